@@ -24,6 +24,7 @@ export function openwrtFiles(host: PlatformHost): readonly LabFile[] {
     plainFile("/etc/inittab", standinText("openwrt/inittab")),
     programFile("/etc/init.d/rcS", standinText("openwrt/rcS")),
     programFile("/etc/init.d/network", standinText("openwrt/network")),
+    programFile("/bin/ubus", standinText("openwrt/ubus")),
     programFile("/sbin/uci", standinText("openwrt/uci")),
     plainFile("/usr/lib/uci-standin.awk", standinText("openwrt/uci-standin.awk")),
     plainFile(`${NETIFD}/netifd-steps.awk`, standinText("openwrt/netifd-steps.awk")),

@@ -1,7 +1,10 @@
-import { copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { BUSYBOX_FILES, BUSYBOX_FOLDERS, SSHD } from "./recipe.js";
 import { readOutput } from "./run-logged.js";
+
+/** What newer versions of the server start for each connection. */
+const SSHD_PARTS = ["usr/lib/openssh/sshd-session", "usr/lib/openssh/sshd-auth"];
 
 /** Makes the root of busybox from one of Debian: the static busybox under all its names, OpenSSH's server with its libraries, and nothing else. */
 export async function makeBusyboxRoot(debian: string, root: string): Promise<void> {
@@ -14,7 +17,9 @@ export async function makeBusyboxRoot(debian: string, root: string): Promise<voi
     symlinkSync(join("/bin", "busybox"), join(root, "bin", name));
   }
   symlinkSync("/bin/busybox", join(root, "sbin/init"));
-  for (const path of [SSHD, ...(await librariesOf(debian, SSHD))]) copyInto(debian, root, path);
+  for (const program of [SSHD, ...SSHD_PARTS.filter((part) => existsSync(join(debian, part)))]) {
+    for (const path of [program, ...(await librariesOf(debian, program))]) copyInto(debian, root, path);
+  }
   for (const [path, text] of Object.entries(BUSYBOX_FILES)) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text);

@@ -14,8 +14,14 @@ describe("mirrorIn", () => {
     expect(mirrorIn(LINES, "bookworm")).toBe("http://mirror.example/debian/");
   });
 
+  it("takes that of another suite where apt has none of this one", () => {
+    expect(mirrorIn("bookworm|main|Debian|Debian|http://mirror.example/debian/", "trixie")).toBe(
+      "http://mirror.example/debian/",
+    );
+  });
+
   it.each([
-    ["another suite", LINES, "sid"],
+    ["sources of others and of security updates", LINES.split("\n").slice(0, 2).join("\n"), "bookworm"],
     ["no source at all", "", "bookworm"],
   ])("finds nothing in %s", (_, text, suite) => {
     expect(mirrorIn(text, suite)).toBeNull();

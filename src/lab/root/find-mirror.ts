@@ -11,12 +11,13 @@ export async function findMirror(suite: string): Promise<string | null> {
   );
 }
 
-/** The first line of the suite itself (not of its updates) in what `indextargets` prints. */
+/** The first line of the suite itself (not of its updates) in what `indextargets` prints; else of another one: a mirror has them all. */
 export function mirrorIn(text: string, suite: string): string | null {
-  const lines = text.split("\n").map((line) => line.split("|"));
-  const found = lines.find(
-    ([codename, component, origin, label]) =>
-      codename === suite && component === "main" && origin === "Debian" && label === "Debian",
-  );
-  return found?.[4] ?? null;
+  const lines = text
+    .split("\n")
+    .map((line) => line.split("|"))
+    .filter(
+      ([, component, origin, label]) => component === "main" && origin === "Debian" && label === "Debian",
+    );
+  return (lines.find(([codename]) => codename === suite) ?? lines[0])?.[4] ?? null;
 }

@@ -1,5 +1,5 @@
-/** The release that the root is made of; etcd, nix and netplan of other releases would be other facts. */
-export const SUITE = "bookworm";
+/** The release of Debian that the root is made of; systemd, netplan and etcd of another one are other facts. */
+export const SUITE = process.env["POINTSMAN_LAB_SUITE"] ?? "bookworm";
 
 /** Everything that some lab host runs; services start only where a host's files say so. */
 export const PACKAGES: readonly string[] = [
@@ -31,6 +31,10 @@ export const PACKAGES: readonly string[] = [
   "curl",
   "tcpdump",
   "busybox-static",
+  "keepalived",
+  "network-manager",
+  // The virtual `logind` that its polkitd needs.
+  "libpam-systemd",
 ];
 
 /** What would work against the clock, the network or the console of a lab host. */
@@ -54,6 +58,9 @@ export const NOT_ENABLED: readonly string[] = [
   "etc/systemd/system/shutdown.target.wants/networking.service",
   "etc/systemd/system/multi-user.target.wants/etcd.service",
   "etc/systemd/system/etcd2.service",
+  "etc/systemd/system/multi-user.target.wants/keepalived.service",
+  "etc/systemd/system/multi-user.target.wants/NetworkManager.service",
+  "etc/systemd/system/network-online.target.wants/NetworkManager-wait-online.service",
 ];
 
 /** What one root has of another host, or what only an installation needs. */
