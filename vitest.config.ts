@@ -38,9 +38,14 @@ const REPOSITORY = "test/repository/**/*.test.ts";
 
 /** Files that take minutes, the longest first. */
 const LONG = [
+  "host-program/daemons.lab.test.ts",
   "host-program/systemd.lab.test.ts",
   "rollout-lab/rollout.lab.test.ts",
   "first-day/first-day.lab.test.ts",
+  "host-program/busy-hosts.lab.test.ts",
+  "small-home/few-logins.lab.test.ts",
+  "small-home/runbook.lab.test.ts",
+  "host-program/nixos.lab.test.ts",
   "host-program/taking-back.lab.test.ts",
   "lab-hosts/systemd.lab.test.ts",
   "host-program/verbs.lab.test.ts",
@@ -134,6 +139,7 @@ export default defineConfig({
         test: {
           name: "hosts",
           include: HOSTS,
+          globalSetup: "test/lab-hosts/make-roots.ts",
           testTimeout: 600_000,
           hookTimeout: 600_000,
           disableConsoleIntercept: true,
