@@ -51,7 +51,7 @@ if [ "$verb" = within ]; then
   exec timeout -s KILL "$s" /bin/sh "$0" "$@"
 fi
 sum_of() { s=-; [ ! -e "$1" ] || { s=$(sha256sum <"$1") && s=${s%% *}; }; } # sets s; `-` where no file is
-now() { read -r up _ </proc/uptime; up=${up%%.*}; } # sets up: monotonic, no clock on the wall is ever asked
+now() { read -r up _ </proc/uptime; up=${up%%.*}; } # sets up: monotonic, no clock on the wall decides anything
 # The names of $2* in folder $1, without that beginning.
 names() { (cd "$1" 2>/dev/null && set +f && for n in "$2"*; do [ ! -h "$n" ] && [ ! -e "$n" ] || say "${n#"$2"}"; done); }
 

@@ -81,14 +81,18 @@ whole() {
   return "$code"
 }
 # Such work does not end with the session, the controller or the time-out of who asked for it: the verb $1 is carried out in a unit of its own, or
-# a session, and who asked only waits for the answer. What is done in an instant needs none of that.
+# a session, and who asked only waits for the answer. So it is with files and daemons, which a slow disk or a busy host holds up.
 apart() {
-  [ -z "${POINTSMAN_APART:-}" ] && grep -qs "^nixos-system$TAB" "$S/records/$ID/persist" "$S/history/$ID/persist" || return 0
+  [ -z "${POINTSMAN_APART:-}" ] || return 0
+  long="^nixos-system$TAB"
+  ! has_systemd || long=.
+  grep -qs "$long" "$S/records/$ID/persist" "$S/history/$ID/persist" || return 0
+  [ "$verb" != switch ] || { [ -e "$R/state.armed" ] && has_systemd && find_daemon; } || return 0
   [ "$verb" != revert ] || [ ! -e "$S/records/$ID/persisted.no" ] || return 0
   POINTSMAN_APART=1 POINTSMAN_STATE=$S
   export POINTSMAN_APART POINTSMAN_STATE
   set -- /bin/sh "$0" "$verb" "$1"
-  if [ "${POINTSMAN_TIMER:-systemd}" = systemd ] && [ -d /run/systemd/system ]; then
+  if has_systemd; then
     # A shutdown waits for it, too: SIGCONT ends nobody.
     set -- systemd-run --quiet --collect --pipe --wait --unit="pointsman-$ID-$verb-$$" -p KillSignal=SIGCONT -p TimeoutStopSec=15min \
       -p IgnoreOnIsolate=yes --setenv=POINTSMAN_APART=1 --setenv=POINTSMAN_STATE="$S" --setenv=PATH="$PATH" -- "$@"
@@ -103,6 +107,7 @@ apart() {
   say "${out%"$NL"*}"
   exit "$code"
 }
+has_systemd() { [ "${POINTSMAN_TIMER:-systemd}" = systemd ] && [ -d /run/systemd/system ]; }
 # A run has one controller at a time: who claimed the host for it last, and `claims/last` says so as RUN@CONTROLLER, also when the host was given
 # back. One that was asleep meanwhile is heard no more. Asked again with a lock in hand, so that a claim never falls between the answer and the deed.
 # A person at a console names no controller, and is always heard; so is anybody where nothing is known, as after a loss of the state directory.

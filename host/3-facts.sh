@@ -48,6 +48,8 @@ part == "addresses" {
   if (!(("touched", link) in set)) next
   sub(/\\.*/, "")
   if (v6 && $0 ~ / (dynamic|temporary|mngtmpaddr|scope (link|host))( |$)/) next # of routers, leases and the kernel
+  # Put back, a lease would never end, and an address of keepalived or kube-vip would be on two hosts.
+  if (own_only && !v6 && ($0 ~ / dynamic( |$)/ || $4 ~ /\/32$/) && !(("named", plain($4)) in set)) { passing[address_of($4)]; next }
   for (i = 5; i <= NF; i++) {
     if ($i == "secondary") rank = $i
     else if ($i == "noprefixroute") words = joined(words, $i)
@@ -69,6 +71,7 @@ part == "routes" {
   for (i = 1; i <= NF; i++) {
     if ($i == "dev" && ("touched", $(i + 1)) in set) ours = 1
     if ($i == "src" && ("keep", $(i + 1)) in set) next
+    if (own_only && ($i == "src" && $(i + 1) in passing || $i == "proto" && $(i + 1) == "dhcp") && !(("named", plain($1)) in set)) next
     if ($i == "error") { i++; continue }
     if ($i ~ /^(linkdown|dead|pervasive|offload|trap|rt_offload|rt_trap|notify|\\)$/) continue
     if ($i == "nhid") by_object = 1
@@ -117,7 +120,8 @@ entries() {
   bridge vlan show dev "$1"
 }
 view() {
-  macs='' families=''
+  macs='' families='' own_only=''
+  [ ! -e "$R/own-only" ] || own_only=1 # a record of an older program has leases and virtual addresses among its facts
   [ ! -e "$R/macs" ] || macs=1
   [ ! -e "$R/ipv6" ] || families=-6 # a record of a program that did not know IPv6 holds none of it
   facts=$({
@@ -133,7 +137,7 @@ view() {
     done
     [ ! -e "$R/bridges" ] || say "$touched" | while IFS= read -r link; do part entries "$link" && entries "$link"; done
     part end
-  } 2>/dev/null | awk -v macs="$macs" "$FACTS") || return
+  } 2>/dev/null | awk -v macs="$macs" -v own_only="$own_only" "$FACTS") || return
   {
     [ -z "$facts" ] || say "$facts"
     each_line "$R/forward" view_sysctl

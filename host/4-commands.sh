@@ -84,5 +84,16 @@ run_line() {
   esac
 }
 holds_keep() { [ -n "$keep" ] && addresses "$1" | while IFS=$TAB read -r _ a _; do ! within "${a%/*}" "$keep" || say yes; done | grep -q yes; }
+# keepalived stays in its state FAULT once the address that it speaks from is deleted, until the kernel tells of one: it knows nothing of the
+# one that came before. `change` tells of an address and leaves it as it is.
+wake_keepalived() {
+  (set +f && grep -qsx keepalived /proc/[0-9]*/comm) || return 0
+  say "$touched" | while IFS= read -r link; do each_fact "$(addresses "$link")" tell_again; done >/dev/null 2>&1
+  return 0
+}
+tell_again() {
+  case $1:$2 in secondary:* | */32) return ;; esac
+  within "${2%/*}" "$keep" || ip -o -4 addr show dev "$link" | grep -F " $2 " | grep -qE ' (dynamic|deprecated) ' || { shift && ip addr change "$@" dev "$link"; }
+}
 try_line() { out=$(run_line "$@" 2>&1 </dev/null 3<&-) || { out="line $n: $*: $out"; return 1; }; }
 

@@ -225,6 +225,7 @@ take_back() {
     *) level=2 ;;
   esac
   [ "$level" = 1 ] || second_level
+  [ "$1" = armed ] || wake_keepalived
   [ "$persisted" = no ] || { unpersist && persisted_is no; } || problem="${problem:+$problem; }${trouble:-what was written is not put back}"
   [ "$1" = armed ] || daemon_back || problem="${problem:+$problem; }$trouble"
   [ -z "$unwritable" ] || problem="${problem:+$problem; }the state directory cannot be written"

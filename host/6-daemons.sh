@@ -4,6 +4,7 @@
 # is given the new network right behind the kernel: in the window from files in /run, which a reboot empties, then from the files themselves.
 # OpenWrt's netifd leaves the kernel alone until somebody tells it to read its files, and hears of them once they are written.
 N=/run/systemd/network
+NETWORKD_CONF=/run/systemd/networkd.conf.d/zz-pointsman.conf
 
 # Sets daemon: which one reads files of the record and configures this host. In a namespace of its own, it would be that of the machine around.
 find_daemon() {
@@ -26,18 +27,23 @@ trial_of() {
     *) return 1 ;;
   esac
 }
+is_not_hidden() {
+  trial_of && [ -e "$place" ] || return 0
+  case $place in /run/netplan/*) trouble="\`$place\` hides \`$target\`: netplan reads no other file of that name" && return 1 ;; esac
+}
 lay_trial() {
   [ "$kind" != nixos-system ] || { lay_system "$target"; return; }
   trial_of || return 0
   case $place in
     /run/netplan/*)
-      [ ! -e "$place" ] || { trouble="\`$place\` hides \`$target\`: netplan reads no other file of that name"; return 1; }
       mkdir -p /run/netplan
       [ "$kind" = file ] || { say 'network: {version: 2}' >"$place" && return; } ;;
-    *) lay_whole "$whole" "$N/${whole%.network}.0pointsman.network" ;;
+    *) lay_whole "$whole" "$N/${whole%.network}.0pointsman.network" && set_aside "$whole" ;;
   esac
   if [ "$kind" = file ]; then cp -p "$new" "$place"; else rm -f "$place"; fi
 }
+# Nothing in /run hides a file in /etc, but it can be made to match no link: else it would go on to count where its trial does not.
+set_aside() { mkdir -p "$N/$1.d" && printf '[Match]\nKernelCommandLine=pointsman.never\n' >"$N/$1.d/zz-pointsman-trial.conf"; }
 # Copies file $1 of networkd with its drop-ins, as they count now, to $2.
 lay_whole() {
   [ ! -d "$2.d" ] || return 0
@@ -52,19 +58,33 @@ drop_trial() {
   trial_of || return 0
   case $place in
     /run/netplan/*) rm -f "$place" ;;
-    *) rm -rf "$N/${whole%.network}.0pointsman.network" "$N/${whole%.network}.0pointsman.network.d" ;;
+    *) rm -rf "$N/${whole%.network}.0pointsman.network" "$N/${whole%.network}.0pointsman.network.d" "$N/$whole.d/zz-pointsman-trial.conf" ;;
   esac
 }
 # Until the next boot networkd leaves alone what others put on its links: virtual addresses, routes of a CNI, rules of a VPN.
 keep_others() {
   for from in /usr/lib /run /etc; do
     for file in $(names "$from/systemd/network" ''); do
-      case $file in *.network) mkdir -p "$N/$file.d" && printf '[Network]\nKeepConfiguration=%s\n' "$1" >"$N/$file.d/zz-pointsman.conf" ;; esac
+      case $file in *.network) mkdir -p "$N/$file.d" && kept_by "$from/systemd/network/$file" >"$N/$file.d/zz-pointsman.conf" ;; esac
     done
   done
+  # `static` alone does not keep routes that are signed otherwise, such as flannel's.
+  [ -z "$(ip -o -4 addr show dynamic)" ] ||
+    { mkdir -p "${NETWORKD_CONF%/*}" && printf '[Network]\nManageForeignRoutes=no\nManageForeignRoutingPolicyRules=no\n' >"$NETWORKD_CONF"; }
 }
-# It takes over what it finds when it starts: no address goes, not even for a moment, as it would with `networkctl reload`. A lease may go with
-# a start, and would become an address without end if all was kept: there it reads its files anew, and what went of others is put back.
+# With `yes` a lease becomes an address without end: only where file $1 asks for none, or wants that itself.
+kept_by() {
+  (set +f && grep -hs '' "$1" "/run/systemd/network/${1##*/}.d/"*.conf "/etc/systemd/network/${1##*/}.d/"*.conf) | awk -F '[ \t]*=[ \t]*' '
+    $1 ~ /^[ \t]*DHCP$/ { leases = $2 !~ /^(no|false|off|0|ipv6)/ }
+    $1 ~ /^[ \t]*(KeepConfiguration|CriticalConnection)$/ { for_good = $2 ~ /^(yes|true|on|1|dhcp|dynamic)[ \t\r]*$/ }
+    END { print "[Network]\nKeepConfiguration=" (leases && !for_good ? "static" : "yes") }'
+}
+# networkd is not told: it keeps what it keeps until it next reads its files. Fails where nothing was there.
+drop_keeping() {
+  kept=$(find "$N" "${NETWORKD_CONF%/*}" -name zz-pointsman.conf 2>/dev/null)
+  [ -n "$kept" ] && say "$kept" | while IFS= read -r file; do rm -f "$file" && rmdir "${file%/*}" 2>/dev/null || :; done
+}
+# It takes over what it finds when it starts. With `networkctl reload` version 252 gives leases and addresses of IPv6 routers up, for seconds.
 read_again() {
   if [ "$daemon" = netifd ]; then trouble=$(ubus call network reload 2>&1) && until_calm; return; fi
   if [ "$daemon" = nixos ]; then
@@ -72,14 +92,9 @@ read_again() {
     [ -w /etc/systemd/network ] && systemctl is-active -q systemd-networkd || return 0
   fi
   ! uses netplan || trouble=$(netplan generate 2>&1) || { trouble="netplan: $(say "${trouble%%"$NL"*}" | sed 's,/run/netplan/,/etc/netplan/,')"; return 1; }
-  if [ -z "$(ip -o addr show dynamic)" ]; then
-    keep_others yes
-    systemctl reset-failed systemd-networkd # it may have been started often in the last seconds
-    trouble=$(systemctl restart systemd-networkd 2>&1) || { trouble="networkd does not start: $trouble"; return 1; }
-  else
-    keep_others static
-    trouble=$(networkctl reload 2>&1) || { trouble="networkd does not read its files: $trouble"; return 1; }
-  fi
+  keep_others
+  systemctl reset-failed systemd-networkd # it may have been started often in the last seconds
+  trouble=$(systemctl restart systemd-networkd 2>&1) || { trouble="networkd does not start: $trouble"; return 1; }
   until_calm
 }
 until_calm() { # daemons answer before they are done
@@ -100,27 +115,38 @@ until_calm() { # daemons answer before they are done
 tell_daemon() {
   # What NixOS runs is the old system for as long as the host does not boot: there the trial stays.
   find_daemon && case $daemon:$1:$state in netifd:lay_trial:* | nixos:drop_trial:confirmed) false ;; esac || return 0
-  own=$touched touched=$(ip -o link show | while read -r _ link _; do link=${link%:} && link=${link%%@*} && { is_cni "$link" || say "$link"; }; done)
+  own=$touched touched=$(say "$touched" && daemon_links)
   wanted=$(view)
   umask 022 # a file that networkd may not read is no file to it
   each_item "$1" && read_again
   code=$?
   umask 077
-  [ "$code" != 0 ] || [ "$(view)" = "$wanted" ] || each_fact "$(missing "$wanted" "$(view)")" add_back
+  gone=$(missing "$wanted" "$(view)")
+  [ "$code" != 0 ] || [ -z "$gone" ] || each_fact "$(missing "$gone" "$(moved "$gone")")" add_back
   present=$(view) touched=$own
   [ "$code" = 0 ] || return
-  [ "$present" = "$wanted" ] || {
-    gone=$(missing "$wanted" "$present" | head -n 1) come=$(missing "$present" "$wanted" | head -n 1)
-    trouble="$daemon makes something else of its files: gone \`${gone#*"$TAB"}\`, come \`${come#*"$TAB"}\`"
-    return 1
-  }
+  [ "$present" != "$wanted" ] || return 0
+  gone=$(of_daemon "$(missing "$wanted" "$present")" | head -n 1) come=$(of_daemon "$(missing "$present" "$wanted")" | head -n 1)
+  [ -z "$gone$come" ] || { trouble="$daemon makes something else of its files: gone \`${gone#*"$TAB"}\`, come \`${come#*"$TAB"}\`"; return 1; }
 }
+daemon_links() { # those of guests, pods and VPNs come and go at any time
+  case $daemon in
+    netifd) ip -o link show ;;
+    *) networkctl --no-legend --no-pager list 2>/dev/null | grep ' configur' ;;
+  esac | while read -r _ link _; do link=${link%:} && link=${link%%@*} && { is_cni "$link" || say "$link"; }; done
+}
+# Of facts $1 those that a daemon may have made or taken away. Others go on meanwhile: with virtual addresses, and routes and rules that it has not signed.
+of_daemon() { missing "$1" "$(moved "$1"; unnamed "$1" | grep "^[459]$TAB" | grep -v "${TAB}proto${TAB}static")"; }
 # The phases of a run go back one after the other. networkd hears of the old files with the last of them, or it would go ahead of the rest.
 daemon_back() {
   run=${ID%-p[0-9]*}
   phases=$(names "$S/records" "$run-p")
   for n in $phases; do
-    [ "$run-p$n" = "$ID" ] || ! (R=$S/records/$run-p$n && state_of && case $state in armed | reverted) exit 1 ;; esac) || return 0
+    [ "$run-p$n" = "$ID" ] || ! (R=$S/records/$run-p$n && state_of && case $state in armed | reverted) exit 1 ;; esac) || {
+      # Its trial goes all the same: the phase may be tried again, and a start of the daemon must not bring it.
+      (umask 022 && find_daemon && each_item drop_trial && uses netplan && netplan generate) >/dev/null 2>&1
+      return 0
+    }
   done
   for n in $phases; do
     trouble=$(ID=$run-p$n R=$S/records/$run-p$n && touched=$(cat "$R/touched") && { tell_daemon drop_trial >/dev/null || say "$trouble"; })

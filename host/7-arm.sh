@@ -36,7 +36,7 @@ checked_item() {
       [ "$(plain "$target")" = "$target" ] || { trouble="\`$target\` is not the path of a file"; return 1; }
       case $kind:$was in file:- | file-delete:[0-9a-f]* | file:[0-9a-f]*) ;; *) trouble="persist line $n is not an item"; return 1 ;; esac
       [ "$kind" = file-delete ] || [ -f "$text" ] || { trouble="the text of \`$target\` is not staged"; return 1; }
-      beside_up ;;
+      is_not_hidden && beside_up ;;
     nixos-system)
       name=${target#/nix/store/}
       case $name in "$target" | '' | .* | */* | *[!A-Za-z0-9+._?=-]*) trouble="\`$target\` is not a system in the Nix store"; return 1 ;; esac
@@ -88,7 +88,7 @@ arm() {
 disarm_record() { mv "$R" "$S/arming.$ID" && disarm "$ID"; }
 prepare() {
   trouble='' services=yes
-  for file in persist keep units words links persisted.no; do printf '' >>"$R/$file" || return; done
+  for file in persist keep units words links own-only persisted.no; do printf '' >>"$R/$file" || return; done
   cp "$0" "$R/program" && same_text "$0" "$R/program" || return
   last=$( (cd "$S" && set +f && cat records/*/serial history/*/serial 2>/dev/null) | sort -n | tail -n 1)
   say $((${last:-0} + 1)) >"$R/serial" || return

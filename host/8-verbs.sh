@@ -11,16 +11,19 @@ switch() {
   save_view before && before=$(saved before) # what came and went since it was armed is not of the change
   become armed switching || refuse "record $ID is no longer armed"
   if each_line "$R/forward" try_line; then
-    tell_daemon lay_trial && trouble=''
+    wake_keepalived
+    # Saved first: a daemon takes a while, and what others bring meanwhile is not of the change.
+    trouble='the state directory cannot be written: no space, or read-only'
+    save_view after && tell_daemon lay_trial && trouble=''
     out=$trouble # the last command may have warned of something, as systemctl does of a unit that changed on disk
   fi
-  save_view after || out=${out:-'the state directory cannot be written: no space, or read-only'}
   if [ -z "${out:-}" ]; then
     become switching switched || fail 'the dead-man has taken the change back'
     say "switched $ID"
     return
   fi
   why=$out
+  save_view after
   become switching reverting || fail "$why; the dead-man takes the change back"
   take_back switching || fail "$why; and not taken back: $problem"
   fail "$why; taken back"
@@ -83,7 +86,8 @@ expire() {
   state_of || exit 0
   settle_boot
   now
-  [ $(($(cat "$R/deadline") - up)) != 1 ] || { sleep 1 && now; } # nobody would come again for a timer that was a moment early
+  # Nobody would come again for a timer that was a moment early.
+  while case $(($(cat "$R/deadline") - up)) in 1 | 2 | 3) ;; *) false ;; esac; do pause; now; done
   [ "$up" -ge "$(cat "$R/deadline")" ] || exit 0
   lock_by_force
   open_record
@@ -155,7 +159,7 @@ release() {
   by_age nr "$S/history" | tail -n +21 | while IFS= read -r other; do rm -rf "$S/history/$other"; done
   say "released $ID"
 }
-# Takes off all that is on the disk. Files of the daemon in /run stay until the next boot: without them the next reload would cost others theirs.
+# What makes a NixOS host keep its new network until it boots is part of that network, and stays.
 uninstall() {
   lock "$S"
   claim=$(readlink "$S/claim" 2>/dev/null) && refuse "claimed by $claim"
@@ -171,7 +175,7 @@ uninstall() {
   for n in $(names "$S" lock.); do rm -f "$S/lock.$n"; done
   rmdir "$S" 2>/dev/null
   say uninstalled
-  [ -z "$(find "$N" -name zz-pointsman.conf 2>/dev/null)" ] || say "note until the next boot files zz-pointsman.conf in $N keep what others put on the links of networkd"
+  ! drop_keeping || say 'note networkd was not reloaded; when it next is, it drops what others put on its links, unless its own files say KeepConfiguration='
 }
 # The records of folder $2 in the order of their arming, which times of files do not tell within a second: n oldest first, nr newest first.
 # The number stands first, since the sort of OpenWrt reads `-k` and forgets it.

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { labReboot, labWords } from "#lab/index.js";
 import { start } from "../incident-lab/start.js";
 import { testPlaces } from "../lab-hosts/places.js";
+import { cableOutAndIn } from "./daemon-platforms.js";
 import { bootPlatformHosts, type PlatformHosts, type RemoteHost } from "./platform-hosts.js";
 
 const { places, remove } = testPlaces("hpx");
@@ -113,20 +114,27 @@ ip link set eth0 up; ip addr replace ${OLD.address} brd + dev eth0; ip route rep
     persist: [{ kind: "nixos-system", system: wanted }],
   });
   await must("arm", "run-p1", "900");
+  const stays = async (network: Network): Promise<void> => {
+    await cableOutAndIn(hosts, "nix");
+    expectIs(await networkOf(), network);
+    await disturb();
+    expectIs(await networkOf(), network);
+  };
+  const comesUp = async (network: Network): Promise<void> => {
+    await labReboot(hosts.name, "nix", places);
+    // What NixOS does at each boot, and its stand-in does not.
+    await nix.sh(`ln -sfn /etc/static/systemd/${path} /etc/systemd/${path}; systemctl daemon-reload`);
+    await disturb();
+    expectIs(await networkOf(), network);
+  };
   for (const verb of ["switch", "confirm"]) {
     await mustUnnoticed(verb, "run-p1");
-    await disturb();
-    expectIs(await networkOf(), NEW);
+    await stays(NEW);
   }
-  if (boots) {
-    await labReboot(hosts.name, "nix", places);
-    await nix.sh("systemctl daemon-reload");
-    await disturb();
-    expectIs(await networkOf(), NEW);
-  }
+  if (boots) await comesUp(NEW);
   await mustUnnoticed("revert", "run-p1");
-  await disturb();
-  expectIs(await networkOf(), OLD);
+  await stays(OLD);
+  if (boots) await comesUp(OLD);
   await must("release", "run-p1");
 }
 

@@ -22,6 +22,7 @@ const PROGRAM = readHostProgram().text;
 /** A host of each platform as real ones, with the host program where the rollout lays it, and an operator who reaches them over SSH. */
 export interface PlatformHosts {
   readonly name: string;
+  readonly places: LabPlaces;
   readonly host: (id: string) => RemoteHost;
 }
 
@@ -61,7 +62,7 @@ export async function bootPlatformHosts(
       host(id).sh(`mkdir -p ${folderOf(id)} && cat >${folderOf(id)}/pointsman-host`, PROGRAM),
     ),
   );
-  return { name: NAME, host };
+  return { name: NAME, places, host };
 }
 
 function withOperator(specification: LabSpecification, files: readonly LabFile[]): LabSpecification {

@@ -8,9 +8,9 @@ const CODE = TEXT.split("\n")
   .join("\n");
 
 describe("The text of the host program", () => {
-  it("never asks a clock that can be set: time is /proc/uptime alone", () => {
+  it("decides nothing by a clock that can be set: that only wakes the dead-man", () => {
     expect(CODE).toContain("</proc/uptime");
-    expect(CODE).not.toMatch(/\bdate\b|EPOCH|SECONDS=|hwclock/);
+    expect(CODE.replace(/--on-calendar="[^"]*"/, "")).not.toMatch(/\bdate\b|EPOCH|SECONDS=|hwclock/);
   });
 
   it("never evaluates what it reads", () => {
@@ -18,7 +18,7 @@ describe("The text of the host program", () => {
   });
 
   it("asks for nothing that the busybox of OpenWrt does not have", () => {
-    expect(CODE).not.toMatch(/\bip -j\b|\bjq\b|\bpython|\bflock\b|\bpkill\b|\bkillall\b|\bcomm\b/);
+    expect(CODE).not.toMatch(/\bip -j\b|\bjq\b|\bpython|\bflock\b|\bpkill\b|\bkillall\b|(?<!\/)\bcomm\b/);
   });
 
   it("is understood by the shell of this machine", () => {

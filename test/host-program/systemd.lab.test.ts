@@ -6,8 +6,6 @@ import { bootPlatformHosts, type PlatformHosts, type RemoteHost } from "./platfo
 import { CAN_FILL_TABLE, fillTable } from "./process-table.js";
 import { type Change, sha256, until } from "./test-host.js";
 
-// Containers share the clock on the wall with this machine, so nobody sets it here: that the timer hangs on no such clock is read from it.
-
 const { places, remove } = testPlaces("hps");
 let hosts: PlatformHosts;
 let deb: RemoteHost;
@@ -91,16 +89,15 @@ async function tidy(host: RemoteHost, ...ids: readonly string[]): Promise<void> 
 }
 
 describe("The dead-man of a host with systemd", () => {
-  it("is a transient timer of one second's accuracy that hangs on no clock on the wall", async () => {
+  it("is a transient timer that waits neither for the network nor for the time to be set", async () => {
     await deb.stage("run-p1", addAddress("10.9.7.1/24"));
     await must(deb, "arm", "run-p1", "90");
     const shown = await deb.sh(
-      "systemctl show pointsman-run-p1.timer -p AccuracyUSec -p TimersMonotonic -p TimersCalendar -p ActiveState -p Transient -p Requires -p After",
+      "systemctl show pointsman-run-p1.timer -p AccuracyUSec -p TimersMonotonic -p ActiveState -p Transient -p Requires -p After",
     );
-    expect(shown).toContain("AccuracyUSec=1s\n");
+    expect(shown).toContain("AccuracyUSec=100ms\n");
     // What arming itself has taken is off already: the deadline counts from its beginning.
     expect(shown).toMatch(/^TimersMonotonic=\{ OnActiveUSec=1min (?:30|2\d(?:\.\d+)?)s ; /m);
-    expect(shown).not.toContain("OnCalendar");
     expect(shown).toContain("ActiveState=active\n");
     expect(shown).toContain("Transient=yes\n");
     expect(shown).not.toMatch(/network|time-sync|time-set/);
@@ -114,7 +111,7 @@ describe("The dead-man of a host with systemd", () => {
     expect(await timersOf(deb)).toMatch(/^pointsman-run-p1_(\d+)\.service\npointsman-run-p1_\1\.timer\n$/);
     expect(
       await deb.sh("systemctl show 'pointsman-run-p1_*.timer' -p TimersMonotonic -p AccuracyUSec"),
-    ).toMatch(/OnActiveUSec=(?:5min|4min 5[\d.]+s) ; [\s\S]*AccuracyUSec=1s/);
+    ).toMatch(/OnActiveUSec=(?:5min|4min 5[\d.]+s) ; [\s\S]*AccuracyUSec=100ms/);
     await must(deb, "revert", "run-p1");
     expect(await timersOf(deb)).toBe("");
     await must(deb, "release", "run-p1");

@@ -19,7 +19,7 @@ export interface UninstallRequest {
 export interface UninstalledHost {
   readonly host: HostId;
   readonly outcome: "clean" | "refused" | "unknown";
-  /** What is left until the next boot, or why it was not done. */
+  /** What to know of it from now on, or why it was not done. */
   readonly detail: string;
 }
 

@@ -1,0 +1,283 @@
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { labKill, labStart } from "#lab/index.js";
+import { testPlaces } from "../lab-hosts/places.js";
+import {
+  cableOutAndIn,
+  change,
+  FOREIGN,
+  lostMeanwhile,
+  must,
+  networkOf,
+  ownNetworkOf,
+  platformOf,
+} from "./daemon-platforms.js";
+import { bootPlatformHosts, type PlatformHosts, type RemoteHost } from "./platform-hosts.js";
+import { type Change, sha256, until } from "./test-host.js";
+
+const { places, remove } = testPlaces("hpb");
+const [NET, UBU] = [platformOf("net"), platformOf("ubu")];
+const RECORD = "/var/lib/pointsman/records/run-p1";
+const used = new Set<string>();
+let hosts: PlatformHosts;
+
+beforeAll(async () => {
+  hosts = await bootPlatformHosts(places, [], "daemon-fleet");
+}, 400_000);
+afterAll(remove);
+
+/** A host that is made as new after the test. */
+function use(id: string): RemoteHost {
+  used.add(id);
+  return hosts.host(id);
+}
+
+afterEach(async () => {
+  const ids = [...used];
+  used.clear();
+  await Promise.all(
+    ids.map(async (id) => {
+      const host = hosts.host(id);
+      await host.sh("rm -f /usr/local/sbin/date /usr/local/sbin/sync /usr/local/sbin/systemctl");
+      await host.run(["revert", "run-p1"]);
+      await host.sh("rm -rf /var/lib/pointsman/records");
+      await labKill(hosts.name, id, places);
+      await labStart(hosts.name, id, places);
+    }),
+  );
+});
+
+async function switched(
+  host: RemoteHost,
+  what: Change,
+  { id = "run-p1", seconds = 900 } = {},
+): Promise<void> {
+  await host.stage(id, what);
+  await must(host, "arm", id, `${seconds}`);
+  await must(host, "switch", id);
+}
+
+/** Has a program of the host do this before its own work. */
+function precede(host: RemoteHost, program: "date" | "sync" | "systemctl", script: string): Promise<string> {
+  const path = `/usr/local/sbin/${program}`;
+  return host.sh(`cat >${path}; chmod +x ${path}`, `#!/bin/sh\n${script}\nexec /usr/bin/${program} "$@"\n`);
+}
+
+function untilPrints(host: RemoteHost, script: string, text: string): Promise<void> {
+  return until(async () => (await host.sh(script)).includes(text));
+}
+
+const ANOTHER_ADDRESS: Change = {
+  forward: [["ip", "addr", "add", "10.9.7.1/24", "dev", "eth0"]],
+  revert: [["ip", "addr", "del", "10.9.7.1/24", "dev", "eth0"]],
+};
+
+describe("A dead-man", () => {
+  it("fires though systemd reads its units again and again, as in an upgrade", async () => {
+    const host = use("deb");
+    await switched(host, ANOTHER_ADDRESS, { seconds: 10 });
+    await untilPrints(
+      host,
+      `systemctl daemon-reload; systemctl daemon-reexec; sleep 1; ls ${RECORD}`,
+      "state.reverted",
+    );
+    expect(await networkOf(host)).not.toContain("10.9.7.1");
+  });
+
+  // Hosts of a lab share the clock of their machine, which nobody sets: it reads otherwise for who arms.
+  it.each([
+    ["back by an hour", 3600],
+    ["forward by six seconds", -6],
+  ])("fires, and not before its time, where the clock jumps %s", async (_, offset) => {
+    const host = use("deb");
+    await precede(host, "date", `set -- -d '${offset} seconds' "$@"`);
+    await switched(host, ANOTHER_ADDRESS, { seconds: 10 });
+    await untilPrints(host, `ls ${RECORD}`, "state.reverted");
+    const late = await host.sh(`echo $(($(cut -d. -f1 /proc/uptime) - $(cat ${RECORD}/deadline)))`);
+    expect(Number(late)).toBeGreaterThanOrEqual(0);
+  });
+
+  // systemd 254 has brought the soft reboot: `POINTSMAN_LAB_SUITE=trixie` gives hosts that have it.
+  if (process.env["POINTSMAN_LAB_SUITE"] === "trixie")
+    it("outlives a soft reboot, as the trial in /run does", async () => {
+      const host = use("ubu");
+      const before = await ownNetworkOf(host);
+      await switched(host, change(UBU), { seconds: 30 });
+      const due = "systemctl show pointsman-run-p1.timer -p NextElapseUSecRealtime --value | grep :";
+      const dueBefore = await host.sh(due);
+      await host.sh("systemd-run -q --on-active=1 --timer-property=AccuracySec=1ms systemctl soft-reboot");
+      await untilPrints(host, "systemctl show -p SoftRebootsCount || :", "=1");
+      expect(await host.sh(due)).toBe(dueBefore);
+      await untilPrints(host, `ls ${RECORD}`, "state.reverted");
+      expect(await ownNetworkOf(host)).toBe(before);
+    });
+});
+
+describe("A host with networkd", () => {
+  it("keeps its lease, what an IPv6 router gave it and what others put there, without a gap", async () => {
+    const host = use("net");
+    await serveLeases(use("deb"));
+    await host.sh(`mkdir -p /run/systemd/network/10-main.network.d; cd /run/systemd/network/10-main.network.d
+printf '[Network]\\nDHCP=ipv4\\nLinkLocalAddressing=ipv6\\nIPv6AcceptRA=yes\\n' >lease.conf; systemctl restart systemd-networkd`);
+    for (const address of ["10.8.0.50", "fd09:"])
+      await untilPrints(host, "ip -o addr show -tentative", address);
+    await host.sh(
+      `${FOREIGN}\nsystemd-run -q -p StandardOutput=file:/run/seen ip -o monitor address route rule`,
+    );
+    const lost = await lostMeanwhile(hosts, { host: "net", address: "10.8.0.50" }, async () => {
+      await switched(host, change(NET));
+      await host.sh("networkctl renew eth0; sleep 1");
+      await must(host, "confirm", "run-p1");
+      await must(host, "revert", "run-p1");
+    });
+    const deleted = await host.sh("grep Deleted /run/seen");
+    expect(deleted).not.toMatch(/inet 10\.8\.0\.50|fd09:|10\.9\.0\.100|10\.42\.7\.|10\.99\./);
+    expect(lost).toBe(0);
+    expect(await host.sh("ip -4 addr show dynamic")).toContain("10.8.0.50");
+  });
+
+  it("does not get a lease back that has ended in the window", async () => {
+    const host = use("net");
+    await host.sh("ip addr add 10.8.0.50/24 dev eth0 valid_lft 900 preferred_lft 900");
+    await switched(host, ANOTHER_ADDRESS);
+    await host.sh("ip addr del 10.8.0.50/24 dev eth0");
+    await must(host, "revert", "run-p1");
+    expect(await networkOf(host)).not.toContain("10.8.0.");
+  });
+
+  it("is changed and taken back while others bring links, addresses, routes and rules each time its daemon starts", async () => {
+    const host = use("net");
+    await precede(
+      host,
+      "systemctl",
+      `if [ "$1" = restart ]; then
+  echo >>/run/starts; n=$(wc -l </run/starts)
+  ip link del br$((n - 1)) 2>/dev/null; ip link add br$n type bridge
+  ip addr add 10.9.0.10$n/32 dev eth0; ip route add 10.42.$n.0/24 via 10.9.0.77; ip rule add pref 50$n lookup 100
+fi`,
+    );
+    await switched(host, change(NET));
+    await must(host, "confirm", "run-p1");
+    await must(host, "revert", "run-p1");
+    const network = await networkOf(host);
+    for (const fact of [1, 2, 3].flatMap((n) => [`10.9.0.10${n}/32`, `10.42.${n}.0/24`, `50${n}:`]))
+      expect(network).toContain(fact);
+  });
+
+  it("is taken back where its new file says more than was planned", async () => {
+    const host = use("net");
+    const before = await networkOf(host);
+    const planned = change(NET);
+    const more = "[Route]\nDestination=10.77.0.0/16\nGateway=10.9.1.4\n";
+    const persist = (planned.persist ?? []).map((item) =>
+      item.kind === "file" ? { ...item, text: item.text + more } : item,
+    );
+    await host.stage("run-p1", { ...planned, persist });
+    await must(host, "arm", "run-p1", "900");
+    const { stdout } = await host.run(["switch", "run-p1"]);
+    expect(stdout).toMatch(/networkd makes something else of its files: .*10\.77\.0\.0\/16.*; taken back/);
+    expect(await networkOf(host)).toBe(before);
+  });
+
+  it("takes a file of another name in place of the old one", async () => {
+    const host = use("net");
+    const planned = change(NET);
+    const gone = {
+      kind: "file-delete",
+      path: NET.path,
+      before: sha256(await host.sh(`cat ${NET.path}`)),
+    } as const;
+    const path = "/etc/systemd/network/20-uplink.network";
+    const come = (planned.persist ?? []).map((item) =>
+      item.kind === "file" ? { ...item, path, before: null } : item,
+    );
+    await switched(host, { ...planned, persist: [gone, ...come] });
+    await must(host, "confirm", "run-p1");
+    expect(await host.sh("networkctl status -n 0 eth0")).toContain(path);
+    await must(host, "revert", "run-p1");
+    expect(await host.sh("networkctl status -n 0 eth0")).toContain(NET.path);
+  });
+
+  it("is the old one when its cable comes back, where it was taken back without one", async () => {
+    const host = use("net");
+    const before = await ownNetworkOf(host);
+    await switched(host, change(NET));
+    await cableOutAndIn(hosts, "net", () => must(host, "revert", "run-p1"));
+    expect(await ownNetworkOf(host)).toBe(before);
+  });
+
+  it("writes its files to the end on a disk that is slower than who asked is patient", async () => {
+    const host = use("net");
+    await switched(host, change(NET));
+    await precede(
+      host,
+      "sync",
+      ": >/run/begun; timeout 100 sh -c 'until [ -e /run/go ]; do sleep 0.1; done'",
+    );
+    await host.sh(
+      "setsid sh -c 'echo $$ >/run/asker; exec sh /var/lib/pointsman/pointsman-host confirm run-p1' >/dev/null 2>&1 &",
+    );
+    await untilPrints(host, "ls /run", "begun");
+    await host.sh('kill -KILL "-$(cat /run/asker)"; : >/run/go');
+    await untilPrints(host, `ls ${RECORD}`, "persisted.yes");
+    expect(await host.sh(`cat ${NET.path}`)).toContain("Gateway=10.9.1.4");
+  });
+});
+
+describe("A host with keepalived", () => {
+  it("gets its virtual address again behind another prefix length, and leaves it to the host that it moves to", async () => {
+    const [host, other] = [use("deb"), use("net")];
+    const elections = "journalctl -q -b -t Keepalived_vrrp | grep -c 'Entering MASTER' || :";
+    await keepAlive(host, 100);
+    await untilPrints(host, elections, "1");
+    await switched(host, change(platformOf("deb")));
+    await untilPrints(host, elections, "2");
+    await must(host, "switch", "run-p1");
+    await keepAlive(other, 200);
+    await until(async () => !(await networkOf(host)).includes("10.9.0.100"));
+    await must(host, "confirm", "run-p1");
+    await must(host, "revert", "run-p1");
+    expect(await networkOf(host)).not.toContain("10.9.0.100");
+    await other.sh("systemctl stop vrrp");
+    await untilPrints(host, "ip addr", "10.9.0.100");
+  });
+});
+
+describe("A host with netplan", () => {
+  it("is not armed where somebody's file in /run hides the one that changes, and keeps that", async () => {
+    const host = use("ubu");
+    await host.sh(`mkdir -p /run/netplan; cp ${UBU.path} /run/netplan`);
+    await host.stage("run-p1", change(UBU));
+    expect(await host.run(["arm", "run-p1", "900"])).toMatchObject({
+      code: 3,
+      stdout: expect.stringContaining("`/run/netplan/01-main.yaml` hides"),
+    });
+    expect(await host.sh("ls /run/netplan")).toContain("01-main.yaml");
+  });
+
+  it("can try its last phase again that was taken back behind a confirmed one", async () => {
+    const host = use("ubu");
+    await switched(host, ANOTHER_ADDRESS);
+    await must(host, "confirm", "run-p1");
+    await switched(host, change(UBU), { id: "run-p2" });
+    await must(host, "revert", "run-p2");
+    expect(await host.sh("cat /run/systemd/network/*.network")).not.toContain("10.9.1.4");
+    await switched(host, change(UBU), { id: "run-p2-r1" });
+    expect(await networkOf(host)).toContain("default via 10.9.1.4");
+  });
+});
+
+/** One lease of IPv4, and advertisements of an IPv6 router. */
+function serveLeases(host: RemoteHost): Promise<string> {
+  return host.sh(
+    "mkdir -p /run/systemd/network; cat >/run/systemd/network/server.network; systemctl restart systemd-networkd",
+    `[Match]\nName=eth0\n[Network]\nAddress=10.8.0.1/24\nDHCPServer=yes\nIPv6SendRA=yes
+[DHCPServer]\nPoolOffset=50\nPoolSize=1\nPersistLeases=no\n[IPv6Prefix]\nPrefix=fd09::/64\n`,
+  );
+}
+
+function keepAlive(host: RemoteHost, priority: number): Promise<string> {
+  return host.sh(
+    "cat >/run/vrrp.conf; systemd-run -q --unit=vrrp keepalived --dont-fork --vrrp --use-file /run/vrrp.conf",
+    `vrrp_instance api {\ninterface eth0\nvirtual_router_id 9\npriority ${priority}\nvirtual_ipaddress {\n10.9.0.100\n}\n}\n`,
+  );
+}
