@@ -79,6 +79,44 @@ describe("hosts that refuse the sixth connection within half a minute", () => {
     await home.on("n2", off, "network: {config: disabled}\n");
   });
 
+  it("are left alone where NetworkManager would put its own profile back", async () => {
+    const profile =
+      "type ethernet con-name own ifname eth0 ip4 10.7.0.13/24 gw4 10.7.0.1 ipv4.route-metric 0";
+    await home.on(
+      "n3",
+      `systemctl stop systemd-networkd.socket systemd-networkd; systemctl start NetworkManager
+nmcli connection add ${profile} && nmcli connection up own`,
+    );
+    const refused = await home.run("apply", "plan.json", "--yes", "--log-watch", "0", ...ssh());
+    await home.on("n3", "rm /etc/NetworkManager/system-connections/own*");
+    await home.reboot(["n3"]);
+    expect(refused.stdout + refused.stderr).toContain("`eth0` of `n3` belongs to NetworkManager");
+    expect(refused.code).toBe(3);
+  });
+
+  it("are left alone where nobody could log in at their new address", async () => {
+    writeFileSync(join(home.desk, "move.yaml"), "version: 1\nchanges:\n  - renumber: { n1: 10.7.0.21 }\n");
+    expect(
+      await home.run(
+        "plan",
+        "--fleet",
+        "pointsman.yaml",
+        "--from",
+        ".",
+        "--change",
+        "move.yaml",
+        "-o",
+        "move.json",
+      ),
+    ).toMatchObject({ code: 0 });
+    const file = "/etc/ssh/sshd_config.d/listen.conf";
+    await home.on("n1", `echo ListenAddress 10.7.0.11 >${file}; systemctl restart ssh`);
+    const refused = await home.run("apply", "move.json", "--yes", "--log-watch", "0", ...ssh());
+    await home.on("n1", `rm ${file}; systemctl restart ssh`);
+    expect(refused.stdout + refused.stderr).toContain("The SSH server of `n1` listens only on `10.7.0.11`");
+    expect(refused.code).toBe(3);
+  });
+
   it("are waited for where others have used up what they allow, and the change goes on", async () => {
     await logIn(4);
     // Its first login is the fifth; the one that proves the new way is refused at first.

@@ -1,5 +1,6 @@
 import type { FleetHost, HostId } from "#model/index.js";
 import { askHost, inParallel, type ScriptAnswer, TOOL_PATH } from "#probe/index.js";
+import type { CommandWords } from "#rollout/index.js";
 import type { Finding, PreflightContext } from "./check.js";
 import { say } from "./messages.js";
 
@@ -24,11 +25,18 @@ export function failed(detail: string, hint: string): Finding {
 }
 
 /** The hosts that have a step in the program, once each, in its order. */
-function changedHosts({ program }: PreflightContext): readonly HostId[] {
+export function changedHosts({ program }: PreflightContext): readonly HostId[] {
   return [...new Set(program.phases.flatMap(({ steps }) => steps.map(({ host }) => host)))];
 }
 
-/** Of these, the hosts of the fleet file that `is` true of; null where there is no fleet file. */
+/** All that a host carries out on the way there, in its order. */
+export function commandsOf({ program }: PreflightContext, host: HostId): readonly CommandWords[] {
+  return program.phases.flatMap(({ steps }) =>
+    steps.flatMap((step) => (step.host === host ? step.forward : [])),
+  );
+}
+
+/** Of the hosts that have a step, those of the fleet file that `is` true of; null where there is no fleet file. */
 export function changedHostsThat(
   context: PreflightContext,
   is: (host: FleetHost) => boolean,

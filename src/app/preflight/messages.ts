@@ -64,6 +64,19 @@ export const say = {
     `The changed files of \`${host}\` belong to cloud-init, which writes them anew when the machine gets another instance id, as after a change of its cloud-init settings.`,
   cloudInitHint:
     "Write `network: {config: disabled}` to /etc/cloud/cloud.cfg.d/99-disable-network-config.cfg there: then the files are yours.",
+  networkManagerWell: "No link that changes belongs to NetworkManager.",
+  networkManager: (host: string, link: string): string =>
+    `\`${link}\` of \`${host}\` belongs to NetworkManager, which would put its own profile back when it starts again or the cable was out.`,
+  networkManagerHint:
+    "Where other files configure the link, name it in `unmanaged-devices` of NetworkManager.conf; else change its profile with `nmcli`.",
+  sshAddressWell: "No SSH server is seen to listen only on addresses that go.",
+  sshAddress: (host: string, addresses: readonly string[]): string =>
+    `The SSH server of \`${host}\` listens only on \`${addresses.join("`, `")}\`, which the change takes away: nobody could log in after it.`,
+  sshAddressHint: "Take `ListenAddress` out of its sshd_config, and start it again.",
+  keepalivedWell: "keepalived runs on no host whose addresses change.",
+  keepalived: (host: string): string =>
+    `keepalived on \`${host}\` gives its virtual addresses up when the address that it speaks from changes, be it in its prefix length alone.`,
+  keepalivedHint: "Expect them to be silent for one election: 4 s with `advert_int 1`.",
   noIfupdown: (host: string): string =>
     `Expected ifupdown or ifupdown2 on \`${host}\`, found none: nothing would read the changed files when it boots.`,
   ifupdownHint:

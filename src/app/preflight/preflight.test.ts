@@ -321,6 +321,37 @@ describe("Before a run", () => {
     expect((await look("cloud-init"))[0]).toMatch(/^skipped: /);
   });
 
+  it.each([
+    ["network-manager", "10.0.0.3/24", "eth0\n", /^failed: `eth0` of `h1` belongs to NetworkManager/],
+    ["keepalived", "10.0.0.2/16", "runs\n", /^warning: keepalived on `h1` gives its virtual addresses up/],
+    ["keepalived", "10.0.0.2/16", "", /^ok: /],
+    ["network-manager", "10.0.0.3/24", "wlan0\n", /^ok: /],
+    [
+      "ssh-address",
+      "10.0.0.3/24",
+      "10.0.0.2\n",
+      /^failed: The SSH server of `h1` listens only on `10.0.0.2`/,
+    ],
+    ["ssh-address", "10.0.0.3/24", "10.0.0.2\n10.1.0.2\n", /^ok: /],
+    ["ssh-address", "10.0.0.3/24", "0.0.0.0\n::\n", /^ok: /],
+    ["ssh-address", "10.0.0.3/24", "", /^ok: /],
+    ["ssh-address", "10.0.0.2/16", "10.0.0.2\n", /^skipped: /],
+  ])(
+    "`%s` judges a host that goes from 10.0.0.2/24 to %s and says %j",
+    async (name, to, stdout, expected) => {
+      const forward = [
+        ["ip", "addr", "add", to, "dev", "eth0"],
+        ["ip", "addr", "del", "10.0.0.2/24", "dev", "eth0"],
+      ] as const;
+      const phases = program().phases.map((phase) => ({
+        ...phase,
+        steps: [{ host: H, forward, revert: [], persist: [] }],
+      }));
+      const [said] = await look(name, { program: program({ phases }), sessionOf: printing(stdout) });
+      expect(said).toMatch(expected);
+    },
+  );
+
   it("a host that does not answer is a warning, not a failure of what could not be seen", async () => {
     const sessionOf: SessionOf = async () => err({ why: "Expected a login, found none." });
     expect(await look("interfaces-new", { fleet: fleetOf("{ os: proxmox }"), sessionOf })).toEqual([
