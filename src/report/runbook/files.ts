@@ -59,7 +59,7 @@ const NOT_IFRELOAD = "# not ifreload: it takes guests' ports that no file names 
 
 /**
  * networkd reads its files when it starts and takes over what it finds; with this setting it leaves alone what others have added, until the next
- * boot (systemd.network(5)). `networkctl reload` would take the host's own addresses away for a moment.
+ * boot (systemd.network(5)). `networkctl reload` would take the host's own addresses away for a moment, and `yes` would make a lease endless.
  */
 const READ_AGAIN: readonly string[] = [
   "umask 022",
@@ -67,8 +67,14 @@ const READ_AGAIN: readonly string[] = [
   '  [ -e "$file" ] || continue',
   '  keep="/run/systemd/network/$(basename "$file").d"',
   '  mkdir -p "$keep"',
-  `  printf '[Network]\\nKeepConfiguration=yes\\n' > "$keep/keep.conf"`,
+  "  what=yes",
+  `  ! grep -qE '^DHCP *= *(yes|true|ipv4)' "$file" || what=static`,
+  `  printf '[Network]\\nKeepConfiguration=%s\\n' "$what" > "$keep/zz-pointsman.conf"`,
   "done",
+  "if ip -4 addr show dynamic | grep -q inet; then",
+  "  mkdir -p /run/systemd/networkd.conf.d",
+  "  printf '[Network]\\nManageForeignRoutes=no\\nManageForeignRoutingPolicyRules=no\\n' > /run/systemd/networkd.conf.d/zz-pointsman.conf",
+  "fi",
   "systemctl restart systemd-networkd",
 ];
 
