@@ -91,19 +91,24 @@ export function readOnlyEtc(host: string, when: When): Work<Trial> {
   });
 }
 
-/** Another administrator changes what the run is about to keep: its address goes and comes again with another one beside it. */
+/** Somebody else gives a host an address in its window: that stops nothing, and the address stays. */
 export function foreignAddress(host: string, when: Moment): Work<Trial> {
-  const address = ["10.99.0.1/32", "dev", "e0"];
+  const address = "10.99.0.1/32";
   return suffer({
     what: `somebody gives ${host} another address`,
     when,
     strike: async (bench) => {
-      await bench.must(host, ["ip", "addr", "add", ...address]);
+      await bench.must(host, ["ip", "addr", "add", address, "dev", "e0"]);
     },
-    judge: async (_, end) => notDone(end),
+    judge: async (bench, end) => {
+      const isThere = (await bench.must(host, ["ip", "addr"])).includes(address);
+      return [
+        ...(notDone(end).length > 0 ? [] : ["it stopped the run"]),
+        ...(isThere ? [] : ["the other's address is lost"]),
+      ];
+    },
     lift: async (bench) => {
-      // Whether the second level took it away, too, is not promised.
-      await bench.must(host, ["sh", "-c", `ip addr del ${address.join(" ")} 2>/dev/null; :`]);
+      await bench.must(host, ["sh", "-c", `ip addr del ${address} dev e0 2>/dev/null; :`]);
     },
   });
 }

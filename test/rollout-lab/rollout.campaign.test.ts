@@ -184,7 +184,7 @@ describe.concurrent("A rollout", () => {
     expect(await run({ name: "hosts that never come back", workload, trials })).toEqual([]);
   });
 
-  it("is taken back where somebody else changes a host in its window, or another terminal aborts", async () => {
+  it("loses nothing that somebody else does in its window, and hears another terminal that aborts", async () => {
     const workload =
       "A foreign address or line of a file on one host; `pointsman abort` from another terminal.";
     const trials = (["armed", "switched"] as const).flatMap((moment) => [
