@@ -163,6 +163,30 @@ fi`,
       expect(network).toContain(fact);
   });
 
+  it("keeps what others brought when it goes back by facts alone, the rule of a link that has gone too", async () => {
+    const host = use("net");
+    await host.sh("ip link add vpn0 type bridge; ip rule add pref 100 iif vpn0 lookup 100");
+    await switched(host, { ...change(NET), revert: [["ip", "addr", "del", "10.1.1.1/8", "dev", "eth0"]] });
+    await host.sh(`${FOREIGN}\nip link del vpn0`);
+    expect((await host.run(["revert", "run-p1"])).stdout).toBe("reverted run-p1 level 2\n");
+    const network = await networkOf(host);
+    for (const fact of ["default via 10.9.0.4", "10.9.0.100/32", "10.42.7.0/24", "10.99.0.0/16", "vpn0"])
+      expect(network).toContain(fact);
+  });
+
+  it("is confirmed with ten thousand routes and one that came meanwhile, and keeps them", async () => {
+    const host = use("net");
+    const routes = Array.from(
+      { length: 10_000 },
+      (_, n) => `route add 10.100.${n >> 8}.${n & 255} via 10.9.0.77\n`,
+    );
+    await host.sh("ip -batch -", routes.join(""));
+    await switched(host, change(NET));
+    await host.sh("ip route add 10.200.0.0/16 via 10.9.0.77");
+    await must(host, "confirm", "run-p1");
+    expect(await host.sh("ip route | grep -c 10.9.0.77")).toBe("10001\n");
+  });
+
   it("is taken back where its new file says more than was planned", async () => {
     const host = use("net");
     const before = await networkOf(host);

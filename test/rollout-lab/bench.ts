@@ -83,10 +83,10 @@ export class Bench {
   }
 
   /** Builds the lab, with the files of before on its hosts. */
-  static async build(lab: string, fleet: SmallFleet): Promise<Bench> {
+  static async build(lab: string, fleet: SmallFleet, kind: "netns" | "systemd" = "netns"): Promise<Bench> {
     const { fleetFile: file, folder } = fleet;
     const source = { kind: "fleet", file, tree: join(folder, "before"), nix: "never" } as const;
-    const built = await buildLab({ name: lab, source, kind: "netns", operator: null });
+    const built = await buildLab({ name: lab, source, kind, operator: null });
     if (!built.ok) throw new Error(`${built.error.message} ${built.error.more.join(" ")}`);
     const bench = new Bench(lab, fleet);
     try {

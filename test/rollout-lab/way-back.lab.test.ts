@@ -14,7 +14,7 @@ let bench: Bench;
 
 beforeAll(async () => {
   fleet = planSmallFleet("three-phases");
-  bench = await Bench.build("wayback", fleet);
+  bench = await Bench.build("wayback", fleet, "systemd");
 }, 120_000);
 afterAll(async () => {
   await bench?.remove();
@@ -23,7 +23,7 @@ afterAll(async () => {
 
 /** Has `r` ask the address all the time until `stop`, which says for how long at most nobody answered. */
 async function listen(): Promise<{ stop: () => Promise<number> }> {
-  const file = `${fleet.folder}/echoes`;
+  const file = "/run/echoes";
   const script = 'ping -n -i "$2" -w 300 "$1" >"$3" 2>&1 & echo $!';
   const words = ["sh", "-c", script, "sh", ADDRESS, String(PAUSE_MS / 1000), file] as const;
   const pid = (await bench.must("r", words)).trim();
@@ -46,8 +46,9 @@ async function listen(): Promise<{ stop: () => Promise<number> }> {
 
 it("A way back over three phases leaves nobody to send where an address was in the last one", async () => {
   expect(fleet.phases).toBe(3);
+  const before = await bench.facts();
   // On the way there `r` may remember where the address was for up to a minute, and the gate waits for that.
-  const there = await bench.apply({ policy: { deadlineSeconds: 200 } });
+  const there = await bench.apply({ policy: { deadlineSeconds: 200, requestTimeoutMs: 15_000 } });
   expect(there).toMatchObject({ kind: "ended", outcome: { kind: "done" } });
   await bench.must("r", ["sh", "-c", REMEMBER]);
   const echoes = await listen();
@@ -56,4 +57,7 @@ it("A way back over three phases leaves nobody to send where an address was in t
   process.stdout.write(`silence of ${ADDRESS} on the way back: ${silenceMs} ms\n`);
   expect(end).toMatchObject({ kind: "ended", outcome: { kind: "rolled-back" } });
   expect(silenceMs).toBeLessThan(SHORT_MS);
+  for (const host of fleet.hosts)
+    await bench.must(host, ["sh", "-c", "systemctl restart systemd-networkd; sleep 1"]);
+  expect(await bench.facts()).toEqual(before);
 }, 300_000);
