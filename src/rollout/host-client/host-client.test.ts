@@ -55,9 +55,11 @@ describe("install, for a user who may only run the host program,", () => {
   });
 });
 
-it("takes the words for a refusal of `sudo` that name the user, too", async () => {
+it.each([
+  "Sorry, user ops is not allowed to execute '/bin/sh -c ...' as root on h1.\n",
+  "sudo-rs: I'm sorry ops. I'm afraid I can't do that\n",
+])("takes %j for a refusal of `sudo`, too", async (said) => {
   const missing: HostAnswer = { kind: "ended", code: 2, stdout: "", stderr: "" };
-  const said = "Sorry, user ops is not allowed to execute '/bin/sh -c ...' as root on h1.\n";
   expect(await clientOf(missing, said).install()).toMatchObject({
     kind: "refused",
     why: expect.stringContaining("and `sudo` lets the user run it, not install it"),

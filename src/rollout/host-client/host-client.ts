@@ -172,7 +172,9 @@ export class HostClient {
 
 /** sudo(8) ends with 1 where it does not run a command, and says so by its name or by the user's; the script that installs never does. */
 function isRefusedBySudo(answer: HostAnswer): boolean {
-  return answer.kind === "ended" && answer.code === 1 && /^(?:sudo: |Sorry, user )/m.test(answer.stderr);
+  return (
+    answer.kind === "ended" && answer.code === 1 && /^(?:sudo(?:-rs)?: |Sorry, user )/m.test(answer.stderr)
+  );
 }
 
 /** Only the exit codes of the protocol say what the host did: any other one may be that of a shell that was killed in the middle. */
