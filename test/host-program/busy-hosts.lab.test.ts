@@ -144,6 +144,19 @@ printf '[Network]\\nDHCP=ipv4\\nLinkLocalAddressing=ipv6\\nIPv6AcceptRA=yes\\n' 
     expect(await networkOf(host)).not.toContain("10.8.0.");
   });
 
+  it("takes back what an older program has put away with a virtual address among its facts", async () => {
+    const host = use("net");
+    await host.sh(FOREIGN);
+    const before = await networkOf(host);
+    await host.stage("run-p1", ANOTHER_ADDRESS);
+    await must(host, "arm", "run-p1", "900");
+    await host.sh(`rm ${RECORD}/own-only`);
+    await must(host, "switch", "run-p1");
+    expect(await host.sh(`cat ${RECORD}/after`)).toContain("10.9.0.100/32");
+    for (const verb of ["confirm", "release", "revert"]) await must(host, verb, "run-p1");
+    expect(await networkOf(host)).toBe(before);
+  });
+
   it("is changed and taken back while others bring links, addresses, routes and rules each time its daemon starts", async () => {
     const host = use("net");
     await precede(
