@@ -52,9 +52,9 @@ start_timer() {
     left=$((($3 - ${up%.*}) * 1000 - (1${up#*.} - 100) * 10)) # it fires after its deadline, never before
     [ "$left" -gt 0 ] || left=1
     # Neither `isolate` nor a boot of the services alone ends it. Where no process can be started, it is tried again until one can.
-    # systemd counts `--on-active` anew with each `daemon-reload`, and not while the host sleeps: the time of day wakes it too. Whether the
-    # deadline has come, `expire` asks /proc/uptime alone.
-    systemd-run --quiet --unit="$2" --on-active="${left}ms" --on-calendar="@$(($(date +%s) + $3 - ${up%.*}))" \
+    # systemd counts `--on-active` anew with each `daemon-reload`, and not while the host sleeps: the time of day wakes it too, up to
+    # two seconds early. Whether the deadline has come, `expire` asks /proc/uptime alone.
+    systemd-run --quiet --unit="$2" --on-active="${left}ms" --on-calendar="@$(($(date +%s) + $3 - ${up%.*} - 1))" \
       --timer-property=AccuracySec=100ms --collect --slice=-.slice \
       --timer-property=DefaultDependencies=no --timer-property=IgnoreOnIsolate=yes -p DefaultDependencies=no -p IgnoreOnIsolate=yes \
       -p Restart=on-failure -p RestartSec=1s -p StartLimitIntervalSec=0 -p OOMScoreAdjust=-1000 \
