@@ -30,9 +30,9 @@ const SCARCITIES: Readonly<Record<Scarce, Scarcity>> = {
   "full state directory": { host: "nl-k8s-01", path: "/var/lib/pointsman", options: "size=1m" },
   "read-only store": { host: "nl-k8s-02", path: "/nix" },
   // Profiles and what the stand-in boots are symbolic links: they need no block, but an inode.
-  "full profile": { host: "nl-k8s-03", path: "/nix/var/nix/profiles", options: "size=64k,nr_inodes=40" },
+  "full profile": { host: "nl-k8s-03", path: "/nix/var/nix/profiles", options: "size=256k,nr_inodes=40" },
   "read-only /boot": { host: "nl-k8s-04", path: "/boot" },
-  "full /boot": { host: "nl-k8s-01", path: "/boot", options: "size=64k,nr_inodes=40" },
+  "full /boot": { host: "nl-k8s-01", path: "/boot", options: "size=256k,nr_inodes=40" },
   "read-only /etc": { host: "nl-pve-01", path: "/etc" },
 };
 
