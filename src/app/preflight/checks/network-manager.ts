@@ -14,7 +14,7 @@ export const networkManager: Check = {
       hosts: context.program.policy.persist === "on-confirm" ? changedHosts(context) : [],
       script: SCRIPT,
       what: "What NetworkManager does",
-      kind: "a host whose files are written",
+      kind: "one whose files are written",
       well: say.networkManagerWell,
       judge: (host, { stdout }) => {
         const changed = changedLinks(context, host);

@@ -16,7 +16,7 @@ export const sshAddress: Check = {
       hosts: changedHosts(context).filter((host) => addressesThatGo(context, host).length > 0),
       script: SCRIPT,
       what: "Where the SSH server listens",
-      kind: "a host that gives an address up",
+      kind: "one that gives an address up",
       well: say.sshAddressWell,
       judge: (host, { stdout }) => {
         const going = addressesThatGo(context, host);
