@@ -1,4 +1,5 @@
 import type { Check } from "./check.js";
+import { networkManager } from "./checks/active-profiles.js";
 import { baseline } from "./checks/baseline.js";
 import { clockSkew } from "./checks/clock-skew.js";
 import { cloudInit } from "./checks/cloud-init.js";
@@ -8,7 +9,6 @@ import { etcdMembers, etcdSnapshot } from "./checks/etcd.js";
 import { bootIds, hostProgram } from "./checks/host-program.js";
 import { keepalived } from "./checks/keepalived.js";
 import { leftovers } from "./checks/leftovers.js";
-import { networkManager } from "./checks/network-manager.js";
 import { oldSystem } from "./checks/old-system.js";
 import { ifupdown2, interfacesNew, uciChanges } from "./checks/pending-changes.js";
 import { sessions } from "./checks/sessions.js";
