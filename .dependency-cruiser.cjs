@@ -6,8 +6,8 @@
 const TEST = "[.]test[.]ts$";
 const PURE = ["ip", "model", "formats", "dataplane", "checks", "plan", "prove", "verify", "discover"];
 
-/** Folders of formats/ that give no text a meaning of their own (they split it, or splice it and read it again); dialects share them. */
-const SYNTAXES = ["yaml", "systemd", "document", "editing"];
+/** Folders of formats/ that dialects share: they split a text, splice it and read it again, or read the rules of packet filters. */
+const SYNTAXES = ["yaml", "systemd", "document", "editing", "netfilter"];
 
 /** What each folder of src/ may import besides itself, and why no more. */
 const ARROWS = {

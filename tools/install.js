@@ -18,6 +18,8 @@ const PACKAGE_OF_COMMAND = new Map([
   ["debootstrap", "debootstrap"],
   ["systemd-nspawn", "systemd-container"],
   ["nft", "nftables"],
+  ["iptables-legacy", "iptables"],
+  ["ipset", "ipset"],
   ["patch", "patch"],
   ["dash", "dash"],
   ["fping", "fping"],

@@ -1,13 +1,13 @@
 import {
   buildSnapshotWorld,
+  type FlowKey,
   type FlowResult,
-  type FlowSize,
   judgeFlow,
   ownedAddresses,
-  parseFlowSize,
 } from "#dataplane/index.js";
 import { formatIPv4, type IPv4, parseIPv4 } from "#ip/index.js";
 import { err, type HostId, ok, ownersOf, type Result, type Snapshot } from "#model/index.js";
+import { type AskedPackets, parsePackets } from "./asked-packets.js";
 import type { Failure } from "./failure.js";
 import { say } from "./messages.js";
 import { type Network, type NetworkSource, openWholeNetwork } from "./network.js";
@@ -23,12 +23,10 @@ export interface Matrix {
 }
 
 /** What of a matrix is wanted. */
-export interface MatrixRequest {
+export interface MatrixRequest extends AskedPackets {
   readonly source: NetworkSource;
   /** Destinations besides the addresses that hosts own, as the operator wrote them. */
   readonly to: readonly string[];
-  /** How large the packets are, as the operator wrote it; null: small. */
-  readonly size: string | null;
 }
 
 /** Judges every host of the network to every address owned in it, and to each one asked for. */
@@ -39,8 +37,8 @@ export function matrix(request: MatrixRequest): Result<Matrix, Failure> {
     if (address === null) return err(say.notAnAddress(text));
     extra.push(address);
   }
-  const size = request.size === null ? undefined : parseFlowSize(request.size);
-  if (size === null) return err(say.notASize(request.size ?? ""));
+  const packets = parsePackets(request);
+  if (!packets.ok) return packets;
   const network = openWholeNetwork(request.source);
   if (!network.ok) return network;
   const { snapshot } = network.value;
@@ -50,18 +48,17 @@ export function matrix(request: MatrixRequest): Result<Matrix, Failure> {
     network: network.value,
     hosts: [...snapshot.hosts.keys()],
     targets: targets.map((target) => ({ address: formatIPv4(target), owners: owners.get(target) ?? [] })),
-    flows: { [Symbol.iterator]: () => judgeAll(snapshot, targets, size) },
+    flows: { [Symbol.iterator]: () => judgeAll(snapshot, targets, packets.value) },
   });
 }
 
 function* judgeAll(
   snapshot: Snapshot,
   targets: readonly IPv4[],
-  size: FlowSize | undefined,
+  packets: Pick<FlowKey, "size" | "port">,
 ): Generator<FlowResult, void> {
-  const sized = size === undefined ? {} : { size };
   const world = buildSnapshotWorld(snapshot);
   for (let host = 0; host < world.hosts.length; host++) {
-    for (const to of targets) yield judgeFlow(world, { host, to, ...sized }, true);
+    for (const to of targets) yield judgeFlow(world, { host, to, ...packets }, true);
   }
 }

@@ -168,6 +168,34 @@ export const say = {
       null,
       "Write it as four numbers, such as `10.0.0.1`; repeat `--to` for more.",
     ),
+  severalPackets: (): Failure =>
+    failure(
+      "usage",
+      "Expected one of `--tcp`, `--udp` and `--size`, found several.",
+      null,
+      "Ask for one kind of packet at a time; sizes are those of an echo.",
+    ),
+  notAPort: (protocol: string, text: string): Failure =>
+    failure(
+      "usage",
+      `Expected a port from 1 to 65535 for \`--${protocol}\`, found \`${text}\`.`,
+      null,
+      "Write its number, such as `443`.",
+    ),
+  notAPod: (address: string, isOfSeveral: boolean): Failure =>
+    failure(
+      "usage",
+      `Expected a host or the address of a pod as the sender, found \`${address}\`, which is behind ${isOfSeveral ? "several hosts" : "no host's links to pods"}.`,
+      null,
+      "Write the name of a host, or `pod@HOST` for a pod of it.",
+    ),
+  noPod: (host: string): Failure =>
+    failure(
+      "usage",
+      `Expected a link to pods on \`${host}\`, such as \`cni0\` or a \`cali\` link with its route, found none that is up.`,
+      null,
+      "Name a node that runs a pod, or collect its state again.",
+    ),
   notASize: (text: string): Failure =>
     failure(
       "usage",

@@ -1,4 +1,12 @@
-import { type FlowResult, judgeOne, parseFlowSize } from "#dataplane/index.js";
+import {
+  buildSnapshotWorld,
+  compileHost,
+  type FlowResult,
+  judgeFlow,
+  podAt,
+  somePodOf,
+  type World,
+} from "#dataplane/index.js";
 import { formatIPv4, type IPv4, parseIPv4 } from "#ip/index.js";
 import {
   err,
@@ -10,20 +18,19 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
+import { type AskedPackets, parsePackets } from "./asked-packets.js";
 import type { Failure } from "./failure.js";
 import { say } from "./messages.js";
 import { nearestNames } from "./nearest-names.js";
 import { type Network, type NetworkSource, openWholeNetwork } from "./network.js";
 
 /** One packet to follow, as the operator wrote it. */
-export interface TraceRequest {
+export interface TraceRequest extends AskedPackets {
   readonly source: NetworkSource;
-  /** The name of a host. */
+  /** The name of a host, `pod@HOST` for some pod of it, or the address of a pod. */
   readonly from: string;
-  /** The name of a host, or an address. */
+  /** The name of a host, `pod@HOST`, or an address. */
   readonly to: string;
-  /** How large the packets are, as the operator wrote it; null: small. */
-  readonly size: string | null;
 }
 
 /** One flow with all its hops. */
@@ -44,33 +51,63 @@ export interface Exit {
 
 /** Follows one packet there and back, hop by hop, with the kernel rule that decided each hop. */
 export function trace(request: TraceRequest): Result<Trace, Failure> {
-  const size = request.size === null ? undefined : parseFlowSize(request.size);
-  if (size === null) return err(say.notASize(request.size ?? ""));
+  const packets = parsePackets(request);
+  if (!packets.ok) return packets;
   const network = openWholeNetwork(request.source);
   if (!network.ok) return network;
   const { snapshot } = network.value;
-  const from = findHost(snapshot, request.from);
+  const world = buildSnapshotWorld(snapshot);
+  const from = findSender(snapshot, world, request.from);
   if (!from.ok) return from;
-  const to = findTarget(snapshot, request.to);
+  const to = findTarget(snapshot, world, request.to);
   if (!to.ok) return to;
   const { address, target } = to.value;
-  const flow = judgeOne(snapshot, from.value.id, address, size);
+  const key = { ...from.value, host: world.indexOf.get(from.value.host) ?? 0, to: address, ...packets.value };
+  const flow = judgeFlow(world, key, true);
   return ok({ network: network.value, flow, target, exit: findExit(snapshot, address, flow) });
 }
 
 /** The packet gets as far as to a wire on which nobody of the fleet answers for its address. */
-function findExit({ hosts }: Snapshot, address: IPv4, { hops, verdicts }: FlowResult): Exit | null {
+function findExit({ hosts }: Snapshot, address: IPv4, { hops, verdicts, routing }: FlowResult): Exit | null {
   const isOwned = [...hosts.values()].some((host) => host.addresses.some(({ ip }) => ip === address));
+  const isLedElsewhere = hops.some(
+    ({ decision, filter }) => decision === "translate" && filter?.hook !== "postrouting",
+  );
   const last = hops.at(-1);
-  if (isOwned || verdicts.length > 1 || last?.rule !== "no neighbour" || last.link === null) return null;
-  return { host: last.host, link: last.link };
+  if (isOwned || isLedElsewhere || routing !== undefined || verdicts.join() !== "lost") return null;
+  return last?.rule !== "no neighbour" || last.link === null ? null : { host: last.host, link: last.link };
 }
 
-function findHost(snapshot: Snapshot, name: string): Result<Host, Failure> {
+const POD_OF = "pod@";
+
+interface Sender {
+  readonly host: HostId;
+  readonly pod?: IPv4;
+}
+
+function findSender(snapshot: Snapshot, world: World, name: string): Result<Sender, Failure> {
+  if (snapshot.hosts.has(hostId(name))) return ok({ host: hostId(name) });
+  if (name.startsWith(POD_OF)) return findPod(snapshot, world, name.slice(POD_OF.length));
+  const pod = parseIPv4(name);
+  if (pod === null) return err(unknownHost(snapshot, name));
+  const [node, ...others] = [...snapshot.hosts.values()].filter(
+    (host) => podAt(world, compileHost(host), pod) !== null,
+  );
+  return node === undefined || others.length > 0
+    ? err(say.notAPod(name, others.length > 0))
+    : ok({ host: node.id, pod });
+}
+
+function findPod(snapshot: Snapshot, world: World, name: string): Result<Required<Sender>, Failure> {
   const host = snapshot.hosts.get(hostId(name));
-  if (host !== undefined) return ok(host);
+  if (host === undefined) return err(unknownHost(snapshot, name));
+  const pod = somePodOf(world, compileHost(host));
+  return pod === null ? err(say.noPod(host.id)) : ok({ host: host.id, pod });
+}
+
+function unknownHost(snapshot: Snapshot, name: string): Failure {
   const names = [...snapshot.hosts.keys()];
-  return err(say.unknownHost(name, nearestNames(name, names), names.length));
+  return say.unknownHost(name, nearestNames(name, names), names.length);
 }
 
 interface Target {
@@ -78,9 +115,13 @@ interface Target {
   readonly target: Trace["target"];
 }
 
-function findTarget(snapshot: Snapshot, name: string): Result<Target, Failure> {
+function findTarget(snapshot: Snapshot, world: World, name: string): Result<Target, Failure> {
   const host = snapshot.hosts.get(hostId(name));
   if (host !== undefined) return addressOf(host);
+  if (name.startsWith(POD_OF)) {
+    const found = findPod(snapshot, world, name.slice(POD_OF.length));
+    return found.ok ? ok({ address: found.value.pod, target: null }) : found;
+  }
   const address = parseIPv4(name);
   if (address !== null) return ok({ address, target: null });
   return err(say.unknownTarget(name, nearestNames(name, [...snapshot.hosts.keys()])));

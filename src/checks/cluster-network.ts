@@ -1,6 +1,6 @@
 import { formatPrefix, overlaps, type Prefix, prefix } from "#ip/index.js";
-import { type Address, type Host, linkOf } from "#model/index.js";
-import { type ClusterView, clustersOf, isClusterLink, type MemberView } from "./cluster-view.js";
+import { type Address, type Host, isClusterLink, linkOf } from "#model/index.js";
+import { type ClusterView, clustersOf, type MemberView } from "./cluster-view.js";
 import { adviseLongerPrefix } from "./prefix-advice.js";
 import { isPrivateLink } from "./private-links.js";
 import type { Advice, CheckInput, Finding, FindingSeverity } from "./rule.js";

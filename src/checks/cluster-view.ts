@@ -1,14 +1,15 @@
 import { covers, type IPv4, type Prefix, parsePrefix, prefix } from "#ip/index.js";
-import type {
-  Cluster,
-  ClusterMember,
-  FlannelBackend,
-  Host,
-  HostConfiguration,
-  HostId,
-  K3sConfiguration,
-  Link,
-  Source,
+import {
+  type Cluster,
+  type ClusterMember,
+  type FlannelBackend,
+  type Host,
+  type HostConfiguration,
+  type HostId,
+  isClusterLink,
+  type K3sConfiguration,
+  type Link,
+  type Source,
 } from "#model/index.js";
 import type { CheckInput } from "./rule.js";
 
@@ -49,14 +50,6 @@ export function clustersOf(input: CheckInput): readonly ClusterView[] {
   if (stated.length > 0) return stated.map((cluster) => viewStated(input, cluster));
   const configured = viewConfigured(input);
   return configured.length > 0 ? configured : viewLive(input);
-}
-
-/** Links that the cluster makes for its own networks: their prefixes lie in the pod or service CIDR on purpose. */
-export function isClusterLink(link: Link): boolean {
-  return (
-    link.type.kind === "vxlan" ||
-    /^(?:cni|flannel|cali|cilium|lxc|kube-|nodelocaldns|weave|antrea|veth)/.test(link.name)
-  );
 }
 
 function viewStated(input: CheckInput, cluster: Cluster): ClusterView {

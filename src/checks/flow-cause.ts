@@ -1,7 +1,7 @@
 import { compileHost, type FlowResult, type Hop, lookupRoute } from "#dataplane/index.js";
 import { contains, type IPv4, ipv4, parseIPv4 } from "#ip/index.js";
-import type { HostId, Route } from "#model/index.js";
-import { clustersOf, isClusterLink } from "./cluster-view.js";
+import { type HostId, isClusterLink, type Route } from "#model/index.js";
+import { clustersOf } from "./cluster-view.js";
 import { privateAddresses } from "./private-links.js";
 import type { CheckInput, FindingSeverity } from "./rule.js";
 import { topologyOf } from "./topology.js";

@@ -1,7 +1,6 @@
 import { compileHost } from "#dataplane/index.js";
 import { contains, formatIPv4, formatPrefix, type IPv4 } from "#ip/index.js";
-import type { Host, LinkName, Route, Snapshot } from "#model/index.js";
-import { isClusterLink } from "./cluster-view.js";
+import { type Host, isClusterLink, type LinkName, type Route, type Snapshot } from "#model/index.js";
 import { addressesOf, topologyOf } from "./topology.js";
 
 /** A route through a gateway, with its host. */

@@ -1,6 +1,6 @@
 import { formatIPv4, type IPv4 } from "#ip/index.js";
-import type { DynamicLink, LinkName } from "#model/index.js";
-import { isClusterLink, type MemberView } from "./cluster-view.js";
+import { type DynamicLink, isClusterLink, type LinkName } from "#model/index.js";
+import type { MemberView } from "./cluster-view.js";
 import type { CheckInput } from "./rule.js";
 import { addressesOf, type Placed } from "./topology.js";
 

@@ -1,6 +1,12 @@
 import type { IPv4 } from "#ip/index.js";
-import type { Host, HostId, Link, LinkName, Snapshot } from "#model/index.js";
-import { isClusterLink } from "./cluster-view.js";
+import {
+  type Host,
+  type HostId,
+  isClusterLink,
+  type Link,
+  type LinkName,
+  type Snapshot,
+} from "#model/index.js";
 
 /** The addresses that no host has on another than a private link, or that are one end of a point-to-point connection. */
 export function privateAddresses(snapshot: Snapshot): ReadonlySet<IPv4> {

@@ -1,4 +1,4 @@
-import { type FlowResult, judgeFlow } from "#dataplane/index.js";
+import { classifyHosts, type FlowResult, judgeFlow } from "#dataplane/index.js";
 import { contains, type IPv4, type Prefix } from "#ip/index.js";
 import { type Host, type Link, LOCAL_TABLE, type Route, type Snapshot } from "#model/index.js";
 import { grouped } from "./evidence.js";
@@ -12,7 +12,13 @@ import { topologyOf } from "./topology.js";
 export function representativeFlows(snapshot: Snapshot): readonly FlowResult[] {
   const { world } = topologyOf(snapshot);
   const shapeOf = describeShapes(snapshot);
-  const classes = grouped(snapshot.hosts.values(), shapeOf);
+  const staged = [...snapshot.hosts.values()].map((host) => ({ id: host.id, stages: [host] }));
+  // Rules may tell hosts apart that are alike in all else.
+  const ruled = world.hasRules ? classifyHosts(staged, snapshot.segments).names : [];
+  const classes = grouped(
+    snapshot.hosts.values(),
+    (host) => ruled[world.indexOf.get(host.id) ?? 0] ?? shapeOf(host),
+  );
   const targets = classes.flatMap((hosts) => hosts.slice(0, 2).flatMap(outsideLoopback));
   return classes.flatMap(([sender]) => {
     const host = sender === undefined ? undefined : world.indexOf.get(sender.id);
@@ -38,7 +44,8 @@ function describeShapes(snapshot: Snapshot): (host: Host) => string {
     return [rest, named, isAlone ? "alone" : domains.indexOf(heard)];
   };
   return (host) => {
-    const isSingle = host.neighbours.length + host.fdb.length + host.unmodelled.length > 0;
+    const isSingle =
+      host.neighbours.length + host.fdb.length + host.unmodelled.length + (host.wireguard?.length ?? 0) > 0;
     const own = new Map(host.addresses.map((address, index) => [address.ip, index]));
     const hideOwn = (ip: IPv4 | null): unknown =>
       ip === null ? null : own.has(ip) ? ["own", own.get(ip)] : ip;
@@ -89,7 +96,7 @@ function isOwnAddress(route: Route, owners: (ip: IPv4) => readonly Host[]): bool
 /** Addresses that a host names one by one. */
 function mentioned(host: Host): readonly IPv4[] {
   return [
-    ...host.routes.map((route) => route.gateway),
+    ...host.routes.flatMap((route) => (route.nextHops ?? [route]).map(({ gateway }) => gateway)),
     ...host.neighbours.map((entry) => entry.ip),
     ...host.fdb.map((entry) => entry.remote),
     ...host.links.map(({ type }) => (type.kind === "vxlan" ? type.local : null)),

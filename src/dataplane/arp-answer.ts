@@ -2,7 +2,7 @@ import { type IPv4, isMulticastIPv4 } from "#ip/index.js";
 import { type CompiledHost, type CompiledLink, neighbourKey } from "./compiled-host.js";
 import { routeInput } from "./input-route.js";
 import { routeOutput } from "./output-route.js";
-import { isLocalAddress } from "./route-lookup.js";
+import { isLocalAddress, type PickPath, preferLink } from "./route-lookup.js";
 import { isOnlink, localScope, matches, scopeNumber, selectAddress } from "./source-address.js";
 
 /** Whether a host answers an ARP request, and as what; `withheld`: the address asked for is its own, and it keeps silent. */
@@ -26,6 +26,7 @@ export function answerArp(host: CompiledHost, request: ArpRequest): ArpAnswer {
     source: sender,
     destination: target,
     isArp: true,
+    pick: pickForArp(host, link),
   });
   switch (input.kind) {
     case "unknown":
@@ -98,4 +99,9 @@ function isProxyFor(host: CompiledHost, { link, sender, target }: ArpRequest, ou
   if (host.proxyEntries.has(neighbourKey(link.name, target))) return true;
   if (!link.isArpProxy || link.mediumId === -1) return false;
   return link.mediumId === 0 || (out.mediumId !== link.mediumId && out.mediumId !== -1);
+}
+
+/** Which of several next hops it is matters to a proxy alone. */
+function pickForArp(host: CompiledHost, link: CompiledLink): PickPath | undefined {
+  return link.isArpProxy || link.isPvlanProxy || host.proxyEntries.size > 0 ? undefined : preferLink(link);
 }

@@ -27,6 +27,17 @@ export interface Question {
   readonly offered: IPv4 | null;
   /** The filters are taken to do so. */
   readonly isTranslated: boolean;
+  /** The rule that is not understood, or the file that is missing. */
+  readonly reason: string;
+  /** What more a rule that was read can see of the packet. */
+  readonly seen?: string;
+  /** Where all that may come of it is known and followed: which of that it is, 0 being one that lets the packet pass. */
+  readonly answer?: number;
+}
+
+/** Whether anything may come of it. */
+export function isOpen({ answer }: Question): boolean {
+  return answer === undefined;
 }
 
 /** A request whose source a host has changed. */

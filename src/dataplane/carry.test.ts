@@ -8,9 +8,10 @@ import {
   type LinkSketch,
   type SnapshotSketch,
 } from "../../test/fleet-builder.js";
-import { type Carried, carry } from "./carry.js";
+import { carry } from "./carry.js";
 import { buildChooser } from "./chooser.js";
 import { type Run, startRun, stateOf } from "./run.js";
+import type { Carried } from "./tunnel.js";
 import { buildSnapshotWorld } from "./world.js";
 
 interface Outcome {
@@ -23,8 +24,10 @@ function carried(sketch: SnapshotSketch, link = "e0", underlay: Carried = { kind
   const out = stateOf(run, 0).linkByName.get(linkName(link));
   if (out === undefined) throw new RangeError(`expected link ${link}`);
   const egress = { host: 0, link: out, nextHop: ip("10.0.0.2"), packetSource: ip("10.0.0.1") };
-  return { carried: carry(run, egress, () => underlay), run };
+  return { carried: carry(run, egress, PACKET, () => underlay), run };
 }
+
+const PACKET = { source: ip("10.0.0.1"), destination: ip("10.0.0.2"), isError: false };
 
 function a(link: LinkSketch = {}, more: HostSketch = {}): HostSketch {
   return { links: { e0: { on: "s", addresses: ["10.0.0.1/24"], ...link } }, ...more };
@@ -61,7 +64,7 @@ describe("carry", () => {
   });
 
   it("is unknown for a link that is not modelled", () => {
-    expect(carried({ a: a({ type: { kind: "other", name: "wireguard" } }) }).carried).toEqual({
+    expect(carried({ a: a({ type: { kind: "other", name: "gre" } }) }).carried).toEqual({
       kind: "unknown",
       why: "link `e0` is not modelled",
     });
@@ -175,7 +178,7 @@ describe("carry over VXLAN", () => {
     const link = stateOf(run, 0).linkByName.get(linkName("vx"));
     if (link === undefined) throw new RangeError("expected link vx");
     const bytes: number[] = [];
-    carry(run, { host: 0, link, nextHop: ip("10.0.0.2"), packetSource: ip("10.0.0.1") }, (inner) => {
+    carry(run, { host: 0, link, nextHop: ip("10.0.0.2"), packetSource: ip("10.0.0.1") }, PACKET, (inner) => {
       bytes.push(inner.packetBytes);
       return { kind: "lost" };
     });

@@ -1,36 +1,23 @@
 import { BROADCAST_MAC, formatIPv4, type IPv4, type Mac } from "#ip/index.js";
-import type { LinkName } from "#model/index.js";
 import type { CompiledLink } from "./compiled-host.js";
 import { VXLAN_BYTES } from "./domain-graph.js";
 import { sendUnicast } from "./frame.js";
+import { firstTo } from "./header.js";
 import type { Domain } from "./layer2.js";
 import { dropsTooLong } from "./mtu.js";
+import type { Packet } from "./packet.js";
 import { type Egress, ownLeg, resolveNeighbour } from "./resolve.js";
 import { isLocalAddress } from "./route-lookup.js";
 import { domainOf, note, type Run, stateOf } from "./run.js";
+import { type Carried, type SendUnderlay, sendOuter } from "./tunnel.js";
 import { leavesFleet } from "./unstated-way.js";
-
-/** Where a packet arrives after one hop. */
-export type Carried =
-  | { readonly kind: "arrived"; readonly host: number; readonly link: LinkName }
-  | { readonly kind: "lost" }
-  | { readonly kind: "loop" }
-  | { readonly kind: "unknown"; readonly why: string };
-
-/** How a packet of an own address reaches another one; the walk gives itself, so that VXLAN can send its outer packet. */
-export type SendUnderlay = (
-  run: Run,
-  from: {
-    readonly host: number;
-    readonly source: IPv4;
-    readonly destination: IPv4;
-  },
-) => Carried;
+import { carryWireguard } from "./wireguard.js";
 
 /** Brings a packet to the next hop: neighbour resolution, then the segment or the tunnel. */
-export function carry(run: Run, egress: Egress, sendUnderlay: SendUnderlay): Carried {
+export function carry(run: Run, egress: Egress, packet: Packet, sendUnderlay: SendUnderlay): Carried {
   const kind = egress.link.link.type.kind;
   if (leavesFleet(run, egress)) return { kind: "lost" };
+  if (kind === "other" && isWireguard(run, egress)) return carryWireguard(run, egress, sendUnderlay, packet);
   if (kind === "other")
     return {
       kind: "unknown",
@@ -46,6 +33,14 @@ export function carry(run: Run, egress: Egress, sendUnderlay: SendUnderlay): Car
   if (resolution.kind === "failed") return { kind: "lost" };
   if (resolution.kind === "unknown") return resolution;
   return deliverFrame(run, egress, resolution.mac);
+}
+
+/** One in user space is a `tun` that wg(8) lists. */
+function isWireguard(run: Run, { host, link: { name, link } }: Egress): boolean {
+  return (
+    (link.type.kind === "other" && link.type.name === "wireguard") ||
+    stateOf(run, host).host.wireguard?.some((each) => each.name === name) === true
+  );
 }
 
 function deliverFrame(run: Run, egress: Egress, mac: Mac): Carried {
@@ -125,25 +120,17 @@ function carryVxlan(run: Run, egress: Egress, sendUnderlay: SendUnderlay): Carri
   });
   // encap_bypass_if_local: what goes to an address of this host never leaves it, and no one looks at the inner MAC address.
   if (isLocalAddress(stateOf(run, host), remote)) return { kind: "arrived", host, link: link.name };
-  const { packetBytes, mayFragment, carrying } = run;
-  run.carrying = "tunnel";
-  run.packetBytes += VXLAN_BYTES;
-  // Without `df set` the outer packet may be cut, whatever the inner one says; vxlan_xmit_one.
-  run.mayFragment = true;
-  const outer = sendUnderlay(run, {
-    host,
-    source: type.local,
-    destination: remote,
-  });
-  run.packetBytes = packetBytes;
-  run.mayFragment = mayFragment;
-  run.carrying = carrying;
+  const header = firstTo({ protocol: "udp", number: type.port });
+  const outer = sendOuter(
+    run,
+    sendUnderlay,
+    { host, source: type.local, destination: remote, header, mark: egress.held?.mark ?? 0 },
+    VXLAN_BYTES,
+  );
   if (outer.kind !== "arrived") return outer;
-  return decapsulate(run, egress, {
-    host: outer.host,
-    mac: cached.mac,
-    sender: link,
-  });
+  const port = outer.outer?.header?.destinationPort ?? type.port;
+  const inner = decapsulate(run, egress, { host: outer.host, mac: cached.mac, sender: link, port });
+  return inner.kind === "arrived" && outer.mark ? { ...inner, mark: outer.mark } : inner;
 }
 
 function remoteOf(run: Run, host: number, link: CompiledLink, mac: Mac): IPv4 | null {
@@ -158,6 +145,7 @@ interface Inner {
   readonly host: number;
   readonly mac: Mac;
   readonly sender: CompiledLink;
+  readonly port: number;
 }
 
 /** drivers/net/vxlan/vxlan_core.c, vxlan_rcv: the receiver needs a link of this port and network identifier. */
@@ -169,7 +157,7 @@ function decapsulate(run: Run, egress: Egress, inner: Inner): Carried {
       sent.kind === "vxlan" &&
       link.isUp &&
       link.type.id === sent.id &&
-      link.type.port === sent.port,
+      link.type.port === inner.port,
   );
   if (receiver === undefined) {
     return dropped(

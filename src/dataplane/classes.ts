@@ -3,8 +3,9 @@ import { buildNumbers, type FactsContext } from "./fact-words.js";
 import { findFixedNetworks } from "./fixed-networks.js";
 import { findHomes, type Homes } from "./homes.js";
 import { buildFactsReader, type HostFacts } from "./host-facts.js";
+import { findRuleFacts } from "./netfilter/rule-facts.js";
 import { refineClasses } from "./refine.js";
-import type { StagedHost } from "./staged-host.js";
+import { everyStage, type StagedHost } from "./staged-host.js";
 
 /** The hosts of a fleet in classes, and whose its names are. */
 export interface FleetClasses {
@@ -20,7 +21,10 @@ export interface FleetClasses {
  */
 export function classifyHosts(hosts: readonly StagedHost[], segments: readonly Segment[]): FleetClasses {
   const homes = findHomes(hosts);
-  const shared = { homes, fixed: findFixedNetworks(hosts, homes), numberOf: buildNumbers() };
+  const rules = findRuleFacts(hosts.flatMap(everyStage));
+  if (rules === null) return { names: hosts.map((_, host) => `c${host}`), homes };
+  const named = [...rules.values()].flatMap(({ names }) => names);
+  const shared = { homes, rules, fixed: findFixedNetworks(hosts, homes, named), numberOf: buildNumbers() };
   const wiring = indexWiring(segments);
   const first = readFleet(hosts, wiring, { ...shared, constants: null });
   const constants = first.frozen.size === 0 ? null : findSingles(first.facts);

@@ -19,6 +19,7 @@ export interface CompiledLink {
   readonly hasSecureRedirects: boolean;
   readonly acceptsLocal: boolean;
   readonly routesLocalnet: boolean;
+  readonly validatesByMark: boolean;
 }
 
 /** Indexes a link of a host. */
@@ -107,6 +108,10 @@ class LazyLink implements CompiledLink {
     return this.#conf.acceptsLocal;
   }
 
+  get validatesByMark(): boolean {
+    return this.#conf.validatesByMark;
+  }
+
   get routesLocalnet(): boolean {
     return this.#conf.routesLocalnet;
   }
@@ -126,6 +131,7 @@ class LinkSettings {
   readonly hasSecureRedirects: boolean;
   readonly acceptsLocal: boolean;
   readonly routesLocalnet: boolean;
+  readonly validatesByMark: boolean;
 
   constructor(host: Host, link: LinkName) {
     const own = (key: string): number => linkSysctl(host.sysctls, link, key);
@@ -146,6 +152,7 @@ class LinkSettings {
     this.hasSecureRedirects = either("secure_redirects");
     this.acceptsLocal = either("accept_local");
     this.routesLocalnet = either("route_localnet");
+    this.validatesByMark = either("src_valid_mark");
   }
 }
 

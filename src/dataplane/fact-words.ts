@@ -1,12 +1,15 @@
 import type { IPv4 } from "#ip/index.js";
+import type { Firewall } from "#model/index.js";
 import type { FixedNetworks } from "./fixed-networks.js";
 import type { Homes } from "./homes.js";
 import { addressName, type Name } from "./names.js";
+import type { RuleFacts } from "./netfilter/rule-facts.js";
 
 /** What the facts of a fleet's hosts are read against. */
 export interface FactsContext {
   readonly homes: Homes;
   readonly fixed: FixedNetworks;
+  readonly rules: ReadonlyMap<Firewall, RuleFacts>;
   /** Hosts whose names stand for themselves, as nobody else is like them; null where that is not known yet: what names several hosts is then left out. */
   readonly constants: ReadonlySet<number> | null;
   /** Takes each host that is named together with another one, or where the order of facts has a meaning. */

@@ -15,8 +15,12 @@ import { everyStage, type StagedHost } from "./staged-host.js";
 export type FixedNetworks = LongestPrefixMatch<Name>;
 
 /** Every network that some host of the fleet names in some stage and that has no home, and those of special use. */
-export function findFixedNetworks(hosts: readonly StagedHost[], homes: Homes): FixedNetworks {
-  const names = new Set<Name>(SPECIAL.map(networkName));
+export function findFixedNetworks(
+  hosts: readonly StagedHost[],
+  homes: Homes,
+  ofFilters: readonly Name[],
+): FixedNetworks {
+  const names = new Set<Name>([...SPECIAL.map(networkName), ...ofFilters]);
   for (const host of hosts) {
     let last: Host | null = null;
     for (const stage of everyStage(host)) {
@@ -52,7 +56,7 @@ const SPECIAL: readonly Prefix[] = [
 ];
 
 /** What the stage before had as well is known. */
-function collect({ addresses, routes, rules }: Host, last: Host | null, names: Set<Name>): void {
+function collect({ addresses, routes, rules, wireguard }: Host, last: Host | null, names: Set<Name>): void {
   const add = (network: Prefix | null): void => {
     if (network !== null) names.add(networkName(network));
   };
@@ -63,5 +67,7 @@ function collect({ addresses, routes, rules }: Host, last: Host | null, names: S
     }
   }
   if (routes !== last?.routes) for (const { destination } of routes) add(destination);
+  if (wireguard !== last?.wireguard)
+    wireguard?.flatMap(({ peers }) => peers.flatMap(({ allowed }) => allowed)).forEach(add);
   if (rules !== last?.rules) for (const rule of rules) [rule.from, rule.to].forEach(add);
 }

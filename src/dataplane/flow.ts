@@ -1,8 +1,9 @@
-import { formatIPv4, type IPv4 } from "#ip/index.js";
-import type { HostId } from "#model/index.js";
-import type { Question } from "./asked.js";
+import { formatIPv4 } from "#ip/index.js";
+import type { HostId, ServicePort } from "#model/index.js";
+import { isOpen, type Question } from "./asked.js";
 import { buildChooser } from "./chooser.js";
-import { type Verdict, walkEcho } from "./echo.js";
+import { type Asking, type Verdict, walkEcho } from "./echo.js";
+import type { Packet } from "./packet.js";
 import { type Hop, type Run, startRun } from "./run.js";
 import { type FlowSize, walkSized } from "./sized-flow.js";
 import type { World } from "./world.js";
@@ -18,6 +19,10 @@ export interface FlowOutcome {
   readonly back: readonly number[];
   /** What packet filters were asked that nobody knows; the rest is what happens if they let the packets pass as they are. */
   readonly questions: readonly Question[];
+  /** The request as it was accepted. */
+  readonly accepted: Packet | null;
+  /** A rule dropped the request. */
+  readonly isFiltered: boolean;
   /** How large the packets were in the end, where sizes are asked about. */
   readonly bytes?: number;
 }
@@ -26,6 +31,13 @@ export interface FlowOutcome {
 export interface FlowResult {
   readonly from: HostId;
   readonly to: string;
+  /** The port that was asked, and the pod that asked; missing for an echo of the host. */
+  readonly port?: ServicePort;
+  readonly pod?: string;
+  /** Who may get the request, where translation makes that somebody else. */
+  readonly endpoints?: readonly string[];
+  /** What is not known, where a verdict is `unknown`: rules with their places, missing files. */
+  readonly reasons?: readonly string[];
   /** The worst of `verdicts`. */
   readonly verdict: Verdict;
   readonly verdicts: readonly Verdict[];
@@ -46,25 +58,26 @@ export interface FlowResult {
 }
 
 /** A flow from a host, by index, to an address, with small packets where no size is given. */
-export interface FlowKey {
-  readonly host: number;
-  readonly to: IPv4;
+export interface FlowKey extends Asking {
   readonly size?: FlowSize;
   /** What packet filters that nobody knows may do to the packets is followed too, as a choice. */
   readonly followsFilters?: true;
 }
 
 /** Walks request and reply once, with the choices of the run's chooser. */
-export function walkFlow(run: Run, { host, to, size, followsFilters }: FlowKey): FlowOutcome {
+export function walkFlow(run: Run, key: FlowKey): FlowOutcome {
+  const { size, followsFilters } = key;
   run.followsFilters = followsFilters === true;
-  const sized = size === undefined ? null : walkSized(run, { host, to, size });
-  const { verdict, path, back } = sized?.echo ?? walkEcho(run, host, to);
+  const sized = size === undefined ? null : walkSized(run, { ...key, size });
+  const { verdict, path, back, accepted } = sized?.echo ?? walkEcho(run, key);
   const { questions } = run;
   return {
     verdict,
     path,
     back,
     questions,
+    accepted,
+    isFiltered: accepted === null && run.isDroppedByRule,
     ...(typeof sized?.bytes === "number" ? { bytes: sized.bytes } : {}),
   };
 }
@@ -86,17 +99,24 @@ function summarise(
   outcomes: readonly { readonly outcome: FlowOutcome; readonly run: Run }[],
 ): FlowResult {
   const name = (host: number): HostId => world.hosts[host]?.id ?? ("" as HostId);
+  const knownVerdict = findKnown(outcomes.map(({ outcome }) => outcome));
   const verdicts = sortVerdicts(outcomes.map(({ outcome }) => knownVerdict(outcome)));
   const verdict = verdicts.at(-1) ?? "unknown";
   const candidates = outcomes.filter(({ outcome }) => knownVerdict(outcome) === verdict);
   const routing = sortVerdicts(candidates.map(({ outcome }) => outcome.verdict)).at(-1);
   const shown = candidates.find(({ outcome }) => outcome.verdict === routing);
-  const filters = [...new Set(outcomes.flatMap(({ outcome }) => outcome.questions.map(({ host }) => host)))];
+  const filters = [
+    ...new Set(outcomes.flatMap(({ outcome }) => outcome.questions.filter(isOpen).map(({ host }) => host))),
+  ];
   return {
     from: name(key.host),
     to: formatIPv4(key.to),
+    ...describeEnds(key, outcomes),
     verdict,
     verdicts,
+    ...(verdicts.includes("unknown")
+      ? { reasons: [...new Set(outcomes.flatMap(({ run }) => reasonsOf(run)))] }
+      : {}),
     ...(filters.length === 0 ? {} : { routing: routing ?? verdict, filters: filters.map(name) }),
     path: (shown?.outcome.path ?? []).map(name),
     back: (shown?.outcome.back ?? []).map(name),
@@ -112,21 +132,65 @@ function summarise(
 /**
  * What is certain of an outcome. A filter may drop a packet, and may lead it elsewhere as long as it is on its way: after the first one that
  * nobody knows nothing is certain, neither arrival nor loss. Before it everything is: without a route no filter is asked.
+ * Rules of which each answer is followed matter only where the flow is delivered by one and not by another.
  */
-function knownVerdict({ verdict, questions }: FlowOutcome): Verdict {
-  return questions.length === 0 ? verdict : "unknown";
+function findKnown(outcomes: readonly FlowOutcome[]): (outcome: FlowOutcome) => Verdict {
+  const asked = outcomes.filter(({ questions }) => questions.length > 0);
+  const isSure = ({ verdict, questions }: FlowOutcome): boolean =>
+    verdict !== "unknown" &&
+    !questions.some(isOpen) &&
+    (verdict === "delivered") === (asked[0]?.verdict === "delivered");
+  const isMoot = asked.every(isSure);
+  return ({ verdict, questions }) => (isMoot || questions.length === 0 ? verdict : "unknown");
 }
 
-/** Where the request of a flow may end, whatever the kernel chooses: the last host that it reached, `self` for the sender. */
+function describeEnds(
+  { to, port, pod }: FlowKey,
+  outcomes: readonly { readonly outcome: FlowOutcome }[],
+): Pick<FlowResult, "port" | "pod" | "endpoints"> {
+  const endpoints = outcomes.flatMap(({ outcome: { accepted } }) => {
+    const number = port && accepted?.header?.destinationPort;
+    if (accepted === null || (accepted.destination === to && number === port?.number)) return [];
+    return [`${formatIPv4(accepted.destination)}${number === undefined ? "" : `:${number}`}`];
+  });
+  return {
+    ...(port === undefined ? {} : { port }),
+    ...(pod === undefined ? {} : { pod: formatIPv4(pod) }),
+    ...(endpoints.length === 0 ? {} : { endpoints: [...new Set(endpoints)] }),
+  };
+}
+
+function reasonsOf({ questions, hops }: Run): readonly string[] {
+  const last = hops?.find(({ rule }) => rule === "not modelled");
+  return [
+    ...questions.map(({ state, reason }) => `${state.host.id}: ${reason}`),
+    ...(last === undefined ? [] : [`${last.host}: ${last.why}`]),
+  ];
+}
+
+/** Where the request of a flow may end, whatever the kernel chooses: the last host that it reached, `self` for the sender and where a rule drops it. */
 export function judgeExits(world: World, key: FlowKey): readonly (HostId | "self")[] {
   const exits = new Set<HostId | "self">();
   const chooser = buildChooser();
   do {
-    const last = walkFlow(startRun(world, chooser, false), key).path.at(-1);
+    const { path, isFiltered, questions } = walkFlow(startRun(world, chooser, false), key);
+    if (isFiltered && questions.some(({ answer }) => answer)) continue;
+    const last = isFiltered ? undefined : path.at(-1);
     const host = last === undefined || last === key.host ? undefined : world.hosts[last]?.id;
     exits.add(host ?? "self");
   } while (chooser.advance());
   return [...exits];
+}
+
+/** Whether a rule may drop the request although all that is not known lets it pass. */
+export function isFilteredOut(world: World, key: FlowKey): boolean {
+  if (!world.hasRules) return false;
+  const chooser = buildChooser();
+  do {
+    const { isFiltered, questions } = walkFlow(startRun(world, chooser, false), key);
+    if (isFiltered && !questions.some(({ answer }) => answer)) return true;
+  } while (chooser.advance());
+  return false;
 }
 
 /** The distinct verdicts, the worst last. */

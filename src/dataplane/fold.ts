@@ -1,5 +1,5 @@
 import type { IPv4 } from "#ip/index.js";
-import type { HostId } from "#model/index.js";
+import type { HostId, ServicePort } from "#model/index.js";
 import type { FleetClasses } from "./classes.js";
 import type { FlowKey } from "./flow.js";
 import { addressName } from "./names.js";
@@ -11,6 +11,8 @@ export interface Flow {
   readonly to: IPv4;
   /** Packets as large as both ends send them; missing: small ones. */
   readonly size?: "full";
+  /** A connection to this port; missing: an echo. */
+  readonly port?: ServicePort;
 }
 
 /** One flow that stands for all that differ from it by an exchange of interchangeable hosts. */

@@ -1,4 +1,14 @@
-import type { Address, Host, Link, LinkType, Neighbour, Operation, Rule } from "#model/index.js";
+import type {
+  Address,
+  Firewall,
+  Host,
+  Link,
+  LinkType,
+  Neighbour,
+  Operation,
+  Rule,
+  WireguardLink,
+} from "#model/index.js";
 import { type FactsContext, FactWords, type Mention, word } from "./fact-words.js";
 import { narrowestAround } from "./fixed-networks.js";
 import { eachClaim } from "./homes.js";
@@ -109,7 +119,20 @@ class HostLists {
   }
 
   read(host: Host): string {
-    const { id: _, links, addresses, routes, rules, neighbours, fdb, sysctls, unmodelled, ...rest } = host;
+    const {
+      id: _,
+      links,
+      addresses,
+      routes,
+      rules,
+      neighbours,
+      fdb,
+      sysctls,
+      unmodelled,
+      firewall,
+      wireguard,
+      ...rest
+    } = host;
     const words = this.#words;
     const { numberOf } = words.context;
     return [
@@ -121,6 +144,8 @@ class HostLists {
       this.#once(fdb, (list) => this.#take(list, this.#readers.fdb(words, fdb))),
       this.#once(sysctls, () => numberOf(`sysctls ${[...sysctls].join()}`)),
       this.#once(unmodelled, () => JSON.stringify(unmodelled.map(({ code }) => code))),
+      firewall && this.#once(firewall, () => firewallText(words, firewall)),
+      wireguard && this.#once(wireguard, () => wireguardText(words, wireguard)),
       restText(words, rest),
     ].join();
   }
@@ -155,7 +180,17 @@ function restText(
 
 type HostListsOf = Pick<
   Host,
-  "id" | "links" | "addresses" | "routes" | "rules" | "neighbours" | "fdb" | "sysctls" | "unmodelled"
+  | "id"
+  | "links"
+  | "addresses"
+  | "routes"
+  | "rules"
+  | "neighbours"
+  | "fdb"
+  | "sysctls"
+  | "unmodelled"
+  | "firewall"
+  | "wireguard"
 >;
 
 function linkText(words: FactWords, { type, mac, source: _, ...rest }: Link): string {
@@ -204,4 +239,20 @@ function buildAddressesWriter(): (words: FactWords, addresses: readonly Address[
 function ruleText(words: FactWords, { from, to, ...rest }: Rule): string {
   const ends = [from, to].map((end) => (end === null ? "-" : words.ordered(networkName(end))));
   return `${ends.join(" ")} ${JSON.stringify(rest)}`;
+}
+
+function firewallText(words: FactWords, firewall: Firewall): string {
+  const { shape = "", names = [] } = words.context.rules.get(firewall) ?? {};
+  return `${words.context.numberOf(shape)} ${names.map((name) => words.ordered(name)).join(" ")}`;
+}
+
+/** Its key makes such a host one of a kind; whom it names is so too. */
+function wireguardText(words: FactWords, links: readonly WireguardLink[]): string {
+  const names = links
+    .flatMap(({ peers }) => peers)
+    .flatMap(({ endpoint, allowed }) => [
+      ...allowed.map(networkName),
+      ...(endpoint === null || endpoint === "ipv6" ? [] : [endpoint.address]),
+    ]);
+  return `${JSON.stringify(links)} ${names.map((name) => words.ordered(name)).join(" ")}`;
 }

@@ -1,11 +1,11 @@
 import { type IPv4, isMulticastIPv4, isZeroIPv4 } from "#ip/index.js";
 import type { Route } from "#model/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
-import { type Lookup, lookupRoute } from "./route-lookup.js";
+import { type Lookup, type LookupKey, lookupRoute, preferLink } from "./route-lookup.js";
 import { isDirect } from "./source-address.js";
 
 /** A packet, or an ARP request seen as one: from the asking address to the address asked for. */
-export interface Arrival {
+export interface Arrival extends Pick<LookupKey, "mark" | "pick"> {
   readonly incoming: CompiledLink;
   readonly source: IPv4;
   readonly destination: IPv4;
@@ -28,12 +28,14 @@ export type InputRoute =
 export function routeInput(host: CompiledHost, arrival: Arrival): InputRoute {
   const martian = checkMartian(arrival);
   if (martian !== null) return martian;
-  const { source, destination, incoming } = arrival;
+  const { source, destination, incoming, mark = 0, pick } = arrival;
   const found = lookupRoute(host, {
     source,
     destination,
     incoming,
     outgoing: null,
+    mark,
+    pick,
   });
   if (found.kind === "unknown") return found;
   if (found.kind !== "found") return dropUnrouted(found, incoming);
@@ -119,12 +121,16 @@ function validateSource(host: CompiledHost, arrival: Arrival, out: CompiledLink 
 /** net/ipv4/fib_frontend.c, __fib_validate_source. */
 function validateByRoute(host: CompiledHost, arrival: Arrival, out: CompiledLink | null): Validation {
   const { incoming, source, destination } = arrival;
-  const back = lookupRoute(host, {
+  const mark = incoming.validatesByMark ? (arrival.mark ?? 0) : 0;
+  const key = {
     source: destination,
     destination: source,
     incoming: out,
     outgoing: null,
-  });
+    mark,
+    pick: preferLink(incoming),
+  };
+  const back = lookupRoute(host, key);
   if (back.kind === "unknown") return back;
   if (back.kind !== "found") return lastResort(incoming, "no route leads back to the source");
   if (back.route.type !== "unicast" && !(back.route.type === "local" && incoming.acceptsLocal))
@@ -137,12 +143,7 @@ function validateByRoute(host: CompiledHost, arrival: Arrival, out: CompiledLink
       `the route back to the source leaves by \`${back.route.link}\`, not \`${incoming.name}\``,
     );
   }
-  const byLink = lookupRoute(host, {
-    source: destination,
-    destination: source,
-    incoming: out,
-    outgoing: incoming,
-  });
+  const byLink = lookupRoute(host, { ...key, outgoing: incoming });
   if (byLink.kind === "unknown") return byLink;
   return {
     kind: "valid",

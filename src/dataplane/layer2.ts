@@ -3,8 +3,7 @@ import type { LinkName, LinkType, Segment } from "#model/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { DomainGraph, type HostStates, TUNNEL_BYTES } from "./domain-graph.js";
 import type { Leg } from "./leg.js";
-import type { Place } from "./packet.js";
-import { buildPortPaths } from "./port-paths.js";
+import { buildPortPaths, type PortOnWay } from "./port-paths.js";
 import { buildWiring, type Wiring } from "./wiring.js";
 
 /** Everything that hears a broadcast of one of its legs. */
@@ -19,7 +18,7 @@ export interface Domain {
   /** The way of frames from bridge to bridge; null where every frame finds the owner of its MAC by itself. */
   readonly wiring: Wiring | null;
   /** The ports of bridges and bonds that a frame goes through from leg to leg. */
-  readonly portsBetween: (from: Leg, to: Leg) => readonly Place[];
+  readonly portsBetween: (from: Leg, to: Leg) => readonly PortOnWay[];
 }
 
 /** Legs by what they have; a key without any has none. */

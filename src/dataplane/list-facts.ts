@@ -49,10 +49,11 @@ export function buildRouteReader(): ListReader<Route> {
       protocol: "rest",
       source: "origin",
     },
-    names: ({ destination, gateway, preferredSource }) => [
+    names: ({ destination, gateway, preferredSource, nextHops }) => [
       networkName(destination),
       gateway,
       preferredSource,
+      ...(nextHops?.map((hop) => hop.gateway) ?? []),
     ],
     compare: compareRoutes,
     areOneSlot: (a, b) =>

@@ -1,7 +1,8 @@
 import { formatIPv4 } from "#ip/index.js";
 import type { LinkName } from "#model/index.js";
 import type { CompiledHost } from "./compiled-host.js";
-import { ECHO_BYTES, VXLAN_BYTES } from "./domain-graph.js";
+import { ECHO_BYTES } from "./domain-graph.js";
+import { errorAbout } from "./header.js";
 import type { Domain } from "./layer2.js";
 import type { Leg } from "./leg.js";
 import type { Packet, Place, Sending, Way } from "./packet.js";
@@ -28,6 +29,7 @@ export function fitLink(run: Run, { host, link }: Egress): boolean {
   const why = `${run.packetBytes} bytes go in fragments of ${bytes}: the MTU is ${mtu}`;
   note(run, host, { link: link.name, decision: "send", rule: "fragments", why });
   run.packetBytes = bytes;
+  run.isCut = true;
   return true;
 }
 
@@ -79,7 +81,13 @@ export function sayTooLong(
   { host, link }: Egress,
   { packet, walk }: { readonly packet: Packet; readonly walk: Walk },
 ): "lost" | "unknown" {
-  const sending = { host, source: null, destination: packet.source, isError: true };
+  const sending = {
+    host,
+    source: null,
+    destination: packet.source,
+    isError: true,
+    header: errorAbout("too-long", packet),
+  };
   const way = aside(run, () => walk(run, sending));
   if (way.end === "unknown") return "unknown";
   const isHeard = way.end === "accepted" && way.at?.host === run.measured?.sender;
@@ -100,7 +108,7 @@ export function noteTunnelMtu(
   host: number,
   { outerBytes, mtu }: { readonly outerBytes: number; readonly mtu: number },
 ): void {
-  if (run.measured?.sender === host && outerBytes > mtu) learnPathMtu(run, mtu - VXLAN_BYTES);
+  if (run.measured?.sender === host && outerBytes > mtu) learnPathMtu(run, mtu - (run.tunnels.at(-1) ?? 0));
 }
 
 function learnPathMtu(run: Run, mtu: number): void {
@@ -113,13 +121,15 @@ const ERROR_HEADER_BYTES = 28;
 
 /** Walks an ICMP error about the packet in hand, which quotes its beginning: no part of the explanation. */
 export function aside<T>(run: Run, walk: () => T): T {
-  const { hops, packetBytes, mayFragment, carrying } = run;
+  const { hops, packetBytes, mayFragment, carrying, isCut } = run;
   run.hops = null;
+  run.isCut = false;
   run.carrying = "error";
   if (run.measured !== null) run.packetBytes = Math.min(packetBytes + ERROR_HEADER_BYTES, ERROR_BYTES);
   run.mayFragment = true;
   const result = walk();
   run.hops = hops;
+  run.isCut = isCut;
   run.packetBytes = packetBytes;
   run.mayFragment = mayFragment;
   run.carrying = carrying;
@@ -129,6 +139,7 @@ export function aside<T>(run: Run, walk: () => T): T {
 /** Sets out with the request of a flow, or with its reply, which may always be cut; net/ipv4/icmp.c, icmp_sk_init. */
 export function beginPacket(run: Run, kind: "request" | "reply"): void {
   run.carrying = kind;
+  run.isCut = false;
   run.packetBytes = run.measured?.bytes ?? ECHO_BYTES;
   run.mayFragment = kind === "reply" || run.measured?.mayFragment !== false;
 }

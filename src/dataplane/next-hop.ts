@@ -1,6 +1,6 @@
 import { formatIPv4, type IPv4 } from "#ip/index.js";
 import type { Route } from "#model/index.js";
-import { note, type Run, recallNextHop, stateOf } from "./run.js";
+import { chooseOnce, note, type Run, recallNextHop, stateOf } from "./run.js";
 import { nextHopGateway, nextHopOf } from "./source-address.js";
 
 /**
@@ -20,4 +20,13 @@ export function chooseNextHop(run: Run, host: number, route: Route, destination:
     why: `\`${old.of}\` once sent a redirect: \`${formatIPv4(destination)}\` is still sent to \`${formatIPv4(old.entry.nextHop)}\``,
   });
   return old.entry.nextHop;
+}
+
+/** A hash with a seed of the host's own chooses among several next hops: any may be it, and for one pair of addresses it is the same. */
+export function choosePath(
+  run: Run,
+  { host, source, destination }: { readonly host: number; readonly source: IPv4; readonly destination: IPv4 },
+  paths: readonly Route[],
+): Route | undefined {
+  return paths[chooseOnce(run, `${host} ${source} ${destination} of ${paths.length}`, paths.length)];
 }

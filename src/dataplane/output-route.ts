@@ -1,7 +1,7 @@
 import { type IPv4, ipv4, isMulticastIPv4 } from "#ip/index.js";
 import type { Route } from "#model/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
-import { lookupRoute } from "./route-lookup.js";
+import { type LookupKey, lookupRoute } from "./route-lookup.js";
 import { sourceFor } from "./source-address.js";
 
 export type OutputRoute =
@@ -22,12 +22,18 @@ export type OutputRoute =
   | { readonly kind: "drop"; readonly rule: string; readonly why: string }
   | { readonly kind: "unknown"; readonly why: string };
 
+/** What decides beside the addresses. */
+interface Choices extends Pick<LookupKey, "mark" | "pick"> {
+  /** Among default routes of one metric. */
+  readonly select?: (rivals: readonly Route[]) => Route | null;
+}
+
 /** Where a packet of the host itself goes; net/ipv4/route.c, ip_route_output_key_hash_rcu. `source` null: the kernel chooses. */
 export function routeOutput(
   host: CompiledHost,
   source: IPv4 | null,
   destination: IPv4,
-  select: (rivals: readonly Route[]) => Route | null = () => null,
+  { select, pick, mark = 0 }: Choices = {},
 ): OutputRoute {
   if (source !== null && !host.ownAddresses.has(source)) {
     return {
@@ -48,6 +54,8 @@ export function routeOutput(
     destination,
     incoming: null,
     outgoing: null,
+    mark,
+    pick,
   });
   if (found.kind === "unknown") return found;
   if (found.kind === "refused") {
@@ -63,7 +71,7 @@ export function routeOutput(
       rule: "no route",
       why: "no route leads to the destination",
     };
-  const route = select(found.rivals) ?? found.route;
+  const route = select?.(found.rivals) ?? found.route;
   return follow(host, route, source, destination);
 }
 
@@ -89,6 +97,13 @@ function follow(host: CompiledHost, route: Route, source: IPv4 | null, destinati
     return {
       kind: "unknown",
       why: `a route of type ${route.type} is not modelled`,
+    };
+  }
+  if (source !== null && source >>> 24 === 127 && !out.routesLocalnet) {
+    return {
+      kind: "drop",
+      rule: "martian loopback",
+      why: "a loopback address may not leave by a link without `route_localnet`",
     };
   }
   return {

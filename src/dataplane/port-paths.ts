@@ -3,11 +3,19 @@ import type { Edge } from "./domain-graph.js";
 import type { Leg } from "./leg.js";
 import type { Place } from "./packet.js";
 
-/** Between two neighbouring places, the bridge or bond port that joins them. */
+/** A port as a frame goes through it. */
+export interface PortOnWay extends Place {
+  /** The frame enters the bridge or bond here. */
+  readonly isIncoming: boolean;
+  /** Outside the port it is in a VLAN. */
+  readonly isTagged: boolean;
+}
+
+/** Between two neighbouring places, the bridge or bond port that joins them, as seen from the parent. */
 interface Branch {
   readonly parent: string | null;
   readonly depth: number;
-  readonly port: Place | null;
+  readonly port: PortOnWay | null;
 }
 
 /**
@@ -17,7 +25,7 @@ interface Branch {
 export function buildPortPaths(
   plugs: ReadonlyMap<Leg, string>,
   edgesOf: (place: string) => readonly Edge[],
-): (from: Leg, to: Leg) => readonly Place[] {
+): (from: Leg, to: Leg) => readonly PortOnWay[] {
   let tree: ReadonlyMap<string, Branch> | null = null;
   return (from, to) => {
     const [start, end] = [plugs.get(from), plugs.get(to)];
@@ -32,27 +40,33 @@ function growTree(root: string, edgesOf: (place: string) => readonly Edge[]): Re
   for (const [place, { depth }] of tree) {
     for (const { to, port } of edgesOf(place)) {
       if (tree.has(to)) continue;
-      const inner = port === null ? to : place;
+      const [inner, outer] = port === null ? [to, place] : [place, to];
       const name = port ?? edgesOf(to).find((edge) => edge.to === place)?.port ?? null;
-      tree.set(to, { parent: place, depth: depth + 1, port: portOf(inner, name) });
+      tree.set(to, { parent: place, depth: depth + 1, port: portOf({ inner, outer }, name, port === null) });
     }
   }
   return tree;
 }
 
-/** The place of a bridge or bond has its host's index as its second word. */
-function portOf(place: string, link: LinkName | null): Place | null {
-  return link === null ? null : { host: Number(place.split(" ")[1]), link };
+/** The place of a bridge or bond has its host's index as its second word; every place has its VLAN as its last. */
+function portOf(
+  { inner, outer }: Readonly<Record<"inner" | "outer", string>>,
+  link: LinkName | null,
+  isIncoming: boolean,
+): PortOnWay | null {
+  return link === null
+    ? null
+    : { host: Number(inner.split(" ")[1]), link, isIncoming, isTagged: !outer.endsWith(" 0") };
 }
 
-function climb(tree: ReadonlyMap<string, Branch>, start: string, end: string): readonly Place[] {
-  const [up, down]: [Place[], Place[]] = [[], []];
+function climb(tree: ReadonlyMap<string, Branch>, start: string, end: string): readonly PortOnWay[] {
+  const [up, down]: [PortOnWay[], PortOnWay[]] = [[], []];
   let [a, b] = [start, end];
   while (a !== b) {
     const [left, right] = [tree.get(a), tree.get(b)];
     if (left === undefined || right === undefined) return [];
     if (left.depth >= right.depth) {
-      if (left.port !== null) up.push(left.port);
+      if (left.port !== null) up.push({ ...left.port, isIncoming: !left.port.isIncoming });
       a = left.parent ?? b;
     } else {
       if (right.port !== null) down.push(right.port);

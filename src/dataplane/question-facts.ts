@@ -1,7 +1,7 @@
 import { formatIPv4, type IPv4 } from "#ip/index.js";
 import type { Question } from "./asked.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
-import { isBroadcastAddress, isLocalAddress, lookupRoute } from "./route-lookup.js";
+import { isBroadcastAddress, isLocalAddress, lookupRoute, preferLink } from "./route-lookup.js";
 import { selectAddress, sourceFor } from "./source-address.js";
 
 const known = new WeakMap<CompiledHost, Map<string, string>>();
@@ -13,7 +13,7 @@ const known = new WeakMap<CompiledHost, Map<string, string>>();
 export function describeQuestion(question: Question): string {
   const { host, state, hook, carrying, source, destination, incoming, outgoing, nextHop, ports } = question;
   const links = [incoming?.name ?? "-", outgoing?.name ?? "-", ...ports];
-  const packet = `${host} ${hook} ${carrying} ${source} ${destination} ${links.join(" ")}`;
+  const packet = `${host} ${hook} ${carrying} ${source} ${destination} ${links.join(" ")} ${question.seen ?? ""}`;
   const texts = known.get(state) ?? new Map<string, string>();
   known.set(state, texts);
   const key = `${packet} ${nextHop}`;
@@ -50,12 +50,19 @@ function factsOf(state: CompiledHost, { address, other, incoming, outgoing }: As
 }
 
 function routeFacts(state: CompiledHost, source: IPv4, destination: IPv4): string {
-  const found = lookupRoute(state, { source, destination, incoming: null, outgoing: null });
+  const found = lookupRoute(state, {
+    source,
+    destination,
+    incoming: null,
+    outgoing: null,
+    pick: preferLink(null),
+  });
   if (found.kind !== "found") return found.kind;
+  const others = found.route.nextHops?.map((hop) => hop.link) ?? [];
   const { type, link, preferredSource } = found.route;
   const out = link === null ? undefined : state.linkByName.get(link);
   const own = out === undefined ? preferredSource : sourceFor(state, found.route, out);
-  return `${type} ${link} ${own === null ? "-" : formatIPv4(own)}`;
+  return `${type} ${[link, ...others]} ${own === null ? "-" : formatIPv4(own)}`;
 }
 
 /** Whether a mark that filters may set would send the packet another way than it is followed: a rule of the host asks for it. */
@@ -63,7 +70,14 @@ export function dependsOnMark({ state, hook, source, destination, incoming }: Qu
   if (hook === "own" || hook === "bridge") return false;
   const marks = new Set(state.rules.flatMap(({ mark }) => (mark === null ? [] : [mark.value])));
   const routeBy = (mark: number): string => {
-    const found = lookupRoute(state, { source, destination, incoming, outgoing: null, mark });
+    const found = lookupRoute(state, {
+      source,
+      destination,
+      incoming,
+      outgoing: null,
+      mark,
+      pick: preferLink(null),
+    });
     if (found.kind !== "found") return found.kind;
     const { type, link, gateway } = found.route;
     return `${type} ${link} ${gateway}`;

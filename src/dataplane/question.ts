@@ -1,8 +1,8 @@
 import type { IPv4 } from "#ip/index.js";
 import type { Question } from "./asked.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
-import type { Domain } from "./layer2.js";
 import type { Packet, Place } from "./packet.js";
+import type { PortOnWay } from "./port-paths.js";
 import { ownLeg } from "./resolve.js";
 import { domainOf, note, type Run, stateOf } from "./run.js";
 import { selectAddress } from "./source-address.js";
@@ -21,9 +21,18 @@ export function ask(run: Run, host: number, asked: Asked): IPv4 {
   const nowhere = { incoming: null, outgoing: null, nextHop: null, ports: [] };
   const offered = offerMasquerade(run, state, asked);
   const isTranslated = offered !== null && run.chooser.choose(2) === 1;
-  run.questions.push({ ...nowhere, ...asked, host, state, carrying: run.carrying, offered, isTranslated });
+  run.questions.push({
+    ...nowhere,
+    ...asked,
+    host,
+    state,
+    carrying: run.carrying,
+    offered,
+    isTranslated,
+    reason: filter.issue.message,
+  });
   const link = asked.outgoing ?? asked.incoming;
-  const why = "its rules are not judged: taken to let the packet pass as it is";
+  const why = `${filter.issue.message} The packet is taken to pass as it is`;
   note(run, host, { link: link?.name ?? null, decision: "unknown", rule: "packet filter", why });
   if (!isTranslated) return asked.source;
   run.translations.push({
@@ -65,17 +74,32 @@ interface Crossing {
 /** The same of bridges that a frame went through, where filters see what only passes them. */
 export function askBridges(run: Run, { from, to, packet }: Crossing): void {
   if (!run.world.hasFilteredBridges) return;
-  const domain = domainOf(run, from.host, from.link.name);
-  const ports = domain === null ? [] : portsOnWay(domain, from, to);
+  const ports = portsOnWay(run, from, to);
   for (const host of new Set(ports.map((port) => port.host))) {
-    if (stateOf(run, host).host.filter?.seesBridged !== true) continue;
-    const own = ports.filter((port) => port.host === host).map(({ link }) => link);
-    const { source, destination } = packet;
-    ask(run, host, { hook: "bridge", source, destination, ports: own });
+    askOfBridge(
+      run,
+      host,
+      packet,
+      ports.filter((port) => port.host === host).map(({ link }) => link),
+    );
   }
 }
 
-function portsOnWay(domain: Domain, { host, link }: Crossing["from"], to: Place): readonly Place[] {
+/** The same of one host's bridges. */
+export function askOfBridge(
+  run: Run,
+  host: number,
+  { source, destination }: Packet,
+  ports: Question["ports"],
+): void {
+  if (stateOf(run, host).host.filter?.seesBridged === true)
+    ask(run, host, { hook: "bridge", source, destination, ports });
+}
+
+/** The ports of bridges and bonds between two links of one domain. */
+export function portsOnWay(run: Run, { host, link }: Crossing["from"], to: Place): readonly PortOnWay[] {
+  const domain = domainOf(run, host, link.name);
+  if (domain === null) return [];
   const start = ownLeg(domain, host, link);
   const end = domain.byHost.get(to.host)?.find((leg) => leg.link === to.link);
   return start === null || end === undefined ? [] : domain.portsBetween(start, end);

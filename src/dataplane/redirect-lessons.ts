@@ -1,4 +1,5 @@
 import { type IPv4, ipv4 } from "#ip/index.js";
+import type { Route } from "#model/index.js";
 import type { Claim } from "./claims.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { routeInput } from "./input-route.js";
@@ -81,12 +82,11 @@ function taughtBy(known: Known, asked: AskedNextHop, by: IPv4): readonly Lesson[
 }
 
 function sendsBy(state: CompiledHost, { link, gateway, destination }: AskedNextHop): boolean {
-  const route = routeOutput(
-    state,
-    null,
-    destination,
-    (rivals) => rivals.find((rival) => rival.gateway === gateway && rival.link === link) ?? null,
-  );
+  const isThere = (route: Route): boolean => route.gateway === gateway && route.link === link;
+  const route = routeOutput(state, null, destination, {
+    select: (rivals) => rivals.find(isThere) ?? null,
+    pick: (paths) => paths.find(isThere),
+  });
   return route.kind === "out" && route.out.name === link && nextHopGateway(state, route.route) === gateway;
 }
 

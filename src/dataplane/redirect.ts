@@ -1,26 +1,14 @@
 import type { IPv4 } from "#ip/index.js";
-import type { LinkName } from "#model/index.js";
+import { errorAbout } from "./header.js";
 import { routeOutput } from "./output-route.js";
+import type { Sending, Way } from "./packet.js";
 import { acceptsRedirect } from "./redirect-rules.js";
 import { resolveNeighbour } from "./resolve.js";
 import { type Run, stateOf } from "./run.js";
 import { nextHopGateway } from "./source-address.js";
 
 /** How the redirect travels; the walk gives itself. */
-type Walk = (
-  run: Run,
-  sending: {
-    readonly host: number;
-    readonly source: null;
-    readonly destination: IPv4;
-    readonly isError: true;
-  },
-) => {
-  readonly end: string;
-  readonly at: { readonly host: number; readonly link: LinkName } | null;
-  readonly source: IPv4;
-  readonly isLocal: boolean;
-};
+type Walk = (run: Run, sending: Sending) => Way;
 
 interface Redirection {
   readonly host: number;
@@ -38,8 +26,9 @@ export function redirect(run: Run, { host, packet, gateway }: Redirection, walk:
     source: null,
     destination: packet.source,
     isError: true,
+    header: errorAbout("redirect", packet),
   });
-  if (way.end !== "accepted" || way.at === null || way.isLocal) return;
+  if (way.end !== "accepted" || way.at === null || way.isLocal || way.pod !== undefined) return;
   const state = stateOf(run, way.at.host);
   const incoming = state.linkByName.get(way.at.link);
   const route = routeOutput(state, packet.source, packet.destination);

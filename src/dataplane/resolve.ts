@@ -4,6 +4,7 @@ import type { CompiledLink } from "./compiled-host.js";
 import { sendBroadcast, sendUnicast } from "./frame.js";
 import type { Domain } from "./layer2.js";
 import type { Leg } from "./leg.js";
+import type { Held } from "./netfilter/held.js";
 import {
   cachedMac,
   domainOf,
@@ -22,6 +23,8 @@ export interface Egress {
   readonly link: CompiledLink;
   readonly nextHop: IPv4;
   readonly packetSource: IPv4;
+  /** As the host has it in hand, where that has rules. */
+  readonly held?: Held | null;
 }
 
 export type Resolution =

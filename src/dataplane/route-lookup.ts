@@ -1,5 +1,5 @@
 import { contains, formatPrefix, type IPv4 } from "#ip/index.js";
-import { LOCAL_TABLE, type Route, type RouteType, type Rule } from "#model/index.js";
+import { LOCAL_TABLE, type Route, type Rule } from "#model/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 
 /** What a look-up is asked for; `source` is 0.0.0.0 where a new packet has none yet. */
@@ -12,6 +12,16 @@ export interface LookupKey {
   readonly outgoing: CompiledLink | null;
   /** The mark of the packet; missing: none was set. */
   readonly mark?: number;
+  /** Chooses among the next hops of a route that has several, each as a route of its own; missing: such a route is `unknown`. */
+  readonly pick?: PickPath | undefined;
+}
+
+/** One of these routes. */
+export type PickPath = (paths: readonly Route[]) => Route | undefined;
+
+/** Tests of the way back are content with any next hop on the link; net/ipv4/fib_frontend.c, fib_info_nh_uses_dev. */
+export function preferLink(link: CompiledLink | null): PickPath {
+  return (paths) => paths.find((path) => path.link === link?.name) ?? paths[0];
 }
 
 export type Lookup =
@@ -43,22 +53,23 @@ export function lookupRoute(host: CompiledHost, key: LookupKey): Lookup {
 
 /** The type that the local table alone gives an address; net/ipv4/fib_frontend.c, inet_addr_type_dev_table. */
 export function isLocalAddress(host: CompiledHost, address: IPv4): boolean {
-  return typeInLocalTable(host, address) === "local";
+  return routeInLocalTable(host, address)?.type === "local";
 }
 
 /** As `isLocalAddress`, for a broadcast address of some link. */
 export function isBroadcastAddress(host: CompiledHost, address: IPv4): boolean {
-  return typeInLocalTable(host, address) === "broadcast";
+  return routeInLocalTable(host, address)?.type === "broadcast";
 }
 
-function typeInLocalTable(host: CompiledHost, address: IPv4): RouteType | null {
+/** What the local table alone has for an address. */
+export function routeInLocalTable(host: CompiledHost, address: IPv4): Route | null {
   const found = lookupTable(host, LOCAL_TABLE, {
     source: address,
     destination: address,
     incoming: null,
     outgoing: null,
   });
-  return found?.kind === "found" ? found.route.type : null;
+  return found?.kind === "found" ? found.route : null;
 }
 
 function matchesRule(rule: Rule, key: LookupKey): boolean {
@@ -112,7 +123,8 @@ function lookupTable(host: CompiledHost, table: number, key: LookupKey): Lookup 
   let result: Lookup | null = null;
   host.tables.get(table)?.search(key.destination, (routes) => {
     for (const route of routes) {
-      const match = matchRoute(route, routes, key.outgoing);
+      const match =
+        route.nextHops === undefined ? matchRoute(route, routes, key.outgoing) : matchPaths(host, route, key);
       if (match === "next") continue;
       result = match === "throw" ? null : match;
       return true;
@@ -135,11 +147,23 @@ function matchRoute(
     case "throw":
       return "throw";
     default:
-      if (route.nextHops !== undefined) return { kind: "unknown", why: severalHops(route) };
       return outgoing !== null && route.link !== outgoing.name
         ? "next"
         : { kind: "found", route, rivals: rivalsOf(route, siblings) };
   }
+}
+
+/** A next hop on a link that is down is dead; net/ipv4/fib_semantics.c, fib_rebalance. */
+function matchPaths(host: CompiledHost, route: Route, { outgoing, pick }: LookupKey): Lookup | "next" {
+  if (pick === undefined) return { kind: "unknown", why: severalHops(route) };
+  const alive = (route.nextHops ?? []).filter(
+    ({ link }) =>
+      link !== null &&
+      host.linkByName.get(link)?.link.isUp === true &&
+      (outgoing === null || link === outgoing.name),
+  );
+  const path = pick(alive.map((hop) => ({ ...route, ...hop })));
+  return path === undefined ? "next" : { kind: "found", route: path, rivals: [] };
 }
 
 function severalHops({ destination }: Route): string {

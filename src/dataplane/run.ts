@@ -1,22 +1,18 @@
 import type { IPv4, Mac } from "#ip/index.js";
-import type { HostId, LinkName, Recollection } from "#model/index.js";
+import type { LinkName, Recollection, WireguardPeer } from "#model/index.js";
 import type { Carrying, Question, Translation } from "./asked.js";
 import type { Chooser } from "./chooser.js";
 import { type CompiledHost, type CompiledLink, neighbourKey } from "./compiled-host.js";
 import { ECHO_BYTES } from "./domain-graph.js";
+import type { Hop } from "./hop.js";
 import type { Domain, Layer2 } from "./layer2.js";
 import type { Leg } from "./leg.js";
+import type { Connection } from "./netfilter/held.js";
+import type { Packet } from "./packet.js";
 import type { Recalled } from "./recollection.js";
 import type { World } from "./world.js";
 
-/** One step of an explanation: what a host did and by which rule of the kernel. */
-export interface Hop {
-  readonly host: HostId;
-  readonly link: LinkName | null;
-  readonly decision: "send" | "resolve" | "receive" | "forward" | "accept" | "drop" | "unknown";
-  readonly rule: string;
-  readonly why: string;
-}
+export type { Hop };
 
 /** One walk in the making: the stages met so far, what hosts have learnt within the flow, and the explanation. */
 export interface Run {
@@ -59,6 +55,20 @@ export interface Run {
   /** Follows what such filters may do to the source of a request, as a choice; else they are taken to let packets pass as they are. */
   followsFilters: boolean;
   readonly translations: Translation[];
+  /** Some host on the way has rules. */
+  hasMetRules: boolean;
+  /** One of them dropped a packet of the flow. */
+  isDroppedByRule: boolean;
+  /** What conntrack has learnt of the flow, on all hosts. */
+  readonly connections: Connection[];
+  /** The packet in hand is in fragments. */
+  isCut: boolean;
+  /** What each tunnel that the packet is in has added to it, in bytes. */
+  readonly tunnels: number[];
+  /** WireGuard answers to where it heard a peer from. */
+  readonly heardPeers: { readonly host: number; readonly peer: WireguardPeer; readonly outer: Packet }[];
+  /** Choices that hold for all packets of the flow. */
+  chosen: Map<string, number> | null;
   /** null where no explanation is wanted. */
   hops: Hop[] | null;
   readonly findings: Set<string>;
@@ -112,6 +122,13 @@ export function startRun(world: World, chooser: Chooser, isTraced: boolean): Run
     questions: [],
     followsFilters: false,
     translations: [],
+    hasMetRules: false,
+    isDroppedByRule: false,
+    connections: [],
+    isCut: false,
+    tunnels: [],
+    heardPeers: [],
+    chosen: null,
     hops: isTraced ? [] : null,
     findings: new Set(),
     layer2: null,
@@ -125,6 +142,14 @@ export function stateOf(run: Run, host: number): CompiledHost {
   const stages = staged?.stages ?? [];
   const chosen = stages[stageIndex(run, host, stages.length)];
   if (chosen === undefined) throw new RangeError(`host ${host} has no stage`);
+  return chosen;
+}
+
+/** Chooses among so many options, and the same whenever the flow asks by this name again. */
+export function chooseOnce(run: Run, name: string, options: number): number {
+  run.chosen ??= new Map();
+  const chosen = run.chosen.get(name) ?? run.chooser.choose(options);
+  run.chosen.set(name, chosen);
   return chosen;
 }
 

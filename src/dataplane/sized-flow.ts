@@ -1,5 +1,4 @@
-import type { IPv4 } from "#ip/index.js";
-import { type Echo, walkEcho } from "./echo.js";
+import { type Asking, type Echo, walkEcho } from "./echo.js";
 import type { Run } from "./run.js";
 
 /**
@@ -22,26 +21,22 @@ export function parseFlowSize(text: string): FlowSize | null {
 /** Path MTUs below this are taken as this, and packets may then be cut; net/ipv4/route.c, ip_rt_min_pmtu. */
 const LEAST_PATH_MTU = 552;
 
-interface Asked {
-  readonly host: number;
-  readonly to: IPv4;
+interface Asked extends Asking {
   readonly size: FlowSize;
 }
 
 /** Walks request and reply with packets of a size, and says how large they were in the end; null where they were small. */
-export function walkSized(
-  run: Run,
-  { host, to, size }: Asked,
-): { readonly echo: Echo; readonly bytes: number | null } {
+export function walkSized(run: Run, asked: Asked): { readonly echo: Echo; readonly bytes: number | null } {
+  const { host, size } = asked;
   if (size !== "full") {
     run.measured = { sender: host, bytes: size, mayFragment: false };
-    return { echo: walkEcho(run, host, to), bytes: size };
+    return { echo: walkEcho(run, asked), bytes: size };
   }
-  const small = walkEcho(run, host, to);
+  const small = walkEcho(run, asked);
   const bytes = small.verdict === "delivered" ? fullSize(small) : null;
   if (bytes === null) return { echo: small, bytes };
   if (bytes === 0) return { echo: { ...small, verdict: "unknown" }, bytes: null };
-  return walkFull(run, { host, to, bytes });
+  return walkFull(run, asked, bytes);
 }
 
 /**
@@ -54,17 +49,14 @@ function fullSize({ outs: [there, back] }: Echo): number | null {
 }
 
 /** Sends, and sends shorter ones as long as the sender learns of a smaller path MTU: one loss that every connection survives. */
-function walkFull(
-  run: Run,
-  { host, to, bytes: first }: { readonly host: number; readonly to: IPv4; readonly bytes: number },
-): { readonly echo: Echo; readonly bytes: number } {
+function walkFull(run: Run, asked: Asking, first: number): { readonly echo: Echo; readonly bytes: number } {
   let bytes = first;
   let mayFragment = false;
   for (;;) {
     if (run.hops !== null) run.hops = [];
-    run.measured = { sender: host, bytes, mayFragment };
+    run.measured = { sender: asked.host, bytes, mayFragment };
     run.pathMtu = null;
-    const echo = walkEcho(run, host, to);
+    const echo = walkEcho(run, asked);
     const learnt = run.pathMtu ?? bytes;
     if (echo.verdict === "delivered" || learnt >= bytes) return { echo, bytes };
     mayFragment = learnt < LEAST_PATH_MTU;

@@ -1,159 +1,113 @@
 import { formatIPv4, type IPv4 } from "#ip/index.js";
-import { type Carried, carry } from "./carry.js";
 import { neighbourKey } from "./compiled-host.js";
-import { selectDefault } from "./default-route.js";
-import { describeRoute } from "./describe-route.js";
+import { departPacket } from "./depart.js";
+import { type HandedOver, handOver, leavePod } from "./hand-over.js";
+import { ECHO_REQUEST } from "./header.js";
 import { aside, dropsTooLong, fitLink, noteTunnelMtu, sayTooLong } from "./mtu.js";
-import { chooseNextHop } from "./next-hop.js";
-import { routeOutput } from "./output-route.js";
-import { MAX_HOPS, type Packet, type Place, type Sending, type Way } from "./packet.js";
-import { ask, askBridges } from "./question.js";
-import { receivePacket } from "./receive.js";
+import { release } from "./netfilter/hold.js";
+import { ended, MAX_HOPS, type Packet, type Place, type Sending, type Way } from "./packet.js";
+import { podAt } from "./pods.js";
+import { undoMasquerade } from "./question.js";
+import { type Received, receivePacket } from "./receive.js";
 import { redirect } from "./redirect.js";
 import { type Egress, ownLeg } from "./resolve.js";
 import { isBroadcastAddress } from "./route-lookup.js";
 import { domainOf, note, type Run, stateOf } from "./run.js";
-
-/** What a host does with a packet of its own: it ends there, or it leaves. */
-export type Departure =
-  | { readonly kind: "ended"; readonly way: Way }
-  | {
-      readonly kind: "leaves";
-      readonly egress: Egress;
-      readonly packet: Packet;
-    };
+import type { Carried } from "./tunnel.js";
 
 /** Follows one packet from its sender to where it is accepted or ends. */
 export function walkPacket(run: Run, sending: Sending): Way {
+  if (sending.pod !== undefined) return walkFromPod(run, sending, sending.pod);
   const departure = departPacket(run, sending);
   if (departure.kind === "ended") return departure.way;
-  const { egress, packet } = departure;
-  const way = fitLink(run, egress) ? follow(run, egress, packet) : ended("lost", packet.source);
-  return { ...way, out: egress.link };
+  const { egress, packet, source } = departure;
+  if (!fitLink(run, egress)) return { ...ended("lost"), source, out: egress.link };
+  return follow(run, carryPacket(run, egress, packet), {
+    source,
+    out: egress.link,
+    path: [],
+    seen: new Set(),
+  });
 }
 
-/** The first half of a hop: route, source address and next hop of a host's own packet. */
-export function departPacket(run: Run, sending: Sending): Departure {
-  const sender = stateOf(run, sending.host);
-  if (sender.isUncertain) return { kind: "ended", way: uncertain(run, sending.host, sending.source) };
-  const route = routeOutput(sender, sending.source, sending.destination, (rivals) =>
-    selectDefault(run, sending.host, rivals),
-  );
-  switch (route.kind) {
-    case "unknown":
-      note(run, sending.host, {
-        link: null,
-        decision: "unknown",
-        rule: "not modelled",
-        why: route.why,
-      });
-      return { kind: "ended", way: ended("unknown", sending.source) };
-    case "drop":
-      note(run, sending.host, {
-        link: null,
-        decision: "drop",
-        rule: route.rule,
-        why: route.why,
-      });
-      return { kind: "ended", way: ended("lost", sending.source) };
-    case "local":
-      return { kind: "ended", way: acceptOwn(run, sending, route.source) };
-    case "broadcast":
-    case "out": {
-      note(run, sending.host, {
-        link: route.out.name,
-        decision: "send",
-        rule: describeRoute(route.route),
-        why: `\`${formatIPv4(sending.destination)}\` from \`${formatIPv4(route.source)}\``,
-      });
-      const nextHop = chooseNextHop(run, sending.host, route.route, sending.destination);
-      const source = ask(run, sending.host, {
-        hook: "out",
-        source: route.source,
-        destination: sending.destination,
-        outgoing: route.out,
-        nextHop,
-      });
-      const egress = {
-        host: sending.host,
-        link: route.out,
-        nextHop,
-        packetSource: source,
-      };
-      const packet = {
-        source,
-        destination: sending.destination,
-        isError: sending.isError ?? false,
-      };
-      return { kind: "leaves", egress, packet };
-    }
+function walkFromPod(run: Run, { host, destination, header = ECHO_REQUEST }: Sending, source: IPv4): Way {
+  const pod = podAt(run.world, stateOf(run, host), source);
+  if (pod === null) {
+    note(run, host, {
+      link: null,
+      decision: "drop",
+      rule: "a pod",
+      why: `no link of the host leads to a pod at \`${formatIPv4(source)}\``,
+    });
+    return ended("lost");
   }
+  return follow(run, leavePod(run, host, pod, { source, destination, isError: false, header }), {
+    source,
+    out: pod.link,
+    path: [],
+    seen: new Set(),
+  });
 }
 
 /** Over the segment or tunnel to the next host; `heard` where it went in a broadcast frame and its owner took it. */
-export type CarriedPacket = Carried | ({ readonly kind: "heard" } & Place);
+export type CarriedPacket = HandedOver | ({ readonly kind: "heard"; readonly packet: Packet } & Place);
 
 /** The second half of a hop. */
 export function carryPacket(run: Run, egress: Egress, packet: Packet): CarriedPacket {
   if (isBroadcastHop(run, egress)) return hearBroadcast(run, egress, packet);
-  const carried = carry(run, egress, sendUnderlay);
-  run.concurrentFrom = Number.POSITIVE_INFINITY;
-  if (carried.kind === "arrived") askBridges(run, { from: egress, to: carried, packet });
+  const carried = handOver(run, egress, packet, sendUnderlay);
+  if (carried.kind === "unknown")
+    note(run, egress.host, {
+      link: egress.link.name,
+      decision: "unknown",
+      rule: "not modelled",
+      why: carried.why,
+    });
   return carried;
 }
 
-/** A packet with the hops that it has behind it. */
-interface Travel {
-  /** As it is after the last hop. */
-  packet: Packet;
+/** How a packet set out, and the hops that it has behind it. */
+interface Travel extends Pick<Way, "source" | "out"> {
   readonly path: number[];
   readonly seen: Set<string>;
 }
 
-function follow(run: Run, first: Egress, sent: Packet): Way {
-  const travel: Travel = { packet: sent, path: [], seen: new Set() };
-  let egress = first;
-  for (;;) {
-    const { packet } = travel;
-    const next = advance(run, egress, travel);
-    if (next.kind === "end") return next.way;
-    travel.packet = next.packet;
-    if (next.isRedirecting && !packet.isError) {
-      sendRedirect(run, next.place, { packet, gateway: next.egress.nextHop });
-    }
-    egress = next.egress;
-  }
+function follow(run: Run, first: CarriedPacket, travel: Travel): Way {
+  let at: CarriedPacket | Way = first;
+  while ("kind" in at) at = advance(run, at, travel);
+  return at;
 }
 
-type Advanced =
-  | { readonly kind: "end"; readonly way: Way }
-  | {
-      readonly kind: "forward";
-      readonly place: Place;
-      readonly packet: Packet;
-      readonly egress: Egress;
-      readonly isRedirecting: boolean;
-    };
-
-/** One hop, and whether the packet has been here before with nothing learnt since. */
-function advance(run: Run, egress: Egress, { packet, path, seen }: Travel): Advanced {
-  const end = (kind: Way["end"], at: Place | null = null): Advanced => {
-    return { kind: "end", way: { end: kind, path, at, source: packet.source, isLocal: false, out: null } };
-  };
-  const carried = carryPacket(run, egress, packet);
-  if (carried.kind !== "arrived" && carried.kind !== "heard") return end(carried.kind);
-  const place = { host: carried.host, link: carried.link };
-  path.push(place.host);
-  if (carried.kind === "heard") return end("accepted", place);
-  const received = receivePacket(run, place, packet);
-  if (received.kind === "end") return end(received.end, received.end === "accepted" ? place : null);
+/** One host and the hop behind it, unless the packet ends here, or has been here before with nothing learnt since. */
+function advance(run: Run, carried: CarriedPacket, { source, out, path, seen }: Travel): CarriedPacket | Way {
+  const end = (kind: Way["end"]): Way => ({ end: kind, path, at: null, source, isLocal: false, out });
+  if (!("packet" in carried)) return end(carried.kind);
+  const [place, { packet }] = [{ host: carried.host, link: carried.link }, carried];
+  const accept = (taken: Packet, mark = 0, pod?: IPv4): Way => ({
+    end: "accepted",
+    path,
+    at: place,
+    source,
+    isLocal: false,
+    out,
+    packet: taken,
+    mark,
+    pod,
+  });
+  if (carried.kind !== "pod" || path.length === 0) path.push(place.host);
+  if (carried.kind === "pod") return accept(packet, 0, carried.pod);
+  if (carried.kind === "heard") return accept(packet);
+  const received = receivePacket(run, carried, packet);
+  if (received.kind === "end") {
+    if (received.end !== "accepted") return end(received.end);
+    return received.held === undefined
+      ? accept(undone(run, place, packet))
+      : accept(release(received.held), received.held.mark);
+  }
   const position = `${place.host} ${place.link} ${run.version}`;
   if (seen.has(position)) return end("loop");
   seen.add(position);
-  if (path.length < MAX_HOPS) {
-    if (fitLink(run, received.egress)) return { ...received, place };
-    return end(sayTooLong(run, received.egress, { packet, walk: walkPacket }));
-  }
+  if (path.length < MAX_HOPS) return forward(run, place, packet, received);
   note(run, place.host, {
     link: place.link,
     decision: "drop",
@@ -161,6 +115,30 @@ function advance(run: Run, egress: Egress, { packet, path, seen }: Travel): Adva
     why: `the packet made ${MAX_HOPS} hops`,
   });
   return end("lost");
+}
+
+/** The packet after filters that nobody knows have turned back what they did to its request. */
+function undone(run: Run, { host }: Place, packet: Packet): Packet {
+  return run.translations.length === 0
+    ? packet
+    : { ...packet, destination: undoMasquerade(run, host, packet) };
+}
+
+function forward(
+  run: Run,
+  place: Place,
+  arrived: Packet,
+  { egress, packet, isRedirecting }: Extract<Received, { readonly kind: "forward" }>,
+): CarriedPacket {
+  if (!fitLink(run, egress)) {
+    const end = sayTooLong(run, egress, { packet: arrived, walk: walkPacket });
+    return end === "lost"
+      ? { kind: end }
+      : { kind: end, why: "it is not known whether the sender hears of the MTU" };
+  }
+  if (isRedirecting && !packet.isError)
+    sendRedirect(run, place, { packet: arrived, gateway: egress.nextHop });
+  return carryPacket(run, egress, packet);
 }
 
 interface Redirecting {
@@ -196,32 +174,14 @@ function hearBroadcast(run: Run, egress: Egress, packet: Packet): CarriedPacket 
     if (domain !== null && own !== null && dropsTooLong(run, domain, { from: own, to: leg })) continue;
     const received = receivePacket(run, leg, packet);
     if (received.kind === "end" && received.end === "accepted")
-      return { kind: "heard", host: leg.host, link: leg.link };
+      return {
+        kind: "heard",
+        host: leg.host,
+        link: leg.link,
+        packet: received.held === undefined ? packet : release(received.held),
+      };
   }
   return { kind: "lost" };
-}
-
-function acceptOwn(run: Run, sending: Sending, source: IPv4): Way {
-  const loopback = stateOf(run, sending.host).links.find(({ link }) => link.type.kind === "loopback");
-  const isUp = loopback?.link.isUp === true;
-  const why = isUp
-    ? "the destination is an own address"
-    : "the destination is an own address, but the loopback link is down";
-  note(run, sending.host, {
-    link: loopback?.name ?? null,
-    decision: isUp ? "accept" : "drop",
-    rule: "table local",
-    why,
-  });
-  if (loopback === undefined || !isUp) return ended("lost", source);
-  ask(run, sending.host, {
-    hook: "own",
-    source,
-    destination: sending.destination,
-    outgoing: loopback,
-  });
-  const at = { host: sending.host, link: loopback.name };
-  return { end: "accepted", path: [sending.host], at, source, isLocal: true, out: null };
 }
 
 /** The outer packet of a tunnel is local traffic of both ends: accepted means that it came out at the other end. */
@@ -229,33 +189,19 @@ function sendUnderlay(run: Run, from: Sending): Carried {
   const { packetBytes } = run;
   const way = walkPacket(run, from);
   if (way.out !== null) noteTunnelMtu(run, from.host, { outerBytes: packetBytes, mtu: way.out.link.mtu });
-  if (way.end === "accepted" && way.at !== null && !way.isLocal) return { kind: "arrived", ...way.at };
+  if (
+    way.end === "accepted" &&
+    way.at !== null &&
+    way.packet !== undefined &&
+    !way.isLocal &&
+    way.pod === undefined
+  ) {
+    return { kind: "arrived", host: way.at.host, link: way.at.link, outer: way.packet, mark: way.mark ?? 0 };
+  }
   if (way.end === "unknown")
     return {
       kind: "unknown",
       why: "the tunnel's own packet cannot be followed",
     };
   return { kind: way.end === "loop" ? "loop" : "lost" };
-}
-
-function uncertain(run: Run, host: number, source: IPv4 | null): Way {
-  const why = stateOf(run, host).host.unmodelled[0]?.message ?? "";
-  note(run, host, {
-    link: null,
-    decision: "unknown",
-    rule: "not modelled",
-    why,
-  });
-  return ended("unknown", source);
-}
-
-function ended(end: "lost" | "loop" | "unknown", source: IPv4 | null): Way {
-  return {
-    end,
-    path: [],
-    at: null,
-    source: source ?? (0 as IPv4),
-    isLocal: false,
-    out: null,
-  };
 }

@@ -1,5 +1,5 @@
 import type { IPv4 } from "#ip/index.js";
-import type { HostId, Recollection, Segment, Snapshot } from "#model/index.js";
+import type { HostId, LinkName, Recollection, Segment, Snapshot } from "#model/index.js";
 import { type CompiledHost, compileHost } from "./compiled-host.js";
 import { type Layer2, shareLayer2, variesInLayer2 } from "./layer2.js";
 import { buildMemory, type Memory } from "./memory.js";
@@ -23,6 +23,10 @@ export interface World {
   readonly layer2: (stageOf: (host: number) => number) => Layer2;
   /** Some host has packet filters that see frames passing its bridges, and nobody knows them. */
   readonly hasFilteredBridges: boolean;
+  /** Some host has rules that were read. */
+  readonly hasRules: boolean;
+  /** Whether a link shares a segment with another one. */
+  readonly isWired: (host: HostId, link: LinkName) => boolean;
   /** What hosts may have kept in their caches on the way to their stages; null where none has a way behind it. */
   readonly memory: Memory | null;
 }
@@ -61,7 +65,21 @@ export function buildWorld(
     layer2Varying,
     layer2: layOut(hosts, segments, layer2Varying),
     hasFilteredBridges: hosts.some(({ stages }) => stages.some(filtersBridges)),
+    hasRules: staged.some(({ stages }) => stages.some(({ firewall }) => firewall !== undefined)),
+    isWired: indexWired(segments),
     memory: buildMemory(staged, segments, only),
+  };
+}
+
+function indexWired(segments: readonly Segment[]): World["isWired"] {
+  let wired: ReadonlySet<string> | null = null;
+  return (host, link) => {
+    wired ??= new Set(
+      segments.flatMap(({ ports }) =>
+        ports.length < 2 ? [] : ports.map((port) => `${port.host} ${port.link}`),
+      ),
+    );
+    return wired.has(`${host} ${link}`);
   };
 }
 

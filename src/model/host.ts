@@ -1,7 +1,9 @@
 import type { IPv4, Mac, Prefix } from "#ip/index.js";
+import type { Firewall } from "./firewall/firewall.js";
 import type { HostId, LinkName } from "./identifiers.js";
 import type { Issue, Source } from "./issue.js";
 import type { Sysctls } from "./sysctl.js";
+import type { WireguardLink } from "./wireguard.js";
 
 /** Routing table numbers; /etc/iproute2/rt_tables. */
 export const LOCAL_TABLE = 255;
@@ -21,6 +23,12 @@ export interface Host {
   readonly sysctls: Sysctls;
   /** Where the other members dial the etcd member of this host; missing where there is none, or nothing is known of it. */
   readonly etcdPeer?: IPv4;
+  /** Those of `CLUSTER_PORTS` on which it listens for others; missing where there is none, or nobody looked. */
+  readonly listening?: readonly number[];
+  /** Missing where there are no such links, or their peers were not read. */
+  readonly wireguard?: readonly WireguardLink[];
+  /** The packet filters that were read; missing where there are none. */
+  readonly firewall?: Firewall;
   /** Packet filters of which it is not known what they do; missing where there are none. */
   readonly filter?: UnknownFilter;
   /** What has parts of this network for its own; missing where nobody told, as in plan files of older versions: then all counts as the host's. */
@@ -158,7 +166,7 @@ export interface Route {
   readonly scope: Scope;
   /** The preferred source address (`src`). */
   readonly preferredSource: IPv4 | null;
-  /** All next hops, where there are several: a hash of the packet chooses, and what meets the route is not modelled. */
+  /** All next hops, where there are several: a hash of the packet chooses. */
   readonly nextHops?: readonly NextHop[];
   /** RTNH_F_ONLINK: the gateway is taken to be a neighbour on the link. */
   readonly isOnlink: boolean;

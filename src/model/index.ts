@@ -9,6 +9,8 @@
 
 export { companionSteps } from "./address-companions.js";
 export { ownersOf } from "./address-owners.js";
+export type { ClusterNode, ClusterPort } from "./cluster-ports.js";
+export { CLUSTER_PORTS, findNodes, isClusterLink, portsBetween } from "./cluster-ports.js";
 export type {
   BootStep,
   DhcpRange,
@@ -33,6 +35,30 @@ export type { ConfigurationTree } from "./configuration-tree.js";
 export { isDevice, isUnstatedWay, UNSTATED_WAY } from "./device.js";
 export type { FactDifference } from "./edited-facts.js";
 export { compareEdited, editedRouteText, matchesRoute } from "./edited-facts.js";
+export type {
+  BaseChain,
+  FilterChain,
+  FilterTable,
+  Firewall,
+  Hook,
+  IpSet,
+  ServicePort,
+  VirtualServer,
+} from "./firewall/firewall.js";
+export type {
+  Element,
+  Expression,
+  FilterRule,
+  FilterValue,
+  PacketField,
+  Pattern,
+  RouteQuestion,
+  RuleVerdict,
+  Statement,
+  Test,
+  Translate,
+} from "./firewall/rule.js";
+export { CONNECTION_STATE, CONNECTION_STATUS, ETHER_TYPE, PROTOCOL, TCP_FLAG } from "./firewall/rule.js";
 export type {
   Cluster,
   ClusterMember,
@@ -103,3 +129,4 @@ export { err, ok } from "./result.js";
 export type { Port, Segment, Snapshot } from "./snapshot.js";
 export type { Sysctls } from "./sysctl.js";
 export { linkSysctl, readSysctl } from "./sysctl.js";
+export type { WireguardLink, WireguardPeer } from "./wireguard.js";

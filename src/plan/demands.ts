@@ -34,7 +34,7 @@ export interface Members {
  * the fleet frees it or the strategy has stopped the services at one of its ends; what an invariant wants lost and is so at
  * both ends is so in between. A flow to an address of no host leaves the fleet where it does so before or after. What an
  * invariant wants changed is a matter of the end alone. The operator's flows are freed by no strategy. A loop is never free,
- * unless it is there before the change. Full-size packets are only asked about where they are to be delivered.
+ * unless it is there before the change. Full-size packets and ports are only asked about where they are to be delivered.
  */
 export function buildDemands(
   rate: RateFlow,
@@ -48,7 +48,7 @@ export function buildDemands(
     const isDemanded = wanted === "delivered" || typeof wanted === "object";
     const isExcused = flow.from !== members.operator && touches(flow, members, isStopped);
     const demand = isDemanded && isExcused ? "free" : wanted;
-    return flow.size === "full" && demand !== "delivered" ? null : demand;
+    return (flow.size ?? flow.port) !== undefined && demand !== "delivered" ? null : demand;
   };
 }
 
@@ -58,7 +58,7 @@ export function buildEndDemands(rate: RateFlow): DemandOf {
     if (wiringPartOf(flow.from) !== null) return null;
     const rating = rate(flow);
     const demand = wantedOf({ ...rating, worksBefore: true });
-    return flow.size === "full" && demand !== "delivered" ? null : demand;
+    return (flow.size ?? flow.port) !== undefined && demand !== "delivered" ? null : demand;
   };
 }
 

@@ -1,5 +1,5 @@
 import type { IPv4 } from "#ip/index.js";
-import type { Host, HostId, Operation, Recollection, Segment } from "#model/index.js";
+import type { Host, HostId, Operation, Recollection, Segment, ServicePort } from "#model/index.js";
 import type { PlacedHelper } from "./helper-stage.js";
 
 /** How much of the cluster stands still while the change runs; least disruptive first. */
@@ -11,6 +11,8 @@ export interface PlanFlow {
   readonly to: IPv4;
   /** With packets as large as both ends send them; missing: with small ones. */
   readonly size?: "full";
+  /** A connection to this port; missing: an echo. */
+  readonly port?: ServicePort;
 }
 
 /** One host's whole way: `stages[0]` is before, `stages[i]` is after `operations[i-1]`. */

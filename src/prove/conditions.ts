@@ -4,6 +4,7 @@ import {
   type FlowKey,
   type FlowOutcome,
   narrow,
+  packetsOf,
   type StagedHost,
   startRun,
   type World,
@@ -55,8 +56,8 @@ const MAX_TRIED = 64;
 const MAX_WALKS = 4096;
 
 function keyOf({ whole, witness }: WitnessInChange): FlowKey {
-  const { from, to, size } = witness.flow;
-  return { host: whole.findIndex(({ id }) => id === from), to, ...(size === undefined ? {} : { size }) };
+  const { from, to } = witness.flow;
+  return { host: whole.findIndex(({ id }) => id === from), to, ...packetsOf(witness.flow) };
 }
 
 /** The whole change, with the hosts of the witness in its stages and those of the conditions in the stages of the phase. */

@@ -8,9 +8,11 @@ export type Grade = "good" | "bad" | "unknown";
 export function buildGrade(world: World, key: FlowKey, demand: Demand): (outcome: FlowOutcome) => Grade {
   if (typeof demand === "string") return ({ verdict }) => gradeVerdict(verdict, demand);
   const exits = new Set(demand.exits.map((exit) => (exit === "self" ? key.host : world.indexOf.get(exit))));
-  return ({ verdict, path }) => {
+  return ({ verdict, path, isFiltered }) => {
     if (verdict === "unknown") return "unknown";
-    return verdict !== "loop" && exits.has(path.at(-1) ?? key.host) ? "good" : "bad";
+    return verdict !== "loop" && exits.has(isFiltered ? key.host : (path.at(-1) ?? key.host))
+      ? "good"
+      : "bad";
   };
 }
 

@@ -68,6 +68,8 @@ function isPlainHost(state: CompiledHost): boolean {
   return (
     !state.isUncertain &&
     state.host.filter === undefined &&
+    state.host.firewall === undefined &&
+    state.host.routes.every(({ nextHops }) => nextHops === undefined) &&
     !state.needsFullSourceCheck &&
     state.host.neighbours.length === 0 &&
     state.host.fdb.length === 0 &&

@@ -1,5 +1,6 @@
 import {
   addFullSize,
+  addPorts,
   buildWorld,
   classifyHosts,
   describeWay,
@@ -30,9 +31,10 @@ export function provePhase(problem: PhaseProblem): PhaseProof {
   const world = buildWorld(problem.hosts, problem.segments);
   const fleet = problem.classes ?? classifyHosts(problem.hosts.map(withPast), problem.segments);
   const classes = labelClasses(fleet, problem.hosts, labelWays(problem));
-  const { demandOf, outside = [] } = problem;
+  const { demandOf, outside = [], portsOf = null } = problem;
   const small = foldFlows({ world, classes, outside, demandOf });
-  const { kinds, kindOf } = problem.isSized === true ? addFullSize(small, demandOf) : small;
+  const echoes = problem.isSized === true ? addFullSize(small, demandOf) : small;
+  const { kinds, kindOf } = portsOf === null ? echoes : addPorts(echoes, portsOf, demandOf);
   const budget: Budget = { left: problem.maxWalks };
   const effort = (): Effort => ({
     states: countStates(problem.hosts),
@@ -133,7 +135,7 @@ function judgeFlowOverStates(given: Related, kind: FlowKind<Demand>, budget: Bud
     return first;
   }
   budget.left -= small;
-  const isSmall = kind.key.size === undefined;
+  const isSmall = kind.key.size === undefined && kind.key.port === undefined;
   if (isSmall && typeof kind.demand === "string" && isDeliveredByUnion(given.world, kind.key, budget)) {
     return DELIVERED;
   }

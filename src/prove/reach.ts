@@ -194,7 +194,8 @@ class Hops {
       const run = startRun(this.#world, chooser, false);
       run.stageOf[host] = stage;
       const carried = carryPacket(run, egress, packet);
-      const isPlain = !run.hasMetStrayAddress && !run.hasHadMemories && run.questions.length === 0;
+      const isPlain =
+        !run.hasMetStrayAddress && !run.hasHadMemories && run.questions.length === 0 && !run.hasMetRules;
       if (carried.kind !== "arrived" || !isPlain) return null;
       if (!this.#plain.isTrue(run.learnt)) return null;
       arrivals.push({ host: carried.host, link: carried.link, stage: run.stageOf[carried.host] ?? -1 });

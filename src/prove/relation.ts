@@ -5,6 +5,7 @@ import {
   describeQuestion,
   type FlowKey,
   type FlowOutcome,
+  isOpen,
   type Question,
   type StagedHost,
   sortVerdicts,
@@ -31,9 +32,11 @@ export interface Relation {
   readonly findUnread: (world: World, key: FlowKey) => readonly number[];
 }
 
-/** Compares with the network as it is; null where no host has filters that nobody knows. */
+/** Compares with the network as it is; null where no host has packet filters. */
 export function buildRelation(hosts: readonly StagedHost[], segments: readonly Segment[]): Relation | null {
-  const hasFilter = hosts.some(({ stages }) => stages.some(({ filter }) => filter !== undefined));
+  const hasFilter = hosts.some(({ stages }) =>
+    stages.some(({ filter, firewall }) => (filter ?? firewall) !== undefined),
+  );
   if (!hasFilter) return null;
   const before = hosts.map(toNow);
   const last = lastBuilt.get(segments);
@@ -57,7 +60,7 @@ function isLike(hosts: readonly StagedHost[]): (host: StagedHost, index: number)
 function compareWith(now: World): Relation {
   const known = new Map<string, readonly Answered[]>();
   const waysOf = (key: FlowKey): readonly Answered[] => {
-    const name = `${key.host} ${key.to} ${key.size ?? ""}`;
+    const name = `${key.host} ${key.to} ${key.size} ${key.port?.protocol} ${key.port?.number} ${key.pod}`;
     const found = known.get(name) ?? walkAll(now, key).map(answer);
     known.set(name, found);
     return found;
@@ -88,8 +91,8 @@ function toNow({ id, stages, way }: StagedHost): StagedHost {
 interface Answered {
   readonly isDelivered: boolean;
   readonly asked: ReadonlySet<string>;
-  /** Whether each filter gives the first packet another source; it cannot know yet whether a reply will come its way. */
-  readonly given: ReadonlyMap<string, boolean>;
+  /** What each filter does with the first packet; it cannot know yet whether a reply will come its way. */
+  readonly given: ReadonlyMap<string, number>;
 }
 
 function walkAll(world: World, key: FlowKey): readonly FlowOutcome[] {
@@ -104,7 +107,7 @@ function answer({ verdict, questions }: FlowOutcome): Answered {
   return {
     isDelivered: verdict === "delivered",
     asked: new Set(describeAll(questions).map(({ text }) => text)),
-    given: new Map(questions.map((question) => [describeQuestion(question), question.isTranslated])),
+    given: new Map(questions.map((question) => [describeQuestion(question), answerOf(question)])),
   };
 }
 
@@ -123,17 +126,38 @@ function describeAll(questions: readonly Question[]): readonly Described[] {
 }
 
 function compare(ways: readonly Answered[], outcome: FlowOutcome): FlowOutcome | null {
-  const own = answer(outcome);
-  const isTranslated = outcome.questions.some((question) => question.isTranslated);
+  const { given } = answer(outcome);
   const working = ways.filter(({ isDelivered }) => isDelivered);
-  const alike = (working.length > 0 ? working : ways).filter((way) => isCompatible(way.given, own.given));
-  if (working.length > 0 ? alike.length === 0 : isTranslated) return null;
-  const isAsked = alike.every((way) => [...own.asked].every((question) => way.asked.has(question)));
-  const isDelivered = outcome.verdict === "delivered";
-  if (isDelivered && outcome.questions.some(dependsOnMark)) return unknown(outcome);
-  if (working.length === 0) return isAsked && !isDelivered ? outcome : unknown(outcome);
+  const alike = (working.length > 0 ? working : ways).filter((way) => isCompatible(way.given, given));
+  const fresh = describeAll(outcome.questions).flatMap(({ question, text }) =>
+    alike.every((way) => way.asked.has(text)) ? [] : [question],
+  );
+  if (working.length === 0) return compareWithLost(outcome, fresh);
+  return alike.length === 0 ? null : compareWithWorking(outcome, fresh);
+}
+
+/** `fresh`: what is asked here and not now. Where each answer of a rule is followed, its other answers are outcomes of their own. */
+function compareWithWorking(outcome: FlowOutcome, fresh: readonly Question[]): FlowOutcome {
   // What routing alone does not deliver is lost, unless filters lead it elsewhere already: nobody knows what comes of that.
-  return (isDelivered ? isAsked : !isTranslated) ? outcome : unknown(outcome);
+  if (outcome.verdict !== "delivered") return isAltered(outcome) ? unknown(outcome) : outcome;
+  return fresh.some(isOpen) || outcome.questions.filter(isOpen).some(dependsOnMark)
+    ? unknown(outcome)
+    : outcome;
+}
+
+function compareWithLost(outcome: FlowOutcome, fresh: readonly Question[]): FlowOutcome | null {
+  if (outcome.questions.some(({ isTranslated }) => isTranslated)) return null;
+  if (fresh.length > 0 || outcome.verdict === "delivered") return unknown(outcome);
+  return isAltered(outcome) && outcome.isFiltered ? null : outcome;
+}
+
+function isAltered({ questions }: FlowOutcome): boolean {
+  return questions.some((question) => answerOf(question) !== 0);
+}
+
+/** 0: the packet passes. */
+function answerOf({ answer: given, isTranslated }: Question): number {
+  return given ?? Number(isTranslated);
 }
 
 function unknown(outcome: FlowOutcome): FlowOutcome {
@@ -141,6 +165,6 @@ function unknown(outcome: FlowOutcome): FlowOutcome {
 }
 
 /** Whether one filter can have given both: no question is answered in two ways. */
-function isCompatible(some: ReadonlyMap<string, boolean>, others: ReadonlyMap<string, boolean>): boolean {
+function isCompatible(some: ReadonlyMap<string, number>, others: ReadonlyMap<string, number>): boolean {
   return [...others].every(([question, given]) => (some.get(question) ?? given) === given);
 }

@@ -118,7 +118,7 @@ function explore(world: World, sending: Sending, exploring: Exploring): Explored
 
 /** null where the hop ends badly, or is of a kind that the graph does not follow: tunnels and broadcast frames. */
 function carryOn(run: Run, egress: Parameters<typeof carryPacket>[1], packet: Packet): Node | null {
-  if (egress.link.link.type.kind === "vxlan") return null;
+  if (egress.link.link.type.kind === "vxlan" || egress.link.link.type.kind === "other") return null;
   const carried = carryPacket(run, egress, packet);
   if (carried.kind !== "arrived" || run.hasMetStrayAddress || run.hasHadMemories) return null;
   return { host: carried.host, link: carried.link, stage: run.stageOf[carried.host] ?? -1 };
@@ -144,7 +144,7 @@ function eachChoice(world: World, { learnable, budget }: Exploring, work: (run: 
     budget.left -= 1;
     const run = startRun(world, chooser, false);
     // What packet filters are asked is compared where flows are enumerated.
-    if (!work(run) || run.questions.length > 0) return false;
+    if (!work(run) || run.questions.length > 0 || run.hasMetRules) return false;
     for (const [key, mac] of run.learnt) learnable.set(key, (learnable.get(key) ?? new Set()).add(mac));
   } while (chooser.advance());
   return true;

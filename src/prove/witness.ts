@@ -52,6 +52,7 @@ export function reduceWitness(
       from: name(raw.key.host),
       to: raw.key.to,
       ...(raw.key.size === undefined ? {} : { size: "full" as const }),
+      ...(raw.key.port === undefined ? {} : { port: raw.key.port }),
     },
     demand: raw.demand,
     verdict: raw.verdict,

@@ -1,6 +1,6 @@
 import type { Finding } from "#checks/index.js";
 import type { Verdict } from "#dataplane/index.js";
-import type { HostId } from "#model/index.js";
+import type { HostId, ServicePort } from "#model/index.js";
 import type { Witness } from "#prove/index.js";
 
 /** A plan as reports show it: what a plan file says of itself. */
@@ -153,6 +153,10 @@ export interface FlowEndsView {
   readonly to: string;
   /** With full-size packets; missing: with small ones. */
   readonly size?: "full";
+  /** A connection to this port; missing: an echo. */
+  readonly port?: ServicePort;
+  /** The host and rule that drop it after the change, or what is not known there. */
+  readonly rule?: string;
   readonly before: readonly Verdict[];
   readonly after: readonly Verdict[];
   /** Why an invariant of the fleet wants it otherwise, or null where it is the default one that breaks. */

@@ -97,12 +97,20 @@ interface Tally {
   /** Flows that meet packet filters which nobody knows, by what routing alone gives, and the hosts of those. */
   readonly filtered: Map<Verdict, number>;
   readonly filters: Set<HostId>;
+  readonly reasons: Set<string>;
   readonly failures: string[];
   failed: number;
 }
 
 function newTally(): Tally {
-  return { totals: new Map(), filtered: new Map(), filters: new Set(), failures: [], failed: 0 };
+  return {
+    totals: new Map(),
+    filtered: new Map(),
+    filters: new Set(),
+    reasons: new Set(),
+    failures: [],
+    failed: 0,
+  };
 }
 
 function count(tally: Tally, flow: FlowResult): void {
@@ -111,6 +119,7 @@ function count(tally: Tally, flow: FlowResult): void {
   if (flow.routing !== undefined) {
     tally.filtered.set(flow.routing, (tally.filtered.get(flow.routing) ?? 0) + 1);
     for (const host of flow.filters ?? []) tally.filters.add(host);
+    for (const reason of flow.reasons ?? []) if (tally.reasons.size < MAX_NAMED) tally.reasons.add(reason);
     return;
   }
   tally.failed += 1;
@@ -118,7 +127,9 @@ function count(tally: Tally, flow: FlowResult): void {
 }
 
 function describeFailure(flow: FlowResult): string {
-  const last = flow.hops.at(-1);
+  const last =
+    (flow.verdict === "unknown" ? flow.hops.find(({ decision }) => decision === "unknown") : undefined) ??
+    flow.hops.at(-1);
   const cause = last === undefined ? "" : `: \`${last.host}\` ${last.decision} by ${last.rule}, ${last.why}`;
   return `  ${flow.from} to ${flow.to} ${flow.verdict}${cause}\n`;
 }
@@ -130,8 +141,8 @@ function renderFailures({ failures, failed }: Tally): string {
   return `\nNot delivered:\n${failures.join("")}${more}`;
 }
 
-/** One paragraph for all of them: on live nodes it is nearly every flow. */
-function renderFiltered({ filtered, filters }: Tally): string {
+/** One paragraph for all of them: where rules were not read it is nearly every flow. */
+function renderFiltered({ filtered, filters, reasons }: Tally): string {
   if (filtered.size === 0) return "";
   const named = [...filters].slice(0, MAX_NAMED).map((host) => `\`${host}\``);
   const left = filters.size - named.length;
@@ -140,7 +151,7 @@ function renderFiltered({ filtered, filters }: Tally): string {
   const parts = VERDICTS.flatMap((verdict) =>
     filtered.has(verdict) ? [`${filtered.get(verdict)} ${verdict}`] : [],
   );
-  return `\nNot known: ${all} flows meet packet filters that are not judged (${hosts}). By routing alone: ${parts.join(", ")}.\n`;
+  return `\nNot known: ${all} flows meet packet filters that are not judged (${hosts}). By routing alone: ${parts.join(", ")}.\n${[...reasons].map((reason) => `  ${reason}\n`).join("")}`;
 }
 
 function renderTotals({ totals }: Tally): string {

@@ -1,3 +1,4 @@
+import { packetsOf } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import type { Witness } from "#prove/index.js";
 import type { NoPlanView } from "./plan-view.js";
@@ -11,7 +12,7 @@ export function renderNoPlanJson(none: NoPlanView): string {
 /** A witness with its addresses as text. */
 export function witnessJson(witness: Witness): object {
   const { stages, flow, verdict, path, back, hops } = witness;
-  const { from, to, size } = flow;
-  const named = { from, to: formatIPv4(to), ...(size === undefined ? {} : { size }) };
+  const { from, to } = flow;
+  const named = { from, to: formatIPv4(to), ...packetsOf(flow) };
   return { stages, flow: named, verdict, path, back, hops };
 }

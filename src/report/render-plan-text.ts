@@ -1,3 +1,4 @@
+import { describePackets } from "#dataplane/index.js";
 import { formatSource } from "#model/index.js";
 import { commentHelper, describeHelped, describeHelper, HELPERS_ARE } from "./helper-stage-text.js";
 import { withIpv6 } from "./ipv6-steps.js";
@@ -61,8 +62,8 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
     ...list(
       "Flows",
       none.flows.map(
-        ({ from, to, size, before, after, why }) =>
-          `${from} to ${to}${size === undefined ? "" : " with full-size packets"}: ${before.join("/")} now, ${after.join("/")} after${why === null ? "" : ` (${why})`}`,
+        ({ from, to, before, after, why, rule, ...packets }) =>
+          `${from} to ${to}${describePackets(packets)}: ${before.join("/")} now, ${after.join("/")} after${why === null ? "" : ` (${why})`}${rule === undefined ? "" : `\n      ${rule}`}`,
       ),
       style,
     ),

@@ -1,4 +1,4 @@
-import type { FlowResult, Hop, Verdict } from "#dataplane/index.js";
+import { describePackets, type FlowResult, type Hop, type Verdict } from "#dataplane/index.js";
 import type { HostId } from "#model/index.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 import { describeFilters, describeVerdict, paintVerdict } from "./verdict-text.js";
@@ -14,29 +14,41 @@ export interface TraceResult {
 
 /** One flow, hop by hop: the request, the reply, and what else the kernel may do. */
 export function renderTraceText({ flow, target, exit }: TraceResult, style: TextStyle = PLAIN): string {
-  const { request, reply } = splitHops(flow.hops);
+  const [request = [], reply = [], third = []] = splitHops(flow.hops);
   const blocks = [
-    [headline(flow, { target, exit }, style), ...chosenAddress(target, flow.to)].join("\n"),
+    [headline(flow, { target, exit }, style), ...chosenAddress(target, flow.to), ...sentTo(flow)].join("\n"),
     renderLeg("Request", flow.path, { hops: request, style }),
     ...(reply.length > 0 ? [renderLeg("Reply", flow.back, { hops: reply, style })] : []),
+    ...(third.length > 0 ? [renderLeg("Then", null, { hops: third, style })] : []),
+    ...listed("Not known:", flow.reasons ?? []),
     ...choices(flow),
-    ...(flow.findings.length > 0
-      ? [["Seen on the way:", ...flow.findings.map((one) => `  - ${one}`)].join("\n")]
-      : []),
+    ...listed("Seen on the way:", flow.findings),
   ];
   return `${blocks.join("\n\n")}\n`;
 }
 
+function listed(title: string, items: readonly string[]): readonly string[] {
+  return items.length === 0 ? [] : [[title, ...items.map((item) => `  - ${item}`)].join("\n")];
+}
+
+function sentTo({ endpoints = [] }: FlowResult): readonly string[] {
+  return endpoints.length === 0
+    ? []
+    : [`It is sent on to ${endpoints.length > 1 ? "one of " : ""}${endpoints.join(", ")}.`];
+}
+
 function headline(flow: FlowResult, { target, exit }: Omit<TraceResult, "flow">, style: TextStyle): string {
+  const from = style.bold(flow.pod === undefined ? flow.from : `Pod ${flow.pod} of ${flow.from}`);
   if (exit !== null)
-    return `${style.bold(flow.from)} to ${style.bold(flow.to)}${describeSize(flow)}: no host that is known here has this address. The packet leaves by \`${exit.link}\` of \`${exit.host}\`, and what is behind that is not judged.`;
+    return `${from} to ${style.bold(flow.to)}${describeSize(flow)}: no host that is known here has this address. The packet leaves by \`${exit.link}\` of \`${exit.host}\`, and what is behind that is not judged.`;
   const name = target === null ? "" : ` (${target.host})`;
   const verdict = paintVerdict(flow.verdict, style)(flow.verdict);
   const why = describeFilters(flow) ?? describeVerdict(flow.verdict);
-  return `${style.bold(flow.from)} to ${style.bold(flow.to)}${name}${describeSize(flow)}: ${verdict}, ${why}.`;
+  return `${from} to ${style.bold(flow.to)}${name}${describeSize(flow)}: ${verdict}, ${why}.`;
 }
 
-function describeSize({ size, bytes }: FlowResult): string {
+function describeSize({ size, bytes, port }: FlowResult): string {
+  if (port !== undefined) return describePackets({ port });
   if (size === undefined) return "";
   return bytes === undefined ? ` with ${size}-size packets` : ` with packets of ${bytes} bytes`;
 }
@@ -53,8 +65,9 @@ interface Leg {
   readonly style: TextStyle;
 }
 
-function renderLeg(title: string, path: readonly HostId[], { hops, style }: Leg): string {
-  const way = path.length === 0 ? "arrives nowhere" : `arrives at ${path.join(", ")}`;
+function renderLeg(title: string, path: readonly HostId[] | null, { hops, style }: Leg): string {
+  const place = path?.length ? `at ${path.join(", ")}` : "nowhere";
+  const way = path === null ? "the connection does not come about" : `arrives ${place}`;
   const lines = hops.flatMap(({ hop, depth }, index) => {
     const indent = "  ".repeat(depth);
     const link = hop.link === null ? "" : ` ${hop.link}`;
@@ -78,6 +91,7 @@ function paintDecision(hop: Hop, style: TextStyle): string {
     case "resolve":
     case "receive":
     case "forward":
+    case "translate":
       return hop.decision;
   }
 }
@@ -88,22 +102,17 @@ interface DepthHop {
   readonly depth: number;
 }
 
-/** The request ends where a host accepts it; what a tunnel's own packet is accepted by does not count. */
-function splitHops(hops: readonly Hop[]): {
-  readonly request: readonly DepthHop[];
-  readonly reply: readonly DepthHop[];
-} {
-  const request: DepthHop[] = [];
-  const reply: DepthHop[] = [];
+/** A packet ends where a host accepts it; what a tunnel's own packet is accepted by does not count. */
+function splitHops(hops: readonly Hop[]): readonly (readonly DepthHop[])[] {
+  const legs: DepthHop[][] = [[]];
   let depth = 0;
-  let leg = request;
   for (const hop of hops) {
-    leg.push({ hop, depth });
-    if (hop.rule === "vxlan fdb" && hop.decision === "send") depth += 1;
+    legs.at(-1)?.push({ hop, depth });
+    if (hop.decision === "send" && (hop.rule === "vxlan fdb" || hop.rule === "wireguard peer")) depth += 1;
     else if (hop.decision === "accept" && depth > 0) depth -= 1;
-    else if (hop.decision === "accept") leg = reply;
+    else if (hop.decision === "accept" && legs.length < 3) legs.push([]);
   }
-  return { request, reply };
+  return legs;
 }
 
 function choices(flow: FlowResult): readonly string[] {

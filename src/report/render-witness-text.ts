@@ -1,3 +1,4 @@
+import { describePackets } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import type { WitnessView } from "./plan-view.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
@@ -10,7 +11,7 @@ export function renderWitness(
   style: TextStyle = PLAIN,
   whole: "phase" | "change" = "phase",
 ): string {
-  const size = witness.flow.size === undefined ? "" : " with full-size packets";
+  const size = describePackets(witness.flow);
   const flow = `${witness.flow.from} to ${formatIPv4(witness.flow.to)}${size}`;
   const lines = [
     `Flow ${style.bold(flow)} is ${style.red(witness.verdict)}: ${describeVerdict(witness.verdict)}.`,
@@ -27,11 +28,11 @@ export function renderWitness(
 }
 
 /** An address of no host stands for the world outside: what matters is where the packet leaves the fleet. */
-function describeExits({ demand, flow, path }: WitnessView): readonly string[] {
+function describeExits({ demand, flow, path, hops }: WitnessView): readonly string[] {
   if (typeof demand === "string") return [];
   const exits = demand.exits.map((exit) => (exit === "self" ? flow.from : exit));
   return [
-    `  No host owns the address: it stands for the world outside. The packet ends on ${path.at(-1) ?? flow.from}, and may only leave by ${[...new Set(exits)].join(" or ")}.`,
+    `  No host owns the address: it stands for the world outside. The packet ${hops.at(-1)?.filter === undefined ? "ends" : "is dropped"} on ${path.at(-1) ?? flow.from}, and may only leave by ${[...new Set(exits)].join(" or ")}.`,
   ];
 }
 

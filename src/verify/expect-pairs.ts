@@ -62,15 +62,17 @@ function expectEchoes(judging: Judging, from: HostId, to: IPv4): readonly Expect
   return [small, { ...small, probe, verdicts: full.verdicts, expected: expectationOf(full.verdicts) }];
 }
 
-/** What the simulator says of a small packet; it holds for a connection as well. */
+/** What the simulator says of a small echo or a connection. */
 function expectPair({ world, owners }: Judging, pair: ProbedPair): ExpectedPair {
   const host = world.indexOf.get(pair.from);
+  const port =
+    pair.probe.kind === "tcp" ? { port: { protocol: "tcp", number: pair.probe.port } as const } : {};
   const owning = owners.get(pair.to) ?? [];
   // Whoever holds a virtual address that the snapshot does not have may hold it now.
   const verdicts: readonly Verdict[] =
     host === undefined || owning.length === 0
       ? ["unknown"]
-      : judgeFlow(world, { host, to: pair.to }, false).verdicts;
+      : judgeFlow(world, { host, to: pair.to, ...port }, false).verdicts;
   return { ...pair, owners: owning, verdicts, expected: expectationOf(verdicts) };
 }
 

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { plan } from "#app/index.js";
-import { judgeMatrix } from "#dataplane/index.js";
+import { plan, trace } from "#app/index.js";
+import { type FlowResult, judgeMatrix } from "#dataplane/index.js";
 import { readLabSnapshot } from "./simulator.js";
 
 /** States of real nodes with what the kernel did, beside the checkout where they are there; their README says what `kernel.json` holds. */
@@ -13,27 +13,66 @@ const states = existsSync(FOLDER)
   ? readdirSync(FOLDER).filter((name) => existsSync(join(FOLDER, name, "kernel.json")))
   : [];
 
-const kernelSchema = z.object({ ping: z.record(z.string(), z.union([z.boolean(), z.string()])) });
+const cells = z.record(z.string(), z.union([z.boolean(), z.string()]));
+const kernelSchema = z.object({ ping: cells, others: cells });
+
+function kernelOf(name: string): z.infer<typeof kernelSchema> {
+  return kernelSchema.parse(JSON.parse(readFileSync(join(FOLDER, name, "kernel.json"), "utf8")));
+}
+
+/** A flow in the words of `kernel.json`; `unknown` counts only with a reason that names a rule or a file. */
+function cellOf({ verdicts, reasons = [] }: FlowResult): boolean | string {
+  if (verdicts.includes("unknown"))
+    return /\.txt|\.json|eBPF/.test(reasons.join()) ? "unknown" : "unexplained";
+  return verdicts.includes("delivered") && (verdicts.length === 1 || "either");
+}
+
+function expectedOf(name: string, measured: z.infer<typeof cells>): unknown {
+  const isRead = !name.endsWith("without-root");
+  return Object.fromEntries(
+    Object.entries(measured).map(([cell, seen]) => [
+      cell,
+      seen === "unmeasured" ? expect.anything() : isRead ? seen : "unknown",
+    ]),
+  );
+}
+
+function traceOther(name: string, cell: string): FlowResult {
+  const [, sender = "", rest = ""] = /^(\S+?)(?:->| )(.*)$/.exec(cell) ?? [];
+  const result = trace({
+    source: { kind: "snapshot", directory: join(FOLDER, name) },
+    from: { pod: "pod@node-1", node: "node-1" }[sender] ?? sender,
+    to: /\d+\.[\d.]+/.exec(rest)?.[0] ?? (rest.startsWith("pod") ? "pod@node-2" : "node-2"),
+    tcp: /(?:tcp |:)(\d+)$/.exec(rest)?.[1],
+    size: null,
+  });
+  if (!result.ok) throw new Error(result.error.message);
+  return result.value.flow;
+}
 
 // They are no part of the checkout: whoever has that alone has nothing to compare with.
 describe.skipIf(states.length === 0)("Live states of real nodes", () => {
-  it.each(states)("have no wrong definite verdict: %s", (name) => {
-    const folder = join(FOLDER, name);
-    const { ping } = kernelSchema.parse(JSON.parse(readFileSync(join(folder, "kernel.json"), "utf8")));
-    const flows = judgeMatrix(readLabSnapshot(folder), { isTraced: false });
-    expect(flows.map(({ from, to }) => `${from} ${to}`).sort()).toEqual(Object.keys(ping).sort());
-    const wrong = flows.filter(({ from, to, verdicts }) => {
-      const answered = ping[`${from} ${to}`];
-      if (typeof answered !== "boolean" || verdicts.includes("unknown")) return false;
-      return !verdicts.some((verdict) => (verdict === "delivered") === answered);
-    });
-    expect(wrong.map(({ from, to, verdict }) => `${from} ${to} ${verdict}`)).toEqual([]);
+  it.each(states)("have each echo as the kernel had it: %s", (name) => {
+    const flows = judgeMatrix(readLabSnapshot(join(FOLDER, name)));
+    const judged = Object.fromEntries(flows.map((flow) => [`${flow.from} ${flow.to}`, cellOf(flow)]));
+    expect(judged).toEqual(expectedOf(name, kernelOf(name).ping));
   });
+
+  it.each(states.filter((name) => Object.keys(kernelOf(name).others).length > 0))(
+    "have TCP, pods and Services as the kernel had them: %s",
+    (name) => {
+      const { others } = kernelOf(name);
+      const judged = Object.fromEntries(
+        Object.keys(others).map((cell) => [cell, cellOf(traceOther(name, cell))]),
+      );
+      expect(judged).toEqual(expectedOf(name, others));
+    },
+  );
 
   it.each([
     ["k3s-500-services", "proved"],
     // The host that would have to forward drops what it forwards.
-    ["docker-forward-drop-nft", "unknown"],
+    ["docker-forward-drop-nft", "refused"],
   ])("give the right answer for the change of %s", (name, kind) => {
     const result = plan({
       from: { kind: "snapshot", directory: join(FOLDER, name) },

@@ -20,6 +20,7 @@ import type { MeasuredFlow } from "../planning/rate-measured.js";
 import type { Json } from "./encode.js";
 import { say } from "./messages.js";
 import { type PlanFile, planFileSchema } from "./schema.js";
+import { restoreRules } from "./stored-rules.js";
 import { digestOf } from "./write.js";
 
 /** A plan file with its networks and whether its digest is its own. */
@@ -39,9 +40,9 @@ export function parsePlanFile(text: string, path: string): Result<ReadPlan, Fail
   const parsed = planFileSchema.safeParse(json);
   if (!parsed.success) return err(say.damagedPlan(path, describeIssue(parsed.error.issues[0])));
   const plan = parsed.data;
-  const before = readNetwork(plan.network.before, plan.unmodelled.before);
+  const before = readNetwork(plan, "before");
   if (!before.ok) return err(say.damagedPlan(path, `its network before: ${before.error}`));
-  const after = readNetwork(plan.network.after, plan.unmodelled.after);
+  const after = readNetwork(plan, "after");
   if (!after.ok) return err(say.damagedPlan(path, `its network after: ${after.error}`));
   const missing = [plan.network.before, plan.network.after].flatMap((files) => findUnknownPorts(files));
   return ok({
@@ -133,12 +134,11 @@ function parseJson(text: string): Json | undefined {
 
 type Unmodelled = PlanFile["unmodelled"]["before"];
 
-function readNetwork(
-  files: Readonly<Record<string, unknown>>,
-  unmodelled: Unmodelled,
-): Result<Snapshot, string> {
+function readNetwork(plan: PlanFile, end: "before" | "after"): Result<Snapshot, string> {
+  const [files, unmodelled, rules] = [plan.network[end], plan.unmodelled[end], restoreRules(plan.rules, end)];
+  if (rules === null) return err("its rules name lines that it does not have, or too many");
   const texts = new Map(
-    Object.entries({ ...files, ...knownWiring(files) }).map(([path, value]) => [
+    Object.entries({ ...files, ...rules, ...knownWiring(files) }).map(([path, value]) => [
       path,
       typeof value === "string" ? value : JSON.stringify(value),
     ]),
@@ -200,11 +200,11 @@ function toIssue(issue: Pick<Issue, "code" | "message">): Issue {
   return { ...issue, severity: "unmodelled", source: null, hint: "" };
 }
 
-/** What the reader of the files found by itself stays. */
+/** What the reader of the files found by itself stays. Older plans note routes of several next hops, which are followed now. */
 function markUncertain(host: Host, noted: Unmodelled[string]): Host {
   const isKnown = new Set(host.unmodelled.map(({ code, message }) => `${code} ${message}`));
   const issues = noted
-    .filter(({ code, message }) => !isKnown.has(`${code} ${message}`))
+    .filter(({ code, message }) => code !== "iproute2/multipath" && !isKnown.has(`${code} ${message}`))
     .map(({ code, message }) => toIssue({ code, message }));
   return issues.length === 0 ? host : { ...host, unmodelled: [...host.unmodelled, ...issues] };
 }

@@ -1,3 +1,4 @@
+import { describePackets } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import type { Host, Snapshot } from "#model/index.js";
 import {
@@ -140,7 +141,7 @@ function buildJudge({ read, changes, phases, rated }: Judging): (index: number) 
     if (answer.kind === "gave-up") return { kind: "gave-up", problem: answer.why };
     if (answer.kind !== "proved") return notProved(answer.kind, answer.witness, index);
     const expected = expectFlows(answer.proof, stages, segments, measuredOf(read.plan));
-    const claim = compareExpected(read.plan.phases[index], expected);
+    const claim = compareExpected(read.plan.phases[index], expected, rated);
     if (claim !== null) return refuted(`Phase ${index + 1}: ${claim}.`, index);
     const size = compareEffort(read.plan.phases[index], answer.proof.effort);
     if (size !== null) return refuted(`Phase ${index + 1}: ${size}.`, index);
@@ -166,7 +167,7 @@ function judgeEnds({ after }: { readonly after: Snapshot }, rated: RatedChange):
   const [broken] = findBrokenFlows(rated, after);
   if (broken !== undefined) {
     return refuted(
-      `The flow from \`${broken.from}\` to \`${broken.to}\`${sized(broken)} works before the plan and is ${broken.after.join(" or ")} after it.`,
+      `The flow from \`${broken.from}\` to \`${broken.to}\`${describePackets(broken)} works before the plan and is ${broken.after.join(" or ")} after it.`,
     );
   }
   const [unknown] = findUnknownFlows(rated);
@@ -180,11 +181,7 @@ function describeWitness(witness: Witness, phase: number): string {
     ({ host, stage }) => `\`${host}\` after ${stage} of its operations of the phase`,
   );
   const state = stages.length === 0 ? "in every state" : `with ${stages.join(", ")}`;
-  return `Phase ${phase + 1}: ${state}, the flow from \`${witness.flow.from}\` to \`${formatIPv4(witness.flow.to)}\`${sized(witness.flow)} is ${witness.verdict}.`;
-}
-
-function sized({ size }: { readonly size?: "full" }): string {
-  return size === undefined ? "" : " with full-size packets";
+  return `Phase ${phase + 1}: ${state}, the flow from \`${witness.flow.from}\` to \`${formatIPv4(witness.flow.to)}\`${describePackets(witness.flow)} is ${witness.verdict}.`;
 }
 
 function compareEffort(phase: PlanFilePhase | undefined, { states, flows }: Effort): string | null {
@@ -193,7 +190,13 @@ function compareEffort(phase: PlanFilePhase | undefined, { states, flows }: Effo
   return `the plan was proved for ${said?.states ?? 0} states and ${said?.flows ?? 0} flows, and its text has ${states} states and ${flows} flows`;
 }
 
-function compareExpected(phase: PlanFilePhase | undefined, found: readonly ExpectedFlow[]): string | null {
+function compareExpected(
+  phase: PlanFilePhase | undefined,
+  found: readonly ExpectedFlow[],
+  { outside }: RatedChange,
+): string | null {
+  // No gate asks these, and older plans have pods as lost.
+  const unasked = new Set(outside.map(formatIPv4));
   const key = ({ from, to }: { readonly from: string; readonly to: string }): string => `${from} ${to}`;
   const claimed = new Map((phase?.expected ?? []).map((flow) => [key(flow), flow]));
   for (const flow of found) {
@@ -202,7 +205,7 @@ function compareExpected(phase: PlanFilePhase | undefined, found: readonly Expec
       claim !== undefined &&
       String(claim.during) === String(flow.during) &&
       String(claim.after) === String(flow.after);
-    if (!isSame) {
+    if (!isSame && !unasked.has(flow.to)) {
       const said =
         claim === undefined ? "nothing" : `${claim.during.join("/")}, then ${claim.after.join("/")}`;
       return `the plan expects ${said} of the flow from \`${flow.from}\` to \`${flow.to}\`, and it is ${flow.during.join("/")}, then ${flow.after.join("/")}`;

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { HELPER_KINDS } from "#plan/index.js";
 import { hostIpv6Schema } from "./ipv6-schema.js";
 import { operationSchema } from "./operation-schema.js";
+import { storedRulesSchema } from "./stored-rules.js";
 
 const verdicts = z.array(z.enum(["delivered", "unknown", "lost-reply", "lost", "loop"]));
 const strategy = z.enum(["live", "rolling-stop", "full-stop"]);
@@ -157,6 +158,8 @@ export const planFileSchema = z.strictObject({
   /** Hosts whose files set IPv6; plans of before that was tried do not have the key. */
   ipv6: z.array(hostIpv6Schema).exactOptional(),
   network: z.strictObject({ before: snapshot, after: snapshot }),
+  /** Missing where no rules of a packet filter were read. */
+  rules: storedRulesSchema.exactOptional(),
   unmodelled: z.strictObject({ before: unmodelled, after: unmodelled }),
   /** Where each host's configuration lies and how it is reached; for the runbook. */
   hosts: z.array(

@@ -9,6 +9,7 @@ import { markOf } from "./helper-stage-marks.js";
 import type { HostIpv6 } from "./ipv6-schema.js";
 import { renderSteps } from "./render-step.js";
 import { type Caveat, type ChangedFile, type PlanFile, planFileSchema } from "./schema.js";
+import { storeRules } from "./stored-rules.js";
 import { revertCommands } from "./way-back.js";
 
 /** What a plan is made of besides the phases. */
@@ -70,6 +71,7 @@ export function buildPlanFile(
     files: context.files ?? [],
     ...(context.ipv6 === undefined || context.ipv6.length === 0 ? {} : { ipv6: context.ipv6 }),
     network: { before: encodeSnapshot(before), after: encodeSnapshot(after) },
+    ...storeRules(before, after),
     unmodelled: { before: encodeUnmodelled(context.before), after: encodeUnmodelled(context.after) },
   };
   const json = encodeModel(body);
@@ -133,10 +135,10 @@ function encodeFilter({ issue: { code, message }, seesBridged }: UnknownFilter):
   return { code, message, seesBridged };
 }
 
-const FILTER_FILES = /\/(?:iptables-nft|iptables-legacy|ipset)\.txt$|\/nft\.json$/;
+const FILTER_FILES = /\/(?:iptables-nft|iptables-legacy|ipset|bridge|conntrack|ipvs|bpf)\.txt$|\/nft\.json$/;
 
 function encodeSnapshot(snapshot: Snapshot): Record<string, unknown> {
-  // That a host has no packet filter is said by saying nothing of one.
+  // Rules stand apart; that a host has no packet filter is said by saying nothing of one.
   const written = [...renderSnapshot(snapshot)].filter(([path]) => !FILTER_FILES.test(path));
   const files = written.map(([path, text]) => [path, path.endsWith(".json") ? JSON.parse(text) : text]);
   return Object.fromEntries(files) as Record<string, unknown>;

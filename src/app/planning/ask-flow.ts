@@ -1,4 +1,4 @@
-import { buildWorld, judgeExits, judgeFlow, type Verdict, type World } from "#dataplane/index.js";
+import { buildWorld, judgeExits, judgeFlow, packetsOf, type Verdict, type World } from "#dataplane/index.js";
 import type { AskFlow, FlowDemand } from "#plan/index.js";
 import { isDelivered, isLost } from "./rate-flows.js";
 
@@ -11,7 +11,7 @@ export const askFlow: AskFlow = (state, segments, { flow, demand, memories }) =>
   );
   const host = world.indexOf.get(flow.from);
   if (host === undefined) return null;
-  const key = { host, to: flow.to, ...(flow.size === undefined ? {} : { size: flow.size }) };
+  const key = { host, to: flow.to, ...packetsOf(flow) };
   const { verdict, verdicts, path, back, hops } = judgeFlow(world, key, true);
   if (isMet(demand, verdicts, () => leavesBy(world, key, demand))) return null;
   return { flow, demand, verdict, path, back, hops };

@@ -1,4 +1,4 @@
-import type { Flow } from "#dataplane/index.js";
+import { type Flow, packetsOf } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import type { HostId, Snapshot } from "#model/index.js";
 import type { BrokenFlow } from "./plan-outcome.js";
@@ -8,10 +8,13 @@ import { type EndVerdicts, isDelivered, isLost, type RatedChange } from "./rate-
 export const LOSES_ROUTE =
   "this address stands for the networks outside, to which the host has no route any more";
 
+/** The same where the route is there. */
+export const GETS_FILTERED = "this address stands for its network, and a rule drops what is sent there";
+
 /**
  * Flows that work before and not after, to addresses that are still owned, where no invariant frees them; those whose end is
  * not what an invariant wants; those that go in a circle after and not before; and those to the world outside that lose
- * their route.
+ * their route or come to be dropped by a rule.
  */
 export function findBrokenFlows(rated: RatedChange, target: Snapshot): readonly BrokenFlow[] {
   const owned = new Set(
@@ -22,10 +25,11 @@ export function findBrokenFlows(rated: RatedChange, target: Snapshot): readonly 
     const ends = rated.verdicts(flow);
     const wanted = stated ?? (worksBefore && owned.has(flow.to) ? "delivered" : "free");
     if (ends === null || isKept(ends, wanted, stated !== null)) return [];
-    const loss = ends.exits?.losesRoute === true ? LOSES_ROUTE : null;
+    const filtered = ends.exits?.getsFiltered === true ? GETS_FILTERED : null;
+    const loss = ends.exits?.losesRoute === true ? LOSES_ROUTE : filtered;
     const why = stated === null ? loss : (rated.invariantOf(flow)?.why ?? null);
     const { before, after } = ends;
-    return [{ ...nameFlow(flow), before, after, why }];
+    return [{ ...nameFlow(flow, rated), before, after, why }];
   });
 }
 
@@ -35,7 +39,7 @@ function isKept(
   isStated: boolean,
 ): boolean {
   if (after.includes("loop") && !before.includes("loop")) return false;
-  if (!isStated && exits?.losesRoute === true) return false;
+  if (!isStated && (exits?.losesRoute || exits?.getsFiltered)) return false;
   if (wanted === "free") return true;
   return wanted === "delivered" ? isDelivered(after) : isLost(after);
 }
@@ -52,7 +56,7 @@ export function findUnknownFlows(rated: RatedChange): readonly BrokenFlow[] {
     const isBroken = !isDelivered(before) && !before.includes("unknown") && !isCutOff;
     if (!isUnknown || isBroken) return [];
     const why = touchedBy === undefined ? sayUnread(unread) : sayUnexplained(touchedBy);
-    return [{ ...nameFlow(flow), before, after, why }];
+    return [{ ...nameFlow(flow, rated), before, after, why }];
   });
 }
 
@@ -66,6 +70,7 @@ function sayUnread(unread: readonly HostId[]): string | null {
   return `it would meet the packet filters of ${hosts} as it does not now: their rules would have to be read`;
 }
 
-function nameFlow({ from, to, size }: Flow): Pick<BrokenFlow, "from" | "to" | "size"> {
-  return { from, to: formatIPv4(to), ...(size === undefined ? {} : { size }) };
+function nameFlow(flow: Flow, { ruleOf }: RatedChange): Omit<BrokenFlow, "before" | "after" | "why"> {
+  const rule = ruleOf(flow);
+  return { from: flow.from, to: formatIPv4(flow.to), ...packetsOf(flow), ...(rule === null ? {} : { rule }) };
 }

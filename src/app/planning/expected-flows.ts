@@ -57,7 +57,7 @@ function expectModelled(
   };
   if (!isListed) {
     return proof.flows
-      .filter(({ flow }) => flow.size === undefined)
+      .filter(({ flow }) => (flow.size ?? flow.port) === undefined)
       .map(({ flow, verdicts, count }) => ({ ...expectFlow(end, flow, verdicts), count }));
   }
   return hosts.flatMap(({ id }) =>

@@ -12,7 +12,7 @@ import {
   type Tried,
 } from "#plan/index.js";
 import { askFlow } from "./ask-flow.js";
-import { findBrokenFlows, findUnknownFlows, LOSES_ROUTE } from "./broken-flows.js";
+import { findBrokenFlows, findUnknownFlows, GETS_FILTERED, LOSES_ROUTE } from "./broken-flows.js";
 import { expectFlows } from "./expected-flows.js";
 import type { BrokenFlow, Change, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
 import {
@@ -110,7 +110,7 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
 }
 
 function describeBroken(broken: readonly BrokenFlow[]): string {
-  if (broken.some(({ why }) => why === null))
+  if (broken.some(({ why }) => why === null || why === GETS_FILTERED))
     return "The target breaks flows that work today, and no invariant says that they may end.";
   return broken.some(({ why }) => why === LOSES_ROUTE)
     ? "The target takes away the route to networks outside the fleet, and no invariant says that it may go."

@@ -1,4 +1,12 @@
-import { type FlowKey, type FlowKind, judgeFlow, type Verdict, type World } from "#dataplane/index.js";
+import {
+  type Flow,
+  type FlowKey,
+  type FlowKind,
+  judgeFlow,
+  packetsOf,
+  type Verdict,
+  type World,
+} from "#dataplane/index.js";
 import type { HostId } from "#model/index.js";
 import { buildReach, type Reach, type Relation } from "#prove/index.js";
 
@@ -28,4 +36,16 @@ export function findUnread(
     (relation?.findUnread(end, key) ?? []).flatMap((host) => end.hosts[host]?.id ?? []),
   );
   return [...new Set(hosts)];
+}
+
+/** The host and rule that drop a flow in one of these worlds, or what is not known of rules on its way; null where it is no matter of rules. */
+export function findRule(worlds: readonly World[], flow: Flow): string | null {
+  for (const world of worlds.filter(({ hasRules }) => hasRules)) {
+    const key = { host: world.indexOf.get(flow.from) ?? 0, to: flow.to, ...packetsOf(flow) };
+    const { hops, reasons } = judgeFlow(world, key, true);
+    const drop = hops.findLast(({ decision, filter }) => decision === "drop" && filter !== undefined);
+    if (reasons?.[0] !== undefined) return reasons.join("; ");
+    if (drop !== undefined) return `${drop.host}: ${drop.rule}: ${drop.why}`;
+  }
+  return null;
 }

@@ -1,14 +1,18 @@
-import type { Host, HostId, Snapshot } from "#model/index.js";
+import type { Host, Snapshot } from "#model/index.js";
 
-/** A network to come with the packet filters of the one that is: no plan changes them, whatever the other side shows of them. */
+/** A network to come with the packet filters and WireGuard peers of the one that is: no command changes them, whatever the other side shows. */
 export function keepFilters(now: Snapshot, target: Snapshot): Snapshot {
-  const hosts = new Map<HostId, Host>();
-  let isSame = true;
-  for (const [id, host] of target.hosts) {
-    const filter = now.hosts.get(id)?.filter;
-    isSame &&= filter === host.filter;
-    const { filter: _, ...rest } = host;
-    hosts.set(id, filter === host.filter ? host : { ...rest, ...(filter === undefined ? {} : { filter }) });
-  }
-  return isSame ? target : { ...target, hosts };
+  const hosts = new Map([...target.hosts].map(([id, host]) => [id, withFiltersOf(now.hosts.get(id), host)]));
+  return [...hosts].every(([id, host]) => host === target.hosts.get(id)) ? target : { ...target, hosts };
+}
+
+function withFiltersOf(now: Host | undefined, host: Host): Host {
+  const { filter, firewall, wireguard, ...rest } = host;
+  if (filter === now?.filter && firewall === now?.firewall && wireguard === now?.wireguard) return host;
+  return {
+    ...rest,
+    ...(now?.filter === undefined ? {} : { filter: now.filter }),
+    ...(now?.firewall === undefined ? {} : { firewall: now.firewall }),
+    ...(now?.wireguard === undefined ? {} : { wireguard: now.wireguard }),
+  };
 }

@@ -1,6 +1,6 @@
 import type { Finding } from "#checks/index.js";
 import type { Verdict } from "#dataplane/index.js";
-import type { HostId, Snapshot } from "#model/index.js";
+import type { HostId, ServicePort, Snapshot } from "#model/index.js";
 import type { HelperEffort, HostChange, PlacedHelper, ProvedPhase, Strategy } from "#plan/index.js";
 import type { Effort } from "#prove/index.js";
 import type { PlanWitness, ProvedPhaseProof } from "./proof.js";
@@ -50,6 +50,10 @@ export interface BrokenFlow {
   readonly to: string;
   /** With full-size packets; missing: with small ones. */
   readonly size?: "full";
+  /** A connection to this port; missing: an echo. */
+  readonly port?: ServicePort;
+  /** The host and rule that drop it after the change, or what is not known there. */
+  readonly rule?: string;
   readonly before: readonly Verdict[];
   readonly after: readonly Verdict[];
   /** The reason of the invariant that speaks of it, or null where it is the default one. */

@@ -43,7 +43,7 @@ export function newWalkBudget(): WalkBudget {
 
 /** The proof in the form in which `plan` asks for it. */
 export function buildProve(
-  rated: Pick<RatedChange, "labels" | "outside" | "isSized" | "alike">,
+  rated: Pick<RatedChange, "labels" | "outside" | "isSized" | "portsOf" | "alike">,
   budget = newWalkBudget(),
 ): Prove<ProvedPhaseProof, PlanWitness> {
   return (question) => answer(question, rated, budget);
@@ -53,7 +53,13 @@ const TOO_MANY = "the proofs of its phases took too many walks";
 
 function answer(
   { hosts, segments, demandOf, moving, whole }: PhaseQuestion,
-  { labels, outside, isSized, alike }: Pick<RatedChange, "labels" | "outside" | "isSized" | "alike">,
+  {
+    labels,
+    outside,
+    isSized,
+    portsOf,
+    alike,
+  }: Pick<RatedChange, "labels" | "outside" | "isSized" | "portsOf" | "alike">,
   budget: WalkBudget,
 ): PhaseAnswer<ProvedPhaseProof, PlanWitness> {
   const moved = new Map(
@@ -67,6 +73,7 @@ function answer(
     demandOf,
     outside,
     isSized,
+    portsOf,
     labels: moved,
     ...(classes === null ? {} : { classes }),
     maxWalks: Math.min(budget.perPhase, budget.left),

@@ -1,5 +1,6 @@
 import {
   addFullSize,
+  addPorts,
   buildSnapshotWorld,
   buildWorld,
   classifyHosts,
@@ -8,19 +9,26 @@ import {
   type FlowKind,
   foldFlows,
   hasMixedMtus,
-  judgeExits,
   labelClasses,
-  lookupRoute,
+  type PortsOf,
   type StagedHost,
   sortVerdicts,
   type Verdict,
   type World,
 } from "#dataplane/index.js";
-import { type IPv4, ipv4, type Prefix } from "#ip/index.js";
-import type { Cluster, Host, HostId, Invariant, Snapshot } from "#model/index.js";
+import type { IPv4, Prefix } from "#ip/index.js";
+import {
+  type Cluster,
+  type ClusterNode,
+  findNodes,
+  type Host,
+  type HostId,
+  type Invariant,
+  type Snapshot,
+} from "#model/index.js";
 import {
   collectMembers,
-  type Exits,
+  type FlowRating,
   type HostChange,
   isWiringHost,
   peerInvariants,
@@ -29,9 +37,11 @@ import {
 import { buildRelation, type Relation } from "#prove/index.js";
 import { findUnstatedFlows } from "../device/unstated-flows.js";
 import { findInvariant, indexOwners, namedBy } from "./invariants.js";
-import { buildEndJudge, findUnread } from "./judge-at-end.js";
+import { buildEndJudge, findRule, findUnread } from "./judge-at-end.js";
 import { keepFilters } from "./keep-filters.js";
+import { findNeededPorts } from "./needed-ports.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
+import { memoiseExits, type OutsideEnds } from "./outside-ends.js";
 import { holdsTheSame } from "./same-host.js";
 
 /** Both ends of a change, and what every flow of it is worth. */
@@ -51,6 +61,10 @@ export interface RatedChange {
   readonly alike: AlikeHosts;
   /** MTUs differ somewhere on the way: flows are also judged with full-size packets. */
   readonly isSized: boolean;
+  /** The ports that are judged beside the echo; null where no rule could tell them from it. */
+  readonly portsOf: PortsOf | null;
+  /** The rule that stops a flow after the change, or of which it is not known whether it does. */
+  readonly ruleOf: (flow: Flow) => string | null;
 }
 
 /** Every host with all stages of the change, and which of them are alike. */
@@ -69,14 +83,6 @@ export interface EndVerdicts {
   readonly touchedBy?: HostId;
   /** Where a flow to an address of no host leaves the fleet, else null. */
   readonly exits: OutsideEnds | null;
-}
-
-/** What becomes of a flow to the world outside. */
-export interface OutsideEnds {
-  readonly before: Exits["exits"];
-  readonly after: Exits["exits"];
-  /** The sender has a route before and none after: a prefix that becomes on-link is no such loss. */
-  readonly losesRoute: boolean;
 }
 
 /** A change to rate: its ends, the stages of those that move, and what the fleet states about flows. */
@@ -98,31 +104,29 @@ export interface ChangeToRate {
  * so that a flow may stand for another in every phase of every plan of this change.
  */
 export function rateFlows(given: ChangeToRate): RatedChange {
-  const invariants = [...peerInvariants(given.clusters, given), ...given.invariants];
-  const after = keepFilters(given.before, given.after);
-  // Where both are one network they stay so.
-  const kept = given.target === given.after ? after : given.target && keepFilters(given.before, given.target);
-  const change = { ...given, after, ...(kept === undefined ? {} : { target: kept }), invariants };
-  const { before } = change;
+  const change = completeChange(given);
+  const { before, invariants } = change;
   const staged = stageHosts(before, change.changes);
   const reaches = findReached(staged, change.after);
-  const classes = classify(change, staged, reaches);
+  const world = buildWorld(staged, before.segments);
+  const nodes = world.hasRules ? findNodes(before.hosts, change.clusters) : null;
+  const portsOf = nodes && findNeededPorts(staged, nodes);
+  const classes = classify(change, staged, reaches, nodes);
   const outside = findOutsideAddresses(staged, prefixesOf(invariants));
   const ownerOf = indexOwners(staged);
   const invariantOf = (flow: Flow): Invariant | null => findInvariant(invariants, flow, ownerOf);
   const isUnstated = findUnstatedFlows(staged, before.segments);
   const isLeftOut = (flow: Flow): boolean => isUnstated(flow) && invariantOf(flow) === null;
   const small = foldFlows({
-    world: buildWorld(staged, before.segments),
+    world,
     classes,
     outside,
     demandOf: (flow) => (isWiringHost(flow.from) || isLeftOut(flow) ? null : true),
   });
   const isSized = hasMixedMtus([...staged, ...targetHosts(change.after)], before.segments);
   const isOutside = new Set(outside);
-  const { kinds, kindOf } = isSized
-    ? addFullSize(small, ({ to }) => (isOutside.has(to) ? null : true))
-    : small;
+  const echoes = isSized ? addFullSize<true>(small, ({ to }) => (isOutside.has(to) ? null : true)) : small;
+  const { kinds, kindOf } = portsOf === null ? echoes : addPorts<true>(echoes, portsOf, () => true);
   const ends = buildEnds(staged, change, reaches);
   const verdictsOf = memoiseEnds(ends, kinds);
   const exitsOf = memoiseExits(ends);
@@ -139,17 +143,28 @@ export function rateFlows(given: ChangeToRate): RatedChange {
     isSized,
     alike: { staged, classes },
     labels: new Map(staged.map(({ id }, index) => [id, classes.names[index] ?? ""])),
-    rate: (flow) => {
-      const own = verdicts(flow);
-      return {
-        worksBefore: isDelivered(own?.before),
-        worksAfter: isDelivered(own?.after),
-        isLostAtBothEnds: own !== null && isLost(own.before) && isLost(own.after),
-        loopsBefore: own?.before.includes("loop") === true,
-        exits: own === null || own.exits === null ? null : [...own.exits.before, ...own.exits.after],
-        stated: statedOf(flow, invariantOf(flow)),
-      };
-    },
+    portsOf,
+    ruleOf: (flow) => findRule(ends.after, flow),
+    rate: (flow) => rateEnds(verdicts(flow), statedOf(flow, invariantOf(flow))),
+  };
+}
+
+function completeChange(given: ChangeToRate): ChangeToRate {
+  const invariants = [...peerInvariants(given.clusters, given), ...given.invariants];
+  const after = keepFilters(given.before, given.after);
+  // Where both are one network they stay so.
+  const kept = given.target === given.after ? after : given.target && keepFilters(given.before, given.target);
+  return { ...given, after, ...(kept === undefined ? {} : { target: kept }), invariants };
+}
+
+function rateEnds(own: EndVerdicts | null, stated: FlowRating["stated"]): FlowRating {
+  return {
+    worksBefore: isDelivered(own?.before),
+    worksAfter: isDelivered(own?.after),
+    isLostAtBothEnds: own !== null && isLost(own.before) && isLost(own.after),
+    loopsBefore: own?.before.includes("loop") === true,
+    exits: own === null || own.exits === null ? null : [...own.exits.before, ...own.exits.after],
+    stated,
   };
 }
 
@@ -161,10 +176,10 @@ function targetHosts({ hosts }: Snapshot): readonly StagedHost[] {
   return [...hosts.values()].map((host) => ({ id: host.id, stages: [host] }));
 }
 
-/** What an invariant wants delivered is so where a small packet is; full-size ones are only kept from getting worse. */
+/** What an invariant wants delivered is so where a small packet is; full-size ones and ports are only kept from getting worse. */
 function statedOf(flow: Flow, invariant: Invariant | null): "delivered" | "lost" | "free" | null {
   const expected = invariant?.expect ?? null;
-  if (flow.size === undefined || expected === null) return expected;
+  if ((flow.size ?? flow.port) === undefined || expected === null) return expected;
   return expected === "delivered" ? null : "free";
 }
 
@@ -173,6 +188,7 @@ function classify(
   { before, after, clusters, invariants, operator, changes, unlike }: ChangeToRate,
   staged: readonly StagedHost[],
   reaches: ReadonlySet<HostId>,
+  nodes: ReadonlyMap<HostId, ClusterNode> | null,
 ): FleetClasses {
   const members = collectMembers(clusters, []).hosts;
   const operationsOf = new Map(changes.map(({ host, operations }) => [host, operations]));
@@ -187,7 +203,8 @@ function classify(
     const part = [own, members.has(host.id) ? "member" : "", host.id === operator ? "operator" : ""].join(
       " ",
     );
-    return [host.id, `${namedBy(invariants, host)} ${part}`];
+    const node = nodes?.get(host.id);
+    return [host.id, `${namedBy(invariants, host)} ${part} ${node?.cluster} ${node?.isServer}`];
   });
   return labelClasses(classifyHosts(withTarget, before.segments), staged, new Map(parts));
 }
@@ -264,31 +281,4 @@ function memoiseEnds(
     known.set(kind, judged);
     return judged;
   };
-}
-
-/** Of each flow for itself: exits are hosts by name, and those of a flow are not those of another one that it stands for. */
-function memoiseExits(ends: Ends): (flow: Flow) => OutsideEnds | null {
-  const known = new Map<string, OutsideEnds>();
-  return ({ from, to }) => {
-    const host = ends.before.indexOf.get(from);
-    if (host === undefined) return null;
-    const name = `${host} ${to}`;
-    const exits = known.get(name) ?? exitsAtEnds(ends, { host, to });
-    known.set(name, exits);
-    return exits;
-  };
-}
-
-function exitsAtEnds({ before, after }: Ends, key: FlowKind<true>["key"]): OutsideEnds {
-  return {
-    before: judgeExits(before, key),
-    after: [...new Set(after.flatMap((world) => judgeExits(world, key)))],
-    losesRoute: hasRoute(before, key) && !after.every((world) => hasRoute(world, key)),
-  };
-}
-
-function hasRoute(world: World, { host, to }: FlowKind<true>["key"]): boolean {
-  const state = world.hosts[host]?.stages[0];
-  const asked = { source: ipv4(0), destination: to, incoming: null, outgoing: null };
-  return state !== undefined && lookupRoute(state, asked).kind === "found";
 }

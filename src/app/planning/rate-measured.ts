@@ -107,6 +107,6 @@ function explain(modelled: EndVerdicts, touchedBy: HostId | null): Corrected {
   };
 }
 
-function nameOf({ from, to, size }: Flow): string {
-  return `${from} ${to} ${size ?? "small"}`;
+function nameOf({ from, to, size, port }: Flow): string {
+  return `${from} ${to} ${size ?? port?.number ?? "small"}`;
 }

@@ -1,3 +1,4 @@
+import { describePackets } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import { applyOperation, type Cluster, type Host, type HostId, type Snapshot } from "#model/index.js";
 import {
@@ -94,7 +95,7 @@ export function describeBackProblem({ phase, kind, witness, isBrief }: BackProbl
   const back = `Taking phase ${phase + 1} back`;
   if (witness === null) return `${back} was too much to be proved.`;
   const { flow, verdict } = witness;
-  const said = `the flow from \`${flow.from}\` to \`${formatIPv4(flow.to)}\`${flow.size === undefined ? "" : " with full-size packets"}`;
+  const said = `the flow from \`${flow.from}\` to \`${formatIPv4(flow.to)}\`${describePackets(flow)}`;
   if (verdict === "unknown") return `${back} is not proved: what becomes of ${said} is unknown.`;
   return isBrief
     ? `${back} interrupts some flows until all hosts have emptied their caches, as \`apply\` has them do right behind it: ${said} is ${verdict} meanwhile.`

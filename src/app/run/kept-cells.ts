@@ -16,7 +16,9 @@ export function findOpenCells(
   [now]: ReadyStates,
   kept: ReadonlySet<string> = NONE,
 ): readonly Cell[] {
-  const hasFilter = [...now.hosts.values()].some(({ filter }) => filter !== undefined);
+  const hasFilter = [...now.hosts.values()].some(
+    ({ filter, firewall }) => (filter ?? firewall) !== undefined,
+  );
   return baseline.filter((cell) => cell.expected === "any" && (hasFilter || kept.has(nameOfCell(cell))));
 }
 

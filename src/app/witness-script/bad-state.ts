@@ -24,15 +24,19 @@ export interface BadState {
 
 /**
  * The smallest witness of the least disruptive strategy that has one, as a whole state; for a target that breaks flows, the target
- * itself. null where nothing was found to be bad.
+ * itself. null where nothing was found to be bad, or only by rules of packet filters, which a script does not load.
  */
 export function findBadState(outcome: PlanOutcome, target: Snapshot): BadState | null {
   if (outcome.kind === "refused") {
-    const broken = outcome.broken.find(({ after }) => !after.includes("delivered"));
+    const broken = outcome.broken.find(
+      ({ after, rule, port }) => !after.includes("delivered") && (rule ?? port) === undefined,
+    );
     return broken === undefined ? null : targetState(broken, target);
   }
   if (!("tried" in outcome) || outcome.kind === "proved") return null;
-  const witness = outcome.tried.flatMap((tried) => tried.witnesses)[0];
+  const witness = outcome.tried
+    .flatMap((tried) => tried.witnesses)
+    .find(({ flow, hops }) => flow.port === undefined && hops.every(({ filter }) => filter === undefined));
   return witness === undefined ? null : stateOf(witness);
 }
 

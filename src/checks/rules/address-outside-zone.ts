@@ -1,6 +1,5 @@
 import { contains, covers, formatPrefix, overlaps, prefix, samePrefix } from "#ip/index.js";
-import type { Fleet, HostRole, Zone } from "#model/index.js";
-import { isClusterLink } from "../cluster-view.js";
+import { type Fleet, type HostRole, isClusterLink, type Zone } from "#model/index.js";
 import { listed } from "../evidence.js";
 import type { CheckInput, Finding, Rule } from "../rule.js";
 import { allAddresses, type Placed } from "../topology.js";

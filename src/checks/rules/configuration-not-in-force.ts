@@ -1,7 +1,6 @@
 import { describeRoute } from "#dataplane/index.js";
 import { formatIPv4, samePrefix } from "#ip/index.js";
-import { type Address, type Host, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
-import { isClusterLink } from "../cluster-view.js";
+import { type Address, type Host, isClusterLink, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
 import { listed } from "../evidence.js";
 import type { CheckInput, Finding, Rule } from "../rule.js";
 

@@ -1,6 +1,5 @@
 import { formatPrefix, overlaps, prefix, samePrefix } from "#ip/index.js";
-import type { Address, Host } from "#model/index.js";
-import { isClusterLink } from "../cluster-view.js";
+import { type Address, type Host, isClusterLink } from "#model/index.js";
 import type { CheckInput, Finding, Rule } from "../rule.js";
 
 const name = "overlapping-connected-prefixes";

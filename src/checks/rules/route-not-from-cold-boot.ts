@@ -1,7 +1,6 @@
 import { describeRoute } from "#dataplane/index.js";
 import { samePrefix } from "#ip/index.js";
-import { type Host, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
-import { isClusterLink } from "../cluster-view.js";
+import { type Host, isClusterLink, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
 import { connectedLine, gatewayRoutes, isGatewayOnlink } from "../next-hop.js";
 import type { CheckInput, Finding, Rule } from "../rule.js";
 

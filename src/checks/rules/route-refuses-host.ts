@@ -1,7 +1,6 @@
 import { compileHost, lookupRoute } from "#dataplane/index.js";
 import { formatIPv4, formatPrefix, ipv4 } from "#ip/index.js";
-import type { Host, Route } from "#model/index.js";
-import { isClusterLink } from "../cluster-view.js";
+import { type Host, isClusterLink, type Route } from "#model/index.js";
 import { fewLines } from "../evidence.js";
 import { privateAddresses } from "../private-links.js";
 import type { CheckInput, Finding, Rule } from "../rule.js";

@@ -4,14 +4,13 @@ import { renderMatrixJson, renderMatrixText } from "#report/index.js";
 import { orFail } from "../command-failure.js";
 import type { CommandContext } from "../context.js";
 import { addFormatOptions, type FormatOptions, readFormat } from "../format-options.js";
-import { SIZE_FLAGS, SIZE_HELP } from "../size-option.js";
+import { addPacketOptions, type PacketOptions } from "../packet-options.js";
 import { addSourceOptions, readSource, type SourceOptions } from "../source-options.js";
 
 const FORMATS = ["text", "json"] as const;
 
-interface MatrixOptions extends SourceOptions, FormatOptions {
+interface MatrixOptions extends SourceOptions, FormatOptions, PacketOptions {
   readonly to: readonly string[];
-  readonly size?: string;
 }
 
 /** Adds the verb `matrix`. */
@@ -20,10 +19,13 @@ export function registerMatrix(program: Command, context: CommandContext): void 
     .command("matrix")
     .summary("every host to every address, as the kernel would decide")
     .description("Judges every host to every address owned in the network, there and back.");
-  addSourceOptions(command)
-    .option("--to <address>", "judge this destination too; may be repeated", gather, [])
-    .option(SIZE_FLAGS, SIZE_HELP);
-  addFormatOptions(command, FORMATS)
+  addSourceOptions(command).option(
+    "--to <address>",
+    "judge this destination too; may be repeated",
+    gather,
+    [],
+  );
+  addFormatOptions(addPacketOptions(command), FORMATS)
     .addHelpText("after", EXAMPLES)
     .action((options: MatrixOptions) => runMatrix(options, context));
 }
@@ -32,7 +34,13 @@ async function runMatrix(options: MatrixOptions, context: CommandContext): Promi
   const format = readFormat(options, FORMATS);
   const file = options.output ?? null;
   const result = orFail(
-    matrix({ source: readSource(options, context), to: options.to, size: options.size ?? null }),
+    matrix({
+      source: readSource(options, context),
+      to: options.to,
+      size: options.size ?? null,
+      tcp: options.tcp,
+      udp: options.udp,
+    }),
   );
   switch (format) {
     case "json":
@@ -51,4 +59,5 @@ Examples:
   pointsman matrix --snapshot state/
   pointsman matrix --fleet pointsman.yaml --tree before --to 192.0.2.1
   pointsman matrix --snapshot state/ --size full
+  pointsman matrix --snapshot state/ --tcp 6443
   pointsman matrix --snapshot state/ --json -o matrix.json`;

@@ -4,24 +4,22 @@ import { renderTraceJson, renderTraceText } from "#report/index.js";
 import { orFail } from "../command-failure.js";
 import type { CommandContext } from "../context.js";
 import { addFormatOptions, type FormatOptions, readFormat } from "../format-options.js";
-import { SIZE_FLAGS, SIZE_HELP } from "../size-option.js";
+import { addPacketOptions, type PacketOptions } from "../packet-options.js";
 import { addSourceOptions, readSource, type SourceOptions } from "../source-options.js";
 
 const FORMATS = ["text", "json"] as const;
 
-interface TraceOptions extends SourceOptions, FormatOptions {
-  readonly size?: string;
-}
+interface TraceOptions extends SourceOptions, FormatOptions, PacketOptions {}
 
 /** Adds the verb `trace`. */
 export function registerTrace(program: Command, context: CommandContext): void {
   const command = program
     .command("trace")
     .summary("one packet there and back, with the kernel rule that decided each hop")
-    .description("Follows one echo request and its reply through the network, hop by hop.")
-    .argument("<from>", "the host that sends")
-    .argument("<to>", "a host, or an IPv4 address");
-  addFormatOptions(addSourceOptions(command).option(SIZE_FLAGS, SIZE_HELP), FORMATS)
+    .description("Follows one request and its reply through routes, firewalls and NAT, hop by hop.")
+    .argument("<from>", "a host, pod@HOST for a pod of it, or the address of a pod")
+    .argument("<to>", "a host, pod@HOST, or an IPv4 address: of a host, a pod, a Service");
+  addFormatOptions(addPacketOptions(addSourceOptions(command)), FORMATS)
     .addHelpText("after", EXAMPLES)
     .action((from: string, to: string, options: TraceOptions) => runTrace({ from, to, options }, context));
 }
@@ -36,7 +34,14 @@ async function runTrace({ from, to, options }: TraceArguments, context: CommandC
   const format = readFormat(options, FORMATS);
   const file = options.output ?? null;
   const result = orFail(
-    trace({ source: readSource(options, context), from, to, size: options.size ?? null }),
+    trace({
+      source: readSource(options, context),
+      from,
+      to,
+      size: options.size ?? null,
+      tcp: options.tcp,
+      udp: options.udp,
+    }),
   );
   switch (format) {
     case "json":
@@ -51,4 +56,5 @@ Examples:
   pointsman trace nl-k8s-01 nl-k8s-04 --snapshot state/
   pointsman trace nl-k8s-01 10.0.0.1 --fleet pointsman.yaml --tree before
   pointsman trace nl-k8s-01 nl-k8s-04 --snapshot state/ --size full
+  pointsman trace pod@nl-k8s-01 10.43.0.1 --snapshot state/ --tcp 443
   pointsman trace nl-k8s-01 10.0.0.1 --fleet pointsman.yaml --tree git:HEAD --json`;

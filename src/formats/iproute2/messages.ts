@@ -129,13 +129,6 @@ export const say = {
       `Expected scope \`global\`, \`site\`, \`link\`, \`host\` or \`nowhere\`, found \`${scope}\`; it is read as \`global\`.`,
       "Give the address or route one of the kernel's own scopes.",
     ]),
-  multipath: (source: Source, destination: string): Issue => ({
-    ...issue("unmodelled", "multipath", source, [
-      `Found a route to \`${destination}\` with several next hops, which is not modelled.`,
-      "Verdicts that depend on this route are unknown.",
-    ]),
-    concerns: "route",
-  }),
   ipv6NextHop: (source: Source, destination: string): Issue =>
     issue("unmodelled", "ipv6-next-hop", source, [
       `Found a route to \`${destination}\` through an IPv6 next hop, which is not modelled; it is left out.`,
@@ -181,15 +174,10 @@ export const say = {
       `Expected \`${folder}/vlan.json\` for the VLAN-aware bridge ${bridges.map((name) => `\`${name}\``).join(", ")}, found no such file; which VLANs its ports carry is unknown.`,
       "Run `bridge -j vlan show` on the host and keep its output there; until then flows through the bridge are unknown.",
     ]),
-  packetFilter: (source: Source, count: number): Issue =>
-    issue("unmodelled", "packet-filter", source, [
-      `Found \`${count}\` rules of a packet filter, which are not judged.`,
-      "Flows that meet this host are unknown; what routing alone gives is shown beside.",
-    ]),
-  unreadFilter: (source: Source, files: readonly string[]): Issue =>
-    issue("unmodelled", "packet-filter-not-read", source, [
-      `Expected ${files.map((file) => `\`${file}\``).join(", ")}, found no such file: what packet filters do on this host is unknown.`,
-      "Collect this host again, as root; an empty file says that there are no rules.",
+  notWireguard: (source: Source): Issue =>
+    issue("unmodelled", "not-wireguard", source, [
+      "Expected a link of five words or a peer of nine, as `wg show all dump` prints them, found another line: what goes into WireGuard here is unknown.",
+      "Collect this host again, as root.",
     ]),
 } as const;
 

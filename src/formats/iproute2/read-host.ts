@@ -26,6 +26,7 @@ import { parsePlainRoutes, parsePlainRules } from "./plain-route.js";
 import { readAddresses } from "./read-address.js";
 import { readEtcdPeer } from "./read-etcd.js";
 import { findPairs, readLink, surroundingsOf } from "./read-link.js";
+import { readListening } from "./read-listening.js";
 import { readFdb, readNeighbours } from "./read-neighbour.js";
 import { readOwners } from "./read-owners.js";
 import { readPacketFilter } from "./read-packet-filter.js";
@@ -33,8 +34,17 @@ import { readPortVlans } from "./read-port-vlans.js";
 import { readRoutes } from "./read-route.js";
 import { readRules } from "./read-rule.js";
 import { readSysctls } from "./read-sysctl.js";
+import { readWireguard } from "./read-wireguard.js";
 import { newReading, parseJson, type Reading, readText } from "./reading.js";
-import { fdbSchema, linkSchema, neighbourSchema, routeSchema, ruleSchema, withoutEmpty } from "./schema.js";
+import {
+  fdbSchema,
+  linkSchema,
+  neighbourSchema,
+  type RawLink,
+  routeSchema,
+  ruleSchema,
+  withoutEmpty,
+} from "./schema.js";
 import { newTableNames, type TableNames } from "./table-names.js";
 
 /** One kind of output of a host: its JSON file, or its plain one where `ip -j` was not to be had. */
@@ -65,7 +75,7 @@ const FDB = { kind: "fdb", schema: withoutEmpty(fdbSchema), parsePlain: null };
 /** Reads one host's folder. `wired` names its links that wiring.json plugs in. What is missing is unknown, not empty. */
 export function readHost(reading: Reading, name: string, wired: ReadonlySet<string>): Host {
   const folder = `hosts/${name}`;
-  const { links, addresses, hasFilteredBridge } = readLinks(reading, folder, wired);
+  const { links, addresses, raw } = readLinks(reading, folder, wired);
   const tables = newTableNames(reading.notes, startOf(`${folder}/route.json`));
   const routes = readRouteFile(reading, folder, tables);
   const rules = readRuleFile(reading, folder, tables);
@@ -82,8 +92,10 @@ export function readHost(reading: Reading, name: string, wired: ReadonlySet<stri
     neighbours: readNeighbourFiles(reading, folder),
     fdb,
     sysctls: readSysctlFile(reading, folder),
+    ...readListening(reading, folder),
     ...readEtcdPeer(reading, folder),
-    ...readPacketFilter(reading, folder, hasFilteredBridge),
+    ...readPacketFilter(reading, folder, raw),
+    ...readWireguard(reading, folder),
     ...readOwners(reading, folder),
     unmodelled: reading.unmodelled,
   };
@@ -108,15 +120,13 @@ function readElements<T>(reading: Reading, folder: string, output: Output<T>): E
 interface ReadLinks {
   readonly links: readonly Link[];
   readonly addresses: readonly Address[];
-  /** Some bridge hands its frames to iptables by a setting of its own. */
-  readonly hasFilteredBridge: boolean;
+  readonly raw: readonly RawLink[];
 }
 
 function readLinks(reading: Reading, folder: string, wired: ReadonlySet<string>): ReadLinks {
   const { file, elements, isMissing } = readElements(reading, folder, LINKS);
   if (isMissing) reading.unmodelled.push(say.missingFile(folder, "addr"));
-  if (elements === null)
-    return { links: [...wired].map(unknownLink), addresses: [], hasFilteredBridge: false };
+  if (elements === null) return { links: [...wired].map(unknownLink), addresses: [], raw: [] };
   const source = startOf(file);
   const seen = new Set<string>();
   for (const { ifname, linkinfo } of elements) {
@@ -130,7 +140,7 @@ function readLinks(reading: Reading, folder: string, wired: ReadonlySet<string>)
   return {
     links: elements.map((raw) => readLink(raw, surroundings, source)),
     addresses: readAddresses(reading, elements, source),
-    hasFilteredBridge: elements.some(({ linkinfo }) => linkinfo?.info_data?.nf_call_iptables === 1),
+    raw: elements,
   };
 }
 

@@ -34,22 +34,6 @@ describe("The packet filters of a host", () => {
     expect(filterOf({ ...EMPTY, ...files })).toBeUndefined();
   });
 
-  it.each([
-    ["a rule", { "iptables-nft.txt": "*filter\n:INPUT ACCEPT [0:0]\n-A INPUT -j ACCEPT\nCOMMIT\n" }],
-    [
-      "a rule with counters",
-      { "iptables-legacy.txt": "*nat\n[3:180] -A POSTROUTING -j MASQUERADE\nCOMMIT\n" },
-    ],
-    ["a policy that drops", { "iptables-legacy.txt": "*filter\n:FORWARD DROP [0:0]\nCOMMIT\n" }],
-    ["a native rule", { "nft.json": native({ rule: { family: "inet", table: "fw4" } }) }],
-    ["a native policy", { "nft.json": native({ chain: { family: "inet", policy: "drop" } }) }],
-  ])("are unknown: %s", (_, files) => {
-    expect(filterOf({ ...EMPTY, ...files })?.issue).toMatchObject({
-      code: "iproute2/packet-filter",
-      message: "Found `1` rules of a packet filter, which are not judged.",
-    });
-  });
-
   it.each(["iptables-nft.txt", "iptables-legacy.txt", "nft.json"])(
     "are unknown where %s was not read",
     (name) => {
@@ -62,7 +46,7 @@ describe("The packet filters of a host", () => {
     },
   );
 
-  it("see bridged frames unless the sysctl says no, and no bridge or family does by itself", () => {
+  it("see bridged frames unless the sysctl says no, and no bridge does by itself", () => {
     const rules = { ...EMPTY, "iptables-nft.txt": "-A FORWARD -j DROP\n" };
     const off = { ...rules, "bridge.txt": "net.bridge.bridge-nf-call-iptables = 0\n" };
     const bridge = {
@@ -73,6 +57,5 @@ describe("The packet filters of a host", () => {
     expect(filterOf(rules)?.seesBridged).toBe(true);
     expect(filterOf(off)?.seesBridged).toBe(false);
     expect(filterOf({ ...off, "fdb.json": "[]" }, JSON.stringify([bridge]))?.seesBridged).toBe(true);
-    expect(filterOf({ ...off, "nft.json": native({ table: { family: "bridge" } }) })?.seesBridged).toBe(true);
   });
 });

@@ -61,7 +61,7 @@ function readRoute(
     preferredSource: raw.prefsrc === undefined ? null : readIPv4(reading, raw.prefsrc, source),
     isOnlink: flags.includes("onlink"),
     ...(isSeveral ? { nextHops: raw.nexthops.map((each) => readHop(reading, each, source)) } : {}),
-    isDead: flags.includes("dead"),
+    isDead: [hop, ...raw.nexthops].every((each) => each.flags.includes("dead")),
     protocol: raw.protocol,
     source,
   };
@@ -69,14 +69,13 @@ function readRoute(
 
 /** Notes what the model leaves out. @returns false where the route must be left out as a whole. */
 function isModelled(reading: Reading, raw: RawRoute, source: Source): boolean {
-  if (raw.nexthops.length > 1) reading.unmodelled.push(say.multipath(source, raw.dst));
   if (raw.encap !== undefined) reading.unmodelled.push(say.encapsulation(source, raw.dst, raw.encap));
   if (raw.metrics.length > 0) reading.notes.push(say.routeMetrics(source, raw.dst));
   if (raw.tos !== undefined && Number(raw.tos) !== 0) {
     reading.notes.push(say.routeTos(source, raw.dst, raw.tos));
     return false;
   }
-  if (firstHop(raw).via !== undefined) {
+  if ([raw, ...raw.nexthops].some(({ via }) => via !== undefined)) {
     reading.unmodelled.push(say.ipv6NextHop(source, raw.dst));
     return false;
   }

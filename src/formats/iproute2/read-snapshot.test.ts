@@ -343,7 +343,7 @@ describe("routes", () => {
           { gateway: "10.0.0.4", dev: "e0" },
         ],
       },
-      ["iproute2/multipath"],
+      [],
       2,
     ],
     [

@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { newRuleCache, type RuleCache } from "#formats/netfilter/index.js";
 import type { ConfigurationTree, Issue, Segment, Source } from "#model/index.js";
 import { positionOf, scanJson } from "./json-position.js";
 import { say, startOf } from "./messages.js";
@@ -11,6 +12,7 @@ export interface Reading {
   readonly unmodelled: Issue[];
   /** Segments that a host has within itself, which no wiring tells of. */
   readonly inner: Segment[];
+  readonly rules: RuleCache;
 }
 
 /** More than the largest fleet's longest file, less than what would exhaust the memory. */
@@ -21,18 +23,24 @@ const NOT_TEXT = ["\0", "\ufffd"];
 
 /** A reading that has found nothing yet. */
 export function newReading(tree: ConfigurationTree): Reading {
-  return { tree, errors: [], notes: [], unmodelled: [], inner: [] };
+  return { tree, errors: [], notes: [], unmodelled: [], inner: [], rules: newRuleCache() };
 }
 
-/** The text of a file, or null where there is none (`missing`) or where it is no text (an error is noted). */
-export function readText(reading: Reading, path: string): string | "missing" | null {
+/** The text of a file, or null where there is none (`missing`) or where it is no text (an error is noted). Comments of people may be in any encoding. */
+export function readText(
+  reading: Reading,
+  path: string,
+  { hasComments = false } = {},
+): string | "missing" | null {
   const text = reading.tree.read(path);
   if (text === null) return "missing";
   if (text.length > MAX_CHARACTERS) {
     reading.errors.push(say.tooLong(path, text.length, MAX_CHARACTERS));
     return null;
   }
-  const badAt = NOT_TEXT.map((character) => text.indexOf(character)).filter((offset) => offset >= 0);
+  const badAt = (hasComments ? ["\0"] : NOT_TEXT)
+    .map((character) => text.indexOf(character))
+    .filter((offset) => offset >= 0);
   if (badAt.length === 0) return text;
   reading.errors.push(say.notText(sourceAt(path, text, Math.min(...badAt))));
   return null;

@@ -12,6 +12,7 @@ import type {
   Segment,
   Snapshot,
 } from "#model/index.js";
+import { renderWireguard } from "./read-wireguard.js";
 import { renderPortVlans } from "./render-port-vlans.js";
 import { tableName } from "./render-words.js";
 
@@ -35,7 +36,7 @@ function wiringOf(segments: readonly Segment[]): unknown {
 function renderHost(host: Host): readonly (readonly [string, string])[] {
   const isProxy = ({ isProxy }: Neighbour): boolean => isProxy;
   return [
-    ["addr.json", renderJson(host.links.map((link) => rawLink(link, host.addresses)))],
+    ["addr.json", renderJson(host.links.map((link) => rawLink(link, host)))],
     ["route.json", renderJson(host.routes.map(rawRoute))],
     ["rule.json", renderJson(host.rules.map(rawRule))],
     ["neigh.json", renderJson(host.neighbours.filter((entry) => !isProxy(entry)).map(rawNeighbour))],
@@ -46,12 +47,24 @@ function renderHost(host: Host): readonly (readonly [string, string])[] {
     ...(host.etcdPeer === undefined
       ? []
       : [["etcd.json", renderJson({ peer: formatIPv4(host.etcdPeer) })] as const]),
-    ...(host.filter === undefined ? NO_FILTER : []),
+    ...(host.listening === undefined
+      ? []
+      : [["listening.json", renderJson({ tcp: host.listening })] as const]),
+    ...renderFilters(host),
+    ...(host.wireguard === undefined ? [] : [["wireguard.txt", renderWireguard(host.wireguard)] as const]),
     ...(host.owners === undefined ? [] : [["owners.json", renderJson(rawOwners(host.owners))] as const]),
   ];
 }
 
-/** That there are no packet filters; of a host where there may be some nothing is written, so that they stay unknown. */
+/** Where there are filters that nobody knows, nothing says that a back end is empty: so they stay unknown. */
+function renderFilters({ firewall, filter }: Host): readonly (readonly [string, string])[] {
+  const files = [...(firewall?.files ?? (filter === undefined ? NO_FILTER : []))];
+  return filter === undefined
+    ? files
+    : files.filter(([name, text]) => name !== "iptables-legacy.txt" || text !== "");
+}
+
+/** That there are no packet filters. */
 const NO_FILTER = [
   ["iptables-nft.txt", ""],
   ["iptables-legacy.txt", ""],
@@ -78,8 +91,12 @@ function renderSysctls(sysctls: Host["sysctls"]): string {
   return [...sysctls].map(([key, value]) => `net.ipv4.${key} = ${value}\n`).join("");
 }
 
-function rawLink(link: Link, addresses: readonly Address[]): unknown {
-  const isLoopback = link.type.kind === "loopback";
+function rawLink(link: Link, { addresses, firewall }: Host): unknown {
+  const isPlain = link.type.kind === "loopback" || link.type.kind === "ethernet";
+  const linkinfo = {
+    ...(isPlain ? {} : linkInfo(link, firewall?.filteredBridges.includes(link.name) === true)),
+    ...(firewall?.hairpinPorts.includes(link.name) ? { info_slave_data: { hairpin: true } } : {}),
+  };
   return {
     ifname: link.name,
     flags: flagsOf(link),
@@ -89,7 +106,7 @@ function rawLink(link: Link, addresses: readonly Address[]): unknown {
     link_type: linkType(link),
     ...(link.mac === null ? {} : { address: link.mac }),
     promiscuity: 0,
-    ...(isLoopback || link.type.kind === "ethernet" ? {} : { linkinfo: linkInfo(link) }),
+    ...(Object.keys(linkinfo).length === 0 ? {} : { linkinfo }),
     addr_info: addresses.filter((address) => address.link === link.name).map(rawAddress),
   };
 }
@@ -108,14 +125,20 @@ function flagsOf(link: Link): readonly string[] {
   ];
 }
 
-function linkInfo({ type }: Link): unknown {
+function linkInfo({ type }: Link, isFiltered: boolean): object {
   switch (type.kind) {
     case "loopback":
     case "ethernet":
     case "dummy":
       return { info_kind: type.kind };
     case "bridge":
-      return { info_kind: "bridge", info_data: { vlan_filtering: type.isVlanAware ? 1 : 0 } };
+      return {
+        info_kind: "bridge",
+        info_data: {
+          vlan_filtering: type.isVlanAware ? 1 : 0,
+          ...(isFiltered ? { nf_call_iptables: 1 } : {}),
+        },
+      };
     case "vlan":
       return { info_kind: "vlan", info_data: { protocol: "802.1Q", id: type.id } };
     case "bond":

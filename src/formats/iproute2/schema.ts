@@ -24,6 +24,7 @@ const linkDetails = z.object({
       df: z.string().optional(),
     })
     .optional(),
+  info_slave_data: z.object({ hairpin: z.boolean().optional() }).optional(),
 });
 
 /** One element of `addr_info` in `ip -j addr show`. */
@@ -120,16 +121,6 @@ export const portVlansSchema = z.object({
   vlans: z.array(z.object({ vlan: vlanId, vlanEnd: vlanId.optional(), flags })).default([]),
 });
 
-/** `nft -j list ruleset`: only what tells whether anything is filtered. */
-export const nftSchema = z.object({
-  nftables: z.array(
-    z.looseObject({
-      rule: z.looseObject({ family: z.string().optional() }).optional(),
-      chain: z.looseObject({ family: z.string().optional(), policy: z.string().optional() }).optional(),
-    }),
-  ),
-});
-
 /** `wiring.json`. */
 export const wiringSchema = z.object({
   segments: z.record(z.string(), z.array(z.tuple([z.string(), z.string()]))),
@@ -197,3 +188,6 @@ export type RawNeighbour = z.output<typeof neighbourSchema>;
 export type RawPortVlans = z.output<typeof portVlansSchema>;
 /** One forwarding entry as `bridge` prints it. */
 export type RawFdbEntry = z.output<typeof fdbSchema>;
+
+/** listening.json. */
+export const listeningSchema = z.object({ tcp: z.array(z.number()) });

@@ -69,7 +69,7 @@ function exchange({ walk, around }: Ask, one: HostId, other: HostId): FlowWalk {
   const to = place >= 0 ? others[place] : back >= 0 ? own[back] : walk.flow.to;
   return {
     ...walk,
-    flow: { from: name(walk.flow.from), to: to ?? walk.flow.to },
+    flow: { ...walk.flow, from: name(walk.flow.from), to: to ?? walk.flow.to },
     path: walk.path.map(name),
     back: walk.back.map(name),
     hops: walk.hops.map((hop) => ({ ...hop, host: name(hop.host) })),

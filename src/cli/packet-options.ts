@@ -1,0 +1,19 @@
+import type { Command } from "commander";
+
+/** Which packets `trace` and `matrix` follow. */
+export interface PacketOptions {
+  readonly size?: string;
+  readonly tcp?: string;
+  readonly udp?: string;
+}
+
+/** Adds them to a verb. */
+export function addPacketOptions(command: Command): Command {
+  return command
+    .option("--tcp <port>", "a connection to this port instead of an echo")
+    .option("--udp <port>", "a datagram to this port and its answer")
+    .option(
+      "--size <bytes|full>",
+      "packets of this length that must not be cut, or as long as both ends send them",
+    );
+}

@@ -1,0 +1,24 @@
+import type { Hook, HostId, LinkName, ServicePort, Source } from "#model/index.js";
+import type { Carrying } from "./asked.js";
+
+/** One step of an explanation: what a host did and by which rule of the kernel. */
+export interface Hop {
+  readonly host: HostId;
+  readonly link: LinkName | null;
+  readonly decision: "send" | "resolve" | "receive" | "forward" | "translate" | "accept" | "drop" | "unknown";
+  readonly rule: string;
+  readonly why: string;
+  /** Where a rule or policy of a packet filter decided: its place, and the packet as it saw it. */
+  readonly filter?: FilterHop;
+}
+
+/** A decision of a packet filter. */
+interface FilterHop {
+  readonly source: Source;
+  readonly hook: Hook;
+  readonly carrying: Carrying;
+  /** Where the packet was going; missing for ICMP. */
+  readonly port?: ServicePort;
+  /** On its way to this decision the packet failed a test of its reverse path. */
+  readonly failedReversePath?: true;
+}

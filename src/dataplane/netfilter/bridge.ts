@@ -1,0 +1,125 @@
+import type { CompiledLink } from "../compiled-host.js";
+import type { Run } from "../run.js";
+import { askAbout, noteAt } from "./explain.js";
+import type { Held, Station } from "./held.js";
+import { passHook } from "./hook.js";
+import { passFrameHook, passLink } from "./link-hooks.js";
+
+/** A frame's way through one bridge; a port is null where the frame comes from the host itself, or is for it. */
+export interface BridgePass {
+  readonly host: number;
+  readonly bridge: CompiledLink;
+  readonly incoming: BridgePort | null;
+  readonly outgoing: BridgePort | null;
+}
+
+/** A port, and whether the frame has a VLAN tag there. */
+export interface BridgePort {
+  readonly link: CompiledLink;
+  readonly isTagged: boolean;
+  /** It stands for any port of a pod. */
+  readonly isStandIn?: true;
+}
+
+/**
+ * Takes a frame through a bridge's hooks, and through those of IP where the bridge asks them: their links are the bridge then, and its
+ * ports are `physdev`. net/bridge/br_netfilter_hooks.c. `local`: the host's IP layer has it next, also where DNAT took it off its way.
+ */
+export function passBridge(run: Run, held: Held, pass: BridgePass): "passed" | "dropped" | "local" {
+  const { incoming, outgoing } = pass;
+  if (incoming !== null && !enterBridge(run, held, pass, incoming)) return "dropped";
+  if (outgoing === null || (incoming !== null && held.isDiverted)) {
+    return passFrameHook(run, held, {
+      family: "bridge",
+      hook: "input",
+      incoming: incoming?.link ?? null,
+      outgoing: null,
+    })
+      ? "local"
+      : "dropped";
+  }
+  return leaveBridge(run, held, pass, outgoing) && passLink(run, held, outgoing.link, "egress")
+    ? "passed"
+    : "dropped";
+}
+
+function enterBridge(
+  run: Run,
+  held: Held,
+  { bridge, outgoing }: BridgePass,
+  { link, isTagged }: BridgePort,
+): boolean {
+  const { firewall, tuple } = held;
+  const station: Station = { family: "ip", hook: "prerouting", incoming: bridge, outgoing: null };
+  if (
+    !passLink(run, held, link, "ingress") ||
+    !passFrameHook(run, held, { ...station, family: "bridge", incoming: link })
+  )
+    return false;
+  if (isTagged && !firewall.seesTagged) return true;
+  const isSeen = firewall.filteredBridges.includes(bridge.name) || firewall.seesBridged;
+  if (isSeen === false || (isSeen === null && outgoing === null)) return true;
+  if (isSeen === null) {
+    const answer = run.chooser.choose(2);
+    askAbout(
+      { run, held, station },
+      {
+        rule: "bridge-nf-call-iptables",
+        what: "`bridge.txt` is missing: it says whether rules see bridged frames",
+        answer,
+      },
+    );
+    if (answer === 0) return true;
+  }
+  held.incomingPort = link.name;
+  if (passHook(run, held, station) !== "passed") return false;
+  held.isDiverted = held.tuple.destination !== tuple.destination;
+  return true;
+}
+
+/** What DNAT led back into the bridge that it came from is bridged, not routed; br_nf_pre_routing_finish. */
+function leaveBridge(
+  run: Run,
+  held: Held,
+  { bridge, incoming }: BridgePass,
+  { link, isTagged, isStandIn }: BridgePort,
+): boolean {
+  const { firewall, state, incomingPort } = held;
+  const from =
+    incoming?.link ??
+    (held.isDiverted && incomingPort !== null ? (state.linkByName.get(incomingPort) ?? null) : null);
+  const frame: Station = {
+    family: "bridge",
+    hook: from === null ? "output" : "forward",
+    incoming: from,
+    outgoing: link,
+  };
+  if (from === link && isStandIn !== true && !firewall.hairpinPorts.includes(link.name)) {
+    noteAt(
+      { run, held, station: frame },
+      {
+        decision: "drop",
+        rule: "hairpin off",
+        why: `after DNAT \`${bridge.name}\` would send the frame back by the port that it came in by`,
+      },
+    );
+    return false;
+  }
+  const isSeen = from !== null && incomingPort !== null && (!isTagged || firewall.seesTagged);
+  if (isSeen) held.outgoingPort = link.name;
+  const passIp = (hook: "forward" | "postrouting"): boolean =>
+    !isSeen ||
+    passHook(run, held, {
+      family: "ip",
+      hook,
+      incoming: hook === "forward" ? bridge : null,
+      outgoing: bridge,
+      nextHop: held.tuple.destination,
+    }) === "passed";
+  return (
+    passFrameHook(run, held, frame) &&
+    passIp("forward") &&
+    passFrameHook(run, held, { ...frame, hook: "postrouting", incoming: null }) &&
+    passIp("postrouting")
+  );
+}

@@ -1,0 +1,208 @@
+import type { BaseChain, FilterChain, FilterTable } from "#model/index.js";
+import { buildChooser, type Chooser } from "../chooser.js";
+import { applyRule, type Binding, type Ruling } from "./apply-rule.js";
+import { findCandidates } from "./candidates.js";
+import type { Held, Inspection, Marks, Station } from "./held.js";
+
+/** A base chain with its table. */
+export interface Base {
+  readonly table: FilterTable;
+  readonly chain: BaseChain;
+}
+
+/** A rule, and the one that led to its chain. */
+export interface RulePlace {
+  readonly chain: FilterChain;
+  readonly index: number;
+  readonly from: RulePlace | null;
+}
+
+/** One way in which a base chain ends. */
+export interface Fate {
+  readonly ending:
+    | { readonly kind: "accept" | "drop" | "reject" }
+    | Binding
+    | Extract<Ruling, { readonly kind: "unknown" }>;
+  readonly marks: Marks;
+  /** null: by the policy. */
+  readonly place: RulePlace | null;
+  readonly hasFailedReversePath: boolean;
+}
+
+/** All that a base chain may make of a packet, each once. */
+export interface Fates {
+  readonly fates: readonly Fate[];
+  /** A rule that is not understood and on which it hangs which of them comes; null where chance alone chooses. */
+  readonly doubt: { readonly place: RulePlace; readonly what: string } | null;
+}
+
+/** Follows a packet through a base chain, both ways wherever a rule is not understood: where both end alike, that rule does not matter. */
+export function judgeChain(held: Held, station: Station, base: Base): Fates {
+  const chooser = buildChooser();
+  const marks = { mark: held.mark, connectionMark: held.connection?.mark ?? 0, tracked: held.tracked };
+  const search: Search = {
+    held,
+    station,
+    base,
+    chooser,
+    marks,
+    choose: chooser.choose,
+    unclear: "",
+    hasGuessed: false,
+    hasFailedReversePath: false,
+    forks: null,
+    steps: 0,
+    depth: 0,
+  };
+  const chain = base.table.chain(base.chain.name);
+  return follow(search, chain && enter(search, chain, null, null));
+}
+
+interface Search extends Inspection {
+  readonly base: Base;
+  readonly chooser: Chooser;
+  /** What came of each fork: ways that meet again are followed once. */
+  forks: Map<string, Fates> | null;
+  steps: number;
+  /** Forks within each other. */
+  depth: number;
+}
+
+/** Where a packet stands in a chain, and where it goes on at its end. */
+interface Cursor {
+  readonly chain: FilterChain;
+  readonly candidates: readonly number[];
+  readonly next: number;
+  readonly from: RulePlace | null;
+  readonly back: Cursor | null;
+}
+
+/** Chains that one packet may enter or leave, forks on one way, and forks in all; beyond them it is unknown. The kernel refuses circles, a file may have them. */
+const MAX_STEPS = 100_000;
+const MAX_DEPTH = 1000;
+const MAX_FORKS = 10_000;
+const TOO_MANY: Fate["ending"] = { kind: "unknown", what: "the rules have more ways than are followed" };
+
+function enter({ held }: Search, chain: FilterChain, from: RulePlace | null, back: Cursor | null): Cursor {
+  return { chain, candidates: findCandidates(chain.rules, held.tuple.destination), next: 0, from, back };
+}
+
+function follow(search: Search, start: Cursor | Fates | null): Fates {
+  let at = start;
+  while (at !== null && !("fates" in at))
+    at = search.steps++ < MAX_STEPS ? scan(search, at) : end(search, TOO_MANY, at.from);
+  return at ?? end(search, { kind: search.base.chain.policy }, null);
+}
+
+/** Up to the first rule that ends the chain, leaves it or forks. */
+function scan(search: Search, { chain, candidates, next: first, from, back }: Cursor): Cursor | Fates | null {
+  for (let next = first; next < candidates.length; ) {
+    const index = candidates[next++] ?? 0;
+    const [rule, { marks }] = [chain.rules[index], search];
+    if (rule === undefined) continue;
+    search.hasGuessed = false;
+    const ruling = applyRule(search, rule);
+    const isFork = search.chooser.advance();
+    if (ruling.kind === "continue" && !isFork) continue;
+    const here = { place: { chain, index, from }, after: { chain, candidates, next, from, back } };
+    if (!isFork) return obey(search, ruling, here);
+    const branches = [{ ruling, marks: search.marks }];
+    do {
+      search.marks = marks;
+      branches.push({ ruling: applyRule(search, rule), marks: search.marks });
+    } while (search.chooser.advance());
+    return fork(search, branches, here, `${nameOf(here.after)} ${JSON.stringify(marks)}`);
+  }
+  return back;
+}
+
+interface Here {
+  readonly place: RulePlace;
+  readonly after: Cursor;
+}
+
+function obey(search: Search, ruling: Ruling, { place, after }: Here): Cursor | Fates | null {
+  switch (ruling.kind) {
+    case "continue":
+      return after;
+    case "return":
+      return after.back;
+    case "jump":
+    case "goto": {
+      const chain = search.base.table.chain(ruling.chain);
+      if (chain === null)
+        return end(
+          search,
+          { kind: "unknown", what: `the target \`${ruling.chain}\` is not modelled` },
+          place,
+        );
+      return enter(search, chain, place, ruling.kind === "jump" ? after : after.back);
+    }
+    case "translate":
+    case "unknown":
+      return end(search, ruling, place);
+    default:
+      return end(search, { kind: ruling.kind }, place);
+  }
+}
+
+function fork(
+  search: Search,
+  branches: readonly { readonly ruling: Ruling; readonly marks: Marks }[],
+  here: Here,
+  name: string,
+): Fates {
+  search.forks ??= new Map();
+  const known = search.forks.get(name);
+  if (known !== undefined) return known;
+  if (search.depth >= MAX_DEPTH || search.forks.size >= MAX_FORKS) return end(search, TOO_MANY, here.place);
+  const own = search.hasGuessed ? { place: here.place, what: search.unclear } : null;
+  const results: Fates[] = [];
+  search.depth += 1;
+  for (const { ruling, marks } of branches) {
+    search.marks = marks;
+    results.push(follow(search, obey(search, ruling, here)));
+  }
+  search.depth -= 1;
+  const joined = join(results, own);
+  search.forks.set(name, joined);
+  return joined;
+}
+
+function join(results: readonly Fates[], own: Fates["doubt"]): Fates {
+  const distinct = new Map<string, Fate>();
+  for (const fate of results.flatMap(({ fates }) => fates)) {
+    const key = keyOf(fate);
+    if (!distinct.has(key)) distinct.set(key, fate);
+  }
+  const matters = results.some(({ fates }) => fates.length < distinct.size);
+  const doubt = (matters ? own : null) ?? results.find((result) => result.doubt !== null)?.doubt ?? null;
+  return { fates: [...distinct.values()].sort((a, b) => Number(isDropped(a)) - Number(isDropped(b))), doubt };
+}
+
+/** Whether the packet ends there. */
+export function isDropped({ ending }: Fate): boolean {
+  return ending.kind === "drop" || ending.kind === "reject";
+}
+
+const keys = new WeakMap<Fate, string>();
+
+function keyOf(fate: Fate): string {
+  const key = keys.get(fate) ?? (isDropped(fate) ? "drop" : JSON.stringify([fate.ending, fate.marks]));
+  keys.set(fate, key);
+  return key;
+}
+
+function nameOf(cursor: Cursor): string {
+  let name = "";
+  for (let at: Cursor | null = cursor; at !== null; at = at.back) name += `${at.chain.name} ${at.next} `;
+  return name;
+}
+
+function end(
+  { marks, hasFailedReversePath }: Search,
+  ending: Fate["ending"],
+  place: RulePlace | null,
+): Fates {
+  return { fates: [{ ending, marks, place, hasFailedReversePath }], doubt: null };
+}

@@ -1,0 +1,47 @@
+import { CONNECTION_STATE, CONNECTION_STATUS } from "#model/index.js";
+import { isSameTuple, reverse } from "../header.js";
+import type { Run } from "../run.js";
+import type { Connection, Held } from "./held.js";
+
+/** Finds the packet's connection or makes one; net/netfilter/nf_conntrack_core.c, nf_conntrack_in. What fits none stays `invalid`. */
+export function track(run: Run, held: Held): void {
+  if (held.tracked !== CONNECTION_STATE.invalid) return;
+  const tuple = held.about ?? held.tuple;
+  // An error that the host itself makes has the connection of the packet that it quotes, translated or not (nf_ct_attach).
+  const isOf = ({ original, reply }: Connection): boolean =>
+    isSameTuple(original, tuple) ||
+    isSameTuple(reply, tuple) ||
+    (held.about !== null && isSameTuple(reverse(original), tuple));
+  const connection = run.connections.find((each) => each.host === held.host && isOf(each)) ?? open(run, held);
+  if (connection === null) return;
+  const isReply = !isSameTuple(connection.original, tuple);
+  const isAnswered = isReply || (connection.status & CONNECTION_STATUS["seen-reply"]) !== 0;
+  // net/netfilter/nf_conntrack_proto_tcp.c, tcp_conntracks: an ACK in SYN_SENT.
+  if (held.type === "ack" && connection.isHandshake && !isAnswered) return;
+  held.connection = connection;
+  held.isReply = isReply;
+  held.tracked = isAnswered ? CONNECTION_STATE.established : CONNECTION_STATE.new;
+  if (held.about !== null) held.tracked = CONNECTION_STATE.related;
+  else if (isAnswered)
+    connection.status |=
+      CONNECTION_STATUS["seen-reply"] | (held.type === "ack" ? CONNECTION_STATUS.assured : 0);
+}
+
+function open(run: Run, { host, type, tuple, firewall }: Held): Connection | null {
+  const mayOpen =
+    type === "echo-request" || type === "syn" || type === "datagram" || (type === "ack" && firewall.isLoose);
+  if (!mayOpen) return null;
+  const connection = {
+    host,
+    original: tuple,
+    reply: reverse(tuple),
+    status: 0,
+    mark: 0,
+    isBound: { source: false, destination: false },
+    masqueradedOn: null,
+    isBalanced: false,
+    isHandshake: type === "syn",
+  };
+  run.connections.push(connection);
+  return connection;
+}

@@ -1,0 +1,59 @@
+import type { Packet, Place } from "../packet.js";
+import type { PortOnWay } from "../port-paths.js";
+import { type Run, stateOf } from "../run.js";
+import { type BridgePass, passBridge } from "./bridge.js";
+import type { Held } from "./held.js";
+import { hold, release } from "./hold.js";
+
+/** A frame on its way from one IP layer to the next. */
+export interface Frame {
+  readonly packet: Packet;
+  /** As its sender has it, where that has rules. */
+  readonly held: Held | null;
+  readonly sourceMac: Held["sourceMac"];
+  readonly passes: readonly BridgePass[];
+}
+
+/** The packet behind all bridges; or at the host of one that took it in, which need not be the one that it was sent to. */
+export interface Crossed {
+  readonly packet: Packet;
+  readonly taken: (Place & { readonly held: Held }) | null;
+  /** What it still has within the host of the last bridge. */
+  readonly marked: Held | null;
+}
+
+/** Takes a frame through the rules of each bridge on its way; null where one drops it. A mark stays as long as the frame is in one host. */
+export function crossBridges(run: Run, frame: Frame): Crossed | null {
+  let { packet, held } = frame;
+  for (const pass of frame.passes) {
+    if (pass.incoming !== null) held = hold(run, pass.host, packet, held?.host === pass.host ? held.mark : 0);
+    if (held === null) continue;
+    if (!held.isDiverted) held.sourceMac = frame.sourceMac;
+    const result = passBridge(run, held, pass);
+    if (result === "dropped") return null;
+    packet = release(held);
+    if (result === "local")
+      return { packet, taken: { host: pass.host, link: pass.bridge.name, held }, marked: held };
+  }
+  return { packet, taken: null, marked: held };
+}
+
+/** The bridges with rules among the ports of a way. */
+export function findPasses(run: Run, ports: readonly PortOnWay[]): readonly BridgePass[] {
+  const passes: BridgePass[] = [];
+  for (const { host, link: name, isIncoming, isTagged } of ports) {
+    if (run.world.hosts[host]?.stages.every((stage) => stage.host.firewall === undefined)) continue;
+    const { linkByName } = stateOf(run, host);
+    const link = linkByName.get(name);
+    const bridge = link?.link.master == null ? undefined : linkByName.get(link.link.master);
+    if (link === undefined || bridge?.link.type.kind !== "bridge") continue;
+    const port = { link, isTagged: isTagged && link.link.type.kind !== "vlan" };
+    const entered = !isIncoming && passes.at(-1)?.bridge === bridge ? passes.pop() : undefined;
+    passes.push(
+      isIncoming
+        ? { host, bridge, incoming: port, outgoing: null }
+        : { host, bridge, incoming: entered?.incoming ?? null, outgoing: port },
+    );
+  }
+  return passes;
+}

@@ -1,0 +1,80 @@
+import type { Expression, FilterValue } from "#model/index.js";
+import { findElement } from "./elements.js";
+import { readAddressType, readRouteLink } from "./fib.js";
+import { type Reading, readField, UNKNOWN, unknown } from "./fields.js";
+import type { Inspection } from "./held.js";
+
+/** The most values of one random choice that are followed. */
+const MAX_CHOICES = 4096;
+
+/** The parts of a key or of what a map gives; null where the rule ends here. */
+export function readValues(
+  inspection: Inspection,
+  expression: Expression,
+): readonly FilterValue[] | null | typeof UNKNOWN {
+  if (expression.kind === "map") {
+    const key = readValues(inspection, expression.key);
+    return key === null || key === UNKNOWN ? key : (findElement(expression.elements, key)?.value ?? null);
+  }
+  if (expression.kind !== "concat") {
+    const value = readValue(inspection, expression);
+    return value === null || value === UNKNOWN ? value : [value];
+  }
+  const parts = expression.parts.map((part) => readValue(inspection, part));
+  if (parts.every((part) => part !== null && part !== UNKNOWN)) return parts;
+  return parts.includes(null) ? null : UNKNOWN;
+}
+
+/** The value of an expression for the packet in hand. */
+export function readValue(inspection: Inspection, expression: Expression): Reading {
+  switch (expression.kind) {
+    case "field":
+      return readField(inspection, expression.field);
+    case "constant":
+      return expression.value;
+    case "bits":
+      return calculate(
+        expression.operator,
+        readValue(inspection, expression.left),
+        readValue(inspection, expression.right),
+      );
+    case "choice": {
+      const count = expression.to - expression.from + 1;
+      return count > MAX_CHOICES
+        ? unknown(inspection, `it chooses among more than ${MAX_CHOICES} values`)
+        : expression.from + inspection.choose(count);
+    }
+    case "address-type":
+      return readAddressType(inspection, expression);
+    case "route-link":
+      return readRouteLink(inspection, expression);
+    case "unknown":
+      return unknown(inspection, expression.what);
+    case "concat":
+    case "map": {
+      const values = readValues(inspection, expression);
+      return values === UNKNOWN ? values : (values?.[0] ?? null);
+    }
+  }
+}
+
+function calculate(
+  operator: Extract<Expression, { readonly kind: "bits" }>["operator"],
+  left: Reading,
+  right: Reading,
+): Reading {
+  if (left === null || right === null) return null;
+  if (typeof left !== "number" || typeof right !== "number") return UNKNOWN;
+  switch (operator) {
+    case "&":
+      return (left & right) >>> 0;
+    case "|":
+      return (left | right) >>> 0;
+    case "^":
+      return (left ^ right) >>> 0;
+    case "<<":
+      return (left << right) >>> 0;
+    case ">>":
+      return left >>> right;
+  }
+}

@@ -1,0 +1,84 @@
+import {
+  ETHER_TYPE,
+  type FilterValue,
+  isMadeUp,
+  type PacketField,
+  PROTOCOL,
+  TCP_FLAG,
+} from "#model/index.js";
+import type { Header } from "../header.js";
+import type { Inspection } from "./held.js";
+
+/** Nobody knows the value. */
+export const UNKNOWN = Symbol("unknown");
+
+/** A value; null where the packet has no such thing. */
+export type Reading = FilterValue | null | typeof UNKNOWN;
+
+/** Notes what is not known. */
+export function unknown(inspection: Inspection, what: string): typeof UNKNOWN {
+  inspection.unclear = what;
+  return UNKNOWN;
+}
+
+/** What a rule reads of the packet in hand. */
+export function readField(inspection: Inspection, field: PacketField): Reading {
+  return inspection.held.type === "arp" && !OF_FRAME.has(field) ? null : FIELDS[field](inspection);
+}
+
+const OF_FRAME: ReadonlySet<PacketField> = new Set([
+  "ether-type",
+  "source-mac",
+  "incoming",
+  "outgoing",
+  "mark",
+  "length",
+]);
+
+type ByType = Readonly<Partial<Record<Header["type"], number>>>;
+
+const FLAGS: ByType = { syn: TCP_FLAG.syn, "syn-ack": TCP_FLAG.syn | TCP_FLAG.ack, ack: TCP_FLAG.ack };
+const ICMP_TYPES: ByType = { "echo-request": 8, "echo-reply": 0, "too-long": 3, redirect: 5 };
+const ICMP_CODES: ByType = { "echo-request": 0, "echo-reply": 0, "too-long": 4, redirect: 1 };
+
+const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => Reading>> = {
+  source: ({ held }) => held.tuple.source,
+  destination: ({ held }) => held.tuple.destination,
+  protocol: ({ held }) => held.tuple.protocol,
+  // nft's `th` reads the same bytes of ICMP: type and code, then the checksum, for which the identifier stands.
+  "source-port": ({ held: { tuple, type } }) =>
+    tuple.protocol === PROTOCOL.icmp
+      ? (ICMP_TYPES[type] ?? 0) * 256 + (ICMP_CODES[type] ?? 0)
+      : tuple.sourcePort,
+  "destination-port": ({ held: { tuple } }) => tuple.destinationPort || tuple.sourcePort,
+  "tcp-flags": ({ held }) => FLAGS[held.type] ?? null,
+  "icmp-type": ({ held }) => ICMP_TYPES[held.type] ?? null,
+  "icmp-code": ({ held }) => ICMP_CODES[held.type] ?? null,
+  "ether-type": ({ held }) => (held.type === "arp" ? ETHER_TYPE.arp : ETHER_TYPE.ip),
+  length: (inspection) =>
+    inspection.held.bytes ?? unknown(inspection, "the length of this packet is not known"),
+  mark: ({ marks }) => marks.mark,
+  "source-mac": (inspection) => {
+    const { sourceMac } = inspection.held;
+    return sourceMac === "unknown" || isMadeUp(sourceMac)
+      ? unknown(inspection, "the sender's Ethernet address is not known")
+      : sourceMac;
+  },
+  incoming: ({ station }) => station.incoming?.name ?? "",
+  outgoing: ({ station }) => station.outgoing?.name ?? "",
+  "incoming-port": ({ held }) => held.incomingPort ?? "",
+  "outgoing-port": ({ held }) => held.outgoingPort ?? "",
+  "has-owner": ({ held }) => Number(held.hasOwner),
+  state: ({ marks }) => marks.tracked,
+  status: ({ held }) => held.connection?.status ?? null,
+  direction: ({ held }) => held.connection && Number(held.isReply),
+  "connection-mark": ({ held, marks }) => held.connection && marks.connectionMark,
+  "original-source": ({ held }) => held.connection?.original.source ?? null,
+  "original-destination": ({ held }) => held.connection?.original.destination ?? null,
+  "original-source-port": ({ held }) => held.connection?.original.sourcePort ?? null,
+  "original-destination-port": ({ held }) => held.connection?.original.destinationPort ?? null,
+  "reply-source": ({ held }) => held.connection?.reply.source ?? null,
+  "reply-destination": ({ held }) => held.connection?.reply.destination ?? null,
+  "reply-source-port": ({ held }) => held.connection?.reply.sourcePort ?? null,
+  "reply-destination-port": ({ held }) => held.connection?.reply.destinationPort ?? null,
+};

@@ -1,0 +1,175 @@
+import { CONNECTION_STATUS } from "#model/index.js";
+import { chooseOnce, type Run } from "../run.js";
+import type { Binding } from "./apply-rule.js";
+import { type Base, type Fate, type Fates, isDropped, judgeChain } from "./chain.js";
+import { track } from "./conntrack.js";
+import { askAbout, describeRule, describeTuple, noteAt, noteFate, type Passage } from "./explain.js";
+import type { Held, Station } from "./held.js";
+import { type HookStep, type Rank, ranksAt } from "./hook-order.js";
+import { balance } from "./ipvs.js";
+import { bindConnection, ownAddressAt, rewrite, sideAt } from "./nat.js";
+
+/** `balanced`: IPVS took it out of INPUT, and sends it on as a packet of the host. */
+export type HookResult = "passed" | "dropped" | "balanced";
+
+/** Takes a held packet through all that a host has at one hook: `accept` ends one base chain, `drop` ends all. */
+export function passHook(run: Run, held: Held, station: Station): HookResult {
+  const ranks = ranksAt(held.firewall, station);
+  if (ranks.length === 0) return "passed";
+  const passage = { run, held, station };
+  if (
+    run.isCut &&
+    !held.firewall.isTracking &&
+    (station.hook === "prerouting" || station.hook === "forward")
+  ) {
+    askAbout(passage, {
+      rule: `the rules of ${station.hook}`,
+      what: "without conntrack they see each fragment alone, which is not modelled",
+    });
+  }
+  const result = passRanks(passage, ranks);
+  if (held.connection !== null && station.family === "ip" && sideAt(station) === "source")
+    held.connection.status |= CONNECTION_STATUS.confirmed;
+  return result;
+}
+
+function passRanks(passage: Passage, ranks: readonly Rank[]): HookResult {
+  for (const rank of ranks) {
+    for (const step of chooseOrder(passage, rank)) {
+      const result = passStep(passage, step);
+      if (result !== "passed") return result;
+    }
+  }
+  return "passed";
+}
+
+/** An order that cannot be read is a choice only where a step changes what the next one sees. */
+function chooseOrder({ run, held, station }: Passage, rank: Rank): readonly HookStep[] {
+  const first = rank[0] ?? [];
+  if (rank.length === 1) return first;
+  const isChange = ({ ending, marks }: Fate): boolean =>
+    ending.kind === "translate" ||
+    marks.mark !== held.mark ||
+    marks.tracked !== held.tracked ||
+    marks.connectionMark !== (held.connection?.mark ?? 0);
+  const matters = first.some(
+    (step) => step.kind !== "chain" || judgeChain(held, station, step).fates.some(isChange),
+  );
+  const isNat = first.some((step) => step.kind === "chain" && step.chain.type === "nat");
+  return matters
+    ? (rank[chooseOnce(run, `${held.host} ${station.hook} ${first[0]?.priority} ${isNat}`, rank.length)] ??
+        first)
+    : first;
+}
+
+function passStep(passage: Passage, step: HookStep): HookResult {
+  const { run, held, station } = passage;
+  const { mark, tuple } = held;
+  const rerouteIf = (isNeeded: boolean): HookResult =>
+    isNeeded && station.reroute?.() === false ? "dropped" : "passed";
+  switch (step.kind) {
+    case "conntrack":
+      track(run, held);
+      return "passed";
+    case "chain":
+      return passChain(passage, step)
+        ? rerouteIf(step.chain.type === "route" && held.mark !== mark)
+        : "dropped";
+    case "nat":
+      return passNat(passage, step.ranks)
+        ? rerouteIf(held.tuple.destination !== tuple.destination)
+        : "dropped";
+    case "ipvs": {
+      const result = balance(passage);
+      return result === "balanced" && station.hook === "output" ? rerouteIf(true) : result;
+    }
+  }
+}
+
+function passChain(passage: Passage, base: Base): boolean {
+  const { run, held, station } = passage;
+  if (base.chain.type === "nat" && held.connection?.isBound[sideAt(station)] !== false) return true;
+  const fate = chooseFate(passage, base, judgeChain(held, station, base));
+  if (fate === undefined) return true;
+  const [{ ending, marks, place }, before] = [fate, held.tuple];
+  held.mark = marks.mark;
+  held.tracked = marks.tracked;
+  if (held.connection !== null) held.connection.mark = marks.connectionMark;
+  if (ending.kind === "unknown") askAbout(passage, { rule: describeRule(base, place), what: ending.what });
+  if (ending.kind === "accept" || ending.kind === "unknown") return true;
+  if (ending.kind === "translate" && !translate(passage, ending)) {
+    noteAt(passage, {
+      decision: "drop",
+      rule: describeRule(base, place),
+      why: "the host has no address to translate to",
+    });
+    return false;
+  }
+  noteFate(passage, base, fate, before);
+  run.isDroppedByRule ||= isDropped(fate) && run.carrying !== "error";
+  return !isDropped(fate);
+}
+
+/** Nothing where the chain hangs on another link. */
+function chooseFate(passage: Passage, base: Base, { fates, doubt }: Fates): Fate | undefined {
+  const { run, held, station } = passage;
+  const { links } = base.chain;
+  if (links?.includes((station.outgoing ?? station.incoming)?.name ?? "") === false) return undefined;
+  if (
+    station.family === "netdev" &&
+    links === null &&
+    fates.some(({ ending, marks }) => ending.kind !== "accept" || marks.mark !== held.mark)
+  ) {
+    const answer = run.chooser.choose(fates.length + 1);
+    askAbout(passage, {
+      rule: describeRule(base, fates.at(-1)?.place ?? null),
+      what: "nft did not print on which links its chain hangs",
+      answer,
+    });
+    return fates[answer - 1];
+  }
+  const answer = run.chooser.choose(fates.length);
+  if (doubt !== null) askAbout(passage, { rule: describeRule(base, doubt.place), what: doubt.what, answer });
+  return fates[answer];
+}
+
+function translate({ run, held, station }: Passage, { side, address, port }: Binding): boolean {
+  const to = address === "own" ? ownAddressAt(held, station) : address;
+  if (held.connection === null || (address === "own" && to === null)) return false;
+  if (address === "own" && side === "source") held.connection.masqueradedOn = station.outgoing?.name ?? null;
+  bindConnection(run, held.connection, side, { address: to, port });
+  rewrite(held, side);
+  return true;
+}
+
+/** Chains of type `nat` see the first packet of a connection; that none matched is remembered too. net/netfilter/nf_nat_core.c, nf_nat_inet_fn. */
+function passNat(passage: Passage, ranks: readonly Rank[]): boolean {
+  const { run, held, station } = passage;
+  const { connection, isReply } = held;
+  const side = sideAt(station);
+  if (connection === null || (connection.isBalanced && !isReply && side === "destination")) return true;
+  if (!isReply && !connection.isBound[side]) {
+    if (passRanks(passage, ranks) !== "passed") return false;
+    if (!connection.isBound[side]) bindConnection(run, connection, side, { address: null, port: null });
+  } else if (
+    !isReply &&
+    station.hook === "postrouting" &&
+    (connection.masqueradedOn ?? station.outgoing?.name) !== station.outgoing?.name
+  ) {
+    noteAt(passage, {
+      decision: "drop",
+      rule: "conntrack",
+      why: `the connection was masqueraded for \`${connection.masqueradedOn}\``,
+    });
+    return false;
+  }
+  const before = held.tuple;
+  if (rewrite(held, side) && run.hops !== null) {
+    noteAt(passage, {
+      decision: "translate",
+      rule: "conntrack",
+      why: `${describeTuple(before)} becomes ${describeTuple(held.tuple)}`,
+    });
+  }
+  return true;
+}

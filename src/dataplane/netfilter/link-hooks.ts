@@ -1,0 +1,78 @@
+import type { CompiledLink } from "../compiled-host.js";
+import { portOf } from "../header.js";
+import type { Run } from "../run.js";
+import { judgeChain } from "./chain.js";
+import { askAbout, describeRule } from "./explain.js";
+import type { Held, Station } from "./held.js";
+import { passHook } from "./hook.js";
+import { ranksAt } from "./hook-order.js";
+
+/** What hangs on a link itself, and on those below it: programs of eBPF, and nft's families `netdev` and `arp`. */
+export function passLink(run: Run, held: Held, link: CompiledLink, hook: "ingress" | "egress"): boolean {
+  const { firewall, state } = held;
+  const isIn = hook === "ingress";
+  const station: Station = {
+    family: "netdev",
+    hook,
+    incoming: isIn ? link : null,
+    outgoing: isIn ? null : link,
+  };
+  if (firewall.programmedLinks.includes(link.name))
+    askAbout(
+      { run, held, station },
+      { rule: `eBPF on \`${link.name}\``, what: "what its program does is not known" },
+    );
+  const { type, master } = link.link;
+  if (type.kind !== "loopback" && master === null)
+    askAboutArp(run, held, { ...station, family: "arp", hook: isIn ? "input" : "output" });
+  if (!passFrameHook(run, held, station)) return false;
+  if (type.kind !== "vlan" && type.kind !== "bond") return true;
+  const below = state.links.filter(
+    (each) =>
+      each.link.type.kind !== type.kind &&
+      (type.kind === "vlan"
+        ? each.name === type.lower
+        : each.link.master === link.name && each.link.type.kind === "ethernet"),
+  );
+  return below.every((each) => passLink(run, held, each, hook));
+}
+
+/** A hook that sees frames: the packet's own, and those of the ARP that goes before it. */
+export function passFrameHook(run: Run, held: Held, station: Station): boolean {
+  if (passHook(run, held, station) !== "passed") return false;
+  askAboutArp(run, held, station);
+  return true;
+}
+
+/** Cilium and Calico's eBPF mode give a socket another destination before it has sent anything; kube-proxy's rules are not there then. */
+export function askAboutSocket(run: Run, held: Held, station: Station): void {
+  const { firewall, tuple } = held;
+  if (run.carrying !== "request" || portOf(tuple) === null || run.world.owners.has(tuple.destination)) return;
+  const link = firewall.programmedLinks.find((name) => name === "cilium_host" || name === "bpfin.cali");
+  if (link !== undefined)
+    askAbout(
+      { run, held, station },
+      {
+        rule: `eBPF of \`${link}\``,
+        what: "it may know this address as a Service, and its maps are not read",
+      },
+    );
+}
+
+/** Neighbours are resolved without rules. Where those may stop ARP, the packet lives as long as some cache does. */
+function askAboutArp(run: Run, held: Held, station: Station): void {
+  const name = (station.outgoing ?? station.incoming)?.name ?? "";
+  for (const rank of ranksAt(held.firewall, station)) {
+    for (const step of rank[0] ?? []) {
+      if (step.kind !== "chain" || step.table.family === "ip" || step.chain.links?.includes(name) === false)
+        continue;
+      const { fates } = judgeChain({ ...held, type: "arp", bytes: null, mark: 0 }, station, step);
+      const stop = fates.find(({ ending }) => ending.kind !== "accept");
+      if (stop !== undefined)
+        askAbout(
+          { run, held, station },
+          { rule: describeRule(step, stop.place), what: "it may stop ARP, which is not modelled" },
+        );
+    }
+  }
+}

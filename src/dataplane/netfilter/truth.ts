@@ -1,0 +1,84 @@
+import { type FilterValue, PROTOCOL, type Test } from "#model/index.js";
+import { findElement } from "./elements.js";
+import { readValues } from "./expression.js";
+import { readField, UNKNOWN, unknown } from "./fields.js";
+import type { Inspection } from "./held.js";
+
+/** Kleene's three values. */
+export type Truth = boolean | typeof UNKNOWN;
+
+/** Whether a test holds of the packet in hand. */
+export function judgeTest(inspection: Inspection, test: Test): Truth {
+  switch (test.kind) {
+    case "in": {
+      const values = readValues(inspection, test.key);
+      if (values === null || values === UNKNOWN) return values ?? false;
+      return (findElement(test.elements, values)?.value === true) !== test.isNegated;
+    }
+    case "ipset":
+      return judgeIpset(inspection, test);
+    case "not": {
+      const truth = judgeTest(inspection, test.test);
+      return truth === UNKNOWN ? truth : !truth;
+    }
+    case "all":
+    case "any":
+      return judgeUntil(inspection, test.tests, test.kind === "any");
+  }
+}
+
+/** One test of the deciding value decides, whatever is not known of the others. */
+function judgeUntil(inspection: Inspection, tests: readonly Test[], deciding: boolean): Truth {
+  let result: Truth = !deciding;
+  for (const test of tests) {
+    const truth = judgeTest(inspection, test);
+    if (truth === deciding) return deciding;
+    if (truth === UNKNOWN) result = UNKNOWN;
+  }
+  return result;
+}
+
+/** net/netfilter/ipset/ip_set_core.c, ip_set_test. */
+function judgeIpset(
+  inspection: Inspection,
+  { name, sides }: Extract<Test, { readonly kind: "ipset" }>,
+): Truth {
+  const { ipsets } = inspection.held.firewall;
+  const set = ipsets?.get(name);
+  if (set === undefined)
+    return unknown(
+      inspection,
+      ipsets === null ? "`ipset.txt` is missing" : `\`ipset.txt\` has no set \`${name}\``,
+    );
+  if (set.kind === "unknown")
+    return unknown(inspection, `what the set \`${name}\` holds is not known: ${set.what}`);
+  if (set.kind === "list") {
+    const members = set.members.filter((member) => ipsets?.get(member)?.kind !== "list");
+    return judgeUntil(
+      inspection,
+      members.map((member) => ({ kind: "ipset", name: member, sides })),
+      true,
+    );
+  }
+  if (sides.length < set.dimensions.length) return false;
+  const values = set.dimensions.flatMap((dimension, index) =>
+    readDimension(inspection, dimension, sides[index] ?? "source"),
+  );
+  return findElement(set.elements(), values)?.value === true;
+}
+
+function readDimension(
+  inspection: Inspection,
+  dimension: string,
+  side: "source" | "destination",
+): readonly FilterValue[] {
+  const {
+    held: { tuple },
+    station,
+  } = inspection;
+  if (dimension === "address") return [tuple[side]];
+  if (dimension === "link") return [station[side === "source" ? "incoming" : "outgoing"]?.name ?? ""];
+  if (tuple.protocol === PROTOCOL.icmp)
+    return dimension === "port" ? [tuple.protocol, Number(readField(inspection, "source-port"))] : [""];
+  return dimension === "port" ? [tuple.protocol, tuple[`${side}Port`]] : [tuple[`${side}Port`]];
+}

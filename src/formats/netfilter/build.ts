@@ -1,0 +1,68 @@
+import type { Expression, FilterValue, PacketField, Pattern, Test } from "#model/index.js";
+
+export const ALWAYS: Test = { kind: "all", tests: [] };
+export const NEVER: Test = { kind: "any", tests: [] };
+
+/** Reads a field of the packet. */
+export function field(name: PacketField): Expression {
+  return { kind: "field", field: name };
+}
+
+/** A value that is the same for each packet. */
+export function constant(value: FilterValue): Expression {
+  return { kind: "constant", value };
+}
+
+/** Arithmetic on 32 bits. */
+export function bits(
+  left: Expression,
+  operator: "&" | "|" | "^" | "<<" | ">>",
+  right: Expression | number,
+): Expression {
+  return { kind: "bits", operator, left, right: typeof right === "number" ? constant(right >>> 0) : right };
+}
+
+/** The pattern that one value alone fits. */
+export function exactly(value: FilterValue): Pattern {
+  return typeof value === "number" ? { from: value, to: value } : { name: value, isPrefix: false };
+}
+
+/** Whether the key fits one of the patterns; null where one of them could not be read. */
+export function among(
+  key: Expression,
+  patterns: readonly (Pattern | null)[],
+  isNegated = false,
+): Test | null {
+  const elements = patterns.flatMap((pattern) => (pattern === null ? [] : [{ key: [pattern], value: true }]));
+  return elements.length === patterns.length ? { kind: "in", key, elements, isNegated } : null;
+}
+
+/** Whether the key has this value. */
+export function equals(key: Expression, value: FilterValue, isNegated = false): Test {
+  return { kind: "in", key, elements: [{ key: [exactly(value)], value: true }], isNegated };
+}
+
+/** Whether one of these bits is set. */
+export function hasBits(key: Expression, mask: number, isNegated = false): Test {
+  return equals(bits(key, "&", mask), 0, !isNegated);
+}
+
+/** The test, or its opposite. */
+export function negate(test: Test, isNegated: boolean): Test {
+  return isNegated ? { kind: "not", test } : test;
+}
+
+/** Each of them holds. */
+export function all(...tests: readonly Test[]): Test {
+  return { kind: "all", tests };
+}
+
+/** One of them holds. */
+export function any(...tests: readonly Test[]): Test {
+  return { kind: "any", tests };
+}
+
+/** Nobody knows whether it holds. */
+export function unknownTest(what: string): Test {
+  return equals({ kind: "unknown", what }, 1);
+}

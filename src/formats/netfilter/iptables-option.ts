@@ -1,0 +1,164 @@
+import { parseMac } from "#ip/index.js";
+import {
+  CONNECTION_STATE,
+  CONNECTION_STATUS,
+  type Expression,
+  type PacketField,
+  type Pattern,
+  TCP_FLAG,
+  type Test,
+} from "#model/index.js";
+import {
+  ALWAYS,
+  all,
+  among,
+  any,
+  bits,
+  equals,
+  field,
+  hasBits,
+  NEVER,
+  negate,
+  unknownTest,
+} from "./build.js";
+import { type Option, renderOption } from "./iptables-words.js";
+import { unclear } from "./messages.js";
+import {
+  named,
+  parseAddresses,
+  parseBits,
+  parseIcmp,
+  parseMasked,
+  parsePorts,
+  parseProtocol,
+} from "./values.js";
+
+/** The test of an option that means the same whatever stands beside it. */
+export function parseOption(option: Option): Test {
+  return named(OPTIONS, option.name)?.(option) ?? unknownTest(unclear.word(renderOption(option)));
+}
+
+/** `--mark V/M` of the packet or of its connection. */
+export function parseMark(key: Expression, { values: [text = ""], isNegated }: Option): Test | null {
+  const mark = parseMasked(text);
+  return mark && equals(bits(key, "&", mark.mask), mark.value, isNegated);
+}
+
+type Reader = (option: Option) => Test | null;
+
+const OPTIONS: Readonly<Record<string, Reader>> = {
+  "-s": listOf("source", parseAddresses),
+  "-d": listOf("destination", parseAddresses),
+  "-i": listOf("incoming", parseLink),
+  "-o": listOf("outgoing", parseLink),
+  "-p": protocol,
+  "-f": ({ isNegated }) => negate(NEVER, isNegated),
+  "-c": () => ALWAYS,
+  "--src-range": listOf("source", parseAddresses),
+  "--dst-range": listOf("destination", parseAddresses),
+  "--sport": listOf("source-port", parsePorts),
+  "--dport": listOf("destination-port", parsePorts),
+  "--sports": listOf("source-port", parsePorts),
+  "--dports": listOf("destination-port", parsePorts),
+  "--ports": eitherPort,
+  "--length": listOf("length", parsePorts),
+  "--tcp-flags": tcpFlags,
+  "--syn": (option) => tcpFlags({ ...option, values: ["FIN,SYN,RST,ACK", "SYN"] }),
+  "--icmp-type": icmpType,
+  "--mark": (option) => parseMark(field("mark"), option),
+  "--mac-source": sourceMac,
+  "--pkt-type": ({ values: [type], isNegated }) =>
+    negate(type === "unicast" || type === "host" ? ALWAYS : NEVER, isNegated),
+  "--match-set": ipset,
+  "--ctstate": state,
+  "--ctstatus": status,
+  "--ctproto": protocol,
+  "--ctdir": ({ values: [direction] }) => equals(field("direction"), direction === "REPLY" ? 1 : 0),
+  "--ctorigsrc": listOf("original-source", parseAddresses),
+  "--ctorigdst": listOf("original-destination", parseAddresses),
+  "--ctreplsrc": listOf("reply-source", parseAddresses),
+  "--ctrepldst": listOf("reply-destination", parseAddresses),
+  "--ctorigsrcport": listOf("original-source-port", parsePorts),
+  "--ctorigdstport": listOf("original-destination-port", parsePorts),
+  "--ctreplsrcport": listOf("reply-source-port", parsePorts),
+  "--ctrepldstport": listOf("reply-destination-port", parsePorts),
+  "--physdev-in": listOf("incoming-port", parseLink),
+  "--physdev-out": outgoingPort,
+  "--physdev-is-in": ({ isNegated }) => equals(field("incoming-port"), "", !isNegated),
+  "--physdev-is-out": ({ isNegated }) => equals(field("outgoing-port"), "", !isNegated),
+  "--physdev-is-bridged": ({ isNegated }) => equals(field("outgoing-port"), "", !isNegated),
+};
+
+function listOf(name: PacketField, parse: (text: string) => Pattern | null): Reader {
+  return ({ values, isNegated }) => among(field(name), values.join(" ").split(",").map(parse), isNegated);
+}
+
+function parseLink(text: string): Pattern | null {
+  if (/[$\s]/.test(text)) return null;
+  return text.endsWith("+") ? { name: text.slice(0, -1), isPrefix: true } : { name: text, isPrefix: false };
+}
+
+function protocol({ values: [text = ""], isNegated }: Option): Test | null {
+  const number = parseProtocol(text);
+  if (number === 0) return ALWAYS;
+  if (number !== null) return equals(field("protocol"), number, isNegated);
+  // Any other name of /etc/protocols is none of those that are followed.
+  return /^[\w.+-]+$/.test(text) ? negate(NEVER, isNegated) : null;
+}
+
+function eitherPort({ values, isNegated }: Option): Test {
+  return negate(
+    any(...["--sports", "--dports"].map((name) => parseOption({ name, values, isNegated: false }))),
+    isNegated,
+  );
+}
+
+function tcpFlags({ values, isNegated }: Option): Test | null {
+  const [mask = null, set = null] = values.map((names) =>
+    parseBits({ ...TCP_FLAG, all: 63, none: 0 }, names.split(",")),
+  );
+  return mask === null || set === null ? null : equals(bits(field("tcp-flags"), "&", mask), set, isNegated);
+}
+
+function icmpType({ values: [text = ""], isNegated }: Option): Test | null {
+  if (text === "any" || text === "255") return negate(ALWAYS, isNegated);
+  const icmp = parseIcmp(text);
+  if (icmp === null) return null;
+  const code = icmp.code === null ? ALWAYS : equals(field("icmp-code"), icmp.code);
+  return negate(all(equals(field("icmp-type"), icmp.type), code), isNegated);
+}
+
+function sourceMac({ values: [text = ""], isNegated }: Option): Test | null {
+  const mac = parseMac(text);
+  return mac && equals(field("source-mac"), mac, isNegated);
+}
+
+function ipset({ values: [name = "", flags = ""], isNegated }: Option): Test {
+  const sides = flags.split(",").map((side) => (side === "src" ? "source" : "destination"));
+  return negate({ kind: "ipset", name, sides }, isNegated);
+}
+
+/** `SNAT` and `DNAT` are no states but bits of the status. */
+function state({ values: [text = ""], isNegated }: Option): Test | null {
+  const names = text.split(",");
+  const isNat = (name: string): boolean => /^[sd]nat$/i.test(name);
+  const states = parseBits(
+    CONNECTION_STATE,
+    names.filter((name) => !isNat(name)),
+  );
+  const nat = parseBits(CONNECTION_STATUS, names.filter(isNat)) ?? 0;
+  if (states === null) return null;
+  if (nat === 0) return hasBits(field("state"), states, isNegated);
+  return negate(any(hasBits(field("state"), states), hasBits(field("status"), nat)), isNegated);
+}
+
+function status({ values: [text = ""], isNegated }: Option): Test | null {
+  const mask = parseBits({ ...CONNECTION_STATUS, none: 0 }, text.replaceAll("_", "-").split(","));
+  return mask === null ? null : hasBits(field("status"), mask, isNegated);
+}
+
+/** False without such a port, negated or not; net/netfilter/xt_physdev.c. */
+function outgoingPort(option: Option): Test | null {
+  const test = listOf("outgoing-port", parseLink)(option);
+  return test && all(equals(field("outgoing-port"), "", true), test);
+}

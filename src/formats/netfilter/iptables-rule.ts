@@ -1,0 +1,56 @@
+import type { FilterRule, Statement } from "#model/index.js";
+import { parseMatch } from "./iptables-match.js";
+import { parseTarget } from "./iptables-target.js";
+import { type Option, parseOptions } from "./iptables-words.js";
+
+/**
+ * Reads what stands behind `-A CHAIN`. A rule that does nothing to a packet, as one that logs, has no statements.
+ *
+ * @example parseIptablesRule("-p tcp -m tcp --dport 22 -j ACCEPT")
+ */
+export function parseIptablesRule(text: string): FilterRule {
+  const { matches, target } = groupOptions(parseOptions(text));
+  const actions = parseTarget(target);
+  if (actions.length === 0) return { text, statements: [] };
+  const tests = matches.flatMap(({ name, options }) => parseMatch(name, options));
+  return { text, statements: [...tests.map((test): Statement => ({ kind: "test", test })), ...actions] };
+}
+
+interface Grouped {
+  /** The first has no name: what needs no `-m`. */
+  readonly matches: readonly { readonly name: string; readonly options: readonly Option[] }[];
+  /** `-j` or `-g`, and the options of the target. */
+  readonly target: readonly Option[];
+}
+
+/** Those of the IP header, and those that `-p` loads by itself: they may stand anywhere. */
+const PLAIN = new Set([
+  "-s",
+  "-d",
+  "-p",
+  "-i",
+  "-o",
+  "-f",
+  "-c",
+  "--sport",
+  "--dport",
+  "--syn",
+  "--tcp-flags",
+  "--icmp-type",
+]);
+
+function groupOptions(options: readonly Option[]): Grouped {
+  const [plain, target]: [Option[], Option[]] = [[], []];
+  const matches = [{ name: "", options: plain }];
+  let open = plain;
+  for (const option of options) {
+    if (option.name === "-m") {
+      open = [];
+      matches.push({ name: option.values[0] ?? "", options: open });
+      continue;
+    }
+    if (option.name === "-j" || option.name === "-g") open = target;
+    (PLAIN.has(option.name) ? plain : open).push(option);
+  }
+  return { matches, target };
+}

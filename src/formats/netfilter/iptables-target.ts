@@ -1,0 +1,100 @@
+import type { Expression, Statement, Translate } from "#model/index.js";
+import { bits, constant, field } from "./build.js";
+import { type Option, renderOption, wordOf } from "./iptables-words.js";
+import { unclear } from "./messages.js";
+import { named, parseAddresses, parseMasked, parseNumber, parsePorts, type Range } from "./values.js";
+
+/** What `-j` or `-g` with its options does; nothing where the packet goes on as it is. Any other bare name is taken for a chain. */
+export function parseTarget(words: readonly Option[]): readonly Statement[] {
+  const [jump, ...options] = words;
+  const name = jump?.values[0];
+  if (jump === undefined || name === undefined || WITHOUT_EFFECT.has(name)) return [];
+  const read = named(TARGETS, name);
+  if (read === null && options.length === 0)
+    return [{ kind: jump.name === "-g" ? "goto" : "jump", chain: name }];
+  return [read?.(options) ?? { kind: "unknown", what: unclear.word(words.map(renderOption).join(" ")) }];
+}
+
+/** One address, or any of a range. */
+export function anyAddressOf({ from, to }: Range): Expression {
+  return from === to ? constant(from) : { kind: "choice", from, to };
+}
+
+/** The address with the bits of another network (`NETMAP`). */
+export function mappedInto(side: Translate["side"], { from, to }: Range): Expression {
+  return bits(bits(field(side), "&", to - from), "|", from);
+}
+
+const WITHOUT_EFFECT = new Set(
+  "LOG NFLOG ULOG TRACE AUDIT TCPMSS TCPOPTSTRIP TOS DSCP ECN TTL CHECKSUM CLASSIFY SECMARK CONNSECMARK SET IDLETIMER RATEEST FLOWOFFLOAD".split(
+    " ",
+  ),
+);
+
+const TARGETS: Readonly<Record<string, (options: readonly Option[]) => Statement | null>> = {
+  ACCEPT: () => ({ kind: "accept" }),
+  DROP: () => ({ kind: "drop" }),
+  REJECT: () => ({ kind: "reject" }),
+  RETURN: () => ({ kind: "return" }),
+  NOTRACK: () => ({ kind: "notrack" }),
+  CT: connectionTemplate,
+  MARK: (options) => setMark("mark", options),
+  CONNMARK: (options) => copyMark(options) ?? setMark("connection-mark", options),
+  DNAT: (options) => translateTo("destination", options),
+  SNAT: (options) => translateTo("source", options),
+  MASQUERADE: (options) => translate("source", "own", wordOf(options, "--to-ports")),
+  REDIRECT: (options) =>
+    translate("destination", "own", wordOf(options, "--to-ports") ?? wordOf(options, "--to")),
+};
+
+/** Helpers and timeouts change nothing for the first packets; zones are not followed. */
+function connectionTemplate(options: readonly Option[]): Statement | null {
+  if (options.some(({ name }) => name.startsWith("--zone"))) return null;
+  return { kind: wordOf(options, "--notrack") === null ? "continue" : "notrack" };
+}
+
+/** Each form is `(mark & ~cleared) ^ flipped`; iptables-extensions(8), MARK. */
+function setMark(name: "mark" | "connection-mark", [option, ...more]: readonly Option[]): Statement | null {
+  const given = parseMasked(option?.values[0] ?? "");
+  if (option === undefined || given === null || more.length > 0) return null;
+  const { value, mask } = given;
+  const forms = {
+    "--set-xmark": [mask, value],
+    "--set-mark": [mask | value, value],
+    "--or-mark": [value, value],
+    "--and-mark": [~value, 0],
+    "--xor-mark": [0, value],
+  } as const;
+  const form = named<readonly [number, number]>(forms, option.name);
+  return form && { kind: "set", field: name, value: bits(bits(field(name), "&", ~form[0]), "^", form[1]) };
+}
+
+function copyMark(options: readonly Option[]): Statement | null {
+  if (options.some(({ name }) => name.includes("shift"))) return null;
+  const maskOf = (name: string): number =>
+    parseNumber(wordOf(options, name) ?? wordOf(options, "--mask") ?? "") ?? 0xffffffff;
+  const masks = { mark: maskOf("--nfmask"), "connection-mark": maskOf("--ctmask") };
+  const copy = (from: keyof typeof masks, to: keyof typeof masks): Statement => ({
+    kind: "set",
+    field: to,
+    value: bits(bits(field(to), "&", ~masks[to]), "^", bits(field(from), "&", masks[from])),
+  });
+  if (wordOf(options, "--save-mark") !== null) return copy("mark", "connection-mark");
+  return wordOf(options, "--restore-mark") === null ? null : copy("connection-mark", "mark");
+}
+
+function translateTo(side: Translate["side"], options: readonly Option[]): Statement | null {
+  const [address = "", ports = null] = (wordOf(options, "--to") ?? "").split(":");
+  if (address === "") return ports === null ? null : translate(side, null, ports);
+  const range = parseAddresses(address);
+  return range && translate(side, anyAddressOf(range), ports);
+}
+
+function translate(
+  side: Translate["side"],
+  address: Translate["address"],
+  text: string | null,
+): Statement | null {
+  const ports = text === null ? null : parsePorts(text);
+  return text !== null && ports === null ? null : { kind: "translate", side, address, ports };
+}

@@ -1,0 +1,215 @@
+import {
+  type Element,
+  ETHER_TYPE,
+  type Expression,
+  type FilterTable,
+  type PacketField,
+  type Test,
+} from "#model/index.js";
+import { bits, constant, equals, field, NEVER } from "./build.js";
+import { unclear } from "./messages.js";
+import { type Fields, fieldsOf, listOf, textOf, unwrap } from "./nft-json.js";
+import { renderNft } from "./nft-text.js";
+import { parseKey, parseValue, partsOf, type ValueType } from "./nft-value.js";
+import { named, parseProtocol } from "./values.js";
+
+/** The table that a statement stands in. */
+export interface Scope {
+  readonly family: FilterTable["family"];
+  /** The elements of named sets and maps, by `@NAME`; those that rules change are not among them. */
+  readonly sets: ReadonlyMap<string, readonly unknown[]>;
+  /** Named sets as they were read for some rule before. */
+  readonly members: Map<string, readonly Element<boolean>[] | null>;
+  /** Takes what has to hold of a packet before the statement can read it: nft adds such tests by itself, and does not print them. */
+  readonly needs: Test[];
+}
+
+/** An expression, and the type of each of its parts. */
+export interface Typed {
+  readonly expression: Expression;
+  readonly types: readonly ValueType[];
+}
+
+/** Reads an expression; `wanted` is the type of what has none by itself, as a constant. */
+export function parseExpression(
+  value: unknown,
+  scope: Scope,
+  wanted: readonly ValueType[] = ["number"],
+): Typed {
+  return (
+    understand(value, scope, wanted) ?? {
+      expression: { kind: "unknown", what: unclear.word(renderNft(value)) },
+      types: ["number"],
+    }
+  );
+}
+
+/** The elements of `{ ... }`, of `@NAME` or of a single value, the catch-all last; null where the set is not known. */
+export function elementsOf(value: unknown, { sets }: Scope): readonly unknown[] | null {
+  const [name, body] = unwrap(value);
+  const written = name === "set" ? listOf(body) : [value];
+  const elements = typeof value === "string" && value.startsWith("@") ? sets.get(value) : written;
+  const isLast = (element: unknown): number => Number(listOf(element)[0] === "*");
+  return elements === undefined ? null : [...elements].sort((a, b) => isLast(a) - isLast(b));
+}
+
+/** Key and elements of a `map` or `vmap`. */
+export function parseMap<T>(
+  fields: Fields,
+  scope: Scope,
+  parse: (value: unknown) => T | null,
+): { readonly key: Expression; readonly elements: readonly Element<T>[] } | null {
+  const { expression, types } = parseExpression(fields["key"], scope);
+  const elements = elementsOf(fields["data"], scope)?.map((pair) => {
+    const [left, right] = listOf(pair);
+    const [key, value] = [expression.kind === "unknown" ? [] : parseKey(left, types), parse(right)];
+    return key === null || value === null ? null : { key, value };
+  });
+  return elements?.every((element) => element !== null) ? { key: expression, elements } : null;
+}
+
+function understand(value: unknown, scope: Scope, wanted: readonly ValueType[]): Typed | null {
+  const plain = parseValue(value, wanted[0] ?? "number");
+  if (plain !== null) return { expression: constant(plain), types: wanted };
+  const [name, body] = unwrap(value);
+  const fields = fieldsOf(body);
+  switch (name) {
+    case "payload":
+      return payload(textOf(fields["protocol"]), textOf(fields["field"]), scope);
+    case "meta":
+      return meta(textOf(fields["key"]), scope);
+    case "ct":
+      return connection(textOf(fields["key"]), textOf(fields["dir"]), scope);
+    case "fib":
+      return fib(textOf(fields["result"]), listOf(fields["flags"]));
+    case "numgen":
+    case "jhash":
+    case "symhash":
+      return choice(Number(textOf(fields["offset"])), Number(textOf(fields["mod"])));
+    case "concat":
+      return concat(
+        listOf(body).map((part, index) => parseExpression(part, scope, wanted.slice(index, index + 1))),
+      );
+    case "map":
+      return map(fields, scope, wanted);
+    case "&":
+    case "|":
+    case "^":
+    case "<<":
+    case ">>": {
+      const [first, ...others] = listOf(body);
+      const { expression, types } = parseExpression(first, scope, wanted);
+      return {
+        types,
+        expression: others.reduce<Expression>(
+          (left, right) => bits(left, name, parseExpression(right, scope, types).expression),
+          expression,
+        ),
+      };
+    }
+    default:
+      return null;
+  }
+}
+
+function typed(name: PacketField, type: ValueType): Typed {
+  return { expression: field(name), types: [type] };
+}
+
+const PAYLOAD = {
+  "ip saddr": typed("source", "address"),
+  "ip daddr": typed("destination", "address"),
+  "ip protocol": typed("protocol", "protocol"),
+  "ip length": typed("length", "number"),
+  "tcp flags": typed("tcp-flags", "tcp-flags"),
+  "icmp type": typed("icmp-type", "icmp-type"),
+  "icmp code": typed("icmp-code", "icmp-code"),
+  "ether saddr": typed("source-mac", "mac"),
+  "ether type": typed("ether-type", "ether-type"),
+  sport: typed("source-port", "port"),
+  dport: typed("destination-port", "port"),
+};
+
+function payload(header: string, name: string, { needs, family }: Scope): Typed | null {
+  const protocol = parseProtocol(header);
+  if (header === "ip6" || header === "icmpv6") needs.push(NEVER);
+  else if (header === "arp" || (header === "ip" && family !== "ip"))
+    needs.push(equals(field("ether-type"), ETHER_TYPE[header]));
+  else if (protocol !== null && protocol !== 0) needs.push(equals(field("protocol"), protocol));
+  return named(PAYLOAD, `${header} ${name}`) ?? named(PAYLOAD, name);
+}
+
+const META: Readonly<Record<string, Typed>> = {
+  l4proto: typed("protocol", "protocol"),
+  protocol: typed("ether-type", "ether-type"),
+  nfproto: { expression: constant(2), types: ["family"] },
+  mark: typed("mark", "number"),
+  length: typed("length", "number"),
+  iif: typed("incoming", "name"),
+  iifname: typed("incoming", "name"),
+  oif: typed("outgoing", "name"),
+  oifname: typed("outgoing", "name"),
+};
+
+function meta(key: string, { needs, family }: Scope): Typed | null {
+  if (key === "skuid" || key === "skgid") needs.push(equals(field("has-owner"), 1));
+  if (key === "pkttype" && family === "ip") return { expression: constant(0), types: ["packet-type"] };
+  return named(META, key);
+}
+
+const CONNECTION = {
+  state: typed("state", "state"),
+  status: typed("status", "status"),
+  mark: typed("connection-mark", "number"),
+  direction: typed("direction", "direction"),
+};
+
+const ENDS = {
+  saddr: "source",
+  daddr: "destination",
+  "proto-src": "source-port",
+  "proto-dst": "destination-port",
+} as const;
+
+/** The family `bridge` has a conntrack of its own, which is not followed. */
+function connection(key: string, direction: string, { needs, family }: Scope): Typed | null {
+  if (family !== "ip") return null;
+  if (key.startsWith("ip6 ")) needs.push(NEVER);
+  if (direction !== "original" && direction !== "reply") return named(CONNECTION, key);
+  const end = named<(typeof ENDS)[keyof typeof ENDS]>(ENDS, key.replace(/^ip /, ""));
+  return end && typed(`${direction}-${end}`, end.endsWith("port") ? "port" : "address");
+}
+
+function fib(result: string, flags: readonly unknown[]): Typed | null {
+  const of = flags.includes("saddr") ? "source" : "destination";
+  const out = flags.includes("oif") ? "outgoing" : null;
+  const link = flags.includes("iif") ? "incoming" : out;
+  if (result === "type") return { expression: { kind: "address-type", of, link }, types: ["name"] };
+  if (!["oif", "oifname", "check"].includes(result)) return null;
+  return {
+    expression: { kind: "route-link", of, link, usesMark: flags.includes("mark"), acceptsLocal: false },
+    types: ["name"],
+  };
+}
+
+function choice(from: number, count: number): Typed | null {
+  return count >= 1 && from >= 0
+    ? { expression: { kind: "choice", from, to: from + count - 1 }, types: ["number"] }
+    : null;
+}
+
+function concat(parts: readonly Typed[]): Typed {
+  const whole: Typed = {
+    expression: { kind: "concat", parts: parts.map(({ expression }) => expression) },
+    types: parts.flatMap(({ types }) => types),
+  };
+  return parts.find(({ expression }) => expression.kind === "unknown") ?? whole;
+}
+
+function map(fields: Fields, scope: Scope, types: readonly ValueType[]): Typed | null {
+  const read = parseMap(fields, scope, (value) => {
+    const parts = partsOf(value).map((part, index) => parseValue(part, types[index] ?? "number"));
+    return parts.every((part) => part !== null) ? parts : null;
+  });
+  return read && { expression: { kind: "map", ...read }, types };
+}

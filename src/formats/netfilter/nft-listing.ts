@@ -1,0 +1,77 @@
+import { err, type Issue, ok, type Result } from "#model/index.js";
+import { say } from "./messages.js";
+import { type Fields, fieldsOf, isDeeper, textOf, unwrap } from "./nft-json.js";
+
+/** One table of `nft -j list ruleset`. */
+export interface ListedTable {
+  readonly family: string;
+  readonly name: string;
+  /** The table's own entry first, then its sets, chains and rules; that entry alone where the rest was not wanted. */
+  readonly entries: readonly Fields[];
+}
+
+/** No rule of nft comes near it. */
+const MAX_DEPTH = 64;
+
+/** The tables in the order in which they were made. Those that are not wanted are not parsed: of iptables they are megabytes that say little. */
+export function parseListing(
+  file: string,
+  text: string,
+  isWanted: (family: string, name: string) => boolean,
+): Result<readonly ListedTable[], Issue> {
+  if (/^\s*(?:\[\s*\]\s*)?$/.test(text)) return ok([]);
+  const source = { file, line: 1, column: 1 };
+  const entries = fieldsOf(parseJson(cutUnwanted(text.replace(/^\s*(?:#.*\s+)*/, ""), isWanted)))["nftables"];
+  if (!Array.isArray(entries)) return err(say.notNft(source, text));
+  if (isDeeper(entries, MAX_DEPTH)) return err(say.tooDeep(source, MAX_DEPTH));
+  const tables = new Map<string, ListedTable & { readonly entries: Fields[] }>();
+  for (const entry of entries) {
+    const [kind, body] = unwrap(entry);
+    const [family, name] = [
+      textOf(fieldsOf(body)["family"]),
+      textOf(fieldsOf(body)[kind === "table" ? "name" : "table"]),
+    ];
+    if (family === "" || (kind !== "table" && !isWanted(family, name))) continue;
+    const table = tables.get(`${family} ${name}`) ?? { family, name, entries: [] };
+    tables.set(`${family} ${name}`, table);
+    table.entries.push(fieldsOf(entry));
+  }
+  return ok([...tables.values()]);
+}
+
+/** The bodies of the entries of one kind. */
+export function entriesOf({ entries }: ListedTable, kind: string): readonly Fields[] {
+  return entries.flatMap((entry) => (kind in entry ? [fieldsOf(entry[kind])] : []));
+}
+
+/** The rules of each chain in their order. */
+export function rulesOf(table: ListedTable): ReadonlyMap<string, readonly Fields[]> {
+  const chains = new Map(entriesOf(table, "chain").map(({ name }): [string, Fields[]] => [textOf(name), []]));
+  for (const rule of entriesOf(table, "rule")) chains.get(textOf(rule["chain"]))?.push(rule);
+  return chains;
+}
+
+const TABLE = /\{"table": ?\{"family": ?"(\w+)", ?"name": ?"([^"]*)"[^{}]*\}\}/g;
+
+/** nft prints table after table, and no text can hold the bare quotes of such a head. Any other layout is left as it is. */
+function cutUnwanted(text: string, isWanted: (family: string, name: string) => boolean): string {
+  const heads = [...text.matchAll(TABLE)];
+  const end = text.trimEnd().length - "]}".length;
+  if (heads[0] === undefined || !text.startsWith("}}]}", end - 2)) return text;
+  const parts = heads.map(({ 0: head, 1: family = "", 2: name = "", index }, place) => {
+    const next = heads[place + 1]?.index;
+    const whole = text.slice(index, next ?? end);
+    const last = whole.slice(whole.lastIndexOf('{"family":')).replaceAll(" ", "");
+    const isAlone = last.startsWith(`{"family":"${family}"`) && last.includes(`"table":"${name}"`);
+    return isWanted(family, name) || !isAlone ? whole : `${head}${next === undefined ? "" : ","}`;
+  });
+  return `${text.slice(0, heads[0].index)}${parts.join("")}]}`;
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}

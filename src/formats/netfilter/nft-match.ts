@@ -1,0 +1,39 @@
+import type { Element, Test } from "#model/index.js";
+import { among, equals, hasBits } from "./build.js";
+import { elementsOf, parseExpression, type Scope, type Typed } from "./nft-expression.js";
+import { type Fields, textOf } from "./nft-json.js";
+import { parseKey, parseValue } from "./nft-value.js";
+import { named } from "./values.js";
+
+/** The test of a `match`; null where it is not understood. */
+export function parseNftMatch({ op, left, right }: Fields, scope: Scope): Test | null {
+  const typed = parseExpression(left, scope);
+  const {
+    expression: key,
+    types: [type = "number"],
+  } = typed;
+  if (key.kind === "unknown") return null;
+  if (typeof right === "boolean")
+    return key.kind === "route-link" ? equals(key, "", right === (op !== "!=")) : null;
+  const value = parseValue(right, type);
+  const isFlags = type === "state" || type === "status" || type === "tcp-flags";
+  if (typeof value === "number" && isFlags && (op === "in" || op === "!"))
+    return hasBits(key, value, op === "!");
+  if (op === "==" || op === "!=" || op === "in") {
+    const elements = membersOf(right, typed, scope);
+    return elements && { kind: "in", key, elements, isNegated: op === "!=" };
+  }
+  if (typeof value !== "number") return null;
+  const last = named({ "<": value - 1, ">=": value - 1, "<=": value, ">": value }, textOf(op));
+  return last === null ? null : among(key, [{ from: 0, to: last }], textOf(op).startsWith(">"));
+}
+
+function membersOf(right: unknown, { types }: Typed, scope: Scope): readonly Element<boolean>[] | null {
+  const name = textOf(right);
+  const known = scope.members.get(name);
+  if (known !== undefined) return known;
+  const keys = elementsOf(right, scope)?.map((element) => parseKey(element, types));
+  const members = keys?.every((key) => key !== null) ? keys.map((key) => ({ key, value: true })) : null;
+  if (name.startsWith("@")) scope.members.set(name, members);
+  return members;
+}

@@ -1,0 +1,142 @@
+import type { FilterRule, RuleVerdict, Statement, Test, Translate } from "#model/index.js";
+import { NEVER, unknownTest } from "./build.js";
+import { anyAddressOf, mappedInto } from "./iptables-target.js";
+import { unclear } from "./messages.js";
+import { parseExpression, parseMap, type Scope } from "./nft-expression.js";
+import { type Fields, fieldsOf, listOf, textOf, unwrap } from "./nft-json.js";
+import { parseNftMatch } from "./nft-match.js";
+import { renderNft } from "./nft-text.js";
+import { parsePattern, type ValueType } from "./nft-value.js";
+import type { Range } from "./values.js";
+
+/** Reads one `rule` of nft's JSON. Tests behind its last action decide nothing, and are left out. */
+export function parseNftRule(rule: Fields, table: Omit<Scope, "needs">): FilterRule {
+  const written = listOf(rule["expr"]);
+  const statements = written.flatMap((statement) => parseNftStatement(statement, table));
+  const comment = "comment" in rule ? ` comment "${textOf(rule["comment"])}"` : "";
+  const handle = "handle" in rule ? ` # handle ${textOf(rule["handle"])}` : "";
+  return {
+    text: `${written.map(renderNft).join(" ")}${comment}${handle}`,
+    statements: statements.slice(0, statements.findLastIndex(({ kind }) => kind !== "test") + 1),
+  };
+}
+
+/** One statement, behind the tests that nft puts before it. */
+export function parseNftStatement(statement: unknown, table: Omit<Scope, "needs">): readonly Statement[] {
+  const scope: Scope = { ...table, needs: [] };
+  const read = understand(statement, scope) ?? [
+    { kind: "unknown", what: unclear.word(renderNft(statement)) },
+  ];
+  return [...scope.needs.flatMap(testing), ...read];
+}
+
+const WITHOUT_EFFECT = new Set([
+  "counter",
+  "log",
+  "flow",
+  "last",
+  "secmark",
+  "ct helper",
+  "ct timeout",
+  "ct expectation",
+  "reset",
+]);
+
+function understand(statement: unknown, scope: Scope): readonly Statement[] | null {
+  const [name, body] = unwrap(statement);
+  const fields = fieldsOf(body);
+  const open = (): readonly Statement[] => testing(unknownTest(unclear.word(renderNft(statement))));
+  // nft before 1.0.6 prints `flow add` as bare text.
+  if (WITHOUT_EFFECT.has(name) || textOf(statement).startsWith("flow ")) return [];
+  switch (name) {
+    case "match": {
+      const test = parseNftMatch(fields, scope);
+      return test === null ? open() : testing(test);
+    }
+    case "limit":
+      return "rate" in fields ? freshLimit(fields) : open();
+    case "quota":
+    case "ct count":
+      return open();
+    case "xt":
+      return fields["type"] === "match" ? open() : null;
+    case "set":
+    case "meter":
+      return listOf(fields["stmt"]).flatMap((inner) => parseNftStatement(inner, scope));
+    case "mangle":
+      return mangle(fields, scope);
+    default: {
+      const action = parseAction(statement, scope);
+      return action && [action];
+    }
+  }
+}
+
+function testing(test: Test): readonly Statement[] {
+  return [{ kind: "test", test }];
+}
+
+function freshLimit({ inv: isOver }: Fields): readonly Statement[] {
+  return isOver === true ? testing(NEVER) : [];
+}
+
+/** What may be set without a packet's going elsewhere for it. */
+const HARMLESS =
+  /^(?:tcp option|ip (?:dscp|ecn|ttl)|ip6 |meta (?:priority|nftrace|secmark)|ct (?:helper|event|label|secmark))/;
+
+function mangle({ key, value }: Fields, scope: Scope): readonly Statement[] | null {
+  const { expression: target } = parseExpression(key, scope);
+  if (HARMLESS.test(renderNft(key))) return [];
+  if (target.kind !== "field" || (target.field !== "mark" && target.field !== "connection-mark")) return null;
+  return [{ kind: "set", field: target.field, value: parseExpression(value, scope).expression }];
+}
+
+function parseAction(statement: unknown, scope: Scope): Statement | null {
+  const [name, body] = unwrap(statement);
+  switch (name) {
+    case "notrack":
+      return { kind: name };
+    case "vmap": {
+      const read = parseMap(fieldsOf(body), scope, parseVerdict);
+      return read && { kind: "verdict-map", ...read };
+    }
+    case "snat":
+    case "masquerade":
+      return translate({ side: "source", isOwn: name !== "snat" }, fieldsOf(body), scope);
+    case "dnat":
+    case "redirect":
+      return translate({ side: "destination", isOwn: name !== "dnat" }, fieldsOf(body), scope);
+    default:
+      return parseVerdict(statement);
+  }
+}
+
+function parseVerdict(statement: unknown): RuleVerdict | null {
+  const [name, body] = unwrap(statement);
+  if (name === "jump" || name === "goto")
+    return { kind: name, chain: textOf(fieldsOf(body)["target"] ?? body) };
+  const kind = (["accept", "drop", "reject", "return", "continue"] as const).find((each) => each === name);
+  return kind === undefined ? null : { kind };
+}
+
+function translate(
+  { side, isOwn }: { readonly side: Translate["side"]; readonly isOwn: boolean },
+  fields: Fields,
+  scope: Scope,
+): Statement | null {
+  const { addr, port, family, flags, type_flags: more } = fields;
+  if (family === "ip6") return { kind: "continue" };
+  const ports = parseRange(port, "port");
+  if (port !== undefined && ports === null) return null;
+  const to = (address: Translate["address"]): Statement => ({ kind: "translate", side, address, ports });
+  if (isOwn || addr === undefined) return to(isOwn ? "own" : null);
+  const range = parseRange(addr, "address");
+  if (range === null) return to(parseExpression(addr, scope, ["address", "port"]).expression);
+  const isMapped = listOf(flags).includes("netmap") || listOf(more).includes("prefix");
+  return to(isMapped ? mappedInto(side, range) : anyAddressOf(range));
+}
+
+function parseRange(value: unknown, type: ValueType): Range | null {
+  const pattern = parsePattern(value, type);
+  return pattern !== null && "from" in pattern ? pattern : null;
+}

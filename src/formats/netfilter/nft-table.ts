@@ -1,0 +1,83 @@
+import type { BaseChain, FilterChain, FilterRule, FilterTable, Hook, Source } from "#model/index.js";
+import { unknownTest } from "./build.js";
+import { unclear } from "./messages.js";
+import type { Scope } from "./nft-expression.js";
+import { type Fields, fieldsOf, listOf, textOf } from "./nft-json.js";
+import { entriesOf, type ListedTable, rulesOf } from "./nft-listing.js";
+import { parseNftRule } from "./nft-rule.js";
+import { named } from "./values.js";
+
+const FAMILIES = { ip: "ip", inet: "ip", bridge: "bridge", netdev: "netdev", arp: "arp" } as const;
+const HOOKS: readonly Hook[] = [
+  "ingress",
+  "prerouting",
+  "input",
+  "forward",
+  "output",
+  "postrouting",
+  "egress",
+];
+
+/** A native table; null where it sees no packet of IPv4. nft prints all in one line, so a rule is told by its handle. */
+export function buildNftTable(listed: ListedTable, file: string): FilterTable | null {
+  const family = named<FilterTable["family"]>(FAMILIES, listed.family);
+  const flags = listOf(entriesOf(listed, "table")[0]?.["flags"]);
+  if (family === null || flags.includes("dormant")) return null;
+  const source = { file, line: 1, column: 1 };
+  const written = rulesOf(listed);
+  const bases = entriesOf(listed, "chain")
+    .flatMap((chain) => parseBase(chain, source) ?? [])
+    .filter(({ name, policy }) => policy === "drop" || written.get(name)?.length !== 0);
+  const scope = { family, sets: findSets(listed), members: new Map() };
+  const mayBeDormant = flags.some((flag) => flag !== "owner" && flag !== "persist");
+  const read = new Map<string, FilterChain>();
+  const chain = (name: string): FilterChain | null => {
+    const [known, rules] = [read.get(name), written.get(name)];
+    if (known !== undefined || rules === undefined) return known ?? null;
+    const first = mayBeDormant && bases.some((base) => base.name === name) ? [PERHAPS_DORMANT] : [];
+    const made = {
+      name,
+      rules: [...first, ...rules.map((rule) => parseNftRule(rule, scope))],
+      sourceOf: () => source,
+    };
+    read.set(name, made);
+    return made;
+  };
+  return {
+    backEnd: "nftables",
+    family,
+    name: listed.name,
+    bases,
+    chain,
+    chainNames: () => [...written.keys()],
+  };
+}
+
+/** nft 1.0.6 prints some other text in the place of a table's only flag. */
+const PERHAPS_DORMANT: FilterRule = {
+  text: "flags",
+  statements: [{ kind: "test", test: unknownTest(unclear.tableFlag()) }, { kind: "accept" }],
+};
+
+function parseBase({ name, hook: word, prio, type, policy, dev }: Fields, source: Source): BaseChain | null {
+  const hook = HOOKS.find((each) => each === word);
+  if (hook === undefined) return null;
+  return {
+    name: textOf(name),
+    hook,
+    priority: typeof prio === "number" ? prio : 0,
+    type: type === "nat" || type === "route" ? type : "filter",
+    policy: policy === "drop" ? "drop" : "accept",
+    links: dev === undefined ? null : listOf(dev).map(textOf),
+    source,
+  };
+}
+
+function findSets(listed: ListedTable): Scope["sets"] {
+  const all = [...entriesOf(listed, "set"), ...entriesOf(listed, "map")];
+  const sets = new Map(all.map(({ name, elem }) => [`@${textOf(name)}`, listOf(elem)]));
+  for (const statement of entriesOf(listed, "rule").flatMap(({ expr }) => listOf(expr))) {
+    for (const kind of ["set", "map"]) sets.delete(textOf(fieldsOf(fieldsOf(statement)[kind])[kind]));
+  }
+  return sets;
+}

@@ -1,0 +1,55 @@
+import { fieldsOf, listOf, textOf, unwrap } from "./nft-json.js";
+
+/** Of a set so many elements are shown. */
+const SHOWN = 8;
+
+/** A statement or expression in words close to those of `nft list`: for people to find the rule by, not for nft. */
+export function renderNft(value: unknown): string {
+  if (Array.isArray(value)) return value.map(renderNft).join(",");
+  if (typeof value === "boolean") return value ? "exists" : "missing";
+  const [name, body] = unwrap(value);
+  const fields = fieldsOf(body);
+  const part = (key: string): string => renderNft(fields[key]);
+  const joined = (separator: string): string => listOf(body).map(renderNft).join(separator);
+  switch (name) {
+    case "":
+      return textOf(value);
+    case "match":
+      return words(part("left"), part("op").replace(/^(?:==|in)$/, ""), part("right"));
+    case "payload":
+    case "elem":
+      return words(...Object.values(fields).map(renderNft));
+    case "ct":
+      return words(name, part("dir"), part("key"));
+    case "fib":
+      return words(name, listOf(fields["flags"]).map(renderNft).join(" . "), part("result"));
+    case "prefix":
+      return `${part("addr")}/${part("len")}`;
+    case "range":
+      return joined("-");
+    case "concat":
+      return joined(" . ");
+    case "map":
+    case "vmap":
+      return words(part("key"), name, part("data"));
+    case "mangle":
+      return words(part("key"), "set", part("value"));
+    case "snat":
+    case "dnat":
+      return `${name} to ${part("addr")}${"port" in fields ? `:${part("port")}` : ""}`;
+    case "counter":
+      return name;
+    default:
+      if (!Array.isArray(body)) return words(name, textOf(body), ...Object.values(fields).map(renderNft));
+      return name === "set" ? renderSet(body) : joined(` ${name} `);
+  }
+}
+
+function renderSet(elements: readonly unknown[]): string {
+  const shown = elements.slice(0, SHOWN).map((element) => listOf(element).map(renderNft).join(" : "));
+  return `{ ${[...shown, ...(elements.length > SHOWN ? ["..."] : [])].join(", ")} }`;
+}
+
+function words(...parts: readonly string[]): string {
+  return parts.filter((part) => part !== "").join(" ");
+}

@@ -1,0 +1,80 @@
+import { parseIPv4, parseMac } from "#ip/index.js";
+import {
+  CONNECTION_STATE,
+  CONNECTION_STATUS,
+  ETHER_TYPE,
+  type FilterValue,
+  type Pattern,
+  TCP_FLAG,
+} from "#model/index.js";
+import { exactly } from "./build.js";
+import { fieldsOf, listOf, textOf, unwrap } from "./nft-json.js";
+import { named, parseAddresses, parseIcmp, parseNumber, parsePort, parseProtocol } from "./values.js";
+
+/** How the words that an expression is compared with are read. */
+export type ValueType = keyof typeof WORDS;
+
+const WORDS = {
+  number: parseNumber,
+  address: parseIPv4,
+  port: parsePort,
+  mac: parseMac,
+  // Any other name is of no protocol that is followed.
+  protocol: (word: string) => parseProtocol(word) ?? 255,
+  name: (word: string) => word,
+  "icmp-type": (word: string) => parseIcmp(word)?.type ?? null,
+  "icmp-code": (word: string) => parseIcmp(word)?.code ?? null,
+  "tcp-flags": (word: string) => named(TCP_FLAG, word),
+  state: (word: string) => named(CONNECTION_STATE, word),
+  status: (word: string) => named(CONNECTION_STATUS, word),
+  direction: (word: string) => named({ original: 0, reply: 1 }, word),
+  family: (word: string) => named({ ipv4: 2, ipv6: 10 }, word),
+  "ether-type": (word: string) =>
+    named({ ...ETHER_TYPE, ip6: 0x86dd, vlan: 0x8100, "8021q": 0x8100, "8021ad": 0x88a8 }, word),
+  "packet-type": (word: string) => named({ host: 0, unicast: 0, broadcast: 1, multicast: 2, other: 3 }, word),
+} as const;
+
+/** One value; a list of flags is their sum. null where it is not understood. */
+export function parseValue(value: unknown, type: ValueType): FilterValue | null {
+  if (typeof value === "string") return WORDS[type](value);
+  // A link by its number is one that is gone; 0 is none.
+  if (typeof value === "number") return type === "name" ? `${value || ""}` : value;
+  const flags = Array.isArray(value) ? value : fieldsOf(value)["|"];
+  if (!Array.isArray(flags)) return null;
+  const parts = flags.map((flag) => parseValue(flag, type));
+  return parts.every((part) => typeof part === "number")
+    ? parts.reduce((sum, part) => (sum | part) >>> 0, 0)
+    : null;
+}
+
+/** The parts of a concatenation, or the value alone; what an element has beside its value is left out. */
+export function partsOf(element: unknown): readonly unknown[] {
+  const [name, body] = unwrap(element);
+  if (name === "elem") return partsOf(fieldsOf(body)["val"]);
+  return name === "concat" ? listOf(body) : [element];
+}
+
+/** The key of one element, a pattern for each type. */
+export function parseKey(element: unknown, types: readonly ValueType[]): readonly Pattern[] | null {
+  const parts = partsOf(element);
+  const key = types.map((type, index) => parsePattern(element === "*" ? element : parts[index], type));
+  return key.every((pattern) => pattern !== null) ? key : null;
+}
+
+/** A value, a prefix, a range, or a name that ends in `*`. */
+export function parsePattern(value: unknown, type: ValueType): Pattern | null {
+  const [name, body] = unwrap(value);
+  if (name === "prefix")
+    return parseAddresses(`${textOf(fieldsOf(body)["addr"])}/${textOf(fieldsOf(body)["len"])}`);
+  if (name === "range") {
+    const [from, to] = listOf(body).map((end) => parseValue(end, type));
+    return typeof from === "number" && typeof to === "number" ? { from, to } : null;
+  }
+  if (typeof value === "string" && value.endsWith("*")) {
+    return type === "name" || type === "mac"
+      ? { name: value.slice(0, -1), isPrefix: true }
+      : { from: 0, to: 0xffffffff };
+  }
+  const one = parseValue(value, type);
+  return one === null ? null : exactly(one);
+}

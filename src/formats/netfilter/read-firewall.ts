@@ -1,0 +1,113 @@
+import { type Firewall, type Host, type Issue, linkName } from "#model/index.js";
+import { parseIpsets } from "./ipset.js";
+import type { RuleCache } from "./iptables-save.js";
+import { parseIpvs } from "./ipvs.js";
+import { say } from "./messages.js";
+import { readTables } from "./read-tables.js";
+
+/** What there is of one host's packet filters. */
+export interface FirewallInput extends Pick<Firewall, "filteredBridges" | "hairpinPorts"> {
+  /** What stands before a file's name where its place is named. */
+  readonly folder: string;
+  /** The text of a file of docs/snapshot.md; null where it was not read. */
+  readonly read: (name: string) => string | null;
+  /** The names of the host's links. */
+  readonly links: readonly string[];
+  readonly cache: RuleCache;
+}
+
+/** Who holds rules: each has to have been read before it is known what becomes of a packet. */
+const RULES = ["iptables-nft.txt", "iptables-legacy.txt", "nft.json"];
+const FILES = [...RULES, "ipset.txt", "bridge.txt", "conntrack.txt", "ipvs.txt", "bpf.txt"];
+
+/** Reads them. A file that is there and empty holds nothing; one that is missing or broken leaves filters that nobody knows beside those that were read. */
+export function readFirewall(input: FirewallInput): Pick<Host, "firewall" | "filter"> {
+  const { folder, cache, filteredBridges, hairpinPorts } = input;
+  const files = readFiles(input);
+  const missing = RULES.filter((name) => !files.has(name));
+  const { tables, native, broken } = readTables({ folder, texts: files, cache });
+  if (files.has("nft.json")) files.set("nft.json", native);
+  for (const name of broken.keys()) files.delete(name);
+  const sets = readIpsets(folder, files);
+  const ipvs = files.get("ipvs.txt");
+  const bridged = settingOf(files.get("bridge.txt"), "bridge-nf-call-iptables");
+  const firewall: Firewall = {
+    tables,
+    ipsets: sets.ipsets,
+    isTracking: needsConntrack(files),
+    isLoose: settingOf(files.get("conntrack.txt"), "nf_conntrack_tcp_loose") !== 0,
+    seesBridged: bridged === null ? null : bridged !== 0,
+    seesTagged: settingOf(files.get("bridge.txt"), "bridge-nf-filter-vlan-tagged") === 1,
+    filteredBridges,
+    hairpinPorts,
+    virtualServers: ipvs === undefined ? null : parseIpvs(`${folder}/ipvs.txt`, ipvs),
+    programmedLinks: findProgrammed(input.links, files.get("bpf.txt")),
+    connections: readConnections(folder, files.get("conntrack.txt")),
+    files,
+  };
+  const unread =
+    missing.length === 0
+      ? null
+      : say.notRead({ file: `${folder}/${missing[0]}`, line: 1, column: 1 }, missing);
+  const issue = [...broken.values()][0] ?? unread ?? sets.issue;
+  const seesBridged = bridged !== 0 || filteredBridges.length > 0 || !files.has("nft.json");
+  const isThere =
+    tables.length + firewall.programmedLinks.length + (firewall.virtualServers?.length ?? 0) > 0;
+  return { ...(isThere ? { firewall } : {}), ...(issue === null ? {} : { filter: { issue, seesBridged } }) };
+}
+
+function readFiles({ read }: FirewallInput): Map<string, string> {
+  const files = new Map<string, string>();
+  for (const name of FILES) {
+    const text = read(name);
+    if (text !== null) files.set(name, text.startsWith("\ufeff") ? text.slice(1) : text);
+  }
+  return files;
+}
+
+function readIpsets(
+  folder: string,
+  files: Firewall["files"],
+): Pick<Firewall, "ipsets"> & { readonly issue: Issue | null } {
+  const text = files.get("ipset.txt");
+  if (text === undefined) return { ipsets: null, issue: null };
+  const changes =
+    text === ""
+      ? []
+      : RULES.flatMap((name) => [...(files.get(name) ?? "").matchAll(/ --(?:add|del)-set (\S+)/g)]);
+  const sets = parseIpsets(`${folder}/ipset.txt`, text, new Set(changes.map(([, name = ""]) => name)));
+  return sets.ok ? { ipsets: sets.value, issue: null } : { ipsets: null, issue: sets.error };
+}
+
+/** Outside a quoted text: what asks for conntrack when it is loaded (nf_ct_netns_get). */
+const TRACKING =
+  /^[^"#\n]*(?:"(?:[^"\\\n]|\\.)*"[^"\n]*)* (?:-m (?:state|conn\w+|helper)|-j (?:[DS]NAT|MASQUERADE|REDIRECT|NETMAP|CONN(?:SEC)?MARK|SYNPROXY|CT(?! --notrack)))(?!\S)/m;
+const NATIVE_TRACKING =
+  /\{"(?:ct|ct count|ct helper|[ds]nat|masquerade|redirect|flow|synproxy)":|"type":"(?:match|target)","name":"(?:conn|state|[DS]NAT|MASQ)/;
+
+function needsConntrack(files: Firewall["files"]): boolean {
+  return RULES.some((name) => (name === "nft.json" ? NATIVE_TRACKING : TRACKING).test(files.get(name) ?? ""));
+}
+
+/** Links that Cilium and Calico make only to hang their programs on; they tell of them where nobody asked `tc`. */
+const PROGRAMMED = /^(?:cilium_|lxc(?:_health|[\da-f]{12})$|bpf(?:in|out)\.cali$)/;
+
+function findProgrammed(links: readonly string[], listed = ""): Firewall["programmedLinks"] {
+  const seen = new Set(listed.split("\n").map((line) => line.trim().split(" ")[0]));
+  const isCilium = links.includes("cilium_host");
+  return links
+    .filter((name) => seen.has(name) || PROGRAMMED.test(name) || (isCilium && /^lxc(?!br)/.test(name)))
+    .map(linkName);
+}
+
+function readConnections(folder: string, text: string | undefined): Firewall["connections"] {
+  const [count, limit] = [settingOf(text, "nf_conntrack_count"), settingOf(text, "nf_conntrack_max")];
+  return count === null || limit === null
+    ? null
+    : { count, limit, source: { file: `${folder}/conntrack.txt`, line: 1, column: 1 } };
+}
+
+function settingOf(text: string | undefined, name: string): number | null {
+  const value = new RegExp(`^[ \\t]*net\\.\\w+\\.${name}\\s*=\\s*(\\d+)`, "m").exec(text ?? "")?.[1];
+  return value === undefined ? null : Number(value);
+}

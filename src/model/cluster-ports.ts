@@ -1,0 +1,88 @@
+import type { Cluster } from "./fleet.js";
+import type { Host, Link } from "./host.js";
+import type { HostId } from "./identifiers.js";
+
+/** A TCP port of a cluster, with who has to reach it and where. */
+export interface ClusterPort {
+  readonly number: number;
+  readonly purpose: string;
+  readonly from: "all" | "servers";
+  readonly to: "all" | "servers";
+}
+
+const RKE2_SUPERVISOR = 9345;
+
+/**
+ * https://docs.k3s.io/installation/requirements, https://docs.rke2.io/install/requirements and
+ * https://kubernetes.io/docs/reference/networking/ports-and-protocols/. The UDP ports of tunnels are those that their links have.
+ */
+export const CLUSTER_PORTS: readonly ClusterPort[] = [
+  { number: 6443, purpose: "the API server", from: "all", to: "servers" },
+  { number: RKE2_SUPERVISOR, purpose: "the supervisor of RKE2", from: "all", to: "servers" },
+  { number: 10250, purpose: "the kubelet", from: "all", to: "all" },
+  { number: 2379, purpose: "clients of etcd", from: "servers", to: "servers" },
+  { number: 2380, purpose: "peers of etcd", from: "servers", to: "servers" },
+];
+
+/** A host as a node of a cluster. */
+export interface ClusterNode {
+  readonly host: Host;
+  readonly cluster: string;
+  /** null where nothing tells. */
+  readonly isServer: boolean | null;
+}
+
+/** The members of the stated clusters; without any, the hosts that look like nodes, as one cluster. */
+export function findNodes(
+  hosts: ReadonlyMap<HostId, Host>,
+  clusters: readonly Cluster[],
+): ReadonlyMap<HostId, ClusterNode> {
+  const stated = clusters.flatMap(({ name, servers, agents }) =>
+    [...servers, ...agents].flatMap((member, place) => {
+      const host = hosts.get(member.host);
+      return host === undefined ? [] : [{ host, cluster: name, isServer: place < servers.length }];
+    }),
+  );
+  const seen = (clusters.length > 0 ? [] : [...hosts.values()])
+    .filter(looksLikeNode)
+    .map((host) => ({ host, cluster: "", isServer: seemsServer(host) }));
+  return new Map([...stated, ...seen].map((node) => [node.host.id, node]));
+}
+
+/** The ports of one node that another one may have to reach. Where it is known what a server listens on, that says whether it has etcd. */
+export function portsBetween(
+  from: ClusterNode | undefined,
+  to: ClusterNode | undefined,
+): readonly ClusterPort[] {
+  if (from === undefined || to === undefined || from === to || from.cluster !== to.cluster) return [];
+  const { listening, owners } = to.host;
+  return CLUSTER_PORTS.filter((port) => {
+    if (
+      (port.from === "servers" && from.isServer === false) ||
+      (port.to === "servers" && to.isServer === false)
+    )
+      return false;
+    if (port.number === RKE2_SUPERVISOR)
+      return listening?.includes(port.number) ?? owners?.service?.startsWith("rke2") === true;
+    return port.from === "all" || listening?.includes(port.number) !== false;
+  });
+}
+
+/** Links that the cluster makes for its own networks: their prefixes lie in the pod or service CIDR on purpose. */
+export function isClusterLink(link: Link): boolean {
+  return (
+    link.type.kind === "vxlan" ||
+    /^(?:cni|flannel|cali|cilium|lxc|kube-|nodelocaldns|weave|antrea|veth)/.test(link.name)
+  );
+}
+
+function looksLikeNode({ links, listening }: Host): boolean {
+  return (
+    listening?.includes(10250) === true ||
+    links.some(({ name }) => /^(?:cni0$|flannel|cali|vxlan\.calico$|cilium_|kube-)/.test(name))
+  );
+}
+
+function seemsServer({ listening, etcdPeer }: Host): boolean | null {
+  return etcdPeer !== undefined || (listening?.includes(6443) ?? null);
+}

@@ -1,0 +1,95 @@
+import type { IPv4 } from "#ip/index.js";
+import type { LinkName } from "../identifiers.js";
+import type { Source } from "../issue.js";
+import type { Element, FilterRule } from "./rule.js";
+
+/** What was read of a host's packet filters and address translation. */
+export interface Firewall {
+  /** Those of nftables in the order in which they were made. */
+  readonly tables: readonly FilterTable[];
+  /** null where they were not read. */
+  readonly ipsets: ReadonlyMap<string, IpSet> | null;
+  /** Some rule needs conntrack: without one it does not run, and chains of type `nat` are not asked. */
+  readonly isTracking: boolean;
+  /** `nf_conntrack_tcp_loose`: a connection is picked up without its SYN. */
+  readonly isLoose: boolean;
+  /** `bridge-nf-call-iptables`: the IP hooks see what bridges hand on; null where it was not read. */
+  readonly seesBridged: boolean | null;
+  /** Bridges whose own setting says so. */
+  readonly filteredBridges: readonly LinkName[];
+  /** `bridge-nf-filter-vlan-tagged`: frames with a VLAN tag too. */
+  readonly seesTagged: boolean;
+  /** Ports by which a bridge sends back what came in there. */
+  readonly hairpinPorts: readonly LinkName[];
+  /** The services of IPVS; null where they were not read. */
+  readonly virtualServers: readonly VirtualServer[] | null;
+  /** Links at which a program of eBPF was seen. */
+  readonly programmedLinks: readonly LinkName[];
+  /** How full the table of connections is; null where that was not read. */
+  readonly connections: { readonly count: number; readonly limit: number; readonly source: Source } | null;
+  /** The texts that give this value again, by their names in a host's folder of a snapshot. */
+  readonly files: ReadonlyMap<string, string>;
+}
+
+export interface FilterTable {
+  readonly backEnd: "iptables-legacy" | "iptables-nft" | "nftables";
+  /** nft's `inet` is `ip` to a packet of IPv4. */
+  readonly family: "ip" | "bridge" | "netdev" | "arp";
+  readonly name: string;
+  /** In the order in which they were made. */
+  readonly bases: readonly BaseChain[];
+  readonly chainNames: () => readonly string[];
+  /** A chain is read when it is first asked for: of thousands a packet meets a few. */
+  readonly chain: (name: string) => FilterChain | null;
+}
+
+export type Hook = "ingress" | "prerouting" | "input" | "forward" | "output" | "postrouting" | "egress";
+
+/** A chain at which the kernel begins. */
+export interface BaseChain {
+  readonly name: string;
+  readonly hook: Hook;
+  readonly priority: number;
+  /** `route`: a changed mark has the route looked up again. */
+  readonly type: "filter" | "nat" | "route";
+  readonly policy: "accept" | "drop";
+  /** For `ingress` and `egress`: the links that it hangs on; null where the tool did not say. */
+  readonly links: readonly string[] | null;
+  readonly source: Source;
+}
+
+export interface FilterChain {
+  readonly name: string;
+  readonly rules: readonly FilterRule[];
+  /** Where the rule of this index stands. */
+  readonly sourceOf: (index: number) => Source;
+}
+
+/** An ipset. A dimension `port` takes two patterns of a key, protocol and port; `bare-port` is a port of TCP or UDP. */
+export type IpSet =
+  | {
+      readonly kind: "elements";
+      readonly dimensions: readonly ("address" | "port" | "bare-port" | "link")[];
+      readonly elements: () => readonly Element<boolean>[];
+    }
+  | { readonly kind: "list"; readonly members: readonly string[] }
+  | { readonly kind: "unknown"; readonly what: string };
+
+/** A port of TCP or UDP. */
+export interface ServicePort {
+  readonly protocol: "tcp" | "udp";
+  readonly number: number;
+}
+
+/** A service of IPVS with the servers that may get a new connection. */
+export interface VirtualServer {
+  readonly address: IPv4;
+  readonly port: ServicePort;
+  /** `isTranslated`: reached by NAT, as kube-proxy has it; direct routing and tunnels are not followed. */
+  readonly servers: readonly {
+    readonly address: IPv4;
+    readonly port: number;
+    readonly isTranslated: boolean;
+  }[];
+  readonly source: Source;
+}

@@ -1,0 +1,21 @@
+import type { IPv4, Prefix } from "#ip/index.js";
+import type { LinkName } from "./identifiers.js";
+
+/** A link of WireGuard, without its secrets. */
+export interface WireguardLink {
+  readonly name: LinkName;
+  /** The public key. */
+  readonly key: string;
+  readonly port: number;
+  /** The mark of its outer packets. */
+  readonly mark: number;
+  readonly peers: readonly WireguardPeer[];
+}
+
+export interface WireguardPeer {
+  readonly key: string;
+  /** Where it was last heard from; null: it has to speak first. */
+  readonly endpoint: { readonly address: IPv4; readonly port: number } | "ipv6" | null;
+  /** What is sent to it, and which sources are taken from it. */
+  readonly allowed: readonly Prefix[];
+}
