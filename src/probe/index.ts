@@ -19,5 +19,8 @@ export { measureCells } from "./measure-cells.js";
 export { measurePairs } from "./measure-pairs.js";
 export { TOOL_PATH } from "./ping-script.js";
 export type { ProbeAnswer, ProbeCommand, ProbeSession, SessionOf } from "./session.js";
+export type { HostFiles, UnreadRules } from "./state/parse-host.js";
+export { parseHost } from "./state/parse-host.js";
+export { COLLECT_SCRIPT } from "./state/script.js";
 export type { AddressAnswer } from "./virtual-address.js";
 export { askVirtualAddress } from "./virtual-address.js";

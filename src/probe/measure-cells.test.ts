@@ -46,6 +46,23 @@ describe("Measuring cells", () => {
     ]);
   });
 
+  it("opens a connection where a cell has a port", async () => {
+    const open: ProbeAnswer = {
+      kind: "ended",
+      code: 0,
+      stdout: "by bash\n10.0.0.1:6443 open\nend\n",
+      stderr: "",
+    };
+    const { sessionOf } = sessions((_, addresses, round) =>
+      round === 0 ? fping(addresses, addresses) : open,
+    );
+    const readings = await measureCells(
+      sessionOf,
+      ["10.0.0.1", "10.0.0.1:6443", "10.0.0.1:2380"].map((to) => cell(A, to)),
+    );
+    expect(readings.map(({ observed }) => observed)).toEqual(["delivered", "delivered", "lost"]);
+  });
+
   it("asks for addresses of IPv6 in a command of their own", async () => {
     const { sessionOf, asked } = sessions((_, addresses) => fping(["fd00::1"], addresses));
     const readings = await measureCells(sessionOf, [

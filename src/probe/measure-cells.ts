@@ -1,5 +1,6 @@
 import { parseIPv4, parseIPv6 } from "#ip/index.js";
 import type { HostId } from "#model/index.js";
+import { askConnects } from "./ask-connects.js";
 import { askPings, type PingManner } from "./ask-pings.js";
 import type { ProbeCell, ProbeReading } from "./cell.js";
 import { inParallel } from "./in-parallel.js";
@@ -14,13 +15,16 @@ export interface MeasureOptions {
   readonly parallel?: number;
 }
 
+/** Behind an address of IPv4: a connection instead of an echo. */
+const PORT = /(?<=^[\d.]+):\d+$/;
+
 const DEFAULT_REPLY_MS = 500;
 const DEFAULT_PARALLEL = 32;
 
 /**
  * Measures cells from the hosts' own view: one command for each host that sends, to all its destinations at once; those that were lost are
  * asked once more, because one lost echo is not a lost cell. What did not answer twice is lost; what could not be asked is not measured and
- * says why. Readings are in the order of the cells. Never throws; ends within twice the time-out of one command.
+ * says why. Readings are in the order of the cells. Never throws; ends within twice the time-outs of its commands.
  */
 export async function measureCells<Cell extends ProbeCell>(
   sessionOf: SessionOf,
@@ -42,7 +46,7 @@ export async function measureCells<Cell extends ProbeCell>(
 function targetsOf(cells: readonly ProbeCell[]): ReadonlyMap<HostId, ReadonlySet<string>> {
   const targets = new Map<HostId, Set<string>>();
   for (const { from, to } of cells) {
-    if (parseIPv4(to) === null && parseIPv6(to) === null) continue;
+    if (parseIPv4(to.replace(PORT, "")) === null && parseIPv6(to) === null) continue;
     const known = targets.get(from);
     if (known === undefined) targets.set(from, new Set([to]));
     else known.add(to);
@@ -55,10 +59,23 @@ async function askTwice(
   host: HostId,
   { addresses, manner }: { readonly addresses: readonly string[]; readonly manner: PingManner },
 ): Promise<ReadonlyMap<string, PairReading>> {
-  const first = await askPings(sessionOf, host, { addresses, manner });
+  const first = await askOnce(sessionOf, host, { addresses, manner });
   const lost = addresses.filter((address) => first.get(address)?.kind === "lost");
   if (lost.length === 0) return first;
-  return new Map([...first, ...(await askPings(sessionOf, host, { addresses: lost, manner }))]);
+  return new Map([...first, ...(await askOnce(sessionOf, host, { addresses: lost, manner }))]);
+}
+
+async function askOnce(
+  sessionOf: SessionOf,
+  host: HostId,
+  { addresses, manner }: { readonly addresses: readonly string[]; readonly manner: PingManner },
+): Promise<ReadonlyMap<string, PairReading>> {
+  const [pairs, plain] = [addresses.filter((to) => PORT.test(to)), addresses.filter((to) => !PORT.test(to))];
+  const echoes = plain.length === 0 ? [] : await askPings(sessionOf, host, { addresses: plain, manner });
+  return new Map([
+    ...echoes,
+    ...(await askConnects(sessionOf, host, { pairs, seconds: Math.ceil(manner.replyTimeoutMs / 1000) })),
+  ]);
 }
 
 function readingOf<Cell extends ProbeCell>(cell: Cell, reading: PairReading | undefined): ProbeReading<Cell> {

@@ -1,8 +1,13 @@
 import type { HostId, Segment } from "#model/index.js";
-import { askHost, inParallel, type SessionOf } from "#probe/index.js";
+import {
+  askHost,
+  COLLECT_SCRIPT,
+  type HostFiles,
+  inParallel,
+  parseHost,
+  type SessionOf,
+} from "#probe/index.js";
 import { say } from "./messages.js";
-import { type HostFiles, parseHost } from "./parse-host.js";
-import { COLLECT_SCRIPT } from "./script.js";
 
 /** What is collected, and how. */
 export interface CollectSnapshotRequest {

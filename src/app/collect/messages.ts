@@ -1,4 +1,4 @@
-import type { UnreadRules } from "./parse-host.js";
+import type { UnreadRules } from "#probe/index.js";
 
 /** All that this folder says. */
 export const say = {
@@ -16,6 +16,9 @@ export const say = {
       ...(of("no-tool") === "" ? [] : [`the host has no tool for ${of("no-tool")}`]),
       ...(of("failed") === "" ? [] : [`the tools for ${of("failed")} failed`]),
     ];
-    return `what its packet filters do is not known: ${reasons.join("; ")}`;
+    const what = unread.every(({ file }) => file === "wireguard.txt")
+      ? "who its WireGuard peers are"
+      : "what its packet filters do";
+    return `${what} is not known: ${reasons.join("; ")}`;
   },
 } as const;

@@ -1,3 +1,5 @@
+import { CLUSTER_PORTS } from "#model/index.js";
+
 /** The port on which members of etcd hear each other, as k3s and kubeadm set it. */
 const ETCD_PEER_PORT = "094C";
 
@@ -16,6 +18,20 @@ export function readEtcdPeerAddress(lines: readonly string[]): string | null {
   const outside = [...new Set(addresses)].filter((address) => !address.startsWith("127."));
   const [only] = outside;
   return outside.length === 1 && only !== undefined && only !== "0.0.0.0" ? only : null;
+}
+
+/** The same of /proc/net/tcp6 as well: Go listens there for both families. */
+const ANY_LINE = /^\s*\d+: ([0-9A-F]+):([0-9A-F]{4}) /;
+/** 127.0.0.0/8, also mapped, and ::1. */
+const LOOPBACK = /^(?:0{16}FFFF0{4})?.{6}7F$|^0{25}10{6}$/;
+
+/** The ports of a cluster on which this host listens for others. */
+export function readClusterPorts(lines: readonly string[]): readonly number[] {
+  const open = lines.flatMap((line) => {
+    const [, address = "", port = ""] = ANY_LINE.exec(line) ?? [];
+    return LOOPBACK.test(address) ? [] : [Number.parseInt(port, 16)];
+  });
+  return CLUSTER_PORTS.map(({ number }) => number).filter((number) => open.includes(number));
 }
 
 /** The hosts that run etcd (amd64, arm64) have the lowest byte first. */

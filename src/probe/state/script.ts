@@ -1,4 +1,4 @@
-import { TOOL_PATH } from "#probe/index.js";
+import { TOOL_PATH } from "../ping-script.js";
 
 /**
  * Prints the live state of one host: a head line `file NAME`, `missing NAME` or `raw NAME` for each part, its text below with one blank
@@ -7,6 +7,8 @@ import { TOOL_PATH } from "#probe/index.js";
  * `brforward` is the forwarding table of a bridge where there is no bridge(8): struct __fdb_entry of linux/if_bridge.h.
  * Rules of packet filters only root may read; `lacks FILE REASON` says why a file of theirs is missing. A table of iptables-legacy that is not named in
  * `ip_tables_names` is not there, and without that file the back end was never loaded (net/ipv4/netfilter/ip_tables.c, ip_tables_net_init).
+ * k3s brings the tools that a host lacks (k3s-root#66).
+ * Without its sysctls br_netfilter is not loaded. The secret keys of WireGuard do not leave the host.
  */
 export const COLLECT_SCRIPT = `
 ${TOOL_PATH}
@@ -61,17 +63,46 @@ rules() {
 }
 saves=$(iptables-save --version 2>/dev/null)
 case $saves in *nf_tables*) newer=iptables-save older=iptables-legacy-save ;; *) newer=iptables-nft-save older=iptables-save ;; esac
+k3s=/var/lib/rancher/k3s/data/current/bin
+has $newer || newer="$k3s/aux/xtables-nft-multi iptables-save"
+has $older || older="$k3s/aux/xtables-legacy-multi iptables-save"
 if has iptables-nft-save; then newer=iptables-nft-save; fi
 if has iptables-legacy-save; then older=iptables-legacy-save; fi
 names=/proc/net/ip_tables_names
 if [ ! -e $names ] || { [ -r $names ] && [ -z "$(cat $names)" ]; }; then show '' 'file iptables-legacy.txt'
 else rules iptables-legacy.txt $older; fi
 rules iptables-nft.txt $newer
+PATH=$PATH:$k3s/aux:$k3s
 rules nft.json nft -j list ruleset
 rules ipset.txt ipset save
-called=$(cat /proc/sys/net/bridge/bridge-nf-call-iptables 2>/dev/null)
-if [ -n "$called" ]; then show "net.bridge.bridge-nf-call-iptables = $called" 'file bridge.txt'; fi
+settings() {
+  file=$1 folder=$2 out=; shift 2
+  for key; do
+    if value=$(cat "/proc/sys/net/$folder/$key" 2>/dev/null); then out="\${out}net.$folder.$key = $value
+"; fi
+  done
+  if [ -n "$out" ]; then show "$out" "file $file"; fi
+}
+if [ -d /proc/sys/net/ipv4 ] && [ ! -e /proc/sys/net/bridge ]; then show 'net.bridge.bridge-nf-call-iptables = 0' 'file bridge.txt'
+else settings bridge.txt bridge bridge-nf-call-iptables bridge-nf-filter-vlan-tagged; fi
+settings conntrack.txt netfilter nf_conntrack_count nf_conntrack_max nf_conntrack_tcp_loose
+if [ -e /proc/net/ip_vs ]; then rules ipvs.txt cat /proc/net/ip_vs; fi
+peers() {
+  dump=$(wg show all dump) || return
+  printf '%s\\n' "$dump" | awk 'NF == 5 { $2 = "(hidden)"; print } NF == 9 { $3 = "(hidden)"; $6 = $7 = $8 = 0; print }'
+}
+links=$(ip -d -o link show 2>/dev/null)
+if has wg; then case $links in *' wireguard '* | *' tun '* | '') rules wireguard.txt peers ;; esac
+else case $links in *' wireguard '*) echo 'lacks wireguard.txt no-tool' ;; esac; fi
+programs=$(
+  printf '%s\\n' "$links" | sed -n 's/^[0-9]*: \\([^:@]*\\).* xdp[a-z]* .*/\\1 xdp/p'
+  for link in $(tc qdisc show 2>/dev/null | awk '$2 == "clsact" || $2 == "ingress" { print $5 }'); do
+    case $({ tc filter show dev "$link" ingress; tc filter show dev "$link" egress; } 2>/dev/null) in *' bpf '*) printf '%s tc\\n' "$link" ;; esac
+  done
+  bpftool net show 2>/dev/null | sed -n 's/^\\([^ (]*\\)([0-9]*) tcx.*/\\1 tcx/p'
+)
+if [ -n "$programs" ]; then show "$programs" 'file bpf.txt'; fi
 if has systemctl; then keep units.txt systemctl list-units --all --plain --no-legend --no-pager 'k3s*'; fi
-show "$(grep ' 0A ' /proc/net/tcp 2>/dev/null)" 'raw listening'
+show "$(grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 2>/dev/null)" 'raw listening'
 echo 'end'
 `;

@@ -107,14 +107,14 @@ describe("What a host said of its packet filters", () => {
 
   it.each([
     [
-      "no table: a missing tool could show nothing",
-      '{"nftables": [{"metainfo": {}}]}',
+      "native tables alone: a missing tool could show nothing",
+      '{"nftables": [{"table": {"name": "fw4"}}, {"chain": {"name": "input"}}]}',
       ["ipset.txt", "iptables-legacy.txt", "iptables-nft.txt", "nft.json"],
       [],
     ],
     [
-      "a table: it could",
-      '{"nftables": [{"table": {"family": "ip"}}]}',
+      "a chain of iptables: it could",
+      '{"nftables": [{"chain": {"name": "INPUT"}}]}',
       ["iptables-legacy.txt", "nft.json"],
       ["iptables-nft.txt", "ipset.txt"],
     ],
@@ -125,4 +125,18 @@ describe("What a host said of its packet filters", () => {
     expect([...files.keys()].sort()).toEqual(known);
     expect(unread.map(({ file }) => file)).toEqual(lacking);
   });
+});
+
+it("The ports of a cluster that a host listens on are those of both families, without what only the loopback reaches", () => {
+  const lines = [
+    "0100007F:094B",
+    `${"0".repeat(32)}:192B`,
+    `${"0".repeat(24)}01000000:280A`,
+    "0B0200C0:2481",
+    "00000000:0016",
+  ];
+  const { files } = parseHost(
+    `raw listening\n${lines.map((place) => `    0: ${place} 00000000:0000 0A\n`).join("")}end\n`,
+  );
+  expect(files.get("listening.json")).toBe('{"tcp":[6443,9345]}\n');
 });

@@ -1,5 +1,5 @@
 import { readForwarding } from "./read-forwarding.js";
-import { readEtcdPeerAddress } from "./read-listening.js";
+import { readClusterPorts, readEtcdPeerAddress } from "./read-listening.js";
 
 /** The files of one host's folder, by name. */
 export interface HostFiles {
@@ -38,12 +38,19 @@ export function parseHost(stdout: string): HostFiles {
   return { files, missing: [...new Set(all)].sort(), unread, isWhole };
 }
 
-/** `nft` lists the tables of iptables too: where it lists no table, there are no rules that a missing tool could show, and no sets to be asked. */
+/** `nft` lists the tables of iptables too: where it lists none of their names, there are no rules that a missing tool could show. Sets matter to rules that ask them. */
 function readUnread(parts: readonly Part[], files: Map<string, string>): readonly UnreadRules[] {
-  const isNftEmpty = files.has("nft.json") && !files.get("nft.json")?.includes('"table"');
-  if (isNftEmpty && !files.has("iptables-nft.txt")) files.set("iptables-nft.txt", "");
-  const hasNoRules = isNftEmpty && files.get("iptables-legacy.txt") === "";
-  if (hasNoRules && !files.has("ipset.txt")) files.set("ipset.txt", "");
+  const native = files.get("nft.json");
+  if (
+    native !== undefined &&
+    !files.has("iptables-nft.txt") &&
+    !/"xt"|"name": ?"(?:PREROUTING|INPUT|FORWARD|OUTPUT|POSTROUTING)"/.test(native)
+  )
+    files.set("iptables-nft.txt", "");
+  const asksNoSet = ["iptables-nft.txt", "iptables-legacy.txt"].every(
+    (name) => files.get(name)?.includes("--match-set") === false,
+  );
+  if (asksNoSet && !files.has("ipset.txt")) files.set("ipset.txt", "");
   return parts.flatMap(({ head }) => {
     const [kind, file = "", why] = head.split(" ");
     if (kind !== "lacks" || files.has(file)) return [];
@@ -73,7 +80,11 @@ function fileOf({ head, lines }: Part): readonly (readonly [string, string])[] {
   if (head === "raw sysctl") return [["sysctl.txt", renderSysctls(lines)]];
   if (head !== "raw listening") return [];
   const peer = readEtcdPeerAddress(lines);
-  return peer === null ? [] : [["etcd.json", `${JSON.stringify({ peer })}\n`]];
+  const tcp = readClusterPorts(lines);
+  return [
+    ...(peer === null ? [] : [["etcd.json", `${JSON.stringify({ peer })}\n`] as const]),
+    ...(tcp.length === 0 ? [] : [["listening.json", `${JSON.stringify({ tcp })}\n`] as const]),
+  ];
 }
 
 function asText(lines: readonly string[]): string {
