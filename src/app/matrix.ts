@@ -27,6 +27,8 @@ export interface MatrixRequest extends AskedPackets {
   readonly source: NetworkSource;
   /** Destinations besides the addresses that hosts own, as the operator wrote them. */
   readonly to: readonly string[];
+  /** Flows that are delivered come without their hops, which takes less time. */
+  readonly isBrief?: boolean;
 }
 
 /** Judges every host of the network to every address owned in it, and to each one asked for. */
@@ -48,7 +50,7 @@ export function matrix(request: MatrixRequest): Result<Matrix, Failure> {
     network: network.value,
     hosts: [...snapshot.hosts.keys()],
     targets: targets.map((target) => ({ address: formatIPv4(target), owners: owners.get(target) ?? [] })),
-    flows: { [Symbol.iterator]: () => judgeAll(snapshot, targets, packets.value) },
+    flows: { [Symbol.iterator]: () => judgeAll(snapshot, targets, packets.value, request) },
   });
 }
 
@@ -56,9 +58,14 @@ function* judgeAll(
   snapshot: Snapshot,
   targets: readonly IPv4[],
   packets: Pick<FlowKey, "size" | "port">,
+  { isBrief = false }: MatrixRequest,
 ): Generator<FlowResult, void> {
   const world = buildSnapshotWorld(snapshot);
   for (let host = 0; host < world.hosts.length; host++) {
-    for (const to of targets) yield judgeFlow(world, { host, to, ...packets }, true);
+    for (const to of targets) {
+      const key = { host, to, ...packets };
+      const brief = isBrief ? judgeFlow(world, key, false) : null;
+      yield brief?.verdict === "delivered" ? brief : judgeFlow(world, key, true);
+    }
   }
 }

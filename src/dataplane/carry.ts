@@ -3,6 +3,7 @@ import type { CompiledLink } from "./compiled-host.js";
 import { VXLAN_BYTES } from "./domain-graph.js";
 import { sendUnicast } from "./frame.js";
 import { firstTo } from "./header.js";
+import { carryIpip, isOpenIpip } from "./ipip.js";
 import type { Domain } from "./layer2.js";
 import { dropsTooLong } from "./mtu.js";
 import type { Packet } from "./packet.js";
@@ -18,6 +19,7 @@ export function carry(run: Run, egress: Egress, packet: Packet, sendUnderlay: Se
   const kind = egress.link.link.type.kind;
   if (leavesFleet(run, egress)) return { kind: "lost" };
   if (kind === "other" && isWireguard(run, egress)) return carryWireguard(run, egress, sendUnderlay, packet);
+  if (isOpenIpip(egress.link.link)) return carryIpip(run, egress, sendUnderlay);
   if (kind === "other")
     return {
       kind: "unknown",
@@ -124,7 +126,7 @@ function carryVxlan(run: Run, egress: Egress, sendUnderlay: SendUnderlay): Carri
   const outer = sendOuter(
     run,
     sendUnderlay,
-    { host, source: type.local, destination: remote, header, mark: egress.held?.mark ?? 0 },
+    { host, source: type.local, destination: remote, header, tunnel: link, mark: egress.held?.mark ?? 0 },
     VXLAN_BYTES,
   );
   if (outer.kind !== "arrived") return outer;

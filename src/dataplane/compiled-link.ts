@@ -52,11 +52,11 @@ class LazyLink implements CompiledLink {
   }
 
   get isArpProxy(): boolean {
-    return isEither(this.#host, this.name, "proxy_arp");
+    return this.#conf.isArpProxy;
   }
 
   get isPvlanProxy(): boolean {
-    return isEither(this.#host, this.name, "proxy_arp_pvlan");
+    return this.#conf.isPvlanProxy;
   }
 
   get #conf(): LinkSettings {
@@ -119,6 +119,8 @@ class LazyLink implements CompiledLink {
 
 /** How `conf.all` and `conf.LINK` combine: include/linux/inetdevice.h (IN_DEV_MAXCONF, IN_DEV_ORCONF, IN_DEV_CONF_GET). */
 class LinkSettings {
+  readonly isArpProxy: boolean;
+  readonly isPvlanProxy: boolean;
   readonly forwards: boolean;
   readonly rpFilter: number;
   readonly arpIgnore: number;
@@ -143,6 +145,8 @@ class LinkSettings {
     this.arpIgnore = larger("arp_ignore");
     this.arpAnnounce = larger("arp_announce");
     this.filtersArp = either("arp_filter");
+    this.isArpProxy = either("proxy_arp");
+    this.isPvlanProxy = either("proxy_arp_pvlan");
     this.mediumId = own("medium_id");
     this.sendsRedirects = either("send_redirects");
     this.hasSharedMedia = either("shared_media");

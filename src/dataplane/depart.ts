@@ -42,6 +42,7 @@ export function departPacket(run: Run, sending: Sending): Departure {
   const held = hold(run, host, packet, mark);
   if (held === null) return leave(run, { host, route, packet, held });
   held.hasOwner = header.type !== "echo-reply" && !packet.isError;
+  held.tunnel = sending.tunnel ?? null;
   return passOutput(run, held, route);
 }
 
@@ -98,7 +99,8 @@ interface Routed {
 function leave(run: Run, routed: Routed): Departure {
   const { host, route, held } = routed;
   if (route.kind === "local") return acceptOwn(run, routed);
-  const [{ out }, { destination }] = [route, routed.packet];
+  const { out } = route;
+  const { destination } = routed.packet;
   if (run.hops !== null) {
     const why = `\`${formatIPv4(destination)}\` from \`${formatIPv4(routed.packet.source)}\`${held?.mark ? ` with mark 0x${held.mark.toString(16)}` : ""}`;
     note(run, host, { link: out.name, decision: "send", rule: describeRoute(route.route), why });
@@ -106,8 +108,13 @@ function leave(run: Run, routed: Routed): Departure {
   const nextHop = chooseNextHop(run, host, route.route, destination);
   if (
     held !== null &&
-    passHook(run, held, { family: "ip", hook: "postrouting", incoming: null, outgoing: out, nextHop }) !==
-      "passed"
+    passHook(run, held, {
+      family: "ip",
+      hook: "postrouting",
+      incoming: held.tunnel,
+      outgoing: out,
+      nextHop,
+    }) !== "passed"
   )
     return lost();
   const packet = held === null ? routed.packet : release(held);

@@ -1,8 +1,18 @@
 import { formatIPv4, formatPrefix } from "#ip/index.js";
 import type { Route } from "#model/index.js";
 
+const known = new WeakMap<Route, string>();
+
 /** A route in the words of `ip route`. */
 export function describeRoute(route: Route): string {
+  const found = known.get(route);
+  if (found !== undefined) return found;
+  const text = renderRoute(route);
+  known.set(route, text);
+  return text;
+}
+
+function renderRoute(route: Route): string {
   const type = route.type === "unicast" ? "" : `${route.type} `;
   const via = route.gateway === null ? "" : ` via ${formatIPv4(route.gateway)}`;
   const dev = route.link === null ? "" : ` dev ${route.link}`;

@@ -1,5 +1,5 @@
 import { formatIPv4 } from "#ip/index.js";
-import type { HostId, ServicePort } from "#model/index.js";
+import { type HostId, hostId, type ServicePort } from "#model/index.js";
 import { isOpen, type Question } from "./asked.js";
 import { buildChooser } from "./chooser.js";
 import { type Asking, type Verdict, walkEcho } from "./echo.js";
@@ -82,22 +82,55 @@ export function walkFlow(run: Run, key: FlowKey): FlowOutcome {
   };
 }
 
+interface Walked {
+  readonly outcome: FlowOutcome;
+  readonly run: Run;
+}
+
 /** Judges one flow: all outcomes that the kernel may give, with the explanation of the worst. */
 export function judgeFlow(world: World, key: FlowKey, isTraced: boolean): FlowResult {
-  const outcomes: { readonly outcome: FlowOutcome; readonly run: Run }[] = [];
+  const outcomes: Walked[] = [];
   const chooser = buildChooser();
   do {
     const run = startRun(world, chooser, isTraced);
     outcomes.push({ outcome: walkFlow(run, key), run });
   } while (chooser.advance());
-  return summarise(world, key, outcomes);
+  const only = outcomes.length === 1 ? outcomes[0] : undefined;
+  return only !== undefined && isPlain(key, only.outcome)
+    ? summarisePlain(world, key, only)
+    : summarise(world, key, outcomes);
 }
 
-function summarise(
-  world: World,
-  key: FlowKey,
-  outcomes: readonly { readonly outcome: FlowOutcome; readonly run: Run }[],
-): FlowResult {
+/** Most flows of a matrix: a small echo that goes one way, as it was sent, and meets nothing unknown. */
+function isPlain({ to, size, port, pod }: FlowKey, { verdict, questions, accepted }: FlowOutcome): boolean {
+  return (
+    (size ?? port ?? pod) === undefined &&
+    verdict !== "unknown" &&
+    questions.length === 0 &&
+    (accepted?.destination ?? to) === to
+  );
+}
+
+function summarisePlain(world: World, key: FlowKey, { outcome, run }: Walked): FlowResult {
+  const name = (host: number): HostId => world.hosts[host]?.id ?? hostId("");
+  const { verdict } = outcome;
+  const path = outcome.path.map(name);
+  const back = outcome.back.map(name);
+  return {
+    from: name(key.host),
+    to: formatIPv4(key.to),
+    verdict,
+    verdicts: [verdict],
+    path,
+    back,
+    paths: [path],
+    backs: [back],
+    hops: run.hops ?? [],
+    findings: [...run.findings],
+  };
+}
+
+function summarise(world: World, key: FlowKey, outcomes: readonly Walked[]): FlowResult {
   const name = (host: number): HostId => world.hosts[host]?.id ?? ("" as HostId);
   const knownVerdict = findKnown(outcomes.map(({ outcome }) => outcome));
   const verdicts = sortVerdicts(outcomes.map(({ outcome }) => knownVerdict(outcome)));
@@ -146,7 +179,7 @@ function findKnown(outcomes: readonly FlowOutcome[]): (outcome: FlowOutcome) => 
 
 function describeEnds(
   { to, port, pod }: FlowKey,
-  outcomes: readonly { readonly outcome: FlowOutcome }[],
+  outcomes: readonly Walked[],
 ): Pick<FlowResult, "port" | "pod" | "endpoints"> {
   const endpoints = outcomes.flatMap(({ outcome: { accepted } }) => {
     const number = port && accepted?.header?.destinationPort;

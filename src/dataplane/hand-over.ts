@@ -78,7 +78,7 @@ function reachPod(run: Run, host: number, { address, link }: Pod, frame: Frame):
   if (crossed === null) return LOST;
   const { packet, taken } = crossed;
   if (taken !== null) return { kind: "arrived", packet, ...taken };
-  const isOwn = packet.source === address && frame.held !== null;
+  const isOwn = packet.source === address && (frame.held !== null || frame.passes.length > 0);
   const why = isOwn
     ? "the packet comes back to the pod with its own address as the source"
     : `\`${formatIPv4(address)}\` is taken for a living pod`;

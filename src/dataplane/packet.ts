@@ -48,6 +48,8 @@ export interface Sending {
   /** Missing: an echo request. */
   readonly header?: Header;
   readonly mark?: number;
+  /** The tunnel whose outer packet it is. */
+  readonly tunnel?: CompiledLink;
   /** The pod of the host that sends it. */
   readonly pod?: IPv4 | undefined;
 }

@@ -4,12 +4,12 @@ import type { CompiledLink } from "./compiled-host.js";
 import { departBalanced } from "./depart.js";
 import { describeRoute } from "./describe-route.js";
 import { type InputRoute, routeInput } from "./input-route.js";
+import { passUp } from "./netfilter/bridge.js";
 import type { Held } from "./netfilter/held.js";
 import { hold, release } from "./netfilter/hold.js";
 import { passHook } from "./netfilter/hook.js";
 import { passLink } from "./netfilter/link-hooks.js";
 import { chooseNextHop, choosePath } from "./next-hop.js";
-import { routeOutput } from "./output-route.js";
 import type { Arrived, Packet, Place } from "./packet.js";
 import { ask, undoMasquerade } from "./question.js";
 import { isRedirecting } from "./redirect-rules.js";
@@ -96,17 +96,17 @@ function stop(
   return input.kind === "drop" ? LOST : { kind: "end", end: "unknown" };
 }
 
-/** What DNAT leads back into its bridge stays a frame of it, also where the host does not forward; br_nf_pre_routing_finish. */
+/** What DNAT leads back into its bridge stays a frame of it, and all else goes up to be routed; br_nf_pre_routing_finish. */
 function bridgeOn(run: Run, held: Held, bridge: CompiledLink, input: InputRoute): Received | null {
   const { host, state, tuple } = held;
-  const found =
-    input.kind === "drop" && input.rule === "not local" ? routeOutput(state, null, tuple.destination) : input;
-  if (!("out" in found) || found.out !== bridge) {
+  if (input.kind !== "forward" || input.out !== bridge) {
     held.isDiverted = false;
-    return null;
+    return passUp(run, held, state.links.find(({ name }) => name === held.incomingPort) ?? null)
+      ? null
+      : LOST;
   }
   ask(run, host, { hook: "bridge", source: tuple.source, destination: tuple.destination, incoming: bridge });
-  const nextHop = chooseNextHop(run, host, found.route, tuple.destination);
+  const nextHop = chooseNextHop(run, host, input.route, tuple.destination);
   return {
     kind: "forward",
     packet: release(held),

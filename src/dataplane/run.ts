@@ -59,6 +59,8 @@ export interface Run {
   hasMetRules: boolean;
   /** One of them dropped a packet of the flow. */
   isDroppedByRule: boolean;
+  /** In how many ways rules could have let the flow come so far. */
+  ways: number;
   /** What conntrack has learnt of the flow, on all hosts. */
   readonly connections: Connection[];
   /** The packet in hand is in fragments. */
@@ -124,6 +126,7 @@ export function startRun(world: World, chooser: Chooser, isTraced: boolean): Run
     translations: [],
     hasMetRules: false,
     isDroppedByRule: false,
+    ways: 1,
     connections: [],
     isCut: false,
     tunnels: [],

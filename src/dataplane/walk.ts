@@ -82,7 +82,8 @@ function follow(run: Run, first: CarriedPacket, travel: Travel): Way {
 function advance(run: Run, carried: CarriedPacket, { source, out, path, seen }: Travel): CarriedPacket | Way {
   const end = (kind: Way["end"]): Way => ({ end: kind, path, at: null, source, isLocal: false, out });
   if (!("packet" in carried)) return end(carried.kind);
-  const [place, { packet }] = [{ host: carried.host, link: carried.link }, carried];
+  const place = { host: carried.host, link: carried.link };
+  const { packet } = carried;
   const accept = (taken: Packet, mark = 0, pod?: IPv4): Way => ({
     end: "accepted",
     path,

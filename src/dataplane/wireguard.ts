@@ -44,7 +44,14 @@ export function carryWireguard(
   const outer = sendOuter(
     run,
     send,
-    { host, source: heard?.destination ?? null, destination: endpoint.address, header, mark: own.mark },
+    {
+      host,
+      source: heard?.destination ?? null,
+      destination: endpoint.address,
+      header,
+      tunnel: link,
+      mark: own.mark,
+    },
     WIREGUARD_BYTES,
   );
   const received = outer.kind === "arrived" ? receive(run, outer, { own, peer, packet }) : outer;

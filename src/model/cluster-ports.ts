@@ -1,5 +1,6 @@
+import type { IPv4 } from "#ip/index.js";
 import type { Cluster } from "./fleet.js";
-import type { Host, Link } from "./host.js";
+import { type Host, type Link, MAIN_TABLE } from "./host.js";
 import type { HostId } from "./identifiers.js";
 
 /** A TCP port of a cluster, with who has to reach it and where. */
@@ -10,7 +11,8 @@ export interface ClusterPort {
   readonly to: "all" | "servers";
 }
 
-const RKE2_SUPERVISOR = 9345;
+/** The one port that k3s and kubeadm do not have. */
+export const RKE2_SUPERVISOR = 9345;
 
 /**
  * https://docs.k3s.io/installation/requirements, https://docs.rke2.io/install/requirements and
@@ -63,9 +65,52 @@ export function portsBetween(
     )
       return false;
     if (port.number === RKE2_SUPERVISOR)
-      return listening?.includes(port.number) ?? owners?.service?.startsWith("rke2") === true;
+      return listening?.includes(port.number) ?? owners?.service?.startsWith("k3s") !== true;
     return port.from === "all" || listening?.includes(port.number) !== false;
   });
+}
+
+/** Up to so many nodes each is asked by each. */
+const ALL_PAIRS_UP_TO = 16;
+
+/** Who asks whom. In a larger cluster: each node and each server, both ways, and each node and the next. */
+export function pairNodes(
+  nodes: readonly ClusterNode[],
+): readonly (readonly [from: ClusterNode, to: ClusterNode])[] {
+  return [...new Set(nodes.map(({ cluster }) => cluster))].flatMap((cluster) => {
+    const own = nodes.filter((node) => node.cluster === cluster);
+    const isHub = (node: ClusterNode, place: number): boolean =>
+      own.length <= ALL_PAIRS_UP_TO || node.isServer === true || place === 0;
+    return own.flatMap((from, one) =>
+      own
+        .filter(
+          (to, other) =>
+            one !== other && (isHub(from, one) || isHub(to, other) || Math.abs(one - other) === 1),
+        )
+        .map((to) => [from, to] as const),
+    );
+  });
+}
+
+/** The address that the other nodes know a host by, as far as its state tells: that of etcd or the pod network, else the first beside its default route. */
+export function nodeAddressOf({ etcdPeer, owners, links, routes, addresses }: Host): IPv4 | null {
+  const outer = new Set(
+    links.flatMap((link) => (isClusterLink(link) || link.name === "docker0" ? [] : [link.name])),
+  );
+  const own = addresses.filter(({ link, scope }) => scope === "global" && outer.has(link));
+  const [uplink] = routes
+    .filter(({ table, destination }) => table === MAIN_TABLE && destination.length === 0)
+    .sort((a, b) => a.metric - b.metric);
+  const named = [
+    etcdPeer,
+    owners?.announced?.ip,
+    ...links.map(({ type }) => (type.kind === "vxlan" ? type.local : null)),
+  ];
+  return (
+    named.find((address) => own.some(({ ip }) => ip === address)) ??
+    (own.find(({ link }) => link === uplink?.link) ?? own[0])?.ip ??
+    null
+  );
 }
 
 /** Links that the cluster makes for its own networks: their prefixes lie in the pod or service CIDR on purpose. */

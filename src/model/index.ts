@@ -10,7 +10,15 @@
 export { companionSteps } from "./address-companions.js";
 export { ownersOf } from "./address-owners.js";
 export type { ClusterNode, ClusterPort } from "./cluster-ports.js";
-export { CLUSTER_PORTS, findNodes, isClusterLink, portsBetween } from "./cluster-ports.js";
+export {
+  CLUSTER_PORTS,
+  findNodes,
+  isClusterLink,
+  nodeAddressOf,
+  pairNodes,
+  portsBetween,
+  RKE2_SUPERVISOR,
+} from "./cluster-ports.js";
 export type {
   BootStep,
   DhcpRange,

@@ -102,13 +102,15 @@ interface DepthHop {
   readonly depth: number;
 }
 
+const INTO_TUNNEL = new Set(["vxlan fdb", "wireguard peer", "ipip"]);
+
 /** A packet ends where a host accepts it; what a tunnel's own packet is accepted by does not count. */
 function splitHops(hops: readonly Hop[]): readonly (readonly DepthHop[])[] {
   const legs: DepthHop[][] = [[]];
   let depth = 0;
   for (const hop of hops) {
     legs.at(-1)?.push({ hop, depth });
-    if (hop.decision === "send" && (hop.rule === "vxlan fdb" || hop.rule === "wireguard peer")) depth += 1;
+    if (hop.decision === "send" && INTO_TUNNEL.has(hop.rule)) depth += 1;
     else if (hop.decision === "accept" && depth > 0) depth -= 1;
     else if (hop.decision === "accept" && legs.length < 3) legs.push([]);
   }

@@ -1,3 +1,4 @@
+import { isAscii } from "node:buffer";
 import { type Dirent, readdirSync, readFileSync, realpathSync, type Stats, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import { type ConfigurationTree, err, ok, type Result } from "#model/index.js";
@@ -94,7 +95,9 @@ function readBelow(folder: Folder, file: string): string | null {
 
 function readWhole(path: string, size: number, limit: number): string {
   if (size > limit) throw new InputError(say.tooLarge(path, size, limit));
-  return readFileSync(path, "utf8");
+  const bytes = readFileSync(path);
+  // Rules of packet filters are megabytes of ASCII, which needs no decoding.
+  return bytes.toString(isAscii(bytes) ? "latin1" : "utf8");
 }
 
 function listBelow({ root }: Folder, below: string): readonly string[] {

@@ -40,6 +40,7 @@ async function runMatrix(options: MatrixOptions, context: CommandContext): Promi
       size: options.size ?? null,
       tcp: options.tcp,
       udp: options.udp,
+      isBrief: format === "text",
     }),
   );
   switch (format) {

@@ -28,19 +28,16 @@ export interface BridgePort {
 export function passBridge(run: Run, held: Held, pass: BridgePass): "passed" | "dropped" | "local" {
   const { incoming, outgoing } = pass;
   if (incoming !== null && !enterBridge(run, held, pass, incoming)) return "dropped";
-  if (outgoing === null || (incoming !== null && held.isDiverted)) {
-    return passFrameHook(run, held, {
-      family: "bridge",
-      hook: "input",
-      incoming: incoming?.link ?? null,
-      outgoing: null,
-    })
-      ? "local"
-      : "dropped";
-  }
+  if (incoming !== null && held.isDiverted) return "local";
+  if (outgoing === null) return passUp(run, held, incoming?.link ?? null) ? "local" : "dropped";
   return leaveBridge(run, held, pass, outgoing) && passLink(run, held, outgoing.link, "egress")
     ? "passed"
     : "dropped";
+}
+
+/** From a port up to the host. */
+export function passUp(run: Run, held: Held, port: CompiledLink | null): boolean {
+  return passFrameHook(run, held, { family: "bridge", hook: "input", incoming: port, outgoing: null });
 }
 
 function enterBridge(

@@ -1,27 +1,40 @@
-import type { IPv4 } from "#ip/index.js";
 import type { FilterRule, FilterValue } from "#model/index.js";
+import type { Tuple } from "../header.js";
 import { buildPlaces, onlyValueOf, type Places } from "./elements.js";
+
+/** A short chain is read faster than its index is found. */
+const ALL_OF_FEW = [[], [0], [0, 1], [0, 1, 2], [0, 1, 2, 3]];
 
 const indexes = new WeakMap<readonly FilterRule[], Places>();
 
-/** The places of the rules that a packet for this address can meet, in order: of a chain with a rule for each Service, one or two. */
-export function findCandidates(rules: readonly FilterRule[], destination: IPv4): readonly number[] {
+/** The places of the rules that a packet between these addresses can meet, in order: of a chain with a rule for each Service or pod, one or two. */
+export function findCandidates(
+  rules: readonly FilterRule[],
+  { source, destination }: Tuple,
+): readonly number[] {
+  const all = ALL_OF_FEW[rules.length];
+  if (all !== undefined) return all;
   let places = indexes.get(rules);
   if (places === undefined) {
-    places = buildPlaces(rules.map(onlyDestinationOf));
+    places = buildPlaces(rules.map(onlyAddressOf));
     indexes.set(rules, places);
   }
-  const own = places.single.get(destination);
-  return own === undefined ? places.others : [...own, ...places.others].sort((a, b) => a - b);
+  const to = places.single.get(destination);
+  const from = source === destination ? undefined : places.single.get(source);
+  return (to ?? from) === undefined
+    ? places.others
+    : [...(to ?? []), ...(from ?? []), ...places.others].sort((a, b) => a - b);
 }
 
-function onlyDestinationOf({ statements }: FilterRule): FilterValue | null {
+/** An address that one end of the packet has to have. */
+function onlyAddressOf({ statements }: FilterRule): FilterValue | null {
   for (const statement of statements) {
     if (statement.kind !== "test") return null;
     const { test } = statement;
-    if (test.kind !== "in" || test.isNegated || test.elements.length !== 1) continue;
-    if (test.key.kind === "field" && test.key.field === "destination")
-      return onlyValueOf(test.elements[0]?.key[0]);
+    if (test.kind !== "in" || test.isNegated || test.elements.length !== 1 || test.key.kind !== "field")
+      continue;
+    const value = onlyValueOf(test.elements[0]?.key[0]);
+    if (value !== null && (test.key.field === "destination" || test.key.field === "source")) return value;
   }
   return null;
 }

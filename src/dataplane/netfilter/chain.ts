@@ -81,10 +81,14 @@ interface Cursor {
 const MAX_STEPS = 100_000;
 const MAX_DEPTH = 1000;
 const MAX_FORKS = 10_000;
-const TOO_MANY: Fate["ending"] = { kind: "unknown", what: "the rules have more ways than are followed" };
+/** What ends a packet beyond such a limit. */
+export const TOO_MANY: Fate["ending"] = {
+  kind: "unknown",
+  what: "the rules have more ways than are followed",
+};
 
 function enter({ held }: Search, chain: FilterChain, from: RulePlace | null, back: Cursor | null): Cursor {
-  return { chain, candidates: findCandidates(chain.rules, held.tuple.destination), next: 0, from, back };
+  return { chain, candidates: findCandidates(chain.rules, held.tuple), next: 0, from, back };
 }
 
 function follow(search: Search, start: Cursor | Fates | null): Fates {
@@ -98,7 +102,8 @@ function follow(search: Search, start: Cursor | Fates | null): Fates {
 function scan(search: Search, { chain, candidates, next: first, from, back }: Cursor): Cursor | Fates | null {
   for (let next = first; next < candidates.length; ) {
     const index = candidates[next++] ?? 0;
-    const [rule, { marks }] = [chain.rules[index], search];
+    const rule = chain.rules[index];
+    const { marks } = search;
     if (rule === undefined) continue;
     search.hasGuessed = false;
     const ruling = applyRule(search, rule);
@@ -136,7 +141,8 @@ function obey(search: Search, ruling: Ruling, { place, after }: Here): Cursor | 
           { kind: "unknown", what: `the target \`${ruling.chain}\` is not modelled` },
           place,
         );
-      return enter(search, chain, place, ruling.kind === "jump" ? after : after.back);
+      const back = ruling.kind === "jump" ? after : after.back;
+      return chain.rules.length === 0 ? back : enter(search, chain, place, back);
     }
     case "translate":
     case "unknown":

@@ -28,9 +28,11 @@ export function noteFate(
   const { run, held, station } = passage;
   if (run.hops === null) return;
   const port = portOf(before);
+  const translated =
+    held.tuple === before ? "has that address already" : `becomes ${describeTuple(held.tuple)}`;
   const done =
     ending.kind === "translate"
-      ? `becomes ${describeTuple(held.tuple)}`
+      ? translated
       : `is ${ending.kind === "reject" ? "rejected" : "dropped"}${describeState(held)}`;
   noteAt(passage, {
     decision: ending.kind === "translate" ? "translate" : "drop",

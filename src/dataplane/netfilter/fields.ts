@@ -69,6 +69,7 @@ const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => Reading>>
   "incoming-port": ({ held }) => held.incomingPort ?? "",
   "outgoing-port": ({ held }) => held.outgoingPort ?? "",
   "has-owner": ({ held }) => Number(held.hasOwner),
+  "is-balanced": ({ held }) => Number(held.connection?.isBalanced === true),
   state: ({ marks }) => marks.tracked,
   status: ({ held }) => held.connection?.status ?? null,
   direction: ({ held }) => held.connection && Number(held.isReply),

@@ -19,6 +19,8 @@ export interface Held {
   connection: Connection | null;
   isReply: boolean;
   hasOwner: boolean;
+  /** POSTROUTING sees a tunnel as the link that its outer packet came by; net/ipv4/ip_output.c, ip_output. */
+  tunnel: CompiledLink | null;
   /** Of the frame that brought it; null where none did. */
   sourceMac: Mac | "unknown" | null;
   /** Ports of a bridge that hands its frames to the IP hooks. With an incoming one PREROUTING is behind it. */

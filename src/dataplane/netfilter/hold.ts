@@ -29,6 +29,7 @@ export function hold(
     connection: null,
     isReply: false,
     hasOwner: false,
+    tunnel: null,
     sourceMac: null,
     incomingPort: null,
     outgoingPort: null,

@@ -1,7 +1,7 @@
 import { CONNECTION_STATUS } from "#model/index.js";
 import { chooseOnce, type Run } from "../run.js";
 import type { Binding } from "./apply-rule.js";
-import { type Base, type Fate, type Fates, isDropped, judgeChain } from "./chain.js";
+import { type Base, type Fate, type Fates, isDropped, judgeChain, TOO_MANY } from "./chain.js";
 import { track } from "./conntrack.js";
 import { askAbout, describeRule, describeTuple, noteAt, noteFate, type Passage } from "./explain.js";
 import type { Held, Station } from "./held.js";
@@ -91,7 +91,8 @@ function passChain(passage: Passage, base: Base): boolean {
   if (base.chain.type === "nat" && held.connection?.isBound[sideAt(station)] !== false) return true;
   const fate = chooseFate(passage, base, judgeChain(held, station, base));
   if (fate === undefined) return true;
-  const [{ ending, marks, place }, before] = [fate, held.tuple];
+  const { ending, marks, place } = fate;
+  const before = held.tuple;
   held.mark = marks.mark;
   held.tracked = marks.tracked;
   if (held.connection !== null) held.connection.mark = marks.connectionMark;
@@ -109,6 +110,9 @@ function passChain(passage: Passage, base: Base): boolean {
   run.isDroppedByRule ||= isDropped(fate) && run.carrying !== "error";
   return !isDropped(fate);
 }
+
+/** The choices of all chains that one flow meets multiply; beyond so many it is unknown. */
+const MAX_WAYS = 4096;
 
 /** Nothing where the chain hangs on another link. */
 function chooseFate(passage: Passage, base: Base, { fates, doubt }: Fates): Fate | undefined {
@@ -128,6 +132,10 @@ function chooseFate(passage: Passage, base: Base, { fates, doubt }: Fates): Fate
     });
     return fates[answer - 1];
   }
+  if (fates.length === 1) return fates[0];
+  run.ways *= fates.filter((fate) => !isDropped(fate)).length;
+  if (run.ways > MAX_WAYS)
+    return fates[0] && { ...fates[0], ending: TOO_MANY, place: doubt?.place ?? fates[0].place };
   const answer = run.chooser.choose(fates.length);
   if (doubt !== null) askAbout(passage, { rule: describeRule(base, doubt.place), what: doubt.what, answer });
   return fates[answer];

@@ -1,3 +1,4 @@
+import type { Firewall } from "#model/index.js";
 import type { CompiledLink } from "../compiled-host.js";
 import { portOf } from "../header.js";
 import type { Run } from "../run.js";
@@ -10,6 +11,7 @@ import { ranksAt } from "./hook-order.js";
 /** What hangs on a link itself, and on those below it: programs of eBPF, and nft's families `netdev` and `arp`. */
 export function passLink(run: Run, held: Held, link: CompiledLink, hook: "ingress" | "egress"): boolean {
   const { firewall, state } = held;
+  if (!hasLinkHooks(firewall)) return true;
   const isIn = hook === "ingress";
   const station: Station = {
     family: "netdev",
@@ -75,4 +77,8 @@ function askAboutArp(run: Run, held: Held, station: Station): void {
         );
     }
   }
+}
+
+function hasLinkHooks({ programmedLinks, tables }: Firewall): boolean {
+  return programmedLinks.length > 0 || tables.some(({ backEnd }) => backEnd === "nftables");
 }

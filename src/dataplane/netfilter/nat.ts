@@ -52,8 +52,8 @@ export function rewrite(held: Held, side: Side): boolean {
   const { connection, isReply, tuple, about } = held;
   if (connection === null) return false;
   const other = isReply ? connection.original : connection.reply;
-  const [address, port] =
-    side === "source" ? [other.destination, other.destinationPort] : [other.source, other.sourcePort];
+  const address = side === "source" ? other.destination : other.source;
+  const port = side === "source" ? other.destinationPort : other.sourcePort;
   const own = about ?? tuple;
   if (own[side] === address && (side === "source" ? own.sourcePort : own.destinationPort) === port)
     return false;

@@ -1,6 +1,6 @@
 import { type FilterValue, PROTOCOL, type Test } from "#model/index.js";
-import { findElement } from "./elements.js";
-import { readValues } from "./expression.js";
+import { findElement, fits } from "./elements.js";
+import { readValue, readValues } from "./expression.js";
 import { readField, UNKNOWN, unknown } from "./fields.js";
 import type { Inspection } from "./held.js";
 
@@ -10,11 +10,8 @@ export type Truth = boolean | typeof UNKNOWN;
 /** Whether a test holds of the packet in hand. */
 export function judgeTest(inspection: Inspection, test: Test): Truth {
   switch (test.kind) {
-    case "in": {
-      const values = readValues(inspection, test.key);
-      if (values === null || values === UNKNOWN) return values ?? false;
-      return (findElement(test.elements, values)?.value === true) !== test.isNegated;
-    }
+    case "in":
+      return judgeMember(inspection, test);
     case "ipset":
       return judgeIpset(inspection, test);
     case "not": {
@@ -25,6 +22,22 @@ export function judgeTest(inspection: Inspection, test: Test): Truth {
     case "any":
       return judgeUntil(inspection, test.tests, test.kind === "any");
   }
+}
+
+function judgeMember(
+  inspection: Inspection,
+  { key, elements, isNegated }: Extract<Test, { readonly kind: "in" }>,
+): Truth {
+  const only =
+    elements.length === 1 && key.kind !== "concat" && elements[0]?.value ? elements[0].key[0] : undefined;
+  // Nearly every test is of one value against one pattern.
+  if (only !== undefined) {
+    const value = readValue(inspection, key);
+    return value === null || value === UNKNOWN ? (value ?? false) : fits(only, value) !== isNegated;
+  }
+  const values = readValues(inspection, key);
+  if (values === null || values === UNKNOWN) return values ?? false;
+  return (findElement(elements, values)?.value === true) !== isNegated;
 }
 
 /** One test of the deciding value decides, whatever is not known of the others. */

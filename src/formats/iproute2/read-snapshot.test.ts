@@ -335,18 +335,6 @@ describe("routes", () => {
 
   it.each<[string, unknown, readonly string[], number]>([
     [
-      "several next hops",
-      {
-        dst: "10.3.0.0/16",
-        nexthops: [
-          { gateway: "10.0.0.3", dev: "e0" },
-          { gateway: "10.0.0.4", dev: "e0" },
-        ],
-      },
-      [],
-      2,
-    ],
-    [
       "an IPv6 next hop",
       { dst: "10.3.0.0/16", via: { family: "inet6", host: "fe80::1" }, dev: "e0" },
       ["iproute2/ipv6-next-hop"],

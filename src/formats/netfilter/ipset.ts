@@ -55,7 +55,10 @@ function buildSet(head: string, members: readonly string[]): IpSet {
   const netmask = / netmask (\d+)/.exec(head)?.[1];
   let read: readonly Element<boolean>[] | null = null;
   const elements = (): readonly Element<boolean>[] => {
-    read ??= members.flatMap((member) => parseMember(member, dimensions, netmask) ?? []).sort(byWidth);
+    read ??= inOrder(
+      members.flatMap((member) => parseMember(member, dimensions, netmask) ?? []),
+      dimensions,
+    );
     return read;
   };
   return { kind: "elements", dimensions, elements };
@@ -88,7 +91,17 @@ function parseService(text: string): readonly (Pattern | null)[] {
   return [exactly(protocol), icmp && exactly(icmp.type * 256 + (icmp.code ?? 0))];
 }
 
-/** The longest prefix decides. */
+/** The longest prefix decides, in `hash:net,iface` also where it is listed for other links only; ip_set_hash_netiface.c, `multi`. */
+function inOrder(
+  elements: readonly Element<boolean>[],
+  dimensions: readonly Dimension[],
+): readonly Element<boolean>[] {
+  const elsewhere = dimensions.includes("link")
+    ? elements.map(({ key }) => ({ key: key.slice(0, 1), value: false }))
+    : [];
+  return [...elements, ...elsewhere].sort(byWidth);
+}
+
 function byWidth(a: Element<boolean>, b: Element<boolean>): number {
   const width = (pattern: Pattern | undefined): number =>
     pattern !== undefined && "from" in pattern ? pattern.to - pattern.from : 0;

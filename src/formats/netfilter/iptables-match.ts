@@ -46,11 +46,21 @@ const WHOLE: Readonly<Record<string, (options: readonly Option[]) => Test | null
   connmark: ([mark]) => (mark === undefined ? null : parseMark(field("connection-mark"), mark)),
   conntrack,
   hashlimit: (options) => (wordOf(options, "--hashlimit-above") === null ? ALWAYS : NEVER),
+  ipvs: (options) =>
+    options.length === 1 && options[0]?.name === "--ipvs"
+      ? equals(field("is-balanced"), 1, options[0].isNegated)
+      : all(equals(field("is-balanced"), 1), unknownMatch("ipvs", options)),
   owner: (options) => whereThere(equals(field("has-owner"), 1), options, unknownMatch("owner", options)),
   physdev: (options) =>
     whereThere(equals(field("incoming-port"), "", true), options, all(...options.map(parseOption))),
   recent,
   rpfilter,
+  // An echo belongs to no socket; net/ipv4/netfilter/nf_socket_ipv4.c.
+  socket: (options) =>
+    all(
+      negate(any(equals(field("icmp-type"), 0), equals(field("icmp-type"), 8)), true),
+      unknownMatch("socket", options),
+    ),
   statistic,
 };
 

@@ -1,6 +1,5 @@
 import {
   type BaseChain,
-  err,
   type FilterChain,
   type FilterRule,
   type FilterTable,
@@ -10,8 +9,8 @@ import {
   type Result,
   type Source,
 } from "#model/index.js";
+import { outlineTables, type Stretch, type TableOutline, tidy } from "./iptables-outline.js";
 import { parseIptablesRule } from "./iptables-rule.js";
-import { say } from "./messages.js";
 import { named } from "./values.js";
 
 /** What the hosts of one reading share: their files differ, most of their lines and chains do not. */
@@ -35,76 +34,34 @@ export interface Saved {
 
 /** Finds the tables and where their chains stand; a rule is read when its chain is asked for. */
 export function parseIptablesSave(saved: Saved): Result<readonly FilterTable[], Issue> {
-  const { file, text } = saved;
-  const tables: FilterTable[] = [];
-  let open: Draft | null = null;
-  let line = 0;
-  for (const written of text.split("\n")) {
-    line += 1;
-    const words = written.trim();
-    if (words === "" || words.startsWith("#")) continue;
-    if (open === null && /^\*\w+$/.test(words))
-      open = { name: words.slice(1), policies: new Map(), chains: new Map() };
-    else if (open !== null && words === "COMMIT") {
-      tables.push(buildTable(saved, open));
-      open = null;
-    } else if (open === null || !takeLine(open, words, line))
-      return err(say.notSaved({ file, line, column: 1 }, words));
-  }
-  return open === null ? ok(tables) : err(say.noCommit({ file, line, column: 1 }, open.name));
-}
-
-interface Draft {
-  readonly name: string;
-  readonly policies: Map<string, { readonly policy: string; readonly line: number }>;
-  readonly chains: Map<string, Lines | null>;
-}
-
-interface Lines {
-  readonly texts: string[];
-  readonly numbers: number[];
-}
-
-function takeLine({ policies, chains }: Draft, written: string, line: number): boolean {
-  if (written.startsWith(":")) {
-    const [name = "", policy = "-"] = written.slice(1).split(" ", 2);
-    if (policy !== "-") policies.set(name, { policy, line });
-    chains.set(name, null);
-    return true;
-  }
-  const words = written.startsWith("[") ? written.replace(/^\[\d+:\d+\] /, "") : written;
-  if (!words.startsWith("-A ")) return false;
-  const end = words.indexOf(" ", 3);
-  const name = end < 0 ? words.slice(3) : words.slice(3, end);
-  const lines = chains.get(name) ?? { texts: [], numbers: [] };
-  if (lines.texts.length === 0) chains.set(name, lines);
-  lines.texts.push(end < 0 ? "" : words.slice(end + 1));
-  lines.numbers.push(line);
-  return true;
+  const { text } = saved;
+  const outlines = outlineTables(saved.file, text);
+  const tidied = outlines.ok && !text.includes("\r") ? text : tidy(text);
+  if (tidied !== text) return parseIptablesSave({ ...saved, text: tidied });
+  if (!outlines.ok) return outlines;
+  const sourceAt = placeLines(saved.file, text);
+  return ok(outlines.value.map((outline) => buildTable(saved, outline, sourceAt)));
 }
 
 const HOOKS: readonly Hook[] = ["prerouting", "input", "forward", "output", "postrouting"];
 
-function buildTable(saved: Saved, draft: Draft): FilterTable {
-  const read = new Map<string, FilterChain>();
-  const sourceAt = placeLines(saved);
+function buildTable(saved: Saved, outline: TableOutline, sourceAt: (line: number) => Source): FilterTable {
+  const read = new Map<string, FilterChain | null>();
+  const isDeclared = (name: string): boolean =>
+    saved.text.slice(outline.start, outline.end).includes(`\n:${name} `);
   const chain = (name: string): FilterChain | null => {
     const known = read.get(name);
-    if (known !== undefined || !draft.chains.has(name)) return known ?? null;
-    const { texts, numbers } = draft.chains.get(name) ?? { texts: [], numbers: [] };
-    const made = {
-      name,
-      rules: readRules(texts, saved.cache),
-      sourceOf: (index: number) => sourceAt(numbers[index] ?? 1),
-    };
+    if (known !== undefined) return known;
+    const last = outline.chains.get(name);
+    const made = last !== undefined || isDeclared(name) ? readChain(saved, { name, last }, sourceAt) : null;
     read.set(name, made);
     return made;
   };
   const bases = HOOKS.flatMap((hook): readonly BaseChain[] => {
     const name = hook.toUpperCase();
-    const { policy, line } = draft.policies.get(name) ?? { policy: "ACCEPT", line: 1 };
-    if (policy === "ACCEPT" && !draft.chains.get(name)) return [];
-    const place = placeInHook(draft.name, hook, saved.backEnd);
+    const { policy, line } = outline.policies.get(name) ?? { policy: "ACCEPT", line: 1 };
+    if (policy === "ACCEPT" && !outline.chains.get(name)) return [];
+    const place = placeInHook(outline.name, hook, saved.backEnd);
     return [
       {
         name,
@@ -119,10 +76,10 @@ function buildTable(saved: Saved, draft: Draft): FilterTable {
   return {
     backEnd: saved.backEnd,
     family: "ip",
-    name: draft.name,
+    name: outline.name,
     bases,
     chain,
-    chainNames: () => [...draft.chains.keys()],
+    chainNames: () => [...outline.chains.keys()],
   };
 }
 
@@ -139,22 +96,40 @@ function placeInHook(
   return { type: table === "mangle" && hook === "output" ? "route" : "filter", priority };
 }
 
-function readRules(texts: readonly string[], { rules, chains }: RuleCache): readonly FilterRule[] {
-  const key = texts.join("\n");
-  const known = chains.get(key);
-  if (known?.length === texts.length) return known;
-  const read = texts.map((text) => {
-    const rule = rules.get(text) ?? parseIptablesRule(text);
-    rules.set(text, rule);
-    return rule;
-  });
-  chains.set(key, read);
-  return read;
+function readChain(
+  { text, cache }: Saved,
+  { name, last }: { readonly name: string; readonly last: Stretch | undefined },
+  sourceAt: (line: number) => Source,
+): FilterChain {
+  const stretches: Stretch[] = [];
+  for (let at = last; at !== undefined; at = at.before) stretches.push(at);
+  const parts = stretches.reverse().map(({ start, end }) => text.slice(start, end));
+  const whole = parts.join("\n");
+  const rules =
+    cache.chains.get(whole) ??
+    (whole === "" ? [] : whole.split("\n")).map((line) => readRule(line.slice(`-A ${name} `.length), cache));
+  cache.chains.set(whole, rules);
+  let lines: readonly number[] | null = null;
+  const sourceOf = (index: number): Source => {
+    lines ??= stretches.flatMap(({ line }, part) =>
+      (parts[part] ?? "").split("\n").map((_, offset) => line + offset),
+    );
+    return sourceAt(lines[index] ?? 1);
+  };
+  return { name, rules, sourceOf };
+}
+
+function readRule(text: string, { rules }: RuleCache): FilterRule {
+  const known = rules.get(text);
+  if (known !== undefined) return known;
+  const rule = parseIptablesRule(text.trim());
+  rules.set(text, rule);
+  return rule;
 }
 
 /** A line below `# at FILE:LINE:COLUMN` was made of that place of a configuration file. */
-function placeLines({ file, text }: Saved): (line: number) => Source {
-  const lines = text.includes("\n# at ") ? text.split("\n") : [];
+function placeLines(file: string, text: string): (line: number) => Source {
+  const lines = text.includes("# at ") ? text.split("\n") : [];
   return (line) => {
     const [, origin, ...at] = /^# at (.+):(\d+):(\d+)\s*$/.exec(lines[line - 2] ?? "") ?? [];
     return origin === undefined

@@ -20,11 +20,6 @@ export function anyAddressOf({ from, to }: Range): Expression {
   return from === to ? constant(from) : { kind: "choice", from, to };
 }
 
-/** The address with the bits of another network (`NETMAP`). */
-export function mappedInto(side: Translate["side"], { from, to }: Range): Expression {
-  return bits(bits(field(side), "&", to - from), "|", from);
-}
-
 const WITHOUT_EFFECT = new Set(
   "LOG NFLOG ULOG TRACE AUDIT TCPMSS TCPOPTSTRIP TOS DSCP ECN TTL CHECKSUM CLASSIFY SECMARK CONNSECMARK SET IDLETIMER RATEEST FLOWOFFLOAD".split(
     " ",

@@ -1,6 +1,6 @@
-import type { FilterRule, RuleVerdict, Statement, Test, Translate } from "#model/index.js";
-import { NEVER, unknownTest } from "./build.js";
-import { anyAddressOf, mappedInto } from "./iptables-target.js";
+import type { Expression, FilterRule, RuleVerdict, Statement, Test, Translate } from "#model/index.js";
+import { bits, field, NEVER, unknownTest } from "./build.js";
+import { anyAddressOf } from "./iptables-target.js";
 import { unclear } from "./messages.js";
 import { parseExpression, parseMap, type Scope } from "./nft-expression.js";
 import { type Fields, fieldsOf, listOf, textOf, unwrap } from "./nft-json.js";
@@ -139,4 +139,9 @@ function translate(
 function parseRange(value: unknown, type: ValueType): Range | null {
   const pattern = parsePattern(value, type);
   return pattern !== null && "from" in pattern ? pattern : null;
+}
+
+/** The address with the bits of another network. */
+function mappedInto(side: Translate["side"], { from, to }: Range): Expression {
+  return bits(bits(field(side), "&", to - from), "|", from);
 }

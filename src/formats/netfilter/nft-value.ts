@@ -21,7 +21,8 @@ const WORDS = {
   mac: parseMac,
   // Any other name is of no protocol that is followed.
   protocol: (word: string) => parseProtocol(word) ?? 255,
-  name: (word: string) => word,
+  // The link with the number 0 is none.
+  name: (word: string) => (word === "0" ? "" : word),
   "icmp-type": (word: string) => parseIcmp(word)?.type ?? null,
   "icmp-code": (word: string) => parseIcmp(word)?.code ?? null,
   "tcp-flags": (word: string) => named(TCP_FLAG, word),
@@ -37,8 +38,7 @@ const WORDS = {
 /** One value; a list of flags is their sum. null where it is not understood. */
 export function parseValue(value: unknown, type: ValueType): FilterValue | null {
   if (typeof value === "string") return WORDS[type](value);
-  // A link by its number is one that is gone; 0 is none.
-  if (typeof value === "number") return type === "name" ? `${value || ""}` : value;
+  if (typeof value === "number") return type === "name" ? WORDS.name(String(value)) : value;
   const flags = Array.isArray(value) ? value : fieldsOf(value)["|"];
   if (!Array.isArray(flags)) return null;
   const parts = flags.map((flag) => parseValue(flag, type));

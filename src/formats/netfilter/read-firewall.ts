@@ -52,7 +52,11 @@ export function readFirewall(input: FirewallInput): Pick<Host, "firewall" | "fil
   const issue = [...broken.values()][0] ?? unread ?? sets.issue;
   const seesBridged = bridged !== 0 || filteredBridges.length > 0 || !files.has("nft.json");
   const isThere =
-    tables.length + firewall.programmedLinks.length + (firewall.virtualServers?.length ?? 0) > 0;
+    tables.length +
+      firewall.programmedLinks.length +
+      (firewall.virtualServers?.length ?? 0) +
+      (firewall.connections?.count ?? 0) >
+    0;
   return { ...(isThere ? { firewall } : {}), ...(issue === null ? {} : { filter: { issue, seesBridged } }) };
 }
 

@@ -30,6 +30,8 @@ export type PacketField =
   | "outgoing-port"
   /** 1 where a process's socket sent the packet, 0 where the kernel or another host did. */
   | "has-owner"
+  /** 1 where IPVS chose the server of its connection. */
+  | "is-balanced"
   /** Bits of `CONNECTION_STATE` and `CONNECTION_STATUS`. */
   | "state"
   | "status"

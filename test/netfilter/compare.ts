@@ -1,0 +1,102 @@
+import { execFile } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { z } from "zod";
+import {
+  buildChooser,
+  buildSnapshotWorld,
+  type FlowKey,
+  type FlowOutcome,
+  isOpen,
+  startRun,
+  type World,
+  walkFlow,
+} from "#dataplane/index.js";
+import { readSnapshot } from "#formats/iproute2/index.js";
+import { formatIPv4 } from "#ip/index.js";
+import { hostId } from "#model/index.js";
+import { COLLECT_SCRIPT, parseHost } from "#probe/index.js";
+import { ip } from "../fleet-builder.js";
+import { PORTS, type Row, type RowFlow } from "./row.js";
+
+/** One flow as both have it: its verdict, and the two ends of the request as its receiver saw them. */
+export interface Compared {
+  readonly flow: RowFlow;
+  readonly kernel: string;
+  readonly simulator: readonly string[];
+  /** `among`: the simulator has several outcomes, and the kernel's is one of them. `open`: it says that anything may happen. */
+  readonly result: "same" | "among" | "open" | "differs";
+}
+
+/** What came of one row. */
+export interface Comparison {
+  readonly flows: readonly Compared[];
+  /** Lines that the tools did not load. */
+  readonly refused: readonly string[];
+  readonly world: World;
+}
+
+const KERNEL = fileURLToPath(new URL("kernel.py", import.meta.url));
+const answerSchema = z.object({
+  states: z.record(z.string(), z.string()),
+  refused: z.array(z.string()),
+  seen: z.array(z.string()),
+});
+
+/** Builds the row, collects its hosts as `collect` does, and asks kernel and simulator. `patience`: seconds to wait for each packet. */
+export async function compareRow(row: Row, patience = 0): Promise<Comparison> {
+  const running = promisify(execFile)("python3", ["-B", KERNEL], { maxBuffer: 2 ** 26, timeout: 240_000 });
+  running.child.stdin?.end(JSON.stringify({ row, patience, ports: PORTS, script: COLLECT_SCRIPT }));
+  const { states, refused, seen } = answerSchema.parse(JSON.parse((await running).stdout));
+  const world = worldOf(row, states);
+  return {
+    world,
+    refused,
+    flows: row.flows.map((flow, index) =>
+      compareFlow(world, keyOf(row, world, flow), flow, seen[index] ?? ""),
+    ),
+  };
+}
+
+/** The flow as the simulator is asked for it. */
+function keyOf(row: Row, world: World, { from, to, protocol, port }: RowFlow): FlowKey {
+  const pod = row.hosts.find(({ name }) => name === from)?.pod;
+  return {
+    host: world.indexOf.get(hostId(pod?.node ?? from)) ?? -1,
+    to: ip(to),
+    ...(protocol === "icmp" ? {} : { port: { protocol, number: port } }),
+    ...(pod === undefined ? {} : { pod: ip(pod.address) }),
+  };
+}
+
+function worldOf(row: Row, states: Readonly<Record<string, string>>): World {
+  const cables = row.cables.filter((ends) => ends.every(({ host }) => host in states));
+  const segments = Object.fromEntries(
+    cables.map((ends, index) => [`s${index}`, ends.map(({ host, link }) => [host, link])]),
+  );
+  const files = new Map([["wiring.json", JSON.stringify({ segments })]]);
+  for (const [host, printed] of Object.entries(states)) {
+    for (const [name, text] of parseHost(printed).files) files.set(`hosts/${host}/${name}`, text);
+  }
+  const reading = readSnapshot({ read: (path) => files.get(path) ?? null, list: () => [...files.keys()] });
+  if (!reading.ok) throw new Error(JSON.stringify(reading.error));
+  return buildSnapshotWorld(reading.value.snapshot);
+}
+
+function compareFlow(world: World, key: FlowKey, flow: RowFlow, kernel: string): Compared {
+  const outcomes = new Set<string>();
+  const chooser = buildChooser();
+  do outcomes.add(describe(flow, walkFlow(startRun(world, chooser, false), key)));
+  while (chooser.advance());
+  const found = outcomes.size === 1 ? "same" : "among";
+  const missed = outcomes.has("unknown") ? "open" : "differs";
+  return { flow, kernel, simulator: [...outcomes], result: outcomes.has(kernel) ? found : missed };
+}
+
+/** Of a handshake that does not end no listener hears. */
+function describe({ protocol }: RowFlow, { verdict, accepted, questions }: FlowOutcome): string {
+  if (verdict === "unknown" || questions.some(isOpen)) return "unknown";
+  if (accepted === null || (protocol === "tcp" && verdict !== "delivered")) return "lost";
+  const port = protocol === "icmp" ? "" : `:${accepted.header?.destinationPort}`;
+  return `${verdict === "delivered" ? verdict : "lost-reply"} ${formatIPv4(accepted.source)} > ${formatIPv4(accepted.destination)}${port}`;
+}
