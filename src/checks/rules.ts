@@ -3,7 +3,9 @@ import { addressOutsideZone } from "./rules/address-outside-zone.js";
 import { asymmetricPath } from "./rules/asymmetric-path.js";
 import { blackHole } from "./rules/black-hole.js";
 import { bootRefused } from "./rules/boot-refused.js";
+import { clusterPortClosed } from "./rules/cluster-port-closed.js";
 import { configurationNotInForce } from "./rules/configuration-not-in-force.js";
+import { conntrackNearLimit } from "./rules/conntrack-near-limit.js";
 import { dhcpRangeOverStatic } from "./rules/dhcp-range-over-static.js";
 import { dualStack } from "./rules/dual-stack.js";
 import { duplicateAddress } from "./rules/duplicate-address.js";
@@ -11,6 +13,7 @@ import { duplicateMac } from "./rules/duplicate-mac.js";
 import { etcdEvenMembers } from "./rules/etcd-even-members.js";
 import { flannelLinkAmbiguous } from "./rules/flannel-link-ambiguous.js";
 import { flannelLinkMissing } from "./rules/flannel-link-missing.js";
+import { forwardDropsPods } from "./rules/forward-drops-pods.js";
 import { hostGwAcrossSegments } from "./rules/host-gw-across-segments.js";
 import { loop } from "./rules/loop.js";
 import { measuredDiffers } from "./rules/measured-differs.js";
@@ -28,15 +31,18 @@ import { prefixCoversServiceCidr } from "./rules/prefix-covers-service-cidr.js";
 import { prefixLengthDiffers } from "./rules/prefix-length-differs.js";
 import { proxyArpSharedPrefix } from "./rules/proxy-arp-shared-prefix.js";
 import { redirectsExpected } from "./rules/redirects-expected.js";
+import { reversePathRule } from "./rules/reverse-path-rule.js";
 import { routeNotFromColdBoot } from "./rules/route-not-from-cold-boot.js";
 import { routeRefusesHost } from "./rules/route-refuses-host.js";
 import { rpFilterDrop } from "./rules/rp-filter-drop.js";
+import { ruleNotUnderstood } from "./rules/rule-not-understood.js";
 import { singleControlPlaneEndpoint } from "./rules/single-control-plane-endpoint.js";
 import { twoDefaultRoutes } from "./rules/two-default-routes.js";
+import { twoFirewallBackEnds } from "./rules/two-firewall-back-ends.js";
 import { unmodelled } from "./rules/unmodelled.js";
 import { unreadableInput } from "./rules/unreadable-input.js";
 
-/** Every rule, in the order in which docs/checks/README.md lists them: addresses, routes, neighbours, MTU, paths, cluster, input. */
+/** Every rule, in the order in which docs/checks/README.md lists them: addresses, routes, neighbours, MTU, paths, firewalls, cluster, input. */
 export const RULES: readonly Rule[] = [
   prefixLengthDiffers,
   prefixCoversPodCidr,
@@ -64,6 +70,12 @@ export const RULES: readonly Rule[] = [
   redirectsExpected,
   rpFilterDrop,
   measuredDiffers,
+  clusterPortClosed,
+  forwardDropsPods,
+  reversePathRule,
+  twoFirewallBackEnds,
+  conntrackNearLimit,
+  ruleNotUnderstood,
   hostGwAcrossSegments,
   nodeIpAmbiguous,
   flannelLinkAmbiguous,

@@ -1,5 +1,11 @@
 import type { IPv4 } from "#ip/index.js";
-import type { Cluster, ClusterMember, HostId } from "#model/index.js";
+import {
+  CLUSTER_PORTS,
+  type Cluster,
+  type ClusterMember,
+  type HostId,
+  RKE2_SUPERVISOR,
+} from "#model/index.js";
 import type { VerifyScope } from "./verify-scope.js";
 
 /** A TCP connection that a node of a cluster opens to another one. */
@@ -21,19 +27,17 @@ interface ClusterPort {
   readonly isEtcd: boolean;
 }
 
-/**
- * The API and supervisor of servers for all nodes, the kubelet of each for all, etcd among servers; https://docs.k3s.io/installation/requirements,
- * "Inbound Rules for K3s Nodes". Others have the same as a rule (https://kubernetes.io/docs/reference/networking/ports-and-protocols/), and may
- * have been told otherwise.
- */
-function portsOf({ servers, agents }: Cluster): readonly ClusterPort[] {
-  const all = [...servers, ...agents];
-  return [
-    { port: API, from: all, to: servers, isEtcd: false },
-    { port: 10250, from: all, to: all, isEtcd: false },
-    { port: 2379, from: servers, to: servers, isEtcd: true },
-    { port: 2380, from: servers, to: servers, isEtcd: true },
-  ];
+/** Other distributions than k3s have the same as a rule, and may have been told otherwise. RKE2's supervisor is asked where it listens. */
+function portsOf({ servers, agents }: Cluster, { snapshot }: VerifyScope): readonly ClusterPort[] {
+  const members = { all: [...servers, ...agents], servers };
+  return CLUSTER_PORTS.map(({ number, from, to }) => ({
+    port: number,
+    from: members[from],
+    to: members[to].filter(
+      ({ host }) => number !== RKE2_SUPERVISOR || snapshot.hosts.get(host)?.listening?.includes(number),
+    ),
+    isEtcd: from === "servers",
+  }));
 }
 
 /** The connections that a host opens to other nodes of its clusters. */
@@ -41,7 +45,7 @@ export function connectionsFrom(scope: VerifyScope, from: HostId): readonly Conn
   if (!scope.hasPorts) return [];
   return scope.clusters.flatMap((cluster) => {
     const isNeeded = cluster.distribution === "k3s";
-    const ports = portsOf(cluster).filter((port) => port.from.some(({ host }) => host === from));
+    const ports = portsOf(cluster, scope).filter((port) => port.from.some(({ host }) => host === from));
     const virtual = ports.length === 0 ? null : virtualAddressOf(cluster, scope);
     return [
       ...ports.flatMap(({ port, to, isEtcd }) =>

@@ -10,17 +10,29 @@ export const blackHole: Rule = {
   name,
   title: "A black hole: a route leads nowhere",
   explanation:
-    "The sender has a route for an address that a host of the fleet owns, and yet the packet or its reply is dropped on the way. Routes of type blackhole, unreachable and prohibit are taken as wanted and not reported; drops by source validation have a rule of their own.",
+    "The sender has a route for an address that a host of the fleet owns, and yet the packet or its reply is dropped on the way. Routes of type blackhole, unreachable and prohibit are taken as wanted and not reported, and so are firewalls unless a route leads through one; drops by source validation have a rule of their own.",
   check,
 };
 
 function check(input: CheckInput): readonly Finding[] {
-  const dropped = failedFlows(input).filter(({ drop }) => !drop.rule.startsWith("rp_filter"));
+  const dropped = failedFlows(input).filter(isHole);
   const places = grouped(
     dropped,
     ({ flow, drop }) => `${drop.host} ${drop.link ?? ""} ${drop.rule} ${flow.verdict}`,
   );
   return places.flatMap((failed) => describe(input, failed));
+}
+
+/** What a firewall drops somebody wants dropped, unless a route of its own leads through it. */
+function isHole({ drop: { rule, filter }, route }: FailedFlow): boolean {
+  if (filter === undefined) return !rule.startsWith("rp_filter");
+  return (
+    filter.hook === "forward" &&
+    filter.carrying !== "tunnel" &&
+    filter.failedReversePath !== true &&
+    route.gateway !== null &&
+    route.destination.length > 0
+  );
 }
 
 function describe(input: CheckInput, failed: readonly FailedFlow[]): readonly Finding[] {
@@ -35,10 +47,10 @@ function describe(input: CheckInput, failed: readonly FailedFlow[]): readonly Fi
   return [
     {
       rule: name,
-      severity: severityOfLoss(failed),
+      severity: drop.filter === undefined ? severityOfLoss(failed) : "warning",
       message: `The ${isReply ? "reply to a packet" : "packet"} from \`${flow.from}\` to \`${flow.to}\` ${may} ${place}: ${drop.why}${count}.`,
       host: drop.host,
-      source: here?.source ?? route.source,
+      source: drop.filter?.source ?? here?.source ?? route.source,
       evidence: [
         `\`${flow.from}\` sends by \`${describeRoute(route)}\``,
         ...fewLines(failed.map((one) => flowLine(input, one.flow))),
@@ -51,6 +63,8 @@ function describe(input: CheckInput, failed: readonly FailedFlow[]): readonly Fi
 /** None of these names a change: which one is right hangs on what was meant, and it is tried by `plan`. */
 function wayOut({ flow, drop }: FailedFlow, isReply: boolean): string {
   const trace = `\`pointsman trace ${flow.from} ${flow.to}\` shows each hop, and \`pointsman plan\` tries what you want to change`;
+  if (drop.filter !== undefined)
+    return `Look whether ${drop.rule} is meant to drop it, or the route to lead by another host; ${trace}.`;
   if (drop.rule === "no route")
     return `Look whether \`${drop.host}\` is meant to know a way ${isReply ? "back" : "there"}, or the packet another way; ${trace}.`;
   if (drop.rule === "no neighbour")

@@ -1,0 +1,84 @@
+import type { FlowResult } from "#dataplane/index.js";
+import type { IPv4 } from "#ip/index.js";
+import {
+  type ClusterNode,
+  type Host,
+  nodeAddressOf,
+  portsBetween,
+  RKE2_SUPERVISOR,
+  type ServicePort,
+} from "#model/index.js";
+import { filteredPairs, judgeUndelivered } from "./filtered-flows.js";
+import type { CheckInput } from "./rule.js";
+
+interface Need {
+  readonly to: IPv4;
+  readonly port: ServicePort;
+  readonly purpose: string;
+  /** false where it is needed of servers, and nothing says who is one. */
+  readonly isCertain: boolean;
+}
+
+/** What one node needs of another, and may not get. */
+export interface UnmetNeed {
+  readonly need: Need;
+  readonly node: Host;
+  readonly flow: FlowResult;
+}
+
+const known = new WeakMap<CheckInput, readonly UnmetNeed[]>();
+
+/** Judges the ports of each cluster between its nodes, where hosts have rules. */
+export function unmetNeeds(input: CheckInput): readonly UnmetNeed[] {
+  const found = known.get(input) ?? filteredPairs(input).flatMap(([from, to]) => judgePair(input, from, to));
+  known.set(input, found);
+  return found;
+}
+
+function judgePair(input: CheckInput, from: ClusterNode, to: ClusterNode): readonly UnmetNeed[] {
+  return [...connections(input, from, to), ...tunnels(from.host, to.host)].flatMap((need) => {
+    const flow = judgeUndelivered(input, from.host.id, { to: need.to, port: need.port });
+    // A tunnel's packets have no answer: the other direction is a pair of its own.
+    return flow === null || (need.port.protocol === "udp" && flow.verdict === "lost-reply")
+      ? []
+      : [{ need, node: to.host, flow }];
+  });
+}
+
+function connections(input: CheckInput, from: ClusterNode, node: ClusterNode): readonly Need[] {
+  const to = input.configurations.get(node.host.id)?.k3s?.nodeIp ?? nodeAddressOf(node.host);
+  if (to === null) return [];
+  const { listening, owners } = node.host;
+  const isRke2 =
+    listening?.includes(RKE2_SUPERVISOR) === true || owners?.service?.startsWith("rke2") === true;
+  return portsBetween(from, node)
+    .filter(({ number }) => number !== RKE2_SUPERVISOR || isRke2)
+    .map((port) => ({
+      to: (port.from === "servers" ? node.host.etcdPeer : undefined) ?? to,
+      port: { protocol: "tcp", number: port.number },
+      purpose: port.purpose,
+      isCertain:
+        (port.to === "all" || node.isServer === true) && (port.from === "all" || from.isServer === true),
+    }));
+}
+
+/** Those of the pod network that both nodes have. */
+function tunnels(from: Host, node: Host): readonly Need[] {
+  return node.links.flatMap(({ name: link, type }) => {
+    if (!/^(?:flannel|cilium_)|\.cali(?:co)?$/.test(link) || !from.links.some((own) => own.name === link))
+      return [];
+    const number =
+      type.kind === "vxlan" ? type.port : node.wireguard?.find((each) => each.name === link)?.port;
+    const to = (type.kind === "vxlan" ? type.local : null) ?? nodeAddressOf(node);
+    return number === undefined || to === null
+      ? []
+      : [
+          {
+            to,
+            port: { protocol: "udp", number },
+            purpose: `the pod network \`${link}\``,
+            isCertain: true,
+          } as const,
+        ];
+  });
+}

@@ -1,0 +1,54 @@
+import { describe, expect, it } from "vitest";
+import { twoNodes, withRules } from "../../../test/firewall-builder.js";
+import { flannelType } from "../../../test/fleet-builder.js";
+import { configure, k3s, lines, runRule } from "../../../test/rule-case.js";
+import { clusterPortClosed } from "./cluster-port-closed.js";
+
+const NODES = twoNodes((node) => ({ "flannel.1": { type: flannelType(`10.0.0.${node}`, "e0") } }));
+
+function closing(
+  match: string,
+  role: "server" | "agent" | null,
+  listening?: readonly number[],
+): readonly string[] {
+  const { hosts, segments } = withRules(NODES, { n2: [`-A INPUT ${match} -j DROP`] });
+  const snapshot = {
+    segments,
+    hosts: new Map(
+      [...hosts].map(([id, host]) => [id, listening === undefined ? host : { ...host, listening }]),
+    ),
+  };
+  const configurations = configure(role === null ? {} : { n1: { k3s: k3s() }, n2: { k3s: k3s({ role }) } });
+  return lines(runRule(clusterPortClosed, { snapshot, configurations }));
+}
+
+describe("cluster-port-closed", () => {
+  it("names a port of a server", () => {
+    expect(closing("-p tcp --dport 2380", "server")).toEqual([
+      "error n2: The firewall of `n2` keeps `n1` from TCP port 2380 of `n2`, which is for peers of etcd.",
+    ]);
+  });
+
+  it("names the port of the tunnel, which needs no answer", () => {
+    expect(closing("-p udp --dport 8472", "agent")).toEqual([
+      "error n2: The firewall of `n2` keeps `n1` from UDP port 8472 of `n2`, which is for the pod network `flannel.1`.",
+    ]);
+    expect(closing("-p udp --sport 8472", "agent")).toEqual([]);
+  });
+
+  it("asks of an agent only its kubelet", () => {
+    expect(closing("-p tcp --syn", "agent")).toEqual([expect.stringContaining("port 10250")]);
+  });
+
+  it("warns where nothing says who is a server", () => {
+    expect(closing("-p tcp --dport 6443", null)).toEqual([
+      expect.stringMatching(/^warning .* if that node is a server\.$/),
+    ]);
+  });
+
+  it("asks for RKE2's supervisor and for etcd where they listen", () => {
+    const match = "-p tcp -m multiport --dports 9345,2379";
+    expect(closing(match, null, [6443, 9345, 10250])).toEqual([expect.stringMatching(/^error .*port 9345/)]);
+    expect(closing(match, "server")).toEqual([expect.stringContaining("port 2379")]);
+  });
+});

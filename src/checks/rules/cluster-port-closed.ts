@@ -1,0 +1,52 @@
+import { type UnmetNeed, unmetNeeds } from "../cluster-needs.js";
+import { fewLines, grouped } from "../evidence.js";
+import { asFiltered, dropLines, type FilteredFlow, traceOf } from "../filtered-flows.js";
+import type { CheckInput, Finding, Rule } from "../rule.js";
+
+const name = "cluster-port-closed";
+
+/** Ports that nodes need of each other and that a rule closes. */
+export const clusterPortClosed: Rule = {
+  name,
+  title: "A firewall closes a port that the cluster needs",
+  explanation:
+    "Nodes reach the API on 6443, RKE2's supervisor on 9345 and each kubelet on 10250; servers reach etcd on 2379 and 2380; pods travel in the UDP of a tunnel. A rule that drops one of these between two members breaks the cluster while every ping is answered.",
+  check,
+};
+
+type Closed = FilteredFlow & UnmetNeed;
+
+function check(input: CheckInput): readonly Finding[] {
+  const closed = unmetNeeds(input).flatMap((unmet) => {
+    const filtered = asFiltered(unmet.flow);
+    return filtered === null ? [] : [{ ...unmet, ...filtered }];
+  });
+  return grouped(
+    closed,
+    ({ drop, need, node }) => `${drop.host} ${node.id} ${need.port.protocol} ${need.port.number}`,
+  ).flatMap(describe);
+}
+
+function describe(closed: readonly Closed[]): readonly Finding[] {
+  const [first] = closed;
+  if (first === undefined) return [];
+  const {
+    drop,
+    flow,
+    node,
+    need: { port, purpose },
+  } = first;
+  const isCertain = closed.some(({ need }) => need.isCertain);
+  const senders = closed.length === 1 ? `\`${flow.from}\`` : `${closed.length} nodes`;
+  return [
+    {
+      rule: name,
+      severity: isCertain ? "error" : "warning",
+      message: `The firewall of \`${drop.host}\` keeps ${senders} from ${port.protocol.toUpperCase()} port ${port.number} of \`${node.id}\`, which is for ${purpose}${isCertain ? "" : " if that node is a server"}.`,
+      host: drop.host,
+      source: drop.filter.source,
+      evidence: fewLines(dropLines(closed)),
+      wayOut: `Admit this port from the addresses of the other nodes, where the rules of \`${drop.host}\` are configured; ${traceOf(flow)} shows the way.`,
+    },
+  ];
+}

@@ -1,0 +1,23 @@
+import { describe, expect, it } from "vitest";
+import { withRules } from "../../../test/firewall-builder.js";
+import { lines, runRule } from "../../../test/rule-case.js";
+import { conntrackNearLimit } from "./conntrack-near-limit.js";
+
+function found(count: number, limit: number): readonly string[] {
+  const a = {
+    "conntrack.txt": `net.netfilter.nf_conntrack_count = ${count}\nnet.netfilter.nf_conntrack_max = ${limit}\n`,
+  };
+  return lines(runRule(conntrackNearLimit, { snapshot: withRules({ a: {} }, { a }) }));
+}
+
+describe("conntrack-near-limit", () => {
+  it("warns from four fifths on", () => {
+    expect(found(800, 1000)).toEqual([
+      "warning a: The table of connections of `a` is 80 % full: at its limit new connections are dropped.",
+    ]);
+  });
+
+  it("is silent below, and where there is no limit", () => {
+    expect([...found(799, 1000), ...found(5, 0)]).toEqual([]);
+  });
+});

@@ -1,0 +1,22 @@
+import { describe, expect, it } from "vitest";
+import { twoNodes, withRules } from "../../../test/firewall-builder.js";
+import { lines, runRule } from "../../../test/rule-case.js";
+import { forwardDropsPods } from "./forward-drops-pods.js";
+
+const found = (...n2: string[]) => runRule(forwardDropsPods, { snapshot: withRules(twoNodes(), { n2 }) });
+
+describe("forward-drops-pods", () => {
+  it("names the policy that drops them", () => {
+    expect(lines(found("-P FORWARD DROP"))).toEqual([
+      "error n2: `n2` drops in FORWARD what pods of different nodes send each other.",
+    ]);
+    expect(found("-P FORWARD DROP")[0]?.evidence[0]).toBe(
+      "by the policy DROP of `FORWARD` (table filter, n2/iptables-nft.txt:2)",
+    );
+  });
+
+  it("is silent where the pod network is accepted, and of network policies", () => {
+    expect(found("-P FORWARD DROP", "-A FORWARD -s 10.42.0.0/16 -j ACCEPT")).toEqual([]);
+    expect(found("-A FORWARD -j KUBE-POD-FW-A", "-A KUBE-POD-FW-A -j REJECT")).toEqual([]);
+  });
+});

@@ -1,0 +1,62 @@
+import { compileHost, somePodOf } from "#dataplane/index.js";
+import { fewLines, grouped } from "../evidence.js";
+import {
+  asFiltered,
+  dropLines,
+  type FilteredFlow,
+  filteredPairs,
+  judgeUndelivered,
+  traceOf,
+} from "../filtered-flows.js";
+import type { CheckInput, Finding, Rule } from "../rule.js";
+import { topologyOf } from "../topology.js";
+
+const name = "forward-drops-pods";
+
+/** Hosts that do not hand on what pods send each other. */
+export const forwardDropsPods: Rule = {
+  name,
+  title: "FORWARD drops what pods send each other",
+  explanation:
+    "A packet between pods of two nodes is forwarded by both. Docker, ufw and firewalld close FORWARD, and an accept of the CNI does not help where the drop stands in another table or back end. The nodes themselves still reach each other and look healthy.",
+  check,
+};
+
+/** Stands for any port of a workload. */
+const PORT = { protocol: "tcp", number: 8080 } as const;
+/** The chains in which Calico and kube-router carry out network policies: what they drop somebody wants dropped. */
+const OF_POLICY = /cali-(?:[ft]w|p[io]|pr[io])-|KUBE-(?:POD-FW|NWPLCY)-/;
+
+function check(input: CheckInput): readonly Finding[] {
+  const { world } = topologyOf(input.snapshot);
+  const pairs = filteredPairs(input);
+  const pods = new Map(
+    [...new Set(pairs.flat())].map((node) => [node, somePodOf(world, compileHost(node.host))]),
+  );
+  const dropped = pairs.flatMap(([from, node]) => {
+    const [pod = null, to = null] = [pods.get(from), pods.get(node)];
+    const flow =
+      pod === null || to === null ? null : judgeUndelivered(input, from.host.id, { pod, to, port: PORT });
+    const found = flow && asFiltered(flow);
+    const isForward = found?.drop.filter.hook === "forward" && found.drop.filter.carrying !== "tunnel";
+    return isForward && !OF_POLICY.test(`${found.drop.rule} ${found.drop.why}`) ? [found] : [];
+  });
+  return grouped(dropped, ({ drop }) => drop.host).flatMap(describe);
+}
+
+function describe(dropped: readonly FilteredFlow[]): readonly Finding[] {
+  const [first] = dropped;
+  if (first === undefined) return [];
+  const { drop, flow } = first;
+  return [
+    {
+      rule: name,
+      severity: "error",
+      message: `\`${drop.host}\` drops in FORWARD what pods of different nodes send each other.`,
+      host: drop.host,
+      source: drop.filter.source,
+      evidence: fewLines(dropLines(dropped)),
+      wayOut: `Accept the pod network as source and as destination in the very table that drops it; ${traceOf(flow)} shows the way.`,
+    },
+  ];
+}

@@ -1,0 +1,30 @@
+import { describe, expect, it } from "vitest";
+import { withRules } from "../../../test/firewall-builder.js";
+import { lines, runRule } from "../../../test/rule-case.js";
+import { reversePathRule } from "./reverse-path-rule.js";
+
+const legs = (own: number) => ({
+  e0: { on: "x", addresses: [`10.0.0.${own}/24`] },
+  e1: { on: "y", addresses: [`10.0.1.${own}/24`] },
+});
+const CROSSED = {
+  a: { links: legs(1), routes: ["10.0.0.2/32 via 10.0.1.2 src 10.0.0.1"] },
+  b: { links: legs(2) },
+};
+
+function found(match: string): readonly string[] {
+  const b = [`-t mangle -A PREROUTING ${match} -j RETURN`, "-t mangle -A PREROUTING -j DROP"];
+  return lines(runRule(reversePathRule, { snapshot: withRules(CROSSED, { b }) }));
+}
+
+describe("reverse-path-rule", () => {
+  it("names the link on which a strict test drops", () => {
+    expect(found("-m rpfilter")).toEqual([
+      "error b: The firewall of `b` drops packets on `e1` by a reverse path test: its route back to their source does not leave there.",
+    ]);
+  });
+
+  it("is silent of a loose one, and of drops for other reasons", () => {
+    expect([...found("-m rpfilter --loose"), ...found("-p tcp")]).toEqual([]);
+  });
+});

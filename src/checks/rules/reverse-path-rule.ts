@@ -1,0 +1,37 @@
+import { fewLines, grouped } from "../evidence.js";
+import { type FailedFlow, failedFlows, flowLine, severityOfLoss } from "../flow-cause.js";
+import type { CheckInput, Finding, Rule } from "../rule.js";
+
+const name = "reverse-path-rule";
+
+/** Flows that a test of the way back in a firewall drops. */
+export const reversePathRule: Rule = {
+  name,
+  title: "A firewall's reverse path test drops packets",
+  explanation:
+    "`-m rpfilter` and nft's `fib saddr . iif oif` do what `rp_filter` does, whatever that sysctl says: they drop what arrives on another link than the one by which the host would answer. The firewall of NixOS has such a rule unless it is told otherwise.",
+  check,
+};
+
+function check(input: CheckInput): readonly Finding[] {
+  const dropped = failedFlows(input).filter(({ drop }) => drop.filter?.failedReversePath === true);
+  return grouped(dropped, ({ drop }) => `${drop.host} ${drop.link}`).flatMap((failed) =>
+    describe(input, failed),
+  );
+}
+
+function describe(input: CheckInput, failed: readonly FailedFlow[]): readonly Finding[] {
+  const drop = failed[0]?.drop;
+  if (drop?.filter === undefined) return [];
+  return [
+    {
+      rule: name,
+      severity: severityOfLoss(failed),
+      message: `The firewall of \`${drop.host}\` drops packets on \`${drop.link}\` by a reverse path test: its route back to their source does not leave there.`,
+      host: drop.host,
+      source: drop.filter.source,
+      evidence: [`by ${drop.rule}`, ...fewLines(failed.map(({ flow }) => flowLine(input, flow)))],
+      wayOut: `Make the way back leave by \`${drop.link}\`, or the test a loose one (\`--loose\`; on NixOS \`networking.firewall.checkReversePath = "loose"\`). The sysctl \`rp_filter\` has no say in it.`,
+    },
+  ];
+}

@@ -1,0 +1,23 @@
+import { describe, expect, it } from "vitest";
+import { twoNodes, withRules } from "../../../test/firewall-builder.js";
+import { lines, runRule } from "../../../test/rule-case.js";
+import { ruleNotUnderstood } from "./rule-not-understood.js";
+
+const found = (port: number) =>
+  lines(
+    runRule(ruleNotUnderstood, {
+      snapshot: withRules(twoNodes(), { n2: [`-A INPUT -p tcp --dport ${port} -m geoip -j DROP`] }),
+    }),
+  );
+
+describe("rule-not-understood", () => {
+  it("names a rule on which a port of the cluster hangs", () => {
+    expect(found(6443)).toEqual([
+      "note n2: On `n2` flows hang on `-A INPUT -p tcp --dport 6443 -m geoip -j DROP` (table filter, n2/iptables-nft.txt:2): `-m geoip` is not modelled.",
+    ]);
+  });
+
+  it("is silent of one that no such flow meets", () => {
+    expect(found(25)).toEqual([]);
+  });
+});

@@ -1,0 +1,49 @@
+import { unmetNeeds } from "../cluster-needs.js";
+import { fewLines, grouped } from "../evidence.js";
+import { flowLine } from "../flow-cause.js";
+import type { CheckInput, Finding, Rule } from "../rule.js";
+import { topologyOf } from "../topology.js";
+
+const name = "rule-not-understood";
+
+/** Rules and programs on which the fate of a flow hangs, and of which it is not known what they do. */
+export const ruleNotUnderstood: Rule = {
+  name,
+  title: "A flow hangs on a firewall rule that is not understood",
+  explanation:
+    "A match that is not modelled is followed both ways, and is named only where a flow is delivered by one and not by the other. Targets that are not modelled and programs of eBPF may do anything to the packets that meet them.",
+  check,
+};
+
+/** Other checks speak of these. */
+const NO_RULES = new Set(["packet filter", "not modelled"]);
+
+function check(input: CheckInput): readonly Finding[] {
+  if (!topologyOf(input.snapshot).world.hasRules) return [];
+  const open = [...input.flows(), ...unmetNeeds(input).map(({ flow }) => flow)].flatMap((flow) => {
+    const hop =
+      flow.verdict === "unknown"
+        ? flow.hops.find(({ decision, rule }) => decision === "unknown" && !NO_RULES.has(rule))
+        : undefined;
+    return hop === undefined ? [] : [{ flow, hop }];
+  });
+  return grouped(open, ({ hop }) => `${hop.host} ${hop.rule}`).flatMap((group) =>
+    group.slice(0, 1).map(
+      ({ hop }): Finding => ({
+        rule: name,
+        severity: "note",
+        message: `On \`${hop.host}\` flows hang on ${hop.rule}: ${hop.why}.`,
+        host: hop.host,
+        source: null,
+        evidence: fewLines(
+          group.map(
+            ({ flow }) =>
+              `${flowLine(input, flow)}${flow.port === undefined ? "" : ` port ${flow.port.number}`}`,
+          ),
+        ),
+        wayOut:
+          "`pointsman verify` measures these flows; a plan keeps those that work as long as this is asked the same.",
+      }),
+    ),
+  );
+}
