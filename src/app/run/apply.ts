@@ -11,12 +11,14 @@ import { carryOut } from "./carry-out.js";
 import { checkWindow } from "./check-window.js";
 import { expectIpv6, findIpv6Cells } from "./ipv6-cells.js";
 import { expectKept, findOpenCells } from "./kept-cells.js";
+import { judgeLiveFilters } from "./live-filters.js";
 import { checkLiveState, lookBefore } from "./look-before.js";
 import { findKeptFlows } from "./measured-cells.js";
 import { say } from "./messages.js";
 import { openHosts } from "./open-hosts.js";
 import { openFileJournals, withNotes } from "./open-journal.js";
 import type { OpenedHosts } from "./opened-hosts.js";
+import { expectPorts, findPortCells } from "./port-cells.js";
 import { type PreparedRun, prepareRun } from "./prepare.js";
 import type { ApplyRequest, NamedReach } from "./request.js";
 import { findRunAtWork } from "./run-at-work.js";
@@ -68,20 +70,20 @@ async function applyOpened(
 ): Promise<Result<RunReport, Failure>> {
   const { program } = prepared;
   const { clock } = request;
-  const checks = await lookAround(request, prepared, hosts);
-  if (!checks.ok) return checks;
+  const looked = await lookAround(request, prepared, hosts);
+  if (!looked.ok) return looked;
   const askedMs = clock.monotonicMs();
-  const mayBegin = request.mayBegin === undefined || (await request.mayBegin(program, checks.value));
-  if (!mayBegin) return ok(notBegun(prepared, checks.value));
+  const mayBegin = request.mayBegin === undefined || (await request.mayBegin(program, looked.value.checks));
+  if (!mayBegin) return ok(notBegun(prepared, looked.value.checks));
   const copied = await copySystems(request, program, hosts);
   if (!copied.ok) return copied;
   const isFresh = clock.monotonicMs() - askedMs < FRESH_MS;
-  const again = isFresh ? checks : await lookAround(request, prepared, hosts);
+  const again = isFresh ? looked : await lookAround(request, prepared, hosts);
   if (!again.ok) return again;
   // Looking and asking may have taken long.
   const window = checkWindow(request.window, program, clock.now());
   if (!window.ok) return window;
-  return ok(await begin(request, { prepared, hosts, checks: again.value }));
+  return ok(await begin(request, { ...again.value, hosts }));
 }
 
 /** Before the window, since it may take long; nothing of a host's network changes by it. */
@@ -101,49 +103,61 @@ async function copySystems(
   return ok(null);
 }
 
+/** A run as it is under the firewall rules that the hosts have now, and what was checked of it. */
+interface Looked {
+  readonly prepared: PreparedRun;
+  readonly checks: readonly PreflightCheck[];
+}
+
 /** What is amiss while another run has one of the hosts may be its doing: then that run is what is told. */
 async function lookAround(
   request: ApplyRequest,
   prepared: PreparedRun,
   hosts: OpenedHosts,
-): Promise<Result<readonly PreflightCheck[], Failure>> {
-  const checks = await look(request, prepared, hosts);
-  if (checks.ok) return checks;
+): Promise<Result<Looked, Failure>> {
+  const looked = await look(request, prepared, hosts);
+  if (looked.ok) return looked;
   const other = await findRunAtWork(prepared.program.hosts, hosts, request.stateFolder);
-  return other === null ? checks : err(say.claimed(other.host, other.run));
+  return other === null ? looked : err(say.claimed(other.host, other.run));
 }
 
 async function look(
   request: ApplyRequest,
-  { program, ready, fleet, clusters, configurationFolder }: PreparedRun,
+  given: PreparedRun,
   hosts: OpenedHosts,
-): Promise<Result<readonly PreflightCheck[], Failure>> {
+): Promise<Result<Looked, Failure>> {
+  const { program, ready } = given;
   request.tell?.(say.looksAtHosts(program.hosts.length));
   const wanted = ready.states.at(-1) ?? ready.states[0];
   const states = { planned: ready.states[0], wanted, ipv6: ready.plan.ipv6 ?? [] };
   const fits = await checkLiveState(program, states, hosts);
   if (!fits.ok) return fits;
+  const judged = judgeLiveFilters(given, fits.value);
+  if (!judged.ok) return judged;
+  const prepared = { ...given, ...judged.value };
   request.tell?.(say.looksBefore());
   const { skippedChecks: skipped, clock } = request;
-  return lookBefore({ program, fleet, clusters, configurationFolder, skipped, now: clock.now }, hosts);
+  const checks = await lookBefore({ ...prepared, skipped, now: clock.now }, hosts);
+  return checks.ok ? ok({ prepared, checks: checks.value }) : checks;
 }
 
 async function begin(
   request: ApplyRequest,
-  given: {
-    readonly prepared: PreparedRun;
-    readonly hosts: OpenedHosts;
-    readonly checks: readonly PreflightCheck[];
-  },
+  given: Looked & { readonly hosts: OpenedHosts },
 ): Promise<RunReport> {
   const { prepared, hosts, checks } = given;
   const { clusters, ready } = prepared;
   const { sessionOf } = hosts;
   const kept = findKeptFlows(ready);
   const open = findOpenCells(prepared.program, ready.states, kept);
-  const asked = [...open, ...findIpv6Cells(ready, prepared.program)];
+  const asked = [
+    ...open,
+    ...findIpv6Cells(ready, prepared.program),
+    ...findPortCells(ready, prepared.program),
+  ];
   const readings = asked.length === 0 ? [] : await hosts.measure(asked);
-  const program = expectIpv6(expectKept(prepared.program, ready.states, readings, kept), ready, readings);
+  const echoes = expectIpv6(expectKept(prepared.program, ready.states, readings, kept), ready, readings);
+  const program = expectPorts(echoes, ready, readings);
   const health = watchHealth({ clusters, sessionOf, services: program.services, baseline: null });
   const baseline = await health.takeBaseline();
   const folder = createRunFolder(

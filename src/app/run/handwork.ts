@@ -13,24 +13,33 @@ export function isOfPerson({ hosts }: Snapshot, id: HostId): boolean {
 
 /** What a person does in a phase of a plan, in the plan's own words, and what is measured when it is done; null where there is nothing. */
 export function findHandwork(
-  { plan, phases, changes, states }: ReadyPlan,
+  ready: ReadyPlan,
   index: number,
   pairs: readonly MeasuredPair[],
 ): Handwork | null {
-  const [before] = states;
+  const {
+    plan,
+    states: [before],
+  } = ready;
   const steps = (plan.phases[index]?.steps ?? []).filter(({ host }) => isOfPerson(before, hostId(host)));
   if (steps.length === 0) return null;
+  return {
+    hosts: steps.map(({ host }) => hostId(host)),
+    steps: steps.flatMap(({ operations }) => operations.map(({ command }) => sentence(command))),
+    undo: steps.toReversed().flatMap(({ revert }) => revert.map(sentence)),
+    expected: expectCells(afterHandwork(ready, index), pairs),
+  };
+}
+
+/** The network when the person has done their part of a phase, and no host has yet. */
+export function afterHandwork({ phases, changes, states }: ReadyPlan, index: number): Snapshot {
+  const [before] = states;
   const state = states[index] ?? before;
   const moved = (phases[index]?.steps ?? []).flatMap(({ host, toStage }) => {
     const stage = isOfPerson(before, host) ? changes.get(host)?.stages[toStage] : undefined;
     return stage === undefined ? [] : [[host, stage] as const];
   });
-  return {
-    hosts: steps.map(({ host }) => hostId(host)),
-    steps: steps.flatMap(({ operations }) => operations.map(({ command }) => sentence(command))),
-    undo: steps.toReversed().flatMap(({ revert }) => revert.map(sentence)),
-    expected: expectCells({ ...state, hosts: new Map([...state.hosts, ...moved]) }, pairs),
-  };
+  return { ...state, hosts: new Map([...state.hosts, ...moved]) };
 }
 
 /** A line of a plan without the mark that keeps a shell from running it. */

@@ -27,12 +27,13 @@ export interface LookRequest {
  * Whether the hosts are still what the plan was made for; what differs is told per host, as commands. Changes nothing.
  *
  * @param states what the plan starts from, and what it leads to, in IPv6 too.
+ * @returns the hosts as they are
  */
 export async function checkLiveState(
   program: RunProgram,
   states: { readonly planned: Snapshot; readonly wanted: Snapshot; readonly ipv6: readonly HostIpv6[] },
   hosts: OpenedHosts,
-): Promise<Result<null, Failure>> {
+): Promise<Result<Snapshot, Failure>> {
   const { planned, wanted, ipv6 } = states;
   const collected = await hosts.collect(program.hosts, planned.segments);
   const missed = collected.hosts.filter(({ outcome }) => outcome !== "whole");
@@ -45,7 +46,7 @@ export async function checkLiveState(
     ...findIpv6Misfits(collected, ipv6, end),
   ];
   const misfits = misfitsAt("before");
-  if (misfits.length === 0) return ok(null);
+  if (misfits.length === 0) return ok(reading.value.snapshot);
   // What another run has armed is its own to take back, and not to be undone by hand.
   const [other] = await findClaims(program.hosts, hosts);
   if (other !== undefined) return err(say.leftBehind(other));

@@ -205,6 +205,17 @@ export const say = {
         hint: "See to what is said of each of them, and run this again.",
       },
     ),
+  brokenByRules: (flow: string, when: string, rule: string | undefined): string =>
+    `${flow} breaks ${when}${rule === undefined ? "" : `; ${rule}`}`,
+  otherRules: (problems: readonly string[]): Failure =>
+    failure(
+      "altered",
+      `Expected the plan to hold with the firewall rules that the hosts have now, and it does not. ${NOTHING_CHANGED}`,
+      {
+        more: problems.slice(0, MAX_LINES),
+        hint: "Make the plan again from the hosts as they are: `pointsman collect`, as root, and `pointsman plan`.",
+      },
+    ),
   stale: (misfits: readonly Misfit[]): Failure =>
     failure(
       "altered",
