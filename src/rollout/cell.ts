@@ -3,7 +3,7 @@ import type { HostId } from "#model/index.js";
 /** One directed pair of the connectivity matrix, and what is expected of it. */
 export interface Cell {
   readonly from: HostId;
-  /** An address of IPv4 or IPv6 that a host of the fleet owns. */
+  /** An address of IPv4 or IPv6 that a host of the fleet owns; with a port, as in `10.0.0.1:6443`, it is a TCP connection. */
   readonly to: string;
   /** `any`: the kernel is free to choose, or something on the way is not modelled; it is measured and never disagrees. */
   readonly expected: "delivered" | "lost" | "any";
