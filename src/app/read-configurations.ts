@@ -1,5 +1,6 @@
 import { deviceConfiguration } from "#formats/fleet/index.js";
 import { DIALECTS } from "#formats/index.js";
+import { sayOfRules } from "#formats/netfilter/index.js";
 import {
   type ConfigurationFile,
   type ConfigurationTree,
@@ -54,7 +55,24 @@ function readHost(host: FleetHost, tree: ConfigurationTree, readFile: FileReader
   if (host.configuration.length === 0) {
     return { ...emptyConfiguration(), issues: [say.noConfiguration(host)] };
   }
-  return mergeConfigurations(host.configuration.map((file) => readFile(tree, file)));
+  const files = host.configuration.filter((file) => !isReadWithAnother(file, host));
+  return mergeConfigurations(
+    files.map((file) =>
+      isOfGuest(file, host)
+        ? { ...emptyConfiguration(), issues: [sayOfRules.ofGuest(file.source, file.path)] }
+        : readFile(tree, file),
+    ),
+  );
+}
+
+/** `cluster.fw` is a part of what `host.fw` or a guest's file means. */
+function isReadWithAnother(file: ConfigurationFile, { configuration }: FleetHost): boolean {
+  const isShared = ({ path }: ConfigurationFile): boolean => path.endsWith("cluster.fw");
+  return isShared(file) && configuration.some((other) => other.dialect === "proxmox" && !isShared(other));
+}
+
+function isOfGuest({ dialect, path }: ConfigurationFile, { os, role }: FleetHost): boolean {
+  return dialect === "proxmox" && /\d\.fw$/.test(path) && (os === "proxmox" || role === "hypervisor");
 }
 
 function isMissing(tree: ConfigurationTree, { path }: ConfigurationFile): boolean {

@@ -41,6 +41,20 @@ function unknowns(use: "auto" | "never", from: ConfigurationTree): readonly stri
 }
 
 describe("A module that is not literal", () => {
+  it.skipIf(!HAS_NIX)("has the same rules by nix as without it", () => {
+    const options = `
+  services = { openssh = { enable = true; ports = [ 2222 ]; }; samba.openFirewall = true; };
+  networking.nat = { enable = true; internalIPs = [ "10.1.0.0/24" ]; };
+  networking.firewall = { interfaces.eth0.allowedTCPPorts = [ 80 ]; extraCommands = "iptables -P FORWARD DROP"; };
+}`;
+    const from = tree(COMPUTED.replace(/\}\n$/, options));
+    const rulesBy = (use: "auto" | "never"): unknown =>
+      buildNixosReader(use)(from, "h1/networking.nix").rules?.map(({ text }) => text);
+    expect(unknowns("auto", from)).toEqual([]);
+    expect(rulesBy("auto")).toContain("-p tcp --dport 2222 -j nixos-fw-accept");
+    expect(rulesBy("auto")).toEqual(rulesBy("never"));
+  });
+
   it("is asked of nix where that is installed, from a folder and from any other tree", () => {
     const onDisk = tree(COMPUTED);
     const elsewhere: ConfigurationTree = { read: onDisk.read, list: onDisk.list };

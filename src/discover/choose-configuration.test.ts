@@ -35,8 +35,17 @@ describe("The files that configure a host", () => {
     ],
     [
       "OpenWrt",
-      "os openwrt\nfile /etc/config/network\n\nfile /etc/config/dhcp\n\nfile /etc/config/wireless\n\n",
-      ["uci /etc/config/network", "uci /etc/config/dhcp"],
+      "os openwrt\nfile /etc/config/network\n\nfile /etc/config/dhcp\n\nfile /etc/config/firewall\n\nfile /etc/config/wireless\n\n",
+      ["uci /etc/config/network", "uci /etc/config/dhcp", "uci /etc/config/firewall"],
+    ],
+    [
+      "Proxmox VE",
+      `ifupdown2\n${INTERFACES}file /etc/pve/firewall/cluster.fw\n\nfile /etc/pve/local/host.fw\n\n`,
+      [
+        "ifupdown /etc/network/interfaces",
+        "proxmox /etc/pve/firewall/cluster.fw",
+        "proxmox /etc/pve/local/host.fw",
+      ],
     ],
     [
       "NixOS",

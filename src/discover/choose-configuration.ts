@@ -32,7 +32,7 @@ export function chooseConfiguration(survey: HostSurvey): ChosenConfiguration {
   const left = candidates.filter(({ file }) => !chosen.includes(file)).map(({ file }) => file.at);
   const isGuessed = proved.length === 0 && chosen.length > 0 && !isWholePlatform(chosen);
   return {
-    files: [...chosen, ...k3sFiles(survey)],
+    files: [...chosen, ...firewallFiles(survey), ...k3sFiles(survey)],
     notes: [
       ...(isGuessed ? [say.guessed(chosen.map(({ at }) => at))] : []),
       ...(left.length > 0 ? [say.leftOut(left)] : []),
@@ -77,6 +77,19 @@ function configuresLinks(text: string | undefined): boolean {
 
 function isWholePlatform(chosen: readonly ChosenFile[]): boolean {
   return chosen.every(({ dialect }) => dialect === "uci" || dialect === "nixos");
+}
+
+/** Each counts only beside the file that it is read with. */
+function firewallFiles({ files }: HostSurvey): readonly ChosenFile[] {
+  const cluster = "/etc/pve/firewall/cluster.fw";
+  const known = [
+    ["uci", "/etc/config/firewall", "/etc/config/network"],
+    ["proxmox", cluster, cluster],
+    ["proxmox", "/etc/pve/local/host.fw", cluster],
+  ] as const;
+  return known.flatMap(([dialect, at, needed]) =>
+    files.has(at) && files.has(needed) ? [{ dialect, at }] : [],
+  );
 }
 
 /** The unit first: the command line goes before `config.yaml`. On NixOS the module says all of it. */

@@ -3,6 +3,7 @@ import { editK3s, readK3s } from "#formats/k3s/index.js";
 import { editNetplan, readNetplan } from "#formats/netplan/index.js";
 import { editNetworkd, readNetworkd } from "#formats/networkd/index.js";
 import { editNixos, readNixos } from "#formats/nixos/index.js";
+import { readProxmox, refuseNetworkEdits } from "#formats/proxmox/index.js";
 import { editUci, readUci } from "#formats/uci/index.js";
 import type { ConfigurationEditor, ConfigurationTree, Dialect, HostConfiguration } from "#model/index.js";
 
@@ -17,6 +18,7 @@ export const DIALECTS: Readonly<Record<Dialect, ConfigurationReader>> = {
   netplan: readNetplan,
   networkd: readNetworkd,
   k3s: readK3s,
+  proxmox: readProxmox,
 };
 
 /** The editor of each dialect that the fleet file can name. */
@@ -27,4 +29,5 @@ export const EDITORS: Readonly<Record<Dialect, ConfigurationEditor>> = {
   netplan: editNetplan,
   networkd: editNetworkd,
   k3s: editK3s,
+  proxmox: refuseNetworkEdits,
 };

@@ -4,6 +4,7 @@ import type { LinkName } from "./identifiers.js";
 import type { Ipv6Setting, Ipv6Value } from "./ipv6-setting.js";
 import type { Issue, Source } from "./issue.js";
 import type { Operation } from "./kernel/operation.js";
+import type { RuleCommand } from "./rule-command.js";
 
 /**
  * What one host's configuration means, whatever its dialect: the kernel operations that a boot carries out, in their
@@ -17,6 +18,8 @@ export interface HostConfiguration {
   readonly dhcpRanges: readonly DhcpRange[];
   /** null where the files say nothing of k3s. */
   readonly k3s: K3sConfiguration | null;
+  /** What the boot does to packet filters; missing or empty where no file speaks of one. */
+  readonly rules?: readonly RuleCommand[];
   readonly issues: readonly Issue[];
 }
 
@@ -103,7 +106,9 @@ export function ipv6Settings({ ipv6 }: Pick<HostConfiguration, "ipv6">): readonl
 
 /** Joins the configurations of several files of one host in their order; the first that speaks of k3s gives each of its keys. */
 export function mergeConfigurations(parts: readonly HostConfiguration[]): HostConfiguration {
+  const rules = parts.flatMap((part) => part.rules ?? []);
   return {
+    ...(rules.length === 0 ? {} : { rules }),
     steps: parts.flatMap((part) => part.steps),
     dynamicLinks: parts.flatMap((part) => part.dynamicLinks),
     ipv6: parts.flatMap((part) => part.ipv6),

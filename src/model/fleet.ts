@@ -5,7 +5,7 @@ import type { Port } from "./snapshot.js";
 
 export type HostRole = "node" | "hypervisor" | "router" | "other";
 export type OperatingSystem = "nixos" | "proxmox" | "debian" | "openwrt" | "ubuntu" | "other";
-export type Dialect = "nixos" | "ifupdown" | "uci" | "netplan" | "networkd" | "k3s";
+export type Dialect = "nixos" | "ifupdown" | "uci" | "netplan" | "networkd" | "k3s" | "proxmox";
 export type FlannelBackend = "vxlan" | "host-gw" | "wireguard-native" | "none";
 
 /** What no configuration file says: the inventory, `pointsman.yaml`. */

@@ -134,6 +134,8 @@ export { placeOnHost } from "./place-on-host.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";
 export type { Result } from "./result.js";
 export { err, ok } from "./result.js";
+export type { RuleCommand, RuleVerb } from "./rule-command.js";
+export { HOST_WORD } from "./rule-command.js";
 export type { Port, Segment, Snapshot } from "./snapshot.js";
 export type { Sysctls } from "./sysctl.js";
 export { linkSysctl, readSysctl } from "./sysctl.js";

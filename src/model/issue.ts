@@ -20,9 +20,10 @@ export interface Issue {
   readonly hint: string;
   /**
    * What of a host it makes uncertain; missing: all that the host does. `packet-filter`: what becomes of packets that meet its rules. `sizes`:
-   * how large a packet may be; it moves none elsewhere. `route`: what becomes of packets that take one route.
+   * how large a packet may be; it moves none elsewhere. `route`: what becomes of packets that take one route. `rule`: of those
+   * whose fate hangs on one rule, which says so itself.
    */
-  readonly concerns?: "packet-filter" | "route" | "sizes";
+  readonly concerns?: "packet-filter" | "route" | "rule" | "sizes";
 }
 
 /** Writes `file:line:column`. */

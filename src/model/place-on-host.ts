@@ -35,6 +35,7 @@ function defaultPlace({ dialect, path }: ConfigurationFile, isFolder: boolean): 
   const inside = (folder: string): string => (isFolder ? folder : `${folder}/${name}`);
   switch (dialect) {
     case "nixos":
+    case "proxmox":
       return null;
     case "ifupdown":
       if (!isFolder && name === "interfaces") return "/etc/network/interfaces";

@@ -96,7 +96,7 @@ describe("a proved plan", () => {
 
   it("names the hosts whose packet filters are not judged", () => {
     const interfaces = (gateway: string): string =>
-      `iface eth0 inet static\n  address 10.0.0.1/24\n  gateway ${gateway}\n  up iptables -A INPUT -p tcp --dport 23 -j DROP\n`;
+      `iface eth0 inet static\n  address 10.0.0.1/24\n  gateway ${gateway}\n  up ebtables -A INPUT -p tcp --dport 23 -j DROP\n`;
     const result = planFiles({
       "pointsman.yaml":
         "version: 1\nname: t\nhosts: { n1: { role: node, os: debian, configuration: [{ ifupdown: interfaces }] } }\nsegments: { lan: { ports: [{ host: n1, link: eth0 }] } }\n",

@@ -16,6 +16,8 @@ export const assume = {
     `systemd-networkd sets \`promote_secondaries\` on the links that it configures at ${list(hosts)}: a second address outlives the first.`,
   kernelDefaults: (): string =>
     "Other sysctls that neither the fleet file nor a configuration states have the kernel's defaults: no forwarding, `rp_filter` 0, `arp_ignore` 0, redirects sent and accepted. No package of a platform sets others in `sysctl.d`.",
+  rulesOfFiles: (): string =>
+    "Hosts whose files speak of a packet filter have those rules and their cluster's, no others. Rules see bridged frames only on members of a cluster and under Proxmox VE's firewall.",
   noPacketFilter: (): string =>
     "Hosts whose files speak of no packet filter have none. A snapshot of the hosts (`pointsman collect`) shows what they really have.",
   derivedMacs: (count: number): string =>

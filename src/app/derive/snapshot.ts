@@ -14,6 +14,7 @@ import {
 import { assumedDevices } from "../device/assumptions.js";
 import { assume } from "./assumptions.js";
 import { deriveEtcdMembers } from "./etcd-members.js";
+import { deriveFirewalls } from "./firewalls.js";
 import { assumedHabits } from "./habits.js";
 import { deriveHardware } from "./hardware.js";
 import { buildMacSource, type MacSource } from "./mac.js";
@@ -47,7 +48,7 @@ export function deriveSnapshot(
     ...assumedPlatforms(fleet),
     ...assumedHabits(fleet, configurations),
     assume.kernelDefaults(),
-    ...(booted.every(({ host }) => host.filter !== undefined) ? [] : [assume.noPacketFilter()]),
+    ...assumedFilters(hosts, configurations),
     ...assumedMacs(fleet),
   ];
   for (const cluster of fleet.clusters) {
@@ -62,7 +63,9 @@ export function deriveSnapshot(
     ...cluster,
     podCidr: podNetworkOf({ cluster, configurations }),
   }));
-  const snapshot = tellOwners({ hosts, segments }, clusters, servicesOf(fleet));
+  const filtered = deriveFirewalls(hosts, configurations, clusters);
+  issues.push(...filtered.issues);
+  const snapshot = tellOwners({ hosts: filtered.hosts, segments }, clusters, servicesOf(fleet));
   return { snapshot, configurations, issues, assumptions };
 }
 
@@ -109,6 +112,18 @@ function assumedPlatforms(fleet: Fleet): readonly string[] {
   return [
     ...(routers.length > 0 ? [assume.forwardingRouters(routers)] : []),
     ...(nodes.length > 0 ? [assume.forwardingNodes(nodes)] : []),
+  ];
+}
+
+function assumedFilters(
+  hosts: Snapshot["hosts"],
+  configurations: DerivedNetwork["configurations"],
+): readonly string[] {
+  const known = [...hosts.values()].filter(({ filter }) => filter === undefined);
+  const ruled = known.filter(({ id }) => configurations.get(id)?.rules !== undefined);
+  return [
+    ...(ruled.length < known.length ? [assume.noPacketFilter()] : []),
+    ...(ruled.length > 0 ? [assume.rulesOfFiles()] : []),
   ];
 }
 

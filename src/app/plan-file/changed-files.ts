@@ -42,6 +42,8 @@ function listFiles(
   const files = new Map<string, ReadFile>();
   for (const host of fleet?.hosts ?? []) {
     for (const entry of host.configuration) {
+      // Proxmox VE puts its firewall files in force on all nodes as soon as they are written: that is left to a person.
+      if (entry.dialect === "proxmox") continue;
       const recording = recordingTree(tree);
       read(recording, entry);
       for (const path of recording.opened) {

@@ -54,7 +54,9 @@ for state in /run/network/ifstatenew /var/tmp/network/ifstatenew; do [ ! -s "$st
 copy /etc/netplan/*.yaml /run/netplan/*.yaml /lib/netplan/*.yaml
 copy /etc/network/interfaces /etc/network/interfaces.d/*
 copy /etc/systemd/network/*.network /etc/systemd/network/*.netdev /etc/systemd/network/*.link /etc/systemd/network/*.d/*.conf
-copy /etc/config/network /etc/config/dhcp /etc/config/firewall /etc/config/wireless
+copy /etc/config/network /etc/config/dhcp /etc/config/firewall /etc/config/wireless /etc/nftables.d/*.nft
+copy /etc/pve/firewall/*.fw /etc/pve/local/host.fw
+copy $(sed -n 's|^[^#]*iptables-restore[^/]*\\(/etc/[A-Za-z0-9_./-]*\\).*|\\1|p' /etc/network/interfaces /etc/network/interfaces.d/* 2>/dev/null | sort -u)
 [ ! -d /etc/nixos ] || find /etc/nixos/ -name '*.nix' 2>/dev/null | head -n 500 | while read -r file; do copy "$file"; done
 copy /etc/rancher/k3s/config.yaml /etc/rancher/k3s/config.yaml.d/*.yaml
 copy /etc/systemd/system/k3s*.service /etc/systemd/system/k3s*.service.env /etc/systemd/system/k3s*.service.d/*.conf

@@ -100,7 +100,7 @@ function convertHost(name: string, host: HostDocument, tree: YamlTree): FleetHos
   };
 }
 
-const DIALECTS: readonly Dialect[] = ["nixos", "ifupdown", "uci", "netplan", "networkd", "k3s"];
+const DIALECTS: readonly Dialect[] = ["nixos", "ifupdown", "uci", "netplan", "networkd", "k3s", "proxmox"];
 
 function convertConfiguration(
   entry: NonNullable<HostDocument["configuration"]>[number],

@@ -75,6 +75,7 @@ const configurationFile = z
     netplan: path.optional(),
     networkd: path.optional(),
     k3s: path.optional(),
+    proxmox: path.optional(),
     at: place.optional().describe("Where the file or folder lies on the host, for `apply`."),
   })
   .refine((value) => Object.keys(value).filter((key) => key !== "at").length === 1, {

@@ -12,7 +12,7 @@ import type { JoinedDocument } from "./sources.js";
 /** What a boot with these stanzas does: the `auto` and `allow-hotplug` interfaces in their order, what they need first. */
 export function convertInterfaces(document: JoinedDocument, flavour: Flavour): HostConfiguration {
   const interfaces = collectInterfaces(document.stanzas);
-  const draft = newDraft(flavour, [...document.issues, ...interfaces.issues]);
+  const draft = newDraft(flavour, [...document.issues, ...interfaces.issues], document.open);
   const boot = newBoot(interfaces, draft);
   for (const name of interfaces.boot) {
     const iface = interfaces.byName.get(name.text);

@@ -1,3 +1,4 @@
+import type { RuleFile } from "#formats/netfilter/index.js";
 import type {
   BootStep,
   DynamicLink,
@@ -5,6 +6,7 @@ import type {
   Ipv6Fact,
   Issue,
   Operation,
+  RuleCommand,
   Source,
 } from "#model/index.js";
 
@@ -18,13 +20,29 @@ export interface Draft {
   readonly dynamicLinks: DynamicLink[];
   readonly ipv6: Ipv6Fact[];
   readonly issues: Issue[];
+  readonly rules: RuleCommand[];
+  /** The file of the tree for a path of the host. */
+  readonly open: (path: string) => RuleFile | null;
   /** The lowest priority of a rule so far; the kernel gives the next one a lower one. */
   rulePriority: number;
 }
 
 /** An empty draft that starts with the issues of a parser. */
-export function newDraft(flavour: Flavour, issues: readonly Issue[]): Draft {
-  return { flavour, steps: [], dynamicLinks: [], ipv6: [], issues: [...issues], rulePriority: 32_766 };
+export function newDraft(
+  flavour: Flavour,
+  issues: readonly Issue[],
+  open: Draft["open"] = () => null,
+): Draft {
+  return {
+    flavour,
+    open,
+    rules: [],
+    steps: [],
+    dynamicLinks: [],
+    ipv6: [],
+    issues: [...issues],
+    rulePriority: 32_766,
+  };
 }
 
 /** Adds a step whose refusal ends the unit under ifupdown, unless it is tolerated. */
@@ -42,6 +60,14 @@ export function addStep(
 
 /** The configuration that was written down; interfaces(5) says nothing of k3s or DHCP ranges. */
 export function finishDraft(draft: Draft): HostConfiguration {
-  const { steps, dynamicLinks, ipv6, issues } = draft;
-  return { steps, dynamicLinks, ipv6, issues, dhcpRanges: [], k3s: null };
+  const { steps, dynamicLinks, ipv6, issues, rules } = draft;
+  return {
+    steps,
+    dynamicLinks,
+    ipv6,
+    issues,
+    dhcpRanges: [],
+    k3s: null,
+    ...(rules.length === 0 ? {} : { rules }),
+  };
 }

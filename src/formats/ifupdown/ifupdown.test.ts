@@ -372,7 +372,7 @@ describe("readIfupdown: commands", () => {
   });
 
   it.each([
-    ["iptables -t nat -A POSTROUTING -o vmbr0 -j MASQUERADE", "`iptables` is not modelled"],
+    ["ebtables -A FORWARD -j DROP", "`ebtables` is not modelled"],
     ["ip route add 10.0.0.0/8 via $GW", "`$` of the shell is not modelled"],
     ["ip route add 10.0.0.0/8 nexthop via 10.0.0.1", "`nexthop` is not modelled here"],
     ["test -e /x && ip link set eth0 up", "`test` of the shell is not modelled"],

@@ -1,3 +1,4 @@
+import type { RuleFile } from "#formats/netfilter/index.js";
 import type { ConfigurationTree, Issue } from "#model/index.js";
 import type { InterfacesDocument, Stanza, Word } from "./document.js";
 import { matchesGlob } from "./glob.js";
@@ -9,6 +10,8 @@ export interface JoinedDocument {
   readonly stanzas: readonly Stanza[];
   readonly isProxmox: boolean;
   readonly issues: readonly Issue[];
+  /** The file of the tree for a path of the host; missing where there is no tree. */
+  readonly open?: (path: string) => RuleFile | null;
 }
 
 interface Joiner {
@@ -33,7 +36,22 @@ export function joinSources(tree: ConfigurationTree, path: string): JoinedDocume
   const joiner: Joiner = { tree, root, folder, seen: new Set([path]), stanzas: [], issues: [] };
   const document = parseInterfaces(text, path);
   appendDocument(joiner, document);
-  return { stanzas: joiner.stanzas, isProxmox: document.isProxmox, issues: joiner.issues };
+  return {
+    stanzas: joiner.stanzas,
+    isProxmox: document.isProxmox,
+    issues: joiner.issues,
+    open: (wanted) => openFile(joiner, wanted),
+  };
+}
+
+/** Where the host has it, or else by its name beside the interfaces file. */
+function openFile(joiner: Joiner, path: string): RuleFile | null {
+  if (!/^(?:\/[\w-][\w.-]*)+$/.test(path)) return null;
+  for (const file of [placeInTree(joiner, path), joiner.folder + path.slice(path.lastIndexOf("/") + 1)]) {
+    const text = joiner.tree.read(file);
+    if (text !== null) return { file, text };
+  }
+  return null;
 }
 
 /** A list of work instead of recursion: a chain of sourced files may be longer than the stack is deep. */

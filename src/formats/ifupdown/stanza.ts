@@ -1,3 +1,4 @@
+import { isRuleScript, type RuleDraft, readRuleScript } from "#formats/netfilter/index.js";
 import type { Issue, Operation, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
 import { addAddresses, linesOf } from "./addresses.js";
@@ -44,6 +45,8 @@ export function runLines(boot: Boot, iface: Interface, names: readonly string[])
 }
 
 function runLine(boot: Boot, iface: Interface, option: InterfaceOption): void {
+  const line = option.value.text.replace(/\$IFACE\b|\$\{IFACE\}/g, () => iface.name.text);
+  if (writeRules(boot, line, option)) return;
   const commands = parseShell(option.value.text, iface.name.text);
   if (typeof commands === "string") {
     boot.draft.issues.push(commandIssue(option, commands));
@@ -53,6 +56,16 @@ function runLine(boot: Boot, iface: Interface, option: InterfaceOption): void {
     const issue = runCommand(boot, { unit: `iface ${iface.name.text}`, option, command });
     if (issue !== null) boot.draft.issues.push(issue);
   }
+}
+
+/** Whether the line is one that writes rules. ifupdown2 goes on after a command that fails, and a line after one before `;`. */
+function writeRules({ draft }: Boot, line: string, { value }: InterfaceOption): boolean {
+  if (!isRuleScript(line)) return false;
+  const own: RuleDraft = { rules: [], issues: draft.issues };
+  readRuleScript(own, { text: line, sourceOf: () => value.source, open: draft.open });
+  const goesOn = (draft.flavour === "ifupdown2" || line.includes(";")) && !/&&|-restore/.test(line);
+  for (const rule of own.rules) draft.rules.push(goesOn ? { ...rule, isTolerated: true } : rule);
+  return true;
 }
 
 function runCommand(
@@ -66,6 +79,8 @@ function runCommand(
     boot.draft.ipv6.push(fact);
     return null;
   }
+  const quoted = command.words.map((word) => `'${word.replaceAll("'", " ")}'`).join(" ");
+  if (writeRules(boot, command.isTolerated ? `${quoted} || true` : quoted, option)) return null;
   const read = readCommand(command, boot.draft.rulePriority - 1);
   if (!read.ok) return commandIssue(option, read.error);
   const { source } = option.value;

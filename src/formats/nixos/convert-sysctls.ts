@@ -55,8 +55,4 @@ function addNat(sysctls: Map<string, Sysctl>, root: Fact): void {
   if (enable === null || readBoolean(enable) !== true) return;
   for (const key of ["conf.all.forwarding", "conf.default.forwarding"])
     sysctls.set(key, { value: 1, source: enable.source });
-  report(
-    enable,
-    unmodelledIssue("networking.nat", "it rewrites the source addresses of forwarded packets", enable.source),
-  );
 }

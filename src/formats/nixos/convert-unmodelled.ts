@@ -1,10 +1,10 @@
+import { isRuleScript } from "#formats/netfilter/index.js";
 import { isFilterCommand, linkName, operation, parseIpCommand } from "#model/index.js";
 import { addStep, type BootPlan, newLink, scriptUnit, type Unit } from "./boot-plan.js";
 import {
   child,
   children,
   type Fact,
-  isUnknown,
   items,
   oneOrMore,
   optionOf,
@@ -12,20 +12,12 @@ import {
   readText,
   report,
 } from "./fact.js";
-import { filterIssue, unmodelledIssue } from "./messages.js";
+import { unmodelledIssue } from "./messages.js";
 import { parseAddressText } from "./read-addresses.js";
 
 /** What else speaks of the network: reported with its facts, and carried out as far as there are words for it. */
 export function convertUnmodelled(plan: BootPlan, root: Fact): void {
   const networking = child(root, "networking");
-  reportFilter(networking, ["firewall", "extraCommands"]);
-  reportFilter(networking, ["firewall", "extraInputRules"]);
-  reportFilter(networking, ["firewall", "extraForwardRules"]);
-  reportFilter(networking, ["nftables", "ruleset"]);
-  reportFilter(networking, ["nftables", "rulesetFile"]);
-  for (const [, table] of children(child(networking, "nftables", "tables"))) {
-    report(table, filterIssue(optionOf(table), table.source));
-  }
   for (const manager of ["networkmanager", "wireless"]) reportManager(networking, manager);
   for (const group of [
     ["wireguard", "interfaces", "ips"],
@@ -35,14 +27,6 @@ export function convertUnmodelled(plan: BootPlan, root: Fact): void {
   addLocalCommands(plan, networking);
   reportKeepalived(root);
   reportTailscale(root);
-}
-
-function reportFilter(networking: Fact | null, path: readonly string[]): void {
-  const fact = child(networking, ...path);
-  if (fact === null || isUnknown(fact)) return;
-  const isEmpty =
-    fact.value.kind === "string" && fact.value.text.trim() === "" && fact.value.holes.length === 0;
-  if (!isEmpty) report(fact, filterIssue(optionOf(fact), fact.source));
 }
 
 function reportManager(networking: Fact | null, manager: string): void {
@@ -109,7 +93,7 @@ function addLocalCommands(plan: BootPlan, networking: Fact | null): void {
   const text = readText(fact);
   if (fact === null || text === null) return;
   for (const line of text.split("\n").map((each) => each.trim())) {
-    if (line === "" || line.startsWith("#")) continue;
+    if (line === "" || line.startsWith("#") || isRuleScript(line)) continue;
     const isPlain = /^(?:\/\S*\/)?ip\s[\w\s./:-]+$/.test(line);
     const parsed = isPlain ? parseIpCommand(line.split(/\s+/)) : null;
     if (parsed?.ok !== true) {

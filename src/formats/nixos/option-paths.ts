@@ -31,10 +31,18 @@ const LINES: ReadonlySet<string> = new Set([
   "networking.localCommands",
   "networking.firewall.extraCommands",
   "networking.firewall.extraStopCommands",
+  "networking.firewall.extraInputRules",
+  "networking.firewall.extraForwardRules",
+  "networking.firewall.extraReversePathFilterRules",
+  "networking.nat.extraCommands",
   "networking.nftables.ruleset",
 ]);
 
 /** Whether definitions of an option are joined line by line (`types.lines`). */
 export function isLines(path: readonly string[]): boolean {
-  return LINES.has(path.join(".")) || path.at(-1) === "extraConfig";
+  return (
+    LINES.has(path.join(".")) ||
+    path.at(-1) === "extraConfig" ||
+    (path[1] === "nftables" && path[4] === "content")
+  );
 }

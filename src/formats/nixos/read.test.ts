@@ -184,7 +184,7 @@ describe("readNixos", () => {
       "systemd-sysctl: conf.eth0/200.arp_ignore=1",
       "systemd-sysctl: ip_forward=1",
     ]);
-    expect(told(found)).toEqual(["m.nix:3:7 unmodelled nixos/unmodelled-option"]);
+    expect(told(found)).toEqual([]);
   });
 
   it("tells of DHCP by link, and warns where every link may run it", () => {
@@ -219,19 +219,18 @@ describe("readNixos", () => {
     const found = read(`{ networking.localCommands = ''
       ip route add 10.9.0.0/16 via 10.0.0.1
       # a comment
-      iptables -F
+      ebtables -F
     ''; }`);
     expect(found.steps.map(line)).toEqual(["network-local-commands!: route-add 10.9.0.0/16 via 10.0.0.1"]);
     expect(told(found)).toEqual(["m.nix:1:3 unmodelled nixos/unmodelled-option"]);
   });
 
-  it("tells the facts of VIPs, tunnels and packet filters and leaves their effect unknown", () => {
+  it("tells the facts of VIPs and tunnels and leaves their effect unknown", () => {
     const { issues } =
       read(`{ services.keepalived = { enable = true; vrrpInstances.v = { interface = "eth0"; state = "BACKUP"; virtualIps = [ { addr = "10.0.0.9"; } ]; }; };
       networking.wireguard.interfaces.wg0.ips = [ "10.99.0.1/24" ];
       networking.nftables.ruleset = "table ip nat { }"; networking.firewall.extraCommands = ""; }`);
     expect(issues.map(({ message }) => message)).toEqual([
-      "Expected options whose effect on packets is modelled, found `networking.nftables.ruleset`: packet filter rules are not modelled.",
       "Expected options whose effect on packets is modelled, found `networking.wireguard.interfaces.wg0`: WireGuard tunnels are not modelled; this one holds `10.99.0.1/24`.",
       "Expected options whose effect on packets is modelled, found `services.keepalived.vrrpInstances.v`: VRRP instance `v` on `eth0`, `BACKUP`, moves `10.0.0.9` between hosts.",
     ]);

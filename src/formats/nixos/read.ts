@@ -22,6 +22,15 @@ const LOOKED_AT: readonly (readonly string[])[] = [
   ["services", "k3s"],
 ];
 
+/** The same for sets of options that make rules. */
+const OF_RULES = [
+  "networking.firewall",
+  "networking.firewall.interfaces",
+  "networking.nat",
+  "networking.nftables",
+  "networking.nftables.tables",
+];
+
 /**
  * Reads a NixOS module and what it imports without `nix`, and gives the boot that it describes. Values that the files do
  * not give become `unmodelled` issues; what does not depend on them comes out. Never throws, always ends.
@@ -36,19 +45,30 @@ export function readNixos(tree: ConfigurationTree, path: string): HostConfigurat
   return convertMerged(open, merged.root, { file, line: 1, column: 1 }, merged);
 }
 
+/** A session with the texts that it has read so far. */
+interface ReadSession extends OpenSession {
+  readonly texts: ReadonlyMap<string, string>;
+}
+
 /** Reads and merges the modules; nothing is evaluated before it is looked at. */
 export function readModules(
   tree: ConfigurationTree,
   file: string,
-): { readonly open: OpenSession; readonly merged: MergedConfiguration } {
-  const open = openSession(tree);
+): { readonly open: ReadSession; readonly merged: MergedConfiguration } {
+  const texts = new Map<string, string>();
+  const read = (path: string): string | null => {
+    const text = tree.read(path);
+    if (text !== null) texts.set(path, text);
+    return text;
+  };
+  const open = { ...openSession({ ...tree, read }), texts };
   const root = entryOf({ kind: "path", text: file }, { file, line: 1, column: 1 });
   return { open, merged: mergeModules(root, open, tree) };
 }
 
 /** Converts a configuration and tells what of it is unknown. */
 export function convertMerged(
-  open: OpenSession,
+  open: ReadSession,
   value: Value,
   source: Source,
   merged: MergedConfiguration | null,
@@ -56,7 +76,7 @@ export function convertMerged(
   const issues: Issue[] = open.session.issues;
   const root = rootFact(value, { session: open.session, issues, told: new Set() }, source);
   if (merged !== null) reportUnknown(root, merged);
-  const configuration = convertConfiguration(root, issues);
+  const configuration = convertConfiguration(root, issues, open.texts);
   if (open.session.budget.isSpent) issues.push(budgetIssue(source));
   return configuration;
 }
@@ -69,5 +89,9 @@ function reportUnknown(root: Fact, merged: MergedConfiguration): void {
         unknownIssue(path.length === 0 ? "config" : path.join("."), reason, source ?? root.source),
       );
     }
+  }
+  for (const path of OF_RULES) {
+    for (const { reason, source } of merged.unknownAt(path.split(".")))
+      report(root, { ...unknownIssue(path, reason, source ?? root.source), concerns: "packet-filter" });
   }
 }

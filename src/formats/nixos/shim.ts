@@ -67,8 +67,8 @@ ${SHIM_LIBRARY}
     || (head path == "services" && (length path == 2 || elemAt path 1 != "k3s"))
     || (length path == 4 && elemAt path 1 == "interfaces" && head path == "networking" && elem (elemAt path 3) [ "ipv4" "ipv6" ]);
   isLines = path:
-    functions.last path == "extraConfig"
-    || elem path [ [ "networking" "localCommands" ] [ "networking" "firewall" "extraCommands" ] [ "networking" "nftables" "ruleset" ] ];
+    elem (functions.last path) [ "extraConfig" "extraCommands" "extraInputRules" "extraForwardRules" "extraReversePathFilterRules" "content" ]
+    || elem path [ [ "networking" "localCommands" ] [ "networking" "nftables" "ruleset" ] ];
 
   isPlainSet = value: isAttrs value && markOf value == null;
   optionAt = path: filter (option: markOf option == "option") (map (functions.attrByPath path null) declared);
@@ -112,6 +112,7 @@ ${SHIM_LIBRARY}
     else mapAttrs (name: plain) (functions.filterAttrs (name: inner: markOf inner != "undefined") value);
   pick = names: set: functions.filterAttrs (name: inner: elem name names && markOf inner != "undefined") set;
   within = names: set: name: if hasAttr name set && isPlainSet set.${"$"}{name} then { ${"$"}{name} = pick names set.${"$"}{name}; } else { };
+  opening = set: mapAttrs (name: pick [ "enable" "openFirewall" ]) (functions.filterAttrs (name: inner: (builtins.tryEval (inner ? openFirewall)).value) set);
   networking = config.networking or { };
   systemd = config.systemd or { };
   services = config.services or { };
@@ -121,17 +122,26 @@ plain {
     "interfaces" "defaultGateway" "defaultGateway6" "useDHCP" "useNetworkd" "vlans" "bridges" "bonds" "macvlans" "sits"
     "greTunnels" "ipips" "fooOverUDP" "vswitches" "localCommands"
   ] networking
-  // within [ "enable" ] networking "nat"
-  // within [ "extraCommands" "extraInputRules" "extraForwardRules" ] networking "firewall"
-  // within [ "ruleset" "rulesetFile" "tables" ] networking "nftables"
+  // within [
+    "enable" "internalInterfaces" "internalIPs" "externalInterface" "externalIP" "forwardPorts" "dmzHost" "extraCommands"
+  ] networking "nat"
+  // within [
+    "enable" "backend" "allowedTCPPorts" "allowedTCPPortRanges" "allowedUDPPorts" "allowedUDPPortRanges" "interfaces"
+    "trustedInterfaces" "allowPing" "pingLimit" "checkReversePath" "rejectPackets" "filterForward" "logRefusedConnections"
+    "logRefusedPackets" "logReversePathDrops" "extraCommands" "extraInputRules" "extraForwardRules" "extraReversePathFilterRules"
+  ] networking "firewall"
+  // within [ "enable" "ruleset" "rulesetFile" "tables" ] networking "nftables"
   // within [ "interfaces" ] networking "wireguard"
   // within [ "interfaces" ] networking "wg-quick"
   // within [ "ensureProfiles" ] networking "networkmanager";
   boot.kernel = pick [ "sysctl" ] (config.boot.kernel or { });
   systemd = within [ "enable" "links" "netdevs" "networks" ] systemd "network";
-  services = within [ "enable" "role" "extraFlags" "serverAddr" "clusterInit" "configPath" ] services "k3s"
+  services = opening services
+  // { prometheus.exporters = opening (services.prometheus.exporters or { }); }
+  // within [ "enable" "openFirewall" "ports" ] services "openssh"
+  // within [ "enable" "role" "extraFlags" "serverAddr" "clusterInit" "configPath" ] services "k3s"
   // within [ "enable" "vrrpInstances" ] services "keepalived"
-  // within [ "enable" "authKeyFile" "extraUpFlags" "extraSetFlags" ] services "tailscale";
+  // within [ "enable" "openFirewall" "authKeyFile" "extraUpFlags" "extraSetFlags" ] services "tailscale";
 }
 `;
 

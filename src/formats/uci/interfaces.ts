@@ -42,7 +42,7 @@ export interface Interface {
 /** Protocols that ask somebody else for an address on the device itself. */
 const DYNAMIC: ReadonlySet<string> = new Set(["dhcp", "dhcpv6"]);
 /** Protocols that make a link `PROTOCOL-NAME` of their own. */
-const DIALLED: ReadonlySet<string> = new Set(["ppp", "pppoe", "pppoa", "pptp", "l2tp"]);
+export const DIALLED: ReadonlySet<string> = new Set(["ppp", "pppoe", "pppoa", "pptp", "l2tp"]);
 /** The sections of interfaces that come up at boot, in netifd's order: by name (interface.c, avl_strcmp). */
 export function bootInterfaces(document: UciDocument, draft: Draft): readonly UciSection[] {
   const sections = document.sections.filter((section) => section.type === "interface");

@@ -41,8 +41,8 @@ export function missingFileIssue(file: string): Issue {
 
 export function unknownFileIssue(file: string): Issue {
   return issue("unmodelled", "unknown-file", { file, line: 1, column: 1 }, [
-    `Expected the sections of \`network\` or \`dhcp\`, found neither in \`${file}\`.`,
-    "Name the files `network` and `dhcp`; other files of /etc/config are not read.",
+    `Expected the sections of \`network\`, \`dhcp\` or \`firewall\`, found none in \`${file}\`.`,
+    "Name the files `network`, `dhcp` and `firewall`; other files of /etc/config are not read.",
   ]);
 }
 
@@ -206,4 +206,14 @@ export function dhcpRangeIssue(section: UciSection, interfaceName: string, facts
     `Expected a static address of interface \`${interfaceName}\` in the \`network\` file beside this one, found none; \`${labelOf(section)}\` hands out ${facts}.`,
     "Add the `network` file to the tree, or check by hand that no host has an address in the range.",
   ]);
+}
+
+export function unknownZoneIssue(section: UciSection, zone: string): Issue {
+  return {
+    code: "uci/unknown-zone",
+    severity: "warning",
+    source: section.source,
+    message: `Expected a zone of IPv4 in this \`${section.type}\`, found \`${zone.slice(0, 80)}\`: the section does nothing to IPv4.`,
+    hint: "Correct the name, or take the section out.",
+  };
 }

@@ -86,7 +86,12 @@ function parseWords(parser: Parser, words: readonly Word[]): void {
       parseOption(parser, words, true);
       break;
     default:
-      refuse(parser, { word: keyword, expected: "`package`, `config`, `option` or `list`" });
+      refuse(parser, {
+        word: keyword,
+        expected: keyword?.text.startsWith("\ufeff")
+          ? "a file without a byte order mark"
+          : "`package`, `config`, `option` or `list`",
+      });
   }
 }
 

@@ -1,14 +1,16 @@
+import { sayOfRules } from "#formats/netfilter/index.js";
 import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
 import { emptyConfiguration } from "#model/index.js";
 import { convertNetwork } from "./convert.js";
 import { convertDhcp, type ServerAddress } from "./dhcp.js";
 import type { UciDocument } from "./document.js";
+import { convertFirewall } from "./firewall.js";
 import { missingFileIssue, unknownFileIssue } from "./messages.js";
 import { parseUci } from "./parse.js";
 
 /**
- * Reads /etc/config/network or /etc/config/dhcp of a tree; which of them it is, is told by the file name (`network`, `x.dhcp`),
- * else by the sections. For `dhcp` the addresses come from the `network` file beside it. Never throws.
+ * Reads /etc/config/network, `dhcp` or `firewall` of a tree; which of them it is, is told by the file name (`network`, `x.dhcp`),
+ * else by the sections. For the latter two links and addresses come from the `network` file beside it. Never throws.
  */
 export function readUci(tree: ConfigurationTree, path: string): HostConfiguration {
   const text = tree.read(path);
@@ -19,6 +21,8 @@ export function readUci(tree: ConfigurationTree, path: string): HostConfiguratio
       return convertNetwork(document);
     case "dhcp":
       return convertDhcp(document, addressesOf(tree, siblingOf(path)));
+    case "firewall":
+      return readFirewall(tree, document);
     case null:
       return { ...emptyConfiguration(), issues: [...document.issues, unknownFileIssue(path)] };
   }
@@ -35,17 +39,30 @@ const NETWORK_SECTIONS: ReadonlySet<string> = new Set([
 ]);
 const DHCP_SECTIONS: ReadonlySet<string> = new Set(["dhcp", "dnsmasq", "host", "odhcpd"]);
 
-function kindOf(document: UciDocument): "network" | "dhcp" | null {
+function kindOf(document: UciDocument): "network" | "dhcp" | "firewall" | null {
   const name = document.file.slice(document.file.lastIndexOf("/") + 1);
   if (name === "network" || name.endsWith(".network")) return "network";
   if (name === "dhcp" || name.endsWith(".dhcp")) return "dhcp";
+  if (/(?:^|\.)firewall$/.test(name) || document.sections.some(({ type }) => type === "zone"))
+    return "firewall";
   if (document.sections.some((section) => NETWORK_SECTIONS.has(section.type))) return "network";
   return document.sections.some((section) => DHCP_SECTIONS.has(section.type)) ? "dhcp" : null;
 }
 
+function readFirewall(tree: ConfigurationTree, document: UciDocument): HostConfiguration {
+  const path = siblingOf(document.file);
+  const text = tree.read(path);
+  if (text !== null && document.sections.length > 0)
+    return convertFirewall(document, parseUci(text, path), tree);
+  const source = { file: document.file, line: 1, column: 1 };
+  const issue =
+    text === null ? sayOfRules.missingFile(source, path) : sayOfRules.cutOff(source, "`config defaults`");
+  return { ...emptyConfiguration(), issues: [...document.issues, issue] };
+}
+
 function siblingOf(path: string): string {
-  return path.endsWith(".dhcp")
-    ? path.replace(/\.dhcp$/, ".network")
+  return /\.(?:dhcp|firewall)$/.test(path)
+    ? path.replace(/\.\w+$/, ".network")
     : `${path.slice(0, path.lastIndexOf("/") + 1)}network`;
 }
 

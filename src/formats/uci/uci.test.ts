@@ -365,7 +365,7 @@ config route
 
   it("reports a missing file and a file of another kind", () => {
     expect(codes(readUci(treeOf({}), "etc/config/network"))).toEqual(["uci/no-such-file"]);
-    expect(codes(readUci(treeOf({ x: "config zone\n" }), "x"))).toEqual(["uci/unknown-file"]);
+    expect(codes(readUci(treeOf({ x: "config led\n" }), "x"))).toEqual(["uci/unknown-file"]);
   });
 });
 

@@ -59,6 +59,7 @@ function dialectFiles(host: PlatformHost, file: ConfigurationFile): readonly Lab
     case "k3s":
       return copiedFiles(host, file, { folder: "/etc/rancher/k3s", mode: 0o600 });
     case "nixos":
+    case "proxmox":
     // Only an OpenWrt router reads UCI.
     case "uci":
       return [];

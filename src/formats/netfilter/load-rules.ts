@@ -1,0 +1,156 @@
+import { formatSource, type Issue, type RuleCommand } from "#model/index.js";
+import { sayOfRules } from "./file-messages.js";
+import { parseOptions, renderOption } from "./iptables-words.js";
+import { named, parseAddresses, parsePorts } from "./values.js";
+
+/** What a host holds after the commands of its boot. */
+export interface LoadedRules {
+  /** As `collect` would find them, by the names of a snapshot's files; each rule below a line with its place. */
+  readonly files: ReadonlyMap<string, string>;
+  readonly issues: readonly Issue[];
+}
+
+/** A chain or a set. */
+interface Chain {
+  /** The policy, or what made it. */
+  head: RuleCommand;
+  rules: RuleCommand[];
+}
+
+type Table = Map<string, Chain>;
+
+/** Carries commands out on a kernel without rules. */
+export function loadRules(commands: readonly RuleCommand[]): LoadedRules {
+  const [newer, legacy] = [new Map<string, Table>(), new Map<string, Table>()];
+  const issues: Issue[] = [];
+  for (const command of commands) {
+    const tables = command.isLegacy ? legacy : newer;
+    const table = tables.get(command.table) ?? newTable(command);
+    tables.set(command.table, table);
+    const refusal = carryOut(table, command);
+    if (refusal !== null && !command.isTolerated) issues.push(sayOfRules.refused(command, refusal));
+  }
+  const sets = renderSets(newer.get("ipset") ?? new Map());
+  newer.delete("ipset");
+  const seesBridged = commands.some(({ verb }) => verb === "see-bridged");
+  const files = new Map([
+    ["iptables-nft.txt", [...newer].map(renderTable).join("")],
+    ["iptables-legacy.txt", [...legacy].map(renderTable).join("")],
+    ["nft.json", ""],
+    ["ipset.txt", sets],
+    ["bridge.txt", `net.bridge.bridge-nf-call-iptables = ${Number(seesBridged)}\n`],
+  ]);
+  return { files, issues };
+}
+
+const BASES = {
+  filter: ["INPUT", "FORWARD", "OUTPUT"],
+  security: ["INPUT", "FORWARD", "OUTPUT"],
+  nat: ["PREROUTING", "INPUT", "OUTPUT", "POSTROUTING"],
+  raw: ["PREROUTING", "OUTPUT"],
+  mangle: ["PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"],
+  ipset: [],
+};
+
+function newTable({ table, source }: RuleCommand): Table {
+  return new Map(
+    (named<readonly string[]>(BASES, table) ?? BASES.mangle).map((name) => [
+      name,
+      { head: { verb: "policy", table, name, text: "ACCEPT", source }, rules: [] },
+    ]),
+  );
+}
+
+/** Why it is refused, or null. */
+function carryOut(table: Table, command: RuleCommand): string | null {
+  const { verb, name } = command;
+  const chain = table.get(name);
+  if (verb === "see-bridged") return null;
+  if (verb === "new-chain" || verb === "new-set") {
+    table.set(name, chain ?? { head: command, rules: [] });
+    return chain === undefined || verb === "new-set" ? null : "that chain is there already";
+  }
+  if (name === "" && (verb === "flush" || verb === "delete-chain")) {
+    for (const each of [...table.values()]) change(table, each, command);
+    return null;
+  }
+  return chain === undefined ? "no file makes that before" : change(table, chain, command);
+}
+
+function change(table: Table, chain: Chain, command: RuleCommand): string | null {
+  switch (command.verb) {
+    case "policy":
+      if (chain.head.verb !== "policy" || !/^(?:ACCEPT|DROP)$/.test(command.text))
+        return "it cannot have that policy";
+      chain.head = command;
+      return null;
+    case "flush":
+    case "flush-set":
+      chain.rules = [];
+      return null;
+    case "delete-chain":
+      if (isInUse(table, chain)) return "that chain is in use";
+      table.delete(chain.head.name);
+      return null;
+    default:
+      return changeRule(chain.rules, command);
+  }
+}
+
+function isInUse(table: Table, { head, rules }: Chain): boolean {
+  const leadsThere = ({ text }: RuleCommand): boolean => /(?:^| )-[jg] (\S+)/.exec(text)?.[1] === head.name;
+  return (
+    head.verb === "policy" ||
+    rules.length > 0 ||
+    [...table.values()].some((each) => each.rules.some(leadsThere))
+  );
+}
+
+function changeRule(rules: RuleCommand[], command: RuleCommand): string | null {
+  const index = indexOf(rules, command);
+  const removed = Number(command.verb === "delete" || command.verb === "replace");
+  if (index < 0 || index + removed > rules.length) return "there is no such rule";
+  rules.splice(index, removed, ...(command.verb === "delete" ? [] : [command]));
+  return null;
+}
+
+function indexOf(rules: readonly RuleCommand[], { verb, position, text }: RuleCommand): number {
+  if (position !== undefined) return position - 1;
+  if (verb !== "delete") return verb === "insert" ? 0 : rules.length;
+  const meaning = meaningOf(text);
+  return rules.findIndex((rule) => meaningOf(rule.text) === meaning);
+}
+
+/** iptables finds a rule however its options are spelt. */
+function meaningOf(text: string): string {
+  const plain = (word: string): string =>
+    JSON.stringify(parseAddresses(word) ?? parsePorts(word) ?? word.split(",").sort());
+  return parseOptions(text)
+    .filter(({ name, values }) => name !== "-m" || !/^(?:tcp|udp|icmp)$/.test(values.join()))
+    .map((option) => renderOption({ ...option, values: option.values.map(plain) }))
+    .sort()
+    .join(" ");
+}
+
+function renderTable([table, chains]: readonly [string, Table]): string {
+  const heads = [...chains].map(([name, { head }]) =>
+    head.verb === "policy" ? placed(head, `:${name} ${head.text} [0:0]`) : `:${name} - [0:0]\n`,
+  );
+  const lines = [...chains].flatMap(([name, { rules }]) =>
+    rules.map((rule) => placed(rule, `-A ${name} ${rule.text}`)),
+  );
+  return `*${table}\n${heads.join("")}${lines.join("")}COMMIT\n`;
+}
+
+function renderSets(sets: Table): string {
+  return [...sets]
+    .flatMap(([name, { head, rules }]) => [
+      `create ${name} ${head.text}\n`,
+      ...rules.map((member) => placed(member, `add ${name} ${member.text}`)),
+    ])
+    .join("");
+}
+
+function placed({ source }: RuleCommand, line: string): string {
+  return `# at ${formatSource(source).replace(/\p{Cc}/gu, " ")}\n${line}\n`;
+}

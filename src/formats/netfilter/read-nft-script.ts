@@ -1,0 +1,110 @@
+import { sayOfRules } from "./file-messages.js";
+import type { RuleScript } from "./read-script.js";
+import { type NftStatement, splitNft } from "./split-nft.js";
+import { translateNftRule } from "./translate-nft-rule.js";
+import { named } from "./values.js";
+import { type ChainWriter, openChain, type RuleDraft, unreadTarget } from "./write-rules.js";
+
+/** Reads rules of nft(8) that a platform puts into one of its own chains. */
+export function readNftRules(chain: ChainWriter, { text, sourceOf }: RuleScript): void {
+  const statements = splitNft(text);
+  if (statements === null) chain.add(sourceOf(0), unreadTarget("braces that do not pair"));
+  for (const rule of statements ?? []) chain.add(sourceOf(rule.line), ...translateNftRule(rule.text));
+}
+
+interface Reading extends RuleScript {
+  readonly draft: RuleDraft;
+  /** `$NAME` of `define`, and `@NAME` of sets whose elements are fixed. */
+  readonly names: Map<string, string>;
+}
+
+/** Reads whole tables of nft(8). */
+export function readNftTables(draft: RuleDraft, script: RuleScript): void {
+  const statements = splitNft(script.text);
+  if (statements === null) draft.issues.push(sayOfRules.cutOff(script.sourceOf(0), "braces that pair"));
+  const reading: Reading = { ...script, draft, names: new Map() };
+  for (const statement of statements ?? []) {
+    const table = /^table (?:(?:ip|inet) )?([\w.-]+)$/.exec(statement.text)?.[1];
+    if (table === undefined) readDefinition(reading, statement);
+    else readTable({ ...reading, names: new Map(reading.names) }, table, statement.inner);
+  }
+}
+
+function readDefinition({ names, draft, sourceOf }: Reading, { text, inner, line }: NftStatement): void {
+  const [, name, value = ""] = /^define (\w+) ?= ?(.*)$/.exec(text) ?? [];
+  const elements = inner.find((each) => each.text.startsWith("elements"))?.text.replace(/^[^{]*/, "");
+  const isFixed = !inner.some((each) => /dynamic|timeout/.test(each.text));
+  if (name !== undefined) names.set(`$${name}`, value);
+  else if (text.startsWith("set ") && elements !== undefined && isFixed)
+    names.set(`@${text.slice(4)}`, elements);
+  else if (!/^(?:flush ruleset|table ip6|set|map|flowtable|counter|limit|quota|comment)\b/.test(text))
+    draft.issues.push(
+      sayOfRules.unread(sourceOf(line), "tables of the family `ip` or `inet` with their chains", text),
+    );
+}
+
+const HEAD = /^type (\w+) hook (prerouting|input|forward|output|postrouting) priority (.+)$/;
+const MAX_BASES = 32;
+
+function readTable(reading: Reading, table: string, statements: readonly NftStatement[]): void {
+  const isChain = ({ text }: NftStatement): boolean => /^chain \w[\w.-]*$/.test(text);
+  const isBase = ({ inner }: NftStatement): boolean => inner.some(({ text }) => text.startsWith("type "));
+  for (const statement of statements) if (!isChain(statement)) readDefinition(reading, statement);
+  const chains = statements.filter(isChain);
+  for (const [index, base] of chains.filter(isBase).entries()) {
+    const head = base.inner.find(({ text }) => HEAD.test(text));
+    if (head === undefined || index >= MAX_BASES) readDefinition(reading, base);
+    else
+      readBase(reading, {
+        table,
+        base,
+        head,
+        others: chains.filter((each) => each.text === base.text || !isBase(each)),
+      });
+  }
+}
+
+interface Base {
+  readonly table: string;
+  readonly base: NftStatement;
+  readonly head: NftStatement;
+  /** With the base chain itself. */
+  readonly others: readonly NftStatement[];
+}
+
+/** `accept` ends one base chain alone, so each gets a table of its own. */
+function readBase({ draft, names, sourceOf }: Reading, { table, base, head, others }: Base): void {
+  const [, type, hook = "", priority = ""] = HEAD.exec(head.text) ?? [];
+  const own = `nft_${table}_${base.text.slice(6)}`.replace(/\W/g, "_");
+  const [into, prefix] = type === "nat" ? ["nat", `${own}/`] : [own, `${table}/`];
+  const source = sourceOf(head.line);
+  const isInPlace = type === "nat" || isBetweenNat(hook, priority);
+  for (const { text: title, inner } of others) {
+    const chain = openChain(draft, into, prefix + title.slice(6), source);
+    for (const { text, line } of inner.filter((each) => !/^(?:type|policy) /.test(each.text))) {
+      const rules = translateNftRule(text.replace(/[$@][\w-]+/g, (name) => names.get(name) ?? name));
+      const isChain = (target: string): boolean => others.some((each) => each.text === `chain ${target}`);
+      const renamed = rules.map((rule) =>
+        rule.replace(/(?<=-[jg] )\S+$/, (to) => (isChain(to) ? prefix + to : to)),
+      );
+      chain.add(sourceOf(line), ...renamed.map((rule) => (isInPlace ? rule : outOfPlace(rule, head.text))));
+    }
+  }
+  const entry = openChain(draft, into, hook.toUpperCase(), source);
+  entry.add(source, `-j ${prefix}${base.text.slice(6)}`);
+  if (base.inner.some(({ text }) => text === "policy drop")) entry.policy(source, "DROP");
+}
+
+/** Tables here stand between DNAT and SNAT: a chain elsewhere sees other addresses and states. */
+function isBetweenNat(hook: string, priority: string): boolean {
+  const [, name = "filter", offset = "0"] = /^([a-z]+)?(.+)?$/.exec(priority.replaceAll(" ", "")) ?? [];
+  const base = named({ raw: -300, mangle: -150, dstnat: -100, filter: 0, security: 50, srcnat: 100 }, name);
+  const number = (base ?? Number.NaN) + Number(offset);
+  return hook === "input" || hook === "forward" || (hook === "postrouting" ? number < 100 : number > -100);
+}
+
+function outOfPlace(rule: string, head: string): string {
+  const isAlike =
+    !/(?:^| )(?:-d|--dport|--ctstate|--dst-type|--mark) /.test(rule) && !head.includes("postrouting");
+  return isAlike ? rule : unreadTarget(head);
+}

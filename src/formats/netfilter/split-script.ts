@@ -1,0 +1,35 @@
+/** One simple command of a shell script. */
+export interface ScriptCommand {
+  /** Without their quotes; variables stand as written. */
+  readonly words: readonly string[];
+  /** From 0. */
+  readonly line: number;
+  /** The operators around it; `;` for the end of a line. */
+  readonly before: string;
+  readonly after: string;
+}
+
+const TOKEN =
+  /[ \t\r]+|\\\r?\n|#.*|[\d&]?>>?[ \t]*(?:&\d|\/dev\/null)|(&&|\|\||[;\n|&()])|([<>]+|(?:'[^']*'|"[^"]*"|`[^`]*`|\$\([^()]*\)|\\.|[^\s;&|<>()'"`\\]){1,4096})/y;
+
+/** Splits a script of sh(1) at its operators; null where a quote is left open. */
+export function splitScript(text: string): readonly ScriptCommand[] | null {
+  const commands: ScriptCommand[] = [];
+  const script = `${text}\n`;
+  let open = { words: [] as string[], line: 0, before: ";" };
+  for (let at = 0, line = 0; at < script.length; ) {
+    TOKEN.lastIndex = at;
+    const [whole, operator, word] = TOKEN.exec(script) ?? [];
+    if (whole === undefined) return null;
+    if (open.words.length === 0) open.line = line;
+    if (word !== undefined) open.words.push(word.replace(/'([^']*)'|"([^"]*)"|\\(.)/g, "$1$2$3"));
+    if (operator !== undefined && open.words.length > 0) {
+      const after = operator.replace("\n", ";");
+      commands.push({ ...open, after });
+      open = { words: [], line, before: after };
+    }
+    at += whole.length;
+    line += whole.split("\n").length - 1;
+  }
+  return open.words.length === 0 ? commands : null;
+}

@@ -1,0 +1,62 @@
+import type { Issue, RuleCommand, RuleVerb, Source } from "#model/index.js";
+
+/** The rules of a configuration while they are written down; owned by one call of a reader. */
+export interface RuleDraft {
+  readonly rules: RuleCommand[];
+  readonly issues: Issue[];
+}
+
+/** Writes to one chain. */
+export interface ChainWriter {
+  readonly add: (source: Source, ...rules: readonly string[]) => void;
+  readonly policy: (source: Source, policy: string) => void;
+}
+
+/** Makes a chain unless it is there. */
+export function openChain(draft: RuleDraft, table: string, name: string, made: Source): ChainWriter {
+  const write = (verb: RuleVerb, text: string, source: Source): void => {
+    draft.rules.push({ verb, table, name, text: text.trim(), source, isTolerated: true });
+  };
+  write("new-chain", "", made);
+  return {
+    add: (source, ...rules) => {
+      for (const rule of rules) write("append", rule, source);
+    },
+    policy: (source, policy) => write("policy", policy, source),
+  };
+}
+
+/** Somebody's text as one value of a rule: never an option, never a second line. */
+export function ruleWord(text: string): string {
+  return /^[\w.:+][\w.,:/+@=-]*$/.test(text) ? text : `"${text.replace(/["\\<\s\p{Cc}]+/gu, " ")}"`;
+}
+
+/** A test of which nobody knows whether it holds. */
+export function unreadTest(what: string): string {
+  return `-m unread --what ${ruleWord(what.slice(0, 120))}`;
+}
+
+/** An action of which nobody knows what it does. */
+export function unreadTarget(what: string): string {
+  return `-j UNREAD --what ${ruleWord(what.slice(0, 120))}`;
+}
+
+/** More rules than anybody means by one line. */
+const MAX_COMBINATIONS = 4096;
+
+/** One rule for each way to take one of each part's alternatives; none where a part has none. */
+export function combine(...parts: readonly (string | readonly string[])[]): readonly string[] {
+  return parts.reduce<readonly string[]>(
+    (heads, part) => {
+      const given = typeof part === "string" ? [part] : part;
+      const tails = heads.length * given.length > MAX_COMBINATIONS ? [unreadTest("a long list")] : given;
+      return heads.flatMap((head) => tails.map((tail) => `${head} ${tail}`.trim()));
+    },
+    [""],
+  );
+}
+
+/** Packets of connections that were let in before. */
+export const ESTABLISHED = "-m conntrack --ctstate RELATED,ESTABLISHED";
+/** Packets that fit no connection. */
+export const INVALID = "-m conntrack --ctstate INVALID";

@@ -1,0 +1,132 @@
+import { describe, expect, it } from "vitest";
+import { follow, judge, open, withCluster, withNixos } from "../../../test/rule-files/fleets.js";
+
+describe.each([false, true])("The firewall of NixOS with nftables.enable = %s", (isNftables) => {
+  it.each([
+    ["is not there where no file speaks of it", "", { "a r tcp 80": "delivered" }],
+    ["is not there when switched off", "networking.firewall.enable = false;", { "a r tcp 80": "delivered" }],
+    [
+      "has its defaults once a file speaks of it",
+      "networking.firewall.allowedTCPPorts = [ 80 ];",
+      {
+        "a r": "delivered",
+        "a r tcp 80": "delivered",
+        "a r udp 80": "lost",
+        "a r tcp 22": "unknown",
+        "r a tcp 81": "delivered",
+        "a w tcp 81": "delivered",
+      },
+    ],
+    [
+      "opens ranges on one link",
+      "networking.firewall.interfaces.eth0.allowedUDPPortRanges = [ { from = 5; to = 7; } ];",
+      { "a r udp 7": "delivered", "a r udp 8": "lost", "w r udp 7": "lost" },
+    ],
+    [
+      "trusts links",
+      'networking.firewall = { trustedInterfaces = [ "eth1" ]; allowPing = false; };',
+      { "a r": "lost", "w r": "delivered" },
+    ],
+    [
+      "opens the ports of sshd",
+      "networking.firewall.enable = true; services.openssh = { enable = true; ports = [ 2222 ]; };",
+      { "a r tcp 2222": "delivered", "a r tcp 22": "lost" },
+    ],
+    [
+      "does not know the ports of other services",
+      "networking.firewall.enable = true; services.samba = { enable = true; openFirewall = true; };",
+      { "a r tcp 445": "unknown", "a r tcp 6443": "lost" },
+    ],
+    [
+      "is unknown only where a value is",
+      "networking.firewall.allowedTCPPorts = [ 80 ] ++ elsewhere.ports;",
+      { "a r": "delivered", "a r tcp 80": "delivered", "a r tcp 81": "unknown", "a r udp 81": "lost" },
+    ],
+    [
+      "is no all-clear where its switch is unknown",
+      "networking.firewall.enable = elsewhere.on;",
+      { "a r tcp 80": "unknown", "a b": "delivered" },
+    ],
+    [
+      "keeps a name from becoming a rule",
+      'networking.firewall.trustedInterfaces = [ "x\\n-A INPUT -j ACCEPT" ];',
+      { "a r tcp 80": "unknown" },
+    ],
+    [
+      "forwards a port",
+      'networking.firewall.enable = true; networking.nat = { enable = true; externalInterface = "eth1"; forwardPorts = [ { sourcePort = 80; destination = "10.0.0.2:8080"; } ]; };',
+      { "w 10.9.0.1 tcp 80": "delivered", "b 10.9.0.1 tcp 80": "lost" },
+    ],
+  ])("%s", (_, options, flows) => {
+    expect(judge(withNixos(`networking.nftables.enable = ${isNftables}; ${options}`), flows)).toEqual(flows);
+  });
+
+  it("masquerades for a host that has no route back", () => {
+    const nat = `networking.nftables.enable = ${isNftables}; networking.nat = { enable = true; internalInterfaces = [ "eth0" ]; };`;
+    const verdicts = ["", nat]
+      .map(withNixos)
+      .map(
+        (files) =>
+          follow(open({ ...files, w: files["w"]?.replace(/ +gateway.*/, "") ?? "" }), "a w").verdicts,
+      );
+    expect(verdicts).toEqual([["lost-reply"], ["delivered"]]);
+  });
+});
+
+describe("Rules that a NixOS module writes out", () => {
+  it.each([
+    [
+      "commands",
+      `firewall.extraCommands = "\${pkgs.iptables}/bin/iptables -A nixos-fw -s 10.0.0.2 -j nixos-fw-accept";`,
+      { "a r tcp 1": "delivered", "b r tcp 1": "lost" },
+    ],
+    [
+      "a loop",
+      'firewall.extraCommands = "for ip in $ALL; do iptables -A nixos-fw -s $ip -p tcp --dport 1 -j ACCEPT; done";',
+      { "a r tcp 1": "unknown", "a r tcp 2": "lost" },
+    ],
+    [
+      "another program",
+      'firewall.extraCommands = "open-ports";',
+      { "a r tcp 1": "unknown", "a b": "delivered" },
+    ],
+    [
+      "rules of nft",
+      'nftables.enable = true; firewall.extraInputRules = "ip saddr { 10.0.0.2,\\n 10.9.0.0/24 } tcp dport 1-2 counter accept\\n udp dport 5 meta hour 3 accept";',
+      { "a r tcp 2": "delivered", "b r tcp 2": "lost", "a r udp 5": "unknown", "a r udp 6": "lost" },
+    ],
+    [
+      "forwarding",
+      'nftables.enable = true; firewall = { filterForward = true; extraForwardRules = "iifname eth0 accept"; };',
+      { "a w": "delivered", "w a": "lost" },
+    ],
+    [
+      "a table",
+      'nftables.tables.own = { family = "inet"; content = "set good { type ipv4_addr; elements = { 10.0.0.2 } }\\n chain in { type filter hook input priority 0; policy drop; ct state vmap { established : accept, new : jump more }; }\\n chain more { ip saddr @good accept; }"; };',
+      { "a r": "delivered", "b r": "lost", "r b": "delivered" },
+    ],
+    ["a table that is cut off", 'nftables.ruleset = "table inet t { chain in {";', { "a r": "unknown" }],
+  ])("are followed: %s", (_, options, flows) => {
+    expect(judge(withNixos(`imports = [ { networking = { ${options} }; } ];`), flows)).toEqual(flows);
+  });
+
+  it("name their own line", () => {
+    const files = withNixos(
+      "networking.firewall.extraCommands = ''\n  true\n  iptables -I INPUT -s 10.0.0.2 -j DROP\n'';",
+    );
+    expect(JSON.stringify(follow(open(files), "a r").hops.at(-1))).toContain("r.nix:4");
+  });
+
+  it("stand beside those of the cluster", () => {
+    const files = withCluster(
+      'networking.firewall = { allowedUDPPorts = [ 8472 ]; extraCommands = "iptables -P FORWARD DROP"; };',
+    );
+    const flows = {
+      "pod@s1 pod@s2 tcp 80": "delivered",
+      "pod@s1 s2": "delivered",
+      "pod@s1 s1 tcp 80": "unknown",
+      "s1 s2 tcp 80": "lost",
+    };
+    expect(judge(files, flows)).toEqual(flows);
+  });
+});

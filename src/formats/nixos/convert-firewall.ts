@@ -1,0 +1,154 @@
+import {
+  type ChainWriter,
+  combine,
+  ESTABLISHED,
+  INVALID,
+  isRuleScript,
+  openChain,
+  type RuleDraft,
+  readNftRules,
+  readNftTables,
+  readRuleScript,
+  sayOfRules,
+} from "#formats/netfilter/index.js";
+import type { Source } from "#model/index.js";
+import { child, children, type Fact, readBoolean, readText } from "./fact.js";
+import { type RuleReading, scriptOf, wordOf } from "./firewall-facts.js";
+import { convertNat, NFT_TABLE } from "./firewall-nat.js";
+import { type Allow, allowEach, allowOpenings } from "./firewall-openings.js";
+import { filterIssue } from "./messages.js";
+
+/** The rules of `networking.firewall`, `.nat`, `.nftables` and `.localCommands`. The firewall's defaults hold once a file speaks of it. */
+export function convertFirewall(whole: Fact, texts: RuleReading["texts"]): RuleDraft {
+  const draft: RuleDraft = { rules: [], issues: [] };
+  if (child(whole, "networking")?.value.kind !== "attributes") return draft;
+  const root: Fact = { ...whole, reader: { ...whole.reader, issues: [], told: new Set() } };
+  const firewall = child(root, "networking", "firewall");
+  const hasNftables = readBoolean(child(root, "networking", "nftables", "enable")) === true;
+  const backEnd = readText(child(firewall, "backend")) ?? (hasNftables ? "nftables" : "iptables");
+  const reading = { draft, root, texts, isNftables: hasNftables };
+  const enable = child(firewall, "enable");
+  const spoken = enable ?? children(firewall)[0]?.[1];
+  if (firewall === null || spoken === undefined || readBoolean(enable) === false) convertNat(reading);
+  else if (backEnd === "iptables") convertIptables(reading, { ...firewall, source: spoken.source });
+  else if (backEnd === "nftables") convertNftables(reading, { ...firewall, source: spoken.source });
+  else draft.issues.push(filterIssue("networking.firewall.backend", spoken.source));
+  convertTables(reading);
+  convertLocalCommands(reading, whole);
+  for (const issue of root.reader.issues)
+    draft.issues.push({ ...issue, severity: "unmodelled", concerns: "packet-filter" });
+  return draft;
+}
+
+function allowing(chain: ChainWriter, target: string): Allow {
+  return (source, ...tests) => chain.add(source, ...combine(tests, target));
+}
+
+function allowTrusted(reading: RuleReading, allow: Allow, firewall: Fact): void {
+  allowEach(reading, allow, child(firewall, "trustedInterfaces"), ["", (item) => `-i ${wordOf(item)}`]);
+  allow(firewall.source, "-i lo", ESTABLISHED);
+}
+
+function refusalOf(firewall: Fact): string {
+  return readBoolean(child(firewall, "rejectPackets")) === true ? "-j REJECT" : "-j DROP";
+}
+
+/** nixos/modules/services/networking/firewall-iptables.nix; `extraCommands` may name each of these chains. */
+function convertIptables(reading: RuleReading, firewall: Fact): void {
+  const { source } = firewall;
+  const chain = (name: string): ChainWriter => openChain(reading.draft, "filter", name, source);
+  chain("nixos-fw-accept").add(source, "-j ACCEPT");
+  chain("nixos-fw-refuse").add(source, refusalOf(firewall));
+  chain("nixos-fw-log-refuse").add(source, "-j nixos-fw-refuse");
+  testReversePath(reading, firewall);
+  const main = chain("nixos-fw");
+  allowTrusted(reading, allowing(main, "-j nixos-fw-accept"), firewall);
+  allowOpenings(reading, allowing(main, "-j nixos-fw-accept"), firewall);
+  convertNat(reading);
+  const extra = child(firewall, "extraCommands");
+  if (extra !== null) readRuleScript(reading.draft, scriptOf(reading, extra));
+  main.add(source, "-j nixos-fw-log-refuse");
+  chain("INPUT").add(source, "-j nixos-fw");
+}
+
+/** nixos/modules/services/networking/firewall-nftables.nix. */
+function convertNftables(reading: RuleReading, firewall: Fact): void {
+  const { source } = firewall;
+  const chain = (name: string): ChainWriter => openChain(reading.draft, NFT_TABLE, name, source);
+  testReversePath(reading, firewall);
+  allowTrusted(reading, allowing(chain("INPUT"), "-j ACCEPT"), firewall);
+  chain("INPUT").add(source, `${INVALID} -j DROP`, "-j input-allow", refusalOf(firewall));
+  allowOpenings(reading, allowing(chain("input-allow"), "-j ACCEPT"), firewall);
+  addExtra(reading, chain("input-allow"), child(firewall, "extraInputRules"));
+  const forward = child(firewall, "filterForward");
+  if (forward !== null && readBoolean(forward) === true) {
+    chain("FORWARD").policy(forward.source, "DROP");
+    chain("FORWARD").add(
+      forward.source,
+      `${INVALID} -j DROP`,
+      `${ESTABLISHED} -j ACCEPT`,
+      "-j forward-allow",
+    );
+    chain("forward-allow").add(forward.source, "-m conntrack --ctstate DNAT -j ACCEPT");
+    addExtra(reading, chain("forward-allow"), child(firewall, "extraForwardRules"));
+  }
+  convertNat(reading);
+}
+
+function addExtra(reading: RuleReading, chain: ChainWriter, rules: Fact | null): void {
+  if (rules !== null) readNftRules(chain, scriptOf(reading, rules));
+}
+
+function testReversePath(reading: RuleReading, firewall: Fact): void {
+  const check = child(firewall, "checkReversePath");
+  const mode = check?.value.kind === "string" ? readText(check) : readBoolean(check);
+  if (mode === false) return;
+  const { source } = check ?? firewall;
+  const chain = openChain(reading.draft, "mangle", "nixos-fw-rpfilter", source);
+  const test = `-m rpfilter --validmark${mode === "loose" ? " --loose" : ""}`;
+  chain.add(source, `${test} -j RETURN`, "-p udp --sport 67 --dport 68 -j RETURN");
+  if (reading.isNftables) addExtra(reading, chain, child(firewall, "extraReversePathFilterRules"));
+  chain.add(source, "-j DROP");
+  openChain(reading.draft, "mangle", "PREROUTING", source).add(source, "-j nixos-fw-rpfilter");
+}
+
+function convertTables(reading: RuleReading): void {
+  const { draft, root } = reading;
+  const nftables = child(root, "networking", "nftables");
+  if (readBoolean(child(nftables, "enable")) === false) return;
+  const [ruleset, file] = [child(nftables, "ruleset"), child(nftables, "rulesetFile")];
+  if (ruleset !== null) readOwnTables(draft, scriptOf(reading, ruleset));
+  if (file !== null) readRulesetFile(draft, file);
+  for (const [name, table] of children(child(nftables, "tables"))) {
+    const content = child(table, "content");
+    if (content === null || readBoolean(child(table, "enable")) === false) continue;
+    const { text, sourceOf } = scriptOf(reading, content);
+    readOwnTables(draft, {
+      text: `table ${readText(child(table, "family")) ?? "inet"} ${name} { ${text}\n}`,
+      sourceOf,
+    });
+  }
+}
+
+/** What is written into the modules' own tables joins their chains in an order that these files do not give. */
+function readOwnTables(draft: RuleDraft, script: ReturnType<typeof scriptOf>): void {
+  const shared = /table \w+ nixos-(?:fw|nat)\b/.exec(script.text)?.[0];
+  if (shared === undefined) readNftTables(draft, script);
+  else draft.issues.push(sayOfRules.unread(script.sourceOf(0), "a table of your own", shared));
+}
+
+function readRulesetFile(draft: RuleDraft, { value, reader, source }: Fact): void {
+  const file = value.kind === "path" ? value.text : null;
+  const text = file === null ? null : reader.session.read(file);
+  if (file === null || text === null)
+    draft.issues.push(filterIssue("networking.nftables.rulesetFile", source));
+  else readOwnTables(draft, { text, sourceOf: (line): Source => ({ file, line: line + 1, column: 1 }) });
+}
+
+function convertLocalCommands(reading: RuleReading, whole: Fact): void {
+  const commands = child(whole, "networking", "localCommands");
+  if (commands === null || readText(commands) === null) return;
+  const { text, sourceOf } = scriptOf(reading, commands);
+  const lines = text.split("\n").map((line) => (isRuleScript(line) ? line : ""));
+  readRuleScript(reading.draft, { text: lines.join("\n"), sourceOf });
+}

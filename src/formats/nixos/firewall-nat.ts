@@ -1,0 +1,91 @@
+import { combine, ESTABLISHED, openChain, readRuleScript, ruleWord } from "#formats/netfilter/index.js";
+import type { Source } from "#model/index.js";
+import { child, type Fact, items, readBoolean, readText } from "./fact.js";
+import { type RuleReading, scriptOf, wordOf } from "./firewall-facts.js";
+
+/** The table of the firewall's back end for nftables: its chains decide beside those of iptables. */
+export const NFT_TABLE = "nixos_fw";
+
+const CHAINS = {
+  PREROUTING: "nixos-nat-pre",
+  POSTROUTING: "nixos-nat-post",
+  OUTPUT: "nixos-nat-out",
+} as const;
+
+interface Nat {
+  readonly options: Fact;
+  readonly add: (hook: keyof typeof CHAINS, source: Source, ...rules: readonly string[]) => void;
+  readonly inside: readonly { readonly test: string; readonly source: Source }[];
+}
+
+/** `networking.nat`; nixos/modules/services/networking/nat-iptables.nix. */
+export function convertNat(reading: RuleReading): void {
+  const { draft, root, isNftables } = reading;
+  const options = child(root, "networking", "nat");
+  const enable = child(options, "enable");
+  if (options === null || enable === null || readBoolean(enable) !== true) return;
+  const { source } = enable;
+  for (const name of Object.values(CHAINS)) openChain(draft, "nat", name, source);
+  const listed = (name: string, option: string): Nat["inside"] =>
+    items(child(options, name)).map((item) => ({ test: `${option} ${wordOf(item)}`, source: item.source }));
+  const nat: Nat = {
+    options,
+    add: (hook, at, ...rules) => openChain(draft, "nat", CHAINS[hook], at).add(at, ...rules),
+    inside: [...listed("internalInterfaces", "-i"), ...listed("internalIPs", "-s")],
+  };
+  const forward = isNftables
+    ? openChain(draft, NFT_TABLE, "forward-allow", source)
+    : openChain(draft, "filter", "nixos-filter-forward", source);
+  const out = testOf(options, "externalInterface", "-o");
+  const hide = testOf(options, "externalIP", "-j SNAT --to-source") || "-j MASQUERADE";
+  for (const { test, source: at } of nat.inside) {
+    const isMarked = test.startsWith("-i") && !isNftables;
+    if (isMarked) nat.add("PREROUTING", at, `${test} -j MARK --or-mark 1`);
+    nat.add("POSTROUTING", at, ...combine(isMarked ? "-m mark --mark 1/1" : test, out, hide));
+    forward.add(at, ...combine(test, out, "-j ACCEPT"));
+  }
+  forward.add(source, `${ESTABLISHED} -j ACCEPT`);
+  for (const port of items(child(options, "forwardPorts")))
+    forward.add(port.source, ...forwardPort(nat, port));
+  finish(reading, nat, source);
+}
+
+function testOf(options: Fact, name: string, option: string): string {
+  const fact = child(options, name);
+  return fact === null ? "" : `${option} ${wordOf(fact)}`;
+}
+
+/** Gives the rules that let it through. */
+function forwardPort({ options, add, inside }: Nat, port: Fact): readonly string[] {
+  const destination = child(port, "destination");
+  const [address = "", inner, more] = (readText(destination) ?? "").split(":");
+  if (destination === null || more !== undefined) return [];
+  const protocol = testOf(port, "proto", "-p") || "-p tcp";
+  const asked = `${protocol} --dport ${wordOf(child(port, "sourcePort"))}`;
+  const from = testOf(options, "externalInterface", "-i");
+  const translate = `${asked} -j DNAT --to-destination ${wordOf(destination)}`;
+  add("PREROUTING", destination.source, ...combine(from, testOf(options, "externalIP", "-d"), translate));
+  const tests = inside.map(({ test }) => test);
+  for (const loop of items(child(port, "loopbackIPs"))) {
+    add("OUTPUT", loop.source, `-d ${wordOf(loop)} ${translate}`);
+    add("PREROUTING", loop.source, ...combine(tests, `-d ${wordOf(loop)} ${translate}`));
+    const arrived = `-d ${ruleWord(address)} ${protocol} --dport ${ruleWord(inner ?? "")}`;
+    add("POSTROUTING", loop.source, ...combine(tests, arrived, `-j SNAT --to-source ${wordOf(loop)}`));
+  }
+  return combine(from, asked, "-j ACCEPT");
+}
+
+function finish(reading: RuleReading, { options, add }: Nat, source: Source): void {
+  const { draft, isNftables } = reading;
+  const [dmz, extra] = [child(options, "dmzHost"), child(options, "extraCommands")];
+  if (dmz !== null)
+    add(
+      "PREROUTING",
+      dmz.source,
+      `${testOf(options, "externalInterface", "-i")} -j DNAT --to-destination ${wordOf(dmz)}`,
+    );
+  if (extra !== null) readRuleScript(draft, scriptOf(reading, extra));
+  for (const [hook, name] of Object.entries(CHAINS))
+    openChain(draft, "nat", hook, source).add(source, `-j ${name}`);
+  if (!isNftables) openChain(draft, "filter", "FORWARD", source).add(source, "-j nixos-filter-forward");
+}

@@ -1,0 +1,83 @@
+import { combine, ruleWord, unreadTest } from "#formats/netfilter/index.js";
+import type { Source } from "#model/index.js";
+import { child, children, type Fact, items, optionOf, readBoolean } from "./fact.js";
+import { findGap, type RuleReading, wordOf } from "./firewall-facts.js";
+
+/** Lets in what passes one of these tests. */
+export type Allow = (source: Source, ...tests: readonly string[]) => void;
+
+/** One test for each item of a list, and one that may hold where the list may have more. */
+export function allowEach(
+  reading: RuleReading,
+  allow: Allow,
+  list: Fact | null,
+  [common, test]: readonly [string, (item: Fact) => string],
+): void {
+  if (list === null) return;
+  const gap = findGap(reading, () => {
+    for (const item of items(list)) allow(item.source, `${common} ${test(item)}`);
+  });
+  if (gap !== null) allow(list.source, `${common} ${unreadTest(optionOf(list))}`);
+}
+
+/** The ports and the ping that `networking.firewall` and the services let in. */
+export function allowOpenings(reading: RuleReading, allow: Allow, firewall: Fact): void {
+  allowPorts(reading, allow, firewall, "");
+  for (const [name, own] of children(child(firewall, "interfaces")))
+    allowPorts(reading, allow, own, name === "default" ? "" : `-i ${ruleWord(name.replace(/\*$/, "+"))}`);
+  allowSsh(reading, allow, firewall.source);
+  allowServices(reading, allow);
+  const ping = child(firewall, "allowPing");
+  const echo = "-p icmp --icmp-type echo-request";
+  const gap = findGap(reading, () => {
+    if (ping === null || readBoolean(ping) === true) allow((ping ?? firewall).source, echo);
+  });
+  if (gap !== null) allow(gap, `${echo} ${unreadTest("networking.firewall.allowPing")}`);
+}
+
+function toPort(item: Fact): string {
+  return `--dport ${wordOf(item)}`;
+}
+
+function toRange(item: Fact): string {
+  return `--dport ${ruleWord(`${wordOf(child(item, "from"))}:${wordOf(child(item, "to"))}`)}`;
+}
+
+function allowPorts(reading: RuleReading, allow: Allow, options: Fact, link: string): void {
+  for (const protocol of ["TCP", "UDP"]) {
+    const common = `${link} -p ${protocol.toLowerCase()}`;
+    allowEach(reading, allow, child(options, `allowed${protocol}Ports`), [common, toPort]);
+    allowEach(reading, allow, child(options, `allowed${protocol}PortRanges`), [common, toRange]);
+  }
+}
+
+/** sshd opens its ports unless told not to. Where these files do not speak of it, another module of the host may. */
+function allowSsh(reading: RuleReading, allow: Allow, otherwise: Source): void {
+  const maybe = `-p tcp --dport 22 ${unreadTest("services.openssh.enable")}`;
+  const gap = findGap(reading, () => {
+    const sshd = child(reading.root, "services", "openssh");
+    const [enable, opens, ports] = [child(sshd, "enable"), child(sshd, "openFirewall"), child(sshd, "ports")];
+    if (opens !== null && readBoolean(opens) !== true) return;
+    if (enable === null) allow(otherwise, maybe);
+    else if (readBoolean(enable) !== true) return;
+    else if (ports === null) allow(enable.source, "-p tcp --dport 22");
+    else allowEach(reading, allow, ports, ["-p tcp", toPort]);
+  });
+  if (gap !== null) allow(gap, maybe);
+}
+
+/** Which ports a service opens stands in nixpkgs: any may be among them, but those of a cluster only for the cluster's own services. */
+function allowServices(reading: RuleReading, allow: Allow): void {
+  // A service that cannot be read says nothing of the network.
+  const quiet = { ...reading.root, reader: { ...reading.root.reader, issues: [], told: new Set<string>() } };
+  const groups = [child(quiet, "services"), child(quiet, "services", "prometheus", "exporters")];
+  for (const [name, service] of groups.flatMap(children)) {
+    const opens = child(service, "openFirewall");
+    if (name === "openssh" || opens === null) continue;
+    if ([opens, child(service, "enable")].some((fact) => readBoolean(fact) === false)) continue;
+    const others = /^(?:etcd|k3s|rke2|kube|flannel)/.test(name)
+      ? ""
+      : "! --dport 2379,2380,6443,8472,9345,10250";
+    allow(opens.source, ...combine(["-p tcp", "-p udp"], others, unreadTest(optionOf(opens))));
+  }
+}

@@ -1,0 +1,67 @@
+import { parseAddresses, type RuleDraft, ruleWord, unreadTest } from "#formats/netfilter/index.js";
+import { HOST_WORD } from "#model/index.js";
+import type { FirewallDocument } from "./parse.js";
+
+/** Where the names of a rule are looked up. */
+export interface Scope {
+  readonly draft: RuleDraft;
+  readonly cluster: FirewallDocument;
+  /** null for the rules of a node. */
+  readonly guest: FirewallDocument | null;
+  /** The sets that were written down. */
+  readonly written: Set<string>;
+}
+
+/** The alternatives for `-source` or `-dest`: addresses, an alias, or a set with `+`. None for IPv6. */
+export function addressTests(scope: Scope, option: "-s" | "-d", text: string): readonly string[] {
+  if (text.startsWith("+")) return setTests(scope, option, text.slice(1));
+  const value = resolve(scope, text);
+  if (value === "local_network" && scope.guest === null) return [`${option} ${HOST_WORD.network}`];
+  return value.includes(":") ? [] : [`${option} ${ruleWord(value)}`];
+}
+
+/** `dc/` and `guest/` say whose name is meant; else the guest's goes first. */
+function lookUp({ cluster, guest }: Scope, text: string): readonly [string, readonly FirewallDocument[]] {
+  const [, owner, name = ""] = /^(?:(dc|guest)\/)?(.*)$/.exec(text.toLowerCase()) ?? [];
+  return [
+    name,
+    [...(guest === null || owner === "dc" ? [] : [guest]), ...(owner === "guest" ? [] : [cluster])],
+  ];
+}
+
+function resolve(scope: Scope, text: string): string {
+  if (/^\d/.test(text)) return text;
+  const [name, documents] = lookUp(scope, text);
+  const aliases = documents.flatMap(({ sections }) => (sections.get("aliases") ?? []).toReversed());
+  return (
+    aliases.find((line) => line.text.toLowerCase().startsWith(`${name} `))?.text.slice(name.length + 1) ??
+    name
+  );
+}
+
+/** `management` always holds the node's own network. */
+function setTests(scope: Scope, option: "-s" | "-d", text: string): readonly string[] {
+  const [title, documents] = lookUp(scope, text);
+  const owner = documents.find(({ sections }) => sections.has(`ipset ${title}`));
+  const isGuests = owner === scope.guest;
+  const own = title === "management" && !isGuests ? addressTests(scope, option, "dc/local_network") : [];
+  if (owner === undefined) return title === "management" ? own : [unreadTest(`+${text}`)];
+  const members = (owner.sections.get(`ipset ${title}`) ?? [])
+    .map(({ text: line, source }) => ({
+      value: resolve(scope, line.replace(/^! ?/, "").replace(/^(?=[a-z][\w-]*$)/i, isGuests ? "" : "dc/")),
+      flag: line.startsWith("!") ? " nomatch" : "",
+      source,
+    }))
+    .filter(({ value }) => !value.includes(":"));
+  const [first] = members;
+  if (first === undefined) return own;
+  if (members.some(({ value }) => parseAddresses(value) === null)) return [unreadTest(`+${text}`), ...own];
+  const set = { table: "ipset", name: `PVEFW-${isGuests ? "guest" : "0"}-${title}-v4` };
+  if (!scope.written.has(set.name)) {
+    scope.draft.rules.push({ verb: "new-set", ...set, text: "hash:net", source: first.source });
+    for (const { value, flag, source } of members)
+      scope.draft.rules.push({ verb: "add-member", ...set, text: ruleWord(value) + flag, source });
+  }
+  scope.written.add(set.name);
+  return [`-m set --match-set ${set.name} ${option === "-s" ? "src" : "dst"}`, ...own];
+}

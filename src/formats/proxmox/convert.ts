@@ -1,0 +1,109 @@
+import {
+  combine,
+  ESTABLISHED,
+  INVALID,
+  openChain,
+  unreadTarget,
+  unreadTest,
+} from "#formats/netfilter/index.js";
+import { HOST_WORD, type Source } from "#model/index.js";
+import { addressTests, type Scope } from "./addresses.js";
+import type { FirewallDocument } from "./parse.js";
+import { addRules, linkTest, targetOf, type Way } from "./rules.js";
+
+const WAYS = [
+  { direction: "in", hook: "INPUT", cableHook: "PREROUTING", link: "-i" },
+  { direction: "out", hook: "OUTPUT", cableHook: "POSTROUTING", link: "-o" },
+] as const;
+
+/** A node's own rules, then the cluster's, then what managing it needs, then the policy; PVE/Firewall.pm, enable_host_firewall. */
+export function convertNode(scope: Scope, node: FirewallDocument, source: Source): void {
+  const { draft, cluster } = scope;
+  const lines = [node, cluster].flatMap(({ sections }) => sections.get("rules") ?? []);
+  const states = node.options.get("nf_conntrack_allow_invalid")?.text === "1" ? [] : [`${INVALID} -j DROP`];
+  draft.rules.push({ verb: "see-bridged", table: "filter", name: "", text: "", source });
+  openChain(draft, "filter", "FORWARD", source).add(source, "-j PVEFW-FORWARD");
+  const forward = openChain(draft, "filter", "PVEFW-FORWARD", source);
+  forward.add(source, ...states, `${ESTABLISHED} -j ACCEPT`);
+  if (node.options.get("enable")?.text === "0") return;
+  const nftables = node.options.get("nftables");
+  const filtersForward =
+    lines.some(({ text }) => /^forward /i.test(text)) ||
+    cluster.options.get("policy_forward")?.text === "drop";
+  if (nftables?.text === "1" && filtersForward)
+    forward.add(nftables.source, unreadTarget("FORWARD rules with nftables: 1"));
+  for (const { direction, hook, link } of WAYS) {
+    const name = `PVEFW-HOST-${direction.toUpperCase()}`;
+    const way = { ...scope, direction, chain: openChain(draft, "filter", name, source) };
+    openChain(draft, "filter", hook, source).add(source, `-j ${name}`);
+    way.chain.add(source, `${link} lo -j ACCEPT`, ...states, `${ESTABLISHED} -j ACCEPT`);
+    dropBlacklist(way, source);
+    addRules(way, lines);
+    allowManagement(way, source);
+    addPolicy(way, cluster, source);
+  }
+}
+
+/** The node applies a guest's rules at its tap; here they stand at the other end of that cable, before all rules of the guest itself. */
+export function convertGuest(scope: Scope, guest: FirewallDocument, source: Source): void {
+  const { draft } = scope;
+  const lines = guest.sections.get("rules") ?? [];
+  for (const { direction, cableHook, link } of WAYS) {
+    const name = `PVEFW-GUEST-${direction.toUpperCase()}`;
+    const way = { ...scope, direction, chain: openChain(draft, "mangle", name, source) };
+    draft.rules.push({
+      verb: "insert",
+      table: "mangle",
+      name: cableHook,
+      text: `${link} ${HOST_WORD.cable} -j ${name}`,
+      source,
+    });
+    way.chain.add(source, `${INVALID} -j DROP`, `${ESTABLISHED} -j RETURN`);
+    dropBlacklist(way, source);
+    if (direction === "out") filterSources(way, guest, source);
+    addRules(way, lines);
+    addPolicy(way, guest, source);
+  }
+}
+
+function dropBlacklist(way: Way, source: Source): void {
+  if (way.direction === "in" && way.cluster.sections.has("ipset blacklist"))
+    way.chain.add(source, ...combine(addressTests(way, "-s", "+dc/blacklist"), "-j DROP"));
+}
+
+function allowManagement(way: Way, source: Source): void {
+  const tests =
+    way.direction === "in"
+      ? combine(addressTests(way, "-s", "+management"), "-p tcp --dport 22,3128,5900:5999,8006,60000:60050")
+      : combine(addressTests(way, "-d", "local_network"), "-p tcp --dport 22,3128,5900:5999,8006");
+  const corosync = `-p udp --dport 5404:5412 ${unreadTest("the members of corosync.conf")}`;
+  way.chain.add(source, ...combine([...tests, corosync], "-j RETURN"));
+}
+
+function addPolicy({ chain, direction }: Way, { options }: FirewallDocument, otherwise: Source): void {
+  const { text, source } = options.get(`policy_${direction}`) ?? {
+    text: direction === "in" ? "drop" : "accept",
+    source: otherwise,
+  };
+  chain.add(source, ...combine("-p icmp --icmp-type", ["3/4", "11"], "-j RETURN"), targetOf(text));
+}
+
+/** The node sees what a guest forwards after the guest's own SNAT, and these chains before it. */
+function filterSources(way: Way, { sections, options }: FirewallDocument, source: Source): void {
+  const cards = [...sections.keys()].flatMap((title) => /^ipset ipfilter-(net\d+)$/.exec(title)?.[1] ?? []);
+  const asksSource = sections.get("rules")?.some(({ text }) => /^out .*-source /i.test(text)) === true;
+  if (cards.length > 0 || asksSource)
+    way.chain.add(
+      source,
+      `-m addrtype ! --src-type LOCAL ${unreadTarget("the source of what a guest forwards")}`,
+    );
+  for (const card of cards) {
+    const name = `PVEFW-ipfilter-${card}`;
+    const allowed = combine(addressTests(way, "-s", `+guest/ipfilter-${card}`), "-j RETURN");
+    openChain(way.draft, "mangle", name, source).add(source, ...allowed, "-j DROP");
+    way.chain.add(source, `${linkTest(way, card)} -j ${name}`);
+  }
+  const implied = options.get("ipfilter");
+  if (implied?.text === "1" && cards.length === 0)
+    way.chain.add(implied.source, `${unreadTest("ipfilter: 1")} -j DROP`);
+}

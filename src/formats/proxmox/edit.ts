@@ -1,0 +1,6 @@
+import { type ConfigurationEditor, err, ok } from "#model/index.js";
+import { say } from "./messages.js";
+
+/** These files hold no address, route or MTU of a link. */
+export const refuseNetworkEdits: ConfigurationEditor = (_tree, path, [edit]) =>
+  edit === undefined ? ok([]) : err({ edit, ...say.noNetwork(path) });

@@ -1,0 +1,68 @@
+import { type ChainWriter, combine, ruleWord, unreadTarget, unreadTest } from "#formats/netfilter/index.js";
+import { HOST_WORD } from "#model/index.js";
+import { addressTests, type Scope } from "./addresses.js";
+import { expandMacro } from "./macros.js";
+import type { Line } from "./parse.js";
+
+/** One direction of a node or guest. */
+export interface Way extends Scope {
+  readonly direction: "in" | "out";
+  readonly chain: ChainWriter;
+}
+
+/** Writes the lines of this direction, with those of security groups in their places. */
+export function addRules(way: Way, lines: readonly Line[], ofGroup: readonly string[] | null = null): void {
+  for (const { text, source } of lines) {
+    const [written = "", action = "", ...options] = text.split(" ");
+    const type = written.toLowerCase();
+    const [, macro, verdict = action] = /^([\w-]+)\((\w+)\)$/.exec(action) ?? [];
+    const group =
+      type === "group" && ofGroup === null
+        ? way.cluster.sections.get(`group ${action.toLowerCase()}`)
+        : undefined;
+    if (group !== undefined) addRules(way, group, readOptions(way, options));
+    else if (type === way.direction)
+      way.chain.add(
+        source,
+        ...combine(ofGroup ?? "", readOptions(way, options), macroTests(macro), targetOf(verdict)),
+      );
+    else if (!/^(?:in|out|forward)$/.test(type)) way.chain.add(source, unreadTarget(text));
+  }
+}
+
+/** What this firewall lets through, other rules of the host still see. */
+export function targetOf(verdict: string): string {
+  if (/^accept$/i.test(verdict)) return "-j RETURN";
+  return /^(?:drop|reject)$/i.test(verdict) ? `-j ${verdict.toUpperCase()}` : unreadTarget(verdict);
+}
+
+function macroTests(macro: string | undefined): readonly string[] {
+  return macro === undefined ? [""] : expandMacro(macro);
+}
+
+function readOptions(way: Way, words: readonly string[]): readonly string[] {
+  const isIcmp = words.includes("icmp");
+  const pairs = words.flatMap((word, index) => (index % 2 === 0 ? [[word, words[index + 1]] as const] : []));
+  return pairs.reduce<readonly string[]>(
+    (tests, [word, value]) => {
+      const name = word.replace(/^--?/, "").replace("dport", isIcmp ? "icmp-type" : "dport");
+      return combine(tests, value === undefined ? unreadTest(word) : readOption(way, name, value));
+    },
+    [""],
+  );
+}
+
+function readOption(way: Way, name: string, value: string): string | readonly string[] {
+  if (name === "source" || name === "dest") return addressTests(way, name === "source" ? "-s" : "-d", value);
+  if (/^(?:[sd]port|icmp-type)$/.test(name)) return `--${name} ${ruleWord(value)}`;
+  if (/^p(?:roto)?$/.test(name)) return `-p ${ruleWord(value)}`;
+  if (/^i(?:face)?$/.test(name)) return linkTest(way, value);
+  return name === "log" ? "" : unreadTest(`-${name} ${value}`);
+}
+
+/** A guest's cards are `net0`, `net1`: no file here says what the guest calls them. */
+export function linkTest({ direction, guest }: Way, link: string): string {
+  const option = direction === "out" ? "-o" : "-i";
+  if (guest === null) return `${option} ${ruleWord(link)}`;
+  return link === "net0" ? `${option} ${HOST_WORD.firstCable}` : unreadTest(`-i ${link}`);
+}

@@ -1,0 +1,101 @@
+import {
+  openChain,
+  type RuleDraft,
+  type RuleScript,
+  readNftRules,
+  readNftTables,
+  readRuleScript,
+  sayOfRules,
+  unreadTarget,
+} from "#formats/netfilter/index.js";
+import type { ConfigurationTree } from "#model/index.js";
+import { isFalse, isTrue, type UciSection } from "./document.js";
+import { textOf } from "./firewall-tests.js";
+
+/** The `include` sections of a file in its tree. */
+export interface Includes {
+  readonly draft: RuleDraft;
+  readonly tree: ConfigurationTree;
+  readonly file: string;
+  readonly sections: readonly UciSection[];
+}
+
+/** Rules of nft for the beginnings or the ends of fw4's chains. A file that the tree lacks matters to packets that get there. */
+export function includeInChains(includes: Includes, position: "prepend" | "append"): void {
+  const wanted = position === "prepend" ? /^chain-pre/ : /^chain-(?:app|post)/;
+  for (const section of includes.sections.filter((each) => wanted.test(textOf(each, "position")))) {
+    const chain = openChain(
+      includes.draft,
+      ...placeOf(textOf(section, "chain").replace(/[^\w.-]/g, "_")),
+      section.source,
+    );
+    const script = open(includes, textOf(section, "path"));
+    if (script === null) chain.add(section.source, unreadTarget(`include ${textOf(section, "path")}`));
+    else readNftRules(chain, script);
+  }
+}
+
+/** Scripts, whole chains and tables, and the files of /etc/nftables.d. */
+export function includeOthers(includes: Includes): void {
+  const { draft, tree, sections } = includes;
+  for (const section of sections.filter(isWhole)) {
+    const script = open(includes, textOf(section, "path"));
+    if (script === null) draft.issues.push(sayOfRules.missingFile(section.source, textOf(section, "path")));
+    else if (textOf(section, "type") !== "nftables") includeScript(draft, script);
+    else includeTables(draft, script, textOf(section, "position"));
+  }
+  for (const file of tree.list(`${etcOf(includes)}nftables.d`).filter((path) => path.endsWith(".nft"))) {
+    const script = open(includes, `/etc/nftables.d/${file.slice(file.lastIndexOf("/") + 1)}`);
+    if (script !== null) includeTables(draft, script, "table");
+  }
+}
+
+/** fw4 runs /etc/firewall.user only where it is marked as fit for it. */
+function isWhole(section: UciSection): boolean {
+  if (textOf(section, "type") === "nftables") return !textOf(section, "position").startsWith("chain-");
+  return textOf(section, "path") === "/etc/firewall.user"
+    ? isTrue(section, "fw4_compatible")
+    : !isFalse(section, "fw4_compatible");
+}
+
+/** What iptables accepts, fw4's own table may still drop: the two are kept apart. */
+function includeScript(draft: RuleDraft, script: RuleScript): void {
+  const own: RuleDraft = { rules: [], issues: draft.issues };
+  readRuleScript(own, script);
+  for (const rule of own.rules)
+    draft.rules.push({
+      ...rule,
+      table: rule.table === "filter" ? "included" : rule.table,
+      isTolerated: true,
+    });
+}
+
+function includeTables(draft: RuleDraft, { text, sourceOf }: RuleScript, position: string): void {
+  const shared = /^[ \t]*chain (?:input|output|forward|dstnat|srcnat|mangle|raw|accept)(?:_\w+)? /m.exec(
+    text,
+  )?.[0];
+  if (position.startsWith("ruleset") && !text.includes(" fw4")) readNftTables(draft, { text, sourceOf });
+  else if (shared === undefined) readNftTables(draft, { text: `table inet fw4 { ${text}\n}`, sourceOf });
+  else draft.issues.push(sayOfRules.unread(sourceOf(0), "chains that are not fw4's own", shared));
+}
+
+function placeOf(chain: string): readonly [table: string, chain: string] {
+  const [, table, hook = ""] = /^(raw|mangle)_(\w+)$/.exec(chain) ?? [];
+  if (table !== undefined) return [table, hook.toUpperCase()];
+  if (/^(?:input|output|forward)$/.test(chain)) return ["filter", chain.toUpperCase()];
+  if (/^(?:dst|src)nat$/.test(chain)) return ["nat", chain === "dstnat" ? "PREROUTING" : "POSTROUTING"];
+  return [/^(?:dst|src)nat_/.test(chain) ? "nat" : "filter", chain];
+}
+
+/** Where the tree has the host's /etc: above `config`, else beside the file. */
+function etcOf({ file }: Includes): string {
+  return file.slice(0, file.lastIndexOf("/") + 1).replace(/(?<=^|\/)config\/$/, "");
+}
+
+function open(includes: Includes, path: string): RuleScript | null {
+  const etc = etcOf(includes);
+  const file = path.startsWith("/etc/") ? etc + path.slice(5) : etc.replace(/etc\/$/, "") + path.slice(1);
+  const text = /^(?:\/[\w-][\w.-]*)+$/.test(path) ? includes.tree.read(file) : null;
+  if (text === null) return null;
+  return { text: text.replace(/^\ufeff/, ""), sourceOf: (line) => ({ file, line: line + 1, column: 1 }) };
+}

@@ -1,0 +1,123 @@
+import { combine, openChain, ruleWord } from "#formats/netfilter/index.js";
+import { type Cidr, contains, formatIPv4, formatPrefix, parseIPv4, prefix } from "#ip/index.js";
+import { isFalse, isTrue, type UciSection } from "./document.js";
+import type { Fw4, Zone } from "./firewall-reading.js";
+import { isZone } from "./firewall-rules.js";
+import {
+  addressTest,
+  listTest,
+  portTest,
+  protocolTests,
+  sectionTests,
+  textOf,
+  unreadOptions,
+  wordsOf,
+} from "./firewall-tests.js";
+
+/** A `redirect` with its reflection; gives the zones whose packets it sends elsewhere. fw4.uc, parse_redirect. */
+export function convertRedirect(fw4: Fw4, section: UciSection): readonly Zone[] {
+  if (textOf(section, "target").toLowerCase() === "snat") {
+    const target = `-j SNAT --to-source ${endOf(section, "src_dip", "src_dport")}`;
+    const zone = textOf(section, "dest");
+    if (isZone(zone)) add(fw4, section, `srcnat_${zone}`, combine(sectionTests(fw4, section), target));
+    return [];
+  }
+  const outer = fw4.zones.get(textOf(section, "src"));
+  if (outer === undefined) return [];
+  const tests = sectionTests(fw4, section, ["src_dip", "src_dport"]);
+  if (textOf(section, "dest_ip").includes(":")) return [outer];
+  add(fw4, section, `dstnat_${outer.name}`, combine(tests, destinationOf(section)));
+  const inner = findReflecting(fw4, section, outer);
+  for (const zone of inner) reflect(fw4, section, outer, zone);
+  return [outer, ...inner];
+}
+
+/** A `nat`, whose `src` is the zone by which packets leave; fw4.uc, parse_nat. */
+export function convertNat(fw4: Fw4, section: UciSection): void {
+  const [zone, kind] = [textOf(section, "src"), textOf(section, "target").toLowerCase()];
+  const other = kind === "accept" ? "-j ACCEPT" : "-j MASQUERADE";
+  const target = kind === "snat" ? `-j SNAT --to-source ${endOf(section, "snat_ip", "snat_port")}` : other;
+  const rules = combine(listTest("-o", wordsOf(section, "device")), sectionTests(fw4, section), target);
+  add(fw4, section, isZone(zone) ? `srcnat_${zone}` : "POSTROUTING", rules);
+}
+
+/** `masq` of a zone. */
+export function convertMasquerade(fw4: Fw4, { name, section }: Zone): void {
+  if (!isTrue(section, "masq")) return;
+  const test = (option: string, list: string): readonly string[] =>
+    addressTest(
+      fw4,
+      option,
+      wordsOf(section, list).filter((word) => !word.includes(":")),
+    );
+  add(
+    fw4,
+    section,
+    `srcnat_${name}`,
+    combine(test("-s", "masq_src"), test("-d", "masq_dest"), "-j MASQUERADE"),
+  );
+}
+
+function add({ draft }: Fw4, { source }: UciSection, chain: string, rules: readonly string[]): void {
+  openChain(draft, "nat", chain, source).add(source, ...rules);
+}
+
+function endOf(section: UciSection, address: string, port: string): string {
+  const ports = textOf(section, port).replace(":", "-");
+  return ruleWord(`${textOf(section, address).replace(/\/\d+$/, "")}${ports && `:${ports}`}`);
+}
+
+function destinationOf(section: UciSection): string {
+  return textOf(section, "dest_ip") === ""
+    ? `-j REDIRECT ${listTest("--to-ports", wordsOf(section, "dest_port"))}`
+    : `-j DNAT --to-destination ${endOf(section, "dest_ip", "dest_port")}`;
+}
+
+function holdsServer(section: UciSection): (network: Cidr) => boolean {
+  const server = parseIPv4(textOf(section, "dest_ip"));
+  return ({ address, length }) => server !== null && contains(prefix(address, length), server);
+}
+
+function findReflecting({ zones }: Fw4, section: UciSection, outer: Zone): readonly Zone[] {
+  if (isFalse(section, "reflection") || !isTrue(outer.section, "masq") || textOf(section, "dest_ip") === "")
+    return [];
+  const own =
+    zones.get(textOf(section, "dest")) ??
+    [...zones.values()].find(({ addresses }) => addresses.some(holdsServer(section)));
+  if (own === undefined) return [];
+  const listed = wordsOf(section, "reflection_zone").flatMap((name) => zones.get(name) ?? []);
+  return listed.length > 0 ? listed : [own];
+}
+
+/** Who is inside reaches the server by the outer address, and seems to be the router, so that the reply comes back by it. */
+function reflect(fw4: Fw4, section: UciSection, outer: Zone, { name, addresses }: Zone): void {
+  const stated = wordsOf(section, "src_dip");
+  const outside = stated.length > 0 ? stated : outer.addresses.map(({ address }) => formatIPv4(address));
+  const own = addresses.find(holdsServer(section)) ?? addresses[0];
+  if (own === undefined || outside[0] === undefined) return;
+  const inside = listTest(
+    "-s",
+    addresses.map(({ address, length }) => formatPrefix(prefix(address, length))),
+  );
+  const asked = protocolTests(section, portTest(section, "src_dport"));
+  const there = combine(
+    inside,
+    addressTest(fw4, "-d", outside),
+    asked,
+    unreadOptions(section),
+    destinationOf(section),
+  );
+  add(fw4, section, `dstnat_${name}`, there);
+  const port = listTest(
+    "--dport",
+    wordsOf(section, textOf(section, "dest_port") === "" ? "src_dport" : "dest_port"),
+  );
+  const seen = textOf(section, "reflection_src") === "external" ? outside[0] : formatIPv4(own.address);
+  const server = listTest("-d", wordsOf(section, "dest_ip"));
+  add(
+    fw4,
+    section,
+    `srcnat_${name}`,
+    combine(inside, server, protocolTests(section, port), `-j SNAT --to-source ${ruleWord(seen)}`),
+  );
+}

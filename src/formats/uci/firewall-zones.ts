@@ -1,0 +1,74 @@
+import { combine, parseAddresses, type RuleDraft, ruleWord } from "#formats/netfilter/index.js";
+import { parseCidr } from "#ip/index.js";
+import { readAddresses } from "./addresses.js";
+import { optionValues, type UciDocument, type UciSection } from "./document.js";
+import { newDraft } from "./draft.js";
+import type { Fw4, NetworkFacts, Zone } from "./firewall-reading.js";
+import { addressTest, listTest, textOf, unreadOptions, wordsOf } from "./firewall-tests.js";
+import { bootInterfaces, DIALLED, interfaceLink } from "./interfaces.js";
+
+/** The interfaces of /etc/config/network that come up. */
+export function readNetworks(document: UciDocument): Fw4["networks"] {
+  const quiet = newDraft([]);
+  const byName = new Map(document.sections.map((section) => [section.name ?? "", section]));
+  const networks = new Map<string, NetworkFacts>();
+  for (const section of bootInterfaces(document, quiet)) {
+    const [name, proto] = [section.name ?? "", textOf(section, "proto")];
+    const link = DIALLED.has(proto) ? `${proto}-${name}` : interfaceLink(byName, section, quiet);
+    const stated = proto === "static" ? readAddresses(section, "ipaddr", quiet) : [];
+    const addresses = stated.map(({ ip, length }) => ({ address: ip, length }));
+    if (link !== null) networks.set(name, { link, addresses, zone: textOf(section, "zone") });
+  }
+  return networks;
+}
+
+/** A packet is of a zone where both its link and its address are; fw4.uc, parse_zone. */
+export function readZone(section: UciSection, networks: Fw4["networks"]): Zone {
+  const name = textOf(section, "name");
+  const joined = [...networks].flatMap(([network, { zone }]) => (zone === name ? [network] : []));
+  const members = [...wordsOf(section, "network"), ...joined].flatMap((word) => {
+    const network = networks.get(word.replace(/^!/, ""));
+    return network === undefined
+      ? []
+      : [{ ...network, link: `${word.startsWith("!") ? "!" : ""}${network.link}` }];
+  });
+  const devices = wordsOf(section, "device").map((device) => device.replace(/\*$/, "+"));
+  const links = [...new Set([...members.map(({ link }) => link), ...devices])];
+  const subnets = wordsOf(section, "subnet");
+  const tests = (link: string, address: string): readonly string[] =>
+    links.length + subnets.length === 0
+      ? []
+      : combine(
+          listTest(link, links),
+          addressTest({ networks }, address, subnets),
+          unreadOptions(section, "helper"),
+        );
+  const addresses = [
+    ...members.flatMap((each) => each.addresses),
+    ...subnets.flatMap((word) => parseCidr(word) ?? []),
+  ];
+  return { name, section, from: tests("-i", "-s"), to: tests("-o", "-d"), addresses };
+}
+
+/** Writes a set of addresses or of ports down and gives its side; null for any other, and where a file or a daemon fills it. */
+export function readSet(draft: RuleDraft, section: UciSection): readonly string[] | null {
+  const [, side = "src", type] =
+    /^(?:(src|dest|dst)_)?(ip|net|port)$/.exec(wordsOf(section, "match").join()) ?? [];
+  const entries = optionValues(section, "entry");
+  const isPlain = entries.every(({ text }) =>
+    type === "port" ? /^[\d-]+$/.test(text) : parseAddresses(text) !== null,
+  );
+  const name = textOf(section, "name");
+  const isFilled = entries.length === 0 || textOf(section, "loadfile") + textOf(section, "timeout") !== "";
+  if (type === undefined || isFilled || !isPlain || ruleWord(name) !== name) return null;
+  const set = { table: "ipset", name };
+  draft.rules.push({
+    verb: "new-set",
+    ...set,
+    text: type === "port" ? "bitmap:port" : "hash:net",
+    source: section.source,
+  });
+  for (const { text, source } of entries)
+    draft.rules.push({ verb: "add-member", ...set, text: ruleWord(text), source });
+  return [side];
+}

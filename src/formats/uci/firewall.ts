@@ -1,0 +1,130 @@
+import {
+  type ChainWriter,
+  combine,
+  ESTABLISHED,
+  INVALID,
+  openChain,
+  type RuleDraft,
+} from "#formats/netfilter/index.js";
+import { type ConfigurationTree, emptyConfiguration, type HostConfiguration } from "#model/index.js";
+import {
+  isFalse,
+  isTrue,
+  optionValue,
+  type UciDocument,
+  type UciSection,
+  type UciValue,
+} from "./document.js";
+import { includeInChains, includeOthers } from "./firewall-includes.js";
+import { convertMasquerade, convertNat, convertRedirect } from "./firewall-nat.js";
+import type { Fw4, Zone } from "./firewall-reading.js";
+import { convertFilterRule, convertForwarding, isZone, verdictOf } from "./firewall-rules.js";
+import { textOf } from "./firewall-tests.js";
+import { readNetworks, readSet, readZone } from "./firewall-zones.js";
+import { unknownZoneIssue } from "./messages.js";
+
+/** The rules that fw4 makes of /etc/config/firewall, in chains of its own names and order; firewall4, templates/ruleset.uc. */
+export function convertFirewall(
+  document: UciDocument,
+  network: UciDocument,
+  tree: ConfigurationTree,
+): HostConfiguration {
+  const { file } = document;
+  const draft: RuleDraft = { rules: [], issues: [...document.issues] };
+  const all = (type: string): readonly UciSection[] =>
+    document.sections.filter(
+      (each) => each.type === type && !isFalse(each, "enabled") && !textOf(each, "family").endsWith("6"),
+    );
+  const networks = readNetworks(network);
+  const zones = all("zone")
+    .map((section) => readZone(section, networks))
+    .filter(({ name }) => /^[\w.-]+$/.test(name));
+  const sets = new Map(all("ipset").map((section) => [textOf(section, "name"), readSet(draft, section)]));
+  const fw4: Fw4 = {
+    draft,
+    networks,
+    sets,
+    zones: new Map(zones.toReversed().map((zone) => [zone.name, zone])),
+  };
+  const usable = (type: string): readonly UciSection[] =>
+    all(type).filter((section) => hasItsZones(fw4, section));
+  const defaults = all("defaults")[0] ?? {
+    type: "defaults",
+    name: null,
+    options: [],
+    source: { file, line: 1, column: 1 },
+  };
+  const { source } = defaults;
+  const includes = { draft, tree, file, sections: all("include") };
+  const base = (hook: string): ChainWriter => openChain(draft, "filter", hook.toUpperCase(), source);
+  base("input").add(source, "-i lo -j ACCEPT");
+  base("output").add(source, "-o lo -j ACCEPT");
+  includeInChains(includes, "prepend");
+  const states = [
+    `${ESTABLISHED} -j ACCEPT`,
+    ...(isTrue(defaults, "drop_invalid") ? [`${INVALID} -j DROP`] : []),
+  ];
+  for (const hook of HOOKS) base(hook).add(source, ...states);
+  const redirected = convertSections(fw4, usable);
+  const own = zones.filter((zone) => fw4.zones.get(zone.name) === zone);
+  for (const zone of own) enterZone(fw4, zone, redirected);
+  includeInChains(includes, "append");
+  for (const zone of own) endZone(fw4, zone, defaults);
+  for (const hook of HOOKS)
+    base(hook).add(policyOf(defaults, hook).source, verdictOf(policyOf(defaults, hook).text));
+  includeOthers(includes);
+  return { ...emptyConfiguration(), ...draft };
+}
+
+const HOOKS = ["input", "forward", "output"];
+
+function hasItsZones({ zones, draft }: Fw4, section: UciSection): boolean {
+  const missing = [textOf(section, "src"), textOf(section, "dest")].find(
+    (name) => isZone(name) && !zones.has(name),
+  );
+  if (missing !== undefined) draft.issues.push(unknownZoneIssue(section, missing));
+  return missing === undefined;
+}
+
+/** Rules go before forwardings wherever they stand in the file. */
+function convertSections(fw4: Fw4, all: (type: string) => readonly UciSection[]): ReadonlySet<Zone> {
+  for (const section of all("rule")) convertFilterRule(fw4, section);
+  for (const section of all("forwarding")) convertForwarding(fw4, section);
+  const redirected = new Set(all("redirect").flatMap((section) => convertRedirect(fw4, section)));
+  for (const section of all("nat")) convertNat(fw4, section);
+  return redirected;
+}
+
+function policyOf(defaults: UciSection, hook: string): UciValue {
+  return optionValue(defaults, hook) ?? { text: "drop", source: defaults.source };
+}
+
+function enterZone(fw4: Fw4, zone: Zone, redirected: ReadonlySet<Zone>): void {
+  const { name, from, to } = zone;
+  const { source } = zone.section;
+  const enter = (table: string, hook: string, chain: string, tests: readonly string[]): ChainWriter => {
+    openChain(fw4.draft, table, hook, source).add(source, ...combine(tests, `-j ${chain}_${name}`));
+    return openChain(fw4.draft, table, `${chain}_${name}`, source);
+  };
+  const translated = redirected.has(zone) ? ["-m conntrack --ctstate DNAT -j ACCEPT"] : [];
+  enter("filter", "INPUT", "input", from).add(source, ...translated);
+  enter("filter", "FORWARD", "forward", from).add(source, ...translated);
+  enter("filter", "OUTPUT", "output", to);
+  enter("nat", "PREROUTING", "dstnat", from);
+  enter("nat", "POSTROUTING", "srcnat", to);
+  convertMasquerade(fw4, zone);
+}
+
+/** A zone's `forward` holds between its own links; what leaves it falls to the defaults. */
+function endZone({ draft }: Fw4, { name, section, to }: Zone, defaults: UciSection): void {
+  const chain = (prefix: string): ChainWriter =>
+    openChain(draft, "filter", `${prefix}_${name}`, section.source);
+  if (isTrue(section, "masq") && !isTrue(section, "masq_allow_invalid"))
+    chain("accept_to").add(section.source, ...combine(to, `${INVALID} -j DROP`));
+  for (const verdict of ["accept", "reject", "drop"])
+    chain(`${verdict}_to`).add(section.source, ...combine(to, verdictOf(verdict)));
+  for (const hook of HOOKS) {
+    const { text, source } = optionValue(section, hook) ?? policyOf(defaults, hook);
+    chain(hook).add(source, verdictOf(text, hook === "input" ? "" : name));
+  }
+}
