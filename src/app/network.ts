@@ -61,6 +61,8 @@ export interface Network {
   readonly fleet: Fleet | null;
   /** Empty for a snapshot directory. */
   readonly configurations: ReadonlyMap<HostId, HostConfiguration>;
+  /** Of edited files: those of before with the edits of rules that can be in force before the change; missing where there are none. */
+  readonly rulesFirst?: ReadonlyMap<HostId, HostConfiguration>;
   /** The files that it was read from; null for a snapshot directory. */
   readonly tree: ConfigurationTree | null;
   readonly issues: readonly Issue[];
@@ -160,9 +162,16 @@ export function joinLive(live: Network, files: Network, state: Snapshot = live.s
     issues: [...live.issues, ...joined.issues, ...files.issues.filter(isOfFiles), ...booted.issues],
     assumptions: fleet.assumptions,
     damage: [],
-    placeOf: (source) => (collected.has(source) ? live.placeOf(source) : files.placeOf(source)),
+    placeOf: (source) =>
+      collected.has(source) || COLLECTED_RULES.test(source.file)
+        ? live.placeOf(source)
+        : files.placeOf(source),
   };
 }
+
+/** Rules are read when they are asked for, so their places are told by the file. */
+const COLLECTED_RULES =
+  /^hosts\/[^/]+\/(?:(?:iptables-nft|iptables-legacy|ipset|ipvs|conntrack)\.txt|nft\.json)$/;
 
 /** What files say; what is expected of a boot or of flannel without knowing the hosts is no matter where their state is known. */
 function isOfFiles({ code }: Issue): boolean {

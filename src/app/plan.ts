@@ -18,6 +18,7 @@ import { type CheckedChange, checkChange } from "./planning/checked-change.js";
 import { findPlan } from "./planning/find-plan.js";
 import type { PlanOutcome } from "./planning/plan-outcome.js";
 import { avoidFailedStarts } from "./restarts/avoid-failed-starts.js";
+import { judgeRules } from "./rule-changes/judge-rules.js";
 import { findUnforwarded } from "./stated-routers/find-unforwarded.js";
 import { type BadState, findBadState } from "./witness-script/bad-state.js";
 
@@ -70,9 +71,13 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
   const measured = findMeasuredFlows(before.value);
   const search = (invariants?: PlanIntent["invariants"]): PlanOutcome =>
     find({ request, measured, before: before.value, after: after.value }, invariants);
-  const outcome = isRefused
+  const found = isRefused
     ? refuse(checked, { now: before.value, target: after.value })
     : admitDifferences(search(), ends);
+  const { outcome, caveats: ofRules } = judgeRules({
+    ...{ before: before.value, after: after.value, outcome: found, overridesChecks: request.overridesChecks },
+    hasPlan: (start, end) => hasPlan({ request, measured, before: start, after: end }),
+  });
   const assumptions = [
     ...new Set([...before.value.assumptions, ...assumeMeasured(before.value), ...after.value.assumptions]),
   ];
@@ -80,6 +85,7 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
   const intent = planIntent(before.value, after.value);
   const caveats = [
     ...ends.filter(isAbout(outcome)),
+    ...ofRules,
     ...(outcome.kind === "proved" ? findMeasuredCaveats(measured, before.value, intent) : []),
     ...stepCaveats(outcome, intent),
   ];
@@ -129,6 +135,12 @@ interface Search {
   readonly before: Network;
   readonly after: Network;
   readonly measured: readonly DifferingFlow[];
+}
+
+function hasPlan(search: Search): boolean {
+  const isAllowed =
+    search.request.overridesChecks || checkChange(search.before, search.after).newErrors.length === 0;
+  return isAllowed && find(search).kind === "proved";
 }
 
 function find(

@@ -50,7 +50,8 @@ export function buildFileReader(nix: NixUse = "auto"): FileReader {
     dialect === "nixos" ? readNixosFile(tree, path) : DIALECTS[dialect](tree, path);
 }
 
-function readHost(host: FleetHost, tree: ConfigurationTree, readFile: FileReader): HostConfiguration {
+/** All files of one host as one configuration. */
+export function readHost(host: FleetHost, tree: ConfigurationTree, readFile: FileReader): HostConfiguration {
   if (host.device !== undefined) return deviceConfiguration(host.device, host.source);
   if (host.configuration.length === 0) {
     return { ...emptyConfiguration(), issues: [say.noConfiguration(host)] };

@@ -48,7 +48,7 @@ export function editView(
   names: { readonly from: string; readonly change: string },
 ): EditView {
   const { files, refusals, notes } = result;
-  const hosts = result.hosts.map(({ host, edits }) => ({ host: host.id, edits }));
+  const hosts = result.hosts.map((each) => ({ ...each, host: each.host.id }));
   return { ...names, hosts, files, refusals, notes };
 }
 

@@ -17,7 +17,7 @@ export interface RuleCommand {
   readonly source: Source;
 }
 
-/** `see-bridged`: the IP hooks are asked for what bridges hand on. */
+/** `see-bridged`: the IP hooks are asked for what bridges hand on. `ipv6`: a rule that is kept only to see when it changes. */
 export type RuleVerb =
   | "append"
   | "insert"
@@ -30,6 +30,7 @@ export type RuleVerb =
   | "new-set"
   | "flush-set"
   | "add-member"
+  | "ipv6"
   | "see-bridged";
 
 /** Words in a rule for what only the booted host can tell: each of its cables, the first of them, the network of its name. */

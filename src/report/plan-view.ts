@@ -38,6 +38,7 @@ export interface CaveatView {
     | "freed"
     | "quorum"
     | "packet-filter"
+    | "rules"
     | "outside"
     | "measured"
     | "unused-route"

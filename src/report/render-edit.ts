@@ -8,7 +8,11 @@ export interface EditView {
   /** The tree and the change file, as the operator named them. */
   readonly from: string;
   readonly change: string;
-  readonly hosts: readonly { readonly host: string; readonly edits: readonly ConfigurationEdit[] }[];
+  readonly hosts: readonly {
+    readonly host: string;
+    readonly edits: readonly ConfigurationEdit[];
+    readonly hasRuleEdits?: true;
+  }[];
   readonly files: readonly ChangedFile[];
   readonly refusals: readonly {
     readonly host: string;
@@ -30,9 +34,9 @@ export function renderEditText(view: EditView, style: TextStyle = PLAIN): string
   const blocks = [
     title,
     view.hosts
-      .map(({ host, edits }) => {
+      .map(({ host, ...own }) => {
         const mark = refused.has(host) ? style.red(" (refused)") : "";
-        return [`${style.bold(host)}${mark}`, ...edits.map((edit) => `  ${describe(edit)}`)].join("\n");
+        return [`${style.bold(host)}${mark}`, ...describeAll(own).map((edit) => `  ${edit}`)].join("\n");
       })
       .join("\n"),
     ...(view.files.length === 0 ? [] : [renderDiff(view.files, style).trimEnd()]),
@@ -75,12 +79,16 @@ export function renderEditJson(view: EditView): string {
     result,
     from,
     change,
-    hosts: hosts.map(({ host, edits }) => ({ host, edits: edits.map(describe) })),
+    hosts: hosts.map(({ host, ...own }) => ({ host, edits: describeAll(own) })),
     files: files.map((file) => ({ path: file.path, diff: renderDiff([file]) })),
     refusals,
     notes: also,
   };
   return `${JSON.stringify(document, null, 2)}\n`;
+}
+
+function describeAll({ edits, hasRuleEdits }: Omit<EditView["hosts"][number], "host">): readonly string[] {
+  return [...edits.map(describe), ...(hasRuleEdits ? ["rules of its firewall"] : [])];
 }
 
 function describe(edit: ConfigurationEdit): string {

@@ -45,13 +45,12 @@ function nothingToDo({ caveats = [] }: Pick<PlanView, "caveats">, style: TextSty
 
 /** Why there is no plan: the finding, the broken flows, or the witness of each strategy. */
 export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): string {
+  const caveats = (isOfRules: boolean): readonly string[] =>
+    (none.caveats ?? []).flatMap(({ kind, message }) => ((kind === "rules") === isOfRules ? [message] : []));
   const blocks = [
     renderNoPlanVerdict(none, style),
-    ...list(
-      "The two sides differ in what nobody can judge",
-      (none.caveats ?? []).map(({ message }) => message),
-      style,
-    ),
+    ...list("The two sides differ in what nobody can judge", caveats(false), style),
+    ...list("Firewall rules", caveats(true), style),
     ...none.findings.map((finding) =>
       [
         `${describePlace(finding)}${style.red(finding.severity)}: ${style.bold(finding.rule)}${finding.host === null ? "" : ` on ${finding.host}`}`,

@@ -17,6 +17,8 @@ import { overlayTree, recordingTree } from "./recording-tree.js";
 export interface HostEdits {
   readonly host: FleetHost;
   readonly edits: readonly ConfigurationEdit[];
+  /** Rules of its firewall are edited. */
+  readonly hasRuleEdits?: true;
 }
 
 /** Why the files of a host are left as they are. */

@@ -7,6 +7,9 @@ import { type LoadedFleet, loadFleet } from "../load-fleet.js";
 import { say } from "../messages.js";
 import { type FleetSource, type Network, networkOf, wholeNetwork } from "../network.js";
 import { buildFileReader } from "../read-configurations.js";
+import { editRules, nameUnedited } from "../rule-changes/edit-rules.js";
+import { type RuleFiles, readersOf } from "../rule-changes/rule-files.js";
+import { findRuledHosts } from "../rule-changes/with-rules.js";
 import { type PlaceSource, placesInTree } from "../source-places.js";
 import { stateRouters } from "../stated-routers/state-routers.js";
 import { readNamedFile } from "../tree/folder-tree.js";
@@ -25,6 +28,8 @@ export interface EditRequest {
   readonly change: string;
   /** The hosts as they are, for what files leave open, such as the network of a link with DHCP. */
   readonly live?: Snapshot;
+  /** Only the edits of firewall rules that can be in force before the change. */
+  readonly isRulesOnly?: boolean;
 }
 
 /** One file before and after. */
@@ -51,7 +56,7 @@ export interface EditResult {
 }
 
 /** Reads a change file and finds the edits of the configuration that it needs; nothing is written. */
-export function edit({ from, change, live }: EditRequest): Result<EditResult, Failure> {
+export function edit({ from, change, live, isRulesOnly = false }: EditRequest): Result<EditResult, Failure> {
   const text = readNamedFile(change, "change file");
   if (!text.ok) return text;
   const parsed = parseChange(text.value, change);
@@ -61,7 +66,8 @@ export function edit({ from, change, live }: EditRequest): Result<EditResult, Fa
   const tree = openTree(from.file, from.tree);
   if (!tree.ok) return tree;
   return attempt(() =>
-    editTree(from, {
+    editWithRules(from, {
+      isRulesOnly,
       change: parsed.value,
       changeFile: change,
       loaded: loaded.value,
@@ -77,6 +83,57 @@ interface Opened {
   readonly loaded: LoadedFleet;
   readonly tree: ConfigurationTree;
   readonly live: Snapshot | undefined;
+  readonly isRulesOnly: boolean;
+}
+
+/** What rules need is known once the network's edits are; those are then made again on top of the edited rules, so that the two can go apart. */
+function editWithRules(from: FleetSource, opened: Opened): Result<EditResult, Failure> {
+  const { tree, loaded, live, isRulesOnly } = opened;
+  const plain = editTree(from, opened);
+  if (!plain.ok) return plain;
+  const { before, after } = plain.value;
+  if (after === null) return isRulesOnly ? ok({ ...plain.value, files: [] }) : plain;
+  if (!isRulesOnly && findRuledHosts(before).length === 0) return plain;
+  const { first, all } = editRules(
+    withLive(before, loaded, live),
+    withLive(after, loaded, live),
+    tree,
+    buildFileReader(from.nix),
+  );
+  const { files, notes } = isRulesOnly ? first : all;
+  const change = isRulesOnly ? { ...opened.change, entries: [], routers: [] } : opened.change;
+  const whole =
+    isRulesOnly || files.texts.size > 0
+      ? editTree(from, { ...opened, change, tree: overlayTree(tree, files.texts) })
+      : plain;
+  if (!whole.ok || whole.value.after === null) return whole;
+  const texts = new Map([
+    ...files.texts,
+    ...whole.value.files.map((file) => [file.path, file.after] as const),
+  ]);
+  const target = {
+    ...whole.value.after,
+    placeOf: placesOfEdited(before.placeOf, texts),
+    ...(first.files.texts.size > 0 ? { rulesFirst: first.files.configurations } : {}),
+  };
+  return ok({
+    ...whole.value,
+    ...{ before, after: target, files: filesOf(tree, texts) },
+    hosts: markRuleEdits(loaded, whole.value.hosts, files),
+    notes: [...whole.value.notes, ...notes, ...nameUnedited(before, target)],
+  });
+}
+
+function markRuleEdits(
+  { fleet }: LoadedFleet,
+  hosts: readonly HostEdits[],
+  files: RuleFiles,
+): readonly HostEdits[] {
+  const edited = new Set([...files.texts.keys()].flatMap((path) => readersOf(files, path)));
+  return fleet.hosts.flatMap((host) => {
+    const own = hosts.find((each) => each.host.id === host.id);
+    return edited.has(host.id) ? { host, edits: own?.edits ?? [], hasRuleEdits: true } : (own ?? []);
+  });
 }
 
 function editTree(

@@ -6,9 +6,8 @@ import {
   type FleetHost,
   type HostConfiguration,
   type HostId,
-  mergeConfigurations,
 } from "#model/index.js";
-import type { FileReader } from "../read-configurations.js";
+import { type FileReader, readHost } from "../read-configurations.js";
 import type { EditedTexts, HostEdits } from "./edit-hosts.js";
 import { refusal } from "./messages.js";
 import { overlayTree, recordingTree } from "./recording-tree.js";
@@ -48,7 +47,7 @@ function proveHost(
   const before = given.before.get(host.id);
   if (before === undefined || host.configuration.length === 0) return true;
   const recording = recordingTree(overlayTree(tree, edited.texts));
-  const after = mergeConfigurations(host.configuration.map((file) => read(recording, file)));
+  const after = readHost(host, recording, read);
   const isRefused = edited.refusals.some((each) => each.host === host.id);
   const edits = isRefused ? [] : (wanted.find((each) => each.host.id === host.id)?.edits ?? []);
   const differences = compareEdited(before, edits, after);

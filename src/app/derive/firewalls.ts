@@ -56,7 +56,8 @@ export function deriveFirewalls(
 function fillIn(rule: RuleCommand, host: Host): readonly RuleCommand[] {
   const word = Object.values(HOST_WORD).find((each) => rule.text.includes(each));
   if (word === undefined) return [rule];
-  const addresses = host.addresses.filter(({ link }) => isWired(host, link));
+  const wired = host.addresses.filter(({ link }) => isWired(host, link));
+  const addresses = wired.length > 0 ? wired : host.addresses.filter(({ scope }) => scope === "global");
   const values = new Set(
     addresses.map(({ link, ip, length }) =>
       word === HOST_WORD.network ? formatPrefix(prefix(ip, length)) : link,

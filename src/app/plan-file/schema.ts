@@ -105,6 +105,7 @@ const caveat = z.strictObject({
     "freed",
     "quorum",
     "packet-filter",
+    "rules",
     "outside",
     "measured",
     "unused-route",

@@ -13,6 +13,7 @@ interface EditOptions {
   readonly from?: string;
   readonly change: string;
   readonly diff?: true;
+  readonly rulesOnly?: true;
   readonly json?: true;
   readonly output?: string;
   /** False after `--no-nix`. */
@@ -31,6 +32,7 @@ export function registerEdit(program: Command, context: CommandContext): void {
     .option("--from <dir|git:rev>", "the configuration as it is (default: beside the fleet file)")
     .requiredOption("--change <file>", "the change file: what is to be different")
     .option("--diff", "print the diff alone, for `git apply` or `patch -p1`")
+    .option("--rules-only", "only the edits of firewall rules that belong in force before the change")
     .option("--json", "print one JSON document")
     .option("-o, --output <dir>", "write the edited configuration into a new folder, for `plan --to`")
     .option("--no-nix", "do not ask an installed nix-instantiate about modules that are not literal")
@@ -47,7 +49,14 @@ async function runEdit(options: EditOptions, context: CommandContext): Promise<v
   const { file, snapshot, taken } = findFleet(options.fleet);
   if (taken !== null) context.note(`${taken}\n`);
   const live = snapshot === null ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot };
-  const result = orFail(edit({ from: { kind: "fleet", file, tree: from, nix }, change, ...live }));
+  const result = orFail(
+    edit({
+      from: { kind: "fleet", file, tree: from, nix },
+      change,
+      ...live,
+      isRulesOnly: options.rulesOnly === true,
+    }),
+  );
   const isRefused = result.refusals.length > 0;
   if (output !== undefined && !isRefused) await writeOutputTree(output, result.tree);
   await printEdits(editView(result, { from: from ?? file, change }), options, context);

@@ -22,6 +22,7 @@ export {
   combine,
   ESTABLISHED,
   INVALID,
+  keepIpv6,
   openChain,
   ruleWord,
   unreadTarget,

@@ -65,7 +65,7 @@ function newTable({ table, source }: RuleCommand): Table {
 function carryOut(table: Table, command: RuleCommand): string | null {
   const { verb, name } = command;
   const chain = table.get(name);
-  if (verb === "see-bridged") return null;
+  if (verb === "see-bridged" || verb === "ipv6") return null;
   if (verb === "new-chain" || verb === "new-set") {
     table.set(name, chain ?? { head: command, rules: [] });
     return chain === undefined || verb === "new-set" ? null : "that chain is there already";

@@ -26,6 +26,12 @@ export function openChain(draft: RuleDraft, table: string, name: string, made: S
   };
 }
 
+/** Keeps a rule that speaks of IPv6 as it is written. */
+export function keepIpv6(draft: RuleDraft, text: string, sourceOf: () => Source): void {
+  if (/^[^#]*(?:ip6|ipv6|icmpv6|:[\da-f]{0,4}:)/i.test(text))
+    draft.rules.push({ verb: "ipv6", table: "filter", name: "IPv6", text: text.trim(), source: sourceOf() });
+}
+
 /** Somebody's text as one value of a rule: never an option, never a second line. */
 export function ruleWord(text: string): string {
   return /^[\w.:+][\w.,:/+@=-]*$/.test(text) ? text : `"${text.replace(/["\\<\s\p{Cc}]+/gu, " ")}"`;

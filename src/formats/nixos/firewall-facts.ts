@@ -1,4 +1,4 @@
-import { type RuleDraft, type RuleScript, ruleWord } from "#formats/netfilter/index.js";
+import { keepIpv6, type RuleDraft, type RuleScript, ruleWord } from "#formats/netfilter/index.js";
 import type { Source } from "#model/index.js";
 import { type Fact, readText } from "./fact.js";
 
@@ -42,7 +42,10 @@ export function scriptOf(reading: RuleReading, fact: Fact): RuleScript {
   if (/\$UNKNOWN(?!\/s?bin\/)/.test(text)) findGap(reading, () => readText(fact));
   const lines = text.split("\n");
   const written = lines.length > MAX_PLACED_LINES ? [] : listLines(reading.texts, fact.source);
-  return { text, sourceOf: (index) => findLine(written, lines[index]?.trim() ?? "") ?? fact.source };
+  const sourceOf = (index: number): Source => findLine(written, lines[index]?.trim() ?? "") ?? fact.source;
+  if (fact.path.at(-1) !== "localCommands")
+    for (const [index, line] of lines.entries()) keepIpv6(reading.draft, line, () => sourceOf(index));
+  return { text, sourceOf };
 }
 
 const MAX_PLACED_LINES = 2000;

@@ -1,4 +1,4 @@
-import { type RuleDraft, sayOfRules } from "#formats/netfilter/index.js";
+import { keepIpv6, type RuleDraft, sayOfRules } from "#formats/netfilter/index.js";
 import {
   type ConfigurationTree,
   emptyConfiguration,
@@ -28,6 +28,8 @@ function readRules(tree: ConfigurationTree, path: string): RuleDraft {
   const scope = { draft, cluster, guest: null, written: new Set<string>() };
   const [forAll, forGuest] = [enabledAt(cluster), enabledAt(own)];
   if (forAll === null) return draft;
+  for (const { text, source } of [...cluster.sections.values(), ...own.sections.values()].flat())
+    keepIpv6(draft, text, () => source);
   if (!/^\d/.test(kind)) convertNode(scope, own, forAll);
   else if (forGuest !== null) convertGuest({ ...scope, guest: own }, own, forGuest);
   return draft;

@@ -3,6 +3,7 @@ import {
   combine,
   ESTABLISHED,
   INVALID,
+  keepIpv6,
   openChain,
   type RuleDraft,
 } from "#formats/netfilter/index.js";
@@ -73,10 +74,18 @@ export function convertFirewall(
   for (const hook of HOOKS)
     base(hook).add(policyOf(defaults, hook).source, verdictOf(policyOf(defaults, hook).text));
   includeOthers(includes);
+  for (const section of document.sections) keepIpv6(draft, describe(section), () => section.source);
   return { ...emptyConfiguration(), ...draft };
 }
 
 const HOOKS = ["input", "forward", "output"];
+
+function describe({ type, options }: UciSection): string {
+  return [
+    type,
+    ...options.map(({ name, values }) => `${name}=${values.map(({ text }) => text).join()}`),
+  ].join(" ");
+}
 
 function hasItsZones({ zones, draft }: Fw4, section: UciSection): boolean {
   const missing = [textOf(section, "src"), textOf(section, "dest")].find(

@@ -1,0 +1,104 @@
+import { parseAddresses } from "#formats/netfilter/index.js";
+import type { Element, Expression, FilterTable, Host, Source, Statement, Test } from "#model/index.js";
+
+/** Addresses from and to, both included. */
+export interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** A rule, a policy or a member of an ipset. */
+export interface HeldRule {
+  /** Its table and chain, or its set. */
+  readonly within: string;
+  readonly text: string;
+  readonly source: Source;
+  /** The addresses of each of its tests and translations. */
+  readonly named: readonly (readonly Span[])[];
+}
+
+/** Software that writes its rules anew by itself, by the names of its tables, chains and sets. */
+const OWNERS: readonly (readonly [string, RegExp])[] = [
+  ["kube-router", /^(?:KUBE-(?:ROUTER|POD-FW|NWPLCY|SRC|DST)|kube-router)/],
+  ["kube-proxy", /^(?:KUBE-|kube-proxy)/],
+  ["the CNI", /^(?:FLANNEL|flannel|CNI-|cni_|cali(?:co|-|\d)|(?:OLD_)?CILIUM|cilium|WEAVE|weave)/],
+  ["Docker", /^(?:DOCKER(?!-USER)|docker-bridges)/],
+  ["Tailscale", /^ts-(?:input|forward|postrouting)$/],
+  ["fail2ban", /^f2b-/],
+];
+
+/** Their names, for those who ask for their rules. */
+export const RULE_OWNERS: readonly string[] = OWNERS.map(([owner]) => owner);
+
+/** What those put into the chains of the host itself. */
+const THEIR_LINE =
+  /-[jg] (?:KUBE-|FLANNEL|CNI-|cali-|CILIUM|DOCKER|f2b-)|comment "?(?:cali:|flanneld|kube-router|KUBE-ROUTER|PVESIG)|-[io] (?:docker0|br-[\da-f]{12}) /;
+
+function ownerOf(name: string): string | null {
+  return OWNERS.find(([, pattern]) => pattern.test(name))?.[0] ?? null;
+}
+
+/** The rules of one owner, in all back ends and sets; null: those of the host's configuration or of a person. */
+export function* listRules(host: Host, owner: string | null): Iterable<HeldRule> {
+  for (const table of host.firewall?.tables ?? []) {
+    for (const name of table.chainNames())
+      if ((ownerOf(table.name) ?? ownerOf(name)) === owner) yield* listChain(table, name, owner);
+  }
+  yield* listMembers(host, owner);
+}
+
+function* listChain(table: FilterTable, name: string, owner: string | null): Iterable<HeldRule> {
+  const within = `${table.name} ${name}`;
+  const [chain, base] = [table.chain(name), table.bases.find((each) => each.name === name)];
+  if (base?.policy === "drop") yield { within, text: "policy drop", source: base.source, named: [] };
+  if (chain === null) return;
+  for (const [index, { text, statements }] of chain.rules.entries()) {
+    if (statements.length > 0 && (owner !== null || !THEIR_LINE.test(text)))
+      yield { within, text, source: chain.sourceOf(index), named: statements.flatMap(namedBy) };
+  }
+}
+
+/** Members with a timeout come and go by themselves. */
+function* listMembers({ id, firewall }: Host, owner: string | null): Iterable<HeldRule> {
+  const lines = firewall?.files.get("ipset.txt")?.split("\n") ?? [];
+  for (const [index, line] of lines.entries()) {
+    const [, set, member = ""] = /^add (\S+) (\S+(?: nomatch)?)/.exec(line) ?? [];
+    if (set === undefined || ownerOf(set) !== owner || / timeout [1-9]/.test(line)) continue;
+    const [, file = `hosts/${id}/ipset.txt`, at = index + 1] =
+      /^# at (.+):(\d+):\d+$/.exec(lines[index - 1] ?? "") ?? [];
+    const named = member
+      .split(/[, ]/)
+      .flatMap((part) => parseAddresses(part) ?? [])
+      .map((span) => [span]);
+    yield { within: `ipset ${set}`, text: member, source: { file, line: Number(at), column: 1 }, named };
+  }
+}
+
+function namedBy(statement: Statement): HeldRule["named"] {
+  if (statement.kind === "test") return testedBy(statement.test);
+  if (statement.kind === "verdict-map") return keysOf(statement.key, statement.elements);
+  if (statement.kind !== "translate" || statement.address === null || statement.address === "own") return [];
+  const { address } = statement;
+  if (address.kind === "choice") return [[address]];
+  const values =
+    address.kind === "map"
+      ? address.elements.map(({ value }) => value[0])
+      : address.kind === "constant"
+        ? [address.value]
+        : [];
+  return values.map((value) => [{ from: Number(value), to: Number(value) }]);
+}
+
+function testedBy(test: Test): HeldRule["named"] {
+  if (test.kind === "in") return keysOf(test.key, test.elements);
+  if (test.kind === "not") return testedBy(test.test);
+  return test.kind === "ipset" ? [] : test.tests.flatMap(testedBy);
+}
+
+function keysOf(key: Expression, elements: readonly Element<unknown>[]): HeldRule["named"] {
+  return (key.kind === "concat" ? key.parts : [key]).flatMap((part, index) =>
+    part.kind === "field" && /(?:source|destination)$/.test(part.field)
+      ? [elements.flatMap((element) => element.key.slice(index, index + 1).filter((each) => "from" in each))]
+      : [],
+  );
+}

@@ -1,0 +1,61 @@
+import type { Host } from "#model/index.js";
+import { type HeldRule, listRules, RULE_OWNERS, type Span } from "./held-rules.js";
+import { ADDRESS_WORD, holds, type Move, type Renumbering } from "./moves.js";
+
+/** A rule that names addresses which a change takes away. */
+export interface Pin {
+  readonly rule: HeldRule;
+  readonly moves: readonly Move[];
+  /** Of these, those whose new address neither the rule nor one like it in its chain names. */
+  readonly open: readonly Move[];
+}
+
+/** The rules of a host's configuration, or of a person, that tell an old address from its new one. */
+export function findPins(host: Host, renumbering: Renumbering): readonly Pin[] {
+  if (renumbering.moves.length === 0) return [];
+  const rules = [...listRules(host, null)];
+  return rules.flatMap((rule) => {
+    const left = rule.named.map((spans) => leaving(spans, renumbering));
+    if (left.every(({ length }) => length === 0)) return [];
+    const shape = shapeOf(rule);
+    const alike = rules.filter((other) => other.within === rule.within && shapeOf(other) === shape);
+    const isNamed = ({ to }: Move, at: number): boolean =>
+      alike.some(({ named }) =>
+        named.every((spans, index) => (index === at ? holds(spans, to) : includes(spans, rule.named[index]))),
+      );
+    const open = left.flatMap((moves, at) => moves.filter((move) => !isNamed(move, at)));
+    return [{ rule, moves: [...new Set(left.flat())], open }];
+  });
+}
+
+/** The software on these hosts whose own rules name such an address. */
+export function findFollowers(hosts: readonly Host[], renumbering: Renumbering): readonly string[] {
+  const names = (host: Host, owner: string): boolean => {
+    for (const { named } of listRules(host, owner))
+      if (named.some((spans) => leaving(spans, renumbering).length > 0)) return true;
+    return false;
+  };
+  return renumbering.moves.length === 0
+    ? []
+    : RULE_OWNERS.filter((owner) => hosts.some((host) => names(host, owner)));
+}
+
+/** An address without a successor counts where no host is left in what the rule names. */
+function leaving(spans: readonly Span[], { moves, held }: Renumbering): readonly Move[] {
+  return moves.filter(({ from, to }) =>
+    spans.some(
+      (span) =>
+        span.from <= from && from <= span.to && !(to === null ? held : [to]).some((ip) => holds([span], ip)),
+    ),
+  );
+}
+
+function includes(spans: readonly Span[], others: readonly Span[] = []): boolean {
+  return others.every((other) => spans.some(({ from, to }) => from <= other.from && other.to <= to));
+}
+
+function shapeOf({ text }: HeldRule): string {
+  return text
+    .replace(ADDRESS_WORD, "")
+    .replace(/,(?!\w)| # handle \d+$|(?:-m comment --)?comment (?:"[^"]*"|\S+)|\s/g, "");
+}
