@@ -6,6 +6,7 @@ import { plan, renderPlanFile } from "#app/index.js";
 import { PLAIN } from "#report/index.js";
 import { snapshotFiles, writeFiles } from "../../../test/cli/snapshot-files.js";
 import { TestTerminal } from "../../../test/cli/test-terminal.js";
+import { folderOf, open, stanza, withIfupdown } from "../../../test/rule-files/fleets.js";
 import { exampleProgram } from "../../../test/run-examples.js";
 import { consent } from "./consent.js";
 import { openProgress } from "./progress.js";
@@ -43,7 +44,7 @@ beforeEach(() => {
 
 const WARNING = { name: "console", outcome: "warning", detail: "none for n1", hint: "Note one." } as const;
 
-async function mayBegin(isGiven: boolean, planDigest = digest): Promise<boolean> {
+async function mayBegin(isGiven: boolean, planDigest = digest, file = path): Promise<boolean> {
   const isSilent = terminal.answers.length === 0;
   const progress = openProgress(terminal);
   const none = (): void => undefined;
@@ -55,7 +56,7 @@ async function mayBegin(isGiven: boolean, planDigest = digest): Promise<boolean>
     quit: none,
   });
   const watch = { progress, ask: wishes.ask, isInterrupted: () => wishes.wish() !== "go-on" };
-  const asked = consent({ path, isGiven, watch, style: PLAIN })({ ...exampleProgram(), planDigest }, [
+  const asked = consent({ path: file, isGiven, watch, style: PLAIN })({ ...exampleProgram(), planDigest }, [
     WARNING,
   ]);
   if (isSilent && terminal.questions.length > 0) terminal.send("SIGINT");
@@ -103,4 +104,17 @@ describe("Consent to a run", () => {
       /\nExpected the plan that was checked, found that the file has changed meanwhile\.\n$/,
     );
   });
+});
+
+it("Rules that a run writes and does not try are named before it, also with --yes", async () => {
+  const target = withIfupdown(["iptables -A INPUT -p udp -j DROP"], {
+    a: stanza("eth0", "10.0.0.7", "gateway 10.0.0.1"),
+  });
+  const ends = { from: open(withIfupdown([])), to: open(target), names: { from: "now", to: "then" } };
+  const made = plan({ ...ends, strategy: "auto", version: "0", overridesChecks: false });
+  if (!made.ok || made.value.file === null) throw new Error("there is no plan to agree to");
+  const file = join(folderOf({ "plan.json": renderPlanFile(made.value.file) }), "plan.json");
+
+  expect(await mayBegin(true, made.value.file.digest, file)).toBe(true);
+  expect(terminal.text()).toContain("they come into force with the next boot");
 });

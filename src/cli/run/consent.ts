@@ -15,7 +15,7 @@ export interface ConsentOptions {
 }
 
 /**
- * Asks whether a run may begin: shows the checks that were not fine, names what the plan reaches and has the beginning of its digest typed, so
+ * Asks whether a run may begin: shows the checks that were not fine and what the plan says of firewall rules, names what the plan reaches and has the beginning of its digest typed, so
  * that no habit of the fingers says yes to the wrong plan. An interrupt is a no.
  */
 export function consent({
@@ -28,8 +28,10 @@ export function consent({
     const { progress } = watch;
     for (const line of checks.flatMap((check) => describeCheck(check, style))) progress.say(line);
     if (watch.isInterrupted()) return false;
+    const shown = show(path);
+    sayRules(shown, watch);
     if (isGiven) return true;
-    const { plan } = orFail(show(path));
+    const { plan } = orFail(shown);
     if (plan.digest !== program.planDigest) {
       progress.say(planChanged());
       return false;
@@ -41,4 +43,9 @@ export function consent({
     if (answer !== null && !isMeant) progress.say(wrongDigest());
     return isMeant;
   };
+}
+
+function sayRules(shown: ReturnType<typeof show>, { progress }: ConsentOptions["watch"]): void {
+  const caveats = shown.ok ? (shown.value.plan.caveats ?? []) : [];
+  for (const { kind, message } of caveats) if (kind === "rules") progress.say(message);
 }
