@@ -4,7 +4,7 @@ import { findFreeingInvariants } from "./advice/free-flows.js";
 import { withTriedAdvice } from "./advice/print-advice.js";
 import type { Trial } from "./advice/try-advice.js";
 import { isOpen } from "./caveats/caveat.js";
-import { compareEnds, findStepCaveats } from "./caveats/find-caveats.js";
+import { compareEnds, findStepCaveats, findUnknownRules } from "./caveats/find-caveats.js";
 import type { Failure } from "./failure.js";
 import { type PlanIntent, planIntent } from "./intent/plan-intent.js";
 import { changesIpv6, findHostIpv6 } from "./ipv6/host-ipv6.js";
@@ -84,7 +84,7 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
   const badState = findBadState(outcome, after.value.snapshot);
   const intent = planIntent(before.value, after.value);
   const caveats = [
-    ...ends.filter(isAbout(outcome)),
+    ...[...ends, ...findUnknownRules(checked.findings)].filter(isAbout(outcome)),
     ...ofRules,
     ...(outcome.kind === "proved" ? findMeasuredCaveats(measured, before.value, intent) : []),
     ...stepCaveats(outcome, intent),

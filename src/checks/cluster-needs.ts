@@ -3,6 +3,7 @@ import type { IPv4 } from "#ip/index.js";
 import {
   type ClusterNode,
   type Host,
+  type HostId,
   nodeAddressOf,
   portsBetween,
   RKE2_SUPERVISOR,
@@ -28,11 +29,18 @@ export interface UnmetNeed {
 
 const known = new WeakMap<CheckInput, readonly UnmetNeed[]>();
 
-/** Judges the ports of each cluster between its nodes, where hosts have rules. */
+/** All of them, judged once for the rules that ask. */
 export function unmetNeeds(input: CheckInput): readonly UnmetNeed[] {
-  const found = known.get(input) ?? filteredPairs(input).flatMap(([from, to]) => judgePair(input, from, to));
+  const found = known.get(input) ?? findUnmetNeeds(input);
   known.set(input, found);
   return found;
+}
+
+/** Judges the ports of each cluster between its nodes, where hosts have rules; `only`: the ports of this node. */
+export function findUnmetNeeds(input: CheckInput, only?: HostId): readonly UnmetNeed[] {
+  return filteredPairs(input).flatMap(([from, to]) =>
+    (only ?? to.host.id) === to.host.id ? judgePair(input, from, to) : [],
+  );
 }
 
 function judgePair(input: CheckInput, from: ClusterNode, to: ClusterNode): readonly UnmetNeed[] {

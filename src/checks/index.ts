@@ -6,10 +6,12 @@
  * Law: a rule is a pure function of its input; what is not known is a note or silence, never an error.
  */
 export { buildCheckInput } from "./check-input.js";
+export { findUnmetNeeds } from "./cluster-needs.js";
 export { whyK3sDoesNotStart } from "./k3s-start.js";
 export { modelEchoes } from "./measured-echoes.js";
 export type { Advice, CheckInput, Finding, FindingSeverity, Rule } from "./rule.js";
 export { renderRuleTable } from "./rule-table.js";
 export { isOfMeasurement } from "./rules/measured-differs.js";
+export { isOfUnknownRule } from "./rules/rule-not-understood.js";
 export { RULES } from "./rules.js";
 export { runChecks } from "./run-checks.js";

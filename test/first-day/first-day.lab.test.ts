@@ -82,7 +82,7 @@ describe("the first day with a network that nobody made for Pointsman", () => {
     wish(BY_NAME, "gateway: 10.7.0.2", "{ 10.7.0.2: { forwards: [default] } }");
     const planned = printed(await lab.run("plan", "--change", "change.yaml", "-o", "plan.json"));
     expect(planned).toMatch(/^Proved, strategy live: the cluster keeps running;/m);
-    expect(planned).toContain("Not covered by this (1):\n  - The rules of packet filters on `node-1`");
+    expect(planned).not.toContain("packet filters");
     expect(planned).toContain(
       "`10.7.0.2` forwards `default`, and answers come back: stated in `change.yaml:",
     );

@@ -1,3 +1,4 @@
+import { type Finding, isOfUnknownRule } from "#checks/index.js";
 import { hostId } from "#model/index.js";
 import type { PlanIntent } from "../intent/plan-intent.js";
 import { changesIpv6, findHostIpv6 } from "../ipv6/host-ipv6.js";
@@ -42,6 +43,13 @@ function findIpv6Caveats(before: Network, after: Network): readonly Caveat[] {
 function findFilterCaveats({ snapshot }: Network): readonly Caveat[] {
   const hosts = [...snapshot.hosts.values()].flatMap(({ id, filter }) => (filter === undefined ? [] : [id]));
   return hosts.length === 0 ? [] : [caveat.packetFilter(hosts)];
+}
+
+/** Rules that were read, and on which flows hang all the same; `findings` are those of the target. */
+export function findUnknownRules(findings: readonly Finding[]): readonly Caveat[] {
+  const found = findings.filter(isOfUnknownRule);
+  const hosts = [...new Set(found.flatMap(({ host }) => host ?? []))];
+  return found.slice(0, 1).map(({ message }) => caveat.unknownRules(hosts, message));
 }
 
 /** What the steps of a plan leave open: flows that invariants let go, and what a person has to do. */

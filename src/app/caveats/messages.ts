@@ -29,6 +29,10 @@ export const caveat = {
     kind: "ipv6",
     message: `IPv6 changes on ${names(hosts)}, and the proof is about IPv4 alone: the addresses of IPv6 are measured when the plan is applied, and taken back with the rest.`,
   }),
+  unknownRules: (hosts: readonly HostId[], first: string): Caveat => ({
+    kind: "packet-filter",
+    message: `Some rules or programs on ${names(hosts)} are not understood; what works now goes on only because they are asked the same in every state. ${first}`,
+  }),
   packetFilter: (hosts: readonly HostId[]): Caveat => ({
     kind: "packet-filter",
     message: `The rules of packet filters on ${names(hosts)} are not judged. What works now is taken to pass them, and goes on only because they are asked the same in every state.`,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type RulesSketch, twoRouters, withRules } from "../../../test/firewall-builder.js";
+import { planBetween } from "../../../test/proved-plan.js";
 import { parsePlanFile } from "../plan-file/read.js";
 import { reprovePlan } from "../plan-file/reprove.js";
 import { buildPlanFile, renderPlanFile } from "../plan-file/write.js";
@@ -70,5 +71,14 @@ describe("A change that leads flows through another host", () => {
     expect(text.split("-A FORWARD")).toHaveLength(2);
     expect([again(text), again(text.replace("/16 -j ACCEPT", "/16 -j DROP"))]).toEqual(["proved", "refuted"]);
     expect(again(text.replace('"0+', '"90+'))).toContain("its rules name lines that it does not have");
+  });
+});
+
+it("A plan that rests on a rule which is not understood says so under its headline", () => {
+  const rules = { b: ["-A INPUT -s 10.0.1.2 -m geoip -j DROP"] };
+  const file = planBetween(withRules(twoRouters("r"), rules), withRules(twoRouters("s"), rules));
+  expect(file?.caveats).toContainEqual({
+    kind: "packet-filter",
+    message: expect.stringContaining("`-m geoip` is not modelled"),
   });
 });

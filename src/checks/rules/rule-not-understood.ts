@@ -15,6 +15,11 @@ export const ruleNotUnderstood: Rule = {
   check,
 };
 
+/** Whether a finding is one of these. */
+export function isOfUnknownRule({ rule }: Finding): boolean {
+  return rule === name;
+}
+
 /** Other checks speak of these. */
 const NO_RULES = new Set(["packet filter", "not modelled"]);
 

@@ -126,10 +126,12 @@ function describeState({ firewall, tracked, type }: Held): string {
 const SHOWN_JUMPS = 16;
 
 function describeWay(place: RulePlace | null): string {
+  const file = place?.chain.sourceOf(place.index).file;
   const jumps: string[] = [];
   for (let at = place?.from ?? null; at !== null && jumps.length < SHOWN_JUMPS; at = at.from) {
-    const { line } = at.chain.sourceOf(at.index);
-    jumps.unshift(`\`${at.chain.name}\`${line === 1 ? "" : ` line ${line}`}`);
+    const source = at.chain.sourceOf(at.index);
+    const line = source.line === 1 ? "" : ` line ${source.line}`;
+    jumps.unshift(`\`${at.chain.name}\`${source.file === file ? line : ` at ${describePlace(source)}`}`);
   }
   return jumps.length === 0 ? "" : `; it came by ${jumps.join(", ")}`;
 }
