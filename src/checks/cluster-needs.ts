@@ -1,6 +1,7 @@
-import type { FlowResult } from "#dataplane/index.js";
+import { compileHost, type FlowResult, somePodOf } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
 import {
+  API_PORT,
   type ClusterNode,
   type Host,
   type HostId,
@@ -9,8 +10,9 @@ import {
   RKE2_SUPERVISOR,
   type ServicePort,
 } from "#model/index.js";
-import { filteredPairs, judgeUndelivered } from "./filtered-flows.js";
+import { filteredNodes, filteredPairs, judgeUndelivered } from "./filtered-flows.js";
 import type { CheckInput } from "./rule.js";
+import { topologyOf } from "./topology.js";
 
 interface Need {
   readonly to: IPv4;
@@ -41,6 +43,27 @@ export function findUnmetNeeds(input: CheckInput, only?: HostId): readonly Unmet
   return filteredPairs(input).flatMap(([from, to]) =>
     (only ?? to.host.id) === to.host.id ? judgePair(input, from, to) : [],
   );
+}
+
+/** The same of pods and the API, on their own node too; where a node itself is kept out, that says all. */
+export function findUnmetPodNeeds(input: CheckInput): readonly UnmetNeed[] {
+  const { world } = topologyOf(input.snapshot);
+  const closed = new Set(
+    unmetNeeds(input).flatMap(({ need, node }) => (need.port.number === API_PORT ? [node] : [])),
+  );
+  const pairs = [
+    ...filteredNodes(input).map((node) => [{ ...node }, node] as const),
+    ...filteredPairs(input),
+  ];
+  return pairs.flatMap(([from, to]) => {
+    const need = connections(input, from, to).find(({ port }) => port.number === API_PORT);
+    const pod = need === undefined || closed.has(to.host) ? null : somePodOf(world, compileHost(from.host));
+    const flow =
+      need === undefined || pod === null
+        ? null
+        : judgeUndelivered(input, from.host.id, { to: need.to, port: need.port, pod });
+    return need === undefined || flow === null ? [] : [{ need, node: to.host, flow }];
+  });
 }
 
 function judgePair(input: CheckInput, from: ClusterNode, to: ClusterNode): readonly UnmetNeed[] {

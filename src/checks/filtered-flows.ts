@@ -12,11 +12,16 @@ export interface FilteredFlow {
 
 /** Who has to reach whom among the nodes of each cluster; nobody where no host has rules. */
 export function filteredPairs(input: CheckInput): readonly (readonly [from: ClusterNode, to: ClusterNode])[] {
+  return pairNodes(filteredNodes(input));
+}
+
+/** Those nodes. */
+export function filteredNodes(input: CheckInput): readonly ClusterNode[] {
   if (!topologyOf(input.snapshot).world.hasRules) return [];
   const known = clustersOf(input).flatMap(({ name, members }) =>
     members.flatMap(({ host, isServer }) => (isServer === null ? [] : [{ host, isServer, cluster: name }])),
   );
-  return pairNodes(known.length > 0 ? known : [...findNodes(input.snapshot.hosts, []).values()]);
+  return known.length > 0 ? known : [...findNodes(input.snapshot.hosts, []).values()];
 }
 
 /** Judges a flow, with its hops; null where it is delivered. */
@@ -49,4 +54,9 @@ export function dropLines(flows: readonly FilteredFlow[]): readonly string[] {
     ...new Set(flows.map(({ drop }) => `by ${drop.rule}`)),
     ...flows.map(({ flow, drop }) => `from \`${flow.from}\`: ${drop.why}`),
   ];
+}
+
+/** Whether Calico or kube-router carry out a network policy there: what that drops somebody wants dropped. */
+export function isOfPolicy({ drop }: FilteredFlow): boolean {
+  return /cali-(?:[ft]w|p[io]|pr[io])-|KUBE-(?:POD-FW|NWPLCY)-/.test(`${drop.rule} ${drop.why}`);
 }

@@ -35,7 +35,7 @@ export interface Echo {
 export function walkEcho(run: Run, asking: Asking): Echo {
   const { host, to, port, pod } = asking;
   const header = port === undefined ? ECHO_REQUEST : firstTo(port);
-  if (run.connections.length > 0) run.connections.length = 0;
+  if (run.connections.length > 0) run.connections.length = run.heardPeers.length = 0;
   beginPacket(run, "request");
   const request = walkPacket(run, { host, source: null, destination: to, header, pod });
   const { path, out, at, packet: accepted = null } = request;

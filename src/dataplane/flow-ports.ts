@@ -1,39 +1,66 @@
+import { formatIPv4, type IPv4 } from "#ip/index.js";
 import type { Flow, FlowKind, FoldedFlows } from "./fold.js";
 
-/** The TCP ports that are asked about between the two ends of a flow. Must not tell hosts of one class apart. */
-export type PortsOf = (flow: Flow) => readonly number[];
+/** The TCP ports that are asked about between the two ends of a flow, by its host or by a pod of it. Must not tell hosts of one class apart. */
+export type ConnectionsOf = (flow: Flow) => readonly { readonly port: number; readonly pod?: IPv4 }[];
 
-/** The same flows with connections to their ports besides, where those are asked about: rules may tell them from an echo. */
-export function addPorts<D>(
+/** The same flows with those connections besides: rules may tell them from an echo. */
+export function addConnections<D>(
   { kinds, kindOf }: FoldedFlows<D>,
-  portsOf: PortsOf,
+  connectionsOf: ConnectionsOf,
   demandOf: (flow: Flow) => D | null,
 ): FoldedFlows<D> {
   const twinsOf = (kind: FlowKind<D>): readonly FlowKind<D>[] =>
-    (kind.flow.size === undefined ? portsOf(kind.flow) : []).flatMap((number) => {
-      const port = { protocol: "tcp", number } as const;
-      const flow = { ...kind.flow, port };
+    (kind.flow.size === undefined ? connectionsOf(kind.flow) : []).flatMap((connection) => {
+      const packets = { ...connection, port: { protocol: "tcp", number: connection.port } } as const;
+      const flow = { ...kind.flow, ...packets };
       const demand = demandOf(flow);
-      return demand === null ? [] : [{ ...kind, flow, key: { ...kind.key, port }, demand }];
+      return demand === null ? [] : [{ ...kind, flow, key: { ...kind.key, ...packets }, demand }];
     });
   const twins = new Map(kinds.map((kind) => [kind, twinsOf(kind)]));
+  const isLike = (one: Flow, other: Flow): boolean =>
+    one.port?.number === other.port?.number && (one.pod === undefined) === (other.pod === undefined);
   return {
     kinds: [...kinds, ...[...twins.values()].flat()],
     kindOf: (flow) => {
       const kind = kindOf(flow);
       if (kind === null || flow.port === undefined) return kind;
-      return twins.get(kind)?.find((twin) => twin.flow.port?.number === flow.port?.number) ?? null;
+      return twins.get(kind)?.find((twin) => isLike(twin.flow, flow)) ?? null;
     },
   };
 }
 
-/** What the packets of a flow are, without its ends. */
-export function packetsOf({ size, port }: Pick<Flow, "size" | "port">): Pick<Flow, "size" | "port"> {
-  return { ...(size === undefined ? {} : { size }), ...(port === undefined ? {} : { port }) };
+type Packets = Pick<Flow, "size" | "port" | "pod">;
+
+/** What the packets of a flow are, without its hosts. */
+export function packetsOf({ size, port, pod }: Packets): Packets {
+  return {
+    ...(size === undefined ? {} : { size }),
+    ...(port === undefined ? {} : { port }),
+    ...(pod === undefined ? {} : { pod }),
+  };
 }
 
-/** The same as words to put behind the destination; none for a small echo. */
-export function describePackets({ size, port }: Pick<Flow, "size" | "port">): string {
-  if (port !== undefined) return ` on ${port.protocol.toUpperCase()} port ${port.number}`;
+/** A flow with its addresses as text. */
+export function formatFlow(
+  flow: Flow,
+): Omit<Flow, "to" | "pod"> & { readonly to: string; readonly pod?: string } {
+  const { pod, ...packets } = packetsOf(flow);
+  return {
+    from: flow.from,
+    to: formatIPv4(flow.to),
+    ...packets,
+    ...(pod === undefined ? {} : { pod: formatIPv4(pod) }),
+  };
+}
+
+/** The packets as words to put behind the destination; none for a small echo. */
+export function describePackets({
+  size,
+  port,
+  pod,
+}: Omit<Packets, "pod"> & { readonly pod?: IPv4 | string }): string {
+  if (port !== undefined)
+    return ` on ${port.protocol.toUpperCase()} port ${port.number}${pod === undefined ? "" : " from a pod"}`;
   return size === undefined ? "" : " with full-size packets";
 }

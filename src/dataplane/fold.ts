@@ -13,6 +13,8 @@ export interface Flow {
   readonly size?: "full";
   /** A connection to this port; missing: an echo. */
   readonly port?: ServicePort;
+  /** The pod of that host which opens it; missing: the host itself. */
+  readonly pod?: IPv4;
 }
 
 /** One flow that stands for all that differ from it by an exchange of interchangeable hosts. */

@@ -12,9 +12,10 @@ export interface Pod {
   readonly port: CompiledLink | null;
 }
 
-/** The bridges of flannel and CNI's `bridge`, kubenet, kube-router, Docker and Podman. */
-const POD_BRIDGE = /^(?:cni\d+|cbr0|kube-bridge|docker0|br-[\da-f]{12}|(?:cni-)?podman\d+)$/;
-const CONTAINERS = /^(?:docker|br-|(?:cni-)?podman)/;
+/** The bridges of flannel and CNI's `bridge`, kubenet and kube-router. */
+const POD_BRIDGE = /^(?:cni\d+|cbr0|kube-bridge)$/;
+/** Those of Docker, Podman, libvirt, LXC and Incus. */
+const CONTAINERS = /^(?:docker0|br-[\da-f]{12}|(?:(?:cni-)?podman|(?:vir|lx[cd]|incus)br)\d+)$/;
 /** The links of Calico, Cilium, CNI's `ptp` and the CNIs of clouds, each with a route to its pod. */
 const POD_LINK = /^(?:cali|lxc|veth|eni|azv|gke)/;
 
@@ -37,6 +38,7 @@ export function podBehind(world: World, state: CompiledHost, link: CompiledLink,
   }
   const isOfPods =
     POD_BRIDGE.test(link.name) ||
+    CONTAINERS.test(link.name) ||
     state.host.owners?.podNetworks.some((network) => contains(network, address)) === true;
   const isInside = link.addresses.some(
     ({ ip, length }) => address > prefix(ip, length).address && address < broadcastOf(ip, length),

@@ -69,6 +69,8 @@ export interface Run {
   readonly tunnels: number[];
   /** WireGuard answers to where it heard a peer from. */
   readonly heardPeers: { readonly host: number; readonly peer: WireguardPeer; readonly outer: Packet }[];
+  /** Which of its sets the flow has changed on each host. */
+  writtenSets: ReadonlyMap<number, number> | null;
   /** Choices that hold for all packets of the flow. */
   chosen: Map<string, number> | null;
   /** null where no explanation is wanted. */
@@ -131,6 +133,7 @@ export function startRun(world: World, chooser: Chooser, isTraced: boolean): Run
     isCut: false,
     tunnels: [],
     heardPeers: [],
+    writtenSets: null,
     chosen: null,
     hops: isTraced ? [] : null,
     findings: new Set(),

@@ -7,6 +7,7 @@ interface Tunnel {
   /** Endpoint and allowed addresses of each one's peer; null: not read. */
   readonly a?: string | null;
   readonly b?: string | null;
+  readonly keepalive?: string;
   readonly rules?: RulesSketch;
 }
 
@@ -21,6 +22,7 @@ function tunnel({
   a = "10.0.0.2:51820\t10.8.0.0/24",
   b = "10.0.0.1:51820\t10.8.0.1/32,fd00::/64",
   rules = [],
+  keepalive = "off",
 }: Tunnel): Snapshot {
   const end = (own: number) => ({
     links: {
@@ -40,11 +42,13 @@ function tunnel({
     if (peer !== null)
       files.set(
         `hosts/${own}/wireguard.txt`,
-        `wg0\tsecret\tkey-${own}\t51820\toff\nwg0\tkey-${other}\tsecret\t${peer}\t0\t0\t0\toff\n`,
+        `wg0\tsecret\tkey-${own}\t51820\toff\nwg0\tkey-${other}\tsecret\t${peer}\t0\t0\t0\t${keepalive}\n`,
       );
   }
   return read(files);
 }
+
+const ANSWERS = ["-A INPUT -i e0 -m conntrack --ctstate NEW -j DROP"];
 
 describe("A link of WireGuard", () => {
   it.each<[string, Tunnel, string]>([
@@ -55,6 +59,8 @@ describe("A link of WireGuard", () => {
     ["no endpoint to send to", { a: "(none)\t10.8.0.0/24" }, "lost"],
     ["no endpoint to answer to but where the request came from", { b: "(none)\t10.8.0.1/32" }, "delivered"],
     ["a firewall that closes its port", { rules: ["-A INPUT -p udp --dport 51820 -j DROP"] }, "lost"],
+    ["a firewall that admits only answers", { rules: ANSWERS }, "lost"],
+    ["the same and a keepalive from behind it", { rules: ANSWERS, keepalive: "25" }, "delivered"],
     ["an endpoint behind somebody's NAT", { a: "203.0.113.9:4000\t10.8.0.0/24" }, "unknown"],
     ["peers that were not read here", { a: null }, "unknown"],
     ["peers that were not read there", { b: null }, "unknown"],

@@ -1,6 +1,7 @@
 import { contains, formatIPv4, type IPv4 } from "#ip/index.js";
 import type { LinkName, WireguardLink, WireguardPeer } from "#model/index.js";
 import { firstTo } from "./header.js";
+import { aside } from "./mtu.js";
 import type { Packet } from "./packet.js";
 import type { Egress } from "./resolve.js";
 import { note, type Run, stateOf } from "./run.js";
@@ -26,7 +27,9 @@ export function carryWireguard(
   const peer = peerFor(own, packet.destination);
   if (peer === null)
     return drop(run, host, own.name, `no peer has \`${destination}\` among its allowed addresses`);
-  const heard = run.heardPeers.findLast((each) => each.peer === peer && each.host === host)?.outer;
+  const heard =
+    run.heardPeers.findLast((each) => each.peer === peer && each.host === host)?.outer ??
+    hearKeepalive(run, send, { host, own, peer });
   const endpoint =
     heard === undefined ? peer.endpoint : { address: heard.source, port: heard.header?.sourcePort ?? 0 };
   if (endpoint === null)
@@ -55,11 +58,34 @@ export function carryWireguard(
     WIREGUARD_BYTES,
   );
   const received = outer.kind === "arrived" ? receive(run, outer, { own, peer, packet }) : outer;
-  if (received.kind !== "lost" || !isBehindNat(run, peer, endpoint.address)) return received;
+  if (received.kind !== "lost" || heard !== undefined || !isBehindNat(run, peer, endpoint.address))
+    return received;
   return {
     kind: "unknown",
     why: `the peer has not the address of its endpoint ${at}: what leads there from it is not known`,
   };
+}
+
+/** A peer's keepalive came before the flow, and has left its entries in every conntrack on the way. @returns it as it arrived */
+function hearKeepalive(
+  run: Run,
+  send: SendUnderlay,
+  { host, own, peer }: Omit<Sent, "packet"> & { readonly host: number },
+): Packet | undefined {
+  const holder = holderOf(run, peer);
+  const other = run.world.hosts[holder]?.stages[0]?.host.wireguard?.find(({ key }) => key === peer.key);
+  const endpoint =
+    other?.peers.find(({ key, isKeptAlive }) => key === own.key && isKeptAlive)?.endpoint ?? null;
+  if (other === undefined || endpoint === null || endpoint === "ipv6" || run.tunnels.length > 0)
+    return undefined;
+  const header = firstTo({ protocol: "udp", number: endpoint.port }, other.port);
+  const sending = { host: holder, source: null, destination: endpoint.address, header, mark: other.mark };
+  const carried = aside(run, () => sendOuter(run, send, sending, WIREGUARD_BYTES));
+  return carried.kind === "arrived" && carried.host === host ? carried.outer : undefined;
+}
+
+function holderOf({ world }: Run, { key }: WireguardPeer): number {
+  return world.hosts.findIndex(({ stages }) => stages[0]?.host.wireguard?.some((link) => link.key === key));
 }
 
 interface Sent {
@@ -100,11 +126,9 @@ function receive(
 }
 
 /** A peer of the fleet that is known by another address is reached through a translation which its own packets keep alive. */
-function isBehindNat({ world }: Run, { key }: WireguardPeer, address: IPv4): boolean {
-  const holder = world.hosts.findIndex(({ stages }) =>
-    stages[0]?.host.wireguard?.some((link) => link.key === key),
-  );
-  return holder >= 0 && world.owners.get(address)?.includes(holder) !== true;
+function isBehindNat(run: Run, peer: WireguardPeer, address: IPv4): boolean {
+  const holder = holderOf(run, peer);
+  return holder >= 0 && run.world.owners.get(address)?.includes(holder) !== true;
 }
 
 function peerFor({ peers }: WireguardLink, address: IPv4): WireguardPeer | null {

@@ -11,6 +11,10 @@ export interface ClusterPort {
   readonly to: "all" | "servers";
 }
 
+export const API_PORT = 6443;
+export const SSH_PORT = 22;
+/** Stands for any port that pods ask of each other. */
+export const WORKLOAD_PORT = 8080;
 /** The one port that k3s and kubeadm do not have. */
 export const RKE2_SUPERVISOR = 9345;
 
@@ -19,7 +23,7 @@ export const RKE2_SUPERVISOR = 9345;
  * https://kubernetes.io/docs/reference/networking/ports-and-protocols/. The UDP ports of tunnels are those that their links have.
  */
 export const CLUSTER_PORTS: readonly ClusterPort[] = [
-  { number: 6443, purpose: "the API server", from: "all", to: "servers" },
+  { number: API_PORT, purpose: "the API server", from: "all", to: "servers" },
   { number: RKE2_SUPERVISOR, purpose: "the supervisor of RKE2", from: "all", to: "servers" },
   { number: 10250, purpose: "the kubelet", from: "all", to: "all" },
   { number: 2379, purpose: "clients of etcd", from: "servers", to: "servers" },
@@ -129,5 +133,5 @@ function looksLikeNode({ links, listening }: Host): boolean {
 }
 
 function seemsServer({ listening, etcdPeer }: Host): boolean | null {
-  return etcdPeer !== undefined || (listening?.includes(6443) ?? null);
+  return etcdPeer !== undefined || (listening?.includes(API_PORT) ?? null);
 }

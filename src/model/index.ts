@@ -11,6 +11,7 @@ export { companionSteps } from "./address-companions.js";
 export { ownersOf } from "./address-owners.js";
 export type { ClusterNode, ClusterPort } from "./cluster-ports.js";
 export {
+  API_PORT,
   CLUSTER_PORTS,
   findNodes,
   isClusterLink,
@@ -18,6 +19,8 @@ export {
   pairNodes,
   portsBetween,
   RKE2_SUPERVISOR,
+  SSH_PORT,
+  WORKLOAD_PORT,
 } from "./cluster-ports.js";
 export type {
   BootStep,
@@ -66,7 +69,14 @@ export type {
   Test,
   Translate,
 } from "./firewall/rule.js";
-export { CONNECTION_STATE, CONNECTION_STATUS, ETHER_TYPE, PROTOCOL, TCP_FLAG } from "./firewall/rule.js";
+export {
+  CONNECTION_STATE,
+  CONNECTION_STATUS,
+  ETHER_TYPE,
+  PROTOCOL,
+  TCP_FLAG,
+  WRITTEN_IPSETS,
+} from "./firewall/rule.js";
 export type {
   Cluster,
   ClusterMember,

@@ -16,6 +16,8 @@ export interface WireguardPeer {
   readonly key: string;
   /** Where it was last heard from; null: it has to speak first. */
   readonly endpoint: { readonly address: IPv4; readonly port: number } | "ipv6" | null;
+  /** `PersistentKeepalive`: packets go to it all the time. */
+  readonly isKeptAlive: boolean;
   /** What is sent to it, and which sources are taken from it. */
   readonly allowed: readonly Prefix[];
 }

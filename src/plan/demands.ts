@@ -42,13 +42,14 @@ export function buildDemands(
   members: Members,
 ): (moving: ReadonlySet<HostId>) => DemandOf {
   return (moving) => (flow) => {
-    if (wiringPartOf(flow.from) !== null) return null;
+    // Where nodes stand still, so do pods.
+    if (wiringPartOf(flow.from) !== null || (flow.pod !== undefined && strategy !== "live")) return null;
     const wanted = wantedOf(rate(flow));
     const isStopped = (host: HostId): boolean => isStoppedIn(host, { strategy, members, moving });
     const isDemanded = wanted === "delivered" || typeof wanted === "object";
     const isExcused = flow.from !== members.operator && touches(flow, members, isStopped);
     const demand = isDemanded && isExcused ? "free" : wanted;
-    return (flow.size ?? flow.port) !== undefined && demand !== "delivered" ? null : demand;
+    return isAsked(flow, demand) ? demand : null;
   };
 }
 
@@ -58,8 +59,12 @@ export function buildEndDemands(rate: RateFlow): DemandOf {
     if (wiringPartOf(flow.from) !== null) return null;
     const rating = rate(flow);
     const demand = wantedOf({ ...rating, worksBefore: true });
-    return (flow.size ?? flow.port) !== undefined && demand !== "delivered" ? null : demand;
+    return isAsked(flow, demand) ? demand : null;
   };
+}
+
+function isAsked({ size, port }: PlanFlow, demand: ReturnType<typeof wantedOf>): boolean {
+  return (size ?? port) === undefined || demand === "delivered";
 }
 
 function wantedOf(rating: FlowRating): "delivered" | "lost" | "free" | "any" | Exits {

@@ -13,6 +13,8 @@ export interface PlanFlow {
   readonly size?: "full";
   /** A connection to this port; missing: an echo. */
   readonly port?: ServicePort;
+  /** The pod of that host which opens it; missing: the host itself. */
+  readonly pod?: IPv4;
 }
 
 /** One host's whole way: `stages[0]` is before, `stages[i]` is after `operations[i-1]`. */

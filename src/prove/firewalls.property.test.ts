@@ -77,7 +77,7 @@ function prove(network: StagedNetwork): (flow: Flow) => readonly Verdict[] | und
   const proof = provePhase({
     ...network,
     demandOf: () => "any",
-    portsOf: () => [PORT.number],
+    connectionsOf: () => [{ port: PORT.number }],
     labels: new Map(),
     maxWalks: 1e7,
   });

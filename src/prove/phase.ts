@@ -1,4 +1,4 @@
-import type { FleetClasses, Flow, Hop, PortsOf, StagedHost, Verdict } from "#dataplane/index.js";
+import type { ConnectionsOf, FleetClasses, Flow, Hop, StagedHost, Verdict } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
 import type { HostId, Recollection, Segment } from "#model/index.js";
 
@@ -20,7 +20,7 @@ export interface PhaseProblem {
   /** Asks for the flows with full-size packets too: needed where MTUs differ. */
   readonly isSized?: boolean;
   /** Asks for connections to these ports too: needed where hosts have rules. */
-  readonly portsOf?: PortsOf | null;
+  readonly connectionsOf?: ConnectionsOf | null;
   /** What the demands tell apart beyond the hosts' own states: hosts of different labels are never taken for alike. */
   readonly labels: ReadonlyMap<HostId, string>;
   /**

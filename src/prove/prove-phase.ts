@@ -1,6 +1,6 @@
 import {
+  addConnections,
   addFullSize,
-  addPorts,
   buildWorld,
   classifyHosts,
   describeWay,
@@ -31,10 +31,10 @@ export function provePhase(problem: PhaseProblem): PhaseProof {
   const world = buildWorld(problem.hosts, problem.segments);
   const fleet = problem.classes ?? classifyHosts(problem.hosts.map(withPast), problem.segments);
   const classes = labelClasses(fleet, problem.hosts, labelWays(problem));
-  const { demandOf, outside = [], portsOf = null } = problem;
+  const { demandOf, outside = [], connectionsOf = null } = problem;
   const small = foldFlows({ world, classes, outside, demandOf });
   const echoes = problem.isSized === true ? addFullSize(small, demandOf) : small;
-  const { kinds, kindOf } = portsOf === null ? echoes : addPorts(echoes, portsOf, demandOf);
+  const { kinds, kindOf } = connectionsOf === null ? echoes : addConnections(echoes, connectionsOf, demandOf);
   const budget: Budget = { left: problem.maxWalks };
   const effort = (): Effort => ({
     states: countStates(problem.hosts),
@@ -107,7 +107,8 @@ function reachOf(
 ): (kind: FlowKind<Demand>) => boolean {
   if (kinds.length < world.hosts.length) return () => false;
   const reach = buildReach(world, budget);
-  return ({ key, demand }) => typeof demand === "string" && demand !== "lost" && reach.isDelivered(key);
+  return ({ key, demand }) =>
+    typeof demand === "string" && demand !== "lost" && key.pod === undefined && reach.isDelivered(key);
 }
 
 interface JudgedFlow {

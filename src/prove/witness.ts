@@ -53,6 +53,7 @@ export function reduceWitness(
       to: raw.key.to,
       ...(raw.key.size === undefined ? {} : { size: "full" as const }),
       ...(raw.key.port === undefined ? {} : { port: raw.key.port }),
+      ...(raw.key.pod === undefined ? {} : { pod: raw.key.pod }),
     },
     demand: raw.demand,
     verdict: raw.verdict,

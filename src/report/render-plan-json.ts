@@ -1,5 +1,4 @@
-import { packetsOf } from "#dataplane/index.js";
-import { formatIPv4 } from "#ip/index.js";
+import { formatFlow } from "#dataplane/index.js";
 import type { Witness } from "#prove/index.js";
 import type { NoPlanView } from "./plan-view.js";
 
@@ -12,7 +11,5 @@ export function renderNoPlanJson(none: NoPlanView): string {
 /** A witness with its addresses as text. */
 export function witnessJson(witness: Witness): object {
   const { stages, flow, verdict, path, back, hops } = witness;
-  const { from, to } = flow;
-  const named = { from, to: formatIPv4(to), ...packetsOf(flow) };
-  return { stages, flow: named, verdict, path, back, hops };
+  return { stages, flow: formatFlow(flow), verdict, path, back, hops };
 }

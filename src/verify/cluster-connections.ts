@@ -1,5 +1,6 @@
 import type { IPv4 } from "#ip/index.js";
 import {
+  API_PORT,
   CLUSTER_PORTS,
   type Cluster,
   type ClusterMember,
@@ -15,8 +16,6 @@ export interface Connection {
   /** Whether it is known to be needed; a distribution that is not known may have other ports in its place. */
   readonly isNeeded: boolean;
 }
-
-const API = 6443;
 
 /** A TCP port of a cluster, with who has to reach it and where. */
 interface ClusterPort {
@@ -54,7 +53,7 @@ export function connectionsFrom(scope: VerifyScope, from: HostId): readonly Conn
           .flatMap(({ host }) => placeOf(scope, host, isEtcd) ?? [])
           .map((place) => ({ to: place, port, isNeeded })),
       ),
-      ...(virtual === null ? [] : [{ to: virtual, port: API, isNeeded }]),
+      ...(virtual === null ? [] : [{ to: virtual, port: API_PORT, isNeeded }]),
     ];
   });
 }

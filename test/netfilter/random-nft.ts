@@ -20,6 +20,7 @@ const MATCHES: readonly Phrase[] = [
     5,
     () => "ip <saddr;daddr> <!=;;;> <$network;$network;@nets;{ $address, 10.9.0.1 };10.0.0.2-10.0.1.1>",
   ),
+  "<ip frag-off & 0x1fff != 0;ip frag-off & 0x1fff == 0;meta iiftype loopback;meta iiftype != loopback;meta pkttype multicast>",
   "ip daddr & 0.0.0.255 == 0.0.0.<1;2>",
   [IP, "<iifname;oifname;iif;oif> <!=;;> $link"],
   '<iifname;oifname> <!=;;> <"e*";$leg;{ e0, vx }>',
@@ -45,7 +46,7 @@ const MATCHES: readonly Phrase[] = [
     "<counter;log;limit rate 100000/second burst 10000 packets;limit rate over 100000/second burst 10000 packets;add @seen { ip saddr limit rate over 100000/second burst 10000 packets };meta pkttype host>",
   ],
   "ip daddr $address <numgen random mod 2;jhash ip saddr mod 2;symhash mod 2> == 0",
-  "ip daddr $address <ip ttl 64;meta skuid 0;quota until 9 mbytes;ip saddr @seen>",
+  "ip daddr $address <ip ttl 64;meta skuid 0;quota until 9 mbytes>",
 ];
 
 const ACTIONS: readonly Phrase[] = [

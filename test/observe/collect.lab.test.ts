@@ -129,6 +129,7 @@ describe("Collecting from real hosts", () => {
     expect([...collected.files.keys()].filter((path) => path.startsWith("hosts/r1/")).sort()).toEqual([
       "hosts/r1/addr.txt",
       "hosts/r1/bridge.txt",
+      "hosts/r1/conntrack.txt",
       "hosts/r1/fdb.json",
       "hosts/r1/iptables-legacy.txt",
       "hosts/r1/neigh.txt",

@@ -42,7 +42,13 @@ function findIpv6Caveats(before: Network, after: Network): readonly Caveat[] {
 
 function findFilterCaveats({ snapshot }: Network): readonly Caveat[] {
   const hosts = [...snapshot.hosts.values()].flatMap(({ id, filter }) => (filter === undefined ? [] : [id]));
-  return hosts.length === 0 ? [] : [caveat.packetFilter(hosts)];
+  const ruled = [...snapshot.hosts.values()].flatMap(({ id, firewall }) =>
+    firewall?.tables.length ? [id] : [],
+  );
+  return [
+    ...(hosts.length === 0 ? [] : [caveat.packetFilter(hosts)]),
+    ...(ruled.length === 0 ? [] : [caveat.otherPorts(ruled)]),
+  ];
 }
 
 /** Rules that were read, and on which flows hang all the same; `findings` are those of the target. */

@@ -29,6 +29,10 @@ export const caveat = {
     kind: "ipv6",
     message: `IPv6 changes on ${names(hosts)}, and the proof is about IPv4 alone: the addresses of IPv6 are measured when the plan is applied, and taken back with the rest.`,
   }),
+  otherPorts: (hosts: readonly HostId[]): Caveat => ({
+    kind: "packet-filter",
+    message: `Through the firewalls of ${names(hosts)} echoes and the connections of the cluster are judged, no other port: \`pointsman matrix --tcp PORT\` asks for one.`,
+  }),
   unknownRules: (hosts: readonly HostId[], first: string): Caveat => ({
     kind: "packet-filter",
     message: `Some rules or programs on ${names(hosts)} are not understood; what works now goes on only because they are asked the same in every state. ${first}`,

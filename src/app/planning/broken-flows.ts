@@ -1,5 +1,4 @@
-import { type Flow, packetsOf } from "#dataplane/index.js";
-import { formatIPv4 } from "#ip/index.js";
+import { type Flow, formatFlow } from "#dataplane/index.js";
 import type { HostId, Snapshot } from "#model/index.js";
 import type { BrokenFlow } from "./plan-outcome.js";
 import { type EndVerdicts, isDelivered, isLost, type RatedChange } from "./rate-flows.js";
@@ -20,10 +19,12 @@ export function findBrokenFlows(rated: RatedChange, target: Snapshot): readonly 
   const owned = new Set(
     [...target.hosts.values()].flatMap((host) => host.addresses.map((address) => address.ip)),
   );
+  const isThere = ({ to, pod }: Flow): boolean =>
+    owned.has(to) || (pod !== undefined && rated.outside.includes(to));
   return rated.kinds.flatMap(({ flow }) => {
     const { worksBefore, stated } = rated.rate(flow);
     const ends = rated.verdicts(flow);
-    const wanted = stated ?? (worksBefore && owned.has(flow.to) ? "delivered" : "free");
+    const wanted = stated ?? (worksBefore && isThere(flow) ? "delivered" : "free");
     if (ends === null || isKept(ends, wanted, stated !== null)) return [];
     const filtered = ends.exits?.getsFiltered === true ? GETS_FILTERED : null;
     const loss = ends.exits?.losesRoute === true ? LOSES_ROUTE : filtered;
@@ -55,7 +56,7 @@ export function findUnknownFlows(rated: RatedChange): readonly BrokenFlow[] {
     const isCutOff = exits !== null && unread.length > 0;
     const isBroken = !isDelivered(before) && !before.includes("unknown") && !isCutOff;
     if (!isUnknown || isBroken) return [];
-    const why = touchedBy === undefined ? sayUnread(unread) : sayUnexplained(touchedBy);
+    const why = touchedBy === undefined ? sayUnread(unread, rated) : sayUnexplained(touchedBy);
     return [{ ...nameFlow(flow, rated), before, after, why }];
   });
 }
@@ -64,13 +65,16 @@ function sayUnexplained(host: HostId): string {
   return `it was measured to work, the model has no way for it, and \`${host}\` would treat it otherwise: say in the fleet file what carries it`;
 }
 
-function sayUnread(unread: readonly HostId[]): string | null {
+function sayUnread(unread: readonly HostId[], { alike }: RatedChange): string | null {
   if (unread.length === 0) return null;
   const hosts = unread.map((host) => `\`${host}\``).join(", ");
-  return `it would meet the packet filters of ${hosts} as it does not now: their rules would have to be read`;
+  const isRead = alike.staged.every(
+    ({ id, stages }) => !unread.includes(id) || stages[0]?.filter === undefined,
+  );
+  return `it would meet the packet filters of ${hosts} as it does not now: ${isRead ? "what they do then is not understood" : "their rules would have to be read"}`;
 }
 
 function nameFlow(flow: Flow, { ruleOf }: RatedChange): Omit<BrokenFlow, "before" | "after" | "why"> {
   const rule = ruleOf(flow);
-  return { from: flow.from, to: formatIPv4(flow.to), ...packetsOf(flow), ...(rule === null ? {} : { rule }) };
+  return { ...formatFlow(flow), ...(rule === null ? {} : { rule }) };
 }

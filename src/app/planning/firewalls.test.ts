@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { hostId } from "#model/index.js";
 import { type RulesSketch, twoRouters, withRules } from "../../../test/firewall-builder.js";
+import type { HostSketch, SnapshotSketch } from "../../../test/fleet-builder.js";
 import { planBetween } from "../../../test/proved-plan.js";
 import { parsePlanFile } from "../plan-file/read.js";
 import { reprovePlan } from "../plan-file/reprove.js";
@@ -81,4 +83,43 @@ it("A plan that rests on a rule which is not understood says so under its headli
     kind: "packet-filter",
     message: expect.stringContaining("`-m geoip` is not modelled"),
   });
+});
+
+describe("What pods need", () => {
+  const nodes = (router: "r" | "s"): SnapshotSketch => {
+    const { a, b, r, s } = twoRouters(router);
+    const node = (own: HostSketch | undefined, side: number): HostSketch => ({
+      ...own,
+      sysctls: { ip_forward: 1 },
+      links: {
+        ...own?.links,
+        cni0: { type: { kind: "bridge", isVlanAware: false }, addresses: [`10.42.${side}.1/24`] },
+      },
+    });
+    const routes = [1, 2].map((side) => `10.42.${side}.0/24 via 10.0.${side}.2`);
+    return { a: node(a, 1), b: node(b, 2), r: { ...r, routes }, s: { ...s, routes } };
+  };
+
+  it.each([
+    ["-d 10.42.0.0/16 -j DROP", "refused"],
+    ["-d 10.42.0.0/16 -j NFQUEUE", "unknown"],
+    ["--dport 6443 -j DROP", "refused"],
+    ["--dport 25 -j DROP", "proved"],
+  ])("is kept by a plan: past `%s` it is %s", (rule, kind) => {
+    const rules = { s: [`-A FORWARD -p tcp -s 10.42.0.0/16 ${rule}`] };
+    const ends = { before: withRules(nodes("r"), rules), after: withRules(nodes("s"), rules) };
+    expect(findPlan({ ...ends, clusters: [], invariants: [], strategies: ["live"] }).kind).toBe(kind);
+  });
+});
+
+it("The operator's SSH is kept by a plan", () => {
+  const { outcome, ...ends } = move({ s: ["-A FORWARD -p tcp --dport 22 -j DROP"] });
+  const withOperator = findPlan({
+    ...ends,
+    operator: hostId("a"),
+    clusters: [],
+    invariants: [],
+    strategies: ["live"],
+  });
+  expect([outcome.kind, withOperator.kind]).toEqual(["proved", "refused"]);
 });

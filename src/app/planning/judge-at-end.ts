@@ -17,7 +17,7 @@ export function buildEndJudge(
 ): (world: World, kind: FlowKind<true>) => readonly Verdict[] {
   const reaches = new Map<World, Reach>();
   return (world, { key }) => {
-    if (kinds.length >= world.hosts.length) {
+    if (kinds.length >= world.hosts.length && key.pod === undefined) {
       const reach = reaches.get(world) ?? buildReach(world);
       reaches.set(world, reach);
       if (reach.isDelivered(key)) return ["delivered"];

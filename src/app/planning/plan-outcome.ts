@@ -52,6 +52,8 @@ export interface BrokenFlow {
   readonly size?: "full";
   /** A connection to this port; missing: an echo. */
   readonly port?: ServicePort;
+  /** The pod of that host which opens it; missing: the host itself. */
+  readonly pod?: string;
   /** The host and rule that drop it after the change, or what is not known there. */
   readonly rule?: string;
   readonly before: readonly Verdict[];

@@ -43,7 +43,7 @@ export function newWalkBudget(): WalkBudget {
 
 /** The proof in the form in which `plan` asks for it. */
 export function buildProve(
-  rated: Pick<RatedChange, "labels" | "outside" | "isSized" | "portsOf" | "alike">,
+  rated: Pick<RatedChange, "labels" | "outside" | "isSized" | "connectionsOf" | "alike">,
   budget = newWalkBudget(),
 ): Prove<ProvedPhaseProof, PlanWitness> {
   return (question) => answer(question, rated, budget);
@@ -57,9 +57,9 @@ function answer(
     labels,
     outside,
     isSized,
-    portsOf,
+    connectionsOf,
     alike,
-  }: Pick<RatedChange, "labels" | "outside" | "isSized" | "portsOf" | "alike">,
+  }: Pick<RatedChange, "labels" | "outside" | "isSized" | "connectionsOf" | "alike">,
   budget: WalkBudget,
 ): PhaseAnswer<ProvedPhaseProof, PlanWitness> {
   const moved = new Map(
@@ -73,7 +73,7 @@ function answer(
     demandOf,
     outside,
     isSized,
-    portsOf,
+    connectionsOf,
     labels: moved,
     ...(classes === null ? {} : { classes }),
     maxWalks: Math.min(budget.perPhase, budget.left),

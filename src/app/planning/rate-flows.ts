@@ -1,8 +1,9 @@
 import {
+  addConnections,
   addFullSize,
-  addPorts,
   buildSnapshotWorld,
   buildWorld,
+  type ConnectionsOf,
   classifyHosts,
   type FleetClasses,
   type Flow,
@@ -10,7 +11,6 @@ import {
   foldFlows,
   hasMixedMtus,
   labelClasses,
-  type PortsOf,
   type StagedHost,
   sortVerdicts,
   type Verdict,
@@ -39,7 +39,7 @@ import { findUnstatedFlows } from "../device/unstated-flows.js";
 import { findInvariant, indexOwners, namedBy } from "./invariants.js";
 import { buildEndJudge, findRule, findUnread } from "./judge-at-end.js";
 import { keepFilters } from "./keep-filters.js";
-import { findNeededPorts } from "./needed-ports.js";
+import { findNeededConnections } from "./needed-connections.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import { memoiseExits, type OutsideEnds } from "./outside-ends.js";
 import { holdsTheSame } from "./same-host.js";
@@ -62,7 +62,7 @@ export interface RatedChange {
   /** MTUs differ somewhere on the way: flows are also judged with full-size packets. */
   readonly isSized: boolean;
   /** The ports that are judged beside the echo; null where no rule could tell them from it. */
-  readonly portsOf: PortsOf | null;
+  readonly connectionsOf: ConnectionsOf | null;
   /** The rule that stops a flow after the change, or of which it is not known whether it does. */
   readonly ruleOf: (flow: Flow) => string | null;
 }
@@ -110,7 +110,7 @@ export function rateFlows(given: ChangeToRate): RatedChange {
   const reaches = findReached(staged, change.after);
   const world = buildWorld(staged, before.segments);
   const nodes = world.hasRules ? findNodes(before.hosts, change.clusters) : null;
-  const portsOf = nodes && findNeededPorts(staged, nodes);
+  const connectionsOf = nodes && findNeededConnections(world, nodes, change.operator ?? null);
   const classes = classify(change, staged, reaches, nodes);
   const outside = findOutsideAddresses(staged, prefixesOf(invariants));
   const ownerOf = indexOwners(staged);
@@ -126,14 +126,18 @@ export function rateFlows(given: ChangeToRate): RatedChange {
   const isSized = hasMixedMtus([...staged, ...targetHosts(change.after)], before.segments);
   const isOutside = new Set(outside);
   const echoes = isSized ? addFullSize<true>(small, ({ to }) => (isOutside.has(to) ? null : true)) : small;
-  const { kinds, kindOf } = portsOf === null ? echoes : addPorts<true>(echoes, portsOf, () => true);
+  const { kinds, kindOf } =
+    connectionsOf === null ? echoes : addConnections<true>(echoes, connectionsOf, () => true);
   const ends = buildEnds(staged, change, reaches);
   const verdictsOf = memoiseEnds(ends, kinds);
   const exitsOf = memoiseExits(ends);
   const verdicts = (flow: Flow): EndVerdicts | null => {
     const kind = kindOf(flow);
     if (kind === null) return null;
-    return { ...verdictsOf(kind), exits: isOutside.has(flow.to) ? exitsOf(flow) : null };
+    return {
+      ...verdictsOf(kind),
+      exits: isOutside.has(flow.to) && flow.pod === undefined ? exitsOf(flow) : null,
+    };
   };
   return {
     kinds,
@@ -143,7 +147,7 @@ export function rateFlows(given: ChangeToRate): RatedChange {
     isSized,
     alike: { staged, classes },
     labels: new Map(staged.map(({ id }, index) => [id, classes.names[index] ?? ""])),
-    portsOf,
+    connectionsOf,
     ruleOf: (flow) => findRule(ends.after, flow),
     rate: (flow) => rateEnds(verdicts(flow), statedOf(flow, invariantOf(flow))),
   };

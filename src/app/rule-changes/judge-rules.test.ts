@@ -122,7 +122,7 @@ describe("Rules that differ", () => {
     const line = "plan --fleet pointsman.yaml --snapshot state --to new";
     expect(await run(folder, line)).toMatchObject({
       code: 3,
-      stdout: expect.stringContaining("`s2` to TCP 6443 of `s1`"),
+      stdout: expect.stringContaining("`s1` to TCP 6443 of `s2`"),
     });
     expect((await run(folder, `${line} --override-check`)).code).toBe(0);
   });

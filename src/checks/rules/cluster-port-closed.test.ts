@@ -36,6 +36,12 @@ describe("cluster-port-closed", () => {
     expect(closing("-p udp --sport 8472", "agent")).toEqual([]);
   });
 
+  it("names an API that the nodes reach and their pods do not", () => {
+    expect(closing("-i cni0", "server")).toEqual([
+      "error n2: The firewall of `n2` keeps the pods of `n2` from TCP port 6443 of `n2`, which is for the API server.",
+    ]);
+  });
+
   it("asks of an agent only its kubelet", () => {
     expect(closing("-p tcp --syn", "agent")).toEqual([expect.stringContaining("port 10250")]);
   });

@@ -1,6 +1,6 @@
-import { type UnmetNeed, unmetNeeds } from "../cluster-needs.js";
+import { findUnmetPodNeeds, type UnmetNeed, unmetNeeds } from "../cluster-needs.js";
 import { fewLines, grouped } from "../evidence.js";
-import { asFiltered, dropLines, type FilteredFlow, traceOf } from "../filtered-flows.js";
+import { asFiltered, dropLines, type FilteredFlow, isOfPolicy, traceOf } from "../filtered-flows.js";
 import type { CheckInput, Finding, Rule } from "../rule.js";
 
 const name = "cluster-port-closed";
@@ -17,9 +17,11 @@ export const clusterPortClosed: Rule = {
 type Closed = FilteredFlow & UnmetNeed;
 
 function check(input: CheckInput): readonly Finding[] {
-  const closed = unmetNeeds(input).flatMap((unmet) => {
+  const closed = [...unmetNeeds(input), ...findUnmetPodNeeds(input)].flatMap((unmet) => {
     const filtered = asFiltered(unmet.flow);
-    return filtered === null ? [] : [{ ...unmet, ...filtered }];
+    return filtered === null || (unmet.flow.pod !== undefined && isOfPolicy(filtered))
+      ? []
+      : [{ ...unmet, ...filtered }];
   });
   return grouped(
     closed,
@@ -42,11 +44,11 @@ function describe(closed: readonly Closed[]): readonly Finding[] {
     {
       rule: name,
       severity: isCertain ? "error" : "warning",
-      message: `The firewall of \`${drop.host}\` keeps ${senders} from ${port.protocol.toUpperCase()} port ${port.number} of \`${node.id}\`, which is for ${purpose}${isCertain ? "" : " if that node is a server"}.`,
+      message: `The firewall of \`${drop.host}\` keeps ${flow.pod === undefined ? "" : "the pods of "}${senders} from ${port.protocol.toUpperCase()} port ${port.number} of \`${node.id}\`, which is for ${purpose}${isCertain ? "" : " if that node is a server"}.`,
       host: drop.host,
       source: drop.filter.source,
       evidence: fewLines(dropLines(closed)),
-      wayOut: `Admit this port from the addresses of the other nodes, where the rules of \`${drop.host}\` are configured; ${traceOf(flow)} shows the way.`,
+      wayOut: `Admit this port from ${flow.pod === undefined ? "the addresses of the other nodes" : "the pod network"}, where the rules of \`${drop.host}\` are configured; ${traceOf(flow)} shows the way.`,
     },
   ];
 }

@@ -1,10 +1,12 @@
 import { compileHost, somePodOf } from "#dataplane/index.js";
+import { WORKLOAD_PORT } from "#model/index.js";
 import { fewLines, grouped } from "../evidence.js";
 import {
   asFiltered,
   dropLines,
   type FilteredFlow,
   filteredPairs,
+  isOfPolicy,
   judgeUndelivered,
   traceOf,
 } from "../filtered-flows.js";
@@ -22,10 +24,7 @@ export const forwardDropsPods: Rule = {
   check,
 };
 
-/** Stands for any port of a workload. */
-const PORT = { protocol: "tcp", number: 8080 } as const;
-/** The chains in which Calico and kube-router carry out network policies: what they drop somebody wants dropped. */
-const OF_POLICY = /cali-(?:[ft]w|p[io]|pr[io])-|KUBE-(?:POD-FW|NWPLCY)-/;
+const PORT = { protocol: "tcp", number: WORKLOAD_PORT } as const;
 
 function check(input: CheckInput): readonly Finding[] {
   const { world } = topologyOf(input.snapshot);
@@ -39,7 +38,7 @@ function check(input: CheckInput): readonly Finding[] {
       pod === null || to === null ? null : judgeUndelivered(input, from.host.id, { pod, to, port: PORT });
     const found = flow && asFiltered(flow);
     const isForward = found?.drop.filter.hook === "forward" && found.drop.filter.carrying !== "tunnel";
-    return isForward && !OF_POLICY.test(`${found.drop.rule} ${found.drop.why}`) ? [found] : [];
+    return isForward && !isOfPolicy(found) ? [found] : [];
   });
   return grouped(dropped, ({ drop }) => drop.host).flatMap(describe);
 }

@@ -85,6 +85,7 @@ function setMark(
   if (mark === null) return GO_ON;
   if (typeof mark !== "number") return { kind: "unknown", what: inspection.unclear };
   if (field === "mark") inspection.marks = { ...inspection.marks, mark };
+  else if (field === "written-sets") inspection.marks = { ...inspection.marks, writtenSets: mark };
   else if (inspection.held.connection !== null)
     inspection.marks = { ...inspection.marks, connectionMark: mark };
   return null;

@@ -1,6 +1,5 @@
-import type { FilterRule, FilterValue } from "#model/index.js";
+import type { FilterRule, FilterValue, Pattern } from "#model/index.js";
 import type { Tuple } from "../header.js";
-import { buildPlaces, onlyValueOf, type Places } from "./elements.js";
 
 /** A short chain is read faster than its index is found. */
 const ALL_OF_FEW = [[], [0], [0, 1], [0, 1, 2], [0, 1, 2, 3]];
@@ -37,4 +36,29 @@ function onlyAddressOf({ statements }: FilterRule): FilterValue | null {
     if (value !== null && (test.key.field === "destination" || test.key.field === "source")) return value;
   }
   return null;
+}
+
+/** The only value that fits a pattern, or null. */
+function onlyValueOf(pattern: Pattern | undefined): FilterValue | null {
+  if (pattern === undefined) return null;
+  if ("from" in pattern) return pattern.from === pattern.to ? pattern.from : null;
+  return pattern.isPrefix ? null : pattern.name;
+}
+
+/** Places in a list: of those that one value alone can fit, by that value, and of the others. */
+interface Places {
+  readonly single: ReadonlyMap<FilterValue | undefined, readonly number[]>;
+  readonly others: readonly number[];
+}
+
+/** Sorts places by their values; null stands for many. */
+function buildPlaces(values: readonly (FilterValue | null)[]): Places {
+  const single = new Map<FilterValue, number[]>();
+  const others: number[] = [];
+  values.forEach((value, place) => {
+    const list = value === null ? others : (single.get(value) ?? []);
+    if (value !== null) single.set(value, list);
+    list.push(place);
+  });
+  return { single, others };
 }

@@ -39,7 +39,12 @@ export interface Fates {
 /** Follows a packet through a base chain, both ways wherever a rule is not understood: where both end alike, that rule does not matter. */
 export function judgeChain(held: Held, station: Station, base: Base): Fates {
   const chooser = buildChooser();
-  const marks = { mark: held.mark, connectionMark: held.connection?.mark ?? 0, tracked: held.tracked };
+  const marks = {
+    mark: held.mark,
+    connectionMark: held.connection?.mark ?? 0,
+    tracked: held.tracked,
+    writtenSets: held.writtenSets,
+  };
   const search: Search = {
     held,
     station,

@@ -9,10 +9,16 @@ export function findElement<T>(
   values: readonly FilterValue[],
 ): Element<T> | undefined {
   if (elements.length <= FEW) return elements.find((element) => fitsKey(element, values));
-  const { single, others } = indexOf(elements);
-  const first = (places: readonly number[] = []): number =>
-    places.find((place) => fitsKey(elements[place], values)) ?? elements.length;
-  return elements[Math.min(first(single.get(values[0])), first(others))];
+  const { bySize, others } = indexOf(elements);
+  const [value] = values;
+  let first = elements.length;
+  const tryAll = (places: readonly number[] | undefined): void => {
+    first = Math.min(first, places?.find((place) => fitsKey(elements[place], values)) ?? first);
+  };
+  if (typeof value === "number")
+    for (const [size, blocks] of bySize) tryAll(blocks.get(Math.floor(value / size)));
+  tryAll(others);
+  return elements[first];
 }
 
 /** Whether a value fits a pattern. */
@@ -23,39 +29,41 @@ export function fits(pattern: Pattern, value: FilterValue | undefined): boolean 
   );
 }
 
-/** The only value that fits a pattern, or null. */
-export function onlyValueOf(pattern: Pattern | undefined): FilterValue | null {
-  if (pattern === undefined) return null;
-  if ("from" in pattern) return pattern.from === pattern.to ? pattern.from : null;
-  return pattern.isPrefix ? null : pattern.name;
-}
-
-/** Places in a list: of those that one value alone can fit, by that value, and of the others. */
-export interface Places {
-  readonly single: ReadonlyMap<FilterValue | undefined, readonly number[]>;
-  readonly others: readonly number[];
-}
-
-/** Sorts places by their values; null stands for many. */
-export function buildPlaces(values: readonly (FilterValue | null)[]): Places {
-  const single = new Map<FilterValue, number[]>();
-  const others: number[] = [];
-  values.forEach((value, place) => {
-    const list = value === null ? others : (single.get(value) ?? []);
-    if (value !== null) single.set(value, list);
-    list.push(place);
-  });
-  return { single, others };
-}
-
 function fitsKey(element: Element<unknown> | undefined, values: readonly FilterValue[]): boolean {
   return element?.key.every((pattern, index) => fits(pattern, values[index])) === true;
 }
 
-const indexes = new WeakMap<readonly Element<unknown>[], Places>();
+/** Places of elements by the first part of their keys: a range lies in one or two blocks of the next power of two. Names are among the others. */
+interface Index {
+  readonly bySize: Map<number, Map<number, number[]>>;
+  readonly others: number[];
+}
 
-function indexOf(elements: readonly Element<unknown>[]): Places {
-  const known = indexes.get(elements) ?? buildPlaces(elements.map(({ key }) => onlyValueOf(key[0])));
-  indexes.set(elements, known);
-  return known;
+const indexes = new WeakMap<readonly Element<unknown>[], Index>();
+
+function indexOf(elements: readonly Element<unknown>[]): Index {
+  const known = indexes.get(elements);
+  if (known !== undefined) return known;
+  const index: Index = { bySize: new Map(), others: [] };
+  elements.forEach(({ key: [pattern] }, place) => {
+    if (pattern === undefined || !("from" in pattern)) index.others.push(place);
+    else addRange(index, pattern, place);
+  });
+  indexes.set(elements, index);
+  return index;
+}
+
+function addRange(
+  { bySize }: Index,
+  { from, to }: { readonly from: number; readonly to: number },
+  place: number,
+): void {
+  const size = 2 ** (32 - Math.clz32(to - from));
+  const blocks = bySize.get(size) ?? new Map<number, number[]>();
+  bySize.set(size, blocks);
+  for (const block of new Set([Math.floor(from / size), Math.floor(to / size)])) {
+    const places = blocks.get(block) ?? [];
+    blocks.set(block, places);
+    places.push(place);
+  }
 }

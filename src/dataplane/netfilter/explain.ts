@@ -78,7 +78,7 @@ export function askAbout(
       mark,
       tracked,
       connection?.mark,
-      answer === undefined ? null : sourceMac,
+      /ether/i.test(what) ? sourceMac : null,
     ]),
     ...(answer === undefined ? {} : { answer }),
   });

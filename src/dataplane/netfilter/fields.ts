@@ -33,6 +33,7 @@ const OF_FRAME: ReadonlySet<PacketField> = new Set([
   "outgoing",
   "mark",
   "length",
+  "written-sets",
 ]);
 
 type ByType = Readonly<Partial<Record<Header["type"], number>>>;
@@ -70,6 +71,7 @@ const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => Reading>>
   "outgoing-port": ({ held }) => held.outgoingPort ?? "",
   "has-owner": ({ held }) => Number(held.hasOwner),
   "is-balanced": ({ held }) => Number(held.connection?.isBalanced === true),
+  "written-sets": ({ marks }) => marks.writtenSets,
   state: ({ marks }) => marks.tracked,
   status: ({ held }) => held.connection?.status ?? null,
   direction: ({ held }) => held.connection && Number(held.isReply),

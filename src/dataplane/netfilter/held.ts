@@ -14,6 +14,7 @@ export interface Held {
   /** Length of the IP packet; null where options and payload decide. */
   readonly bytes: number | null;
   mark: number;
+  writtenSets: number;
   /** A bit of `CONNECTION_STATE`; `invalid` until conntrack has seen it. */
   tracked: number;
   connection: Connection | null;
@@ -65,6 +66,7 @@ export interface Station {
 export interface Marks {
   readonly mark: number;
   readonly connectionMark: number;
+  readonly writtenSets: number;
   readonly tracked: number;
 }
 

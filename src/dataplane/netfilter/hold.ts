@@ -26,6 +26,7 @@ export function hold(
     tuple: { protocol, source, destination, sourcePort, destinationPort },
     bytes: protocol === PROTOCOL.icmp && about === null && !run.isCut ? run.packetBytes : null,
     tracked: CONNECTION_STATE.invalid,
+    writtenSets: run.writtenSets?.get(host) ?? 0,
     connection: null,
     isReply: false,
     hasOwner: false,

@@ -203,6 +203,19 @@ describe("A match that is not understood", () => {
   });
 });
 
+it("A set that rules fill counts as it was read, but for a flow that fills it", () => {
+  const rules = {
+    "ipset.txt": "create bad hash:ip\nadd bad 10.0.2.2\n",
+    "iptables-nft.txt": saved([
+      "-A INPUT -m set --match-set bad src -j DROP",
+      "-A INPUT -p tcp --dport 23 -j SET --add-set bad src",
+    ]),
+  };
+  expect(
+    ["a 10.0.1.1 tcp 22", "b 10.0.1.1", "a 10.0.1.1 tcp 23"].map((flow) => through(rules, flow)),
+  ).toEqual(["delivered", "lost", "unknown"]);
+});
+
 describe("A bridge", () => {
   const bridged = (vlan: boolean): SnapshotSketch => {
     const end = (on: string, address: string) => ({

@@ -4,7 +4,7 @@ import type { Binding } from "./apply-rule.js";
 import { type Base, type Fate, type Fates, isDropped, judgeChain, TOO_MANY } from "./chain.js";
 import { track } from "./conntrack.js";
 import { askAbout, describeRule, describeTuple, noteAt, noteFate, type Passage } from "./explain.js";
-import type { Held, Station } from "./held.js";
+import type { Held, Marks, Station } from "./held.js";
 import { type HookStep, type Rank, ranksAt } from "./hook-order.js";
 import { balance } from "./ipvs.js";
 import { bindConnection, ownAddressAt, rewrite, sideAt } from "./nat.js";
@@ -51,6 +51,7 @@ function chooseOrder({ run, held, station }: Passage, rank: Rank): readonly Hook
     ending.kind === "translate" ||
     marks.mark !== held.mark ||
     marks.tracked !== held.tracked ||
+    marks.writtenSets !== held.writtenSets ||
     marks.connectionMark !== (held.connection?.mark ?? 0);
   const matters = first.some(
     (step) => step.kind !== "chain" || judgeChain(held, station, step).fates.some(isChange),
@@ -93,9 +94,7 @@ function passChain(passage: Passage, base: Base): boolean {
   if (fate === undefined) return true;
   const { ending, marks, place } = fate;
   const before = held.tuple;
-  held.mark = marks.mark;
-  held.tracked = marks.tracked;
-  if (held.connection !== null) held.connection.mark = marks.connectionMark;
+  keepMarks(passage, marks);
   if (ending.kind === "unknown") askAbout(passage, { rule: describeRule(base, place), what: ending.what });
   if (ending.kind === "accept" || ending.kind === "unknown") return true;
   if (ending.kind === "translate" && !translate(passage, ending)) {
@@ -109,6 +108,14 @@ function passChain(passage: Passage, base: Base): boolean {
   noteFate(passage, base, fate, before);
   run.isDroppedByRule ||= isDropped(fate) && run.carrying !== "error";
   return !isDropped(fate);
+}
+
+function keepMarks({ run, held }: Passage, marks: Marks): void {
+  held.mark = marks.mark;
+  held.tracked = marks.tracked;
+  held.writtenSets = marks.writtenSets;
+  if (marks.writtenSets !== 0) run.writtenSets = new Map(run.writtenSets).set(held.host, marks.writtenSets);
+  if (held.connection !== null) held.connection.mark = marks.connectionMark;
 }
 
 /** The choices of all chains that one flow meets multiply; beyond so many it is unknown. */

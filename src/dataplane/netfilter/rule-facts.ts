@@ -1,20 +1,18 @@
-import { ipv4, parseMac } from "#ip/index.js";
-import {
-  CLUSTER_PORTS,
-  type Element,
-  type Expression,
-  type FilterTable,
-  type Firewall,
-  type Host,
-  type Pattern,
-  type RuleVerdict,
-  type Statement,
-  type Test,
-  type Translate,
+import type {
+  Element,
+  Expression,
+  FilterTable,
+  Firewall,
+  Host,
+  Pattern,
+  RuleVerdict,
+  Statement,
+  Test,
+  Translate,
 } from "#model/index.js";
-import { SOURCE_PORT } from "../header.js";
-import { type Name, networkName } from "../names.js";
-import { fits } from "./elements.js";
+import type { Name } from "../names.js";
+import { findElement } from "./elements.js";
+import { buildReach, canAct, canFit, namesIn, type Reach, type Role, rolesOf } from "./rule-reach.js";
 
 /** What a host's rules are to flows between hosts: their text without the addresses, and those in order. */
 export interface RuleFacts {
@@ -29,49 +27,30 @@ export interface RuleFacts {
 export function findRuleFacts(hosts: readonly Host[]): ReadonlyMap<Firewall, RuleFacts> | null {
   const firewalls = new Set(hosts.flatMap(({ firewall }) => firewall ?? []));
   if (firewalls.size === 0) return new Map();
-  const reach: Reach = {
-    addresses: new Set(hosts.flatMap(addressesOf)),
-    ports: new Set([...OWN_PORTS, ...hosts.flatMap(tunnelPortsOf)]),
-    isPlain: true,
-  };
+  const reach = buildReach(hosts);
   // What is translated may meet more rules.
   for (;;) {
     const size = reach.addresses.size + reach.ports.size;
-    const facts = new Map([...firewalls].map((firewall) => [firewall, describeFirewall(firewall, reach)]));
+    const lists: Lists = { parted: new Map(), numbers: new Map() };
+    const facts = new Map(
+      [...firewalls].map((firewall) => [firewall, describeFirewall(firewall, reach, lists)]),
+    );
     if (!reach.isPlain) return null;
     if (reach.addresses.size + reach.ports.size === size) return facts;
   }
 }
 
-/** The single addresses and ports that such packets have. */
-interface Reach {
-  readonly addresses: Set<number>;
-  readonly ports: Set<number>;
-  isPlain: boolean;
-}
-
-/** Conntrack moves a source port up by one where it is taken. */
-const OWN_PORTS = [
-  ...CLUSTER_PORTS.map(({ number }) => number),
-  ...[0, 1, 2, 3].map((moved) => SOURCE_PORT + moved),
-];
-
-function addressesOf({ addresses, routes, fdb }: Host): readonly number[] {
-  return [
-    ...addresses.map(({ ip }) => ip),
-    ...routes.flatMap(({ type, destination }) => (type === "local" ? [destination.address] : [])),
-    ...fdb.flatMap(({ remote }) => remote ?? []),
-  ];
-}
-
-function tunnelPortsOf({ links, wireguard = [] }: Host): readonly number[] {
-  return [
-    ...links.flatMap(({ type }) => (type.kind === "vxlan" ? [type.port] : [])),
-    ...wireguard.map(({ port }) => port),
-  ];
+/** Long sets, parted once for all hosts that have them: the elements that hold an address of the fleet, and a number for the others. */
+interface Lists {
+  readonly parted: Map<
+    readonly Element<boolean>[],
+    { readonly near: readonly Element<boolean>[]; readonly far: number }
+  >;
+  readonly numbers: Map<string, number>;
 }
 
 interface Writing {
+  readonly lists: Lists;
   readonly firewall: Firewall;
   readonly reach: Reach;
   readonly names: Name[];
@@ -79,11 +58,11 @@ interface Writing {
   readonly chains: Map<string, number>;
 }
 
-function describeFirewall(firewall: Firewall, reach: Reach): RuleFacts {
+function describeFirewall(firewall: Firewall, reach: Reach, lists: Lists): RuleFacts {
   const { tables, ipsets: _, connections: __, files: ___, virtualServers, ...settings } = firewall;
   const names: Name[] = [];
   const described = tables.map((table) =>
-    describeTable(table, { firewall, reach, names, chains: new Map() }),
+    describeTable(table, { firewall, reach, lists, names, chains: new Map() }),
   );
   if (virtualServers?.some(({ port }) => reach.ports.has(port.number))) reach.isPlain = false;
   return { shape: JSON.stringify([settings, virtualServers === null, described]), names };
@@ -105,42 +84,6 @@ function numberOf({ chains }: Writing, name: string): number {
   const number = chains.get(name) ?? chains.size;
   chains.set(name, number);
   return number;
-}
-
-function canAct(statements: readonly Statement[], reach: Reach): boolean {
-  for (const statement of statements) {
-    if (statement.kind !== "test") return true;
-    const { test } = statement;
-    if (
-      test.kind === "in" &&
-      !test.isNegated &&
-      !test.elements.some((element) => canFit(rolesOf(test.key), element, reach))
-    )
-      return false;
-  }
-  return false;
-}
-
-type Role = "address" | "port" | "mac" | "other";
-
-function rolesOf(key: Expression): readonly Role[] {
-  if (key.kind === "concat") return key.parts.flatMap(rolesOf);
-  if (key.kind !== "field") return ["other"];
-  if (key.field.endsWith("source") || key.field.endsWith("destination")) return ["address"];
-  if (key.field === "source-mac") return ["mac"];
-  return [key.field === "destination-port" ? "port" : "other"];
-}
-
-function canFit(roles: readonly Role[], { key }: Element<unknown>, { addresses, ports }: Reach): boolean {
-  return key.every((pattern, index) => {
-    if (roles[index] === "port") return [...ports].some((port) => fits(pattern, port));
-    return (
-      roles[index] !== "address" ||
-      !("from" in pattern) ||
-      pattern.from !== pattern.to ||
-      addresses.has(pattern.from)
-    );
-  });
 }
 
 function describeStatement(statement: Statement, writing: Writing): unknown {
@@ -172,7 +115,7 @@ function describeTest(test: Test, writing: Writing): unknown {
       return [
         describeKey(test.key, writing),
         test.isNegated,
-        describeElements(rolesOf(test.key), test.elements, writing),
+        describeSet(rolesOf(test.key), test.elements, writing),
       ];
     case "ipset": {
       const set = writing.firewall.ipsets?.get(test.name);
@@ -194,7 +137,33 @@ function describeIpset(name: string, writing: Writing): unknown {
   const roles = set.dimensions.flatMap((dimension): readonly Role[] =>
     dimension === "port" ? ["other", "other"] : [dimension === "address" ? dimension : "other"],
   );
-  return [set.dimensions, describeElements(roles, set.elements(), writing)];
+  return [set.dimensions, set.isWritten, describeSet(roles, set.elements(), writing)];
+}
+
+/** More elements than a person writes: a list of blocked networks. */
+const LONG = 256;
+
+function describeSet(
+  roles: readonly Role[],
+  elements: readonly Element<boolean>[],
+  writing: Writing,
+): unknown {
+  const {
+    lists: { parted, numbers },
+    reach,
+  } = writing;
+  if (elements.length < LONG || roles.join() !== "address") return describeElements(roles, elements, writing);
+  let parts = parted.get(elements);
+  if (parts === undefined) {
+    const near = new Set([...reach.addresses].map((address) => findElement(elements, [address])));
+    const text = JSON.stringify(
+      elements.filter((element) => !near.has(element) && canFit(roles, element, reach)),
+    );
+    parts = { near: elements.filter((element) => near.has(element)), far: numbers.get(text) ?? numbers.size };
+    numbers.set(text, parts.far);
+    parted.set(elements, parts);
+  }
+  return [parts.far, describeElements(roles, parts.near, writing)];
 }
 
 function describeKey(key: Expression, writing: Writing): unknown {
@@ -221,19 +190,6 @@ function describeElements<T>(
   return elements
     .filter((element) => canFit(roles, element, reach))
     .map(({ key, value }) => [key.map(describe), value]);
-}
-
-/** A range of addresses is the fewest networks that make it up. */
-function namesIn(pattern: Pattern, role: Role | undefined): readonly Name[] {
-  if (!("from" in pattern)) return role === "mac" ? [parseMac(pattern.name) ?? []].flat() : [];
-  const names: Name[] = [];
-  for (let at = pattern.from; role === "address" && at <= Math.min(pattern.to, 0xffffffff); ) {
-    let size = 1;
-    while (at % (2 * size) === 0 && at + 2 * size - 1 <= pattern.to) size *= 2;
-    names.push(networkName({ address: ipv4(at), length: 32 - Math.log2(size) }));
-    at += size;
-  }
-  return names;
 }
 
 function describeTranslation(statement: Translate, { reach, names }: Writing): unknown {

@@ -1,4 +1,4 @@
-import { type FilterValue, PROTOCOL, type Test } from "#model/index.js";
+import { type FilterValue, PROTOCOL, type Test, WRITTEN_IPSETS } from "#model/index.js";
 import { findElement, fits } from "./elements.js";
 import { readValue, readValues } from "./expression.js";
 import { readField, UNKNOWN, unknown } from "./fields.js";
@@ -73,6 +73,8 @@ function judgeIpset(
       true,
     );
   }
+  if (set.isWritten && inspection.marks.writtenSets >= WRITTEN_IPSETS)
+    return unknown(inspection, `the flow itself may have changed the set \`${name}\``);
   if (sides.length < set.dimensions.length) return false;
   const values = set.dimensions.flatMap((dimension, index) =>
     readDimension(inspection, dimension, sides[index] ?? "source"),

@@ -42,19 +42,20 @@ export function renderWireguard(links: readonly WireguardLink[]): string {
       0,
       0,
       0,
-      "off",
+      peer.isKeptAlive ? 25 : "off",
     ]),
   ]);
   return lines.map((words) => `${words.join("\t")}\n`).join("");
 }
 
-function parsePeer([key = "", , place = "", allowed = ""]: readonly string[]): WireguardPeer {
+function parsePeer([key = "", , place = "", allowed = "", ...rest]: readonly string[]): WireguardPeer {
   const [text = "", port] = place.split(":");
   const address = parseIPv4(text);
   const other = place === "(none)" ? null : "ipv6";
   return {
     key,
     endpoint: address === null ? other : { address, port: Number(port) },
+    isKeptAlive: Number(rest.at(-1)) > 0,
     allowed: allowed.split(",").flatMap((network) => parsePrefix(network) ?? []),
   };
 }

@@ -1,4 +1,4 @@
-import type { Expression, FilterValue, PacketField, Pattern, Test } from "#model/index.js";
+import type { Expression, FilterValue, PacketField, Pattern, Statement, Test } from "#model/index.js";
 
 export const ALWAYS: Test = { kind: "all", tests: [] };
 export const NEVER: Test = { kind: "any", tests: [] };
@@ -65,4 +65,9 @@ export function any(...tests: readonly Test[]): Test {
 /** Nobody knows whether it holds. */
 export function unknownTest(what: string): Test {
   return equals({ kind: "unknown", what }, 1);
+}
+
+/** Notes that the packet changes the sets of these bits. */
+export function writesSets(mask: number): Statement {
+  return { kind: "set", field: "written-sets", value: bits(field("written-sets"), "|", mask) };
 }

@@ -9,40 +9,48 @@ import {
   type Result,
 } from "#model/index.js";
 import { exactly } from "./build.js";
+import { tidy } from "./iptables-outline.js";
+import type { RuleCache } from "./iptables-save.js";
 import { say } from "./messages.js";
 import { named, parseAddresses, parseIcmp, parsePorts, parseProtocol } from "./values.js";
 
 type Dimension = Extract<IpSet, { readonly kind: "elements" }>["dimensions"][number];
 
-/** Reads `ipset save`; the elements of a set when they are asked for. `written`: sets that rules add to or take from. */
+interface Known {
+  /** Sets that rules add to or take from. */
+  readonly written: ReadonlySet<string>;
+  readonly cache: RuleCache;
+}
+
+/** Reads `ipset save`, which has each set's members below its `create`; those when they are asked for, and once for all hosts that have the same. */
 export function parseIpsets(
   file: string,
   text: string,
-  written: ReadonlySet<string>,
+  { written, cache }: Known,
 ): Result<ReadonlyMap<string, IpSet>, Issue> {
-  const drafts = new Map<string, { readonly head: string; readonly members: string[] }>();
-  for (const [index, line] of text.split("\n").entries()) {
-    const [, verb, name = "", rest = ""] = /^(create|add) (\S+) (.*)/.exec(line.trim()) ?? [];
-    const draft = drafts.get(name);
-    if (verb === "create") drafts.set(name, { head: rest, members: [] });
-    else if (draft !== undefined) draft.members.push(rest);
-    else if (!/^\s*(?:#|$)/.test(line))
-      return err(say.notIpset({ file, line: index + 1, column: 1 }, line.trim()));
+  const tidied = /\r|\n[ \t]|^[ \t]/.test(text) ? tidy(text) : text;
+  const [before = "", ...blocks] = `\n${tidied}`.split("\ncreate ");
+  const sets = new Map<string, IpSet>();
+  for (const block of [`-\n${before}`, ...blocks]) {
+    const [first = "", name = "", head = ""] = /^(\S*) ?(.*)/.exec(block) ?? [];
+    const odd = new RegExp(`\\n(?!add ${name.replace(/\W/g, "\\$&")} |#)(.+)`).exec(block)?.[1];
+    if (odd !== undefined)
+      return err(say.notIpset({ file, line: tidied.split("\n").indexOf(odd) + 1, column: 1 }, odd));
+    if (head !== "")
+      sets.set(name, buildSet({ name, head, body: block.slice(first.length) }, { written, cache }));
   }
-  const sets = [...drafts].map(
-    ([name, { head, members }]) => [name, written.has(name) ? CHANGING : buildSet(head, members)] as const,
-  );
-  return ok(new Map(sets));
+  return ok(sets);
 }
-
-const CHANGING: IpSet = { kind: "unknown", what: "rules change it" };
 
 const DIMENSIONS = { ip: "address", net: "address", port: "port", iface: "link" } as const;
 
-function buildSet(head: string, members: readonly string[]): IpSet {
+function buildSet(
+  { name: own, head, body }: Readonly<Record<"name" | "head" | "body", string>>,
+  { written, cache }: Known,
+): IpSet {
+  const lines = (): string[] => body.split("\n").filter((line) => line.startsWith("add "));
   const [type = ""] = head.split(" ");
-  if (type === "list:set")
-    return { kind: "list", members: members.map((member) => member.split(" ")[0] ?? "") };
+  if (type === "list:set") return { kind: "list", members: lines().map((line) => line.split(" ")[2] ?? "") };
   const names = type.replace(/^\w+:/, "").split(",");
   const dimensions =
     type === "bitmap:port"
@@ -50,18 +58,24 @@ function buildSet(head: string, members: readonly string[]): IpSet {
       : names.flatMap((name) => named<Dimension>(DIMENSIONS, name) ?? []);
   if (dimensions.length < names.length || head.includes(" bitmask "))
     return { kind: "unknown", what: `it has the type \`${type}\`` };
-  if (members.some((member) => member.includes(",physdev:")))
-    return { kind: "unknown", what: "it holds ports of bridges" };
+  if (body.includes(",physdev:")) return { kind: "unknown", what: "it holds ports of bridges" };
   const netmask = / netmask (\d+)/.exec(head)?.[1];
   let read: readonly Element<boolean>[] | null = null;
   const elements = (): readonly Element<boolean>[] => {
-    read ??= inOrder(
-      members.flatMap((member) => parseMember(member, dimensions, netmask) ?? []),
-      dimensions,
-    );
+    if (read !== null) return read;
+    // The order of a hash differs from host to host.
+    const sorted = lines().sort();
+    const key = `${type} ${netmask} ${sorted.join("\n")}`;
+    read =
+      cache.sets.get(key) ??
+      inOrder(
+        sorted.flatMap((line) => parseMember(line.slice(`add ${own} `.length), dimensions, netmask) ?? []),
+        dimensions,
+      );
+    cache.sets.set(key, read);
     return read;
   };
-  return { kind: "elements", dimensions, elements };
+  return { kind: "elements", dimensions, elements, isWritten: written.has(own) };
 }
 
 /** null for what no packet that is followed can be: an address of IPv6, another protocol. */

@@ -1,5 +1,6 @@
 import {
   type BaseChain,
+  type Element,
   type FilterChain,
   type FilterRule,
   type FilterTable,
@@ -17,11 +18,12 @@ import { named } from "./values.js";
 export interface RuleCache {
   readonly rules: Map<string, FilterRule>;
   readonly chains: Map<string, readonly FilterRule[]>;
+  readonly sets: Map<string, readonly Element<boolean>[]>;
 }
 
 /** A cache that has seen no line yet. */
 export function newRuleCache(): RuleCache {
-  return { rules: new Map(), chains: new Map() };
+  return { rules: new Map(), chains: new Map(), sets: new Map() };
 }
 
 /** The output of one `iptables-save`. */

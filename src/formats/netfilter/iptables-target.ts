@@ -1,5 +1,5 @@
-import type { Expression, Statement, Translate } from "#model/index.js";
-import { bits, constant, field } from "./build.js";
+import { type Expression, type Statement, type Translate, WRITTEN_IPSETS } from "#model/index.js";
+import { bits, constant, field, writesSets } from "./build.js";
 import { type Option, renderOption, wordOf } from "./iptables-words.js";
 import { unclear } from "./messages.js";
 import { named, parseAddresses, parseMasked, parseNumber, parsePorts, type Range } from "./values.js";
@@ -20,8 +20,11 @@ export function anyAddressOf({ from, to }: Range): Expression {
   return from === to ? constant(from) : { kind: "choice", from, to };
 }
 
+/** With a lower one a packet may end on its way, which is not followed. */
+export const AMPLE_TTL = 32;
+
 const WITHOUT_EFFECT = new Set(
-  "LOG NFLOG ULOG TRACE AUDIT TCPMSS TCPOPTSTRIP TOS DSCP ECN TTL CHECKSUM CLASSIFY SECMARK CONNSECMARK SET IDLETIMER RATEEST FLOWOFFLOAD".split(
+  "LOG NFLOG ULOG TRACE AUDIT TCPMSS TCPOPTSTRIP TOS DSCP ECN CHECKSUM CLASSIFY SECMARK CONNSECMARK IDLETIMER RATEEST FLOWOFFLOAD".split(
     " ",
   ),
 );
@@ -32,6 +35,11 @@ const TARGETS: Readonly<Record<string, (options: readonly Option[]) => Statement
   REJECT: () => ({ kind: "reject" }),
   RETURN: () => ({ kind: "return" }),
   NOTRACK: () => ({ kind: "notrack" }),
+  SET: (options) => (wordOf(options, "--map-set") === null ? writesSets(WRITTEN_IPSETS) : null),
+  TTL: (options) =>
+    Number(wordOf(options, "--ttl-set") ?? 64 - Number(wordOf(options, "--ttl-dec"))) >= AMPLE_TTL
+      ? { kind: "continue" }
+      : null,
   CT: connectionTemplate,
   MARK: (options) => setMark("mark", options),
   CONNMARK: (options) => copyMark(options) ?? setMark("connection-mark", options),

@@ -43,7 +43,7 @@ export const say = {
   notIpset: (source: Source, line: string): Issue =>
     unreadable(
       source,
-      `Expected \`create\`, or \`add\` to a set that was made, found \`${beginningOf(line)}\``,
+      `Expected \`create\`, or \`add\` to the set made last, found \`${beginningOf(line)}\``,
       "ipset save",
     ),
   notNft: (source: Source, text: string): Issue => {
@@ -59,7 +59,6 @@ export const say = {
 /** Why it is not known what a rule does. */
 export const unclear = {
   word: (text: string): string => `\`${text}\` is not modelled`,
+  written: (set: string): string => `the flow itself may have changed the set \`${set}\``,
   tableFlag: (): string => "nft did not print the flag of this table, which may be `dormant`",
-  outOfStep: (): string =>
-    "an `iptables-save` before 1.8.8 may print it in part, and `nft.json` has other rules in this chain",
 } as const;

@@ -16,8 +16,10 @@ import { named, parseProtocol } from "./values.js";
 /** The table that a statement stands in. */
 export interface Scope {
   readonly family: FilterTable["family"];
-  /** The elements of named sets and maps, by `@NAME`; those that rules change are not among them. */
+  /** The elements of named sets and maps, by `@NAME`; maps that rules change are not among them. */
   readonly sets: ReadonlyMap<string, readonly unknown[]>;
+  /** The bit of each set that rules change. */
+  readonly written: ReadonlyMap<string, number>;
   /** Named sets as they were read for some rule before. */
   readonly members: Map<string, readonly Element<boolean>[] | null>;
   /** Takes what has to hold of a packet before the statement can read it: nft adds such tests by itself, and does not print them. */

@@ -10,6 +10,9 @@ export interface ListedTable {
   readonly entries: readonly Fields[];
 }
 
+/** Asked with the JSON of the table. */
+type IsWanted = (family: string, name: string, text: string) => boolean;
+
 /** No rule of nft comes near it. */
 const MAX_DEPTH = 64;
 
@@ -17,7 +20,7 @@ const MAX_DEPTH = 64;
 export function parseListing(
   file: string,
   text: string,
-  isWanted: (family: string, name: string) => boolean,
+  isWanted: IsWanted,
 ): Result<readonly ListedTable[], Issue> {
   if (/^\s*(?:\[\s*\]\s*)?$/.test(text)) return ok([]);
   const source = { file, line: 1, column: 1 };
@@ -31,12 +34,18 @@ export function parseListing(
       textOf(fieldsOf(body)["family"]),
       textOf(fieldsOf(body)[kind === "table" ? "name" : "table"]),
     ];
-    if (family === "" || (kind !== "table" && !isWanted(family, name))) continue;
+    if (family === "") continue;
     const table = tables.get(`${family} ${name}`) ?? { family, name, entries: [] };
     tables.set(`${family} ${name}`, table);
     table.entries.push(fieldsOf(entry));
   }
-  return ok([...tables.values()]);
+  return ok(
+    [...tables.values()].map((table) =>
+      isWanted(table.family, table.name, JSON.stringify(table.entries))
+        ? table
+        : { ...table, entries: table.entries.slice(0, 1) },
+    ),
+  );
 }
 
 /** The bodies of the entries of one kind. */
@@ -54,7 +63,7 @@ export function rulesOf(table: ListedTable): ReadonlyMap<string, readonly Fields
 const TABLE = /\{"table": ?\{"family": ?"(\w+)", ?"name": ?"([^"]*)"[^{}]*\}\}/g;
 
 /** nft prints table after table, and no text can hold the bare quotes of such a head. Any other layout is left as it is. */
-function cutUnwanted(text: string, isWanted: (family: string, name: string) => boolean): string {
+function cutUnwanted(text: string, isWanted: IsWanted): string {
   const heads = [...text.matchAll(TABLE)];
   const end = text.trimEnd().length - "]}".length;
   if (heads[0] === undefined || !text.startsWith("}}]}", end - 2)) return text;
@@ -63,7 +72,7 @@ function cutUnwanted(text: string, isWanted: (family: string, name: string) => b
     const whole = text.slice(index, next ?? end);
     const last = whole.slice(whole.lastIndexOf('{"family":')).replaceAll(" ", "");
     const isAlone = last.startsWith(`{"family":"${family}"`) && last.includes(`"table":"${name}"`);
-    return isWanted(family, name) || !isAlone ? whole : `${head}${next === undefined ? "" : ","}`;
+    return isWanted(family, name, whole) || !isAlone ? whole : `${head}${next === undefined ? "" : ","}`;
   });
   return `${text.slice(0, heads[0].index)}${parts.join("")}]}`;
 }

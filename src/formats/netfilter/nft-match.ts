@@ -1,18 +1,43 @@
 import type { Element, Test } from "#model/index.js";
-import { among, equals, hasBits } from "./build.js";
+import { ALWAYS, all, among, any, equals, field, hasBits, NEVER, negate, unknownTest } from "./build.js";
+import { unclear } from "./messages.js";
 import { elementsOf, parseExpression, type Scope, type Typed } from "./nft-expression.js";
 import { type Fields, textOf } from "./nft-json.js";
+import { renderNft } from "./nft-text.js";
 import { parseKey, parseValue } from "./nft-value.js";
 import { named } from "./values.js";
 
 /** The test of a `match`; null where it is not understood. */
-export function parseNftMatch({ op, left, right }: Fields, scope: Scope): Test | null {
+export function parseNftMatch(match: Fields, scope: Scope): Test | null {
+  const test = parseComparison(match, scope) ?? parseIdiom(renderNft({ match }));
+  const bit = scope.written.get(textOf(match["right"]));
+  if (test === null || bit === undefined) return test;
+  const isWritten = hasBits(field("written-sets"), bit);
+  return any(
+    all(negate(isWritten, true), test),
+    all(isWritten, unknownTest(unclear.written(textOf(match["right"])))),
+  );
+}
+
+/** Of fields that are not followed, what is the same for every whole packet in a unicast frame, and for ARP. */
+function parseIdiom(words: string): Test | null {
+  const isNegated = words.includes(" != ");
+  const plain = words.replace(" != ", " ");
+  if (/^ip frag-off & (?:8191|16383) 0$/.test(plain)) return negate(ALWAYS, isNegated);
+  if (/^(?:ether daddr (?:01|33)(?::\w\w){5}|meta pkttype multicast)$/.test(plain))
+    return negate(NEVER, isNegated);
+  return plain === "meta iiftype loopback"
+    ? all(equals(field("incoming"), "", true), equals(field("incoming"), "lo", isNegated))
+    : null;
+}
+
+function parseComparison({ op, left, right }: Fields, scope: Scope): Test | null {
   const typed = parseExpression(left, scope);
   const {
     expression: key,
     types: [type = "number"],
   } = typed;
-  if (key.kind === "unknown") return null;
+  if ((key.kind === "bits" ? key.left : key).kind === "unknown") return null;
   if (typeof right === "boolean")
     return key.kind === "route-link" ? equals(key, "", right === (op !== "!=")) : null;
   const value = parseValue(right, type);

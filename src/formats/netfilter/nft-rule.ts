@@ -1,6 +1,6 @@
 import type { Expression, FilterRule, RuleVerdict, Statement, Test, Translate } from "#model/index.js";
-import { bits, field, NEVER, unknownTest } from "./build.js";
-import { anyAddressOf } from "./iptables-target.js";
+import { bits, field, NEVER, unknownTest, writesSets } from "./build.js";
+import { AMPLE_TTL, anyAddressOf } from "./iptables-target.js";
 import { unclear } from "./messages.js";
 import { parseExpression, parseMap, type Scope } from "./nft-expression.js";
 import { type Fields, fieldsOf, listOf, textOf, unwrap } from "./nft-json.js";
@@ -62,7 +62,10 @@ function understand(statement: unknown, scope: Scope): readonly Statement[] | nu
       return fields["type"] === "match" ? open() : null;
     case "set":
     case "meter":
-      return listOf(fields["stmt"]).flatMap((inner) => parseNftStatement(inner, scope));
+      return [
+        writesSets(scope.written.get(textOf(fields["set"])) ?? 0),
+        ...listOf(fields["stmt"]).flatMap((inner) => parseNftStatement(inner, scope)),
+      ];
     case "mangle":
       return mangle(fields, scope);
     default: {
@@ -82,11 +85,12 @@ function freshLimit({ inv: isOver }: Fields): readonly Statement[] {
 
 /** What may be set without a packet's going elsewhere for it. */
 const HARMLESS =
-  /^(?:tcp option|ip (?:dscp|ecn|ttl)|ip6 |meta (?:priority|nftrace|secmark)|ct (?:helper|event|label|secmark))/;
+  /^(?:tcp option|ip (?:dscp|ecn)|ip6 |meta (?:priority|nftrace|secmark)|ct (?:helper|event|label|secmark))/;
 
 function mangle({ key, value }: Fields, scope: Scope): readonly Statement[] | null {
   const { expression: target } = parseExpression(key, scope);
-  if (HARMLESS.test(renderNft(key))) return [];
+  if (HARMLESS.test(renderNft(key)) || (renderNft(key) === "ip ttl" && Number(textOf(value)) >= AMPLE_TTL))
+    return [];
   if (target.kind !== "field" || (target.field !== "mark" && target.field !== "connection-mark")) return null;
   return [{ kind: "set", field: target.field, value: parseExpression(value, scope).expression }];
 }

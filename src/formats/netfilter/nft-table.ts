@@ -28,7 +28,7 @@ export function buildNftTable(listed: ListedTable, file: string): FilterTable | 
   const bases = entriesOf(listed, "chain")
     .flatMap((chain) => parseBase(chain, source) ?? [])
     .filter(({ name, policy }) => policy === "drop" || written.get(name)?.length !== 0);
-  const scope = { family, sets: findSets(listed), members: new Map() };
+  const scope = scopeOf(listed, family);
   const mayBeDormant = flags.some((flag) => flag !== "owner" && flag !== "persist");
   const read = new Map<string, FilterChain>();
   const chain = (name: string): FilterChain | null => {
@@ -73,11 +73,26 @@ function parseBase({ name, hook: word, prio, type, policy, dev }: Fields, source
   };
 }
 
-function findSets(listed: ListedTable): Scope["sets"] {
-  const all = [...entriesOf(listed, "set"), ...entriesOf(listed, "map")];
-  const sets = new Map(all.map(({ name, elem }) => [`@${textOf(name)}`, listOf(elem)]));
-  for (const statement of entriesOf(listed, "rule").flatMap(({ expr }) => listOf(expr))) {
-    for (const kind of ["set", "map"]) sets.delete(textOf(fieldsOf(fieldsOf(statement)[kind])[kind]));
-  }
-  return sets;
+/** What the rules of a table may name. */
+export function scopeOf(listed: ListedTable, family: Scope["family"]): Omit<Scope, "needs"> {
+  const statements = entriesOf(listed, "rule").flatMap(({ expr }) => listOf(expr));
+  const changed = (kind: string): ReadonlySet<string> =>
+    new Set(
+      statements
+        .map((statement) => textOf(fieldsOf(fieldsOf(statement)[kind])[kind]))
+        .filter((name) => name !== ""),
+    );
+  const sets = new Map(
+    [...entriesOf(listed, "set"), ...entriesOf(listed, "map")].map(({ name, elem }) => [
+      `@${textOf(name)}`,
+      listOf(elem),
+    ]),
+  );
+  for (const name of changed("map")) sets.delete(name);
+  return {
+    family,
+    sets,
+    written: new Map([...changed("set")].map((name, index) => [name, 2 ** (index % 31)])),
+    members: new Map(),
+  };
 }

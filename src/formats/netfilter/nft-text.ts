@@ -37,6 +37,8 @@ export function renderNft(value: unknown): string {
     case "snat":
     case "dnat":
       return `${name} to ${part("addr")}${"port" in fields ? `:${part("port")}` : ""}`;
+    case "ct count":
+      return words(name, fields["inv"] === true ? "over" : "", part("val"));
     case "counter":
       return name;
     default:

@@ -28,7 +28,7 @@ export function readFirewall(input: FirewallInput): Pick<Host, "firewall" | "fil
   const { tables, native, broken } = readTables({ folder, texts: files, cache });
   if (files.has("nft.json")) files.set("nft.json", native);
   for (const name of broken.keys()) files.delete(name);
-  const sets = readIpsets(folder, files);
+  const sets = readIpsets(input, files);
   const ipvs = files.get("ipvs.txt");
   const bridged = settingOf(files.get("bridge.txt"), "bridge-nf-call-iptables");
   const firewall: Firewall = {
@@ -70,7 +70,7 @@ function readFiles({ read }: FirewallInput): Map<string, string> {
 }
 
 function readIpsets(
-  folder: string,
+  { folder, cache }: FirewallInput,
   files: Firewall["files"],
 ): Pick<Firewall, "ipsets"> & { readonly issue: Issue | null } {
   const text = files.get("ipset.txt");
@@ -79,7 +79,10 @@ function readIpsets(
     text === ""
       ? []
       : RULES.flatMap((name) => [...(files.get(name) ?? "").matchAll(/ --(?:add|del)-set (\S+)/g)]);
-  const sets = parseIpsets(`${folder}/ipset.txt`, text, new Set(changes.map(([, name = ""]) => name)));
+  const sets = parseIpsets(`${folder}/ipset.txt`, text, {
+    cache,
+    written: new Set(changes.map(([, name = ""]) => name)),
+  });
   return sets.ok ? { ipsets: sets.value, issue: null } : { ipsets: null, issue: sets.error };
 }
 

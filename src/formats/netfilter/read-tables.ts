@@ -1,8 +1,8 @@
 import type { FilterTable, Issue, Result } from "#model/index.js";
 import { parseIptablesSave, type RuleCache, type Saved } from "./iptables-save.js";
+import { isOlderSave, mendSave, OF_NFT_ALONE } from "./mend-save.js";
 import { type ListedTable, parseListing } from "./nft-listing.js";
 import { buildNftTable } from "./nft-table.js";
-import { isOlderSave, mendOlderSave } from "./older-save.js";
 
 /** The files of one host that hold rules. */
 export interface RuleFiles {
@@ -40,8 +40,9 @@ export function readTables({ folder, texts, cache }: RuleFiles): Tables {
     [...newer.matchAll(/# Table `(\w+)' contains incompatible/g)].map(([, name]) => name),
   );
   const own = new Map(saved("iptables-nft").map((table) => [`ip ${table.name}`, table]));
-  const isWanted = (family: string, name: string): boolean =>
-    family !== "ip6" && (isOlder || shared.has(name) || !own.has(`${family} ${name}`));
+  const isWanted = (family: string, name: string, text: string): boolean =>
+    family !== "ip6" &&
+    (isOlder || shared.has(name) || !own.has(`${family} ${name}`) || OF_NFT_ALONE.test(text));
   const listing = read("nft.json", (file, text) => parseListing(file, text, isWanted));
   const tablesOf = (listed: ListedTable): readonly FilterTable[] => {
     const table = own.get(`${listed.family} ${listed.name}`);
@@ -50,7 +51,7 @@ export function readTables({ folder, texts, cache }: RuleFiles): Tables {
       table === undefined || shared.has(listed.name) ? buildNftTable(listed, `${folder}/nft.json`) : null;
     if (table === undefined) return native === null ? [] : [native];
     return [
-      isOlder ? mendOlderSave(table, listed) : table,
+      listed.entries.length > 1 ? mendSave(table, listed, `${folder}/nft.json`) : table,
       ...(native === null ? [] : [withoutBasesOf(table, native)]),
     ];
   };

@@ -71,6 +71,8 @@ export type IpSet =
   | {
       readonly kind: "elements";
       readonly dimensions: readonly ("address" | "port" | "bare-port" | "link")[];
+      /** Some rule adds to it or takes from it. */
+      readonly isWritten: boolean;
       readonly elements: () => readonly Element<boolean>[];
     }
   | { readonly kind: "list"; readonly members: readonly string[] }

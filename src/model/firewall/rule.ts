@@ -30,6 +30,8 @@ export type PacketField =
   | "outgoing-port"
   /** 1 where a process's socket sent the packet, 0 where the kernel or another host did. */
   | "has-owner"
+  /** A bit for each set that a packet of this flow has changed on this host; `WRITTEN_IPSETS` for all ipsets. */
+  | "written-sets"
   /** 1 where IPVS chose the server of its connection. */
   | "is-balanced"
   /** Bits of `CONNECTION_STATE` and `CONNECTION_STATUS`. */
@@ -51,6 +53,8 @@ export const CONNECTION_STATUS = {
   snat: 16,
   dnat: 32,
 } as const;
+/** The highest bit; the others are for the sets of nftables. */
+export const WRITTEN_IPSETS = 2 ** 31;
 /** RFC 9293, section 3.1. */
 export const TCP_FLAG = { fin: 1, syn: 2, rst: 4, psh: 8, ack: 16, urg: 32, ecn: 64, cwr: 128 } as const;
 /** The numbers of the protocols whose packets are followed. */
@@ -137,7 +141,11 @@ export interface Translate {
 
 export type Statement =
   | { readonly kind: "test"; readonly test: Test }
-  | { readonly kind: "set"; readonly field: "mark" | "connection-mark"; readonly value: Expression }
+  | {
+      readonly kind: "set";
+      readonly field: "mark" | "connection-mark" | "written-sets";
+      readonly value: Expression;
+    }
   | { readonly kind: "notrack" }
   | {
       readonly kind: "verdict-map";

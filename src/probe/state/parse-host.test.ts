@@ -113,8 +113,8 @@ describe("What a host said of its packet filters", () => {
       [],
     ],
     [
-      "a chain of iptables: it could",
-      '{"nftables": [{"chain": {"name": "INPUT"}}]}',
+      "a match of iptables: it could",
+      '{"nftables": [{"rule": {"expr": [{"xt": null}]}}]}',
       ["iptables-legacy.txt", "nft.json"],
       ["iptables-nft.txt", "ipset.txt"],
     ],

@@ -38,14 +38,10 @@ export function parseHost(stdout: string): HostFiles {
   return { files, missing: [...new Set(all)].sort(), unread, isWhole };
 }
 
-/** `nft` lists the tables of iptables too: where it lists none of their names, there are no rules that a missing tool could show. Sets matter to rules that ask them. */
+/** `nft` lists the tables of iptables too: where it has each of their rules whole, the other tool could show no more. Sets matter to rules that ask them. */
 function readUnread(parts: readonly Part[], files: Map<string, string>): readonly UnreadRules[] {
   const native = files.get("nft.json");
-  if (
-    native !== undefined &&
-    !files.has("iptables-nft.txt") &&
-    !/"xt"|"name": ?"(?:PREROUTING|INPUT|FORWARD|OUTPUT|POSTROUTING)"/.test(native)
-  )
+  if (native !== undefined && !files.has("iptables-nft.txt") && !native.includes('"xt"'))
     files.set("iptables-nft.txt", "");
   const asksNoSet = ["iptables-nft.txt", "iptables-legacy.txt"].every(
     (name) => files.get(name)?.includes("--match-set") === false,
