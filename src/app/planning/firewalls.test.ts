@@ -1,8 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { renderSnapshot } from "#formats/iproute2/index.js";
 import { hostId } from "#model/index.js";
 import { type RulesSketch, twoRouters, withRules } from "../../../test/firewall-builder.js";
 import type { HostSketch, SnapshotSketch } from "../../../test/fleet-builder.js";
+import { withFiles } from "../../../test/plan-files.js";
 import { planBetween } from "../../../test/proved-plan.js";
+import { plan } from "../plan.js";
 import { parsePlanFile } from "../plan-file/read.js";
 import { reprovePlan } from "../plan-file/reprove.js";
 import { buildPlanFile, renderPlanFile } from "../plan-file/write.js";
@@ -122,4 +125,31 @@ it("The operator's SSH is kept by a plan", () => {
     strategies: ["live"],
   });
   expect([outcome.kind, withOperator.kind]).toEqual(["proved", "refused"]);
+});
+
+it("A target whose own rules drop what the change leads there has no plan", () => {
+  const folders = {
+    now: withRules(twoRouters("r"), {}),
+    wanted: withRules(twoRouters("s"), { s: ["-P FORWARD DROP"] }),
+  };
+  const files = Object.entries(folders).flatMap(([name, snapshot]) =>
+    [...renderSnapshot(snapshot)].map(([path, text]) => [`${name}/${path}`, text] as const),
+  );
+  const made = withFiles(Object.fromEntries(files), (folder) => {
+    const at = (name: string) => ({ kind: "snapshot", directory: `${folder}/${name}` }) as const;
+    return plan({
+      from: at("now"),
+      to: at("wanted"),
+      names: { from: "", to: "" },
+      strategy: "live",
+      version: "",
+      overridesChecks: false,
+    });
+  });
+  expect(made.ok && made.value.outcome).toMatchObject({
+    kind: "refused",
+    broken: expect.arrayContaining([
+      expect.objectContaining({ rule: expect.stringContaining("the policy DROP of `FORWARD`") }),
+    ]),
+  });
 });

@@ -1,6 +1,6 @@
 import type { HostId, Source } from "#model/index.js";
 import type { Network } from "../network.js";
-import { listRules } from "./held-rules.js";
+import { listChains, listRules } from "./held-rules.js";
 
 /** How the rules of a host differ between two networks. */
 export interface RuleDifference {
@@ -27,8 +27,7 @@ export function findRuleDifferences(before: Network, after: Network): readonly R
     if (ofFiles !== null) return [{ host, ...ofFiles, isOfFiles: true }];
     const old = before.snapshot.hosts.get(host);
     const isUnread = (old?.filter === undefined) !== (young.filter === undefined);
-    const ofState =
-      old?.firewall === young.firewall || isUnread ? null : compare(held(before, host), held(after, host));
+    const ofState = old?.firewall === young.firewall || isUnread ? null : compareHeld(before, after, host);
     return ofState === null ? [] : [{ host, ...ofState, isOfFiles: false }];
   });
 }
@@ -43,10 +42,19 @@ function written({ configurations, placeOf }: Network, id: HostId): readonly Ent
     }));
 }
 
+/** Lists of blocked networks are long, and mostly the same text on both sides. */
+function compareHeld(before: Network, after: Network, id: HostId): ReturnType<typeof compare> {
+  const [old, young] = [before, after].map(({ snapshot }) =>
+    snapshot.hosts.get(id)?.firewall?.files.get("ipset.txt"),
+  );
+  const list = old === young ? listChains : listRules;
+  return compare(held(before, id, list), held(after, id, list));
+}
+
 /** Order counts within a chain alone. */
-function held({ snapshot, placeOf }: Network, id: HostId): readonly Entry[] {
+function held({ snapshot, placeOf }: Network, id: HostId, list: typeof listRules): readonly Entry[] {
   const host = snapshot.hosts.get(id);
-  return [...(host === undefined ? [] : listRules(host, null))]
+  return [...(host === undefined ? [] : list(host, null))]
     .map(({ within, text, source, named }) => ({
       order: within.startsWith("ipset ") ? `${within} ${text}` : within,
       key: `${within} ${text.replace(/ # handle \d+$/, "")} ${JSON.stringify(named)}`,

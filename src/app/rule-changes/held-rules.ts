@@ -40,11 +40,16 @@ function ownerOf(name: string): string | null {
 
 /** The rules of one owner, in all back ends and sets; null: those of the host's configuration or of a person. */
 export function* listRules(host: Host, owner: string | null): Iterable<HeldRule> {
+  yield* listChains(host, owner);
+  yield* listMembers(host, owner);
+}
+
+/** The same without the members of ipsets. */
+export function* listChains(host: Host, owner: string | null): Iterable<HeldRule> {
   for (const table of host.firewall?.tables ?? []) {
     for (const name of table.chainNames())
       if ((ownerOf(table.name) ?? ownerOf(name)) === owner) yield* listChain(table, name, owner);
   }
-  yield* listMembers(host, owner);
 }
 
 function* listChain(table: FilterTable, name: string, owner: string | null): Iterable<HeldRule> {

@@ -127,8 +127,10 @@ describe("Rules that differ", () => {
     expect((await run(folder, `${line} --override-check`)).code).toBe(0);
   });
 
-  it("stand under a proved plan with what they will drop", async () => {
-    const { code, stdout } = await between(withIfupdown([]), { ...closing, ...MOVED }, TREES);
+  it("are refused for what they will drop, and stand under the plan where that is overridden", async () => {
+    const [before, after] = [withIfupdown([]), { ...closing, ...MOVED }];
+    expect((await between(before, after, TREES)).code).toBe(3);
+    const { code, stdout } = await between(before, after, `${TREES} --override-check`);
     expect(code).toBe(0);
     expect(stdout).toContain("and does not try them: they come into force with the next boot");
     expect(stdout).toContain("these flows are dropped or unknown: `b` to `10.9.0.2`");

@@ -1,3 +1,4 @@
+import { planIntent } from "../intent/plan-intent.js";
 import type { Network } from "../network.js";
 import type { Caveat } from "../plan-file/schema.js";
 import { keepFilters } from "../planning/keep-filters.js";
@@ -5,7 +6,7 @@ import type { PlanOutcome } from "../planning/plan-outcome.js";
 import { byHosts } from "./by-hosts.js";
 import { findNewlyClosed } from "./closed-ports.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
-import { findLostFlows, MAX_COMPARED_HOSTS } from "./lost-flows.js";
+import { findLostEchoes, findLostFlows, MAX_COMPARED_HOSTS } from "./lost-flows.js";
 import { say } from "./messages.js";
 import { findRenumbering } from "./moves.js";
 import { findFollowers, findPins } from "./pins.js";
@@ -34,19 +35,23 @@ export function judgeRules(change: PlannedChange): {
     ...(differences.length === 0 ? [] : advise(change, differences)),
   ];
   return {
-    outcome: differences.length === 0 ? outcome : reconsider(change),
+    outcome: differences.length === 0 ? outcome : reconsider(change, buildLoad(change, differences)),
     caveats: messages.map((message) => ({ kind: "rules", message })),
   };
 }
 
 /** The checks of a live target see the rules of today, and so nothing of what the new files will close. */
-function reconsider({ before, after, outcome, overridesChecks }: PlannedChange): PlanOutcome {
+function reconsider({ before, after, outcome, overridesChecks }: PlannedChange, load: Load): PlanOutcome {
   if (outcome.kind === "nothing-to-do") return { kind: "unknown", why: say.onlyRules, flows: [], tried: [] };
   if (outcome.kind !== "proved" || overridesChecks) return outcome;
   const loaded = ({ configurations }: Network): Network =>
     withRulesOf(after, configurations, findRuledHosts(before, after));
   const closes = findNewlyClosed(loaded(before), loaded(after)).length > 0;
-  return closes ? { kind: "refused", why: say.closesPort, findings: [], broken: [] } : outcome;
+  if (closes) return { kind: "refused", why: say.closesPort, findings: [], broken: [] };
+  if (before.snapshot.hosts.size > MAX_COMPARED_HOSTS) return outcome;
+  const lost = findLostEchoes(load(after, before), load(after, after), planIntent(before, after).invariants);
+  const broken = lost.filter((flow) => !flow.after.includes("unknown"));
+  return broken.length === 0 ? outcome : { kind: "refused", why: say.dropsFlows, findings: [], broken };
 }
 
 const MAX_PINS = 40;
@@ -70,13 +75,18 @@ function namePins(before: Network, after: Network): readonly string[] {
 /** Gives a network the rules of one end; `files` in the place of that end's own. */
 type Load = (network: Network, end: Network, files?: Network["configurations"]) => Network;
 
-function advise(change: PlannedChange, differences: readonly RuleDifference[]): readonly string[] {
-  const { before, after, outcome } = change;
+function buildLoad({ before, after }: PlannedChange, differences: readonly RuleDifference[]): Load {
   const isOfFiles = differences.some((each) => each.isOfFiles);
-  const load: Load = (network, end, files = end.configurations) =>
+  return (network, end, files = end.configurations) =>
     isOfFiles
       ? withRulesOf(network, files, findRuledHosts(before, after))
       : { ...network, snapshot: keepFilters(end.snapshot, network.snapshot) };
+}
+
+function advise(change: PlannedChange, differences: readonly RuleDifference[]): readonly string[] {
+  const { before, after, outcome } = change;
+  const isOfFiles = differences.some((each) => each.isOfFiles);
+  const load = buildLoad(change, differences);
   const how = describeReload(after, differences);
   const isSmall = before.snapshot.hosts.size <= MAX_COMPARED_HOSTS;
   if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do")

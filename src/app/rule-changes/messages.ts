@@ -32,6 +32,8 @@ export const say = {
   betterFirst: `What the edited rules admit for the new addresses may be shut out until then. To have it from the start, put them in force first (${FIRST}), ${AGAIN}.`,
   onlyRules:
     "Both sides hold the same network and differ in firewall rules, which no step of a plan changes.",
+  dropsFlows:
+    "The rules of the target drop flows that those of today let pass, and no invariant says that they may end.",
   closesPort:
     "The rules of the new files close a port that the cluster needs, from their next reload or boot on.",
   noneFirst: "No rule has to be edited before this change; its other edits are left out here.",

@@ -81,7 +81,7 @@ function buildTable(saved: Saved, outline: TableOutline, sourceAt: (line: number
     name: outline.name,
     bases,
     chain,
-    chainNames: () => [...outline.chains.keys()],
+    chainNames: () => [...new Set([...outline.policies.keys(), ...outline.chains.keys()])],
   };
 }
 

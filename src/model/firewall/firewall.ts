@@ -38,7 +38,7 @@ export interface FilterTable {
   readonly name: string;
   /** In the order in which they were made. */
   readonly bases: readonly BaseChain[];
-  /** At least all that have rules. */
+  /** At least all that have rules or a policy. */
   readonly chainNames: () => readonly string[];
   /** A chain is read when it is first asked for: of thousands a packet meets a few. */
   readonly chain: (name: string) => FilterChain | null;
