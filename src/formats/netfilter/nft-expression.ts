@@ -6,7 +6,7 @@ import {
   type PacketField,
   type Test,
 } from "#model/index.js";
-import { bits, constant, equals, field, NEVER } from "./build.js";
+import { any, bits, constant, equals, field, NEVER } from "./build.js";
 import { unclear } from "./messages.js";
 import { type Fields, fieldsOf, listOf, textOf, unwrap } from "./nft-json.js";
 import { renderNft } from "./nft-text.js";
@@ -154,7 +154,9 @@ const META: Readonly<Record<string, Typed>> = {
 };
 
 function meta(key: string, { needs, family }: Scope): Typed | null {
-  if (key === "skuid" || key === "skgid") needs.push(equals(field("has-owner"), 1));
+  // A packet that comes in may have its socket already, by early demux.
+  if (key === "skuid" || key === "skgid")
+    needs.push(any(equals(field("has-owner"), 1), equals(field("outgoing"), "")));
   if (key === "pkttype" && family === "ip") return { expression: constant(0), types: ["packet-type"] };
   return named(META, key);
 }

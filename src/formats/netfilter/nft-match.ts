@@ -26,9 +26,12 @@ function parseIdiom(words: string): Test | null {
   if (/^ip frag-off & (?:8191|16383) 0$/.test(plain)) return negate(ALWAYS, isNegated);
   if (/^(?:ether daddr (?:01|33)(?::\w\w){5}|meta pkttype multicast)$/.test(plain))
     return negate(NEVER, isNegated);
-  return plain === "meta iiftype loopback"
-    ? all(equals(field("incoming"), "", true), equals(field("incoming"), "lo", isNegated))
-    : null;
+  if (plain !== "meta iiftype loopback") return null;
+  // It reads `skb->dev`, which becomes the outgoing link somewhere on the way out.
+  return any(
+    all(equals(field("outgoing"), ""), equals(field("incoming"), "lo", isNegated)),
+    all(equals(field("outgoing"), "", true), unknownTest(unclear.word(words))),
+  );
 }
 
 function parseComparison({ op, left, right }: Fields, scope: Scope): Test | null {
