@@ -4,7 +4,10 @@
  */
 
 const TEST = "[.]test[.]ts$";
-const PURE = ["ip", "model", "formats", "dataplane", "checks", "plan", "prove", "verify", "discover"];
+const PURE = [
+  ...["ip", "model", "formats", "dataplane", "checks", "plan", "prove", "verify", "discover", "live"],
+  ...["derive", "planning", "plan-file", "review", "rule-changes", "change"],
+];
 
 /** Folders of formats/ that dialects share: they split a text, splice it and read it again, or read the rules of packet filters. */
 const SYNTAXES = ["yaml", "systemd", "document", "editing", "netfilter"];
@@ -37,6 +40,34 @@ const ARROWS = {
     to: ["ip", "model", "plan"],
     why: "Live state is found and joined with what files say; what a file or a packet means was decided before.",
   },
+  derive: {
+    to: ["ip", "model", "formats", "dataplane", "plan", "live"],
+    why: "A network follows from texts and states that somebody else has opened.",
+  },
+  planning: {
+    to: ["ip", "model", "formats", "dataplane", "checks", "plan", "prove", "derive"],
+    why: "The search and the proof meet here and nowhere below; how a plan is stored does not matter to them.",
+  },
+  "plan-file": {
+    to: ["ip", "model", "formats", "dataplane", "plan", "prove", "derive", "planning"],
+    why: "A plan file is proved again by the same proof that made it.",
+  },
+  review: {
+    to: ["ip", "model", "dataplane", "checks", "plan", "derive", "planning", "plan-file"],
+    why: "Advice and caveats speak about a plan; they have no part in its proof.",
+  },
+  "rule-changes": {
+    to: ["ip", "model", "formats", "dataplane", "checks", "derive", "planning", "plan-file", "review"],
+    why: "Rules are judged between two networks, whether a change file made the second one or not.",
+  },
+  change: {
+    to: ["ip", "model", "formats", "derive", "rule-changes"],
+    why: "Edits say what the target is; the way there is planned afterwards.",
+  },
+  workspace: {
+    to: ["model", "formats", "live", "derive", "plan-file", "change"],
+    why: "Files are opened here and understood below; no host is asked.",
+  },
   rollout: {
     to: ["model", "plan", "prove"],
     why: "The state machine owns the ports that it needs; who implements them is not its business.",
@@ -49,7 +80,6 @@ const ARROWS = {
     to: ["ip", "model", "dataplane"],
     why: "Expected against observed needs the expectation and nothing of how a change is made.",
   },
-  diagnose: { to: ["model", "dataplane", "checks"], why: "Causes are ranked from evidence, not from plans." },
   transport: {
     to: ["rollout", "probe"],
     why: "An implementation of ports depends on the ports, never the other way.",
@@ -62,16 +92,41 @@ const ARROWS = {
     to: ["ip", "model", "formats"],
     why: "What hosts say becomes a fleet and its file; how they are reached, and where files go, is for others.",
   },
+  collect: {
+    to: ["ip", "model", "formats", "probe", "rollout", "transport", "lab"],
+    why: "Reading hosts needs a way to them, and nothing of plans.",
+  },
+  run: {
+    to: [...PURE, "workspace", "rollout", "probe", "transport", "lab", "collect"],
+    why: "It gives the rollout its program and its ports, and shows nothing to people.",
+  },
   report: {
-    to: ["ip", "model", "dataplane", "checks", "plan", "prove", "verify", "rollout", "probe", "diagnose"],
-    why: "A writer shows results; it produces none.",
+    to: [...PURE, "rollout"],
+    why: "A writer shows results; it opens no file and reaches no host.",
+  },
+  terminal: {
+    to: ["model", "workspace", "rollout", "collect", "run", "report"],
+    why: "What all commands share knows none of them.",
   },
   app: {
-    to: [...PURE, "live", "rollout", "probe", "diagnose", "transport", "lab", "report"],
-    why: "A verb joins all parts, but knows no command line and no server.",
+    to: [
+      ...PURE,
+      "workspace",
+      "rollout",
+      "probe",
+      "transport",
+      "lab",
+      "collect",
+      "run",
+      "report",
+      "terminal",
+    ],
+    why: "A verb joins all parts.",
   },
-  cli: { to: ["app", "report"], why: "Argument parsing decides nothing: what a verb does is in app." },
-  server: { to: ["app", "report"], why: "The server offers the verbs of app, it has none of its own." },
+  cli: {
+    to: ["app", "report", "terminal"],
+    why: "The program lists the verbs and decides nothing.",
+  },
 };
 
 /** Which npm packages a folder may use: those not named here stay out of it. */
@@ -79,7 +134,11 @@ const PACKAGES = {
   formats: ["yaml", "zod"],
   discover: ["yaml"],
   rollout: ["zod"],
-  app: ["yaml", "zod"],
+  "plan-file": ["zod"],
+  review: ["yaml"],
+  run: ["zod"],
+  terminal: ["commander"],
+  app: ["commander", "zod"],
   report: ["yaml", "zod"],
   cli: ["commander"],
 };
@@ -114,7 +173,8 @@ module.exports = {
       comment: `What ${PURE[0]} to ${PURE.at(-1)} say must follow from their arguments alone: no files, clock, processes or randomness.`,
       severity: "error",
       from: { path: `^src/(?:${PURE.join("|")})/`, pathNot: TEST },
-      to: { dependencyTypes: ["core"] },
+      // A digest follows from its text alone; source-conventions.test.ts lets nothing else of `crypto` pass.
+      to: { dependencyTypes: ["core"], pathNot: "^(?:node:)?crypto$" },
     },
     {
       name: "through-the-index",
@@ -123,7 +183,12 @@ module.exports = {
       from: { path: "^src/([^/]+)/" },
       to: {
         path: "^src/",
-        pathNot: ["^src/$1/", "^src/[^/]+/index[.]ts$", "^src/formats/[^/]+/index[.]ts$"],
+        pathNot: [
+          "^src/$1/",
+          "^src/app/[^/]+/command[.]ts$",
+          "^src/[^/]+/index[.]ts$",
+          "^src/formats/[^/]+/index[.]ts$",
+        ],
       },
     },
     {
@@ -161,25 +226,18 @@ module.exports = {
       to: { path: "^src/(?:rollout|probe)/", dependencyTypesNot: ["type-only"] },
     },
     {
+      name: "library-without-terminal",
+      comment: "The function of a verb serves programs too: only its command parses arguments and prints.",
+      severity: "error",
+      from: { path: "^src/app/index[.]ts$" },
+      to: { path: "^src/terminal/", reachable: true },
+    },
+    {
       name: "src-without-tests",
       comment: "What is shipped must not need what is not.",
       severity: "error",
       from: { path: "^src/", pathNot: TEST },
-      to: { path: `^(?:test|bench|tools|web)/|${TEST}` },
-    },
-    {
-      name: "web-through-types",
-      comment: "The page talks to the server over the wire: it shares the types and no code.",
-      severity: "error",
-      from: { path: "^web/" },
-      to: { path: "^src/", pathNot: "^src/server/index[.]ts$" },
-    },
-    {
-      name: "web-through-types-only",
-      comment: "The page talks to the server over the wire: it shares the types and no code.",
-      severity: "error",
-      from: { path: "^web/" },
-      to: { path: "^src/server/", dependencyTypesNot: ["type-only"] },
+      to: { path: `^(?:test|bench|tools)/|${TEST}` },
     },
     ...IN_ORDER.map((folder) => ({
       name: `packages-of-${folder}`,
@@ -204,7 +262,7 @@ module.exports = {
       severity: "error",
       from: {
         orphan: true,
-        path: "^(?:src|web)/",
+        path: "^src/",
         pathNot: TEST,
       },
       to: {},

@@ -29,7 +29,7 @@ const TOOLS = "{src,test}/**/*.tools.test.ts";
 
 /** They say more where `nix-instantiate` is there. */
 const BETTER_WITH_NIX = [
-  "src/app/read-nixos-file.test.ts",
+  "src/workspace/read-nixos-file.test.ts",
   "src/formats/nixos/read-evaluated.property.test.ts",
 ];
 

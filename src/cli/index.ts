@@ -1,5 +1,5 @@
 /**
- * The command line: arguments, exit codes, output files, and what a person sees of a run.
+ * The program: the list of verbs, and one command line from its words to its exit code.
  *
  * For: starting a verb by its words, in this process or with streams of one's own.
  * Not for: what a verb does, which is in `app`, the way into the library.

@@ -1,23 +1,23 @@
 import { Command } from "commander";
-import { registerAbort } from "./commands/abort.js";
-import { registerApply } from "./commands/apply.js";
-import { registerCheck } from "./commands/check.js";
-import { registerCollect } from "./commands/collect.js";
-import { registerConfirm } from "./commands/confirm.js";
-import { registerEdit } from "./commands/edit.js";
-import { registerInit } from "./commands/init.js";
-import { registerLab } from "./commands/lab.js";
-import { registerMatrix } from "./commands/matrix.js";
-import { registerPlan } from "./commands/plan.js";
-import { registerProve, registerShow } from "./commands/prove.js";
-import { registerRehearse } from "./commands/rehearse.js";
-import { registerResume } from "./commands/resume.js";
-import { registerRollback } from "./commands/rollback.js";
-import { registerStatus } from "./commands/status.js";
-import { registerTrace } from "./commands/trace.js";
-import { registerUninstall } from "./commands/uninstall.js";
-import { registerVerify } from "./commands/verify.js";
-import type { CommandContext } from "./context.js";
+import { registerAbort } from "#app/abort/command.js";
+import { registerApply } from "#app/apply/command.js";
+import { registerCheck } from "#app/check/command.js";
+import { registerCollect } from "#app/collect/command.js";
+import { registerConfirm } from "#app/confirm/command.js";
+import { registerEdit } from "#app/edit/command.js";
+import { registerInit } from "#app/init/command.js";
+import { registerLab } from "#app/lab/command.js";
+import { registerMatrix } from "#app/matrix/command.js";
+import { registerPlan } from "#app/plan/command.js";
+import { registerProve, registerShow } from "#app/prove/command.js";
+import { registerRehearse } from "#app/rehearse/command.js";
+import { registerResume } from "#app/resume/command.js";
+import { registerRollback } from "#app/rollback/command.js";
+import { registerStatus } from "#app/status/command.js";
+import { registerTrace } from "#app/trace/command.js";
+import { registerUninstall } from "#app/uninstall/command.js";
+import { registerVerify } from "#app/verify/command.js";
+import type { CommandContext } from "#terminal/index.js";
 
 /** The command line with all its verbs. */
 export function buildProgram(context: CommandContext): Command {

@@ -1,14 +1,21 @@
 import { CommanderError } from "commander";
 import { COLOURED, PLAIN } from "#report/index.js";
-import { CommandFailure, renderFailure } from "./command-failure.js";
-import type { CommandContext } from "./context.js";
-import { EXIT, type ExitCode, exitCodeOf } from "./exit-code.js";
-import { writeOutputFile } from "./output-file.js";
+import {
+  type CommandContext,
+  CommandFailure,
+  EXIT,
+  type ExitCode,
+  exitCodeOf,
+  printTo,
+  renderFailure,
+  type Sink,
+  streamSink,
+  terminalOf,
+  terminalText,
+  writeOutputFile,
+} from "#terminal/index.js";
 import { readPackageVersion } from "./package-version.js";
-import { printTo, type Sink, streamSink } from "./print.js";
 import { buildProgram } from "./program.js";
-import { terminalOf } from "./run/terminal.js";
-import { terminalText } from "./terminal-text.js";
 
 /** Cannot be opened by name where it is a socket. */
 const STANDARD_OUTPUT = "/dev/stdout";

@@ -8,24 +8,32 @@
  * by it also after the process that made it is gone.
  */
 
-export type { Cable, Direction } from "./impair.js";
-export { labCut, labHeal, labLoss, labSlow } from "./impair.js";
+export { type Cable, type Direction, labCut, labHeal, labLoss, labSlow } from "./impair.js";
 export type { Lab, LabPort, LabRecord } from "./lab.js";
 export { labDown, labDownAll } from "./lab-down.js";
-export type { LabErrorCode } from "./lab-error.js";
-export { LabError } from "./lab-error.js";
-export type { ExecOptions, ExecResult } from "./lab-exec.js";
-export { labExec, labNetworkWords, labReach, labWords } from "./lab-exec.js";
-export type { LabSummary } from "./lab-list.js";
-export { labList, openLab } from "./lab-list.js";
+export { LabError, type LabErrorCode } from "./lab-error.js";
+export {
+  type ExecOptions,
+  type ExecResult,
+  labExec,
+  labNetworkWords,
+  labReach,
+  labWords,
+} from "./lab-exec.js";
+export { type LabSummary, labList, openLab } from "./lab-list.js";
 export { labUp } from "./lab-up.js";
-export type { LabPlaces } from "./places.js";
-export { defaultPlaces } from "./places.js";
-export type { InstallCommand, LabFile, PlatformHost } from "./platforms/index.js";
-export { hasStore, installSystem, platformFiles, rootKindOf } from "./platforms/index.js";
+export { defaultPlaces, type LabPlaces } from "./places.js";
+export {
+  hasStore,
+  type InstallCommand,
+  installSystem,
+  type LabFile,
+  type PlatformHost,
+  platformFiles,
+  rootKindOf,
+} from "./platforms/index.js";
 export { labFreeze, labKill, labReboot, labStart, labThaw } from "./power.js";
-export type { RootKind } from "./root/index.js";
-export { ensureRoot } from "./root/index.js";
+export { ensureRoot, type RootKind } from "./root/index.js";
 export type {
   LabHost,
   LabLink,

@@ -9,10 +9,12 @@
 
 export { companionSteps } from "./address-companions.js";
 export { ownersOf } from "./address-owners.js";
-export type { ClusterNode, ClusterPort } from "./cluster-ports.js";
+export { attempt } from "./attempt.js";
 export {
   API_PORT,
   CLUSTER_PORTS,
+  type ClusterNode,
+  type ClusterPort,
   findNodes,
   isClusterLink,
   nodeAddressOf,
@@ -22,17 +24,19 @@ export {
   SSH_PORT,
   WORKLOAD_PORT,
 } from "./cluster-ports.js";
-export type {
-  BootStep,
-  DhcpRange,
-  DynamicLink,
-  HabitOwner,
-  HostConfiguration,
-  Ipv6Fact,
-  K3sConfiguration,
-  K3sSetting,
+export {
+  type BootStep,
+  type DhcpRange,
+  type DynamicLink,
+  emptyConfiguration,
+  type HabitOwner,
+  type HostConfiguration,
+  type Ipv6Fact,
+  ipv6Settings,
+  type K3sConfiguration,
+  type K3sSetting,
+  mergeConfigurations,
 } from "./configuration.js";
-export { emptyConfiguration, ipv6Settings, mergeConfigurations } from "./configuration.js";
 export type {
   ConfigurationEdit,
   ConfigurationEditor,
@@ -40,12 +44,23 @@ export type {
   EditedRoute,
   EditRefusal,
 } from "./configuration-edit.js";
-export type { ConfigurationFacts } from "./configuration-facts.js";
-export { configurationFacts, isDefaultRoute, routeText } from "./configuration-facts.js";
+export {
+  type ConfigurationFacts,
+  configurationFacts,
+  isDefaultRoute,
+  routeText,
+} from "./configuration-facts.js";
 export type { ConfigurationTree } from "./configuration-tree.js";
 export { isDevice, isUnstatedWay, UNSTATED_WAY } from "./device.js";
-export type { FactDifference } from "./edited-facts.js";
-export { compareEdited, editedRouteText, matchesRoute } from "./edited-facts.js";
+export { compareEdited, editedRouteText, type FactDifference, matchesRoute } from "./edited-facts.js";
+export {
+  type Failure,
+  type FailureKind,
+  failure,
+  failureOfIssues,
+  firstProblems,
+  InputError,
+} from "./failure.js";
 export type {
   BaseChain,
   FilterChain,
@@ -56,25 +71,23 @@ export type {
   ServicePort,
   VirtualServer,
 } from "./firewall/firewall.js";
-export type {
-  Element,
-  Expression,
-  FilterRule,
-  FilterValue,
-  PacketField,
-  Pattern,
-  RouteQuestion,
-  RuleVerdict,
-  Statement,
-  Test,
-  Translate,
-} from "./firewall/rule.js";
 export {
   CONNECTION_STATE,
   CONNECTION_STATUS,
+  type Element,
   ETHER_TYPE,
+  type Expression,
+  type FilterRule,
+  type FilterValue,
+  type PacketField,
+  type Pattern,
   PROTOCOL,
+  type RouteQuestion,
+  type RuleVerdict,
+  type Statement,
   TCP_FLAG,
+  type Test,
+  type Translate,
   WRITTEN_IPSETS,
 } from "./firewall/rule.js";
 export type {
@@ -96,57 +109,57 @@ export type {
   OperatingSystem,
   Zone,
 } from "./fleet.js";
-export type {
-  Address,
-  FdbEntry,
-  Host,
-  HostOwners,
-  Link,
-  LinkType,
-  Neighbour,
-  NextHop,
-  PortVlans,
-  Route,
-  RouteType,
-  Rule,
-  RuleAction,
-  Scope,
-  UnknownFilter,
+export {
+  type Address,
+  DEFAULT_RULES,
+  DEFAULT_TABLE,
+  type FdbEntry,
+  type Host,
+  type HostOwners,
+  type Link,
+  type LinkType,
+  LOCAL_TABLE,
+  linkOf,
+  MAIN_TABLE,
+  type Neighbour,
+  type NextHop,
+  type PortVlans,
+  ROUTE_TYPES,
+  type Route,
+  type RouteType,
+  type Rule,
+  type RuleAction,
+  type Scope,
+  type UnknownFilter,
 } from "./host.js";
-export { DEFAULT_RULES, DEFAULT_TABLE, LOCAL_TABLE, linkOf, MAIN_TABLE, ROUTE_TYPES } from "./host.js";
-export type { HostId, LinkName, SegmentId } from "./identifiers.js";
-export { hostId, linkName, segmentId } from "./identifiers.js";
+export { type HostId, hostId, type LinkName, linkName, type SegmentId, segmentId } from "./identifiers.js";
 export { parseIpCommand } from "./ip-command.js";
-export type { Ipv6Operation, Ipv6Setting, Ipv6Value } from "./ipv6-setting.js";
-export { readIpv6Address, readIpv6Route } from "./ipv6-setting.js";
-export type { Issue, Severity, Source } from "./issue.js";
-export { formatSource, routeMtuIssue } from "./issue.js";
-export type { K3sFlags, K3sFlagWord } from "./k3s-flags.js";
-export { readK3sFlags } from "./k3s-flags.js";
+export {
+  type Ipv6Operation,
+  type Ipv6Setting,
+  type Ipv6Value,
+  readIpv6Address,
+  readIpv6Route,
+} from "./ipv6-setting.js";
+export { formatSource, type Issue, routeMtuIssue, type Severity, type Source } from "./issue.js";
+export { type K3sFlags, type K3sFlagWord, readK3sFlags } from "./k3s-flags.js";
 export { KEPT_K3S_FLAGS } from "./k3s-kept-flags.js";
 export { localRoutes } from "./kernel/address-routes.js";
 export { applyOperation } from "./kernel/apply.js";
-export type { BootResult } from "./kernel/boot.js";
-export { bootHost } from "./kernel/boot.js";
-export type { Operation, RouteKey } from "./kernel/operation.js";
-export { operation } from "./kernel/operation.js";
+export { type BootResult, bootHost } from "./kernel/boot.js";
+export { type Operation, operation, type RouteKey } from "./kernel/operation.js";
 export type { Refusal } from "./kernel/refusal.js";
 export { compareRoutes } from "./kernel/route-order.js";
 export { isMadeUp, makeUpMac } from "./made-up-mac.js";
 export type { MeasuredPair, Measurement, Probe, ProbedPair } from "./measurement.js";
-export type { OwnedPart } from "./owners/owned-part.js";
-export { ownedPart, withOwnedPart } from "./owners/owned-part.js";
-export type { ServiceOf } from "./owners/tell-owners.js";
-export { tellOwners } from "./owners/tell-owners.js";
+export { nearestNames } from "./nearest-names.js";
+export { type OwnedPart, ownedPart, withOwnedPart } from "./owners/owned-part.js";
+export { type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { isFilterCommand } from "./packet-filter-command.js";
-export type { TreeFile } from "./place-on-host.js";
-export { placeOnHost } from "./place-on-host.js";
+export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";
-export type { Result } from "./result.js";
-export { err, ok } from "./result.js";
-export type { RuleCommand, RuleVerb } from "./rule-command.js";
-export { HOST_WORD } from "./rule-command.js";
+export { err, ok, type Result } from "./result.js";
+export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
 export type { Port, Segment, Snapshot } from "./snapshot.js";
-export type { Sysctls } from "./sysctl.js";
-export { linkSysctl, readSysctl } from "./sysctl.js";
+export { linkSysctl, readSysctl, type Sysctls } from "./sysctl.js";
 export type { WireguardLink, WireguardPeer } from "./wireguard.js";

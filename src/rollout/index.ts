@@ -8,20 +8,15 @@
  */
 export type { Cell, CellReading } from "./cell.js";
 export { contradictions } from "./compare-with-hosts.js";
-export type { HandworkQuestion } from "./handwork.js";
-export { readQuestion } from "./handwork.js";
-export type { HostClientOptions } from "./host-client/host-client.js";
-export { HostClient } from "./host-client/host-client.js";
-export type { Armed } from "./host-program/parse-answers.js";
-export { parseArmed, parseStatus, whyOf } from "./host-program/parse-answers.js";
-export type { StagedPersist } from "./host-program/stage-text.js";
-export { renderCommands, stagePersist } from "./host-program/stage-text.js";
+export { type HandworkQuestion, readQuestion } from "./handwork.js";
+export { HostClient, type HostClientOptions } from "./host-client/host-client.js";
+export { type Armed, parseArmed, parseStatus, whyOf } from "./host-program/parse-answers.js";
+export { renderCommands, type StagedPersist, stagePersist } from "./host-program/stage-text.js";
 export type { HostRecord, HostStatus, RecordState } from "./host-record.js";
 export type { HostReply } from "./host-reply.js";
 export { renderEntry, sealEntry } from "./journal/chain.js";
 export type { HostVerb, JournalEntry, NewJournalEntry } from "./journal/entry.js";
-export type { JournalProblem } from "./journal/verify.js";
-export { verifyJournal } from "./journal/verify.js";
+export { type JournalProblem, verifyJournal } from "./journal/verify.js";
 export { openPause, openQuestion } from "./open-question.js";
 export type { RunOutcome } from "./outcome.js";
 export type { HostAnswer, HostCommand, HostReach, HostSession, Unreachable } from "./ports/host-session.js";
@@ -53,5 +48,4 @@ export type {
 } from "./run-program.js";
 export type { HostNow, PreflightCheck, RunReport, RunStatus } from "./run-report.js";
 export { STATE_FOLDER, stateFolderOf } from "./state-folder.js";
-export type { RunSummary } from "./status-of.js";
-export { statusOf } from "./status-of.js";
+export { type RunSummary, statusOf } from "./status-of.js";

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -18,7 +18,6 @@ const VIOLATIONS: readonly { readonly file: string; readonly text: string; reado
   { file: "src/rollout/up.ts", text: 'import "#transport/index.js";', rule: "arrows-of-rollout" },
   { file: "src/probe/up.ts", text: 'import "#plan/index.js";', rule: "arrows-of-probe" },
   { file: "src/discover/up.ts", text: 'import "#probe/index.js";', rule: "arrows-of-discover" },
-  { file: "src/diagnose/up.ts", text: 'import "#plan/index.js";', rule: "arrows-of-diagnose" },
   { file: "src/transport/up.ts", text: 'import "#model/index.js";', rule: "arrows-of-transport" },
   {
     file: "src/transport/value.ts",
@@ -29,7 +28,11 @@ const VIOLATIONS: readonly { readonly file: string; readonly text: string; reado
   { file: "src/report/up.ts", text: 'import "#app/index.js";', rule: "arrows-of-report" },
   { file: "src/app/up.ts", text: 'import "#cli/index.js";', rule: "arrows-of-app" },
   { file: "src/cli/up.ts", text: 'import "#model/index.js";', rule: "arrows-of-cli" },
-  { file: "src/server/up.ts", text: 'import "#model/index.js";', rule: "arrows-of-server" },
+  { file: "src/planning/up.ts", text: 'import "#plan-file/index.js";', rule: "arrows-of-planning" },
+  { file: "src/change/up.ts", text: 'import "#workspace/index.js";', rule: "arrows-of-change" },
+  { file: "src/collect/up.ts", text: 'import "#run/index.js";', rule: "arrows-of-collect" },
+  { file: "src/app/index.ts", text: 'import "#terminal/index.js";', rule: "library-without-terminal" },
+  { file: "src/derive/io.ts", text: 'import "node:fs";', rule: "pure-folders-have-no-io" },
   { file: "src/model/io.ts", text: 'import "node:fs";', rule: "pure-folders-have-no-io" },
   { file: "src/prove/io.ts", text: 'import "child_process";', rule: "pure-folders-have-no-io" },
   { file: "src/model/deep.ts", text: 'import "../ip/inside.js";', rule: "through-the-index" },
@@ -48,28 +51,9 @@ const VIOLATIONS: readonly { readonly file: string; readonly text: string; reado
   { file: "src/ip/alone.ts", text: "export const x = 1;", rule: "no-orphans" },
   { file: "src/ip/lost.ts", text: 'import "./nowhere.js";', rule: "everything-resolves" },
   { file: "test/deep.ts", text: 'import "../src/ip/inside.js";', rule: "tests-through-the-index" },
-  { file: "web/page.ts", text: 'import "#app/index.js";', rule: "web-through-types" },
-  { file: "web/value.ts", text: 'import { x } from "#server/index.js"; x;', rule: "web-through-types-only" },
 ];
 
-const FOLDERS = [
-  ...[
-    "ip",
-    "model",
-    "dataplane",
-    "checks",
-    "plan",
-    "prove",
-    "live",
-    "rollout",
-    "probe",
-    "discover",
-    "diagnose",
-    "transport",
-    "lab",
-  ],
-  ...["report", "app", "cli", "server", "formats", "formats/uci", "formats/k3s", "formats/yaml"],
-];
+const FOLDERS = [...readdirSync(join(ROOT, "src")), "formats/uci", "formats/k3s", "formats/yaml"];
 
 interface Violation {
   readonly from: string;
@@ -94,16 +78,7 @@ function write(path: string, text: string): void {
 
 function cruise(): readonly Violation[] {
   const cruiser = join(ROOT, "node_modules/dependency-cruiser/bin/dependency-cruise.mjs");
-  const args = [
-    cruiser,
-    "--config",
-    ".dependency-cruiser.cjs",
-    "--output-type",
-    "json",
-    "src",
-    "test",
-    "web",
-  ];
+  const args = [cruiser, "--config", ".dependency-cruiser.cjs", "--output-type", "json", "src", "test"];
   const done = spawnSync(process.execPath, args, {
     cwd: folder,
     encoding: "utf8",

@@ -90,8 +90,11 @@ describe("Each shipped file", () => {
 
   it("leaves randomness to its caller in the pure folders", () => {
     const pure = FILES.filter((path) =>
-      /^src\/(?:ip|model|formats|dataplane|checks|plan|prove)\//.test(path),
+      /^src\/(?:ip|model|formats|dataplane|checks|plan|prove|verify|discover|live|derive|planning|plan-file|review|rule-changes|change)\//.test(
+        path,
+      ),
     );
-    expect(pure.filter((path) => readFileSync(join(ROOT, path), "utf8").includes("Math.random"))).toEqual([]);
+    const random = /Math\.random|(?<!import \{ createHash \} from )"(?:node:)?crypto"/;
+    expect(pure.filter((path) => random.test(readFileSync(join(ROOT, path), "utf8")))).toEqual([]);
   });
 });

@@ -1,10 +1,13 @@
-import { err, type Fleet, type HostId, type Issue, ok, type Result } from "#model/index.js";
+import {
+  type CollectedSnapshot,
+  type CollectReach,
+  collectSnapshot,
+  openReachTo,
+  readCollected,
+} from "#collect/index.js";
+import { err, type Failure, type Fleet, type HostId, type Issue, ok, type Result } from "#model/index.js";
 import type { SessionOf } from "#probe/index.js";
-import type { Failure } from "../failure.js";
-import { loadFleet } from "../load-fleet.js";
-import { type CollectedSnapshot, collectSnapshot } from "./collect-snapshot.js";
-import { type CollectReach, openReachTo } from "./open-reach.js";
-import { readCollected } from "./read-collected.js";
+import { loadFleet } from "#workspace/index.js";
 
 /** What `collect` is asked to do. */
 export interface CollectRequest {

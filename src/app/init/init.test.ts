@@ -2,8 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Result } from "#model/index.js";
-import type { Failure } from "../failure.js";
+import type { Failure, Result } from "#model/index.js";
 import { compareCopies, digestOf } from "./compare-copies.js";
 import { type InitResult, initFleet } from "./init.js";
 

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import type { CollectReach } from "#collect/index.js";
 import {
   compareStates,
   copyOf,
@@ -15,10 +16,8 @@ import {
   renderSummary,
 } from "#discover/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
-import { err, ok, type Result } from "#model/index.js";
-import type { CollectReach } from "../collect/open-reach.js";
-import type { Failure } from "../failure.js";
-import { readNamedFile } from "../tree/folder-tree.js";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import { readNamedFile } from "#workspace/index.js";
 import { type CopiedFile, compareCopies, digestOf } from "./compare-copies.js";
 import { findFleet, type SearchResult } from "./find-fleet.js";
 import { readLastFindings, renderFindings } from "./findings.js";

@@ -1,13 +1,11 @@
 import { lookup } from "node:dns/promises";
 import { networkInterfaces } from "node:os";
+import { type CollectReach, openLabNamed, reachFromHere } from "#collect/index.js";
 import { type Destination, destinationLike } from "#discover/index.js";
 import { formatIPv4, type IPv4 } from "#ip/index.js";
-import { err, type HostId, hostId, type Result } from "#model/index.js";
+import { err, type Failure, type HostId, hostId, type Result } from "#model/index.js";
 import type { SessionOf } from "#probe/index.js";
 import { askHostName, openSshReach, type Reach } from "#transport/index.js";
-import { type CollectReach, openLabNamed } from "../collect/open-reach.js";
-import type { Failure } from "../failure.js";
-import { reachFromHere } from "../reach-from-here.js";
 
 /** The ways to hosts that no fleet file names yet. Each destination keeps its one session until `close`. */
 export interface Logins {

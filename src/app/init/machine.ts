@@ -1,8 +1,7 @@
+import { collectSnapshot, readCollected } from "#collect/index.js";
 import { type Destination, type HostSurvey, parseSurvey, SURVEY_SCRIPT } from "#discover/index.js";
 import { err, type Host, type HostId, ok, type Result } from "#model/index.js";
 import { askHost, type SessionOf, TOOL_PATH } from "#probe/index.js";
-import { collectSnapshot } from "../collect/collect-snapshot.js";
-import { readCollected } from "../collect/read-collected.js";
 import type { Logins } from "./logins.js";
 import { say } from "./messages.js";
 

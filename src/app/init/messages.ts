@@ -1,4 +1,4 @@
-import type { Failure } from "../failure.js";
+import type { Failure } from "#model/index.js";
 
 /** All that this folder says. */
 export const say = {

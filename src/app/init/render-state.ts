@@ -1,6 +1,6 @@
+import { renderWiring } from "#collect/index.js";
 import { openFleetFile } from "#discover/index.js";
 import { hostId, linkName, type Segment, segmentId } from "#model/index.js";
-import { renderWiring } from "../collect/collect-snapshot.js";
 import type { SearchResult } from "./find-fleet.js";
 
 /**

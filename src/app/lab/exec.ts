@@ -1,8 +1,7 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { type LabPlaces, labWords } from "#lab/index.js";
-import type { Result } from "#model/index.js";
-import type { Failure } from "../failure.js";
+import type { Failure, Result } from "#model/index.js";
 import { asResult } from "./lab.js";
 
 /** Of a command that a signal ended, and the number of the signal; sh(1). */

@@ -9,8 +9,7 @@ import {
   labStart,
   labThaw,
 } from "#lab/index.js";
-import type { Result } from "#model/index.js";
-import type { Failure } from "../failure.js";
+import type { Failure, Result } from "#model/index.js";
 import { asResult } from "./lab.js";
 
 /** One host of a lab. */

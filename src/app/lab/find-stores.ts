@@ -1,6 +1,5 @@
 import { hasStore, type Lab } from "#lab/index.js";
-import { err, type Fleet, type FleetHost, type HostId, ok, type Result } from "#model/index.js";
-import type { Failure } from "../failure.js";
+import { err, type Failure, type Fleet, type FleetHost, type HostId, ok, type Result } from "#model/index.js";
 import { say } from "./messages.js";
 
 /** A lab with the hosts of it that have power. */

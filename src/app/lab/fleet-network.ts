@@ -1,7 +1,14 @@
+import type { Network } from "#derive/index.js";
 import type { PlatformHost } from "#lab/index.js";
-import { type ConfigurationTree, type Fleet, type FleetHost, ok, type Result } from "#model/index.js";
-import type { Failure } from "../failure.js";
-import { type FleetSource, type Network, openWholeNetwork } from "../network.js";
+import {
+  type ConfigurationTree,
+  type Failure,
+  type Fleet,
+  type FleetHost,
+  ok,
+  type Result,
+} from "#model/index.js";
+import { type FleetSource, openWholeNetwork } from "#workspace/index.js";
 
 /** A fleet with the tree that its configuration lies in. */
 export interface FleetNetwork {

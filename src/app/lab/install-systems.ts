@@ -1,7 +1,6 @@
 import { defaultPlaces, installSystem, type LabPlaces, labExec, labList, openLab } from "#lab/index.js";
-import { err, type FleetHost, type HostId, ok, type Result } from "#model/index.js";
-import type { Failure } from "../failure.js";
-import type { FleetSource } from "../network.js";
+import { err, type Failure, type FleetHost, type HostId, ok, type Result } from "#model/index.js";
+import type { FleetSource } from "#workspace/index.js";
 import { findStores, type StandingLab } from "./find-stores.js";
 import { type FleetNetwork, openFleetNetwork, platformHostOf } from "./fleet-network.js";
 import { asResult } from "./lab.js";

@@ -14,11 +14,18 @@ import {
   labList,
   labUp,
 } from "#lab/index.js";
-import { err, type HostId, hostId, ok, type Result, type Snapshot } from "#model/index.js";
-import type { Failure, FailureKind } from "../failure.js";
-import { say } from "../messages.js";
-import { nearestNames } from "../nearest-names.js";
-import { type FleetSource, type NetworkSource, openWholeNetwork } from "../network.js";
+import {
+  err,
+  type Failure,
+  type FailureKind,
+  type HostId,
+  hostId,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
+import { type FleetSource, type NetworkSource, openWholeNetwork } from "#workspace/index.js";
+import { unknownHost } from "../trace/messages.js";
 import { openFleetNetwork } from "./fleet-network.js";
 import { say as sayOfLab } from "./messages.js";
 import { specifyNamespaces } from "./specify.js";
@@ -79,7 +86,7 @@ function chooseOperator(
   if (wanted === null) return ok(fleet);
   const names = [...snapshot.hosts.keys()];
   if (names.includes(hostId(wanted))) return ok(hostId(wanted));
-  return err(say.unknownHost(wanted, nearestNames(wanted, names), names.length));
+  return err(unknownHost(wanted, names));
 }
 
 /** Removes a lab, or with null all labs of this machine; gives the names. */

@@ -1,5 +1,4 @@
-import type { HostId } from "#model/index.js";
-import type { Failure, FailureKind } from "../failure.js";
+import type { Failure, FailureKind, HostId } from "#model/index.js";
 
 function failure(kind: FailureKind, message: string, hint: string): Failure {
   return { kind, message, where: null, hint, more: [] };

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
+import { isHardware, operationsToReach } from "#derive/index.js";
 import { operationWords } from "#formats/iproute2/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import type { LabLink, LabSegment, LabSpecification, NamespaceHost } from "#lab/index.js";
 import { err, type Host, type HostId, ok, type Result, type Segment, type Snapshot } from "#model/index.js";
-import { isHardware, operationsToReach } from "../operations-to-reach.js";
 
 /** A fleet's state as namespaces, one for each host; why there can be none, in words. */
 export function specifyNamespaces(

@@ -1,5 +1,5 @@
 import type { HostId, Snapshot } from "#model/index.js";
-import { findMisfits, type Misfit } from "../run/live-fit.js";
+import { findMisfits, type Misfit } from "#run/index.js";
 import type { TwinState } from "./rehearsal.js";
 
 /** The two ends of a plan. */

@@ -1,4 +1,4 @@
-import type { Failure } from "../failure.js";
+import type { Failure } from "#model/index.js";
 
 /** What a rehearsal says when it cannot be. */
 export const say = {

@@ -1,23 +1,33 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { collectSnapshot, readCollected } from "#collect/index.js";
+import { withoutUnstatedWay } from "#derive/index.js";
 import { formatIPv4, type IPv4, parseIPv4 } from "#ip/index.js";
 import { defaultPlaces, type LabPlaces, labDown, labList, labReach } from "#lab/index.js";
-import { err, type Host, type HostId, ok, type Result, type Snapshot } from "#model/index.js";
+import {
+  err,
+  type Failure,
+  type Host,
+  type HostId,
+  InputError,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
 import { isWiringHost } from "#plan/index.js";
-import { collectSnapshot } from "../collect/collect-snapshot.js";
-import { readCollected } from "../collect/read-collected.js";
-import { withoutUnstatedWay } from "../device/without-unstated-way.js";
-import { type Failure, InputError } from "../failure.js";
-import { findIpv6Misfits } from "../ipv6/live-ipv6.js";
+import {
+  DEFAULT_POLICY,
+  deadlineBudget,
+  expectCells,
+  findIpv6Misfits,
+  isOfPerson,
+  type Misfit,
+  type ReadyPlan,
+  reachableAddresses,
+  readReadyPlan,
+} from "#run/index.js";
 import { asResult } from "../lab/lab.js";
-import { deadlineBudget } from "../run/deadline.js";
-import { expectCells } from "../run/expected-cells.js";
-import { isOfPerson } from "../run/handwork.js";
-import type { Misfit } from "../run/live-fit.js";
-import { reachableAddresses } from "../run/open-hosts.js";
-import { DEFAULT_POLICY } from "../run/policy.js";
-import { type ReadyPlan, readReadyPlan } from "../run/ready-plan.js";
 import { type Fault, listFaults, pickFaults, type Victim } from "./fault.js";
 import { canSendEchoes, type WatchedFlow } from "./flow-watch.js";
 import { judgeTwin } from "./judge-twin.js";

@@ -1,11 +1,9 @@
 import { operationWords } from "#formats/iproute2/index.js";
 import { type LabPlaces, labExec } from "#lab/index.js";
 import type { HostId, Operation } from "#model/index.js";
+import { revertOperations } from "#planning/index.js";
 import { readQuestion } from "#rollout/index.js";
-import { revertOperations } from "../plan-file/way-back.js";
-import { isOfPerson } from "../run/handwork.js";
-import type { ReadyPlan } from "../run/ready-plan.js";
-import { requestConfirm } from "../run/wishes.js";
+import { isOfPerson, type ReadyPlan, requestConfirm } from "#run/index.js";
 
 /** Where somebody has to stand in for the person at devices. */
 export interface StandInPlace {

@@ -2,25 +2,21 @@ import { hasStore, type LabPlaces, type LabSpecification, labReach } from "#lab/
 import {
   type Cluster,
   err,
+  type Failure,
   type Fleet,
   type FleetHost,
+  InputError,
   ok,
   type Result,
   type Snapshot,
 } from "#model/index.js";
+import { type HostIpv6, ipv6Commands, type PlanFile } from "#plan-file/index.js";
 import { inParallel } from "#probe/index.js";
-import { type Failure, InputError } from "../failure.js";
-import { askMember } from "../health/member.js";
-import { ipv6Commands } from "../ipv6/host-ipv6.js";
+import { askMember, type ReadyPlan, say as sayOfRuns } from "#run/index.js";
+import { type FleetSource, loadFleet } from "#workspace/index.js";
 import { installSystems } from "../lab/install-systems.js";
 import { specifyLab } from "../lab/lab.js";
 import { specifyNamespaces } from "../lab/specify.js";
-import { loadFleet } from "../load-fleet.js";
-import type { FleetSource } from "../network.js";
-import type { HostIpv6 } from "../plan-file/ipv6-schema.js";
-import type { PlanFile } from "../plan-file/schema.js";
-import { say as sayOfRuns } from "../run/messages.js";
-import type { ReadyPlan } from "../run/ready-plan.js";
 import { say } from "./messages.js";
 
 /** What a plan is rehearsed on: how each run's new lab is made, and what `apply` has to be told of it. */

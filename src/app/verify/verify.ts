@@ -1,12 +1,19 @@
-import { err, type FleetHost, type HostId, hostId, type Measurement, ok, type Result } from "#model/index.js";
+import { type CollectReach, openReachTo, type ReachedHosts } from "#collect/index.js";
+import { type Network, nodeAddress } from "#derive/index.js";
+import {
+  err,
+  type Failure,
+  type FleetHost,
+  type HostId,
+  hostId,
+  type Measurement,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { measurePairs, type SessionOf } from "#probe/index.js";
 import { expectPairs, judgePairs, type Verification, type VerifyScope } from "#verify/index.js";
-import { type CollectReach, openReachTo, type ReachedHosts } from "../collect/open-reach.js";
-import { nodeAddress } from "../derive/overlay-nodes.js";
-import type { Failure } from "../failure.js";
-import { say } from "../messages.js";
-import { nearestNames } from "../nearest-names.js";
-import { type Network, type NetworkSource, openWholeNetwork } from "../network.js";
+import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
+import { unknownHost } from "../trace/messages.js";
 
 /** Which pairs are measured, and how. */
 export interface VerifyPart {
@@ -73,7 +80,7 @@ function scopeOf(network: Network, { hosts: names, hasPorts }: VerifyPart): Resu
   const { snapshot, fleet, configurations } = network;
   const all = [...snapshot.hosts.keys()];
   const stranger = names?.find((name) => !snapshot.hosts.has(hostId(name)));
-  if (stranger !== undefined) return err(say.unknownHost(stranger, nearestNames(stranger, all), all.length));
+  if (stranger !== undefined) return err(unknownHost(stranger, all));
   const targets = names === null ? all : all.filter((host) => names.includes(host));
   const mute = new Set((fleet?.hosts ?? []).filter(isMute).map(({ id }) => id));
   return ok({

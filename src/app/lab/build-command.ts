@@ -1,0 +1,42 @@
+import type { Command } from "commander";
+import { addTreeOptions, type CommandContext, orFail } from "#terminal/index.js";
+import { installSystems } from "./install-systems.js";
+import { readTree, type TreeOptions } from "./tree-option.js";
+
+interface BuildOptions extends TreeOptions {
+  readonly fleet: string;
+  readonly nix: boolean;
+  readonly json?: true;
+}
+
+/** Adds `lab build`: what a build and `nix-copy-closure` do for real hosts. */
+export function registerLabBuild(lab: Command, context: CommandContext): void {
+  const build = lab
+    .command("build")
+    .argument("<name>", "a lab")
+    .summary("put new NixOS systems on the hosts of a lab")
+    .description(
+      "Lays what the modules of a tree build to into the store of each NixOS host, and prints the options of `apply` that name them. No network changes.",
+    )
+    .requiredOption("--fleet <file>", "the fleet file that the lab was built from");
+  addTreeOptions(build)
+    .option("--from <dir|git:rev>", "the same as `--tree`: the configuration that the systems are built from")
+    .option("--json", "print one JSON document")
+    .action((name: string, options: BuildOptions) => runBuild(name, options, context));
+}
+
+async function runBuild(lab: string, options: BuildOptions, context: CommandContext): Promise<void> {
+  const { fleet, nix, json } = options;
+  const source = {
+    kind: "fleet",
+    file: fleet,
+    tree: readTree(options),
+    nix: nix ? "auto" : "never",
+  } as const;
+  const systems = orFail(await installSystems({ lab, source }));
+  const text =
+    json === true
+      ? `${JSON.stringify({ schemaVersion: 1, systems }, null, 2)}\n`
+      : systems.map(({ host, system }) => `--system ${host}=${system}\n`).join("");
+  await context.print([text], null);
+}

@@ -1,0 +1,215 @@
+import { resolve } from "node:path";
+import { type Command, Option } from "commander";
+import { renderPlanFile } from "#plan-file/index.js";
+import {
+  type NoPlanView,
+  renderNoPlanJson,
+  renderNoPlanText,
+  renderNoPlanVerdict,
+  renderPlanText,
+  renderPlanVerdict,
+  renderRunbook,
+  renderWitnessScript,
+} from "#report/index.js";
+import { type CommandContext, EXIT, orFail, usageFailure, withProgress } from "#terminal/index.js";
+import { type ChangeOptions, printChange, readChange } from "./change-option.js";
+import { type PlanRequest, type PlanResult, plan } from "./plan.js";
+import { findStart, readEnds } from "./plan-ends.js";
+import { runbookFacts } from "./runbook-facts.js";
+
+interface PlanOptions extends ChangeOptions {
+  readonly strategy: PlanRequest["strategy"];
+  readonly helpers: "auto" | "none";
+  readonly output?: string;
+  readonly runbook?: string;
+  readonly witnessScript?: string;
+  readonly overrideCheck?: true;
+  readonly detailedExitcode?: true;
+}
+
+/** Adds the verb `plan`. */
+export function registerPlan(program: Command, context: CommandContext): void {
+  program
+    .command("plan")
+    .summary("the shortest safe way from one network to another, with a proof for every state")
+    .description(
+      "Checks the target, orders the change in phases, and proves every intermediate state. Ends with 0 when there is a plan, and with 3 when the target is refused or no safe way was found.",
+    )
+    .option("--fleet <file>", "the fleet file")
+    .option("--from <dir|git:rev>", "the configuration as it is")
+    .option("--to <dir|git:rev>", "the configuration as it should be")
+    .option("--to-fleet <file>", "the fleet file of the network as it should be, where its wiring differs")
+    .option("--change <file>", "a change file instead of --to: what is to be different")
+    .option(
+      "--snapshot <dir>",
+      "the network as it is, as a snapshot directory; with --fleet the plan starts from it",
+    )
+    .option("--to-snapshot <dir>", "the network as it should be, as a snapshot directory")
+    .addOption(
+      new Option("--strategy <strategy>", "how much may stand still")
+        .choices(["auto", "live", "rolling-stop", "full-stop"])
+        .default("auto"),
+    )
+    .addOption(
+      new Option("--helpers <helpers>", "facts that hosts hold only meanwhile, where no order is safe")
+        .choices(["auto", "none"])
+        .default("auto"),
+    )
+    .option("--json", "print the plan file, or why there is none, as JSON")
+    .option("-o, --output <file>", "write the plan file")
+    .option("--runbook <file>", "write the plan as Markdown that a person can follow by hand")
+    .option(
+      "--witness-script <file>",
+      "where there is no plan, write a script that shows why in network namespaces",
+    )
+    .option("--override-check", "plan although a check refuses the target")
+    .option("--detailed-exitcode", "end with 2 when the plan has changes")
+    .addHelpText("after", EXAMPLES)
+    .action((options: PlanOptions) => runPlan(options, context));
+}
+
+async function runPlan(given: PlanOptions, context: CommandContext): Promise<void> {
+  const options = findStart(given, context);
+  const inputs = [options.fleet, options.toFleet, options.change];
+  const files = [options.output, options.runbook, options.witnessScript, ...inputs].filter(
+    (file) => file !== undefined,
+  );
+  if (new Set(files.map((file) => resolve(file))).size < files.length) {
+    throw usageFailure(
+      "Expected different files for `--fleet`, `--output`, `--runbook` and `--witness-script`, found one of them twice.",
+      "Give each its own name.",
+    );
+  }
+  const edited = readChange(options);
+  if (edited !== null && !(await printChange(edited, options, context))) return;
+  const ends = readEnds(options, edited, context);
+  const result = orFail(
+    withProgress(context, "Checking both networks", (observe) =>
+      plan({ ...ends, ...readChoices(options, context), observe }),
+    ),
+  );
+  if (result.file === null) {
+    await printNoPlan(options, result, context);
+    await writeWitnessScript(options, result, context);
+    context.exitWith(EXIT.refused);
+    return;
+  }
+  await writeWitnessScript(options, result, context);
+  const file = renderPlanFile(result.file);
+  if (options.output !== undefined) await context.print([file], options.output);
+  if (options.runbook !== undefined) {
+    const facts = runbookFacts(result.file, options.fleet ?? "pointsman.yaml");
+    await context.print([renderRunbook(result.file, facts)], options.runbook);
+  }
+  if (options.json === true) await context.print([file], null);
+  else {
+    const style = context.styleFor(null);
+    const last = context.isWatched ? [`\n${renderPlanVerdict(result.file, style)}\n`] : [];
+    await context.print([renderFindings(result), renderPlanText(result.file, style), ...last], null);
+  }
+  if (options.detailedExitcode === true && result.file.result === "proved") context.exitWith(EXIT.hasChanges);
+}
+
+/** Why there is no plan. What else the checks have to say of the target stands below: it may be the reason. */
+async function printNoPlan(options: PlanOptions, result: PlanResult, context: CommandContext): Promise<void> {
+  const none = noPlan(options, result);
+  if (options.json === true) return await context.print([renderNoPlanJson(none)], null);
+  const style = context.styleFor(null);
+  const { findings: ofTarget, measured } = result.checked;
+  const hasFindings = none.findings.length === 0 && ofTarget.length + measured.length > 0;
+  const findings = hasFindings ? [`\n${renderFindings(result).trimEnd()}\n`] : [];
+  const last = context.isWatched ? [`\n${renderNoPlanVerdict(none, style)}\n`] : [];
+  await context.print([renderNoPlanText(none, style), ...findings, ...last], null);
+}
+
+/** The script of what stands in the way; a plan, or a refusal without a walk, has none, and that is said. */
+async function writeWitnessScript(
+  { witnessScript: file }: PlanOptions,
+  { badState }: PlanResult,
+  context: CommandContext,
+): Promise<void> {
+  if (file === undefined) return;
+  const script = badState === null ? null : renderWitnessScript(badState);
+  if (script?.ok === true) return await context.print([script.value], file);
+  const why = script === null ? "no flow was found to fare ill in any state" : script.error;
+  context.note(`No witness script was written to \`${file}\`: ${why}.`);
+}
+
+function readChoices(
+  options: PlanOptions,
+  context: CommandContext,
+): Pick<PlanRequest, "strategy" | "helpers" | "version" | "overridesChecks"> {
+  return {
+    strategy: options.strategy,
+    ...(options.helpers === "none" ? { helpers: [] } : {}),
+    version: context.version,
+    overridesChecks: options.overrideCheck === true,
+  };
+}
+
+function noPlan(options: PlanOptions, { outcome, caveats, wayOut }: PlanResult): NoPlanView {
+  const base = {
+    from: options.from ?? options.snapshot ?? "",
+    to: options.to ?? options.change ?? options.toSnapshot ?? "",
+    findings: [],
+    flows: [],
+    tried: [],
+    ...(caveats.length === 0 ? {} : { caveats }),
+    ...(wayOut === null ? {} : { wayOut }),
+  };
+  switch (outcome.kind) {
+    case "refused":
+      return {
+        ...base,
+        result: "refused",
+        why: outcome.why,
+        findings: outcome.findings,
+        flows: outcome.broken,
+      };
+    case "impossible":
+      return {
+        ...base,
+        result: "impossible",
+        why: "No order of these operations is safe, nor any with the helper stages that were tried; each strategy's smallest witness follows.",
+        tried: outcome.tried,
+      };
+    case "unknown":
+      return { ...base, result: "unknown", why: outcome.why, flows: outcome.flows, tried: outcome.tried };
+    case "gave-up":
+      return {
+        ...base,
+        result: "gave-up",
+        why: "The search ended before it had an answer.",
+        tried: outcome.tried,
+      };
+    case "proved":
+    case "nothing-to-do":
+      throw new RangeError("a plan was found, and it was to be described why there is none");
+  }
+}
+
+/** One line for each finding of the target, and for what was measured otherwise than modelled; `check` has the whole of it. */
+function renderFindings({ checked: { findings, measured } }: PlanResult): string {
+  const now = measured.length === 0 ? "" : listFindings("Measured now, and not as modelled", measured);
+  const target =
+    findings.length === 0
+      ? "Findings in the target: none.\n\n"
+      : listFindings("Findings in the target", findings);
+  return `${now}${target}`;
+}
+
+function listFindings(title: string, findings: PlanResult["checked"]["findings"]): string {
+  const lines = findings.map(
+    ({ severity, rule, host, message }) =>
+      `  ${severity}: ${rule}${host === null ? "" : ` on ${host}`}: ${message}`,
+  );
+  return `${title} (${lines.length}); \`pointsman check\` has their evidence and way out:\n${lines.join("\n")}\n\n`;
+}
+
+const EXAMPLES = `
+Examples:
+  pointsman plan --fleet pointsman.yaml --from before --to fixed
+  pointsman plan --fleet pointsman.yaml --from before --change change.yaml
+  pointsman plan --fleet pointsman.yaml --from git:HEAD --to . -o plan.json --runbook runbook.md
+  pointsman plan --fleet now.yaml --from now --to-fleet wanted.yaml --to wanted
+  pointsman plan --snapshot now/ --to-snapshot wanted/ --json`;

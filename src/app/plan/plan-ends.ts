@@ -1,0 +1,86 @@
+import { type CommandContext, openState, orFail, usageFailure } from "#terminal/index.js";
+import { changeLive, findSource, type NetworkSource, openWholeNetwork } from "#workspace/index.js";
+import { type ChangeOptions, type EditedChange, endsOf } from "./change-option.js";
+import type { PlanRequest } from "./plan.js";
+
+/** Both ends of a plan, and how the operator wrote them. */
+export type PlanEnds = Pick<PlanRequest, "from" | "to" | "names">;
+
+/**
+ * Adds what the command line leaves open: without `--fleet` and `--snapshot` the fleet file of the working folder and its newest
+ * snapshot, as for every verb. Where `--from` names files, they are the start.
+ */
+export function findStart<Options extends ChangeOptions>(options: Options, context: CommandContext): Options {
+  const { fleet, snapshot, toSnapshot, to, change, from } = options;
+  const isNamed = [fleet, snapshot, toSnapshot].some((given) => given !== undefined);
+  if (isNamed || (to === undefined && change === undefined)) return options;
+  const { source, taken } = orFail(findSource(".", { tree: from ?? null, nowMs: Date.now() }));
+  context.note(`${taken}\n`);
+  if (source.kind === "live") return { ...options, fleet: source.fleet.file, snapshot: source.directory };
+  return { ...options, fleet: source.file, from: from ?? "." };
+}
+
+/** The ends that the options name, or those of a change file; from what hosts hold, where a snapshot goes with the fleet. */
+export function readEnds(
+  options: ChangeOptions,
+  edited: EditedChange | null,
+  context: CommandContext,
+): PlanEnds {
+  const { fleet, snapshot, toSnapshot } = options;
+  const files = edited === null ? readNamedEnds(options, context) : endsOf(edited);
+  if (fleet === undefined || snapshot === undefined || toSnapshot !== undefined) return files;
+  const before = orFail(openWholeNetwork(files.from));
+  const after = orFail(openWholeNetwork(files.to));
+  const live = orFail(changeLive(snapshot, { before, after }));
+  for (const { code, message } of live.before.issues)
+    if (code.startsWith("live/")) context.note(`${message}\n`);
+  return {
+    ...files,
+    from: { kind: "open", network: live.before },
+    to: { kind: "open", network: live.after },
+  };
+}
+
+const NEXT =
+  "Say what is to be different: `--change FILE`, of which `pointsman init` writes an example. Or name `--fleet FILE --from TREE --to TREE`, or `--snapshot DIR --to-snapshot DIR`; with `--fleet` and `--snapshot` together the plan starts from what hosts hold.";
+
+/** Either a fleet with two trees, or two snapshots. */
+function readNamedEnds(options: ChangeOptions, context: CommandContext): PlanEnds {
+  const { fleet, from, to, toFleet, snapshot, toSnapshot } = options;
+  if (fleet !== undefined && toSnapshot === undefined) {
+    if (to === undefined || (from === undefined && snapshot === undefined)) {
+      throw usageFailure(
+        `Expected \`--from\` and \`--to\` with \`--fleet\`, found ${describe({ from, to })}.`,
+        NEXT,
+      );
+    }
+    const tree = (file: string, name: string | null): NetworkSource => ({ kind: "fleet", file, tree: name });
+    return {
+      from: tree(fleet, from ?? null),
+      to: tree(toFleet ?? fleet, to),
+      names: { from: from ?? ".", to },
+    };
+  }
+  const trees = [...(fleet === undefined ? [from] : []), to, toFleet];
+  const hasTrees = trees.some((given) => given !== undefined);
+  if (hasTrees || snapshot === undefined || toSnapshot === undefined) {
+    const found = describe({ fleet, from, to, "to-fleet": toFleet, snapshot, "to-snapshot": toSnapshot });
+    throw usageFailure(
+      `Expected a change file, a fleet with two trees, or two snapshots, found ${found}.`,
+      NEXT,
+    );
+  }
+  const state = (directory: string): NetworkSource => {
+    if (fleet === undefined) return { kind: "snapshot", directory };
+    const files = { kind: "fleet", file: fleet, tree: from ?? null } as const;
+    return openState({ kind: "live", directory, fleet: files }, context);
+  };
+  return { from: state(snapshot), to: state(toSnapshot), names: { from: snapshot, to: toSnapshot } };
+}
+
+function describe(options: Readonly<Record<string, string | undefined>>): string {
+  const given = Object.entries(options).flatMap(([name, value]) =>
+    value === undefined ? [] : [`\`--${name}\``],
+  );
+  return given.length === 0 ? "none of them" : `only ${given.join(" ")}`;
+}

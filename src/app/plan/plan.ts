@@ -1,0 +1,219 @@
+import type { Network } from "#derive/index.js";
+import { type Failure, ok, type Result } from "#model/index.js";
+import type { HelperKind, Strategy } from "#plan/index.js";
+import {
+  buildPlanFile,
+  type Caveat,
+  changesIpv6,
+  findChangedFiles,
+  findHostIpv6,
+  type PlanFile,
+} from "#plan-file/index.js";
+import {
+  avoidFailedStarts,
+  type BadState,
+  type DifferingFlow,
+  findBadState,
+  findMeasuredFlows,
+  findPlan,
+  findUnforwarded,
+  type PlanIntent,
+  type PlanOutcome,
+  planIntent,
+} from "#planning/index.js";
+import {
+  assumeMeasured,
+  type CheckedChange,
+  checkChange,
+  compareEnds,
+  findFreeingInvariants,
+  findMeasuredCaveats,
+  findStepCaveats,
+  findUnknownRules,
+  isOpen,
+  type Trial,
+  withTriedAdvice,
+} from "#review/index.js";
+import { judgeRules } from "#rule-changes/index.js";
+import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
+
+/** What to plan: both ends, as the operator names them, and how much may be disturbed. */
+export interface PlanRequest {
+  readonly from: NetworkSource;
+  readonly to: NetworkSource;
+  /** How the operator wrote the two, for the plan file. */
+  readonly names: { readonly from: string; readonly to: string };
+  /** `auto`: the least disruptive that is proved. */
+  readonly strategy: Strategy | "auto";
+  /** The kinds of helper stages that may be used where no order is safe; missing: all of them. */
+  readonly helpers?: readonly HelperKind[];
+  /** Of the program; it stands in the plan file. */
+  readonly version: string;
+  /** Plan although the checks refuse the target; the findings stay in the result. */
+  readonly overridesChecks: boolean;
+  /** Hears what the search is at, as a short text for a person; missing: nobody listens. */
+  readonly observe?: (what: string) => void;
+}
+
+/** A plan or the reason why there is none, with all that was found on the way. */
+export interface PlanResult {
+  readonly outcome: PlanOutcome;
+  readonly checked: CheckedChange;
+  readonly assumptions: readonly string[];
+  /** What the outcome does not cover. */
+  readonly caveats: readonly Caveat[];
+  /** Lines for the fleet file with which there is a plan, or null. */
+  readonly wayOut: string | null;
+  readonly before: Network;
+  readonly after: Network;
+  /** null unless there is a plan. */
+  readonly file: PlanFile | null;
+  /** What stands in the way, as a state that a script can build; null where nothing does. */
+  readonly badState: BadState | null;
+}
+
+const STRATEGIES: readonly Strategy[] = ["live", "rolling-stop", "full-stop"];
+
+/** Reads both networks, checks the target, finds the way with its proof, and makes the plan file. */
+export function plan(request: PlanRequest): Result<PlanResult, Failure> {
+  const before = openWholeNetwork(request.from);
+  if (!before.ok) return before;
+  const after = openWholeNetwork(request.to);
+  if (!after.ok) return after;
+  const checked = checkChange(before.value, after.value);
+  const isRefused = checked.newErrors.length > 0 && !request.overridesChecks;
+  const ends = compareEnds(before.value, after.value);
+  const measured = findMeasuredFlows(before.value);
+  const search = (invariants?: PlanIntent["invariants"]): PlanOutcome =>
+    find({ request, measured, before: before.value, after: after.value }, invariants);
+  const found = isRefused
+    ? refuse(checked, { now: before.value, target: after.value })
+    : admitDifferences(search(), ends);
+  const { outcome, caveats: ofRules } = judgeRules({
+    ...{ before: before.value, after: after.value, outcome: found, overridesChecks: request.overridesChecks },
+    hasPlan: (start, end) => hasPlan({ request, measured, before: start, after: end }),
+  });
+  const assumptions = [
+    ...new Set([...before.value.assumptions, ...assumeMeasured(before.value), ...after.value.assumptions]),
+  ];
+  const badState = findBadState(outcome, after.value.snapshot);
+  const intent = planIntent(before.value, after.value);
+  const caveats = [
+    ...[...ends, ...findUnknownRules(checked.findings)].filter(isAbout(outcome)),
+    ...ofRules,
+    ...(outcome.kind === "proved" ? findMeasuredCaveats(measured, before.value, intent) : []),
+    ...stepCaveats(outcome, intent),
+  ];
+  const result = {
+    ...{ outcome, checked, assumptions, caveats, badState },
+    wayOut: freeBroken(outcome, before.value, after.value, search),
+    ...{ before: before.value, after: after.value },
+  };
+  return ok({ ...result, file: fileOf(request, result) });
+}
+
+function refuse({ newErrors }: CheckedChange, trial: Trial): PlanOutcome {
+  const findings = withTriedAdvice(newErrors, trial);
+  return { kind: "refused", why: "A check refuses the target.", findings, broken: [] };
+}
+
+/** Two sides that hold the same network may differ in settings of which nobody knows what they do: then nothing is known to be nothing. */
+function admitDifferences(outcome: PlanOutcome, caveats: readonly Caveat[]): PlanOutcome {
+  if (outcome.kind !== "nothing-to-do" || !caveats.some(isOpen)) return outcome;
+  const why =
+    "Both sides hold the same network, and differ in settings that need a restart or are not modelled.";
+  return { kind: "unknown", why, flows: [], tried: [] };
+}
+
+/** Where nothing changes nothing becomes of a cluster either; where there is no plan only what stands in its way is of interest. */
+function isAbout({ kind }: PlanOutcome): (caveat: Caveat) => boolean {
+  if (kind === "proved") return () => true;
+  return (caveat) =>
+    caveat.kind !== "distribution" &&
+    caveat.kind !== "packet-filter" &&
+    (kind !== "refused" || caveat.kind === "unmodelled");
+}
+
+function stepCaveats(outcome: PlanOutcome, intent: PlanIntent): readonly Caveat[] {
+  return outcome.kind === "proved" ? findStepCaveats(outcome, intent) : [];
+}
+
+const UNFORWARDED = {
+  kind: "refused",
+  why: "The new router is not said to forward all that the old one does. Where it does, state it: under `routers` of the change file, or `routes` of the device in the fleet file.",
+  findings: [],
+} as const;
+
+/** What is searched: a request with both ends as they were read, and what was measured of the first. */
+interface Search {
+  readonly request: PlanRequest;
+  readonly before: Network;
+  readonly after: Network;
+  readonly measured: readonly DifferingFlow[];
+}
+
+function hasPlan(search: Search): boolean {
+  const isAllowed =
+    search.request.overridesChecks || checkChange(search.before, search.after).newErrors.length === 0;
+  return isAllowed && find(search).kind === "proved";
+}
+
+function find(
+  { request, before, after, measured }: Search,
+  invariants: PlanIntent["invariants"] = planIntent(before, after).invariants,
+): PlanOutcome {
+  const unforwarded = findUnforwarded(before, after, invariants);
+  if (unforwarded.length > 0) return { ...UNFORWARDED, broken: unforwarded };
+  const planBy = (strategies: readonly Strategy[]): PlanOutcome =>
+    findPlan({
+      ...planIntent(before, after),
+      ...{ invariants, strategies, measured, changesBeside: changesIpv6(findHostIpv6(before, after)) },
+      ...{ before: before.snapshot, after: after.snapshot },
+      ...(request.helpers === undefined ? {} : { helpers: request.helpers }),
+      observe: (proofs, walks) =>
+        request.observe?.(`Looking for a safe order: ${proofs} phases judged, ${walks} walks`),
+    });
+  const strategies = request.strategy === "auto" ? STRATEGIES : [request.strategy];
+  return avoidFailedStarts(planBy, strategies, {
+    before: before.configurations,
+    after: after.configurations,
+  });
+}
+
+/**
+ * Where only flows stand in the way that nobody has asked for, the invariants that let them end: with these there is a plan. So it is with those
+ * that work and of which the model cannot say why.
+ */
+function freeBroken(
+  outcome: PlanOutcome,
+  before: Network,
+  after: Network,
+  planAgain: (invariants: PlanIntent["invariants"]) => PlanOutcome,
+): string | null {
+  if (before.snapshot.hosts.size > MAX_ADVISED_HOSTS) return null;
+  const isMeasured = outcome.kind === "unknown" && before.measurement !== undefined;
+  const broken = outcome.kind === "refused" ? outcome.broken : isMeasured ? outcome.flows : [];
+  return findFreeingInvariants(broken, planIntent(before, after), planAgain);
+}
+
+/** Each try plans the whole change again. */
+const MAX_ADVISED_HOSTS = 64;
+
+function fileOf(
+  request: PlanRequest,
+  { outcome, before, after, assumptions, caveats }: Omit<PlanResult, "file">,
+): PlanFile | null {
+  if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do") return null;
+  const fleet = after.fleet ?? before.fleet;
+  return buildPlanFile(outcome, {
+    version: request.version,
+    fleet: fleet === null ? null : { ...fleet, invariants: planIntent(before, after).invariants },
+    ...request.names,
+    before: before.snapshot,
+    after: after.snapshot,
+    assumptions,
+    caveats,
+    files: findChangedFiles(before, after),
+    ipv6: findHostIpv6(before, after),
+  });
+}

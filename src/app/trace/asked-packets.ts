@@ -1,0 +1,32 @@
+import { type FlowKey, parseFlowSize } from "#dataplane/index.js";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import { say } from "./messages.js";
+
+/** Which packets are asked about, as the operator wrote it; without any of it, a small echo. */
+export interface AskedPackets {
+  /** How large the echo is; null: small. */
+  readonly size: string | null;
+  /** The port of a connection, or of a datagram and its answer. */
+  readonly tcp?: string | undefined;
+  readonly udp?: string | undefined;
+}
+
+/** Reads them; one of the three may be given. */
+export function parsePackets({
+  size: bytes,
+  tcp,
+  udp,
+}: AskedPackets): Result<Pick<FlowKey, "size" | "port">, Failure> {
+  if ([bytes, tcp, udp].filter((text) => typeof text === "string").length > 1)
+    return err(say.severalPackets());
+  if (typeof bytes === "string") {
+    const size = parseFlowSize(bytes);
+    return size === null ? err(say.notASize(bytes)) : ok({ size });
+  }
+  const [protocol, text] = tcp === undefined ? (["udp", udp] as const) : (["tcp", tcp] as const);
+  if (text === undefined) return ok({});
+  const number = /^\d{1,5}$/.test(text) ? Number(text) : 0;
+  return number >= 1 && number <= 65535
+    ? ok({ port: { protocol, number } })
+    : err(say.notAPort(protocol, text));
+}

@@ -1,0 +1,58 @@
+import { type Failure, failure, nearestNames } from "#model/index.js";
+
+/** What is wrong with the ends or the packet that somebody asks about. */
+export const say = {
+  unknownTarget: (name: string, nearest: readonly string[]): Failure =>
+    failure("usage", `Expected a host or an IPv4 address to go to, found \`${name}\`.`, {
+      hint:
+        nearest.length > 0
+          ? `Did you mean ${nearest.map((one) => `\`${one}\``).join(" or ")}?`
+          : "Write an address as `10.0.0.1`, or the name of a host as the fleet has it.",
+    }),
+  noAddress: (name: string): Failure =>
+    failure("usage", `Expected an address of host \`${name}\` to go to, found none besides 127.0.0.0/8.`, {
+      hint: "Name a destination address instead of the host.",
+    }),
+  notAnAddress: (text: string): Failure =>
+    failure("usage", `Expected an IPv4 address for \`--to\`, found \`${text}\`.`, {
+      hint: "Write it as four numbers, such as `10.0.0.1`; repeat `--to` for more.",
+    }),
+  severalPackets: (): Failure =>
+    failure("usage", "Expected one of `--tcp`, `--udp` and `--size`, found several.", {
+      hint: "Ask for one kind of packet at a time; sizes are those of an echo.",
+    }),
+  notAPort: (protocol: string, text: string): Failure =>
+    failure("usage", `Expected a port from 1 to 65535 for \`--${protocol}\`, found \`${text}\`.`, {
+      hint: "Write its number, such as `443`.",
+    }),
+  notAPod: (address: string, isOfSeveral: boolean): Failure =>
+    failure(
+      "usage",
+      `Expected a host or the address of a pod as the sender, found \`${address}\`, which is behind ${isOfSeveral ? "several hosts" : "no host's links to pods"}.`,
+      { hint: "Write the name of a host, or `pod@HOST` for a pod of it." },
+    ),
+  noPod: (host: string): Failure =>
+    failure(
+      "usage",
+      `Expected a link to pods on \`${host}\`, such as \`cni0\` or a \`cali\` link with its route, found none that is up.`,
+      { hint: "Name a node that runs a pod, or collect its state again." },
+    ),
+  notASize: (text: string): Failure =>
+    failure(
+      "usage",
+      `Expected \`full\` or a number of bytes from 28 to 65535 for \`--size\`, found \`${text}\`.`,
+      {
+        hint: "Write the length of the IP packet, such as `1500` (`ping -M do -s 1472`), or `full` for what both ends send.",
+      },
+    ),
+} as const;
+
+export function unknownHost(name: string, names: readonly string[]): Failure {
+  const nearest = nearestNames(name, names);
+  return failure("usage", `Expected one of the ${names.length} hosts, found \`${name}\`.`, {
+    hint:
+      nearest.length > 0
+        ? `Did you mean ${nearest.map((one) => `\`${one}\``).join(" or ")}?`
+        : "Run `pointsman matrix` to see the names of all hosts.",
+  });
+}

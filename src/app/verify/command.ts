@@ -1,0 +1,116 @@
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import type { Command } from "commander";
+import { renderMeasurement } from "#formats/measured/index.js";
+import { renderVerifyJson, renderVerifyJUnit, renderVerifyText } from "#report/index.js";
+import {
+  addFormatOptions,
+  addHostOptions,
+  addSourceOptions,
+  type CommandContext,
+  EXIT,
+  type ExitCode,
+  type FormatOptions,
+  type HostOptions,
+  orFail,
+  readFormat,
+  readHostOptions,
+  readSource,
+  type SourceOptions,
+  usageFailure,
+  writeOutputFile,
+} from "#terminal/index.js";
+import { MEASURED_FILE, type NetworkSource } from "#workspace/index.js";
+import { type VerifyResult, verify } from "./verify.js";
+
+const FORMATS = ["text", "json", "junit"] as const;
+
+interface VerifyOptions extends SourceOptions, HostOptions, FormatOptions {
+  readonly hosts?: string;
+  /** False after `--no-tcp`. */
+  readonly tcp: boolean;
+  readonly out?: string;
+}
+
+/** Adds the verb `verify`. */
+export function registerVerify(program: Command, context: CommandContext): void {
+  const command = program
+    .command("verify")
+    .summary("every pair measured from the hosts, beside what is expected")
+    .description(
+      "Has each host ask every address of the others (ping, full-size packets where MTUs differ, the TCP ports of the cluster), and compares what it sees with what `matrix` says of the same network. Changes nothing on the hosts.",
+    );
+  addSourceOptions(command)
+    .option("--hosts <names>", "only these hosts, with commas between them")
+    .option("--no-tcp", "leave the ports of clusters out, such as where they are stopped");
+  addHostOptions(command).option(
+    "--out <dir>",
+    "keep the measurement in this snapshot directory, as measured.json",
+  );
+  addFormatOptions(command, FORMATS)
+    .addHelpText("after", EXAMPLES)
+    .action((options: VerifyOptions) => runVerify(options, context));
+}
+
+/** What stands beside the result is said by whoever finds the source. */
+const sourceOf: (options: SourceOptions, context: CommandContext) => NetworkSource = readSource;
+
+async function runVerify(options: VerifyOptions, context: CommandContext): Promise<void> {
+  const format = readFormat(options, FORMATS);
+  const file = options.output ?? null;
+  const reach = readHostOptions(options);
+  const keptIn = options.out === undefined ? null : readFolder(options.out);
+  const hosts = options.hosts === undefined ? null : readNames(options.hosts);
+  const result = orFail(
+    await verify({ source: sourceOf(options, context), reach, hosts, hasPorts: options.tcp }),
+  );
+  if (keptIn !== null)
+    await writeOutputFile(join(keptIn, MEASURED_FILE), renderMeasurement(result.measurement));
+  context.exitWith(exitCodeOfVerify(result));
+  switch (format) {
+    case "json":
+      return context.print(renderVerifyJson(result, result.measurement.at), file);
+    case "junit":
+      return context.print(renderVerifyJUnit(result), file);
+    case "text":
+      return context.print([renderVerifyText(result, context.styleFor(file))], file);
+  }
+}
+
+/** What differs goes before what could not be measured: it is known. */
+function exitCodeOfVerify({ counts }: VerifyResult): ExitCode {
+  if (counts.differs > 0) return EXIT.refused;
+  return counts["not-measured"] > 0 ? EXIT.unknown : EXIT.done;
+}
+
+/** Before hosts are asked: a place that cannot be written to is told at once. */
+function readFolder(path: string): string {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return path;
+  throw usageFailure(
+    "Expected a snapshot directory for `--out`, found none.",
+    "Name the directory that `pointsman collect` wrote; the measurement is kept beside its hosts.",
+    path,
+  );
+}
+
+function readNames(text: string): readonly string[] {
+  const names = text
+    .split(",")
+    .map((name) => name.trim())
+    .filter((name) => name !== "");
+  if (names.length > 0) return names;
+  throw usageFailure(
+    "Expected the names of hosts for `--hosts`, found none.",
+    "Write them with commas between them, such as `--hosts node-1,node-2`, or leave the option out for all.",
+  );
+}
+
+const EXAMPLES = `
+Examples:
+  pointsman verify --fleet pointsman.yaml
+  pointsman verify --fleet pointsman.yaml --hosts node-1,node-2 --no-tcp
+  pointsman verify --snapshot state/ --out state/
+  pointsman verify --fleet pointsman.yaml --format junit -o verify.xml
+
+Exit codes:
+  0  as expected   3  not as expected   8  something could not be measured, all else is as expected`;

@@ -1,0 +1,9 @@
+/**
+ * From a change file to edited configuration files.
+ *
+ * For: what each host is to have, which edits that takes, and the routers that a change file states.
+ * Not for: the syntax of an edit (`formats`), or writing files.
+ * Law: edited files are read again, and must mean the change and nothing else.
+ */
+
+export { type EditResult, editFleet, type FileEdit } from "./edit.js";

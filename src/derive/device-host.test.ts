@@ -1,0 +1,106 @@
+import { describe, expect, it } from "vitest";
+import { judgeMatrix } from "#dataplane/index.js";
+import { parseFleet } from "#formats/fleet/index.js";
+import { type Fleet, type Host, hostId, type Snapshot } from "#model/index.js";
+import { readConfigurations } from "#workspace/index.js";
+import { deviceHost } from "./device-host.js";
+import { joinDevices } from "./join-devices.js";
+import { buildMacSource } from "./mac.js";
+import { deriveSnapshot } from "./snapshot.js";
+
+const FLEET = `version: 1
+name: home
+hosts:
+  n1: { role: node, configuration: [{ ifupdown: n1 }] }
+  n2: { role: node, configuration: [{ ifupdown: n2 }] }
+  gw:
+    role: router
+    macs: { lan: "52:54:00:00:00:01" }
+    device:
+      links: { lan: [10.0.0.1/24], dmz: [10.1.0.1/24], wan: [198.51.100.2/30] }
+      routes: { default: 198.51.100.1 }
+  nas: { device: { links: { lan: [10.0.0.9/24] } } }
+  printer: { device: { links: { lan: [10.0.0.8/24] }, routes: { default: 10.0.0.1 }, answers: false } }
+segments:
+  main: { ports: [{ host: n1, link: eth0 }, { host: gw, link: lan }, { host: nas, link: lan }, { host: printer, link: lan }] }
+  other: { ports: [{ host: n2, link: eth0 }, { host: gw, link: dmz }] }
+`;
+
+const FILES: Readonly<Record<string, string>> = {
+  n1: "auto eth0\niface eth0 inet static\n  address 10.0.0.5/24\n  gateway 10.0.0.1\n",
+  n2: "auto eth0\niface eth0 inet static\n  address 10.1.0.5/24\n  gateway 10.1.0.1\n",
+};
+
+function parse(text: string): Fleet {
+  const parsed = parseFleet(text, "pointsman.yaml");
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
+  return parsed.value.fleet;
+}
+
+function derive(fleet: Fleet): Snapshot {
+  const tree = { read: (path: string) => FILES[path] ?? null, list: () => [] };
+  const configurations = readConfigurations(fleet, tree);
+  if (!configurations.ok) throw new Error("the files of the test are there");
+  const derived = deriveSnapshot(fleet, configurations.value);
+  expect(derived.issues).toEqual([]);
+  return derived.snapshot;
+}
+
+/** The verdicts from one host to the others, by address. */
+function verdictsFrom(snapshot: Snapshot, from: string): Readonly<Record<string, string>> {
+  const flows = judgeMatrix(snapshot).filter((flow) => flow.from === from);
+  return Object.fromEntries(flows.map(({ to, verdict }) => [to, verdict]));
+}
+
+describe("A device of the fleet file", () => {
+  const fleet = parse(FLEET);
+  const snapshot = derive(fleet);
+
+  it("takes part in the matrix as its facts say", () => {
+    expect(verdictsFrom(snapshot, "n1")).toEqual({
+      "10.0.0.1": "delivered",
+      "10.1.0.1": "delivered",
+      "198.51.100.2": "delivered",
+      "10.0.0.5": "delivered",
+      "10.1.0.5": "delivered",
+      "10.0.0.9": "delivered",
+      "10.0.0.8": "lost-reply",
+    });
+  });
+
+  it("is unknown where it would need a route that nobody has stated, and nowhere else", () => {
+    expect(verdictsFrom(snapshot, "nas")).toMatchObject({ "10.0.0.5": "delivered", "10.1.0.5": "unknown" });
+    expect(verdictsFrom(snapshot, "n2")).toMatchObject({ "10.0.0.9": "unknown", "10.0.0.5": "delivered" });
+  });
+
+  it("forwards nothing where it is no router, and a router that does not forward is none", () => {
+    const off = derive(parse(FLEET.replace("routes: { default: 198.51.100.1 }", "forwards: false")));
+    expect(verdictsFrom(off, "n1")).toMatchObject({ "10.0.0.1": "delivered", "10.1.0.5": "lost" });
+  });
+
+  it("has the same state beside live hosts, and is plugged in where the fleet's wiring has it", () => {
+    const live: Snapshot = {
+      hosts: new Map([...snapshot.hosts].filter(([id]) => id.startsWith("n") && id !== "nas")),
+      segments: snapshot.segments.map(({ ports }, index) => ({
+        id: `sw${index}` as Snapshot["segments"][number]["id"],
+        ports: ports.filter(({ host }) => host === "n1" || host === "n2"),
+      })),
+    };
+    const joined = joinDevices(live, fleet);
+    expect([...joined.hosts.keys()]).toEqual(["n1", "n2", "gw", "nas", "printer"]);
+    expect(verdictsFrom(joined, "n1")).toEqual(verdictsFrom(snapshot, "n1"));
+    expect(joinDevices(joined, fleet)).toBe(joined);
+  });
+
+  it("is null for a host that is none", () => {
+    const states = fleet.hosts.map((host): Host | null => deviceHost(fleet, host, buildMacSource([])));
+    expect(states.map((state) => state?.id ?? null)).toEqual([null, null, "gw", "nas", "printer"]);
+    expect(snapshot.hosts.get(hostId("gw"))?.links.map(({ name }) => name)).toEqual([
+      "lo",
+      "lan",
+      "dmz",
+      "wan",
+      "elsewhere",
+    ]);
+  });
+});

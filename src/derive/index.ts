@@ -1,0 +1,23 @@
+/**
+ * The network that a fleet has: what a cold boot of its files gives, alone or joined with live state.
+ *
+ * For: platform defaults, devices, the pod network and firewalls, which no single file says.
+ * Not for: opening files (`workspace`), or what one file means (`formats`).
+ * Law: what is taken to be so without a file that says it is listed as an assumption.
+ */
+
+export { assume } from "./assumptions.js";
+export { deriveSeeded, type SeededNetwork } from "./derive-seeded.js";
+export { findPlug, indexSockets, plugText, type Sockets } from "./find-plug.js";
+export { deriveFirewalls } from "./firewalls.js";
+export { joinLive } from "./join-live.js";
+export { type LoadedFleet, type Network, networkOf, type PlaceSource, wholeNetwork } from "./network.js";
+export { isHardware, operationsToReach } from "./operations-to-reach.js";
+export { findFarAddresses } from "./outside-addresses.js";
+export { podNetworkOf } from "./overlay.js";
+export { nodeAddress } from "./overlay-nodes.js";
+export { type FileReader, readDialect, readHost, readHosts } from "./read-configurations.js";
+export { overlayTree, recordingTree } from "./recording-tree.js";
+export { type DerivedNetwork, deriveSnapshot } from "./snapshot.js";
+export { findUnstatedFlows } from "./unstated-flows.js";
+export { withoutUnstatedWay } from "./without-unstated-way.js";

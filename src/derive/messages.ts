@@ -1,0 +1,28 @@
+import {
+  type ConfigurationFile,
+  type Failure,
+  type FleetHost,
+  failure,
+  formatSource,
+  type Issue,
+} from "#model/index.js";
+
+/** What is wrong with the configuration files that a fleet names. */
+export const say = {
+  missingConfiguration: (host: string, file: ConfigurationFile): Failure =>
+    failure(
+      "usage",
+      `Expected the ${file.dialect} configuration of \`${host}\` at \`${file.path}\` of the tree, found no such file.`,
+      {
+        where: formatSource(file.source),
+        hint: "Correct the path in the fleet file, or name the tree that holds the file (`--tree`, `--from`, `--to`).",
+      },
+    ),
+  noConfiguration: (host: FleetHost): Issue => ({
+    code: "fleet/no-configuration",
+    severity: "unmodelled",
+    message: `Expected configuration files of \`${host.id}\`, found none in the fleet file.`,
+    source: host.source,
+    hint: "Name them under `configuration`; verdicts that depend on this host are unknown until then.",
+  }),
+} as const;

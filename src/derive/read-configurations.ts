@@ -1,0 +1,75 @@
+import { deviceConfiguration } from "#formats/fleet/index.js";
+import { DIALECTS } from "#formats/index.js";
+import { sayOfRules } from "#formats/netfilter/index.js";
+import {
+  attempt,
+  type ConfigurationFile,
+  type ConfigurationTree,
+  emptyConfiguration,
+  err,
+  type Failure,
+  type Fleet,
+  type FleetHost,
+  type HostConfiguration,
+  type HostId,
+  mergeConfigurations,
+  ok,
+  type Result,
+} from "#model/index.js";
+import { say } from "./messages.js";
+
+/**
+ * Reads the configuration files of every host of a fleet from a tree. A file or folder that the fleet names and the tree
+ * does not have is a failure: without it nothing true could be said of its host.
+ */
+export function readHosts(
+  fleet: Fleet,
+  tree: ConfigurationTree,
+  readFile: FileReader,
+): Result<ReadonlyMap<HostId, HostConfiguration>, Failure> {
+  return attempt(() => {
+    const read = new Map<HostId, HostConfiguration>();
+    for (const host of fleet.hosts) {
+      const missing = host.configuration.find((file) => isMissing(tree, file));
+      if (missing !== undefined) return err(say.missingConfiguration(host.id, missing));
+      read.set(host.id, readHost(host, tree, readFile));
+    }
+    return ok(read);
+  });
+}
+
+/** Reads one configuration file of a host, or the folder in its place. */
+export type FileReader = (tree: ConfigurationTree, file: ConfigurationFile) => HostConfiguration;
+
+/** All files of one host as one configuration. */
+export function readHost(host: FleetHost, tree: ConfigurationTree, readFile: FileReader): HostConfiguration {
+  if (host.device !== undefined) return deviceConfiguration(host.device, host.source);
+  if (host.configuration.length === 0) {
+    return { ...emptyConfiguration(), issues: [say.noConfiguration(host)] };
+  }
+  const files = host.configuration.filter((file) => !isReadWithAnother(file, host));
+  return mergeConfigurations(
+    files.map((file) =>
+      isOfGuest(file, host)
+        ? { ...emptyConfiguration(), issues: [sayOfRules.ofGuest(file.source, file.path)] }
+        : readFile(tree, file),
+    ),
+  );
+}
+
+/** `cluster.fw` is a part of what `host.fw` or a guest's file means. */
+function isReadWithAnother(file: ConfigurationFile, { configuration }: FleetHost): boolean {
+  const isShared = ({ path }: ConfigurationFile): boolean => path.endsWith("cluster.fw");
+  return isShared(file) && configuration.some((other) => other.dialect === "proxmox" && !isShared(other));
+}
+
+function isOfGuest({ dialect, path }: ConfigurationFile, { os, role }: FleetHost): boolean {
+  return dialect === "proxmox" && /\d\.fw$/.test(path) && (os === "proxmox" || role === "hypervisor");
+}
+
+function isMissing(tree: ConfigurationTree, { path }: ConfigurationFile): boolean {
+  return tree.read(path) === null && tree.list(path).length === 0;
+}
+
+/** Reads a file of any dialect from its text alone. */
+export const readDialect: FileReader = (tree, { dialect, path }) => DIALECTS[dialect](tree, path);

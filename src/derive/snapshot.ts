@@ -1,0 +1,145 @@
+import {
+  applyOperation,
+  bootHost,
+  type Cluster,
+  type Fleet,
+  type FleetHost,
+  type Host,
+  type HostConfiguration,
+  type HostId,
+  type Issue,
+  type Snapshot,
+  tellOwners,
+} from "#model/index.js";
+import { assume } from "./assumptions.js";
+import { assumedDevices } from "./device-assumptions.js";
+import { deriveEtcdMembers } from "./etcd-members.js";
+import { deriveFirewalls } from "./firewalls.js";
+import { assumedHabits } from "./habits.js";
+import { deriveHardware } from "./hardware.js";
+import { buildMacSource, type MacSource } from "./mac.js";
+import { deriveOverlay, podNetworkOf } from "./overlay.js";
+import { k3sSysctls, platformSysctls, withoutStatedHabits } from "./platform-defaults.js";
+import { servicesOf } from "./services.js";
+
+/** What a cold boot of a whole fleet gives, with all that had to be said or assumed on the way. */
+export interface DerivedNetwork {
+  readonly snapshot: Snapshot;
+  readonly configurations: ReadonlyMap<HostId, HostConfiguration>;
+  readonly issues: readonly Issue[];
+  readonly assumptions: readonly string[];
+}
+
+/**
+ * Derives the snapshot that the hosts of a fleet have after a cold boot with these configurations: platform defaults, the
+ * kernel's own work, and then the pod networks that flannel lays when k3s starts. A function of its arguments alone.
+ */
+export function deriveSnapshot(
+  fleet: Fleet,
+  configurations: ReadonlyMap<HostId, HostConfiguration>,
+): DerivedNetwork {
+  const macOf = buildMacSource(fleet.hosts.flatMap((host) => [...host.macs.values()]));
+  const booted = fleet.hosts.map((host) => boot(fleet, host, { configurations, macOf }));
+  let hosts: ReadonlyMap<HostId, Host> = new Map(booted.map(({ host }) => [host.id, host]));
+  const issues = booted.flatMap((each) => [...each.issues]);
+  const assumptions = [
+    ...assume.stated(fleet),
+    ...assumedDevices(fleet),
+    ...assumedPlatforms(fleet),
+    ...assumedHabits(fleet, configurations),
+    assume.kernelDefaults(),
+    ...assumedFilters(hosts, configurations),
+    ...assumedMacs(fleet),
+  ];
+  for (const cluster of fleet.clusters) {
+    const overlay = deriveOverlay({ cluster, hosts, configurations }, macOf);
+    hosts = new Map([...hosts, ...overlay.hosts]);
+    hosts = new Map([...hosts, ...deriveEtcdMembers({ cluster, hosts, configurations })]);
+    issues.push(...overlay.issues);
+    assumptions.push(...overlay.assumptions);
+  }
+  const segments = fleet.segments.map(({ id, ports }) => ({ id, ports }));
+  const clusters = fleet.clusters.map((cluster) => ({
+    ...cluster,
+    podCidr: podNetworkOf({ cluster, configurations }),
+  }));
+  const filtered = deriveFirewalls(hosts, configurations, clusters);
+  issues.push(...filtered.issues);
+  const snapshot = tellOwners({ hosts: filtered.hosts, segments }, clusters, servicesOf(fleet));
+  return { snapshot, configurations, issues, assumptions };
+}
+
+interface BootedHost {
+  readonly host: Host;
+  readonly issues: readonly Issue[];
+}
+
+function boot(
+  fleet: Fleet,
+  host: FleetHost,
+  given: { readonly configurations: ReadonlyMap<HostId, HostConfiguration>; readonly macOf: MacSource },
+): BootedHost {
+  const configuration = given.configurations.get(host.id);
+  if (configuration === undefined) throw new RangeError(`no configuration of \`${host.id}\``);
+  const hardware = deriveHardware(fleet, host, { configuration, macOf: given.macOf });
+  const result = bootHost({
+    id: host.id,
+    configuration: withoutStatedHabits(host, configuration),
+    hardware,
+    sysctls: platformSysctls(host),
+  });
+  const unread = configuration.issues.filter(
+    (issue) => issue.severity === "error" && !result.host.unmodelled.includes(issue),
+  );
+  const late = isK3sNode(fleet, host.id) ? k3sSysctls(host) : [];
+  const running = late.reduce(writeSysctl, result.host);
+  return {
+    // What could not be read may say anything: verdicts that depend on this host are unknown, not wrong.
+    host: { ...running, unmodelled: [...result.host.unmodelled, ...unread] },
+    issues: [...new Set([...configuration.issues, ...result.issues])],
+  };
+}
+
+/** A sysctl of a link that is not there is nobody's. */
+function writeSysctl(host: Host, [key, value]: readonly [string, number]): Host {
+  const written = applyOperation(host, { kind: "sysctl", key, value });
+  return written.ok ? written.value : host;
+}
+
+function assumedPlatforms(fleet: Fleet): readonly string[] {
+  const routers = fleet.hosts.filter((host) => host.os === "openwrt").map((host) => host.id);
+  const nodes = fleet.hosts.map((host) => host.id).filter((id) => isK3sNode(fleet, id));
+  return [
+    ...(routers.length > 0 ? [assume.forwardingRouters(routers)] : []),
+    ...(nodes.length > 0 ? [assume.forwardingNodes(nodes)] : []),
+  ];
+}
+
+function assumedFilters(
+  hosts: Snapshot["hosts"],
+  configurations: DerivedNetwork["configurations"],
+): readonly string[] {
+  const known = [...hosts.values()].filter(({ filter }) => filter === undefined);
+  const ruled = known.filter(({ id }) => configurations.get(id)?.rules !== undefined);
+  return [
+    ...(ruled.length < known.length ? [assume.noPacketFilter()] : []),
+    ...(ruled.length > 0 ? [assume.rulesOfFiles()] : []),
+  ];
+}
+
+function assumedMacs(fleet: Fleet): readonly string[] {
+  const wired = new Set(
+    fleet.segments.flatMap(({ ports }) => ports.map((port) => `${port.host} ${port.link}`)),
+  );
+  const known = new Set(
+    fleet.hosts.flatMap((host) => [...host.macs.keys()].map((link) => `${host.id} ${link}`)),
+  );
+  const derived = [...wired].filter((port) => !known.has(port)).length;
+  return derived > 0 ? [assume.derivedMacs(derived)] : [];
+}
+
+function isK3sNode(fleet: Fleet, id: HostId): boolean {
+  const isMember = (cluster: Cluster): boolean =>
+    [...cluster.servers, ...cluster.agents].some((member) => member.host === id);
+  return fleet.clusters.some((cluster) => cluster.distribution === "k3s" && isMember(cluster));
+}

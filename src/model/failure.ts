@@ -1,0 +1,73 @@
+import { formatSource, type Issue } from "./issue.js";
+
+/**
+ * Why a verb could not do its work. `usage`: what the command line names is not there or not of the right kind;
+ * `unreadable`: it is there and cannot be read as what it should be; `refused`: it was read, and a check or proof says no;
+ * `altered`: a plan file is damaged, or no longer fits what it was made for; `locked`: another run has the fleet.
+ */
+export type FailureKind = "usage" | "unreadable" | "refused" | "altered" | "locked";
+
+/** One clear message for the operator, in parts. */
+export interface Failure {
+  readonly kind: FailureKind;
+  /** What was expected and what was found. */
+  readonly message: string;
+  /** `file:line:column`, a path, or null where the message has it all. */
+  readonly where: string | null;
+  /** What to do next. */
+  readonly hint: string;
+  /** Further problems of the same input, one line each. */
+  readonly more: readonly string[];
+}
+
+/** Input that broke while it was read; thrown through the pure readers, which know no I/O, and caught by `attempt`. */
+export class InputError extends Error {
+  readonly code = "input";
+  readonly canRetry = true;
+  readonly failure: Failure;
+
+  constructor(failure: Failure, cause?: unknown) {
+    super(failure.message, { cause });
+    this.name = "InputError";
+    this.failure = failure;
+  }
+}
+
+/** A failure; most have no place of their own, and no further problems. */
+export function failure(
+  kind: FailureKind,
+  message: string,
+  rest: Partial<Failure> & { readonly hint: string },
+): Failure {
+  return { kind, message, where: null, more: [], ...rest };
+}
+
+/** At least one issue as a failure; the first is told in full. */
+export function failureOfIssues(issues: readonly Issue[], root: string): Failure {
+  const [first, ...rest] = issues;
+  if (first === undefined) throw new RangeError("a failure needs an issue");
+  const more = firstProblems(rest.map((issue) => shorten(`${placeOf(issue, root)}: ${issue.message}`)));
+  return failure("unreadable", first.message, { where: placeOf(first, root), hint: first.hint, more });
+}
+
+/** As many further problems as a failure shows, and how many are left. */
+export function firstProblems(lines: readonly string[]): readonly string[] {
+  const left = lines.length - MAX_MORE;
+  return left > 0 ? [...lines.slice(0, MAX_MORE), `and ${left} more`] : lines;
+}
+
+const MAX_MORE = 4;
+
+/** Characters of a further problem; the first one is told in full. */
+const MAX_LINE = 160;
+
+/** `root/file:line:column` of an issue, or the root alone. */
+function placeOf(issue: Issue, root: string): string {
+  if (issue.source === null) return root;
+  const place = formatSource(issue.source);
+  return root === "" || root === "." ? place : `${root.replace(/\/+$/, "")}/${place}`;
+}
+
+function shorten(line: string): string {
+  return line.length <= MAX_LINE ? line : `${line.slice(0, MAX_LINE - 1)}…`;
+}

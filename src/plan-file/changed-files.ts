@@ -1,0 +1,51 @@
+import { createHash } from "node:crypto";
+import { type Network, readDialect, recordingTree } from "#derive/index.js";
+import { type ConfigurationTree, placeOnHost } from "#model/index.js";
+import type { ChangedFile } from "./schema.js";
+
+/** SHA-256 in hex of a text in UTF-8. */
+export function sha256Of(text: string): string {
+  return createHash("sha256").update(text, "utf8").digest("hex");
+}
+
+/**
+ * The configuration files whose text differs between two networks, host by host: those that the fleet names and those that are read
+ * with them. Empty where one of the two is a snapshot: then nobody knows the files.
+ */
+export function findChangedFiles(before: Network, after: Network): readonly ChangedFile[] {
+  if (before.tree === null || after.tree === null) return [];
+  const old = listFiles(before, before.tree);
+  const young = listFiles(after, after.tree);
+  const names = [...new Set([...old.keys(), ...young.keys()])].sort();
+  return names.flatMap((name) => {
+    const [was, is] = [old.get(name), young.get(name)];
+    const file = is ?? was;
+    if (file === undefined || was?.digest === is?.digest) return [];
+    const { host, dialect, path, at } = file;
+    return [{ host, dialect, path, at, before: was?.digest ?? null, after: is?.digest ?? null }];
+  });
+}
+
+interface ReadFile extends Pick<ChangedFile, "host" | "dialect" | "path" | "at"> {
+  readonly digest: string;
+}
+
+/** Every file that says something of a host, by host and path; one that two entries read is placed by the first. */
+function listFiles({ fleet }: Network, tree: ConfigurationTree): ReadonlyMap<string, ReadFile> {
+  const files = new Map<string, ReadFile>();
+  for (const host of fleet?.hosts ?? []) {
+    for (const entry of host.configuration) {
+      // Proxmox VE puts its firewall files in force on all nodes as soon as they are written: that is left to a person.
+      if (entry.dialect === "proxmox") continue;
+      const recording = recordingTree(tree);
+      readDialect(recording, entry);
+      for (const path of recording.opened) {
+        const name = `${host.id}\0${path}`;
+        const digest = sha256Of(tree.read(path) ?? "");
+        const at = placeOnHost(host, entry, { path, isFolder: tree.read(entry.path) === null });
+        if (!files.has(name)) files.set(name, { host: host.id, dialect: entry.dialect, path, at, digest });
+      }
+    }
+  }
+  return files;
+}

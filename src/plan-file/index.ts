@@ -1,0 +1,17 @@
+/**
+ * A plan as a file: written, read, and proved again from its text.
+ *
+ * For: the format, its digest and its older versions.
+ * Not for: finding plans (`planning`), or opening files.
+ * Law: a plan file stands alone, and nothing that it claims is trusted.
+ */
+
+export { findChangedFiles, sha256Of } from "./changed-files.js";
+export { changedIpv6Addresses, changesIpv6, findHostIpv6, ipv6Commands } from "./host-ipv6.js";
+export type { HostIpv6 } from "./ipv6-schema.js";
+export { clustersOf, invariantsOf, measuredOf, operatorOf, parsePlanFile, type ReadPlan } from "./read.js";
+export { replayPlan } from "./replay.js";
+export { type Reproof, reprovePlan } from "./reprove.js";
+export { reproveWayBack } from "./reprove-way-back.js";
+export type { Caveat, ChangedFile, PlanFile, PlanFilePhase } from "./schema.js";
+export { buildPlanFile, renderPlanFile } from "./write.js";

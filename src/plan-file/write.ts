@@ -1,0 +1,148 @@
+import { createHash } from "node:crypto";
+import { renderSnapshot } from "#formats/iproute2/index.js";
+import { formatIPv4 } from "#ip/index.js";
+import { type Fleet, type Snapshot, tellOwners, type UnknownFilter } from "#model/index.js";
+import {
+  type MeasuredFlow,
+  type PlannedPhase,
+  type PlanOutcome,
+  renderSteps,
+  revertCommands,
+} from "#planning/index.js";
+import { canonicalJson, encodeModel, type Json } from "./encode.js";
+import { markOf } from "./helper-stage-marks.js";
+import type { HostIpv6 } from "./ipv6-schema.js";
+import { type Caveat, type ChangedFile, type PlanFile, planFileSchema } from "./schema.js";
+import { storeRules } from "./stored-rules.js";
+
+/** What a plan is made of besides the phases. */
+export interface PlanContext {
+  readonly version: string;
+  readonly fleet: Fleet | null;
+  readonly from: string;
+  readonly to: string;
+  readonly before: Snapshot;
+  readonly after: Snapshot;
+  readonly assumptions: readonly string[];
+  readonly caveats?: readonly Caveat[];
+  /** The changed configuration files; missing: none is known, as between snapshots. */
+  readonly files?: readonly ChangedFile[];
+  /** What files set of IPv6; missing: none is known, as between snapshots. */
+  readonly ipv6?: readonly HostIpv6[];
+}
+
+type ProvedOutcome = Extract<PlanOutcome, { readonly kind: "proved" }>;
+
+/** Makes the plan file of a plan, with its digest. */
+export function buildPlanFile(
+  outcome: Extract<PlanOutcome, { readonly kind: "proved" | "nothing-to-do" }>,
+  context: PlanContext,
+): PlanFile {
+  const isProved = outcome.kind === "proved";
+  const clusters = context.fleet?.clusters ?? [];
+  const before = tellOwners(context.before, clusters);
+  const after = tellOwners(context.after, clusters);
+  const body = {
+    schemaVersion: 1,
+    tool: { name: "pointsman", version: context.version },
+    fleet: context.fleet?.name ?? "",
+    from: context.from,
+    to: context.to,
+    result: outcome.kind,
+    strategy: isProved ? outcome.strategy : null,
+    assumptions: context.assumptions,
+    ...(context.caveats === undefined ? {} : { caveats: context.caveats }),
+    operator: context.fleet?.operator ?? null,
+    clusters: (context.fleet?.clusters ?? []).map(({ name, servers, agents }) => ({
+      name,
+      servers: servers.map((member) => member.host),
+      agents: agents.map((member) => member.host),
+    })),
+    invariants: context.fleet?.invariants ?? [],
+    ...(isProved && outcome.change.measured.length > 0
+      ? { measured: outcome.change.measured.map(encodeMeasured) }
+      : {}),
+    hosts: (context.fleet?.hosts ?? []).map(({ id, role, os, ssh, device }) => ({
+      name: id,
+      role,
+      os,
+      ssh,
+      ...(device === undefined ? {} : { device: true }),
+    })),
+    helpers: isProved ? outcome.helpers.map(({ kind, host, why }) => ({ kind, host, why })) : [],
+    phases: isProved ? outcome.phases.map((phase) => encodePhase(phase, outcome)) : [],
+    files: context.files ?? [],
+    ...(context.ipv6 === undefined || context.ipv6.length === 0 ? {} : { ipv6: context.ipv6 }),
+    network: { before: encodeSnapshot(before), after: encodeSnapshot(after) },
+    ...storeRules(before, after),
+    unmodelled: { before: encodeUnmodelled(context.before), after: encodeUnmodelled(context.after) },
+  };
+  const json = encodeModel(body);
+  return planFileSchema.parse({ ...(json as object), digest: digestOf(json) });
+}
+
+/** The text of a plan file. */
+export function renderPlanFile(plan: PlanFile): string {
+  return `${JSON.stringify(encodeModel(plan), null, 1)}\n`;
+}
+
+/** SHA-256 over the canonical JSON, its own field left out. */
+export function digestOf(json: Json): string {
+  const { digest: _, ...rest } = json as { readonly [key: string]: Json };
+  return `sha256:${createHash("sha256").update(canonicalJson(rest)).digest("hex")}`;
+}
+
+function encodeMeasured({ from, to, size, observed }: MeasuredFlow): object {
+  return { from, to: formatIPv4(to), ...(size === undefined ? {} : { size }), observed };
+}
+
+function encodePhase(phase: PlannedPhase, { change, helpers }: ProvedOutcome): object {
+  const changes = new Map(change.changes.map((each) => [each.host, each]));
+  return {
+    steps: phase.steps.map(({ host, fromStage, toStage }) => {
+      const own = changes.get(host);
+      const operations = (own?.operations ?? []).slice(fromStage, toStage);
+      const start = own?.stages[fromStage];
+      const commands = start === undefined ? [] : renderSteps(start, operations);
+      return {
+        host,
+        operations: operations.map((operation, index) => {
+          const helper = markOf(helpers, host, fromStage + index);
+          const command = commands[index] ?? "";
+          return helper === null ? { command, operation } : { command, operation, helper };
+        }),
+        revert: revertCommands(own?.stages.slice(fromStage, toStage + 1) ?? []),
+      };
+    }),
+    gate: { consecutive: 3, settleSeconds: 5, timeoutSeconds: 120 },
+    proof: phase.effort,
+    expected: phase.expected.map(({ count, ...flow }) => (count === 1 ? flow : { ...flow, count })),
+  };
+}
+
+function encodeUnmodelled(snapshot: Snapshot): Record<string, readonly object[]> {
+  return Object.fromEntries(
+    [...snapshot.hosts.values()]
+      .filter((host) => host.unmodelled.length > 0 || host.filter !== undefined)
+      .map(({ id, unmodelled, filter }) => [
+        id,
+        [
+          ...unmodelled.map(({ code, message }) => ({ code, message })),
+          ...(filter === undefined ? [] : [encodeFilter(filter)]),
+        ],
+      ]),
+  );
+}
+
+function encodeFilter({ issue: { code, message }, seesBridged }: UnknownFilter): object {
+  return { code, message, seesBridged };
+}
+
+const FILTER_FILES = /\/(?:iptables-nft|iptables-legacy|ipset|bridge|conntrack|ipvs|bpf)\.txt$|\/nft\.json$/;
+
+function encodeSnapshot(snapshot: Snapshot): Record<string, unknown> {
+  // Rules stand apart; that a host has no packet filter is said by saying nothing of one.
+  const written = [...renderSnapshot(snapshot)].filter(([path]) => !FILTER_FILES.test(path));
+  const files = written.map(([path, text]) => [path, path.endsWith(".json") ? JSON.parse(text) : text]);
+  return Object.fromEntries(files) as Record<string, unknown>;
+}

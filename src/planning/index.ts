@@ -1,0 +1,29 @@
+/**
+ * The search joined with the proof: from two networks to a proved plan, or to the reason why there is none.
+ *
+ * For: which flows must be kept, which strategy is tried, and the way back.
+ * Not for: ordering operations (`plan`), or judging the states of one phase (`prove`).
+ * Law: only what `prove` has proved is called a plan.
+ */
+
+export { avoidFailedStarts } from "./avoid-failed-starts.js";
+export { type BadState, findBadState } from "./bad-state.js";
+export { findBrokenFlows, findUnknownFlows, GETS_FILTERED } from "./broken-flows.js";
+export { expectFlows } from "./expected-flows.js";
+export { type DifferingFlow, findMeasuredFlows } from "./find-measured-flows.js";
+export { findPlan, findToldPlan } from "./find-plan.js";
+export { findUnforwarded } from "./find-unforwarded.js";
+export { findInvariant, indexOwners } from "./invariants.js";
+export { findRule } from "./judge-at-end.js";
+export { keepFilters } from "./keep-filters.js";
+export { findUnknownValue, withoutMadeUp } from "./made-up-values.js";
+export { routeTo } from "./moved-ways.js";
+export { type PlanIntent, planIntent } from "./plan-intent.js";
+export type { BrokenFlow, ExpectedFlow, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
+export { buildProve } from "./proof.js";
+export { isDelivered, isLost, type RatedChange, stageHosts } from "./rate-flows.js";
+export { isExplained, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
+export { renderStep, renderSteps } from "./render-step.js";
+export { findOtherTreatment } from "./same-treatment.js";
+export { isWayBack, revertCommands, revertOperations } from "./undo-step.js";
+export { describeBackProblem, judgeWayBack } from "./way-back.js";

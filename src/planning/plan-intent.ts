@@ -1,0 +1,20 @@
+import type { Network } from "#derive/index.js";
+import type { Cluster, HostId, Invariant } from "#model/index.js";
+import { findIdleAnswers } from "./idle-answers.js";
+
+/** What is wanted of a change besides its target: whose services run where, and what may be said of flows. */
+export interface PlanIntent {
+  readonly clusters: readonly Cluster[];
+  readonly operator: HostId | null;
+  readonly invariants: readonly Invariant[];
+}
+
+/** What the fleet file states, that of the target first, and then what nobody has to state. */
+export function planIntent(before: Network, after: Network): PlanIntent {
+  const fleet = after.fleet ?? before.fleet;
+  return {
+    clusters: fleet?.clusters ?? [],
+    operator: fleet?.operator ?? null,
+    invariants: [...(fleet?.invariants ?? []), ...findIdleAnswers(before, after)],
+  };
+}

@@ -1,0 +1,94 @@
+import { stringify } from "yaml";
+import {
+  DEFAULT_PREFIX,
+  formatPrefix,
+  hostPrefix,
+  type IPv4,
+  ipv4,
+  type Prefix,
+  parseCidr,
+  parseIPv4,
+  prefix,
+} from "#ip/index.js";
+import type { HostId, Invariant } from "#model/index.js";
+import type { BrokenFlow, PlanIntent, PlanOutcome } from "#planning/index.js";
+
+/** Plans the same change with another intent. */
+export type PlanAgain = (invariants: readonly Invariant[]) => PlanOutcome;
+
+/** Flows are judged by kinds: one that is freed may bring forth the next one of its kind. */
+const MAX_ROUNDS = 8;
+/** From here on the networks of the lost addresses are freed and no longer one address after the other. */
+const EXACT_ROUNDS = 3;
+
+/**
+ * Invariants that let the flows end which stand in the way of a target, as lines for the fleet file; null where a plan does not come of
+ * them, or where the fleet itself wants one of these flows.
+ */
+export function findFreeingInvariants(
+  broken: readonly BrokenFlow[],
+  { invariants }: Pick<PlanIntent, "invariants">,
+  planAgain: PlanAgain,
+): string | null {
+  const stated = new Set(invariants.map(({ why }) => why));
+  let lost: readonly BrokenFlow[] = broken;
+  for (let round = 1; round <= MAX_ROUNDS; round++) {
+    const isWanted = lost.some(({ to, why }) => to === INTERNET || (why !== null && stated.has(why)));
+    if (lost.length === 0 || isWanted) return null;
+    const freeing = invariantsFor(lost, round > EXACT_ROUNDS);
+    const outcome = planAgain([...freeing, ...invariants]);
+    if (outcome.kind === "proved") return asLines(freeing);
+    if (outcome.kind !== "refused" || outcome.broken.length === 0) return null;
+    lost = [...lost, ...outcome.broken];
+  }
+  return null;
+}
+
+/** To free it would be to free all. */
+const INTERNET = formatPrefix(DEFAULT_PREFIX);
+
+function invariantsFor(lost: readonly BrokenFlow[], isWide: boolean): readonly Invariant[] {
+  const targets = new Map<HostId, Set<IPv4>>();
+  for (const { from, to } of lost) {
+    const address = parseIPv4(to);
+    if (address !== null) targets.set(from, (targets.get(from) ?? new Set()).add(address));
+  }
+  const outside = lost.flatMap(({ from, to }) => {
+    const network = parseIPv4(to) === null ? parseCidr(to) : null;
+    return network === null ? [] : [[from, prefix(network.address, network.length)] as const];
+  });
+  const inside = [...targets].flatMap(([host, addresses]) => {
+    const networks = isWide ? [smallestCover([...addresses])] : [...addresses].map(hostPrefix);
+    return networks.map((network) => [host, network] as const);
+  });
+  return [...inside, ...outside].map(
+    ([host, network]): Invariant => ({
+      from: { kind: "host", host },
+      to: { kind: "prefix", prefix: network },
+      expect: "free",
+      why: WHY,
+      source: { file: "", line: 1, column: 1 },
+    }),
+  );
+}
+
+const WHY = "may end with this change";
+
+function smallestCover(addresses: readonly IPv4[]): Prefix {
+  const [first = ipv4(0)] = addresses;
+  const differing = addresses.reduce((bits, address) => bits | (address ^ first), 0);
+  return prefix(first, Math.clz32(differing));
+}
+
+/** The key `invariants` with one line each, as docs/formats/fleet.md has it. */
+function asLines(invariants: readonly Invariant[]): string {
+  const lines = invariants.map(({ from, to, expect, why }) => {
+    const flow = {
+      from: from.kind === "host" ? from.host : "any",
+      to: to.kind === "prefix" ? formatPrefix(to.prefix) : "any",
+    };
+    const text = stringify({ flow, expect, why }, { collectionStyle: "flow", lineWidth: 0 }).trimEnd();
+    return `  - ${text}`;
+  });
+  return ["invariants:", ...lines].join("\n");
+}

@@ -1,0 +1,94 @@
+import { type Finding, isOfUnknownRule } from "#checks/index.js";
+import type { Network } from "#derive/index.js";
+import { hostId } from "#model/index.js";
+import { type Caveat, changesIpv6, findHostIpv6 } from "#plan-file/index.js";
+import {
+  describeBackProblem,
+  judgeWayBack,
+  type PlanIntent,
+  type PlanOutcome,
+  rateMeasured,
+  renderStep,
+} from "#planning/index.js";
+import { findFreedFlows } from "./freed-flows.js";
+import { findSettingCaveats } from "./k3s-settings.js";
+import { caveat } from "./messages.js";
+import { findRestartCaveats } from "./node-address.js";
+import { findOnLinkCaveats } from "./on-link.js";
+import { findOutsideCaveats } from "./outside.js";
+import { findUnmodelledCaveats } from "./unmodelled.js";
+import { findUnusedRoutes } from "./unused-routes.js";
+
+/** What no plan between two networks covers, whatever its steps: other distributions, restarts, settings, and all that is not modelled. */
+export function compareEnds(before: Network, after: Network): readonly Caveat[] {
+  const clusters = (after.fleet ?? before.fleet)?.clusters ?? [];
+  return [
+    ...clusters
+      .filter(({ distribution }) => distribution === "other")
+      .map(({ name }) => caveat.distribution(name)),
+    ...findFilterCaveats(before),
+    ...findRestartCaveats(before, after),
+    ...findSettingCaveats(before, after),
+    ...findOutsideCaveats(before, after),
+    ...findOnLinkCaveats(before, after),
+    ...findUnusedRoutes(before, after),
+    ...findIpv6Caveats(before, after),
+    ...findUnmodelledCaveats(before, after),
+  ];
+}
+
+function findIpv6Caveats(before: Network, after: Network): readonly Caveat[] {
+  const changed = findHostIpv6(before, after).filter((host) => changesIpv6([host]));
+  return changed.length === 0 ? [] : [caveat.ipv6(changed.map(({ host }) => hostId(host)))];
+}
+
+function findFilterCaveats({ snapshot }: Network): readonly Caveat[] {
+  const hosts = [...snapshot.hosts.values()].flatMap(({ id, filter }) => (filter === undefined ? [] : [id]));
+  const ruled = [...snapshot.hosts.values()].flatMap(({ id, firewall }) =>
+    firewall?.tables.length ? [id] : [],
+  );
+  return [
+    ...(hosts.length === 0 ? [] : [caveat.packetFilter(hosts)]),
+    ...(ruled.length === 0 ? [] : [caveat.otherPorts(ruled)]),
+  ];
+}
+
+/** Rules that were read, and on which flows hang all the same; `findings` are those of the target. */
+export function findUnknownRules(findings: readonly Finding[]): readonly Caveat[] {
+  const found = findings.filter(isOfUnknownRule);
+  const hosts = [...new Set(found.flatMap(({ host }) => host ?? []))];
+  return found.slice(0, 1).map(({ message }) => caveat.unknownRules(hosts, message));
+}
+
+/** What the steps of a plan leave open: flows that invariants let go, and what a person has to do. */
+export function findStepCaveats(
+  outcome: Extract<PlanOutcome, { readonly kind: "proved" }>,
+  given: PlanIntent,
+): readonly Caveat[] {
+  const operationsOf = new Map(outcome.change.changes.map(({ host, operations }) => [host, operations]));
+  const byHand = outcome.phases
+    .flatMap(({ steps }) => steps)
+    .flatMap(({ host, fromStage, toStage }) =>
+      (operationsOf.get(host) ?? [])
+        .slice(fromStage, toStage)
+        .map((operation) => renderStep(host, operation)),
+    )
+    .flatMap((command) => (command.startsWith(BY_HAND) ? [command.slice(BY_HAND.length)] : []));
+  const [first] = byHand;
+  return [
+    ...findFreedFlows(outcome, given),
+    ...(first === undefined ? [] : [caveat.byHand(byHand.length, first)]),
+    ...findBackProblems(outcome, given).map((problem) => caveat.wayBack(describeBackProblem(problem))),
+  ];
+}
+
+function findBackProblems(
+  { change, phases, strategy }: Extract<PlanOutcome, { readonly kind: "proved" }>,
+  { clusters, operator, invariants }: PlanIntent,
+): ReturnType<typeof judgeWayBack> {
+  const rated = rateMeasured({ ...change, clusters, operator, invariants });
+  return judgeWayBack({ ...change, phases, strategy, clusters, operator, rated });
+}
+
+/** How a step begins that no shell can carry out. */
+const BY_HAND = "# by hand: ";

@@ -1,0 +1,117 @@
+import { buildSnapshotWorld, judgeFlow, type Verdict } from "#dataplane/index.js";
+import { type IPv4, parseIPv4 } from "#ip/index.js";
+import type { Cluster, HostId, Invariant } from "#model/index.js";
+import type { Caveat } from "#plan-file/index.js";
+import {
+  type ExpectedFlow,
+  findInvariant,
+  indexOwners,
+  isDelivered,
+  type PlanOutcome,
+  stageHosts,
+} from "#planning/index.js";
+import { caveat } from "./messages.js";
+
+type Proved = Extract<PlanOutcome, { readonly kind: "proved" }>;
+
+/** A flow that works now and that an invariant lets go, with what becomes of it. */
+interface FreedFlow {
+  readonly from: HostId;
+  readonly owner: HostId | undefined;
+  readonly why: string;
+  /** Its destination, with the host that owns it. */
+  readonly to: string;
+  /** What it is now, meanwhile and after. */
+  readonly fate: string;
+}
+
+/** Flows that work now, fail at some time of the change, and may do so by an invariant: nobody is promised them. */
+export function findFreedFlows(
+  { change, phases }: Proved,
+  {
+    invariants,
+    clusters,
+  }: { readonly invariants: readonly Invariant[]; readonly clusters: readonly Cluster[] },
+): readonly Caveat[] {
+  if (!invariants.some(({ expect }) => expect === "free")) return [];
+  const ownerOf = indexOwners(stageHosts(change.before, change.changes));
+  const world = buildSnapshotWorld(change.before);
+  const worksNow = (from: HostId, to: IPv4): boolean => {
+    const host = world.indexOf.get(from);
+    return host !== undefined && isDelivered(judgeFlow(world, { host, to }, false).verdicts);
+  };
+  const freed = followFlows(phases.flatMap(({ expected }) => expected)).flatMap(
+    (flow): readonly FreedFlow[] => {
+      const to = parseIPv4(flow.to);
+      if (to === null || flow.meanwhile.length === 0) return [];
+      const invariant = findInvariant(invariants, { from: flow.from, to }, ownerOf);
+      if (invariant?.expect !== "free" || !worksNow(flow.from, to)) return [];
+      const owner = ownerOf.get(to);
+      const fate = `delivered now, ${flow.meanwhile.join("/")} meanwhile, ${flow.after.join("/")} after`;
+      return [
+        {
+          from: flow.from,
+          owner,
+          why: invariant.why,
+          to: `\`${flow.to}\`${owner === undefined ? "" : ` (\`${owner}\`)`}`,
+          fate,
+        },
+      ];
+    },
+  );
+  return [...clusters.flatMap((cluster) => partedMembers(cluster, freed)), ...byInvariant(freed)];
+}
+
+interface FollowedFlow extends Pick<ExpectedFlow, "from" | "to" | "after"> {
+  /** All that it may be but delivered, from the first phase to the last. */
+  readonly meanwhile: readonly Verdict[];
+}
+
+function followFlows(expected: readonly ExpectedFlow[]): readonly FollowedFlow[] {
+  const flows = new Map<string, FollowedFlow>();
+  for (const { from, to, during, after } of expected) {
+    const known = flows.get(`${from} ${to}`)?.meanwhile ?? [];
+    const failing = during.filter((verdict) => verdict !== "delivered");
+    flows.set(`${from} ${to}`, { from, to, after, meanwhile: [...new Set([...known, ...failing])] });
+  }
+  return [...flows.values()];
+}
+
+function partedMembers({ name, servers, agents }: Cluster, freed: readonly FreedFlow[]): readonly Caveat[] {
+  const members = new Set([...servers, ...agents].map(({ host }) => host));
+  const parted = freed.filter(
+    ({ from, owner }) => members.has(from) && owner !== undefined && owner !== from && members.has(owner),
+  );
+  const pairs = [...new Set(parted.map(({ from, owner }) => `\`${from}\` to \`${owner}\``))];
+  return pairs.length === 0 ? [] : [caveat.quorum(name, pairs)];
+}
+
+function byInvariant(freed: readonly FreedFlow[]): readonly Caveat[] {
+  return [...new Set(freed.map(({ why }) => why))].map((reason) => {
+    const own = freed.filter(({ why }) => why === reason);
+    return caveat.freed(reason, foldFlows(own));
+  });
+}
+
+/** Senders whose flows fare alike stand together, and so do their destinations; what comes back stands first: it is an outage. */
+function foldFlows(freed: readonly FreedFlow[]): readonly string[] {
+  const senders = new Map<string, Set<string>>();
+  for (const { from, to, fate } of freed) addTo(senders, `${fate}\n${to}`, `\`${from}\``);
+  const targets = new Map<string, Set<string>>();
+  for (const [key, from] of senders) {
+    const [fate = "", to = ""] = key.split("\n");
+    addTo(targets, `${fate}\n${[...from].join(", ")}`, to);
+  }
+  const lines = [...targets].map(([key, to]) => {
+    const [fate = "", from = ""] = key.split("\n");
+    return `${from} to ${[...to].join(", ")}: ${fate}`;
+  });
+  const isOutage = (line: string): number => Number(!line.endsWith("delivered after"));
+  return lines.sort((a, b) => isOutage(a) - isOutage(b));
+}
+
+function addTo(groups: Map<string, Set<string>>, key: string, value: string): void {
+  const group = groups.get(key);
+  if (group === undefined) groups.set(key, new Set([value]));
+  else group.add(value);
+}

@@ -1,0 +1,85 @@
+import type { HostId } from "#model/index.js";
+import type { Caveat } from "#plan-file/index.js";
+
+const MAX_LISTED = 6;
+
+/** The texts of all that a headline does not cover; each gives one caveat. */
+export const caveat = {
+  distribution: (cluster: string): Caveat => ({
+    kind: "distribution",
+    message: `Cluster \`${cluster}\` is not k3s: the restarts, the datastore and the pod network of other distributions are not judged, and what becomes of it is unknown.`,
+  }),
+  restart: (cluster: string, moves: readonly string[]): Caveat => ({
+    kind: "restart",
+    message: `The node address of ${few(moves)} changes: k3s takes it when it restarts there, and what cluster \`${cluster}\` makes of it (certificates, node objects, tunnels) is not judged.`,
+  }),
+  setting: (hosts: readonly HostId[], change: string, restart: string, what: string): Caveat => ({
+    kind: "setting",
+    message: `${change} on ${names(hosts)}: it needs a restart (${restart}), and what it does is ${what}.`,
+  }),
+  harmless: (hosts: readonly HostId[], change: string, restart: string, what: string): Caveat => ({
+    kind: "known-setting",
+    message: `${change} on ${names(hosts)}: it needs a restart (${restart}); ${what}.`,
+  }),
+  unmodelled: (hosts: readonly HostId[], what: string): Caveat => ({
+    kind: "unmodelled",
+    message: `The sides differ on ${names(hosts)} in what is not modelled, and what that does is unknown: ${what}`,
+  }),
+  ipv6: (hosts: readonly HostId[]): Caveat => ({
+    kind: "ipv6",
+    message: `IPv6 changes on ${names(hosts)}, and the proof is about IPv4 alone: the addresses of IPv6 are measured when the plan is applied, and taken back with the rest.`,
+  }),
+  otherPorts: (hosts: readonly HostId[]): Caveat => ({
+    kind: "packet-filter",
+    message: `Through the firewalls of ${names(hosts)} echoes and the connections of the cluster are judged, no other port: \`pointsman matrix --tcp PORT\` asks for one.`,
+  }),
+  unknownRules: (hosts: readonly HostId[], first: string): Caveat => ({
+    kind: "packet-filter",
+    message: `Some rules or programs on ${names(hosts)} are not understood; what works now goes on only because they are asked the same in every state. ${first}`,
+  }),
+  packetFilter: (hosts: readonly HostId[]): Caveat => ({
+    kind: "packet-filter",
+    message: `The rules of packet filters on ${names(hosts)} are not judged. What works now is taken to pass them, and goes on only because they are asked the same in every state.`,
+  }),
+  outside: (hosts: readonly HostId[], gateway: string): Caveat => ({
+    kind: "outside",
+    message: `What ${names(hosts)} sends out of the fleet goes by \`${gateway}\` after the change: where that router leads is not judged. See before that it forwards for them, and that answers come back.`,
+  }),
+  onLink: (hosts: readonly HostId[], network: string, by: { owner: HostId; gateway: string }): Caveat => ({
+    kind: "outside",
+    message: `${names(hosts)} will look for \`${network}\` on ${hosts.length === 1 ? "its" : "their"} own link, and \`${by.owner}\` has it on another one: who is there and not in the fleet is lost. Keep the way by \`routes: { add: [${network} via ${by.gateway}] }\`.`,
+  }),
+  unusedRoute: (hosts: readonly HostId[], route: string, first: string): Caveat => ({
+    kind: "unused-route",
+    message: `\`${route}\` changes nothing on ${names(hosts)}: the kernel goes on using \`${first}\`, which is there before it. Remove that one in the same change, or give the better one the smaller metric.`,
+  }),
+  freed: (why: string, flows: readonly string[]): Caveat => ({
+    kind: "freed",
+    message: `The invariant "${why}" promises these flows nothing, and they fail at times: ${flows.slice(0, MAX_LISTED).join("; ")}${more(flows)}.`,
+  }),
+  quorum: (cluster: string, flows: readonly string[]): Caveat => ({
+    kind: "quorum",
+    message: `Members of cluster \`${cluster}\` do not reach each other all the time, and an invariant frees them to: ${few(flows)}.`,
+  }),
+  byHand: (count: number, first: string): Caveat => ({
+    kind: "by-hand",
+    message:
+      count === 1
+        ? `One step is a person's, and holds only once it is done: ${first}.`
+        : `${count} steps are a person's, and hold only once they are done; the first: ${first}.`,
+  }),
+  wayBack: (message: string): Caveat => ({ kind: "way-back", message }),
+} as const;
+
+function names(hosts: readonly HostId[]): string {
+  return few(hosts.map((host) => `\`${host}\``));
+}
+
+/** The first of them, and how many more there are. */
+export function few(texts: readonly string[]): string {
+  return `${texts.slice(0, MAX_LISTED).join(", ")}${more(texts)}`;
+}
+
+function more(texts: readonly string[]): string {
+  return texts.length > MAX_LISTED ? ` and ${texts.length - MAX_LISTED} more` : "";
+}

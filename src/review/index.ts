@@ -1,0 +1,18 @@
+/**
+ * What is said of a change beside its proof: checks of the target, tried advice, and caveats.
+ *
+ * For: all that stands under the headline of a plan or of a refusal.
+ * Not for: the proof itself, or firewall rules (`rule-changes`).
+ * Law: advice is given only after check and plan have let it pass.
+ */
+
+export { type CheckedChange, checkChange } from "./advice/checked-change.js";
+export { findFreeingInvariants } from "./advice/free-flows.js";
+export { judgeNetwork } from "./advice/judge-network.js";
+export { withTriedAdvice } from "./advice/print-advice.js";
+export type { Trial } from "./advice/try-advice.js";
+export { isOpen } from "./caveats/caveat.js";
+export { compareEnds, findStepCaveats, findUnknownRules } from "./caveats/find-caveats.js";
+export { assumeMeasured, findMeasuredCaveats } from "./caveats/measured-caveats.js";
+export { few } from "./caveats/messages.js";
+export { nodeAddressOf } from "./caveats/node-address.js";

@@ -1,0 +1,12 @@
+/**
+ * The firewall rules that a change touches: found, judged, and edited.
+ *
+ * For: rules that name an old address, ports that the new network needs, rules that differ between both ends.
+ * Not for: reading rules (`formats/netfilter`), or leading a packet through them (`dataplane/netfilter`).
+ * Law: no plan relies on a rule that is not in force yet.
+ */
+
+export { editRules, nameUnedited } from "./edit-rules.js";
+export { judgeRules } from "./judge-rules.js";
+export { type RuleFiles, readersOf } from "./rule-files.js";
+export { findRuledHosts } from "./with-rules.js";

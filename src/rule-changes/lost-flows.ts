@@ -1,0 +1,50 @@
+import { buildSnapshotWorld, judgeFlow } from "#dataplane/index.js";
+import type { Network } from "#derive/index.js";
+import { formatIPv4 } from "#ip/index.js";
+import type { Invariant } from "#model/index.js";
+import { type BrokenFlow, findInvariant, findRule, isDelivered } from "#planning/index.js";
+import { findNewlyClosed } from "./closed-ports.js";
+
+/** Every pair is walked. */
+export const MAX_COMPARED_HOSTS = 128;
+
+/** The echoes and ports of clusters that pass in one network and are not known to in the same with other rules, in words. */
+export function findLostFlows(own: Network, other: Network): readonly string[] {
+  const echoes = findLostEchoes(own, other, []).map(({ from, to }) => `\`${from}\` to \`${to}\``);
+  const ports = findNewlyClosed(own, other).map(
+    ({ from, to, port }) => `\`${from}\` to ${port.protocol.toUpperCase()} ${port.number} of \`${to}\``,
+  );
+  return [...ports, ...echoes];
+}
+
+/** The echoes among them that no invariant lets end, each with its rule. */
+export function findLostEchoes(
+  own: Network,
+  other: Network,
+  invariants: readonly Invariant[],
+): readonly BrokenFlow[] {
+  const [first, second] = [buildSnapshotWorld(own.snapshot), buildSnapshotWorld(other.snapshot)];
+  const owners = new Map(
+    [...own.snapshot.hosts.values()].flatMap(({ id, addresses }) =>
+      addresses.flatMap(({ ip, scope }) => (scope === "global" ? [[ip, id] as const] : [])),
+    ),
+  );
+  return first.hosts.flatMap(({ id: from }, host) =>
+    [...owners.keys()].flatMap((to): readonly BrokenFlow[] => {
+      const after = judgeFlow(second, { host, to }, false).verdicts;
+      if (isDelivered(after) || !isDelivered(judgeFlow(first, { host, to }, false).verdicts)) return [];
+      if ((findInvariant(invariants, { from, to }, owners)?.expect ?? "delivered") !== "delivered") return [];
+      const rule = findRule([second], { from, to });
+      return [
+        {
+          from,
+          to: formatIPv4(to),
+          before: ["delivered"],
+          after,
+          why: null,
+          ...(rule === null ? {} : { rule }),
+        },
+      ];
+    }),
+  );
+}

@@ -1,0 +1,29 @@
+import { closeSync, openSync, readFileSync, writeSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import type { Failure, Result } from "#model/index.js";
+import { attemptRun } from "./attempt-run.js";
+
+async function messageOf(work: () => void): Promise<string> {
+  const done: Result<null, Failure> = await attemptRun<null>(async () => {
+    work();
+    throw new Error("a bug");
+  });
+  return done.ok ? "" : `${done.error.kind}: ${done.error.message}`;
+}
+
+describe("A verb of a run", () => {
+  it("says where the state folder is full, or is not to be had", async () => {
+    const full = openSync("/dev/full", "w");
+    expect(await messageOf(() => writeSync(full, "x"))).toBe(
+      "unreadable: Expected to keep the run on disk: ENOSPC: no space left on device, write",
+    );
+    closeSync(full);
+    expect(await messageOf(() => readFileSync("/dev/null/x"))).toMatch(
+      /^unreadable: Expected to keep the run on disk: ENOTDIR: /,
+    );
+  });
+
+  it("does not take a bug for a full disk", async () => {
+    await expect(messageOf(() => undefined)).rejects.toThrow("a bug");
+  });
+});

@@ -1,0 +1,75 @@
+import { readCollected } from "#collect/index.js";
+import { parseIPv4 } from "#ip/index.js";
+import { type Cluster, err, type Failure, type Fleet, ok, type Result, type Snapshot } from "#model/index.js";
+import type { HostIpv6 } from "#plan-file/index.js";
+import type { PreflightCheck, RunProgram } from "#rollout/index.js";
+import { findMisfits, type Misfit } from "./live-fit.js";
+import { findIpv6Misfits } from "./live-ipv6.js";
+import { say } from "./messages.js";
+import type { OpenedHosts } from "./opened-hosts.js";
+import { preflight } from "./preflight/preflight.js";
+import { findClaims } from "./run-at-work.js";
+
+/** What is known before a run. */
+export interface LookRequest {
+  readonly program: RunProgram;
+  readonly fleet: Fleet | null;
+  readonly clusters: readonly Cluster[];
+  /** A folder of this machine with what will be written; null: none. */
+  readonly configurationFolder: string | null;
+  readonly skipped: readonly string[];
+  /** ISO 8601, UTC. */
+  readonly now: () => string;
+}
+
+/**
+ * Whether the hosts are still what the plan was made for; what differs is told per host, as commands. Changes nothing.
+ *
+ * @param states what the plan starts from, and what it leads to, in IPv6 too.
+ * @returns the hosts as they are
+ */
+export async function checkLiveState(
+  program: RunProgram,
+  states: { readonly planned: Snapshot; readonly wanted: Snapshot; readonly ipv6: readonly HostIpv6[] },
+  hosts: OpenedHosts,
+): Promise<Result<Snapshot, Failure>> {
+  const { planned, wanted, ipv6 } = states;
+  const collected = await hosts.collect(program.hosts, planned.segments);
+  const missed = collected.hosts.filter(({ outcome }) => outcome !== "whole");
+  if (missed.length > 0) return err(say.notCollected(missed));
+  const reading = readCollected(collected, "");
+  if (!reading.ok) return reading;
+  const moving = new Set(program.movingAddresses.flatMap((text) => parseIPv4(text) ?? []));
+  const misfitsAt = (end: "before" | "after"): readonly Misfit[] => [
+    ...findMisfits(reading.value.snapshot, end === "before" ? planned : wanted, moving),
+    ...findIpv6Misfits(collected, ipv6, end),
+  ];
+  const misfits = misfitsAt("before");
+  if (misfits.length === 0) return ok(reading.value.snapshot);
+  // What another run has armed is its own to take back, and not to be undone by hand.
+  const [other] = await findClaims(program.hosts, hosts);
+  if (other !== undefined) return err(say.leftBehind(other));
+  const isDone = misfitsAt("after").length === 0;
+  return err(isDone ? say.carriedOut(misfits) : say.stale(misfits));
+}
+
+/** Looks at everything that should be well before a run; one failed check that was not skipped stops it. */
+export async function lookBefore(
+  { program, fleet, clusters, configurationFolder, skipped, now }: LookRequest,
+  hosts: OpenedHosts,
+): Promise<Result<readonly PreflightCheck[], Failure>> {
+  const checks = await preflight({
+    program,
+    fleet,
+    clusters,
+    reach: hosts.reach,
+    sessionOf: hosts.sessionOf,
+    statusOf: hosts.statusOf,
+    measure: hosts.measure,
+    configurationFolder,
+    nowMs: () => Date.parse(now()),
+    skipped,
+  });
+  const failed = checks.filter(({ outcome }) => outcome === "failed");
+  return failed.length === 0 ? ok(checks) : err(say.checksFailed(failed));
+}

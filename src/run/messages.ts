@@ -1,0 +1,172 @@
+import type { CollectedHost } from "#collect/index.js";
+import { type Failure, failure, type HostId } from "#model/index.js";
+import type { JournalProblem, PreflightCheck, RunOutcome } from "#rollout/index.js";
+import type { Misfit } from "./live-fit.js";
+import { list, MAX_LINES, MAX_NAMED, NOTHING_CHANGED } from "./program/messages.js";
+import type { LockAnswer } from "./store/file-lock.js";
+
+type TakenLock = Extract<LockAnswer, { readonly kind: "taken" }>;
+
+const MAX_RUNS = 3;
+
+/** How the fleet file says a setting that no configuration file does, by the first one that differs. */
+function settingHint(misfits: readonly Misfit[]): string {
+  const [first] = misfits.flatMap(({ settings }) => [...settings]);
+  if (first === undefined) return "";
+  const [key, value] = first;
+  const hosts = misfits.filter(({ settings }) => settings.get(key) === value).map(({ host }) => host);
+  return ` A setting that no file says is said in the fleet file: \`sysctls: { ${key}: ${value} }\` of ${list(hosts)}.`;
+}
+
+/** The texts of everything that keeps a run from beginning, and of runs that are looked for. */
+export const say = {
+  noSystem: (host: string, path: string): Failure =>
+    failure("usage", `Expected the path of a NixOS system in the store for \`${host}\`, found \`${path}\`.`, {
+      hint: `Write \`--system ${host}=/nix/store/HASH-nixos-system-NAME\`, as \`readlink -f result\` prints it.`,
+    }),
+  systemOfNobody: (host: string): Failure =>
+    failure("usage", `Expected a host of the plan for \`--system\`, found \`${host}\`.`, {
+      hint: "Correct the name; `pointsman show FILE` lists the hosts that change.",
+    }),
+  otherFleet: (planned: string, found: string, path: string | null): Failure =>
+    failure(
+      "usage",
+      `Expected the fleet file of \`${planned}\`, which the plan was made for, found that of \`${found}\`. ${NOTHING_CHANGED}`,
+      { where: path, hint: "Name the plan and the fleet file that belong together." },
+    ),
+  unknownCheck: (name: string, known: readonly string[]): Failure =>
+    failure("usage", `Expected the name of a check behind \`--skip-check\`, found \`${name}\`.`, {
+      hint: `There are ${known.map((each) => `\`${each}\``).join(", ")}.`,
+    }),
+  locked: (fleet: string, { holder, isSeenRunning, file }: TakenLock): Failure =>
+    failure(
+      "locked",
+      `Expected the fleet \`${fleet}\` for this run alone, found run \`${holder.run}\` at work on it: process ${holder.pid} of \`${holder.machine}\`${isSeenRunning ? "" : ", which cannot be seen from here"}. ${NOTHING_CHANGED}`,
+      {
+        where: file,
+        hint: `Watch it with \`pointsman status ${holder.run}\`, or wait until it has ended; \`pointsman abort ${holder.run}\` has it take everything back.${isSeenRunning ? "" : " If that process is gone for good, remove the file."}`,
+      },
+    ),
+  claimed: (host: HostId, run: string): Failure =>
+    failure(
+      "locked",
+      `Expected no other run on \`${host}\`, found \`${run}\`, which may be at work. ${NOTHING_CHANGED}`,
+      {
+        hint: `Where it was begun, \`pointsman status ${run}\` says how it stands: wait until it has ended, or bring it to its end with \`pointsman resume ${run}\` if nobody works on it. If its journal is lost: \`sh /var/lib/pointsman/pointsman-host unclaim ${run}\` on each host.`,
+      },
+    ),
+  lockUnreadable: (file: string): Failure =>
+    failure(
+      "locked",
+      `Expected the lock to say who holds it, found a file that says nothing. ${NOTHING_CHANGED}`,
+      {
+        where: file,
+        hint: "Make sure that no controller works on the fleet, on any machine, and remove the file.",
+      },
+    ),
+  stateFolder: (problem: string): Failure =>
+    failure("unreadable", `Expected to keep the run on disk: ${problem}`, {
+      hint: "Make room, or name another folder with `--state DIR`. What is armed on hosts is taken back by them; `pointsman status` tells.",
+    }),
+  noWindow: (problem: string): Failure =>
+    failure("usage", problem, {
+      hint: "Write it as `--window 'Sat 22:00-23:30'`, with ` UTC` behind it where it is not local time.",
+    }),
+  outsideWindow: (window: string, seconds: number): Failure =>
+    failure(
+      "refused",
+      `Expected ${Math.ceil(seconds / 60)} minutes, which this run may take at most, before the end of the window \`${window}\`, found less. ${NOTHING_CHANGED}`,
+      { hint: "Begin it earlier in the window, or name another one." },
+    ),
+  leftBehind: ({ host, run }: { readonly host: HostId; readonly run: string }): Failure =>
+    failure(
+      "refused",
+      `Expected no other run on \`${host}\`, found what \`${run}\` left there. ${NOTHING_CHANGED}`,
+      {
+        hint: `Bring it to its end with \`pointsman resume ${run}\`, or take it back with \`pointsman rollback ${run}\`.`,
+      },
+    ),
+  carriedOut: (misfits: readonly Misfit[]): Failure =>
+    failure(
+      "altered",
+      `Expected the hosts as the plan found them, and ${list(misfits.map(({ host }) => host))} ${misfits.length === 1 ? "is" : "are"} already as the plan leads to. ${NOTHING_CHANGED}`,
+      {
+        hint: "There is nothing left to do in their kernels: `pointsman status` tells of the run that did it. Where their files are to be written yet, take that back first: `pointsman rollback`.",
+      },
+    ),
+  notCollected: (hosts: readonly CollectedHost[]): Failure =>
+    failure(
+      "unreadable",
+      `Expected the live state of every host, found none of ${list(hosts.map(({ host }) => host))}. ${NOTHING_CHANGED}`,
+      {
+        more: hosts.slice(0, MAX_NAMED).map(({ host, why }) => `${host}: ${why}`),
+        hint: "See to what is said of each of them, and run this again.",
+      },
+    ),
+  stale: (misfits: readonly Misfit[]): Failure =>
+    failure(
+      "altered",
+      `Expected the hosts as the plan found them, and ${list(misfits.map(({ host }) => host))} ${misfits.length === 1 ? "is" : "are"} different now. ${NOTHING_CHANGED}`,
+      {
+        more: misfits.flatMap(({ host, lines }) => [
+          ...lines.slice(0, MAX_LINES).map((line) => `${host}: ${line}`),
+          ...(lines.length > MAX_LINES ? [`${host}: and ${lines.length - MAX_LINES} more`] : []),
+        ]),
+        hint: `These commands would make them so again. If what they are now is right, make the plan again from it: \`pointsman init\` or \`pointsman collect\`, or configuration files that say it.${settingHint(misfits)}`,
+      },
+    ),
+  checksFailed: (checks: readonly PreflightCheck[]): Failure => {
+    const [first, ...rest] = checks;
+    const hints = [...new Set(checks.map(({ hint }) => hint))].filter((hint) => hint !== "");
+    const skips = checks.map(({ name }) => `--skip-check ${name}`).join(" ");
+    return failure(
+      "refused",
+      `The check \`${first?.name ?? ""}\` failed: ${first?.detail ?? ""} ${NOTHING_CHANGED}`,
+      {
+        more: rest.map(({ name, detail }) => `${name}: ${detail}`),
+        hint: `${hints.join(" ")} \`${skips}\` begins all the same, and the journal says so.`.trim(),
+      },
+    );
+  },
+  looksAtHosts: (hosts: number): string =>
+    `Reading the live state of ${hosts === 1 ? "1 host" : `${hosts} hosts`}.`,
+  looksBefore: (): string => "Looking at what should be well before a change.",
+  notBegun: { why: "Nobody said yes.", hint: "Nothing was changed. Run it again when it is wanted." },
+  noRuns: (stateFolder: string): Failure =>
+    failure("usage", "Expected a run, found none.", {
+      where: stateFolder,
+      hint: "Begin one with `pointsman apply PLAN`, or name the folder where runs are kept with `--state DIR`.",
+    }),
+  unknownRun: (run: string, known: readonly string[]): Failure =>
+    failure("usage", `Expected a run of the state folder, found \`${run}\`.`, {
+      hint: `The last ones are ${list(known.slice(-MAX_RUNS).reverse())}.`,
+    }),
+  noJournal: (path: string): Failure =>
+    failure("unreadable", "Expected the journal of the run, found none.", {
+      where: path,
+      hint: "Nothing is known to have been begun. Look at each host with `sh /var/lib/pointsman/pointsman-host status` (on OpenWrt in `/etc/pointsman`).",
+    }),
+  badJournal: (path: string, { problem, hint }: JournalProblem): Failure =>
+    failure("altered", problem, { where: path, hint }),
+  noStart: (run: string): Failure =>
+    failure("usage", `Expected to know how the hosts of run \`${run}\` are reached, found no note of it.`, {
+      hint: "Name `--fleet FILE`, and `--ssh-config FILE` or `--lab NAME`, as the run was started.",
+    }),
+  ended: (run: string, outcome: RunOutcome["kind"]): Failure =>
+    failure("refused", `Expected a run that goes on, found that \`${run}\` has ended: ${outcome}.`, {
+      hint: `\`pointsman status ${run}\` has the whole of it${outcome === "done" || outcome === "kept" ? `; \`pointsman rollback ${run}\` takes it back` : ""}.`,
+    }),
+  nothingLeft: (): string => "The run had ended so before; nothing was done now, and no host was asked.",
+  nothingWaits: (run: string): Failure =>
+    failure(
+      "refused",
+      `Expected run \`${run}\` to wait for a confirmation, found that it asks for none now: a phase is measured first. Nothing was confirmed.`,
+      { hint: `See with \`pointsman status ${run}\` how far it is, and confirm when it asks.` },
+    ),
+  neverAsks: (run: string): Failure =>
+    failure(
+      "refused",
+      `Expected a run that was begun with \`--wait-confirm\`, found that \`${run}\` was not: it keeps by itself what it has measured. Nothing was confirmed.`,
+      { hint: `\`pointsman status ${run}\` says how it goes, \`pointsman abort ${run}\` has it taken back.` },
+    ),
+};

@@ -1,0 +1,39 @@
+import { networkManager } from "./checks/active-profiles.js";
+import { baseline } from "./checks/baseline.js";
+import type { Check } from "./checks/check.js";
+import { clockSkew } from "./checks/clock-skew.js";
+import { cloudInit } from "./checks/cloud-init.js";
+import { committed } from "./checks/committed.js";
+import { consoleNoted } from "./checks/console.js";
+import { etcdMembers, etcdSnapshot } from "./checks/etcd.js";
+import { bootIds, hostProgram } from "./checks/host-program.js";
+import { keepalived } from "./checks/keepalived.js";
+import { leftovers } from "./checks/leftovers.js";
+import { oldSystem } from "./checks/old-system.js";
+import { ifupdown2, interfacesNew, uciChanges } from "./checks/pending-changes.js";
+import { sessions } from "./checks/sessions.js";
+import { sshAddress } from "./checks/ssh-address.js";
+import { virtualAddress } from "./checks/virtual-address.js";
+
+/** All checks, in the order in which they are made: what needs no host first, the matrix last. */
+export const CHECKS: readonly Check[] = [
+  committed,
+  consoleNoted,
+  sessions,
+  hostProgram,
+  bootIds,
+  leftovers,
+  clockSkew,
+  oldSystem,
+  interfacesNew,
+  uciChanges,
+  ifupdown2,
+  cloudInit,
+  networkManager,
+  sshAddress,
+  keepalived,
+  etcdMembers,
+  etcdSnapshot,
+  virtualAddress,
+  baseline,
+];

@@ -1,0 +1,44 @@
+import type { HostId } from "#model/index.js";
+import type { Check, PreflightContext } from "./check.js";
+import { askAll, failed, warning } from "./finding.js";
+import { say } from "./messages.js";
+
+/** Data sources of which cloud-init writes the network's files anew at every boot (`default_update_events` of each in cloud-init's sources). */
+const AT_EVERY_BOOT = /^(?:azure|gce|hetzner|scaleway|smartos|rbx|aliyun)/;
+
+/**
+ * Prints nothing where cloud-init does not run or leaves the network alone, else its data source. `network: {config: disabled}` may be written in
+ * one line or in two.
+ */
+const SCRIPT = `[ -e /run/cloud-init/enabled ] || exit 0
+! grep -q network-config=disabled /proc/cmdline || exit 0
+! cat /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg 2>/dev/null | grep -v '^ *#' | tr -d ' \\n{}"' | grep -q network:config:disabled || exit 0
+cat /run/cloud-init/cloud-id 2>/dev/null || echo unknown`;
+
+/** No file that is written belongs to cloud-init, which would undo the change with a later boot. */
+export const cloudInit: Check = {
+  name: "cloud-init",
+  look: (context) =>
+    askAll(context, {
+      hosts: hostsWithItsFiles(context),
+      script: SCRIPT,
+      what: "What cloud-init does",
+      kind: "one whose changed files are written by cloud-init",
+      well: say.cloudInitWell,
+      judge: (host, { stdout }) => {
+        const source = stdout.trim();
+        if (source === "") return [];
+        return AT_EVERY_BOOT.test(source)
+          ? [failed(say.cloudInitAlways(host, source), say.cloudInitHint)]
+          : [warning(say.cloudInit(host), say.cloudInitHint)];
+      },
+    }),
+};
+
+function hostsWithItsFiles({ program }: PreflightContext): readonly HostId[] {
+  const steps = program.phases.flatMap((phase) => phase.steps);
+  const written = steps.filter(({ persist }) =>
+    persist.some((item) => item.kind === "file" && item.path.includes("cloud-init")),
+  );
+  return [...new Set(written.map(({ host }) => host))];
+}

@@ -1,0 +1,30 @@
+import { InputError } from "#model/index.js";
+import { askGit } from "#workspace/index.js";
+import type { Check, Finding } from "./check.js";
+import { fine, passedOver, warning } from "./finding.js";
+import { named, say } from "./messages.js";
+
+/** What will be written to the hosts is committed to git, so that it can be found again. */
+export const committed: Check = {
+  name: "configuration-committed",
+  look: async ({ configurationFolder }) =>
+    configurationFolder === null ? [passedOver(say.noFolder)] : [lookAt(configurationFolder)],
+};
+
+function lookAt(folder: string): Finding {
+  try {
+    const status = askGit(folder, ["status", "--porcelain", "-z", "--", "."]);
+    if (!status.isDone) return warning(say.noRepository(folder), say.uncommittedHint);
+    const files = status.output.toString("utf8").split("\0").flatMap(pathOf);
+    if (files.length === 0) return fine(say.committed);
+    return warning(say.uncommitted(folder, named(files)), say.uncommittedHint);
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return warning(error.failure.message, error.failure.hint);
+  }
+}
+
+/** `XY PATH`; the old name of a renamed file stands alone and is left out. */
+function pathOf(entry: string): readonly string[] {
+  return /^[ MTADRCU?!]{2} /.test(entry) ? [entry.slice(3)] : [];
+}

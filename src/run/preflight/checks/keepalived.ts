@@ -1,0 +1,20 @@
+import type { Check } from "./check.js";
+import { askAll, changedHosts, commandsOf, warning } from "./finding.js";
+import { say } from "./messages.js";
+
+/** keepalived lets its addresses go when the one that it speaks from is deleted, also where that stays with another prefix length. */
+export const keepalived: Check = {
+  name: "keepalived",
+  look: (context) =>
+    askAll(context, {
+      hosts: changedHosts(context).filter((host) =>
+        commandsOf(context, host).some((words) => /^ip addr\w* del/.test(words.join(" "))),
+      ),
+      script: "! grep -qsx keepalived /proc/[0-9]*/comm || echo runs",
+      what: "Whether keepalived runs",
+      kind: "one whose addresses change",
+      well: say.keepalivedWell,
+      judge: (host, { stdout }) =>
+        stdout.trim() === "runs" ? [warning(say.keepalived(host), say.keepalivedHint)] : [],
+    }),
+};

@@ -1,0 +1,38 @@
+import type { HostId } from "#model/index.js";
+import type { Check, PreflightContext } from "./check.js";
+import { askAll, changedHosts, commandsOf, failed } from "./finding.js";
+import { say } from "./messages.js";
+
+/** Prints the addresses on which the server of this session listens, but for loopback; nothing at a console, or without `ss`. */
+const SCRIPT = `set -- \${SSH_CONNECTION:-}
+[ $# = 4 ] || exit 0
+ss -Hltn "sport = :$4" 2>/dev/null | awk '{ sub(/:[0-9]+$/, "", $4); print $4 }' | tr -d '[]' | grep -v -e '^127\\.' -e '^::1$' || :`;
+
+/** No SSH server listens only on addresses that the change takes away (`ListenAddress`, sshd_config(5)). */
+export const sshAddress: Check = {
+  name: "ssh-address",
+  look: (context) =>
+    askAll(context, {
+      hosts: changedHosts(context).filter((host) => addressesThatGo(context, host).length > 0),
+      script: SCRIPT,
+      what: "Where the SSH server listens",
+      kind: "one that gives an address up",
+      well: say.sshAddressWell,
+      judge: (host, { stdout }) => {
+        const going = addressesThatGo(context, host);
+        const heard = stdout.split("\n").filter((line) => line !== "");
+        const isShutOut = heard.length > 0 && heard.every((address) => going.includes(address));
+        return isShutOut ? [failed(say.sshAddress(host, heard), say.sshAddressHint)] : [];
+      },
+    }),
+};
+
+/** One that comes again, as with another prefix length, does not go. */
+function addressesThatGo(context: PreflightContext, host: HostId): readonly string[] {
+  const balance = new Map<string, number>();
+  for (const words of commandsOf(context, host)) {
+    const [, deed, address] = /^ip (?:-6 )?addr\w* (add|del)\w* ([^ /]+)/.exec(words.join(" ")) ?? [];
+    if (address !== undefined) balance.set(address, (balance.get(address) ?? 0) + (deed === "add" ? 1 : -1));
+  }
+  return [...balance].flatMap(([address, count]) => (count < 0 ? [address] : []));
+}

@@ -1,0 +1,116 @@
+import { type Failure, failure, type HostId } from "#model/index.js";
+import type { ChangedFile } from "#plan-file/index.js";
+
+/** Hosts and lines named in one message. */
+export const MAX_NAMED = 8;
+
+export const MAX_LINES = 12;
+
+export const NOTHING_CHANGED = "Nothing was changed.";
+
+const PLAN_AGAIN = "Make the plan again with `pointsman plan -o FILE`.";
+
+export function list(hosts: readonly string[]): string {
+  const named = hosts.slice(0, MAX_NAMED).map((host) => `\`${host}\``);
+  const left = hosts.length - named.length;
+  return `${named.join(", ")}${left > 0 ? ` and ${left} more` : ""}`;
+}
+
+/** Why a plan cannot become the program of a run. */
+export const say = {
+  deadlineTooShort: (given: number, least: number): Failure =>
+    failure(
+      "usage",
+      `Expected a deadline of at least ${least} s for arming, switching, settling, measuring and confirming, found ${given} s.`,
+      { hint: "Leave `--deadline` out: then it is what the phases need with all their patience." },
+    ),
+  noWayBack: (host: HostId, phase: number): Failure =>
+    failure(
+      "refused",
+      `Expected a way back for the step of \`${host}\` in phase ${phase}, and the model of the kernel finds none. ${NOTHING_CHANGED}`,
+      { hint: "Carry this step out by the runbook, with a console of the host at hand." },
+    ),
+  nothingToWrite: (hosts: readonly string[]): Failure =>
+    failure(
+      "refused",
+      `Expected changed configuration files of ${list(hosts)}, found none in the plan: after a reboot the old network would be back. ${NOTHING_CHANGED}`,
+      {
+        hint: "Make the plan from configuration trees (`--fleet --from --to`), or try the change in the kernel alone: `--persist never`.",
+      },
+    ),
+  pausesAlone: (): Failure =>
+    failure("usage", "Expected `--one-by-one` with `--pause`, found `--pause` alone.", {
+      hint: "Add `--one-by-one`: in lock-step there is no next host to ask about.",
+    }),
+  systemsMissing: (hosts: readonly HostId[]): Failure =>
+    failure(
+      "refused",
+      `Expected the new NixOS system of ${list(hosts)}, whose modules change, found none. ${NOTHING_CHANGED}`,
+      {
+        hint: `Name each, \`--system ${hosts[0] ?? "HOST"}=/nix/store/...\`, as \`pointsman lab build\` prints it for the hosts of a lab. Or try the change without writing it: \`--persist never\`.`,
+      },
+    ),
+  brokenByRules: (flow: string, when: string, rule: string | undefined): string =>
+    `${flow} breaks ${when}${rule === undefined ? "" : `; ${rule}`}`,
+  otherRules: (problems: readonly string[]): Failure =>
+    failure(
+      "altered",
+      `Expected the plan to hold with the firewall rules that the hosts have now, and it does not. ${NOTHING_CHANGED}`,
+      {
+        more: problems.slice(0, MAX_LINES),
+        hint: "Make the plan again from the hosts as they are: `pointsman collect`, as root, and `pointsman plan`.",
+      },
+    ),
+  otherText: ({ host, path }: ChangedFile): Failure =>
+    failure(
+      "refused",
+      `Expected \`${path}\` of \`${host}\` with the text that the plan was made for, found another one or none. ${NOTHING_CHANGED}`,
+      {
+        hint: `Name the tree that the plan leads to with \`--configuration TREE\`, or make the plan again.`,
+      },
+    ),
+  placeUnknown: ({ host, path }: ChangedFile): Failure =>
+    failure(
+      "refused",
+      `Expected to know where \`${path}\` lies on \`${host}\`, and nothing says so. ${NOTHING_CHANGED}`,
+      {
+        hint: "Add `at: /path/on/the/host` beside it in the fleet file and make the plan again, or use `--persist never`.",
+      },
+    ),
+  alteredPlan: (path: string): Failure =>
+    failure(
+      "altered",
+      `Expected the plan file as it was written, found one whose digest does not fit its text. ${NOTHING_CHANGED}`,
+      { where: path, hint: PLAN_AGAIN },
+    ),
+  handwork: (path: string, steps: readonly string[]): Failure =>
+    failure(
+      "refused",
+      `Expected a plan that can be carried out by commands on its hosts, found ${steps.length === 1 ? "a step" : `${steps.length} steps`} that only a person can do: ${steps.slice(0, MAX_NAMED).join("; ")}. ${NOTHING_CHANGED}`,
+      { where: path, hint: "Carry this plan out by its runbook: `pointsman plan --runbook FILE` writes it." },
+    ),
+  notProved: (path: string, kind: string, problem: string): Failure =>
+    failure(
+      "refused",
+      `Expected a plan that is proved, and its proof made again is \`${kind}\`: ${problem} ${NOTHING_CHANGED}`,
+      { where: path, hint: `\`pointsman prove ${path}\` has the whole of it. ${PLAN_AGAIN}` },
+    ),
+  ownedCommands: (path: string, commands: readonly string[]): Failure =>
+    failure(
+      "refused",
+      `Expected a plan that leaves alone what other software keeps on its hosts, found ${commands.length === 1 ? "a command" : `${commands.length} commands`} of an older version that changes it: ${commands.slice(0, MAX_NAMED).join("; ")}. ${NOTHING_CHANGED}`,
+      { where: path, hint: PLAN_AGAIN },
+    ),
+  distributionUnknown: (strategy: string, cluster: string): Failure =>
+    failure(
+      "refused",
+      `Expected clusters of k3s for \`${strategy}\`, found \`${cluster}\` of another distribution, whose units are not known. ${NOTHING_CHANGED}`,
+      { hint: "Carry this plan out by its runbook, or find one with `--strategy live`." },
+    ),
+  servicesUnknown: (strategy: string): Failure =>
+    failure(
+      "refused",
+      `Expected the fleet file, since \`${strategy}\` stops services and it says which cluster runs where, found none. ${NOTHING_CHANGED}`,
+      { hint: "Name it with `--fleet FILE`." },
+    ),
+} as const;

@@ -1,0 +1,61 @@
+import type { Failure } from "#model/index.js";
+
+const NOTHING_CHANGED = "Nothing was changed.";
+const OTHER_WAYS =
+  "name another builder with `--build-with COMMAND`, or a system that is on its host already with `--system HOST=/nix/store/...`, or try the change without writing it: `--persist never`.";
+
+function refused(message: string, hint: string, more: readonly string[] = []): Failure {
+  return { kind: "refused", message: `${message} ${NOTHING_CHANGED}`, where: null, more, hint };
+}
+
+function list(hosts: readonly string[]): string {
+  return hosts.map((host) => `\`${host}\``).join(", ");
+}
+
+/** The texts of building and copying NixOS systems. */
+export const say = {
+  builds: (host: string): string => `Builds the new NixOS system of \`${host}\`.`,
+  copies: (host: string, paths: number, bytes: number): string =>
+    `Copies the new NixOS system to \`${host}\`: ${paths} ${paths === 1 ? "path" : "paths"}, ${mebibytes(bytes)}.`,
+  otherText: (host: string, path: string): Failure =>
+    refused(
+      `Expected \`${path}\` of \`${host}\` as the plan knows it, found another text.`,
+      "Make the plan again, or name with `--configuration` where the files lie that it was made for.",
+    ),
+  noBuilder: (hosts: readonly string[]): Failure =>
+    refused(
+      `Expected a \`flake.nix\` or \`hive.nix\` in the new configuration tree, or above it, to build the new NixOS system of ${list(hosts)}, found none.`,
+      `Either ${OTHER_WAYS}`,
+    ),
+  noTool: (host: string, program: string): Failure =>
+    refused(
+      `Expected \`${program}\` on this machine to build the new NixOS system of \`${host}\`, found none.`,
+      `Install it, or ${OTHER_WAYS}`,
+    ),
+  notBuilt: (host: string, words: readonly string[], complaint: string): Failure =>
+    refused(
+      `The new NixOS system of \`${host}\` was not built: \`${words.join(" ")}\` failed.`,
+      `See to what it says. Where the host has another name there, ${OTHER_WAYS}`,
+      complaint.split("\n"),
+    ),
+  noPathPrinted: (host: string, words: readonly string[], line: string): Failure =>
+    refused(
+      `Expected the path of the new NixOS system of \`${host}\` as the last line of \`${words.join(" ")}\`, found \`${line}\`.`,
+      "The command has to print it to its standard output, as `nix build --print-out-paths` and `readlink -f result` do.",
+    ),
+  noRoom: (host: string, needed: number, free: number): Failure =>
+    refused(
+      `Expected room for the new NixOS system in the store of \`${host}\`: it needs ${mebibytes(needed)}, and ${mebibytes(free)} are free.`,
+      "Make room there, as with `nix-collect-garbage --delete-older-than 30d`, and apply again.",
+    ),
+  notCopied: (host: string, why: string): Failure =>
+    refused(
+      `The new NixOS system was not copied to \`${host}\`.`,
+      "Who logs in there has to be root, or one of `nix.settings.trusted-users`. Or copy it by hand and name it with `--system`.",
+      why.split("\n"),
+    ),
+};
+
+function mebibytes(bytes: number): string {
+  return `${Math.ceil(bytes / 2 ** 20)} MiB`;
+}

@@ -1,0 +1,41 @@
+/**
+ * What the commands of all verbs share: options, exit codes, output files, progress and questions.
+ *
+ * For: the `command.ts` of each verb in `app`.
+ * Not for: what a verb does, or how a result reads (`report`).
+ * Law: an output file is complete or not there.
+ */
+
+export { CommandFailure, orFail, renderFailure, usageFailure } from "./command-failure.js";
+export type { CommandContext } from "./context.js";
+export { EXIT, type ExitCode, exitCodeOf, exitCodeOfRun } from "./exit-code.js";
+export { addFormatOptions, type FormatOptions, readFormat } from "./format-options.js";
+export { addHostOptions, type HostOptions, readHostOptions } from "./host-options.js";
+export { writeOutputFile } from "./output-file.js";
+export { writeOutputTree } from "./output-tree.js";
+export { printTo, type Sink, streamSink } from "./print.js";
+export { withProgress } from "./progress.js";
+export { addWish } from "./run/leave-wish.js";
+export {
+  answerWanted,
+  blastRadius,
+  digestQuestion,
+  planChanged,
+  rollbackQuestion,
+  wrongDigest,
+} from "./run/messages.js";
+export { openProgress } from "./run/progress.js";
+export { addReachOptions, type ReachOptions, readReach, readSelection } from "./run/run-options.js";
+export { addWatchOptions, readCommand, type WatchOptions } from "./run/watch-options.js";
+export { printReport, Watch } from "./run/watch-run.js";
+export { TerminalWishes } from "./run/wishes.js";
+export {
+  addSourceOptions,
+  addTreeOptions,
+  findFleet,
+  openState,
+  readSource,
+  type SourceOptions,
+} from "./source-options.js";
+export { terminalOf } from "./terminal.js";
+export { terminalText } from "./terminal-text.js";

@@ -1,0 +1,96 @@
+import type { Command } from "commander";
+import {
+  type FleetSource,
+  findSource,
+  type LiveSource,
+  type NetworkSource,
+  openNetwork,
+} from "#workspace/index.js";
+import { orFail, usageFailure } from "./command-failure.js";
+import type { CommandContext } from "./context.js";
+
+/** The options that say where the network is described. */
+export interface SourceOptions {
+  readonly snapshot?: string;
+  readonly fleet?: string;
+  readonly tree?: string;
+  /** False after `--no-nix`. */
+  readonly nix: boolean;
+}
+
+/** Adds `--snapshot`, `--fleet`, `--tree` and `--no-nix` to a command. */
+export function addSourceOptions(command: Command): Command {
+  return addTreeOptions(
+    command
+      .option("--snapshot <dir>", "a snapshot directory: live state, one folder a host")
+      .option(
+        "--fleet <file>",
+        "a fleet file; without --snapshot its network is what a cold boot of the configuration gives",
+      ),
+  );
+}
+
+/** Adds `--tree` and `--no-nix`, for verbs that need a fleet. */
+export function addTreeOptions(command: Command): Command {
+  return command
+    .option("--tree <dir|git:rev>", "where the fleet's configuration lies (default: beside the fleet file)")
+    .option("--no-nix", "do not ask an installed nix-instantiate about modules that are not literal");
+}
+
+/**
+ * Reads those options. What they leave open is looked for in the working folder: `pointsman.yaml` and its newest snapshot; what was
+ * taken, and what snapshot and fleet file do not share, is said beside the result.
+ */
+export function readSource(options: SourceOptions, context: CommandContext): NetworkSource {
+  const { snapshot, fleet, tree = null } = options;
+  const nix = options.nix ? "auto" : "never";
+  if (snapshot === undefined && fleet === undefined) return findSourceHere(options, context);
+  if (fleet === undefined) {
+    if (tree === null) return { kind: "snapshot", directory: snapshot ?? "" };
+    throw usageFailure(
+      "Expected `--tree` together with `--fleet`, found it with `--snapshot`.",
+      "Leave `--tree` out, or name the fleet file too: a snapshot alone has no configuration files.",
+    );
+  }
+  const files: FleetSource = { kind: "fleet", file: fleet, tree, nix };
+  return snapshot === undefined
+    ? files
+    : openState({ kind: "live", directory: snapshot, fleet: files }, context);
+}
+
+function findSourceHere(options: SourceOptions, context: CommandContext): NetworkSource {
+  const { tree = null, nix } = options;
+  const found = orFail(findSource(".", { tree, nix: nix ? "auto" : "never", nowMs: Date.now() }));
+  context.note(`${found.taken}\n`);
+  return found.source.kind === "live" ? openState(found.source, context) : found.source;
+}
+
+/** Opens live state with its fleet, and names what only one of the two has. */
+export function openState(source: LiveSource, context: CommandContext): NetworkSource {
+  const network = orFail(openNetwork(source));
+  for (const { code, message } of network.issues) if (code.startsWith("live/")) context.note(`${message}\n`);
+  return { kind: "open", network };
+}
+
+/** A fleet file, and the newest snapshot beside it where both were found and not named. */
+export interface FoundFleet {
+  readonly file: string;
+  readonly snapshot: string | null;
+  /** What was taken, for the operator; null where it was named. */
+  readonly taken: string | null;
+}
+
+/** The fleet file that is named, or that of the working folder with its newest snapshot. */
+export function findFleet(named: string | undefined): FoundFleet {
+  if (named !== undefined) return { file: named, snapshot: null, taken: null };
+  const found = findSource(".", { tree: null, nowMs: Date.now() });
+  if (!found.ok)
+    throw usageFailure(
+      "Expected `--fleet FILE`, found none, and no `pointsman.yaml` in this folder.",
+      "Name the fleet file, or let `pointsman init HOST` ask the hosts and write it.",
+    );
+  const { source, taken } = found.value;
+  return source.kind === "live"
+    ? { file: source.fleet.file, snapshot: source.directory, taken }
+    : { file: source.file, snapshot: null, taken };
+}

@@ -1,0 +1,266 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { plan } from "#app/index.js";
+import { renderSnapshot } from "#formats/iproute2/index.js";
+import { mac } from "#ip/index.js";
+import { type Host, hostId } from "#model/index.js";
+import { type PlanFile, parsePlanFile, renderPlanFile, reprovePlan } from "#plan-file/index.js";
+import { writeFiles } from "../../test/cli/snapshot-files.js";
+import { buildHost, ip } from "../../test/fleet-builder.js";
+import { changeLive } from "./change-live.js";
+import { loadSnapshot } from "./load-snapshot.js";
+import { edit } from "./open-change.js";
+import { openNetwork } from "./open-network.js";
+
+const FLEET = `version: 1
+name: home
+hosts:
+  n1: { role: node, os: ubuntu, configuration: [{ netplan: n1.yaml }] }
+  n2: { role: node, os: ubuntu, configuration: [{ netplan: n2.yaml }] }
+  gw: { role: router, os: debian, configuration: [{ ifupdown: gw }], sysctls: { net.ipv4.ip_forward: 1 } }
+  new: { role: router, os: debian, configuration: [{ ifupdown: new }], sysctls: { net.ipv4.ip_forward: 1 } }
+segments: { lan: { ports: [{ host: n1, link: e0 }, { host: n2, link: e0 }, { host: gw, link: e0 }, { host: new, link: e0 }] } }
+clusters: { c: { servers: [n1], agents: [n2] } }
+`;
+const netplan = (rest: string): string => `network: {version: 2, ethernets: {e0: {${rest}}}}\n`;
+const interfaces = (address: string): string => `auto e0\niface e0 inet static\n  address ${address}/24\n`;
+const STATIC = {
+  "pointsman.yaml": FLEET,
+  "n1.yaml": netplan("addresses: [10.0.0.11/24], routes: [{to: default, via: 10.0.0.1}]"),
+  "n2.yaml": netplan("addresses: [10.0.0.12/24], routes: [{to: default, via: 10.0.0.1}]"),
+  gw: interfaces("10.0.0.1"),
+  new: interfaces("10.0.0.2"),
+};
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "pointsman-change-live-"));
+  writeFiles(folder, STATIC);
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+/** What the hosts hold: what a boot of the files gives, with Ethernet addresses that no file has, and whatever `others` adds. */
+function collect(others: (host: Host) => Host): string {
+  const opened = openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null });
+  if (!opened.ok) throw new Error(opened.error.message);
+  const { hosts, segments } = opened.value.snapshot;
+  const real = <T extends { readonly mac: Host["links"][number]["mac"] }>(fact: T): T => {
+    const octets = fact.mac?.split(":").map((octet) => Number.parseInt(octet, 16));
+    return octets === undefined ? fact : { ...fact, mac: mac([0x0a, ...octets.slice(1)]) };
+  };
+  const live = [...hosts.values()].map((host) =>
+    others({
+      ...host,
+      links: host.links.map(real),
+      neighbours: host.neighbours.map(real),
+      fdb: host.fdb.map(real),
+    }),
+  );
+  const directory = join(folder, "state");
+  const files = renderSnapshot({ hosts: new Map(live.map((host) => [host.id, host])), segments });
+  writeFiles(directory, Object.fromEntries(files));
+  return directory;
+}
+
+function planFile(directory: string, change: string): PlanFile {
+  const planned = planLive(directory, change);
+  if (typeof planned === "string" || planned.file === null)
+    throw new Error(JSON.stringify(planned).slice(0, 500));
+  return planned.file;
+}
+
+/** The commands of each host, or why there are none. */
+function commandsLive(directory: string, change: string) {
+  const planned = planLive(directory, change);
+  if (typeof planned === "string" || planned.file === null) return planned;
+  const steps = planned.file.phases.flatMap((phase) => phase.steps);
+  return Object.fromEntries(
+    steps.map(({ host, operations }) => [host, operations.map(({ command }) => command)]),
+  );
+}
+
+function planLive(directory: string, change: string) {
+  writeFiles(folder, { "change.yaml": `version: 1\nchanges:\n${change}` });
+  const snapshot = loadSnapshot(directory);
+  if (!snapshot.ok) throw new Error(snapshot.error.message);
+  const edited = edit({
+    from: { kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null },
+    change: join(folder, "change.yaml"),
+    live: snapshot.value.snapshot,
+  });
+  if (!edited.ok) throw new Error(edited.error.message);
+  const { before, after, refusals } = edited.value;
+  if (after === null) throw new Error(refusals.map(({ message }) => message).join());
+  const ends = changeLive(directory, { before, after });
+  if (!ends.ok) return ends.error.message;
+  const planned = plan({
+    from: { kind: "open", network: ends.value.before },
+    to: { kind: "open", network: ends.value.after },
+    names: { from: ".", to: "change.yaml" },
+    strategy: "auto",
+    version: "0",
+    overridesChecks: false,
+  });
+  if (!planned.ok) throw new Error(planned.error.message);
+  return planned.value;
+}
+
+const docker = buildHost("x", {
+  links: { docker0: { type: { kind: "bridge", isVlanAware: false }, addresses: ["172.17.0.1/16"] } },
+});
+
+/** A container network beside what the files say. */
+function withDocker(host: Host): Host {
+  if (host.id !== "n1") return host;
+  const isOfDocker = ({ link }: { readonly link: string | null }): boolean => link === "docker0";
+  return {
+    ...host,
+    links: [...host.links, ...docker.links.filter(({ name }) => name === "docker0")],
+    addresses: [...host.addresses, ...docker.addresses.filter(isOfDocker)],
+    routes: [...host.routes, ...docker.routes.filter(isOfDocker)],
+  };
+}
+
+describe("changeLive", () => {
+  it("plans another gateway from what hosts hold, and commands nothing else of it", () => {
+    const found = commandsLive(collect(withDocker), "  - { hosts: role=node, gateway: 10.0.0.2 }\n");
+    const command = "ip route replace default via 10.0.0.2 dev e0 proto static";
+    expect(found).toEqual({ n1: [command], n2: [command] });
+  });
+
+  it("plans another prefix length", () => {
+    expect(commandsLive(collect(withDocker), "  - { hosts: all, prefix: 23 }\n")).toMatchObject({
+      n1: ["ip addr add 10.0.0.11/23 brd + dev e0", "ip addr del 10.0.0.11/24 dev e0"],
+      gw: ["ip addr add 10.0.0.1/23 brd + dev e0", "ip addr del 10.0.0.1/24 dev e0"],
+    });
+  });
+
+  it("plans a route by the network of a lease that no file has", () => {
+    const directory = collect((host) =>
+      host.id === hostId("n2")
+        ? {
+            ...host,
+            routes: host.routes.map((route) =>
+              route.gateway !== null && route.destination.length === 0
+                ? { ...route, protocol: "dhcp", metric: 100 }
+                : route,
+            ),
+          }
+        : host,
+    );
+    writeFiles(folder, { "n2.yaml": netplan("dhcp4: true") });
+    expect(
+      commandsLive(directory, "  - { hosts: n2, routes: { add: [10.9.0.0/16 via 10.0.0.2] } }\n"),
+    ).toEqual({
+      n2: ["ip route add 10.9.0.0/16 via 10.0.0.2 dev e0 proto static"],
+    });
+  });
+
+  // `ip route append` beside the old route leaves the kernel with 10.0.0.1 (`ip route get`); `replace` turns it, whoever signed the old one.
+  it("takes the route that files state for their own, though a lease has set it, and says what that rests on", () => {
+    writeFiles(folder, {
+      "n1.yaml": netplan("addresses: [10.0.0.11/24], routes: [{to: default, via: 10.0.0.1, metric: 100}]"),
+    });
+    const directory = collect((host) => ({
+      ...host,
+      routes: host.routes.map((route) =>
+        host.id === "n1" && route.destination.length === 0
+          ? { ...route, protocol: "dhcp", preferredSource: ip("10.0.0.11") }
+          : route,
+      ),
+    }));
+    const planned = planFile(directory, "  - { hosts: n1, gateway: 10.0.0.2 }\n");
+    expect(planned.phases.flatMap(({ steps }) => steps)).toMatchObject([
+      {
+        host: "n1",
+        operations: [{ command: "ip route replace default via 10.0.0.2 dev e0 proto static metric 100" }],
+        revert: ["ip route replace default via 10.0.0.1 dev e0 proto static metric 100 src 10.0.0.11"],
+      },
+    ]);
+    expect(planned.assumptions).toContainEqual(
+      expect.stringMatching(/^No DHCP client or routing daemon runs on `n1` /),
+    );
+  });
+
+  it.each([9000, 1400])("lets flannel follow the MTU %i of the link below, on the way back too", (mtu) => {
+    const file = planFile(collect(withDocker), `  - { hosts: role=node, mtu: ${mtu} }\n`);
+    const [{ operations = [], revert = [] } = {}] = file.phases.flatMap(({ steps }) => steps);
+    expect(operations.map(({ command }) => command)).toEqual([
+      `ip link set dev e0 mtu ${mtu}`,
+      expect.stringMatching(
+        /^# by hand: put the configuration files of this state in place and start k3s again/,
+      ),
+    ]);
+    expect(revert).toEqual([
+      "ip link set dev e0 mtu 1500",
+      expect.stringMatching(
+        /^# by hand: put the configuration files of this state in place and start k3s again/,
+      ),
+    ]);
+    const read = parsePlanFile(renderPlanFile(file), "plan.json");
+    if (!read.ok) throw new Error(read.error.message);
+    expect(reprovePlan(read.value).kind).toBe("proved");
+  });
+
+  it("refuses to take the default route away by whose link flannel reaches the other nodes", () => {
+    const planned = planLive(collect(withDocker), "  - { hosts: n1, gateway: none }\n");
+    if (typeof planned === "string") throw new Error(planned);
+    expect(planned.outcome).toMatchObject({
+      kind: "refused",
+      findings: [
+        { message: expect.stringMatching(/^Expected a default route on `n1`, by whose link flannel/) },
+      ],
+    });
+  });
+
+  it("says what the hosts have otherwise where the files were edited first", () => {
+    const directory = collect(withDocker);
+    writeFiles(folder, {
+      "n1.yaml": netplan("addresses: [10.0.0.11/20], routes: [{to: default, via: 10.0.0.1}]"),
+    });
+    expect(planLive(directory, "  - { hosts: n1, prefix: 20 }\n")).toBe(
+      "Expected something that the files do not say yet, found that only the hosts are otherwise. `n1`: its files say `10.0.0.11/20 dev e0`, and it has `10.0.0.11/24` there.",
+    );
+  });
+
+  it("expects nothing of a host whose files nobody has read", () => {
+    const vm = "  vm: { role: other, os: debian }\nsegments: { lan: { ports: [{ host: vm, link: e0 }, ";
+    writeFiles(folder, { "pointsman.yaml": FLEET.replace("segments: { lan: { ports: [", vm) });
+    const own = { links: { e0: { addresses: ["10.0.0.90/24"] } }, routes: ["default via 10.0.0.1"] };
+    const directory = collect((host) => (host.id === "vm" ? buildHost("vm", own) : host));
+    expect(planLive(directory, "  - { hosts: n1, gateway: 10.0.0.1 }\n")).toMatchObject({
+      outcome: { kind: "nothing-to-do" },
+    });
+  });
+
+  it("gives a node of the cluster another address, and has k3s start again for it", () => {
+    const directory = collect(withDocker);
+    const file = planFile(directory, "  - renumber: { n2: 10.0.0.22 }\n");
+    const commands = file.phases.flatMap(({ steps }) =>
+      steps.flatMap(({ host, operations }) => operations.map(({ command }) => `${host}: ${command}`)),
+    );
+    expect(commands).toContain("n2: ip addr add 10.0.0.22/24 brd + dev e0");
+    expect(commands).toContainEqual(
+      expect.stringMatching(
+        /^n2: # by hand: .* start k3s-agent again: .* tells the other nodes 10\.0\.0\.22$/,
+      ),
+    );
+    expect(commands).toContainEqual(expect.stringMatching(/^n1: # by itself: k3s hears/));
+  });
+
+  it("names a host that does not hold what its files say where they change", () => {
+    const directory = collect((host) => ({
+      ...host,
+      routes: host.routes.map((route) =>
+        host.id === "n1" && route.destination.length === 0
+          ? { ...route, gateway: host.addresses.at(-1)?.ip ?? null, isOnlink: true }
+          : route,
+      ),
+    }));
+    expect(commandsLive(directory, "  - { hosts: role=node, gateway: 10.0.0.2 }\n")).toMatch(
+      /^Expected the hosts to hold what their files say where these change\. `n1`: its files say `default via 10\.0\.0\.1 dev e0`, and it has /,
+    );
+  });
+});

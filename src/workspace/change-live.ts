@@ -1,0 +1,64 @@
+import { assume, deriveSeeded, joinLive, type Network, type SeededNetwork } from "#derive/index.js";
+import { renderOperation } from "#formats/iproute2/index.js";
+import { carryOver, claimStated, findUnheld, withoutPods } from "#live/index.js";
+import { err, type Failure, type Issue, ok, type Result, type Snapshot } from "#model/index.js";
+import { findChangedFiles } from "#plan-file/index.js";
+import { say } from "./messages.js";
+import { openSnapshot } from "./open-network.js";
+
+/** Both ends of a change; of files, or of the hosts that have them. */
+export interface ChangeEnds {
+  readonly before: Network;
+  readonly after: Network;
+}
+
+/**
+ * Carries a change of files over to the hosts as they are: the first end is what they hold, the second what they hold when they do
+ * what the new files say. Both keep their files.
+ */
+export function changeLive(directory: string, { before, after }: ChangeEnds): Result<ChangeEnds, Failure> {
+  const collected = openSnapshot(directory);
+  if (!collected.ok) return collected;
+  const joined = joinLive(collected.value, before, withoutPods(collected.value.snapshot));
+  const booted = bootFiles(joined.snapshot, before);
+  const target = bootFiles(joined.snapshot, after);
+  const lost = newlyFailed(booted, target);
+  const { snapshot, signedByOthers } = claimStated(joined.snapshot, booted.snapshot);
+  const { hosts, conflicts } = carryOver(snapshot, {
+    before: booted.snapshot,
+    after: target.snapshot,
+    describe: renderOperation,
+    isOverlayLost: lost.length > 0,
+  });
+  if (conflicts.length > 0) return err(say.notAsItsFiles(conflicts));
+  const isSaid = [...hosts].every(([id, host]) => host === snapshot.hosts.get(id));
+  const unheld =
+    isSaid && findChangedFiles(before, after).length === 0 ? findUnheld(snapshot, booted.whole) : [];
+  if (unheld.length > 0) return err(say.saidAndNotHeld(unheld, directory));
+  const state = { hosts, segments: collected.value.snapshot.segments };
+  const shared = signedByOthers.filter((id) => hosts.get(id) !== snapshot.hosts.get(id));
+  const assumptions = [
+    ...joined.assumptions,
+    assume.liveState(directory),
+    ...(shared.length === 0 ? [] : [assume.nobodyBesideFiles(shared)]),
+  ];
+  // What was measured is so now, and says nothing of the network to come.
+  const { measurement: _, ...rest } = collected.value;
+  const changed = joinLive(rest, after, state);
+  const issues = [...changed.issues, ...lost];
+  return ok({ before: { ...joined, snapshot, assumptions }, after: { ...changed, issues } });
+}
+
+type BootedFiles = Omit<SeededNetwork, "issues">;
+
+function bootFiles(live: Snapshot, { fleet, configurations, snapshot }: Network): BootedFiles {
+  return fleet === null
+    ? { snapshot, whole: snapshot, failedOverlay: [] }
+    : deriveSeeded(live, { fleet, configurations });
+}
+
+/** A pod network that is there now says nothing of whether it would be laid again after the change. */
+function newlyFailed(now: BootedFiles, target: BootedFiles): readonly Issue[] {
+  const known = new Set(now.failedOverlay.map(({ message }) => message));
+  return target.failedOverlay.filter(({ message }) => !known.has(message));
+}

@@ -1,0 +1,83 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { check, trace } from "#app/index.js";
+import { snapshotFiles, writeFiles } from "../../test/cli/snapshot-files.js";
+import { findSource } from "./find-source.js";
+
+const FLEET = `version: 1
+name: small
+hosts: { h1: { role: node, os: ubuntu }, h2: { role: node, os: ubuntu }, r1: { role: router, os: openwrt } }
+segments: { main: { ports: [{ host: h1, link: e0 }, { host: h2, link: e0 }, { host: r1, link: e0 }] } }
+clusters: { c: { servers: [h1], agents: [h2], serviceCidr: 10.0.0.0/16 } }
+`;
+const NOW = Date.UTC(2026, 11, 19, 12);
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "pointsman-source-"));
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+function find(tree: string | null = null) {
+  const found = findSource(folder, { tree, nowMs: NOW, nix: "never" });
+  if (!found.ok) throw new Error(found.error.message);
+  return found.value;
+}
+
+describe("findSource", () => {
+  it("takes the fleet file with the newest state, and says how old that is", () => {
+    writeFiles(folder, { "pointsman.yaml": FLEET });
+    writeFiles(join(folder, "snapshots/20261219T115700Z"), snapshotFiles());
+    const { source, taken } = find();
+    expect(taken.replaceAll(`${folder}/`, "")).toBe(
+      "Taken: `pointsman.yaml` and the live state in `snapshots/20261219T115700Z`, 3 minutes old.",
+    );
+    const traced = trace({ source, from: "h1", to: "h2", size: null });
+    expect(traced.ok && traced.value.flow.verdict).toBe("delivered");
+  });
+
+  it("holds live state against the networks of the cluster, and points into the snapshot", () => {
+    writeFiles(folder, { "pointsman.yaml": FLEET });
+    const state = join(folder, "snapshots/20261219T115700Z");
+    writeFiles(state, snapshotFiles());
+    const checked = check(find().source);
+    const covering = checked.ok
+      ? checked.value.findings.filter(({ rule }) => rule === "prefix-covers-service-cidr")
+      : [];
+    expect(covering.map(({ host, source }) => [host, source?.file])).toEqual([
+      ["h1", `${state}/hosts/h1/addr.json`],
+      ["h2", `${state}/hosts/h2/addr.json`],
+    ]);
+  });
+
+  it("judges live state without configuration files that are not there, and says so", () => {
+    const fleet = FLEET.replace("os: openwrt", "os: openwrt, configuration: [{ uci: r1/network }]");
+    writeFiles(folder, { "pointsman.yaml": fleet });
+    writeFiles(join(folder, "snapshots/20261219T115700Z"), snapshotFiles());
+    const traced = trace({ source: find().source, from: "h1", to: "h2", size: null });
+    expect(traced.ok && traced.value.flow.verdict).toBe("delivered");
+    const issues = traced.ok ? traced.value.network.issues : [];
+    expect(issues.find(({ code }) => code === "live/no-files")?.message).toContain("`r1/network`");
+  });
+
+  it("judges files where there is no snapshot, or where a tree is named", () => {
+    writeFiles(folder, { "pointsman.yaml": FLEET });
+    expect(find().taken).toContain("there is no snapshot beside it");
+    writeFiles(join(folder, "snapshots/20261219T115700Z"), snapshotFiles());
+    expect(find("after").source).toMatchObject({ kind: "fleet", tree: "after" });
+  });
+
+  it("says what to do in a folder that has no fleet file", () => {
+    const found = findSource(folder, { tree: null, nowMs: NOW });
+    expect(found.ok ? null : found.error).toEqual({
+      kind: "usage",
+      message:
+        "Expected `--snapshot DIR` or `--fleet FILE`, found neither, and no `pointsman.yaml` in this folder.",
+      where: null,
+      hint: "Say where the network is described: a collected snapshot, or a fleet file with its configuration; `pointsman init HOST` asks hosts and writes both.",
+      more: [],
+    });
+  });
+});

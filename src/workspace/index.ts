@@ -1,0 +1,29 @@
+/**
+ * Opens what the operator names on this machine: files, folders, git revisions and snapshots.
+ *
+ * For: limits of size, finding the newest state, and asking `git` and `nix-instantiate`.
+ * Not for: what a file means (`formats`, `derive`), or hosts.
+ * Law: nothing is written here, and input that cannot be read is a failure that names it.
+ */
+
+export { type ChangeEnds, changeLive } from "./change-live.js";
+export { type FoundSource, findSource, type SourceSearch } from "./find-source.js";
+export { FLEET_FILE, findWorkingState, newSnapshotFolder } from "./find-working-state.js";
+export { type FolderTreeOptions, MAX_SNAPSHOT_BYTES, openFolderTree, readNamedFile } from "./folder-tree.js";
+export { askGit } from "./git-command.js";
+export { openGitTree } from "./git-tree.js";
+export { loadFleet } from "./load-fleet.js";
+export { loadSnapshot } from "./load-snapshot.js";
+export { say } from "./messages.js";
+export { type EditRequest, edit } from "./open-change.js";
+export {
+  type FleetSource,
+  type LiveSource,
+  type NetworkSource,
+  openNetwork,
+  openWholeNetwork,
+} from "./open-network.js";
+export { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
+export { MEASURED_FILE } from "./read-measured.js";
+export { type NixUse, readConfigurations } from "./read-nixos-file.js";
+export { placeOfTree } from "./tree-reference.js";

@@ -1,0 +1,18 @@
+import { readSnapshot, type SnapshotReading } from "#formats/iproute2/index.js";
+import { attempt, err, type Failure, failureOfIssues, type Result } from "#model/index.js";
+import { MAX_SNAPSHOT_BYTES, openFolderTree } from "./folder-tree.js";
+
+/** Reads a snapshot directory (docs/snapshot.md); what is wrong beyond doubt is a failure with its place. */
+export function loadSnapshot(directory: string): Result<SnapshotReading, Failure> {
+  const opened = openFolderTree(directory, {
+    wanted: "snapshot directory",
+    maxBytes: MAX_SNAPSHOT_BYTES,
+    refusesFolders: true,
+  });
+  if (!opened.ok) return opened;
+  return attempt(() => {
+    const reading = readSnapshot(opened.value);
+    if (reading.ok) return reading;
+    return err(failureOfIssues(reading.error, directory));
+  });
+}

@@ -1,0 +1,147 @@
+import type { Conflict } from "#live/index.js";
+import { type Failure, failure, firstProblems, type HostId, type Issue } from "#model/index.js";
+
+/** What the operator named: it decides what to do next where it is not there. */
+export type Wanted =
+  | "snapshot directory"
+  | "measurement"
+  | "configuration folder"
+  | "fleet file"
+  | "plan file"
+  | "change file";
+
+const NEXT: Readonly<Record<Wanted, string>> = {
+  measurement: "Measure again with `pointsman verify --out DIR`.",
+  "snapshot directory":
+    "Name a directory with `wiring.json` and `hosts/NAME/addr.json`; docs/snapshot.md shows how to make one.",
+  "configuration folder": "Name the folder that the paths of the fleet file start from, or `git:REVISION`.",
+  "fleet file": "Name the fleet file, usually `pointsman.yaml`.",
+  "change file": "Name the file that says what is to be different; docs/change.md shows how to write one.",
+  "plan file": "Name the file that `pointsman plan -o FILE` wrote.",
+};
+
+/** The texts of everything that can go wrong between the operator and a verb; each gives one failure. */
+export const say = {
+  missing: (wanted: Wanted, path: string): Failure =>
+    failure("usage", `Expected a ${wanted}, found nothing of this name.`, {
+      where: path,
+      hint: NEXT[wanted],
+    }),
+  wrongKind: (wanted: Wanted, path: string, found: string): Failure =>
+    failure("usage", `Expected a ${wanted}, found ${found}.`, { where: path, hint: NEXT[wanted] }),
+  notAFile: (path: string, found: string): Failure =>
+    failure("unreadable", `Expected a file, found ${found}.`, {
+      where: path,
+      hint: "Put the file itself there.",
+    }),
+  tooLarge: (path: string, size: number, limit: number): Failure =>
+    failure(
+      "unreadable",
+      `Expected at most \`${mebibytes(limit)}\`, found a file of \`${mebibytes(size)}\`.`,
+      {
+        where: path,
+        hint: "Check that it is the right file; no configuration or command output of a host is that long.",
+      },
+    ),
+  tooMany: (path: string, limit: number): Failure =>
+    failure("unreadable", `Expected at most \`${limit}\` files below the folder, found more.`, {
+      where: path,
+      hint: "Name the folder of the configuration itself, not one far above it.",
+    }),
+  unreadable: (path: string, problem: string): Failure =>
+    failure("unreadable", `Expected to read it, found ${problem}.`, {
+      where: path,
+      hint: "Give this user read access, or repair the link or disk, and run the command again.",
+    }),
+  noSource: (fleetFile: string): Failure =>
+    failure(
+      "usage",
+      `Expected \`--snapshot DIR\` or \`--fleet FILE\`, found neither, and no \`${fleetFile}\` in this folder.`,
+      {
+        hint: "Say where the network is described: a collected snapshot, or a fleet file with its configuration; `pointsman init HOST` asks hosts and writes both.",
+      },
+    ),
+  notAsItsFiles: (conflicts: readonly Conflict[]): Failure =>
+    conflicting(
+      "Expected the hosts to hold what their files say where these change.",
+      conflicts,
+      "Bring files and hosts together first, or collect again if the host has changed since.",
+    ),
+  saidAndNotHeld: (conflicts: readonly Conflict[], directory: string): Failure =>
+    conflicting(
+      "Expected something that the files do not say yet, found that only the hosts are otherwise.",
+      conflicts,
+      `Where the last commit has the files that the hosts were configured by: \`pointsman plan --fleet pointsman.yaml --snapshot ${directory} --from git:HEAD --to .\`. Else bring files and hosts together first, and collect again.`,
+    ),
+  withoutFiles: ({ message }: Failure): Issue => ({
+    code: "live/no-files",
+    severity: "unmodelled",
+    message: `The live state is judged without the configuration files of the fleet. ${message}`,
+    source: null,
+    hint: "Name the tree that has them (`--tree`), to hear of what the next boot would change.",
+  }),
+  nixFailed: (path: string, complaint: string): Issue => ({
+    code: "nixos/not-evaluated",
+    severity: "warning",
+    message: `Expected \`nix-instantiate\` to evaluate the module, it said: ${complaint}`,
+    source: { file: path, line: 1, column: 1 },
+    hint: "The module was read without nix; what that could not follow is named on its own. Make the values literal to be sure.",
+  }),
+  noGit: (): Failure =>
+    failure("unreadable", "Expected the command `git`, found none on the PATH.", {
+      hint: "Install git, or check the revision out and name the folder.",
+    }),
+  gitFailed: (folder: string, problem: string): Failure =>
+    failure("unreadable", `Expected git to read the repository, it said: ${problem}`, {
+      where: folder,
+      hint: "Repair what git names; `git fsck` tells whether the repository is damaged.",
+    }),
+  noRepository: (folder: string): Failure =>
+    failure("usage", "Expected a git repository that holds the fleet file, found none.", {
+      where: folder,
+      hint: "Name folders instead of `git:REVISION`, or keep the fleet in git.",
+    }),
+  noRevision: (folder: string, revision: string): Failure =>
+    failure("usage", `Expected a commit of the repository, found \`${revision}\`, which git does not know.`, {
+      where: folder,
+      hint: "List what there is with `git log --oneline` and `git branch --all`.",
+    }),
+  linkLoop: (path: string): Failure =>
+    failure("unreadable", "Expected a file, found a symbolic link that leads back to itself.", {
+      where: path,
+      hint: "Replace the link by the file it should lead to.",
+    }),
+} as const;
+
+/** What hosts hold otherwise than their files; the first reason stands in the message. */
+function conflicting(expected: string, conflicts: readonly Conflict[], hint: string): Failure {
+  const lines = conflicts.flatMap(({ host, reasons }) => reasons.map((reason) => `\`${host}\`: ${reason}`));
+  return failure("refused", `${expected} ${lines[0] ?? ""}.`, { hint, more: firstProblems(lines.slice(1)) });
+}
+
+function mebibytes(bytes: number): string {
+  return `${Math.ceil((bytes / 1024 / 1024) * 10) / 10} MiB`;
+}
+
+const SOURCE = { file: "measured.json", line: 1, column: 1 };
+
+const HINT =
+  "Measure this state with `pointsman verify --out DIR`, or collect anew with `pointsman collect --measure`. Until then what works now is as the model has it.";
+
+/** What is wrong with a measurement beside a snapshot. */
+export const sayOfMeasured = {
+  otherHosts: (host: HostId): string => `\`${host}\` was asked then, and the snapshot has no such host`,
+  unreadable: (why: string): Issue => issue("measurement-unreadable", `The measurement is left out. ${why}`),
+  older: "it is older than the snapshot",
+  damaged: ({ message }: Issue): Issue => sayOfMeasured.unreadable(message),
+  otherState: (at: string, why: string): Issue =>
+    issue(
+      "measurement-of-another-state",
+      `Expected a measurement of this state, found one of another: ${why}. That of ${at} is left out.`,
+    ),
+  otherAddresses: (host: HostId): string => `\`${host}\` has other addresses now`,
+} as const;
+
+function issue(code: string, message: string): Issue {
+  return { code: `live/${code}`, severity: "warning", message, source: SOURCE, hint: HINT };
+}

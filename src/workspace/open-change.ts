@@ -1,0 +1,44 @@
+import { type EditResult, editFleet } from "#change/index.js";
+import { parseChange } from "#formats/change/index.js";
+import { attempt, err, type Failure, failureOfIssues, type Result, type Snapshot } from "#model/index.js";
+import { readNamedFile } from "./folder-tree.js";
+import { loadFleet } from "./load-fleet.js";
+import type { FleetSource } from "./open-network.js";
+import { buildFileReader } from "./read-nixos-file.js";
+import { placesInTree } from "./source-places.js";
+import { openTree } from "./tree-reference.js";
+
+/** What to edit: the configuration of a fleet, and the file that says how. */
+export interface EditRequest {
+  readonly from: FleetSource;
+  /** The path of the change file. */
+  readonly change: string;
+  /** The hosts as they are, for what files leave open, such as the network of a link with DHCP. */
+  readonly live?: Snapshot;
+  /** Only the edits of firewall rules that can be in force before the change. */
+  readonly isRulesOnly?: boolean;
+}
+
+/** Reads a change file and finds the edits of the configuration that it needs; nothing is written. */
+export function edit({ from, change, live, isRulesOnly = false }: EditRequest): Result<EditResult, Failure> {
+  const text = readNamedFile(change, "change file");
+  if (!text.ok) return text;
+  const parsed = parseChange(text.value, change);
+  if (!parsed.ok) return err(failureOfIssues(parsed.error, ""));
+  const loaded = loadFleet(from.file);
+  if (!loaded.ok) return loaded;
+  const tree = openTree(from.file, from.tree);
+  if (!tree.ok) return tree;
+  const placeInTree = placesInTree(from.file, from.tree);
+  return attempt(() =>
+    editFleet({
+      isRulesOnly,
+      change: parsed.value,
+      read: buildFileReader(from.nix),
+      placeOf: (source) => (source.file === change ? source : placeInTree(source)),
+      loaded: loaded.value,
+      tree: tree.value,
+      live,
+    }),
+  );
+}

@@ -1,0 +1,106 @@
+import { joinLive, type Network, networkOf, wholeNetwork } from "#derive/index.js";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import { loadFleet } from "./load-fleet.js";
+import { loadSnapshot } from "./load-snapshot.js";
+import { say } from "./messages.js";
+import { readMeasured } from "./read-measured.js";
+import { buildFileReader, type NixUse } from "./read-nixos-file.js";
+import { placesBelow, placesInTree } from "./source-places.js";
+import { openTree } from "./tree-reference.js";
+
+/** Where the operator says that the network is described. */
+export type NetworkSource =
+  | { readonly kind: "snapshot"; readonly directory: string }
+  | FleetSource
+  | LiveSource
+  /** One that is open already, such as that of edited files. */
+  | { readonly kind: "open"; readonly network: Network };
+
+/** A fleet file and the configuration that it names. */
+export interface FleetSource {
+  readonly kind: "fleet";
+  readonly file: string;
+  /** A folder, `git:REVISION`, or null for the folder of the fleet file. */
+  readonly tree: string | null;
+  /** Whether an installed `nix-instantiate` may be asked; it is where this is missing. */
+  readonly nix?: NixUse;
+}
+
+/** Live state and the fleet that it belongs to. */
+export interface LiveSource {
+  readonly kind: "live";
+  /** A snapshot directory. */
+  readonly directory: string;
+  readonly fleet: FleetSource;
+}
+
+/** As `openNetwork`, for verbs whose result would mislead where a part of the input is missing: damage is a failure. */
+export function openWholeNetwork(source: NetworkSource): Result<Network, Failure> {
+  return wholeNetwork(openNetwork(source));
+}
+
+/** Reads a snapshot directory, derives what a cold boot of the fleet's configuration gives, or joins the two. */
+export function openNetwork(source: NetworkSource): Result<Network, Failure> {
+  switch (source.kind) {
+    case "snapshot":
+      return openSnapshot(source.directory);
+    case "fleet":
+      return openFleet(source);
+    case "live": {
+      const files = openFleet(source.fleet);
+      const known = files.ok ? files : openFleetAlone(source.fleet, files.error);
+      return known.ok ? openLive(source.directory, known.value) : known;
+    }
+    case "open":
+      return ok(source.network);
+  }
+}
+
+/** Reads collected state, whosever it is. */
+export function openSnapshot(directory: string): Result<Network, Failure> {
+  const loaded = loadSnapshot(directory);
+  if (!loaded.ok) return loaded;
+  const { snapshot, issues } = loaded.value;
+  const placeOf = placesBelow(directory, null);
+  const measured = readMeasured(directory, snapshot);
+  return ok({
+    snapshot,
+    ...(measured.measurement === null ? {} : { measurement: measured.measurement }),
+    fleet: null,
+    configurations: new Map(),
+    tree: null,
+    issues: [...issues, ...measured.issues],
+    assumptions: [],
+    damage: [],
+    placeOf,
+  });
+}
+
+/** Live state needs no files: where nobody said where they lie, and they are not there, the fleet file goes without them. */
+function openFleetAlone({ file, tree, nix }: FleetSource, failure: Failure): Result<Network, Failure> {
+  const loaded = loadFleet(file);
+  if (!loaded.ok || tree !== null || failure.kind !== "usage") return err(failure);
+  const { fleet, issues } = loaded.value;
+  const hosts = fleet.hosts.map((host) => ({ ...host, configuration: [] }));
+  const placeOf = placesInTree(file, null);
+  const nothing = { read: () => null, list: () => [] };
+  const alone = { fleet: { ...fleet, hosts }, issues: [...issues, say.withoutFiles(failure)] };
+  return networkOf(alone, nothing, { read: buildFileReader(nix), placeOf });
+}
+
+/** The live state of a fleet whose files are read already; `files.fleet` says what no host knows. */
+function openLive(directory: string, files: Network): Result<Network, Failure> {
+  const live = openSnapshot(directory);
+  return live.ok ? ok(joinLive(live.value, files)) : live;
+}
+
+function openFleet({ file, tree: reference, nix }: FleetSource): Result<Network, Failure> {
+  const loaded = loadFleet(file);
+  if (!loaded.ok) return loaded;
+  const tree = openTree(file, reference);
+  if (!tree.ok) return tree;
+  return networkOf(loaded.value, tree.value, {
+    read: buildFileReader(nix),
+    placeOf: placesInTree(file, reference),
+  });
+}

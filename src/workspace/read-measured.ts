@@ -1,0 +1,54 @@
+import { existsSync } from "node:fs";
+import { basename, join } from "node:path";
+import { parseMeasurement } from "#formats/measured/index.js";
+import type { Issue, Measurement, Snapshot } from "#model/index.js";
+import { MAX_SNAPSHOT_BYTES, readNamedFile } from "./folder-tree.js";
+import { sayOfMeasured } from "./messages.js";
+import { parseSnapshotTime } from "./snapshot-time.js";
+
+/** What was measured of a state, and what there is to say of a measurement that is not taken. */
+export interface ReadMeasurement {
+  /** null where there is none of this state. */
+  readonly measurement: Measurement | null;
+  readonly issues: readonly Issue[];
+}
+
+/** The measurement in a snapshot directory. One of another state is left out and named: what worked then says nothing of now. */
+export function readMeasured(directory: string, snapshot: Snapshot): ReadMeasurement {
+  const path = join(directory, MEASURED_FILE);
+  if (!existsSync(path)) return { measurement: null, issues: [] };
+  const text = readNamedFile(path, "measurement", MAX_SNAPSHOT_BYTES);
+  if (!text.ok) return leaveOut(sayOfMeasured.unreadable(text.error.message));
+  const parsed = parseMeasurement(text.value, MEASURED_FILE);
+  if (!parsed.ok) return { measurement: null, issues: parsed.error.map(sayOfMeasured.damaged) };
+  const measurement = parsed.value;
+  const other = findOtherState(measurement, snapshot, parseSnapshotTime(basename(directory)));
+  return other === null
+    ? { measurement, issues: [] }
+    : leaveOut(sayOfMeasured.otherState(measurement.at, other));
+}
+
+/** The name of the file beside the hosts of a snapshot. */
+export const MEASURED_FILE = "measured.json";
+
+function leaveOut(issue: Issue): ReadMeasurement {
+  return { measurement: null, issues: [issue] };
+}
+
+/** Why a measurement is not one of this state; null where it may be. */
+function findOtherState(
+  { at, pairs }: Measurement,
+  { hosts }: Snapshot,
+  collectedMs: number | null,
+): string | null {
+  if (collectedMs !== null && Date.parse(at) < collectedMs) return sayOfMeasured.older;
+  const asked = new Set(pairs.map(({ to }) => to));
+  for (const id of new Set(pairs.map(({ from }) => from))) {
+    const host = hosts.get(id);
+    if (host === undefined) return sayOfMeasured.otherHosts(id);
+    // Whoever asks is asked too: of its own addresses one at least has to be there still.
+    const own = host.addresses.filter(({ scope }) => scope !== "host");
+    if (own.length > 0 && !own.some(({ ip }) => asked.has(ip))) return sayOfMeasured.otherAddresses(id);
+  }
+  return null;
+}
