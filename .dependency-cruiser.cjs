@@ -9,8 +9,8 @@ const PURE = [
   ...["derive", "planning", "plan-file", "review", "rule-changes", "change"],
 ];
 
-/** Folders of formats/ that dialects share: they split a text, splice it and read it again, or read the rules of packet filters. */
-const SYNTAXES = ["yaml", "systemd", "document", "editing", "netfilter"];
+/** Folders of formats/ that dialects share: they split a text, splice it and read it again, or read commands and the rules of packet filters. */
+const SYNTAXES = ["yaml", "systemd", "document", "editing", "netfilter", "commands"];
 
 /** What each folder of src/ may import besides itself, and why no more. */
 const ARROWS = {
@@ -53,7 +53,7 @@ const ARROWS = {
     why: "A plan file is proved again by the same proof that made it.",
   },
   review: {
-    to: ["ip", "model", "dataplane", "checks", "plan", "derive", "planning", "plan-file"],
+    to: ["ip", "model", "formats", "dataplane", "checks", "plan", "derive", "planning", "plan-file"],
     why: "Advice and caveats speak about a plan; they have no part in its proof.",
   },
   "rule-changes": {

@@ -1,3 +1,4 @@
+import { parseIpCommand } from "#formats/commands/index.js";
 import {
   broadcastOf,
   hostPrefix,
@@ -26,7 +27,6 @@ import {
   type Neighbour,
   operation,
   type PortVlans,
-  parseIpCommand,
   type Route,
   type Rule,
   type Segment,

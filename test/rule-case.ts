@@ -1,4 +1,5 @@
 import { buildCheckInput, type CheckInput, type Finding, type Rule } from "#checks/index.js";
+import { parseIpCommand } from "#formats/commands/index.js";
 import {
   type BootStep,
   emptyConfiguration,
@@ -8,7 +9,6 @@ import {
   type Issue,
   type K3sConfiguration,
   operation,
-  parseIpCommand,
   type Snapshot,
   type Source,
 } from "#model/index.js";

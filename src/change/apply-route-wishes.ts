@@ -1,6 +1,7 @@
 import type { NewRoute, Wish } from "#formats/change/index.js";
+import { editedRouteText } from "#formats/editing/index.js";
 import { formatIPv4, formatPrefix, type IPv4, samePrefix } from "#ip/index.js";
-import { editedRouteText, type RouteKey, type Source } from "#model/index.js";
+import type { RouteKey, Source } from "#model/index.js";
 import { type Granting, settle } from "./granting.js";
 import type { AimedDefault, AimedRoute, HostAim } from "./host-aim.js";
 import { mistake, note } from "./messages.js";

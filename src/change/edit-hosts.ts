@@ -1,14 +1,7 @@
 import { type FileReader, overlayTree, recordingTree } from "#derive/index.js";
+import type { ConfigurationEdit } from "#formats/editing/index.js";
 import { EDITORS } from "#formats/index.js";
-import {
-  type ConfigurationEdit,
-  type ConfigurationTree,
-  err,
-  type FleetHost,
-  type HostId,
-  ok,
-  type Result,
-} from "#model/index.js";
+import { type ConfigurationTree, err, type FleetHost, type HostId, ok, type Result } from "#model/index.js";
 import { type FilePart, holdingFile, partOf } from "./holding-file.js";
 import { describeEdit, refusal, type Told } from "./messages.js";
 

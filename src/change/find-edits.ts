@@ -1,4 +1,4 @@
-import { type ConfigurationEdit, editedRouteText } from "#model/index.js";
+import { type ConfigurationEdit, editedRouteText } from "#formats/editing/index.js";
 import type { AimedDefault, HostAim } from "./host-aim.js";
 
 /** What the files of a host have to say differently for its aim, what goes before what comes. */

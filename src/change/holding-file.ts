@@ -1,11 +1,13 @@
 import {
   type ConfigurationEdit,
   type ConfigurationFacts,
-  type ConfigurationFile,
   configurationFacts,
+  matchesRoute,
+} from "#formats/editing/index.js";
+import {
+  type ConfigurationFile,
   type HostConfiguration,
   isDefaultRoute,
-  matchesRoute,
   type Operation,
 } from "#model/index.js";
 

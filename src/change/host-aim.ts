@@ -1,8 +1,6 @@
+import { type ConfigurationFacts, configurationFacts, type EditedRoute } from "#formats/editing/index.js";
 import { formatIPv4, formatPrefix, type IPv4, ipv4, maskOf, type Prefix } from "#ip/index.js";
 import {
-  type ConfigurationFacts,
-  configurationFacts,
-  type EditedRoute,
   type FlannelBackend,
   type FleetHost,
   type Host,

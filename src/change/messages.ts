@@ -1,11 +1,5 @@
-import {
-  type ConfigurationEdit,
-  formatSource,
-  type HostId,
-  type Issue,
-  nearestNames,
-  type Source,
-} from "#model/index.js";
+import type { ConfigurationEdit } from "#formats/editing/index.js";
+import { formatSource, type HostId, type Issue, nearestNames, type Source } from "#model/index.js";
 
 function issue(code: string, source: Source, message: string, hint: string): Issue {
   return { code: `change/${code}`, severity: "error", message, source, hint };

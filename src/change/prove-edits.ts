@@ -1,13 +1,6 @@
 import { type FileReader, overlayTree, readHost, recordingTree } from "#derive/index.js";
-import {
-  type ConfigurationTree,
-  compareEdited,
-  type FactDifference,
-  type Fleet,
-  type FleetHost,
-  type HostConfiguration,
-  type HostId,
-} from "#model/index.js";
+import { compareEdited, type FactDifference } from "#formats/editing/index.js";
+import type { ConfigurationTree, Fleet, FleetHost, HostConfiguration, HostId } from "#model/index.js";
 import type { EditedTexts, HostEdits } from "./edit-hosts.js";
 import { refusal } from "./messages.js";
 

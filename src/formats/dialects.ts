@@ -1,3 +1,4 @@
+import type { ConfigurationEditor } from "#formats/editing/index.js";
 import { editIfupdown, readIfupdown } from "#formats/ifupdown/index.js";
 import { editK3s, readK3s } from "#formats/k3s/index.js";
 import { editNetplan, readNetplan } from "#formats/netplan/index.js";
@@ -5,7 +6,7 @@ import { editNetworkd, readNetworkd } from "#formats/networkd/index.js";
 import { editNixos, readNixos } from "#formats/nixos/index.js";
 import { readProxmox, refuseNetworkEdits } from "#formats/proxmox/index.js";
 import { editUci, readUci } from "#formats/uci/index.js";
-import type { ConfigurationEditor, ConfigurationTree, Dialect, HostConfiguration } from "#model/index.js";
+import type { ConfigurationTree, Dialect, HostConfiguration } from "#model/index.js";
 
 /** Reads one file or folder of a host's configuration as what a cold boot does with it; never throws. */
 export type ConfigurationReader = (tree: ConfigurationTree, path: string) => HostConfiguration;

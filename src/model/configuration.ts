@@ -3,7 +3,7 @@ import type { FlannelBackend } from "./fleet.js";
 import type { LinkName } from "./identifiers.js";
 import type { Ipv6Setting, Ipv6Value } from "./ipv6-setting.js";
 import type { Issue, Source } from "./issue.js";
-import type { Operation } from "./kernel/operation.js";
+import type { Operation } from "./operation.js";
 import type { RuleCommand } from "./rule-command.js";
 
 /**

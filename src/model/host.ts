@@ -1,5 +1,5 @@
 import type { IPv4, Mac, Prefix } from "#ip/index.js";
-import type { Firewall } from "./firewall/firewall.js";
+import type { Firewall } from "./firewall.js";
 import type { HostId, LinkName } from "./identifiers.js";
 import type { Issue, Source } from "./issue.js";
 import type { Sysctls } from "./sysctl.js";
@@ -257,3 +257,6 @@ export interface FdbEntry {
 export function linkOf(host: Host, name: LinkName): Link | null {
   return host.links.find((link) => link.name === name) ?? null;
 }
+
+/** What of a host's network belongs to software that keeps it by itself. */
+export type OwnedPart = Pick<Host, "links" | "addresses" | "routes" | "rules" | "neighbours" | "fdb">;

@@ -7,7 +7,6 @@
  * Law: a value is never mutated; `applyOperation` gives a new host that shares what did not change, or the kernel's refusal.
  */
 
-export { companionSteps } from "./address-companions.js";
 export { ownersOf } from "./address-owners.js";
 export { attempt } from "./attempt.js";
 export {
@@ -37,22 +36,8 @@ export {
   type K3sSetting,
   mergeConfigurations,
 } from "./configuration.js";
-export type {
-  ConfigurationEdit,
-  ConfigurationEditor,
-  EditedFile,
-  EditedRoute,
-  EditRefusal,
-} from "./configuration-edit.js";
-export {
-  type ConfigurationFacts,
-  configurationFacts,
-  isDefaultRoute,
-  routeText,
-} from "./configuration-facts.js";
 export type { ConfigurationTree } from "./configuration-tree.js";
 export { isDevice, isUnstatedWay, UNSTATED_WAY } from "./device.js";
-export { compareEdited, editedRouteText, type FactDifference, matchesRoute } from "./edited-facts.js";
 export {
   type Failure,
   type FailureKind,
@@ -61,16 +46,6 @@ export {
   firstProblems,
   InputError,
 } from "./failure.js";
-export type {
-  BaseChain,
-  FilterChain,
-  FilterTable,
-  Firewall,
-  Hook,
-  IpSet,
-  ServicePort,
-  VirtualServer,
-} from "./firewall/firewall.js";
 export {
   CONNECTION_STATE,
   CONNECTION_STATUS,
@@ -89,7 +64,17 @@ export {
   type Test,
   type Translate,
   WRITTEN_IPSETS,
-} from "./firewall/rule.js";
+} from "./filter-rule.js";
+export type {
+  BaseChain,
+  FilterChain,
+  FilterTable,
+  Firewall,
+  Hook,
+  IpSet,
+  ServicePort,
+  VirtualServer,
+} from "./firewall.js";
 export type {
   Cluster,
   ClusterMember,
@@ -123,6 +108,7 @@ export {
   MAIN_TABLE,
   type Neighbour,
   type NextHop,
+  type OwnedPart,
   type PortVlans,
   ROUTE_TYPES,
   type Route,
@@ -133,7 +119,6 @@ export {
   type UnknownFilter,
 } from "./host.js";
 export { type HostId, hostId, type LinkName, linkName, type SegmentId, segmentId } from "./identifiers.js";
-export { parseIpCommand } from "./ip-command.js";
 export {
   type Ipv6Operation,
   type Ipv6Setting,
@@ -142,23 +127,21 @@ export {
   readIpv6Route,
 } from "./ipv6-setting.js";
 export { formatSource, type Issue, routeMtuIssue, type Severity, type Source } from "./issue.js";
-export { type K3sFlags, type K3sFlagWord, readK3sFlags } from "./k3s-flags.js";
-export { KEPT_K3S_FLAGS } from "./k3s-kept-flags.js";
 export { localRoutes } from "./kernel/address-routes.js";
 export { applyOperation } from "./kernel/apply.js";
 export { type BootResult, bootHost } from "./kernel/boot.js";
-export { type Operation, operation, type RouteKey } from "./kernel/operation.js";
 export type { Refusal } from "./kernel/refusal.js";
-export { compareRoutes } from "./kernel/route-order.js";
 export { isMadeUp, makeUpMac } from "./made-up-mac.js";
 export type { MeasuredPair, Measurement, Probe, ProbedPair } from "./measurement.js";
 export { nearestNames } from "./nearest-names.js";
-export { type OwnedPart, ownedPart, withOwnedPart } from "./owners/owned-part.js";
+export { type Operation, operation, type RouteKey } from "./operation.js";
+export { ownedPart, withOwnedPart } from "./owners/owned-part.js";
 export { type ServiceOf, tellOwners } from "./owners/tell-owners.js";
-export { isFilterCommand } from "./packet-filter-command.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";
 export { err, ok, type Result } from "./result.js";
+export { compareRoutes } from "./route-order.js";
+export { isDefaultRoute, routeText } from "./route-text.js";
 export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
 export type { Port, Segment, Snapshot } from "./snapshot.js";
 export { linkSysctl, readSysctl, type Sysctls } from "./sysctl.js";

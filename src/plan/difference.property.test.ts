@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { parseIpCommand } from "#formats/commands/index.js";
 import { mac } from "#ip/index.js";
 import {
   applyOperation,
@@ -8,7 +9,6 @@ import {
   linkName,
   type Operation,
   operation,
-  parseIpCommand,
 } from "#model/index.js";
 import { buildHost, ip } from "../../test/fleet-builder.js";
 import { runs } from "../../test/property-runs.js";

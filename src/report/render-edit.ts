@@ -1,5 +1,6 @@
+import { type ConfigurationEdit, editedRouteText } from "#formats/editing/index.js";
 import { formatIPv4 } from "#ip/index.js";
-import { type ConfigurationEdit, editedRouteText, formatSource, type Source } from "#model/index.js";
+import { formatSource, type Source } from "#model/index.js";
 import { type ChangedFile, renderDiff } from "./render-diff.js";
 import { counted, PLAIN, type TextStyle } from "./style-text.js";
 

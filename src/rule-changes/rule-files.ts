@@ -1,11 +1,6 @@
 import { type FileReader, type Network, overlayTree, readHost, recordingTree } from "#derive/index.js";
-import {
-  type ConfigurationTree,
-  compareEdited,
-  type Dialect,
-  type FleetHost,
-  type HostId,
-} from "#model/index.js";
+import { compareEdited } from "#formats/editing/index.js";
+import type { ConfigurationTree, Dialect, FleetHost, HostId } from "#model/index.js";
 
 /** The files of a fleet while their rules are edited. */
 export interface RuleFiles {

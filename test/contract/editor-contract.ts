@@ -3,12 +3,10 @@ import { describe, expect, it } from "vitest";
 import {
   type ConfigurationEdit,
   type ConfigurationEditor,
-  type ConfigurationTree,
   compareEdited,
   type FactDifference,
-  type HostConfiguration,
-  linkName,
-} from "#model/index.js";
+} from "#formats/editing/index.js";
+import { type ConfigurationTree, type HostConfiguration, linkName } from "#model/index.js";
 import { runs } from "../property-runs.js";
 import { damage, type Files, treeOf, withCarriageReturns, withEdits } from "./files.js";
 import { editOf, editSeed } from "./random-edit.js";

@@ -1,11 +1,6 @@
+import type { ConfigurationEdit, ConfigurationEditor, EditedRoute } from "#formats/editing/index.js";
 import { type IPv4, ipv4, parseCidr, parseIPv4, parsePrefix } from "#ip/index.js";
-import {
-  type ConfigurationEdit,
-  type ConfigurationEditor,
-  type EditedRoute,
-  formatSource,
-  linkName,
-} from "#model/index.js";
+import { formatSource, linkName } from "#model/index.js";
 import { type Files, treeOf, withEdits } from "./files.js";
 
 /** Edits in few words, as tests write them. */

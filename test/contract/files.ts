@@ -1,4 +1,5 @@
-import type { ConfigurationTree, EditedFile } from "#model/index.js";
+import type { EditedFile } from "#formats/editing/index.js";
+import type { ConfigurationTree } from "#model/index.js";
 
 /** Texts by their paths. */
 export type Files = Readonly<Record<string, string>>;

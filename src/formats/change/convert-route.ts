@@ -1,4 +1,5 @@
-import { type Issue, MAIN_TABLE, parseIpCommand, type Source } from "#model/index.js";
+import { parseIpCommand } from "#formats/commands/index.js";
+import { type Issue, MAIN_TABLE, type Source } from "#model/index.js";
 import type { Wish } from "./change.js";
 import { message } from "./messages.js";
 

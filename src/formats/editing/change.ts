@@ -1,5 +1,6 @@
 import { type Cidr, formatIPv4, formatPrefix, samePrefix } from "#ip/index.js";
-import type { ConfigurationEdit, EditedRoute, LinkName } from "#model/index.js";
+import type { LinkName } from "#model/index.js";
+import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
 
 /** An address of a link that gives way to another; null stands for none. */
 export interface AddressChange {

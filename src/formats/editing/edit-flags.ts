@@ -1,16 +1,8 @@
 import { formatIPv4 } from "#ip/index.js";
-import {
-  type ConfigurationEdit,
-  type ConfigurationTree,
-  compareEdited,
-  type EditedFile,
-  type EditRefusal,
-  err,
-  type HostConfiguration,
-  ok,
-  type Result,
-} from "#model/index.js";
+import { type ConfigurationTree, err, type HostConfiguration, ok, type Result } from "#model/index.js";
+import type { ConfigurationEdit, EditedFile, EditRefusal } from "./configuration-edit.js";
 import type { Proposal } from "./edit.js";
+import { compareEdited } from "./edited-facts.js";
 import { flagObstacle, noK3s, unknownFlag } from "./messages.js";
 import { changedFiles, type Overlay, overlayOf, withSplices } from "./overlay.js";
 

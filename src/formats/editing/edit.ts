@@ -1,8 +1,5 @@
 import {
-  type ConfigurationEdit,
   type ConfigurationTree,
-  type EditedFile,
-  type EditRefusal,
   err,
   type HostConfiguration,
   type LinkName,
@@ -11,6 +8,7 @@ import {
   type Source,
 } from "#model/index.js";
 import { type Change, formatChange, formatOld, type Task, tasksOf } from "./change.js";
+import type { ConfigurationEdit, EditedFile, EditRefusal } from "./configuration-edit.js";
 import { mentionsLink } from "./facts.js";
 import { gatewayChanges } from "./gateway.js";
 import { lookUp, type Wanted } from "./look-up.js";

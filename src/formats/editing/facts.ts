@@ -1,13 +1,13 @@
 import { type Cidr, samePrefix } from "#ip/index.js";
 import {
   type BootStep,
-  type EditedRoute,
   type HostConfiguration,
   type LinkName,
   MAIN_TABLE,
   type Operation,
   type Route,
 } from "#model/index.js";
+import type { EditedRoute } from "./configuration-edit.js";
 
 /** The steps that give a link this address. */
 export function addressSteps(

@@ -1,9 +1,6 @@
 import { DEFAULT_PREFIX, hostPrefix, samePrefix } from "#ip/index.js";
 import {
   type BootStep,
-  type ConfigurationEdit,
-  type EditedRoute,
-  type EditRefusal,
   err,
   type HostConfiguration,
   type LinkName,
@@ -12,6 +9,7 @@ import {
   type Route,
 } from "#model/index.js";
 import type { RouteChange } from "./change.js";
+import type { ConfigurationEdit, EditedRoute, EditRefusal } from "./configuration-edit.js";
 import { routeOfStep } from "./facts.js";
 import { dynamicLink, severalDefaults } from "./messages.js";
 

@@ -6,14 +6,31 @@
  * Not for: the syntax or the meaning of any dialect; an editor gives its own reader.
  * Law: a splice is kept only where the dialect's reader finds the asked fact and all others as before; else nothing is changed.
  */
-export type { AddressChange, Change, MtuChange, RouteChange } from "./change.js";
-export { formatChange, formatRoute } from "./change.js";
+export {
+  type AddressChange,
+  type Change,
+  formatChange,
+  formatRoute,
+  type MtuChange,
+  type RouteChange,
+} from "./change.js";
+export type {
+  ConfigurationEdit,
+  ConfigurationEditor,
+  EditedFile,
+  EditedRoute,
+  EditRefusal,
+} from "./configuration-edit.js";
+export { type ConfigurationFacts, configurationFacts } from "./configuration-facts.js";
 export { formatLength, rewriteBroadcast } from "./dotted.js";
-export type { EditableDialect, EditRequest, Obstacle, Proposal } from "./edit.js";
-export { editConfiguration } from "./edit.js";
-export type { FlagChange, FlagDialect, FlagEdit } from "./edit-flags.js";
-export { editFlags, isFlagEdit } from "./edit-flags.js";
-export type { YamlFile, YamlValue } from "./edit-yaml.js";
+export {
+  type EditableDialect,
+  type EditRequest,
+  editConfiguration,
+  type Obstacle,
+  type Proposal,
+} from "./edit.js";
+export { editFlags, type FlagChange, type FlagDialect, type FlagEdit, isFlagEdit } from "./edit-flags.js";
 export {
   addItem,
   addLines,
@@ -26,11 +43,12 @@ export {
   setEmptyList,
   setScalar,
   startOf,
+  type YamlFile,
+  type YamlValue,
 } from "./edit-yaml.js";
-export type { EditHints, NetworkDialect } from "./network-editor.js";
-export { networkEditor } from "./network-editor.js";
+export { compareEdited, editedRouteText, type FactDifference, matchesRoute } from "./edited-facts.js";
+export { type EditHints, type NetworkDialect, networkEditor } from "./network-editor.js";
 export { overlayOf } from "./overlay.js";
-export type { Splice, TextLine } from "./text.js";
 export {
   applySplices,
   indentOf,
@@ -40,4 +58,6 @@ export {
   offsetOf,
   removeLines,
   replaceAt,
+  type Splice,
+  type TextLine,
 } from "./text.js";

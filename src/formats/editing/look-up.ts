@@ -1,6 +1,7 @@
 import type { Cidr } from "#ip/index.js";
-import type { BootStep, EditedRoute, HostConfiguration, Source } from "#model/index.js";
+import type { BootStep, HostConfiguration, Source } from "#model/index.js";
 import type { AddressChange, Change, RouteChange } from "./change.js";
+import type { EditedRoute } from "./configuration-edit.js";
 import { addressSteps, mtuOf, mtuStep, routeOfStep, routeSteps } from "./facts.js";
 
 /** A change as far as the files do not say it yet. */

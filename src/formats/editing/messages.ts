@@ -1,4 +1,5 @@
-import type { ConfigurationEdit, EditRefusal, Source } from "#model/index.js";
+import type { Source } from "#model/index.js";
+import type { ConfigurationEdit, EditRefusal } from "./configuration-edit.js";
 
 type Told = Omit<EditRefusal, "edit">;
 

@@ -1,8 +1,6 @@
 import { type Cidr, formatPrefix } from "#ip/index.js";
 import {
-  type ConfigurationEditor,
   type ConfigurationTree,
-  type EditedRoute,
   type HostConfiguration,
   type LinkName,
   ok,
@@ -10,6 +8,7 @@ import {
   type Source,
 } from "#model/index.js";
 import type { AddressChange, Change, MtuChange, RouteChange } from "./change.js";
+import type { ConfigurationEditor, EditedRoute } from "./configuration-edit.js";
 import { type EditRequest, editConfiguration, type Obstacle, type Proposal } from "./edit.js";
 
 /** What a network dialect knows of its own files, opened once for each change. */

@@ -1,4 +1,5 @@
-import type { ConfigurationTree, EditedFile } from "#model/index.js";
+import type { ConfigurationTree } from "#model/index.js";
+import type { EditedFile } from "./configuration-edit.js";
 import { applySplices, type Splice } from "./text.js";
 
 /** A tree with some texts replaced; the tree below is not touched. */

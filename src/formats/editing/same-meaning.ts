@@ -1,13 +1,8 @@
 import { broadcastOf } from "#ip/index.js";
-import {
-  type Address,
-  type BootStep,
-  companionSteps,
-  type EditedRoute,
-  type HostConfiguration,
-  type LinkName,
-} from "#model/index.js";
+import type { Address, BootStep, HostConfiguration, LinkName } from "#model/index.js";
+import { companionSteps } from "./address-companions.js";
 import type { AddressChange, Change, RouteChange } from "./change.js";
+import type { EditedRoute } from "./configuration-edit.js";
 import { addressSteps, linkOfOperation, mtuOf, routeOfStep, routeSteps } from "./facts.js";
 
 /**

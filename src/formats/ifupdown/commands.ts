@@ -1,6 +1,6 @@
+import { parseIpCommand } from "#formats/commands/index.js";
 import { parseIPv4, parseNetmask, prefix } from "#ip/index.js";
-import type { LinkName, Operation, Result } from "#model/index.js";
-import { err, linkName, ok, operation, parseIpCommand } from "#model/index.js";
+import { err, type LinkName, linkName, type Operation, ok, operation, type Result } from "#model/index.js";
 import type { ShellCommand } from "./shell.js";
 
 /** Commands that change nothing the model holds. */

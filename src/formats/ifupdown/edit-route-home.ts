@@ -1,5 +1,5 @@
+import type { EditedRoute } from "#formats/editing/index.js";
 import { contains, prefix } from "#ip/index.js";
-import type { EditedRoute } from "#model/index.js";
 import { addAddresses } from "./addresses.js";
 import type { IfaceStanza } from "./document.js";
 import { newDraft } from "./draft.js";

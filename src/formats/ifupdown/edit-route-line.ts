@@ -1,5 +1,6 @@
+import type { EditedRoute } from "#formats/editing/index.js";
 import { formatIPv4, formatPrefix, samePrefix } from "#ip/index.js";
-import type { EditedRoute, Operation, RouteKey } from "#model/index.js";
+import type { Operation, RouteKey } from "#model/index.js";
 import { readCommand } from "./commands.js";
 import type { InterfaceOption } from "./document.js";
 import { parseShell } from "./shell.js";

@@ -1,4 +1,5 @@
 import {
+  type EditedRoute,
   insertLines,
   type Proposal,
   type RouteChange,
@@ -6,7 +7,7 @@ import {
   type Splice,
 } from "#formats/editing/index.js";
 import { formatIPv4 } from "#ip/index.js";
-import type { EditedRoute, Source } from "#model/index.js";
+import type { Source } from "#model/index.js";
 import type { IfaceStanza, InterfaceOption } from "./document.js";
 import { isTooEarly, stanzaTowards } from "./edit-route-home.js";
 import { deletesRoute, deletionWords, onlyOperation, rewriteCommand, routeWords } from "./edit-route-line.js";

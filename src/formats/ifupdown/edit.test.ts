@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ConfigurationEdit } from "#model/index.js";
+import type { ConfigurationEdit } from "#formats/editing/index.js";
 import { ask, showEdit } from "../../../test/contract/edits.js";
 import { treeOf } from "../../../test/contract/files.js";
 import { editIfupdown } from "./index.js";

@@ -1,5 +1,4 @@
-import { networkEditor } from "#formats/editing/index.js";
-import type { ConfigurationEditor } from "#model/index.js";
+import { type ConfigurationEditor, networkEditor } from "#formats/editing/index.js";
 import { proposeAddress } from "./edit-address.js";
 import { proposeMtu } from "./edit-mtu.js";
 import { proposeRoute } from "./edit-route.js";

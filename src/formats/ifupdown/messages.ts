@@ -1,4 +1,5 @@
-import { type Issue, isFilterCommand, type Severity, type Source } from "#model/index.js";
+import { isFilterCommand } from "#formats/commands/index.js";
+import type { Issue, Severity, Source } from "#model/index.js";
 import type { InterfaceOption, Word } from "./document.js";
 
 function issue(

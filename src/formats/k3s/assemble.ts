@@ -1,10 +1,5 @@
-import {
-  emptyConfiguration,
-  type HostConfiguration,
-  type K3sFlagWord,
-  readK3sFlags,
-  type Source,
-} from "#model/index.js";
+import { type K3sFlagWord, readK3sFlags } from "#formats/commands/index.js";
+import { emptyConfiguration, type HostConfiguration, type Source } from "#model/index.js";
 import { SERVER_KEYS } from "./known-keys.js";
 import type { NodeSettings } from "./settings.js";
 

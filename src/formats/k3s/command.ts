@@ -1,4 +1,4 @@
-import type { K3sFlagWord } from "#model/index.js";
+import type { K3sFlagWord } from "#formats/commands/index.js";
 import { HARMLESS_KEYS } from "./known-keys.js";
 import type { FlagValue } from "./settings.js";
 

@@ -1,4 +1,5 @@
 import {
+  type ConfigurationEditor,
   editFlags,
   type FlagChange,
   isFlagEdit,
@@ -6,7 +7,7 @@ import {
   lineCount,
   type Proposal,
 } from "#formats/editing/index.js";
-import { type ConfigurationEditor, type ConfigurationTree, err } from "#model/index.js";
+import { type ConfigurationTree, err } from "#model/index.js";
 import { findFiles } from "./files.js";
 import { notOfK3s } from "./messages.js";
 import { readK3s } from "./read.js";

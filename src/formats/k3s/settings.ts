@@ -1,5 +1,6 @@
+import { type K3sFlagWord, KEPT_K3S_FLAGS } from "#formats/commands/index.js";
 import type { YamlEntry, YamlTree } from "#formats/yaml/index.js";
-import { type Issue, type K3sFlagWord, KEPT_K3S_FLAGS, type Source } from "#model/index.js";
+import type { Issue, Source } from "#model/index.js";
 import { HARMLESS_KEYS, MODELLED_KEYS } from "./known-keys.js";
 import { k3sIssue } from "./messages.js";
 

@@ -1,3 +1,4 @@
+import type { K3sFlagWord } from "#formats/commands/index.js";
 import {
   MAX_UNIT_LENGTH,
   parseUnitFile,
@@ -6,7 +7,7 @@ import {
   type UnitFile,
   type UnitWord,
 } from "#formats/systemd/index.js";
-import type { Issue, K3sFlagWord } from "#model/index.js";
+import type { Issue } from "#model/index.js";
 import { readCommand } from "./command.js";
 import { k3sIssue } from "./messages.js";
 import type { FlagValue, NodeSettings } from "./settings.js";

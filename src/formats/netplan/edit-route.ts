@@ -1,8 +1,17 @@
 import { isMap, isScalar, isSeq, type YAMLMap } from "yaml";
-import type { Proposal, RouteChange, Splice } from "#formats/editing/index.js";
-import { addPair, dropPair, pairOf, setScalar, type YamlFile } from "#formats/editing/index.js";
+import {
+  addPair,
+  dropPair,
+  type EditedRoute,
+  type Proposal,
+  pairOf,
+  type RouteChange,
+  type Splice,
+  setScalar,
+  type YamlFile,
+} from "#formats/editing/index.js";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
-import type { EditedRoute, LinkName, Source } from "#model/index.js";
+import type { LinkName, Source } from "#model/index.js";
 import {
   addListItem,
   type DevicePart,

@@ -2,6 +2,7 @@ import { isMap, isScalar } from "yaml";
 import {
   type AddressChange,
   addPair,
+  type ConfigurationEditor,
   formatRoute,
   type MtuChange,
   networkEditor,
@@ -9,7 +10,7 @@ import {
   setScalar,
 } from "#formats/editing/index.js";
 import { formatPrefix } from "#ip/index.js";
-import type { ConfigurationEditor, Source } from "#model/index.js";
+import type { Source } from "#model/index.js";
 import {
   addListItem,
   type Devices,

@@ -1,6 +1,6 @@
-import type { Proposal, RouteChange, Splice } from "#formats/editing/index.js";
+import type { EditedRoute, Proposal, RouteChange, Splice } from "#formats/editing/index.js";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
-import type { EditedRoute, Source } from "#model/index.js";
+import type { Source } from "#model/index.js";
 import {
   addEntry,
   addSection,

@@ -1,5 +1,10 @@
-import { formatRoute, type MtuChange, networkEditor, type Proposal } from "#formats/editing/index.js";
-import type { ConfigurationEditor } from "#model/index.js";
+import {
+  type ConfigurationEditor,
+  formatRoute,
+  type MtuChange,
+  networkEditor,
+  type Proposal,
+} from "#formats/editing/index.js";
 import { proposeAddress } from "./edit-address.js";
 import { proposeRoute } from "./edit-route.js";
 import { addEntry, addSection, entryAt, openUnits, setEntry, type Units, unitsOf } from "./edit-unit.js";

@@ -1,5 +1,5 @@
-import type { Ipv6Fact, Issue, K3sConfiguration, K3sFlagWord } from "#model/index.js";
-import { readK3sFlags } from "#model/index.js";
+import { type K3sFlagWord, readK3sFlags } from "#formats/commands/index.js";
+import type { Ipv6Fact, Issue, K3sConfiguration } from "#model/index.js";
 import {
   child,
   type Fact,

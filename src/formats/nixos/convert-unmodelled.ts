@@ -1,5 +1,6 @@
+import { isFilterCommand, parseIpCommand } from "#formats/commands/index.js";
 import { isRuleScript } from "#formats/netfilter/index.js";
-import { isFilterCommand, linkName, operation, parseIpCommand } from "#model/index.js";
+import { linkName, operation } from "#model/index.js";
 import { addStep, type BootPlan, newLink, scriptUnit, type Unit } from "./boot-plan.js";
 import {
   child,

@@ -1,6 +1,6 @@
-import { offsetOf } from "#formats/editing/index.js";
+import { type EditedRoute, offsetOf } from "#formats/editing/index.js";
 import { type Cidr, formatIPv4, formatPrefix } from "#ip/index.js";
-import type { EditedRoute, HostConfiguration } from "#model/index.js";
+import type { HostConfiguration } from "#model/index.js";
 import { writeString } from "./edit-insert.js";
 import { bindingsAround, type NixSource } from "./edit-source.js";
 

@@ -1,5 +1,9 @@
 import {
   type Change,
+  type ConfigurationEdit,
+  type ConfigurationEditor,
+  compareEdited,
+  type EditRefusal,
   editConfiguration,
   editFlags,
   formatChange,
@@ -8,11 +12,7 @@ import {
 } from "#formats/editing/index.js";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
 import {
-  type ConfigurationEdit,
-  type ConfigurationEditor,
   type ConfigurationTree,
-  compareEdited,
-  type EditRefusal,
   err,
   type HostConfiguration,
   isDefaultRoute,

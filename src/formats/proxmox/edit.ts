@@ -1,4 +1,5 @@
-import { type ConfigurationEditor, err, ok } from "#model/index.js";
+import type { ConfigurationEditor } from "#formats/editing/index.js";
+import { err, ok } from "#model/index.js";
 import { say } from "./messages.js";
 
 /** These files hold no address, route or MTU of a link. */

@@ -1,8 +1,8 @@
+import type { Operation } from "../operation.js";
 import { addAddress, deleteAddress } from "./addresses.js";
 import { addressesOn, type Draft } from "./draft.js";
 import { insertRoute } from "./fib-table.js";
 import { refuse } from "./messages.js";
-import type { Operation } from "./operation.js";
 import type { Refusal } from "./refusal.js";
 
 /**

@@ -1,6 +1,6 @@
-import type { IPv4, Prefix } from "#ip/index.js";
-import { hostPrefix } from "#ip/index.js";
+import { hostPrefix, type IPv4, type Prefix } from "#ip/index.js";
 import { type Address, type Link, LOCAL_TABLE, MAIN_TABLE, type Route, type RouteType } from "../host.js";
+import { compareRoutes, isSameRoute } from "../route-order.js";
 import {
   hasNetwork,
   isSameNetwork,
@@ -8,7 +8,6 @@ import {
   networkBroadcast,
   networkOf,
 } from "./address-network.js";
-import { compareRoutes, isSameRoute } from "./route-order.js";
 
 /** A route as the kernel itself makes it for an address (net/ipv4/fib_frontend.c, fib_magic). */
 export function magicRoute(given: {

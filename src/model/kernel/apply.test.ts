@@ -1,7 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { formatIPv4, formatPrefix, type IPv4, type Mac, mac, parseIPv4, parsePrefix } from "#ip/index.js";
-import type { Host, Link, Operation, Route } from "#model/index.js";
-import { applyOperation, bootHost, emptyConfiguration, hostId, linkName, operation } from "#model/index.js";
+import {
+  applyOperation,
+  bootHost,
+  emptyConfiguration,
+  type Host,
+  hostId,
+  type Link,
+  linkName,
+  type Route,
+} from "#model/index.js";
+import { type Operation, operation } from "../operation.js";
 
 const E0 = linkName("e0");
 const E1 = linkName("e1");

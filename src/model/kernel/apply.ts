@@ -1,4 +1,5 @@
 import type { Host } from "../host.js";
+import type { Operation } from "../operation.js";
 import { err, ok, type Result } from "../result.js";
 import { putAddressLast } from "./address-last.js";
 import { addAddress, deleteAddress } from "./addresses.js";
@@ -10,7 +11,6 @@ import { deleteRoute, insertRoute } from "./fib-table.js";
 import { setLinkDown, setLinkUp } from "./link-state.js";
 import { addLink, deleteLink, setMac, setMtu } from "./links.js";
 import { deleteNeighbour, flushNeighbours, replaceNeighbour } from "./neighbours.js";
-import type { Operation } from "./operation.js";
 import { letOwnerAct } from "./owner-acts.js";
 import type { Refusal } from "./refusal.js";
 import { addRule, deleteRule } from "./rules.js";

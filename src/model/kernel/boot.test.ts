@@ -1,7 +1,17 @@
 import { expect, it } from "vitest";
 import { type IPv4, mac, parseIPv4, parsePrefix } from "#ip/index.js";
-import type { BootStep, HostConfiguration, Issue, Link, Operation, Route } from "#model/index.js";
-import { bootHost, emptyConfiguration, hostId, linkName, operation } from "#model/index.js";
+import {
+  type BootStep,
+  bootHost,
+  emptyConfiguration,
+  type HostConfiguration,
+  hostId,
+  type Issue,
+  type Link,
+  linkName,
+  type Route,
+} from "#model/index.js";
+import { type Operation, operation } from "../operation.js";
 
 const E0 = linkName("e0");
 

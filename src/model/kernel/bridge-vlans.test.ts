@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { buildHost } from "../../../test/fleet-builder.js";
-import { applyOperation, type Host, linkName, linkOf, type Operation, type PortVlans } from "../index.js";
+import { applyOperation, type Host, linkName, linkOf, type PortVlans } from "../index.js";
+import type { Operation } from "../operation.js";
 
 const TAP = linkName("tap1");
 const BRIDGE = linkName("vmbr0");

@@ -1,8 +1,8 @@
 import type { Link, PortVlans } from "../host.js";
 import type { LinkName } from "../identifiers.js";
+import type { Operation } from "../operation.js";
 import { changeLink, type Draft, findLink } from "./draft.js";
 import { refuse } from "./messages.js";
-import type { Operation } from "./operation.js";
 import type { Refusal } from "./refusal.js";
 
 type VlanAdd = Extract<Operation, { readonly kind: "bridge-vlan-add" }>;

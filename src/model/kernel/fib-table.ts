@@ -1,12 +1,11 @@
 import { LOCAL_TABLE, MAIN_TABLE, type Route } from "../host.js";
-import type { Draft } from "./draft.js";
-import { findLink, keep } from "./draft.js";
+import type { RouteKey } from "../operation.js";
+import { compareRoutes, isSameDestination, isSameRoute } from "../route-order.js";
+import { type Draft, findLink, keep } from "./draft.js";
 import { checkRoute } from "./fib-check.js";
 import { isDiscard } from "./fib-lookup.js";
 import { refuse } from "./messages.js";
-import type { RouteKey } from "./operation.js";
 import type { Refusal } from "./refusal.js";
-import { compareRoutes, isSameDestination, isSameRoute } from "./route-order.js";
 
 /** `add`: NLM_F_CREATE|NLM_F_EXCL, `append`: NLM_F_CREATE|NLM_F_APPEND, `replace`: NLM_F_CREATE|NLM_F_REPLACE. */
 export type InsertMode = "add" | "append" | "replace";

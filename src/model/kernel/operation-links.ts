@@ -1,5 +1,5 @@
 import type { LinkName } from "../identifiers.js";
-import type { Operation } from "./operation.js";
+import type { Operation } from "../operation.js";
 
 /** The links that must be there before a boot's operation can succeed; what it deletes or matches need not be. */
 export function linksNamed(operation: Operation): readonly LinkName[] {

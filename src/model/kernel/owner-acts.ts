@@ -1,10 +1,10 @@
 import { contains, formatPrefix, samePrefix } from "#ip/index.js";
-import type { Host, Route } from "../host.js";
-import { type OwnedPart, ownedPart, withOwnedPart } from "../owners/owned-part.js";
+import type { Host, OwnedPart, Route } from "../host.js";
+import type { Operation } from "../operation.js";
+import { ownedPart, withOwnedPart } from "../owners/owned-part.js";
 import { ownerOfRoute } from "../owners/owner.js";
 import { err, ok, type Result } from "../result.js";
 import { refuse } from "./messages.js";
-import type { Operation } from "./operation.js";
 import type { Refusal } from "./refusal.js";
 
 /**

@@ -1,10 +1,7 @@
-import type { Host } from "../host.js";
+import type { Host, OwnedPart } from "../host.js";
 import type { LinkName } from "../identifiers.js";
-import { compareRoutes } from "../kernel/route-order.js";
+import { compareRoutes } from "../route-order.js";
 import { ownerOfAddress, ownerOfLink, ownerOfRoute, ownerOfRule } from "./owner.js";
-
-/** What of a host's network belongs to software that keeps it by itself. */
-export type OwnedPart = Pick<Host, "links" | "addresses" | "routes" | "rules" | "neighbours" | "fdb">;
 
 /** Both parts of a host; together they are the whole. */
 interface Split {

@@ -1,12 +1,7 @@
 import type { Network } from "#derive/index.js";
+import { KEPT_K3S_FLAGS } from "#formats/commands/index.js";
 import { formatIPv4 } from "#ip/index.js";
-import {
-  type HostConfiguration,
-  type HostId,
-  type Issue,
-  KEPT_K3S_FLAGS,
-  type LinkName,
-} from "#model/index.js";
+import type { HostConfiguration, HostId, Issue, LinkName } from "#model/index.js";
 import type { Caveat } from "#plan-file/index.js";
 import { caveat } from "./messages.js";
 

@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import { applyOperation, type Host, type Operation, parseIpCommand } from "#model/index.js";
+import { parseIpCommand } from "#formats/commands/index.js";
+import { applyOperation, type Host, type Operation } from "#model/index.js";
 import { describeDifference } from "#plan/index.js";
 import type { CommandWords, RunProgram } from "#rollout/index.js";
 import { buildSnapshot, type HostSketch, type SnapshotSketch } from "../../../test/fleet-builder.js";

@@ -1,4 +1,4 @@
-import { err, ok, type Result } from "../result.js";
+import { err, ok, type Result } from "#model/index.js";
 
 /** What a keyword of `ip` is followed by: one value, or nothing. */
 export type Keyword = "value" | "flag";

@@ -1,14 +1,14 @@
 import { formatIPv4, samePrefix } from "#ip/index.js";
-import type { HostConfiguration } from "./configuration.js";
-import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
 import {
-  addressText,
-  type ConfigurationFacts,
-  configurationFacts,
+  type Address,
+  type HostConfiguration,
   isDefaultRoute,
+  MAIN_TABLE,
+  type Route,
   routeText,
-} from "./configuration-facts.js";
-import { type Address, MAIN_TABLE, type Route } from "./host.js";
+} from "#model/index.js";
+import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
+import { addressText, type ConfigurationFacts, configurationFacts } from "./configuration-facts.js";
 
 /** How a configuration after an edit is not what was asked. */
 export interface FactDifference {

@@ -1,6 +1,5 @@
 import { DEFAULT_PREFIX, type IPv4, ipv4, maskOf, type Prefix, parseIPv4, parseNetmask } from "#ip/index.js";
-import { DEFAULT_TABLE, LOCAL_TABLE, MAIN_TABLE, type Scope } from "../host.js";
-import { err, ok, type Result } from "../result.js";
+import { DEFAULT_TABLE, err, LOCAL_TABLE, MAIN_TABLE, ok, type Result, type Scope } from "#model/index.js";
 import { parseUnsigned } from "./keywords.js";
 
 /** Reads an address with or without length; a bare one has 32. iproute2 fills missing octets on the right: `10/8`. */

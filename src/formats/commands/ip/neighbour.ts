@@ -1,7 +1,5 @@
 import { type IPv4, parseMac } from "#ip/index.js";
-import { type LinkName, linkName } from "../identifiers.js";
-import type { Operation } from "../kernel/operation.js";
-import { err, ok, type Result } from "../result.js";
+import { err, type LinkName, linkName, type Operation, ok, type Result } from "#model/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 import { parseGatewayWord } from "./network.js";
 

@@ -1,8 +1,14 @@
 import type { Prefix } from "#ip/index.js";
-import { MAIN_TABLE, type Rule, type RuleAction } from "../host.js";
-import { linkName } from "../identifiers.js";
-import type { Operation } from "../kernel/operation.js";
-import { err, ok, type Result } from "../result.js";
+import {
+  err,
+  linkName,
+  MAIN_TABLE,
+  type Operation,
+  ok,
+  type Result,
+  type Rule,
+  type RuleAction,
+} from "#model/index.js";
 import { abbreviated, type KeywordValues, keywordTable, parseUnsigned, readKeywords } from "./keywords.js";
 import { parseNetworkWord, parseTableWord } from "./network.js";
 

@@ -1,8 +1,5 @@
 import { broadcastOf, type IPv4 } from "#ip/index.js";
-import type { Scope } from "../host.js";
-import { linkName } from "../identifiers.js";
-import { type Operation, operation } from "../kernel/operation.js";
-import { err, ok, type Result } from "../result.js";
+import { err, linkName, type Operation, ok, operation, type Result, type Scope } from "#model/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 import { parseAddressWord, parseGatewayWord, parseScopeWord } from "./network.js";
 

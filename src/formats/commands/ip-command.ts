@@ -1,11 +1,10 @@
-import { parseAddressCommand } from "./ip-command/address.js";
-import { abbreviated } from "./ip-command/keywords.js";
-import { parseLinkCommand } from "./ip-command/link.js";
-import { parseNeighbourCommand } from "./ip-command/neighbour.js";
-import { parseRouteCommand } from "./ip-command/route.js";
-import { parseRuleCommand } from "./ip-command/rule.js";
-import type { Operation } from "./kernel/operation.js";
-import { err, type Result } from "./result.js";
+import { err, type Operation, type Result } from "#model/index.js";
+import { parseAddressCommand } from "./ip/address.js";
+import { abbreviated } from "./ip/keywords.js";
+import { parseLinkCommand } from "./ip/link.js";
+import { parseNeighbourCommand } from "./ip/neighbour.js";
+import { parseRouteCommand } from "./ip/route.js";
+import { parseRuleCommand } from "./ip/rule.js";
 
 /** Objects in the order in which iproute2 resolves an abbreviation; ip/ip.c. */
 const OBJECTS = [

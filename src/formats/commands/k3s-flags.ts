@@ -1,8 +1,13 @@
 import { type IPv4, type Prefix, parseIPv4, parsePrefix } from "#ip/index.js";
-import type { Ipv6Fact, K3sConfiguration } from "./configuration.js";
-import type { FlannelBackend } from "./fleet.js";
-import { linkName } from "./identifiers.js";
-import type { Issue, Severity, Source } from "./issue.js";
+import {
+  type FlannelBackend,
+  type Ipv6Fact,
+  type Issue,
+  type K3sConfiguration,
+  linkName,
+  type Severity,
+  type Source,
+} from "#model/index.js";
 import { KEPT_K3S_FLAGS, KEPT_K3S_SWITCHES } from "./k3s-kept-flags.js";
 
 /** One word of a k3s command line, after the shell, systemd or YAML has taken its quotes off. */

@@ -5,11 +5,12 @@ import {
   emptyConfiguration,
   type HostConfiguration,
   type K3sConfiguration,
-} from "./configuration.js";
+  linkName,
+  type Operation,
+  operation,
+} from "#model/index.js";
 import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
 import { compareEdited, editedRouteText } from "./edited-facts.js";
-import { linkName } from "./identifiers.js";
-import { type Operation, operation } from "./kernel/operation.js";
 
 const eth0 = linkName("eth0");
 const source = { file: "f", line: 1, column: 1 };

@@ -1,9 +1,5 @@
 import type { IPv4, Prefix } from "#ip/index.js";
-import type { ConfigurationTree } from "./configuration-tree.js";
-import type { FlannelBackend } from "./fleet.js";
-import type { LinkName } from "./identifiers.js";
-import type { Source } from "./issue.js";
-import type { Result } from "./result.js";
+import type { ConfigurationTree, FlannelBackend, LinkName, Result, Source } from "#model/index.js";
 
 /** What one host's configuration should say from now on, in terms that every dialect has. */
 export type ConfigurationEdit =

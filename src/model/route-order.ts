@@ -1,4 +1,4 @@
-import type { Route } from "../host.js";
+import type { Route } from "./host.js";
 
 /**
  * The order of `ip route show table all`: by table, address, longest prefix first, then metric (net/ipv4/fib_trie.c keeps the

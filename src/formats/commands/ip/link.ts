@@ -1,8 +1,5 @@
 import { parseIPv4, parseMac } from "#ip/index.js";
-import type { Link, LinkType } from "../host.js";
-import { linkName } from "../identifiers.js";
-import type { Operation } from "../kernel/operation.js";
-import { err, ok, type Result } from "../result.js";
+import { err, type Link, type LinkType, linkName, type Operation, ok, type Result } from "#model/index.js";
 import { abbreviated, type KeywordValues, keywordTable, parseUnsigned, readKeywords } from "./keywords.js";
 
 const ACTIONS = [

@@ -1,6 +1,5 @@
 import { hostPrefix, prefix, samePrefix } from "#ip/index.js";
-import type { BootStep } from "./configuration.js";
-import type { Address } from "./host.js";
+import type { Address, BootStep } from "#model/index.js";
 
 /**
  * The steps that a platform takes together with addresses because of their files' table or metric: the connected network in

@@ -1,7 +1,16 @@
 import type { IPv4, Mac, Prefix } from "#ip/index.js";
-import type { Address, AnnouncedAddress, FdbEntry, Link, Neighbour, Route, Rule, Scope } from "../host.js";
-import type { LinkName } from "../identifiers.js";
-import type { OwnedPart } from "../owners/owned-part.js";
+import type {
+  Address,
+  AnnouncedAddress,
+  FdbEntry,
+  Link,
+  Neighbour,
+  OwnedPart,
+  Route,
+  Rule,
+  Scope,
+} from "./host.js";
+import type { LinkName } from "./identifiers.js";
 
 /**
  * One change of a host's network state that the kernel carries out or refuses as a whole. Each ends in a stage of its

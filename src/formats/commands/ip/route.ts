@@ -1,8 +1,19 @@
 import { DEFAULT_PREFIX } from "#ip/index.js";
-import { LOCAL_TABLE, MAIN_TABLE, ROUTE_TYPES, type Route, type RouteType, type Scope } from "../host.js";
-import { linkName } from "../identifiers.js";
-import { type Operation, operation, type RouteKey } from "../kernel/operation.js";
-import { err, ok, type Result } from "../result.js";
+import {
+  err,
+  LOCAL_TABLE,
+  linkName,
+  MAIN_TABLE,
+  type Operation,
+  ok,
+  operation,
+  type Result,
+  ROUTE_TYPES,
+  type Route,
+  type RouteKey,
+  type RouteType,
+  type Scope,
+} from "#model/index.js";
 import { abbreviated, type KeywordValues, keywordTable, parseUnsigned, readKeywords } from "./keywords.js";
 import { parseGatewayWord, parseNetworkWord, parseScopeWord, parseTableWord } from "./network.js";
 

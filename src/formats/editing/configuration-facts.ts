@@ -1,10 +1,17 @@
-import { broadcastOf, DEFAULT_PREFIX, formatIPv4, formatPrefix, type IPv4, samePrefix } from "#ip/index.js";
+import { broadcastOf, formatIPv4, type IPv4 } from "#ip/index.js";
+import {
+  type Address,
+  type BootStep,
+  type DhcpRange,
+  type FlannelBackend,
+  type HostConfiguration,
+  type K3sConfiguration,
+  type LinkName,
+  type Route,
+  routeText,
+  type Source,
+} from "#model/index.js";
 import { companionSteps } from "./address-companions.js";
-import type { BootStep, DhcpRange, HostConfiguration, K3sConfiguration } from "./configuration.js";
-import type { FlannelBackend } from "./fleet.js";
-import { type Address, MAIN_TABLE, type Route } from "./host.js";
-import type { LinkName } from "./identifiers.js";
-import type { Source } from "./issue.js";
 
 /**
  * What a configuration says, without places and without how a dialect says it: what edits change, and all the rest as text
@@ -67,23 +74,18 @@ function onceEach<T>(facts: readonly T[], textOf: (fact: T) => string): readonly
   });
 }
 
-/** Whether a route is the default route of the main table. */
-export function isDefaultRoute(route: Route): boolean {
-  return (
-    route.table === MAIN_TABLE && route.type === "unicast" && samePrefix(route.destination, DEFAULT_PREFIX)
-  );
-}
-
 /** Writes an address with all that is not the default of its prefix. */
 export function addressText(address: Address): string {
   const { ip, length, link, peer, broadcast, scope, hasNoPrefixRoute } = address;
-  return words([
+  return [
     `${formatIPv4(ip)}/${length} dev ${link}`,
     peer !== null && `peer ${formatIPv4(peer)}`,
     !isUsualBroadcast(address) && `brd ${formatIPv4(broadcast ?? ip)}`,
     scope !== "global" && `scope ${scope}`,
     hasNoPrefixRoute && "noprefixroute",
-  ]);
+  ]
+    .filter(Boolean)
+    .join(" ");
 }
 
 /** None, that of the network, or what netifd gives an address of a network without one (/31 and /32). */
@@ -91,27 +93,6 @@ function isUsualBroadcast({ broadcast, ip, length }: Address): boolean {
   return (
     broadcast === null || broadcast === broadcastOf(ip, length) || (length >= 31 && broadcast === 0xffffffff)
   );
-}
-
-/** Writes a route as `ip route` does; who made it is left out. */
-export function routeText(route: Route): string {
-  const { type, destination, gateway, link, metric, table, preferredSource, isOnlink, scope } = route;
-  const usualScope = gateway === null && type === "unicast" ? "link" : "global";
-  return words([
-    type !== "unicast" && type,
-    destination.length === 0 ? "default" : formatPrefix(destination),
-    gateway !== null && `via ${formatIPv4(gateway)}`,
-    link !== null && `dev ${link}`,
-    table !== MAIN_TABLE && `table ${table}`,
-    metric !== 0 && `metric ${metric}`,
-    preferredSource !== null && `src ${formatIPv4(preferredSource)}`,
-    scope !== usualScope && `scope ${scope}`,
-    isOnlink && "onlink",
-  ]);
-}
-
-function words(parts: readonly (string | false)[]): string {
-  return parts.filter((part) => part !== false).join(" ");
 }
 
 function addressOf({ operation, source }: BootStep): ConfigurationFacts["addresses"] {

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
-import { runs } from "../../test/property-runs.js";
+import type { Operation } from "#model/index.js";
+import { runs } from "../../../test/property-runs.js";
 import { parseIpCommand } from "./ip-command.js";
-import type { Operation } from "./kernel/operation.js";
 
 function read(line: string): readonly Operation[] {
   const result = parseIpCommand(line.split(" "));

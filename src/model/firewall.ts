@@ -1,7 +1,7 @@
 import type { IPv4 } from "#ip/index.js";
-import type { LinkName } from "../identifiers.js";
-import type { Source } from "../issue.js";
-import type { Element, FilterRule } from "./rule.js";
+import type { Element, FilterRule } from "./filter-rule.js";
+import type { LinkName } from "./identifiers.js";
+import type { Source } from "./issue.js";
 
 /** What was read of a host's packet filters and address translation. */
 export interface Firewall {

@@ -1,0 +1,28 @@
+import { DEFAULT_PREFIX, formatIPv4, formatPrefix, samePrefix } from "#ip/index.js";
+import { MAIN_TABLE, type Route } from "./host.js";
+
+/** Whether a route is the default route of the main table. */
+export function isDefaultRoute(route: Route): boolean {
+  return (
+    route.table === MAIN_TABLE && route.type === "unicast" && samePrefix(route.destination, DEFAULT_PREFIX)
+  );
+}
+
+/** Writes a route as `ip route` does; who made it is left out. */
+export function routeText(route: Route): string {
+  const { type, destination, gateway, link, metric, table, preferredSource, isOnlink, scope } = route;
+  const usualScope = gateway === null && type === "unicast" ? "link" : "global";
+  return [
+    type !== "unicast" && type,
+    destination.length === 0 ? "default" : formatPrefix(destination),
+    gateway !== null && `via ${formatIPv4(gateway)}`,
+    link !== null && `dev ${link}`,
+    table !== MAIN_TABLE && `table ${table}`,
+    metric !== 0 && `metric ${metric}`,
+    preferredSource !== null && `src ${formatIPv4(preferredSource)}`,
+    scope !== usualScope && `scope ${scope}`,
+    isOnlink && "onlink",
+  ]
+    .filter(Boolean)
+    .join(" ");
+}
