@@ -5,39 +5,45 @@
  * Not for: changing state (`model/kernel`), IPv6, dynamic routing: what is not modelled ends in `unknown`.
  * Law: where this and the kernel differ, the kernel is right; `test/lab` compares the two.
  */
-export type { Way } from "./ages.js";
-export { describeWay, narrow } from "./ages.js";
-export type { Question } from "./asked.js";
-export { isOpen } from "./asked.js";
-export type { Chooser } from "./chooser.js";
-export { buildChooser } from "./chooser.js";
-export type { FleetClasses } from "./classes.js";
-export { classifyHosts } from "./classes.js";
-export type { CompiledHost, CompiledLink } from "./compiled-host.js";
-export { compileHost } from "./compiled-host.js";
-export { departPacket } from "./depart.js";
-export { describeRoute } from "./describe-route.js";
-export type { FlowKey, FlowOutcome, FlowResult, Verdict } from "./flow.js";
-export { isFilteredOut, judgeExits, judgeFlow, sortVerdicts, walkFlow } from "./flow.js";
-export type { ConnectionsOf } from "./flow-ports.js";
-export { addConnections, describePackets, formatFlow, packetsOf } from "./flow-ports.js";
-export type { Flow, FlowKind, FoldedFlows } from "./fold.js";
-export { foldFlows, labelClasses } from "./fold.js";
-export { addFullSize, hasMixedMtus } from "./full-size.js";
-export type { Domain, Layer2 } from "./layer2.js";
-export type { Leg } from "./leg.js";
-export type { MatrixOptions } from "./matrix.js";
-export { judgeMatrix, judgeOne, ownedAddresses } from "./matrix.js";
-export type { Packet, Place } from "./packet.js";
-export { MAX_HOPS } from "./packet.js";
-export { podAt, somePodOf } from "./pods.js";
-export { dependsOnMark, describeQuestion } from "./question-facts.js";
-export { receivePacket } from "./receive.js";
-export { lookupRoute } from "./route-lookup.js";
-export type { Hop, Run } from "./run.js";
-export { startRun } from "./run.js";
-export type { FlowSize } from "./sized-flow.js";
-export { parseFlowSize } from "./sized-flow.js";
-export { carryPacket } from "./walk.js";
-export type { StagedHost, World, WorldHost } from "./world.js";
-export { buildSnapshotWorld, buildWorld } from "./world.js";
+
+export { classifyHosts, type FleetClasses } from "./classes/classes.js";
+export {
+  addConnections,
+  type ConnectionsOf,
+  describePackets,
+  formatFlow,
+  packetsOf,
+} from "./classes/flow-ports.js";
+export { type Flow, type FlowKind, type FoldedFlows, foldFlows, labelClasses } from "./classes/fold.js";
+export { addFullSize, hasMixedMtus } from "./classes/full-size.js";
+export {
+  type FlowKey,
+  type FlowOutcome,
+  type FlowResult,
+  isFilteredOut,
+  judgeExits,
+  judgeFlow,
+  sortVerdicts,
+  type Verdict,
+  walkFlow,
+} from "./flows/flow.js";
+export { judgeMatrix, judgeOne, type MatrixOptions, ownedAddresses } from "./flows/matrix.js";
+export { dependsOnMark, describeQuestion } from "./flows/question-facts.js";
+export { type FlowSize, parseFlowSize } from "./flows/sized-flow.js";
+export { departPacket } from "./hops/depart.js";
+export { podAt, somePodOf } from "./hops/pods.js";
+export { receivePacket } from "./hops/receive.js";
+export { carryPacket } from "./hops/walk-packet.js";
+export type { Domain, Layer2 } from "./layer2/layer2.js";
+export type { Leg } from "./layer2/leg.js";
+export { describeWay, narrow, type Way } from "./memory/ages.js";
+export type { StagedHost } from "./memory/staged-host.js";
+export { type CompiledHost, type CompiledLink, compileHost } from "./routing/compiled-host.js";
+export { describeRoute } from "./routing/describe-route.js";
+export { lookupRoute } from "./routing/route-lookup.js";
+export { isOpen, type Question } from "./walk/asked.js";
+export { buildChooser, type Chooser } from "./walk/chooser.js";
+export type { Hop } from "./walk/explanation.js";
+export { MAX_HOPS, type Packet, type Place } from "./walk/packet.js";
+export { startWalk, type Walk } from "./walk/walk.js";
+export { buildSnapshotWorld, buildWorld, type World, type WorldHost } from "./walk/world.js";

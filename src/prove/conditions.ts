@@ -6,7 +6,7 @@ import {
   narrow,
   packetsOf,
   type StagedHost,
-  startRun,
+  startWalk,
   type World,
   walkFlow,
 } from "#dataplane/index.js";
@@ -84,9 +84,9 @@ function collectAsked(world: World, key: FlowKey): ReadonlySet<HostId> | null {
   do {
     walks += 1;
     if (walks > MAX_WALKS) return null;
-    const run = startRun(world, chooser, false);
-    walkFlow(run, key);
-    for (const host of run.support) {
+    const walk = startWalk(world, chooser, false);
+    walkFlow(walk, key);
+    for (const host of walk.support) {
       const id = world.hosts[host]?.id;
       if (id !== undefined) asked.add(id);
     }

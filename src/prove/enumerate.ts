@@ -2,8 +2,8 @@ import {
   buildChooser,
   type FlowKey,
   type FlowOutcome,
-  type Run,
-  startRun,
+  startWalk,
+  type Walk,
   type World,
   walkFlow,
 } from "#dataplane/index.js";
@@ -23,14 +23,14 @@ export function enumerateFlow(
   world: World,
   key: FlowKey,
   budget: Budget,
-  visit: (outcome: FlowOutcome, run: Run) => boolean,
+  visit: (outcome: FlowOutcome, walk: Walk) => boolean,
 ): boolean {
   const chooser = buildChooser();
   do {
     if (budget.left <= 0) return false;
     budget.left -= 1;
-    const run = startRun(world, chooser, false);
-    if (visit(walkFlow(run, key), run)) return true;
+    const walk = startWalk(world, chooser, false);
+    if (visit(walkFlow(walk, key), walk)) return true;
   } while (chooser.advance());
   return true;
 }

@@ -157,14 +157,14 @@ function enumerateVerdicts(
   const relate = (outcome: FlowOutcome): FlowOutcome | null => relation?.relate(asked, outcome) ?? null;
   const known = relation === null ? (outcome: FlowOutcome): FlowOutcome => outcome : relate;
   const grade = buildGrade(world, key, demand);
-  const isComplete = enumerateFlow(world, key, budget, (walked, run) => {
+  const isComplete = enumerateFlow(world, key, budget, (walked, walk) => {
     const outcome = known(walked);
     if (outcome === null) return false;
     verdicts.add(outcome.verdict);
-    const memories = [...run.recalled.values()].filter((memory) => memory !== null);
+    const memories = [...walk.recalled.values()].filter((memory) => memory !== null);
     const graded = isForgiven(demand, memories) ? "good" : grade(outcome);
     if (graded === "good" || (graded === "unknown" && unknown !== null)) return false;
-    const stages = new Map(run.support.map((host) => [host, run.stageOf[host] ?? 0]));
+    const stages = new Map(walk.support.map((host) => [host, walk.stageOf[host] ?? 0]));
     const { verdict } = outcome;
     const raw = { key, demand, verdict, stages, memories, isBad: isLike(grade, outcome, known) };
     if (graded === "unknown") unknown = raw;

@@ -7,9 +7,9 @@ import {
   MAX_HOPS,
   type Packet,
   type Place,
-  type Run,
   receivePacket,
-  startRun,
+  startWalk,
+  type Walk,
   type World,
 } from "#dataplane/index.js";
 import { type IPv4, ipv4 } from "#ip/index.js";
@@ -112,20 +112,20 @@ class Hops {
   readonly #plain: Plainness;
   readonly #budget: Budget;
   readonly #carried = new Map<string, Arrivals>();
-  readonly #scratch: Run;
+  readonly #scratch: Walk;
 
   constructor(world: World, plain: Plainness, budget: Budget) {
     this.#world = world;
     this.#plain = plain;
     this.#budget = budget;
-    this.#scratch = startRun(world, { choose: () => 0, advance: () => false }, false);
+    this.#scratch = startWalk(world, { choose: () => 0, advance: () => false }, false);
   }
 
   /** What becomes of a host's own packets in all its stages. */
   leave(host: number, to: IPv4): Left {
     const sources = new Set<IPv4>();
-    const arrivals = this.#inStages(host, this.#stages(host), (run, stage) => {
-      const departure = departPacket(run, { host, source: null, destination: to });
+    const arrivals = this.#inStages(host, this.#stages(host), (walk, stage) => {
+      const departure = departPacket(walk, { host, source: null, destination: to });
       if (departure.kind === "ended") return departure.way.end === "accepted" ? "accepted" : null;
       sources.add(departure.packet.source);
       return this.#carry(host, stage, departure);
@@ -137,8 +137,8 @@ class Hops {
   pass(node: Node, to: IPv4): Arrivals {
     const packet: Packet = { source: ANYWHERE, destination: to, isError: false };
     const stages = node.stage >= 0 ? [node.stage] : this.#stages(node.host);
-    return this.#inStages(node.host, stages, (run, stage) => {
-      const received = receivePacket(run, node, packet);
+    return this.#inStages(node.host, stages, (walk, stage) => {
+      const received = receivePacket(walk, node, packet);
       if (received.kind === "end") return received.end === "accepted" ? "accepted" : null;
       const isBack = received.egress.link.name === node.link || received.isRedirecting;
       return isBack ? null : this.#carry(node.host, stage, { egress: received.egress, packet });
@@ -149,16 +149,16 @@ class Hops {
   #inStages(
     host: number,
     stages: readonly number[],
-    ask: (run: Run, stage: number) => Arrivals | "accepted",
+    ask: (walk: Walk, stage: number) => Arrivals | "accepted",
   ): Arrivals {
     const all: Node[] = [];
     if (!this.#plain.isPlain(host)) return null;
     for (const stage of stages) {
       const chooser = buildChooser();
       do {
-        const run = this.#at(host, stage, chooser);
-        const arrivals = ask(run, stage);
-        if (arrivals === null || run.hasHadMemories) return null;
+        const walk = this.#at(host, stage, chooser);
+        const arrivals = ask(walk, stage);
+        if (arrivals === null || walk.hasHadMemories) return null;
         if (arrivals !== "accepted") all.push(...arrivals);
       } while (chooser.advance());
     }
@@ -169,11 +169,11 @@ class Hops {
     return [...(this.#world.hosts[host]?.stages.keys() ?? [])];
   }
 
-  /** A run in which the host is in this stage. Where nobody remembers anything, such questions concern nobody else and leave no trace. */
-  #at(host: number, stage: number, chooser: Chooser): Run {
-    const run = this.#world.memory === null ? this.#scratch : startRun(this.#world, chooser, false);
-    run.stageOf[host] = stage;
-    return run;
+  /** A walk in which the host is in this stage. Where nobody remembers anything, such questions concern nobody else and leave no trace. */
+  #at(host: number, stage: number, chooser: Chooser): Walk {
+    const walk = this.#world.memory === null ? this.#scratch : startWalk(this.#world, chooser, false);
+    walk.stageOf[host] = stage;
+    return walk;
   }
 
   #carry(host: number, stage: number, { egress, packet }: Carrying): Arrivals {
@@ -191,14 +191,14 @@ class Hops {
     do {
       if (this.#budget.left <= 0) return null;
       this.#budget.left -= 1;
-      const run = startRun(this.#world, chooser, false);
-      run.stageOf[host] = stage;
-      const carried = carryPacket(run, egress, packet);
+      const walk = startWalk(this.#world, chooser, false);
+      walk.stageOf[host] = stage;
+      const carried = carryPacket(walk, egress, packet);
       const isPlain =
-        !run.hasMetStrayAddress && !run.hasHadMemories && run.questions.length === 0 && !run.hasMetRules;
+        !walk.hasMetStrayAddress && !walk.hasHadMemories && walk.questions.length === 0 && !walk.hasMetRules;
       if (carried.kind !== "arrived" || !isPlain) return null;
-      if (!this.#plain.isTrue(run.learnt)) return null;
-      arrivals.push({ host: carried.host, link: carried.link, stage: run.stageOf[carried.host] ?? -1 });
+      if (!this.#plain.isTrue(walk.learnt)) return null;
+      arrivals.push({ host: carried.host, link: carried.link, stage: walk.stageOf[carried.host] ?? -1 });
     } while (chooser.advance());
     return arrivals;
   }

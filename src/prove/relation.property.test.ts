@@ -7,7 +7,7 @@ import {
   type FlowKey,
   type FlowOutcome,
   ownedAddresses,
-  startRun,
+  startWalk,
   type World,
   walkFlow,
 } from "#dataplane/index.js";
@@ -40,7 +40,7 @@ function hashed(seed: number): Filters {
 function waysOf(world: World, key: FlowKey): readonly FlowOutcome[] {
   const ways: FlowOutcome[] = [];
   const chooser = buildChooser();
-  do ways.push(walkFlow(startRun(world, chooser, false), { ...key, followsFilters: true }));
+  do ways.push(walkFlow(startWalk(world, chooser, false), { ...key, followsFilters: true }));
   while (chooser.advance());
   return ways;
 }

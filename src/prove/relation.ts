@@ -9,7 +9,7 @@ import {
   type Question,
   type StagedHost,
   sortVerdicts,
-  startRun,
+  startWalk,
   type Verdict,
   type World,
   walkFlow,
@@ -98,7 +98,7 @@ interface Answered {
 function walkAll(world: World, key: FlowKey): readonly FlowOutcome[] {
   const outcomes: FlowOutcome[] = [];
   const chooser = buildChooser();
-  do outcomes.push(walkFlow(startRun(world, chooser, false), { ...key, followsFilters: true }));
+  do outcomes.push(walkFlow(startWalk(world, chooser, false), { ...key, followsFilters: true }));
   while (chooser.advance());
   return outcomes;
 }

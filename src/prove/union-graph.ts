@@ -6,9 +6,9 @@ import {
   MAX_HOPS,
   type Packet,
   type Place,
-  type Run,
   receivePacket,
-  startRun,
+  startWalk,
+  type Walk,
   type World,
 } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
@@ -34,8 +34,8 @@ export function isDeliveredByUnion(world: World, key: FlowKey, budget: Budget): 
   }
 }
 
-/** What a host may have in its cache from what it heard in the flow, by the key that `Run.learnt` has. */
-type Learnable = Map<string, Set<Run["learnt"] extends Map<string, infer M> ? M : never>>;
+/** What a host may have in its cache from what it heard in the flow, by the key that `Walk.learnt` has. */
+type Learnable = Map<string, Set<Walk["learnt"] extends Map<string, infer M> ? M : never>>;
 
 interface Exploring {
   readonly learnable: Learnable;
@@ -85,29 +85,29 @@ function explore(world: World, sending: Sending, exploring: Exploring): Explored
     seen.add(name);
     open.push({ node, packet });
   };
-  const isDeparted = eachRun(world, sending.host, exploring, (run) => {
-    const departure = departPacket(run, sending);
+  const isDeparted = eachWalk(world, sending.host, exploring, (walk) => {
+    const departure = departPacket(walk, sending);
     if (departure.kind === "ended") {
       accepted.add(sending.host);
       sources.add(departure.way.source);
       return departure.way.end === "accepted";
     }
     sources.add(departure.packet.source);
-    const next = carryOn(run, departure.egress, departure.packet);
+    const next = carryOn(walk, departure.egress, departure.packet);
     if (next !== null) arrive(sending.host, next, departure.packet);
     return next !== null;
   });
   if (!isDeparted) return null;
   for (let at = open.pop(); at !== undefined; at = open.pop()) {
     const { node, packet } = at;
-    const isGood = eachRun(world, node.host, exploring, (run) => {
-      if (node.stage >= 0 && run.stageOf[node.host] === -1) run.stageOf[node.host] = node.stage;
-      const received = receivePacket(run, node, packet);
+    const isGood = eachWalk(world, node.host, exploring, (walk) => {
+      if (node.stage >= 0 && walk.stageOf[node.host] === -1) walk.stageOf[node.host] = node.stage;
+      const received = receivePacket(walk, node, packet);
       if (received.kind === "end") {
         accepted.add(node.host);
         return received.end === "accepted";
       }
-      const next = received.isRedirecting ? null : carryOn(run, received.egress, packet);
+      const next = received.isRedirecting ? null : carryOn(walk, received.egress, packet);
       if (next !== null) arrive(node.host, next, packet);
       return next !== null;
     });
@@ -117,35 +117,35 @@ function explore(world: World, sending: Sending, exploring: Exploring): Explored
 }
 
 /** null where the hop ends badly, or is of a kind that the graph does not follow: tunnels and broadcast frames. */
-function carryOn(run: Run, egress: Parameters<typeof carryPacket>[1], packet: Packet): Node | null {
+function carryOn(walk: Walk, egress: Parameters<typeof carryPacket>[1], packet: Packet): Node | null {
   if (egress.link.link.type.kind === "vxlan" || egress.link.link.type.kind === "other") return null;
-  const carried = carryPacket(run, egress, packet);
-  if (carried.kind !== "arrived" || run.hasMetStrayAddress || run.hasHadMemories) return null;
-  return { host: carried.host, link: carried.link, stage: run.stageOf[carried.host] ?? -1 };
+  const carried = carryPacket(walk, egress, packet);
+  if (carried.kind !== "arrived" || walk.hasMetStrayAddress || walk.hasHadMemories) return null;
+  return { host: carried.host, link: carried.link, stage: walk.stageOf[carried.host] ?? -1 };
 }
 
 /** One hop of one host, with nothing learnt and with each thing that it may have learnt; false as soon as `work` says so. */
-function eachRun(world: World, host: number, exploring: Exploring, work: (run: Run) => boolean): boolean {
+function eachWalk(world: World, host: number, exploring: Exploring, work: (walk: Walk) => boolean): boolean {
   const own = [...exploring.learnable].filter(([key]) => key.startsWith(`${host} `));
   const presets = own.flatMap(([key, macs]) => [...macs].map((mac) => [key, mac] as const));
   return [null, ...presets].every((preset) =>
-    eachChoice(world, exploring, (run) => {
-      if (preset !== null) run.learnt.set(...preset);
-      return work(run);
+    eachChoice(world, exploring, (walk) => {
+      if (preset !== null) walk.learnt.set(...preset);
+      return work(walk);
     }),
   );
 }
 
 /** Every choice of stages and of the kernel. */
-function eachChoice(world: World, { learnable, budget }: Exploring, work: (run: Run) => boolean): boolean {
+function eachChoice(world: World, { learnable, budget }: Exploring, work: (walk: Walk) => boolean): boolean {
   const chooser = buildChooser();
   do {
     if (budget.left <= 0) return false;
     budget.left -= 1;
-    const run = startRun(world, chooser, false);
+    const walk = startWalk(world, chooser, false);
     // What packet filters are asked is compared where flows are enumerated.
-    if (!work(run) || run.questions.length > 0 || run.hasMetRules) return false;
-    for (const [key, mac] of run.learnt) learnable.set(key, (learnable.get(key) ?? new Set()).add(mac));
+    if (!work(walk) || walk.questions.length > 0 || walk.hasMetRules) return false;
+    for (const [key, mac] of walk.learnt) learnable.set(key, (learnable.get(key) ?? new Set()).add(mac));
   } while (chooser.advance());
   return true;
 }

@@ -6,7 +6,7 @@ import {
   type Hop,
   narrow,
   type StagedHost,
-  startRun,
+  startWalk,
   type Verdict,
   type World,
   walkFlow,
@@ -76,10 +76,10 @@ export function isAlwaysBad(world: World, raw: Pick<RawWitness, "key" | "isBad">
   do {
     walks += 1;
     if (walks > MAX_REDUCTION_WALKS) return false;
-    const run = startRun(world, chooser, false);
-    const outcome = walkFlow(run, raw.key);
-    const state = run.support.map((host) => `${host}:${run.stageOf[host]}`).join();
-    if (run.isImpossible) seen.set(state, "impossible");
+    const walk = startWalk(world, chooser, false);
+    const outcome = walkFlow(walk, raw.key);
+    const state = walk.support.map((host) => `${host}:${walk.stageOf[host]}`).join();
+    if (walk.isImpossible) seen.set(state, "impossible");
     else if (raw.isBad(outcome) && seen.get(state) !== "impossible") seen.set(state, "bad");
     else if (!seen.has(state)) seen.set(state, "good");
   } while (chooser.advance());
@@ -93,9 +93,9 @@ function explain(
 ): { readonly outcome: FlowOutcome; readonly hops: readonly Hop[] } {
   const chooser = buildChooser();
   for (;;) {
-    const run = startRun(world, chooser, true);
-    const outcome = walkFlow(run, raw.key);
-    if (raw.isBad(outcome) || !chooser.advance()) return { outcome, hops: run.hops ?? [] };
+    const walk = startWalk(world, chooser, true);
+    const outcome = walkFlow(walk, raw.key);
+    if (raw.isBad(outcome) || !chooser.advance()) return { outcome, hops: walk.hops ?? [] };
   }
 }
 

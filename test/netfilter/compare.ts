@@ -8,7 +8,7 @@ import {
   type FlowKey,
   type FlowOutcome,
   isOpen,
-  startRun,
+  startWalk,
   type World,
   walkFlow,
 } from "#dataplane/index.js";
@@ -86,7 +86,7 @@ function worldOf(row: Row, states: Readonly<Record<string, string>>): World {
 function compareFlow(world: World, key: FlowKey, flow: RowFlow, kernel: string): Compared {
   const outcomes = new Set<string>();
   const chooser = buildChooser();
-  do outcomes.add(describe(flow, walkFlow(startRun(world, chooser, false), key)));
+  do outcomes.add(describe(flow, walkFlow(startWalk(world, chooser, false), key)));
   while (chooser.advance());
   const found = outcomes.size === 1 ? "same" : "among";
   const missed = outcomes.has("unknown") ? "open" : "differs";

@@ -7,10 +7,10 @@ import {
   type Statement,
   type Translate,
 } from "#model/index.js";
+import type { Inspection } from "../walk/held.js";
 import { findElement } from "./elements.js";
 import { readValue, readValues } from "./expression.js";
 import { UNKNOWN } from "./fields.js";
-import type { Inspection } from "./held.js";
 import { judgeTest } from "./truth.js";
 
 /** One end of a connection gets another address or port; null: that stays. */

@@ -1,7 +1,7 @@
-import type { CompiledLink } from "../compiled-host.js";
-import type { Run } from "../run.js";
+import type { CompiledLink } from "../routing/compiled-host.js";
+import type { Held, Station } from "../walk/held.js";
+import type { Walk } from "../walk/walk.js";
 import { askAbout, noteAt } from "./explain.js";
-import type { Held, Station } from "./held.js";
 import { passHook } from "./hook.js";
 import { passFrameHook, passLink } from "./link-hooks.js";
 
@@ -25,23 +25,23 @@ export interface BridgePort {
  * Takes a frame through a bridge's hooks, and through those of IP where the bridge asks them: their links are the bridge then, and its
  * ports are `physdev`. net/bridge/br_netfilter_hooks.c. `local`: the host's IP layer has it next, also where DNAT took it off its way.
  */
-export function passBridge(run: Run, held: Held, pass: BridgePass): "passed" | "dropped" | "local" {
+export function passBridge(walk: Walk, held: Held, pass: BridgePass): "passed" | "dropped" | "local" {
   const { incoming, outgoing } = pass;
-  if (incoming !== null && !enterBridge(run, held, pass, incoming)) return "dropped";
+  if (incoming !== null && !enterBridge(walk, held, pass, incoming)) return "dropped";
   if (incoming !== null && held.isDiverted) return "local";
-  if (outgoing === null) return passUp(run, held, incoming?.link ?? null) ? "local" : "dropped";
-  return leaveBridge(run, held, pass, outgoing) && passLink(run, held, outgoing.link, "egress")
+  if (outgoing === null) return passUp(walk, held, incoming?.link ?? null) ? "local" : "dropped";
+  return leaveBridge(walk, held, pass, outgoing) && passLink(walk, held, outgoing.link, "egress")
     ? "passed"
     : "dropped";
 }
 
 /** From a port up to the host. */
-export function passUp(run: Run, held: Held, port: CompiledLink | null): boolean {
-  return passFrameHook(run, held, { family: "bridge", hook: "input", incoming: port, outgoing: null });
+export function passUp(walk: Walk, held: Held, port: CompiledLink | null): boolean {
+  return passFrameHook(walk, held, { family: "bridge", hook: "input", incoming: port, outgoing: null });
 }
 
 function enterBridge(
-  run: Run,
+  walk: Walk,
   held: Held,
   { bridge, outgoing }: BridgePass,
   { link, isTagged }: BridgePort,
@@ -49,17 +49,17 @@ function enterBridge(
   const { firewall, tuple } = held;
   const station: Station = { family: "ip", hook: "prerouting", incoming: bridge, outgoing: null };
   if (
-    !passLink(run, held, link, "ingress") ||
-    !passFrameHook(run, held, { ...station, family: "bridge", incoming: link })
+    !passLink(walk, held, link, "ingress") ||
+    !passFrameHook(walk, held, { ...station, family: "bridge", incoming: link })
   )
     return false;
   if (isTagged && !firewall.seesTagged) return true;
   const isSeen = firewall.filteredBridges.includes(bridge.name) || firewall.seesBridged;
   if (isSeen === false || (isSeen === null && outgoing === null)) return true;
   if (isSeen === null) {
-    const answer = run.chooser.choose(2);
+    const answer = walk.chooser.choose(2);
     askAbout(
-      { run, held, station },
+      { walk, held, station },
       {
         rule: "bridge-nf-call-iptables",
         what: "`bridge.txt` is missing: it says whether rules see bridged frames",
@@ -69,14 +69,14 @@ function enterBridge(
     if (answer === 0) return true;
   }
   held.incomingPort = link.name;
-  if (passHook(run, held, station) !== "passed") return false;
+  if (passHook(walk, held, station) !== "passed") return false;
   held.isDiverted = held.tuple.destination !== tuple.destination;
   return true;
 }
 
 /** What DNAT led back into the bridge that it came from is bridged, not routed; br_nf_pre_routing_finish. */
 function leaveBridge(
-  run: Run,
+  walk: Walk,
   held: Held,
   { bridge, incoming }: BridgePass,
   { link, isTagged, isStandIn }: BridgePort,
@@ -93,7 +93,7 @@ function leaveBridge(
   };
   if (from === link && isStandIn !== true && !firewall.hairpinPorts.includes(link.name)) {
     noteAt(
-      { run, held, station: frame },
+      { walk, held, station: frame },
       {
         decision: "drop",
         rule: "hairpin off",
@@ -106,7 +106,7 @@ function leaveBridge(
   if (isSeen) held.outgoingPort = link.name;
   const passIp = (hook: "forward" | "postrouting"): boolean =>
     !isSeen ||
-    passHook(run, held, {
+    passHook(walk, held, {
       family: "ip",
       hook,
       incoming: hook === "forward" ? bridge : null,
@@ -114,9 +114,9 @@ function leaveBridge(
       nextHop: held.tuple.destination,
     }) === "passed";
   return (
-    passFrameHook(run, held, frame) &&
+    passFrameHook(walk, held, frame) &&
     passIp("forward") &&
-    passFrameHook(run, held, { ...frame, hook: "postrouting", incoming: null }) &&
+    passFrameHook(walk, held, { ...frame, hook: "postrouting", incoming: null }) &&
     passIp("postrouting")
   );
 }

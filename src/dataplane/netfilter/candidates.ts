@@ -1,5 +1,5 @@
 import type { FilterRule, FilterValue, Pattern } from "#model/index.js";
-import type { Tuple } from "../header.js";
+import type { Tuple } from "../walk/header.js";
 
 /** A short chain is read faster than its index is found. */
 const ALL_OF_FEW = [[], [0], [0, 1], [0, 1, 2], [0, 1, 2, 3]];

@@ -1,8 +1,8 @@
 import type { BaseChain, FilterChain, FilterTable } from "#model/index.js";
-import { buildChooser, type Chooser } from "../chooser.js";
+import { buildChooser, type Chooser } from "../walk/chooser.js";
+import type { Held, Inspection, Marks, Station } from "../walk/held.js";
 import { applyRule, type Binding, type Ruling } from "./apply-rule.js";
 import { findCandidates } from "./candidates.js";
-import type { Held, Inspection, Marks, Station } from "./held.js";
 
 /** A base chain with its table. */
 export interface Base {

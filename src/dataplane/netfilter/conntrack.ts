@@ -1,10 +1,10 @@
 import { CONNECTION_STATE, CONNECTION_STATUS } from "#model/index.js";
-import { isSameTuple, reverse } from "../header.js";
-import type { Run } from "../run.js";
-import type { Connection, Held } from "./held.js";
+import { isSameTuple, reverse } from "../walk/header.js";
+import type { Connection, Held } from "../walk/held.js";
+import type { Walk } from "../walk/walk.js";
 
 /** Finds the packet's connection or makes one; net/netfilter/nf_conntrack_core.c, nf_conntrack_in. What fits none stays `invalid`. */
-export function track(run: Run, held: Held): void {
+export function track(walk: Walk, held: Held): void {
   if (held.tracked !== CONNECTION_STATE.invalid) return;
   const tuple = held.about ?? held.tuple;
   // An error that the host itself makes has the connection of the packet that it quotes, translated or not (nf_ct_attach).
@@ -12,7 +12,8 @@ export function track(run: Run, held: Held): void {
     isSameTuple(original, tuple) ||
     isSameTuple(reply, tuple) ||
     (held.about !== null && isSameTuple(reverse(original), tuple));
-  const connection = run.connections.find((each) => each.host === held.host && isOf(each)) ?? open(run, held);
+  const connection =
+    walk.connections.find((each) => each.host === held.host && isOf(each)) ?? open(walk, held);
   if (connection === null) return;
   const isReply = !isSameTuple(connection.original, tuple);
   const isAnswered = isReply || (connection.status & CONNECTION_STATUS["seen-reply"]) !== 0;
@@ -27,7 +28,7 @@ export function track(run: Run, held: Held): void {
       CONNECTION_STATUS["seen-reply"] | (held.type === "ack" ? CONNECTION_STATUS.assured : 0);
 }
 
-function open(run: Run, { host, type, tuple, firewall }: Held): Connection | null {
+function open(walk: Walk, { host, type, tuple, firewall }: Held): Connection | null {
   const mayOpen =
     type === "echo-request" || type === "syn" || type === "datagram" || (type === "ack" && firewall.isLoose);
   if (!mayOpen) return null;
@@ -42,6 +43,6 @@ function open(run: Run, { host, type, tuple, firewall }: Held): Connection | nul
     isBalanced: false,
     isHandshake: type === "syn",
   };
-  run.connections.push(connection);
+  walk.connections.push(connection);
   return connection;
 }

@@ -1,8 +1,8 @@
-import type { Packet, Place } from "../packet.js";
-import type { PortOnWay } from "../port-paths.js";
-import { type Run, stateOf } from "../run.js";
+import type { PortOnWay } from "../layer2/port-paths.js";
+import type { Held } from "../walk/held.js";
+import type { Packet, Place } from "../walk/packet.js";
+import { stateOf, type Walk } from "../walk/walk.js";
 import { type BridgePass, passBridge } from "./bridge.js";
-import type { Held } from "./held.js";
 import { hold, release } from "./hold.js";
 
 /** A frame on its way from one IP layer to the next. */
@@ -23,13 +23,14 @@ export interface Crossed {
 }
 
 /** Takes a frame through the rules of each bridge on its way; null where one drops it. A mark stays as long as the frame is in one host. */
-export function crossBridges(run: Run, frame: Frame): Crossed | null {
+export function crossBridges(walk: Walk, frame: Frame): Crossed | null {
   let { packet, held } = frame;
   for (const pass of frame.passes) {
-    if (pass.incoming !== null) held = hold(run, pass.host, packet, held?.host === pass.host ? held.mark : 0);
+    if (pass.incoming !== null)
+      held = hold(walk, pass.host, packet, held?.host === pass.host ? held.mark : 0);
     if (held === null) continue;
     if (!held.isDiverted) held.sourceMac = frame.sourceMac;
-    const result = passBridge(run, held, pass);
+    const result = passBridge(walk, held, pass);
     if (result === "dropped") return null;
     packet = release(held);
     if (result === "local")
@@ -39,11 +40,11 @@ export function crossBridges(run: Run, frame: Frame): Crossed | null {
 }
 
 /** The bridges with rules among the ports of a way. */
-export function findPasses(run: Run, ports: readonly PortOnWay[]): readonly BridgePass[] {
+export function findPasses(walk: Walk, ports: readonly PortOnWay[]): readonly BridgePass[] {
   const passes: BridgePass[] = [];
   for (const { host, link: name, isIncoming, isTagged } of ports) {
-    if (run.world.hosts[host]?.stages.every((stage) => stage.host.firewall === undefined)) continue;
-    const { linkByName } = stateOf(run, host);
+    if (walk.world.hosts[host]?.stages.every((stage) => stage.host.firewall === undefined)) continue;
+    const { linkByName } = stateOf(walk, host);
     const link = linkByName.get(name);
     const bridge = link?.link.master == null ? undefined : linkByName.get(link.link.master);
     if (link === undefined || bridge?.link.type.kind !== "bridge") continue;

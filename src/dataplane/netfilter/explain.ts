@@ -1,21 +1,22 @@
 import { formatIPv4, type IPv4 } from "#ip/index.js";
 import { CONNECTION_STATE, type Source } from "#model/index.js";
-import type { Question } from "../asked.js";
-import { portOf, type Tuple } from "../header.js";
-import { type Hop, note, type Run } from "../run.js";
+import type { Question } from "../walk/asked.js";
+import type { Hop } from "../walk/explanation.js";
+import { portOf, type Tuple } from "../walk/header.js";
+import type { Held, Station } from "../walk/held.js";
+import { note, type Walk } from "../walk/walk.js";
 import type { Base, Fate, RulePlace } from "./chain.js";
-import type { Held, Station } from "./held.js";
 
 /** A held packet at one station of a walk. */
 export interface Passage {
-  readonly run: Run;
+  readonly walk: Walk;
   readonly held: Held;
   readonly station: Station;
 }
 
 /** Adds a line to the explanation. */
-export function noteAt({ run, held, station }: Passage, hop: Omit<Hop, "host" | "link">): void {
-  note(run, held.host, { link: (station.outgoing ?? station.incoming)?.name ?? null, ...hop });
+export function noteAt({ walk, held, station }: Passage, hop: Omit<Hop, "host" | "link">): void {
+  note(walk, held.host, { link: (station.outgoing ?? station.incoming)?.name ?? null, ...hop });
 }
 
 /** Says which rule ended a chain; `before` is the packet as it came there. */
@@ -25,8 +26,8 @@ export function noteFate(
   { ending, place, hasFailedReversePath }: Fate,
   before: Tuple,
 ): void {
-  const { run, held, station } = passage;
-  if (run.hops === null) return;
+  const { walk, held, station } = passage;
+  if (walk.hops === null) return;
   const port = portOf(before);
   const translated =
     held.tuple === before ? "has that address already" : `becomes ${describeTuple(held.tuple)}`;
@@ -41,7 +42,7 @@ export function noteFate(
     filter: {
       source: sourceOf(base, place),
       hook: station.hook,
-      carrying: run.carrying,
+      carrying: walk.carrying,
       ...(port === null ? {} : { port }),
       ...(hasFailedReversePath ? { failedReversePath: true } : {}),
     },
@@ -53,17 +54,17 @@ export function askAbout(
   passage: Passage,
   { rule, what, answer }: { readonly rule: string; readonly what: string; readonly answer?: number },
 ): void {
-  const { run, held, station } = passage;
+  const { walk, held, station } = passage;
   const { host, state, tuple, type, mark, tracked, connection, sourceMac } = held;
   const { incoming, outgoing, nextHop = null } = station;
-  run.questions.push({
+  walk.questions.push({
     host,
     state,
     incoming,
     outgoing,
     nextHop,
     hook: hookOf(station),
-    carrying: run.carrying,
+    carrying: walk.carrying,
     source: tuple.source,
     destination: tuple.destination,
     ports: [held.incomingPort, held.outgoingPort].filter((port) => port !== null),

@@ -1,8 +1,8 @@
 import type { Expression, FilterValue } from "#model/index.js";
+import type { Inspection } from "../walk/held.js";
 import { findElement } from "./elements.js";
 import { readAddressType, readRouteLink } from "./fib.js";
 import { type Reading, readField, UNKNOWN, unknown } from "./fields.js";
-import type { Inspection } from "./held.js";
 
 /** The most values of one random choice that are followed. */
 const MAX_CHOICES = 4096;

@@ -1,8 +1,8 @@
 import { isMulticastIPv4 } from "#ip/index.js";
 import type { Expression, RouteQuestion } from "#model/index.js";
-import { lookupRoute, preferLink, routeInLocalTable } from "../route-lookup.js";
+import { lookupRoute, preferLink, routeInLocalTable } from "../routing/route-lookup.js";
+import type { Inspection } from "../walk/held.js";
 import { type Reading, unknown } from "./fields.js";
-import type { Inspection } from "./held.js";
 
 /** net/ipv4/fib_frontend.c, __inet_dev_addr_type. */
 export function readAddressType(

@@ -6,8 +6,8 @@ import {
   PROTOCOL,
   TCP_FLAG,
 } from "#model/index.js";
-import type { Header } from "../header.js";
-import type { Inspection } from "./held.js";
+import type { Header } from "../walk/header.js";
+import type { Inspection } from "../walk/held.js";
 
 /** Nobody knows the value. */
 export const UNKNOWN = Symbol("unknown");

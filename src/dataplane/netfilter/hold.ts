@@ -1,20 +1,20 @@
 import { CONNECTION_STATE, PROTOCOL } from "#model/index.js";
-import { ECHO_REQUEST } from "../header.js";
-import type { Packet } from "../packet.js";
-import { type Run, stateOf } from "../run.js";
-import type { Held } from "./held.js";
+import { ECHO_REQUEST } from "../walk/header.js";
+import type { Held } from "../walk/held.js";
+import type { Packet } from "../walk/packet.js";
+import { stateOf, type Walk } from "../walk/walk.js";
 
 /** A host takes a packet in hand; null where it has no rules. */
 export function hold(
-  run: Run,
+  walk: Walk,
   host: number,
   { source, destination, header = ECHO_REQUEST }: Packet,
   mark = 0,
 ): Held | null {
-  const state = stateOf(run, host);
+  const state = stateOf(walk, host);
   const { firewall } = state.host;
   if (firewall === undefined) return null;
-  run.hasMetRules = true;
+  walk.hasMetRules = true;
   const { type, protocol, sourcePort, destinationPort, about } = header;
   return {
     host,
@@ -24,9 +24,9 @@ export function hold(
     about,
     mark,
     tuple: { protocol, source, destination, sourcePort, destinationPort },
-    bytes: protocol === PROTOCOL.icmp && about === null && !run.isCut ? run.packetBytes : null,
+    bytes: protocol === PROTOCOL.icmp && about === null && !walk.isCut ? walk.packetBytes : null,
     tracked: CONNECTION_STATE.invalid,
-    writtenSets: run.writtenSets?.get(host) ?? 0,
+    writtenSets: walk.writtenSets?.get(host) ?? 0,
     connection: null,
     isReply: false,
     hasOwner: false,

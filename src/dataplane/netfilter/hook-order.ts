@@ -1,6 +1,6 @@
 import type { Firewall, Hook } from "#model/index.js";
+import type { Station } from "../walk/held.js";
 import type { Base } from "./chain.js";
-import type { Station } from "./held.js";
 
 /** One function that the kernel calls at a hook. */
 export type HookStep = { readonly priority: number } & (

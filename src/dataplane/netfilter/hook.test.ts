@@ -9,7 +9,8 @@ import {
   withRules,
 } from "../../../test/firewall-builder.js";
 import { ip, type SnapshotSketch } from "../../../test/fleet-builder.js";
-import { buildSnapshotWorld, judgeFlow } from "../index.js";
+import { judgeFlow } from "../flows/flow.js";
+import { buildSnapshotWorld } from "../walk/world.js";
 
 function through(rules: RulesSketch, flow = "a 10.0.2.2", sketch = twoRouters()): string {
   return ask(withRules(sketch, { r: rules }), flow).verdicts.join();

@@ -1,10 +1,10 @@
 import { CONNECTION_STATUS } from "#model/index.js";
-import { chooseOnce, type Run } from "../run.js";
+import type { Held, Marks, Station } from "../walk/held.js";
+import { chooseOnce, type Walk } from "../walk/walk.js";
 import type { Binding } from "./apply-rule.js";
 import { type Base, type Fate, type Fates, isDropped, judgeChain, TOO_MANY } from "./chain.js";
 import { track } from "./conntrack.js";
 import { askAbout, describeRule, describeTuple, noteAt, noteFate, type Passage } from "./explain.js";
-import type { Held, Marks, Station } from "./held.js";
 import { type HookStep, type Rank, ranksAt } from "./hook-order.js";
 import { balance } from "./ipvs.js";
 import { bindConnection, ownAddressAt, rewrite, sideAt } from "./nat.js";
@@ -13,12 +13,12 @@ import { bindConnection, ownAddressAt, rewrite, sideAt } from "./nat.js";
 export type HookResult = "passed" | "dropped" | "balanced";
 
 /** Takes a held packet through all that a host has at one hook: `accept` ends one base chain, `drop` ends all. */
-export function passHook(run: Run, held: Held, station: Station): HookResult {
+export function passHook(walk: Walk, held: Held, station: Station): HookResult {
   const ranks = ranksAt(held.firewall, station);
   if (ranks.length === 0) return "passed";
-  const passage = { run, held, station };
+  const passage = { walk, held, station };
   if (
-    run.isCut &&
+    walk.isCut &&
     !held.firewall.isTracking &&
     (station.hook === "prerouting" || station.hook === "forward")
   ) {
@@ -44,7 +44,7 @@ function passRanks(passage: Passage, ranks: readonly Rank[]): HookResult {
 }
 
 /** An order that cannot be read is a choice only where a step changes what the next one sees. */
-function chooseOrder({ run, held, station }: Passage, rank: Rank): readonly HookStep[] {
+function chooseOrder({ walk, held, station }: Passage, rank: Rank): readonly HookStep[] {
   const first = rank[0] ?? [];
   if (rank.length === 1) return first;
   const isChange = ({ ending, marks }: Fate): boolean =>
@@ -58,19 +58,19 @@ function chooseOrder({ run, held, station }: Passage, rank: Rank): readonly Hook
   );
   const isNat = first.some((step) => step.kind === "chain" && step.chain.type === "nat");
   return matters
-    ? (rank[chooseOnce(run, `${held.host} ${station.hook} ${first[0]?.priority} ${isNat}`, rank.length)] ??
+    ? (rank[chooseOnce(walk, `${held.host} ${station.hook} ${first[0]?.priority} ${isNat}`, rank.length)] ??
         first)
     : first;
 }
 
 function passStep(passage: Passage, step: HookStep): HookResult {
-  const { run, held, station } = passage;
+  const { walk, held, station } = passage;
   const { mark, tuple } = held;
   const rerouteIf = (isNeeded: boolean): HookResult =>
     isNeeded && station.reroute?.() === false ? "dropped" : "passed";
   switch (step.kind) {
     case "conntrack":
-      track(run, held);
+      track(walk, held);
       return "passed";
     case "chain":
       return passChain(passage, step)
@@ -88,7 +88,7 @@ function passStep(passage: Passage, step: HookStep): HookResult {
 }
 
 function passChain(passage: Passage, base: Base): boolean {
-  const { run, held, station } = passage;
+  const { walk, held, station } = passage;
   if (base.chain.type === "nat" && held.connection?.isBound[sideAt(station)] !== false) return true;
   const fate = chooseFate(passage, base, judgeChain(held, station, base));
   if (fate === undefined) return true;
@@ -106,15 +106,15 @@ function passChain(passage: Passage, base: Base): boolean {
     return false;
   }
   noteFate(passage, base, fate, before);
-  run.isDroppedByRule ||= isDropped(fate) && run.carrying !== "error";
+  walk.isDroppedByRule ||= isDropped(fate) && walk.carrying !== "error";
   return !isDropped(fate);
 }
 
-function keepMarks({ run, held }: Passage, marks: Marks): void {
+function keepMarks({ walk, held }: Passage, marks: Marks): void {
   held.mark = marks.mark;
   held.tracked = marks.tracked;
   held.writtenSets = marks.writtenSets;
-  if (marks.writtenSets !== 0) run.writtenSets = new Map(run.writtenSets).set(held.host, marks.writtenSets);
+  if (marks.writtenSets !== 0) walk.writtenSets = new Map(walk.writtenSets).set(held.host, marks.writtenSets);
   if (held.connection !== null) held.connection.mark = marks.connectionMark;
 }
 
@@ -123,7 +123,7 @@ const MAX_WAYS = 4096;
 
 /** Nothing where the chain hangs on another link. */
 function chooseFate(passage: Passage, base: Base, { fates, doubt }: Fates): Fate | undefined {
-  const { run, held, station } = passage;
+  const { walk, held, station } = passage;
   const { links } = base.chain;
   if (links?.includes((station.outgoing ?? station.incoming)?.name ?? "") === false) return undefined;
   if (
@@ -131,7 +131,7 @@ function chooseFate(passage: Passage, base: Base, { fates, doubt }: Fates): Fate
     links === null &&
     fates.some(({ ending, marks }) => ending.kind !== "accept" || marks.mark !== held.mark)
   ) {
-    const answer = run.chooser.choose(fates.length + 1);
+    const answer = walk.chooser.choose(fates.length + 1);
     askAbout(passage, {
       rule: describeRule(base, fates.at(-1)?.place ?? null),
       what: "nft did not print on which links its chain hangs",
@@ -140,32 +140,32 @@ function chooseFate(passage: Passage, base: Base, { fates, doubt }: Fates): Fate
     return fates[answer - 1];
   }
   if (fates.length === 1) return fates[0];
-  run.ways *= fates.filter((fate) => !isDropped(fate)).length;
-  if (run.ways > MAX_WAYS)
+  walk.ways *= fates.filter((fate) => !isDropped(fate)).length;
+  if (walk.ways > MAX_WAYS)
     return fates[0] && { ...fates[0], ending: TOO_MANY, place: doubt?.place ?? fates[0].place };
-  const answer = run.chooser.choose(fates.length);
+  const answer = walk.chooser.choose(fates.length);
   if (doubt !== null) askAbout(passage, { rule: describeRule(base, doubt.place), what: doubt.what, answer });
   return fates[answer];
 }
 
-function translate({ run, held, station }: Passage, { side, address, port }: Binding): boolean {
+function translate({ walk, held, station }: Passage, { side, address, port }: Binding): boolean {
   const to = address === "own" ? ownAddressAt(held, station) : address;
   if (held.connection === null || (address === "own" && to === null)) return false;
   if (address === "own" && side === "source") held.connection.masqueradedOn = station.outgoing?.name ?? null;
-  bindConnection(run, held.connection, side, { address: to, port });
+  bindConnection(walk, held.connection, side, { address: to, port });
   rewrite(held, side);
   return true;
 }
 
 /** Chains of type `nat` see the first packet of a connection; that none matched is remembered too. net/netfilter/nf_nat_core.c, nf_nat_inet_fn. */
 function passNat(passage: Passage, ranks: readonly Rank[]): boolean {
-  const { run, held, station } = passage;
+  const { walk, held, station } = passage;
   const { connection, isReply } = held;
   const side = sideAt(station);
   if (connection === null || (connection.isBalanced && !isReply && side === "destination")) return true;
   if (!isReply && !connection.isBound[side]) {
     if (passRanks(passage, ranks) !== "passed") return false;
-    if (!connection.isBound[side]) bindConnection(run, connection, side, { address: null, port: null });
+    if (!connection.isBound[side]) bindConnection(walk, connection, side, { address: null, port: null });
   } else if (
     !isReply &&
     station.hook === "postrouting" &&
@@ -179,7 +179,7 @@ function passNat(passage: Passage, ranks: readonly Rank[]): boolean {
     return false;
   }
   const before = held.tuple;
-  if (rewrite(held, side) && run.hops !== null) {
+  if (rewrite(held, side) && walk.hops !== null) {
     noteAt(passage, {
       decision: "translate",
       rule: "conntrack",

@@ -1,8 +1,8 @@
 import { formatIPv4 } from "#ip/index.js";
 import { linkName, type VirtualServer } from "#model/index.js";
-import { portOf } from "../header.js";
+import { portOf } from "../walk/header.js";
+import type { Connection } from "../walk/held.js";
 import { askAbout, describePlace, describeTuple, noteAt, type Passage } from "./explain.js";
-import type { Connection } from "./held.js";
 import { rewrite } from "./nat.js";
 
 /** kube-proxy binds the address of each Service to this link. */
@@ -41,9 +41,9 @@ function schedule(
   { servers, source }: VirtualServer,
   connection: Connection,
 ): ReturnType<typeof balance> {
-  const { run, held } = passage;
+  const { walk, held } = passage;
   const [rule, before] = [`IPVS (${describePlace(source)})`, describeTuple(held.tuple)];
-  const server = servers[run.chooser.choose(servers.length)];
+  const server = servers[walk.chooser.choose(servers.length)];
   if (server === undefined) {
     noteAt(passage, { decision: "drop", rule, why: `${before} is for a service that has no server` });
     return "dropped";

@@ -1,15 +1,15 @@
 import type { Firewall } from "#model/index.js";
-import type { CompiledLink } from "../compiled-host.js";
-import { portOf } from "../header.js";
-import type { Run } from "../run.js";
+import type { CompiledLink } from "../routing/compiled-host.js";
+import { portOf } from "../walk/header.js";
+import type { Held, Station } from "../walk/held.js";
+import type { Walk } from "../walk/walk.js";
 import { judgeChain } from "./chain.js";
 import { askAbout, describeRule } from "./explain.js";
-import type { Held, Station } from "./held.js";
 import { passHook } from "./hook.js";
 import { ranksAt } from "./hook-order.js";
 
 /** What hangs on a link itself, and on those below it: programs of eBPF, and nft's families `netdev` and `arp`. */
-export function passLink(run: Run, held: Held, link: CompiledLink, hook: "ingress" | "egress"): boolean {
+export function passLink(walk: Walk, held: Held, link: CompiledLink, hook: "ingress" | "egress"): boolean {
   const { firewall, state } = held;
   if (!hasLinkHooks(firewall)) return true;
   const isIn = hook === "ingress";
@@ -21,13 +21,13 @@ export function passLink(run: Run, held: Held, link: CompiledLink, hook: "ingres
   };
   if (firewall.programmedLinks.includes(link.name))
     askAbout(
-      { run, held, station },
+      { walk, held, station },
       { rule: `eBPF on \`${link.name}\``, what: "what its program does is not known" },
     );
   const { type, master } = link.link;
   if (type.kind !== "loopback" && master === null)
-    askAboutArp(run, held, { ...station, family: "arp", hook: isIn ? "input" : "output" });
-  if (!passFrameHook(run, held, station)) return false;
+    askAboutArp(walk, held, { ...station, family: "arp", hook: isIn ? "input" : "output" });
+  if (!passFrameHook(walk, held, station)) return false;
   if (type.kind !== "vlan" && type.kind !== "bond") return true;
   const below = state.links.filter(
     (each) =>
@@ -36,24 +36,25 @@ export function passLink(run: Run, held: Held, link: CompiledLink, hook: "ingres
         ? each.name === type.lower
         : each.link.master === link.name && each.link.type.kind === "ethernet"),
   );
-  return below.every((each) => passLink(run, held, each, hook));
+  return below.every((each) => passLink(walk, held, each, hook));
 }
 
 /** A hook that sees frames: the packet's own, and those of the ARP that goes before it. */
-export function passFrameHook(run: Run, held: Held, station: Station): boolean {
-  if (passHook(run, held, station) !== "passed") return false;
-  askAboutArp(run, held, station);
+export function passFrameHook(walk: Walk, held: Held, station: Station): boolean {
+  if (passHook(walk, held, station) !== "passed") return false;
+  askAboutArp(walk, held, station);
   return true;
 }
 
 /** Cilium and Calico's eBPF mode give a socket another destination before it has sent anything; kube-proxy's rules are not there then. */
-export function askAboutSocket(run: Run, held: Held, station: Station): void {
+export function askAboutSocket(walk: Walk, held: Held, station: Station): void {
   const { firewall, tuple } = held;
-  if (run.carrying !== "request" || portOf(tuple) === null || run.world.owners.has(tuple.destination)) return;
+  if (walk.carrying !== "request" || portOf(tuple) === null || walk.world.owners.has(tuple.destination))
+    return;
   const link = firewall.programmedLinks.find((name) => name === "cilium_host" || name === "bpfin.cali");
   if (link !== undefined)
     askAbout(
-      { run, held, station },
+      { walk, held, station },
       {
         rule: `eBPF of \`${link}\``,
         what: "it may know this address as a Service, and its maps are not read",
@@ -62,7 +63,7 @@ export function askAboutSocket(run: Run, held: Held, station: Station): void {
 }
 
 /** Neighbours are resolved without rules. Where those may stop ARP, the packet lives as long as some cache does. */
-function askAboutArp(run: Run, held: Held, station: Station): void {
+function askAboutArp(walk: Walk, held: Held, station: Station): void {
   const name = (station.outgoing ?? station.incoming)?.name ?? "";
   for (const rank of ranksAt(held.firewall, station)) {
     for (const step of rank[0] ?? []) {
@@ -72,7 +73,7 @@ function askAboutArp(run: Run, held: Held, station: Station): void {
       const stop = fates.find(({ ending }) => ending.kind !== "accept");
       if (stop !== undefined)
         askAbout(
-          { run, held, station },
+          { walk, held, station },
           { rule: describeRule(step, stop.place), what: "it may stop ARP, which is not modelled" },
         );
     }

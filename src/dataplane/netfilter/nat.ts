@@ -1,10 +1,10 @@
 import { type IPv4, ipv4 } from "#ip/index.js";
 import { CONNECTION_STATUS } from "#model/index.js";
-import { isSameTuple, reverse, type Tuple } from "../header.js";
-import type { Run } from "../run.js";
-import { selectAddress } from "../source-address.js";
+import { selectAddress } from "../routing/source-address.js";
+import { isSameTuple, reverse, type Tuple } from "../walk/header.js";
+import type { Connection, Held, Station } from "../walk/held.js";
+import type { Walk } from "../walk/walk.js";
 import type { Binding } from "./apply-rule.js";
-import type { Connection, Held, Station } from "./held.js";
 
 type Side = Binding["side"];
 
@@ -24,7 +24,7 @@ export function ownAddressAt({ state }: Held, { hook, incoming, outgoing, nextHo
 
 /** Settles one side of a new connection; a source port moves where answers could not be told from those of another. nf_nat_setup_info. */
 export function bindConnection(
-  run: Run,
+  walk: Walk,
   connection: Connection,
   side: Side,
   to: { readonly address: IPv4 | null; readonly port: number | null },
@@ -39,12 +39,12 @@ export function bindConnection(
     other !== connection &&
     other.host === connection.host &&
     (isSameTuple(other.reply, reply) || isSameTuple(other.original, reply));
-  while (side === "source" && run.connections.some(isRival))
+  while (side === "source" && walk.connections.some(isRival))
     reply = { ...reply, destinationPort: reply.destinationPort + 1 };
   if (isSameTuple(reply, connection.reply)) return;
   connection.reply = reply;
   connection.status |= side === "source" ? CONNECTION_STATUS.snat : CONNECTION_STATUS.dnat;
-  run.version += 1;
+  walk.version += 1;
 }
 
 /** Gives one end of the packet what its connection has for it (nf_nat_packet). @returns whether that changed it. */

@@ -1,8 +1,8 @@
 import { type FilterValue, PROTOCOL, type Test, WRITTEN_IPSETS } from "#model/index.js";
+import type { Inspection } from "../walk/held.js";
 import { findElement, fits } from "./elements.js";
 import { readValue, readValues } from "./expression.js";
 import { readField, UNKNOWN, unknown } from "./fields.js";
-import type { Inspection } from "./held.js";
 
 /** Kleene's three values. */
 export type Truth = boolean | typeof UNKNOWN;

@@ -1,0 +1,41 @@
+import type { LinkName } from "#model/index.js";
+import type { Packet, Sending } from "../walk/packet.js";
+import type { Walk } from "../walk/walk.js";
+
+/** Where a packet arrives after one hop. */
+export type Carried =
+  | {
+      readonly kind: "arrived";
+      readonly host: number;
+      readonly link: LinkName;
+      /** Out of a tunnel: the outer packet as it arrived, and its mark. */
+      readonly outer?: Packet;
+      readonly mark?: number;
+    }
+  | { readonly kind: "lost" }
+  | { readonly kind: "loop" }
+  | { readonly kind: "unknown"; readonly why: string };
+
+/** How a packet of an own address reaches another one; the walk gives itself, so that a tunnel can send its outer packet. */
+export type SendUnderlay = (walk: Walk, from: Sending) => Carried;
+
+/** include/linux/netdevice.h, XMIT_RECURSION_LIMIT. */
+const MAX_TUNNELS = 8;
+
+/** Walks the packet that carries the one in hand, `bytes` longer. It may be cut, whatever the inner one says; vxlan_xmit_one without `df set`. */
+export function sendOuter(walk: Walk, send: SendUnderlay, outer: Sending, bytes: number): Carried {
+  const { packetBytes, mayFragment, carrying, isCut, tunnels } = walk;
+  if (tunnels.length >= MAX_TUNNELS) return { kind: "loop" };
+  walk.carrying = "tunnel";
+  walk.packetBytes += bytes;
+  walk.mayFragment = true;
+  walk.isCut = false;
+  tunnels.push(bytes);
+  const carried = send(walk, outer);
+  tunnels.pop();
+  walk.packetBytes = packetBytes;
+  walk.mayFragment = mayFragment;
+  walk.carrying = carrying;
+  walk.isCut = isCut;
+  return carried;
+}

@@ -1,0 +1,72 @@
+import { describe, expect, it } from "vitest";
+import { type HostId, hostId, type Snapshot } from "#model/index.js";
+import { buildSnapshot, ip, type SnapshotSketch } from "../../../test/fleet-builder.js";
+import { judgeOne } from "../flows/matrix.js";
+
+const ISSUE = { code: "test", severity: "unmodelled", message: "rules", source: null, hint: "" } as const;
+
+/** A fleet in which nobody knows the packet filters of some hosts. */
+function filtered(sketch: SnapshotSketch, names: readonly string[]): Snapshot {
+  const { hosts, segments } = buildSnapshot(sketch);
+  const known = [...hosts].map(([id, host]): [HostId, typeof host] => [
+    id,
+    names.includes(id) ? { ...host, filter: { issue: ISSUE, seesBridged: true } } : host,
+  ]);
+  return { hosts: new Map(known), segments };
+}
+
+const ROW: SnapshotSketch = {
+  a: {
+    links: { e0: { on: "left", addresses: ["10.1.0.1/24"] } },
+    routes: ["10.2.0.0/24 via 10.1.0.9"],
+  },
+  r: {
+    links: {
+      e0: { on: "left", addresses: ["10.1.0.9/24"] },
+      e1: { on: "right", addresses: ["10.2.0.9/24"] },
+    },
+    sysctls: { ip_forward: 1 },
+  },
+  b: { links: { e0: { on: "right", addresses: ["10.2.0.2/24"] } } },
+  c: { links: { e0: { on: "left", addresses: ["10.1.0.3/24"] } } },
+};
+
+describe("Packet filters that nobody knows", () => {
+  const fleet = filtered(ROW, ["r"]);
+
+  it("make a flow that meets them unknown, beside what routing alone gives", () => {
+    expect(judgeOne(fleet, hostId("a"), ip("10.2.0.9"))).toMatchObject({
+      verdict: "unknown",
+      routing: "delivered",
+      filters: ["r"],
+    });
+    // `b` has no way back, unless the filter gives the request an address that it knows.
+    expect(judgeOne(fleet, hostId("a"), ip("10.2.0.2"))).toMatchObject({
+      verdict: "unknown",
+      routing: "lost-reply",
+    });
+  });
+
+  it("leave alone what does not meet them, and what has no route at all", () => {
+    const near = judgeOne(fleet, hostId("a"), ip("10.1.0.3"));
+    expect(near.verdict).toBe("delivered");
+    expect(near).not.toHaveProperty("routing");
+    expect(judgeOne(filtered(ROW, ["b", "r"]), hostId("b"), ip("10.1.0.1")).verdict).toBe("lost");
+  });
+
+  it("see frames that a bridge of their host hands on", () => {
+    const bridged: SnapshotSketch = {
+      a: { links: { e0: { on: "guest", addresses: ["10.1.0.1/24"] } } },
+      b: { links: { e0: { on: "lan", addresses: ["10.1.0.2/24"] } } },
+      hypervisor: {
+        links: {
+          br0: { type: { kind: "bridge", isVlanAware: false } },
+          tap0: { on: "guest", master: "br0" },
+          eno1: { on: "lan", master: "br0" },
+        },
+      },
+    };
+    const flow = judgeOne(filtered(bridged, ["hypervisor"]), hostId("a"), ip("10.1.0.2"));
+    expect(flow).toMatchObject({ verdict: "unknown", routing: "delivered", filters: ["hypervisor"] });
+  });
+});

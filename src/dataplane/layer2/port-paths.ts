@@ -1,0 +1,76 @@
+import type { LinkName } from "#model/index.js";
+import type { Edge } from "./domain-graph.js";
+import type { Leg } from "./leg.js";
+
+/** A port as a frame goes through it. */
+export interface PortOnWay extends Pick<Leg, "host" | "link"> {
+  /** The frame enters the bridge or bond here. */
+  readonly isIncoming: boolean;
+  /** Outside the port it is in a VLAN. */
+  readonly isTagged: boolean;
+}
+
+/** Between two neighbouring places, the bridge or bond port that joins them, as seen from the parent. */
+interface Branch {
+  readonly parent: string | null;
+  readonly depth: number;
+  readonly port: PortOnWay | null;
+}
+
+/**
+ * The ports of bridges and bonds that a frame goes through from one leg of a domain to another: those it comes in by and those it
+ * leaves by. The places of a domain are a tree, so there is one way.
+ */
+export function buildPortPaths(
+  plugs: ReadonlyMap<Leg, string>,
+  edgesOf: (place: string) => readonly Edge[],
+): (from: Leg, to: Leg) => readonly PortOnWay[] {
+  let tree: ReadonlyMap<string, Branch> | null = null;
+  return (from, to) => {
+    const [start, end] = [plugs.get(from), plugs.get(to)];
+    if (start === undefined || end === undefined || start === end) return [];
+    tree ??= growTree(start, edgesOf);
+    return climb(tree, start, end);
+  };
+}
+
+function growTree(root: string, edgesOf: (place: string) => readonly Edge[]): ReadonlyMap<string, Branch> {
+  const tree = new Map<string, Branch>([[root, { parent: null, depth: 0, port: null }]]);
+  for (const [place, { depth }] of tree) {
+    for (const { to, port } of edgesOf(place)) {
+      if (tree.has(to)) continue;
+      const [inner, outer] = port === null ? [to, place] : [place, to];
+      const name = port ?? edgesOf(to).find((edge) => edge.to === place)?.port ?? null;
+      tree.set(to, { parent: place, depth: depth + 1, port: portOf({ inner, outer }, name, port === null) });
+    }
+  }
+  return tree;
+}
+
+/** The place of a bridge or bond has its host's index as its second word; every place has its VLAN as its last. */
+function portOf(
+  { inner, outer }: Readonly<Record<"inner" | "outer", string>>,
+  link: LinkName | null,
+  isIncoming: boolean,
+): PortOnWay | null {
+  return link === null
+    ? null
+    : { host: Number(inner.split(" ")[1]), link, isIncoming, isTagged: !outer.endsWith(" 0") };
+}
+
+function climb(tree: ReadonlyMap<string, Branch>, start: string, end: string): readonly PortOnWay[] {
+  const [up, down]: [PortOnWay[], PortOnWay[]] = [[], []];
+  let [a, b] = [start, end];
+  while (a !== b) {
+    const [left, right] = [tree.get(a), tree.get(b)];
+    if (left === undefined || right === undefined) return [];
+    if (left.depth >= right.depth) {
+      if (left.port !== null) up.push({ ...left.port, isIncoming: !left.port.isIncoming });
+      a = left.parent ?? b;
+    } else {
+      if (right.port !== null) down.push(right.port);
+      b = right.parent ?? a;
+    }
+  }
+  return [...up, ...down.reverse()];
+}
