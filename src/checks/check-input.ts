@@ -1,6 +1,6 @@
 import { type FlowResult, judgeMatrix } from "#dataplane/index.js";
-import { representativeFlows } from "./representative-flows.js";
-import type { CheckInput } from "./rule.js";
+import { representativeFlows } from "./facts/representative-flows.js";
+import type { CheckInput } from "./findings/rule.js";
 
 /** Fleets up to this many hosts are judged pair by pair, so that findings count every flow. */
 const ALL_PAIRS_UP_TO = 64;

@@ -6,10 +6,10 @@
  * Law: a rule is a pure function of its input; what is not known is a note or silence, never an error.
  */
 export { buildCheckInput } from "./check-input.js";
-export { findUnmetNeeds } from "./cluster-needs.js";
-export { whyK3sDoesNotStart } from "./k3s-start.js";
-export { modelEchoes } from "./measured-echoes.js";
-export type { Advice, CheckInput, Finding, FindingSeverity, Rule } from "./rule.js";
+export { findUnmetNeeds } from "./facts/cluster-needs.js";
+export { whyK3sDoesNotStart } from "./facts/k3s-start.js";
+export { modelEchoes } from "./facts/measured-echoes.js";
+export type { Advice, CheckInput, Finding, FindingSeverity, Rule } from "./findings/rule.js";
 export { renderRuleTable } from "./rule-table.js";
 export { isOfMeasurement } from "./rules/measured-differs.js";
 export { isOfUnknownRule } from "./rules/rule-not-understood.js";

@@ -1,4 +1,4 @@
-import type { Rule } from "./rule.js";
+import type { Rule } from "./findings/rule.js";
 
 /** The table of docs/checks/README.md, one line for each rule. */
 export function renderRuleTable(rules: readonly Rule[]): string {

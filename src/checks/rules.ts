@@ -1,4 +1,4 @@
-import type { Rule } from "./rule.js";
+import type { Rule } from "./findings/rule.js";
 import { addressOutsideZone } from "./rules/address-outside-zone.js";
 import { asymmetricPath } from "./rules/asymmetric-path.js";
 import { blackHole } from "./rules/black-hole.js";

@@ -1,4 +1,4 @@
-import type { CheckInput, Finding, FindingSeverity } from "./rule.js";
+import type { CheckInput, Finding, FindingSeverity } from "./findings/rule.js";
 import { RULES } from "./rules.js";
 
 const RANK: Readonly<Record<FindingSeverity, number>> = { error: 0, warning: 1, note: 2 };

@@ -32,8 +32,9 @@ export {
   platformFiles,
   rootKindOf,
 } from "./platforms/index.js";
+export type { RootKind } from "./platforms/platform-files.js";
 export { labFreeze, labKill, labReboot, labStart, labThaw } from "./power.js";
-export { ensureRoot, type RootKind } from "./root/index.js";
+export { ensureRoot } from "./root/index.js";
 export type {
   LabHost,
   LabLink,

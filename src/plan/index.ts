@@ -5,14 +5,10 @@
  * Not for: proving (`prove`), carrying out (`rollout`), or wording (`report`).
  * Law: what is not proved is never called safe; impossible, gave up and unknown are different answers.
  */
-export type { HostRange, HostStage, Layering, Mover, Precedence } from "./constraints.js";
-export type { FlowRating, Members, RateFlow, Turns } from "./demands.js";
-export { buildDemands, buildEndDemands, checkQuorum, collectMembers } from "./demands.js";
-export type { Difference } from "./difference.js";
-export { findDifference } from "./difference.js";
-export { peerInvariants, withPeers } from "./etcd-peers.js";
-export type { HelperKind, HelperStage, OperationRange, PlacedHelper } from "./helper-stage.js";
-export { HELPER_KINDS } from "./helper-stage.js";
+
+export { type Difference, findDifference } from "./difference/difference.js";
+export { findIpv6Difference, type Ipv6Side } from "./difference/ipv6-difference.js";
+export { describeDifference, routeKey, routeSlot } from "./difference/sameness.js";
 export type {
   AskFlow,
   FlowDemand,
@@ -20,10 +16,16 @@ export type {
   HelperEffort,
   HelperSearch,
   WalkedWitness,
-} from "./helper-stage-search.js";
-export type { Ipv6Side } from "./ipv6-difference.js";
-export { findIpv6Difference } from "./ipv6-difference.js";
-export { lastPhaseOf } from "./last-phase.js";
+} from "./helper-stages/helper-stage-search.js";
+export type { HostRange, HostStage, Layering, Mover, Precedence } from "./phases/constraints.js";
+export {
+  HELPER_KINDS,
+  type HelperKind,
+  type HelperStage,
+  type OperationRange,
+  type PlacedHelper,
+} from "./phases/helper-stage.js";
+export { lastPhaseOf } from "./phases/last-phase.js";
 export type {
   DemandOf,
   Exits,
@@ -38,13 +40,20 @@ export type {
   Search,
   Step,
   Strategy,
-} from "./plan.js";
-export type { Changes, PlanProblem, Tried } from "./plan-change.js";
-export { findChanges, planChange } from "./plan-change.js";
-export { findOtherCni } from "./pod-network.js";
-export { describeDifference, routeKey, routeSlot } from "./sameness.js";
-export { allowedStages, askEnd, wholeStages } from "./staging.js";
-export type { JoinedWiring } from "./wiring.js";
-export { isWiringHost, joinWiring, resolveWiring } from "./wiring.js";
-export type { WiringPart } from "./wiring-hosts.js";
-export { segmentOfLink, wiringPartOf } from "./wiring-hosts.js";
+} from "./phases/plan.js";
+export { allowedStages, askEnd, wholeStages } from "./phases/staging.js";
+export { type Changes, findChanges, type PlanProblem, planChange, type Tried } from "./plan-change.js";
+export {
+  buildDemands,
+  buildEndDemands,
+  checkQuorum,
+  collectMembers,
+  type FlowRating,
+  type Members,
+  type RateFlow,
+  type Turns,
+} from "./strategies/demands.js";
+export { peerInvariants, withPeers } from "./strategies/etcd-peers.js";
+export { findOtherCni } from "./strategies/pod-network.js";
+export { isWiringHost, type JoinedWiring, joinWiring, resolveWiring } from "./wiring/wiring.js";
+export { segmentOfLink, type WiringPart, wiringPartOf } from "./wiring/wiring-hosts.js";

@@ -1,4 +1,14 @@
 import type { Cluster, Host, HostId, Snapshot } from "#model/index.js";
+import { findDifference } from "./difference/difference.js";
+import type {
+  HelperEffort,
+  HelperSearch,
+  Judge,
+  WalkedWitness,
+} from "./helper-stages/helper-stage-search.js";
+import { searchLegs } from "./helper-stages/search-legs.js";
+import { seekHelpers } from "./helper-stages/seek-helper-stages.js";
+import type { HostChange, PhaseWitness, Prove, Search, Strategy } from "./phases/plan.js";
 import {
   buildDemands,
   buildEndDemands,
@@ -6,15 +16,10 @@ import {
   collectMembers,
   type RateFlow,
   takeTurns,
-} from "./demands.js";
-import { findDifference } from "./difference.js";
-import { checkPeerQuorum, takePeerTurns, withPeers } from "./etcd-peers.js";
-import type { HelperEffort, HelperSearch, Judge, WalkedWitness } from "./helper-stage-search.js";
-import type { HostChange, PhaseWitness, Prove, Search, Strategy } from "./plan.js";
-import { checkBackend } from "./pod-network.js";
-import { searchLegs } from "./search-legs.js";
-import { seekHelpers } from "./seek-helper-stages.js";
-import { describeWiring, haveSameWiring } from "./wiring.js";
+} from "./strategies/demands.js";
+import { checkPeerQuorum, takePeerTurns, withPeers } from "./strategies/etcd-peers.js";
+import { checkBackend } from "./strategies/pod-network.js";
+import { describeWiring, haveSameWiring } from "./wiring/wiring.js";
 
 /** The stages of every host that changes, or what cannot be reached. */
 export type Changes =

@@ -1,9 +1,9 @@
 import type { HostId } from "#model/index.js";
-import type { HostRecord, HostStatus } from "./host-record.js";
 import type { JournalEntry } from "./journal/entry.js";
-import { messages } from "./messages.js";
-import type { HostNow } from "./run-report.js";
-import { claimedHosts, type HostWords, type Standing, whereItStood } from "./where-it-stood.js";
+import type { HostNow } from "./journal/run-report.js";
+import { claimedHosts, type HostWords, type Standing, whereItStood } from "./journal/where-it-stood.js";
+import type { HostRecord, HostStatus } from "./terms/host-record.js";
+import { messages } from "./wording/messages.js";
 
 /**
  * Whether a host contradicts the journal: it knows what the journal never announced, or does not know any more what the journal never put

@@ -6,19 +6,17 @@
  * Law: intent before each action and result after it; nothing is done whose intent is not on disk; whoever resumes observes and never assumes;
  * a host that is not confirmed takes its change back by itself.
  */
-export type { Cell, CellReading } from "./cell.js";
+
 export { contradictions } from "./compare-with-hosts.js";
-export { type HandworkQuestion, readQuestion } from "./handwork.js";
 export { HostClient, type HostClientOptions } from "./host-client/host-client.js";
 export { type Armed, parseArmed, parseStatus, whyOf } from "./host-program/parse-answers.js";
 export { renderCommands, type StagedPersist, stagePersist } from "./host-program/stage-text.js";
-export type { HostRecord, HostStatus, RecordState } from "./host-record.js";
-export type { HostReply } from "./host-reply.js";
 export { renderEntry, sealEntry } from "./journal/chain.js";
 export type { HostVerb, JournalEntry, NewJournalEntry } from "./journal/entry.js";
+export { type HandworkQuestion, readQuestion } from "./journal/handwork.js";
+export { openPause, openQuestion } from "./journal/open-question.js";
+export type { HostNow, PreflightCheck, RunReport, RunStatus } from "./journal/run-report.js";
 export { type JournalProblem, verifyJournal } from "./journal/verify.js";
-export { openPause, openQuestion } from "./open-question.js";
-export type { RunOutcome } from "./outcome.js";
 export type { HostAnswer, HostCommand, HostReach, HostSession, Unreachable } from "./ports/host-session.js";
 export type {
   Clock,
@@ -31,11 +29,16 @@ export type {
   RunHooks,
   RunPorts,
 } from "./ports/ports.js";
+export type { RunEvent } from "./ports/run-event.js";
 export { resumeRun } from "./resume.js";
 export { rollbackRun } from "./rollback.js";
-export { SERVICES_SECONDS } from "./run/services.js";
+export { SERVICES_SECONDS } from "./rounds/services.js";
 export { runProgram } from "./run.js";
-export type { RunEvent } from "./run-event.js";
+export { type RunSummary, statusOf } from "./status-of.js";
+export type { Cell, CellReading } from "./terms/cell.js";
+export type { HostRecord, HostStatus, RecordState } from "./terms/host-record.js";
+export type { HostReply } from "./terms/host-reply.js";
+export type { RunOutcome } from "./terms/outcome.js";
 export type {
   CommandWords,
   Handwork,
@@ -45,7 +48,5 @@ export type {
   RunPhase,
   RunPolicy,
   RunProgram,
-} from "./run-program.js";
-export type { HostNow, PreflightCheck, RunReport, RunStatus } from "./run-report.js";
-export { STATE_FOLDER, stateFolderOf } from "./state-folder.js";
-export { type RunSummary, statusOf } from "./status-of.js";
+} from "./terms/run-program.js";
+export { STATE_FOLDER, stateFolderOf } from "./terms/state-folder.js";

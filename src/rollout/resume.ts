@@ -1,28 +1,28 @@
 import { contradiction } from "./compare-with-hosts.js";
+import { conduct } from "./conduct.js";
+import { carryConfirm } from "./forward/confirming.js";
+import { beginForward, goForward } from "./forward/forward.js";
+import { closePhase } from "./forward/phase.js";
+import { expectedBefore } from "./gates/gate.js";
+import { agreeOnce, patienceOf } from "./gates/measure.js";
 import type { JournalEntry } from "./journal/entry.js";
 import { withTexts } from "./journal/texts.js";
-import { messages } from "./messages.js";
-import type { RunOutcome } from "./outcome.js";
-import type { RunPorts } from "./ports/ports.js";
-import { claimHosts, giveBack, takeOver } from "./run/claims.js";
-import { conduct } from "./run/conduct.js";
-import { carryConfirm } from "./run/confirming.js";
-import { append, endRun, type RunContext, speakTo, standingOf, whoWorks } from "./run/context.js";
-import { beginForward, goForward } from "./run/forward.js";
-import { expectedBefore } from "./run/gate.js";
-import { halt } from "./run/halt.js";
-import { agreeOnce, patienceOf } from "./run/measure.js";
-import { closePhase } from "./run/phase.js";
-import { noTrouble, takeBackPhase } from "./run/take-back.js";
-import { wayBack } from "./run/way-back.js";
-import type { RunPhase } from "./run-program.js";
 import {
   claimedHosts,
   type PhaseStanding,
   type Standing,
   TAKE_ALL_BACK,
   whereItStood,
-} from "./where-it-stood.js";
+} from "./journal/where-it-stood.js";
+import type { RunPorts } from "./ports/ports.js";
+import { claimHosts, giveBack, takeOver } from "./rounds/claims.js";
+import { append, endRun, type RunContext, speakTo, standingOf, whoWorks } from "./rounds/context.js";
+import { halt } from "./rounds/halt.js";
+import { noTrouble, takeBackPhase } from "./take-back/take-back.js";
+import { wayBack } from "./take-back/way-back.js";
+import type { RunOutcome } from "./terms/outcome.js";
+import type { RunPhase } from "./terms/run-program.js";
+import { messages } from "./wording/messages.js";
 
 /**
  * Brings a run that was left to a whole end: by what its journal says was decided, and by what its hosts say now. A phase that was not

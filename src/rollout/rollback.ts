@@ -1,17 +1,17 @@
 import type { HostId } from "#model/index.js";
+import { conduct } from "./conduct.js";
 import { recall, revert } from "./host-client/verbs.js";
 import type { JournalEntry } from "./journal/entry.js";
-import { messages } from "./messages.js";
-import type { RunOutcome } from "./outcome.js";
+import { type HostWords, type Standing, whereItStood } from "./journal/where-it-stood.js";
 import type { RunPorts } from "./ports/ports.js";
-import { placeOf } from "./record-id.js";
 import { claimMissing, noRun, stayAsItWas } from "./resume.js";
-import { giveBack, takeOver } from "./run/claims.js";
-import { conduct } from "./run/conduct.js";
-import { append, type RunContext, speakTo, standingOf, whoWorks } from "./run/context.js";
-import { goRound } from "./run/round.js";
-import { wayBack } from "./run/way-back.js";
-import { type HostWords, type Standing, whereItStood } from "./where-it-stood.js";
+import { giveBack, takeOver } from "./rounds/claims.js";
+import { append, type RunContext, speakTo, standingOf, whoWorks } from "./rounds/context.js";
+import { goRound } from "./rounds/round.js";
+import { wayBack } from "./take-back/way-back.js";
+import type { RunOutcome } from "./terms/outcome.js";
+import { placeOf } from "./terms/record-id.js";
+import { messages } from "./wording/messages.js";
 
 /**
  * Takes a run back entirely, whether it was left or has ended, confirmed phases and their files too. Needs the records on the hosts: they are

@@ -1,12 +1,12 @@
+import { conduct } from "./conduct.js";
+import { beginForward } from "./forward/forward.js";
 import { withoutTexts } from "./journal/texts.js";
-import { messages } from "./messages.js";
-import type { RunOutcome } from "./outcome.js";
 import type { RunPorts } from "./ports/ports.js";
-import { claimHosts, giveBack } from "./run/claims.js";
-import { conduct } from "./run/conduct.js";
-import { append, endRun, whoWorks } from "./run/context.js";
-import { beginForward } from "./run/forward.js";
-import type { RunProgram } from "./run-program.js";
+import { claimHosts, giveBack } from "./rounds/claims.js";
+import { append, endRun, whoWorks } from "./rounds/context.js";
+import type { RunOutcome } from "./terms/outcome.js";
+import type { RunProgram } from "./terms/run-program.js";
+import { messages } from "./wording/messages.js";
 
 /**
  * Carries a program out, as docs/rollout.md has it: every changed host ends as the program wants it, or as it was. Resolves with how it ended, also when the operator

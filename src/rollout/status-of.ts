@@ -1,7 +1,7 @@
 import type { JournalEntry } from "./journal/entry.js";
-import type { RunOutcome } from "./outcome.js";
+import { whereItStood } from "./journal/where-it-stood.js";
 import { isLeft } from "./resume.js";
-import { whereItStood } from "./where-it-stood.js";
+import type { RunOutcome } from "./terms/outcome.js";
 
 /** A run in short, by its journal alone. */
 export interface RunSummary {

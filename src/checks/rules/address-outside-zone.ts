@@ -1,8 +1,8 @@
 import { contains, covers, formatPrefix, overlaps, prefix, samePrefix } from "#ip/index.js";
 import { type Fleet, type HostRole, isClusterLink, type Zone } from "#model/index.js";
-import { listed } from "../evidence.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { allAddresses, type Placed } from "../topology.js";
+import { allAddresses, type Placed } from "../facts/topology.js";
+import { listed } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "address-outside-zone";
 

@@ -1,8 +1,8 @@
 import type { FlowResult } from "#dataplane/index.js";
 import type { HostId } from "#model/index.js";
-import { fewLines, grouped, listed } from "../evidence.js";
-import { flowLine } from "../flow-cause.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { flowLine } from "../facts/flow-cause.js";
+import { fewLines, grouped, listed } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "asymmetric-path";
 

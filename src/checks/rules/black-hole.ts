@@ -1,7 +1,7 @@
 import { describeRoute } from "#dataplane/index.js";
-import { fewLines, grouped } from "../evidence.js";
-import { type FailedFlow, failedFlows, flowLine, severityOfLoss, unicastRoute } from "../flow-cause.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { type FailedFlow, failedFlows, flowLine, severityOfLoss, unicastRoute } from "../facts/flow-cause.js";
+import { fewLines, grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "black-hole";
 

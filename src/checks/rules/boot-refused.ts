@@ -4,8 +4,8 @@ import {
   isGatewayNotOnlink,
   isSecondDefault,
   refusalsOf,
-} from "../refusals.js";
-import type { CheckInput, Finding, FindingSeverity, Rule } from "../rule.js";
+} from "../facts/refusals.js";
+import type { CheckInput, Finding, FindingSeverity, Rule } from "../findings/rule.js";
 
 const name = "boot-refused";
 

@@ -1,7 +1,7 @@
-import { findUnmetPodNeeds, type UnmetNeed, unmetNeeds } from "../cluster-needs.js";
-import { fewLines, grouped } from "../evidence.js";
-import { asFiltered, dropLines, type FilteredFlow, isOfPolicy, traceOf } from "../filtered-flows.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { findUnmetPodNeeds, type UnmetNeed, unmetNeeds } from "../facts/cluster-needs.js";
+import { asFiltered, dropLines, type FilteredFlow, isOfPolicy, traceOf } from "../facts/filtered-flows.js";
+import { fewLines, grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "cluster-port-closed";
 

@@ -1,8 +1,8 @@
 import { describeRoute } from "#dataplane/index.js";
 import { formatIPv4, samePrefix } from "#ip/index.js";
 import { type Address, type Host, isClusterLink, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
-import { listed } from "../evidence.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { listed } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "configuration-not-in-force";
 

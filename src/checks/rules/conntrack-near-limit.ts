@@ -1,5 +1,5 @@
 import type { Host } from "#model/index.js";
-import type { Finding, Rule } from "../rule.js";
+import type { Finding, Rule } from "../findings/rule.js";
 
 const name = "conntrack-near-limit";
 

@@ -1,8 +1,8 @@
 import { formatIPv4 } from "#ip/index.js";
 import type { DhcpRange, Host } from "#model/index.js";
-import { fewLines } from "../evidence.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { allAddresses, type Placed, topologyOf } from "../topology.js";
+import { allAddresses, type Placed, topologyOf } from "../facts/topology.js";
+import { fewLines } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "dhcp-range-over-static";
 

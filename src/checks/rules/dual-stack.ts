@@ -1,7 +1,7 @@
 import type { Ipv6Fact } from "#model/index.js";
-import { type ClusterView, clustersOf } from "../cluster-view.js";
-import { fewLines } from "../evidence.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { type ClusterView, clustersOf } from "../facts/cluster-view.js";
+import { fewLines } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "dual-stack";
 

@@ -1,7 +1,7 @@
 import { formatIPv4 } from "#ip/index.js";
-import { grouped, listed } from "../evidence.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { addressesOf, type Placed, topologyOf } from "../topology.js";
+import { addressesOf, type Placed, topologyOf } from "../facts/topology.js";
+import { grouped, listed } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "duplicate-address";
 

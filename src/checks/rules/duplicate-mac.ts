@@ -1,6 +1,6 @@
-import { grouped, listed } from "../evidence.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { type Member, topologyOf } from "../topology.js";
+import { type Member, topologyOf } from "../facts/topology.js";
+import { grouped, listed } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "duplicate-mac";
 

@@ -1,6 +1,6 @@
-import { type ClusterView, clustersOf } from "../cluster-view.js";
-import { fewLines } from "../evidence.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { type ClusterView, clustersOf } from "../facts/cluster-view.js";
+import { fewLines } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "etcd-even-members";
 

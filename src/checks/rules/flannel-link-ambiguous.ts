@@ -1,11 +1,16 @@
 import type { IPv4 } from "#ip/index.js";
 import type { LinkName } from "#model/index.js";
-import { clustersOf, type MemberView } from "../cluster-view.js";
-import { fewLines, listed } from "../evidence.js";
-import { whyK3sDoesNotStart } from "../k3s-start.js";
-import { candidateLines, type NodeCandidates, nodeCandidates, withoutSpecial } from "../node-candidates.js";
-import { privateAddresses } from "../private-links.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { clustersOf, type MemberView } from "../facts/cluster-view.js";
+import { whyK3sDoesNotStart } from "../facts/k3s-start.js";
+import {
+  candidateLines,
+  type NodeCandidates,
+  nodeCandidates,
+  withoutSpecial,
+} from "../facts/node-candidates.js";
+import { privateAddresses } from "../facts/private-links.js";
+import { fewLines, listed } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "flannel-link-ambiguous";
 

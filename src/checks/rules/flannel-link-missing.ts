@@ -1,8 +1,8 @@
 import { contains, formatIPv4, type IPv4, prefix } from "#ip/index.js";
 import type { FdbEntry, Host, Link } from "#model/index.js";
-import { clustersOf, isFlannelVxlan } from "../cluster-view.js";
-import { fewLines } from "../evidence.js";
-import type { CheckInput, Finding, FindingSeverity, Rule } from "../rule.js";
+import { clustersOf, isFlannelVxlan } from "../facts/cluster-view.js";
+import { fewLines } from "../findings/evidence.js";
+import type { CheckInput, Finding, FindingSeverity, Rule } from "../findings/rule.js";
 
 const name = "flannel-link-missing";
 

@@ -1,6 +1,5 @@
 import { compileHost, somePodOf } from "#dataplane/index.js";
 import { WORKLOAD_PORT } from "#model/index.js";
-import { fewLines, grouped } from "../evidence.js";
 import {
   asFiltered,
   dropLines,
@@ -9,9 +8,10 @@ import {
   isOfPolicy,
   judgeUndelivered,
   traceOf,
-} from "../filtered-flows.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { topologyOf } from "../topology.js";
+} from "../facts/filtered-flows.js";
+import { topologyOf } from "../facts/topology.js";
+import { fewLines, grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "forward-drops-pods";
 

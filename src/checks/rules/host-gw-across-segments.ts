@@ -1,7 +1,7 @@
-import { isOneSegment } from "../cluster-network.js";
-import { type ClusterView, clustersOf } from "../cluster-view.js";
-import { fewLines } from "../evidence.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { isOneSegment } from "../facts/cluster-network.js";
+import { type ClusterView, clustersOf } from "../facts/cluster-view.js";
+import { fewLines } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "host-gw-across-segments";
 

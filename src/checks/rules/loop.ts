@@ -1,10 +1,10 @@
 import type { FlowResult } from "#dataplane/index.js";
 import { formatIPv4, type IPv4, parseIPv4 } from "#ip/index.js";
 import type { HostId, Source } from "#model/index.js";
-import { fewLines, grouped } from "../evidence.js";
-import { unicastRoute } from "../flow-cause.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { type Circle, unownedCircles } from "../unowned-circles.js";
+import { unicastRoute } from "../facts/flow-cause.js";
+import { type Circle, unownedCircles } from "../facts/unowned-circles.js";
+import { fewLines, grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "loop";
 

@@ -1,9 +1,9 @@
 import { buildSnapshotWorld } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import type { HostId } from "#model/index.js";
-import { fewLines } from "../evidence.js";
-import { type ModelledEcho, modelEchoes } from "../measured-echoes.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { type ModelledEcho, modelEchoes } from "../facts/measured-echoes.js";
+import { fewLines } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "measured-differs";
 

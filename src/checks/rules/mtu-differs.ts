@@ -1,7 +1,7 @@
 import { formatSource } from "#model/index.js";
-import { fewLines, grouped } from "../evidence.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { type Member, topologyOf } from "../topology.js";
+import { type Member, topologyOf } from "../facts/topology.js";
+import { fewLines, grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "mtu-differs";
 

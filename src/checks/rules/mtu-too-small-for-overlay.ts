@@ -1,5 +1,5 @@
 import type { Host, Link } from "#model/index.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "mtu-too-small-for-overlay";
 

@@ -1,8 +1,8 @@
 import { formatIPv4 } from "#ip/index.js";
 import type { Host, Neighbour } from "#model/index.js";
-import { isInUse } from "../neighbour-state.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { type Member, topologyOf } from "../topology.js";
+import { isInUse } from "../facts/neighbour-state.js";
+import { type Member, topologyOf } from "../facts/topology.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "neighbour-not-owner";
 

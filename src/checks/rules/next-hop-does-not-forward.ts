@@ -1,10 +1,10 @@
 import { compileHost } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import type { Host } from "#model/index.js";
-import { fewLines, grouped } from "../evidence.js";
-import { forwardsOn, type GatewayRoute, gatewayRoutes, routeText } from "../next-hop.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { topologyOf } from "../topology.js";
+import { forwardsOn, type GatewayRoute, gatewayRoutes, routeText } from "../facts/next-hop.js";
+import { topologyOf } from "../facts/topology.js";
+import { fewLines, grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "next-hop-does-not-forward";
 

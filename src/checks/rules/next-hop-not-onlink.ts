@@ -1,8 +1,8 @@
 import { formatIPv4, type IPv4 } from "#ip/index.js";
 import type { Host, Route, Source } from "#model/index.js";
-import { alternatives, connectedLine, gatewayRoutes, isGatewayOnlink, routeText } from "../next-hop.js";
-import { isGatewayNotOnlink, refusalsOf, refusedRoute } from "../refusals.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { alternatives, connectedLine, gatewayRoutes, isGatewayOnlink, routeText } from "../facts/next-hop.js";
+import { isGatewayNotOnlink, refusalsOf, refusedRoute } from "../facts/refusals.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "next-hop-not-onlink";
 

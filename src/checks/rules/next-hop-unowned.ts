@@ -1,9 +1,9 @@
 import { formatIPv4 } from "#ip/index.js";
-import { fewLines, grouped, listed } from "../evidence.js";
-import { type GatewayRoute, gatewayRoutes, routeText } from "../next-hop.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { topologyOf } from "../topology.js";
-import { isWayOut } from "../ways-out.js";
+import { type GatewayRoute, gatewayRoutes, routeText } from "../facts/next-hop.js";
+import { topologyOf } from "../facts/topology.js";
+import { isWayOut } from "../facts/ways-out.js";
+import { fewLines, grouped, listed } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "next-hop-unowned";
 

@@ -1,15 +1,15 @@
 import { formatIPv4, type IPv4 } from "#ip/index.js";
-import { clustersOf, type MemberView } from "../cluster-view.js";
-import { fewLines } from "../evidence.js";
+import { clustersOf, type MemberView } from "../facts/cluster-view.js";
 import {
   candidateLines,
   countCandidates,
   type NodeCandidates,
   nodeCandidates,
   withoutSpecial,
-} from "../node-candidates.js";
-import { privateAddresses } from "../private-links.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+} from "../facts/node-candidates.js";
+import { privateAddresses } from "../facts/private-links.js";
+import { fewLines } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "node-ip-ambiguous";
 

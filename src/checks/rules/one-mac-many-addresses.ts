@@ -1,10 +1,10 @@
 import { compileHost } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import type { Host, Neighbour } from "#model/index.js";
-import { fewLines, grouped } from "../evidence.js";
-import { isInUse } from "../neighbour-state.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { type Member, topologyOf } from "../topology.js";
+import { isInUse } from "../facts/neighbour-state.js";
+import { type Member, topologyOf } from "../facts/topology.js";
+import { fewLines, grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "one-mac-many-addresses";
 

@@ -1,6 +1,6 @@
 import { formatPrefix, overlaps, prefix, samePrefix } from "#ip/index.js";
 import { type Address, type Host, isClusterLink } from "#model/index.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "overlapping-connected-prefixes";
 

@@ -1,5 +1,5 @@
-import { checkClusterNetwork } from "../cluster-network.js";
-import type { Rule } from "../rule.js";
+import { checkClusterNetwork } from "../facts/cluster-network.js";
+import type { Rule } from "../findings/rule.js";
 
 const name = "prefix-covers-service-cidr";
 

@@ -1,8 +1,8 @@
 import { contains, formatPrefix, prefix } from "#ip/index.js";
-import { fewLines, grouped } from "../evidence.js";
-import { adviseLengths } from "../prefix-advice.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { addressesOf, type Placed, topologyOf } from "../topology.js";
+import { adviseLengths } from "../facts/prefix-advice.js";
+import { addressesOf, type Placed, topologyOf } from "../facts/topology.js";
+import { fewLines, grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "prefix-length-differs";
 

@@ -1,9 +1,9 @@
 import { type CompiledLink, compileHost, lookupRoute } from "#dataplane/index.js";
 import { contains, formatIPv4, prefix } from "#ip/index.js";
 import type { Host } from "#model/index.js";
-import { fewLines } from "../evidence.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { addressesOf, allAddresses, type Placed, topologyOf } from "../topology.js";
+import { addressesOf, allAddresses, type Placed, topologyOf } from "../facts/topology.js";
+import { fewLines } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "proxy-arp-shared-prefix";
 

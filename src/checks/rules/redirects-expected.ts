@@ -1,5 +1,5 @@
-import { fewLines, grouped } from "../evidence.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { fewLines, grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "redirects-expected";
 

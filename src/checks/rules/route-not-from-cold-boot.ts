@@ -1,8 +1,8 @@
 import { describeRoute } from "#dataplane/index.js";
 import { samePrefix } from "#ip/index.js";
 import { type Host, isClusterLink, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
-import { connectedLine, gatewayRoutes, isGatewayOnlink } from "../next-hop.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { connectedLine, gatewayRoutes, isGatewayOnlink } from "../facts/next-hop.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "route-not-from-cold-boot";
 

@@ -1,10 +1,10 @@
 import { compileHost, lookupRoute } from "#dataplane/index.js";
 import { formatIPv4, formatPrefix, ipv4 } from "#ip/index.js";
 import { type Host, isClusterLink, type Route } from "#model/index.js";
-import { fewLines } from "../evidence.js";
-import { privateAddresses } from "../private-links.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { allAddresses, type Placed } from "../topology.js";
+import { privateAddresses } from "../facts/private-links.js";
+import { allAddresses, type Placed } from "../facts/topology.js";
+import { fewLines } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "route-refuses-host";
 

@@ -1,6 +1,6 @@
-import { fewLines, grouped } from "../evidence.js";
-import { type FailedFlow, failedFlows, flowLine, severityOfLoss } from "../flow-cause.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { type FailedFlow, failedFlows, flowLine, severityOfLoss } from "../facts/flow-cause.js";
+import { fewLines, grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "rp-filter-drop";
 

@@ -1,8 +1,8 @@
-import { unmetNeeds } from "../cluster-needs.js";
-import { fewLines, grouped } from "../evidence.js";
-import { flowLine } from "../flow-cause.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
-import { topologyOf } from "../topology.js";
+import { unmetNeeds } from "../facts/cluster-needs.js";
+import { flowLine } from "../facts/flow-cause.js";
+import { topologyOf } from "../facts/topology.js";
+import { fewLines, grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "rule-not-understood";
 

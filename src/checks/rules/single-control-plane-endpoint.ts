@@ -1,7 +1,7 @@
 import { parseIPv4 } from "#ip/index.js";
-import { type ClusterView, clustersOf, type MemberView } from "../cluster-view.js";
-import { fewLines, grouped } from "../evidence.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { type ClusterView, clustersOf, type MemberView } from "../facts/cluster-view.js";
+import { fewLines, grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "single-control-plane-endpoint";
 

@@ -1,9 +1,9 @@
 import { describeRoute } from "#dataplane/index.js";
 import { DEFAULT_TABLE, type Host, MAIN_TABLE, type Route } from "#model/index.js";
-import { grouped } from "../evidence.js";
-import { routeText } from "../next-hop.js";
-import { type BootRefusal, isSecondDefault, refusalsOf, refusedRoute } from "../refusals.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { routeText } from "../facts/next-hop.js";
+import { type BootRefusal, isSecondDefault, refusalsOf, refusedRoute } from "../facts/refusals.js";
+import { grouped } from "../findings/evidence.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "two-default-routes";
 

@@ -1,6 +1,6 @@
 import type { Host } from "#model/index.js";
-import { fewLines, listed } from "../evidence.js";
-import type { Finding, Rule } from "../rule.js";
+import { fewLines, listed } from "../findings/evidence.js";
+import type { Finding, Rule } from "../findings/rule.js";
 
 const name = "two-firewall-back-ends";
 

@@ -1,7 +1,6 @@
-import type { HostId, Issue } from "#model/index.js";
-import { formatSource } from "#model/index.js";
-import { hostOf } from "../refusals.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { formatSource, type HostId, type Issue } from "#model/index.js";
+import { hostOf } from "../facts/refusals.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "unmodelled";
 

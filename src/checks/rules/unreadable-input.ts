@@ -1,5 +1,5 @@
-import { hostOf } from "../refusals.js";
-import type { CheckInput, Finding, Rule } from "../rule.js";
+import { hostOf } from "../facts/refusals.js";
+import type { CheckInput, Finding, Rule } from "../findings/rule.js";
 
 const name = "unreadable-input";
 

@@ -1,5 +1,4 @@
 import type { ConfigurationFile, FleetHost } from "#model/index.js";
-import type { RootKind } from "../root/index.js";
 import { copiedFiles } from "./copied-files.js";
 import { firstInterfaces, ifupdownFiles, netplanFiles, networkdFiles } from "./debian-networks.js";
 import { k3sFiles } from "./k3s-files.js";
@@ -65,3 +64,6 @@ function dialectFiles(host: PlatformHost, file: ConfigurationFile): readonly Lab
       return [];
   }
 }
+
+/** Which shared root a host is laid over: Debian with systemd, or busybox alone. */
+export type RootKind = "debian" | "busybox";

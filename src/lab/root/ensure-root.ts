@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { RootKind } from "../platforms/platform-files.js";
 import { makeBusyboxRoot } from "./busybox-root.js";
 import { debianSteps, type RootStep } from "./debian-root.js";
 import { findMirror } from "./find-mirror.js";
@@ -9,9 +10,6 @@ import { say } from "./messages.js";
 
 import { RECIPE, SUITE } from "./recipe.js";
 import { removeFolder } from "./remove-folder.js";
-
-/** Which shared root a host is laid over: Debian with systemd, or busybox alone. */
-export type RootKind = "debian" | "busybox";
 
 const DEFAULT_CACHE = "/var/cache/pointsman-lab";
 

@@ -5,5 +5,4 @@
  * Not for: what differs from host to host (`platforms`).
  * Law: a root is whole or not there; its name says by which recipe it was made, and nobody changes it afterwards.
  */
-export type { RootKind } from "./ensure-root.js";
 export { ensureRoot } from "./ensure-root.js";

@@ -1,7 +1,7 @@
-import type { HostStatus } from "../host-record.js";
-import { type HostReply, successorIn } from "../host-reply.js";
-import { messages } from "../messages.js";
 import type { Clock } from "../ports/ports.js";
+import type { HostStatus } from "../terms/host-record.js";
+import { type HostReply, successorIn } from "../terms/host-reply.js";
+import { messages } from "../wording/messages.js";
 import type { Effect } from "./effects.js";
 import type { HostClient } from "./host-client.js";
 

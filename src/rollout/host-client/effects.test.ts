@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { HostRecord, RecordState } from "../host-record.js";
+import type { HostRecord, RecordState } from "../terms/host-record.js";
 import {
   effectOfArm,
   effectOfClaim,

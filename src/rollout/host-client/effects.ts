@@ -1,5 +1,5 @@
-import type { HostRecord, HostStatus } from "../host-record.js";
-import { messages } from "../messages.js";
+import type { HostRecord, HostStatus } from "../terms/host-record.js";
+import { messages } from "../wording/messages.js";
 
 /**
  * What a status says of a request whose answer was lost. `to-do`: it did not happen, or not to its end, and asking again does no harm;

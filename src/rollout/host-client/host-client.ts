@@ -1,11 +1,11 @@
 import type { HostId } from "#model/index.js";
 import { parseStatus, whyOf } from "../host-program/parse-answers.js";
-import type { HostStatus } from "../host-record.js";
-import type { HostReply } from "../host-reply.js";
-import { messages } from "../messages.js";
 import type { HostAnswer, HostReach, HostSession } from "../ports/host-session.js";
 import type { HostProgram } from "../ports/ports.js";
-import { STATE_FOLDER } from "../state-folder.js";
+import type { HostStatus } from "../terms/host-record.js";
+import type { HostReply } from "../terms/host-reply.js";
+import { STATE_FOLDER } from "../terms/state-folder.js";
+import { messages } from "../wording/messages.js";
 import { INSTALL } from "./install-script.js";
 
 /** What shells end with that do not find the text they are to run: POSIX says 127, and 2 is dash's and busybox's before. */

@@ -1,9 +1,9 @@
 import { parseArmed } from "../host-program/parse-answers.js";
 import { renderCommands, stagePersist } from "../host-program/stage-text.js";
-import type { HostRecord, HostStatus } from "../host-record.js";
-import type { HostReply } from "../host-reply.js";
 import type { Clock } from "../ports/ports.js";
-import type { HostStep } from "../run-program.js";
+import type { HostRecord, HostStatus } from "../terms/host-record.js";
+import type { HostReply } from "../terms/host-reply.js";
+import type { HostStep } from "../terms/run-program.js";
 import { type Carried, carryOut } from "./carry-out.js";
 import {
   effectOfArm,

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "#model/index.js";
-import type { HostRecord, HostStatus, RecordState } from "../host-record.js";
+import type { HostRecord, HostStatus, RecordState } from "../terms/host-record.js";
 import { expected } from "./messages.js";
 
 /** What a host says when it is armed. */

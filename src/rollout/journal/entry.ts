@@ -1,6 +1,6 @@
 import type { HostId } from "#model/index.js";
-import type { RunOutcome } from "../outcome.js";
-import type { RunProgram } from "../run-program.js";
+import type { RunOutcome } from "../terms/outcome.js";
+import type { RunProgram } from "../terms/run-program.js";
 
 /** What a host is told to do; see the host program. */
 export type HostVerb =

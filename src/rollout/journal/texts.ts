@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { PersistItem, RunProgram } from "../run-program.js";
+import type { PersistItem, RunProgram } from "../terms/run-program.js";
 
 const DIGEST = /^sha256:([0-9a-f]{64})$/;
 

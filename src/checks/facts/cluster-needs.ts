@@ -1,0 +1,115 @@
+import { compileHost, type FlowResult, somePodOf } from "#dataplane/index.js";
+import type { IPv4 } from "#ip/index.js";
+import {
+  API_PORT,
+  type ClusterNode,
+  type Host,
+  type HostId,
+  nodeAddressOf,
+  portsBetween,
+  RKE2_SUPERVISOR,
+  type ServicePort,
+} from "#model/index.js";
+import type { CheckInput } from "../findings/rule.js";
+import { filteredNodes, filteredPairs, judgeUndelivered } from "./filtered-flows.js";
+import { topologyOf } from "./topology.js";
+
+interface Need {
+  readonly to: IPv4;
+  readonly port: ServicePort;
+  readonly purpose: string;
+  /** false where it is needed of servers, and nothing says who is one. */
+  readonly isCertain: boolean;
+}
+
+/** What one node needs of another, and may not get. */
+export interface UnmetNeed {
+  readonly need: Need;
+  readonly node: Host;
+  readonly flow: FlowResult;
+}
+
+const known = new WeakMap<CheckInput, readonly UnmetNeed[]>();
+
+/** All of them, judged once for the rules that ask. */
+export function unmetNeeds(input: CheckInput): readonly UnmetNeed[] {
+  const found = known.get(input) ?? findUnmetNeeds(input);
+  known.set(input, found);
+  return found;
+}
+
+/** Judges the ports of each cluster between its nodes, where hosts have rules; `only`: the ports of this node. */
+export function findUnmetNeeds(input: CheckInput, only?: HostId): readonly UnmetNeed[] {
+  return filteredPairs(input).flatMap(([from, to]) =>
+    (only ?? to.host.id) === to.host.id ? judgePair(input, from, to) : [],
+  );
+}
+
+/** The same of pods and the API, on their own node too; where a node itself is kept out, that says all. */
+export function findUnmetPodNeeds(input: CheckInput): readonly UnmetNeed[] {
+  const { world } = topologyOf(input.snapshot);
+  const closed = new Set(
+    unmetNeeds(input).flatMap(({ need, node }) => (need.port.number === API_PORT ? [node] : [])),
+  );
+  const pairs = [
+    ...filteredNodes(input).map((node) => [{ ...node }, node] as const),
+    ...filteredPairs(input),
+  ];
+  return pairs.flatMap(([from, to]) => {
+    const need = connections(input, from, to).find(({ port }) => port.number === API_PORT);
+    const pod = need === undefined || closed.has(to.host) ? null : somePodOf(world, compileHost(from.host));
+    const flow =
+      need === undefined || pod === null
+        ? null
+        : judgeUndelivered(input, from.host.id, { to: need.to, port: need.port, pod });
+    return need === undefined || flow === null ? [] : [{ need, node: to.host, flow }];
+  });
+}
+
+function judgePair(input: CheckInput, from: ClusterNode, to: ClusterNode): readonly UnmetNeed[] {
+  return [...connections(input, from, to), ...tunnels(from.host, to.host)].flatMap((need) => {
+    const flow = judgeUndelivered(input, from.host.id, { to: need.to, port: need.port });
+    // A tunnel's packets have no answer: the other direction is a pair of its own.
+    return flow === null || (need.port.protocol === "udp" && flow.verdict === "lost-reply")
+      ? []
+      : [{ need, node: to.host, flow }];
+  });
+}
+
+function connections(input: CheckInput, from: ClusterNode, node: ClusterNode): readonly Need[] {
+  const to = input.configurations.get(node.host.id)?.k3s?.nodeIp ?? nodeAddressOf(node.host);
+  if (to === null) return [];
+  const { listening, owners } = node.host;
+  const isRke2 =
+    listening?.includes(RKE2_SUPERVISOR) === true || owners?.service?.startsWith("rke2") === true;
+  return portsBetween(from, node)
+    .filter(({ number }) => number !== RKE2_SUPERVISOR || isRke2)
+    .map((port) => ({
+      to: (port.from === "servers" ? node.host.etcdPeer : undefined) ?? to,
+      port: { protocol: "tcp", number: port.number },
+      purpose: port.purpose,
+      isCertain:
+        (port.to === "all" || node.isServer === true) && (port.from === "all" || from.isServer === true),
+    }));
+}
+
+/** Those of the pod network that both nodes have. */
+function tunnels(from: Host, node: Host): readonly Need[] {
+  return node.links.flatMap(({ name: link, type }) => {
+    if (!/^(?:flannel|cilium_)|\.cali(?:co)?$/.test(link) || !from.links.some((own) => own.name === link))
+      return [];
+    const number =
+      type.kind === "vxlan" ? type.port : node.wireguard?.find((each) => each.name === link)?.port;
+    const to = (type.kind === "vxlan" ? type.local : null) ?? nodeAddressOf(node);
+    return number === undefined || to === null
+      ? []
+      : [
+          {
+            to,
+            port: { protocol: "udp", number },
+            purpose: `the pod network \`${link}\``,
+            isCertain: true,
+          } as const,
+        ];
+  });
+}

@@ -1,0 +1,62 @@
+import { type FlowKey, type FlowResult, type Hop, judgeFlow } from "#dataplane/index.js";
+import { type ClusterNode, findNodes, type HostId, pairNodes } from "#model/index.js";
+import type { CheckInput } from "../findings/rule.js";
+import { clustersOf } from "./cluster-view.js";
+import { topologyOf } from "./topology.js";
+
+/** A flow, and the rule that may end it. */
+export interface FilteredFlow {
+  readonly flow: FlowResult;
+  readonly drop: Hop & Required<Pick<Hop, "filter">>;
+}
+
+/** Who has to reach whom among the nodes of each cluster; nobody where no host has rules. */
+export function filteredPairs(input: CheckInput): readonly (readonly [from: ClusterNode, to: ClusterNode])[] {
+  return pairNodes(filteredNodes(input));
+}
+
+/** Those nodes. */
+export function filteredNodes(input: CheckInput): readonly ClusterNode[] {
+  if (!topologyOf(input.snapshot).world.hasRules) return [];
+  const known = clustersOf(input).flatMap(({ name, members }) =>
+    members.flatMap(({ host, isServer }) => (isServer === null ? [] : [{ host, isServer, cluster: name }])),
+  );
+  return known.length > 0 ? known : [...findNodes(input.snapshot.hosts, []).values()];
+}
+
+/** Judges a flow, with its hops; null where it is delivered. */
+export function judgeUndelivered(
+  input: CheckInput,
+  from: HostId,
+  asked: Omit<FlowKey, "host">,
+): FlowResult | null {
+  const { world } = topologyOf(input.snapshot);
+  const key = { ...asked, host: world.indexOf.get(from) ?? 0 };
+  return judgeFlow(world, key, false).verdict === "delivered" ? null : judgeFlow(world, key, true);
+}
+
+/** null unless it is certain that a rule may drop it. */
+export function asFiltered(flow: FlowResult): FilteredFlow | null {
+  const drop = flow.verdict.startsWith("lost")
+    ? flow.hops.findLast(({ decision }) => decision === "drop")
+    : undefined;
+  return drop?.filter === undefined ? null : { flow, drop: { ...drop, filter: drop.filter } };
+}
+
+/** The command that shows the flow. */
+export function traceOf({ from, pod, to, port }: FlowResult): string {
+  return `\`pointsman trace ${pod === undefined ? from : `pod@${from}`} ${to}${port === undefined ? "" : ` --${port.protocol} ${port.number}`}\``;
+}
+
+/** Each rule once, and the packets that they drop. */
+export function dropLines(flows: readonly FilteredFlow[]): readonly string[] {
+  return [
+    ...new Set(flows.map(({ drop }) => `by ${drop.rule}`)),
+    ...flows.map(({ flow, drop }) => `from \`${flow.from}\`: ${drop.why}`),
+  ];
+}
+
+/** Whether Calico or kube-router carry out a network policy there: what that drops somebody wants dropped. */
+export function isOfPolicy({ drop }: FilteredFlow): boolean {
+  return /cali-(?:[ft]w|p[io]|pr[io])-|KUBE-(?:POD-FW|NWPLCY)-/.test(`${drop.rule} ${drop.why}`);
+}

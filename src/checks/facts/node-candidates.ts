@@ -1,0 +1,56 @@
+import { formatIPv4, type IPv4 } from "#ip/index.js";
+import { type DynamicLink, isClusterLink, type LinkName } from "#model/index.js";
+import type { CheckInput } from "../findings/rule.js";
+import type { MemberView } from "./cluster-view.js";
+import { addressesOf, type Placed } from "./topology.js";
+
+/** The addresses that k3s may take for a node's own. */
+export interface NodeCandidates {
+  readonly placed: readonly Placed[];
+  /** Links that get one at run time: nobody knows which, and it is one more all the same. */
+  readonly leased: readonly DynamicLink[];
+}
+
+/** Finds them on all links but the loopback and those that the cluster makes for itself. */
+export function nodeCandidates(input: CheckInput, { host }: MemberView): NodeCandidates {
+  const links = host.links.filter((link) => link.type.kind !== "loopback" && !isClusterLink(link));
+  const placed = addressesOf(links.map((link) => ({ host, link }))).filter(
+    ({ address }) => address.scope === "global",
+  );
+  const dynamic = input.configurations.get(host.id)?.dynamicLinks ?? [];
+  // A live snapshot holds what was leased; there the link has its address already.
+  const isHeld = (name: LinkName): boolean => placed.some(({ link }) => link.name === name);
+  const leased = dynamic.filter(({ link, protocol }) => !isOfIpv6(protocol) && !isHeld(link));
+  return {
+    placed,
+    leased: leased.filter((one, at) => leased.findIndex(({ link }) => link === one.link) === at),
+  };
+}
+
+/** `dhcpv6`, `dhcp6`, `ra`, `auto`: these give no IPv4 address. */
+function isOfIpv6(protocol: string): boolean {
+  return /6|^ra$|^auto$|^slaac$/i.test(protocol);
+}
+
+/** Those that k3s may take by chance: some addresses are only ever taken where they are named. */
+export function withoutSpecial(
+  { placed, leased }: NodeCandidates,
+  isSpecial: (ip: IPv4) => boolean,
+): NodeCandidates {
+  return { placed: placed.filter(({ address }) => !isSpecial(address.ip)), leased };
+}
+
+/** How many there are. */
+export function countCandidates({ placed, leased }: NodeCandidates): number {
+  return placed.length + leased.length;
+}
+
+/** One line for each. */
+export function candidateLines({ placed, leased }: NodeCandidates): readonly string[] {
+  return [
+    ...placed.map(
+      ({ link, address }) => `\`${formatIPv4(address.ip)}/${address.length}\` on \`${link.name}\``,
+    ),
+    ...leased.map(({ link, protocol }) => `one by \`${protocol}\` on \`${link}\``),
+  ];
+}

@@ -1,0 +1,92 @@
+import { contains, formatIPv4, type IPv4, ipv4, overlaps, type Prefix, prefix } from "#ip/index.js";
+import { type Address, type HostId, type Operation, operation } from "#model/index.js";
+import type { Advice } from "../findings/rule.js";
+import type { Placed } from "./topology.js";
+
+/** What could make one length of several on a segment: the one like the others, with an address among them where it has none, or all like the one. */
+export function adviseLengths(odd: Placed, usual: readonly Placed[]): readonly Advice[] {
+  const [first] = usual;
+  if (first === undefined) return [];
+  const { length } = first.address;
+  const name = `\`${odd.host.id}\``;
+  const isAmong = usual.some((other) => contains(networkOf(other), odd.address.ip));
+  const beside = isAmong ? null : freeAddress(networkOf(first), [odd, ...usual]);
+  return [
+    ...(beside === null
+      ? []
+      : [
+          {
+            words: `Give ${name} \`${formatIPv4(beside)}/${length}\` on \`${odd.link.name}\` as well, and its \`${formatIPv4(odd.address.ip)}\` the prefix length /${length}.`,
+            steps: [
+              {
+                host: odd.host.id,
+                operations: [addressAdd(odd, beside, length), ...changeLength(odd, length)],
+              },
+            ],
+          },
+        ]),
+    {
+      words: `Give ${name} the prefix length /${length}.`,
+      steps: [{ host: odd.host.id, operations: changeLength(odd, length) }],
+    },
+    {
+      words: `Give the whole segment the prefix length /${odd.address.length} in one planned change.`,
+      steps: usual.map((other) => ({
+        host: other.host.id,
+        operations: changeLength(other, odd.address.length),
+      })),
+    },
+  ];
+}
+
+/** The shortest longer prefix by which addresses of nodes lie in none of these networks, for all of them at once. */
+export function adviseLongerPrefix(
+  nodes: readonly { readonly host: HostId; readonly address: Address }[],
+  networks: readonly Prefix[],
+): readonly Advice[] {
+  const shortest = Math.min(...nodes.map(({ address }) => address.length));
+  for (let length = shortest + 1; length <= MAX_NODE_LENGTH; length++) {
+    const isApart = nodes.every(({ address: { ip } }) =>
+      networks.every((network) => !overlaps(prefix(ip, length), network)),
+    );
+    if (!isApart) continue;
+    const hosts = nodes.map(({ host }) => `\`${host}\``).join(", ");
+    const steps = nodes.map(({ host, address }) => ({ host, operations: changeLength({ address }, length) }));
+    return [{ words: `Give ${hosts} the prefix length /${length} in one planned change.`, steps }];
+  }
+  return [];
+}
+
+/** A network of two nodes and a gateway. */
+const MAX_NODE_LENGTH = 29;
+
+function networkOf({ address }: Placed): Prefix {
+  return prefix(address.ip, address.length);
+}
+
+/** Make before break: the address is there all the time. */
+function changeLength(placed: Pick<Placed, "address">, length: number): readonly Operation[] {
+  const { link, ip, length: old } = placed.address;
+  return [addressAdd(placed, ip, length), { kind: "address-delete", link, ip, length: old }];
+}
+
+function addressAdd(
+  { address: { link, broadcast } }: Pick<Placed, "address">,
+  ip: IPv4,
+  length: number,
+): Operation {
+  const network = prefix(ip, length);
+  const last = ipv4((network.address | (0xffffffff >>> length)) >>> 0);
+  const address = operation.address({ link, ip, length, broadcast: broadcast === null ? null : last });
+  return { kind: "address-add", address };
+}
+
+/** The first address of a network that none of these has; null where the first few are taken. */
+function freeAddress(network: Prefix, taken: readonly Placed[]): IPv4 | null {
+  const owned = new Set<number>(taken.map(({ address }) => address.ip));
+  for (let offset = 1; offset < 255; offset++) {
+    const candidate = ipv4((network.address + offset) >>> 0);
+    if (contains(network, candidate) && !owned.has(candidate)) return candidate;
+  }
+  return null;
+}

@@ -1,0 +1,207 @@
+import { hostPrefix, type IPv4 } from "#ip/index.js";
+import type { Cluster, Host, HostId, Invariant, Operation, Snapshot } from "#model/index.js";
+import type { Precedence } from "../phases/constraints.js";
+import type {
+  HostChange,
+  PhaseAnswer,
+  PhaseQuestion,
+  PhaseWitness,
+  PlanFlow,
+  Prove,
+  Strategy,
+} from "../phases/plan.js";
+import type { FlowRating, RateFlow } from "./demands.js";
+
+/**
+ * What the members of an embedded etcd need while their peer addresses change: a member is dialled at its old address until its own
+ * update, and at the new one from then on. So for each both addresses have to be reached while it is updated, and only one member at a
+ * time is; etcd.io, "Runtime reconfiguration", update advertise peer URLs. A server whose k3s starts again is away for as long, too. The
+ * other nodes hear a moment later where its pods are: a gate stands behind each start.
+ */
+export function takePeerTurns(
+  changes: readonly HostChange[],
+  clusters: readonly Cluster[],
+): readonly (readonly Precedence[])[] {
+  const restarts = restartsOf(changes);
+  const alone = restarts.flatMap(({ host, first, last, end, isPeer }) => [
+    ...(isPeer && first > 1 ? [[before({ host, stage: first - 1 }, { host, stage: first })]] : []),
+    ...(last < end ? [[before({ host, stage: last }, { host, stage: last + 1 })]] : []),
+  ]);
+  const turns = clusters.flatMap(({ servers }) => {
+    const own = restarts.filter(({ host }) => servers.some((server) => server.host === host));
+    return own.flatMap((one, index) => own.slice(index + 1).map((other) => inTurn(one, other, own.length)));
+  });
+  return [...alone, ...turns];
+}
+
+/** Beyond this many members only the order of the fleet is tried. */
+const MAX_FREE_ORDER = 5;
+
+function inTurn(one: Restart, other: Restart, members: number): readonly Precedence[] {
+  const next = (a: Restart, b: Restart): Precedence =>
+    before({ host: a.host, stage: a.last }, { host: b.host, stage: b.first });
+  return members > MAX_FREE_ORDER ? [next(one, other)] : [next(one, other), next(other, one)];
+}
+
+function before(first: Precedence["first"], second: Precedence["second"]): Precedence {
+  return { first, second };
+}
+
+/** The operations, numbered from 1, between which a member is away for a moment, of so many. */
+interface Restart {
+  readonly host: HostId;
+  readonly first: number;
+  readonly last: number;
+  readonly end: number;
+  /** Its peer address changes. */
+  readonly isPeer: boolean;
+}
+
+function restartsOf(changes: readonly HostChange[]): readonly Restart[] {
+  return changes.flatMap(({ host, operations }) => {
+    const stages = operations.flatMap((operation, index) => (isRestart(operation) ? [index + 1] : []));
+    const [first] = stages;
+    if (first === undefined) return [];
+    const isPeer = operations.some(({ kind }) => kind === "etcd-peer");
+    return [{ host, first, last: stages.at(-1) ?? first, end: operations.length, isPeer }];
+  });
+}
+
+function isRestart(operation: Operation): boolean {
+  return operation.kind === "etcd-peer" || (operation.kind === "owner-acts" && operation.isRestart);
+}
+
+/** Why the members cannot start again one after the other while a majority runs, or null where they can. */
+export function checkPeerQuorum(
+  clusters: readonly Cluster[],
+  strategy: Strategy,
+  changes: readonly HostChange[],
+): string | null {
+  const restarts = new Map(restartsOf(changes).map((restart) => [restart.host, restart]));
+  const refusals = clusters.map(({ name, servers }) => {
+    const own = servers.flatMap(({ host }) => restarts.get(host) ?? []);
+    const why = own.length === 0 ? null : refuseRestarts(own, servers.length, strategy);
+    return why === null ? null : `cluster \`${name}\`: ${why}`;
+  });
+  return refusals.find((why) => why !== null) ?? null;
+}
+
+function refuseRestarts(own: readonly Restart[], servers: number, strategy: Strategy): string | null {
+  const isPeer = own.some((restart) => restart.isPeer);
+  if (strategy === "full-stop")
+    return isPeer
+      ? "etcd is told the new peer addresses of its members while it runs, and `full-stop` has it stopped"
+      : null;
+  if (servers === 1) return "its only server starts again meanwhile, and nobody answers for the cluster then";
+  const majority = Math.floor(servers / 2) + 1;
+  if (servers - 1 >= majority) return null;
+  const why = isPeer ? " for its new peer address" : "";
+  return `while one of ${servers} etcd members restarts${why} ${servers - 1} ${servers === 2 ? "is" : "are"} left, and a majority is ${majority}`;
+}
+
+/** At the end every member has to reach every other one at its new peer address: no address that nobody dials today would be missed. */
+export function peerInvariants(
+  clusters: readonly Cluster[],
+  { before: old, after }: { readonly before: Snapshot; readonly after: Snapshot },
+): readonly Invariant[] {
+  return clusters.flatMap(({ name, servers, source }) =>
+    servers.flatMap(({ host: member }) => {
+      const peer = after.hosts.get(member)?.etcdPeer;
+      if (peer === undefined || peer === old.hosts.get(member)?.etcdPeer) return [];
+      const others = servers.filter(({ host }) => host !== member);
+      return others.map(
+        ({ host }): Invariant => ({
+          from: { kind: "host", host },
+          to: { kind: "prefix", prefix: hostPrefix(peer) },
+          expect: "delivered",
+          why: `etcd of cluster \`${name}\`: its members dial \`${member}\` at this address`,
+          source,
+        }),
+      );
+    }),
+  );
+}
+
+interface Peering {
+  readonly clusters: readonly Cluster[];
+  readonly strategy: Strategy;
+  readonly rate: RateFlow;
+}
+
+/** The same proof, with the demand that members reach each other wherever they are dialled in some stage of the phase. */
+export function withPeers<P, W extends PhaseWitness & { readonly flow: PlanFlow }>(
+  prove: Prove<P, W>,
+  { clusters, strategy, rate }: Peering,
+): Prove<P, W> {
+  if (strategy === "full-stop") return prove;
+  return (question) => {
+    const dialled = indexPeers(question);
+    if (dialled.size === 0) return prove(question);
+    const isPeered = ({ from, to }: PlanFlow): boolean => {
+      const member = dialled.get(to);
+      return member !== undefined && areTogether(clusters, from, member);
+    };
+    const demandOf: typeof question.demandOf = (flow) => {
+      const demand = question.demandOf(flow);
+      if (demand !== "free" || !isPeered(flow) || isExcused(flow, dialled, { strategy, question }))
+        return demand;
+      return hasWorked(rate(flow)) ? "delivered" : demand;
+    };
+    return tieToPeer(prove({ ...question, demandOf }), question, dialled);
+  };
+}
+
+function hasWorked({ worksBefore, worksAfter }: FlowRating): boolean {
+  return worksBefore || worksAfter;
+}
+
+/** Whose peer address an address is in some stage of the phase, where the whole change changes that member's. */
+function indexPeers({ hosts, whole }: PhaseQuestion): ReadonlyMap<IPv4, HostId> {
+  const peersOf = (stages: readonly Host[]): ReadonlySet<IPv4> =>
+    new Set(stages.flatMap(({ etcdPeer }) => (etcdPeer === undefined ? [] : [etcdPeer])));
+  const moving = new Set(whole.flatMap(({ id, stages }) => (peersOf(stages).size > 1 ? [id] : [])));
+  return new Map(
+    hosts
+      .filter(({ id }) => moving.has(id))
+      .flatMap(({ id, stages }) => [...peersOf(stages)].map((peer) => [peer, id] as const)),
+  );
+}
+
+function areTogether(clusters: readonly Cluster[], one: HostId, other: HostId): boolean {
+  const has = ({ servers }: Cluster, id: HostId): boolean => servers.some(({ host }) => host === id);
+  return one !== other && clusters.some((cluster) => has(cluster, one) && has(cluster, other));
+}
+
+/** Under `rolling-stop` the member that moves stands still, and nobody dials it. */
+function isExcused(
+  { from, to }: PlanFlow,
+  dialled: ReadonlyMap<IPv4, HostId>,
+  { strategy, question }: { readonly strategy: Strategy; readonly question: PhaseQuestion },
+): boolean {
+  const member = dialled.get(to);
+  const isStopped = (host: HostId): boolean => strategy === "rolling-stop" && question.moving.has(host);
+  return isStopped(from) || (member !== undefined && isStopped(member));
+}
+
+/**
+ * A flow to a peer address is bad only while that member is dialled there. The update changes no packet's way, so the stages beside it
+ * are the same to the walk, and the witness names the one in which the address is dialled.
+ */
+function tieToPeer<P, W extends PhaseWitness & { readonly flow: PlanFlow }>(
+  answer: PhaseAnswer<P, W>,
+  { hosts }: PhaseQuestion,
+  dialled: ReadonlyMap<IPv4, HostId>,
+): PhaseAnswer<P, W> {
+  if (answer.kind !== "hazard") return answer;
+  const { witness } = answer;
+  const member = dialled.get(witness.flow.to);
+  const stages = hosts.find(({ id }) => id === member)?.stages ?? [];
+  const isDialled = (index: number): boolean => stages[index]?.etcdPeer === witness.flow.to;
+  const named = witness.stages.find(({ host }) => host === member);
+  if (member === undefined || (named !== undefined && isDialled(named.stage))) return answer;
+  if (named === undefined && stages.every((_, index) => isDialled(index)))
+    return { kind: "hazard", witness: { ...witness, conditions: [...witness.conditions, member] } };
+  const near = stages.findIndex((_, index) => isDialled(index));
+  const others = witness.stages.filter(({ host }) => host !== member);
+  return { kind: "hazard", witness: { ...witness, stages: [...others, { host: member, stage: near }] } };
+}

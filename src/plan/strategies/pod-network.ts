@@ -1,0 +1,30 @@
+import { type Host, type HostId, ownedPart } from "#model/index.js";
+import type { HostChange, Strategy } from "../phases/plan.js";
+
+/** The bridge of a node's pods, which the CNI plug-in `bridge` makes. */
+const POD_BRIDGE = /^cni\d+$/;
+
+/** Hosts on which the pods' bridge is there before the change or after it, and not on both sides: another CNI takes over. */
+export function findOtherCni(changes: readonly HostChange[]): readonly HostId[] {
+  return changes
+    .filter(({ stages }) => hasPodBridge(stages[0]) !== hasPodBridge(stages.at(-1)))
+    .map(({ host }) => host);
+}
+
+function hasPodBridge(host: Host | undefined): boolean {
+  return host?.owners !== undefined && host.links.some(({ name }) => POD_BRIDGE.test(name));
+}
+
+/** Why the nodes cannot change one after the other the way in which they reach each other's pods, or null where they can or need not. */
+export function checkBackend(strategy: Strategy, changes: readonly HostChange[]): string | null {
+  if (strategy === "full-stop") return null;
+  const moved = changes.filter(({ stages }) => tunnelsOf(stages[0]) !== tunnelsOf(stages.at(-1)));
+  if (moved.length < 2) return null;
+  return `the back end of the pod network changes on ${moved.length} nodes: until k3s has started again on all of them, pods of old and new ones do not reach each other`;
+}
+
+function tunnelsOf(host: Host | undefined): string {
+  if (host?.owners === undefined || !hasPodBridge(host)) return "";
+  const tunnels = ownedPart(host).links.filter(({ type }) => type.kind === "vxlan");
+  return tunnels.map(({ name }) => name).join(" ");
+}

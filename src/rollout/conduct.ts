@@ -1,0 +1,66 @@
+import type { Speaker } from "./host-client/host-client.js";
+import { claimedHosts, controllersIn, whereItStood } from "./journal/where-it-stood.js";
+import type { RunPorts } from "./ports/ports.js";
+import { armedHosts, closeRun, endRun, openRun, type RunContext } from "./rounds/context.js";
+import { halt } from "./rounds/halt.js";
+import { JournalLost, RunLeft, TakenOver } from "./rounds/stopped.js";
+import { wayBack } from "./take-back/way-back.js";
+import type { RunOutcome } from "./terms/outcome.js";
+import type { RunProgram } from "./terms/run-program.js";
+import { messages } from "./wording/messages.js";
+
+/**
+ * Opens a run, has it go its way, and closes it, also where the operator leaves or the journal takes no more.
+ *
+ * @param predecessors whose place this controller may take; missing: theirs who are in the journal.
+ */
+export async function conduct(
+  program: RunProgram,
+  ports: RunPorts,
+  story: (run: RunContext) => Promise<RunOutcome>,
+  predecessors: Speaker["predecessors"] = controllersIn(ports.journal.entries()),
+): Promise<RunOutcome> {
+  const run = openRun(program, ports, predecessors);
+  try {
+    return await story(run).catch((cause: unknown) => stop(run, cause));
+  } finally {
+    await closeRun(run);
+  }
+}
+
+async function stop(run: RunContext, cause: unknown): Promise<RunOutcome> {
+  if (cause instanceof RunLeft) return leave(run);
+  if (cause instanceof TakenOver) return yieldTo(run, cause);
+  if (cause instanceof JournalLost) return takeBackIfItCanBeSaid(run, cause);
+  throw cause;
+}
+
+/** Whoever took the run over brings it to its end: nothing more is told to a host, and nothing is decided. */
+async function yieldTo(run: RunContext, { by }: TakenOver): Promise<RunOutcome> {
+  const outcome: RunOutcome = { kind: "taken-over", by };
+  return endRun(run, outcome).catch(() => outcome);
+}
+
+async function leave(run: RunContext): Promise<RunOutcome> {
+  const outcome: RunOutcome = { kind: "left", armed: armedHosts(run) };
+  return endRun(run, outcome).catch(() => outcome);
+}
+
+/** Nothing is done whose intent is not on disk: where the journal takes no more at all, the dead-men take back what is armed. */
+async function takeBackIfItCanBeSaid(run: RunContext, cause: JournalLost): Promise<RunOutcome> {
+  const standing = whereItStood(run.ports.journal.entries());
+  const why = cause.message;
+  if (standing === null || standing.claims.size === 0) {
+    return { kind: "refused", why: messages.capital(why), hint: messages.journalHint() };
+  }
+  try {
+    return await wayBack(run, halt(messages.capital(why)));
+  } catch (again) {
+    if (!(again instanceof JournalLost)) return stop(run, again);
+    return {
+      kind: "unknown",
+      why: messages.journalLost(why, armedHosts(run)),
+      hosts: claimedHosts(standing),
+    };
+  }
+}

@@ -1,0 +1,87 @@
+import { expectedBefore } from "../gates/gate.js";
+import { awaitHealth, confirmHealth, lookAtHealth, watchLogs } from "../gates/health.js";
+import { agreeOnce, type GateAnswer, patienceOf, type SingleAsk } from "../gates/measure.js";
+import { clearForeignRecords, giveBack } from "../rounds/claims.js";
+import { append, endRun, leaveIfWished, type RunContext, standingOf } from "../rounds/context.js";
+import { type Halt, halt } from "../rounds/halt.js";
+import { servicesHeld, startServices } from "../rounds/services.js";
+import { wayBack } from "../take-back/way-back.js";
+import type { RunOutcome } from "../terms/outcome.js";
+import type { RunPhase } from "../terms/run-program.js";
+import { messages } from "../wording/messages.js";
+import { runPhase } from "./phase.js";
+
+/** From the claimed hosts to the first phase: the network and the cluster are as the plan says, or nothing is touched. */
+export async function beginForward(run: RunContext): Promise<RunOutcome> {
+  const ill = await lookAtHealth(run);
+  if (ill !== null) return refuse(run, ill, messages.illHint());
+  const disagreement = await measureBaseline(run);
+  if (disagreement !== null) return refuse(run, disagreement, messages.baselineHint());
+  const open = await clearForeignRecords(run);
+  if (open !== null) return refuse(run, open, messages.foreignHint());
+  return goForward(run, 1);
+}
+
+/** Ends a run that has not changed anything. */
+async function refuse(run: RunContext, why: string, hint: string): Promise<RunOutcome> {
+  await giveBack(run);
+  return endRun(run, { kind: "refused", why, hint });
+}
+
+async function measureBaseline(run: RunContext): Promise<string | null> {
+  const { baseline, phases } = run.program;
+  const answer = await measureWhole(run, { phase: 0, cells: baseline, withinSeconds: patienceOf(phases[0]) });
+  await append(run, { kind: "gate", phase: 0, passed: answer.passed, what: answer.what });
+  return answer.passed ? null : messages.baselineDiffers(answer.what);
+}
+
+/** While no services stand still: etcd has its quorum. */
+function measureWhole(
+  run: RunContext,
+  ask: Pick<SingleAsk, "phase" | "cells" | "withinSeconds">,
+): Promise<GateAnswer> {
+  return agreeOnce(run, { ...ask, withQuorum: true, endsOnAbort: true });
+}
+
+/** All phases from this one on, and the end of the run, whichever it is. */
+export async function goForward(run: RunContext, from: number): Promise<RunOutcome> {
+  for (const phase of run.program.phases.filter(({ number }) => number >= from)) {
+    leaveIfWished(run);
+    const wish = run.ports.control.wish();
+    if (wish === "abort") return wayBack(run, { why: messages.aborted(), scope: "all" });
+    if (wish === "after-gate") return stopBefore(run, phase);
+    const halted = await runPhase(run, phase);
+    if (halted !== null) return wayBack(run, halted);
+  }
+  const halted = await finish(run);
+  if (halted !== null) return wayBack(run, halted);
+  await giveBack(run);
+  return endRun(run, { kind: "done" });
+}
+
+/** A state between phases is whole, unless services stand still for it: then the only whole state is the old one. */
+async function stopBefore(run: RunContext, phase: RunPhase): Promise<RunOutcome> {
+  const why = messages.stoppedBeforePhase(phase.number);
+  if (servicesHeld(run).length > 0) return wayBack(run, { why, scope: "all" });
+  if (standingOf(run).phases.size === 0) return refuse(run, why, messages.nothingChangedHint());
+  return endRun(run, { kind: "left", armed: [] });
+}
+
+/** After the last phase: services run, the cluster is healthy, and the matrix is as the plan says. */
+async function finish(run: RunContext): Promise<Halt | null> {
+  const left = await startServices(run);
+  if (left !== null) return halt(left);
+  const startedMs = run.ports.clock.monotonicMs();
+  const ill = await awaitHealth(run, "forward");
+  if (ill !== null) return halt(ill);
+  await watchLogs(run);
+  const late = await confirmHealth(run, startedMs);
+  if (late !== null) return halt(late);
+  const last = run.program.phases.at(-1);
+  const cells = last?.expected ?? expectedBefore(run, 1);
+  const withinSeconds = patienceOf(last);
+  const answer = await measureWhole(run, { phase: last?.number ?? 0, cells, withinSeconds });
+  await append(run, { kind: "note", what: "final-matrix", detail: answer.what.join("; ") });
+  if (run.ports.control.wish() === "abort") return { why: messages.aborted(), scope: "all" };
+  return answer.passed ? null : halt(messages.finalDiffers(answer.what));
+}

@@ -1,0 +1,114 @@
+import type { HostId } from "#model/index.js";
+import { recordOf } from "../host-client/verbs.js";
+import { isHandworkDone } from "../journal/handwork.js";
+import { ASKED_TO_CONFIRM } from "../journal/open-question.js";
+import {
+  append,
+  deadlineKey,
+  type RunContext,
+  secondsToFirst,
+  speakTo,
+  standingOf,
+} from "../rounds/context.js";
+import { findChange } from "../rounds/find-change.js";
+import { type Halt, halt } from "../rounds/halt.js";
+import { extendInTime, waitForPerson } from "../rounds/people.js";
+import type { Trial } from "../rounds/trial.js";
+import type { Cell } from "../terms/cell.js";
+import type { HostStatus } from "../terms/host-record.js";
+import type { HostReply } from "../terms/host-reply.js";
+import { messages } from "../wording/messages.js";
+import { passGate } from "./measure.js";
+
+/** What must hold before anybody is confirmed: the matrix, the operator where the policy asks, and every host as it was armed. */
+export async function passTrial(run: RunContext, trial: Trial): Promise<Halt | null> {
+  const { consecutive, settleSeconds } = trial.phase.gate;
+  return (
+    (await gateOnce(run, trial, { consecutive, settleSeconds })) ??
+    (await askPerson(run, trial)) ??
+    (await lookAtHosts(run, trial))
+  );
+}
+
+async function gateOnce(
+  run: RunContext,
+  trial: Trial,
+  often: { readonly consecutive: number; readonly settleSeconds: number },
+): Promise<Halt | null> {
+  const { number, expected, gate } = trial.phase;
+  const left = secondsToFirst(run, trial.record, hostsOf(trial)) ?? 0;
+  const seconds = Math.min(gate.timeoutSeconds, left - run.program.policy.confirmMarginSeconds);
+  const answer = await passGate(run, {
+    phase: number,
+    cells: expected,
+    ...often,
+    untilMs: run.ports.clock.monotonicMs() + seconds * 1000,
+    withQuorum: run.program.strategy !== "full-stop",
+    endsOnAbort: true,
+    findChange: () => findChange(run, trial.record),
+  });
+  await append(run, { kind: "gate", phase: number, passed: answer.passed, what: answer.what });
+  if (run.ports.control.wish() === "abort") return { why: messages.aborted(), scope: "all" };
+  return answer.passed ? null : halt(messages.gateFailed(number, answer.what));
+}
+
+/**
+ * Somebody may have thought for long: the matrix is measured again before it counts. Nobody is asked twice: hosts that are armed anew carry out
+ * what is decided.
+ */
+async function askPerson(run: RunContext, trial: Trial): Promise<Halt | null> {
+  const isDecided = standingOf(run).phases.get(trial.phase.number)?.decision === "confirm";
+  if (!run.program.policy.awaitsConfirmation || isDecided) return null;
+  const question = messages.askedToConfirm(trial.phase.number);
+  await append(run, { kind: "note", what: ASKED_TO_CONFIRM, detail: question });
+  const answer = await waitForPerson(run, trial, {
+    for: question,
+    ask: (withinMs) => run.ports.control.isConfirmed(trial.phase, withinMs),
+  });
+  if (answer === "no") return halt(messages.notConfirmedByPerson());
+  if (answer !== "yes") return answer;
+  return (
+    (await extendInTime(run, trial)) ?? (await gateOnce(run, trial, { consecutive: 1, settleSeconds: 0 }))
+  );
+}
+
+/** A host that rebooted or took its change back meanwhile may well have agreed in the matrix: it is asked itself, over a fresh session. */
+async function lookAtHosts(run: RunContext, trial: Trial): Promise<Halt | null> {
+  const problems = await Promise.all(
+    hostsOf(trial).map(async (host) =>
+      problemOf(run, { host, record: trial.record, status: await speakTo(run, host).client.observeAfresh() }),
+    ),
+  );
+  const first = problems.find((problem) => problem !== null);
+  if (first !== undefined && first !== null) return halt(first);
+  const left = secondsToFirst(run, trial.record, hostsOf(trial)) ?? 0;
+  const margin = run.program.policy.confirmMarginSeconds;
+  return left < margin ? halt(messages.tooLateToConfirm(left, margin)) : null;
+}
+
+interface Observed {
+  readonly host: HostId;
+  readonly record: string;
+  readonly status: HostReply<HostStatus>;
+}
+
+function problemOf(run: RunContext, { host, record: id, status }: Observed): string | null {
+  if (status.kind !== "done") return messages.notObserved(host, status);
+  const record = recordOf(status.value, id);
+  if (record === null) return messages.recordMissing(host, id);
+  if (record.state !== "switched" || record.hasRebooted) return messages.notAsSwitched(host, record);
+  const armedIn = run.deadlines.get(deadlineKey(id, host))?.bootId;
+  return armedIn === status.value.bootId ? null : messages.otherBoot(host);
+}
+
+function hostsOf(trial: Trial): readonly HostId[] {
+  return trial.steps.map(({ host }) => host);
+}
+
+/** What is expected before the hosts of a phase begin: the matrix after the one before it, with what a person has done already. */
+export function expectedBefore(run: RunContext, phase: number): readonly Cell[] {
+  const { phases, baseline } = run.program;
+  const handwork = phases.find(({ number }) => number === phase)?.handwork;
+  if (handwork !== undefined && isHandworkDone(run.ports.journal.entries(), phase)) return handwork.expected;
+  return phases.findLast(({ number }) => number < phase)?.expected ?? baseline;
+}

@@ -1,0 +1,54 @@
+import type { HostId } from "#model/index.js";
+import type { HostStatus } from "../terms/host-record.js";
+import type { RunOutcome } from "../terms/outcome.js";
+import type { RunProgram } from "../terms/run-program.js";
+import type { JournalEntry } from "./entry.js";
+
+/** What one look before a run came to. A `warning` does not stop it; `failed` does, unless the operator skips the check by its name. */
+export interface PreflightCheck {
+  /** Letters and `-`; what `--skip-check` takes. */
+  readonly name: string;
+  readonly outcome: "ok" | "warning" | "failed" | "skipped";
+  /** What was expected and what was found, or what is well. */
+  readonly detail: string;
+  /** What to do next; empty where all is well. */
+  readonly hint: string;
+}
+
+/** What became of a run that has ended or was left. */
+export interface RunReport {
+  readonly runId: string;
+  /** Where its journal lies; empty where the run did not begin. */
+  readonly folder: string;
+  readonly outcome: RunOutcome;
+  readonly program: RunProgram;
+  /** What was looked at before; empty for a run that was continued. */
+  readonly checks: readonly PreflightCheck[];
+  /** The whole journal. */
+  readonly entries: readonly JournalEntry[];
+  /** What went otherwise than wanted and stopped nothing, such as a webhook that did not answer. */
+  readonly notes: readonly string[];
+}
+
+/** How a run stands. */
+export interface RunStatus {
+  readonly runId: string;
+  readonly folder: string;
+  readonly program: RunProgram;
+  readonly entries: readonly JournalEntry[];
+  /** How it ended; null: it has not, whether a controller works on it or not. */
+  readonly outcome: RunOutcome | null;
+  /** The process that works on it now, or null. */
+  readonly controller: { readonly pid: number; readonly machine: string } | null;
+  /** What hosts say now; empty where they were not asked. */
+  readonly hosts: readonly HostNow[];
+}
+
+/** A host as it answers now. */
+export interface HostNow {
+  readonly host: HostId;
+  /** null: it does not answer. */
+  readonly status: HostStatus | null;
+  /** Why it does not answer; empty otherwise. */
+  readonly why: string;
+}

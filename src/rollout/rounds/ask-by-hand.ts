@@ -1,0 +1,44 @@
+import { answerName, type HandworkQuestion, questionName } from "../journal/handwork.js";
+import { messages } from "../wording/messages.js";
+import { append, leaveIfWished, type RunContext } from "./context.js";
+import { extendServices, servicesHeld } from "./services.js";
+
+/** Nothing is armed while a person walks to a device: a day is enough for everybody. */
+const PATIENCE_SECONDS = 86_400;
+
+const LOOK_MS = 500;
+
+/** Asks a person to do or undo something, with question and answer in the journal; whether it is said to be done. */
+export async function askForIt(run: RunContext, question: HandworkQuestion): Promise<boolean> {
+  const detail = messages.askedByHand(question);
+  await append(run, { kind: "note", what: questionName(question), detail });
+  if (!(await waitForIt(run, question, detail))) return false;
+  await append(run, {
+    kind: "note",
+    what: answerName(question.phase, question.way),
+    detail: run.ports.by ?? "",
+  });
+  return true;
+}
+
+/** Stopped services would start by themselves: they are given more time meanwhile. On the way back a wish to take back is being granted. */
+async function waitForIt(run: RunContext, question: HandworkQuestion, detail: string): Promise<boolean> {
+  const { clock, control, emit } = run.ports;
+  const untilMs = clock.monotonicMs() + PATIENCE_SECONDS * 1000;
+  const answers: boolean[] = [];
+  const asked = (control.isDone?.(question, PATIENCE_SECONDS * 1000) ?? Promise.resolve(false)).then(
+    (isDone) => answers.push(isDone),
+  );
+  for (let extendedMs = clock.monotonicMs(); answers.length === 0; ) {
+    leaveIfWished(run);
+    const nowMs = clock.monotonicMs();
+    if (nowMs >= untilMs || (question.way === "there" && control.wish() === "abort")) return false;
+    emit({ kind: "waiting", for: detail, secondsLeft: Math.round((untilMs - nowMs) / 1000) });
+    if (nowMs - extendedMs > run.program.policy.deadlineSeconds * 500 && servicesHeld(run).length > 0) {
+      await extendServices(run);
+      extendedMs = nowMs;
+    }
+    await Promise.race([asked, clock.sleep(LOOK_MS)]);
+  }
+  return answers[0] === true;
+}

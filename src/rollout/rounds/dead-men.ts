@@ -1,0 +1,45 @@
+import type { HostId } from "#model/index.js";
+import { recordOf } from "../host-client/verbs.js";
+import type { HostStatus } from "../terms/host-record.js";
+import { messages } from "../wording/messages.js";
+import { deadlineKey, leaveIfWished, OVER, type RunContext, standingOf } from "./context.js";
+
+/** A dead-man needs that long to take its change back. */
+const GRACE_MS = 2000;
+const LOOK_MS = 1000;
+
+/**
+ * Waits until the dead-men of these hosts have fired, where they were armed at all. One whose time nobody knows, as after a resume, may have
+ * been told just before: it has its whole time.
+ */
+export async function waitForDeadMen(
+  run: RunContext,
+  record: string,
+  hosts: readonly HostId[],
+): Promise<void> {
+  const { clock, emit } = run.ports;
+  const latestOf = (host: HostId): number =>
+    run.deadlines.get(deadlineKey(record, host))?.latestMs ??
+    clock.monotonicMs() + run.program.policy.deadlineSeconds * 1000;
+  const untilMs = Math.max(...hosts.map(latestOf)) + GRACE_MS;
+  for (;;) {
+    leaveIfWished(run);
+    const leftMs = untilMs - clock.monotonicMs();
+    if (leftMs <= 0) return;
+    emit({ kind: "waiting", for: messages.deadMen(hosts), secondsLeft: Math.round(leftMs / 1000) });
+    await clock.sleep(Math.min(LOOK_MS, leftMs));
+  }
+}
+
+/** Takes from a host how long the dead-men of this run have there, which another controller has started; one that does not run is over. */
+export function learnDeadMen(run: RunContext, host: HostId, status: HostStatus): void {
+  const nowMs = run.ports.clock.monotonicMs();
+  for (const { id, hosts } of standingOf(run).records) {
+    if (!hosts.has(host)) continue;
+    const left = recordOf(status, id)?.secondsLeft ?? null;
+    const untilMs = nowMs + (left ?? 0) * 1000;
+    // A host counts whole seconds.
+    const told = { earliestMs: untilMs - 1000, latestMs: untilMs + 1000, bootId: status.bootId };
+    run.deadlines.set(deadlineKey(id, host), left === null ? OVER : told);
+  }
+}

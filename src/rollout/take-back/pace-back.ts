@@ -1,0 +1,35 @@
+import { expectedBefore } from "../gates/gate.js";
+import { awaitHealth } from "../gates/health.js";
+import { agreeOnce } from "../gates/measure.js";
+import { append, type RunContext } from "../rounds/context.js";
+import { messages } from "../wording/messages.js";
+import type { Trouble } from "./take-back.js";
+
+/** Behind a flush nothing old is left that had to age: what does not work after so long does not wait for more time. */
+const PATIENCE_SECONDS = 10;
+
+/** How a way back goes from phase to phase. */
+export interface Pace {
+  /** Whether each gate on it has opened so far: behind one that did not, the network is looked at and not waited for. */
+  opens: boolean;
+}
+
+/**
+ * Between a phase that was taken back and the one before it: the network has to be as it was between the two on the way there, and members that
+ * stood still have to be back before the next ones stop. Bounded: where that does not come, it is noted, and the way back goes on.
+ */
+export async function paceBack(run: RunContext, number: number, pace: Pace, trouble: Trouble): Promise<void> {
+  const isWhole = trouble.failed.size + trouble.silent.size === 0;
+  const ill = run.program.strategy === "rolling-stop" && pace.opens ? await awaitHealth(run, "back") : null;
+  const answer = await agreeOnce(run, {
+    phase: number - 1,
+    cells: expectedBefore(run, number),
+    withinSeconds: isWhole && pace.opens && ill === null ? PATIENCE_SECONDS : 0,
+    withQuorum: false,
+    endsOnAbort: false,
+  });
+  const what = [...(ill === null ? [] : [ill]), ...(answer.passed ? [] : answer.what)];
+  pace.opens &&= what.length === 0;
+  const detail = what.length === 0 ? answer.what.join("; ") : messages.backGoesOn(number, what);
+  await append(run, { kind: "note", what: `matrix-on-way-back-${number}`, detail });
+}

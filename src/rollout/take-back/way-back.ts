@@ -1,0 +1,164 @@
+import type { HostId } from "#model/index.js";
+import { expectedBefore } from "../gates/gate.js";
+import { awaitHealth } from "../gates/health.js";
+import { agreeOnce, type GateAnswer, patienceOf } from "../gates/measure.js";
+import { isHandworkDone } from "../journal/handwork.js";
+import { confirmedHosts, type Standing, TAKE_ALL_BACK } from "../journal/where-it-stood.js";
+import { askForIt } from "../rounds/ask-by-hand.js";
+import { giveBack, releaseRecord } from "../rounds/claims.js";
+import { append, endRun, type RunContext, standingOf } from "../rounds/context.js";
+import type { Halt } from "../rounds/halt.js";
+import { servicesHeld, startServices } from "../rounds/services.js";
+import type { RunOutcome } from "../terms/outcome.js";
+import { messages } from "../wording/messages.js";
+import { type Pace, paceBack } from "./pace-back.js";
+import { noTrouble, type Trouble, takeBackPhase } from "./take-back.js";
+
+/**
+ * Takes back the phase that was not finished, and those before it as the policy or the operator says, one after the other with a gate in
+ * between; measures, starts what was stopped, and ends the run. An abort counts whatever else went wrong, and also where it comes meanwhile. Goes by the journal, so whoever resumes a take-back
+ * calls it too.
+ */
+export async function wayBack(run: RunContext, reason: Halt): Promise<RunOutcome> {
+  const halted = reason.scope === "policy" && isAborted(run) ? ABORTED : reason;
+  if (halted.scope === "all") await append(run, { kind: "note", what: TAKE_ALL_BACK, detail: halted.why });
+  const standing = standingOf(run);
+  const numbers = phasesToTakeBack(standing);
+  const hadServices = standing.records.some(({ phase }) => phase === null);
+  if (numbers.length === 0 && !hadServices && standing.phases.size === 0) return nothingChanged(run, halted);
+  for (const number of numbers) await decideTakeBack(run, number, halted.why);
+  const trouble = noTrouble();
+  const pace: Pace = { opens: true };
+  for (const [index, number] of numbers.entries()) {
+    await takeBackPhase(run, number, trouble);
+    await undoHandwork(run, number, trouble);
+    if (index < numbers.length - 1) await paceBack(run, number, pace, trouble);
+  }
+  const outcome = await judge(run, { why: halted.why, numbers, trouble });
+  if (numbers.length < standing.phases.size && isAborted(run)) return wayBack(run, ABORTED);
+  if (outcome.kind === "rolled-back" || outcome.kind === "kept") await putAway(run);
+  return endRun(run, outcome);
+}
+
+const ABORTED: Halt = { why: messages.aborted(), scope: "all" };
+
+function isAborted({ ports }: RunContext): boolean {
+  return ports.control.wish() === "abort";
+}
+
+async function nothingChanged(run: RunContext, { why }: Halt): Promise<RunOutcome> {
+  await giveBack(run);
+  return endRun(run, { kind: "refused", why, hint: messages.nothingChangedHint() });
+}
+
+/** From the last to the first. A phase stays only if it is whole, the policy keeps it, and so does nothing before it go. */
+function phasesToTakeBack(standing: Standing): readonly number[] {
+  const { program, phases } = standing;
+  const takesAll = program.policy.onFailure === "revert-all" || standing.notes.has(TAKE_ALL_BACK);
+  const begun = [...phases.keys()].sort((a, b) => b - a);
+  const lowest = begun.findLast((number) => takesAll || !isWhole(standing, number));
+  return lowest === undefined ? [] : begun.filter((number) => number >= lowest);
+}
+
+function isWhole(standing: Standing, number: number): boolean {
+  const steps = standing.program.phases.find((phase) => phase.number === number)?.steps ?? [];
+  const confirmed = confirmedHosts(standing, number);
+  return (
+    standing.phases.get(number)?.decision === "confirm" && steps.every(({ host }) => confirmed.has(host))
+  );
+}
+
+async function decideTakeBack(run: RunContext, number: number, why: string): Promise<void> {
+  if (standingOf(run).phases.get(number)?.decision === "take-back") return;
+  await append(run, { kind: "decision", phase: number, decision: "take-back", why });
+}
+
+interface Back {
+  readonly why: string;
+  readonly numbers: readonly number[];
+  readonly trouble: Trouble;
+}
+
+async function judge(run: RunContext, back: Back): Promise<RunOutcome> {
+  const matrix = await measureOld(run, back);
+  const stillStopped = await startServices(run);
+  const wrong = byTrouble(back) ?? byServices(run, stillStopped) ?? byMatrix(back, matrix);
+  if (wrong !== null) return wrong;
+  // Phases that stay can still be taken back: an abort need not wait for their cluster.
+  const kept = standingOf(run).phases.size - back.numbers.length;
+  const ill = await awaitHealth(run, kept > 0 ? "forward" : "back");
+  if (ill !== null) return incomplete(messages.backButIll(back.why, ill, kept), []);
+  return kept === 0 ? { kind: "rolled-back", why: back.why } : { kind: "kept", phases: kept, why: back.why };
+}
+
+/** Where begun phases stay, and all of them, nothing went back that could be measured: why they are not done is said already. */
+async function measureOld(run: RunContext, { numbers, trouble }: Back): Promise<GateAnswer> {
+  if (numbers.length === 0 && standingOf(run).phases.size > 0) {
+    return { passed: true, what: [], disagreements: [] };
+  }
+  const lowest = numbers.at(-1) ?? 1;
+  const phase = run.program.phases.find(({ number }) => number === lowest);
+  const answer = await agreeOnce(run, {
+    phase: lowest - 1,
+    cells: expectedBefore(run, lowest),
+    // Where hosts are not as they were, waiting for the network to be as it was helps nobody: it is looked at once, for the record.
+    withinSeconds: trouble.failed.size + trouble.silent.size > 0 ? 0 : patienceOf(phase),
+    withQuorum: false,
+    endsOnAbort: false,
+  });
+  await append(run, { kind: "note", what: "matrix-after-take-back", detail: answer.what.join("; ") });
+  return answer;
+}
+
+function byTrouble({ why, trouble }: Back): RunOutcome | null {
+  if (trouble.failed.size > 0) {
+    const what = [...trouble.failed.values()].join("; ");
+    return incomplete(messages.backIncomplete(why, what), [...trouble.failed.keys()]);
+  }
+  if (trouble.silent.size === 0) return null;
+  const hosts = [...trouble.silent].sort();
+  return { kind: "unknown", why: messages.backUnknown(why, hosts), hosts };
+}
+
+function byServices(run: RunContext, left: string | null): RunOutcome | null {
+  if (left === null) return null;
+  const hosts = [...new Set(servicesHeld(run).flatMap((held) => held.hosts))].sort();
+  return { kind: "unknown", why: left, hosts };
+}
+
+function byMatrix({ why }: Back, { passed, what, disagreements }: GateAnswer): RunOutcome | null {
+  if (passed) return null;
+  const hosts = [...new Set(disagreements.map(({ cell }) => cell.from))].sort();
+  const isUnmeasured = disagreements.every(({ observed }) => observed === "not-measured");
+  return isUnmeasured
+    ? { kind: "unknown", why: messages.backUnmeasured(why, what), hosts }
+    : incomplete(messages.backDiffers(why, what), hosts);
+}
+
+function incomplete(why: string, hosts: readonly HostId[]): RunOutcome {
+  return { kind: "rollback-incomplete", why, hosts };
+}
+
+/** What was taken back has no use any more, and the hosts are free. */
+async function putAway(run: RunContext): Promise<void> {
+  for (const { id, hosts } of standingOf(run).records) {
+    const reverted = [...hosts].filter(
+      ([, words]) => words.get("revert") === "done" && words.get("release") !== "done",
+    );
+    await releaseRecord(
+      run,
+      id,
+      reverted.map(([host]) => host),
+    );
+  }
+  await giveBack(run);
+}
+
+/** Has a person take back what was done by hand in a phase. Where nobody says that it is, the device is left in trouble's list with what to do. */
+async function undoHandwork(run: RunContext, number: number, trouble: Trouble): Promise<void> {
+  const handwork = run.program.phases.find((phase) => phase.number === number)?.handwork;
+  if (handwork === undefined || !isHandworkDone(run.ports.journal.entries(), number)) return;
+  const isUndone = await askForIt(run, { phase: number, way: "back", steps: handwork.undo, differs: [] });
+  if (isUndone) return;
+  for (const host of handwork.hosts) trouble.failed.set(host, messages.notUndoneByHand(host, handwork.undo));
+}
