@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { RULES, renderRuleTable } from "./index.js";
+import { RULES } from "./index.js";
 
 const FOLDER = new URL("../../docs/checks/", import.meta.url);
 
@@ -14,8 +14,13 @@ describe("docs/checks", () => {
     expect(pages.sort()).toEqual(RULES.map((rule) => `${rule.name}.md`).sort());
   });
 
-  it("lists the rules as the code does: replace the table by what this prints when it is stale", () => {
-    expect(page("README.md")).toContain(renderRuleTable(RULES));
+  it("has a row for each rule and no other", () => {
+    const rows = RULES.map(({ name, title }) => `| [\`${name}\`](${name}.md) | ${title} |`);
+    expect(
+      page("README.md")
+        .match(/^\| \[`.*$/gm)
+        ?.sort(),
+    ).toEqual(rows.sort());
   });
 
   it.each(RULES.map((rule) => [rule.name, rule] as const))("explains %s in its four parts", (name, rule) => {

@@ -2,7 +2,7 @@
  * What is wrong with a network, said by one rule a file: each a name, an explanation, evidence and a way out.
  *
  * For: findings about a snapshot, from configuration or live, alone or as the target of a change.
- * Not for: what happens between two snapshots (`prove`), or which cause explains symptoms (`diagnose`).
+ * Not for: what happens between two snapshots (`prove`).
  * Law: a rule is a pure function of its input; what is not known is a note or silence, never an error.
  */
 export { buildCheckInput } from "./check-input.js";
@@ -10,8 +10,6 @@ export { findUnmetNeeds } from "./facts/cluster-needs.js";
 export { whyK3sDoesNotStart } from "./facts/k3s-start.js";
 export { modelEchoes } from "./facts/measured-echoes.js";
 export type { Advice, CheckInput, Finding, FindingSeverity, Rule } from "./findings/rule.js";
-export { renderRuleTable } from "./rule-table.js";
 export { isOfMeasurement } from "./rules/measured-differs.js";
 export { isOfUnknownRule } from "./rules/rule-not-understood.js";
-export { RULES } from "./rules.js";
-export { runChecks } from "./run-checks.js";
+export { RULES, runChecks } from "./run-checks.js";

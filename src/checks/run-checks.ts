@@ -1,5 +1,8 @@
-import type { CheckInput, Finding, FindingSeverity } from "./findings/rule.js";
-import { RULES } from "./rules.js";
+import type { CheckInput, Finding, FindingSeverity, Rule } from "./findings/rule.js";
+import * as rules from "./rules/index.js";
+
+/** Every rule, in the order of their names. */
+export const RULES: readonly Rule[] = Object.values(rules).sort((a, b) => compareTexts(a.name, b.name));
 
 const RANK: Readonly<Record<FindingSeverity, number>> = { error: 0, warning: 1, note: 2 };
 

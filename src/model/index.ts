@@ -127,11 +127,13 @@ export {
   readIpv6Route,
 } from "./ipv6-setting.js";
 export { formatSource, type Issue, routeMtuIssue, type Severity, type Source } from "./issue.js";
+export { networkOf } from "./kernel/address-network.js";
 export { localRoutes } from "./kernel/address-routes.js";
 export { applyOperation } from "./kernel/apply.js";
 export { type BootResult, bootHost } from "./kernel/boot.js";
 export type { Refusal } from "./kernel/refusal.js";
 export { isMadeUp, makeUpMac } from "./made-up-mac.js";
+export { addTo, cached, type Group, groupBy, grouped } from "./maps.js";
 export type { MeasuredPair, Measurement, Probe, ProbedPair } from "./measurement.js";
 export { nearestNames } from "./nearest-names.js";
 export { type Operation, operation, type RouteKey } from "./operation.js";

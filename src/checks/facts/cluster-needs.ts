@@ -3,6 +3,7 @@ import type { IPv4 } from "#ip/index.js";
 import {
   API_PORT,
   type ClusterNode,
+  cached,
   type Host,
   type HostId,
   nodeAddressOf,
@@ -33,9 +34,7 @@ const known = new WeakMap<CheckInput, readonly UnmetNeed[]>();
 
 /** All of them, judged once for the rules that ask. */
 export function unmetNeeds(input: CheckInput): readonly UnmetNeed[] {
-  const found = known.get(input) ?? findUnmetNeeds(input);
-  known.set(input, found);
-  return found;
+  return cached(known, input, findUnmetNeeds);
 }
 
 /** Judges the ports of each cluster between its nodes, where hosts have rules; `only`: the ports of this node. */

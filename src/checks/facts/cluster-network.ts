@@ -1,20 +1,19 @@
 import { formatPrefix, overlaps, type Prefix, prefix } from "#ip/index.js";
 import { type Address, type Host, isClusterLink, linkOf } from "#model/index.js";
-import type { Advice, CheckInput, Finding, FindingSeverity } from "../findings/rule.js";
+import type { Advice, CheckInput, FindingSeverity, Found } from "../findings/rule.js";
 import { type ClusterView, clustersOf, type MemberView } from "./cluster-view.js";
 import { adviseLongerPrefix } from "./prefix-advice.js";
 import { isPrivateLink } from "./private-links.js";
 import { topologyOf } from "./topology.js";
 
-/** Which of the cluster's networks is looked at, and how its rule and texts call it. */
+/** Which of the cluster's networks is looked at, and how texts call it. */
 export interface ClusterNetwork {
-  readonly rule: string;
   readonly noun: "pod CIDR" | "service CIDR";
   readonly of: (cluster: ClusterView) => Prefix | null;
 }
 
 /** Finds connected prefixes of nodes that share addresses with a network of their cluster; the cluster's own links are left out. */
-export function checkClusterNetwork(input: CheckInput, network: ClusterNetwork): readonly Finding[] {
+export function checkClusterNetwork(input: CheckInput, network: ClusterNetwork): readonly Found[] {
   return clustersOf(input).flatMap((cluster) => {
     const cidr = network.of(cluster);
     if (cidr === null) return [];
@@ -78,11 +77,10 @@ interface Covering {
   readonly isPrivate: boolean;
 }
 
-function describe({ network, cidr, member, address, advice, isFlat, isPrivate }: Covering): Finding {
+function describe({ network, cidr, member, address, advice, isFlat, isPrivate }: Covering): Found {
   const own = prefix(address.ip, address.length);
   const relation = own.length <= cidr.length ? "covers" : "lies in";
   return {
-    rule: network.rule,
     severity: isPrivate ? "error" : severityOf(member, isFlat),
     message: `The connected prefix \`${formatPrefix(own)}\` of \`${member.host.id}\` ${relation} the ${network.noun} \`${formatPrefix(cidr)}\`.`,
     host: member.host.id,

@@ -1,16 +1,15 @@
 import { contains, formatIPv4, type IPv4, ipv4, overlaps, type Prefix, prefix } from "#ip/index.js";
-import { type Address, type HostId, type Operation, operation } from "#model/index.js";
+import { type Address, type Group, type HostId, networkOf, type Operation, operation } from "#model/index.js";
 import type { Advice } from "../findings/rule.js";
 import type { Placed } from "./topology.js";
 
 /** What could make one length of several on a segment: the one like the others, with an address among them where it has none, or all like the one. */
-export function adviseLengths(odd: Placed, usual: readonly Placed[]): readonly Advice[] {
+export function adviseLengths(odd: Placed, usual: Group<Placed>): readonly Advice[] {
   const [first] = usual;
-  if (first === undefined) return [];
   const { length } = first.address;
   const name = `\`${odd.host.id}\``;
-  const isAmong = usual.some((other) => contains(networkOf(other), odd.address.ip));
-  const beside = isAmong ? null : freeAddress(networkOf(first), [odd, ...usual]);
+  const isAmong = usual.some((other) => contains(networkOf(other.address), odd.address.ip));
+  const beside = isAmong ? null : freeAddress(networkOf(first.address), [odd, ...usual]);
   return [
     ...(beside === null
       ? []
@@ -59,10 +58,6 @@ export function adviseLongerPrefix(
 
 /** A network of two nodes and a gateway. */
 const MAX_NODE_LENGTH = 29;
-
-function networkOf({ address }: Placed): Prefix {
-  return prefix(address.ip, address.length);
-}
 
 /** Make before break: the address is there all the time. */
 function changeLength(placed: Pick<Placed, "address">, length: number): readonly Operation[] {

@@ -1,18 +1,18 @@
 import type { IPv4 } from "#ip/index.js";
 import {
+  cached,
+  groupBy,
   type Host,
   type HostId,
   isClusterLink,
   type Link,
-  type LinkName,
+  type Port,
   type Snapshot,
 } from "#model/index.js";
 
 /** The addresses that no host has on another than a private link, or that are one end of a point-to-point connection. */
 export function privateAddresses(snapshot: Snapshot): ReadonlySet<IPv4> {
-  const found = known.get(snapshot) ?? findPrivate(snapshot);
-  known.set(snapshot, found);
-  return found;
+  return cached(known, snapshot, findPrivate);
 }
 
 const known = new WeakMap<Snapshot, ReadonlySet<IPv4>>();
@@ -55,13 +55,13 @@ export function isPrivateLink(snapshot: Snapshot, host: Host, link: Link): boole
 
 /** Whether the link, or a port below it, is plugged into a segment. */
 function isPluggedIn(snapshot: Snapshot, host: Host, link: Link): boolean {
-  const plugged = pluggedLinks(snapshot).get(host.id) ?? new Set();
+  const plugged = cached(plugs, snapshot.segments, indexPorts).get(host.id) ?? [];
   const open = [link];
   const seen = new Set<Link>();
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
-    if (plugged.has(next.name)) return true;
-    seen.add(next);
     const { name, type } = next;
+    if (plugged.some((port) => port.link === name)) return true;
+    seen.add(next);
     const below = host.links.filter(
       (one) => one.master === name || (type.kind === "vlan" && one.name === type.lower),
     );
@@ -70,17 +70,10 @@ function isPluggedIn(snapshot: Snapshot, host: Host, link: Link): boolean {
   return false;
 }
 
-const plugs = new WeakMap<Snapshot["segments"], ReadonlyMap<HostId, ReadonlySet<LinkName>>>();
-
 /** The links that are plugged into segments, by host. */
-function pluggedLinks({ segments }: Snapshot): ReadonlyMap<HostId, ReadonlySet<LinkName>> {
-  const found = plugs.get(segments);
-  if (found !== undefined) return found;
-  const byHost = new Map<HostId, Set<LinkName>>();
-  for (const { host, link } of segments.flatMap(({ ports }) => ports)) {
-    const links = byHost.get(host) ?? new Set();
-    byHost.set(host, links.add(link));
-  }
-  plugs.set(segments, byHost);
-  return byHost;
+const plugs = new WeakMap<Snapshot["segments"], ReadonlyMap<HostId, readonly Port[]>>();
+
+function indexPorts(segments: Snapshot["segments"]): ReadonlyMap<HostId, readonly Port[]> {
+  const all = segments.flatMap(({ ports }) => ports);
+  return groupBy(all, ({ host }) => host);
 }

@@ -1,5 +1,12 @@
-import type { BootStep, Host, HostId, Issue, Route } from "#model/index.js";
-import { grouped } from "../findings/evidence.js";
+import {
+  type BootStep,
+  cached,
+  groupBy,
+  type Host,
+  type HostId,
+  type Issue,
+  type Route,
+} from "#model/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { isGatewayOnlink } from "./next-hop.js";
 
@@ -92,8 +99,7 @@ const stepsByPlace = new WeakMap<CheckInput, ReadonlyMap<string, readonly Placed
 
 /** A shared file gives several hosts the same place: those that hold what was asked for were not refused. */
 function findSteps(input: CheckInput, issue: Issue): readonly { host: Host; step: BootStep }[] {
-  const index = stepsByPlace.get(input) ?? indexSteps(input);
-  stepsByPlace.set(input, index);
+  const index = cached(stepsByPlace, input, indexSteps);
   const found = issue.source === null ? [] : (index.get(placeKey(issue)) ?? []);
   return found.flatMap(({ id, step }) => {
     const host = (input.booted ?? input.snapshot).hosts.get(id);
@@ -103,12 +109,8 @@ function findSteps(input: CheckInput, issue: Issue): readonly { host: Host; step
 
 function indexSteps(input: CheckInput): ReadonlyMap<string, readonly PlacedStep[]> {
   const all = [...input.configurations].flatMap(([id, { steps }]) => steps.map((step) => ({ id, step })));
-  return new Map(
-    grouped(all, ({ step }) => placeKey(step)).map((group) => [placeKey(group[0]?.step ?? NOWHERE), group]),
-  );
+  return groupBy(all, ({ step }) => placeKey(step));
 }
-
-const NOWHERE = { source: null };
 
 function holdsRoute(host: Host, { operation }: BootStep): boolean {
   if (operation.kind !== "route-add" && operation.kind !== "route-append") return false;

@@ -4,7 +4,7 @@ import type { Snapshot } from "#model/index.js";
 import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
 import { buildIncident } from "../../../test/incident-fleet.js";
 import { buildCase } from "../../../test/rule-case.js";
-import { RULES } from "../rules.js";
+import { RULES } from "../run-checks.js";
 import { representativeFlows } from "./representative-flows.js";
 
 const WALKED = ["loop", "black-hole", "asymmetric-path", "redirects-expected", "rp-filter-drop"];

@@ -1,7 +1,6 @@
-import { classifyHosts, type FlowResult, judgeFlow } from "#dataplane/index.js";
+import { classifyHosts, type FlowResult, judgeFlow, ownedAddresses } from "#dataplane/index.js";
 import { contains, type IPv4, type Prefix } from "#ip/index.js";
-import { type Host, type Link, LOCAL_TABLE, type Route, type Snapshot } from "#model/index.js";
-import { grouped } from "../findings/evidence.js";
+import { grouped, type Host, type Link, LOCAL_TABLE, type Route, type Snapshot } from "#model/index.js";
 import { topologyOf } from "./topology.js";
 
 /**
@@ -19,16 +18,12 @@ export function representativeFlows(snapshot: Snapshot): readonly FlowResult[] {
     snapshot.hosts.values(),
     (host) => ruled[world.indexOf.get(host.id) ?? 0] ?? shapeOf(host),
   );
-  const targets = classes.flatMap((hosts) => hosts.slice(0, 2).flatMap(outsideLoopback));
+  const targets = ownedAddresses(classes.flatMap((hosts) => hosts.slice(0, 2)));
   return classes.flatMap(([sender]) => {
-    const host = sender === undefined ? undefined : world.indexOf.get(sender.id);
+    const host = world.indexOf.get(sender.id);
     if (host === undefined) return [];
-    return [...new Set(targets)].sort((a, b) => a - b).map((to) => judgeFlow(world, { host, to }, true));
+    return targets.map((to) => judgeFlow(world, { host, to }, true));
   });
-}
-
-function outsideLoopback(host: Host): readonly IPv4[] {
-  return host.addresses.map((address) => address.ip).filter((ip) => ip >>> 24 !== 127);
 }
 
 /** A text that is equal for two hosts only if they can be swapped. */

@@ -1,6 +1,14 @@
 import { buildSnapshotWorld, type Domain, type World } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
-import type { Address, Host, Link, LinkName, Snapshot } from "#model/index.js";
+import {
+  type Address,
+  addTo,
+  cached,
+  type Host,
+  type Link,
+  type LinkName,
+  type Snapshot,
+} from "#model/index.js";
 
 /** A host's link as a member of a broadcast domain. */
 export interface Member {
@@ -27,11 +35,7 @@ const known = new WeakMap<Snapshot, Topology>();
 
 /** Indexes a snapshot once, for as long as the value lives. */
 export function topologyOf(snapshot: Snapshot): Topology {
-  const found = known.get(snapshot);
-  if (found !== undefined) return found;
-  const built = buildTopology(snapshot);
-  known.set(snapshot, built);
-  return built;
+  return cached(known, snapshot, buildTopology);
 }
 
 /** The addresses of domain members that take part in the segment: 127.0.0.0/8 and host scope are left out. */
@@ -59,9 +63,7 @@ function buildTopology(snapshot: Snapshot): Topology {
     for (const link of host.links) {
       const domain = layer2.domainOf(index, link.name);
       if (domain === null || !isLeg(domain, index, link)) continue;
-      const heard = members.get(domain) ?? [];
-      members.set(domain, heard);
-      heard.push({ host, link });
+      addTo(members, domain, { host, link });
       domainByLink.set(link, domain);
     }
   });

@@ -12,15 +12,3 @@ export function listed(values: readonly string[]): string {
   const last = quoted.at(-1) ?? "nothing";
   return quoted.length < 2 ? last : `${quoted.slice(0, -1).join(", ")} and ${last}`;
 }
-
-/** Groups values by a key, in the order in which keys first appear. */
-export function grouped<T>(values: Iterable<T>, keyOf: (value: T) => string): readonly (readonly T[])[] {
-  const groups = new Map<string, T[]>();
-  for (const value of values) {
-    const key = keyOf(value);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [value]);
-    else group.push(value);
-  }
-  return [...groups.values()];
-}

@@ -64,3 +64,19 @@ export interface Rule {
   readonly explanation: string;
   readonly check: (input: CheckInput) => readonly Finding[];
 }
+
+/** A finding as its rule writes it: `defineRule` adds the rule's name. */
+export type Found = Omit<Finding, "rule">;
+
+/** Makes a rule whose findings carry its name. */
+export function defineRule(
+  rule: Omit<Rule, "check"> & { readonly check: (input: CheckInput) => readonly Found[] },
+): Rule {
+  return { ...rule, check: (input) => rule.check(input).map((found) => ({ rule: rule.name, ...found })) };
+}
+
+/** What a reader or a boot said, as a finding. */
+export function foundOfIssue(issue: Issue, severity: FindingSeverity, host: HostId | null): Found {
+  const { code, message, source, hint } = issue;
+  return { severity, message, host, source, evidence: [`\`${code}\``], wayOut: hint };
+}

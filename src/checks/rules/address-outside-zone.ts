@@ -2,20 +2,18 @@ import { contains, covers, formatPrefix, overlaps, prefix, samePrefix } from "#i
 import { type Fleet, type HostRole, isClusterLink, type Zone } from "#model/index.js";
 import { allAddresses, type Placed } from "../facts/topology.js";
 import { listed } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "address-outside-zone";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Addresses that lie in a zone of other roles, or whose network reaches into one. */
-export const addressOutsideZone: Rule = {
-  name,
+export const addressOutsideZone = defineRule({
+  name: "address-outside-zone",
   title: "An address or its prefix lies outside the host's zone",
   explanation:
     "The fleet file says which roles have addresses in which zone. A host in a foreign zone, or with a connected prefix that reaches into one, talks to it directly by ARP: what the router or firewall between the zones would decide is never asked.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   const { fleet } = input;
   if (fleet === null || fleet.zones.length === 0) return [];
   const roles = new Map(fleet.hosts.map((host) => [host.id, host.role]));
@@ -27,7 +25,7 @@ function check(input: CheckInput): readonly Finding[] {
     });
 }
 
-function checkAddress(fleet: Fleet, role: HostRole, placed: Placed): readonly Finding[] {
+function checkAddress(fleet: Fleet, role: HostRole, placed: Placed): readonly Found[] {
   const own = fleet.zones.filter((zone) => zone.roles.includes(role));
   if (own.length === 0) return [];
   const { ip, length } = placed.address;
@@ -48,7 +46,7 @@ function checkAddress(fleet: Fleet, role: HostRole, placed: Placed): readonly Fi
 function inForeignZone(
   placed: Placed,
   zones: { readonly role: HostRole; readonly foreign: Zone; readonly own: readonly Zone[] },
-): Finding {
+): Found {
   return {
     ...base(placed),
     severity: "warning",
@@ -58,7 +56,7 @@ function inForeignZone(
   };
 }
 
-function inNoZone(placed: Placed, own: readonly Zone[]): Finding {
+function inNoZone(placed: Placed, own: readonly Zone[]): Found {
   return {
     ...base(placed),
     severity: "note",
@@ -69,7 +67,7 @@ function inNoZone(placed: Placed, own: readonly Zone[]): Finding {
   };
 }
 
-function reachesOut(placed: Placed, home: Zone, reached: readonly Zone[]): Finding {
+function reachesOut(placed: Placed, home: Zone, reached: readonly Zone[]): Found {
   return {
     ...base(placed),
     severity: "warning",
@@ -79,8 +77,8 @@ function reachesOut(placed: Placed, home: Zone, reached: readonly Zone[]): Findi
   };
 }
 
-function base({ host, address }: Placed): Pick<Finding, "rule" | "host" | "source"> {
-  return { rule: name, host: host.id, source: address.source };
+function base({ host, address }: Placed): Pick<Found, "host" | "source"> {
+  return { host: host.id, source: address.source };
 }
 
 function cidr({ address }: Placed): string {

@@ -1,19 +1,17 @@
 import type { FlowResult } from "#dataplane/index.js";
-import type { HostId } from "#model/index.js";
+import { type Group, grouped, type HostId } from "#model/index.js";
 import { flowLine } from "../facts/flow-cause.js";
-import { fewLines, grouped, listed } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "asymmetric-path";
+import { fewLines, listed } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Flows whose reply takes another way than the request. */
-export const asymmetricPath: Rule = {
-  name,
+export const asymmetricPath = defineRule({
+  name: "asymmetric-path",
   title: "Request and reply take different ways",
   explanation:
     "Each direction follows the sender's own tables, so differing prefix lengths or gateways give two ways. It works, until a stateful firewall on only one of them sees half of each connection, or source validation becomes strict.",
   check,
-};
+});
 
 interface OneSided {
   readonly flow: FlowResult;
@@ -21,7 +19,7 @@ interface OneSided {
   readonly back: readonly HostId[];
 }
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   const uneven = input.flows().flatMap((flow): readonly OneSided[] => {
     if (flow.verdict !== "delivered") return [];
     const out = flow.path.slice(0, -1);
@@ -33,33 +31,28 @@ function check(input: CheckInput): readonly Finding[] {
     [out.join(" "), back.join(" "), [...out].reverse().join(" "), [...back].reverse().join(" ")]
       .sort()
       .join("|");
-  return grouped(uneven, keyOf).flatMap((group) => describe(input, group));
+  return grouped(uneven, keyOf).map((group) => describe(input, group));
 }
 
-function describe(input: CheckInput, group: readonly OneSided[]): readonly Finding[] {
-  const [first] = group;
-  if (first === undefined) return [];
-  const { flow, out, back } = first;
+function describe(input: CheckInput, group: Group<OneSided>): Found {
+  const { flow, out, back } = group[0];
   const half = [...new Set([...out, ...back])].filter((host) => out.includes(host) !== back.includes(host));
   const isStateful =
     input.fleet?.hosts.some((host) => host.role === "router" && half.includes(host.id)) ?? false;
-  return [
-    {
-      rule: name,
-      severity: isStateful ? "warning" : "note",
-      message: `\`${flow.from}\` reaches \`${flow.to}\` ${way(out)}, and the reply comes back ${way([...back].reverse())}.`,
-      host: flow.from,
-      source: null,
-      evidence: [
-        half.length === 0
-          ? "the same hosts in another order"
-          : `${listed(half)} ${half.length === 1 ? "sees" : "see"} one direction only`,
-        ...fewLines(group.map((one) => flowLine(input, one.flow))),
-      ],
-      wayOut:
-        "Keep stateful filters and strict `rp_filter` off these hosts. One way for both directions needs the same prefix length and gateway at both ends: `pointsman plan` says whether every flow survives that.",
-    },
-  ];
+  return {
+    severity: isStateful ? "warning" : "note",
+    message: `\`${flow.from}\` reaches \`${flow.to}\` ${way(out)}, and the reply comes back ${way([...back].reverse())}.`,
+    host: flow.from,
+    source: null,
+    evidence: [
+      half.length === 0
+        ? "the same hosts in another order"
+        : `${listed(half)} ${half.length === 1 ? "sees" : "see"} one direction only`,
+      ...fewLines(group.map((one) => flowLine(input, one.flow))),
+    ],
+    wayOut:
+      "Keep stateful filters and strict `rp_filter` off these hosts. One way for both directions needs the same prefix length and gateway at both ends: `pointsman plan` says whether every flow survives that.",
+  };
 }
 
 function way(hosts: readonly HostId[]): string {

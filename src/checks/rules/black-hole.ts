@@ -1,26 +1,25 @@
 import { describeRoute } from "#dataplane/index.js";
+import { type Group, grouped } from "#model/index.js";
 import { type FailedFlow, failedFlows, flowLine, severityOfLoss, unicastRoute } from "../facts/flow-cause.js";
-import { fewLines, grouped } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "black-hole";
+import { fewLines } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Places where packets for addresses of the fleet end although the sender has a route. */
-export const blackHole: Rule = {
-  name,
+export const blackHole = defineRule({
+  name: "black-hole",
   title: "A black hole: a route leads nowhere",
   explanation:
     "The sender has a route for an address that a host of the fleet owns, and yet the packet or its reply is dropped on the way. Routes of type blackhole, unreachable and prohibit are taken as wanted and not reported, and so are firewalls unless a route leads through one; drops by source validation have a rule of their own.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   const dropped = failedFlows(input).filter(isHole);
   const places = grouped(
     dropped,
     ({ flow, drop }) => `${drop.host} ${drop.link ?? ""} ${drop.rule} ${flow.verdict}`,
   );
-  return places.flatMap((failed) => describe(input, failed));
+  return places.map((failed) => describe(input, failed));
 }
 
 /** What a firewall drops somebody wants dropped, unless a route of its own leads through it. */
@@ -35,29 +34,25 @@ function isHole({ drop: { rule, filter }, route }: FailedFlow): boolean {
   );
 }
 
-function describe(input: CheckInput, failed: readonly FailedFlow[]): readonly Finding[] {
+function describe(input: CheckInput, failed: Group<FailedFlow>): Found {
   const worst = failed.find(({ route }) => route.destination.length > 0) ?? failed[0];
-  if (worst === undefined) return [];
   const { flow, drop, route, to } = worst;
   const isReply = flow.verdict === "lost-reply";
   const here = isReply ? null : unicastRoute(input, drop.host, to);
   const place = drop.link === null ? `on \`${drop.host}\`` : `on \`${drop.link}\` of \`${drop.host}\``;
   const count = failed.length === 1 ? "" : `, and so in ${failed.length} flows`;
   const may = flow.verdicts.includes("delivered") ? "may end" : "ends";
-  return [
-    {
-      rule: name,
-      severity: drop.filter === undefined ? severityOfLoss(failed) : "warning",
-      message: `The ${isReply ? "reply to a packet" : "packet"} from \`${flow.from}\` to \`${flow.to}\` ${may} ${place}: ${drop.why}${count}.`,
-      host: drop.host,
-      source: drop.filter?.source ?? here?.source ?? route.source,
-      evidence: [
-        `\`${flow.from}\` sends by \`${describeRoute(route)}\``,
-        ...fewLines(failed.map((one) => flowLine(input, one.flow))),
-      ],
-      wayOut: wayOut(worst, isReply),
-    },
-  ];
+  return {
+    severity: drop.filter === undefined ? severityOfLoss(failed) : "warning",
+    message: `The ${isReply ? "reply to a packet" : "packet"} from \`${flow.from}\` to \`${flow.to}\` ${may} ${place}: ${drop.why}${count}.`,
+    host: drop.host,
+    source: drop.filter?.source ?? here?.source ?? route.source,
+    evidence: [
+      `\`${flow.from}\` sends by \`${describeRoute(route)}\``,
+      ...fewLines(failed.map((one) => flowLine(input, one.flow))),
+    ],
+    wayOut: wayOut(worst, isReply),
+  };
 }
 
 /** None of these names a change: which one is right hangs on what was meant, and it is tried by `plan`. */

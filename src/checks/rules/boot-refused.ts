@@ -5,20 +5,24 @@ import {
   isSecondDefault,
   refusalsOf,
 } from "../facts/refusals.js";
-import type { CheckInput, Finding, FindingSeverity, Rule } from "../findings/rule.js";
-
-const name = "boot-refused";
+import {
+  type CheckInput,
+  defineRule,
+  type FindingSeverity,
+  type Found,
+  foundOfIssue,
+} from "../findings/rule.js";
 
 /** Refusals after which the wanted thing is there all the same. */
 const ALREADY_THERE: ReadonlySet<string> = new Set(["address-exists", "link-exists", "rule-exists"]);
 
 /** Kernel operations of the configuration that a boot does not get through. */
-export const bootRefused: Rule = {
-  name,
+export const bootRefused = defineRule({
+  name: "boot-refused",
   title: "The kernel refuses a part of the configuration",
   explanation:
     "A boot carries out the configuration as single kernel operations. What the kernel refuses is missing afterwards, and some platforms leave out the rest of the same script as well. Gateways that are not on-link and second default routes have rules of their own.",
-  check: (input: CheckInput) =>
+  check: (input) =>
     refusalsOf(input)
       .filter(
         (refusal) =>
@@ -27,9 +31,9 @@ export const bootRefused: Rule = {
           !isSecondDefault(refusal),
       )
       .map((refusal) => describe(input, refusal)),
-};
+});
 
-function describe(input: CheckInput, refusal: BootRefusal): Finding {
+function describe(input: CheckInput, refusal: BootRefusal): Found {
   const { issue, at } = refusal;
   const unit = at?.step.unit ?? "";
   const rest =
@@ -40,15 +44,8 @@ function describe(input: CheckInput, refusal: BootRefusal): Finding {
             ? `the rest of \`${unit}\` is left out as well`
             : `the boot goes on with the rest of \`${unit}\``,
         ];
-  return {
-    rule: name,
-    severity: severityOf(refusal),
-    message: issue.message,
-    host: hostOfRefusal(input, refusal),
-    source: issue.source,
-    evidence: [`\`${issue.code}\``, ...rest],
-    wayOut: issue.hint,
-  };
+  const found = foundOfIssue(issue, severityOf(refusal), hostOfRefusal(input, refusal));
+  return { ...found, evidence: [...found.evidence, ...rest] };
 }
 
 function severityOf({ kind, issue }: BootRefusal): FindingSeverity {

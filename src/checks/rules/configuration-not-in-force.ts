@@ -2,20 +2,18 @@ import { describeRoute } from "#dataplane/index.js";
 import { formatIPv4, samePrefix } from "#ip/index.js";
 import { type Address, type Host, isClusterLink, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
 import { listed } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "configuration-not-in-force";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** What configuration files give and the live host does not hold. */
-export const configurationNotInForce: Rule = {
-  name,
+export const configurationNotInForce = defineRule({
+  name: "configuration-not-in-force",
   title: "A host does not hold what its configuration gives",
   explanation:
     "Files that were edited and never applied, or a command typed by hand, leave two truths: the kernel's of today and that of the next boot. The network works until a link goes down or the host restarts, and a change that is planned from the files starts from a state that is nowhere.",
   check,
-};
+});
 
-function check({ snapshot, booted }: CheckInput): readonly Finding[] {
+function check({ snapshot, booted }: CheckInput): readonly Found[] {
   if (booted === null) return [];
   return [...snapshot.hosts.values()].flatMap((host) => {
     const expected = booted.hosts.get(host.id);
@@ -25,7 +23,7 @@ function check({ snapshot, booted }: CheckInput): readonly Finding[] {
   });
 }
 
-function missingAddresses(host: Host, expected: Host): readonly Finding[] {
+function missingAddresses(host: Host, expected: Host): readonly Found[] {
   return expected.addresses
     .filter(({ link }) => isOwn(expected, link))
     .filter((wanted) => !host.addresses.some((one) => isSame(one, wanted)))
@@ -37,7 +35,7 @@ function missingAddresses(host: Host, expected: Host): readonly Finding[] {
 }
 
 /** Where another route is in the place of the missing one, `route-not-from-cold-boot` names that. */
-function missingRoutes(host: Host, expected: Host): readonly Finding[] {
+function missingRoutes(host: Host, expected: Host): readonly Found[] {
   const isInPlace = (one: Route, wanted: Route): boolean =>
     one.table === wanted.table && samePrefix(one.destination, wanted.destination);
   return expected.routes
@@ -69,9 +67,8 @@ function text({ ip, length }: Address): string {
   return `${formatIPv4(ip)}/${length}`;
 }
 
-function describe(host: Host, { source }: Address | Route, what: string, found: string): Finding {
+function describe(host: Host, { source }: Address | Route, what: string, found: string): Found {
   return {
-    rule: name,
     severity: "warning",
     message: `The configuration of \`${host.id}\` gives ${what}, and the host does not hold it.`,
     host: host.id,

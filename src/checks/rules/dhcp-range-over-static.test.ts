@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { DhcpRange } from "#model/index.js";
-import { linkName } from "#model/index.js";
+import { type DhcpRange, linkName } from "#model/index.js";
 import { at, buildSnapshot, ip } from "../../../test/fleet-builder.js";
 import { buildIncident } from "../../../test/incident-fleet.js";
 import { configure, lines, runRule } from "../../../test/rule-case.js";

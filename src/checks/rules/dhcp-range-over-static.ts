@@ -2,27 +2,25 @@ import { formatIPv4 } from "#ip/index.js";
 import type { DhcpRange, Host } from "#model/index.js";
 import { allAddresses, type Placed, topologyOf } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "dhcp-range-over-static";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** A DHCP server that may lease an address that a host has by its own configuration. */
-export const dhcpRangeOverStatic: Rule = {
-  name,
+export const dhcpRangeOverStatic = defineRule({
+  name: "dhcp-range-over-static",
   title: "A DHCP range covers static addresses",
   explanation:
     "The server may lease the address to somebody else, at the latest while its owner is down and answers no probe. From then on two hosts answer ARP for it, and the asker keeps whichever is first.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   return [...input.configurations].flatMap(([id, { dhcpRanges }]) => {
     const server = input.snapshot.hosts.get(id);
     return server === undefined ? [] : dhcpRanges.flatMap((range) => checkRange(input, server, range));
   });
 }
 
-function checkRange(input: CheckInput, server: Host, range: DhcpRange): readonly Finding[] {
+function checkRange(input: CheckInput, server: Host, range: DhcpRange): readonly Found[] {
   // A live snapshot also has leased addresses; what a cold boot gives has only the static ones.
   const isStatic = allAddresses(input.booted ?? input.snapshot);
   const inRange = isStatic.filter(
@@ -40,11 +38,10 @@ function hears(input: CheckInput, server: Host, range: DhcpRange, placed: Placed
   return segment.length === 0 || segment.some((member) => member.host.id === placed.host.id);
 }
 
-function describe(server: Host, range: DhcpRange, inRange: readonly Placed[]): Finding {
+function describe(server: Host, range: DhcpRange, inRange: readonly Placed[]): Found {
   const span = `\`${formatIPv4(range.first)}\` to \`${formatIPv4(range.last)}\``;
   const count = inRange.length === 1 ? "one static address" : `${inRange.length} static addresses`;
   return {
-    rule: name,
     severity: "error",
     message: `The DHCP range ${span} of \`${server.id}\` has ${count} in it.`,
     host: server.id,

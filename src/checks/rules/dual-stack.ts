@@ -1,20 +1,18 @@
 import type { Ipv6Fact } from "#model/index.js";
 import { type ClusterView, clustersOf } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "dual-stack";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Dual-stack clusters, whose other half nobody looks at here. */
-export const dualStack: Rule = {
-  name,
+export const dualStack = defineRule({
+  name: "dual-stack",
   title: "The IPv6 half of a cluster is not judged",
   explanation:
     "A dual-stack cluster has a second network for its nodes, pods and services. It is read and kept; flows, plans and proofs are about IPv4 alone.",
-  check: (input: CheckInput) => clustersOf(input).flatMap((cluster) => checkCluster(input, cluster)),
-};
+  check: (input) => clustersOf(input).flatMap((cluster) => checkCluster(input, cluster)),
+});
 
-function checkCluster(input: CheckInput, cluster: ClusterView): readonly Finding[] {
+function checkCluster(input: CheckInput, cluster: ClusterView): readonly Found[] {
   const facts = cluster.members.flatMap(({ host }) => {
     const own = input.configurations.get(host.id)?.ipv6 ?? [];
     // What k3s is told belongs to no link.
@@ -24,7 +22,6 @@ function checkCluster(input: CheckInput, cluster: ClusterView): readonly Finding
   if (first === undefined) return [];
   return [
     {
-      rule: name,
       severity: "note",
       message: `Cluster \`${cluster.name}\` has IPv6 as well: its IPv4 half is judged, its IPv6 half is not.`,
       host: null,

@@ -1,43 +1,41 @@
 import { formatIPv4 } from "#ip/index.js";
+import { type Group, grouped } from "#model/index.js";
 import { addressesOf, type Placed, topologyOf } from "../facts/topology.js";
-import { grouped, listed } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "duplicate-address";
+import { listed } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** One address on two hosts. */
-export const duplicateAddress: Rule = {
-  name,
+export const duplicateAddress = defineRule({
+  name: "duplicate-address",
   title: "Two hosts have the same address",
   explanation:
     "Every owner answers ARP, and the asker keeps the answer that comes first: which host gets the traffic is chance, and changes when the entry expires. Addresses on links that no other host hears (container bridges, loopback) may repeat.",
   check,
-};
+});
 
 interface Heard extends Placed {
   readonly domain: number;
 }
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   const heard = topologyOf(input.snapshot).domains.flatMap((members, domain): readonly Heard[] => {
     const isShared = new Set(members.map((member) => member.host.id)).size > 1;
     return isShared ? addressesOf(members).map((placed) => ({ ...placed, domain })) : [];
   });
-  return grouped(heard, ({ address }) => String(address.ip)).flatMap(checkAddress);
+  return grouped(heard, ({ address }) => address.ip).flatMap(checkAddress);
 }
 
-function checkAddress(placed: readonly Heard[]): readonly Finding[] {
+function checkAddress(placed: Group<Heard>): readonly Found[] {
   const [first, ...rest] = placed;
-  const other = rest.find((one) => one.host.id !== first?.host.id);
-  if (first === undefined || other === undefined) return [];
-  const isOnOneSegment = grouped(placed, ({ domain }) => String(domain)).some(
+  const other = rest.find((one) => one.host.id !== first.host.id);
+  if (other === undefined) return [];
+  const isOnOneSegment = grouped(placed, ({ domain }) => domain).some(
     (group) => new Set(group.map((one) => one.host.id)).size > 1,
   );
   const ip = formatIPv4(other.address.ip);
   const owners = [...new Set(placed.map((one) => one.host.id))];
   return [
     {
-      rule: name,
       severity: isOnOneSegment ? "error" : "warning",
       message: `\`${ip}\` is an address of ${listed(owners)}${isOnOneSegment ? " on one segment" : ", on different segments"}.`,
       host: other.host.id,

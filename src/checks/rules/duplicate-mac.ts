@@ -1,19 +1,18 @@
+import { grouped } from "#model/index.js";
 import { type Member, topologyOf } from "../facts/topology.js";
-import { grouped, listed } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "duplicate-mac";
+import { listed } from "../findings/evidence.js";
+import { defineRule, type Found } from "../findings/rule.js";
 
 /** One Ethernet address on links of two hosts in one broadcast domain. */
-export const duplicateMac: Rule = {
-  name,
+export const duplicateMac = defineRule({
+  name: "duplicate-mac",
   title: "Two hosts have the same MAC address on one segment",
   explanation:
     "A switch sends frames to the port on which it saw the address last. With two owners the port changes with each frame they send, and each host gets a part of the other's traffic. Cloned virtual machines are the usual reason.",
-  check: (input: CheckInput) => topologyOf(input.snapshot).domains.flatMap(checkDomain),
-};
+  check: (input) => topologyOf(input.snapshot).domains.flatMap(checkDomain),
+});
 
-function checkDomain(members: readonly Member[]): readonly Finding[] {
+function checkDomain(members: readonly Member[]): readonly Found[] {
   const withMac = members.filter(({ link }) => link.mac !== null);
   return grouped(withMac, ({ link }) => link.mac ?? "").flatMap((group) => {
     const hosts = [...new Set(group.map((member) => member.host.id))];
@@ -22,9 +21,8 @@ function checkDomain(members: readonly Member[]): readonly Finding[] {
   });
 }
 
-function describe(group: readonly Member[], hosts: readonly string[], { host, link }: Member): Finding {
+function describe(group: readonly Member[], hosts: readonly string[], { host, link }: Member): Found {
   return {
-    rule: name,
     severity: "error",
     message: `${link.mac} is the MAC address of ${listed(hosts)} on one segment.`,
     host: host.id,

@@ -1,25 +1,22 @@
 import { type ClusterView, clustersOf } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "etcd-even-members";
+import { defineRule, type Found } from "../findings/rule.js";
 
 /** Clusters with an even number of servers. */
-export const etcdEvenMembers: Rule = {
-  name,
+export const etcdEvenMembers = defineRule({
+  name: "etcd-even-members",
   title: "An even number of etcd members",
   explanation:
     "etcd works while more than half of its members agree. Four members need three, as five do, and survive one failure, as three do: the fourth adds a machine that can fail and nothing that it allows to fail. Two members survive none.",
-  check: (input: CheckInput) => clustersOf(input).flatMap(checkCluster),
-};
+  check: (input) => clustersOf(input).flatMap(checkCluster),
+});
 
-function checkCluster(cluster: ClusterView): readonly Finding[] {
+function checkCluster(cluster: ClusterView): readonly Found[] {
   const servers = cluster.members.filter((member) => member.isServer === true);
   if (servers.length === 0 || servers.length % 2 === 1) return [];
   const quorum = servers.length / 2 + 1;
   return [
     {
-      rule: name,
       severity: "warning",
       message: `Cluster \`${cluster.name}\` has ${servers.length} servers: ${quorum} must agree, so it survives ${failures(servers.length - quorum)}, as ${servers.length - 1} servers would.`,
       host: null,

@@ -10,30 +10,28 @@ import {
 } from "../facts/node-candidates.js";
 import { privateAddresses } from "../facts/private-links.js";
 import { fewLines, listed } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "flannel-link-ambiguous";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Nodes with several links of which none is named for flannel. */
-export const flannelLinkAmbiguous: Rule = {
-  name,
+export const flannelLinkAmbiguous = defineRule({
+  name: "flannel-link-ambiguous",
   title: "flannel's link is left to chance",
   explanation:
     "Without `--flannel-iface` and `--node-ip` flannel takes the link with the default route. With several links with addresses, a change of routes moves the tunnel's own address to another network at the next start, and the peers send to the old one.",
-  check: (input: CheckInput) => {
+  check: (input) => {
     const hidden = privateAddresses(input.snapshot);
     const isSpecial = (ip: IPv4): boolean => hidden.has(ip);
     return clustersOf(input).flatMap(({ members }) =>
       members.flatMap((member) => checkMember(input, member, isSpecial)),
     );
   },
-};
+});
 
 function checkMember(
   input: CheckInput,
   member: MemberView,
   isSpecial: (ip: IPv4) => boolean,
-): readonly Finding[] {
+): readonly Found[] {
   const { host, k3s, backend } = member;
   if (k3s === null) return [];
   const candidates = withoutSpecial(nodeCandidates(input, member), isSpecial);
@@ -51,9 +49,8 @@ function linksOf({ placed, leased }: NodeCandidates): readonly LinkName[] {
   return [...new Set([...placed.map(({ link }) => link.name), ...leased.map(({ link }) => link)])];
 }
 
-function unable({ host, source }: MemberView, why: string, candidates: NodeCandidates): Finding {
+function unable({ host, source }: MemberView, why: string, candidates: NodeCandidates): Found {
   return {
-    rule: name,
     severity: "error",
     message: `k3s does not start on \`${host.id}\`: ${why}.`,
     host: host.id,
@@ -64,9 +61,8 @@ function unable({ host, source }: MemberView, why: string, candidates: NodeCandi
   };
 }
 
-function ambiguous({ host, source }: MemberView, links: readonly LinkName[]): Finding {
+function ambiguous({ host, source }: MemberView, links: readonly LinkName[]): Found {
   return {
-    rule: name,
     severity: "warning",
     message: `\`${host.id}\` has addresses on ${listed(links)}, and flannel is not told by \`--flannel-iface\` which link to use.`,
     host: host.id,
@@ -76,9 +72,8 @@ function ambiguous({ host, source }: MemberView, links: readonly LinkName[]): Fi
   };
 }
 
-function missing({ host, source }: MemberView, wanted: string, links: readonly LinkName[]): Finding {
+function missing({ host, source }: MemberView, wanted: string, links: readonly LinkName[]): Found {
   return {
-    rule: name,
     severity: "error",
     message: `\`${host.id}\` is to run flannel on \`${wanted}\`, which is none of its links.`,
     host: host.id,

@@ -2,18 +2,16 @@ import { contains, formatIPv4, type IPv4, prefix } from "#ip/index.js";
 import type { FdbEntry, Host, Link } from "#model/index.js";
 import { clustersOf, isFlannelVxlan } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
-import type { CheckInput, Finding, FindingSeverity, Rule } from "../findings/rule.js";
-
-const name = "flannel-link-missing";
+import { type CheckInput, defineRule, type FindingSeverity, type Found } from "../findings/rule.js";
 
 /** Live nodes that lack what flannel's VXLAN needs, while others send to them. */
-export const flannelLinkMissing: Rule = {
-  name,
+export const flannelLinkMissing = defineRule({
+  name: "flannel-link-missing",
   title: "A node lacks what flannel needs",
   explanation:
     "With VXLAN each node has a link `flannel.1` with the first address of its pod network, and its peers send the packets of its pods to the tunnel's end. A node whose k3s could not finish its start has no such link: its pods are cut off from all other nodes, while the node itself answers and Kubernetes may call it ready.",
   check,
-};
+});
 
 /** What the other nodes hold of one node. */
 interface TunnelEnd {
@@ -21,7 +19,7 @@ interface TunnelEnd {
   readonly peers: readonly Host[];
 }
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   // A cold boot from files has this link wherever flannel can make it, and the reason beside it where not.
   if (input.booted === null && input.configurations.size > 0) return [];
   const hosts = [...input.snapshot.hosts.values()].filter(({ addresses }) => addresses.length > 0);
@@ -51,7 +49,7 @@ function tunnelEnds(hosts: readonly Host[]): ReadonlyMap<IPv4, TunnelEnd> {
   return new Map([...ends].map(([address, peers]) => [address, { address, peers }]));
 }
 
-function checkNode(host: Host, end: TunnelEnd | null): readonly Finding[] {
+function checkNode(host: Host, end: TunnelEnd | null): readonly Found[] {
   const evidence =
     end === null
       ? ["other nodes of the cluster have one"]
@@ -60,8 +58,7 @@ function checkNode(host: Host, end: TunnelEnd | null): readonly Finding[] {
             (peer) => `\`${peer.id}\` sends to the tunnel's end at \`${formatIPv4(end.address)}\``,
           ),
         );
-  const tell = (severity: FindingSeverity, message: string): Finding => ({
-    rule: name,
+  const tell = (severity: FindingSeverity, message: string): Found => ({
     severity,
     message,
     host: host.id,

@@ -1,5 +1,5 @@
 import { compileHost, somePodOf } from "#dataplane/index.js";
-import { WORKLOAD_PORT } from "#model/index.js";
+import { type Group, grouped, WORKLOAD_PORT } from "#model/index.js";
 import {
   asFiltered,
   dropLines,
@@ -10,23 +10,21 @@ import {
   traceOf,
 } from "../facts/filtered-flows.js";
 import { topologyOf } from "../facts/topology.js";
-import { fewLines, grouped } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "forward-drops-pods";
+import { fewLines } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Hosts that do not hand on what pods send each other. */
-export const forwardDropsPods: Rule = {
-  name,
+export const forwardDropsPods = defineRule({
+  name: "forward-drops-pods",
   title: "FORWARD drops what pods send each other",
   explanation:
     "A packet between pods of two nodes is forwarded by both. Docker, ufw and firewalld close FORWARD, and an accept of the CNI does not help where the drop stands in another table or back end. The nodes themselves still reach each other and look healthy.",
   check,
-};
+});
 
 const PORT = { protocol: "tcp", number: WORKLOAD_PORT } as const;
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   const { world } = topologyOf(input.snapshot);
   const pairs = filteredPairs(input);
   const pods = new Map(
@@ -40,22 +38,17 @@ function check(input: CheckInput): readonly Finding[] {
     const isForward = found?.drop.filter.hook === "forward" && found.drop.filter.carrying !== "tunnel";
     return isForward && !isOfPolicy(found) ? [found] : [];
   });
-  return grouped(dropped, ({ drop }) => drop.host).flatMap(describe);
+  return grouped(dropped, ({ drop }) => drop.host).map(describe);
 }
 
-function describe(dropped: readonly FilteredFlow[]): readonly Finding[] {
-  const [first] = dropped;
-  if (first === undefined) return [];
-  const { drop, flow } = first;
-  return [
-    {
-      rule: name,
-      severity: "error",
-      message: `\`${drop.host}\` drops in FORWARD what pods of different nodes send each other.`,
-      host: drop.host,
-      source: drop.filter.source,
-      evidence: fewLines(dropLines(dropped)),
-      wayOut: `Accept the pod network as source and as destination in the very table that drops it; ${traceOf(flow)} shows the way.`,
-    },
-  ];
+function describe(dropped: Group<FilteredFlow>): Found {
+  const { drop, flow } = dropped[0];
+  return {
+    severity: "error",
+    message: `\`${drop.host}\` drops in FORWARD what pods of different nodes send each other.`,
+    host: drop.host,
+    source: drop.filter.source,
+    evidence: fewLines(dropLines(dropped)),
+    wayOut: `Accept the pod network as source and as destination in the very table that drops it; ${traceOf(flow)} shows the way.`,
+  };
 }

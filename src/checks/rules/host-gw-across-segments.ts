@@ -1,26 +1,23 @@
 import { isOneSegment } from "../facts/cluster-network.js";
 import { type ClusterView, clustersOf } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "host-gw-across-segments";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Clusters with flannel's host-gw whose nodes do not share a segment. */
-export const hostGwAcrossSegments: Rule = {
-  name,
+export const hostGwAcrossSegments = defineRule({
+  name: "host-gw-across-segments",
   title: "host-gw needs all nodes on one segment",
   explanation:
     "flannel's host-gw backend writes routes `POD-NETWORK via NODE` on each node. The kernel takes such a route only if the node is on-link, and the packets reach it only if it is on the same segment: a router in between knows nothing of pod networks.",
-  check: (input: CheckInput) => clustersOf(input).flatMap((cluster) => checkCluster(input, cluster)),
-};
+  check: (input) => clustersOf(input).flatMap((cluster) => checkCluster(input, cluster)),
+});
 
-function checkCluster(input: CheckInput, cluster: ClusterView): readonly Finding[] {
+function checkCluster(input: CheckInput, cluster: ClusterView): readonly Found[] {
   const usesHostGw = cluster.members.some((member) => member.backend === "host-gw");
   if (!usesHostGw || cluster.members.length < 2 || isOneSegment(input, cluster)) return [];
   const [first] = cluster.members;
   return [
     {
-      rule: name,
       severity: "error",
       message: `Cluster \`${cluster.name}\` uses flannel's \`host-gw\`, but its ${cluster.members.length} nodes are not on one segment.`,
       host: null,

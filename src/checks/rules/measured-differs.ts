@@ -3,25 +3,23 @@ import { formatIPv4 } from "#ip/index.js";
 import type { HostId } from "#model/index.js";
 import { type ModelledEcho, modelEchoes } from "../facts/measured-echoes.js";
 import { fewLines } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "measured-differs";
+import { type CheckInput, defineRule, type Finding, type Found } from "../findings/rule.js";
 
 /** What was measured between hosts and is not what the model of the kernel has. */
-export const measuredDiffers: Rule = {
-  name,
+export const measuredDiffers = defineRule({
+  name: "measured-differs",
   title: "What was measured is not what the model has",
   explanation:
     "Hosts asked each other, and something else came of it than the kernel's rules give for this state: a part of the network is not in the snapshot, or is broken. Measured beats modelled: a plan takes what works now from the measurement, and promises nothing of what is lost.",
   check,
-};
+});
 
 /** Whether a finding says that measurement and model differ. */
 export function isOfMeasurement({ rule }: Finding): boolean {
-  return rule === name;
+  return rule === measuredDiffers.name;
 }
 
-function check({ snapshot, measurement }: CheckInput): readonly Finding[] {
+function check({ snapshot, measurement }: CheckInput): readonly Found[] {
   if (measurement === undefined) return [];
   const differing = modelEchoes(measurement, { snapshot, world: buildSnapshotWorld(snapshot) }).filter(
     contradicts,
@@ -67,13 +65,12 @@ function mostNamed(pairs: readonly ModelledEcho[]): HostId | null {
   return most?.[0] ?? null;
 }
 
-function describe({ host, pairs }: HostGroup, at: string): Finding {
+function describe({ host, pairs }: HostGroup, at: string): Found {
   const [{ from, to, observed }] = pairs;
   const [flows, them] = pairs.length === 1 ? ["1 flow", "it"] : [`${pairs.length} flows`, "them"];
   const trace = `\`pointsman trace ${from} ${formatIPv4(to)}\``;
   const { expected, wayOut } = TEXTS[observed];
   return {
-    rule: name,
     severity: "warning",
     message: `Expected ${flows} from or to \`${host}\` to be ${expected}, as the model has it; found ${them} ${observed} when it was measured.`,
     host,

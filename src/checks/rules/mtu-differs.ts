@@ -1,41 +1,34 @@
-import { formatSource } from "#model/index.js";
+import { formatSource, type Group, grouped } from "#model/index.js";
 import { type Member, topologyOf } from "../facts/topology.js";
-import { fewLines, grouped } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "mtu-differs";
+import { fewLines } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Links of one segment that do not carry frames of one size, or of more than the segment carries. */
-export const mtuDiffers: Rule = {
-  name,
+export const mtuDiffers = defineRule({
+  name: "mtu-differs",
   title: "MTU differs on one segment",
   explanation:
     "Within a segment nobody sends `fragmentation needed`: a frame that is larger than the receiver's MTU or than the switch carries is dropped without a word. Two of its hosts agree on the smaller MTU when they open a connection; what comes from behind a router, through a bridge or out of a tunnel does not, and large transfers hang.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   const differing = topologyOf(input.snapshot).domains.flatMap(checkDomain);
   return [...differing, ...checkSegments(input)];
 }
 
-function checkDomain(members: readonly Member[]): readonly Finding[] {
-  const byMtu = grouped(members, ({ link }) => String(link.mtu));
-  const [usual, ...others] = [...byMtu].sort((a, b) => b.length - a.length || mtuOf(a) - mtuOf(b));
+function checkDomain(members: readonly Member[]): readonly Found[] {
+  const byMtu = grouped(members, ({ link }) => link.mtu);
+  const [usual, ...others] = [...byMtu].sort((a, b) => b.length - a.length || a[0].link.mtu - b[0].link.mtu);
   return usual === undefined ? [] : others.flat().map((odd) => describeOdd(odd, usual));
 }
 
-function mtuOf(group: readonly Member[]): number {
-  return group[0]?.link.mtu ?? 0;
-}
-
-function describeOdd(odd: Member, usual: readonly Member[]): Finding {
+function describeOdd(odd: Member, usual: Group<Member>): Found {
   const { host, link } = odd;
   const count = usual.length === 1 ? "one neighbour has" : `${usual.length} neighbours have`;
   return {
-    rule: name,
     severity: "warning",
-    message: `\`${link.name}\` of \`${host.id}\` has MTU ${link.mtu}, while ${count} ${mtuOf(usual)} on the same segment.`,
+    message: `\`${link.name}\` of \`${host.id}\` has MTU ${link.mtu}, while ${count} ${usual[0].link.mtu} on the same segment.`,
     host: host.id,
     source: link.source,
     evidence: fewLines(
@@ -44,22 +37,23 @@ function describeOdd(odd: Member, usual: readonly Member[]): Finding {
     wayOut: `Let all links of the segment have one MTU that its switches carry; \`pointsman plan\` says whether every flow survives the change.`,
     advice: [
       {
-        words: `Set MTU ${mtuOf(usual)} on \`${link.name}\` of \`${host.id}\`, if its hardware and the switches carry it.`,
-        steps: [{ host: host.id, operations: [{ kind: "link-mtu", link: link.name, mtu: mtuOf(usual) }] }],
+        words: `Set MTU ${usual[0].link.mtu} on \`${link.name}\` of \`${host.id}\`, if its hardware and the switches carry it.`,
+        steps: [
+          { host: host.id, operations: [{ kind: "link-mtu", link: link.name, mtu: usual[0].link.mtu }] },
+        ],
       },
     ],
   };
 }
 
 /** What the fleet file says of the switches. */
-function checkSegments(input: CheckInput): readonly Finding[] {
+function checkSegments(input: CheckInput): readonly Found[] {
   return (input.fleet?.segments ?? []).flatMap((segment) =>
     segment.ports.flatMap(({ host, link: port }) => {
       const link = input.snapshot.hosts.get(host)?.links.find((one) => one.name === port);
       if (link === undefined || segment.mtu === null || link.mtu <= segment.mtu) return [];
       return [
         {
-          rule: name,
           severity: "error",
           message: `\`${port}\` of \`${host}\` has MTU ${link.mtu}, but segment \`${segment.id}\` carries ${segment.mtu}.`,
           host,

@@ -2,20 +2,18 @@ import { formatIPv4 } from "#ip/index.js";
 import type { Host, Neighbour } from "#model/index.js";
 import { isInUse } from "../facts/neighbour-state.js";
 import { type Member, topologyOf } from "../facts/topology.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "neighbour-not-owner";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Neighbour entries that lead to another machine than the owner of the address. */
-export const neighbourNotOwner: Rule = {
-  name,
+export const neighbourNotOwner = defineRule({
+  name: "neighbour-not-owner",
   title: "A neighbour entry is not the owner's MAC address",
   explanation:
     "The kernel sends by the entry and asks nobody while it is in use: a stale or permanent entry with the wrong MAC address brings packets to the wrong host, which forwards them back (redirects, loops) or drops them. Only owners on the same segment are compared.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   const { neighboursOf, ownersOf } = topologyOf(input.snapshot);
   return [...input.snapshot.hosts.values()].flatMap((host) =>
     host.neighbours.filter(isInUse).flatMap((entry) => {
@@ -37,7 +35,7 @@ interface Segment {
   readonly members: readonly Member[];
 }
 
-function describe(host: Host, entry: Neighbour, { legs, members }: Segment): Finding {
+function describe(host: Host, entry: Neighbour, { legs, members }: Segment): Found {
   const ip = formatIPv4(entry.ip);
   const holder = members.find((member) => member.link.mac === entry.mac);
   const who = holder === undefined ? "no host of the segment" : `\`${holder.host.id}\``;
@@ -46,7 +44,6 @@ function describe(host: Host, entry: Neighbour, { legs, members }: Segment): Fin
       ? `ip neigh del ${ip} dev ${entry.link}`
       : `ip neigh flush dev ${entry.link} to ${ip}`;
   return {
-    rule: name,
     severity: "error",
     message: `\`${host.id}\` has ${entry.mac} for \`${ip}\` on \`${entry.link}\`: that is the MAC address of ${who}, not of the owner \`${legs[0]?.host.id ?? ""}\`.`,
     host: host.id,

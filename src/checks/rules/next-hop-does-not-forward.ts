@@ -1,28 +1,26 @@
 import { compileHost } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
-import type { Host } from "#model/index.js";
+import { type Group, grouped, type Host } from "#model/index.js";
 import { forwardsOn, type GatewayRoute, gatewayRoutes, routeText } from "../facts/next-hop.js";
 import { topologyOf } from "../facts/topology.js";
-import { fewLines, grouped } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "next-hop-does-not-forward";
+import { fewLines } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Gateways whose owner drops what is not for itself. */
-export const nextHopDoesNotForward: Rule = {
-  name,
+export const nextHopDoesNotForward = defineRule({
+  name: "next-hop-does-not-forward",
   title: "A next hop does not forward",
   explanation:
     "Forwarding is asked of the link on which a packet arrives (`net.ipv4.conf.LINK.forwarding`, set for all by `net.ipv4.ip_forward`). A host that does not forward there drops foreign packets silently: no ICMP error comes back.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   const silent = [...input.snapshot.hosts.values()].flatMap(gatewayRoutes).flatMap((use) => {
     const owner = silentOwner(input, use);
     return owner === null ? [] : [{ ...use, owner }];
   });
-  return grouped(silent, ({ gateway, owner }) => `${gateway} ${owner.id}`).flatMap(describe);
+  return grouped(silent, ({ gateway, owner }) => `${gateway} ${owner.id}`).map(describe);
 }
 
 /** The owner, where there is one on the segment, no owner forwards, and all of that is known. */
@@ -43,22 +41,18 @@ function owns(owner: Host, route: GatewayRoute["route"]): boolean {
   return owner.addresses.some((address) => address.ip === route.destination.address);
 }
 
-function describe(uses: readonly (GatewayRoute & { readonly owner: Host })[]): readonly Finding[] {
+function describe(uses: Group<GatewayRoute & { readonly owner: Host }>): Found {
   const [first] = uses;
-  if (first === undefined) return [];
   const { owner } = first;
-  return [
-    {
-      rule: name,
-      severity: "error",
-      message: `The next hop \`${formatIPv4(first.gateway)}\` is an address of \`${owner.id}\`, which does not forward.`,
-      host: first.host.id,
-      source: first.route.source,
-      evidence: [
-        ...fewLines(uses.map(({ host, route }) => `\`${host.id}\`: \`${routeText(route)}\``)),
-        `\`${owner.id}\` has forwarding off on the link where these packets arrive`,
-      ],
-      wayOut: `Set \`net.ipv4.ip_forward=1\` on \`${owner.id}\` (all links), or name a next hop that forwards.`,
-    },
-  ];
+  return {
+    severity: "error",
+    message: `The next hop \`${formatIPv4(first.gateway)}\` is an address of \`${owner.id}\`, which does not forward.`,
+    host: first.host.id,
+    source: first.route.source,
+    evidence: [
+      ...fewLines(uses.map(({ host, route }) => `\`${host.id}\`: \`${routeText(route)}\``)),
+      `\`${owner.id}\` has forwarding off on the link where these packets arrive`,
+    ],
+    wayOut: `Set \`net.ipv4.ip_forward=1\` on \`${owner.id}\` (all links), or name a next hop that forwards.`,
+  };
 }

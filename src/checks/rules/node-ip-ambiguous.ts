@@ -9,30 +9,28 @@ import {
 } from "../facts/node-candidates.js";
 import { privateAddresses } from "../facts/private-links.js";
 import { fewLines } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "node-ip-ambiguous";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Nodes with several addresses of which none is named as the node's own. */
-export const nodeIpAmbiguous: Rule = {
-  name,
+export const nodeIpAmbiguous = defineRule({
+  name: "node-ip-ambiguous",
   title: "The node's address is left to chance",
   explanation:
     "Without `--node-ip` k3s takes the address of the link with the default route, and etcd and kubelet announce it. With several addresses, another one may be taken after a change of routes or links, and an etcd member with another address than its peers know does not join.",
-  check: (input: CheckInput) => {
+  check: (input) => {
     const hidden = privateAddresses(input.snapshot);
     return clustersOf(input).flatMap(({ members, vip }) =>
       members.flatMap((member) => checkMember(input, member, (ip) => hidden.has(ip) || ip === vip)),
     );
   },
-};
+});
 
 /** Tunnels, private bridges and the cluster's virtual address are never taken by chance, though they may be named. */
 function checkMember(
   input: CheckInput,
   member: MemberView,
   isSpecial: (ip: IPv4) => boolean,
-): readonly Finding[] {
+): readonly Found[] {
   const { host, k3s } = member;
   if (k3s === null) return [];
   const candidates = nodeCandidates(input, member);
@@ -45,10 +43,9 @@ function checkMember(
   return k3s.flannelLink !== null || countCandidates(own) < 2 ? [] : [ambiguous(member, own)];
 }
 
-function ambiguous(member: MemberView, candidates: NodeCandidates): Finding {
+function ambiguous(member: MemberView, candidates: NodeCandidates): Found {
   const { host, source } = member;
   return {
-    rule: name,
     severity: "warning",
     message: `\`${host.id}\` has ${countCandidates(candidates)} addresses, and k3s is not told by \`--node-ip\` which one is the node's.`,
     host: host.id,
@@ -58,10 +55,9 @@ function ambiguous(member: MemberView, candidates: NodeCandidates): Finding {
   };
 }
 
-function notOwn(member: MemberView, wanted: string, candidates: NodeCandidates): Finding {
+function notOwn(member: MemberView, wanted: string, candidates: NodeCandidates): Found {
   const { host, source } = member;
   return {
-    rule: name,
     severity: "error",
     message: `\`${host.id}\` is to run k3s with \`--node-ip=${wanted}\`, which is none of its addresses.`,
     host: host.id,

@@ -1,23 +1,21 @@
 import { compileHost } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
-import type { Host, Neighbour } from "#model/index.js";
+import { grouped, type Host, type Neighbour } from "#model/index.js";
 import { isInUse } from "../facts/neighbour-state.js";
 import { type Member, topologyOf } from "../facts/topology.js";
-import { fewLines, grouped } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "one-mac-many-addresses";
+import { fewLines } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Neighbour caches in which addresses of several hosts have one MAC address. */
-export const oneMacManyAddresses: Rule = {
-  name,
+export const oneMacManyAddresses = defineRule({
+  name: "one-mac-many-addresses",
   title: "One MAC address stands for addresses of several hosts",
   explanation:
     "Somebody answers ARP for others: a kernel with proxy ARP under a wide prefix, or a program that announces addresses (MetalLB, kube-vip, keepalived). All traffic for these hosts goes to that one machine. Encapsulation alone cannot cause it, because the outer frames of VXLAN carry the sender's own MAC address.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   return [...input.snapshot.hosts.values()].flatMap((host) =>
     grouped(host.neighbours.filter(isInUse), (entry) => `${entry.link} ${entry.mac}`).flatMap((entries) =>
       checkMac(input, host, entries),
@@ -25,7 +23,7 @@ function check(input: CheckInput): readonly Finding[] {
   );
 }
 
-function checkMac(input: CheckInput, host: Host, entries: readonly Neighbour[]): readonly Finding[] {
+function checkMac(input: CheckInput, host: Host, entries: readonly Neighbour[]): readonly Found[] {
   const { ownersOf, neighboursOf } = topologyOf(input.snapshot);
   const owned = entries.filter((entry) => ownersOf(entry.ip).length > 0);
   const [first] = owned;
@@ -39,7 +37,6 @@ function checkMac(input: CheckInput, host: Host, entries: readonly Neighbour[]):
   const answerer = holder === undefined ? null : answererAt(holder, owned);
   return [
     {
-      rule: name,
       severity: "error",
       message: `In the neighbour cache of \`${host.id}\` ${owned.length} addresses of several hosts have the MAC address ${first.mac}, which belongs to ${who}.`,
       host: host.id,

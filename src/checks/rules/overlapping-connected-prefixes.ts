@@ -1,19 +1,17 @@
-import { formatPrefix, overlaps, prefix, samePrefix } from "#ip/index.js";
-import { type Address, type Host, isClusterLink } from "#model/index.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "overlapping-connected-prefixes";
+import { formatPrefix, overlaps, samePrefix } from "#ip/index.js";
+import { type Address, type Host, isClusterLink, networkOf } from "#model/index.js";
+import { defineRule, type Found } from "../findings/rule.js";
 
 /** Two links of one host whose networks share addresses. */
-export const overlappingConnectedPrefixes: Rule = {
-  name,
+export const overlappingConnectedPrefixes = defineRule({
+  name: "overlapping-connected-prefixes",
   title: "Connected prefixes of two links overlap",
   explanation:
     "The longest prefix decides by which link a neighbour is reached, and among equal ones the first inserted. Neighbours on the other link that lie in the shared part are not reached there, and which link is first may change with each boot.",
-  check: (input: CheckInput) => [...input.snapshot.hosts.values()].flatMap(checkHost),
-};
+  check: (input) => [...input.snapshot.hosts.values()].flatMap(checkHost),
+});
 
-function checkHost(host: Host): readonly Finding[] {
+function checkHost(host: Host): readonly Found[] {
   const links = new Map(host.links.map((link) => [link.name, link]));
   const connected = host.addresses.filter((address) => {
     const link = links.get(address.link);
@@ -28,16 +26,11 @@ function checkHost(host: Host): readonly Finding[] {
   );
 }
 
-function networkOf(address: Address): ReturnType<typeof prefix> {
-  return prefix(address.peer ?? address.ip, address.length);
-}
-
-function describe(host: Host, first: Address, second: Address): Finding {
+function describe(host: Host, first: Address, second: Address): Found {
   const [a, b] = [networkOf(first), networkOf(second)];
   const winner = b.length > a.length ? second : first;
   const why = samePrefix(a, b) ? "its route was inserted first" : "its prefix is longer";
   return {
-    rule: name,
     severity: "warning",
     message: `\`${host.id}\` has overlapping networks on two links: \`${formatPrefix(a)}\` on \`${first.link}\` and \`${formatPrefix(b)}\` on \`${second.link}\`.`,
     host: host.id,

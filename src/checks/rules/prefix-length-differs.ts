@@ -1,21 +1,20 @@
-import { contains, formatPrefix, prefix } from "#ip/index.js";
+import { contains, formatPrefix } from "#ip/index.js";
+import { type Group, grouped, networkOf } from "#model/index.js";
 import { adviseLengths } from "../facts/prefix-advice.js";
 import { addressesOf, type Placed, topologyOf } from "../facts/topology.js";
-import { fewLines, grouped } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "prefix-length-differs";
+import { fewLines } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Addresses of one network that have another prefix length than most of their neighbours. */
-export const prefixLengthDiffers: Rule = {
-  name,
+export const prefixLengthDiffers = defineRule({
+  name: "prefix-length-differs",
   title: "Prefix lengths differ on one segment",
   explanation:
     "Each host decides by its own prefix length who is a neighbour and who is behind a gateway. Where the lengths differ, one side sends directly and the other through the gateway: paths become asymmetric, and addresses beyond the shorter network are lost where no route leads back.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   return topologyOf(input.snapshot).domains.flatMap((members) =>
     nested(addressesOf(members).filter(isNetwork)).flatMap(checkNetwork),
   );
@@ -31,7 +30,7 @@ function nested(addresses: readonly Placed[]): readonly (readonly Placed[])[] {
   const groups: Placed[][] = [];
   for (const placed of [...addresses].sort((a, b) => a.address.length - b.address.length)) {
     const group = groups.find(
-      ([widest]) => widest !== undefined && contains(networkOf(widest), placed.address.ip),
+      ([widest]) => widest !== undefined && contains(networkOf(widest.address), placed.address.ip),
     );
     if (group === undefined) groups.push([placed]);
     else group.push(placed);
@@ -39,29 +38,22 @@ function nested(addresses: readonly Placed[]): readonly (readonly Placed[])[] {
   return groups;
 }
 
-function networkOf({ address }: Placed): ReturnType<typeof prefix> {
-  return prefix(address.ip, address.length);
-}
-
-function checkNetwork(group: readonly Placed[]): readonly Finding[] {
-  const byLength = grouped(group, ({ address }) => String(address.length));
-  const [usual, ...others] = [...byLength].sort((a, b) => b.length - a.length || lengthOf(b) - lengthOf(a));
+function checkNetwork(group: readonly Placed[]): readonly Found[] {
+  const byLength = grouped(group, ({ address }) => address.length);
+  const [usual, ...others] = [...byLength].sort(
+    (a, b) => b.length - a.length || b[0].address.length - a[0].address.length,
+  );
   if (usual === undefined) return [];
   return others.flat().map((placed) => describe(placed, usual));
 }
 
-function lengthOf(group: readonly Placed[]): number {
-  return group[0]?.address.length ?? 0;
-}
-
-function describe(odd: Placed, usual: readonly Placed[]): Finding {
+function describe(odd: Placed, usual: Group<Placed>): Found {
   const { host, link, address } = odd;
   const own = formatPrefix({ address: address.ip, length: address.length });
   const count = usual.length === 1 ? "one address" : `${usual.length} addresses`;
   return {
-    rule: name,
     severity: "warning",
-    message: `\`${host.id}\` has \`${own}\` on \`${link.name}\`, while ${count} in the same network ${usual.length === 1 ? "has" : "have"} /${lengthOf(usual)}.`,
+    message: `\`${host.id}\` has \`${own}\` on \`${link.name}\`, while ${count} in the same network ${usual.length === 1 ? "has" : "have"} /${usual[0].address.length}.`,
     host: host.id,
     source: address.source,
     evidence: fewLines([odd, ...usual].map(line)),

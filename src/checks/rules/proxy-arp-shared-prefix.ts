@@ -3,20 +3,18 @@ import { contains, formatIPv4, prefix } from "#ip/index.js";
 import type { Host } from "#model/index.js";
 import { addressesOf, allAddresses, type Placed, topologyOf } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "proxy-arp-shared-prefix";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Hosts that answer ARP for addresses inside their neighbours' own prefix. */
-export const proxyArpSharedPrefix: Rule = {
-  name,
+export const proxyArpSharedPrefix = defineRule({
+  name: "proxy-arp-shared-prefix",
   title: "Proxy ARP under a shared prefix",
   explanation:
     "A host with `proxy_arp` answers on a link for every address that it would forward to another link. Where the neighbours' prefix holds these addresses, its MAC address becomes theirs; where a true owner hears the request too, the first answer wins, and all of them may end with one MAC address.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   return [...input.snapshot.hosts.values()].flatMap((host) =>
     compileHost(host)
       .links.filter((link) => link.isArpProxy && link.forwards && link.mediumId !== -1)
@@ -30,7 +28,7 @@ interface Answer {
   readonly isContested: boolean;
 }
 
-function checkLink(input: CheckInput, host: Host, link: CompiledLink): readonly Finding[] {
+function checkLink(input: CheckInput, host: Host, link: CompiledLink): readonly Found[] {
   const segment = topologyOf(input.snapshot).neighboursOf(host, link.name);
   const askers = addressesOf(segment).filter((placed) => placed.host.id !== host.id);
   const targets = allAddresses(input.snapshot).filter((placed) => placed.host.id !== host.id);
@@ -57,11 +55,10 @@ function isAnswered(
   return found.kind === "found" && found.route.type === "unicast" && found.route.link !== link.name;
 }
 
-function describe(host: Host, link: CompiledLink, answers: readonly Answer[]): Finding {
+function describe(host: Host, link: CompiledLink, answers: readonly Answer[]): Found {
   const contested = answers.some((answer) => answer.isContested);
   const count = answers.length === 1 ? "one address" : `${answers.length} addresses`;
   return {
-    rule: name,
     severity: contested ? "error" : "warning",
     message: `\`${host.id}\` answers ARP on \`${link.name}\` as a proxy for ${count} inside its neighbours' own prefix${contested ? ", against their owners" : ""}.`,
     host: host.id,

@@ -2,23 +2,21 @@ import { describeRoute } from "#dataplane/index.js";
 import { samePrefix } from "#ip/index.js";
 import { type Host, isClusterLink, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
 import { connectedLine, gatewayRoutes, isGatewayOnlink } from "../facts/next-hop.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "route-not-from-cold-boot";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** What a person's command and a configuration file leave; every other protocol is that of a program that sets the route again by itself. */
 const BY_HAND: ReadonlySet<string> = new Set(["boot", "static"]);
 
 /** Live routes that are there by history only. */
-export const routeNotFromColdBoot: Rule = {
-  name,
+export const routeNotFromColdBoot = defineRule({
+  name: "route-not-from-cold-boot",
   title: "A route would not come back after a cold boot",
   explanation:
     "The kernel keeps a route whose gateway was on-link when it was added, also when the prefix that made it so is gone, and it keeps what was typed by hand. Neither survives a boot, or a link that goes down and up: the network works now and breaks with the next restart.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   return [...input.snapshot.hosts.values()].flatMap((host) => {
     const dead = gatewayRoutes(host)
       .filter(({ route, gateway, link }) => !route.isOnlink && !isGatewayOnlink(host, link, gateway))
@@ -55,9 +53,8 @@ function holds(booted: Host, route: Route): boolean {
   );
 }
 
-function cannotReturn(host: Host, route: Route): Finding {
+function cannotReturn(host: Host, route: Route): Found {
   return {
-    rule: name,
     severity: "error",
     message: `The route \`${describeRoute(route)}\` of \`${host.id}\` is alive from an earlier prefix: a cold boot would not give it.`,
     host: host.id,
@@ -68,9 +65,8 @@ function cannotReturn(host: Host, route: Route): Finding {
   };
 }
 
-function notConfigured(host: Host, route: Route): Finding {
+function notConfigured(host: Host, route: Route): Found {
   return {
-    rule: name,
     severity: "warning",
     message: `The route \`${describeRoute(route)}\` of \`${host.id}\` is in the kernel, but the configuration does not give it.`,
     host: host.id,

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { SnapshotSketch } from "../../../test/fleet-builder.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { buildSnapshot, type SnapshotSketch } from "../../../test/fleet-builder.js";
 import { configure, lines, runRule } from "../../../test/rule-case.js";
 import { routeRefusesHost } from "./route-refuses-host.js";
 

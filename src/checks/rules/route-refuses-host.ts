@@ -1,26 +1,24 @@
 import { compileHost, lookupRoute } from "#dataplane/index.js";
 import { formatIPv4, formatPrefix, ipv4 } from "#ip/index.js";
-import { type Host, isClusterLink, type Route } from "#model/index.js";
+import { addTo, type Host, isClusterLink, type Route } from "#model/index.js";
 import { privateAddresses } from "../facts/private-links.js";
 import { allAddresses, type Placed } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "route-refuses-host";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Route types that end a packet; ip-route(8). */
 const REFUSING: ReadonlySet<string> = new Set(["blackhole", "unreachable", "prohibit"]);
 
 /** Routes that drop packets for hosts of the fleet. */
-export const routeRefusesHost: Rule = {
-  name,
+export const routeRefusesHost = defineRule({
+  name: "route-refuses-host",
   title: "A route refuses packets for a host of the fleet",
   explanation:
     "A route of type blackhole, unreachable or prohibit ends every packet that no longer prefix takes. Routing daemons hold such routes over networks that they announce or that they lost; where one covers the address of another host, that host is cut off from here alone, and every other route looks right.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   const suspects = [...input.snapshot.hosts.values()].filter((host) =>
     host.routes.some(({ type }) => REFUSING.has(type)),
   );
@@ -32,14 +30,11 @@ function check(input: CheckInput): readonly Finding[] {
   return suspects.flatMap((host) => checkHost(input, host, targets));
 }
 
-function checkHost(input: CheckInput, host: Host, targets: readonly Placed[]): readonly Finding[] {
+function checkHost(input: CheckInput, host: Host, targets: readonly Placed[]): readonly Found[] {
   const refused = new Map<Route, Placed[]>();
   for (const target of targets.filter((one) => one.host.id !== host.id)) {
     const route = refusingRoute(host, target);
-    if (route === null) continue;
-    const covered = refused.get(route);
-    if (covered === undefined) refused.set(route, [target]);
-    else covered.push(target);
+    if (route !== null) addTo(refused, route, target);
   }
   return [...refused].map(([route, covered]) => describe(input, host, { route, covered }));
 }
@@ -54,7 +49,7 @@ function describe(
   input: CheckInput,
   host: Host,
   { route, covered }: { readonly route: Route; readonly covered: readonly Placed[] },
-): Finding {
+): Found {
   const text = `${route.type} ${route.destination.length === 0 ? "default" : formatPrefix(route.destination)}`;
   const owners = new Set(covered.map((one) => one.host.id));
   const [first] = covered;
@@ -64,7 +59,6 @@ function describe(
       : `${covered.length} addresses of ${owners.size === 1 ? `\`${first?.host.id}\`` : `${owners.size} hosts`}`;
   const isWritten = isConfigured(input, host, route);
   return {
-    rule: name,
     severity: isWritten ? "note" : "warning",
     message: `The route \`${text}\` of \`${host.id}\` covers ${who}: packets from there end on \`${host.id}\`.`,
     host: host.id,

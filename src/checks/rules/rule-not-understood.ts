@@ -1,29 +1,28 @@
+import { grouped } from "#model/index.js";
 import { unmetNeeds } from "../facts/cluster-needs.js";
 import { flowLine } from "../facts/flow-cause.js";
 import { topologyOf } from "../facts/topology.js";
-import { fewLines, grouped } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "rule-not-understood";
+import { fewLines } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Finding, type Found } from "../findings/rule.js";
 
 /** Rules and programs on which the fate of a flow hangs, and of which it is not known what they do. */
-export const ruleNotUnderstood: Rule = {
-  name,
+export const ruleNotUnderstood = defineRule({
+  name: "rule-not-understood",
   title: "A flow hangs on a firewall rule that is not understood",
   explanation:
     "A match that is not modelled is followed both ways, and is named only where a flow is delivered by one and not by the other. Targets that are not modelled and programs of eBPF may do anything to the packets that meet them.",
   check,
-};
+});
 
 /** Whether a finding is one of these. */
 export function isOfUnknownRule({ rule }: Finding): boolean {
-  return rule === name;
+  return rule === ruleNotUnderstood.name;
 }
 
 /** Other checks speak of these. */
 const NO_RULES = new Set(["packet filter", "not modelled"]);
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   if (!topologyOf(input.snapshot).world.hasRules) return [];
   const open = [...input.flows(), ...unmetNeeds(input).map(({ flow }) => flow)].flatMap((flow) => {
     const hop =
@@ -32,23 +31,21 @@ function check(input: CheckInput): readonly Finding[] {
         : undefined;
     return hop === undefined ? [] : [{ flow, hop }];
   });
-  return grouped(open, ({ hop }) => `${hop.host} ${hop.rule}`).flatMap((group) =>
-    group.slice(0, 1).map(
-      ({ hop }): Finding => ({
-        rule: name,
-        severity: "note",
-        message: `On \`${hop.host}\` flows hang on ${hop.rule}: ${hop.why}.`,
-        host: hop.host,
-        source: null,
-        evidence: fewLines(
-          group.map(
-            ({ flow }) =>
-              `${flowLine(input, flow)}${flow.port === undefined ? "" : ` port ${flow.port.number}`}`,
-          ),
+  return grouped(open, ({ hop }) => `${hop.host} ${hop.rule}`).map((group): Found => {
+    const [{ hop }] = group;
+    return {
+      severity: "note",
+      message: `On \`${hop.host}\` flows hang on ${hop.rule}: ${hop.why}.`,
+      host: hop.host,
+      source: null,
+      evidence: fewLines(
+        group.map(
+          ({ flow }) =>
+            `${flowLine(input, flow)}${flow.port === undefined ? "" : ` port ${flow.port.number}`}`,
         ),
-        wayOut:
-          "`pointsman verify` measures these flows; a plan keeps those that work as long as this is asked the same.",
-      }),
-    ),
-  );
+      ),
+      wayOut:
+        "`pointsman verify` measures these flows; a plan keeps those that work as long as this is asked the same.",
+    };
+  });
 }

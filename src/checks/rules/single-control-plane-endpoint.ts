@@ -1,20 +1,19 @@
 import { parseIPv4 } from "#ip/index.js";
+import { grouped } from "#model/index.js";
 import { type ClusterView, clustersOf, type MemberView } from "../facts/cluster-view.js";
-import { fewLines, grouped } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "single-control-plane-endpoint";
+import { fewLines } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Clusters of several servers whose members all depend on the address of one of them. */
-export const singleControlPlaneEndpoint: Rule = {
-  name,
+export const singleControlPlaneEndpoint = defineRule({
+  name: "single-control-plane-endpoint",
   title: "One server is everybody's way to the control plane",
   explanation:
     "Members that are given one server's address with `--server` find the control plane by it when they start. While that server is down, no member can restart into the cluster, although the others still have quorum. A virtual address (kube-vip, keepalived) or a name with several addresses moves.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   return clustersOf(input).flatMap((cluster) => {
     const servers = cluster.members.filter((member) => member.isServer === true);
     if (servers.length < 2 || cluster.vip !== null) return [];
@@ -34,7 +33,7 @@ function checkEndpoint(
   cluster: ClusterView,
   servers: readonly MemberView[],
   group: readonly MemberView[],
-): readonly Finding[] {
+): readonly Found[] {
   const [first] = group;
   const endpoint = first === undefined ? null : endpointOf(first);
   const owner = servers.find((server) => endpoint !== null && isOf(server, endpoint));
@@ -42,7 +41,6 @@ function checkEndpoint(
   if (owner === undefined || others.some((member) => !group.includes(member))) return [];
   return [
     {
-      rule: name,
       severity: "warning",
       message: `All other members of cluster \`${cluster.name}\` join by \`${endpoint}\`, which is the server \`${owner.host.id}\` alone.`,
       host: owner.host.id,

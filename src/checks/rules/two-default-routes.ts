@@ -1,27 +1,24 @@
 import { describeRoute } from "#dataplane/index.js";
-import { DEFAULT_TABLE, type Host, MAIN_TABLE, type Route } from "#model/index.js";
+import { DEFAULT_TABLE, grouped, type Host, MAIN_TABLE, type Route } from "#model/index.js";
 import { routeText } from "../facts/next-hop.js";
 import { type BootRefusal, isSecondDefault, refusalsOf, refusedRoute } from "../facts/refusals.js";
-import { grouped } from "../findings/evidence.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "two-default-routes";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** More than one default route where only one can be in use. */
-export const twoDefaultRoutes: Rule = {
-  name,
+export const twoDefaultRoutes = defineRule({
+  name: "two-default-routes",
   title: "Two default routes of one metric",
   explanation:
     "`ip route add` of a second route with the same prefix, table and metric is refused with `File exists`; `append` puts it behind the first, where it is not used while the first is there. Which gateway is the first then depends on the order in which links come up.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
+function check(input: CheckInput): readonly Found[] {
   const refused = refusalsOf(input).flatMap((refusal) => checkRefusal(refusal));
   return [...refused, ...[...input.snapshot.hosts.values()].flatMap(checkHost)];
 }
 
-function checkRefusal(refusal: BootRefusal): readonly Finding[] {
+function checkRefusal(refusal: BootRefusal): readonly Found[] {
   const route = refusedRoute(refusal);
   if (!isSecondDefault(refusal) || refusal.at === null || route === null) return [];
   const { host } = refusal.at;
@@ -30,7 +27,6 @@ function checkRefusal(refusal: BootRefusal): readonly Finding[] {
   );
   return [
     {
-      rule: name,
       severity: refusal.at.step.onRefusal === "stop-unit" ? "error" : "warning",
       message: `\`${host.id}\` is configured with a second default route of metric ${route.metric}, \`${routeText(route)}\`: the kernel refuses it.`,
       host: host.id,
@@ -49,7 +45,7 @@ function isDefault(route: Route): boolean {
   return route.type === "unicast" && route.destination.length === 0;
 }
 
-function checkHost(host: Host): readonly Finding[] {
+function checkHost(host: Host): readonly Found[] {
   const defaults = host.routes.filter((route) => isDefault(route) && !route.isDead);
   const same = grouped(defaults, (route) => `${route.table} ${route.metric}`).flatMap((group) =>
     group.length < 2 ? [] : [shared(host, group)],
@@ -59,9 +55,8 @@ function checkHost(host: Host): readonly Finding[] {
   return main === undefined || shadowed === undefined ? same : [...same, behindMain(host, main, shadowed)];
 }
 
-function shared(host: Host, group: readonly Route[]): Finding {
+function shared(host: Host, group: readonly Route[]): Found {
   return {
-    rule: name,
     severity: "warning",
     message: `\`${host.id}\` has ${group.length} default routes of metric ${group[0]?.metric ?? 0}: only the first inserted is used.`,
     host: host.id,
@@ -72,9 +67,8 @@ function shared(host: Host, group: readonly Route[]): Finding {
   };
 }
 
-function behindMain(host: Host, main: Route, shadowed: Route): Finding {
+function behindMain(host: Host, main: Route, shadowed: Route): Found {
   return {
-    rule: name,
     severity: "note",
     message: `The default route of \`${host.id}\` in table \`default\` is never used while table \`main\` has one.`,
     host: host.id,

@@ -1,26 +1,23 @@
 import type { Host } from "#model/index.js";
 import { fewLines, listed } from "../findings/evidence.js";
-import type { Finding, Rule } from "../findings/rule.js";
-
-const name = "two-firewall-back-ends";
+import { defineRule, type Found } from "../findings/rule.js";
 
 /** Hosts with rules in iptables-legacy and in nftables. */
-export const twoFirewallBackEnds: Rule = {
-  name,
+export const twoFirewallBackEnds = defineRule({
+  name: "two-firewall-back-ends",
   title: "Rules in both back ends of iptables",
   explanation:
     "The kernel asks the tables of iptables-legacy and those of nftables, and `iptables -L` shows only one of them. An accept in one does not undo a drop in the other, and which of two equal tables runs first changes with each reload.",
   check: ({ snapshot }) => [...snapshot.hosts.values()].flatMap(checkHost),
-};
+});
 
-function checkHost({ id, firewall }: Host): readonly Finding[] {
+function checkHost({ id, firewall }: Host): readonly Found[] {
   const tables = firewall?.tables.filter(({ family }) => family === "ip") ?? [];
   const older = tables.find(({ backEnd }) => backEnd === "iptables-legacy");
   const backEnds = [...new Set(tables.map(({ backEnd }) => backEnd))];
   if (older === undefined || backEnds.length < 2) return [];
   return [
     {
-      rule: name,
       severity: "warning",
       message: `\`${id}\` has rules in two back ends at once, ${listed(backEnds)}: a packet has to pass both.`,
       host: id,

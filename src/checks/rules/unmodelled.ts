@@ -1,25 +1,23 @@
 import { formatSource, type HostId, type Issue } from "#model/index.js";
 import { hostOf } from "../facts/refusals.js";
-import type { CheckInput, Finding, Rule } from "../findings/rule.js";
-
-const name = "unmodelled";
+import { type CheckInput, defineRule, type Found, foundOfIssue } from "../findings/rule.js";
 
 /** Everything that was read and whose effect is not known. */
-export const unmodelled: Rule = {
-  name,
+export const unmodelled = defineRule({
+  name: "unmodelled",
   title: "Something is not modelled",
   explanation:
     "What is read but not understood is neither dropped nor guessed: it is named here with its place, and each verdict that depends on it is `unknown`, never `safe`.",
   check,
-};
+});
 
-function check(input: CheckInput): readonly Finding[] {
-  const found = new Map<string, Finding>();
+function check(input: CheckInput): readonly Found[] {
+  const found = new Map<string, Found>();
   const add = (issue: Issue, host: HostId | null): void => {
     const place = issue.source === null ? "" : formatSource(issue.source);
     const key = `${issue.code} ${place} ${issue.message}`;
     if (!found.has(key) || (issue.source === null && host !== null))
-      found.set(issue.source === null ? `${key} ${host ?? ""}` : key, describe(issue, host));
+      found.set(issue.source === null ? `${key} ${host ?? ""}` : key, foundOfIssue(issue, "note", host));
   };
   for (const host of input.snapshot.hosts.values()) {
     for (const issue of host.unmodelled) add(issue, host.id);
@@ -32,16 +30,4 @@ function check(input: CheckInput): readonly Finding[] {
 
 function isOfHost(input: CheckInput, issue: Issue): boolean {
   return [...input.snapshot.hosts.values()].some((host) => host.unmodelled.includes(issue));
-}
-
-function describe(issue: Issue, host: HostId | null): Finding {
-  return {
-    rule: name,
-    severity: "note",
-    message: issue.message,
-    host,
-    source: issue.source,
-    evidence: [`\`${issue.code}\``],
-    wayOut: issue.hint,
-  };
 }

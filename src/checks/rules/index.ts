@@ -1,0 +1,49 @@
+/**
+ * The rules, one file and one line each.
+ *
+ * For: `runChecks`, which asks every rule that stands here.
+ * Not for: what several rules need to know (`facts`).
+ * Law: no rule imports another one.
+ */
+export { addressOutsideZone } from "./address-outside-zone.js";
+export { asymmetricPath } from "./asymmetric-path.js";
+export { blackHole } from "./black-hole.js";
+export { bootRefused } from "./boot-refused.js";
+export { clusterPortClosed } from "./cluster-port-closed.js";
+export { configurationNotInForce } from "./configuration-not-in-force.js";
+export { conntrackNearLimit } from "./conntrack-near-limit.js";
+export { dhcpRangeOverStatic } from "./dhcp-range-over-static.js";
+export { dualStack } from "./dual-stack.js";
+export { duplicateAddress } from "./duplicate-address.js";
+export { duplicateMac } from "./duplicate-mac.js";
+export { etcdEvenMembers } from "./etcd-even-members.js";
+export { flannelLinkAmbiguous } from "./flannel-link-ambiguous.js";
+export { flannelLinkMissing } from "./flannel-link-missing.js";
+export { forwardDropsPods } from "./forward-drops-pods.js";
+export { hostGwAcrossSegments } from "./host-gw-across-segments.js";
+export { loop } from "./loop.js";
+export { measuredDiffers } from "./measured-differs.js";
+export { mtuDiffers } from "./mtu-differs.js";
+export { mtuTooSmallForOverlay } from "./mtu-too-small-for-overlay.js";
+export { neighbourNotOwner } from "./neighbour-not-owner.js";
+export { nextHopDoesNotForward } from "./next-hop-does-not-forward.js";
+export { nextHopNotOnlink } from "./next-hop-not-onlink.js";
+export { nextHopUnowned } from "./next-hop-unowned.js";
+export { nodeIpAmbiguous } from "./node-ip-ambiguous.js";
+export { oneMacManyAddresses } from "./one-mac-many-addresses.js";
+export { overlappingConnectedPrefixes } from "./overlapping-connected-prefixes.js";
+export { prefixCoversPodCidr } from "./prefix-covers-pod-cidr.js";
+export { prefixCoversServiceCidr } from "./prefix-covers-service-cidr.js";
+export { prefixLengthDiffers } from "./prefix-length-differs.js";
+export { proxyArpSharedPrefix } from "./proxy-arp-shared-prefix.js";
+export { redirectsExpected } from "./redirects-expected.js";
+export { reversePathRule } from "./reverse-path-rule.js";
+export { routeNotFromColdBoot } from "./route-not-from-cold-boot.js";
+export { routeRefusesHost } from "./route-refuses-host.js";
+export { rpFilterDrop } from "./rp-filter-drop.js";
+export { ruleNotUnderstood } from "./rule-not-understood.js";
+export { singleControlPlaneEndpoint } from "./single-control-plane-endpoint.js";
+export { twoDefaultRoutes } from "./two-default-routes.js";
+export { twoFirewallBackEnds } from "./two-firewall-back-ends.js";
+export { unmodelled } from "./unmodelled.js";
+export { unreadableInput } from "./unreadable-input.js";

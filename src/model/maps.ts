@@ -1,0 +1,34 @@
+/** Values that have one key: at least one. */
+export type Group<T> = readonly [T, ...T[]];
+
+/** Groups values by a key, in the order in which keys first appear. Node.js 20 has no `Map.groupBy`. */
+export function groupBy<T, K>(values: Iterable<T>, keyOf: (value: T) => K): ReadonlyMap<K, Group<T>> {
+  const groups = new Map<K, [T, ...T[]]>();
+  for (const value of values) addTo(groups, keyOf(value), value);
+  return groups;
+}
+
+/** The same groups without their keys. */
+export function grouped<T>(values: Iterable<T>, keyOf: (value: T) => unknown): readonly Group<T>[] {
+  return [...groupBy(values, keyOf).values()];
+}
+
+/** Appends a value to the list of its key. */
+export function addTo<K, T>(lists: Map<K, T[]>, key: K, value: T): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [value]);
+  else list.push(value);
+}
+
+/** What a `Map` or `WeakMap` has for a key; the first question makes it. null is kept like any value. */
+export function cached<K, V>(
+  known: { get(key: K): V | undefined; set(key: K, value: V): unknown },
+  key: K,
+  make: (key: K) => NoInfer<V>,
+): V {
+  const found = known.get(key);
+  if (found !== undefined) return found;
+  const made = make(key);
+  known.set(key, made);
+  return made;
+}
