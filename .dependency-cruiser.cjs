@@ -139,7 +139,7 @@ const PACKAGES = {
   run: ["zod"],
   terminal: ["commander"],
   app: ["commander", "zod"],
-  report: ["yaml", "zod"],
+  report: ["diff", "yaml", "zod"],
   cli: ["commander"],
 };
 

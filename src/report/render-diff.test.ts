@@ -1,7 +1,7 @@
+import { applyPatch } from "diff";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { textOfLines } from "../../test/text-of-lines.js";
-import { compareLines } from "./line-difference.js";
 import { renderDiff } from "./render-diff.js";
 
 describe("renderDiff", () => {
@@ -38,18 +38,19 @@ describe("renderDiff", () => {
 });
 
 describe("A diff", () => {
-  it("holds the two texts", () => {
-    fc.assert(
-      fc.property(textOfLines, textOfLines, (before, after) => {
-        const lines = compareLines(before, after);
-        const joined = (kind: string): string =>
-          lines
-            .filter((each) => each.kind === "same" || each.kind === kind)
-            .map(({ line }) => line)
-            .join("");
-        expect(joined("removed")).toBe(before);
-        expect(joined("added")).toBe(after);
-      }),
-    );
+  const patched = (before: string, after: string): string | false =>
+    applyPatch(before, renderDiff([{ path: "f", before, after }]), { autoConvertLineEndings: false });
+
+  it("leads from the one text to the other", () => {
+    fc.assert(fc.property(textOfLines, textOfLines, (before, after) => patched(before, after) === after));
+  });
+
+  const lines = Array.from({ length: 50_000 }, (_, index) => `line ${index}`);
+  it.each([
+    { name: "turned upside down", before: lines, after: lines.toReversed() },
+    { name: "emptied", before: lines, after: [] },
+    { name: "filled", before: [], after: lines },
+  ])("is found in time for a large file that is $name", ({ before, after }) => {
+    expect(patched(before.join("\n"), after.join("\n")) === after.join("\n")).toBe(true);
   });
 });

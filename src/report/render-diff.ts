@@ -1,4 +1,4 @@
-import { compareLines, type LineDifference } from "./line-difference.js";
+import { type StructuredPatchHunk, structuredPatch } from "diff";
 import { PLAIN, type TextStyle } from "./style-text.js";
 
 /** One file before and after. */
@@ -12,6 +12,9 @@ export interface ChangedFile {
 /** Lines around a change; as `diff -u` has it. */
 const CONTEXT = 3;
 
+/** The search for the fewest changed lines takes the square of their number; more are not worth a shorter result. */
+const MOST_CHANGED_LINES = 4000;
+
 /** Writes files as a unified diff with paths below `a/` and `b/`, which `git apply` and `patch -p1` take in the root of the tree. */
 export function renderDiff(files: readonly ChangedFile[], style: TextStyle = PLAIN): string {
   return files
@@ -20,19 +23,10 @@ export function renderDiff(files: readonly ChangedFile[], style: TextStyle = PLA
     .join("");
 }
 
-interface NumberedLine extends LineDifference {
-  /** Lines of either text before this one. */
-  readonly oldBefore: number;
-  readonly newBefore: number;
-}
-
 function renderFile({ path, before, after }: ChangedFile, style: TextStyle): string {
-  const lines = numbered(compareLines(before, after));
-  const head = [style.bold(`--- ${writePath("a", path)}`), style.bold(`+++ ${writePath("b", path)}`)].join(
-    "\n",
-  );
-  const hunks = hunksOf(lines).map(([first, last]) => renderHunk(lines.slice(first, last + 1), style));
-  return `${head}\n${hunks.join("")}`;
+  const head = [style.bold(`--- ${writePath("a", path)}`), style.bold(`+++ ${writePath("b", path)}`)];
+  const hunks = hunksOf(before, after).flatMap((hunk) => renderHunk(hunk, style));
+  return `${[...head, ...hunks].join("\n")}\n`;
 }
 
 /** git-diff(1): a name with blanks ends in a tab, one with control characters or quotes is quoted as in C. */
@@ -43,56 +37,31 @@ function writePath(side: "a" | "b", path: string): string {
   return / /.test(full) ? `${full}\t` : full;
 }
 
-function numbered(lines: readonly LineDifference[]): readonly NumberedLine[] {
-  let oldBefore = 0;
-  let newBefore = 0;
-  return lines.map((each) => {
-    const found = { ...each, oldBefore, newBefore };
-    if (each.kind !== "added") oldBefore++;
-    if (each.kind !== "removed") newBefore++;
-    return found;
-  });
+/** Where too many lines differ, one hunk takes all old lines out and puts all new ones in. */
+function hunksOf(before: string, after: string): readonly StructuredPatchHunk[] {
+  const options = { context: CONTEXT, maxEditLength: MOST_CHANGED_LINES };
+  const shortest = structuredPatch("", "", before, after, "", "", options);
+  if (shortest !== undefined) return shortest.hunks;
+  const [removed] = structuredPatch("", "", before, "").hunks;
+  const [added] = structuredPatch("", "", "", after).hunks;
+  const lines = [...(removed?.lines ?? []), ...(added?.lines ?? [])];
+  return [
+    { oldStart: 1, oldLines: removed?.oldLines ?? 0, newStart: 1, newLines: added?.newLines ?? 0, lines },
+  ];
 }
 
-/** First and last line of each hunk; changes with at most twice the context between them share one. */
-function hunksOf(lines: readonly NumberedLine[]): readonly (readonly [number, number])[] {
-  const hunks: [number, number][] = [];
-  for (const [index, { kind }] of lines.entries()) {
-    if (kind === "same") continue;
-    const first = Math.max(0, index - CONTEXT);
-    const last = Math.min(lines.length - 1, index + CONTEXT);
-    const open = hunks.at(-1);
-    if (open !== undefined && first <= open[1] + 1) open[1] = last;
-    else hunks.push([first, last]);
-  }
-  return hunks;
-}
-
-function renderHunk(lines: readonly NumberedLine[], style: TextStyle): string {
-  const [first] = lines;
-  if (first === undefined) return "";
-  const oldCount = lines.filter(({ kind }) => kind !== "added").length;
-  const newCount = lines.filter(({ kind }) => kind !== "removed").length;
-  const head = `@@ -${range(first.oldBefore, oldCount)} +${range(first.newBefore, newCount)} @@`;
-  return `${style.faint(head)}\n${lines.map((line) => renderLine(line, style)).join("")}`;
+function renderHunk(hunk: StructuredPatchHunk, style: TextStyle): readonly string[] {
+  const head = `@@ -${range(hunk.oldStart, hunk.oldLines)} +${range(hunk.newStart, hunk.newLines)} @@`;
+  return [style.faint(head), ...hunk.lines.map((line) => renderLine(line, style))];
 }
 
 /** An empty range is said to follow the line before it. */
-function range(before: number, count: number): string {
-  const start = count === 0 ? before : before + 1;
+function range(first: number, count: number): string {
+  const start = count === 0 ? first - 1 : first;
   return count === 1 ? String(start) : `${start},${count}`;
 }
 
-function renderLine({ kind, line }: LineDifference, style: TextStyle): string {
-  const isWhole = line.endsWith("\n");
-  const text = isWhole ? line.slice(0, -1) : line;
-  const end = isWhole ? "\n" : "\n\\ No newline at end of file\n";
-  switch (kind) {
-    case "same":
-      return ` ${text}${end}`;
-    case "removed":
-      return `${style.red(`-${text}`)}${end}`;
-    case "added":
-      return `${style.green(`+${text}`)}${end}`;
-  }
+function renderLine(line: string, style: TextStyle): string {
+  if (line.startsWith("-")) return style.red(line);
+  return line.startsWith("+") ? style.green(line) : line;
 }

@@ -1,3 +1,4 @@
+import { diffArrays } from "diff";
 import type { ConfigurationEdit, ConfigurationEditor, EditedRoute } from "#formats/editing/index.js";
 import { type IPv4, ipv4, parseCidr, parseIPv4, parsePrefix } from "#ip/index.js";
 import { formatSource, linkName } from "#model/index.js";
@@ -67,39 +68,11 @@ export function showEdit(
 
 /** The lines of a longest common subsequence stay; of the others those of the first text come before those of the second. */
 function differingLines(before: string, after: string): readonly string[] {
-  const [old, now] = [before.split(/(?<=\n)/), after.split(/(?<=\n)/)];
-  const lengths = commonLengths(old, now);
-  const lines: string[] = [];
-  for (let [at, next] = [0, 0]; at < old.length || next < now.length; ) {
-    if (at < old.length && next < now.length && old[at] === now[next]) [at, next] = [at + 1, next + 1];
-    else if (
-      next >= now.length ||
-      (at < old.length && lengthAt(lengths, at + 1, next) >= lengthAt(lengths, at, next + 1))
-    )
-      lines.push(`-${shown(old[at++] ?? "")}`);
-    else lines.push(`+${shown(now[next++] ?? "")}`);
-  }
-  return lines;
+  return diffArrays(before.split(/(?<=\n)/), after.split(/(?<=\n)/))
+    .filter(({ added, removed }) => added || removed)
+    .flatMap(({ added, value }) => value.map((line) => `${added ? "+" : "-"}${shown(line)}`));
 }
 
 function shown(line: string): string {
   return line.replace(/\n$/, "").replaceAll("\t", "→").replaceAll("\r", "␍");
-}
-
-function lengthAt(lengths: readonly (readonly number[])[], row: number, column: number): number {
-  return lengths[row]?.[column] ?? 0;
-}
-
-function commonLengths(old: readonly string[], now: readonly string[]): readonly (readonly number[])[] {
-  const lengths: number[][] = Array.from({ length: old.length + 1 }, () => []);
-  for (let row = old.length - 1; row >= 0; row -= 1)
-    for (let column = now.length - 1; column >= 0; column -= 1) {
-      const isSame = old[row] === now[column];
-      const below = lengthAt(lengths, row + 1, column);
-      const here = isSame
-        ? lengthAt(lengths, row + 1, column + 1) + 1
-        : Math.max(below, lengthAt(lengths, row, column + 1));
-      (lengths[row] ?? [])[column] = here;
-    }
-  return lengths;
 }
