@@ -204,11 +204,18 @@ module.exports = {
       comment:
         "A dialect can be read, changed and removed alone; what two of them share is a syntax without meaning, or belongs to model.",
       severity: "error",
-      from: { path: "^src/formats/([^/]+)/", pathNot: TEST },
+      from: { path: "^src/formats/([^/]+)/", pathNot: [TEST, "^src/formats/nixos/"] },
       to: {
         path: "^src/formats/[^/]+/",
         pathNot: ["^src/formats/$1/", `^src/formats/(?:${SYNTAXES.join("|")})/`],
       },
+    },
+    {
+      name: "nixos-knows-networkd-alone",
+      comment: "NixOS writes files of systemd-networkd, and one reader says what those mean.",
+      severity: "error",
+      from: { path: "^src/formats/nixos/", pathNot: TEST },
+      to: { path: "^src/formats/[^/]+/", pathNot: `^src/formats/(?:nixos|networkd|${SYNTAXES.join("|")})/` },
     },
     {
       name: "formats-index-through-the-index",

@@ -15,43 +15,48 @@ import {
   type Issue,
   linkName,
 } from "#model/index.js";
-import type { NetdevDocument, NetworkDocument, NetworkRoute } from "./document.js";
+import type {
+  Documents,
+  LinkDocument,
+  NetdevDocument,
+  NetworkDocument,
+  NetworkRoute,
+  Surroundings,
+} from "./document.js";
 import { networkdIssue } from "./messages.js";
 import { type CreatedLink, createdLinks } from "./netdev-links.js";
 import { type Assignment, assignFiles } from "./select.js";
 
-interface Converting {
+interface Converting extends Surroundings {
   readonly created: ReadonlyMap<string, CreatedLink>;
   readonly netdevs: ReadonlyMap<string, NetdevDocument>;
-  readonly isFolder: boolean;
+  /** The first `.link` file for each link. */
+  readonly linkFiles: ReadonlyMap<string, LinkDocument>;
   readonly issues: Issue[];
 }
 
 /** Turns the documents of one host, in the order of their file names, into what a cold boot does. */
-export function convertNetworkd(given: {
-  readonly networks: readonly NetworkDocument[];
-  readonly netdevs: readonly NetdevDocument[];
-  /** Whether all files of the host are there, so that a missing one is worth a word. */
-  readonly isFolder: boolean;
-}): HostConfiguration {
+export function convertNetworkd(given: Documents, surroundings: Surroundings): HostConfiguration {
   const issues: Issue[] = [];
   const assignments = assignFiles({ ...given, issues });
   const converting: Converting = {
     created: createdLinks(given.netdevs, assignments, issues),
     netdevs: new Map(given.netdevs.map((netdev) => [netdev.name, netdev])),
-    isFolder: given.isFolder,
+    linkFiles: new Map(given.links.toReversed().map((file) => [file.name.value, file])),
+    ...surroundings,
     issues,
   };
   const managed = assignments.filter(({ network }) => network?.isUnmanaged !== true);
-  const assigned = new Set(assignments.map(({ link }) => link));
-  const peers = [...converting.created.keys()]
+  const assigned = new Set(managed.map(({ link }) => link));
+  const unmanaged = [...new Set([...converting.created.keys(), ...converting.linkFiles.keys()])]
     .filter((link) => !assigned.has(link))
     .map((link) => ({ link, network: null }));
+  reportNewNames(assignments, converting);
   const documents = managed.flatMap(({ network }) => network ?? []);
   return {
     ...emptyConfiguration(),
     steps: bootSteps({
-      links: [...managed, ...peers].flatMap((assignment) => convertLink(assignment, converting) ?? []),
+      links: [...managed, ...unmanaged].flatMap((assignment) => convertLink(assignment, converting) ?? []),
       rules: rankRules([...new Set(documents)].flatMap(({ rules }) => rules)),
       sysctls: documents.flatMap(({ isForwarding }) =>
         isForwarding === null
@@ -70,6 +75,18 @@ export function convertNetworkd(given: {
   };
 }
 
+/** Where nothing configures a link under its new name, the other files may still speak of the old one. */
+function reportNewNames(
+  assignments: readonly Assignment[],
+  { linkFiles, otherLinks, issues }: Converting,
+): void {
+  const configured = new Set([...assignments.map(({ link }) => link), ...otherLinks]);
+  for (const { name, isRenamed } of linkFiles.values()) {
+    if (isRenamed && !configured.has(name.value))
+      issues.push(networkdIssue("link-file", name.source, "Name", name.value));
+  }
+}
+
 function dynamicLinks({ link, network }: Assignment): HostConfiguration["dynamicLinks"] {
   const metric = network?.dhcpMetric ?? null;
   return (network?.dynamic ?? []).map(({ value, source }) => ({
@@ -83,16 +100,17 @@ function dynamicLinks({ link, network }: Assignment): HostConfiguration["dynamic
 function convertLink({ link, network }: Assignment, converting: Converting): DeclaredLink | null {
   const created = converting.created.get(link) ?? null;
   const isPlannedNetdev = converting.netdevs.has(link) && created === null;
-  if (isPlannedNetdev || (network === null && created === null)) return null;
+  const linkFile = converting.linkFiles.get(link);
+  const source = created?.netdev.source ?? network?.source ?? linkFile?.name.source;
+  if (isPlannedNetdev || source === undefined) return null;
   const name = linkName(link);
-  const source = created?.netdev.source ?? network?.source ?? { file: "", line: 1, column: 1 };
   return {
     name,
     unit: `systemd-networkd ${network?.name ?? link}`,
     source,
     created: created?.type ?? null,
-    mtu: network?.mtu ?? created?.netdev.mtu ?? null,
-    mac: network?.mac ?? created?.netdev.mac ?? null,
+    mtu: network?.mtu ?? linkFile?.mtu ?? created?.netdev.mtu ?? null,
+    mac: network?.mac ?? linkFile?.mac ?? created?.netdev.mac ?? null,
     master: masterOf(network, converting),
     // networkd brings a link up only where a .network file is for it.
     activation: network === null ? "untouched" : network.activation,
@@ -113,7 +131,8 @@ function convertLink({ link, network }: Assignment, converting: Converting): Dec
 function masterOf(network: NetworkDocument | null, converting: Converting): DeclaredLink["master"] {
   const master = network?.master ?? null;
   if (master === null) return null;
-  if (converting.isFolder && !converting.created.has(master.value)) {
+  const isKnown = converting.created.has(master.value) || converting.otherLinks.includes(master.value);
+  if (converting.isFolder && !isKnown) {
     converting.issues.push(networkdIssue("unknown-master", master.source, master.value));
   }
   return { value: linkName(master.value), source: master.source };

@@ -2,6 +2,29 @@ import type { Placed, UnrankedRule } from "#formats/systemd/index.js";
 import type { IPv4, Mac, Prefix } from "#ip/index.js";
 import type { Ipv6Fact, LinkType, RouteType, Scope, Source } from "#model/index.js";
 
+/** What the files of one host say, each kind in the order of the file names. */
+export interface Documents {
+  readonly networks: readonly NetworkDocument[];
+  readonly netdevs: readonly NetdevDocument[];
+  readonly links: readonly LinkDocument[];
+}
+
+/** What is known of a host beside the files that are read. */
+export interface Surroundings {
+  /** Whether all files of the host are there, so that a missing one is worth a word. */
+  readonly isFolder: boolean;
+  /** Links that something else configures. */
+  readonly otherLinks: readonly string[];
+}
+
+/** What a `.link` file sets on the one link that it names. */
+export interface LinkDocument {
+  readonly name: Placed<string>;
+  readonly isRenamed: boolean;
+  readonly mtu: Placed<number> | null;
+  readonly mac: Placed<Mac> | null;
+}
+
 /** What one `.network` file with its drop-ins says; it may be for several links. */
 export interface NetworkDocument {
   /** The file's own name. */

@@ -26,7 +26,7 @@ export function readFile(tree: ConfigurationTree, path: string): NetworkdFile {
     sections: units.flatMap(({ sections }) => sections),
     malformed: units.flatMap(({ malformed }) => malformed),
   };
-  return { path, name: nameOf(path), unit, issues };
+  return { source: { file: path, line: 1, column: 1 }, name: nameOf(path), unit, hasGaps: false, issues };
 }
 
 /** The drop-ins of a file, in the order in which they are appended to it. */
@@ -42,7 +42,5 @@ function readUnit(file: string, text: string, issues: Issue[]): ReturnType<typeo
   if (text.length > MAX_UNIT_LENGTH) {
     issues.push(networkdIssue("text-too-long", { file, line: 1, column: 1 }, String(MAX_UNIT_LENGTH)));
   }
-  const unit = parseUnitFile(text, file);
-  for (const line of unit.malformed) issues.push(networkdIssue("malformed-line", line.source, line.text));
-  return unit;
+  return parseUnitFile(text, file);
 }

@@ -1,9 +1,11 @@
 /**
  * systemd-networkd: `.network`, `.netdev` and `.link` files with their drop-ins, as what a cold boot does with them.
  *
- * For: hosts whose network is configured by systemd.network(5) and systemd.netdev(5).
+ * For: hosts whose network is configured by systemd.network(5) and systemd.netdev(5), in files or through `systemd.network` of NixOS.
  * Not for: tunnels, VRFs and WireGuard beyond their existence, NAT, per-port VLANs, IPv6: read, and reported as not modelled.
  * Law: never throws; every setting is a fact, known to change nothing, or an issue with its place.
  */
 export { editNetworkd } from "./edit.js";
-export { readNetworkd } from "./read.js";
+export { isHarmlessSection, SECTION_NAMES } from "./known-keys.js";
+export { readNetworkd, readUnits } from "./read.js";
+export type { NetworkdFile } from "./settings.js";

@@ -61,8 +61,8 @@ export const MATCH_KEYS = {
 } as const;
 
 /** Sections of a `.network` file whose settings do not change the IPv4 state of a cold boot. */
-export const HARMLESS_NETWORK_SECTIONS: ReadonlySet<string> =
-  words(`DHCPv6 DHCPv4 DHCP IPv6AcceptRA IPv6SendRA IPv6Prefix IPv6RoutePrefix IPv6PREF64Prefix
+const HARMLESS_NETWORK_SECTIONS: ReadonlySet<string> =
+  words(`DHCPv6 IPv6AcceptRA IPv6SendRA IPv6Prefix IPv6RoutePrefix IPv6PREF64Prefix
   IPv6AddressLabel DHCPPrefixDelegation DHCPServerStaticLease LLDP MobileNetwork SR-IOV CAN IPoIB QDisc NetworkEmulator TokenBucketFilter
   PIE FlowQueuePIE StochasticFairBlue StochasticFairnessQueueing BFIFO PFIFO PFIFOHeadDrop PFIFOFast CAKE ControlledDelay DeficitRoundRobinScheduler
   DeficitRoundRobinSchedulerClass EnhancedTransmissionSelection GenericRandomEarlyDetection FairQueueingControlledDelay FairQueueing
@@ -72,3 +72,20 @@ export const HARMLESS_NETWORK_SECTIONS: ReadonlySet<string> =
 export const HARMLESS_NETDEV_SECTIONS: ReadonlySet<string> = words(
   "Match NetDev Bridge Bond VLAN VXLAN VRF Peer Dummy MACVLAN",
 );
+
+/** Sections of a `.network` file that are read. */
+export const READ_SECTIONS: ReadonlySet<string> = words(
+  "Match Link Network Address Route RoutingPolicyRule DHCPv4 DHCP DHCPServer Bridge",
+);
+
+/** All sections that the reader knows, in the spelling of systemd. */
+export const SECTION_NAMES: readonly string[] = [
+  ...READ_SECTIONS,
+  ...HARMLESS_NETWORK_SECTIONS,
+  ...HARMLESS_NETDEV_SECTIONS,
+];
+
+/** Whether no value in this section changes what is read. */
+export function isHarmlessSection(name: string): boolean {
+  return HARMLESS_NETWORK_SECTIONS.has(name) || name === "Tap";
+}

@@ -37,6 +37,11 @@ const TEXTS = {
     "Expected %s for `%s=`, found `%s`",
     "Correct the value: networkd ignores the setting, or the whole section, as it is.",
   ],
+  "no-prefix-length": [
+    "warning",
+    "Expected an address with its prefix length, found `%s`: it is read as /32",
+    "Write the length: older releases of networkd take that of the address class.",
+  ],
   "missing-key": [
     "error",
     "Expected `%s=` in `[%s]`%s, found none",

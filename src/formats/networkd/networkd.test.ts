@@ -385,6 +385,11 @@ describe("readNetworkd: a folder", () => {
     [
       "an address without length",
       { "a.network": "[Match]\nName=e\n[Network]\nAddress=10.0.0.1" },
+      "networkd/no-prefix-length",
+    ],
+    [
+      "an address that is none",
+      { "a.network": "[Match]\nName=e\n[Network]\nAddress=10.0.0.1/33" },
       "networkd/wrong-value",
     ],
     ["a route to nowhere", { "a.network": "[Match]\nName=e\n[Route]\nMetric=5" }, "networkd/missing-key"],

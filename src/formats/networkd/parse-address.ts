@@ -23,7 +23,9 @@ export function parseNetworkAddresses(network: Settings | null, beside: Beside):
 
 function readAddress(text: Placed<string>, settings: Settings | null, beside: Beside): NetworkAddress | null {
   const { value, source } = text;
-  const cidr = parseCidr(value);
+  const isBare = parseIPv4(value) !== null;
+  if (isBare) settings?.issues.push(networkdIssue("no-prefix-length", source, value));
+  const cidr = parseCidr(isBare ? `${value}/32` : value);
   if (cidr !== null && isZeroIPv4(cidr.address)) beside.dynamic.push({ value: "address-pool", source });
   else if (cidr !== null) return { ip: cidr.address, length: cidr.length, ...PLAIN, source };
   else if (value.includes(":")) beside.ipv6.push(ipv6Address(text, settings));

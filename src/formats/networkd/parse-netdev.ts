@@ -17,12 +17,11 @@ import {
 /** Reads a `.netdev` file; null where it lacks its name or kind (reported). */
 export function parseNetdev(file: NetworkdFile): NetdevDocument | null {
   const netdev = joinedSettings(file, "NetDev");
-  const start = { file: file.path, line: 1, column: 1 };
   const name = takeText(netdev, "Name");
   const kind = takeText(netdev, "Kind");
   if (netdev === null || name === null || kind === null) {
     file.issues.push(
-      networkdIssue("missing-key", netdev?.source ?? start, name === null ? "Name" : "Kind", "NetDev"),
+      networkdIssue("missing-key", netdev?.source ?? file.source, name === null ? "Name" : "Kind", "NetDev"),
     );
     return null;
   }
@@ -60,6 +59,8 @@ function parseOwn(
     }
     case "dummy":
       return { kind: "ready", type: { kind: "dummy" } };
+    case "tap":
+      return { kind: "ready", type: { kind: "ethernet" } };
     case "vlan":
       return parseVlan(file, name);
     case "vxlan":

@@ -5,10 +5,11 @@ import type { DhcpPool, NetworkDocument, NetworkMatch } from "./document.js";
 import {
   BRIDGE_PORT_KEYS,
   DHCP_SERVER_KEYS,
-  HARMLESS_NETWORK_SECTIONS,
+  isHarmlessSection,
   LINK_KEYS,
   MATCH_KEYS,
   NETWORK_KEYS,
+  READ_SECTIONS,
 } from "./known-keys.js";
 import { networkdIssue } from "./messages.js";
 import { parseAddressSection, parseNetworkAddresses } from "./parse-address.js";
@@ -35,7 +36,7 @@ export function parseNetwork(file: NetworkdFile): NetworkDocument {
   const dynamic: Placed<string>[] = [...parseDynamic(network)];
   const document: NetworkDocument = {
     name: file.name,
-    source: { file: file.path, line: 1, column: 1 },
+    source: file.source,
     match: parseMatch(file),
     isUnmanaged: takeBoolean(link, "Unmanaged")?.value ?? false,
     activation: parseActivation(link),
@@ -82,7 +83,7 @@ function parseMatch(file: NetworkdFile): NetworkMatch {
     return text === null ? [] : [{ value: `${key}=${text.value}`, source: text.source }];
   });
   closeSettings(match, MATCH_KEYS);
-  const source = match?.source ?? { file: file.path, line: 1, column: 1 };
+  const source = match?.source ?? file.source;
   if (names.length + macs.length + others.length === 0) file.issues.push(networkdIssue("no-match", source));
   return { names, isInverted, others: [...macs, ...others], source };
 }
@@ -180,20 +181,9 @@ function parseServer(settings: Settings | null): DhcpPool["server"] {
   return cidr === null ? null : { ip: cidr.value.address, length: cidr.value.length };
 }
 
-const READ_SECTIONS: ReadonlySet<string> = new Set([
-  "Match",
-  "Link",
-  "Network",
-  "Address",
-  "Route",
-  "RoutingPolicyRule",
-  "DHCPServer",
-  "Bridge",
-]);
-
 function reportSections(file: NetworkdFile): void {
   for (const { name, source, entries } of file.unit.sections) {
-    if (READ_SECTIONS.has(name) || HARMLESS_NETWORK_SECTIONS.has(name)) continue;
+    if (READ_SECTIONS.has(name) || isHarmlessSection(name)) continue;
     const vlans = entries.map(({ key, value }) => `${key}=${value}`).join(" ");
     if (name === "BridgeVLAN") file.issues.push(networkdIssue("bridge-vlan", source, vlans));
     else if (name === "") file.issues.push(networkdIssue("no-section", source, entries[0]?.key ?? ""));

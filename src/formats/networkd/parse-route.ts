@@ -1,3 +1,4 @@
+import type { Placed } from "#formats/systemd/index.js";
 import { DEFAULT_PREFIX, formatPrefix, ipv4, parseIPv4, parsePrefix, prefix } from "#ip/index.js";
 import {
   DEFAULT_TABLE,
@@ -31,6 +32,8 @@ export function parseNetworkGateways(network: Settings | null, ipv6: Ipv6Facts):
     const gateway = parseIPv4(value);
     if (gateway !== null) return [{ ...PLAIN, destination: DEFAULT_PREFIX, gateway, source }];
     if (value.includes(":")) ipv6.push({ kind: "gateway", text: value, source, ...ipv6Default(value) });
+    else if (value.startsWith("_"))
+      network?.issues.push(networkdIssue("route-gateway-keyword", source, value));
     else network?.issues.push(networkdIssue("wrong-value", source, "an address", "Gateway", value));
     return [];
   });
@@ -71,7 +74,7 @@ const MAX_U32 = 2 ** 32 - 1;
 
 /** Reads one `[Route]` section; an IPv6 route goes to `ipv6` and gives null, as does one that networkd ignores. */
 export function parseRouteSection(settings: Settings, ipv6: Ipv6Facts): NetworkRoute | null {
-  if (takeIpv6Route(settings, ipv6)) return null;
+  if (takeIpv6Route(settings, ipv6) || reportNamedTable(settings)) return null;
   const destination = takeParsed(settings, "Destination", "an IPv4 network", parsePrefix);
   const hop = readFirstHop(settings);
   const gateway = takeGateway(settings);
@@ -123,7 +126,7 @@ function readPlainRoute(
   settings: Settings,
   ends: { readonly destination: string | null; readonly gateway: string | null },
 ): ReturnType<typeof readIpv6Route> {
-  if (!settings.entries.every(({ key }) => PLAIN_IPV6.has(key))) return null;
+  if (!settings.entries.every(({ key }) => PLAIN_IPV6.has(key)) || namedTable(settings) !== null) return null;
   const isOnlink = takeBoolean(settings, "GatewayOnLink") ?? takeBoolean(settings, "GatewayOnlink");
   return readIpv6Route({
     ...ends,
@@ -135,6 +138,21 @@ function readPlainRoute(
 }
 
 const TABLE = "a table number, or `main`, `default` or `local`";
+
+/** Reports a table whose name only `RouteTable=` of networkd.conf(5) explains; gives whether the section has one. */
+export function reportNamedTable(settings: Settings): boolean {
+  const table = namedTable(settings);
+  if (table !== null)
+    settings.issues.push(
+      networkdIssue("unmodelled-key", table.source, settings.section, `Table=${table.value}`),
+    );
+  return table !== null;
+}
+
+function namedTable(settings: Settings): Placed<string> | null {
+  const table = takeText(settings, "Table");
+  return table !== null && /^[a-z]/i.test(table.value) && readTable(table.value) === null ? table : null;
+}
 
 function readType(text: string): RouteType | null {
   return ROUTE_TYPES.find((type) => type === text) ?? null;

@@ -2,7 +2,7 @@ import type { Placed, UnrankedRule } from "#formats/systemd/index.js";
 import { parsePrefix } from "#ip/index.js";
 import { type Ipv6Fact, linkName, MAIN_TABLE, type Rule } from "#model/index.js";
 import { RULE_KEYS } from "./known-keys.js";
-import { readTable } from "./parse-route.js";
+import { readTable, reportNamedTable } from "./parse-route.js";
 import { closeSettings, type Settings, takeBoolean, takeNumber, takeParsed, takeText } from "./settings.js";
 
 const MAX_U32 = 2 ** 32 - 1;
@@ -31,6 +31,7 @@ export function parseRuleSection(
     ipv6.push({ kind: "route", text, source: settings.source });
     return null;
   }
+  if (reportNamedTable(settings)) return null;
   const rule: UnrankedRule = {
     priority: takeNumber(settings, "Priority", 0, MAX_U32)?.value ?? null,
     isInverted: takeBoolean(settings, "InvertRule")?.value ?? false,

@@ -5,12 +5,13 @@ import {
   type Issue,
 } from "#model/index.js";
 import { convertNetworkd } from "./convert.js";
-import type { NetdevDocument, NetworkDocument } from "./document.js";
+import type { Documents, Surroundings } from "./document.js";
 import { findFiles, readFile } from "./files.js";
 import { networkdIssue } from "./messages.js";
+import { parseLink } from "./parse-link.js";
 import { parseNetdev } from "./parse-netdev.js";
 import { parseNetwork } from "./parse-network.js";
-import { joinedSettings, type NetworkdFile, takeText } from "./settings.js";
+import { joinedSettings, type NetworkdFile } from "./settings.js";
 
 /**
  * Reads one `.network` or `.netdev` file, or the folder with all of them, each with its drop-ins, as what a cold boot with them does.
@@ -23,31 +24,36 @@ export function readNetworkd(tree: ConfigurationTree, path: string): HostConfigu
     const issue = networkdIssue("missing-file", { file: path, line: 1, column: 1 }, path);
     return { ...emptyConfiguration(), issues: [issue] };
   }
-  const { networks, netdevs, issues } = readDocuments(tree, paths);
-  const converted = convertNetworkd({ networks, netdevs, isFolder: tree.read(path) === null });
-  return { ...converted, issues: cutIssues([...issues, ...converted.issues]) };
+  const files = paths.map((each) => readFile(tree, each));
+  return readUnits(files, { isFolder: tree.read(path) === null, otherLinks: [] });
+}
+
+/** Reads files that are split into sections already, given in the order of their names, as what a cold boot with them does. */
+export function readUnits(files: readonly NetworkdFile[], surroundings: Surroundings): HostConfiguration {
+  const documents = parseFiles(files);
+  const converted = convertNetworkd(documents, surroundings);
+  return { ...converted, issues: cutIssues([...files.flatMap(issuesOf), ...converted.issues]) };
 }
 
 /** Reads files, each with its drop-ins, to what each says for itself. */
-export function readDocuments(
-  tree: ConfigurationTree,
-  paths: readonly string[],
-): {
-  readonly networks: readonly NetworkDocument[];
-  readonly netdevs: readonly NetdevDocument[];
-  readonly issues: readonly Issue[];
-} {
-  const networks: NetworkDocument[] = [];
-  const netdevs: NetdevDocument[] = [];
-  const issues: Issue[] = [];
-  for (const file of paths.map((each) => readFile(tree, each))) {
-    const kind = kindOf(file);
-    if (kind === "link") reportLinkFile(file);
-    if (kind === "netdev") netdevs.push(...[parseNetdev(file)].filter((netdev) => netdev !== null));
-    if (kind === "network") networks.push(parseNetwork(file));
-    for (const issue of file.issues) issues.push(issue);
-  }
-  return { networks, netdevs, issues };
+export function readDocuments(tree: ConfigurationTree, paths: readonly string[]): Documents {
+  return parseFiles(paths.map((each) => readFile(tree, each)));
+}
+
+function parseFiles(files: readonly NetworkdFile[]): Documents {
+  const ofKind = (kind: string): readonly NetworkdFile[] => files.filter((file) => kindOf(file) === kind);
+  return {
+    networks: ofKind("network").map(parseNetwork),
+    netdevs: ofKind("netdev").flatMap((file) => parseNetdev(file) ?? []),
+    links: ofKind("link").flatMap((file) => parseLink(file) ?? []),
+  };
+}
+
+function issuesOf({ unit, issues, hasGaps }: NetworkdFile): readonly Issue[] {
+  return [
+    ...unit.malformed.map(({ source, text }) => networkdIssue("malformed-line", source, text)),
+    ...issues.filter(({ code }) => !(hasGaps && code === "networkd/missing-key")),
+  ];
 }
 
 /** By the name; a file with another name is what its sections say. */
@@ -56,14 +62,6 @@ function kindOf(file: NetworkdFile): "network" | "netdev" | "link" {
   if (file.name.endsWith(".netdev")) return "netdev";
   if (file.name.endsWith(".network")) return "network";
   return joinedSettings(file, "NetDev") === null ? "network" : "netdev";
-}
-
-function reportLinkFile(file: NetworkdFile): void {
-  const link = joinedSettings(file, "Link");
-  for (const key of ["Name", "MTUBytes", "MACAddress"]) {
-    const text = takeText(link, key);
-    if (text !== null) file.issues.push(networkdIssue("link-file", text.source, key, text.value));
-  }
 }
 
 /** Enough to correct the files; what has more is no configuration. */

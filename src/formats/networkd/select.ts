@@ -33,6 +33,7 @@ export function assignFiles(given: {
   }
   const netdevNames = new Set(netdevs.map(({ name }) => name));
   const used = new Set(assigned.values());
+  for (const network of used) reportSparePattern(network, given.issues);
   return [
     ...[...assigned].map(([link, network]) => ({ link, network })),
     ...[...netdevNames].filter((name) => !assigned.has(name)).map((link) => ({ link, network: null })),
@@ -60,6 +61,13 @@ function nameMatcher(match: NetworkMatch, nameCount: number): (name: string) => 
   const fits = (name: string): boolean =>
     exact.has(name) || (isSmall && patterns.some((pattern) => matchesPattern(pattern, name)));
   return (name) => fits(name) !== match.isInverted;
+}
+
+/** `Name=eth1 en*` is also for hardware of an unknown name. */
+function reportSparePattern({ match }: NetworkDocument, issues: Issue[]): void {
+  const pattern = match.names.find(({ value }) => isPattern(value));
+  if (pattern !== undefined && !match.isInverted && match.names.some(({ value }) => !isPattern(value)))
+    issues.push(networkdIssue("unmodelled-key", pattern.source, "Match", `Name=${pattern.value}`));
 }
 
 /** A file none of whose names came first elsewhere stands for hardware of an unknown name. */

@@ -11,10 +11,12 @@ import { networkdIssue } from "./messages.js";
 
 /** One file with its drop-ins appended, and the issues found in it. */
 export interface NetworkdFile {
-  readonly path: string;
+  readonly source: Source;
   /** The file's own name without folder. */
   readonly name: string;
   readonly unit: UnitFile;
+  /** Whether values were left out because they are not known: a key that is missing is no mistake then. */
+  readonly hasGaps: boolean;
   readonly issues: Issue[];
 }
 

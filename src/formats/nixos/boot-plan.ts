@@ -44,7 +44,8 @@ export function scriptUnit(name: string): Unit {
  */
 export function addStep(plan: BootPlan, operation: Operation, source: Source, unit: Unit): void {
   const keys = existenceKeys(operation);
-  const isRepetition = keys[0] !== undefined && plan.existing.has(keys[0]);
+  const isRepetition =
+    operation.kind !== "route-append" && keys[0] !== undefined && plan.existing.has(keys[0]);
   for (const key of keys) plan.existing.add(key);
   plan.steps.push({
     operation,
@@ -54,13 +55,21 @@ export function addStep(plan: BootPlan, operation: Operation, source: Source, un
   });
 }
 
+/** Adds steps that have their unit already. */
+export function addSteps(plan: BootPlan, steps: readonly BootStep[]): void {
+  for (const step of steps) {
+    for (const key of existenceKeys(step.operation)) plan.existing.add(key);
+    plan.steps.push(step);
+  }
+}
+
 /** What the kernel compares when it says "File exists"; an address brings its connected route along. */
 function existenceKeys(operation: Operation): readonly string[] {
   if (operation.kind === "address-add") {
     const { link, ip, length } = operation.address;
     return [`address ${link} ${formatIPv4(ip)}/${length}`, routeKey(MAIN_TABLE, prefix(ip, length), 0)];
   }
-  if (operation.kind !== "route-add") return [];
+  if (operation.kind !== "route-add" && operation.kind !== "route-append") return [];
   const { table, destination, metric } = operation.route;
   return [routeKey(table, destination, metric)];
 }

@@ -37,7 +37,7 @@ export function proposeNixos(request: EditRequest): Result<readonly Proposal[], 
   const sources = readFiles(request.tree, request.path, place?.file ?? null);
   const near = place === null ? null : nearOf(sources, place);
   const link = change.kind === "route" ? (change.to ?? change.from)?.link : change.link;
-  const options = linkOptions(request.configuration, sources, link ?? "");
+  const options = linkOptions(request.configuration, link ?? "");
   const ways = waysTo({ request, sources, near, options });
   if (ways.length > 0) return ok(ways);
   const written = textOf(sources, near);
@@ -176,15 +176,22 @@ function addItem(
   return [...behind, ...into, ...insertOption(sources, added.option, listOfOne(added.item))];
 }
 
-function mtuWays({ sources, near, options, request }: Work, { mtu }: MtuChange): readonly Proposal[] {
-  const old = request.configuration.steps.findLast(
-    ({ operation }) => operation.kind === "link-mtu" && operation.link === options.link,
-  )?.operation;
+/** A netdev is made with its MTU, so no step says whether, or where, that is written. */
+function mtuWays({ sources, options, request }: Work, { link, mtu }: MtuChange): readonly Proposal[] {
   const value = options.isNetworkd ? writeString(String(mtu)) : String(mtu);
   const inserted = insertOption(sources, options.mtu, () => value);
-  if (near === null || old?.kind !== "link-mtu") return inserted;
-  const literal: LiteralChange = { kind: "integer", from: String(old.mtu), to: String(mtu) };
-  return literalWays(sources, [literal], near);
+  const replacing = (old: number, place: Source): readonly Proposal[] => {
+    const near = nearOf(sources, place);
+    return near === null
+      ? []
+      : literalWays(sources, [{ kind: "integer", from: String(old), to: String(mtu) }], near);
+  };
+  for (const { operation, source } of request.configuration.steps.toReversed()) {
+    if (operation.kind === "link-mtu" && operation.link === link) return replacing(operation.mtu, source);
+    if (operation.kind === "link-add" && operation.link.name === link)
+      return [...inserted, ...replacing(operation.link.mtu, source)];
+  }
+  return inserted;
 }
 
 function textAt(sources: readonly NixSource[], place: Source | null): string | null {

@@ -1,8 +1,7 @@
-import { type EditedRoute, offsetOf } from "#formats/editing/index.js";
+import type { EditedRoute } from "#formats/editing/index.js";
 import { type Cidr, formatIPv4, formatPrefix } from "#ip/index.js";
 import type { HostConfiguration } from "#model/index.js";
 import { writeString } from "./edit-insert.js";
-import { bindingsAround, type NixSource } from "./edit-source.js";
 
 /** The options in which the modules speak of a link: those of `networking`, or those of a unit of systemd-networkd. */
 export interface LinkOptions {
@@ -21,20 +20,12 @@ export interface AddressStyle {
 
 const UNITS: readonly string[] = ["systemd", "network", "networks"];
 
-/** Finds which options the modules use for a link, by where its facts stand. */
-export function linkOptions(
-  configuration: HostConfiguration,
-  sources: readonly NixSource[],
-  link: string,
-): LinkOptions {
+/** Finds which options the modules use for a link, by the unit of its steps. */
+export function linkOptions(configuration: HostConfiguration, link: string): LinkOptions {
   const unit = configuration.steps
     .filter(({ operation }) => linkNamed(operation) === link)
-    .map(({ source: place }) => {
-      const source = sources.find(({ path }) => path === place.file);
-      const offset = source === undefined ? null : offsetOf(source.text, place);
-      return source === undefined || offset === null ? null : unitAround(source, offset);
-    })
-    .find((name) => name !== null);
+    .map((step) => /^systemd-networkd (.+)\.network$/.exec(step.unit)?.[1])
+    .find((name) => name !== undefined);
   const base = unit === undefined ? ["networking", "interfaces", link] : [...UNITS, unit];
   const isNetworkd = unit !== undefined;
   return {
@@ -44,14 +35,6 @@ export function linkOptions(
     routes: isNetworkd ? [...base, "routes"] : [...base, "ipv4", "routes"],
     mtu: isNetworkd ? [...base, "linkConfig", "MTUBytes"] : [...base, "mtu"],
   };
-}
-
-function unitAround(source: NixSource, offset: number): string | null {
-  for (const { path } of bindingsAround(source, offset)) {
-    const name = path[UNITS.length];
-    if (typeof name === "string" && UNITS.every((part, index) => path[index] === part)) return name;
-  }
-  return null;
 }
 
 function linkNamed(operation: HostConfiguration["steps"][number]["operation"]): string | null {

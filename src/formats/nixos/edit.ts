@@ -103,8 +103,8 @@ function reachable(edit: ConfigurationEdit, configuration: HostConfiguration): C
   );
   const isUnit = configuration.steps.some(
     ({ unit, operation }) =>
-      unit === "systemd-networkd.service" &&
-      operation.kind === "route-add" &&
+      unit.startsWith("systemd-networkd") &&
+      (operation.kind === "route-add" || operation.kind === "route-append") &&
       isDefaultRoute(operation.route),
   );
   const isScripted = defaults.length === 0 ? !isUnit : defaults.some((route) => route.isOnlink);

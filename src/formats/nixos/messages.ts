@@ -142,16 +142,11 @@ export function globalDhcpIssue(source: Source | null): Issue {
   });
 }
 
-/** A link matched by something other than its name. */
-export function unmatchedLinkIssue(
-  option: string,
-  match: string,
-  detail: string,
-  source: Source | null,
-): Issue {
+/** A unit of systemd-networkd of which the files do not say which link it is for. */
+export function unnamedLinkIssue(option: string, source: Source | null): Issue {
   return issue("unmodelled", "link-not-named", source, {
-    message: `Expected a link named in \`${option}\`, found a match on ${match}; it gets ${detail}.`,
-    hint: "Match by `matchConfig.Name` with the full name of the link.",
+    message: `Expected a link named in \`${option}\`, found none in the files read: the unit is left out.`,
+    hint: "Name the link in `matchConfig`, or a new link in `netdevConfig`.",
   });
 }
 

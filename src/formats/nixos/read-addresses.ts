@@ -87,7 +87,7 @@ function pairText(fact: Fact): string | null {
   return via === null ? network : `${network} via ${via}`;
 }
 
-/** `10.0.0.1/24`, or a bare address as /32, as systemd-networkd takes it; null for IPv6 and for what is no address. */
+/** `10.0.0.1/24`, or a bare address as /32, as `ip` takes it; null for IPv6 and for what is no address. */
 export function parseAddressText(text: string): Cidr | null {
   const cidr = parseCidr(text);
   if (cidr !== null) return cidr;

@@ -18,6 +18,7 @@ function line({ operation: op, unit, onRefusal }: BootStep): string {
       case "address-add":
         return `addr ${formatIPv4(op.address.ip)}/${op.address.length} dev ${op.address.link}`;
       case "route-add":
+      case "route-append":
       case "route-replace": {
         const { destination, gateway, link, metric, isOnlink, table, preferredSource, scope, type } =
           op.route;
@@ -398,22 +399,25 @@ describe("readNixos with systemd.network and k3s", () => {
       '';
       networks."40-any" = { matchConfig.Name = "en*"; address = [ "10.9.0.1/24" ]; };
     }; }`);
-    expect(found.steps.map(line).map((each) => each.replace("systemd-networkd: ", ""))).toEqual([
+    expect(found.steps.map(line).map((each) => each.replace(/^systemd-networkd \S+: /, ""))).toEqual([
       "link e mtu 9000",
       'link-add v {"kind":"vlan","id":7,"lower":"e"} mtu 9000',
       'link-add br {"kind":"bridge","isVlanAware":true} mtu 1500 02:00:00:00:00:02',
-      "link-up e",
       "link v master br",
+      "link-up e",
       "link-up v",
       "link-up br",
+      "link-up en*",
       "conf.e.promote_secondaries=1",
-      "addr 10.0.0.1/24 dev e",
-      "route-add 10.2.0.0/16 dev e scope link",
-      "route-add 0.0.0.0/0 via 10.0.0.254 dev e",
-      "route-add 10.1.0.0/16 via 10.0.0.9 dev e metric 5 onlink",
       "conf.v.promote_secondaries=1",
       "conf.br.promote_secondaries=1",
+      "conf.en*.promote_secondaries=1",
+      "addr 10.0.0.1/24 dev e",
       "addr 10.7.0.1/24 dev br",
+      "addr 10.9.0.1/24 dev en*",
+      "route-append 10.2.0.0/16 dev e scope link",
+      "route-append 0.0.0.0/0 via 10.0.0.254 dev e",
+      "route-append 10.1.0.0/16 via 10.0.0.9 dev e metric 5 onlink",
     ]);
     expect(found.dynamicLinks.map(({ link, protocol }) => `${link} ${protocol}`)).toEqual(["v dhcp"]);
     expect(
@@ -421,7 +425,7 @@ describe("readNixos with systemd.network and k3s", () => {
     ).toEqual([["br", "10.7.0.10", "10.7.0.14"]]);
     expect(found.ipv6.map(({ text }) => text)).toEqual(["fd00::1/64"]);
     expect(found.issues.map(({ message }) => message)).toEqual([
-      "Expected a link named in `systemd.network.networks.40-any`, found a match on `en*`; it gets `Address=10.9.0.1/24`.",
+      "Expected a link with a known name, found a match by `en*`: the facts stand under the name `en*`",
     ]);
   });
 
@@ -430,8 +434,8 @@ describe("readNixos with systemd.network and k3s", () => {
       '{ config, ... }: { systemd.network.networks.e = { matchConfig.Name = "e"; routes = [ { Destination = "10.1.0.0/16"; Gateway = config.my.gw; } ]; }; }',
     );
     expect(found.steps.map(line)).toEqual([
-      "systemd-networkd: link-up e",
-      "systemd-networkd: conf.e.promote_secondaries=1",
+      "systemd-networkd e.network: link-up e",
+      "systemd-networkd e.network: conf.e.promote_secondaries=1",
     ]);
     expect(found.issues.map(({ code }) => code)).toEqual(["nixos/unknown-value"]);
   });

@@ -1,108 +1,128 @@
+import { isHarmlessSection, SECTION_NAMES } from "#formats/networkd/index.js";
+import { parseUnitFile, type UnitEntry, type UnitFile, type UnitSection } from "#formats/systemd/index.js";
 import type { Source } from "#model/index.js";
-import { child, children, type Fact, isUnknown, items, optionOf, readText, report } from "./fact.js";
-import { unknownIssue } from "./messages.js";
+import { child, children, type Fact, items, oneOrMore, optionOf, readText, report } from "./fact.js";
+import { unmodelledIssue } from "./messages.js";
 
-/** One setting of a systemd unit file, from attributes or from INI text; `text` is written as in the file. */
-export interface UnitSetting {
-  readonly key: string;
-  readonly text: string;
-  readonly source: Source;
+/** Keys of `[Network]` that have an option of their own, which is named like them. */
+const SHORT_KEYS = "DHCP Address Gateway Bridge Bond VRF VLAN MACVLAN MACVTAP VXLAN Tunnel Xfrm".split(" ");
+/** Options that give no section, or only tell of resolvers and clocks. */
+const PASSED_OVER = ["enable", "extraConfig", "dns", "domains", "ntp"];
+/** The sections that NixOS writes first, in its order. */
+const FIRST = ["Match", "NetDev", "Link", "Network", "Address", "RoutingPolicyRule", "Route"];
+/** What is left of these without one of their values would be another route or rule. */
+const ALL_OR_NOTHING = ["Route", "RoutingPolicyRule"];
+/** The key that stands for what the modules do not give, until the sections are complete. */
+const GAP = "?";
+
+/**
+ * The sections of one unit as nixos/lib/systemd-network-units.nix writes them, each value with its place in the module. Values that are
+ * not known are reported and left out.
+ *
+ * @param main the section that is written even where it is empty.
+ */
+export function renderSections(
+  fact: Fact,
+  main: string,
+): { readonly unit: UnitFile; readonly hasGaps: boolean } {
+  const options = children(fact).filter(([option]) => !PASSED_OVER.includes(option));
+  const ofOptions = [
+    ...options.flatMap(([option, value]) => (shortKey(option) ? [] : optionSections(option, value))),
+    { name: main, source: fact.source, entries: options.flatMap(shortEntries) },
+  ].sort((a, b) => rankOf(a) - rankOf(b));
+  const { sections, malformed } = appendText(ofOptions, child(fact, "extraConfig"));
+  const known = sections
+    .filter((section) => !(hasGap(section) && ALL_OR_NOTHING.includes(section.name)))
+    .map((section) => ({ ...section, entries: section.entries.filter(({ key }) => key !== GAP) }));
+  return { unit: { sections: known, malformed }, hasGaps: sections.some(hasGap) };
 }
 
-/** One `[Section]` of a unit file. */
-export interface UnitSection {
-  readonly name: string;
-  readonly settings: readonly UnitSetting[];
-  readonly source: Source;
-  /** Whether every setting of it is known. */
-  readonly isWhole: boolean;
+function shortKey(option: string): string | undefined {
+  return SHORT_KEYS.find((key) => key.toLowerCase() === option.toLowerCase());
 }
 
-/** One `.network` unit for a link that it names. */
-export interface NetworkUnit {
-  readonly link: string;
-  readonly sections: readonly UnitSection[];
-  readonly fact: Fact;
+function shortEntries([option, value]: readonly [string, Fact]): readonly UnitEntry[] {
+  const key = shortKey(option);
+  return key === undefined ? [] : entriesOf(key, value);
 }
 
-/** A section from an attribute set such as `networkConfig`, or none where it is not set. */
-export function sectionOf(name: string, fact: Fact | null): readonly UnitSection[] {
-  if (fact === null) return [];
-  const found = children(fact).map(([key, inner]) => ({
-    settings: settingsOf(key, inner),
-    isWhole: isWholeFact(inner),
+function rankOf({ name }: UnitSection): number {
+  return FIRST.includes(name) ? FIRST.indexOf(name) : FIRST.length;
+}
+
+function hasGap({ entries }: UnitSection): boolean {
+  return entries.some(({ key }) => key === GAP);
+}
+
+/** `dhcpV4Config` is one `[DHCPv4]`; `routes` is a `[Route]` for each item, which older releases wrap in `routeConfig`. */
+function optionSections(option: string, given: Fact): readonly UnitSection[] {
+  if (option === "name") return [{ name: "Match", source: given.source, entries: entriesOf("Name", given) }];
+  const stem = option.replace(/Config|(?<=ss|x)es$|s$/, "");
+  const name =
+    SECTION_NAMES.find((known) => known.toLowerCase() === stem.toLowerCase()) ??
+    stem.replace(/^./, (first) => first.toUpperCase());
+  const fact = isHarmlessSection(name) ? withoutReports(given) : given;
+  const sets =
+    fact.value.kind === "list" ? items(fact).map((item) => child(item, `${stem}Config`) ?? item) : [fact];
+  return sets.map((set) => sectionOf(name, set)).filter(({ entries }) => entries.length > 0);
+}
+
+function withoutReports(fact: Fact): Fact {
+  return { ...fact, reader: { ...fact.reader, issues: [], told: new Set() } };
+}
+
+function sectionOf(name: string, set: Fact): UnitSection {
+  const entries = children(set).flatMap(([key, value]) => entriesOf(key, value));
+  const gaps = set.value.kind === "attributes" ? [] : [entryAt(set.source, GAP, "")];
+  return { name, entries: [...entries, ...gaps], source: set.source };
+}
+
+/** A list is one line for each item; nixos/lib/systemd-lib.nix, attrsToSection. */
+function entriesOf(key: string, fact: Fact): readonly UnitEntry[] {
+  const gap = entryAt(fact.source, GAP, "");
+  const entries = oneOrMore(fact).map((item) => {
+    const text = valueText(item);
+    return text === null ? gap : entryAt(item.source, key, text.trim());
+  });
+  return fact.value.kind === "list" && fact.value.rest !== null ? [...entries, gap] : entries;
+}
+
+function valueText(fact: Fact): string | null {
+  const { value } = fact;
+  if (value.kind === "boolean" || value.kind === "float") return String(value.value);
+  return value.kind === "path" ? value.text : readText(fact);
+}
+
+/** Code may have computed the value, so each of its words has the place of the whole. */
+function entryAt(source: Source, key: string, value: string): UnitEntry {
+  return { key, value, source, pieces: value.split(/\s+/).map((text) => ({ ...source, text })) };
+}
+
+/** `extraConfig` stands at the end of the file: its lines before a `[Section]` belong to the last section of the options. */
+function appendText(before: readonly UnitSection[], fact: Fact | null): UnitFile {
+  const last = before.at(-1);
+  if (fact === null || last === undefined) return { sections: before, malformed: [] };
+  const { source } = fact;
+  const parsed = parseUnitFile(`[${last.name}]\n${textWithGaps(fact)}`, source.file);
+  const [head, ...sections] = parsed.sections.map(({ name, entries }) => ({
+    name,
+    source,
+    entries: entries.map(({ key, value }) => entryAt(source, key, value)),
   }));
-  const isClosed = fact.value.kind === "attributes" && found.every(({ isWhole }) => isWhole);
-  return [
-    { name, settings: found.flatMap(({ settings }) => settings), source: fact.source, isWhole: isClosed },
-  ];
+  const continued = head?.entries ?? [];
+  if (continued.length > 0 && before.some(({ name }) => !FIRST.includes(name) && name !== last.name))
+    report(fact, unmodelledIssue(optionOf(fact), "its first lines name no `[Section]`", source));
+  return {
+    sections: [...before.slice(0, -1), { ...last, entries: [...last.entries, ...continued] }, ...sections],
+    malformed: parsed.malformed.map(({ text }) => ({ text, source })),
+  };
 }
 
-function isWholeFact({ value }: Fact): boolean {
-  if (value.kind === "list") return value.rest === null;
-  return value.kind !== "unknown" && (value.kind !== "string" || value.holes.length === 0);
-}
-
-/** Sections from a list of sets, each either flat or with one inner set (`routeConfig`), as older releases wrote them. */
-export function sectionsOf(name: string, list: Fact | null, inner: string): readonly UnitSection[] {
-  return items(list).flatMap((item) => sectionOf(name, child(item, inner) ?? item));
-}
-
-/** Settings of a list option of the network itself, such as `address` or `vlan`. */
-export function settingsOf(key: string, fact: Fact | null): readonly UnitSetting[] {
-  if (fact === null || isUnknown(fact)) return [];
-  if (fact.value.kind === "list") return items(fact).flatMap((item) => settingsOf(key, item));
-  if (fact.value.kind === "boolean")
-    return [{ key, text: fact.value.value ? "yes" : "no", source: fact.source }];
-  const text = readText(fact);
-  return text === null ? [] : [{ key, text, source: fact.source }];
-}
-
-/** The sections of INI text in `extraConfig`; lines behind a part that is not known are left out and reported. */
-export function sectionsOfText(fact: Fact | null): readonly UnitSection[] {
-  if (fact === null || isUnknown(fact) || fact.value.kind !== "string") return [];
+function textWithGaps(fact: Fact): string {
+  const whole = readText(fact);
+  if (whole !== null || fact.value.kind !== "string") return whole ?? "";
   const { text, holes } = fact.value;
-  const unsureLines = new Set(holes.map((hole) => text.slice(0, hole.at).split("\n").length - 1));
-  const [hole] = holes;
-  if (hole !== undefined) report(fact, unknownIssue(optionOf(fact), hole.unknown.reason, fact.source));
-  const sections: { name: string; settings: UnitSetting[]; source: Source; isWhole: boolean }[] = [];
-  for (const [index, line] of text.split("\n").entries()) {
-    const header = /^\s*\[([^\]]+)\]\s*$/.exec(line);
-    if (header !== null)
-      sections.push({ name: header[1] ?? "", settings: [], source: fact.source, isWhole: true });
-    const setting = /^\s*([A-Za-z0-9]+)\s*=(.*)$/.exec(line);
-    const current = sections.at(-1);
-    if (current !== undefined && unsureLines.has(index)) current.isWhole = false;
-    if (setting === null || unsureLines.has(index)) continue;
-    sections
-      .at(-1)
-      ?.settings.push({ key: setting[1] ?? "", text: (setting[2] ?? "").trim(), source: fact.source });
-  }
-  return sections;
-}
-
-/** All values of a setting in the sections of one name. */
-export function settingValues(
-  sections: readonly UnitSection[],
-  name: string,
-  ...keys: readonly string[]
-): readonly UnitSetting[] {
-  return sections
-    .filter((section) => section.name === name)
-    .flatMap((section) => section.settings.filter((setting) => keys.includes(setting.key)))
-    .filter((setting) => setting.text !== "");
-}
-
-/** The last value of a setting, which is the one that counts. */
-export function lastSetting(
-  sections: readonly UnitSection[],
-  name: string,
-  ...keys: readonly string[]
-): UnitSetting | null {
-  return settingValues(sections, name, ...keys).at(-1) ?? null;
-}
-
-/** Whether a setting is one of systemd's words for true. */
-export function isYes(setting: UnitSetting | null): boolean {
-  return setting !== null && ["yes", "true", "on", "1"].includes(setting.text.toLowerCase());
+  const unsure = new Set(holes.map(({ at }) => text.slice(0, at).split("\n").length - 1));
+  const lines = text.split("\n").map((line, index) => (unsure.has(index) ? `${GAP}=` : line));
+  return lines.join("\n");
 }

@@ -128,11 +128,7 @@ function habitSteps(link: DeclaredLink): readonly BootStep[] {
  * systemd-networkd lets secondary addresses outlive their primary on each link that it configures, so that a new DHCP lease survives
  * the old one (networkd-sysctl.c, link_set_ipv4_promote_secondaries; no setting of systemd.network(5) turns it off).
  */
-export function promotingStep(link: {
-  readonly name: LinkName;
-  readonly source: Source;
-  readonly unit: string;
-}): BootStep {
+function promotingStep(link: DeclaredLink): BootStep {
   const key = `conf.${link.name.replaceAll(".", "/")}.promote_secondaries`;
   const step = buildStep({ kind: "sysctl", key, value: 1 }, link.source, link.unit);
   return { ...step, habitOf: "systemd-networkd" };

@@ -7,7 +7,7 @@
  * Law: never throws; every entry and every step has the place it comes from, and nothing is dropped.
  */
 
-export { bootSteps, promotingStep } from "./boot-steps.js";
+export { bootSteps } from "./boot-steps.js";
 export type { DeclaredHost, DeclaredLink, Placed } from "./declared-link.js";
 export { MAX_UNIT_LENGTH } from "./logical-lines.js";
 export { networkdAddress, networkdIpv6, networkdPool, networkdRoute } from "./networkd-defaults.js";
