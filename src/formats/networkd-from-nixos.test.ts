@@ -89,6 +89,11 @@ const CASES: readonly (readonly [name: string, shows: string, ...Written[]])[] =
     'rp_filter","value":1',
     network("[Network]|IPv4ReversePathFilter=strict", 'networkConfig.IPv4ReversePathFilter = "strict";'),
   ],
+  [
+    "marks in the reverse path filter",
+    'conf.e.src_valid_mark","value":1',
+    network("[Network]|IPv4SrcValidMark=yes", "networkConfig.IPv4SrcValidMark = true;"),
+  ],
   ["an unknown key", "networkd/unknown-key", network("[Network]|Novel=1", "networkConfig.Novel = 1;")],
   ["an unknown section", "`[BridgeFDB]`", network("[BridgeFDB]|VNI=1", "bridgeFDBs = [ { VNI = 1; } ];")],
   [

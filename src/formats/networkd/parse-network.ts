@@ -133,6 +133,7 @@ function parseLinkSysctls(network: Settings | null): NetworkDocument["linkSysctl
   const booleans = [
     ["IPv4AcceptLocal", "accept_local"],
     ["IPv4RouteLocalnet", "route_localnet"],
+    ["IPv4SrcValidMark", "src_valid_mark"],
     ["IPv4ProxyARP", "proxy_arp"],
     ["ProxyARP", "proxy_arp"],
     ["IPv4ProxyARPPrivateVLAN", "proxy_arp_pvlan"],
