@@ -4,8 +4,8 @@ import "./typescript/register.js";
 /**
  * How often other ways of carrying out the changes of test/scenarios/ are safe: random orders, an alphabetical one, adding everything
  * before deleting anything, and the procedure of INC-0004; beside them the plans of Pointsman. Every state on the way is judged by
- * brute force. SAMPLES: random orders of each kind (200); SCENARIO: only scenarios whose names have this in them; TABLE: the rows of
- * docs/orders.md in place of JSON.
+ * brute force. SAMPLES: random orders of each kind (200); SCENARIO: only scenarios whose names have this in them; TABLE: a table row
+ * for each scenario in place of JSON.
  */
 const isSmoke = process.env["BENCH_SMOKE"] !== undefined;
 const samples = Number(process.env["SAMPLES"] ?? (isSmoke ? 2 : 200));

@@ -78,13 +78,12 @@ function draw(benches) {
 
 /** @param {readonly Kept[]} benches */
 function writeTable(benches) {
-  const rows = benches.flatMap(({ id, bench, results, bars, growthExponent }) =>
+  const rows = benches.flatMap(({ bench, results, bars, growthExponent }) =>
     results.map((result) => {
       const [unit = "", size = ""] = Object.entries(result)[0] ?? [];
       const bar = bars.find((each) => each[unit] === size);
       const verdict = bar === undefined ? "" : `${describe(bar)}: ${bar["isMet"] ? "met" : "missed"}`;
       const cells = [
-        id,
         bench,
         `${unit} ${size}`,
         time(result),
@@ -98,8 +97,8 @@ function writeTable(benches) {
   );
   const [first] = benches;
   const table = [
-    "| bar | bench | size | median (min to max) | processor time | peak MiB | bar | growth exponent |",
-    "| --- | --- | --- | --- | --- | --- | --- | --- |",
+    "| benchmark | size | median (min to max) | processor time | peak MiB | goal | growth exponent |",
+    "| --- | --- | --- | --- | --- | --- | --- |",
     ...rows,
     "",
     `Machine: ${first?.machine.cpu}, ${first?.machine.cores} cores, Node ${first?.machine.node}.`,

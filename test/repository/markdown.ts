@@ -20,7 +20,7 @@ export function pages(): readonly string[] {
 }
 
 /** The text of a page, or an empty one where it is missing. */
-function readPage(page: string): string {
+export function readPage(page: string): string {
   try {
     return readFileSync(join(ROOT, page), "utf8");
   } catch {

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildPointsman } from "./built.js";
+import { pages } from "./markdown.js";
 import { ROOT } from "./root.js";
 
 const manifest: { readonly version: string; readonly dependencies: Readonly<Record<string, string>> } =
@@ -46,6 +47,7 @@ describe("The npm package", () => {
     expect(node(home, [installed, "--version"])).toEqual({ code: 0, text: `${manifest.version}\n` });
     const files = packed[0]?.files.map(({ path }) => path) ?? [];
     expect(files).toContain("schemas/pointsman.schema.json");
+    expect(pages().filter((page) => !files.includes(page))).toEqual([]);
     expect(files.filter((path) => /[.]test[.]|^src\/|^test\/|^tools\//.test(path))).toEqual([]);
   });
 

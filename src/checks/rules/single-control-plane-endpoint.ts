@@ -7,7 +7,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 /** Clusters of several servers whose members all depend on the address of one of them. */
 export const singleControlPlaneEndpoint = defineRule({
   name: "single-control-plane-endpoint",
-  title: "One server is everybody's way to the control plane",
+  title: "All members join through one server",
   explanation:
     "Members that are given one server's address with `--server` find the control plane by it when they start. While that server is down, no member can restart into the cluster, although the others still have quorum. A virtual address (kube-vip, keepalived) or a name with several addresses moves.",
   check,
