@@ -2,7 +2,7 @@ import type { UnreadRules } from "#probe/index.js";
 
 /** All that this folder says. */
 export const say = {
-  notWhole: "the host's answer ended before its end",
+  notWhole: "the host's answer was cut off",
   missing: (files: readonly string[]): string =>
     `the host could not give ${files.map((file) => `\`${file}\``).join(", ")}`,
   unreadRules: (unread: readonly UnreadRules[]): string => {

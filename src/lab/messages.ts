@@ -40,13 +40,13 @@ export const say = {
     }),
   folderTaken: (folder: string): LabError =>
     new LabError("usage", {
-      message: `Expected nothing at \`${folder}\`, where the lab is to be, found something that is no lab of yours.`,
+      message: `Expected nothing at \`${folder}\`, where the lab is to be, found something that is not one of your labs.`,
       hint: "Choose another name with `--name`, or another folder for all labs with `POINTSMAN_LAB_FOLDER`.",
     }),
   interrupted: (name: string): LabError =>
     new LabError("failed", {
-      message: `Expected to finish the lab \`${name}\`, was interrupted: what there was of it is removed.`,
-      hint: "Run the command again when you want it.",
+      message: `Expected to finish the lab \`${name}\`, was interrupted: the partial lab is removed.`,
+      hint: "Run the command again to build the lab.",
     }),
   notThere: (name: string): LabError =>
     new LabError("usage", {
@@ -76,7 +76,7 @@ export const say = {
   refused: (what: string, words: string, state: string): LabError =>
     new LabError("failed", {
       message: `Expected ${what}, the machine said: ${words.trim() === "" ? "nothing" : `\`${words.trim()}\``}. ${state}`,
-      hint: "What this kernel lacks (VLANs, bonds, dummy links in some) cannot be built on it; everything else is worth a second try.",
+      hint: "Check that this kernel supports the link type (some lack VLANs, bonds or dummy links). Otherwise try again.",
     }),
   notReady: (host: string, seconds: number, console: string): LabError =>
     new LabError("timed-out", {
@@ -91,12 +91,12 @@ export const say = {
   hasPower: (host: string): LabError =>
     new LabError("usage", {
       message: `Expected \`${host}\` to be without power, it runs.`,
-      hint: "Take its power with `pointsman lab kill` first, or reboot it.",
+      hint: "Power it off with `pointsman lab kill` first, or reboot it.",
     }),
   stillThere: (name: string, left: readonly string[]): LabError =>
     new LabError("failed", {
       message: `Expected nothing of the lab \`${name}\` to be left, found ${list(left)}.`,
-      hint: "Run `pointsman lab down` again; what a process of yours still uses goes when that ends.",
+      hint: "Run `pointsman lab down` again; if one of your processes still uses the lab, end it first.",
     }),
   fromInside: (name: string): LabError =>
     new LabError("usage", {

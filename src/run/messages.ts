@@ -15,7 +15,7 @@ function settingHint(misfits: readonly Misfit[]): string {
   if (first === undefined) return "";
   const [key, value] = first;
   const hosts = misfits.filter(({ settings }) => settings.get(key) === value).map(({ host }) => host);
-  return ` A setting that no file says is said in the fleet file: \`sysctls: { ${key}: ${value} }\` of ${list(hosts)}.`;
+  return ` If no configuration file has a setting, put it in the fleet file: \`sysctls: { ${key}: ${value} }\` of ${list(hosts)}.`;
 }
 
 /** The texts of everything that keeps a run from beginning, and of runs that are looked for. */
@@ -35,7 +35,7 @@ export const say = {
       { where: path, hint: "Name the plan and the fleet file that belong together." },
     ),
   unknownCheck: (name: string, known: readonly string[]): Failure =>
-    failure("usage", `Expected the name of a check behind \`--skip-check\`, found \`${name}\`.`, {
+    failure("usage", `Expected the name of a check after \`--skip-check\`, found \`${name}\`.`, {
       hint: `There are ${known.map((each) => `\`${each}\``).join(", ")}.`,
     }),
   locked: (fleet: string, { holder, isSeenRunning, file }: TakenLock): Failure =>
@@ -44,7 +44,7 @@ export const say = {
       `Expected the fleet \`${fleet}\` for this run alone, found run \`${holder.run}\` at work on it: process ${holder.pid} of \`${holder.machine}\`${isSeenRunning ? "" : ", which cannot be seen from here"}. ${NOTHING_CHANGED}`,
       {
         where: file,
-        hint: `Watch it with \`pointsman status ${holder.run}\`, or wait until it has ended; \`pointsman abort ${holder.run}\` has it take everything back.${isSeenRunning ? "" : " If that process is gone for good, remove the file."}`,
+        hint: `Watch it with \`pointsman status ${holder.run}\`, or wait until it has ended; \`pointsman abort ${holder.run}\` takes everything back.${isSeenRunning ? "" : " If that process is gone for good, remove the file."}`,
       },
     ),
   claimed: (host: HostId, run: string): Failure =>
@@ -52,7 +52,7 @@ export const say = {
       "locked",
       `Expected no other run on \`${host}\`, found \`${run}\`, which may be at work. ${NOTHING_CHANGED}`,
       {
-        hint: `Where it was begun, \`pointsman status ${run}\` says how it stands: wait until it has ended, or bring it to its end with \`pointsman resume ${run}\` if nobody works on it. If its journal is lost: \`sh /var/lib/pointsman/pointsman-host unclaim ${run}\` on each host.`,
+        hint: `On the machine that started it, \`pointsman status ${run}\` shows its state: wait until it has ended, or finish it with \`pointsman resume ${run}\` if nobody works on it. If its journal is lost: \`sh /var/lib/pointsman/pointsman-host unclaim ${run}\` on each host.`,
       },
     ),
   lockUnreadable: (file: string): Failure =>
@@ -66,11 +66,11 @@ export const say = {
     ),
   stateFolder: (problem: string): Failure =>
     failure("unreadable", `Expected to keep the run on disk: ${problem}`, {
-      hint: "Make room, or name another folder with `--state DIR`. What is armed on hosts is taken back by them; `pointsman status` tells.",
+      hint: "Make room, or name another folder with `--state DIR`. Armed hosts take their change back by themselves; see `pointsman status`.",
     }),
   noWindow: (problem: string): Failure =>
     failure("usage", problem, {
-      hint: "Write it as `--window 'Sat 22:00-23:30'`, with ` UTC` behind it where it is not local time.",
+      hint: "Write it as `--window 'Sat 22:00-23:30'`, with ` UTC` at the end if it is not local time.",
     }),
   outsideWindow: (window: string, seconds: number): Failure =>
     failure(
@@ -83,15 +83,15 @@ export const say = {
       "refused",
       `Expected no other run on \`${host}\`, found what \`${run}\` left there. ${NOTHING_CHANGED}`,
       {
-        hint: `Bring it to its end with \`pointsman resume ${run}\`, or take it back with \`pointsman rollback ${run}\`.`,
+        hint: `Finish it with \`pointsman resume ${run}\`, or take it back with \`pointsman rollback ${run}\`.`,
       },
     ),
   carriedOut: (misfits: readonly Misfit[]): Failure =>
     failure(
       "altered",
-      `Expected the hosts as the plan found them, and ${list(misfits.map(({ host }) => host))} ${misfits.length === 1 ? "is" : "are"} already as the plan leads to. ${NOTHING_CHANGED}`,
+      `Expected the hosts as the plan found them, and ${list(misfits.map(({ host }) => host))} ${misfits.length === 1 ? "is" : "are"} already in the target state. ${NOTHING_CHANGED}`,
       {
-        hint: "There is nothing left to do in their kernels: `pointsman status` tells of the run that did it. Where their files are to be written yet, take that back first: `pointsman rollback`.",
+        hint: "There is nothing left to do in their kernels: `pointsman status` shows the run that did it. If their files still have to be written, take that run back first: `pointsman rollback`.",
       },
     ),
   notCollected: (hosts: readonly CollectedHost[]): Failure =>
@@ -100,7 +100,7 @@ export const say = {
       `Expected the live state of every host, found none of ${list(hosts.map(({ host }) => host))}. ${NOTHING_CHANGED}`,
       {
         more: hosts.slice(0, MAX_NAMED).map(({ host, why }) => `${host}: ${why}`),
-        hint: "See to what is said of each of them, and run this again.",
+        hint: "Fix the problem of each host, and run this again.",
       },
     ),
   stale: (misfits: readonly Misfit[]): Failure =>
@@ -112,7 +112,7 @@ export const say = {
           ...lines.slice(0, MAX_LINES).map((line) => `${host}: ${line}`),
           ...(lines.length > MAX_LINES ? [`${host}: and ${lines.length - MAX_LINES} more`] : []),
         ]),
-        hint: `These commands would make them so again. If what they are now is right, make the plan again from it: \`pointsman init\` or \`pointsman collect\`, or configuration files that say it.${settingHint(misfits)}`,
+        hint: `These commands would restore the expected state. If the current state is right, make the plan again from it: \`pointsman init\` or \`pointsman collect\`, or configuration files that say it.${settingHint(misfits)}`,
       },
     ),
   checksFailed: (checks: readonly PreflightCheck[]): Failure => {
@@ -124,14 +124,17 @@ export const say = {
       `The check \`${first?.name ?? ""}\` failed: ${first?.detail ?? ""} ${NOTHING_CHANGED}`,
       {
         more: rest.map(({ name, detail }) => `${name}: ${detail}`),
-        hint: `${hints.join(" ")} \`${skips}\` begins all the same, and the journal says so.`.trim(),
+        hint: `${hints.join(" ")} \`${skips}\` starts the run anyway, and the journal records that.`.trim(),
       },
     );
   },
   looksAtHosts: (hosts: number): string =>
     `Reading the live state of ${hosts === 1 ? "1 host" : `${hosts} hosts`}.`,
-  looksBefore: (): string => "Looking at what should be well before a change.",
-  notBegun: { why: "Nobody said yes.", hint: "Nothing was changed. Run it again when it is wanted." },
+  looksBefore: (): string => "Running the pre-flight checks.",
+  notBegun: {
+    why: "Nobody said yes.",
+    hint: "Nothing was changed. To start, run the command again and give your consent.",
+  },
   noRuns: (stateFolder: string): Failure =>
     failure("usage", "Expected a run, found none.", {
       where: stateFolder,
@@ -144,7 +147,7 @@ export const say = {
   noJournal: (path: string): Failure =>
     failure("unreadable", "Expected the journal of the run, found none.", {
       where: path,
-      hint: "Nothing is known to have been begun. Look at each host with `sh /var/lib/pointsman/pointsman-host status` (on OpenWrt in `/etc/pointsman`).",
+      hint: "There is no sign that the run changed anything. Look at each host with `sh /var/lib/pointsman/pointsman-host status` (on OpenWrt in `/etc/pointsman`).",
     }),
   badJournal: (path: string, { problem, hint }: JournalProblem): Failure =>
     failure("altered", problem, { where: path, hint }),
@@ -153,10 +156,10 @@ export const say = {
       hint: "Name `--fleet FILE`, and `--ssh-config FILE` or `--lab NAME`, as the run was started.",
     }),
   ended: (run: string, outcome: RunOutcome["kind"]): Failure =>
-    failure("refused", `Expected a run that goes on, found that \`${run}\` has ended: ${outcome}.`, {
-      hint: `\`pointsman status ${run}\` has the whole of it${outcome === "done" || outcome === "kept" ? `; \`pointsman rollback ${run}\` takes it back` : ""}.`,
+    failure("refused", `Expected a run in progress, found that \`${run}\` has ended: ${outcome}.`, {
+      hint: `\`pointsman status ${run}\` shows the details${outcome === "done" || outcome === "kept" ? `; \`pointsman rollback ${run}\` takes it back` : ""}.`,
     }),
-  nothingLeft: (): string => "The run had ended so before; nothing was done now, and no host was asked.",
+  nothingLeft: (): string => "The run had already ended; nothing was done now, and no host was asked.",
   nothingWaits: (run: string): Failure =>
     failure(
       "refused",
@@ -166,7 +169,7 @@ export const say = {
   neverAsks: (run: string): Failure =>
     failure(
       "refused",
-      `Expected a run that was begun with \`--wait-confirm\`, found that \`${run}\` was not: it keeps by itself what it has measured. Nothing was confirmed.`,
-      { hint: `\`pointsman status ${run}\` says how it goes, \`pointsman abort ${run}\` has it taken back.` },
+      `Expected a run that was begun with \`--wait-confirm\`, found that \`${run}\` was not: it confirms each measured phase by itself. Nothing was confirmed.`,
+      { hint: `\`pointsman status ${run}\` shows its progress, \`pointsman abort ${run}\` takes it back.` },
     ),
 };

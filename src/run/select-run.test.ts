@@ -126,11 +126,11 @@ describe("Wishes for a run", () => {
     const ended = await state([BEGIN, { kind: "end", outcome: { kind: "done" } }]);
     const late = await requestAbort({ stateFolder: ended.stateFolder, fleetPath: null, run: null });
     expect(late.ok ? "" : late.error.message).toBe(
-      `Expected a run that goes on, found that \`${RUN}\` has ended: done.`,
+      `Expected a run in progress, found that \`${RUN}\` has ended: done.`,
     );
     expect(late.ok ? null : late.error).toMatchObject({
       kind: "refused",
-      hint: `\`pointsman status ${RUN}\` has the whole of it; \`pointsman rollback ${RUN}\` takes it back.`,
+      hint: `\`pointsman status ${RUN}\` shows the details; \`pointsman rollback ${RUN}\` takes it back.`,
     });
   });
 
@@ -157,7 +157,7 @@ describe("Wishes for a run", () => {
     const refused = await requestConfirm({ stateFolder, fleetPath: null, run: null });
     expect(refused.ok ? null : refused.error).toMatchObject({
       kind: "refused",
-      message: `Expected a run that was begun with \`--wait-confirm\`, found that \`${RUN}\` was not: it keeps by itself what it has measured. Nothing was confirmed.`,
+      message: `Expected a run that was begun with \`--wait-confirm\`, found that \`${RUN}\` was not: it confirms each measured phase by itself. Nothing was confirmed.`,
     });
   });
 });

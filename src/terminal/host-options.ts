@@ -13,7 +13,7 @@ export interface HostOptions {
 export function addHostOptions(command: Command): Command {
   return command
     .option("--ssh-config <file>", "the configuration of ssh, as `ssh -F` takes it (default: the user's own)")
-    .option("--accept-new-host-keys", "take and keep the keys of hosts that nobody knows yet")
+    .option("--accept-new-host-keys", "accept and store unknown host keys")
     .option("--lab <name>", "ask the hosts of a lab of this machine instead of real ones");
 }
 

@@ -5,9 +5,9 @@ import type { ChildEnd } from "./shell-child.js";
 
 /** The texts of what can happen to any shell, whatever leads to it. */
 export const say = {
-  closed: (): string => "The session was closed before the answer was whole.",
+  closed: (): string => "The session was closed before the answer was complete.",
   shellEnded: ({ code, stderr }: ChildEnd): string =>
-    `The session ended before the answer was whole: ${lossOf(stderr) ?? endOf(code)}.`,
+    `The session ended before the answer was complete: ${lossOf(stderr) ?? endOf(code)}.`,
   tooMuchOutput: (): string =>
     "Expected at most 64 MiB of output, found more; the session was closed and the command may still run.",
   notEnded: (timeoutMs: number): string =>

@@ -29,7 +29,7 @@ describe("openLocalReach", () => {
     await reach.close();
     expect(three.ok && (await three.value.run(ECHO))).toEqual({
       kind: "unreachable",
-      why: "The session was closed before the answer was whole.",
+      why: "The session was closed before the answer was complete.",
     });
   });
 

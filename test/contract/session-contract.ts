@@ -258,7 +258,7 @@ export function describeSession(given: SessionCase): void {
       await Promise.all([closing.close(), closing.close()]);
       expect(await running).toEqual({
         kind: "lost",
-        why: "The session was closed before the answer was whole.",
+        why: "The session was closed before the answer was complete.",
       });
       await closing.close();
       await run(["rm", "-f", file]);

@@ -117,7 +117,9 @@ describe("A lab of namespaces", () => {
     expect(labList(others)).toEqual([]);
     expect(await labDownAll(others)).toEqual([]);
     expect(await labDown("one", others)).toBe(false);
-    await expect(labUp(flatLab("one", 2), others)).rejects.toThrow("found something that is no lab of yours");
+    await expect(labUp(flatLab("one", 2), others)).rejects.toThrow(
+      "found something that is not one of your labs",
+    );
     await expect.poll(() => answers("one", "h1", 2)).toBe(1);
     expect(await output("one", "h2", "cat /proc/sys/kernel/random/boot_id")).not.toBe("");
     expect(labList(places)[0]?.lab?.hosts).toHaveLength(2);

@@ -45,7 +45,7 @@ describe("A host that keeps its state in memory and boots again", () => {
       const [fleet, program] = await diesBehind(verb);
       expect(await resume(fleet)).toEqual({
         kind: "refused",
-        why: `By the journal \`h2\` is claimed by this run, but it says that nobody has it.`,
+        why: `According to the journal, \`h2\` is claimed by this run, but it says that nobody has it.`,
         hint: "The journal lacks its end, somebody worked on the host by hand, or it keeps its state in memory and has rebooted. Nothing was done. Bring back the whole journal; or `pointsman rollback` takes back whatever hosts hold of this run.",
       });
       expect((await rollback(fleet))?.kind).toBe("rolled-back");
@@ -61,7 +61,7 @@ describe("A host that keeps its state in memory and boots again", () => {
       kind: "rollback-incomplete",
       hosts: ["h2"],
       why: expect.stringContaining(
-        "`h2` did not take its change back: failed (the host had this record and does not have it any more: what it has confirmed of it stays until its files are changed back by hand)",
+        "`h2` did not take its change back: failed (the host has lost this record: its confirmed change stays until you restore its files by hand)",
       ),
     });
     expect(newHosts(fleet, program)).toEqual(["h2"]);

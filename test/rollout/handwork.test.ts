@@ -116,7 +116,7 @@ describe.each([{ isAlone: true }, { isAlone: false }])("A step of a person ($isA
     person.isThere = false;
     expect(await go(fleet, person, begin)).toMatchObject({
       kind: "rolled-back",
-      why: expect.stringContaining("Nobody said that what a person has to do in phase 2 is done"),
+      why: expect.stringContaining("Nobody confirmed that the manual work of phase 2 is done"),
     });
     expect(person.asked).toHaveLength(1);
     expect(program.hosts.every((host) => fleet.isOld(host, 1))).toBe(true);

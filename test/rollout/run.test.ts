@@ -171,7 +171,7 @@ describe("Before anything is changed, a run", () => {
     fleet.host("h3").isDead = true;
     expect(await start(fleet, program)).toMatchObject({
       kind: "refused",
-      why: "Expected to lay the host program on `h3`, found: out of reach (it does not answer). No host was changed.",
+      why: "Expected to install the host program on `h3`, found: out of reach (it does not answer). No host was changed.",
     });
     expect(isAllOld(fleet, program)).toBe(true);
   });
@@ -267,7 +267,7 @@ describe("A phase is taken back", () => {
     expect(await start(fleet, program, { hooks })).toEqual({
       kind: "refused",
       why: "The hook before phase 1 refused: exit code 1",
-      hint: "No host was changed. See to the reason, then apply again.",
+      hint: "No host was changed. Fix the cause, then apply again.",
     });
   });
 });
@@ -588,7 +588,7 @@ describe("Whoever resumes", () => {
     const outcome = await resume(fleet, { persistText: async () => null });
     expect(outcome).toEqual({
       kind: "rolled-back",
-      why: "`h1` was not armed: refused (the text of `/etc/test/net.test.p1` is not at hand, and the journal keeps digests alone)",
+      why: "`h1` was not armed: refused (the text of `/etc/test/net.test.p1` is not available, and the journal keeps only digests)",
     });
     expect(isAllOld(fleet, program)).toBe(true);
   });

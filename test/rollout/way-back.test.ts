@@ -64,10 +64,10 @@ describe("A way back over several phases", () => {
     expect(notes).toMatchObject([
       {
         detail: expect.stringMatching(
-          /^Behind phase 3, which was taken back, the network is not as it was before it, and the way back went on: `h1`/,
+          /^After phase 3, which was taken back, the network is not as it was before it, and the way back went on: `h1`/,
         ),
       },
-      { detail: expect.stringMatching(/^Behind phase 2, .* the way back went on/) },
+      { detail: expect.stringMatching(/^After phase 2, .* the way back went on/) },
     ]);
     const times = fleet.disk
       .filter((entry) => entry.kind === "decision" || entry.kind === "end")

@@ -218,7 +218,7 @@ describe("Seven hosts in namespaces", () => {
       message: expect.stringContaining("`nl-k8s-01`"),
       more: [],
     });
-    expect(again.ok ? "" : again.error.message).toContain("are already as the plan leads to");
+    expect(again.ok ? "" : again.error.message).toContain("are already in the target state");
   });
 
   it("are taken back by the run's name", async () => {

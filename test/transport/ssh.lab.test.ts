@@ -360,7 +360,7 @@ describe("sessions over SSH", { timeout: 120_000 }, () => {
       try {
         expect(await running).toEqual({
           kind: "lost",
-          why: `The session ended before the answer was whole: \`Timeout, server ${ADDRESS.server} not responding\`.`,
+          why: `The session ended before the answer was complete: \`Timeout, server ${ADDRESS.server} not responding\`.`,
         });
         expect(performance.now() - started).toBeLessThan(100_000);
       } finally {

@@ -8,7 +8,7 @@ export function registerAbort(program: Command, context: CommandContext): void {
     .command("abort")
     .summary("have a run that goes on taken back")
     .description(
-      "Asks the controller of a run, from another terminal, to take everything back. Ends with 3 where nobody works on the run, so that nobody hears it: then `rollback` takes it back.",
+      "Asks the controller of a run, from another terminal, to take everything back. Exits with 3 if no controller works on the run: then `rollback` takes it back.",
     );
   addWish(command, { name: "abort", request: requestAbort }, context);
 }

@@ -25,7 +25,7 @@ export function addApplyOptions(command: Command): Command {
   return command
     .option(
       "--configuration <dir|git:rev>",
-      "where the new configuration files lie (default: the plan's own target)",
+      "the location of the new configuration files (default: the plan's own target)",
     )
     .option("--system <host=path>", "the store path of a NixOS system that is on its host already", gather)
     .option(
@@ -52,11 +52,7 @@ export function addApplyOptions(command: Command): Command {
     )
     .option("--wait-confirm", "keep nothing before you confirm each phase")
     .option("--log-watch <seconds>", "how long logs are watched at the end (default: 120; 0: not at all)")
-    .option(
-      "--skip-check <name>",
-      "leave out a check of those before the run; is noted in the journal",
-      gather,
-    )
+    .option("--skip-check <name>", "skip a pre-flight check; the journal records this", gather)
     .option(
       "--window <window>",
       'the maintenance window in which the run must end, such as "Sat 22:00-23:30"',
@@ -101,7 +97,7 @@ function readSeconds(name: string, text: string, least: number): number {
   const seconds = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
   if (seconds >= least && seconds <= MOST_SECONDS) return seconds;
   throw usageFailure(
-    `Expected a whole number of seconds from ${least} to ${MOST_SECONDS} behind \`--${name}\`, found \`${text}\`.`,
+    `Expected a whole number of seconds from ${least} to ${MOST_SECONDS} after \`--${name}\`, found \`${text}\`.`,
     `Write it as \`--${name} 300\`.`,
   );
 }
@@ -112,7 +108,7 @@ function readSystems(given: readonly string[]): ReadonlyMap<string, string> {
     const [, host, path] = /^([^=]+)=(\/.*)$/.exec(one) ?? [];
     if (host === undefined || path === undefined || systems.has(host)) {
       throw usageFailure(
-        `Expected a host and the path of its system once behind \`--system\`, found \`${one}\`.`,
+        `Expected a host and the path of its system once after \`--system\`, found \`${one}\`.`,
         "Write it as `--system HOST=/nix/store/...`, with the path that the build of the host's new configuration gave.",
       );
     }

@@ -257,7 +257,7 @@ describe("apply", () => {
         `h1: sysctl -w net.ipv4.${KEY}=0 # it is 2 now`,
         `h2: sysctl -w net.ipv4.${KEY}=0 # it is 2 now`,
       ],
-      hint: `These commands would make them so again. If what they are now is right, make the plan again from it: \`pointsman init\` or \`pointsman collect\`, or configuration files that say it. A setting that no file says is said in the fleet file: \`sysctls: { net.ipv4.${KEY}: 2 }\` of \`h1\`, \`h2\`.`,
+      hint: `These commands would restore the expected state. If the current state is right, make the plan again from it: \`pointsman init\` or \`pointsman collect\`, or configuration files that say it. If no configuration file has a setting, put it in the fleet file: \`sysctls: { net.ipv4.${KEY}: 2 }\` of \`h1\`, \`h2\`.`,
     });
     expect(stage.now()).toEqual(ALL_OLD);
     expect(existsSync(join(stage.folder, "state", "%", "runs"))).toBe(false);
@@ -270,7 +270,7 @@ describe("apply", () => {
     expect(refused?.ok === false && refused.error).toMatchObject({
       kind: "altered",
       message:
-        "Expected the hosts as the plan found them, and `h1`, `h2` are already as the plan leads to. Nothing was changed.",
+        "Expected the hosts as the plan found them, and `h1`, `h2` are already in the target state. Nothing was changed.",
       more: [],
     });
   });
@@ -292,7 +292,7 @@ describe("apply", () => {
   it("does not take a word for a check that there is not", async () => {
     const refused = await new Stage().apply({ skippedChecks: ["leftover"] });
     expect(refused?.ok === false && refused.error.kind).toBe("usage");
-    expect(messageOf(refused)).toBe("Expected the name of a check behind `--skip-check`, found `leftover`.");
+    expect(messageOf(refused)).toBe("Expected the name of a check after `--skip-check`, found `leftover`.");
   });
 
   it("does not take the fleet file of another fleet", async () => {
@@ -341,10 +341,7 @@ describe("apply", () => {
   it("says what it looks at before it begins", async () => {
     const told: string[] = [];
     await new Stage().apply({ tell: (what) => void told.push(what) });
-    expect(told).toEqual([
-      "Reading the live state of 2 hosts.",
-      "Looking at what should be well before a change.",
-    ]);
+    expect(told).toEqual(["Reading the live state of 2 hosts.", "Running the pre-flight checks."]);
   });
 
   it("refuses a plan file that was edited, and one whose new files are others than it was made for", async () => {
@@ -366,7 +363,7 @@ describe("apply", () => {
     const refused = await stage.apply({ skippedChecks: ALL_BUT("sessions") });
     expect(messageOf(refused)).toMatch(/^The check `sessions` failed: /);
     expect(refused?.ok === false && refused.error.hint).toContain(
-      "`--skip-check sessions` begins all the same",
+      "`--skip-check sessions` starts the run anyway",
     );
     expect(stage.now()).toEqual(ALL_OLD);
   });
@@ -377,7 +374,7 @@ describe("apply", () => {
     const locked = {
       kind: "locked",
       message: "Expected no other run on `h2`, found `run-0`, which may be at work. Nothing was changed.",
-      hint: "Where it was begun, `pointsman status run-0` says how it stands: wait until it has ended, or bring it to its end with `pointsman resume run-0` if nobody works on it. If its journal is lost: `sh /var/lib/pointsman/pointsman-host unclaim run-0` on each host.",
+      hint: "On the machine that started it, `pointsman status run-0` shows its state: wait until it has ended, or finish it with `pointsman resume run-0` if nobody works on it. If its journal is lost: `sh /var/lib/pointsman/pointsman-host unclaim run-0` on each host.",
     };
     const byItsCheck = await stage.apply({ skippedChecks: ALL_BUT("leftovers") });
     expect(byItsCheck?.ok === false && byItsCheck.error).toMatchObject(locked);
@@ -474,7 +471,7 @@ describe("resume and rollback", () => {
     const stage = new Stage();
     reportOf(await stage.apply());
     expect(messageOf(await stage.carryOn(resume))).toMatch(
-      /^Expected a run that goes on, found that `.*` has ended: done\.$/,
+      /^Expected a run in progress, found that `.*` has ended: done\.$/,
     );
     const first = reportOf(await stage.carryOn(rollback));
     expect([first.outcome.kind, first.notes]).toEqual(["rolled-back", []]);
@@ -482,7 +479,7 @@ describe("resume and rollback", () => {
     const again = reportOf(await stage.carryOn(rollback));
     expect([again.outcome.kind, again.notes]).toEqual([
       "rolled-back",
-      ["The run had ended so before; nothing was done now, and no host was asked."],
+      ["The run had already ended; nothing was done now, and no host was asked."],
     ]);
   });
 

@@ -71,7 +71,7 @@ describe("Consent to a run", () => {
       `warning: console: none for n1\n  Next: Note one.\nThis changes 0 of 3 hosts, nothing stands still.\nPlan ${digest}.\n`,
     );
     expect(terminal.questions).toEqual([
-      "Type the first 8 characters of the digest, behind `sha256:`, to begin: ",
+      "Type the first 8 characters of the digest, after `sha256:`, to begin: ",
     ]);
   });
 

@@ -75,4 +75,4 @@ Examples:
   pointsman check --snapshot state/
 
 Exit codes:
-  0  all of it   9  a host was not reached, or not all of it could be read; what could be is written`;
+  0  all of it   9  a host was not reached, or not all of it could be read; the rest is written`;

@@ -8,7 +8,7 @@ export function registerConfirm(program: Command, context: CommandContext): void
     .command("confirm")
     .summary("give a run the confirmation that it waits for")
     .description(
-      "For a run with --wait-confirm, from another terminal: its phase is kept once its gate has passed. Ends with 3 where nobody works on the run, so that nobody hears it.",
+      "For a run with --wait-confirm, from another terminal: its phase is kept once its gate has passed. Exits with 3 if no controller works on the run.",
     );
   addWish(command, { name: "confirm", request: requestConfirm }, context);
 }

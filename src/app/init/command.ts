@@ -28,7 +28,7 @@ interface InitOptions extends HostOptions {
 export function registerInit(program: Command, context: CommandContext): void {
   const command = program
     .command("init")
-    .summary("the fleet file, from the hosts as they are; or what a host needs beforehand")
+    .summary("write the fleet file from the hosts, or print the files for sudo")
     .description(
       "Asks hosts over SSH what they are, finds the others of the cluster and their neighbours, and writes here: pointsman.yaml, hosts/ (copies of their network configuration without secrets), change.example.yaml, and a snapshot. Changes nothing on hosts. Run again, it shows what has changed and keeps what you wrote.",
     )
@@ -56,7 +56,7 @@ async function runInit(
   if (hosts.length > 0)
     throw usageFailure(
       `Expected no hosts with \`${program === undefined ? "--sudoers" : "--host-program"}\`, found \`${hosts[0]}\`.`,
-      "Leave them out: the same text is for every host.",
+      "Leave them out: the text is the same for every host.",
     );
   const text = sudoers === undefined ? readHostProgram().text : sudoersText(sudoers);
   await context.print([text], output ?? null);
@@ -101,4 +101,4 @@ Examples:
   pointsman init --host-program -o pointsman-host
 
 Exit codes:
-  0  done   9  a host that was named did not answer, the rest is written; or none did, and nothing is`;
+  0  done   9  a host that was named did not answer, the rest is written; or no host answered`;

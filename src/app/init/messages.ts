@@ -4,10 +4,10 @@ import type { Failure } from "#model/index.js";
 export const say = {
   asking: (names: readonly string[]): string => `Asking ${names.join(", ")} ...`,
   pinging: (count: number): string =>
-    `${count === 1 ? "1 host pings" : `${count} hosts ping`} once what ${count === 1 ? "its" : "their"} own tables name ...`,
-  noSurvey: "its answer ended before its end",
+    `${count === 1 ? "1 host pings" : `${count} hosts ping`} the neighbours in ${count === 1 ? "its" : "their"} own tables ...`,
+  noSurvey: "its answer was cut off",
   noWay: "there is no way to it",
-  notAsked: "it was not asked: its address is outside of the networks of one's own.",
+  notAsked: "it was not asked: its address is not in a private network.",
   noHosts: (): Failure => ({
     kind: "usage",
     message: "Expected hosts to ask, found none, and no `pointsman.yaml` here that names some.",
@@ -26,7 +26,7 @@ export const say = {
     kind: "unreadable",
     message: `Expected a host to log in to, found none. Nothing was written. ${silent[0]?.name ?? ""}: ${silent[0]?.why ?? ""}`,
     where: null,
-    hint: "Try `ssh -o BatchMode=yes HOST` by hand. `--accept-new-host-keys` takes the keys of hosts that nobody knows yet, on a network that you trust.",
+    hint: "Try `ssh -o BatchMode=yes HOST` by hand. `--accept-new-host-keys` accepts unknown host keys, on a network that you trust.",
     more: silent.slice(1).map(({ name, why }) => `${name}: ${why}`),
   }),
   badFleetFile: (path: string, why: string): Failure => ({

@@ -16,7 +16,7 @@ export function registerLabBuild(lab: Command, context: CommandContext): void {
     .argument("<name>", "a lab")
     .summary("put new NixOS systems on the hosts of a lab")
     .description(
-      "Lays what the modules of a tree build to into the store of each NixOS host, and prints the options of `apply` that name them. No network changes.",
+      "Builds a system for each NixOS host from the modules of a tree, puts it in the host's store, and prints the options of `apply` that name them. No network changes.",
     )
     .requiredOption("--fleet <file>", "the fleet file that the lab was built from");
   addTreeOptions(build)

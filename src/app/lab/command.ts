@@ -58,7 +58,7 @@ export function registerLab(program: Command, context: CommandContext): void {
     .argument("<words...>", "the command; put `--` before it")
     .passThroughOptions()
     .summary("run a command on a host of a lab")
-    .description("Runs it through the host's console, which works whatever its network is like.")
+    .description("Runs it through the host's console, which works even if its network is broken.")
     .action((name: string, host: string, words: readonly string[]) =>
       runExec({ name, host }, words, context),
     );
@@ -69,7 +69,7 @@ function registerUp(lab: Command, context: CommandContext): void {
   const up = lab
     .command("up")
     .summary("build a lab")
-    .description("Builds the lab and leaves it standing. Where anything fails, all of it is removed again.");
+    .description("Builds the lab and leaves it running. If anything fails, all of it is removed again.");
   addSourceOptions(up)
     .option("--from <dir|git:rev>", "the same as `--tree`: the configuration that the hosts boot from")
     .option("--name <name>", "what the lab is called", DEFAULT_NAME)
@@ -134,7 +134,7 @@ async function runExec(
   if (first === undefined)
     throw usageFailure(
       "Expected a command to run, found none.",
-      "Write it behind `--`, such as `-- ip addr`.",
+      "Write it after `--`, such as `-- ip addr`.",
     );
   const end = new AbortController();
   // What a terminal sends, the command gets too, and may need time for it: `apply` takes back what it has begun.

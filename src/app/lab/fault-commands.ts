@@ -10,7 +10,7 @@ export function registerLabFaults(lab: Command): void {
   for (const deed of DEEDS) registerDeed(lab, deed);
   onHost(lab, "slow")
     .argument("<percent>", "of one processor, 1 to 100, or `off`")
-    .summary("give a host little of one processor")
+    .summary("limit the processor time of a host")
     .description("A host gets that share of one processor and no more, until `off`.")
     .action(async (name: string, host: string, share: string) =>
       orFail(await slowHost({ lab: name, host }, share === "off" ? null : readPercent(share, " or `off`"))),
@@ -18,20 +18,20 @@ export function registerLabFaults(lab: Command): void {
   onCable(lab, "cut")
     .option("--direction <which>", `${DIRECTIONS.join(", ")}: what the host gets, what it sends`, "both")
     .summary("cut a cable of a lab")
-    .description("Pulls a cable, or loses without a word what goes one way.")
+    .description("Pulls a cable, or silently drops the frames of one direction.")
     .action(async (name: string, host: string, link: string, { direction }: { readonly direction: string }) =>
       orFail(await cutCable({ lab: name, host, link }, readDirection(direction))),
     );
   onCable(lab, "loss")
     .argument("<percent>", "of the frames, 1 to 100")
-    .summary("lose frames of a cable by chance")
-    .description("Loses that percentage of the frames, both ways, each by chance, until `heal`.")
+    .summary("drop random frames on a cable")
+    .description("Drops that percentage of the frames at random, in both directions, until `heal`.")
     .action(async (name: string, host: string, link: string, share: string) =>
       orFail(await loseFrames({ lab: name, host, link }, readPercent(share, ""))),
     );
   onCable(lab, "heal")
-    .summary("make a cable whole again")
-    .description("Plugs a cable in, and loses nothing more on it.")
+    .summary("repair a cable")
+    .description("Plugs a cable in, and stops dropping its frames.")
     .action(async (name: string, host: string, link: string) =>
       orFail(await healCable({ lab: name, host, link })),
     );
@@ -46,13 +46,13 @@ interface DeedText {
 const DEEDS: readonly DeedText[] = [
   {
     deed: "kill",
-    summary: "take the power of a host away",
+    summary: "power a host off",
     description:
       "Its processes end at once, its links lose their carrier, its files stay. It stays so until `start`.",
   },
   {
     deed: "start",
-    summary: "give a host its power back",
+    summary: "power a host on",
     description: "Boots a host without power from its files, and ends when it answers.",
   },
   {
@@ -64,9 +64,9 @@ const DEEDS: readonly DeedText[] = [
   {
     deed: "freeze",
     summary: "let a host hang",
-    description: "All its processes stand still; its kernel goes on to answer. It stays so until `thaw`.",
+    description: "All its processes stop until `thaw`; its kernel still answers.",
   },
-  { deed: "thaw", summary: "let a host that hangs go on", description: "Lets its processes go on." },
+  { deed: "thaw", summary: "let a frozen host continue", description: "Lets its processes go on." },
 ];
 
 function registerDeed(lab: Command, { deed, summary, description }: DeedText): void {

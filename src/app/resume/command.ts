@@ -29,9 +29,9 @@ export function registerResume(program: Command, context: CommandContext): void 
   const command = program
     .command("resume")
     .argument("[run]", "a run (default: the last one)")
-    .summary("bring a run that was left to a whole end")
+    .summary("finish an interrupted run")
     .description(
-      "Reads the journal, asks every host how it stands, and goes on from there: what was decided is carried to its end, what was not is taken back and begun again. Also from another machine that has the folder of the run.",
+      "Reads the journal, asks every host for its state, and continues. It finishes a decided phase; it takes an undecided phase back and starts it again. It also works on another machine that has the folder of the run.",
     );
   addContinueOptions(command).action((run: string | undefined, options: ContinueOptions) =>
     continueRun({ run, options, verb: resume, asks: false }, context),
@@ -42,7 +42,7 @@ export function registerResume(program: Command, context: CommandContext): void 
 export function addContinueOptions(command: Command): Command {
   return addWatchOptions(addReachOptions(command)).option(
     "--repair-journal",
-    "cut a last line that was not written to its end off the journal",
+    "remove an incomplete last line from the journal",
   );
 }
 

@@ -14,7 +14,7 @@ export function registerRollback(program: Command, context: CommandContext): voi
     .argument("[run]", "a run (default: the last one)")
     .summary("take a run back entirely, whether it ended or was left")
     .description(
-      "Takes every phase of the run back, the last one first, with the files that it wrote, and measures that all is as before. Ends with 4 when it is: no rollback ends with 0.",
+      "Takes every phase of the run back, the last one first, with the files that it wrote, and measures that all is as before. Exits with 4 on success, never with 0.",
     );
   addContinueOptions(command)
     .option("-y, --yes", "begin without asking")

@@ -12,7 +12,7 @@ interface UninstallOptions {
 export function registerUninstall(program: Command, context: CommandContext): void {
   program
     .command("uninstall")
-    .summary("take everything of Pointsman off the hosts again")
+    .summary("remove Pointsman from the hosts")
     .description(
       "Removes the host program with its records from all hosts of the fleet. Their network and its files stay as they are; runs that ended can no longer be taken back. A host that is in the middle of a change is refused.",
     )

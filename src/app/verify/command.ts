@@ -36,13 +36,13 @@ interface VerifyOptions extends SourceOptions, HostOptions, FormatOptions {
 export function registerVerify(program: Command, context: CommandContext): void {
   const command = program
     .command("verify")
-    .summary("every pair measured from the hosts, beside what is expected")
+    .summary("measure every pair and compare with the model")
     .description(
-      "Has each host ask every address of the others (ping, full-size packets where MTUs differ, the TCP ports of the cluster), and compares what it sees with what `matrix` says of the same network. Changes nothing on the hosts.",
+      "Makes each host probe every address of the others (ping, full-size packets where MTUs differ, the TCP ports of the cluster), and compares what it sees with what `matrix` says of the same network. Changes nothing on the hosts.",
     );
   addSourceOptions(command)
     .option("--hosts <names>", "only these hosts, with commas between them")
-    .option("--no-tcp", "leave the ports of clusters out, such as where they are stopped");
+    .option("--no-tcp", "skip the ports of clusters, for example of a stopped one");
   addHostOptions(command).option(
     "--out <dir>",
     "keep the measurement in this snapshot directory, as measured.json",

@@ -19,7 +19,7 @@ describe("messages of the shared root", () => {
       say.stepFailed("debootstrap", { cause: new Error("debootstrap ended with 1"), log: "/cache/root.log" }),
       "failed",
       "The lab's shared root could not be made: step `debootstrap` failed (debootstrap ended with 1). Nothing half-made is left.",
-      "What its commands said is in `/cache/root.log`; try again when the cause is gone.",
+      "The output of its commands is in `/cache/root.log`; try again when the cause is gone.",
     ],
     [
       say.lockTimedOut("/cache/lock", 900),

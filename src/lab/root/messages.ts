@@ -17,7 +17,7 @@ export const say = {
       "failed",
       {
         message: `The lab's shared root could not be made: step \`${step}\` failed (${wordsOf(failed.cause)}). Nothing half-made is left.`,
-        hint: `What its commands said is in \`${failed.log}\`; try again when the cause is gone.`,
+        hint: `The output of its commands is in \`${failed.log}\`; try again when the cause is gone.`,
       },
       failed.cause,
     ),

@@ -6,7 +6,7 @@ export function outcomeSentence(outcome: RunOutcome, { policy, phases }: RunProg
     case "done":
       return policy.persist === "never"
         ? "Every host is as the plan wants it, in its kernel alone: a reboot brings the old network back, as `--persist never` asks."
-        : "Every host is as the plan wants it, and comes up so after a reboot.";
+        : "Every host is as the plan wants it, also after a reboot.";
     case "rolled-back":
       return `${sentence(outcome.why)} Every changed host is as it was before the first phase; that was measured.`;
     case "kept":
@@ -19,13 +19,13 @@ export function outcomeSentence(outcome: RunOutcome, { policy, phases }: RunProg
       return `${sentence(outcome.why)} Not every host could be brought back: a person is needed on ${quoted(outcome.hosts)}.`;
     case "unknown":
       if (outcome.hosts.length === 0) return sentence(outcome.why);
-      return `${sentence(outcome.why)} Nothing is known for certain of ${quoted(outcome.hosts)}: what is armed there is taken back by the host itself when its time is up.`;
+      return `${sentence(outcome.why)} Nothing is known for certain of ${quoted(outcome.hosts)}: an armed host takes its change back by itself at its deadline.`;
     case "refused":
       return `${sentence(outcome.why)} Nothing was changed.`;
     case "locked":
       return `Run \`${outcome.by}\` has the fleet or one of its hosts. Nothing was changed.`;
     case "taken-over":
-      return `\`${outcome.by}\` has taken this run over and brings it to its end. Hosts hear this controller no more.`;
+      return `\`${outcome.by}\` has taken this run over and will finish it. The hosts now refuse this controller.`;
     case "left":
       return outcome.armed.length === 0
         ? "Nothing is armed: no host changes any more by itself."
@@ -40,7 +40,7 @@ export function nextLines(outcome: RunOutcome, runId: string): readonly string[]
       return [`\`pointsman rollback ${runId}\` takes it back.`];
     case "rolled-back":
       return [
-        "When the reason is seen to, the same plan can be applied again; where it lies in the plan, `pointsman plan` makes another one.",
+        "Fix the cause, then apply the same plan again. If the plan is the cause, make a new one with `pointsman plan`.",
       ];
     case "kept":
       return [
@@ -48,31 +48,29 @@ export function nextLines(outcome: RunOutcome, runId: string): readonly string[]
       ];
     case "rollback-incomplete":
       if (outcome.hosts.length === 0)
-        return [
-          `Bring the cluster to health; then \`pointsman resume ${runId}\` looks again and ends the run.`,
-        ];
+        return [`Repair the cluster; then \`pointsman resume ${runId}\` looks again and ends the run.`];
       return [
-        "Go to the console of each host that is named, and take it back by hand as is said above.",
+        "Go to the console of each host that is named, and take it back by hand as shown above.",
         `Then \`pointsman rollback ${runId}\` looks at all hosts again and finishes.`,
       ];
     case "unknown":
       return [
-        `\`pointsman status ${runId}\` asks the hosts again; \`pointsman resume ${runId}\` brings the run to a whole end when they answer.`,
+        `\`pointsman status ${runId}\` asks the hosts again; \`pointsman resume ${runId}\` finishes the run when they answer.`,
       ];
     case "refused":
       return outcome.hint === "" ? [] : [outcome.hint];
     case "locked":
       return [
-        `\`pointsman status ${outcome.by}\` says how it stands, \`pointsman resume ${outcome.by}\` brings it to an end.`,
+        `\`pointsman status ${outcome.by}\` shows its state, \`pointsman resume ${outcome.by}\` finishes it.`,
       ];
     case "taken-over":
       return [
-        `\`pointsman status ${runId}\` asks the hosts how they stand; the journal that counts is where the run was taken over.`,
-        `Where nobody works there any more, \`pointsman rollback ${runId}\` takes back whatever hosts hold of the run.`,
+        `\`pointsman status ${runId}\` asks the hosts for their state; the current journal is on the machine that took over.`,
+        `If that controller is gone, \`pointsman rollback ${runId}\` takes back whatever hosts hold of the run.`,
       ];
     case "left":
       return [
-        `\`pointsman resume ${runId}\` brings the run to a whole end, \`pointsman rollback ${runId}\` takes it back.`,
+        `\`pointsman resume ${runId}\` finishes the run, \`pointsman rollback ${runId}\` takes it back.`,
       ];
   }
 }
@@ -92,12 +90,12 @@ export function byHandCommands(
   return [
     {
       command: `sh ${folder}/pointsman-host status`,
-      does: "says how it stands and how many seconds are left",
+      does: "shows its state and the seconds left",
     },
     { command: `sh ${folder}/pointsman-host revert ${record}`, does: "takes it back at once" },
     {
       command: `sh ${folder}/pointsman-host confirm ${record}`,
-      does: "keeps it: only where all hosts of its phase are switched",
+      does: "keeps it: only if all hosts of its phase are switched",
     },
   ];
 }

@@ -46,7 +46,7 @@ describe("The report of a run", () => {
     ).toEqual([
       `Done: run ${RUN} of home`,
       "",
-      "Every host is as the plan wants it, and comes up so after a reboot.",
+      "Every host is as the plan wants it, also after a reboot.",
       "",
       "Phase 1 of 2: confirmed n1, n2",
       "  gate passed",
@@ -88,7 +88,7 @@ describe("The report of a run", () => {
       "Phase 2 of 2: not touched r1",
       "",
       "Journal: /state/home/runs/R",
-      "Next: When the reason is seen to, the same plan can be applied again; where it lies in the plan, `pointsman plan` makes another one.",
+      "Next: Fix the cause, then apply the same plan again. If the plan is the cause, make a new one with `pointsman plan`.",
       "",
     ]);
   });
@@ -122,12 +122,12 @@ describe("The report of a run", () => {
       `  n2  unclear, taken back by the host itself when its time is up (${P1})`,
       "By hand, as root on the console of each of them, without Pointsman:",
       "  on n1, n2:",
-      "    sh /var/lib/pointsman/pointsman-host status  # says how it stands and how many seconds are left",
+      "    sh /var/lib/pointsman/pointsman-host status  # shows its state and the seconds left",
       `    sh /var/lib/pointsman/pointsman-host revert ${P1}  # takes it back at once`,
-      `    sh /var/lib/pointsman/pointsman-host confirm ${P1}  # keeps it: only where all hosts of its phase are switched`,
+      `    sh /var/lib/pointsman/pointsman-host confirm ${P1}  # keeps it: only if all hosts of its phase are switched`,
       "",
       "Journal: /state/home/runs/R",
-      `Next: \`pointsman resume ${RUN}\` brings the run to a whole end, \`pointsman rollback ${RUN}\` takes it back.`,
+      `Next: \`pointsman resume ${RUN}\` finishes the run, \`pointsman rollback ${RUN}\` takes it back.`,
       "",
     ]);
   });
@@ -136,12 +136,12 @@ describe("The report of a run", () => {
     [
       { kind: "rollback-incomplete", why: "a file is read-only", hosts: [N1] },
       "A file is read-only. Not every host could be brought back: a person is needed on `n1`.",
-      "Next: Go to the console of each host that is named, and take it back by hand as is said above.",
+      "Next: Go to the console of each host that is named, and take it back by hand as shown above.",
     ],
     [
       { kind: "rollback-incomplete", why: "The network is as before. The cluster is not healthy", hosts: [] },
       "The network is as before. The cluster is not healthy. No host is left half changed; the cluster needs a person.",
-      `Next: Bring the cluster to health; then \`pointsman resume ${RUN}\` looks again and ends the run.`,
+      `Next: Repair the cluster; then \`pointsman resume ${RUN}\` looks again and ends the run.`,
     ],
     [
       { kind: "kept", phases: 2, why: "n1 cannot reach n2" },
@@ -150,13 +150,13 @@ describe("The report of a run", () => {
     ],
     [
       { kind: "unknown", why: "n1 is silent", hosts: [N1] },
-      "n1 is silent. Nothing is known for certain of `n1`: what is armed there is taken back by the host itself when its time is up.",
-      `Next: \`pointsman status ${RUN}\` asks the hosts again; \`pointsman resume ${RUN}\` brings the run to a whole end when they answer.`,
+      "n1 is silent. Nothing is known for certain of `n1`: an armed host takes its change back by itself at its deadline.",
+      `Next: \`pointsman status ${RUN}\` asks the hosts again; \`pointsman resume ${RUN}\` finishes the run when they answer.`,
     ],
     [
       { kind: "unknown", why: "the journal cannot be written", hosts: [] },
       "The journal cannot be written.",
-      `Next: \`pointsman status ${RUN}\` asks the hosts again; \`pointsman resume ${RUN}\` brings the run to a whole end when they answer.`,
+      `Next: \`pointsman status ${RUN}\` asks the hosts again; \`pointsman resume ${RUN}\` finishes the run when they answer.`,
     ],
     [
       { kind: "refused", why: "the baseline differs", hint: "Look at n1." },
@@ -166,17 +166,17 @@ describe("The report of a run", () => {
     [
       { kind: "locked", by: "R0" },
       "Run `R0` has the fleet or one of its hosts. Nothing was changed.",
-      "Next: `pointsman status R0` says how it stands, `pointsman resume R0` brings it to an end.",
+      "Next: `pointsman status R0` shows its state, `pointsman resume R0` finishes it.",
     ],
     [
       { kind: "taken-over", by: `${RUN}@desk-1f` },
-      `\`${RUN}@desk-1f\` has taken this run over and brings it to its end. Hosts hear this controller no more.`,
-      `Next: \`pointsman status ${RUN}\` asks the hosts how they stand; the journal that counts is where the run was taken over.`,
+      `\`${RUN}@desk-1f\` has taken this run over and will finish it. The hosts now refuse this controller.`,
+      `Next: \`pointsman status ${RUN}\` asks the hosts for their state; the current journal is on the machine that took over.`,
     ],
     [
       { kind: "left", armed: [] },
       "Nothing is armed: no host changes any more by itself.",
-      `Next: \`pointsman resume ${RUN}\` brings the run to a whole end, \`pointsman rollback ${RUN}\` takes it back.`,
+      `Next: \`pointsman resume ${RUN}\` finishes the run, \`pointsman rollback ${RUN}\` takes it back.`,
     ],
   ])("of outcome %j says the state that hosts are in and what to do next", (outcome, sentence, next) => {
     const lines = text({ outcome });
@@ -218,13 +218,17 @@ describe("The report of a run", () => {
       runId: RUN,
       folder: "",
       program: exampleProgram(),
-      outcome: { kind: "refused", why: "Nobody said yes.", hint: "Run it again when it is wanted." },
+      outcome: {
+        kind: "refused",
+        why: "Nobody said yes.",
+        hint: "To start, run the command again and give your consent.",
+      },
       checks: [],
       notes: [],
       entries: [],
     } as const;
     expect(renderRunText(run)).toBe(
-      `Refused: run ${RUN} of home\n\nNobody said yes. Nothing was changed.\n\nNext: Run it again when it is wanted.\n`,
+      `Refused: run ${RUN} of home\n\nNobody said yes. Nothing was changed.\n\nNext: To start, run the command again and give your consent.\n`,
     );
   });
 });

@@ -65,12 +65,12 @@ describe("The status of a run", () => {
       `  n2  switched, taken back by the host itself when its time is up (${P1})`,
       "By hand, as root on the console of each of them, without Pointsman:",
       "  on n1, n2:",
-      "    sh /var/lib/pointsman/pointsman-host status  # says how it stands and how many seconds are left",
+      "    sh /var/lib/pointsman/pointsman-host status  # shows its state and the seconds left",
       `    sh /var/lib/pointsman/pointsman-host revert ${P1}  # takes it back at once`,
-      `    sh /var/lib/pointsman/pointsman-host confirm ${P1}  # keeps it: only where all hosts of its phase are switched`,
+      `    sh /var/lib/pointsman/pointsman-host confirm ${P1}  # keeps it: only if all hosts of its phase are switched`,
       "",
       "Journal: /f",
-      `Next: \`pointsman resume ${RUN}\` brings the run to a whole end, \`pointsman rollback ${RUN}\` takes it back.`,
+      `Next: \`pointsman resume ${RUN}\` finishes the run, \`pointsman rollback ${RUN}\` takes it back.`,
       "",
     ]);
   });
@@ -95,7 +95,7 @@ describe("The status of a run", () => {
     expect(lines[0]).toBe(`Running: run ${RUN} of home, plan sha256:0123456789abcdef`);
     expect(lines[2]).toBe("Process 7 on desk works on it. Its last entry is 7, of 2026-11-23T03:15:06.000Z.");
     expect(lines.filter((line) => line.startsWith("Next: "))).toEqual([
-      `Next: \`pointsman abort ${RUN}\` has it taken back.`,
+      `Next: \`pointsman abort ${RUN}\` takes it back.`,
     ]);
   });
 

@@ -42,7 +42,7 @@ function unfinished({ controller, entries }: RunStatus): string {
 function next(status: RunStatus): readonly string[] {
   const { runId, outcome, controller, entries, hosts } = status;
   if (outcome === null && controller !== null)
-    return [...waitsFor(status), `\`pointsman abort ${runId}\` has it taken back.`];
+    return [...waitsFor(status), `\`pointsman abort ${runId}\` takes it back.`];
   const [strange] = outcome === null || outcome.kind === "left" ? contradictions(entries, hosts) : [];
   if (strange !== undefined) return nextWhereHostsDiffer(strange, runId);
   return nextLines(outcome ?? { kind: "left", armed: [] }, runId);

@@ -18,11 +18,11 @@ export const journalMessages = {
   edited: (expected: string, found: string): string =>
     `expected \`hash\` ${short(expected)} for what the line says, found ${short(found)}. The line was edited.`,
   rewritten: (): string =>
-    "says the same in other bytes than were written. The file was rewritten by another program.",
+    "has the same content, but not the bytes that were written. The file was rewritten by another program.",
   torn: (entry: number, bytes: number): string =>
     `Entry ${entry}: expected a whole line, found ${bytes} ${bytes === 1 ? "byte" : "bytes"} without a line feed: the controller ended while it wrote.`,
   tornHint: (entry: number): string =>
     `Nothing that entry ${entry} announces was done. \`pointsman resume --repair-journal\` cuts it off and goes on from the entry before.`,
   alteredHint: (): string =>
-    "Nothing is done by this journal. Bring back the file as the controller wrote it, or look at each host with `sh /var/lib/pointsman/pointsman-host status` (on OpenWrt in `/etc/pointsman`) and take its records back there with `revert ID`.",
+    "Pointsman does not act on this journal. Restore the file as the controller wrote it, or look at each host with `sh /var/lib/pointsman/pointsman-host status` (on OpenWrt in `/etc/pointsman`) and take its records back there with `revert ID`.",
 };

@@ -17,31 +17,31 @@ export const messages = {
   mayNotInstall: (folder: string, wanted: string, found: string | null): string =>
     `expected \`${wanted}\` in ${folder}, found ${found === null ? "none that answers" : `\`${found}\``}, and \`sudo\` lets the user run it, not install it; as root, put there what \`pointsman init --host-program\` prints`,
   claimedBy: (run: string): string => `claimed by ${run}`,
-  stillAtIt: (): string => "the host is still at it",
+  stillAtIt: (): string => "the host is still working on it",
   noRecord: (): string => "the host has no such record",
   recordGone: (): string =>
-    "the host had this record and does not have it any more: what it has confirmed of it stays until its files are changed back by hand",
+    "the host has lost this record: its confirmed change stays until you restore its files by hand",
   stands: (record: HostRecord): string =>
     `its record is ${record.state}${record.hasRebooted ? " after a reboot" : ""}${record.note === "" ? "" : ` (${record.note})`}`,
   notClaimed: (host: string, reply: Failure): string =>
     `Expected to claim \`${host}\`, found: ${said(reply)}. No host was changed.`,
   notInstalled: (host: string, reply: Failure): string =>
-    `Expected to lay the host program on \`${host}\`, found: ${said(reply)}. No host was changed.`,
+    `Expected to install the host program on \`${host}\`, found: ${said(reply)}. No host was changed.`,
   notClaimedHint: (): string =>
-    "See to it that the host answers and that its state directory can be written, then apply again.",
+    "Make sure that the host answers and that its state directory can be written, then apply again.",
   stillClaimed: (hosts: readonly string[]): string =>
-    `${list(hosts)} did not answer and may still be claimed; \`pointsman resume\` gives back what is.`,
+    `${list(hosts)} did not answer and may still be claimed; \`pointsman resume\` releases them.`,
   notObserved: (host: string, reply: Failure): string =>
-    `\`${host}\` does not say how it stands: ${said(reply)}`,
+    `\`${host}\` does not report its state: ${said(reply)}`,
   foreignRecord: (host: string, record: HostRecord): string =>
     `\`${host}\` has the record \`${record.id}\` of another run, and it is ${record.state}${record.persisted === "failed" ? ", but not all of it is written" : ""}. No host was changed.`,
   notRecalled: (host: string, id: string, reply: Failure): string =>
     `\`${host}\` has put the record \`${id}\` away and cannot take it back: ${said(reply)}. No host was changed.`,
   notRecalledHint: (): string =>
-    "Take back first, with `pointsman rollback`, what changed that host since. Where that is not possible, `pointsman-host revert` on each other host takes this run back by hand.",
+    "First take back the later changes of that host with `pointsman rollback`. If that is not possible, `pointsman-host revert` on each other host takes this run back by hand.",
   attemptEnded: (outcome: RunOutcome): string => `It was not carried out: ${whyNot(outcome)}`,
   foreignHint: (): string =>
-    "Bring that run to its end with `pointsman resume`, or take it back with `pointsman rollback`, then apply again.",
+    "Finish that run with `pointsman resume`, or take it back with `pointsman rollback`, then apply again.",
   notFlushed: (host: string, reply: Failure): string =>
     `\`${host}\` did not empty its caches: ${said(reply)}`,
   notArmed: (host: string, reply: Failure): string => `\`${host}\` was not armed: ${said(reply)}`,
@@ -62,9 +62,9 @@ export const messages = {
   notLeftAlone: (host: string, why: string): string =>
     `\`${host}\` is no longer as it was switched: ${why || "no reason given"}`,
   recordMissing: (host: string, id: string): string => `\`${host}\` has no record \`${id}\` any more`,
-  otherBoot: (host: string): string => `\`${host}\` runs another boot than the one in which it was armed`,
+  otherBoot: (host: string): string => `\`${host}\` has rebooted since it was armed`,
   textMissing: (path: string): string =>
-    `the text of \`${path}\` is not at hand, and the journal keeps digests alone`,
+    `the text of \`${path}\` is not available, and the journal keeps only digests`,
   servicesLeft: (hosts: readonly string[]): string =>
     `${list(hosts)} did not say that their services are started; their dead-men start them`,
   servicesStarted: (hosts: readonly string[]): string =>
@@ -76,12 +76,12 @@ export const messages = {
   notConfirmedByPerson: (): string => "The operator did not confirm",
   askedByHand: ({ phase, way, steps, differs }: HandworkQuestion): string =>
     [
-      ...(differs.length === 0 ? [] : [`It was measured and is not so yet: ${differs.join("; ")}.`]),
+      ...(differs.length === 0 ? [] : [`The measurement still differs: ${differs.join("; ")}.`]),
       `${way === "there" ? `Phase ${phase}, by hand:` : `Take back what was done by hand in phase ${phase}:`}`,
       ...(steps.length === 0 ? ["No way back is known: give the device the settings that it had."] : steps),
     ].join(" "),
   notDoneByHand: (phase: number): string =>
-    `Nobody said that what a person has to do in phase ${phase} is done. Whatever of it was begun is to be taken back by hand`,
+    `Nobody confirmed that the manual work of phase ${phase} is done. Undo by hand any part that you have started`,
   notUndoneByHand: (host: string, undo: readonly string[]): string =>
     `nobody said that \`${host}\` is as it was${undo.length === 0 ? "" : ` (${undo.join(" ")})`}`,
   aborted: (): string => "Aborted by the operator",
@@ -93,13 +93,13 @@ export const messages = {
   tooLateToConfirm: (left: number, margin: number): string =>
     `The first dead-man fires in ${Math.round(left)} s; nobody is confirmed later than ${margin} s before that`,
   deadMen: (hosts: readonly string[]): string => `the dead-men of ${list(hosts)}`,
-  work: (host: string): string => `\`${host}\`, which is still at work on what it was told`,
+  work: (host: string): string => `\`${host}\`, which is still working on the last request`,
   watchingLogs: (): string => "what services say",
   outlastingLag: (): string =>
     "whether the cluster still calls all its nodes ready: it does so for most of a minute after one is cut off",
   unhealthy: (what: readonly string[]): string => `The cluster is not healthy: ${what.join("; ")}`,
-  noHealth: (why: string): string => `Whether the cluster is healthy could not be measured: ${why}`,
-  illHint: (): string => "No host was changed. Bring the cluster to health, then apply again.",
+  noHealth: (why: string): string => `The health of the cluster could not be measured: ${why}`,
+  illHint: (): string => "No host was changed. Repair the cluster, then apply again.",
   baselineDiffers: (what: readonly string[]): string =>
     `Expected the network as the plan has it before its first phase, found: ${what.join("; ")}`,
   baselineHint: (): string => "No host was changed. Make a new plan from the network as it is.",
@@ -109,26 +109,25 @@ export const messages = {
     `Expected the network as the plan has it before phase ${phase}, found: ${what.join("; ")}`,
   hookRefused: (phase: number, why: string): string => `The hook before phase ${phase} refused: ${why}`,
   stoppedBeforePhase: (phase: number): string => `Stopped by the operator before phase ${phase}`,
-  resumeHint: (): string =>
-    "`pointsman resume` goes on with a run that was begun; `pointsman rollback` takes it back.",
-  nothingChangedHint: (): string => "No host was changed. See to the reason, then apply again.",
+  resumeHint: (): string => "`pointsman resume` continues the run; `pointsman rollback` takes it back.",
+  nothingChangedHint: (): string => "No host was changed. Fix the cause, then apply again.",
   journalNotEmpty: (): string => "Expected an empty journal for a new run, found one that has begun already.",
-  journalHint: (): string => "No host was changed. See to the disk of this machine, then apply again.",
+  journalHint: (): string => "No host was changed. Check the disk of this machine, then apply again.",
   journalLost: (
     why: string,
     armed: readonly { readonly host: string; readonly secondsLeft: number }[],
   ): string =>
-    `${messages.capital(why)}. Nothing more is begun. ${
+    `${messages.capital(why)}. The run starts nothing more. ${
       armed.length === 0
         ? "No dead-man is known to run."
         : `Dead-men take back: ${armed.map(({ host, secondsLeft }) => `\`${host}\` within ${secondsLeft} s`).join(", ")}.`
-    } See to the disk of this machine, then \`pointsman resume\`.`,
+    } Check the disk of this machine, then \`pointsman resume\`.`,
   backGoesOn: (phase: number, what: readonly string[]): string =>
-    `Behind phase ${phase}, which was taken back, the network is not as it was before it, and the way back went on: ${what.join("; ")}`,
+    `After phase ${phase}, which was taken back, the network is not as it was before it, and the way back went on: ${what.join("; ")}`,
   backIncomplete: (why: string, what: string): string =>
-    `${why}. Not everything was taken back: ${what}. Look at these hosts; \`pointsman rollback\` may be said again.`,
+    `${why}. Not everything was taken back: ${what}. Look at these hosts; you can run \`pointsman rollback\` again.`,
   backUnknown: (why: string, hosts: readonly string[]): string =>
-    `${why}. All others are taken back, but ${list(hosts)} did not answer, also when their dead-men were over. \`pointsman resume\` finishes when they do.`,
+    `${why}. All others are taken back, but ${list(hosts)} did not answer, even after their deadlines. \`pointsman resume\` finishes when they do.`,
   backUnmeasured: (why: string, what: readonly string[]): string =>
     `${why}. Every host says that it took its change back, but the network could not be measured: ${what.join("; ")}`,
   backDiffers: (why: string, what: readonly string[]): string =>
@@ -140,7 +139,7 @@ export const messages = {
   noRun: (): string => "Expected the journal of a run, found none that has begun.",
   noRunHint: (): string => "Nothing was done. Name another run.",
   claimGone: (host: string, other: string | null): string =>
-    `By the journal \`${host}\` is claimed by this run, but it says ${other === null ? "that nobody has it" : `\`${other}\``}.`,
+    `According to the journal, \`${host}\` is claimed by this run, but it says ${other === null ? "that nobody has it" : `\`${other}\``}.`,
   claimUnannounced: (host: string): string =>
     `\`${host}\` is claimed by this run, and the journal never said so.`,
   recordUnannounced: (host: string, id: string): string =>
@@ -148,7 +147,7 @@ export const messages = {
   confirmUnannounced: (host: string, id: string): string =>
     `\`${host}\` has confirmed \`${id}\`, and the journal never announced that.`,
   recordVanished: (host: string, id: string): string =>
-    `By the journal \`${host}\` has the record \`${id}\`, but it does not.`,
+    `According to the journal, \`${host}\` has the record \`${id}\`, but it does not.`,
   strangeHint: (): string =>
     "The journal lacks its end, somebody worked on the host by hand, or it keeps its state in memory and has rebooted. Nothing was done. Bring back the whole journal; or `pointsman rollback` takes back whatever hosts hold of this run.",
   capital: (text: string): string => text.charAt(0).toUpperCase() + text.slice(1),

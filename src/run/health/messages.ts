@@ -51,14 +51,14 @@ export const say = {
   nodes: (cluster: string, nodes: string): string =>
     `Expected all nodes of cluster \`${cluster}\` that were ready before to be ready, found ${nodes} not.`,
   pods: (cluster: string, pods: string): string =>
-    `Expected all pods of cluster \`${cluster}\` to run that ran before, and new ones too; found ${pods} not running.`,
+    `Expected all pods of cluster \`${cluster}\` that ran before, and all new ones, to run; found ${pods} not running.`,
   apiServer: (cluster: string, why: string): string =>
     `The API server of cluster \`${cluster}\`, which answered before, could not be asked: ${why}`,
   distress: (host: string, words: string, count: number): string =>
     `On \`${host}\` the journal of k3s has ${count === 1 ? "1 line" : `${count} lines`} with \`${words}\`.`,
   logs: (host: string, why: string): string => `The journal of \`${host}\` could not be read: ${why}`,
   noServices: "no host runs units of k3s",
-  noStart: "nobody has looked at its clock yet, so it is not known since when its journal counts",
+  noStart: "its clock has not been read yet, so the start time for its journal is unknown",
 } as const;
 
 const MAX_NAMED = 5;

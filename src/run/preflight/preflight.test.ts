@@ -189,12 +189,12 @@ describe("Before a run", () => {
     [
       "another claim",
       { claim: "run-0" },
-      "failed: Expected no other run on `h1`, found `run-0`. Bring it to its end with `pointsman resume run-0` or `pointsman rollback run-0`. If its journal is lost: `sh /var/lib/pointsman/pointsman-host unclaim run-0` on `h1`.",
+      "failed: Expected no other run on `h1`, found `run-0`. Finish it with `pointsman resume run-0` or `pointsman rollback run-0`. If its journal is lost: `sh /var/lib/pointsman/pointsman-host unclaim run-0` on `h1`.",
     ],
     [
       "an armed record",
       { records: [record] },
-      "failed: Expected nothing armed on `h1`, found record `run-0-p1`, which is `armed`. Bring its run to its end with `pointsman resume`, or take it back by hand on `h1`: `sh /var/lib/pointsman/pointsman-host revert run-0-p1`, then `release run-0-p1`.",
+      "failed: Expected nothing armed on `h1`, found record `run-0-p1`, which is `armed`. Finish its run with `pointsman resume`, or take it back by hand on `h1`: `sh /var/lib/pointsman/pointsman-host revert run-0-p1`, then `release run-0-p1`.",
     ],
   ])("leftovers of other runs are found: %s", async (_, status, expected) => {
     expect(await look("leftovers", { statusOf: async () => ok({ ...STATUS, ...status }) })).toEqual([
@@ -207,12 +207,12 @@ describe("Before a run", () => {
     [
       "100",
       200_000,
-      "warning: The clock of `h1` is 99 s off that of this machine. Nothing is decided by it, but times in logs will not fit together; look at its time server.",
+      "warning: The clock of `h1` is 99 s off that of this machine. The run does not depend on it, but times in logs will not match; look at its time server.",
     ],
     [
       "300",
       200_000,
-      "warning: The clock of `h1` is 100 s off that of this machine. Nothing is decided by it, but times in logs will not fit together; look at its time server.",
+      "warning: The clock of `h1` is 100 s off that of this machine. The run does not depend on it, but times in logs will not match; look at its time server.",
     ],
   ])("clocks are compared: %s s there, %s ms here", async (clock, nowMs, expected) => {
     expect(await look("clock-skew", { sessionOf: printing(`${clock}\n`), nowMs: () => nowMs })).toEqual([
@@ -247,7 +247,7 @@ describe("Before a run", () => {
       "old-system",
       "{ os: nixos }",
       `${system}\n${system}\n`,
-      "ok: Each NixOS host has the system that runs as the one that it boots.",
+      "ok: Each NixOS host would boot the system that it runs now.",
     ],
     [
       "old-system",
@@ -259,7 +259,7 @@ describe("Before a run", () => {
       "old-system",
       "{ os: nixos }",
       `${system}\n${system}-2\n`,
-      `warning: \`h1\` runs \`${system}-2\` and would boot \`${system}\`: a reboot meanwhile brings up what does not run now. Run \`nixos-rebuild switch\` on it first, or accept that a reboot does not lead back to what runs now.`,
+      `warning: \`h1\` runs \`${system}-2\` and would boot \`${system}\`: a reboot during the run starts a different system. Run \`nixos-rebuild switch\` on it first, or accept that a reboot does not lead back to what runs now.`,
     ],
     ["old-system", "{ os: debian }", "", "skipped: No host that changes is a NixOS host."],
     [
@@ -299,7 +299,7 @@ describe("Before a run", () => {
       "console",
       "{}",
       "",
-      "warning: No way to a console without the network is noted for `h1`. Note it as `console:` of the host in the fleet file: where to stand, or which address of its BMC.",
+      "warning: The fleet file names no console for `h1`. Note it as `console:` of the host in the fleet file: where to stand, or which address of its BMC.",
     ],
   ])("platforms are looked at: %s of %s that says %j", async (name, host, stdout, expected) => {
     expect(await look(name, { fleet: fleetOf(host), sessionOf: printing(stdout) })).toEqual([expected]);
@@ -361,7 +361,7 @@ describe("Before a run", () => {
 
   it("what only the fleet file says is passed over without one", async () => {
     for (const name of ["old-system", "interfaces-new", "uci-changes", "ifupdown2", "console"])
-      expect(await look(name, { fleet: null })).toEqual(["skipped: Only the fleet file would say."]);
+      expect(await look(name, { fleet: null })).toEqual(["skipped: This check needs the fleet file."]);
   });
 
   const cell: Cell = { from: H, to: "10.0.0.1", expected: "delivered" };
@@ -370,7 +370,7 @@ describe("Before a run", () => {
     [
       "lost",
       "",
-      "failed: Expected the matrix as the plan has it before it begins, found 1 difference in 1 cell: `h1` to `10.0.0.1` was expected to be delivered, and is lost. The network is not as the plan takes it to be. See `pointsman collect` and `pointsman trace`, heal it or plan again.",
+      "failed: Expected the matrix as the plan has it before it begins, found 1 difference in 1 cell: `h1` to `10.0.0.1` was expected to be delivered, and is lost. The network does not match the plan. See `pointsman collect` and `pointsman trace`, heal it or plan again.",
     ],
     [
       "not-measured",

@@ -165,7 +165,7 @@ describe("What is written", () => {
       name: "a file whose place on the host is not known",
       file: { ...FILE, at: null, before: digest, after: digest },
       message:
-        "Expected to know where `machines/nl-pve-01/interfaces` lies on `nl-pve-01`, and nothing says so. Nothing was changed.",
+        "Expected to know where `machines/nl-pve-01/interfaces` lies on `nl-pve-01`, but the plan has no path for it. Nothing was changed.",
     },
   ])("is refused: $name", ({ file, message }) => {
     const program = buildWith([file], join(INCIDENT, "fixed"));
@@ -225,7 +225,7 @@ describe("Services that stand still", () => {
     const fleet = loadFleet(INCIDENT_FLEET);
     const without = buildRunProgram(stopping("full-stop"), { ...request, fleet: null });
     expect(without.ok ? "" : without.error.message).toBe(
-      "Expected the fleet file, since `full-stop` stops services and it says which cluster runs where, found none. Nothing was changed.",
+      "Expected the fleet file, since `full-stop` must know on which hosts to stop services, found none. Nothing was changed.",
     );
     if (!fleet.ok) throw new Error(fleet.error.message);
     const clusters = fleet.value.fleet.clusters.map((cluster) => ({

@@ -22,7 +22,7 @@ export const say = {
     failure(
       "usage",
       `Expected a deadline of at least ${least} s for arming, switching, settling, measuring and confirming, found ${given} s.`,
-      { hint: "Leave `--deadline` out: then it is what the phases need with all their patience." },
+      { hint: "Leave `--deadline` out: the default is the longest time that a phase may take." },
     ),
   noWayBack: (host: HostId, phase: number): Failure =>
     failure(
@@ -72,7 +72,7 @@ export const say = {
   placeUnknown: ({ host, path }: ChangedFile): Failure =>
     failure(
       "refused",
-      `Expected to know where \`${path}\` lies on \`${host}\`, and nothing says so. ${NOTHING_CHANGED}`,
+      `Expected to know where \`${path}\` lies on \`${host}\`, but the plan has no path for it. ${NOTHING_CHANGED}`,
       {
         hint: "Add `at: /path/on/the/host` beside it in the fleet file and make the plan again, or use `--persist never`.",
       },
@@ -92,8 +92,8 @@ export const say = {
   notProved: (path: string, kind: string, problem: string): Failure =>
     failure(
       "refused",
-      `Expected a plan that is proved, and its proof made again is \`${kind}\`: ${problem} ${NOTHING_CHANGED}`,
-      { where: path, hint: `\`pointsman prove ${path}\` has the whole of it. ${PLAN_AGAIN}` },
+      `Expected a plan that is proved, but proving it again gives \`${kind}\`: ${problem} ${NOTHING_CHANGED}`,
+      { where: path, hint: `\`pointsman prove ${path}\` shows the details. ${PLAN_AGAIN}` },
     ),
   ownedCommands: (path: string, commands: readonly string[]): Failure =>
     failure(
@@ -110,7 +110,7 @@ export const say = {
   servicesUnknown: (strategy: string): Failure =>
     failure(
       "refused",
-      `Expected the fleet file, since \`${strategy}\` stops services and it says which cluster runs where, found none. ${NOTHING_CHANGED}`,
+      `Expected the fleet file, since \`${strategy}\` must know on which hosts to stop services, found none. ${NOTHING_CHANGED}`,
       { hint: "Name it with `--fleet FILE`." },
     ),
 } as const;

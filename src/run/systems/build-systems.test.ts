@@ -90,7 +90,7 @@ describe("The new NixOS systems", () => {
     write("net/hosts/h1.nix", NEW);
     const buildWith = ["sh", "-c", `echo built {host}; echo ${SYSTEM}`] as const;
     expect(await build({ to: join(folder, "net"), buildWith })).toEqual([
-      ["Builds the new NixOS system of `h1`."],
+      ["Building the new NixOS system of `h1`."],
       [H1, SYSTEM],
     ]);
     expect(await build({ to: join(folder, "net"), buildWith: ["echo", "done"] })).toBe(

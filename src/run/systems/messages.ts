@@ -14,13 +14,13 @@ function list(hosts: readonly string[]): string {
 
 /** The texts of building and copying NixOS systems. */
 export const say = {
-  builds: (host: string): string => `Builds the new NixOS system of \`${host}\`.`,
+  builds: (host: string): string => `Building the new NixOS system of \`${host}\`.`,
   copies: (host: string, paths: number, bytes: number): string =>
-    `Copies the new NixOS system to \`${host}\`: ${paths} ${paths === 1 ? "path" : "paths"}, ${mebibytes(bytes)}.`,
+    `Copying the new NixOS system to \`${host}\`: ${paths} ${paths === 1 ? "path" : "paths"}, ${mebibytes(bytes)}.`,
   otherText: (host: string, path: string): Failure =>
     refused(
       `Expected \`${path}\` of \`${host}\` as the plan knows it, found another text.`,
-      "Make the plan again, or name with `--configuration` where the files lie that it was made for.",
+      "Make the plan again, or name its target files with `--configuration`.",
     ),
   noBuilder: (hosts: readonly string[]): Failure =>
     refused(
@@ -35,7 +35,7 @@ export const say = {
   notBuilt: (host: string, words: readonly string[], complaint: string): Failure =>
     refused(
       `The new NixOS system of \`${host}\` was not built: \`${words.join(" ")}\` failed.`,
-      `See to what it says. Where the host has another name there, ${OTHER_WAYS}`,
+      `Fix the error that it reports. If the host has another name there, ${OTHER_WAYS}`,
       complaint.split("\n"),
     ),
   noPathPrinted: (host: string, words: readonly string[], line: string): Failure =>
@@ -51,7 +51,7 @@ export const say = {
   notCopied: (host: string, why: string): Failure =>
     refused(
       `The new NixOS system was not copied to \`${host}\`.`,
-      "Who logs in there has to be root, or one of `nix.settings.trusted-users`. Or copy it by hand and name it with `--system`.",
+      "The SSH user has to be root, or one of `nix.settings.trusted-users`. Or copy it by hand and name it with `--system`.",
       why.split("\n"),
     ),
 };

@@ -1,5 +1,5 @@
 export function interruptedOnce(): string {
-  return "Interrupted: the run stops after this gate. What is begun is confirmed or taken back first. Press Ctrl-C again to leave at once: what is armed then stays armed, and its hosts take it back by themselves.";
+  return "Interrupted: the run stops after this gate. It first confirms or takes back the current phase. Press Ctrl-C again to leave at once: what is armed then stays armed, and its hosts take it back by themselves.";
 }
 
 export function interruptedBefore(): string {
@@ -11,7 +11,7 @@ export function interruptedTwice(): string {
 }
 
 export function hangUp(): string {
-  return "The terminal is gone: the run stops after this gate. What is begun is confirmed or taken back first.";
+  return "The terminal is gone: the run stops after this gate. It first confirms or takes back the current phase.";
 }
 
 export function mayGoOnQuestion(host: string): string {
@@ -37,12 +37,12 @@ export function handworkQuestion({
   const isBack = way === "back";
   const things = steps.length === 0 ? ["Give the device the settings that it had before this phase."] : steps;
   return [
-    ...(differs.length === 0 ? [] : ["It was measured, and is not so yet:", ...list(differs)]),
+    ...(differs.length === 0 ? [] : ["The measurement still differs:", ...list(differs)]),
     isBack ? `To take back by hand what was done in phase ${phase}:` : `To do by hand in phase ${phase}:`,
     ...list(things),
     isBack
-      ? "Type `done` when all of it is as it was, `abort` to leave it: "
-      : "Type `done` when all of it is, `abort` to take everything back: ",
+      ? "Type `done` when you have undone all of it, `abort` to leave it: "
+      : "Type `done` when you have finished, `abort` to take everything back: ",
   ].join("\n");
 }
 
@@ -59,7 +59,7 @@ export function blastRadius(radius: string, plan: string): string {
 }
 
 export function digestQuestion(length: number): string {
-  return `Type the first ${length} characters of the digest, behind \`sha256:\`, to begin: `;
+  return `Type the first ${length} characters of the digest, after \`sha256:\`, to begin: `;
 }
 
 export function wrongDigest(): string {
@@ -80,12 +80,12 @@ export function rollbackQuestion(run: string): string {
 
 export function wishHeard(wish: "abort" | "confirm", run: string): string {
   return wish === "abort"
-    ? `Run ${run} is asked to take everything back. \`pointsman status ${run}\` says how it goes.`
-    : `Run ${run} has its confirmation. \`pointsman status ${run}\` says how it goes.`;
+    ? `Run ${run} is asked to take everything back. \`pointsman status ${run}\` shows its progress.`
+    : `Run ${run} has its confirmation. \`pointsman status ${run}\` shows its progress.`;
 }
 
 export function wishUnheard(wish: "abort" | "confirm", run: string): string {
   return wish === "abort"
-    ? `Nobody works on run ${run}, so nobody hears this. \`pointsman rollback ${run}\` takes it back; a host that is not confirmed does so by itself.`
-    : `Nobody works on run ${run}, so nobody hears this. \`pointsman resume ${run}\` brings it to a whole end.`;
+    ? `Nobody works on run ${run}, so this has no effect. \`pointsman rollback ${run}\` takes it back; a host that is not confirmed does so by itself.`
+    : `Nobody works on run ${run}, so this has no effect. \`pointsman resume ${run}\` finishes it.`;
 }

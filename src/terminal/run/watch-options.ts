@@ -19,13 +19,14 @@ export function addWatchOptions(command: Command): Command {
       "--hook-before <command>",
       "a program that is run before each phase; one that does not end with 0 stops the run there",
     )
-    .option("--hook-after <command>", "a program that is run behind each phase")
+    .option("--hook-after <command>", "a program that is run after each phase")
     .addOption(
-      new Option("--webhook <url>", "an address that is told of the stations of the run").env(
-        "POINTSMAN_WEBHOOK",
-      ),
+      new Option(
+        "--webhook <url>",
+        "a URL that receives the start, the decisions and the end of the run",
+      ).env("POINTSMAN_WEBHOOK"),
     )
-    .option("--events <file>", "write events as NDJSON behind what the file has; `-`: to the standard output")
+    .option("--events <file>", "append events to this file as NDJSON; `-`: to the standard output")
     .option("--json", "print the report as one JSON document");
 }
 
@@ -44,7 +45,7 @@ export function readCommand(name: string, text: string | undefined): HookWords["
   if (words.ok) return words.value;
   throw usageFailure(
     words.error,
-    `Write a program and its arguments behind \`--${name}\`, quoted as in a shell; for more than that name a script.`,
+    `Write a program and its arguments after \`--${name}\`, quoted as in a shell; for more than that name a script.`,
   );
 }
 
@@ -54,7 +55,7 @@ export function readWebhook({ webhook }: WatchOptions): string | null {
   const isWeb = URL.canParse(webhook) && /^https?:$/.test(new URL(webhook).protocol);
   if (isWeb) return webhook;
   throw usageFailure(
-    "Expected an address that begins with `https://` or `http://` behind `--webhook` or in `POINTSMAN_WEBHOOK`, found something else.",
+    "Expected an address that begins with `https://` or `http://` after `--webhook` or in `POINTSMAN_WEBHOOK`, found something else.",
     "Write the whole address, or leave it out.",
   );
 }

@@ -39,7 +39,7 @@ describe("Ctrl-C", () => {
     terminal.send("SIGINT");
     expect(given.wish()).toBe("after-gate");
     expect(terminal.text()).toBe(
-      "Interrupted: the run stops after this gate. What is begun is confirmed or taken back first. Press Ctrl-C again to leave at once: what is armed then stays armed, and its hosts take it back by themselves.\n",
+      "Interrupted: the run stops after this gate. It first confirms or takes back the current phase. Press Ctrl-C again to leave at once: what is armed then stays armed, and its hosts take it back by themselves.\n",
     );
     expect({ left, quit }).toEqual({ left: 0, quit: 0 });
   });
@@ -84,7 +84,7 @@ describe("Another signal", () => {
     terminal.send("SIGHUP");
     expect(given.wish()).toBe("after-gate");
     expect(terminal.text()).toBe(
-      "The terminal is gone: the run stops after this gate. What is begun is confirmed or taken back first.\n",
+      "The terminal is gone: the run stops after this gate. It first confirms or takes back the current phase.\n",
     );
   });
 });
@@ -181,7 +181,7 @@ describe("What a person has to do by hand", () => {
     expect(await given.isDone(work, 1000)).toBe(is);
     expect(given.wish()).toBe(wish);
     expect(terminal.questions).toEqual([
-      "To do by hand in phase 2:\n  - On `gw`: add the route.\nType `done` when all of it is, `abort` to take everything back: ",
+      "To do by hand in phase 2:\n  - On `gw`: add the route.\nType `done` when you have finished, `abort` to take everything back: ",
     ]);
   });
 
@@ -191,11 +191,9 @@ describe("What a person has to do by hand", () => {
     await given.isDone({ ...work, differs: ["`n1` to `10.0.0.2`: lost"] }, 1000);
     expect(await given.isDone({ ...work, way: "back", steps: [] }, 1000)).toBe(false);
     expect(given.wish()).toBe("go-on");
-    expect(terminal.questions[0]).toContain(
-      "It was measured, and is not so yet:\n  - `n1` to `10.0.0.2`: lost\n",
-    );
+    expect(terminal.questions[0]).toContain("The measurement still differs:\n  - `n1` to `10.0.0.2`: lost\n");
     expect(terminal.questions[1]).toBe(
-      "To take back by hand what was done in phase 2:\n  - Give the device the settings that it had before this phase.\nType `done` when all of it is as it was, `abort` to leave it: ",
+      "To take back by hand what was done in phase 2:\n  - Give the device the settings that it had before this phase.\nType `done` when you have undone all of it, `abort` to leave it: ",
     );
   });
 });

@@ -92,7 +92,7 @@ export const say = {
   noDestination: (host: HostId): Unreachable => ({
     kind: "unreachable",
     why: `Expected \`ssh\` of \`${host}\` in the fleet file, found none.`,
-    hint: "Say there what ssh is given to reach it, such as `root@host.lan`.",
+    hint: "Add its SSH destination there, such as `root@host.lan`.",
   }),
   noDestinationWord: (host: HostId, destination: string): Unreachable => ({
     kind: "unreachable",

@@ -15,17 +15,17 @@ export const say = {
   clocks: "Boot ids and monotonic clocks were read.",
   claimed: (host: string, run: string): string => `Expected no other run on \`${host}\`, found \`${run}\`.`,
   claimedHint: (host: string, run: string, folder: string): string =>
-    `Bring it to its end with \`pointsman resume ${run}\` or \`pointsman rollback ${run}\`. If its journal is lost: \`sh ${folder}/pointsman-host unclaim ${run}\` on \`${host}\`.`,
+    `Finish it with \`pointsman resume ${run}\` or \`pointsman rollback ${run}\`. If its journal is lost: \`sh ${folder}/pointsman-host unclaim ${run}\` on \`${host}\`.`,
   leftover: (host: string, record: string, state: string): string =>
     `Expected nothing armed on \`${host}\`, found record \`${record}\`, which is \`${state}\`.`,
   leftoverHint: (host: string, record: string, folder: string): string =>
-    `Bring its run to its end with \`pointsman resume\`, or take it back by hand on \`${host}\`: \`sh ${folder}/pointsman-host revert ${record}\`, then \`release ${record}\`.`,
+    `Finish its run with \`pointsman resume\`, or take it back by hand on \`${host}\`: \`sh ${folder}/pointsman-host revert ${record}\`, then \`release ${record}\`.`,
   unpersisted: (host: string, record: string): string =>
     `On \`${host}\` record \`${record}\` is confirmed, and not all of it is written to disk: a reboot would undo it.`,
   clear: "No host has another run or a change that is not finished.",
   skew: (host: string, seconds: number): string =>
     `The clock of \`${host}\` is ${seconds} s off that of this machine.`,
-  skewHint: "Nothing is decided by it, but times in logs will not fit together; look at its time server.",
+  skewHint: "The run does not depend on it, but times in logs will not match; look at its time server.",
   noClock: (host: string, why: string): string => `The clock of \`${host}\` was not read: ${clause(why)}.`,
   noSkew: "All clocks agree within 5 s.",
   uncommitted: (folder: string, files: string): string =>
@@ -43,10 +43,10 @@ export const say = {
   noOldSystemHint:
     "Without it neither a reboot nor a rollback has a system to start; repair the profile first.",
   notBooted: (host: string, current: string, profile: string): string =>
-    `\`${host}\` runs \`${current}\` and would boot \`${profile}\`: a reboot meanwhile brings up what does not run now.`,
+    `\`${host}\` runs \`${current}\` and would boot \`${profile}\`: a reboot during the run starts a different system.`,
   notBootedHint:
     "Run `nixos-rebuild switch` on it first, or accept that a reboot does not lead back to what runs now.",
-  oldSystem: "Each NixOS host has the system that runs as the one that it boots.",
+  oldSystem: "Each NixOS host would boot the system that it runs now.",
   staged: (host: string): string =>
     `Expected no /etc/network/interfaces.new on \`${host}\`, found one: Proxmox puts it in the place of the file at the next boot.`,
   stagedHint: "Apply or revert the pending change in the web interface of Proxmox first.",
@@ -57,7 +57,7 @@ export const say = {
     "Look at them, then `uci commit` or `uci revert` them: they would be committed together with the plan's.",
   noUci: (host: string): string => `Expected uci on \`${host}\`, found none.`,
   uci: "No OpenWrt host has uncommitted settings.",
-  cloudInitWell: "cloud-init leaves the files alone that are written.",
+  cloudInitWell: "cloud-init does not overwrite the changed files.",
   cloudInitAlways: (host: string, source: string): string =>
     `cloud-init writes the changed files of \`${host}\` anew at every boot (data source \`${source}\`): the next one would undo the change.`,
   cloudInit: (host: string): string =>
@@ -69,13 +69,13 @@ export const say = {
     `\`${link}\` of \`${host}\` belongs to NetworkManager, which would put its own profile back when it starts again or the cable was out.`,
   networkManagerHint:
     "Where other files configure the link, name it in `unmanaged-devices` of NetworkManager.conf; else change its profile with `nmcli`.",
-  sshAddressWell: "No SSH server is seen to listen only on addresses that go.",
+  sshAddressWell: "No SSH server is seen to listen only on addresses that the plan removes.",
   sshAddress: (host: string, addresses: readonly string[]): string =>
     `The SSH server of \`${host}\` listens only on \`${addresses.join("`, `")}\`, which the change takes away: nobody could log in after it.`,
   sshAddressHint: "Take `ListenAddress` out of its sshd_config, and start it again.",
   keepalivedWell: "keepalived runs on no host whose addresses change.",
   keepalived: (host: string): string =>
-    `keepalived on \`${host}\` gives its virtual addresses up when the address that it speaks from changes, be it in its prefix length alone.`,
+    `keepalived on \`${host}\` gives its virtual addresses up when its source address changes, even if only the prefix length changes.`,
   keepalivedHint: "Expect them to be silent for one election: 4 s with `advert_int 1`.",
   noIfupdown: (host: string): string =>
     `Expected ifupdown or ifupdown2 on \`${host}\`, found none: nothing would read the changed files when it boots.`,
@@ -107,15 +107,15 @@ export const say = {
   addressUnknown: (address: string, why: string): string =>
     `Who answers for \`${address}\` could not be heard: ${clause(why)}.`,
   holder: (address: string, mac: string): string => `One host answers for \`${address}\`, ${mac}.`,
-  noConsole: (hosts: string): string => `No way to a console without the network is noted for ${hosts}.`,
+  noConsole: (hosts: string): string => `The fleet file names no console for ${hosts}.`,
   consoleHint:
     "Note it as `console:` of the host in the fleet file: where to stand, or which address of its BMC.",
   consoles: "A console is noted for each host that changes.",
-  noFleet: "Only the fleet file would say.",
+  noFleet: "This check needs the fleet file.",
   disagrees: (differing: number, cells: number, first: string): string =>
     `Expected the matrix as the plan has it before it begins, found ${count(differing, "difference")} in ${count(cells, "cell")}: ${clause(first)}.`,
   disagreesHint:
-    "The network is not as the plan takes it to be. See `pointsman collect` and `pointsman trace`, heal it or plan again.",
+    "The network does not match the plan. See `pointsman collect` and `pointsman trace`, heal it or plan again.",
   unmeasured: (missing: number, cells: number, first: string): string =>
     `Expected to measure ${count(cells, "cell")}, found that ${missing} could not be: ${clause(first)}.`,
   unmeasuredHint:
