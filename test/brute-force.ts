@@ -1,13 +1,6 @@
-import {
-  buildWorld,
-  judgeExits,
-  judgeFlow,
-  ownedAddresses,
-  type StagedHost,
-  type Verdict,
-} from "#dataplane/index.js";
+import { buildWorld, judgeExits, judgeFlow, ownedAddresses, type Verdict } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
-import type { HostId, Segment } from "#model/index.js";
+import type { HostId, Segment, StagedHost } from "#model/index.js";
 
 /** Says what is wrong in a state of the fleet, or null. */
 export type Judge = (state: readonly StagedHost[]) => string | null;

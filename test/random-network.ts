@@ -1,6 +1,5 @@
 import fc from "fast-check";
-import type { StagedHost } from "#dataplane/index.js";
-import type { Host, Segment } from "#model/index.js";
+import type { Host, Segment, StagedHost } from "#model/index.js";
 import { buildSnapshot, type HostSketch } from "./fleet-builder.js";
 
 /** A small fleet in which every host may be in any of its stages. */

@@ -1,6 +1,5 @@
 import fc from "fast-check";
-import type { StagedHost } from "#dataplane/index.js";
-import type { Host, Operation, Segment } from "#model/index.js";
+import type { Host, Operation, Segment, StagedHost } from "#model/index.js";
 import { buildSnapshot, type HostSketch } from "./fleet-builder.js";
 
 /** A small fleet in the last of one to three phases, with all that its hosts have behind them. */

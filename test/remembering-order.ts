@@ -1,6 +1,5 @@
-import type { StagedHost } from "#dataplane/index.js";
 import type { IPv4, Mac } from "#ip/index.js";
-import type { Host, LinkName, Neighbour, Segment } from "#model/index.js";
+import type { Host, LinkName, Neighbour, Segment, StagedHost } from "#model/index.js";
 import type { HostChange } from "#plan/index.js";
 import type { Judge } from "./brute-force.js";
 

@@ -1,6 +1,5 @@
-import { hostId } from "#model/index.js";
+import { type CellReading, hostId } from "#model/index.js";
 import {
-  type CellReading,
   type HostStep,
   type HostVerb,
   type JournalEntry,

@@ -14,7 +14,7 @@ export {
   formatFlow,
   packetsOf,
 } from "./classes/flow-ports.js";
-export { type Flow, type FlowKind, type FoldedFlows, foldFlows, labelClasses } from "./classes/fold.js";
+export { type FlowKind, type FoldedFlows, foldFlows, labelClasses } from "./classes/fold.js";
 export { addFullSize, hasMixedMtus } from "./classes/full-size.js";
 export {
   type FlowKey,
@@ -37,8 +37,7 @@ export { carryPacket } from "./hops/walk-packet.js";
 export { VXLAN_BYTES } from "./layer2/domain-graph.js";
 export type { Domain, Layer2 } from "./layer2/layer2.js";
 export type { Leg } from "./layer2/leg.js";
-export { describeWay, narrow, type Way } from "./memory/ages.js";
-export type { StagedHost } from "./memory/staged-host.js";
+export { describeWay, narrow } from "./memory/ages.js";
 export { type CompiledHost, type CompiledLink, compileHost } from "./routing/compiled-host.js";
 export { describeRoute } from "./routing/describe-route.js";
 export { lookupRoute } from "./routing/route-lookup.js";

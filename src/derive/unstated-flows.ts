@@ -1,6 +1,13 @@
-import { compileHost, type Flow, lookupRoute, type StagedHost } from "#dataplane/index.js";
+import { compileHost, lookupRoute } from "#dataplane/index.js";
 import { ipv4 } from "#ip/index.js";
-import { type Host, isDevice, isUnstatedWay, type Segment } from "#model/index.js";
+import {
+  type Flow,
+  type Host,
+  isDevice,
+  isUnstatedWay,
+  type Segment,
+  type StagedHost,
+} from "#model/index.js";
 import { findFarAddresses } from "./outside-addresses.js";
 
 /**

@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { CommandWords } from "#model/index.js";
 import type { LabRecord } from "./lab.js";
 import { say } from "./messages.js";
 import type { LabPaths } from "./places.js";
@@ -44,11 +45,7 @@ export async function awaitBoot(paths: LabPaths, host: LabRecord, before: string
 }
 
 /** The program of the lab for one host; see `HOST_SCRIPT`. */
-export function hostScriptWords(
-  paths: LabPaths,
-  host: LabRecord,
-  words: readonly string[],
-): readonly [string, ...string[]] {
+export function hostScriptWords(paths: LabPaths, host: LabRecord, words: readonly string[]): CommandWords {
   return ["sh", join(paths.folder, "lab-host"), String(host.number), ...words];
 }
 

@@ -1,5 +1,6 @@
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { CommandWords } from "#model/index.js";
 import { ControlGroups } from "./control-groups.js";
 import type { LabRecord } from "./lab.js";
 import { findHost, type OpenedLab, open } from "./lab-exec.js";
@@ -131,7 +132,7 @@ async function nft(paths: LabPaths, lines: readonly string[]): Promise<void> {
   if (done.code !== 0) throw say.refused("rules for the ports of the switch", done.stderr, "");
 }
 
-function nftWords(paths: LabPaths): readonly [string, ...string[]] {
+function nftWords(paths: LabPaths): CommandWords {
   return ["nsenter", `--net=/run/netns/${paths.switch}`, "nft", "-f", "-"];
 }
 

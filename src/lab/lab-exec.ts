@@ -1,4 +1,4 @@
-import { hostId } from "#model/index.js";
+import { type CommandWords, hostId } from "#model/index.js";
 import { openLabReach } from "#transport/index.js";
 import { hostScriptWords } from "./boot.js";
 import type { Lab, LabRecord } from "./lab.js";
@@ -33,7 +33,7 @@ export interface OpenedLab {
 export async function labExec(
   name: string,
   host: string,
-  words: readonly [string, ...string[]],
+  words: CommandWords,
   { places = defaultPlaces(), ...options }: ExecOptions = {},
 ): Promise<ExecResult> {
   return runWords(labWords(name, host, words, places), options);
@@ -43,9 +43,9 @@ export async function labExec(
 export function labWords(
   name: string,
   host: string,
-  words: readonly [string, ...string[]],
+  words: CommandWords,
   places: LabPlaces = defaultPlaces(),
-): readonly [string, ...string[]] {
+): CommandWords {
   const { lab, paths } = open(name, places);
   if (host !== OPERATOR) return hostScriptWords(paths, findHost(lab, host), ["enter", ...words]);
   if (lab.operator === null) throw say.noOperator(name);
@@ -56,9 +56,9 @@ export function labWords(
 export function labNetworkWords(
   name: string,
   host: string,
-  words: readonly [string, ...string[]],
+  words: CommandWords,
   places: LabPlaces = defaultPlaces(),
-): readonly [string, ...string[]] {
+): CommandWords {
   const { lab, paths } = open(name, places);
   return hostScriptWords(paths, findHost(lab, host), ["operate", ...words]);
 }

@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import type { CommandWords } from "#model/index.js";
 
 /** What a program of this machine did. */
 export interface ProgramResult {
@@ -12,7 +13,7 @@ export interface ProgramResult {
  * cannot be started has the code 127.
  */
 export function runWords(
-  words: readonly [string, ...string[]],
+  words: CommandWords,
   { input = "", timeoutMs = 60_000 }: { readonly input?: string; readonly timeoutMs?: number } = {},
 ): Promise<ProgramResult> {
   const [program, ...args] = words;

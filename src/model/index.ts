@@ -9,6 +9,7 @@
 
 export { ownersOf } from "./address-owners.js";
 export { attempt } from "./attempt.js";
+export type { Cell, CellReading } from "./cell.js";
 export {
   API_PORT,
   CLUSTER_PORTS,
@@ -94,6 +95,7 @@ export type {
   OperatingSystem,
   Zone,
 } from "./fleet.js";
+export type { Demand, Exits, Flow } from "./flow.js";
 export {
   type Address,
   DEFAULT_RULES,
@@ -118,6 +120,14 @@ export {
   type Scope,
   type UnknownFilter,
 } from "./host.js";
+export type {
+  CommandWords,
+  HostAnswer,
+  HostCommand,
+  HostReach,
+  HostSession,
+  Unreachable,
+} from "./host-session.js";
 export { type HostId, hostId, type LinkName, linkName, type SegmentId, segmentId } from "./identifiers.js";
 export {
   type Ipv6Operation,
@@ -146,5 +156,6 @@ export { compareRoutes } from "./route-order.js";
 export { isDefaultRoute, routeText } from "./route-text.js";
 export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
 export type { Port, Segment, Snapshot } from "./snapshot.js";
+export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
 export { linkSysctl, readSysctl, type Sysctls } from "./sysctl.js";
 export type { WireguardLink, WireguardPeer } from "./wireguard.js";

@@ -11,7 +11,6 @@ export { findIpv6Difference, type Ipv6Side } from "./difference/ipv6-difference.
 export { describeDifference, routeKey, routeSlot } from "./difference/sameness.js";
 export type {
   AskFlow,
-  FlowDemand,
   FlowWalk,
   HelperEffort,
   HelperSearch,
@@ -28,13 +27,11 @@ export {
 export { lastPhaseOf } from "./phases/last-phase.js";
 export type {
   DemandOf,
-  Exits,
   HostChange,
   Phase,
   PhaseAnswer,
   PhaseQuestion,
   PhaseWitness,
-  PlanFlow,
   Prove,
   ProvedPhase,
   Search,

@@ -1,5 +1,6 @@
 import { buildWorld, judgeExits, judgeFlow, packetsOf, type Verdict, type World } from "#dataplane/index.js";
-import type { AskFlow, FlowDemand } from "#plan/index.js";
+import type { Demand } from "#model/index.js";
+import type { AskFlow } from "#plan/index.js";
 import { isDelivered, isLost } from "./rate-flows.js";
 
 /** Judges one flow in one state by its demand, with the walk where it does not meet it. */
@@ -17,7 +18,7 @@ export const askFlow: AskFlow = (state, segments, { flow, demand, memories }) =>
   return { flow, demand, verdict, path, back, hops };
 };
 
-function isMet(demand: FlowDemand, verdicts: readonly Verdict[], leavesRight: () => boolean): boolean {
+function isMet(demand: Demand, verdicts: readonly Verdict[], leavesRight: () => boolean): boolean {
   if (demand === "any") return true;
   if (demand === "free") return !verdicts.includes("loop");
   if (demand === "delivered") return isDelivered(verdicts);
@@ -25,7 +26,7 @@ function isMet(demand: FlowDemand, verdicts: readonly Verdict[], leavesRight: ()
   return !verdicts.includes("loop") && !verdicts.includes("unknown") && leavesRight();
 }
 
-function leavesBy(world: World, key: Parameters<typeof judgeExits>[1], demand: FlowDemand): boolean {
+function leavesBy(world: World, key: Parameters<typeof judgeExits>[1], demand: Demand): boolean {
   if (typeof demand === "string") return true;
   const allowed = new Set<string>(demand.exits);
   return judgeExits(world, key).every(

@@ -1,8 +1,7 @@
 import { judgeOne, type Verdict } from "#dataplane/index.js";
 import { type IPv4, parseIPv4 } from "#ip/index.js";
-import type { Host, HostId, Segment, Snapshot } from "#model/index.js";
+import type { Demand, Host, HostId, Segment, Snapshot } from "#model/index.js";
 import { resolveWiring } from "#plan/index.js";
-import type { Demand } from "#prove/index.js";
 import type { BrokenFlow, PlanOutcome } from "./plan-outcome.js";
 import type { PlanWitness } from "./proof.js";
 

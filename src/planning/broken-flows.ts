@@ -1,5 +1,5 @@
-import { type Flow, formatFlow } from "#dataplane/index.js";
-import type { HostId, Snapshot } from "#model/index.js";
+import { formatFlow } from "#dataplane/index.js";
+import type { Flow, HostId, Snapshot } from "#model/index.js";
 import type { BrokenFlow } from "./plan-outcome.js";
 import { type EndVerdicts, isDelivered, isLost, type RatedChange } from "./rate-flows.js";
 

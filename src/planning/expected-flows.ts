@@ -1,14 +1,6 @@
-import {
-  buildWorld,
-  type Flow,
-  judgeFlow,
-  ownedAddresses,
-  type StagedHost,
-  type Verdict,
-  type World,
-} from "#dataplane/index.js";
+import { buildWorld, judgeFlow, ownedAddresses, type Verdict, type World } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
-import type { Segment } from "#model/index.js";
+import type { Flow, Segment, StagedHost } from "#model/index.js";
 import { buildRelation, type Relation } from "#prove/index.js";
 import type { ExpectedFlow } from "./plan-outcome.js";
 import type { ProvedPhaseProof } from "./proof.js";

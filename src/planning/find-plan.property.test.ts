@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { StagedHost } from "#dataplane/index.js";
+import type { StagedHost } from "#model/index.js";
 import { allowedStages } from "#plan/index.js";
 import { allStates, buildJudge, hasSafeOrder, type Judge } from "../../test/brute-force.js";
 import { runs } from "../../test/property-runs.js";

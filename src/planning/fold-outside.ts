@@ -1,6 +1,5 @@
-import type { StagedHost } from "#dataplane/index.js";
 import { buildLongestPrefixMatch, hostPrefix, type IPv4, type Prefix } from "#ip/index.js";
-import type { Host, Route } from "#model/index.js";
+import type { Host, Route, StagedHost } from "#model/index.js";
 
 /** An address of no host, and the network that it stands for. */
 export interface Inside {

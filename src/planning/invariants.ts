@@ -1,6 +1,5 @@
-import type { Flow, StagedHost } from "#dataplane/index.js";
 import { contains, type IPv4 } from "#ip/index.js";
-import type { HostId, Invariant } from "#model/index.js";
+import type { Flow, HostId, Invariant, StagedHost } from "#model/index.js";
 
 /** Whose an address is in some stage; the first owner where there are several. */
 export function indexOwners(staged: readonly StagedHost[]): ReadonlyMap<IPv4, HostId> {

@@ -1,5 +1,4 @@
 import {
-  type Flow,
   type FlowKey,
   type FlowKind,
   judgeFlow,
@@ -7,7 +6,7 @@ import {
   type Verdict,
   type World,
 } from "#dataplane/index.js";
-import type { HostId } from "#model/index.js";
+import type { Flow, HostId } from "#model/index.js";
 import { buildReach, type Reach, type Relation } from "#prove/index.js";
 
 /** Judges single flows; where few hosts are alike, all senders of a destination at once before that. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { StagedHost } from "#dataplane/index.js";
 import { contains, formatIPv4, type IPv4, type Prefix, parsePrefix } from "#ip/index.js";
+import type { StagedHost } from "#model/index.js";
 import { buildSnapshot } from "../../test/fleet-builder.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 

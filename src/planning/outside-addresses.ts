@@ -1,5 +1,5 @@
-import type { StagedHost } from "#dataplane/index.js";
 import { buildLongestPrefixMatch, type IPv4, ipv4, type LongestPrefixMatch, type Prefix } from "#ip/index.js";
+import type { StagedHost } from "#model/index.js";
 import { foldOutside, type Inside } from "./fold-outside.js";
 
 /** Fewer than these are followed one by one: to find out which of them are alike would cost more. */

@@ -1,13 +1,6 @@
-import {
-  type Flow,
-  type FlowKey,
-  isFilteredOut,
-  judgeExits,
-  lookupRoute,
-  type World,
-} from "#dataplane/index.js";
+import { type FlowKey, isFilteredOut, judgeExits, lookupRoute, type World } from "#dataplane/index.js";
 import { ipv4 } from "#ip/index.js";
-import type { Exits } from "#plan/index.js";
+import type { Exits, Flow } from "#model/index.js";
 
 /** What becomes of a flow to the world outside. */
 export interface OutsideEnds {

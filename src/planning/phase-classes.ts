@@ -1,4 +1,5 @@
-import type { FleetClasses, StagedHost } from "#dataplane/index.js";
+import type { FleetClasses } from "#dataplane/index.js";
+import type { StagedHost } from "#model/index.js";
 import type { AlikeHosts } from "./rate-flows.js";
 
 /**

@@ -6,12 +6,10 @@ import {
   type ConnectionsOf,
   classifyHosts,
   type FleetClasses,
-  type Flow,
   type FlowKind,
   foldFlows,
   hasMixedMtus,
   labelClasses,
-  type StagedHost,
   sortVerdicts,
   type Verdict,
   type World,
@@ -21,11 +19,13 @@ import type { IPv4, Prefix } from "#ip/index.js";
 import {
   type Cluster,
   type ClusterNode,
+  type Flow,
   findNodes,
   type Host,
   type HostId,
   type Invariant,
   type Snapshot,
+  type StagedHost,
 } from "#model/index.js";
 import {
   collectMembers,

@@ -1,5 +1,5 @@
-import type { Flow, Verdict } from "#dataplane/index.js";
-import type { HostId } from "#model/index.js";
+import type { Verdict } from "#dataplane/index.js";
+import type { Flow, HostId } from "#model/index.js";
 import type { FlowRating } from "#plan/index.js";
 import { indexOwners } from "./invariants.js";
 import {

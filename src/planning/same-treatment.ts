@@ -1,6 +1,6 @@
-import { compileHost, type Flow, lookupRoute, type StagedHost } from "#dataplane/index.js";
+import { compileHost, lookupRoute } from "#dataplane/index.js";
 import { type IPv4, ipv4 } from "#ip/index.js";
-import type { Host, HostId } from "#model/index.js";
+import type { Flow, Host, HostId, StagedHost } from "#model/index.js";
 import { isWiringHost } from "#plan/index.js";
 import { holdsTheSame } from "./same-host.js";
 

@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { StagedHost } from "#dataplane/index.js";
-import type { Host, Snapshot } from "#model/index.js";
+import type { Host, Snapshot, StagedHost } from "#model/index.js";
 import {
   type HostChange,
   type PhaseQuestion,

@@ -1,5 +1,5 @@
-import { err, type HostId, ok, type Result } from "#model/index.js";
-import { type ProbeCommand, type SessionOf, whyNoAnswer } from "./session.js";
+import { err, type HostCommand, type HostId, ok, type Result } from "#model/index.js";
+import { type SessionOf, whyNoAnswer } from "./session.js";
 
 /** How long a host may take to give a session, unless the caller says otherwise. */
 const OPENING_MS = 15_000;
@@ -28,7 +28,7 @@ export async function askHost(
   host: HostId,
   { script, words, timeoutMs, openingMs = OPENING_MS }: ScriptQuestion,
 ): Promise<Result<ScriptAnswer, string>> {
-  const command: ProbeCommand = { words: ["sh", "-c", script, "sh", ...words], timeoutMs };
+  const command: HostCommand = { words: ["sh", "-c", script, "sh", ...words], timeoutMs };
   try {
     const opened = await within(sessionOf(host), openingMs);
     if (opened === "late") return err(`no session within ${openingMs / 1000} s`);

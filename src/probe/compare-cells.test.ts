@@ -1,12 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { hostId } from "#model/index.js";
-import type { ProbeReading } from "./cell.js";
+import { type CellReading, hostId } from "#model/index.js";
 import { compareCells } from "./compare-cells.js";
 
-function reading(
-  expected: ProbeReading["cell"]["expected"],
-  observed: ProbeReading["observed"],
-): ProbeReading {
+function reading(expected: CellReading["cell"]["expected"], observed: CellReading["observed"]): CellReading {
   return { cell: { from: hostId("a"), to: "10.0.0.1", expected }, observed, why: "" };
 }
 

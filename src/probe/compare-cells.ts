@@ -1,17 +1,15 @@
-import type { ProbeCell, ProbeReading } from "./cell.js";
+import type { CellReading } from "#model/index.js";
 
 /** Expected against observed. A cell that was not measured is neither an agreement nor a disagreement. */
-export interface CellComparison<Cell extends ProbeCell = ProbeCell> {
+export interface CellComparison {
   /** How many cells were measured and are as expected; those of which anything is expected among them. */
   readonly agreed: number;
-  readonly disagreements: readonly ProbeReading<Cell>[];
-  readonly notMeasured: readonly ProbeReading<Cell>[];
+  readonly disagreements: readonly CellReading[];
+  readonly notMeasured: readonly CellReading[];
 }
 
 /** Compares readings with what their cells expect, cell by cell, also those that are expected to be lost. */
-export function compareCells<Cell extends ProbeCell>(
-  readings: readonly ProbeReading<Cell>[],
-): CellComparison<Cell> {
+export function compareCells(readings: readonly CellReading[]): CellComparison {
   const notMeasured = readings.filter(({ observed }) => observed === "not-measured");
   const disagreements = readings.filter(
     ({ cell, observed }) =>

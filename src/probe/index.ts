@@ -10,7 +10,6 @@
 
 export type { ScriptAnswer, ScriptQuestion } from "./ask-host.js";
 export { askHost } from "./ask-host.js";
-export type { ProbeCell, ProbeReading } from "./cell.js";
 export type { CellComparison } from "./compare-cells.js";
 export { compareCells } from "./compare-cells.js";
 export { inParallel } from "./in-parallel.js";
@@ -18,7 +17,7 @@ export type { MeasureOptions } from "./measure-cells.js";
 export { measureCells } from "./measure-cells.js";
 export { measurePairs } from "./measure-pairs.js";
 export { TOOL_PATH } from "./ping-script.js";
-export type { ProbeAnswer, ProbeCommand, ProbeSession, SessionOf } from "./session.js";
+export type { ProbeSession, SessionOf } from "./session.js";
 export type { HostFiles, UnreadRules } from "./state/parse-host.js";
 export { parseHost } from "./state/parse-host.js";
 export { COLLECT_SCRIPT } from "./state/script.js";

@@ -1,22 +1,21 @@
 import { describe, expect, it } from "vitest";
-import { err, type HostId, hostId, ok } from "#model/index.js";
-import type { ProbeCell } from "./cell.js";
+import { type Cell, err, type HostAnswer, type HostCommand, type HostId, hostId, ok } from "#model/index.js";
 import { measureCells } from "./measure-cells.js";
-import type { ProbeAnswer, ProbeCommand, SessionOf } from "./session.js";
+import type { SessionOf } from "./session.js";
 
 const A = hostId("a");
 const B = hostId("b");
 
-function cell(from: HostId, to: string, expected: ProbeCell["expected"] = "delivered"): ProbeCell {
+function cell(from: HostId, to: string, expected: Cell["expected"] = "delivered"): Cell {
   return { from, to, expected };
 }
 
 /** Sessions that answer as `answer` says, and what they were asked. */
-function sessions(answer: (host: HostId, addresses: readonly string[], round: number) => ProbeAnswer): {
+function sessions(answer: (host: HostId, addresses: readonly string[], round: number) => HostAnswer): {
   readonly sessionOf: SessionOf;
-  readonly asked: { readonly host: HostId; readonly command: ProbeCommand }[];
+  readonly asked: { readonly host: HostId; readonly command: HostCommand }[];
 } {
-  const asked: { readonly host: HostId; readonly command: ProbeCommand }[] = [];
+  const asked: { readonly host: HostId; readonly command: HostCommand }[] = [];
   const sessionOf: SessionOf = async (host) =>
     ok({
       close: async () => undefined,
@@ -29,7 +28,7 @@ function sessions(answer: (host: HostId, addresses: readonly string[], round: nu
   return { sessionOf, asked };
 }
 
-function fping(alive: readonly string[], addresses: readonly string[]): ProbeAnswer {
+function fping(alive: readonly string[], addresses: readonly string[]): HostAnswer {
   const lines = addresses.map((address) => `${address} : ${alive.includes(address) ? "0.1" : "-"}`);
   return { kind: "ended", code: 0, stdout: ["by fping", ...lines, ""].join("\n"), stderr: "" };
 }
@@ -47,7 +46,7 @@ describe("Measuring cells", () => {
   });
 
   it("opens a connection where a cell has a port", async () => {
-    const open: ProbeAnswer = {
+    const open: HostAnswer = {
       kind: "ended",
       code: 0,
       stdout: "by bash\n10.0.0.1:6443 open\nend\n",
@@ -109,7 +108,7 @@ describe("Measuring cells", () => {
     });
   });
 
-  it.each<[string, ProbeAnswer, string]>([
+  it.each<[string, HostAnswer, string]>([
     ["a time-out", { kind: "timed-out", afterMs: 11_500 }, "no answer within 12 s"],
     ["a lost session", { kind: "lost", why: "reset" }, "the session was lost: reset"],
     ["a command that was not sent", { kind: "unreachable", why: "gone" }, "no session: gone"],

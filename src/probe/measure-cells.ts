@@ -1,8 +1,7 @@
 import { parseIPv4, parseIPv6 } from "#ip/index.js";
-import type { HostId } from "#model/index.js";
+import type { Cell, CellReading, HostId } from "#model/index.js";
 import { askConnects } from "./ask-connects.js";
 import { askPings, type PingManner } from "./ask-pings.js";
-import type { ProbeCell, ProbeReading } from "./cell.js";
 import { inParallel } from "./in-parallel.js";
 import type { PairReading } from "./pair-reading.js";
 import type { SessionOf } from "./session.js";
@@ -26,11 +25,11 @@ const DEFAULT_PARALLEL = 32;
  * asked once more, because one lost echo is not a lost cell. What did not answer twice is lost; what could not be asked is not measured and
  * says why. Readings are in the order of the cells. Never throws; ends within twice the time-outs of its commands.
  */
-export async function measureCells<Cell extends ProbeCell>(
+export async function measureCells(
   sessionOf: SessionOf,
   cells: readonly Cell[],
   options: MeasureOptions = {},
-): Promise<readonly ProbeReading<Cell>[]> {
+): Promise<readonly CellReading[]> {
   const manner = { replyTimeoutMs: options.replyTimeoutMs ?? DEFAULT_REPLY_MS, intervalMs: 1, bytes: null };
   const targets = targetsOf(cells);
   const measured = await inParallel(
@@ -43,7 +42,7 @@ export async function measureCells<Cell extends ProbeCell>(
   return cells.map((cell) => readingOf(cell, readings.get(cell.from)?.get(cell.to)));
 }
 
-function targetsOf(cells: readonly ProbeCell[]): ReadonlyMap<HostId, ReadonlySet<string>> {
+function targetsOf(cells: readonly Cell[]): ReadonlyMap<HostId, ReadonlySet<string>> {
   const targets = new Map<HostId, Set<string>>();
   for (const { from, to } of cells) {
     if (parseIPv4(to.replace(PORT, "")) === null && parseIPv6(to) === null) continue;
@@ -78,7 +77,7 @@ async function askOnce(
   ]);
 }
 
-function readingOf<Cell extends ProbeCell>(cell: Cell, reading: PairReading | undefined): ProbeReading<Cell> {
+function readingOf(cell: Cell, reading: PairReading | undefined): CellReading {
   if (reading === undefined) return { cell, observed: "not-measured", why: `\`${cell.to}\` is no address` };
   if (reading.kind === "not-measured") return { cell, observed: "not-measured", why: reading.why };
   return { cell, observed: reading.kind, why: "" };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { ipv4, parseIPv4 } from "#ip/index.js";
-import { type HostId, hostId, ok, type Probe, type ProbedPair } from "#model/index.js";
+import { type HostAnswer, type HostId, hostId, ok, type Probe, type ProbedPair } from "#model/index.js";
 import { measurePairs } from "./measure-pairs.js";
-import type { ProbeAnswer, SessionOf } from "./session.js";
+import type { SessionOf } from "./session.js";
 
 const A = hostId("a");
 const B = hostId("b");
@@ -21,7 +21,7 @@ function hosts(lineOf: (asked: string, host: HostId, round: number) => string): 
   const sessionOf: SessionOf = async (host) =>
     ok({
       close: async () => undefined,
-      run: async ({ words }): Promise<ProbeAnswer> => {
+      run: async ({ words }): Promise<HostAnswer> => {
         const isTcp = words[2]?.includes("/dev/tcp") === true;
         const [options, names] = isTcp
           ? [words.slice(4, 5), words.slice(5)]

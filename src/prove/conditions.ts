@@ -5,12 +5,11 @@ import {
   type FlowOutcome,
   narrow,
   packetsOf,
-  type StagedHost,
   startWalk,
   type World,
   walkFlow,
 } from "#dataplane/index.js";
-import type { HostId, Segment } from "#model/index.js";
+import type { HostId, Segment, StagedHost } from "#model/index.js";
 import { buildGrade } from "./grade.js";
 import type { Witness } from "./phase.js";
 import { isAlwaysBad } from "./witness.js";

@@ -3,15 +3,14 @@ import { describe, expect, it } from "vitest";
 import {
   buildWorld,
   classifyHosts,
-  type Flow,
   judgeFlow,
   ownedAddresses,
   packetsOf,
-  type StagedHost,
   sortVerdicts,
   type Verdict,
 } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
+import type { Flow, StagedHost } from "#model/index.js";
 import { allStates } from "../../test/brute-force.js";
 import { filtersOf } from "../../test/firewall-builder.js";
 import { randomSource } from "../../test/lab/random-source.js";

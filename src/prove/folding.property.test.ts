@@ -1,15 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import {
-  buildWorld,
-  classifyHosts,
-  judgeFlow,
-  ownedAddresses,
-  type StagedHost,
-  type Verdict,
-} from "#dataplane/index.js";
+import { buildWorld, classifyHosts, judgeFlow, ownedAddresses, type Verdict } from "#dataplane/index.js";
 import { type IPv4, ipv4 } from "#ip/index.js";
-import type { HostId } from "#model/index.js";
+import type { HostId, StagedHost } from "#model/index.js";
 
 import { allStates } from "../../test/brute-force.js";
 import { runs } from "../../test/property-runs.js";

@@ -1,14 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import {
-  buildWorld,
-  type Flow,
-  judgeFlow,
-  ownedAddresses,
-  type StagedHost,
-  type Verdict,
-} from "#dataplane/index.js";
-import { hostId } from "#model/index.js";
+import { buildWorld, judgeFlow, ownedAddresses, type Verdict } from "#dataplane/index.js";
+import { type Flow, hostId, type StagedHost } from "#model/index.js";
 import { buildSnapshot, type SnapshotSketch } from "../../test/fleet-builder.js";
 import { runs } from "../../test/property-runs.js";
 import type { StagedNetwork } from "../../test/random-network.js";

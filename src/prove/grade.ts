@@ -1,5 +1,5 @@
 import type { FlowKey, FlowOutcome, Verdict, World } from "#dataplane/index.js";
-import type { Demand } from "./phase.js";
+import type { Demand } from "#model/index.js";
 
 /** What an outcome is worth to a demand. */
 export type Grade = "good" | "bad" | "unknown";

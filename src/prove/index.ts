@@ -9,7 +9,7 @@
 export type { WitnessInChange } from "./conditions.js";
 export { findConditions } from "./conditions.js";
 export type { Budget } from "./enumerate.js";
-export type { Demand, Effort, PhaseProblem, PhaseProof, ProvedFlow, Witness } from "./phase.js";
+export type { Effort, PhaseProblem, PhaseProof, ProvedFlow, Witness } from "./phase.js";
 export { provePhase } from "./prove-phase.js";
 export type { Reach } from "./reach.js";
 export { buildReach } from "./reach.js";

@@ -1,16 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import {
-  buildWorld,
-  compileHost,
-  type Flow,
-  judgeFlow,
-  lookupRoute,
-  type StagedHost,
-  type Verdict,
-} from "#dataplane/index.js";
+import { buildWorld, compileHost, judgeFlow, lookupRoute, type Verdict } from "#dataplane/index.js";
 import { type IPv4, ipv4, type Mac } from "#ip/index.js";
-import type { Host, HostId, LinkName, Neighbour } from "#model/index.js";
+import type { Flow, Host, HostId, LinkName, Neighbour, StagedHost } from "#model/index.js";
 import { runs } from "../../test/property-runs.js";
 import { type RememberingNetwork, rememberingNetwork } from "../../test/remembering-network.js";
 import { provePhase } from "./index.js";

@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { StagedHost, Way } from "#dataplane/index.js";
-import { hostId, type Operation } from "#model/index.js";
+import { type Demand, hostId, type Operation, type StagedHost, type StagedWay } from "#model/index.js";
 import { buildSnapshot, type HostSketch, ip } from "../../test/fleet-builder.js";
-import { type Demand, type PhaseProof, provePhase } from "./index.js";
+import { type PhaseProof, provePhase } from "./index.js";
 
 const NOTHING: Operation = { kind: "sysctl", key: "conf.all.log_martians", value: 0 };
 const FLUSH: Operation = { kind: "neighbour-flush", link: null };
@@ -30,7 +29,7 @@ function prove(told: Readonly<Record<string, Told>>, from: string, to: string): 
   const hosts = Object.entries(told).map(([name, { stages, operations, starts }]): StagedHost => {
     const all = stages.flatMap((_, at) => layers[at]?.hosts.get(hostId(name)) ?? []);
     const start = starts.at(-1) ?? 0;
-    const way: Way = {
+    const way: StagedWay = {
       operations: operations ?? stages.slice(1).map(() => NOTHING),
       left: all.slice(0, start),
       starts,

@@ -1,12 +1,6 @@
-import type { ConnectionsOf, FleetClasses, Flow, Hop, StagedHost, Verdict } from "#dataplane/index.js";
+import type { ConnectionsOf, FleetClasses, Hop, Verdict } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
-import type { HostId, Recollection, Segment } from "#model/index.js";
-
-/**
- * What must hold for a flow in every state of a phase. `free` still forbids a loop; `any` forbids nothing. A flow to an address that no
- * host owns must end where it may leave the fleet: `exits` names those hosts, `self` being the sender.
- */
-export type Demand = "delivered" | "lost" | "free" | "any" | { readonly exits: readonly (HostId | "self")[] };
+import type { Demand, Flow, HostId, Recollection, Segment, StagedHost } from "#model/index.js";
 
 /** One phase to prove: every host in any of its stages, independently of the others. */
 export interface PhaseProblem {

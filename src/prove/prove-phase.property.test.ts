@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { buildWorld, type Flow, judgeFlow, type Verdict } from "#dataplane/index.js";
+import { buildWorld, judgeFlow, type Verdict } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
-import type { HostId } from "#model/index.js";
+import type { Flow, HostId } from "#model/index.js";
 import { runs } from "../../test/property-runs.js";
 import { type StagedNetwork, stagedNetwork } from "../../test/random-network.js";
 import { provePhase } from "./index.js";

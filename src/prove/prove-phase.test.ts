@@ -1,9 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { StagedHost } from "#dataplane/index.js";
-import { type HostId, hostId, type Segment } from "#model/index.js";
+import { type Demand, type HostId, hostId, type Segment, type StagedHost } from "#model/index.js";
 import { buildSnapshot, type HostSketch, ip } from "../../test/fleet-builder.js";
 import { findConditions } from "./conditions.js";
-import { type Demand, type PhaseProof, provePhase } from "./index.js";
+import { type PhaseProof, provePhase } from "./index.js";
 
 /** Each host with its stages, the first of all at one time, then the second ones, and so on. */
 function stage(sketches: Readonly<Record<string, readonly HostSketch[]>>): {

@@ -4,20 +4,18 @@ import {
   buildWorld,
   classifyHosts,
   describeWay,
-  type Flow,
   type FlowKind,
   type FlowOutcome,
   foldFlows,
   labelClasses,
-  type StagedHost,
   sortVerdicts,
   type Verdict,
   type World,
 } from "#dataplane/index.js";
-import type { HostId, Recollection } from "#model/index.js";
+import type { Demand, Flow, HostId, Recollection, StagedHost } from "#model/index.js";
 import { type Budget, enumerateFlow } from "./enumerate.js";
 import { buildGrade, type Grade } from "./grade.js";
-import type { Demand, Effort, PhaseProblem, PhaseProof, ProvedFlow } from "./phase.js";
+import type { Effort, PhaseProblem, PhaseProof, ProvedFlow } from "./phase.js";
 import { buildReach } from "./reach.js";
 import { buildRelation, type Relation } from "./relation.js";
 import { isDeliveredByUnion } from "./union-graph.js";

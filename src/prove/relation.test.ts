@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { StagedHost } from "#dataplane/index.js";
-import { type HostId, hostId, type Segment, type UnknownFilter } from "#model/index.js";
+import { type HostId, hostId, type Segment, type StagedHost, type UnknownFilter } from "#model/index.js";
 import { buildSnapshot, type HostSketch, ip, type SnapshotSketch } from "../../test/fleet-builder.js";
 import { provePhase } from "./index.js";
 

@@ -7,14 +7,13 @@ import {
   type FlowOutcome,
   isOpen,
   type Question,
-  type StagedHost,
   sortVerdicts,
   startWalk,
   type Verdict,
   type World,
   walkFlow,
 } from "#dataplane/index.js";
-import type { Segment } from "#model/index.js";
+import type { Segment, StagedHost } from "#model/index.js";
 
 /**
  * What becomes of flows that meet packet filters which nobody knows. A filter is a function: the same question gets the same answer. So what works

@@ -5,14 +5,13 @@ import {
   type FlowOutcome,
   type Hop,
   narrow,
-  type StagedHost,
   startWalk,
   type Verdict,
   type World,
   walkFlow,
 } from "#dataplane/index.js";
-import type { HostId, Recollection } from "#model/index.js";
-import type { Demand, PhaseProblem, Witness } from "./phase.js";
+import type { Demand, HostId, Recollection, StagedHost } from "#model/index.js";
+import type { PhaseProblem, Witness } from "./phase.js";
 
 /** A bad outcome with the stages that led to it, before it is made small. */
 export interface RawWitness {

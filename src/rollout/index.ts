@@ -17,7 +17,6 @@ export { type HandworkQuestion, readQuestion } from "./journal/handwork.js";
 export { openPause, openQuestion } from "./journal/open-question.js";
 export type { HostNow, PreflightCheck, RunReport, RunStatus } from "./journal/run-report.js";
 export { type JournalProblem, verifyJournal } from "./journal/verify.js";
-export type { HostAnswer, HostCommand, HostReach, HostSession, Unreachable } from "./ports/host-session.js";
 export type {
   Clock,
   HealthReading,
@@ -35,12 +34,10 @@ export { rollbackRun } from "./rollback.js";
 export { SERVICES_SECONDS } from "./rounds/services.js";
 export { runProgram } from "./run.js";
 export { type RunSummary, statusOf } from "./status-of.js";
-export type { Cell, CellReading } from "./terms/cell.js";
 export type { HostRecord, HostStatus, RecordState } from "./terms/host-record.js";
 export type { HostReply } from "./terms/host-reply.js";
 export type { RunOutcome } from "./terms/outcome.js";
 export type {
-  CommandWords,
   Handwork,
   HostServices,
   HostStep,

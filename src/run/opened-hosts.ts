@@ -1,7 +1,7 @@
 import type { CollectedSnapshot } from "#collect/index.js";
-import type { HostId, Result, Segment } from "#model/index.js";
+import type { HostId, HostReach, Result, Segment } from "#model/index.js";
 import type { SessionOf } from "#probe/index.js";
-import type { HostProgram, HostReach, HostStatus, MeasureCells } from "#rollout/index.js";
+import type { HostProgram, HostStatus, MeasureCells } from "#rollout/index.js";
 import type { PipeTo } from "./systems/copy-system.js";
 
 /** The ways to the hosts of a run, and what is asked of them over those. Nothing of it throws. */

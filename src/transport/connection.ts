@@ -1,8 +1,7 @@
-import type { Unreachable } from "#rollout/index.js";
+import type { HostId, Unreachable } from "#model/index.js";
 import { type Elevation, elevate, HOST_PROGRAM } from "./elevation.js";
 import type { Greeted } from "./greet-shell.js";
 import { say } from "./messages.js";
-import type { HostId } from "./reach.js";
 import { ShellSession } from "./shell-session.js";
 
 /** How the user of a connection runs commands as root; null: the user is root. */

@@ -1,4 +1,4 @@
-import type { StartWords } from "./reach.js";
+import type { CommandWords } from "#model/index.js";
 
 /** Where the host program lies for who is not root: in a folder of root's alone, so that no user can change what sudo lets them run. */
 export const HOST_PROGRAM = "/var/lib/pointsman/pointsman-host";
@@ -24,7 +24,11 @@ const LIMIT_DIGITS = 5;
  * The words that run these as root within so many seconds. The time-out is the host's own, inside `sudo`: whoever is not root cannot end a
  * process of root. It ends its whole process group (timeout(1)).
  */
-export function elevate(words: StartWords, { sudo, timeout, by }: Elevation, seconds: number): StartWords {
+export function elevate(
+  words: CommandWords,
+  { sudo, timeout, by }: Elevation,
+  seconds: number,
+): CommandWords {
   const [program, first, ...rest] = words;
   const limit = String(Math.min(seconds, 10 ** LIMIT_DIGITS - 1));
   if (by === "program" && program === "sh" && first === HOST_PROGRAM)

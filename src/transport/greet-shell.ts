@@ -1,6 +1,6 @@
+import type { CommandWords } from "#model/index.js";
 import { renderHello } from "./hello-script.js";
 import { newMark } from "./mark.js";
-import type { StartWords } from "./reach.js";
 import { type ChildEnd, ShellChild } from "./shell-child.js";
 
 /** A shell that answered, and what it said of its host. */
@@ -30,7 +30,7 @@ export interface Greeting {
 
 /** Starts a shell and greets it. Whatever a login prints before the answer is skipped. The caller owns the child. Never rejects. */
 export async function greetShell(
-  words: StartWords,
+  words: CommandWords,
   { withinMs, environment = process.env, over }: Greeting,
 ): Promise<Greeted | FailedStart> {
   const child = new ShellChild(words, environment);

@@ -1,4 +1,4 @@
-import type { HostSession } from "#rollout/index.js";
+import type { HostSession } from "#model/index.js";
 import type { Connection } from "./connection.js";
 import type { Opened, Purpose } from "./reach.js";
 import { RootSession } from "./root-session.js";

@@ -1,6 +1,5 @@
-import type { Unreachable } from "#rollout/index.js";
+import type { HostId, Unreachable } from "#model/index.js";
 import type { FailedStart } from "./greet-shell.js";
-import type { HostId } from "./reach.js";
 import type { ChildEnd } from "./shell-child.js";
 
 /** The texts of what can happen to any shell, whatever leads to it. */

@@ -1,6 +1,7 @@
+import type { HostId } from "#model/index.js";
 import type { Connection } from "./connection.js";
 import { HostConnections } from "./host-connections.js";
-import type { HostId, Opened, Purpose, Reach } from "./reach.js";
+import type { Opened, Purpose, Reach } from "./reach.js";
 
 /** Makes a new connection to a host. Never rejects. */
 export type Connect = (host: HostId, purpose: Purpose) => Promise<Opened<Connection>>;

@@ -1,12 +1,13 @@
+import type { CommandWords, HostId } from "#model/index.js";
 import { Connection } from "./connection.js";
 import { greetShell } from "./greet-shell.js";
 import { say } from "./messages.js";
-import type { HostId, Opened, StartWords } from "./reach.js";
+import type { Opened } from "./reach.js";
 
 const GREETING_MS = 30_000;
 
 /** Starts a shell of a host by these words. Never rejects. */
-export async function openShell(host: HostId, words: StartWords): Promise<Opened<Connection>> {
+export async function openShell(host: HostId, words: CommandWords): Promise<Opened<Connection>> {
   const greeted = await greetShell(words, { withinMs: GREETING_MS });
   if (greeted.kind === "greeted") return { ok: true, value: new Connection(host, greeted) };
   return { ok: false, error: say.noShell(host, words[0], greeted) };

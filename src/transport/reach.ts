@@ -1,18 +1,10 @@
-import type { HostReach, HostSession, Unreachable } from "#rollout/index.js";
-
-/** The name of a host in the fleet. */
-export type HostId = HostSession["host"];
+import type { HostReach, HostSession, Result, Unreachable } from "#model/index.js";
 
 /** What a session is for; see `HostReach`. */
 export type Purpose = Parameters<HostReach["open"]>[1];
 
 /** What opening answers. */
-export type Opened<S = HostSession> =
-  | { readonly ok: true; readonly value: S }
-  | { readonly ok: false; readonly error: Unreachable };
-
-/** A program and its arguments. */
-export type StartWords = readonly [string, ...string[]];
+export type Opened<S = HostSession> = Result<S, Unreachable>;
 
 /**
  * A reach with its sessions. A probe session is shared: `open` gives the one that lives, and opens it anew once it was lost or closed. A

@@ -1,7 +1,6 @@
-import type { HostAnswer, HostCommand, HostSession } from "#rollout/index.js";
+import type { HostAnswer, HostCommand, HostId, HostSession } from "#model/index.js";
 import { type Elevation, elevate } from "./elevation.js";
 import { say } from "./messages.js";
-import type { HostId } from "./reach.js";
 import type { ShellSession } from "./shell-session.js";
 
 /** What a session of root is made of. */

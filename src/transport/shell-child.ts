@@ -1,8 +1,8 @@
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { constants } from "node:os";
 import type { Readable, Writable } from "node:stream";
+import type { CommandWords } from "#model/index.js";
 import { MarkedStream } from "./marked-stream.js";
-import type { StartWords } from "./reach.js";
 
 /** How a child came to its end. */
 export interface ChildEnd {
@@ -31,7 +31,7 @@ export class ShellChild {
   #hasExited = false;
 
   /** Starts the child as the leader of a session of its own: Ctrl-C at the terminal is for the controller alone. */
-  constructor(words: StartWords, environment: NodeJS.ProcessEnv = process.env) {
+  constructor(words: CommandWords, environment: NodeJS.ProcessEnv = process.env) {
     const [program, ...rest] = words;
     this.#child = spawn(program, rest, { stdio: "pipe", detached: true, env: environment });
     this.#child.stdout.on("data", (chunk: Buffer) => this.#takeStdout(chunk));

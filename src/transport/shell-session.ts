@@ -1,10 +1,9 @@
-import type { HostAnswer, HostCommand, HostSession } from "#rollout/index.js";
+import type { HostAnswer, HostCommand, HostId, HostSession } from "#model/index.js";
 import { renderCommand } from "./command-script.js";
 import { END_COMMAND, FAREWELL } from "./hello-script.js";
 import { newMark } from "./mark.js";
 import type { Marked } from "./marked-stream.js";
 import { say } from "./messages.js";
-import type { HostId } from "./reach.js";
 import type { ShellChild } from "./shell-child.js";
 
 /** A killed group is gone within milliseconds; through `sudo` the host's own time-out may come up to one second later. */

@@ -1,3 +1,4 @@
+import type { Result } from "#model/index.js";
 import { HOST_PROGRAM } from "./elevation.js";
 import { say } from "./messages.js";
 
@@ -9,9 +10,7 @@ const USER = /^(?=.*[a-z])[A-Za-z_][A-Za-z0-9_.-]{0,31}$/;
  * only what every sudo knows: sudo-rs takes patterns among arguments as they stand, and refuses settings such as `requiretty`. What the program is
  * given is for itself to judge.
  */
-export function sudoersFor(
-  user: string,
-): { readonly ok: true; readonly value: string } | { readonly ok: false; readonly error: string } {
+export function sudoersFor(user: string): Result<string, string> {
   if (!USER.test(user)) return { ok: false, error: say.noUserName(user) };
   const text = `# Lets ${user} run the host program of Pointsman as root, and nothing else.
 # Check it with \`visudo -c -f FILE\`, then put it at /etc/sudoers.d/pointsman, owned by root, mode 0440.

@@ -10,8 +10,7 @@ import {
   labReach,
   labUp,
 } from "#lab/index.js";
-import { type HostId, hostId, linkName } from "#model/index.js";
-import type { HostSession } from "#rollout/index.js";
+import { type HostId, type HostSession, hostId, linkName } from "#model/index.js";
 import { flatHost } from "../lab-hosts/small-lab.js";
 import { platformLab } from "../lab-platforms/platform-lab.js";
 import { type Answer, type Change, stageChange } from "./test-host.js";

@@ -4,7 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readHostProgram } from "#app/index.js";
-import { type CommandWords, type PersistItem, renderCommands, stagePersist } from "#rollout/index.js";
+import type { CommandWords } from "#model/index.js";
+import { type PersistItem, renderCommands, stagePersist } from "#rollout/index.js";
 
 /** A shell that must be able to run the host program, and whether busybox stands in for all its tools too. */
 export interface ShellKind {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type HostId, hostId } from "#model/index.js";
-import { askVirtualAddress, measureCells, type ProbeCell, type SessionOf } from "#probe/index.js";
+import { type Cell, type HostId, hostId } from "#model/index.js";
+import { askVirtualAddress, measureCells, type SessionOf } from "#probe/index.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";
 
 let network: TestNetwork;
@@ -25,11 +25,11 @@ afterAll(async () => {
 
 const sessionOf: SessionOf = (host) => network.reach.open(host, "probe");
 
-function cells(from: string, ...to: readonly string[]): readonly ProbeCell[] {
+function cells(from: string, ...to: readonly string[]): readonly Cell[] {
   return to.map((address) => ({ from: hostId(from), to: address, expected: "any" }));
 }
 
-async function observed(asked: readonly ProbeCell[]): Promise<readonly string[]> {
+async function observed(asked: readonly Cell[]): Promise<readonly string[]> {
   const readings = await measureCells(sessionOf, asked);
   return readings.map((reading) => [reading.observed, reading.why].join(" ").trim());
 }

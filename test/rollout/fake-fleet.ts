@@ -1,12 +1,15 @@
-import { type HostId, hostId } from "#model/index.js";
 import {
   type Cell,
   type CellReading,
-  type HealthReading,
   type HostAnswer,
   type HostCommand,
+  type HostId,
   type HostReach,
   type HostSession,
+  hostId,
+} from "#model/index.js";
+import {
+  type HealthReading,
   type Journal,
   type JournalEntry,
   type NewJournalEntry,

@@ -1,8 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { hostId } from "#model/index.js";
+import { type Cell, type CellReading, hostId } from "#model/index.js";
 import {
-  type Cell,
-  type CellReading,
   type HandworkQuestion,
   type RunControl,
   type RunOutcome,

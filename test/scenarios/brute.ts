@@ -1,7 +1,6 @@
 import type { PlanOutcome } from "#app/index.js";
-import type { StagedHost } from "#dataplane/index.js";
 import { contains, type IPv4 } from "#ip/index.js";
-import type { HostId, Snapshot } from "#model/index.js";
+import type { HostId, Snapshot, StagedHost } from "#model/index.js";
 import { allowedStages, type HostChange, wholeStages, wiringPartOf } from "#plan/index.js";
 import { buildJudge, hasSafeOrder, type Judge } from "../brute-force.js";
 import { randomSource } from "../lab/random-source.js";

@@ -1,4 +1,4 @@
-import type { StagedHost } from "#dataplane/index.js";
+import type { StagedHost } from "#model/index.js";
 import type { RandomSource } from "../lab/random-source.js";
 
 /** A seed that belongs to a name, so that each scenario always has the same sample. */

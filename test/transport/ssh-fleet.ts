@@ -4,8 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { labCut, labDown, labUp, labWords } from "#lab/index.js";
-import { type HostId, hostId } from "#model/index.js";
-import type { ProbeCell } from "#probe/index.js";
+import { type Cell, type HostId, hostId } from "#model/index.js";
 import { openSshReach } from "#transport/index.js";
 import { type TestPlaces, testPlaces } from "../lab-hosts/places.js";
 import { flatLab } from "../lab-hosts/small-lab.js";
@@ -39,7 +38,7 @@ export class SshFleet {
   }
 
   /** From every host to the address of every other one. */
-  get cells(): readonly ProbeCell[] {
+  get cells(): readonly Cell[] {
     return this.#numbers().flatMap((from) =>
       this.#numbers()
         .filter((to) => to !== from)

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import type { HostId } from "#model/index.js";
+import type { CommandWords, HostId } from "#model/index.js";
 import { type EchoGaps, readEchoLog } from "./echo-log.js";
 
 /** One direction between two hosts. */
@@ -21,8 +21,6 @@ export interface FlowWatch {
   readonly stop: () => Promise<readonly WatchedGaps[]>;
 }
 
-type Words = readonly [string, ...string[]];
-
 /** What an operator calls a live cluster's heartbeat: a hundred echoes a second. */
 const PACE_MS = 10;
 /** An answer that takes longer is as good as none to whoever waits for a heartbeat. */
@@ -39,7 +37,7 @@ const PATIENCE_MS = 3000;
  */
 export function watchFlows(
   flows: readonly WatchedFlow[],
-  onHost: (host: HostId, words: Words) => Words,
+  onHost: (host: HostId, words: CommandWords) => CommandWords,
 ): FlowWatch {
   const senders = groupFlows(flows).map((group) => startSender(group, onHost));
   let stopped: Promise<readonly WatchedGaps[]> | null = null;
@@ -70,7 +68,7 @@ function groupFlows(flows: readonly WatchedFlow[]): readonly (readonly WatchedFl
 
 function startSender(
   flows: readonly WatchedFlow[],
-  onHost: (host: HostId, words: Words) => Words,
+  onHost: (host: HostId, words: CommandWords) => CommandWords,
 ): { readonly stop: () => Promise<readonly WatchedGaps[]> } {
   const [first] = flows;
   if (first === undefined) return { stop: () => Promise.resolve([]) };
@@ -91,7 +89,7 @@ function startSender(
   };
 }
 
-function echoWords(flows: readonly WatchedFlow[]): Words {
+function echoWords(flows: readonly WatchedFlow[]): CommandWords {
   const pace = ["-p", String(PACE_MS), "-i", "1", "-t", String(TOO_LATE_MS)];
   return ["fping", "-l", "-D", ...pace, ...flows.map(({ to }) => to)];
 }

@@ -1,5 +1,4 @@
-import type { HostId, Segment } from "#model/index.js";
-import { everyStage, type StagedHost } from "../memory/staged-host.js";
+import { everyStage, type HostId, type Segment, type StagedHost } from "#model/index.js";
 import { buildNumbers, type FactsContext } from "./fact-words.js";
 import { findFixedNetworks } from "./fixed-networks.js";
 import { findHomes, type Homes } from "./homes.js";

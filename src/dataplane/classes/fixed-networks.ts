@@ -6,8 +6,7 @@ import {
   type Prefix,
   prefix,
 } from "#ip/index.js";
-import type { Host } from "#model/index.js";
-import { everyStage, type StagedHost } from "../memory/staged-host.js";
+import { everyStage, type Host, type StagedHost } from "#model/index.js";
 import type { Homes } from "./homes.js";
 import { type Name, networkName, networkOfName } from "./names.js";
 

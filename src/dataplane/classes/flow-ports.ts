@@ -1,5 +1,6 @@
 import { formatIPv4, type IPv4 } from "#ip/index.js";
-import type { Flow, FlowKind, FoldedFlows } from "./fold.js";
+import type { Flow } from "#model/index.js";
+import type { FlowKind, FoldedFlows } from "./fold.js";
 
 /** The TCP ports that are asked about between the two ends of a flow, by its host or by a pod of it. Must not tell hosts of one class apart. */
 export type ConnectionsOf = (flow: Flow) => readonly { readonly port: number; readonly pod?: IPv4 }[];

@@ -1,21 +1,9 @@
 import type { IPv4 } from "#ip/index.js";
-import type { HostId, ServicePort } from "#model/index.js";
+import type { Flow, HostId } from "#model/index.js";
 import type { FlowKey } from "../flows/flow.js";
 import type { World } from "../walk/world.js";
 import type { FleetClasses } from "./classes.js";
 import { addressName } from "./names.js";
-
-/** A flow, named as an operator would: from a host to an address. */
-export interface Flow {
-  readonly from: HostId;
-  readonly to: IPv4;
-  /** Packets as large as both ends send them; missing: small ones. */
-  readonly size?: "full";
-  /** A connection to this port; missing: an echo. */
-  readonly port?: ServicePort;
-  /** The pod of that host which opens it; missing: the host itself. */
-  readonly pod?: IPv4;
-}
 
 /** One flow that stands for all that differ from it by an exchange of interchangeable hosts. */
 export interface FlowKind<D> {

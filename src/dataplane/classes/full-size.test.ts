@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hostId } from "#model/index.js";
+import { type Flow, hostId } from "#model/index.js";
 import {
   buildSnapshot,
   flannelType,
@@ -7,7 +7,7 @@ import {
   type LinkSketch,
   type SnapshotSketch,
 } from "../../../test/fleet-builder.js";
-import type { Flow, FoldedFlows } from "./fold.js";
+import type { FoldedFlows } from "./fold.js";
 import { addFullSize, hasMixedMtus } from "./full-size.js";
 
 function isMixed(sketch: SnapshotSketch): boolean {

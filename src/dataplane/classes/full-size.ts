@@ -1,7 +1,6 @@
-import type { Host, Link, LinkName, Segment } from "#model/index.js";
+import type { Flow, Host, Link, LinkName, Segment, StagedHost } from "#model/index.js";
 import { VXLAN_BYTES } from "../layer2/domain-graph.js";
-import type { StagedHost } from "../memory/staged-host.js";
-import type { Flow, FlowKind, FoldedFlows } from "./fold.js";
+import type { FlowKind, FoldedFlows } from "./fold.js";
 
 /**
  * Whether some full-size packet may be longer than some link on its way takes, in any stage. Where every link that reaches another host

@@ -8,8 +8,7 @@ import {
   type Prefix,
   prefix,
 } from "#ip/index.js";
-import type { Host } from "#model/index.js";
-import { everyStage, type StagedHost } from "../memory/staged-host.js";
+import { everyStage, type Host, type StagedHost } from "#model/index.js";
 import { addressName, type Name, networkName, networkOfName } from "./names.js";
 
 /** The host that a name belongs to, by index, and which of that host's names it is. */

@@ -1,15 +1,16 @@
-import type {
-  Address,
-  Firewall,
-  Host,
-  Link,
-  LinkType,
-  Neighbour,
-  Operation,
-  Rule,
-  WireguardLink,
+import {
+  type Address,
+  everyStage,
+  type Firewall,
+  type Host,
+  type Link,
+  type LinkType,
+  type Neighbour,
+  type Operation,
+  type Rule,
+  type StagedHost,
+  type WireguardLink,
 } from "#model/index.js";
-import { everyStage, type StagedHost } from "../memory/staged-host.js";
 import { type FactsContext, FactWords, type Mention, word } from "./fact-words.js";
 import { narrowestAround } from "./fixed-networks.js";
 import { eachClaim } from "./homes.js";

@@ -1,8 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { type Host, type HostId, hostId, linkName, type Segment, segmentId } from "#model/index.js";
+import {
+  type Host,
+  type HostId,
+  hostId,
+  linkName,
+  type Segment,
+  type StagedHost,
+  segmentId,
+} from "#model/index.js";
 import { buildHost, buildSnapshot, ip } from "../../../test/fleet-builder.js";
 import { walkFlow } from "../flows/flow.js";
-import type { StagedHost } from "../memory/staged-host.js";
 import { buildChooser } from "../walk/chooser.js";
 import { startWalk } from "../walk/walk.js";
 import { buildWorld, type World } from "../walk/world.js";

@@ -1,26 +1,9 @@
-import type { Host, HostId, Operation } from "#model/index.js";
+import type { HostId, StagedHost, StagedWay } from "#model/index.js";
 import { type CompiledHost, compileHost } from "../routing/compiled-host.js";
 import { type Cache, forgets } from "./forget.js";
 
-/** How a host came to the stages that it may be in, and where it goes on. */
-export interface Way {
-  /** Of the whole change: operation i, counted from 1, leads from stage i-1 to stage i. */
-  readonly operations: readonly Operation[];
-  /** The stages before those that it may be in, oldest first. */
-  readonly left: readonly Host[];
-  /** The stage in which it began each phase so far, this one included; stages are numbered from 0 over the whole change. */
-  readonly starts: readonly number[];
-}
-
-/** A host with its possible states and the way to them. */
-export interface Travelled {
-  readonly id: HostId;
-  readonly stages: readonly Host[];
-  readonly way?: Way;
-}
-
 /** What a way says besides its stages, with names of links but of no address: when each phase began, and where the host forgets. */
-export function describeWay({ operations, starts }: Way): string {
+export function describeWay({ operations, starts }: StagedWay): string {
   const flushes = operations.flatMap((operation, index) => {
     switch (operation.kind) {
       case "neighbour-flush":
@@ -36,7 +19,7 @@ export function describeWay({ operations, starts }: Way): string {
 }
 
 /** The same host in some of its stages, `from` to `to`, both included: those before them are behind it. */
-export function narrow<T extends Travelled>(host: T, from: number, to: number): T {
+export function narrow<T extends StagedHost>(host: T, from: number, to: number): T {
   const stages = host.stages.slice(from, to + 1);
   const { way } = host;
   return way === undefined
@@ -50,11 +33,11 @@ export interface Ages {
   readonly stages: readonly (readonly CompiledHost[])[];
   /** The number of the first stage that the host may be in now. */
   readonly base: readonly number[];
-  readonly ways: readonly (Way | undefined)[];
+  readonly ways: readonly (StagedWay | undefined)[];
 }
 
 /** Compiles all stages; each is compiled once for as long as its `Host` value lives. */
-export function collectAges(staged: readonly Travelled[]): Ages {
+export function collectAges(staged: readonly StagedHost[]): Ages {
   return {
     ids: staged.map(({ id }) => id),
     stages: staged.map(({ way, stages }) => [...(way?.left ?? []), ...stages].map(compileHost)),

@@ -1,5 +1,5 @@
-import type { Recollection, Segment } from "#model/index.js";
-import { collectAges, type Travelled } from "./ages.js";
+import type { Recollection, Segment, StagedHost } from "#model/index.js";
+import { collectAges } from "./ages.js";
 import { buildClaims } from "./claims.js";
 import { buildPastLayer2 } from "./past-layer2.js";
 import { recallNeighbours } from "./recall-neighbours.js";
@@ -21,7 +21,7 @@ export interface Memory {
 
 /** What the hosts of a world may remember; null where none has a way behind it. */
 export function buildMemory(
-  staged: readonly Travelled[],
+  staged: readonly StagedHost[],
   segments: readonly Segment[],
   only: readonly Recollection[] | null = null,
 ): Memory | null {

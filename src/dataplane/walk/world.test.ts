@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { linkName, operation } from "#model/index.js";
+import { linkName, operation, type StagedHost } from "#model/index.js";
 import { buildSnapshot, type HostSketch, ip, net, type SnapshotSketch } from "../../../test/fleet-builder.js";
-import type { StagedHost } from "../memory/staged-host.js";
 import { buildSnapshotWorld, buildWorld, type World } from "./world.js";
 
 const A: HostSketch = { links: { e0: { on: "s", addresses: ["10.0.0.1/24"] } } };

@@ -1,9 +1,8 @@
 import type { IPv4 } from "#ip/index.js";
-import type { HostId, LinkName, Recollection, Segment, Snapshot } from "#model/index.js";
+import type { HostId, LinkName, Recollection, Segment, Snapshot, StagedHost } from "#model/index.js";
 import { type Layer2, shareLayer2, variesInLayer2 } from "../layer2/layer2.js";
 import { findPlugSwitches, plugIn, readPlugs, type UnpluggedLayer2 } from "../layer2/plug-switch.js";
 import { buildMemory, type Memory } from "../memory/memory.js";
-import type { StagedHost } from "../memory/staged-host.js";
 import { type CompiledHost, compileHost } from "../routing/compiled-host.js";
 import { eachLocalAddress, mayAnswerForOthers } from "../routing/owners.js";
 

@@ -1,3 +1,4 @@
+import type { CommandWords } from "#model/index.js";
 import { copiedFiles } from "./copied-files.js";
 import { type LabFile, plainFile, programFile } from "./lab-file.js";
 import { buildNixosSystem, type NixosSystem } from "./nixos-system.js";
@@ -48,7 +49,7 @@ WantedBy=sysinit.target
 
 /** A command for a running host: its words, and what it reads from standard input. */
 export interface InstallCommand {
-  readonly words: readonly [string, ...string[]];
+  readonly words: CommandWords;
   readonly input: string;
 }
 

@@ -1,12 +1,10 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createWriteStream } from "node:fs";
+import type { CommandWords } from "#model/index.js";
 
 /** Appends to a log what a command says and resolves to its exit status, or to the signal that ended it. */
-export async function runLogged(
-  words: readonly [string, ...string[]],
-  log: string,
-): Promise<number | string> {
+export async function runLogged(words: CommandWords, log: string): Promise<number | string> {
   const [program, ...given] = words;
   const out = createWriteStream(log, { flags: "a" });
   await once(out, "open");
@@ -26,7 +24,7 @@ export async function runLogged(
 }
 
 /** The same for a command whose output is wanted. */
-export function readOutput(words: readonly [string, ...string[]]): Promise<string> {
+export function readOutput(words: CommandWords): Promise<string> {
   const [program, ...given] = words;
   return new Promise((resolve, reject) => {
     const child = spawn(program, given, {

@@ -1,15 +1,12 @@
-import type { Host, HostId, LinkName, Segment, Snapshot } from "#model/index.js";
+import type { Demand, Flow, Host, HostId, LinkName, Segment, Snapshot } from "#model/index.js";
 import type { HelperKind } from "../phases/helper-stage.js";
-import type { DemandOf, HostChange, PhaseWitness, PlanFlow, Prove } from "../phases/plan.js";
+import type { HostChange, PhaseWitness, Prove } from "../phases/plan.js";
 import type { RateFlow } from "../strategies/demands.js";
-
-/** What was demanded of a flow. */
-export type FlowDemand = NonNullable<ReturnType<DemandOf>>;
 
 /** A flow that does not meet its demand, with its walk. */
 export interface FlowWalk {
-  readonly flow: PlanFlow;
-  readonly demand: FlowDemand;
+  readonly flow: Flow;
+  readonly demand: Demand;
   readonly verdict: string;
   /** Hosts on whose link the request arrived, the sender left out; then the same of the reply. */
   readonly path: readonly HostId[];

@@ -1,21 +1,17 @@
-import type { IPv4 } from "#ip/index.js";
-import type { Host, HostId, Operation, Recollection, Segment, ServicePort } from "#model/index.js";
+import type {
+  Demand,
+  Flow,
+  Host,
+  HostId,
+  Operation,
+  Recollection,
+  Segment,
+  StagedHost,
+} from "#model/index.js";
 import type { PlacedHelper } from "./helper-stage.js";
 
 /** How much of the cluster stands still while the change runs; least disruptive first. */
 export type Strategy = "live" | "rolling-stop" | "full-stop";
-
-/** A flow: from a host to an address. */
-export interface PlanFlow {
-  readonly from: HostId;
-  readonly to: IPv4;
-  /** With packets as large as both ends send them; missing: with small ones. */
-  readonly size?: "full";
-  /** A connection to this port; missing: an echo. */
-  readonly port?: ServicePort;
-  /** The pod of that host which opens it; missing: the host itself. */
-  readonly pod?: IPv4;
-}
 
 /** One host's whole way: `stages[0]` is before, `stages[i]` is after `operations[i-1]`. */
 export interface HostChange {
@@ -38,30 +34,8 @@ export interface Phase {
   readonly steps: readonly Step[];
 }
 
-/** Where a flow to an address of no host may leave the fleet: hosts, or `self` for the sender. */
-export interface Exits {
-  readonly exits: readonly (HostId | "self")[];
-}
-
 /** What must hold for a flow while a phase runs; `free` still forbids a loop, `any` forbids nothing; null: it is not looked at. */
-export type DemandOf = (flow: PlanFlow) => "delivered" | "lost" | "free" | "any" | Exits | null;
-
-/** How a host came to the stages that it may be in, and where it goes on: caches remember what was. */
-export interface StagedWay {
-  /** Of the whole change: operation i, counted from 1, leads from stage i-1 to stage i. */
-  readonly operations: readonly Operation[];
-  /** The stages before those that it may be in now, oldest first. */
-  readonly left: readonly Host[];
-  /** The stage in which it began each phase so far, this one included; stages are numbered from 0 over the whole change. */
-  readonly starts: readonly number[];
-}
-
-/** A host with stages, and the way to them where it moves at all. */
-interface StagedHost {
-  readonly id: HostId;
-  readonly stages: readonly Host[];
-  readonly way?: StagedWay;
-}
+export type DemandOf = (flow: Flow) => Demand | null;
 
 /** What `plan` asks of the proof: all stages that each host may be in during one phase. */
 export interface PhaseQuestion {

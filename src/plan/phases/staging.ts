@@ -1,6 +1,6 @@
-import type { Host, HostId } from "#model/index.js";
+import type { Host, HostId, StagedWay } from "#model/index.js";
 import type { HostRange } from "./constraints.js";
-import type { DemandOf, HostChange, Phase, PhaseQuestion, StagedWay } from "./plan.js";
+import type { DemandOf, HostChange, Phase, PhaseQuestion } from "./plan.js";
 
 /** What phases are phases of. */
 export interface Staging {

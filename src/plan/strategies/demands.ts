@@ -1,7 +1,7 @@
 import type { IPv4 } from "#ip/index.js";
-import type { Cluster, Host, HostId } from "#model/index.js";
+import type { Cluster, Demand, Exits, Flow, Host, HostId } from "#model/index.js";
 import type { Precedence } from "../phases/constraints.js";
-import type { DemandOf, Exits, HostChange, PlanFlow, Strategy } from "../phases/plan.js";
+import type { DemandOf, HostChange, Strategy } from "../phases/plan.js";
 import { wiringPartOf } from "../wiring/wiring-hosts.js";
 
 /** The fate of a flow at both ends of the change. */
@@ -19,7 +19,7 @@ export interface FlowRating {
 }
 
 /** Rates any flow of the fleet. */
-export type RateFlow = (flow: PlanFlow) => FlowRating;
+export type RateFlow = (flow: Flow) => FlowRating;
 
 /** The cluster members as the strategies see them. */
 export interface Members {
@@ -63,11 +63,11 @@ export function buildEndDemands(rate: RateFlow): DemandOf {
   };
 }
 
-function isAsked({ size, port }: PlanFlow, demand: ReturnType<typeof wantedOf>): boolean {
+function isAsked({ size, port }: Flow, demand: Demand): boolean {
   return (size ?? port) === undefined || demand === "delivered";
 }
 
-function wantedOf(rating: FlowRating): "delivered" | "lost" | "free" | "any" | Exits {
+function wantedOf(rating: FlowRating): Demand {
   if (rating.loopsBefore) return "any";
   if (rating.stated === "lost") return rating.isLostAtBothEnds ? "lost" : "free";
   if (rating.stated === "free") return "free";
@@ -92,7 +92,7 @@ function isStoppedIn(host: HostId, { strategy, members, moving }: Stop): boolean
   }
 }
 
-function touches(flow: PlanFlow, members: Members, isHit: (host: HostId) => boolean): boolean {
+function touches(flow: Flow, members: Members, isHit: (host: HostId) => boolean): boolean {
   const owner = members.owners.get(flow.to);
   return isHit(flow.from) || (owner !== undefined && isHit(owner));
 }

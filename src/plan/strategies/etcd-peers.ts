@@ -1,12 +1,11 @@
 import { hostPrefix, type IPv4 } from "#ip/index.js";
-import type { Cluster, Host, HostId, Invariant, Operation, Snapshot } from "#model/index.js";
+import type { Cluster, Flow, Host, HostId, Invariant, Operation, Snapshot } from "#model/index.js";
 import type { Precedence } from "../phases/constraints.js";
 import type {
   HostChange,
   PhaseAnswer,
   PhaseQuestion,
   PhaseWitness,
-  PlanFlow,
   Prove,
   Strategy,
 } from "../phases/plan.js";
@@ -129,7 +128,7 @@ interface Peering {
 }
 
 /** The same proof, with the demand that members reach each other wherever they are dialled in some stage of the phase. */
-export function withPeers<P, W extends PhaseWitness & { readonly flow: PlanFlow }>(
+export function withPeers<P, W extends PhaseWitness & { readonly flow: Flow }>(
   prove: Prove<P, W>,
   { clusters, strategy, rate }: Peering,
 ): Prove<P, W> {
@@ -137,7 +136,7 @@ export function withPeers<P, W extends PhaseWitness & { readonly flow: PlanFlow 
   return (question) => {
     const dialled = indexPeers(question);
     if (dialled.size === 0) return prove(question);
-    const isPeered = ({ from, to }: PlanFlow): boolean => {
+    const isPeered = ({ from, to }: Flow): boolean => {
       const member = dialled.get(to);
       return member !== undefined && areTogether(clusters, from, member);
     };
@@ -174,7 +173,7 @@ function areTogether(clusters: readonly Cluster[], one: HostId, other: HostId): 
 
 /** Under `rolling-stop` the member that moves stands still, and nobody dials it. */
 function isExcused(
-  { from, to }: PlanFlow,
+  { from, to }: Flow,
   dialled: ReadonlyMap<IPv4, HostId>,
   { strategy, question }: { readonly strategy: Strategy; readonly question: PhaseQuestion },
 ): boolean {
@@ -187,7 +186,7 @@ function isExcused(
  * A flow to a peer address is bad only while that member is dialled there. The update changes no packet's way, so the stages beside it
  * are the same to the walk, and the witness names the one in which the address is dialled.
  */
-function tieToPeer<P, W extends PhaseWitness & { readonly flow: PlanFlow }>(
+function tieToPeer<P, W extends PhaseWitness & { readonly flow: Flow }>(
   answer: PhaseAnswer<P, W>,
   { hosts }: PhaseQuestion,
   dialled: ReadonlyMap<IPv4, HostId>,

@@ -1,4 +1,4 @@
-import type { HostId } from "#model/index.js";
+import type { Cell, HostId } from "#model/index.js";
 import { recordOf } from "../host-client/verbs.js";
 import { isHandworkDone } from "../journal/handwork.js";
 import { ASKED_TO_CONFIRM } from "../journal/open-question.js";
@@ -14,7 +14,6 @@ import { findChange } from "../rounds/find-change.js";
 import { type Halt, halt } from "../rounds/halt.js";
 import { extendInTime, waitForPerson } from "../rounds/people.js";
 import type { Trial } from "../rounds/trial.js";
-import type { Cell } from "../terms/cell.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
 import { messages } from "../wording/messages.js";

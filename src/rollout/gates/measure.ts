@@ -1,5 +1,5 @@
+import type { Cell, CellReading } from "#model/index.js";
 import { leaveIfWished, type RunContext } from "../rounds/context.js";
-import type { Cell, CellReading } from "../terms/cell.js";
 import type { RunPhase } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
 

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hostId, ok } from "#model/index.js";
-import type { HostAnswer } from "../ports/host-session.js";
+import { type HostAnswer, hostId, ok } from "#model/index.js";
 import { HostClient } from "./host-client.js";
 
 const HOST = hostId("h1");

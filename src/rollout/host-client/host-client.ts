@@ -1,6 +1,5 @@
-import type { HostId } from "#model/index.js";
+import type { HostAnswer, HostId, HostReach, HostSession } from "#model/index.js";
 import { parseStatus, whyOf } from "../host-program/parse-answers.js";
-import type { HostAnswer, HostReach, HostSession } from "../ports/host-session.js";
 import type { HostProgram } from "../ports/ports.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";

@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { hostId, ok } from "#model/index.js";
+import { type HostAnswer, hostId, ok } from "#model/index.js";
 import { VirtualClock } from "../../../test/rollout/virtual-clock.js";
-import type { HostAnswer } from "../ports/host-session.js";
 import { HostClient } from "./host-client.js";
 import { arm } from "./verbs.js";
 

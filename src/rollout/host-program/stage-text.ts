@@ -1,5 +1,5 @@
-import { err, ok, type Result } from "#model/index.js";
-import type { CommandWords, PersistItem } from "../terms/run-program.js";
+import { type CommandWords, err, ok, type Result } from "#model/index.js";
+import type { PersistItem } from "../terms/run-program.js";
 import { unknownProgram, unwritableWord } from "./messages.js";
 
 /** What the host program reads as its files `persist` and `file-N`. */

@@ -1,9 +1,7 @@
-import type { HostId } from "#model/index.js";
+import type { Cell, CellReading, HostId, HostReach } from "#model/index.js";
 import type { JournalEntry, NewJournalEntry } from "../journal/entry.js";
 import type { HandworkQuestion } from "../journal/handwork.js";
-import type { Cell, CellReading } from "../terms/cell.js";
 import type { RunPhase } from "../terms/run-program.js";
-import type { HostReach } from "./host-session.js";
 import type { RunEvent } from "./run-event.js";
 
 /** Time as a run knows it. Decisions use `monotonicMs` alone; `now` is for people. */

@@ -1,6 +1,5 @@
-import type { HostId } from "#model/index.js";
+import type { CellReading, HostId } from "#model/index.js";
 import type { JournalEntry } from "../journal/entry.js";
-import type { CellReading } from "../terms/cell.js";
 import type { RecordState } from "../terms/host-record.js";
 
 /** What a run tells those who watch it: each journal entry as it is written, and what is too fleeting for the journal. */

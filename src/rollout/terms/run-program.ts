@@ -1,9 +1,5 @@
-import type { HostId } from "#model/index.js";
+import type { Cell, CommandWords, HostId } from "#model/index.js";
 import type { Strategy } from "#plan/index.js";
-import type { Cell } from "./cell.js";
-
-/** One command as words. The first is `ip`, `bridge`, `sysctl`, `service-stop` or `service-start`: the host program carries out no other. */
-export type CommandWords = readonly [string, ...string[]];
 
 /** What is written to disk when a host is confirmed, in the words of its platform. Nothing of it is done before. */
 export type PersistItem =

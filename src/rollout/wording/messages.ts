@@ -1,6 +1,6 @@
+import type { CellReading } from "#model/index.js";
 import type { HandworkQuestion } from "../journal/handwork.js";
 import type { HealthReading } from "../ports/ports.js";
-import type { CellReading } from "../terms/cell.js";
 import type { HostRecord } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
 import type { RunOutcome } from "../terms/outcome.js";

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseFleet } from "#formats/fleet/index.js";
-import { err, type Fleet, hostId, ok } from "#model/index.js";
-import type { ProbeReading, SessionOf } from "#probe/index.js";
-import type { Cell, HostReach, HostRecord, HostStatus, PreflightCheck, RunProgram } from "#rollout/index.js";
+import { type Cell, type CellReading, err, type Fleet, type HostReach, hostId, ok } from "#model/index.js";
+import type { SessionOf } from "#probe/index.js";
+import type { HostRecord, HostStatus, PreflightCheck, RunProgram } from "#rollout/index.js";
 import { programWith } from "../../../test/run-examples.js";
 import type { PreflightContext } from "./checks/check.js";
 import { PREFLIGHT_CHECKS, preflight } from "./preflight.js";
@@ -365,7 +365,7 @@ describe("Before a run", () => {
   });
 
   const cell: Cell = { from: H, to: "10.0.0.1", expected: "delivered" };
-  it.each<[ProbeReading["observed"], string, string]>([
+  it.each<[CellReading["observed"], string, string]>([
     ["delivered", "", "ok: The matrix is as expected: 1 cell measured."],
     [
       "lost",

@@ -1,10 +1,9 @@
 import { buildSnapshotWorld, judgeFlow, ownedAddresses, type Verdict } from "#dataplane/index.js";
 import { findFarAddresses } from "#derive/index.js";
 import { formatIPv4, type IPv4, parseIPv4 } from "#ip/index.js";
-import { type HostId, hostId, isDevice, type Snapshot } from "#model/index.js";
+import { type Cell, type HostId, hostId, isDevice, type Snapshot } from "#model/index.js";
 import { isWiringHost } from "#plan/index.js";
 import type { PlanFile } from "#plan-file/index.js";
-import type { Cell } from "#rollout/index.js";
 
 /** One directed pair that is measured all along a run. */
 export interface MeasuredPair {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { hostId, ok } from "#model/index.js";
-import type { Cell, RunProgram } from "#rollout/index.js";
+import { type Cell, hostId, ok } from "#model/index.js";
+import type { RunProgram } from "#rollout/index.js";
 import { planFiles } from "../../../test/plan-files.js";
 import { makeScratch, writePlan } from "../../../test/run/incident-plan.js";
 import { buildRunProgram } from "./build-run-program.js";

@@ -1,7 +1,14 @@
 import { formatIPv6Network, isLinkLocalIPv6, parseIPv6Cidr } from "#ip/index.js";
-import { type HostId, hostId, type Ipv6Setting, type Snapshot } from "#model/index.js";
+import {
+  type Cell,
+  type CellReading,
+  type HostId,
+  hostId,
+  type Ipv6Setting,
+  type Snapshot,
+} from "#model/index.js";
 import { lastPhaseOf } from "#plan/index.js";
-import type { Cell, CellReading, RunProgram } from "#rollout/index.js";
+import type { RunProgram } from "#rollout/index.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** What of a plan says which addresses of IPv6 there are when. */

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hostId, type Snapshot } from "#model/index.js";
-import type { Cell, CellReading } from "#rollout/index.js";
+import { type Cell, type CellReading, hostId, type Snapshot } from "#model/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
 import { programWith } from "../../../test/run-examples.js";
 import { expectKept, findOpenCells } from "./kept-cells.js";

@@ -1,8 +1,8 @@
-import { buildWorld, type StagedHost } from "#dataplane/index.js";
+import { buildWorld } from "#dataplane/index.js";
 import { parseIPv4 } from "#ip/index.js";
-import type { Snapshot } from "#model/index.js";
+import type { Cell, CellReading, Snapshot, StagedHost } from "#model/index.js";
 import { buildRelation, type Relation } from "#prove/index.js";
-import type { Cell, CellReading, RunProgram } from "#rollout/index.js";
+import type { RunProgram } from "#rollout/index.js";
 import { nameOfCell } from "./measured-cells.js";
 
 const NONE: ReadonlySet<string> = new Set();

@@ -1,10 +1,19 @@
 import { describePackets } from "#dataplane/index.js";
 import { formatIPv4, parseIPv4 } from "#ip/index.js";
-import { err, type Failure, type Host, type HostId, ok, type Result, type Snapshot } from "#model/index.js";
+import {
+  type Cell,
+  err,
+  type Failure,
+  type Host,
+  type HostId,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
 import { allowedStages, buildDemands, collectMembers, wholeStages } from "#plan/index.js";
 import { clustersOf, invariantsOf, measuredOf, operatorOf } from "#plan-file/index.js";
 import { buildProve, findBrokenFlows, GETS_FILTERED, rateMeasured } from "#planning/index.js";
-import type { Cell, RunProgram } from "#rollout/index.js";
+import type { RunProgram } from "#rollout/index.js";
 import { expectCells } from "./expected-cells.js";
 import { afterHandwork } from "./handwork.js";
 import { nameOfCell, openMeasured } from "./measured-cells.js";

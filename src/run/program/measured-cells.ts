@@ -1,7 +1,8 @@
 import { formatIPv4 } from "#ip/index.js";
+import type { Cell } from "#model/index.js";
 import { measuredOf } from "#plan-file/index.js";
 import { findOtherTreatment, stageHosts } from "#planning/index.js";
-import type { Cell, RunProgram } from "#rollout/index.js";
+import type { RunProgram } from "#rollout/index.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** Of flows that did not fare as modelled when the plan was made, the model can expect nothing: their cells are left open. */

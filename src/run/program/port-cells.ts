@@ -1,9 +1,18 @@
 import { buildSnapshotWorld, judgeFlow } from "#dataplane/index.js";
 import { formatIPv4, type IPv4 } from "#ip/index.js";
-import { findNodes, type Host, type HostId, nodeAddressOf, pairNodes, portsBetween } from "#model/index.js";
+import {
+  type Cell,
+  type CellReading,
+  findNodes,
+  type Host,
+  type HostId,
+  nodeAddressOf,
+  pairNodes,
+  portsBetween,
+} from "#model/index.js";
 import { clustersOf } from "#plan-file/index.js";
 import { isLost } from "#planning/index.js";
-import type { Cell, CellReading, RunProgram } from "#rollout/index.js";
+import type { RunProgram } from "#rollout/index.js";
 import { nameOfCell } from "./measured-cells.js";
 import type { ReadyPlan } from "./ready-plan.js";
 

@@ -1,8 +1,7 @@
 import { operationWords } from "#formats/iproute2/index.js";
-import type { HostId, Operation } from "#model/index.js";
+import type { CommandWords, HostId, Operation } from "#model/index.js";
 import { type HostChange, isWiringHost, type Step, type Strategy } from "#plan/index.js";
 import { findUnknownValue, revertOperations, withoutMadeUp } from "#planning/index.js";
-import type { CommandWords } from "#rollout/index.js";
 
 /** What a host of a phase is told, there and back. */
 export interface StepCommands {

@@ -3,10 +3,9 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { hostId } from "#model/index.js";
+import { type CommandWords, hostId } from "#model/index.js";
 import { sha256Of } from "#plan-file/index.js";
 import { buildSystems } from "./build-systems.js";
-import type { ToolWords } from "./run-tool.js";
 
 const H1 = hostId("h1");
 const OLD = `{ networking.interfaces.eth0.ipv4.addresses = [ { address = "10.0.0.1"; prefixLength = 24; } ]; }\n`;
@@ -49,11 +48,11 @@ interface Given {
   readonly from?: string;
   readonly to: string;
   readonly after?: string;
-  readonly buildWith?: ToolWords | null;
+  readonly buildWith?: CommandWords | null;
 }
 
 /** Without a command of its own the builder says where it runs and what the module is there. */
-const SHOW: ToolWords = [
+const SHOW: CommandWords = [
   "sh",
   "-c",
   `pwd >&2; cat net/hosts/{host}.nix >&2; echo "$POINTSMAN_HOST" >&2; exit 3`,

@@ -1,10 +1,10 @@
-import { err, type Failure, type HostId, ok, type Result } from "#model/index.js";
+import { type CommandWords, err, type Failure, type HostId, ok, type Result } from "#model/index.js";
 import type { ChangedFile } from "#plan-file/index.js";
 import type { PlannedTree } from "#workspace/index.js";
 import { type Builder, findBuilder } from "./find-builder.js";
 import { say } from "./messages.js";
 import { openProject } from "./open-project.js";
-import { runTool, type ToolWords } from "./run-tool.js";
+import { runTool } from "./run-tool.js";
 
 /** Which systems are built, and from what. */
 export interface BuildSystemsRequest {
@@ -13,7 +13,7 @@ export interface BuildSystemsRequest {
   /** Of these hosts, the modules that change. */
   readonly files: readonly ChangedFile[];
   /** The operator's own command, `{host}` in the place of the host; null: the flake or hive of the tree. */
-  readonly buildWith: ToolWords | null;
+  readonly buildWith: CommandWords | null;
   readonly tell: (what: string) => void;
 }
 
@@ -53,7 +53,7 @@ async function buildOne(builder: Builder, host: HostId): Promise<Result<string, 
 }
 
 async function lastLineOf(
-  words: ToolWords,
+  words: CommandWords,
   { folder }: Builder,
   host: HostId,
 ): Promise<Result<string, Failure>> {

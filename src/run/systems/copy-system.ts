@@ -1,12 +1,12 @@
 import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
-import { err, type Failure, type HostId, ok, type Result } from "#model/index.js";
+import { type CommandWords, err, type Failure, type HostId, ok, type Result } from "#model/index.js";
 import { askHost, type SessionOf } from "#probe/index.js";
 import { say } from "./messages.js";
-import { lastLines, runTool, type ToolWords } from "./run-tool.js";
+import { lastLines, runTool } from "./run-tool.js";
 
 /** The words of this machine that run a command on a host, its streams untouched; an error in words where there is no way. */
-export type PipeTo = (host: HostId, words: ToolWords) => Promise<Result<ToolWords, string>>;
+export type PipeTo = (host: HostId, words: CommandWords) => Promise<Result<CommandWords, string>>;
 
 /** What is copied where. */
 export interface CopyRequest {
@@ -60,7 +60,10 @@ async function findMissing(
 }
 
 /** Runs two programs, the output of the first into the second. Returns what was wrong, or null. */
-async function pipe([from, ...fromRest]: ToolWords, [to, ...toRest]: ToolWords): Promise<string | null> {
+async function pipe(
+  [from, ...fromRest]: CommandWords,
+  [to, ...toRest]: CommandWords,
+): Promise<string | null> {
   const source = spawn(from, fromRest, { stdio: ["ignore", "pipe", "pipe"] });
   const sink = spawn(to, toRest, { stdio: ["pipe", "ignore", "pipe"] });
   // Whoever reads has ended and says why.

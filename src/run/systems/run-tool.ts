@@ -1,8 +1,6 @@
 import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
-
-/** A program of this machine and its arguments. */
-export type ToolWords = readonly [string, ...string[]];
+import type { CommandWords } from "#model/index.js";
 
 /** What became of it; `complaint` is the end of what it wrote to standard error. */
 export type ToolEnd =
@@ -23,7 +21,10 @@ const LINES = 12;
  * Runs a program without a shell to its end, however long that takes: a system may build for an hour. It belongs to the terminal's process
  * group, so Ctrl-C ends it. Never rejects.
  */
-export async function runTool(words: ToolWords, { folder, environment = {} }: ToolPlace): Promise<ToolEnd> {
+export async function runTool(
+  words: CommandWords,
+  { folder, environment = {} }: ToolPlace,
+): Promise<ToolEnd> {
   const [program, ...rest] = words;
   const child = spawn(program, rest, {
     cwd: folder,

@@ -1,7 +1,6 @@
 import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
-import type { Unreachable } from "#rollout/index.js";
-import type { HostId } from "../reach.js";
+import type { HostId, Unreachable } from "#model/index.js";
 import { readSshFailure } from "./failure.js";
 import { say } from "./messages.js";
 import { parseSettings, type SshSettings } from "./settings.js";

@@ -1,5 +1,4 @@
-import type { Unreachable } from "#rollout/index.js";
-import type { HostId } from "../reach.js";
+import type { HostId, Unreachable } from "#model/index.js";
 import type { OpenedAt } from "./open-anywhere.js";
 import { Turnstile } from "./turnstile.js";
 

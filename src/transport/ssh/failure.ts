@@ -1,6 +1,5 @@
-import type { Unreachable } from "#rollout/index.js";
+import type { HostId, Unreachable } from "#model/index.js";
 import type { FailedStart } from "../greet-shell.js";
-import type { HostId } from "../reach.js";
 import { say } from "./messages.js";
 
 /** Why one attempt failed, and whether the same attempt may do better later. */

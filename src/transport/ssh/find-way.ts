@@ -1,5 +1,4 @@
-import type { Unreachable } from "#rollout/index.js";
-import type { HostId } from "../reach.js";
+import type { HostId, Unreachable } from "#model/index.js";
 import { askSettings } from "./ask-settings.js";
 import { say } from "./messages.js";
 import { jumpDestination, type SshSettings } from "./settings.js";

@@ -1,8 +1,8 @@
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { HostId } from "#model/index.js";
 import { Connection } from "../connection.js";
 import { greetShell } from "../greet-shell.js";
-import type { HostId } from "../reach.js";
 import { readSshFailure, type SshFailure } from "./failure.js";
 import type { Way } from "./find-way.js";
 import { say } from "./messages.js";

@@ -1,5 +1,4 @@
-import type { Unreachable } from "#rollout/index.js";
-import type { HostId } from "../reach.js";
+import type { HostId, Unreachable } from "#model/index.js";
 import type { ChildEnd } from "../shell-child.js";
 
 /** The texts of everything that keeps OpenSSH from giving a shell. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Unreachable } from "#rollout/index.js";
+import type { Unreachable } from "#model/index.js";
 import { Connection } from "../connection.js";
 import type { Opened } from "../reach.js";
 import type { SshFailure } from "./failure.js";

@@ -1,10 +1,10 @@
 import { lookup } from "node:dns/promises";
 import { availableParallelism } from "node:os";
-import type { Unreachable } from "#rollout/index.js";
+import type { CommandWords, HostId, Result, Unreachable } from "#model/index.js";
 import type { Connection } from "../connection.js";
 import { openReach } from "../open-reach.js";
 import { quoteWord } from "../quote-word.js";
-import type { HostId, Opened, Reach, StartWords } from "../reach.js";
+import type { Opened, Reach } from "../reach.js";
 import { Door } from "./door.js";
 import { findWay, type Way } from "./find-way.js";
 import type { LoginMemory } from "./log-in.js";
@@ -36,12 +36,7 @@ export interface SshReachOptions {
 /** A reach that also leads streams to a host which are no text of a session, such as archives. */
 export interface SshReach extends Reach {
   /** The words of this machine that run a command on a host, at the address of its last session; an error in words where there is no way. */
-  readonly wordsOn: (
-    host: HostId,
-    command: StartWords,
-  ) => Promise<
-    { readonly ok: true; readonly value: StartWords } | { readonly ok: false; readonly error: string }
-  >;
+  readonly wordsOn: (host: HostId, command: CommandWords) => Promise<Result<CommandWords, string>>;
 }
 
 /**

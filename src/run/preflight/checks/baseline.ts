@@ -1,4 +1,5 @@
-import { compareCells, type ProbeReading } from "#probe/index.js";
+import type { CellReading } from "#model/index.js";
+import { compareCells } from "#probe/index.js";
 import type { Check } from "./check.js";
 import { failed, fine } from "./finding.js";
 import { say } from "./messages.js";
@@ -28,10 +29,10 @@ export const baseline: Check = {
   },
 };
 
-function seenWords(reading: ProbeReading): string {
+function seenWords(reading: CellReading): string {
   return `${flowWords(reading)} was expected to be ${reading.cell.expected}, and is ${reading.observed}`;
 }
 
-function flowWords({ cell }: ProbeReading): string {
+function flowWords({ cell }: CellReading): string {
   return `\`${cell.from}\` to \`${cell.to}\``;
 }

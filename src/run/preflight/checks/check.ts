@@ -1,6 +1,6 @@
-import type { Cluster, Fleet, HostId, Result } from "#model/index.js";
+import type { Cluster, Fleet, HostId, HostReach, Result } from "#model/index.js";
 import type { SessionOf } from "#probe/index.js";
-import type { HostReach, HostStatus, MeasureCells, PreflightCheck, RunProgram } from "#rollout/index.js";
+import type { HostStatus, MeasureCells, PreflightCheck, RunProgram } from "#rollout/index.js";
 
 /** Everything that is looked at before a run. */
 export interface PreflightContext {

@@ -1,6 +1,5 @@
-import type { FleetHost, HostId } from "#model/index.js";
+import type { CommandWords, FleetHost, HostId } from "#model/index.js";
 import { askHost, inParallel, type ScriptAnswer, TOOL_PATH } from "#probe/index.js";
-import type { CommandWords } from "#rollout/index.js";
 import type { Finding, PreflightContext } from "./check.js";
 import { say } from "./messages.js";
 

@@ -1,9 +1,10 @@
-import type { HostId, Result } from "#model/index.js";
+import type { HostId } from "./identifiers.js";
+import type { Result } from "./result.js";
 
 /** One command for a host: words, never shell text. */
 export interface HostCommand {
   /** The program and its arguments; each reaches the host as this one word, whatever characters it has. */
-  readonly words: readonly [string, ...string[]];
+  readonly words: CommandWords;
   /** What it reads from its standard input; missing: nothing. */
   readonly input?: string;
   /** After this long its process group is killed and the answer is `timed-out`. */
@@ -47,3 +48,6 @@ export interface HostReach {
     use?: "fresh" | "kept",
   ) => Promise<Result<HostSession, Unreachable>>;
 }
+
+/** One command as words. The first is `ip`, `bridge`, `sysctl`, `service-stop` or `service-start`: the host program carries out no other. */
+export type CommandWords = readonly [string, ...string[]];

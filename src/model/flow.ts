@@ -1,0 +1,26 @@
+import type { IPv4 } from "#ip/index.js";
+import type { ServicePort } from "./firewall.js";
+import type { HostId } from "./identifiers.js";
+
+/** A flow, named as an operator would: from a host to an address. */
+export interface Flow {
+  readonly from: HostId;
+  readonly to: IPv4;
+  /** Packets as large as both ends send them; missing: small ones. */
+  readonly size?: "full";
+  /** A connection to this port; missing: an echo. */
+  readonly port?: ServicePort;
+  /** The pod of that host which opens it; missing: the host itself. */
+  readonly pod?: IPv4;
+}
+
+/**
+ * What must hold for a flow in every state of a phase. `free` still forbids a loop; `any` forbids nothing. A flow to an address that no
+ * host owns must end where it may leave the fleet: `exits` names those hosts, `self` being the sender.
+ */
+export type Demand = "delivered" | "lost" | "free" | "any" | Exits;
+
+/** Where a flow to an address of no host may leave the fleet: hosts, or `self` for the sender. */
+export interface Exits {
+  readonly exits: readonly (HostId | "self")[];
+}

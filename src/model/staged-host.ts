@@ -1,0 +1,27 @@
+import type { Host } from "./host.js";
+import type { HostId } from "./identifiers.js";
+import type { Operation } from "./operation.js";
+
+/** One host with the states that it may be in: one for a snapshot, several while a change is under way. */
+export interface StagedHost {
+  readonly id: HostId;
+  /** At least one. */
+  readonly stages: readonly Host[];
+  /** How it came to them; without it nobody remembers anything of it. */
+  readonly way?: StagedWay;
+}
+
+/** The stages that it has left, the oldest first, and those that it may be in. */
+export function everyStage({ stages, way }: StagedHost): readonly Host[] {
+  return way === undefined || way.left.length === 0 ? stages : [...way.left, ...stages];
+}
+
+/** How a host came to the stages that it may be in, and where it goes on. */
+export interface StagedWay {
+  /** Of the whole change: operation i, counted from 1, leads from stage i-1 to stage i. */
+  readonly operations: readonly Operation[];
+  /** The stages before those that it may be in, oldest first. */
+  readonly left: readonly Host[];
+  /** The stage in which it began each phase so far, this one included; stages are numbered from 0 over the whole change. */
+  readonly starts: readonly number[];
+}
