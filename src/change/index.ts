@@ -7,3 +7,4 @@
  */
 
 export { type EditResult, editFleet, type FileEdit } from "./edit.js";
+export type { HostRefusal } from "./edit-hosts.js";

@@ -4,8 +4,8 @@ import {
   type CommandContext,
   CommandFailure,
   EXIT,
+  EXIT_OF_FAILURE,
   type ExitCode,
-  exitCodeOf,
   printTo,
   renderFailure,
   type Sink,
@@ -82,7 +82,7 @@ function dropBrokenPipe(error: NodeJS.ErrnoException): void {
 function explain(error: unknown, stderr: NodeJS.WriteStream): ExitCode {
   if (error instanceof CommandFailure) {
     stderr.write(terminalText(renderFailure(error.failure)));
-    return exitCodeOf(error.failure.kind);
+    return EXIT_OF_FAILURE[error.failure.kind];
   }
   if (error instanceof CommanderError) return explainUsage(error, stderr);
   const text = error instanceof Error ? error.message : String(error);

@@ -13,6 +13,13 @@ export {
   collectSnapshot,
   renderWiring,
 } from "./collect-snapshot.js";
-export { type CollectReach, openLabNamed, openReachTo, type ReachedHosts } from "./open-reach.js";
+export {
+  type CollectReach,
+  closeAfter,
+  openLabNamed,
+  openReachTo,
+  probeSessions,
+  type ReachedHosts,
+} from "./open-reach.js";
 export { reachFromHere, stateFolderHere } from "./reach-from-here.js";
 export { readCollected, treeOf } from "./read-collected.js";

@@ -1,5 +1,6 @@
 import { LabError, labReach } from "#lab/index.js";
 import { err, type Failure, type Fleet, type FleetHost, failure, ok, type Result } from "#model/index.js";
+import type { SessionOf } from "#probe/index.js";
 import { openSshReach, type Reach } from "#transport/index.js";
 import { reachFromHere } from "./reach-from-here.js";
 
@@ -17,6 +18,27 @@ export type CollectReach =
 /** What of a fleet says how its hosts are reached. */
 export interface ReachedHosts extends Pick<Fleet, "operator"> {
   readonly hosts: readonly Pick<FleetHost, "id" | "ssh">[];
+}
+
+/** Works with what could be opened, and closes it however the work ends. */
+export async function closeAfter<Opened extends { readonly close: () => Promise<void> }, T>(
+  opened: Result<Opened, Failure>,
+  work: (opened: Opened) => Promise<Result<T, Failure>>,
+): Promise<Result<T, Failure>> {
+  if (!opened.ok) return opened;
+  try {
+    return await work(opened.value);
+  } finally {
+    await opened.value.close();
+  }
+}
+
+/** Sessions that only look at hosts; where there is none, the reason comes with what to do. */
+export function probeSessions(reach: Reach): SessionOf {
+  return async (host) => {
+    const session = await reach.open(host, "probe");
+    return session.ok ? session : err({ why: `${session.error.why} ${session.error.hint}`.trim() });
+  };
 }
 
 /** Opens the way to the hosts of a fleet; no host is asked yet. The caller closes it. */

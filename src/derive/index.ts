@@ -11,11 +11,17 @@ export { deriveSeeded, type SeededNetwork } from "./derive-seeded.js";
 export { findPlug, indexSockets, plugText, type Sockets } from "./find-plug.js";
 export { deriveFirewalls } from "./firewalls.js";
 export { joinLive } from "./join-live.js";
-export { type LoadedFleet, type Network, networkOf, type PlaceSource, wholeNetwork } from "./network.js";
+export {
+  type LoadedFleet,
+  type Network,
+  networkOf,
+  nodeAddressOf,
+  type PlaceSource,
+  wholeNetwork,
+} from "./network.js";
 export { isHardware, operationsToReach } from "./operations-to-reach.js";
 export { findFarAddresses } from "./outside-addresses.js";
 export { podNetworkOf } from "./overlay.js";
-export { nodeAddress } from "./overlay-nodes.js";
 export { type FileReader, readDialect, readHost, readHosts } from "./read-configurations.js";
 export { overlayTree, recordingTree } from "./recording-tree.js";
 export { type DerivedNetwork, deriveSnapshot } from "./snapshot.js";

@@ -1,3 +1,4 @@
+import type { IPv4 } from "#ip/index.js";
 import {
   type ConfigurationTree,
   err,
@@ -13,6 +14,7 @@ import {
   type Snapshot,
   type Source,
 } from "#model/index.js";
+import { nodeAddress } from "./overlay-nodes.js";
 import { type FileReader, readHosts } from "./read-configurations.js";
 import { deriveSnapshot } from "./snapshot.js";
 
@@ -79,4 +81,11 @@ export function wholeNetwork(opened: Result<Network, Failure>): Result<Network, 
       "",
     ),
   );
+}
+
+/** The address that k3s gives its node when it starts: `--node-ip`, else that of the link it takes; null where nobody can tell. */
+export function nodeAddressOf({ snapshot, configurations }: Network, id: HostId): IPv4 | null {
+  const host = snapshot.hosts.get(id);
+  const k3s = configurations.get(id)?.k3s ?? null;
+  return k3s?.nodeIp ?? (host === undefined ? null : nodeAddress(host, k3s));
 }

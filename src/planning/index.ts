@@ -20,7 +20,7 @@ export { findUnknownValue, withoutMadeUp } from "./made-up-values.js";
 export { routeTo } from "./moved-ways.js";
 export { type PlanIntent, planIntent } from "./plan-intent.js";
 export type { BrokenFlow, ExpectedFlow, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
-export { buildProve } from "./proof.js";
+export { buildProve, type PlanWitness } from "./proof.js";
 export { isDelivered, isLost, type RatedChange, stageHosts } from "./rate-flows.js";
 export { isExplained, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
 export { renderStep, renderSteps } from "./render-step.js";

@@ -4,6 +4,7 @@ import type { HostId } from "#model/index.js";
 /** What there is to show of a check; sources are paths that the reader of the report can open. */
 export interface CheckResult {
   readonly hosts: readonly HostId[];
+  /** The worst first. */
   readonly findings: readonly Finding[];
   readonly assumptions: readonly string[];
 }

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { commentHelper, describeHelped, describeHelper } from "./helper-stage-text.js";
+import type { PlanView } from "./plan-view.js";
 
-const HELPERS = [
+const HELPERS: PlanView["helpers"] = [
   { kind: "host-route", host: "b", why: "`10.1.0.0/24` goes via `10.0.0.4`: the old next hop" },
   { kind: "flush", host: "c", why: "forgets what it learnt" },
 ];
@@ -23,7 +24,7 @@ describe("The words for helper stages", () => {
   });
 
   it("say what was tried, and whether anything is left", () => {
-    const effort = { kinds: ["host-route"], sets: 1, proposals: 12, isCut: false };
+    const effort = { kinds: ["host-route"], sets: 1, proposals: 12, isCut: false } as const;
     expect(describeHelped(effort)).toBe(
       "Other orders of a host's own operations, and helper stages (host-route): 12 proposals of its witnesses looked at, 1 whole plan judged, none helps.",
     );

@@ -1,16 +1,20 @@
-import type { HelpedView, HelperView, OperationView } from "./plan-view.js";
+import type { HelperEffort } from "#plan/index.js";
+import type { OperationView, PlanView } from "./plan-view.js";
 import { counted } from "./style-text.js";
 
 /** What helper stages are, over their list. */
 export const HELPERS_ARE = "made before the change, taken back when every host is done";
 
 /** One helper stage in a line. */
-export function describeHelper({ kind, host, why }: HelperView): string {
+export function describeHelper({ kind, host, why }: PlanView["helpers"][number]): string {
   return `${kind} on ${host}: ${why}`;
 }
 
 /** What a command does for a helper stage, as a comment of the shell; empty for the change's own commands. */
-export function commentHelper({ helper }: OperationView, helpers: readonly HelperView[]): string {
+export function commentHelper(
+  { helper }: OperationView,
+  helpers: readonly PlanView["helpers"][number][],
+): string {
   const kind = helper === undefined ? undefined : helpers[helper.place]?.kind;
   if (helper === undefined || kind === undefined) return "";
   if (kind === "flush") return "  # helper stage flush";
@@ -20,7 +24,7 @@ export function commentHelper({ helper }: OperationView, helpers: readonly Helpe
 }
 
 /** What was tried beyond the order of the steps. */
-export function describeHelped({ kinds, sets, proposals, isCut }: HelpedView): string {
+export function describeHelped({ kinds, sets, proposals, isCut }: HelperEffort): string {
   const judged = `${counted(proposals, "proposal")} of its witnesses looked at, ${counted(sets, "whole plan")} judged`;
   const end = isCut ? "more are left" : "none helps";
   return kinds.length === 0

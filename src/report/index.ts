@@ -5,7 +5,7 @@
  * Not for: producing results, files, terminals or the choice of colours.
  * Law: a renderer is a function of its result alone, ends with a newline, and its JSON fits the published schema.
  */
-export { countFindings } from "./check-result.js";
+export { type CheckResult, countFindings } from "./check-result.js";
 export type { NoPlanView } from "./plan-view.js";
 export { renderCheckJson } from "./render-check-json.js";
 export { renderCheckJUnit } from "./render-check-junit.js";
@@ -15,6 +15,7 @@ export { renderCheckText } from "./render-check-text.js";
 export { renderDiff } from "./render-diff.js";
 export { type EditView, renderEditJson, renderEditText, renderRefusal } from "./render-edit.js";
 export { renderMatrixJson, renderTraceJson } from "./render-flow-json.js";
+export { renderJson } from "./render-json.js";
 export { renderMatrixText } from "./render-matrix-text.js";
 export { renderNoPlanJson, witnessJson } from "./render-plan-json.js";
 export {

@@ -1,4 +1,4 @@
-import type { HostView, PlanView } from "./plan-view.js";
+import type { PlanView } from "./plan-view.js";
 import { instruction, isByHand, isInstruction, placedInstruction } from "./wiring-text.js";
 
 /** What of a plan only a person can do, with the phase it belongs to: at devices that nobody logs in to, at switches, for a member of etcd. */
@@ -18,6 +18,6 @@ export function listPersonSteps({ phases }: Pick<PlanView, "phases">): readonly 
 }
 
 /** The hosts that somebody can log in to. */
-export function reachableHosts({ hosts }: Pick<PlanView, "hosts">): readonly HostView[] {
+export function reachableHosts({ hosts }: Pick<PlanView, "hosts">): readonly PlanView["hosts"][number][] {
   return hosts.filter(({ device }) => device !== true);
 }

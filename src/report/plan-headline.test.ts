@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
+import type { Caveat } from "#plan-file/index.js";
 import { caveatLines, describeStrategy } from "./plan-headline.js";
-import type { CaveatView } from "./plan-view.js";
+import type { PlanView } from "./plan-view.js";
 
 const CLUSTER = { name: "c", servers: ["a"], agents: [] };
 
-function headline(kind: CaveatView["kind"] | null, strategy = "live"): string {
+function headline(kind: Caveat["kind"] | null, strategy: PlanView["strategy"] = "live"): string {
   const caveats = kind === null ? [] : [{ kind, message: "x" }];
   return describeStrategy({ strategy, clusters: [CLUSTER], caveats });
 }

@@ -1,9 +1,10 @@
-import type { CaveatView, PlanView } from "./plan-view.js";
+import type { Caveat } from "#plan-file/index.js";
+import type { PlanView } from "./plan-view.js";
 
 type Headed = Pick<PlanView, "strategy" | "clusters" | "caveats">;
 
 /** What leaves open how a cluster fares, however well its flows do. */
-const OF_CLUSTER: ReadonlySet<CaveatView["kind"]> = new Set(["distribution", "restart", "setting", "quorum"]);
+const OF_CLUSTER: ReadonlySet<Caveat["kind"]> = new Set(["distribution", "restart", "setting", "quorum"]);
 
 /** Whether the restarts, the quorum and the flows of all members were judged, so that more than flows can be promised. */
 export function isClusterJudged({ caveats }: Pick<PlanView, "caveats">): boolean {

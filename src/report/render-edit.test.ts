@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ipv4, parseIPv4 } from "#ip/index.js";
-import { linkName } from "#model/index.js";
+import { hostId, linkName } from "#model/index.js";
 import { type EditView, renderEditJson, renderEditText } from "./render-edit.js";
 
 const eth0 = linkName("eth0");
@@ -10,18 +10,18 @@ const view: EditView = {
   change: "change.yaml",
   hosts: [
     {
-      host: "a",
+      host: hostId("a"),
       edits: [
         { kind: "address-length", link: eth0, ip, from: 16, to: 24 },
         { kind: "gateway", gateway: null, link: eth0, isOnlink: false },
       ],
     },
-    { host: "b", edits: [{ kind: "mtu", link: eth0, mtu: 9000 }] },
+    { host: hostId("b"), edits: [{ kind: "mtu", link: eth0, mtu: 9000 }] },
   ],
   files: [{ path: "a.conf", before: "address 10.0.0.2/16\n", after: "address 10.0.0.2/24\n" }],
   refusals: [
     {
-      host: "b",
+      host: hostId("b"),
       message: "Expected one thing, found another.",
       hint: "Write it yourself.",
       source: { file: "now/b", line: 3, column: 4 },
@@ -90,7 +90,7 @@ describe("renderEditJson", () => {
         { host: "b" },
       ],
       files: [{ path: "a.conf", diff: expect.stringContaining("+address 10.0.0.2/24\n") }],
-      refusals: [{ host: "b", source: { line: 3 } }],
+      refusals: [{ host: hostId("b"), source: { line: 3 } }],
       notes: ["Correct the DNS."],
     });
   });

@@ -1,7 +1,9 @@
+import type { HostRefusal } from "#change/index.js";
 import { type ConfigurationEdit, editedRouteText } from "#formats/editing/index.js";
 import { formatIPv4 } from "#ip/index.js";
-import { formatSource, type Source } from "#model/index.js";
+import { formatSource, type HostId } from "#model/index.js";
 import { type ChangedFile, renderDiff } from "./render-diff.js";
+import { renderJson } from "./render-json.js";
 import { counted, PLAIN, type TextStyle } from "./style-text.js";
 
 /** The edits that a change file needs, as they are shown. */
@@ -10,17 +12,12 @@ export interface EditView {
   readonly from: string;
   readonly change: string;
   readonly hosts: readonly {
-    readonly host: string;
+    readonly host: HostId;
     readonly edits: readonly ConfigurationEdit[];
     readonly hasRuleEdits?: true;
   }[];
   readonly files: readonly ChangedFile[];
-  readonly refusals: readonly {
-    readonly host: string;
-    readonly message: string;
-    readonly hint: string;
-    readonly source: Source | null;
-  }[];
+  readonly refusals: readonly HostRefusal[];
   readonly notes: readonly string[];
 }
 
@@ -49,7 +46,7 @@ export function renderEditText(view: EditView, style: TextStyle = PLAIN): string
 }
 
 /** One line of each refusal after the other, for the standard error. */
-export function renderRefusal(refusal: EditView["refusals"][number], style: TextStyle = PLAIN): string {
+export function renderRefusal(refusal: HostRefusal, style: TextStyle = PLAIN): string {
   const place = refusal.source === null ? "" : `${formatSource(refusal.source)}: `;
   return [
     `${place}${style.red("refused")}: ${style.bold(refusal.host)}`,
@@ -75,8 +72,7 @@ function verdict({ files, refusals, hosts }: EditView, style: TextStyle): string
 export function renderEditJson(view: EditView): string {
   const { from, change, hosts, files, refusals, notes: also } = view;
   const result = refusals.length > 0 ? "refused" : hosts.length === 0 ? "nothing-to-do" : "proved";
-  const document = {
-    schemaVersion: 1,
+  return renderJson({
     result,
     from,
     change,
@@ -84,8 +80,7 @@ export function renderEditJson(view: EditView): string {
     files: files.map((file) => ({ path: file.path, diff: renderDiff([file]) })),
     refusals,
     notes: also,
-  };
-  return `${JSON.stringify(document, null, 2)}\n`;
+  });
 }
 
 function describeAll({ edits, hasRuleEdits }: Omit<EditView["hosts"][number], "host">): readonly string[] {

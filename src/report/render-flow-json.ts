@@ -1,8 +1,9 @@
 import type { FlowResult } from "#dataplane/index.js";
+import { renderJson } from "./render-json.js";
 
 /** One flow as `trace --json` prints it; the fields are those of the matrix. */
 export function renderTraceJson(flow: FlowResult): string {
-  return `${JSON.stringify({ schemaVersion: 1, ...flow }, null, 2)}\n`;
+  return renderJson(flow);
 }
 
 /** The matrix as `matrix --json` prints it, one flow a line, in pieces: it may be too long for one string. */

@@ -1,11 +1,12 @@
 import { formatFlow } from "#dataplane/index.js";
 import type { Witness } from "#prove/index.js";
 import type { NoPlanView } from "./plan-view.js";
+import { renderJson } from "./render-json.js";
 
 /** Why there is no plan, as one JSON document. */
 export function renderNoPlanJson(none: NoPlanView): string {
   const tried = none.tried.map((each) => ({ ...each, witnesses: each.witnesses.map(witnessJson) }));
-  return `${JSON.stringify({ schemaVersion: 1, ...none, tried }, null, 2)}\n`;
+  return renderJson({ ...none, tried });
 }
 
 /** A witness with its addresses as text. */

@@ -16,7 +16,7 @@ describe("What a gate expects", () => {
   });
 
   it("promises no more than what works now where packet filters are not judged", () => {
-    const caveats = [{ kind: "packet-filter", message: "" }] as const;
+    const caveats = [{ kind: "packet-filter", message: "" } as const];
     expect(expectations(phase(["delivered"]), { caveats })).toBe(
       "2 flows delivered where they are before the first phase, and 0 not, as expected cell by cell",
     );

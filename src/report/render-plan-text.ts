@@ -4,7 +4,7 @@ import { commentHelper, describeHelped, describeHelper, HELPERS_ARE } from "./he
 import { withIpv6 } from "./ipv6-steps.js";
 import { listPersonSteps } from "./person-steps.js";
 import { CAVEATS_ARE, caveatLines, describeStrategy } from "./plan-headline.js";
-import type { HelperView, NoPlanView, PhaseView, PlanView, StepView } from "./plan-view.js";
+import type { NoPlanView, PhaseView, PlanView, StepView } from "./plan-view.js";
 import { renderWitness } from "./render-witness-text.js";
 import { counted, PLAIN, type TextStyle } from "./style-text.js";
 import { isByHand, nameMover } from "./wiring-text.js";
@@ -118,7 +118,7 @@ function renderPhase(phase: PhaseView, { index, plan, style }: Place): string {
 function renderStep(
   { host, operations, revert }: StepView,
   style: TextStyle,
-  helpers: readonly HelperView[],
+  helpers: readonly PlanView["helpers"][number][],
 ): readonly string[] {
   return [
     `  ${style.bold(nameMover(host))}`,

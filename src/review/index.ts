@@ -15,4 +15,3 @@ export { isOpen } from "./caveats/caveat.js";
 export { compareEnds, findStepCaveats, findUnknownRules } from "./caveats/find-caveats.js";
 export { assumeMeasured, findMeasuredCaveats } from "./caveats/measured-caveats.js";
 export { few } from "./caveats/messages.js";
-export { nodeAddressOf } from "./caveats/node-address.js";

@@ -1,7 +1,6 @@
-import type { Network } from "#derive/index.js";
+import { type Network, nodeAddressOf } from "#derive/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import { findNodes } from "#model/index.js";
-import { nodeAddressOf } from "#review/index.js";
 import { type ClosedPort, findClosed, findNewlyClosed } from "./closed-ports.js";
 import { say } from "./messages.js";
 import { proposeOpening } from "./propose-opening.js";

@@ -1,4 +1,4 @@
-import type { Failure } from "#model/index.js";
+import type { Failure, Result } from "#model/index.js";
 
 /** Ends a command with a message for the operator; thrown by commands, caught once in `runCommandLine`. */
 export class CommandFailure extends Error {
@@ -14,9 +14,7 @@ export class CommandFailure extends Error {
 }
 
 /** The value of a verb's result; a failure ends the command. */
-export function orFail<T>(
-  result: { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: Failure },
-): T {
+export function orFail<T>(result: Result<T, Failure>): T {
   if (result.ok) return result.value;
   throw new CommandFailure(result.error);
 }
@@ -27,8 +25,8 @@ export function usageFailure(message: string, hint: string, where: string | null
 }
 
 /** Writes a failure as the operator sees it: what, where, what to do next. */
-export function renderFailure(failure: Failure): string {
-  const lines = [`Error: ${failure.message}`];
+export function renderFailure(failure: Failure, title = "Error"): string {
+  const lines = [`${title}: ${failure.message}`];
   if (failure.where !== null) lines.push(`  Where: ${failure.where}`);
   for (const one of failure.more) lines.push(`  Also:  ${one}`);
   lines.push(`  Next:  ${failure.hint}`);

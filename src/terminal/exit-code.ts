@@ -21,39 +21,23 @@ export const EXIT = {
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
 /** The exit code of a failure. */
-export function exitCodeOf(kind: FailureKind): ExitCode {
-  switch (kind) {
-    case "usage":
-      return EXIT.usage;
-    case "unreadable":
-      return EXIT.notMeasured;
-    case "refused":
-      return EXIT.refused;
-    case "altered":
-      return EXIT.altered;
-    case "locked":
-      return EXIT.locked;
-  }
-}
+export const EXIT_OF_FAILURE: Readonly<Record<FailureKind, ExitCode>> = {
+  usage: EXIT.usage,
+  unreadable: EXIT.notMeasured,
+  refused: EXIT.refused,
+  altered: EXIT.altered,
+  locked: EXIT.locked,
+};
 
 /** The exit code of a run: never 0 where anything was taken back, be it as asked. */
-export function exitCodeOfRun({ kind }: RunOutcome): ExitCode {
-  switch (kind) {
-    case "done":
-      return EXIT.done;
-    case "rolled-back":
-    case "kept":
-      return EXIT.rolledBack;
-    case "rollback-incomplete":
-      return EXIT.rollbackIncomplete;
-    case "unknown":
-      return EXIT.unknown;
-    case "refused":
-      return EXIT.refused;
-    case "locked":
-    case "taken-over":
-      return EXIT.locked;
-    case "left":
-      return EXIT.interrupted;
-  }
-}
+export const EXIT_OF_RUN: Readonly<Record<RunOutcome["kind"], ExitCode>> = {
+  done: EXIT.done,
+  "rolled-back": EXIT.rolledBack,
+  kept: EXIT.rolledBack,
+  "rollback-incomplete": EXIT.rollbackIncomplete,
+  unknown: EXIT.unknown,
+  refused: EXIT.refused,
+  locked: EXIT.locked,
+  "taken-over": EXIT.locked,
+  left: EXIT.interrupted,
+};

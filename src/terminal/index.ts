@@ -8,8 +8,8 @@
 
 export { CommandFailure, orFail, renderFailure, usageFailure } from "./command-failure.js";
 export type { CommandContext } from "./context.js";
-export { EXIT, type ExitCode, exitCodeOf, exitCodeOfRun } from "./exit-code.js";
-export { addFormatOptions, type FormatOptions, readFormat } from "./format-options.js";
+export { EXIT, EXIT_OF_FAILURE, EXIT_OF_RUN, type ExitCode } from "./exit-code.js";
+export { addFormatOptions, type FormatOptions, type Formats, readPrinter } from "./format-options.js";
 export { addHostOptions, type HostOptions, readHostOptions } from "./host-options.js";
 export { writeOutputFile } from "./output-file.js";
 export { writeOutputTree } from "./output-tree.js";

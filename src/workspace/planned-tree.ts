@@ -3,6 +3,7 @@ import {
   type ConfigurationTree,
   err,
   type Failure,
+  failure,
   formatSource,
   ok,
   type Result,
@@ -38,7 +39,7 @@ export function openPlannedTree(planned: PlannedTree): Result<ConfigurationTree,
   if (refused !== undefined) {
     const { message, hint, source } = refused;
     const where = source === null ? null : formatSource(source);
-    return err({ kind: "refused", message, hint, where, more: [] });
+    return err(failure("refused", message, { where, hint }));
   }
   const { tree } = edited.value;
   return ok({

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { closeAfter } from "#collect/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
 import { sha256Of } from "#plan-file/index.js";
 import { type PreflightCheck, type RunProgram, type RunReport, runProgram } from "#rollout/index.js";
@@ -62,14 +63,10 @@ async function applyLocked(
   request: ApplyRequest,
   prepared: PreparedRun,
 ): Promise<Result<RunReport, Failure>> {
-  const hosts = openHosts(prepared.hosts);
-  if (!hosts.ok) return hosts;
-  try {
-    const program = withStateFolders(prepared.program, hosts.value.hostProgram);
-    return await applyOpened(request, { ...prepared, program }, hosts.value);
-  } finally {
-    await hosts.value.close();
-  }
+  return closeAfter(openHosts(prepared.hosts), (hosts) => {
+    const program = withStateFolders(prepared.program, hosts.hostProgram);
+    return applyOpened(request, { ...prepared, program }, hosts);
+  });
 }
 
 /** A look at the hosts is as good as new for that long: they may be changed from elsewhere while somebody thinks. */

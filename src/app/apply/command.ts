@@ -4,7 +4,7 @@ import {
   addWatchOptions,
   type CommandContext,
   EXIT,
-  exitCodeOfRun,
+  EXIT_OF_RUN,
   orFail,
   printReport,
   usageFailure,
@@ -55,7 +55,7 @@ async function runApply(path: string, options: ApplyOptions, context: CommandCon
   );
   await printReport(report, options, context);
   const isCalledOff = report.outcome.kind === "refused" && watch.isInterrupted();
-  context.exitWith(isCalledOff ? EXIT.interrupted : exitCodeOfRun(report.outcome));
+  context.exitWith(isCalledOff ? EXIT.interrupted : EXIT_OF_RUN[report.outcome.kind]);
 }
 
 const EXAMPLES = `

@@ -1,15 +1,12 @@
-import { type Finding, RULES, type Rule } from "#checks/index.js";
+import { RULES, type Rule } from "#checks/index.js";
 import type { Network } from "#derive/index.js";
-import { type Failure, type HostId, ok, type Result } from "#model/index.js";
+import { type Failure, ok, type Result } from "#model/index.js";
+import type { CheckResult } from "#report/index.js";
 import { judgeNetwork, withTriedAdvice } from "#review/index.js";
 import { type NetworkSource, openNetwork } from "#workspace/index.js";
 
 /** What the rules say about a network, with places that can be opened from here. */
-export interface Check {
-  readonly hosts: readonly HostId[];
-  /** The worst first. */
-  readonly findings: readonly Finding[];
-  readonly assumptions: readonly string[];
+export interface Check extends CheckResult {
   /** The rules that were asked. */
   readonly rules: readonly Rule[];
 }

@@ -13,17 +13,22 @@ import {
   type CommandContext,
   EXIT,
   type FormatOptions,
+  type Formats,
   orFail,
-  readFormat,
+  readPrinter,
   readSource,
   type SourceOptions,
   withProgress,
 } from "#terminal/index.js";
 import { type Check, check } from "./check.js";
 
-const FORMATS = ["text", "json", "sarif", "junit", "markdown"] as const;
-type Format = (typeof FORMATS)[number];
-
+const FORMATS: Formats<Check> = {
+  text: renderCheckText,
+  json: renderCheckJson,
+  sarif: (result, _, { version }) => renderCheckSarif(result, { version, rules: result.rules }),
+  junit: (result) => renderCheckJUnit(result, result.rules),
+  markdown: renderCheckMarkdown,
+};
 interface CheckOptions extends SourceOptions, FormatOptions {}
 
 /** Adds the verb `check`. */
@@ -40,33 +45,13 @@ export function registerCheck(program: Command, context: CommandContext): void {
 }
 
 async function runCheck(options: CheckOptions, context: CommandContext): Promise<void> {
-  const format = readFormat(options, FORMATS);
-  const file = options.output ?? null;
+  const print = readPrinter(options, FORMATS, context);
   const source = readSource(options, context);
   const result = orFail(
     withProgress(context, "Checking the network, and trying what could help", () => check(source)),
   );
-  await context.print([render(result, format, { context, file })], file);
+  await print(result);
   if (countFindings(result.findings).error > 0) context.exitWith(EXIT.refused);
-}
-
-function render(
-  result: Check,
-  format: Format,
-  { context, file }: { readonly context: CommandContext; readonly file: string | null },
-): string {
-  switch (format) {
-    case "text":
-      return renderCheckText(result, context.styleFor(file));
-    case "json":
-      return renderCheckJson(result);
-    case "sarif":
-      return renderCheckSarif(result, { version: context.version, rules: result.rules });
-    case "junit":
-      return renderCheckJUnit(result, result.rules);
-    case "markdown":
-      return renderCheckMarkdown(result);
-  }
 }
 
 const EXAMPLES = `

@@ -1,12 +1,13 @@
 import {
   type CollectedSnapshot,
   type CollectReach,
+  closeAfter,
   collectSnapshot,
   openReachTo,
+  probeSessions,
   readCollected,
 } from "#collect/index.js";
-import { err, type Failure, type Fleet, type HostId, type Issue, ok, type Result } from "#model/index.js";
-import type { SessionOf } from "#probe/index.js";
+import { type Failure, type Fleet, type HostId, type Issue, ok, type Result } from "#model/index.js";
 import { loadFleet } from "#workspace/index.js";
 
 /** What `collect` is asked to do. */
@@ -34,16 +35,9 @@ export async function collect(request: CollectRequest): Promise<Result<CollectRe
   const loaded = loadFleet(request.fleetPath);
   if (!loaded.ok) return loaded;
   const { fleet } = loaded.value;
-  const opened = openReachTo(fleet, request.reach);
-  if (!opened.ok) return opened;
-  const reach = opened.value;
-  const sessionOf: SessionOf = async (host) => {
-    const session = await reach.open(host, "probe");
-    return session.ok ? session : err({ why: `${session.error.why} ${session.error.hint}`.trim() });
-  };
-  try {
+  return closeAfter(openReachTo(fleet, request.reach), async (reach) => {
     const collected = await collectSnapshot({
-      sessionOf,
+      sessionOf: probeSessions(reach),
       hosts: fleet.hosts.filter(({ device }) => device === undefined).map(({ id }) => id),
       segments: fleet.segments,
     });
@@ -55,7 +49,5 @@ export async function collect(request: CollectRequest): Promise<Result<CollectRe
       unreadable: reading.ok ? null : reading.error,
       issues: reading.ok ? reading.value.issues : [],
     });
-  } finally {
-    await reach.close();
-  }
+  });
 }

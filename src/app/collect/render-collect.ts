@@ -1,30 +1,12 @@
-import { formatSource, type Issue } from "#model/index.js";
-import { counted, PLAIN, type TextStyle } from "#report/index.js";
-
-/** What was collected, as it is shown. */
-export interface CollectView {
-  readonly hosts: readonly {
-    readonly host: string;
-    readonly outcome: "whole" | "partly" | "not-reached";
-    readonly missing: readonly string[];
-    readonly why: string;
-    readonly unreadFilters?: string;
-  }[];
-  /** Hosts that nobody logs in to. */
-  readonly devices?: readonly string[];
-  /** Why no verb can read it; null where they can. */
-  readonly unreadable: {
-    readonly message: string;
-    readonly where: string | null;
-    readonly hint: string;
-    readonly more: readonly string[];
-  } | null;
-  readonly issues: readonly Issue[];
-}
+import type { CollectedHost } from "#collect/index.js";
+import { formatSource } from "#model/index.js";
+import { counted, PLAIN, renderJson, type TextStyle } from "#report/index.js";
+import { renderFailure } from "#terminal/index.js";
+import type { CollectResult } from "./collect.js";
 
 /** One line for each host, what stays unknown, and where it all was written. */
-export function renderCollectText(view: CollectView, folder: string, style: TextStyle = PLAIN): string {
-  const { devices = [] } = view;
+export function renderCollectText(view: CollectResult, folder: string, style: TextStyle = PLAIN): string {
+  const { devices } = view;
   const width = Math.max(
     ...[...view.hosts.map(({ host }) => host), ...devices].map((name) => name.length),
     0,
@@ -45,7 +27,7 @@ export function renderCollectText(view: CollectView, folder: string, style: Text
 }
 
 function hostLine(
-  { host, outcome, missing, why, unreadFilters }: CollectView["hosts"][number],
+  { host, outcome, missing, why, unreadFilters }: CollectedHost,
   width: number,
   style: TextStyle,
 ): string {
@@ -60,21 +42,15 @@ function hostLine(
   }
 }
 
-function unreadableLines({ unreadable }: CollectView, style: TextStyle): readonly string[] {
+function unreadableLines({ unreadable }: CollectResult, style: TextStyle): readonly string[] {
   if (unreadable === null) return [];
-  return [
-    `${style.red("Not readable as it is")}: ${unreadable.message}`,
-    ...(unreadable.where === null ? [] : [`  Where: ${unreadable.where}`]),
-    ...unreadable.more.map((more) => `  Also:  ${more}`),
-    `  Next:  ${unreadable.hint}`,
-  ];
+  return [renderFailure(unreadable, style.red("Not readable as it is")).trimEnd()];
 }
 
 /** The same as one JSON document; see schemas/collect.schema.json. */
-export function renderCollectJson(view: CollectView, folder: string): string {
-  const { hosts, unreadable, issues, devices = [] } = view;
-  const document = {
-    schemaVersion: 1,
+export function renderCollectJson(view: CollectResult, folder: string): string {
+  const { hosts, unreadable, issues, devices } = view;
+  return renderJson({
     folder,
     hosts: hosts.map(({ host, outcome, missing, why }) => ({ host, outcome, missing, why })),
     ...(devices.length === 0 ? {} : { devices }),
@@ -86,6 +62,5 @@ export function renderCollectJson(view: CollectView, folder: string): string {
       message,
       place: source === null ? null : formatSource(source),
     })),
-  };
-  return `${JSON.stringify(document, null, 2)}\n`;
+  });
 }

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import type { CollectReach } from "#collect/index.js";
+import { type CollectReach, closeAfter } from "#collect/index.js";
 import {
   compareStates,
   copyOf,
@@ -17,7 +17,7 @@ import {
 } from "#discover/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
-import { readNamedFile } from "#workspace/index.js";
+import { FLEET_FILE, readNamedFile } from "#workspace/index.js";
 import { type CopiedFile, compareCopies, digestOf } from "./compare-copies.js";
 import { findFleet, type SearchResult } from "./find-fleet.js";
 import { readLastFindings, renderFindings } from "./findings.js";
@@ -50,7 +50,6 @@ export interface InitResult {
   readonly isWhole: boolean;
 }
 
-const FLEET_FILE = "pointsman.yaml";
 const EXAMPLE = "change.example.yaml";
 
 /**
@@ -63,17 +62,13 @@ export async function initFleet(request: InitRequest): Promise<Result<InitResult
   const file = opened.value;
   const seeds = findSeeds(request.hosts, file);
   if (!seeds.ok) return seeds;
-  const logins = openLogins(request.reach);
-  if (!logins.ok) return logins;
-  try {
+  return closeAfter(openLogins(request.reach), async (logins) => {
     const { note } = request;
-    const found = await findFleet({ logins: logins.value, seeds: seeds.value, known: file.known, note });
+    const found = await findFleet({ logins, seeds: seeds.value, known: file.known, note });
     return found.fleet.hosts.length === 0
       ? err(say.nobodyAnswered(found.silent))
       : ok(write(request, file, found));
-  } finally {
-    await logins.value.close();
-  }
+  });
 }
 
 function openFile(folder: string): Result<OpenFleetFile, Failure> {

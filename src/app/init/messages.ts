@@ -1,4 +1,4 @@
-import type { Failure } from "#model/index.js";
+import { type Failure, failure } from "#model/index.js";
 
 /** All that this folder says. */
 export const say = {
@@ -8,32 +8,26 @@ export const say = {
   noSurvey: "its answer was cut off",
   noWay: "there is no way to it",
   notAsked: "it was not asked: its address is not in a private network.",
-  noHosts: (): Failure => ({
-    kind: "usage",
-    message: "Expected hosts to ask, found none, and no `pointsman.yaml` here that names some.",
-    where: null,
-    hint: "Name one that you can log in to, such as `pointsman init root@node-1`. The cluster's other nodes are found from there.",
-    more: [],
-  }),
-  noDestination: (text: string): Failure => ({
-    kind: "usage",
-    message: `Expected a host as ssh takes it, found \`${text}\`.`,
-    where: null,
-    hint: "Write `node-1`, `root@node-1`, `root@node-1:2222` or an address; one of IPv6 with a port as `[fd00::1]:2222`.",
-    more: [],
-  }),
-  nobodyAnswered: (silent: readonly { readonly name: string; readonly why: string }[]): Failure => ({
-    kind: "unreadable",
-    message: `Expected a host to log in to, found none. Nothing was written. ${silent[0]?.name ?? ""}: ${silent[0]?.why ?? ""}`,
-    where: null,
-    hint: "Try `ssh -o BatchMode=yes HOST` by hand. `--accept-new-host-keys` accepts unknown host keys, on a network that you trust.",
-    more: silent.slice(1).map(({ name, why }) => `${name}: ${why}`),
-  }),
-  badFleetFile: (path: string, why: string): Failure => ({
-    kind: "unreadable",
-    message: `Expected a fleet file that can be brought up to date, found that ${why}`,
-    where: path,
-    hint: "Correct it, or put it aside: `init` then writes a new one. Nothing was written.",
-    more: [],
-  }),
+  noHosts: (): Failure =>
+    failure("usage", "Expected hosts to ask, found none, and no `pointsman.yaml` here that names some.", {
+      hint: "Name one that you can log in to, such as `pointsman init root@node-1`. The cluster's other nodes are found from there.",
+    }),
+  noDestination: (text: string): Failure =>
+    failure("usage", `Expected a host as ssh takes it, found \`${text}\`.`, {
+      hint: "Write `node-1`, `root@node-1`, `root@node-1:2222` or an address; one of IPv6 with a port as `[fd00::1]:2222`.",
+    }),
+  nobodyAnswered: (silent: readonly { readonly name: string; readonly why: string }[]): Failure =>
+    failure(
+      "unreadable",
+      `Expected a host to log in to, found none. Nothing was written. ${silent[0]?.name ?? ""}: ${silent[0]?.why ?? ""}`,
+      {
+        hint: "Try `ssh -o BatchMode=yes HOST` by hand. `--accept-new-host-keys` accepts unknown host keys, on a network that you trust.",
+        more: silent.slice(1).map(({ name, why }) => `${name}: ${why}`),
+      },
+    ),
+  badFleetFile: (path: string, why: string): Failure =>
+    failure("unreadable", `Expected a fleet file that can be brought up to date, found that ${why}`, {
+      where: path,
+      hint: "Correct it, or put it aside: `init` then writes a new one. Nothing was written.",
+    }),
 } as const;

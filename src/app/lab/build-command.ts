@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { renderJson } from "#report/index.js";
 import { addTreeOptions, type CommandContext, orFail } from "#terminal/index.js";
 import { installSystems } from "./install-systems.js";
 import { readTree, type TreeOptions } from "./tree-option.js";
@@ -36,7 +37,7 @@ async function runBuild(lab: string, options: BuildOptions, context: CommandCont
   const systems = orFail(await installSystems({ lab, source }));
   const text =
     json === true
-      ? `${JSON.stringify({ schemaVersion: 1, systems }, null, 2)}\n`
+      ? renderJson({ systems })
       : systems.map(({ host, system }) => `--system ${host}=${system}\n`).join("");
   await context.print([text], null);
 }

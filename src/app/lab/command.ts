@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import type { Lab, LabSummary } from "#lab/index.js";
+import { renderJson } from "#report/index.js";
 import {
   addSourceOptions,
   type CommandContext,
@@ -98,7 +99,7 @@ async function runUp(options: UpOptions, context: CommandContext): Promise<void>
     return context.exitWith(EXIT.interrupted);
   }
   const lab = orFail(built);
-  const text = options.json === true ? jsonOf({ lab }) : describeLab(lab);
+  const text = options.json === true ? renderJson({ lab }) : describeLab(lab);
   await context.print([text], null);
 }
 
@@ -121,7 +122,7 @@ async function runDown(
 
 async function runList(options: { readonly json?: true }, context: CommandContext): Promise<void> {
   const labs = orFail(await listLabs());
-  const text = options.json === true ? jsonOf({ labs }) : labs.map(describeSummary).join("");
+  const text = options.json === true ? renderJson({ labs }) : labs.map(describeSummary).join("");
   await context.print([text === "" ? "No lab is there.\n" : text], null);
 }
 
@@ -158,10 +159,6 @@ function describeSummary({ name, lab, running }: LabSummary): string {
     ({ id, kind }) => `  ${id}  ${kind}${isRunning.has(id) ? "" : "  without power"}\n`,
   );
   return `${name}  ${running.length} of ${lab.hosts.length} hosts run\n${hosts.join("")}`;
-}
-
-function jsonOf(document: object): string {
-  return `${JSON.stringify({ schemaVersion: 1, ...document }, null, 2)}\n`;
 }
 
 const EXAMPLES = `

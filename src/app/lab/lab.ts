@@ -18,6 +18,7 @@ import {
   err,
   type Failure,
   type FailureKind,
+  failure,
   type HostId,
   hostId,
   ok,
@@ -121,7 +122,7 @@ export async function asResult<T>(work: () => Promise<T>): Promise<Result<T, Fai
     return ok(await work());
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    return err({ kind: KINDS[error.code], message: error.message, where: null, hint: error.hint, more: [] });
+    return err(failure(KINDS[error.code], error.message, { hint: error.hint }));
   }
 }
 

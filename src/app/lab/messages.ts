@@ -1,8 +1,4 @@
-import type { Failure, FailureKind, HostId } from "#model/index.js";
-
-function failure(kind: FailureKind, message: string, hint: string): Failure {
-  return { kind, message, where: null, hint, more: [] };
-}
+import { type Failure, failure, type HostId } from "#model/index.js";
 
 function list(hosts: readonly HostId[]): string {
   return hosts.map((host) => `\`${host}\``).join(", ");
@@ -14,42 +10,42 @@ export const say = {
     failure(
       "usage",
       "Expected a fleet for hosts with systemd, found a snapshot: it has no files to boot from.",
-      "Name the fleet file with `--fleet`, or build the lab of namespaces with `--netns`.",
+      { hint: "Name the fleet file with `--fleet`, or build the lab of namespaces with `--netns`." },
     ),
   cannotBuild: (problem: string): Failure =>
-    failure(
-      "refused",
-      `Expected a network that a lab can be made of: ${problem}.`,
-      "Leave the host out, or describe it without what cannot be built.",
-    ),
+    failure("refused", `Expected a network that a lab can be made of: ${problem}.`, {
+      hint: "Leave the host out, or describe it without what cannot be built.",
+    }),
   noNixos: (fleet: string): Failure =>
-    failure(
-      "usage",
-      `Expected hosts of NixOS in the fleet \`${fleet}\`, found none.`,
-      "Run `apply` without `--system`: it writes the files of all other hosts itself.",
-    ),
+    failure("usage", `Expected hosts of NixOS in the fleet \`${fleet}\`, found none.`, {
+      hint: "Run `apply` without `--system`: it writes the files of all other hosts itself.",
+    }),
   notInLab: (lab: string, hosts: readonly HostId[]): Failure =>
     failure(
       "usage",
       `Expected the NixOS hosts of the fleet in the lab \`${lab}\`, found none named ${list(hosts)}.`,
-      "Name the fleet file that the lab was built from; `pointsman lab list` shows the hosts of each lab.",
+      {
+        hint: "Name the fleet file that the lab was built from; `pointsman lab list` shows the hosts of each lab.",
+      },
     ),
   noStore: (lab: string, hosts: readonly HostId[]): Failure =>
     failure(
       "usage",
       `Expected hosts with systemd in the lab \`${lab}\`, found namespaces without a store: ${list(hosts)}.`,
-      "Try the plan there with `--persist never`, or build the lab with `lab up --systemd`.",
+      { hint: "Try the plan there with `--persist never`, or build the lab with `lab up --systemd`." },
     ),
   noPower: (lab: string, hosts: readonly HostId[]): Failure =>
     failure(
       "usage",
       `Expected the NixOS hosts of the lab \`${lab}\` to run, found ${list(hosts)} without power.`,
-      `Start each: \`pointsman lab start ${lab} ${hosts[0] ?? "HOST"}\`.`,
+      { hint: `Start each: \`pointsman lab start ${lab} ${hosts[0] ?? "HOST"}\`.` },
     ),
   notInstalled: (lab: string, host: HostId, said: string): Failure =>
     failure(
       "unreadable",
       `Expected the store of \`${host}\` to take a new system, found that it does not: ${said.trim()}`,
-      `Look at it with \`pointsman lab exec ${lab} ${host} -- sh\`, and run this again. No network was changed.`,
+      {
+        hint: `Look at it with \`pointsman lab exec ${lab} ${host} -- sh\`, and run this again. No network was changed.`,
+      },
     ),
 } as const;

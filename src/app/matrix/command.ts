@@ -5,15 +5,16 @@ import {
   addSourceOptions,
   type CommandContext,
   type FormatOptions,
+  type Formats,
   orFail,
-  readFormat,
+  readPrinter,
   readSource,
   type SourceOptions,
 } from "#terminal/index.js";
-import { addPacketOptions, type PacketOptions } from "../trace/packet-options.js";
-import { matrix } from "./matrix.js";
+import { addPacketOptions, type PacketOptions, readPackets } from "../trace/packet-options.js";
+import { type Matrix, matrix } from "./matrix.js";
 
-const FORMATS = ["text", "json"] as const;
+const FORMATS: Formats<Matrix> = { text: renderMatrixText, json: ({ flows }) => renderMatrixJson(flows) };
 
 interface MatrixOptions extends SourceOptions, FormatOptions, PacketOptions {
   readonly to: readonly string[];
@@ -37,24 +38,16 @@ export function registerMatrix(program: Command, context: CommandContext): void 
 }
 
 async function runMatrix(options: MatrixOptions, context: CommandContext): Promise<void> {
-  const format = readFormat(options, FORMATS);
-  const file = options.output ?? null;
+  const print = readPrinter(options, FORMATS, context);
   const result = orFail(
     matrix({
       source: readSource(options, context),
       to: options.to,
-      size: options.size ?? null,
-      tcp: options.tcp,
-      udp: options.udp,
-      isBrief: format === "text",
+      ...readPackets(options),
+      isBrief: options.json !== true && options.format !== "json",
     }),
   );
-  switch (format) {
-    case "json":
-      return context.print(renderMatrixJson(result.flows), file);
-    case "text":
-      return context.print(renderMatrixText(result, context.styleFor(file)), file);
-  }
+  await print(result);
 }
 
 function gather(value: string, before: readonly string[]): readonly string[] {

@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { renderPlanFile } from "#plan-file/index.js";
 import {
+  renderJson,
   renderPlanText,
   renderPlanVerdict,
   renderRunbook,
@@ -65,7 +66,7 @@ function proofJson({ plan, reproof, wayBack }: ProveResult): string {
   const witness = "witness" in reproof && reproof.witness !== null ? witnessJson(reproof.witness) : null;
   const { kind: result, ...rest } = reproof;
   const back = result === "proved" ? { wayBack } : {};
-  return `${JSON.stringify({ schemaVersion: 1, digest: plan.digest, result, ...rest, ...back, witness }, null, 2)}\n`;
+  return renderJson({ digest: plan.digest, result, ...rest, ...back, witness });
 }
 
 function proofText(path: string, { plan, reproof, wayBack }: ProveResult, context: CommandContext): string {

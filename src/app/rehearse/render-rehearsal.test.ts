@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
+import { hostId } from "#model/index.js";
 import { PLAIN } from "#report/index.js";
 import type { RehearsedRunView } from "./rehearsal-view.js";
 import { renderRehearsal, renderRehearsalJson } from "./render-rehearsal.js";
@@ -24,7 +25,7 @@ const killed: RehearsedRunView = {
   outcome: "rollback incomplete",
   exitCode: 5,
   wasResumed: true,
-  state: { whole: "old", strange: [], absent: ["n1"] },
+  state: { whole: "old", strange: [], absent: [hostId("n1")] },
   worst: { from: "n2", to: "10.0.0.3", longestGapMs: 420 },
   lostEchoes: 43,
 };
@@ -35,7 +36,7 @@ const broken: RehearsedRunView = {
   exitCode: 4,
   state: {
     whole: "neither",
-    strange: [{ host: "n1", lines: ["ip addr add 10.0.0.1/16 dev eth0"] }],
+    strange: [{ host: hostId("n1"), lines: ["ip addr add 10.0.0.1/16 dev eth0"] }],
     absent: [],
   },
   isAsPromised: false,

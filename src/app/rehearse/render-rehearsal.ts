@@ -1,4 +1,4 @@
-import type { TextStyle } from "#report/index.js";
+import { renderJson, type TextStyle } from "#report/index.js";
 import type { RehearsalView, RehearsedRunView } from "./rehearsal-view.js";
 
 /** A rehearsal as a table: one line for each run, and under it what was not as promised. */
@@ -72,5 +72,5 @@ function closing({ runs, hosts, wasInterrupted }: RehearsalView, style: TextStyl
 
 /** The same as one JSON document; see schemas/rehearsal.schema.json. */
 export function renderRehearsalJson(rehearsal: RehearsalView): string {
-  return `${JSON.stringify({ schemaVersion: 1, ...rehearsal }, null, 2)}\n`;
+  return renderJson(rehearsal);
 }

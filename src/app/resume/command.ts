@@ -6,7 +6,7 @@ import {
   answerWanted,
   type CommandContext,
   EXIT,
-  exitCodeOfRun,
+  EXIT_OF_RUN,
   orFail,
   printReport,
   readReach,
@@ -90,7 +90,7 @@ export async function continueRun(
   if (result === null) return context.exitWith(EXIT.interrupted);
   const report = orFail(result);
   await printReport(report, options, context);
-  context.exitWith(exitCodeOfRun(report.outcome));
+  context.exitWith(EXIT_OF_RUN[report.outcome.kind]);
 }
 
 /** Nobody there to answer counts as a no, by which the whole run would be taken back. */

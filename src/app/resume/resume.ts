@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { closeAfter } from "#collect/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
 import {
   type JournalEntry,
@@ -70,15 +71,13 @@ async function continueLocked(
   if (!mayHaveEnded && !summary.canResume) return err(say.ended(folder.runId, summary.ended?.kind ?? "done"));
   const reached = hostsOfRun(run.value, request);
   if (!reached.ok) return reached;
-  const hosts = openHosts(reached.value.request);
-  if (!hosts.ok) return hosts;
-  try {
+  return closeAfter(openHosts(reached.value.request), async (hosts) => {
     clearRequests(folder);
     const journal = await (request.openJournal ?? openFileJournals(request.clock))(folder.path, "continue");
     const ready = {
       folder,
       program,
-      hosts: hosts.value,
+      hosts,
       clusters: reached.value.clusters,
       baseline: readHealthNote(folder),
       journal,
@@ -88,7 +87,5 @@ async function continueLocked(
     // An attempt that is refused leaves the journal as it was, too.
     const isIdle = report.entries.length === entries.length && report.outcome.kind === summary.ended?.kind;
     return ok(isIdle ? { ...report, notes: [...report.notes, say.nothingLeft()] } : report);
-  } finally {
-    await hosts.value.close();
-  }
+  });
 }

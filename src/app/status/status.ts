@@ -1,3 +1,4 @@
+import { closeAfter } from "#collect/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import { inParallel } from "#probe/index.js";
 import type { HostNow, RunStatus } from "#rollout/index.js";
@@ -42,15 +43,11 @@ async function askHosts(
 ): Promise<Result<readonly HostNow[], Failure>> {
   const reached = hostsOfRun(run, request);
   if (!reached.ok) return reached;
-  const hosts = openHosts(reached.value.request);
-  if (!hosts.ok) return hosts;
-  try {
+  return closeAfter(openHosts(reached.value.request), async (hosts) => {
     const answers = await inParallel(run.program.hosts, AT_ONCE, async (host): Promise<HostNow> => {
-      const status = await hosts.value.statusOf(host);
+      const status = await hosts.statusOf(host);
       return status.ok ? { host, status: status.value, why: "" } : { host, status: null, why: status.error };
     });
     return ok(answers);
-  } finally {
-    await hosts.value.close();
-  }
+  });
 }

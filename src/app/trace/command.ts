@@ -5,15 +5,16 @@ import {
   addSourceOptions,
   type CommandContext,
   type FormatOptions,
+  type Formats,
   orFail,
-  readFormat,
+  readPrinter,
   readSource,
   type SourceOptions,
 } from "#terminal/index.js";
-import { addPacketOptions, type PacketOptions } from "./packet-options.js";
-import { trace } from "./trace.js";
+import { addPacketOptions, type PacketOptions, readPackets } from "./packet-options.js";
+import { type Trace, trace } from "./trace.js";
 
-const FORMATS = ["text", "json"] as const;
+const FORMATS: Formats<Trace> = { text: renderTraceText, json: ({ flow }) => renderTraceJson(flow) };
 
 interface TraceOptions extends SourceOptions, FormatOptions, PacketOptions {}
 
@@ -27,34 +28,18 @@ export function registerTrace(program: Command, context: CommandContext): void {
     .argument("<to>", "a host, pod@HOST, or an IPv4 address: of a host, a pod, a Service");
   addFormatOptions(addPacketOptions(addSourceOptions(command)), FORMATS)
     .addHelpText("after", EXAMPLES)
-    .action((from: string, to: string, options: TraceOptions) => runTrace({ from, to, options }, context));
+    .action((from: string, to: string, options: TraceOptions) => runTrace(from, to, options, context));
 }
 
-interface TraceArguments {
-  readonly from: string;
-  readonly to: string;
-  readonly options: TraceOptions;
-}
-
-async function runTrace({ from, to, options }: TraceArguments, context: CommandContext): Promise<void> {
-  const format = readFormat(options, FORMATS);
-  const file = options.output ?? null;
-  const result = orFail(
-    trace({
-      source: readSource(options, context),
-      from,
-      to,
-      size: options.size ?? null,
-      tcp: options.tcp,
-      udp: options.udp,
-    }),
-  );
-  switch (format) {
-    case "json":
-      return context.print([renderTraceJson(result.flow)], file);
-    case "text":
-      return context.print([renderTraceText(result, context.styleFor(file))], file);
-  }
+async function runTrace(
+  from: string,
+  to: string,
+  options: TraceOptions,
+  context: CommandContext,
+): Promise<void> {
+  const print = readPrinter(options, FORMATS, context);
+  const result = orFail(trace({ source: readSource(options, context), from, to, ...readPackets(options) }));
+  await print(result);
 }
 
 const EXAMPLES = `

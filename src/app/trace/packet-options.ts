@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import type { AskedPackets } from "./asked-packets.js";
 
 /** Which packets `trace` and `matrix` follow. */
 export interface PacketOptions {
@@ -16,4 +17,9 @@ export function addPacketOptions(command: Command): Command {
       "--size <bytes|full>",
       "packets of this length that must not be cut, or as long as both ends send them",
     );
+}
+
+/** Reads those options. */
+export function readPackets({ size, tcp, udp }: PacketOptions): AskedPackets {
+  return { size: size ?? null, tcp, udp };
 }

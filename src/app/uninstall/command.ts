@@ -1,12 +1,13 @@
 import type { Command } from "commander";
-import { type CommandContext, EXIT, findFleet, orFail, readReach } from "#terminal/index.js";
+import {
+  type CommandContext,
+  EXIT,
+  findFleet,
+  orFail,
+  type ReachOptions,
+  readReach,
+} from "#terminal/index.js";
 import { type UninstalledHost, uninstall } from "./uninstall.js";
-
-interface UninstallOptions {
-  readonly fleet?: string;
-  readonly sshConfig?: string;
-  readonly lab?: string;
-}
 
 /** Adds the verb `uninstall`. */
 export function registerUninstall(program: Command, context: CommandContext): void {
@@ -19,12 +20,11 @@ export function registerUninstall(program: Command, context: CommandContext): vo
     .option("--fleet <file>", "the fleet file (default: `pointsman.yaml` of this folder)")
     .option("--ssh-config <file>", "the configuration of ssh, as `ssh -F` takes it (default: the user's own)")
     .option("--lab <name>", "reach the hosts of a lab of this machine instead of real ones")
-    .action((options: UninstallOptions) => runUninstall(options, context));
+    .action((options: ReachOptions) => runUninstall(options, context));
 }
 
-async function runUninstall(options: UninstallOptions, context: CommandContext): Promise<void> {
+async function runUninstall(options: ReachOptions, context: CommandContext): Promise<void> {
   const reach = readReach(options) ?? ({ kind: "ssh", configFile: null } as const);
-  if (reach.kind === "open") throw new TypeError("the command line opens no way of its own");
   const { file: fleetPath, taken } = findFleet(options.fleet);
   if (taken !== null) context.note(`Taken: \`${fleetPath}\`.\n`);
   const hosts = orFail(await uninstall({ fleetPath, reach }));

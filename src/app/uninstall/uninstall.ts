@@ -1,4 +1,4 @@
-import { openReachTo } from "#collect/index.js";
+import { closeAfter, openReachTo } from "#collect/index.js";
 import { type Failure, type HostId, ok, type Result } from "#model/index.js";
 import { inParallel } from "#probe/index.js";
 import { HostClient, STATE_FOLDER } from "#rollout/index.js";
@@ -29,22 +29,19 @@ export async function uninstall(
   if (!loaded.ok) return loaded;
   const { fleet } = loaded.value;
   const { reach: way } = request;
-  const opened = openReachTo(fleet, way.kind === "lab" ? way : { ...way, acceptsNewHostKeys: false });
-  if (!opened.ok) return opened;
-  const reach = opened.value;
   const folders = stateFoldersOf(fleet.hosts.map(({ id, os }) => ({ name: id, os })));
   const hostProgram = { ...readHostProgram(), folderOf: (host: HostId) => folders.get(host) ?? STATE_FOLDER };
   const { requestTimeoutMs } = DEFAULT_POLICY;
   const hosts = fleet.hosts.filter(({ device }) => device === undefined).map(({ id }) => id);
-  try {
-    return ok(
-      await inParallel(hosts, AT_ONCE, (host) =>
-        cleanHost(new HostClient({ host, reach, hostProgram, requestTimeoutMs })),
+  return closeAfter(
+    openReachTo(fleet, way.kind === "lab" ? way : { ...way, acceptsNewHostKeys: false }),
+    async (reach) =>
+      ok(
+        await inParallel(hosts, AT_ONCE, (host) =>
+          cleanHost(new HostClient({ host, reach, hostProgram, requestTimeoutMs })),
+        ),
       ),
-    );
-  } finally {
-    await reach.close();
-  }
+  );
 }
 
 async function cleanHost(client: HostClient): Promise<UninstalledHost> {

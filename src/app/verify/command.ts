@@ -11,19 +11,24 @@ import {
   EXIT,
   type ExitCode,
   type FormatOptions,
+  type Formats,
   type HostOptions,
   orFail,
-  readFormat,
   readHostOptions,
+  readPrinter,
   readSource,
   type SourceOptions,
   usageFailure,
   writeOutputFile,
 } from "#terminal/index.js";
-import { MEASURED_FILE, type NetworkSource } from "#workspace/index.js";
+import { MEASURED_FILE } from "#workspace/index.js";
 import { type VerifyResult, verify } from "./verify.js";
 
-const FORMATS = ["text", "json", "junit"] as const;
+const FORMATS: Formats<VerifyResult> = {
+  text: renderVerifyText,
+  json: (result) => renderVerifyJson(result, result.measurement.at),
+  junit: renderVerifyJUnit,
+};
 
 interface VerifyOptions extends SourceOptions, HostOptions, FormatOptions {
   readonly hosts?: string;
@@ -52,29 +57,18 @@ export function registerVerify(program: Command, context: CommandContext): void 
     .action((options: VerifyOptions) => runVerify(options, context));
 }
 
-/** What stands beside the result is said by whoever finds the source. */
-const sourceOf: (options: SourceOptions, context: CommandContext) => NetworkSource = readSource;
-
 async function runVerify(options: VerifyOptions, context: CommandContext): Promise<void> {
-  const format = readFormat(options, FORMATS);
-  const file = options.output ?? null;
+  const print = readPrinter(options, FORMATS, context);
   const reach = readHostOptions(options);
   const keptIn = options.out === undefined ? null : readFolder(options.out);
   const hosts = options.hosts === undefined ? null : readNames(options.hosts);
   const result = orFail(
-    await verify({ source: sourceOf(options, context), reach, hosts, hasPorts: options.tcp }),
+    await verify({ source: readSource(options, context), reach, hosts, hasPorts: options.tcp }),
   );
   if (keptIn !== null)
     await writeOutputFile(join(keptIn, MEASURED_FILE), renderMeasurement(result.measurement));
   context.exitWith(exitCodeOfVerify(result));
-  switch (format) {
-    case "json":
-      return context.print(renderVerifyJson(result, result.measurement.at), file);
-    case "junit":
-      return context.print(renderVerifyJUnit(result), file);
-    case "text":
-      return context.print([renderVerifyText(result, context.styleFor(file))], file);
-  }
+  await print(result);
 }
 
 /** What differs goes before what could not be measured: it is known. */

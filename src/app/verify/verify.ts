@@ -1,5 +1,11 @@
-import { type CollectReach, openReachTo, type ReachedHosts } from "#collect/index.js";
-import { type Network, nodeAddress } from "#derive/index.js";
+import {
+  type CollectReach,
+  closeAfter,
+  openReachTo,
+  probeSessions,
+  type ReachedHosts,
+} from "#collect/index.js";
+import { type Network, nodeAddressOf } from "#derive/index.js";
 import {
   err,
   type Failure,
@@ -42,18 +48,9 @@ export interface VerifyResult extends Verification {
 export async function verify(request: VerifyRequest): Promise<Result<VerifyResult, Failure>> {
   const network = openWholeNetwork(request.source);
   if (!network.ok) return network;
-  const opened = openReachTo(reachedHosts(network.value), request.reach);
-  if (!opened.ok) return opened;
-  const reach = opened.value;
-  const sessionOf: SessionOf = async (host) => {
-    const session = await reach.open(host, "probe");
-    return session.ok ? session : err({ why: `${session.error.why} ${session.error.hint}`.trim() });
-  };
-  try {
-    return await verifyNetwork(network.value, { ...request, sessionOf });
-  } finally {
-    await reach.close();
-  }
+  return closeAfter(openReachTo(reachedHosts(network.value), request.reach), (reach) =>
+    verifyNetwork(network.value, { ...request, sessionOf: probeSessions(reach) }),
+  );
 }
 
 /**
@@ -77,7 +74,7 @@ export async function verifyNetwork(
 }
 
 function scopeOf(network: Network, { hosts: names, hasPorts }: VerifyPart): Result<VerifyScope, Failure> {
-  const { snapshot, fleet, configurations } = network;
+  const { snapshot, fleet } = network;
   const all = [...snapshot.hosts.keys()];
   const stranger = names?.find((name) => !snapshot.hosts.has(hostId(name)));
   if (stranger !== undefined) return err(unknownHost(stranger, all));
@@ -87,11 +84,7 @@ function scopeOf(network: Network, { hosts: names, hasPorts }: VerifyPart): Resu
     snapshot,
     clusters: fleet?.clusters ?? [],
     hasPorts,
-    nodeAddressOf: (host) => {
-      const state = snapshot.hosts.get(host);
-      const k3s = configurations.get(host)?.k3s ?? null;
-      return state === undefined ? null : (k3s?.nodeIp ?? nodeAddress(state, k3s));
-    },
+    nodeAddressOf: (host) => (snapshot.hosts.has(host) ? nodeAddressOf(network, host) : null),
     senders: targets.filter((host) => !mute.has(host)),
     targets,
   });

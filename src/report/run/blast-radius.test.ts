@@ -23,6 +23,8 @@ function plan(steps: readonly StepView[], given: Partial<PlanView> = {}): PlanVi
     clusters: [{ name: "home", servers: ["n1", "n2", "n3"], agents: ["n4"] }],
     hosts: ["n1", "n2", "n3", "n4", "r1"].map((name) => ({ name, role: "node", os: "debian", ssh: null })),
     helpers: [],
+    files: [],
+    operator: null,
     phases: [phase],
     digest: "sha256:0123456789abcdef",
     ...given,

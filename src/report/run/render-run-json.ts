@@ -1,10 +1,11 @@
 import type { JournalEntry, RunEvent, RunReport, RunStatus } from "#rollout/index.js";
+import { renderJson } from "../render-json.js";
 import { tellPhases } from "./run-story.js";
 
 /** A run that ended or was left; schemas/run.schema.json. */
 export function renderRunJson(run: RunReport): string {
   const { runId, folder, program, outcome, checks, entries, notes } = run;
-  return document({
+  return renderJson({
     run: runId,
     fleet: program.fleet,
     plan: program.planDigest,
@@ -22,7 +23,7 @@ export function renderRunJson(run: RunReport): string {
 export function renderStatusJson(status: RunStatus): string {
   const { runId, folder, program, outcome, controller, entries, hosts } = status;
   const last = entries.at(-1);
-  return document({
+  return renderJson({
     run: runId,
     fleet: program.fleet,
     plan: program.planDigest,
@@ -58,8 +59,4 @@ function publicEntry(entry: JournalEntry): object {
     hosts: steps.map(({ host }) => host),
   }));
   return { ...rest, program: { runId: program.runId, fleet, planDigest, strategy, policy, phases } };
-}
-
-function document(content: object): string {
-  return `${JSON.stringify({ schemaVersion: 1, ...content }, null, 2)}\n`;
 }

@@ -1,5 +1,5 @@
 import type { Snapshot } from "#model/index.js";
-import type { ChangedFileView } from "../plan-view.js";
+import type { ChangedFile } from "#plan-file/index.js";
 
 /** The new text of a file, or why nobody has it whole here: it is elsewhere, or its secrets are marked. */
 export type NewText =
@@ -9,7 +9,7 @@ export type NewText =
 
 /** What a runbook needs beside what a plan says of itself. */
 export interface RunbookFacts {
-  readonly textOf: (file: ChangedFileView) => NewText;
+  readonly textOf: (file: ChangedFile) => NewText;
   /** The network at both ends; null: not known. */
   readonly before: Snapshot | null;
   readonly after: Snapshot | null;

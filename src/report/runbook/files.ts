@@ -1,4 +1,5 @@
-import type { ChangedFileView, HostView, PlanView } from "../plan-view.js";
+import type { ChangedFile } from "#plan-file/index.js";
+import type { PlanView } from "../plan-view.js";
 import type { NewText, RunbookFacts } from "./facts.js";
 import type { Logins } from "./logins.js";
 import { block, hereDocument, quote } from "./words.js";
@@ -11,7 +12,10 @@ export interface FileWriting {
 }
 
 /** Writes the files of a host as they are to be from now on, whole, the old ones kept beside; what has no text here is a line to tick off. */
-export function writeFiles({ plan, facts, logins }: FileWriting, host: HostView): readonly string[] {
+export function writeFiles(
+  { plan, facts, logins }: FileWriting,
+  host: PlanView["hosts"][number],
+): readonly string[] {
   const parts = filesOf(plan, host).map((file) => {
     const found: NewText = file.after === null ? { kind: "whole", text: "" } : facts.textOf(file);
     if (file.at === null || found.kind !== "whole") return toCopy(plan, file, found);
@@ -30,7 +34,10 @@ export function writeFiles({ plan, facts, logins }: FileWriting, host: HostView)
 }
 
 /** What makes written files the network of the next cable and the next boot, without a lost packet. */
-export function takeFilesOver({ plan, logins }: FileWriting, host: HostView): readonly string[] {
+export function takeFilesOver(
+  { plan, logins }: FileWriting,
+  host: PlanView["hosts"][number],
+): readonly string[] {
   const dialects = new Set(filesOf(plan, host).map(({ dialect }) => dialect));
   if (host.os === "nixos") return [block([NOT_SWITCH, logins.runAsRoot(host, "nixos-rebuild boot")])];
   if (dialects.has("uci")) return [block([logins.runAsRoot(host, "ubus call network reload")])];
@@ -42,7 +49,10 @@ export function takeFilesOver({ plan, logins }: FileWriting, host: HostView): re
 }
 
 /** Puts the files of before back. */
-export function restoreFiles({ plan, logins }: FileWriting, host: HostView): readonly string[] {
+export function restoreFiles(
+  { plan, logins }: FileWriting,
+  host: PlanView["hosts"][number],
+): readonly string[] {
   if (host.os === "nixos") return [block([logins.runAsRoot(host, "nixos-rebuild boot --rollback")])];
   const commands = filesOf(plan, host).flatMap(({ at, before }) => {
     if (at === null) return [];
@@ -78,12 +88,12 @@ const READ_AGAIN: readonly string[] = [
   "systemctl restart systemd-networkd",
 ];
 
-function filesOf({ files = [] }: PlanView, { name }: HostView): readonly ChangedFileView[] {
+function filesOf({ files = [] }: PlanView, { name }: PlanView["hosts"][number]): readonly ChangedFile[] {
   return files.filter(({ host }) => host === name);
 }
 
 /** Passwords may stand in some; networkd reads its own as a user who is not root. */
-function modeOf({ dialect }: ChangedFileView): string {
+function modeOf({ dialect }: ChangedFile): string {
   return dialect === "netplan" || dialect === "k3s" ? "0600" : "0644";
 }
 
@@ -98,7 +108,7 @@ function isToCopy(part: string): boolean {
   return part.startsWith(TO_COPY);
 }
 
-function toCopy({ to }: PlanView, { host, path, at }: ChangedFileView, text: NewText): string {
+function toCopy({ to }: PlanView, { host, path, at }: ChangedFile, text: NewText): string {
   const secrets =
     text.kind === "marked" ? ` Where \`${text.mark}\` stands, the secret of the old one has to stay.` : "";
   return `${TO_COPY}${path}\` of \`${to}\` to \`${host}\`${at === null ? "" : `, as \`${at}\``}. Keep the old one.${secrets}`;

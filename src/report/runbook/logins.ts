@@ -1,6 +1,6 @@
 import { formatIPv4 } from "#ip/index.js";
 import { hostId } from "#model/index.js";
-import type { HostView, PhaseView, PlanView } from "../plan-view.js";
+import type { PhaseView, PlanView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
 import { quote } from "./words.js";
 
@@ -50,28 +50,32 @@ export class Logins {
   }
 
   /** One command of a host, as whoever logs in there. It reads nothing: else it would take the lines that are pasted behind it. */
-  run(host: HostView, command: string): string {
+  run(host: PlanView["hosts"][number], command: string): string {
     return this.#isHere(host) ? command : `${this.#ssh(host, "ssh -n")} ${asWord(command)}`;
   }
 
   /** One command of a host as root; of a pipe its first one. */
-  runAsRoot(host: HostView, command: string): string {
+  runAsRoot(host: PlanView["hosts"][number], command: string): string {
     return this.run(host, `${this.#sudo(host)}${command}`);
   }
 
   /** The same for a command that reads what stands behind it. */
-  feedAsRoot(host: HostView, command: string): string {
+  feedAsRoot(host: PlanView["hosts"][number], command: string): string {
     const whole = `${this.#sudo(host)}${command}`;
     return this.#isHere(host) ? whole : `${this.#ssh(host)} ${asWord(whole)}`;
   }
 
   /** Whether a host has moved away from where its name leads. */
-  movedTo({ name }: HostView): string | null {
+  movedTo({ name }: PlanView["hosts"][number]): string | null {
     return this.#at.get(name) ?? null;
   }
 
   /** Takes commands of a host into account, in the logins that they need: where an address goes, the rest comes by another one. */
-  carryOut(host: HostView, commands: readonly string[], phase: PhaseView | null): readonly LoginPart[] {
+  carryOut(
+    host: PlanView["hosts"][number],
+    commands: readonly string[],
+    phase: PhaseView | null,
+  ): readonly LoginPart[] {
     const shell = this.rootShell(host);
     const whole = [{ shell, commands, endsItself: false }];
     const before = this.#held.get(host.name) ?? new Set();
@@ -94,7 +98,7 @@ export class Logins {
   }
 
   /** A host that has all of its first addresses again is where its name leads. */
-  #move({ name }: HostView, next: string): void {
+  #move({ name }: PlanView["hosts"][number], next: string): void {
     const now = ipsOf(this.#held.get(name) ?? new Set());
     const isBack = [...ipsOf(this.#first.get(name) ?? new Set())].every((ip) => now.has(ip));
     if (isBack) this.#at.delete(name);
@@ -113,11 +117,11 @@ export class Logins {
   }
 
   /** Begins a script of root, which it reads. */
-  rootShell(host: HostView): string {
+  rootShell(host: PlanView["hosts"][number]): string {
     return `${this.#isHere(host) ? "" : `${this.#ssh(host)} `}${this.#sudo(host)}sh -e`;
   }
 
-  #ssh({ name, ssh }: HostView, program = "ssh"): string {
+  #ssh({ name, ssh }: PlanView["hosts"][number], program = "ssh"): string {
     const destination = ssh ?? name;
     const at = this.#at.get(name);
     if (at === undefined) return `${program} ${quote(destination)}`;
@@ -128,18 +132,18 @@ export class Logins {
   }
 
   /** Who logs in is known where the fleet file says it; a name alone has to lead to root. */
-  #sudo(host: HostView): string {
+  #sudo(host: PlanView["hosts"][number]): string {
     return this.#isHere(host) || !isRoot(host) ? "sudo " : "";
   }
 
   /** The machine that the page is followed on. */
-  #isHere({ name, ssh }: HostView): boolean {
+  #isHere({ name, ssh }: PlanView["hosts"][number]): boolean {
     return ssh === null && name === this.#plan.operator;
   }
 }
 
 /** Whether a login is one of root, as far as the fleet file says it. */
-export function isRoot({ ssh }: HostView): boolean {
+export function isRoot({ ssh }: PlanView["hosts"][number]): boolean {
   const user = /^(?:ssh:\/\/)?([^@]+)@/.exec(ssh ?? "")?.[1];
   return user === undefined || user === "root";
 }

@@ -1,6 +1,6 @@
 import { contains, parseIPv4, prefix } from "#ip/index.js";
 import { type Host, hostId, type LinkName, type Snapshot } from "#model/index.js";
-import type { ExpectedFlowView, HostView, PhaseView, PlanView } from "../plan-view.js";
+import type { PhaseView, PlanView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
 import type { Logins } from "./logins.js";
 import { block } from "./words.js";
@@ -47,12 +47,12 @@ export function measureMatrix({ plan, facts, logins }: Measuring, { expected }: 
   return block(lines);
 }
 
-function isDelivered({ after }: ExpectedFlowView): boolean {
+function isDelivered({ after }: PhaseView["expected"][number]): boolean {
   return String(after) === "delivered";
 }
 
 function ping(
-  { name }: HostView,
+  { name }: PlanView["hosts"][number],
   list: readonly string[],
   { options, good, bad }: { readonly options: string; readonly good: string; readonly bad: string },
 ): readonly string[] {
@@ -66,8 +66,8 @@ function ping(
 function bySize(
   { phases }: PlanView,
   { before, after }: RunbookFacts,
-  host: HostView,
-  flows: readonly ExpectedFlowView[],
+  host: PlanView["hosts"][number],
+  flows: readonly PhaseView["expected"][number][],
 ): ReadonlyMap<number, readonly string[]> {
   const sizes = new Map<number, string[]>();
   const own = after?.hosts.get(hostId(host.name));

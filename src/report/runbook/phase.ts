@@ -1,5 +1,5 @@
 import { commentHelper } from "../helper-stage-text.js";
-import type { HostView, PhaseView, PlanView, StepView } from "../plan-view.js";
+import type { PhaseView, PlanView, StepView } from "../plan-view.js";
 import { instruction, isByHand, isInstruction, movedHost, placedInstruction } from "../wiring-text.js";
 import type { LoginPart, Logins } from "./logins.js";
 import { hostOf, membersOf, unitOf } from "./members.js";
@@ -101,7 +101,11 @@ function layWayBack(commands: readonly string[], number: number, seconds: number
 }
 
 /** Commands of one host in their order: what a shell does as a script, what only a person can do as a line to tick off. */
-function renderScripts(host: HostView, logins: readonly LoginPart[], first: readonly string[]): string {
+function renderScripts(
+  host: PlanView["hosts"][number],
+  logins: readonly LoginPart[],
+  first: readonly string[],
+): string {
   const parts: string[] = [];
   let head = first;
   for (const { shell, commands, endsItself } of logins) {

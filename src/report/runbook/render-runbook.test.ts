@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
-import type { PlanView, StepView } from "../plan-view.js";
+import type { OperationView, PlanView } from "../plan-view.js";
 import { renderPlanText } from "../render-plan-text.js";
 import { renderRunbook } from "./render-runbook.js";
 
@@ -19,6 +19,8 @@ const PLAN: PlanView = {
     { name: "r", role: "router", os: "openwrt", ssh: "root@r" },
   ],
   helpers: [],
+  files: [],
+  operator: null,
   phases: [
     {
       steps: [
@@ -90,10 +92,10 @@ EOF`);
 
 describe("A runbook for a user who is not root", () => {
   const hosts = [{ name: "n1", role: "node", os: "debian", ssh: "ssh://ops@n1.lan:2222" }];
-  const address = (command: string): StepView["operations"][number] => ({ command });
+  const address = (command: string): OperationView => ({ command });
   const [phase] = PLAN.phases;
   if (phase === undefined) throw new RangeError("expected a phase");
-  const files = [
+  const files: PlanView["files"] = [
     { host: "n1", dialect: "netplan", path: "a.yaml", at: "/etc/netplan/a.yaml", before: "0", after: "1" },
     {
       host: "n1",

@@ -1,9 +1,8 @@
-import type { Network } from "#derive/index.js";
+import { type Network, nodeAddressOf } from "#derive/index.js";
 import { formatIPv4, formatPrefix, parseIPv4 } from "#ip/index.js";
 import type { Fleet, HostId, K3sConfiguration } from "#model/index.js";
 import type { Caveat } from "#plan-file/index.js";
 import { caveat } from "./messages.js";
-import { nodeAddressOf } from "./node-address.js";
 
 /** One flag of k3s that the two sides have differently, on all hosts that change it alike. */
 interface Difference {

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
-import type { Failure } from "#model/index.js";
+import type { Failure, Result } from "#model/index.js";
+import { renderJson } from "#report/index.js";
 import type { LeftWish, RunSelection } from "#run/index.js";
 import { orFail } from "../command-failure.js";
 import type { CommandContext } from "../context.js";
@@ -14,12 +15,8 @@ interface WishOptions extends ReachOptions {
 /** A wish for a run that another terminal works on. */
 export interface Wish {
   readonly name: "abort" | "confirm";
-  readonly request: (selection: RunSelection) => Promise<WishResult>;
+  readonly request: (selection: RunSelection) => Promise<Result<LeftWish, Failure>>;
 }
-
-type WishResult =
-  | { readonly ok: true; readonly value: LeftWish }
-  | { readonly ok: false; readonly error: Failure };
 
 /** Adds the run, its options and the work of a verb that leaves a wish. Ends with 3 where nobody is there to hear it. */
 export function addWish(command: Command, wish: Wish, context: CommandContext): void {
@@ -34,12 +31,7 @@ async function leaveWish(
   context: CommandContext,
 ): Promise<void> {
   const { runId, isHeard } = orFail(await request(readSelection(run, options)));
-  const text =
-    options.json === true
-      ? JSON.stringify({ schemaVersion: 1, run: runId, wish: name, isHeard }, null, 2)
-      : isHeard
-        ? wishHeard(name, runId)
-        : wishUnheard(name, runId);
-  await context.print([`${text}\n`], null);
+  const text = `${isHeard ? wishHeard(name, runId) : wishUnheard(name, runId)}\n`;
+  await context.print([options.json === true ? renderJson({ run: runId, wish: name, isHeard }) : text], null);
   if (!isHeard) context.exitWith(EXIT.refused);
 }

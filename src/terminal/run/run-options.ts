@@ -1,7 +1,7 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { type Command, Option } from "commander";
-import type { RunReach, RunSelection } from "#run/index.js";
+import type { NamedReach, RunSelection } from "#run/index.js";
 import { usageFailure } from "../command-failure.js";
 
 /** What says which runs are meant and how hosts are reached; the same for all verbs of a run. */
@@ -32,7 +32,7 @@ export function addSelectionOptions(command: Command): Command {
 }
 
 /** How the hosts are reached; null where the options leave it open. */
-export function readReach({ sshConfig, lab }: ReachOptions): RunReach | null {
+export function readReach({ sshConfig, lab }: ReachOptions): NamedReach | null {
   if (sshConfig !== undefined && lab !== undefined) {
     throw usageFailure(
       "Expected `--ssh-config` or `--lab`, found both.",

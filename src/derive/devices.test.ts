@@ -1,11 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { judgeMatrix } from "#dataplane/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
-import { type Fleet, type Host, hostId, type Snapshot } from "#model/index.js";
+import { type Fleet, hostId, type Snapshot } from "#model/index.js";
 import { readConfigurations } from "#workspace/index.js";
-import { deviceHost } from "./device-host.js";
-import { joinDevices } from "./join-devices.js";
-import { buildMacSource } from "./mac.js";
 import { deriveSnapshot } from "./snapshot.js";
 
 const FLEET = `version: 1
@@ -78,23 +75,7 @@ describe("A device of the fleet file", () => {
     expect(verdictsFrom(off, "n1")).toMatchObject({ "10.0.0.1": "delivered", "10.1.0.5": "lost" });
   });
 
-  it("has the same state beside live hosts, and is plugged in where the fleet's wiring has it", () => {
-    const live: Snapshot = {
-      hosts: new Map([...snapshot.hosts].filter(([id]) => id.startsWith("n") && id !== "nas")),
-      segments: snapshot.segments.map(({ ports }, index) => ({
-        id: `sw${index}` as Snapshot["segments"][number]["id"],
-        ports: ports.filter(({ host }) => host === "n1" || host === "n2"),
-      })),
-    };
-    const joined = joinDevices(live, fleet);
-    expect([...joined.hosts.keys()]).toEqual(["n1", "n2", "gw", "nas", "printer"]);
-    expect(verdictsFrom(joined, "n1")).toEqual(verdictsFrom(snapshot, "n1"));
-    expect(joinDevices(joined, fleet)).toBe(joined);
-  });
-
-  it("is null for a host that is none", () => {
-    const states = fleet.hosts.map((host): Host | null => deviceHost(fleet, host, buildMacSource([])));
-    expect(states.map((state) => state?.id ?? null)).toEqual([null, null, "gw", "nas", "printer"]);
+  it("has its stated links, and one for all that nobody states", () => {
     expect(snapshot.hosts.get(hostId("gw"))?.links.map(({ name }) => name)).toEqual([
       "lo",
       "lan",
