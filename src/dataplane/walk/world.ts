@@ -22,7 +22,7 @@ export interface World {
   readonly hasFilteredBridges: boolean;
   /** Some host has rules that were read. */
   readonly hasRules: boolean;
-  /** Whether a link shares a segment with another one. */
+  /** Whether the wiring names a link, and so says who is behind it. */
   readonly isWired: (host: HostId, link: LinkName) => boolean;
   /** What hosts may have kept in their caches on the way to their stages; null where none has a way behind it. */
   readonly memory: Memory | null;
@@ -71,11 +71,7 @@ export function buildWorld(
 function indexWired(segments: readonly Segment[]): World["isWired"] {
   let wired: ReadonlySet<string> | null = null;
   return (host, link) => {
-    wired ??= new Set(
-      segments.flatMap(({ ports }) =>
-        ports.length < 2 ? [] : ports.map((port) => `${port.host} ${port.link}`),
-      ),
-    );
+    wired ??= new Set(segments.flatMap(({ ports }) => ports.map((port) => `${port.host} ${port.link}`)));
     return wired.has(`${host} ${link}`);
   };
 }
