@@ -122,12 +122,14 @@ export {
 export { type Matrix, type MatrixRequest, matrix } from "./matrix/matrix.js";
 export { type PlanRequest, type PlanResult, plan } from "./plan/plan.js";
 export { runbookFacts } from "./plan/runbook-facts.js";
-export { type ProveResult, prove, show } from "./prove/prove.js";
+export { type ProveResult, prove } from "./prove/prove.js";
 export { describeFault } from "./rehearse/fault.js";
 export { type FlowWatch, type WatchedFlow, type WatchedGaps, watchFlows } from "./rehearse/flow-watch.js";
 export type { Rehearsal, RehearsedRun } from "./rehearse/rehearsal.js";
 export { type RehearseRequest, rehearse } from "./rehearse/rehearse.js";
-export { resume, rollback } from "./resume/resume.js";
+export { resume } from "./resume/resume.js";
+export { rollback } from "./rollback/rollback.js";
+export { show } from "./show/show.js";
 export { runStatus } from "./status/status.js";
 export { type Trace, type TraceRequest, trace } from "./trace/trace.js";
 export { type UninstalledHost, type UninstallRequest, uninstall } from "./uninstall/uninstall.js";

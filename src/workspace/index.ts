@@ -13,6 +13,7 @@ export { type FolderTreeOptions, MAX_SNAPSHOT_BYTES, openFolderTree, readNamedFi
 export { askGit } from "./git-command.js";
 export { openGitTree } from "./git-tree.js";
 export { loadFleet } from "./load-fleet.js";
+export { loadPlan } from "./load-plan.js";
 export { loadSnapshot } from "./load-snapshot.js";
 export { say } from "./messages.js";
 export { type EditRequest, edit } from "./open-change.js";

@@ -29,7 +29,8 @@ import {
   FakeFleet,
 } from "../../../test/rollout/fake-fleet.js";
 import { INCIDENT_FLEET, makeScratch, planIncident, writePlan } from "../../../test/run/incident-plan.js";
-import { resume, rollback } from "../resume/resume.js";
+import { resume } from "../resume/resume.js";
+import { rollback } from "../rollback/rollback.js";
 import { apply } from "./apply.js";
 
 const KEY = "conf.e0.arp_announce";

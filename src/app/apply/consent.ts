@@ -8,7 +8,7 @@ import {
   type Watch,
   wrongDigest,
 } from "#terminal/index.js";
-import { show } from "../prove/prove.js";
+import { show } from "../show/show.js";
 
 /** Which plan somebody agrees to, and where. */
 export interface ConsentOptions {

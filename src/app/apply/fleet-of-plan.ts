@@ -1,5 +1,5 @@
 import { findWorkingState, loadFleet } from "#workspace/index.js";
-import { show } from "../prove/prove.js";
+import { show } from "../show/show.js";
 
 /**
  * The fleet file of a folder, where a plan is for its fleet: a run then judges the cluster by what it is, and not by the names of its members alone.

@@ -1,24 +1,10 @@
 import type { Command } from "commander";
-import { renderPlanFile } from "#plan-file/index.js";
-import {
-  renderJson,
-  renderPlanText,
-  renderPlanVerdict,
-  renderRunbook,
-  renderWitness,
-  witnessJson,
-} from "#report/index.js";
+import { renderJson, renderWitness, witnessJson } from "#report/index.js";
 import { type CommandContext, EXIT, type ExitCode, orFail, withProgress } from "#terminal/index.js";
-import { runbookFacts } from "../plan/runbook-facts.js";
-import { type ProveResult, prove, show } from "./prove.js";
+import { type ProveResult, prove } from "./prove.js";
 
 interface ProveOptions {
   readonly json?: true;
-}
-
-interface ShowOptions extends ProveOptions {
-  readonly runbook?: true;
-  readonly fleet: string;
 }
 
 /** Adds the verb `prove`. */
@@ -32,22 +18,6 @@ export function registerProve(program: Command, context: CommandContext): void {
     )
     .option("--json", "print the result as JSON")
     .action((path: string, options: ProveOptions) => runProve(path, options, context));
-}
-
-/** Adds the verb `show`. */
-export function registerShow(program: Command, context: CommandContext): void {
-  program
-    .command("show")
-    .argument("<plan>", "a plan file")
-    .summary("a plan file as text, JSON or runbook")
-    .option("--json", "print the plan file as JSON")
-    .option("--runbook", "print it as Markdown that a person can follow by hand")
-    .option(
-      "--fleet <file>",
-      "for the runbook: where the new configuration files are found",
-      "pointsman.yaml",
-    )
-    .action((path: string, options: ShowOptions) => runShow(path, options, context));
 }
 
 async function runProve(path: string, options: ProveOptions, context: CommandContext): Promise<void> {
@@ -96,18 +66,4 @@ function backLines(problems: readonly string[]): readonly string[] {
   return problems.length === 0
     ? ["  The way back: all states of each phase, and what hosts remember on it"]
     : problems.map((problem) => `  ${problem}`);
-}
-
-async function runShow(path: string, options: ShowOptions, context: CommandContext): Promise<void> {
-  const { plan, isIntact } = orFail(show(path));
-  if (options.runbook === true) {
-    const facts = runbookFacts(plan, options.fleet);
-    await context.print([renderRunbook(plan, facts)], null);
-  } else if (options.json === true) await context.print([renderPlanFile(plan)], null);
-  else {
-    const style = context.styleFor(null);
-    const last = context.isWatched ? [`\n${renderPlanVerdict(plan, style)}\n`] : [];
-    await context.print([renderPlanText(plan, style), ...last], null);
-  }
-  if (!isIntact) context.exitWith(EXIT.altered);
 }

@@ -7,7 +7,6 @@ import {
   type RunPorts,
   type RunReport,
   resumeRun,
-  rollbackRun,
 } from "#rollout/index.js";
 import {
   attemptRun,
@@ -32,17 +31,13 @@ export function resume(request: ContinueRequest): Promise<Result<RunReport, Fail
   return continueRun(request, { work: resumeRun, mayHaveEnded: false });
 }
 
-/** Takes a run back entirely, whether it ended or was left. */
-export function rollback(request: ContinueRequest): Promise<Result<RunReport, Failure>> {
-  return continueRun(request, { work: rollbackRun, mayHaveEnded: true });
-}
-
 interface Continuation {
   readonly work: (entries: readonly JournalEntry[], ports: RunPorts) => Promise<RunOutcome>;
   readonly mayHaveEnded: boolean;
 }
 
-function continueRun(
+/** Opens a run under its lock, and lets the rollout work on it. */
+export function continueRun(
   request: ContinueRequest,
   continuation: Continuation,
 ): Promise<Result<RunReport, Failure>> {

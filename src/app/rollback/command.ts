@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { type CommandContext, usageFailure } from "#terminal/index.js";
 import { addContinueOptions, type ContinueOptions, continueRun } from "../resume/command.js";
-import { rollback } from "../resume/resume.js";
+import { rollback } from "./rollback.js";
 
 interface RollbackOptions extends ContinueOptions {
   readonly yes?: true;

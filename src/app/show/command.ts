@@ -1,0 +1,42 @@
+import type { Command } from "commander";
+import { renderPlanFile } from "#plan-file/index.js";
+import { renderPlanText, renderPlanVerdict, renderRunbook } from "#report/index.js";
+import { type CommandContext, EXIT, orFail } from "#terminal/index.js";
+import { runbookFacts } from "../plan/runbook-facts.js";
+import { show } from "./show.js";
+
+interface ShowOptions {
+  readonly json?: true;
+  readonly runbook?: true;
+  readonly fleet: string;
+}
+
+/** Adds the verb `show`. */
+export function registerShow(program: Command, context: CommandContext): void {
+  program
+    .command("show")
+    .argument("<plan>", "a plan file")
+    .summary("a plan file as text, JSON or runbook")
+    .option("--json", "print the plan file as JSON")
+    .option("--runbook", "print it as Markdown that a person can follow by hand")
+    .option(
+      "--fleet <file>",
+      "for the runbook: where the new configuration files are found",
+      "pointsman.yaml",
+    )
+    .action((path: string, options: ShowOptions) => runShow(path, options, context));
+}
+
+async function runShow(path: string, options: ShowOptions, context: CommandContext): Promise<void> {
+  const { plan, isIntact } = orFail(show(path));
+  if (options.runbook === true) {
+    const facts = runbookFacts(plan, options.fleet);
+    await context.print([renderRunbook(plan, facts)], null);
+  } else if (options.json === true) await context.print([renderPlanFile(plan)], null);
+  else {
+    const style = context.styleFor(null);
+    const last = context.isWatched ? [`\n${renderPlanVerdict(plan, style)}\n`] : [];
+    await context.print([renderPlanText(plan, style), ...last], null);
+  }
+  if (!isIntact) context.exitWith(EXIT.altered);
+}
