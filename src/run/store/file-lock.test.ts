@@ -16,7 +16,7 @@ const compiled = makeScratch();
 /** The lock as other processes run it: these files need no others of src/. */
 beforeAll(() => {
   for (const name of SOURCES) {
-    const text = readFileSync(join(ROOT, "src", "app", "run-store", name), "utf8");
+    const text = readFileSync(join(ROOT, "src", "run", "store", name), "utf8");
     const compilerOptions = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2022 };
     const { outputText } = ts.transpileModule(text, { compilerOptions });
     writeFileSync(join(compiled.path, `${basename(name, ".ts")}.js`), outputText);
