@@ -1,4 +1,4 @@
-import type { EditedFile } from "#formats/editing/index.js";
+import type { TextFile } from "#formats/editing/index.js";
 import type { ConfigurationTree } from "#model/index.js";
 
 /** Texts by their paths. */
@@ -14,7 +14,7 @@ export function treeOf(files: Files): ConfigurationTree {
 }
 
 /** The files with the edited ones in their places. */
-export function withEdits(files: Files, edited: readonly EditedFile[]): Files {
+export function withEdits(files: Files, edited: readonly TextFile[]): Files {
   return { ...files, ...Object.fromEntries(edited.map(({ path, text }) => [path, text])) };
 }
 

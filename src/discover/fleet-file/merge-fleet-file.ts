@@ -4,7 +4,6 @@ import {
   addLines,
   addPair,
   dropItem,
-  dropPair,
   pairOf,
   type Splice,
   setScalar,
@@ -162,7 +161,7 @@ class Merging {
 
   #drop(map: YAMLMap, path: readonly string[], last: Tree): void {
     const pair = pairOf(map, path.at(-1) ?? "");
-    if (pair !== null) this.splices.push(...dropPair(this.#file, map, pair));
+    if (pair !== null) this.splices.push(...dropItem(this.#file, map, pair));
     this.#note("removed", path, { from: short(last), to: "" });
   }
 

@@ -1,5 +1,6 @@
 import type { IPv4, Prefix } from "#ip/index.js";
 import type { ConfigurationTree, FlannelBackend, LinkName, Result, Source } from "#model/index.js";
+import type { TextFile } from "./text.js";
 
 /** What one host's configuration should say from now on, in terms that every dialect has. */
 export type ConfigurationEdit =
@@ -41,12 +42,6 @@ export interface EditedRoute {
   readonly isOnlink: boolean;
 }
 
-/** A file with its text after the edits. */
-export interface EditedFile {
-  readonly path: string;
-  readonly text: string;
-}
-
 /** Why an edit cannot be made in these files: the operator has to make it by hand. */
 export interface EditRefusal {
   readonly edit: ConfigurationEdit;
@@ -66,4 +61,4 @@ export type ConfigurationEditor = (
   tree: ConfigurationTree,
   path: string,
   edits: readonly ConfigurationEdit[],
-) => Result<readonly EditedFile[], EditRefusal>;
+) => Result<readonly TextFile[], EditRefusal>;

@@ -1,10 +1,10 @@
 import { formatIPv4 } from "#ip/index.js";
 import { type ConfigurationTree, err, type HostConfiguration, ok, type Result } from "#model/index.js";
-import type { ConfigurationEdit, EditedFile, EditRefusal } from "./configuration-edit.js";
-import type { Proposal } from "./edit.js";
+import type { ConfigurationEdit, EditRefusal } from "./configuration-edit.js";
 import { compareEdited } from "./edited-facts.js";
 import { flagObstacle, noK3s, unknownFlag } from "./messages.js";
 import { changedFiles, type Overlay, overlayOf, withSplices } from "./overlay.js";
+import type { Proposal, TextFile } from "./text.js";
 
 /** An edit of the flags of k3s. */
 export type FlagEdit = Extract<ConfigurationEdit, { kind: "node-ip" | "flannel-backend" | "k3s-server" }>;
@@ -32,27 +32,23 @@ export function isFlagEdit(edit: ConfigurationEdit): edit is FlagEdit {
 export function editFlags(
   dialect: FlagDialect,
   given: { readonly tree: ConfigurationTree; readonly path: string; readonly edits: readonly FlagEdit[] },
-): Result<readonly EditedFile[], EditRefusal> {
+): Result<readonly TextFile[], EditRefusal> {
   const { tree, path } = given;
-  let overlay = overlayOf(tree, new Map());
+  let overlay = overlayOf(tree, []);
   for (const edit of given.edits) {
-    const next = makeEdit(dialect, { tree, path, overlay, edit });
+    const next = makeEdit(dialect, overlay, path, edit);
     if (!next.ok) return next;
     overlay = next.value;
   }
-  return ok(changedFiles(tree, overlay));
+  return ok(changedFiles(overlay));
 }
 
 function makeEdit(
   dialect: FlagDialect,
-  given: {
-    readonly tree: ConfigurationTree;
-    readonly path: string;
-    readonly overlay: Overlay;
-    readonly edit: FlagEdit;
-  },
+  overlay: Overlay,
+  path: string,
+  edit: FlagEdit,
 ): Result<Overlay, EditRefusal> {
-  const { tree, path, overlay, edit } = given;
   const before = dialect.read(overlay, path);
   if (before.k3s === null) return err({ edit, ...noK3s(path) });
   const change = changeOf(edit, before.k3s);
@@ -64,7 +60,7 @@ function makeEdit(
   if (change.from === null && unknown !== undefined)
     return err({ edit, ...unknownFlag(change, unknown.source ?? before.k3s.source) });
   for (const proposal of dialect.propose(overlay, path, change)) {
-    const next = withSplices(tree, overlay, proposal);
+    const next = withSplices(overlay, proposal);
     if (next === null) continue;
     if (compareEdited(before, [edit], dialect.read(next, path)).length === 0) return ok(next);
   }

@@ -1,7 +1,8 @@
 import {
+  isCollection,
   isMap,
+  isPair,
   isScalar,
-  isSeq,
   type Pair,
   parseDocument,
   type Scalar,
@@ -9,12 +10,10 @@ import {
   type YAMLSeq,
 } from "yaml";
 import { parseYaml } from "#formats/yaml/index.js";
-import { insertLines, lineAt, removeLines, type Splice } from "./text.js";
+import { insertLines, lineAt, type Proposal, removeLines, type TextFile } from "./text.js";
 
 /** One YAML text with the nodes that it is made of, each with its range. */
-export interface YamlFile {
-  readonly path: string;
-  readonly text: string;
+export interface YamlFile extends TextFile {
   readonly root: unknown;
 }
 
@@ -41,29 +40,22 @@ export function mapAt(file: YamlFile, keys: readonly string[]): YAMLMap | null {
 
 /** Where a node begins; -1 for one without a place. */
 export function startOf(node: unknown): number {
-  return (isMap(node) || isSeq(node) || isScalar(node)) && node.range ? node.range[0] : -1;
+  if (isPair(node)) return startOf(node.key);
+  return (isCollection(node) || isScalar(node)) && node.range ? node.range[0] : -1;
 }
 
 /** Puts another text into a scalar; its quotes stay. */
-export function setScalar(file: YamlFile, scalar: Scalar, after: string): readonly Splice[] {
+export function setScalar(file: YamlFile, scalar: Scalar, after: string): Proposal {
   const [start, end] = scalar.range ?? [0, 0];
   const quote = /^['"]/.exec(file.text.slice(start, end))?.[0] ?? "";
   return [{ path: file.path, start, end, text: quote + after + quote }];
 }
 
 /** Where the last character of a node stands, trailing comments and line breaks apart; an absent value ends with what is before it. */
-function endOf(node: unknown, before: number): number {
-  if (isSeq(node) || isMap(node)) {
-    if (node.flow === true) return node.range?.[1] ?? before;
-    const last = node.items.at(-1);
-    if (isSeq(node)) return endOf(last, startOf(node) + 1);
-    return last === undefined ? before : endOfPair(last as Pair);
-  }
-  return isScalar(node) && node.range ? Math.max(node.range[1], before) : before;
-}
-
-function endOfPair(pair: Pair): number {
-  return endOf(pair.value, endOf(pair.key, 0) + 1);
+function endOf(node: unknown, before = startOf(node)): number {
+  if (isPair(node)) return endOf(node.value, endOf(node.key, 0) + 1);
+  if (!isCollection(node)) return isScalar(node) && node.range ? Math.max(node.range[1], before) : before;
+  return node.flow === true ? (node.range?.[1] ?? before) : endOf(node.items.at(-1), startOf(node) + 1);
 }
 
 function lineOf(text: string, offset: number): number {
@@ -81,11 +73,9 @@ function lastLineOf(file: YamlFile, end: number): number {
 }
 
 /** Adds an item behind the last one: lines under a dash, or text between brackets. */
-export function addItem(file: YamlFile, list: YAMLSeq, item: YamlValue): readonly Splice[] {
-  const end = endOf(list, 0);
+export function addItem(file: YamlFile, list: YAMLSeq, item: YamlValue): Proposal {
   if (list.flow === true) return addInside(file, list, flowText(item));
-  const indent = " ".repeat(columnOf(file.text, startOf(list)));
-  return [insertLines(file.path, file.text, lastLineOf(file, end), itemLines(indent, item))];
+  return addLines(file, list, (indent) => itemLines(indent, item));
 }
 
 /** What is written: a scalar, a list, or a mapping of scalars. */
@@ -95,7 +85,8 @@ function isList(value: YamlValue): value is readonly YamlValue[] {
   return Array.isArray(value);
 }
 
-function flowText(value: YamlValue): string {
+/** Writes a value in one line. */
+export function flowText(value: YamlValue): string {
   if (typeof value === "string") return value;
   if (isList(value)) return `[${value.map(flowText).join(", ")}]`;
   return `{${Object.entries(value)
@@ -111,21 +102,20 @@ function itemLines(indent: string, item: YamlValue): readonly string[] {
 }
 
 /** Between the brackets of a list or a mapping, behind what is there. */
-function addInside(file: YamlFile, node: YAMLSeq | YAMLMap, added: string): readonly Splice[] {
+function addInside(file: YamlFile, node: YAMLSeq | YAMLMap, added: string): Proposal {
   const last = node.items.at(-1);
-  const start =
-    last === undefined ? startOf(node) + 1 : isMap(node) ? endOfPair(last as Pair) : endOf(last, 0);
+  const start = last === undefined ? startOf(node) + 1 : endOf(last, 0);
   return [{ path: file.path, start, end: start, text: last === undefined ? added : `, ${added}` }];
 }
 
 /** Adds a key behind the last one of a mapping, in the form that the mapping has. */
-export function addPair(file: YamlFile, map: YAMLMap, key: string, value: YamlValue): readonly Splice[] {
+export function addPair(file: YamlFile, map: YAMLMap, key: string, value: YamlValue): Proposal {
   if (map.flow === true) return addInside(file, map, `${key}: ${flowText(value)}`);
-  const indent = " ".repeat(columnOf(file.text, startOf(map)));
-  const lines = isList(value)
-    ? [`${indent}${key}:`, ...value.flatMap((item) => itemLines(`${indent}  `, item))]
-    : [`${indent}${key}: ${flowText(value)}`];
-  return [insertLines(file.path, file.text, lastLineOf(file, endOf(map, 0)), lines)];
+  return addLines(file, map, (indent) =>
+    isList(value)
+      ? [`${indent}${key}:`, ...value.flatMap((item) => itemLines(`${indent}  `, item))]
+      : [`${indent}${key}: ${flowText(value)}`],
+  );
 }
 
 /** Adds whole lines behind the last one of a mapping or list that is written in lines; they are made for its indentation. */
@@ -133,60 +123,28 @@ export function addLines(
   file: YamlFile,
   node: YAMLMap | YAMLSeq,
   linesFor: (indent: string) => readonly string[],
-): readonly Splice[] {
+): Proposal {
   const indent = " ".repeat(columnOf(file.text, startOf(node)));
-  return [insertLines(file.path, file.text, lastLineOf(file, endOf(node, 0)), linesFor(indent))];
+  return insertLines(file, lastLineOf(file, endOf(node, 0)), linesFor(indent));
 }
 
-/** Takes a key with its value out of a mapping. */
-export function dropPair(file: YamlFile, map: YAMLMap, pair: Pair): readonly Splice[] {
-  const start = startOf(pair.key);
-  if (map.flow === true)
-    return dropInside(
-      file,
-      map.items.map((one) => [startOf(one.key), endOfPair(one)]),
-      start,
-    );
-  return dropLines(file, start, endOfPair(pair));
-}
-
-/** Takes an item out of a list. */
-export function dropItem(file: YamlFile, list: YAMLSeq, item: unknown): readonly Splice[] {
-  const start = startOf(item);
-  if (list.flow === true)
-    return dropInside(
-      file,
-      list.items.map((one) => [startOf(one), endOf(one, startOf(one))]),
-      start,
-    );
-  return dropLines(file, start, endOf(item, start));
-}
-
-function dropLines(file: YamlFile, start: number, end: number): readonly Splice[] {
-  const lines = { first: lineOf(file.text, start), last: lastLineOf(file, end) };
-  const splice = removeLines(file.path, file.text, lines);
-  return splice === null ? [] : [splice];
-}
-
-/** With the comma before it, or behind the first one. */
-function dropInside(
-  file: YamlFile,
-  spans: readonly (readonly [start: number, end: number])[],
-  start: number,
-): readonly Splice[] {
-  const at = spans.findIndex(([first]) => first === start);
-  const [own, before, behind] = [spans[at], spans[at - 1], spans[at + 1]];
-  if (own === undefined) return [];
-  const from = before?.[1] ?? own[0];
-  const to = before === undefined ? (behind?.[0] ?? own[1]) : own[1];
-  return [{ path: file.path, start: from, end: to, text: "" }];
+/** Takes a pair out of a mapping or an item out of a list; between brackets with the comma before it, or behind the first one. */
+export function dropItem(file: YamlFile, node: YAMLMap | YAMLSeq, item: unknown): Proposal {
+  const { path, text } = file;
+  if (node.flow !== true)
+    return removeLines(file, lineOf(text, startOf(item)), lastLineOf(file, endOf(item)));
+  const at = node.items.findIndex((one) => startOf(one) === startOf(item));
+  const [before, behind] = [node.items[at - 1], node.items[at + 1]];
+  const start = before === undefined ? startOf(item) : endOf(before);
+  const end = before === undefined && behind !== undefined ? startOf(behind) : endOf(item);
+  return [{ path, start, end, text: "" }];
 }
 
 /** Leaves an empty list in the place of a value. */
-export function setEmptyList(file: YamlFile, pair: Pair): readonly Splice[] {
+export function setEmptyList(file: YamlFile, pair: Pair): Proposal {
   const key = endOf(pair.key, 0);
   const colon = file.text.indexOf(":", key);
-  const line = lineAt(file.text, lastLineOf(file, endOfPair(pair)));
+  const line = lineAt(file.text, lastLineOf(file, endOf(pair)));
   if (colon === -1 || line === null) return [];
   return [{ path: file.path, start: colon + 1, end: Math.max(line.end, colon + 1), text: " []" }];
 }

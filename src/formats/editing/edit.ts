@@ -4,18 +4,25 @@ import {
   type HostConfiguration,
   type LinkName,
   ok,
-  type Result,
   type Source,
 } from "#model/index.js";
 import { type Change, formatChange, formatOld, type Task, tasksOf } from "./change.js";
-import type { ConfigurationEdit, EditedFile, EditRefusal } from "./configuration-edit.js";
+import type { ConfigurationEdit, ConfigurationEditor } from "./configuration-edit.js";
 import { mentionsLink } from "./facts.js";
 import { gatewayChanges } from "./gateway.js";
 import { lookUp, type Wanted } from "./look-up.js";
-import { foreignEdit, notFound, obstacle, otherMeaning, severalPlaces, unknownLink } from "./messages.js";
+import {
+  foreignEdit,
+  notFound,
+  obstacle,
+  otherMeaning,
+  severalPlaces,
+  type Told,
+  unknownLink,
+} from "./messages.js";
 import { changedFiles, type Overlay, overlayOf, withSplices } from "./overlay.js";
 import { otherDifference } from "./same-meaning.js";
-import type { Splice } from "./text.js";
+import type { Proposal } from "./text.js";
 
 /** What a dialect gives so that its files can be edited. */
 export interface EditableDialect {
@@ -24,7 +31,7 @@ export interface EditableDialect {
    * Ways to make a change, the most natural first: each is read again, and the first that means exactly the change is taken.
    * An empty list and an obstacle both end in a refusal.
    */
-  readonly propose: (request: EditRequest) => Result<readonly Proposal[], Obstacle>;
+  readonly propose: (request: EditRequest) => Proposed;
   /** What to write by hand where the change cannot be made, in sentence case. */
   readonly hint: (change: Change) => string;
 }
@@ -39,8 +46,8 @@ export interface EditRequest {
   readonly place: Source | null;
 }
 
-/** The splices of one way, in one file or several. */
-export type Proposal = readonly Splice[];
+/** What a dialect answers when it is asked for a change. */
+export type Proposed = readonly Proposal[] | Obstacle;
 
 /** Why a dialect has no way: what was found instead of a line that can be edited, as half a sentence. */
 export interface Obstacle {
@@ -48,48 +55,29 @@ export interface Obstacle {
   readonly source: Source | null;
 }
 
-type Told = Omit<EditRefusal, "edit">;
-
 interface Editing {
   readonly dialect: EditableDialect;
-  readonly tree: ConfigurationTree;
   readonly path: string;
   overlay: Overlay;
   configuration: HostConfiguration;
 }
 
 /**
- * Makes edits one after the other in memory; each is read again and kept only where it means exactly what was asked.
- *
- * @returns the files whose text differs, or the first refusal with its place in the files as they were, and then nothing is changed.
+ * An editor that makes edits one after the other in memory; each is read again and kept only where it means exactly what was asked. It
+ * answers with the files whose text differs, or with the first refusal and its place in the files as they were.
  */
-export function editConfiguration(
-  dialect: EditableDialect,
-  given: {
-    readonly tree: ConfigurationTree;
-    readonly path: string;
-    readonly edits: readonly ConfigurationEdit[];
-  },
-): Result<readonly EditedFile[], EditRefusal> {
-  const { tree, path } = given;
-  const begin = (): Editing => {
-    return {
-      dialect,
-      tree,
-      path,
-      overlay: overlayOf(tree, new Map()),
-      configuration: dialect.read(tree, path),
-    };
+export function changeEditor(dialect: EditableDialect): ConfigurationEditor {
+  return (tree, path, edits) => {
+    const start = { dialect, path, overlay: overlayOf(tree, []), configuration: dialect.read(tree, path) };
+    const editing: Editing = { ...start };
+    for (const task of tasksOf(edits)) {
+      const refusal = carryOut(editing, task);
+      if (refusal === null) continue;
+      const placed = editing.overlay === start.overlay ? refusal : carryOut(start, task);
+      return err({ edit: task.edit, ...(placed ?? { ...refusal, source: null }) });
+    }
+    return ok(changedFiles(editing.overlay));
   };
-  const editing = begin();
-  for (const task of tasksOf(given.edits)) {
-    const refusal = carryOut(editing, task);
-    if (refusal === null) continue;
-    const placed =
-      editing.overlay.texts.size === 0 ? refusal : (carryOut(begin(), task) ?? { ...refusal, source: null });
-    return err({ edit: task.edit, ...placed });
-  }
-  return ok(changedFiles(tree, editing.overlay));
 }
 
 function carryOut(editing: Editing, task: Task): Told | null {
@@ -134,15 +122,15 @@ function tryProposals(
   wanted: Wanted,
   given: { readonly place: Source | null; readonly hint: string },
 ): Told | null {
-  const { dialect, tree, path, overlay, configuration } = editing;
+  const { dialect, path, overlay, configuration } = editing;
   const { place, hint } = given;
   const { change } = wanted;
   const what = formatChange(change);
   const proposed = dialect.propose({ tree: overlay, path, configuration, change, place });
-  if (!proposed.ok) return obstacle(what, { ...proposed.error, hint });
+  if ("found" in proposed) return obstacle(what, { ...proposed, hint });
   let difference: string | null = null;
-  for (const proposal of proposed.value) {
-    const next = withSplices(tree, overlay, proposal);
+  for (const proposal of proposed) {
+    const next = withSplices(overlay, proposal);
     if (next === null) continue;
     const after = dialect.read(next, path);
     const other = otherDifference(configuration, after, change);

@@ -1,6 +1,6 @@
 /**
- * What the configuration editors of all dialects share: which change of the facts an edit asks for, splices of a text, and the
- * proof by reading again that an edited file means exactly what was asked.
+ * What the configuration editors of all dialects share: which change of the facts an edit asks for, splices of a text, of
+ * its sections or its YAML, and the proof by reading again that an edited file means exactly what was asked.
  *
  * For: the editor of each dialect, which proposes splices for one change at a time.
  * Not for: the syntax or the meaning of any dialect; an editor gives its own reader.
@@ -17,26 +17,18 @@ export {
 export type {
   ConfigurationEdit,
   ConfigurationEditor,
-  EditedFile,
   EditedRoute,
   EditRefusal,
 } from "./configuration-edit.js";
 export { type ConfigurationFacts, configurationFacts } from "./configuration-facts.js";
-export { formatLength, rewriteBroadcast } from "./dotted.js";
-export {
-  type EditableDialect,
-  type EditRequest,
-  editConfiguration,
-  type Obstacle,
-  type Proposal,
-} from "./edit.js";
-export { editFlags, type FlagChange, type FlagDialect, type FlagEdit, isFlagEdit } from "./edit-flags.js";
+export { changeEditor, type EditRequest, type Obstacle, type Proposed } from "./edit.js";
+export { editFlags, type FlagChange, isFlagEdit } from "./edit-flags.js";
 export {
   addItem,
   addLines,
   addPair,
   dropItem,
-  dropPair,
+  flowText,
   mapAt,
   openYaml,
   pairOf,
@@ -47,17 +39,33 @@ export {
   type YamlValue,
 } from "./edit-yaml.js";
 export { compareEdited, editedRouteText, type FactDifference, matchesRoute } from "./edited-facts.js";
-export { type EditHints, type NetworkDialect, networkEditor } from "./network-editor.js";
-export { overlayOf } from "./overlay.js";
+export { asGatewayKey, changedKeys, formatDestination, formatGateway, givenKeys, type Keys } from "./keys.js";
+export { type AddressWays, networkEditor, type Old, type RouteWays } from "./network-editor.js";
+export { changedFiles, overlayOf } from "./overlay.js";
+export { bareEntries, followBroadcast, formatLength, replaceAddress } from "./section-address.js";
+export {
+  type Anchor,
+  addEntries,
+  addSection,
+  countingEntry,
+  dropEntry,
+  dropSection,
+  type Entry,
+  entriesOf,
+  findEntry,
+  type PlacedEntry,
+  type Section,
+  setEntry,
+  setKeys,
+} from "./sections.js";
 export {
   applySplices,
   indentOf,
-  insertLines,
   lineAt,
   lineCount,
   offsetOf,
-  removeLines,
+  type Proposal,
   replaceAt,
   type Splice,
-  type TextLine,
+  type TextFile,
 } from "./text.js";

@@ -1,7 +1,8 @@
 import type { Source } from "#model/index.js";
 import type { ConfigurationEdit, EditRefusal } from "./configuration-edit.js";
 
-type Told = Omit<EditRefusal, "edit">;
+/** A refusal without the edit that it is about. */
+export type Told = Omit<EditRefusal, "edit">;
 
 /** A kind of edit that this dialect has no words for. */
 export function foreignEdit(path: string, edit: ConfigurationEdit): Told {

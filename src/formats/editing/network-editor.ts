@@ -1,34 +1,41 @@
 import { type Cidr, formatPrefix } from "#ip/index.js";
-import {
-  type ConfigurationTree,
-  type HostConfiguration,
-  type LinkName,
-  ok,
-  type Result,
-  type Source,
-} from "#model/index.js";
+import type { ConfigurationTree, LinkName, Source } from "#model/index.js";
 import type { AddressChange, Change, MtuChange, RouteChange } from "./change.js";
 import type { ConfigurationEditor, EditedRoute } from "./configuration-edit.js";
-import { type EditRequest, editConfiguration, type Obstacle, type Proposal } from "./edit.js";
+import { changeEditor, type EditableDialect, type EditRequest, type Proposed } from "./edit.js";
+import type { Proposal } from "./text.js";
 
 /** What a network dialect knows of its own files, opened once for each change. */
-export interface NetworkDialect<Files> {
-  readonly read: (tree: ConfigurationTree, path: string) => HostConfiguration;
+export interface NetworkDialect<Files, Found> {
+  readonly read: EditableDialect["read"];
   readonly open: (tree: ConfigurationTree, path: string) => Files;
-  readonly address: Propose<Files, AddressChange>;
-  readonly route: Propose<Files, RouteChange>;
-  readonly mtu: Propose<Files, MtuChange>;
+  /** What stands at a place that the reader names, or null. */
+  readonly find: (files: Files, place: Source) => Found | null;
+  readonly address: AddressWays<Files, Found>;
+  readonly route: RouteWays<Files, Found>;
+  readonly mtu: (files: Files, change: MtuChange, found: Found | null) => Proposed;
   readonly hints: EditHints;
 }
 
-type Propose<Files, Kind extends Change> = (
-  files: Files,
-  change: Kind,
-  place: Source | null,
-) => readonly Proposal[] | Obstacle;
+/** The value that gives way, with what stands for it in the files. */
+export type Old<Found, Value> = Found & { readonly from: Value };
+
+/** Ways to give a link one more address, one less, or another one. */
+export interface AddressWays<Files, Found> {
+  readonly add: (files: Files, link: LinkName, address: Cidr) => Proposed;
+  readonly drop: (old: Old<Found, Cidr>, files: Files) => Proposed;
+  readonly replace: (old: Old<Found, Cidr>, to: Cidr, files: Files) => Proposed;
+}
+
+/** Ways to add a route, to take one out, or to rewrite one where it stands. */
+export interface RouteWays<Files, Found> {
+  readonly add: (files: Files, route: EditedRoute, old?: Old<Found, EditedRoute>) => readonly Proposal[];
+  readonly drop: (old: Old<Found, EditedRoute>, files: Files) => readonly Proposal[];
+  readonly replace: (old: Old<Found, EditedRoute>, to: EditedRoute, files: Files) => readonly Proposal[];
+}
 
 /** What to write by hand, in sentence case. */
-export interface EditHints {
+interface EditHints {
   readonly setAddress: (address: string, link: LinkName) => string;
   readonly dropAddress: (address: string, link: LinkName) => string;
   readonly setRoute: (route: EditedRoute) => string;
@@ -37,29 +44,42 @@ export interface EditHints {
 }
 
 /** The editor of a dialect from its ways to make each kind of change. */
-export function networkEditor<Files>(dialect: NetworkDialect<Files>): ConfigurationEditor {
-  const { read, hints } = dialect;
-  const propose = (request: EditRequest): Result<readonly Proposal[], Obstacle> => {
-    const proposed = proposeFor(dialect, request);
-    return "found" in proposed ? { ok: false, error: proposed } : ok(proposed);
+export function networkEditor<Files, Found>(dialect: NetworkDialect<Files, Found>): ConfigurationEditor {
+  const propose = ({ tree, path, change, place }: EditRequest): Proposed => {
+    const files = dialect.open(tree, path);
+    const found = place === null ? null : dialect.find(files, place);
+    if (change.kind === "address") return proposeAddress(dialect.address, files, change, found);
+    if (change.kind === "route") return proposeRoute(dialect.route, files, change, found);
+    return dialect.mtu(files, change, found);
   };
-  const hint = (change: Change): string => hintFor(hints, change);
-  return (tree, path, edits) => editConfiguration({ read, propose, hint }, { tree, path, edits });
+  return changeEditor({ read: dialect.read, propose, hint: (change) => hintFor(dialect.hints, change) });
 }
 
-function proposeFor<Files>(
-  dialect: NetworkDialect<Files>,
-  { tree, path, change, place }: EditRequest,
-): readonly Proposal[] | Obstacle {
-  const files = dialect.open(tree, path);
-  switch (change.kind) {
-    case "address":
-      return dialect.address(files, change, place);
-    case "route":
-      return dialect.route(files, change, place);
-    case "mtu":
-      return dialect.mtu(files, change, place);
-  }
+/** An address is only replaced where it stands: the order of a link's addresses has a meaning. */
+function proposeAddress<Files, Found>(
+  ways: AddressWays<Files, Found>,
+  files: Files,
+  { link, from, to }: AddressChange,
+  found: Found | null,
+): Proposed {
+  if (from === null) return to === null ? [] : ways.add(files, link, to);
+  if (found === null) return [];
+  return to === null ? ways.drop({ ...found, from }, files) : ways.replace({ ...found, from }, to, files);
+}
+
+/** A route that cannot be rewritten where it stands is taken out and written anew. */
+function proposeRoute<Files, Found>(
+  ways: RouteWays<Files, Found>,
+  files: Files,
+  { from, to }: RouteChange,
+  found: Found | null,
+): Proposed {
+  if (from === null || found === null) return to === null ? [] : ways.add(files, to);
+  const old = { ...found, from };
+  const dropped = ways.drop(old, files);
+  if (to === null) return dropped;
+  const anew = dropped.flatMap((drop) => ways.add(files, to, old).map((add) => [...drop, ...add]));
+  return [...ways.replace(old, to, files), ...anew];
 }
 
 function hintFor(hints: EditHints, change: Change): string {

@@ -1,43 +1,39 @@
 import type { ConfigurationTree } from "#model/index.js";
-import type { EditedFile } from "./configuration-edit.js";
-import { applySplices, type Splice } from "./text.js";
+import { applySplices, type Proposal, type TextFile } from "./text.js";
 
 /** A tree with some texts replaced; the tree below is not touched. */
 export interface Overlay extends ConfigurationTree {
-  readonly texts: ReadonlyMap<string, string>;
+  readonly below: ConfigurationTree;
+  readonly files: readonly TextFile[];
 }
 
-/** Lays texts over a tree. */
-export function overlayOf(tree: ConfigurationTree, texts: ReadonlyMap<string, string>): Overlay {
-  return { texts, read: (path) => texts.get(path) ?? tree.read(path), list: tree.list };
+/** Lays texts over a tree; of two with one path the later counts. */
+export function overlayOf(tree: ConfigurationTree, files: readonly TextFile[]): Overlay {
+  const texts = new Map(files.map(({ path, text }) => [path, text]));
+  return {
+    below: tree,
+    files: [...texts].map(([path, text]) => ({ path, text })),
+    read: (path) => texts.get(path) ?? tree.read(path),
+    list: tree.list,
+  };
 }
 
 /** The tree with the splices carried out; null where they contradict each other or name a file that is not there. */
-export function withSplices(
-  tree: ConfigurationTree,
-  overlay: Overlay,
-  splices: readonly Splice[],
-): Overlay | null {
-  const texts = new Map(overlay.texts);
+export function withSplices(overlay: Overlay, splices: Proposal): Overlay | null {
+  const files = [...overlay.files];
   for (const path of new Set(splices.map((splice) => splice.path))) {
+    const own = splices.filter((splice) => splice.path === path);
     const before = overlay.read(path);
-    const after =
-      before === null
-        ? null
-        : applySplices(
-            before,
-            splices.filter((splice) => splice.path === path),
-          );
-    if (after === null) return null;
-    texts.set(path, after);
+    const text = before === null ? null : applySplices(before, own);
+    if (text === null) return null;
+    files.push({ path, text });
   }
-  return overlayOf(tree, texts);
+  return overlayOf(overlay.below, files);
 }
 
 /** The files whose text differs from the tree's, in the order of their paths. */
-export function changedFiles(tree: ConfigurationTree, overlay: Overlay): readonly EditedFile[] {
-  return [...overlay.texts]
-    .filter(([path, text]) => tree.read(path) !== text)
-    .map(([path, text]) => ({ path, text }))
+export function changedFiles({ below, files }: Overlay): readonly TextFile[] {
+  return files
+    .filter(({ path, text }) => below.read(path) !== text)
     .sort((a, b) => (a.path < b.path ? -1 : 1));
 }

@@ -22,26 +22,22 @@ describe("Splices of a text", () => {
     },
     { name: "into an empty text", text: "", behind: 0, result: "x\n" },
   ])("put lines $name", ({ text, behind, result }) => {
-    expect(applySplices(text, [insertLines(PATH, text, behind, ["x"])])).toBe(result);
+    expect(applySplices(text, insertLines({ path: PATH, text }, behind, ["x"]))).toBe(result);
   });
 
   it("take whole lines out and leave the others as they are", () => {
     const text = "a\r\nb\nc\r\nd";
-    const splice = removeLines(PATH, text, { first: 2, last: 3 });
-    expect(applySplices(text, splice === null ? [] : [splice])).toBe("a\r\nd");
-    expect(removeLines(PATH, text, { first: 4, last: 5 })).toBeNull();
+    expect(applySplices(text, removeLines({ path: PATH, text }, 2, 3))).toBe("a\r\nd");
+    expect(removeLines({ path: PATH, text }, 4, 5)).toEqual([]);
   });
 
   it("replace only what stands at the place", () => {
     const place = { file: PATH, line: 2, column: 3 };
-    expect(replaceAt("a\nb cd", place, { before: "cd", after: "x" })).toEqual({
-      path: PATH,
-      start: 4,
-      end: 6,
-      text: "x",
-    });
-    expect(replaceAt("a\nb cd", place, { before: "ce", after: "x" })).toBeNull();
-    expect(replaceAt("a\nb", { ...place, line: 3 }, { before: "b", after: "x" })).toBeNull();
+    expect(replaceAt("a\nb cd", place, { before: "cd", after: "x" })).toEqual([
+      { path: PATH, start: 4, end: 6, text: "x" },
+    ]);
+    expect(replaceAt("a\nb cd", place, { before: "ce", after: "x" })).toEqual([]);
+    expect(replaceAt("a\nb", { ...place, line: 3 }, { before: "b", after: "x" })).toEqual([]);
   });
 
   it("are refused where two touch the same characters, and keep their order at one place", () => {

@@ -8,6 +8,15 @@ export interface Splice {
   readonly text: string;
 }
 
+/** The splices of one way to make a change, in one file or several. */
+export type Proposal = readonly Splice[];
+
+/** A text with the path that it was read from. */
+export interface TextFile {
+  readonly path: string;
+  readonly text: string;
+}
+
 /** One line of a text, its line break apart. */
 export interface TextLine {
   readonly text: string;
@@ -50,51 +59,46 @@ export function indentOf(line: string): string {
   return /^[ \t]*/.exec(line)?.[0] ?? "";
 }
 
-/** Puts `after` where `before` stands at a place; null where something else stands there. */
+/** Puts `after` where `before` stands at a place; nothing where something else stands there. */
 export function replaceAt(
   text: string,
   place: Source,
   words: { readonly before: string; readonly after: string },
-): Splice | null {
+): Proposal {
   const start = offsetOf(text, place);
-  if (start === null || !text.startsWith(words.before, start)) return null;
-  return { path: place.file, start, end: start + words.before.length, text: words.after };
+  if (start === null || !text.startsWith(words.before, start)) return [];
+  return [{ path: place.file, start, end: start + words.before.length, text: words.after }];
 }
 
 /** Puts whole lines behind the line of that number (0: at the beginning) with the line breaks of the file; the file's end stays as it is. */
-export function insertLines(path: string, text: string, behind: number, lines: readonly string[]): Splice {
+export function insertLines({ path, text }: TextFile, behind: number, lines: readonly string[]): Proposal {
   const eol = eolOf(text);
   const last = behind === 0 ? null : lineAt(text, behind);
   const start = behind === 0 ? 0 : (last?.next ?? text.length);
   const isOpen = start > 0 && text[start - 1] !== "\n";
   const added = lines.map((line) => (isOpen ? eol + line : line + eol)).join("");
-  return { path, start, end: start, text: added };
+  return [{ path, start, end: start, text: added }];
 }
 
 /** Takes whole lines out, first to last inclusive. */
-export function removeLines(
-  path: string,
-  text: string,
-  lines: { readonly first: number; readonly last: number },
-): Splice | null {
-  const first = lineAt(text, lines.first);
-  const last = lineAt(text, lines.last);
-  return first === null || last === null ? null : { path, start: first.start, end: last.next, text: "" };
+export function removeLines({ path, text }: TextFile, firstLine: number, lastLine: number): Proposal {
+  const first = lineAt(text, firstLine);
+  const last = lineAt(text, lastLine);
+  return first === null || last === null ? [] : [{ path, start: first.start, end: last.next, text: "" }];
 }
 
-function eolOf(text: string): string {
+/** The line break of a text: that of its first line. */
+export function eolOf(text: string): string {
   const feed = text.indexOf("\n");
   return feed > 0 && text[feed - 1] === "\r" ? "\r\n" : "\n";
 }
 
 /** Carries out the splices of one text; null where two of them touch the same characters. Insertions at one place keep their order. */
 export function applySplices(text: string, splices: readonly Splice[]): string | null {
-  const ordered = splices
-    .map((splice, index) => ({ splice, index }))
-    .sort((a, b) => a.splice.start - b.splice.start || a.splice.end - b.splice.end || a.index - b.index);
+  const ordered = splices.toSorted((a, b) => a.start - b.start || a.end - b.end);
   const parts: string[] = [];
   let at = 0;
-  for (const { splice } of ordered) {
+  for (const splice of ordered) {
     if (splice.start < at || splice.end < splice.start || splice.end > text.length) return null;
     parts.push(text.slice(at, splice.start), splice.text);
     at = splice.end;

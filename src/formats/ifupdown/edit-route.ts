@@ -1,137 +1,106 @@
 import {
+  addEntries,
+  asGatewayKey,
+  countingEntry,
+  dropEntry,
   type EditedRoute,
-  insertLines,
+  type Entry,
+  entriesOf,
+  formatRoute,
+  type Old,
   type Proposal,
-  type RouteChange,
-  replaceAt,
-  type Splice,
+  type RouteWays,
+  setEntry,
 } from "#formats/editing/index.js";
-import { formatIPv4 } from "#ip/index.js";
-import type { Source } from "#model/index.js";
-import type { IfaceStanza, InterfaceOption } from "./document.js";
-import { isTooEarly, stanzaTowards } from "./edit-route-home.js";
-import { deletesRoute, deletionWords, onlyOperation, rewriteCommand, routeWords } from "./edit-route-line.js";
+import { contains, prefix } from "#ip/index.js";
+import { addAddresses } from "./addresses.js";
+import { newDraft } from "./draft.js";
+import { deletesRoute, onlyOperation, rewriteCommand } from "./edit-route-line.js";
 import {
   addressLines,
-  dropOptions,
-  indentOfStanza,
+  type EditedStanza,
   isIPv4Stanza,
-  lastLineOf,
-  lastLineOfStanza,
-  lineAtPlace,
-  optionsOf,
   type StanzaLine,
   type Stanzas,
+  spellingOf,
   stanzasOf,
 } from "./edit-stanza.js";
-import { canonicalName } from "./interfaces.js";
-
-/** Ways to put a route in the place of another, to add one, or to take one out. */
-export function proposeRoute(files: Stanzas, change: RouteChange, place: Source | null): readonly Proposal[] {
-  const { from, to } = change;
-  const line = place === null ? null : lineAtPlace(files, place);
-  if (from === null || line === null) return to === null ? [] : additions(files, to, null);
-  const dropped = dropRoute(files, line, from);
-  if (to === null) return dropped === null ? [] : [dropped];
-  const staysThere = !isTooEarly(files, line.stanza, to);
-  const inPlace = staysThere ? replaceRoute(files, line, { from, to }) : null;
-  const anew =
-    dropped === null
-      ? []
-      : additions(files, to, from.link === to.link && staysThere ? line.stanza : null).map((added) => [
-          ...dropped,
-          ...added,
-        ]);
-  return [...(inPlace === null ? [] : [inPlace]), ...anew];
-}
-
-interface Replacement {
-  readonly from: EditedRoute;
-  readonly to: EditedRoute;
-}
-
-function replaceRoute(files: Stanzas, line: StanzaLine, words: Replacement): Proposal | null {
-  const { stanza, option } = line;
-  if (canonicalName(option) === "gateway") {
-    const { gateway, destination, isOnlink, link } = words.to;
-    const fits = gateway !== null && destination.length === 0 && isOnlink && link === words.from.link;
-    return fits ? rewrite(files, option, formatIPv4(gateway)) : null;
-  }
-  const added = rewriteLine(files, option, words);
-  if (added === null || onlyOperation(option, stanza.name.text) === null) return null;
-  return [
-    ...added,
-    ...downLines(files, stanza, words.from).flatMap((down) => rewriteLine(files, down, words) ?? []),
-  ];
-}
-
-function rewrite(files: Stanzas, option: InterfaceOption, after: string): Proposal | null {
-  const { text, source } = option.value;
-  const splice = replaceAt(files.textOf(source.file), source, { before: text, after });
-  return splice === null ? null : [splice];
-}
-
-function rewriteLine(files: Stanzas, option: InterfaceOption, { from, to }: Replacement): Proposal | null {
-  const after = rewriteCommand(option.value.text, from, to);
-  return after === null ? null : rewrite(files, option, after);
-}
-
-/** null where the line does more than to add this route. */
-function dropRoute(
-  files: Stanzas,
-  { stanza, option }: StanzaLine,
-  from: EditedRoute,
-): readonly Splice[] | null {
-  if (canonicalName(option) === "gateway") return dropOptions(files, [option]);
-  if (onlyOperation(option, stanza.name.text) === null) return null;
-  return dropOptions(files, [option, ...downLines(files, stanza, from)]);
-}
-
-const DOWN: ReadonlySet<string> = new Set(["down", "pre-down", "post-down"]);
-
-function downLines(files: Stanzas, stanza: IfaceStanza, route: EditedRoute): readonly InterfaceOption[] {
-  const iface = stanza.name.text;
-  return files.stanzas
-    .filter((one) => one.name.text === iface)
-    .flatMap((one) => one.options)
-    .filter((option) => DOWN.has(canonicalName(option)) && deletesRoute(onlyOperation(option, iface), route));
-}
 
 /** A default route on-link is what `gateway` means; any other route is a pair of commands. */
-function additions(files: Stanzas, route: EditedRoute, preferred: IfaceStanza | null): readonly Proposal[] {
+export const ROUTE_WAYS: RouteWays<Stanzas, StanzaLine> = { add, drop, replace };
+
+type OldRoute = Old<StanzaLine, EditedRoute>;
+
+const DOWN = ["down", "pre-down", "post-down"];
+
+function add(files: Stanzas, route: EditedRoute, old?: OldRoute): readonly Proposal[] {
   const stanzas = stanzasOf(files, route.link);
-  const withAddress = stanzas.filter((stanza) => isIPv4Stanza(stanza) && addressLines(stanza).length > 0);
-  const [first = stanzas.find(isIPv4Stanza) ?? stanzas[0] ?? null] = withAddress;
-  const stanza = preferred ?? stanzaTowards(files, route) ?? first;
-  if (stanza === null) return [];
-  const isPlainDefault = route.destination.length === 0 && route.isOnlink && (route.metric ?? 0) === 0;
-  const [home] = withAddress;
-  const gateway = isPlainDefault && home !== undefined ? insertGateway(files, home, route) : null;
-  return [...(gateway === null ? [] : [gateway]), insertCommands(files, stanza, route)];
-}
-
-const ADDRESS_BLOCK: ReadonlySet<string> = new Set(["address", "netmask", "broadcast", "network"]);
-
-function insertGateway(files: Stanzas, stanza: IfaceStanza, { gateway }: EditedRoute): Proposal | null {
-  if (gateway === null) return null;
-  const last = stanza.options.findLast((option) => ADDRESS_BLOCK.has(canonicalName(option)));
-  const { file } = stanza.source;
-  const behind = lastLineOf(files, last?.name.source ?? stanza.source);
-  const line = `${indentOfStanza(files, stanza)}gateway ${formatIPv4(gateway)}`;
-  return [insertLines(file, files.textOf(file), behind, [line])];
+  const home = stanzas.find((stanza) => isIPv4Stanza(stanza) && addressLines(stanza).length > 0);
+  const stanza =
+    old !== undefined && canStay(files, old, route)
+      ? old.section
+      : (stanzaTowards(files, route) ?? home ?? stanzas.find(isIPv4Stanza) ?? stanzas[0]);
+  if (stanza === undefined) return [];
+  const gateway = asGatewayKey(route, { isOnlink: true });
+  if (gateway === null || home === undefined || (route.metric ?? 0) !== 0)
+    return [addCommands(stanza, route)];
+  const behind = entriesOf(home, "address", "netmask", "broadcast", "network");
+  return [addEntries(home, { gateway }, behind), addCommands(stanza, route)];
 }
 
 /** Behind the last line of the stanza, with the keywords that its other lines use. */
-function insertCommands(files: Stanzas, stanza: IfaceStanza, route: EditedRoute): Proposal {
-  const { file } = stanza.source;
-  const indent = indentOfStanza(files, stanza);
-  const up =
-    optionsOf(stanza, "up").length === 0 && optionsOf(stanza, "post-up").length > 0 ? "post-up" : "up";
-  const downs = stanza.options.filter((option) => DOWN.has(canonicalName(option)));
-  const down = downs.at(-1)?.name.text ?? "down";
-  const lines = [
-    `${indent}${up} ip route add ${routeWords(route)}`,
-    `${indent}${down} ip route del ${deletionWords(route).join(" ")}`,
-  ];
-  return [insertLines(file, files.textOf(file), lastLineOfStanza(files, stanza), lines)];
+function addCommands(section: EditedStanza, route: EditedRoute): Proposal {
+  const up = (countingEntry(section, "up") ?? countingEntry(section, "post-up"))?.key ?? "up";
+  const entry = entriesOf(section, ...DOWN).at(-1);
+  const down = entry === undefined ? "down" : spellingOf({ section, entry });
+  return addEntries(section, {
+    [up]: `ip route add ${formatRoute(route)}`,
+    [down]: `ip route del ${formatRoute({ ...route, isOnlink: false })}`,
+  });
+}
+
+function drop(old: OldRoute, files: Stanzas): readonly Proposal[] {
+  const lines = linesOf(old, files);
+  return lines.length === 0 ? [] : [lines.flatMap(dropEntry)];
+}
+
+function replace(old: OldRoute, to: EditedRoute, files: Stanzas): readonly Proposal[] {
+  if (!canStay(files, old, to)) return [];
+  const [own = [], ...downs] = linesOf(old, files).map((entry) => {
+    const after =
+      entry.key === "gateway"
+        ? asGatewayKey(to, { isOnlink: true })
+        : rewriteCommand(entry.value, old.from, to);
+    return after === null ? [] : setEntry(entry, after);
+  });
+  return own.length === 0 ? [] : [[...own, ...downs.flat()]];
+}
+
+/** The line of a route, then those that take it away on the way down; none where the line does more than to add this route. */
+function linesOf({ section: { name }, entry, from }: OldRoute, { stanzas }: Stanzas): readonly Entry[] {
+  if (entry.key === "gateway") return [entry];
+  if (onlyOperation(entry.value, name) === null) return [];
+  const downs = stanzas.flatMap((stanza) => (stanza.name === name ? entriesOf(stanza, ...DOWN) : []));
+  return [entry, ...downs.filter(({ value }) => deletesRoute(onlyOperation(value, name), from))];
+}
+
+/** A route leaves a stanza whose commands run before its next hop can be reached: ifupdown ends one stanza before it begins the next. */
+function canStay(files: Stanzas, { section, from }: OldRoute, to: EditedRoute): boolean {
+  const home = to.isOnlink ? null : stanzaTowards(files, to);
+  return from.link === to.link && files.stanzas.indexOf(section) >= files.stanzas.indexOf(home ?? section);
+}
+
+/** The stanza that gives the link the network of the next hop, or null. */
+function stanzaTowards(files: Stanzas, { gateway, link }: EditedRoute): EditedStanza | null {
+  if (gateway === null) return null;
+  const reaches = (stanza: EditedStanza): boolean => {
+    const draft = newDraft(files.flavour, []);
+    addAddresses({ stanza: stanza.parsed, link, unit: "" }, draft);
+    return draft.steps.some(({ operation }) => {
+      if (operation.kind !== "address-add") return false;
+      const { ip, length } = operation.address;
+      return contains(prefix(ip, length), gateway);
+    });
+  };
+  return stanzasOf(files, link).find(reaches) ?? null;
 }

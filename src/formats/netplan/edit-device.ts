@@ -3,7 +3,6 @@ import {
   addItem,
   addPair,
   dropItem,
-  dropPair,
   mapAt,
   offsetOf,
   openYaml,
@@ -106,10 +105,13 @@ function beginsAt(node: unknown, offset: number): boolean {
   return startOf(node) === offset || (isMap(node) && startOf(node.items[0]?.key) === offset);
 }
 
-/** Ways to take an item out: with its key where it is the only one, or else leaving an empty list. */
-export function dropListItem({ part, pair, list, item }: PlacedNode & { kind: "item" }): readonly Proposal[] {
-  if (list.items.length > 1) return [dropItem(part.file, list, item)];
-  return [dropPair(part.file, part.map, pair), setEmptyList(part.file, pair)];
+/** Ways to take a value or an item out; the only item goes with its key, or else leaves an empty list. */
+export function dropNode(placed: PlacedNode): readonly Proposal[] {
+  const { part, pair } = placed;
+  const withKey = dropItem(part.file, part.map, pair);
+  if (placed.kind === "value") return [withKey];
+  if (placed.list.items.length > 1) return [dropItem(part.file, placed.list, placed.item)];
+  return [withKey, setEmptyList(part.file, pair)];
 }
 
 /** Adds an item to a list of a definition, which is made where there is none. */

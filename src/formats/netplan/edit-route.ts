@@ -1,62 +1,58 @@
 import { isMap, isScalar, isSeq, type YAMLMap } from "yaml";
 import {
   addPair,
-  dropPair,
+  asGatewayKey,
+  changedKeys,
+  dropItem,
   type EditedRoute,
+  flowText,
+  formatDestination,
+  formatGateway,
+  givenKeys,
+  type Keys,
+  type Old,
   type Proposal,
   pairOf,
-  type RouteChange,
-  type Splice,
+  type RouteWays,
   setScalar,
   type YamlFile,
 } from "#formats/editing/index.js";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
-import type { LinkName, Source } from "#model/index.js";
-import {
-  addListItem,
-  type DevicePart,
-  type Devices,
-  dropListItem,
-  homeOf,
-  nodeAtPlace,
-  type PlacedNode,
-  partsOf,
-} from "./edit-device.js";
+import type { LinkName } from "#model/index.js";
+import { addListItem, type Devices, dropNode, homeOf, type PlacedNode, partsOf } from "./edit-device.js";
 
-/** Ways to put a route in the place of another, to add one, or to take one out. */
-export function proposeRoute(
-  devices: Devices,
-  change: RouteChange,
-  place: Source | null,
-): readonly Proposal[] {
-  const { from, to } = change;
-  const placed = place === null ? null : nodeAtPlace(devices, place);
-  if (from === null || placed === null) return to === null ? [] : additions(devices, to);
-  const dropped =
-    placed.kind === "item"
-      ? dropListItem(placed)
-      : [dropPair(placed.part.file, placed.part.map, placed.pair)];
-  if (to === null) return dropped;
-  const added = additions(devices, to);
-  return [
-    ...replacements(devices, placed, { from, to }),
-    ...dropped.flatMap((drop) => added.map((add) => [...drop, ...add])),
-  ];
+/** A route is an item of `routes`, or `gateway4`. */
+export const ROUTE_WAYS: RouteWays<Devices, PlacedNode> = { add, drop: dropNode, replace };
+
+/** In one line where the last route is, else a line for each key. A route without a gateway needs its scope said. */
+function add(devices: Devices, route: EditedRoute): readonly Proposal[] {
+  const part = homeOf(partsOf(devices, route.link), "routes");
+  if (part === null) return [];
+  const keys = givenKeys({
+    to: formatDestination(route),
+    via: formatGateway(route),
+    scope: route.gateway === null ? "link" : null,
+    metric: route.metric || null,
+    "on-link": route.isOnlink ? "true" : null,
+  });
+  const item = Object.fromEntries(keys);
+  const list = pairOf(part.map, "routes")?.value;
+  const last = isSeq(list) ? list.items.at(-1) : undefined;
+  return [addListItem(part, "routes", isMap(last) && last.flow === true ? flowText(item) : item)];
 }
 
-interface Replacement {
-  readonly from: EditedRoute;
-  readonly to: EditedRoute;
-}
-
-function replacements(devices: Devices, placed: PlacedNode, { from, to }: Replacement): readonly Proposal[] {
-  if (from.link !== to.link) return [];
-  if (placed.kind === "value") {
-    const fits = to.gateway !== null && to.destination.length === 0 && !to.isOnlink;
-    return fits && to.gateway !== null ? [setGateways(devices, to.link, formatIPv4(to.gateway))] : [];
+function replace(old: Old<PlacedNode, EditedRoute>, to: EditedRoute, devices: Devices): readonly Proposal[] {
+  if (old.from.link !== to.link) return [];
+  if (old.kind === "value") {
+    const gateway = asGatewayKey(to, { isOnlink: false });
+    return gateway === null ? [] : [setGateways(devices, to.link, gateway)];
   }
-  const { item } = placed;
-  return isMap(item) ? [rewriteItem(placed.part.file, item, { from, to })] : [];
+  const keys = changedKeys(old.from, to, (route) => ({
+    to: formatDestination(route),
+    via: formatGateway(route),
+    metric: route.metric,
+    "on-link": String(route.isOnlink),
+  }));
+  return isMap(old.item) ? [setPairs(old.part.file, old.item, keys)] : [];
 }
 
 /** In each file that has one: netplan aborts where two differ (parse.c, handle_gateway4). */
@@ -67,56 +63,11 @@ function setGateways(devices: Devices, link: LinkName, gateway: string): Proposa
   });
 }
 
-function rewriteItem(file: YamlFile, item: YAMLMap, { from, to }: Replacement): Proposal {
-  const set = (key: string, before: string | null, after: string | null): readonly Splice[] =>
-    before === after ? [] : setKey(file, item, key, after);
-  return [
-    ...set("to", formatDestination(from), formatDestination(to)),
-    ...set("via", formatGateway(from), formatGateway(to)),
-    ...(to.metric === null ? [] : set("metric", String(from.metric), String(to.metric))),
-    ...set("on-link", String(from.isOnlink), String(to.isOnlink)),
-  ];
-}
-
-function setKey(file: YamlFile, map: YAMLMap, key: string, after: string | null): readonly Splice[] {
-  const pair = pairOf(map, key);
-  if (pair === null) return after === null ? [] : addPair(file, map, key, after);
-  if (after === null) return dropPair(file, map, pair);
-  return isScalar(pair.value) ? setScalar(file, pair.value, after) : [];
-}
-
-function formatDestination({ destination }: EditedRoute): string {
-  return destination.length === 0 ? "default" : formatPrefix(destination);
-}
-
-function formatGateway({ gateway }: EditedRoute): string | null {
-  return gateway === null ? null : formatIPv4(gateway);
-}
-
-/** The keys of a route; one without a gateway needs its scope said. */
-function routeKeys(route: EditedRoute): Readonly<Record<string, string>> {
-  const via = formatGateway(route);
-  return {
-    to: formatDestination(route),
-    ...(via === null ? { scope: "link" } : { via }),
-    ...(route.metric === null || route.metric === 0 ? {} : { metric: String(route.metric) }),
-    ...(route.isOnlink ? { "on-link": "true" } : {}),
-  };
-}
-
-function additions(devices: Devices, route: EditedRoute): readonly Proposal[] {
-  const part = homeOf(partsOf(devices, route.link), "routes");
-  return part === null ? [] : [addRoute(part, route)];
-}
-
-/** In one line where the last route is, else a line for each key. */
-function addRoute(part: DevicePart, route: EditedRoute): Proposal {
-  const keys = routeKeys(route);
-  const list = pairOf(part.map, "routes")?.value;
-  const last = isSeq(list) ? list.items.at(-1) : undefined;
-  if (!isMap(last) || last.flow !== true) return addListItem(part, "routes", keys);
-  const flow = Object.entries(keys)
-    .map(([key, text]) => `${key}: ${text}`)
-    .join(", ");
-  return addListItem(part, "routes", `{${flow}}`);
+function setPairs(file: YamlFile, map: YAMLMap, keys: Keys): Proposal {
+  return Object.entries(keys).flatMap(([key, value]) => {
+    const pair = pairOf(map, key);
+    if (pair === null) return value === null ? [] : addPair(file, map, key, String(value));
+    if (value === null) return dropItem(file, map, pair);
+    return isScalar(pair.value) ? setScalar(file, pair.value, String(value)) : [];
+  });
 }

@@ -1,26 +1,27 @@
 import { isMap, isScalar } from "yaml";
 import {
-  type AddressChange,
   addPair,
   type ConfigurationEditor,
   formatRoute,
   type MtuChange,
   networkEditor,
   type Proposal,
+  type Proposed,
   setScalar,
 } from "#formats/editing/index.js";
-import { formatPrefix } from "#ip/index.js";
-import type { Source } from "#model/index.js";
+import { type Cidr, formatPrefix } from "#ip/index.js";
+import type { LinkName } from "#model/index.js";
 import {
   addListItem,
   type Devices,
-  dropListItem,
+  dropNode,
   homeOf,
   nodeAtPlace,
   openDevices,
+  type PlacedNode,
   partsOf,
 } from "./edit-device.js";
-import { proposeRoute } from "./edit-route.js";
+import { ROUTE_WAYS } from "./edit-route.js";
 import { readNetplan } from "./read.js";
 
 /**
@@ -30,8 +31,9 @@ import { readNetplan } from "./read.js";
 export const editNetplan: ConfigurationEditor = networkEditor({
   read: readNetplan,
   open: openDevices,
-  address: proposeAddress,
-  route: proposeRoute,
+  find: nodeAtPlace,
+  address: { add: addAddress, drop: dropNode, replace: setAddress },
+  route: ROUTE_WAYS,
   mtu: proposeMtu,
   hints: {
     setAddress: (address, link) => `Write \`${address}\` into the \`addresses\` of \`${link}\` by hand.`,
@@ -42,15 +44,13 @@ export const editNetplan: ConfigurationEditor = networkEditor({
   },
 });
 
-function proposeAddress(devices: Devices, change: AddressChange, place: Source | null): readonly Proposal[] {
-  const { link, from, to } = change;
-  if (from === null || place === null) {
-    const part = homeOf(partsOf(devices, link), "addresses");
-    return to === null || part === null ? [] : [addListItem(part, "addresses", formatPrefix(to))];
-  }
-  const placed = nodeAtPlace(devices, place);
-  if (placed?.kind !== "item") return [];
-  if (to === null) return dropListItem(placed);
+function addAddress(devices: Devices, link: LinkName, address: Cidr): Proposed {
+  const part = homeOf(partsOf(devices, link), "addresses");
+  return part === null ? [] : [addListItem(part, "addresses", formatPrefix(address))];
+}
+
+function setAddress(placed: PlacedNode, to: Cidr): Proposed {
+  if (placed.kind !== "item") return [];
   const scalar = isMap(placed.item) ? placed.item.items[0]?.key : placed.item;
   return isScalar(scalar) ? [setScalar(placed.part.file, scalar, formatPrefix(to))] : [];
 }

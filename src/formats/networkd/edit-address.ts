@@ -1,60 +1,38 @@
-import { type AddressChange, type Proposal, rewriteBroadcast, type Splice } from "#formats/editing/index.js";
-import type { UnitSection } from "#formats/systemd/index.js";
-import { type Cidr, formatPrefix } from "#ip/index.js";
-import type { LinkName, Source } from "#model/index.js";
 import {
-  addEntry,
+  type AddressWays,
+  addEntries,
   addSection,
-  dropEntry,
-  dropSection,
-  type EditedUnit,
-  entryAt,
-  lastEntry,
+  countingEntry,
+  entriesOf,
+  followBroadcast,
+  type Old,
+  type PlacedEntry,
+  type Proposed,
   setEntry,
-  type Units,
-  unitsOf,
-} from "./edit-unit.js";
+} from "#formats/editing/index.js";
+import { type Cidr, formatPrefix } from "#ip/index.js";
+import type { LinkName } from "#model/index.js";
+import { anchorIn, dropValue, sectionsFor, type Units, unitsOf } from "./edit-unit.js";
 
-/** Ways to give a link another address, one more, or one less. */
-export function proposeAddress(
-  units: Units,
-  change: AddressChange,
-  place: Source | null,
-): readonly Proposal[] {
-  const { link, from, to } = change;
-  if (from === null || place === null) return to === null ? [] : addAddress(units, link, to);
-  const placed = entryAt(units, place);
-  if (placed === null || placed.entry === null) return [];
-  const { unit, section, entry } = placed;
-  const isOwnSection = section.name === "Address";
-  if (to === null) return [isOwnSection ? dropSection(unit, section) : dropEntry(unit, entry)];
-  const address = setEntry(unit, entry, formatPrefix(to));
-  return [[...address, ...(isOwnSection ? broadcastOf(unit, section, { from, to }) : [])]];
-}
-
-function broadcastOf(
-  unit: EditedUnit,
-  section: UnitSection,
-  { from, to }: { readonly from: Cidr; readonly to: Cidr },
-): readonly Splice[] {
-  const entry = lastEntry(section, "Broadcast");
-  const after = entry === null ? null : rewriteBroadcast(entry.value, from, to);
-  return entry === null || after === null ? [] : setEntry(unit, entry, after);
-}
+/** An address is `Address=`, in `[Network]` or in an `[Address]` of its own. */
+export const ADDRESS_WAYS: AddressWays<Units, PlacedEntry> = { add, drop: dropValue, replace };
 
 /** Where the last address of the link stands, else in the first `[Network]` of its file. */
-function addAddress(units: Units, link: LinkName, to: Cidr): readonly Proposal[] {
-  const own = unitsOf(units, link);
-  const line = `Address=${formatPrefix(to)}`;
-  const sections = own.flatMap((unit) => unit.sections.map((section) => ({ unit, section })));
-  const networks = sections.filter(({ section }) => section.name === "Network");
-  const home = networks.findLast(({ section }) => lastEntry(section, "Address") !== null) ?? networks[0];
-  const withOwn = sections.findLast(({ section }) => section.name === "Address");
-  const isOwnStyle =
-    withOwn !== undefined && home !== undefined && lastEntry(home.section, "Address") === null;
-  const inNetwork = home === undefined ? [] : [addEntry(home.unit, home.section, line, ["Address"])];
-  const inOwn = withOwn === undefined ? [] : [addSection(withOwn.unit, ["[Address]", line], ["Address"])];
-  const [first] = own;
-  const anew = first === undefined ? [] : [addSection(first, ["[Network]", line], ["Match", "Link"])];
+function add(units: Units, link: LinkName, address: Cidr): Proposed {
+  const keys = { Address: formatPrefix(address) };
+  const networks = sectionsFor(units, link, "Network");
+  const withAddress = networks.findLast((section) => countingEntry(section, "Address") !== null);
+  const home = withAddress ?? networks[0];
+  const own = sectionsFor(units, link, "Address").at(-1);
+  const inNetwork = home === undefined ? [] : [addEntries(home, keys, entriesOf(home, "Address"))];
+  const inOwn = own === undefined ? [] : [addSection(own, "[Address]", keys)];
+  const [first] = unitsOf(units, link);
+  const anew = first === undefined ? [] : [addSection(anchorIn(first, "Match", "Link"), "[Network]", keys)];
+  const isOwnStyle = own !== undefined && home !== withAddress;
   return isOwnStyle ? [...inOwn, ...inNetwork] : [...inNetwork, ...inOwn, ...anew];
+}
+
+function replace(old: Old<PlacedEntry, Cidr>, to: Cidr): Proposed {
+  const broadcast = old.section.name === "Address" ? followBroadcast(old, to, "Broadcast") : [];
+  return [[...setEntry(old.entry, formatPrefix(to)), ...broadcast]];
 }

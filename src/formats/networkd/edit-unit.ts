@@ -1,5 +1,15 @@
-import { insertLines, lineAt, offsetOf, removeLines, type Splice } from "#formats/editing/index.js";
-import { parseUnitFile, type UnitEntry, type UnitSection } from "#formats/systemd/index.js";
+import {
+  type Anchor,
+  dropEntry,
+  dropSection,
+  type Entry,
+  findEntry,
+  type PlacedEntry,
+  type Proposal,
+  type Section,
+  type TextFile,
+} from "#formats/editing/index.js";
+import { parseUnitFile, type UnitEntry } from "#formats/systemd/index.js";
 import type { ConfigurationTree, LinkName, Source } from "#model/index.js";
 import type { NetdevDocument, NetworkDocument } from "./document.js";
 import { dropInsOf, findFiles } from "./files.js";
@@ -7,10 +17,8 @@ import { readDocuments } from "./read.js";
 import { assignFiles } from "./select.js";
 
 /** One text, a file or a drop-in, with its sections. */
-export interface EditedUnit {
-  readonly path: string;
-  readonly text: string;
-  readonly sections: readonly UnitSection[];
+interface EditedUnit extends TextFile {
+  readonly sections: readonly Section[];
 }
 
 /** The files of a host, and which of them is for which link. */
@@ -37,7 +45,32 @@ export function openUnits(tree: ConfigurationTree, path: string): Units {
 }
 
 function openUnit(path: string, text: string): EditedUnit {
-  return { path, text, sections: parseUnitFile(text, path).sections };
+  const file = { path, text };
+  const sections = parseUnitFile(text, path).sections.map((section): Section => {
+    const entries = section.entries.map((entry) => openEntry(file, entry));
+    const lastLine = entries.at(-1)?.lastLine ?? section.source.line;
+    return { ...section, file, entries, lastLine, writeEntry, counting: "last" };
+  });
+  return { ...file, sections };
+}
+
+function openEntry(file: TextFile, { key, value, source, pieces }: UnitEntry): Entry {
+  const [piece, more] = pieces;
+  const quotes = /^".*"$/.test(value) ? 1 : 0;
+  const isWhole = piece !== undefined && more === undefined;
+  return {
+    file,
+    key,
+    source,
+    value: value.slice(quotes, value.length - quotes),
+    valueSource: isWhole ? { ...source, line: piece.line, column: piece.column + quotes } : null,
+    firstLine: source.line,
+    lastLine: pieces.at(-1)?.line ?? source.line,
+  };
+}
+
+function writeEntry(key: string, value: string): string {
+  return `${key}=${value}`;
 }
 
 /** The file that configures a link, its drop-ins behind it. */
@@ -46,94 +79,25 @@ export function unitsOf({ units, networks }: Units, link: LinkName): readonly Ed
   return units.filter(({ path }) => file !== undefined && (path === file || path.startsWith(`${file}.d/`)));
 }
 
-/** A section, and the entry of it that stands at a place; null for the head of the section. */
-export interface PlacedEntry {
-  readonly unit: EditedUnit;
-  readonly section: UnitSection;
-  readonly entry: UnitEntry | null;
+/** The sections of one name in the files of a link. */
+export function sectionsFor(units: Units, link: LinkName, name: string): readonly Section[] {
+  return unitsOf(units, link).flatMap(({ sections }) => sections.filter((section) => section.name === name));
 }
 
-/** What stands at a place, or null. */
-export function entryAt({ units }: Units, place: Source): PlacedEntry | null {
-  const isHere = ({ source }: { readonly source: Source }): boolean =>
-    source.file === place.file && source.line === place.line && source.column === place.column;
-  for (const unit of units.filter(({ path }) => path === place.file)) {
-    for (const section of unit.sections) {
-      const entry = section.entries.find(isHere) ?? null;
-      if (entry !== null || isHere(section)) return { unit, section, entry };
-    }
-  }
-  return null;
+/** The entry at a place; the first entry of a section stands for its head. */
+export function findInUnits({ units }: Units, place: Source): PlacedEntry | null {
+  const sections = units.find(({ path }) => path === place.file)?.sections ?? [];
+  const headed = sections.find(({ source }) => source.line === place.line);
+  return findEntry(sections, headed?.entries[0]?.source ?? place);
 }
 
-/** The last entry of that key, as the reader takes it. */
-export function lastEntry(section: UnitSection, key: string): UnitEntry | null {
-  return section.entries.findLast((entry) => entry.key === key) ?? null;
+/** Takes a value out: its line of `[Network]`, or the section that it has to itself. */
+export function dropValue({ section, entry }: PlacedEntry): readonly Proposal[] {
+  return [section.name === "Network" ? dropEntry(entry) : dropSection(section, ["above", "below"])];
 }
 
-/** Puts another text into the value of an entry that stands in one line; its quotes stay. */
-export function setEntry(unit: EditedUnit, entry: UnitEntry, after: string): readonly Splice[] {
-  const [piece, more] = entry.pieces;
-  const start = piece === undefined ? null : offsetOf(unit.text, piece);
-  if (piece === undefined || start === null || more !== undefined) return [];
-  const isQuoted = /^".*"$/.test(piece.text);
-  const text = isQuoted ? `"${after}"` : after;
-  return [{ path: unit.path, start, end: start + piece.text.length, text }];
-}
-
-/** Sets a key of a section, or adds its line behind the others. */
-export function setKey(
-  unit: EditedUnit,
-  section: UnitSection,
-  key: string,
-  after: string,
-): readonly Splice[] {
-  const entry = lastEntry(section, key);
-  return entry === null ? addEntry(unit, section, `${key}=${after}`) : setEntry(unit, entry, after);
-}
-
-/** Adds a line to a section: behind the last entry of one of these keys, else behind its last. */
-export function addEntry(
-  unit: EditedUnit,
-  section: UnitSection,
-  line: string,
-  keys: readonly string[] = [],
-): readonly Splice[] {
-  const alike = section.entries.findLast(({ key }) => keys.includes(key)) ?? section.entries.at(-1);
-  const behind = alike === undefined ? section.source.line : lastLineOf(alike);
-  return [insertLines(unit.path, unit.text, behind, [line])];
-}
-
-function lastLineOf(entry: UnitEntry): number {
-  return Math.max(entry.source.line, ...entry.pieces.map(({ line }) => line));
-}
-
-/** Takes the lines of an entry out. */
-export function dropEntry(unit: EditedUnit, entry: UnitEntry): readonly Splice[] {
-  const lines = { first: entry.source.line, last: lastLineOf(entry) };
-  const splice = removeLines(unit.path, unit.text, lines);
-  return splice === null ? [] : [splice];
-}
-
-/** Takes a section out, with one of the blank lines around it. */
-export function dropSection({ path, text }: EditedUnit, section: UnitSection): readonly Splice[] {
-  const first = section.source.line;
-  const last = Math.max(first, ...section.entries.map(lastLineOf));
-  const isBlank = (line: number): boolean => line > 0 && lineAt(text, line)?.text.trim() === "";
-  const hasBlankBefore = isBlank(first - 1);
-  const hasBlankBehind = !hasBlankBefore && isBlank(last + 1);
-  const lines = { first: hasBlankBefore ? first - 1 : first, last: hasBlankBehind ? last + 1 : last };
-  const splice = removeLines(path, text, lines);
-  return splice === null ? [] : [splice];
-}
-
-/** Adds a section behind the last one of those names, else at the end of the text. */
-export function addSection(
-  unit: EditedUnit,
-  lines: readonly string[],
-  behind: readonly string[],
-): readonly Splice[] {
-  const like = unit.sections.findLast(({ name }) => behind.includes(name)) ?? unit.sections.at(-1);
-  const last = like === undefined ? 0 : Math.max(like.source.line, ...like.entries.map(lastLineOf));
-  return [insertLines(unit.path, unit.text, last, [...(last === 0 ? [] : [""]), ...lines])];
+/** Where a new section goes: behind the last one of those names, else at the end of the text. */
+export function anchorIn(unit: EditedUnit, ...names: readonly string[]): Anchor {
+  const like = unit.sections.findLast(({ name }) => names.includes(name)) ?? unit.sections.at(-1);
+  return like ?? { file: unit, lastLine: 0, writeEntry };
 }

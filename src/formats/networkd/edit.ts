@@ -1,13 +1,16 @@
 import {
+  addEntries,
+  addSection,
   type ConfigurationEditor,
   formatRoute,
   type MtuChange,
   networkEditor,
   type Proposal,
+  setEntry,
 } from "#formats/editing/index.js";
-import { proposeAddress } from "./edit-address.js";
-import { proposeRoute } from "./edit-route.js";
-import { addEntry, addSection, entryAt, openUnits, setEntry, type Units, unitsOf } from "./edit-unit.js";
+import { ADDRESS_WAYS } from "./edit-address.js";
+import { ROUTE_WAYS } from "./edit-route.js";
+import { anchorIn, findInUnits, openUnits, type Units, unitsOf } from "./edit-unit.js";
 import { readNetworkd } from "./read.js";
 
 /**
@@ -17,8 +20,9 @@ import { readNetworkd } from "./read.js";
 export const editNetworkd: ConfigurationEditor = networkEditor({
   read: readNetworkd,
   open: openUnits,
-  address: proposeAddress,
-  route: proposeRoute,
+  find: findInUnits,
+  address: ADDRESS_WAYS,
+  route: ROUTE_WAYS,
   mtu: proposeMtu,
   hints: {
     setAddress: (address, link) => `Write \`Address=${address}\` into a file for \`${link}\` alone by hand.`,
@@ -35,13 +39,13 @@ export const editNetworkd: ConfigurationEditor = networkEditor({
 function proposeMtu(units: Units, { link, mtu }: MtuChange): readonly Proposal[] {
   const netdev = units.netdevs.find(({ name }) => name === link);
   const written = units.networks.get(link)?.mtu ?? netdev?.mtu ?? null;
-  const placed = written === null ? null : entryAt(units, written.source);
-  if (placed?.entry) return [setEntry(placed.unit, placed.entry, String(mtu))];
+  const placed = written === null ? null : findInUnits(units, written.source);
+  if (placed !== null) return [setEntry(placed.entry, String(mtu))];
   const [home] = unitsOf(units, link);
   if (home === undefined) return [];
   const section = home.sections.find(({ name }) => name === "Link");
-  const line = `MTUBytes=${mtu}`;
+  const keys = { MTUBytes: mtu };
   return [
-    section === undefined ? addSection(home, ["[Link]", line], ["Match"]) : addEntry(home, section, line),
+    section === undefined ? addSection(anchorIn(home, "Match"), "[Link]", keys) : addEntries(section, keys),
   ];
 }

@@ -2,13 +2,13 @@ import {
   type AddressChange,
   type EditRequest,
   type MtuChange,
-  type Obstacle,
   offsetOf,
   type Proposal,
+  type Proposed,
   type RouteChange,
 } from "#formats/editing/index.js";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
-import { err, isDefaultRoute, ok, type Result, type Source } from "#model/index.js";
+import { isDefaultRoute, type Source } from "#model/index.js";
 import { readFiles } from "./edit-files.js";
 import {
   insertItemBehind,
@@ -32,18 +32,18 @@ interface Work {
 }
 
 /** Ways to make one change in NixOS modules: literals first, then whole items and options. */
-export function proposeNixos(request: EditRequest): Result<readonly Proposal[], Obstacle> {
+export function proposeNixos(request: EditRequest): Proposed {
   const { change, place } = request;
   const sources = readFiles(request.tree, request.path, place?.file ?? null);
   const near = place === null ? null : nearOf(sources, place);
   const link = change.kind === "route" ? (change.to ?? change.from)?.link : change.link;
   const options = linkOptions(request.configuration, link ?? "");
   const ways = waysTo({ request, sources, near, options });
-  if (ways.length > 0) return ok(ways);
+  if (ways.length > 0) return ways;
   const written = textOf(sources, near);
   const found =
     written === null ? "a value that code computes" : `\`${written}\`, which code computes in part`;
-  return err({ found, source: place });
+  return { found, source: place };
 }
 
 /** Longer pieces of a file are no part of a sentence. */

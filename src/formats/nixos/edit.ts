@@ -2,9 +2,10 @@ import {
   type Change,
   type ConfigurationEdit,
   type ConfigurationEditor,
+  changedFiles,
+  changeEditor,
   compareEdited,
   type EditRefusal,
-  editConfiguration,
   editFlags,
   formatChange,
   isFlagEdit,
@@ -38,26 +39,19 @@ export const editNixos: ConfigurationEditor = (tree, path, edits) => {
   const asked = new Map(
     edits.filter((edit) => !isFlagEdit(edit)).map((edit) => [reachable(edit, seen), edit] as const),
   );
-  const network = editConfiguration(
-    { read, propose: proposeNixos, hint: hintFor },
-    { tree, path, edits: [...asked.keys()] },
-  );
+  const network = changeEditor({ read, propose: proposeNixos, hint: hintFor })(tree, path, [...asked.keys()]);
   if (!network.ok) {
     const edit = asked.get(network.error.edit) ?? network.error.edit;
     return err(explained({ ...network.error, edit }, before));
   }
-  const texts = new Map(network.value.map((file) => [file.path, file.text]));
   const flags = editFlags(
     { read: readNixos, propose: proposeFlags },
-    { tree: overlayOf(tree, texts), path, edits: edits.filter(isFlagEdit) },
+    { tree: overlayOf(tree, network.value), path, edits: edits.filter(isFlagEdit) },
   );
   if (!flags.ok) return err(explained(flags.error, before));
-  for (const file of flags.value) texts.set(file.path, file.text);
-  const refusal = differenceOf(edits, before, readNixos(overlayOf(tree, texts), path));
-  if (refusal !== null) return err(refusal);
-  return ok(
-    [...texts].map(([file, text]) => ({ path: file, text })).sort((a, b) => (a.path < b.path ? -1 : 1)),
-  );
+  const edited = overlayOf(tree, [...network.value, ...flags.value]);
+  const refusal = differenceOf(edits, before, readNixos(edited, path));
+  return refusal === null ? ok(changedFiles(edited)) : err(refusal);
 };
 
 /** An address that a `let` gives to a link and to k3s changes for both at once. */

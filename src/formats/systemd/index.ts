@@ -12,10 +12,13 @@ export type { DeclaredHost, DeclaredLink, Placed } from "./declared-link.js";
 export { MAX_UNIT_LENGTH } from "./logical-lines.js";
 export { networkdAddress, networkdIpv6, networkdPool, networkdRoute } from "./networkd-defaults.js";
 export { isPattern, matchesPattern } from "./pattern.js";
-export type { UnrankedRule } from "./rule-priority.js";
-export { rankRules } from "./rule-priority.js";
-export type { MalformedLine, UnitEntry, UnitFile, UnitSection } from "./unit-file.js";
-export { parseUnitFile } from "./unit-file.js";
+export { rankRules, type UnrankedRule } from "./rule-priority.js";
+export {
+  type MalformedLine,
+  parseUnitFile,
+  type UnitEntry,
+  type UnitFile,
+  type UnitSection,
+} from "./unit-file.js";
 export { readBoolean, readSize } from "./values.js";
-export type { UnitWord } from "./words.js";
-export { splitWords } from "./words.js";
+export { splitWords, type UnitWord } from "./words.js";

@@ -1,8 +1,20 @@
-import { type ConfigurationEditor, formatRoute, networkEditor } from "#formats/editing/index.js";
-import { proposeAddress } from "./edit-address.js";
-import { proposeMtu } from "./edit-mtu.js";
-import { proposeRoute } from "./edit-route.js";
-import { openSections } from "./edit-section.js";
+import {
+  type ConfigurationEditor,
+  countingEntry,
+  findEntry,
+  formatRoute,
+  type MtuChange,
+  networkEditor,
+  type Proposal,
+  type Proposed,
+  type Section,
+  setKeys,
+} from "#formats/editing/index.js";
+import { readDevices } from "./devices.js";
+import { newDraft } from "./draft.js";
+import { ADDRESS_WAYS } from "./edit-address.js";
+import { ROUTE_WAYS } from "./edit-route.js";
+import { addConfig, interfacesOf, openSections, type Sections } from "./edit-section.js";
 import { readUci } from "./read.js";
 
 /**
@@ -12,8 +24,9 @@ import { readUci } from "./read.js";
 export const editUci: ConfigurationEditor = networkEditor({
   read: readUci,
   open: openSections,
-  address: proposeAddress,
-  route: proposeRoute,
+  find: ({ sections }, place) => findEntry(sections, place),
+  address: ADDRESS_WAYS,
+  route: ROUTE_WAYS,
   mtu: proposeMtu,
   hints: {
     setAddress: (address, link) =>
@@ -26,3 +39,15 @@ export const editUci: ConfigurationEditor = networkEditor({
       `Write \`option mtu '${mtu}'\` into the \`device\` section of \`${link}\` by hand.`,
   },
 });
+
+/** Where the MTU stands, else in the section that makes the device (a `device`, or the interface of a bridge), else in a new one. */
+function proposeMtu(files: Sections, { link, mtu }: MtuChange): Proposed {
+  const set = (section: Section): Proposal => setKeys(section, { mtu });
+  const interfaces = interfacesOf(files, link);
+  const place = readDevices(files.document, newDraft([])).get(link)?.source;
+  const devices = files.sections.filter(({ source }) => source === place);
+  const written = [...interfaces, ...devices].filter((section) => countingEntry(section, "mtu") !== null);
+  if (written.length + devices.length > 0) return [...written, ...devices].map(set);
+  // Beside a section of the device netifd passes over what its interface says of it, such as `macaddr`.
+  return [addConfig(files, "device", { name: link, mtu }), ...interfaces.map(set)];
+}

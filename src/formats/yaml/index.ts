@@ -7,13 +7,14 @@
  */
 
 export { MAX_YAML_LENGTH, parseYaml } from "./parse-yaml.js";
-export type {
-  YamlEntry,
-  YamlList,
-  YamlMap,
-  YamlProblem,
-  YamlScalar,
-  YamlText,
-  YamlTree,
+export {
+  entryOf,
+  mergeYamlTrees,
+  type YamlEntry,
+  type YamlList,
+  type YamlMap,
+  type YamlProblem,
+  type YamlScalar,
+  type YamlText,
+  type YamlTree,
 } from "./yaml-tree.js";
-export { entryOf, mergeYamlTrees } from "./yaml-tree.js";

@@ -1,0 +1,32 @@
+import { formatIPv4, formatPrefix } from "#ip/index.js";
+import type { EditedRoute } from "./configuration-edit.js";
+
+/** Values by their keys, in the order in which they are written; null for a key that is not to be there. */
+export type Keys = Readonly<Record<string, string | number | null>>;
+
+/** The keys that have a value. */
+export function givenKeys(keys: Keys): readonly (readonly [key: string, value: string])[] {
+  return Object.entries(keys).flatMap(([key, value]) => (value === null ? [] : [[key, String(value)]]));
+}
+
+/** The keys in which a new route differs from the old one; without a metric it keeps the old one's. */
+export function changedKeys(from: EditedRoute, to: EditedRoute, keysOf: (route: EditedRoute) => Keys): Keys {
+  const before = keysOf(from);
+  const after = keysOf({ ...to, metric: to.metric ?? from.metric });
+  return Object.fromEntries(Object.entries(after).filter(([key, value]) => before[key] !== value));
+}
+
+/** Writes the destination of a route as `ip route` does. */
+export function formatDestination({ destination }: EditedRoute): string {
+  return destination.length === 0 ? "default" : formatPrefix(destination);
+}
+
+/** Writes the gateway of a route; null where it has none. */
+export function formatGateway({ gateway }: EditedRoute): string | null {
+  return gateway === null ? null : formatIPv4(gateway);
+}
+
+/** The value for a dialect's key of the default gateway, which means on-link or not; null where that key cannot say the route. */
+export function asGatewayKey(route: EditedRoute, meaning: { readonly isOnlink: boolean }): string | null {
+  return route.destination.length === 0 && route.isOnlink === meaning.isOnlink ? formatGateway(route) : null;
+}

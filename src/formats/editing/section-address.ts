@@ -1,0 +1,53 @@
+import { broadcastOf, type Cidr, formatIPv4, maskOf, parseIPv4 } from "#ip/index.js";
+import type { Old } from "./network-editor.js";
+import {
+  countingEntry,
+  type Entry,
+  entriesOf,
+  type PlacedEntry,
+  type Section,
+  setEntry,
+} from "./sections.js";
+import type { Proposal } from "./text.js";
+
+/** Writes a prefix length as `like` is written: a dotted netmask, or a number. */
+export function formatLength(length: number, like: string): string {
+  return like.includes(".") ? formatIPv4(maskOf(length)) : String(length);
+}
+
+/** The entries of a key that hold an address without a length: they take the `netmask` of their section. */
+export function bareEntries(section: Section, key: string): readonly Entry[] {
+  return entriesOf(section, key).filter(({ value }) => parseIPv4(value) !== null);
+}
+
+/**
+ * Puts another address into a section that may have `netmask` and `broadcast`. A bare address keeps its form and the netmask changes,
+ * unless another bare address takes that netmask too.
+ *
+ * @param form how the address is written where it is not bare, and whether the netmask counts even then.
+ */
+export function replaceAddress(
+  old: Old<PlacedEntry, Cidr>,
+  to: Cidr,
+  form: { readonly withLength: string; readonly isMaskRead: boolean },
+): Proposal {
+  const { section, entry, from } = old;
+  const netmask = countingEntry(section, "netmask");
+  const bare = bareEntries(section, entry.key);
+  const isResized = from.length !== to.length;
+  const staysBare = netmask !== null && bare.includes(entry) && (!isResized || bare.length === 1);
+  const hasNewMask = netmask !== null && isResized && (staysBare || form.isMaskRead);
+  return [
+    ...setEntry(entry, staysBare ? formatIPv4(to.address) : form.withLength),
+    ...(hasNewMask ? setEntry(netmask, formatLength(to.length, netmask.value)) : []),
+    ...followBroadcast(old, to, "broadcast"),
+  ];
+}
+
+/** A broadcast address follows where it was that of the old address, and the new one has one (up to /30). */
+export function followBroadcast({ section, from }: Old<PlacedEntry, Cidr>, to: Cidr, key: string): Proposal {
+  const textOf = ({ address, length }: Cidr): string => formatIPv4(broadcastOf(address, length));
+  return entriesOf(section, key)
+    .filter(({ value }) => value === textOf(from) && to.length <= 30)
+    .flatMap((entry) => setEntry(entry, textOf(to)));
+}

@@ -1,0 +1,107 @@
+import { formatSource, type Source } from "#model/index.js";
+import { givenKeys, type Keys } from "./keys.js";
+import { insertLines, lineAt, type Proposal, removeLines, replaceAt, type TextFile } from "./text.js";
+
+/** A place for new lines: behind the last line of something, and written as its own lines are. */
+export interface Anchor {
+  readonly file: TextFile;
+  /** 0 in a file without lines. Comments behind a section are not its own. */
+  readonly lastLine: number;
+  /** A whole line, with indentation and quotes. */
+  readonly writeEntry: (key: string, value: string) => string;
+}
+
+/** A head with lines of keys and values below it: a section of UCI or systemd, a stanza of ifupdown. */
+export interface Section extends Anchor {
+  /** What its head says: the type of a section, the interface of a stanza. */
+  readonly name: string;
+  readonly source: Source;
+  readonly entries: readonly Entry[];
+  /** Which entry the dialect takes where a key comes twice. */
+  readonly counting: "first" | "last";
+}
+
+/** One value of a key. */
+export interface Entry {
+  readonly file: TextFile;
+  readonly key: string;
+  readonly value: string;
+  /** The place by which the reader names it. */
+  readonly source: Source;
+  /** Where the value begins, inside its quotes; null where it does not stand there in one piece. */
+  readonly valueSource: Source | null;
+  readonly firstLine: number;
+  readonly lastLine: number;
+  /** Something else stands on its lines, so they cannot be taken out. */
+  readonly isSharingLines?: boolean;
+}
+
+/** An entry with its section. */
+export interface PlacedEntry<S extends Section = Section> {
+  readonly section: S;
+  readonly entry: Entry;
+}
+
+/** The entry that a reader names by that place, or null. */
+export function findEntry<S extends Section>(sections: readonly S[], place: Source): PlacedEntry<S> | null {
+  for (const section of sections) {
+    const entry = section.entries.find(({ source }) => formatSource(source) === formatSource(place));
+    if (entry !== undefined) return { section, entry };
+  }
+  return null;
+}
+
+/** All entries of these keys. */
+export function entriesOf(section: Section, ...keys: readonly string[]): readonly Entry[] {
+  return section.entries.filter(({ key }) => keys.includes(key));
+}
+
+/** The entry of a key that counts, or null. */
+export function countingEntry(section: Section, key: string): Entry | null {
+  return entriesOf(section, key).at(section.counting === "first" ? 0 : -1) ?? null;
+}
+
+/** Puts another value into an entry; its quotes stay. */
+export function setEntry({ file, value, valueSource }: Entry, after: string): Proposal {
+  return valueSource === null ? [] : replaceAt(file.text, valueSource, { before: value, after });
+}
+
+/** Takes the lines of an entry out. */
+export function dropEntry({ file, firstLine, lastLine, isSharingLines }: Entry): Proposal {
+  return isSharingLines === true ? [] : removeLines(file, firstLine, lastLine);
+}
+
+/** Adds lines behind the last of some entries; without any, behind the last line of the section. */
+export function addEntries(anchor: Anchor, keys: Keys, behind: readonly Entry[] = []): Proposal {
+  const line = behind.length === 0 ? anchor.lastLine : Math.max(...behind.map(({ lastLine }) => lastLine));
+  return insertLines(anchor.file, line, writeEntries(anchor, keys));
+}
+
+/** Makes a section say these keys: each is set where it stands, added, or taken out. */
+export function setKeys(section: Section, keys: Keys): Proposal {
+  return Object.entries(keys).flatMap(([key, value]) => {
+    const entry = countingEntry(section, key);
+    if (entry === null) return value === null ? [] : addEntries(section, { [key]: value });
+    return value === null ? dropEntry(entry) : setEntry(entry, String(value));
+  });
+}
+
+/** Adds a section, with a blank line before it. */
+export function addSection(anchor: Anchor, head: string, keys: Keys): Proposal {
+  const gap = anchor.lastLine === 0 ? [] : [""];
+  return insertLines(anchor.file, anchor.lastLine, [...gap, head, ...writeEntries(anchor, keys)]);
+}
+
+/** Takes a section out, with the blank line on the first of these sides that has one. */
+export function dropSection(section: Section, sides: readonly ("above" | "below")[]): Proposal {
+  const { file, source, lastLine } = section;
+  const blank =
+    sides
+      .map((side) => (side === "above" ? source.line - 1 : lastLine + 1))
+      .find((line) => line > 0 && lineAt(file.text, line)?.text.trim() === "") ?? lastLine;
+  return removeLines(file, Math.min(source.line, blank), Math.max(lastLine, blank));
+}
+
+function writeEntries({ writeEntry }: Anchor, keys: Keys): readonly string[] {
+  return givenKeys(keys).map(([key, value]) => writeEntry(key, value));
+}
