@@ -123,7 +123,7 @@ describe("edit, of next hops and default routes", () => {
   it("passes over the host that has the gateway itself, and refuses it where it is meant alone", () => {
     const { hosts, notes } = edited("  - { hosts: [a, b], gateway: 10.0.0.3 }");
     expect(hosts.map(({ host }) => host.id)).toEqual(["a"]);
-    expect(notes).toContain("b: passed over, since `10.0.0.3` is its own address; its own routes stay.");
+    expect(notes).toContain("b: skipped, because `10.0.0.3` is its own address; its own routes stay.");
     expect(mistake("  - { hosts: b, gateway: 10.0.0.3 }")).toContain(
       "Expected the address of a neighbour of `b` as next hop, found its own `10.0.0.3`.",
     );
@@ -208,7 +208,7 @@ describe("edit, of who and what is meant", () => {
     expect(added(result)).toEqual({ a: ["address 10.0.0.9/24"] });
     expect(result.notes).toEqual([
       "n: k3s joins by `https://10.0.0.2:6443`, and `10.0.0.2` is given up by this change. Change the URL by hand.",
-      "n: sends by `10.0.0.2`, which this change gives up. Add a `gateway:` or `routes:` for it.",
+      "n: uses the next hop `10.0.0.2`, which this change gives up. Add a `gateway:` or `routes:` for it.",
     ]);
   });
 
@@ -268,7 +268,7 @@ describe("edit, of who and what is meant", () => {
     ],
     [
       "- { hosts: role=node, addresses: { add: [10.0.0.9/24] } }",
-      "change.yaml:3:42 Expected one host to give `10.0.0.9/24` to, found 2: `a`, `b`. Write an entry of its own for each host.",
+      "change.yaml:3:42 Expected one host to give `10.0.0.9/24` to, found 2: `a`, `b`. Write a separate entry for each host.",
     ],
     [
       "- { cluster: hme, flannelBackend: none }",
@@ -276,7 +276,7 @@ describe("edit, of who and what is meant", () => {
     ],
     [
       "- { hosts: n, mtu: 9000 }\n- { hosts: all, segment: lan, mtu: 1400 }",
-      "change.yaml:4:31 Expected one wish for the MTU of `eth0` of `n`, found another one at change.yaml:3:15. Remove one of the two, or select other hosts.",
+      "change.yaml:4:31 Expected one entry for the MTU of `eth0` of `n`, found another one at change.yaml:3:15. Remove one of the two, or select other hosts.",
     ],
   ])("says of `%s` what was expected", (entry, expected) => {
     expect(mistake(entry).replaceAll(`${folder}/`, "")).toBe(expected);
@@ -287,7 +287,7 @@ describe("edit, of who and what is meant", () => {
     const result = edit({ from: { kind: "fleet", file, tree: null }, change: join(folder, "nothing.yaml") });
     expect(result).toMatchObject({
       ok: false,
-      error: { kind: "usage", message: "Expected a change file, found nothing of this name." },
+      error: { kind: "usage", message: "Expected a change file, found nothing with this name." },
     });
   });
 });
@@ -387,7 +387,7 @@ hosts:
     const result = edited("  - { hosts: a, prefix: 16 }\n  - { hosts: b, prefix: 20 }");
     expect(result.files).toEqual([]);
     expect(result.refusals.map(({ host, message }) => `${host}: ${message}`)).toEqual([
-      "b: Expected one text of `values.nix` for all that include it, found that `b` needs another one than `a`.",
+      "b: Expected one text of `values.nix` for all that include it, found that `b` needs a different text from `a`.",
       "a: The edit of `a` also changes `b`: no longer `10.0.0.3/24 dev eth0`; now `10.0.0.3/16 dev eth0`.",
     ]);
   });

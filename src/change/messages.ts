@@ -88,7 +88,7 @@ export const mistake = {
       given.candidates.length === 0
         ? `Expected one link of \`${host}\` ${given.what}, found none with an address.`
         : `Expected one link of \`${host}\` ${given.what}, found ${given.candidates.length}: ${listed(given.candidates)}.`,
-      "Say which one is meant with `link:` or `segment:`, or behind `dev` of a route.",
+      "Say which one is meant with `link:` or `segment:`, or with `dev` in a route.",
     ),
   severalDefaults: (host: HostId, candidates: readonly string[], source: Source): Issue =>
     issue(
@@ -109,20 +109,20 @@ export const mistake = {
       "address-for-several",
       source,
       `Expected one host to give \`${address}\` to, found ${hosts.length}: ${listed(hosts)}.`,
-      "Write an entry of its own for each host.",
+      "Write a separate entry for each host.",
     ),
   ownGateway: (host: HostId, gateway: string, source: Source): Issue =>
     issue(
       "own-gateway",
       source,
       `Expected the address of a neighbour of \`${host}\` as next hop, found its own \`${gateway}\`.`,
-      "Leave this host out, or name the next hop by which it sends itself.",
+      "Leave this host out, or name the next hop that it should use.",
     ),
   contradiction: (what: string, given: { readonly first: Source; readonly source: Source }): Issue =>
     issue(
       "contradiction",
       given.source,
-      `Expected one wish for ${what}, found another one at ${formatSource(given.first)}.`,
+      `Expected one entry for ${what}, found another one at ${formatSource(given.first)}.`,
       "Remove one of the two, or select other hosts.",
     ),
   noServers: (cluster: string, hosts: readonly string[], source: Source): Issue =>
@@ -138,7 +138,7 @@ export const mistake = {
 export const note = {
   nothingToRemove: (host: HostId, what: string): string => `${host}: nothing to remove, it has no ${what}.`,
   isGateway: (host: HostId, gateway: string): string =>
-    `${host}: passed over, since \`${gateway}\` is its own address; its own routes stay.`,
+    `${host}: skipped, because \`${gateway}\` is its own address; its own routes stay.`,
   oldServer: (host: HostId, server: string, ip: string): string =>
     `${host}: k3s joins by \`${server}\`, and \`${ip}\` is given up by this change. Change the URL by hand.`,
   oldNodeIp: (host: HostId, ip: string): string =>
@@ -146,7 +146,7 @@ export const note = {
   oldNames: (host: HostId, names: readonly string[]): string =>
     `${host}: the certificates of k3s name ${listed(names)} (\`--tls-san\`), which this change gives up. Add the new address by hand.`,
   oldGateway: (host: HostId, gateway: string): string =>
-    `${host}: sends by \`${gateway}\`, which this change gives up. Add a \`gateway:\` or \`routes:\` for it.`,
+    `${host}: uses the next hop \`${gateway}\`, which this change gives up. Add a \`gateway:\` or \`routes:\` for it.`,
   newFacts: (host: HostId, device: string): string =>
     `${host}: a person changes it. Once that is done, write into the fleet file: \`device: ${device}\`.`,
   deviceMtu: (host: HostId, link: string, mtu: number): string =>
@@ -173,9 +173,10 @@ export const refusal = {
   }): Told => {
     const { what, link, address, others, source } = given;
     const now = address === null ? "" : `, now \`${address}\``;
-    const rest = others.length === 0 ? "" : ` For the others alone write \`hosts: [${others.join(", ")}]\`.`;
+    const rest =
+      others.length === 0 ? "" : ` To change only the other hosts, write \`hosts: [${others.join(", ")}]\`.`;
     return {
-      message: `Expected ${what} of \`${link}\` in the files, found that the link has it by a lease${now}.`,
+      message: `Expected ${what} of \`${link}\` in the files, found that it comes from a lease${now}.`,
       hint: `Change it where the lease comes from.${rest}`,
       source,
     };
@@ -191,7 +192,7 @@ export const refusal = {
     source,
   }),
   shared: (host: HostId, others: readonly HostId[], path: string): Told => ({
-    message: `Expected one text of \`${path}\` for all that include it, found that \`${host}\` needs another one than ${listed(others)}.`,
+    message: `Expected one text of \`${path}\` for all that include it, found that \`${host}\` needs a different text from ${listed(others)}.`,
     hint: "Give each host a value of its own, or ask for the same for all of them.",
     source: { file: path, line: 1, column: 1 },
   }),

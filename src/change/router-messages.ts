@@ -34,15 +34,15 @@ export const mistake = {
     issue(
       "router-without-network",
       router,
-      `Expected \`${formatIPv4(router.ip)}\` in a network of the hosts that send to it, found it in none.`,
+      `Expected \`${formatIPv4(router.ip)}\` in a network of the hosts that send to it, found it outside their networks.`,
       `Write the prefix length that the router has, such as \`${formatIPv4(router.ip)}/8\`.`,
     ),
   noWiring: (router: StatedRouter): Issue =>
     issue(
       "router-without-segment",
       router,
-      `Expected the hosts that send to \`${formatIPv4(router.ip)}\` on a segment of the fleet file, found none of them there.`,
-      "Name their links under `segments` in the fleet file: it says who hears whom.",
+      `Expected the hosts that send to \`${formatIPv4(router.ip)}\` on a segment of the fleet file, but no segment lists them.`,
+      "Name their links under `segments` in the fleet file.",
     ),
 } as const;
 

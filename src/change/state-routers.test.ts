@@ -171,7 +171,7 @@ describe("a router that is stated", () => {
   it("needs its prefix length where no host's network holds it", () => {
     const changes = "[{ hosts: role=node, gateway: 10.0.0.1, onlink: true }]";
     expect(planChangeFile(home("10.0.0.1: { forwards: default }", { changes }))).toBe(
-      "change.yaml:4:3 Expected `10.0.0.1` in a network of the hosts that send to it, found it in none. Write the prefix length that the router has, such as `10.0.0.1/8`.",
+      "change.yaml:4:3 Expected `10.0.0.1` in a network of the hosts that send to it, found it outside their networks. Write the prefix length that the router has, such as `10.0.0.1/8`.",
     );
     const stated = home("10.0.0.1/8: { forwards: default }", { changes });
     expect(planned(planChangeFile(stated)).outcome.kind).toBe("proved");

@@ -55,7 +55,7 @@ export function buildProgram(context: CommandContext): Command {
 const EXIT_CODES = `
 Exit codes:
   0  done                       4  taken back: every host is as before    64  wrong usage
-  1  a bug of Pointsman         5  not all taken back: a person is needed 130  interrupted
+  1  a bug in Pointsman         5  not all taken back: a person is needed 130  interrupted
   2  the plan has changes       6  another run has the fleet
      (--detailed-exitcode)      7  a plan file is stale or altered
   3  refused, or findings of    8  the outcome is unknown

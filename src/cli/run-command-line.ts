@@ -87,7 +87,7 @@ function explain(error: unknown, stderr: NodeJS.WriteStream): ExitCode {
   if (error instanceof CommanderError) return explainUsage(error, stderr);
   const text = error instanceof Error ? error.message : String(error);
   stderr.write(
-    `Internal error: ${text.split("\n")[0]}\n  Next:  This is a bug of Pointsman. Run the command again with \`POINTSMAN_DEBUG=1\` and report what it prints.\n`,
+    `Internal error: ${text.split("\n")[0]}\n  Next:  This is a bug in Pointsman. Run the command again with \`POINTSMAN_DEBUG=1\` and report what it prints.\n`,
   );
   if (process.env["POINTSMAN_DEBUG"] === "1" && error instanceof Error) stderr.write(`${error.stack}\n`);
   return EXIT.internal;
@@ -102,7 +102,7 @@ function explainUsage(error: CommanderError, stderr: NodeJS.WriteStream): ExitCo
   const message = `${first.charAt(0).toUpperCase()}${first.slice(1)}`
     .replaceAll("'", "`")
     .replace(/[.]?$/, ".");
-  const hint = `${suggestion === "" ? "" : `${suggestion} `}See \`pointsman --help\`, or \`--help\` behind a verb.`;
+  const hint = `${suggestion === "" ? "" : `${suggestion} `}See \`pointsman --help\`, or \`--help\` after a verb.`;
   stderr.write(terminalText(renderFailure({ kind: "usage", message, where: null, hint, more: [] })));
   return EXIT.usage;
 }

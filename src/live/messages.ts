@@ -27,6 +27,6 @@ export const say = {
   noSuchLink: ({ host, link, segment, source }: Port & { segment: SegmentId; source: Source }): Issue =>
     issue("unmodelled", "no-such-link", source, [
       `Expected link \`${link}\` of \`${host}\`, which the fleet file plugs into \`${segment}\`, found no link of this name on the host.`,
-      "Correct the wiring in the fleet file: `ip link` on the host shows the names. Until then nobody on the segment hears it.",
+      "Correct the wiring in the fleet file: `ip link` on the host shows the names. Until then the host counts as disconnected from the segment.",
     ]),
 } as const;

@@ -55,9 +55,7 @@ export function findUntrueIpv6({ ipv6 = [] }: Pick<PlanFile, "ipv6">, ends: Ends
     const said = [each.commands, each.revert];
     return String(said) !== String([forward.map(shellCommand), revert.map(shellCommand)]);
   });
-  return wrong === undefined
-    ? null
-    : `Host \`${wrong.host}\`: its commands of IPv6 are not what its settings say.`;
+  return wrong === undefined ? null : `Host \`${wrong.host}\`: its IPv6 commands do not match its settings.`;
 }
 
 /** Where a host may be reached whose IPv6 changes: whoever came by an old address needs a new one. */

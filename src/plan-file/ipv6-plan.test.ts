@@ -75,7 +75,7 @@ describe("Files that differ in IPv6 alone", () => {
     const ipv6 = (file.ipv6 ?? []).map((each) => ({ ...each, revert: ["ip -6 addr flush dev eth0"] }));
     expect(reproved({ ...file, ipv6 })).toMatchObject({
       kind: "refuted",
-      problem: "Host `n1`: its commands of IPv6 are not what its settings say.",
+      problem: "Host `n1`: its IPv6 commands do not match its settings.",
     });
   });
 });

@@ -351,8 +351,8 @@ describe("A plan whose free flows depend on what is not modelled", () => {
 
 describe("parsePlanFile", () => {
   it.each([
-    ["nothing", "", "it is not JSON to its end"],
-    ["half a document", '{"schemaVersion": 1, "tool"', "it is not JSON to its end"],
+    ["nothing", "", "its JSON is incomplete or broken"],
+    ["half a document", '{"schemaVersion": 1, "tool"', "its JSON is incomplete or broken"],
     ["a list", "[]", "at its top, expected object, received array"],
     ["another version", '{"schemaVersion": 2}', "at `schemaVersion`, expected 1"],
   ])("says of %s that it is damaged, and where", (_, text, what) => {

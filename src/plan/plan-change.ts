@@ -48,10 +48,9 @@ export function findChanges(before: Snapshot, after: Snapshot): Changes {
 
 function findMismatch(before: Snapshot, after: Snapshot): string | null {
   const missing = [...before.hosts.keys()].find((host) => !after.hosts.has(host));
-  if (missing !== undefined)
-    return `host \`${missing}\` is in the network as it is and not in the one to come`;
+  if (missing !== undefined) return `host \`${missing}\` is in the current network but not in the target`;
   const added = [...after.hosts.keys()].find((host) => !before.hosts.has(host));
-  if (added !== undefined) return `host \`${added}\` is in the network to come and not in the one as it is`;
+  if (added !== undefined) return `host \`${added}\` is in the target but not in the current network`;
   if (haveSameWiring(before, after)) return null;
   return `the wiring differs: \`${describeWiring(before)}\` against \`${describeWiring(after)}\``;
 }
@@ -192,5 +191,5 @@ function searchStrategy<P, W extends WalkedWitness>(
  */
 function admitGaps<P, W extends PhaseWitness>(search: Search<P, W>, strategy: Strategy): Search<P, W> {
   if (search.kind !== "impossible" || strategy !== "rolling-stop") return search;
-  return { ...search, kind: "gave-up", why: "no order of one member after the other was found to be safe" };
+  return { ...search, kind: "gave-up", why: "no safe order was found that moves one member at a time" };
 }

@@ -71,7 +71,7 @@ function sayUnread(unread: readonly HostId[], { alike }: RatedChange): string | 
   const isRead = alike.staged.every(
     ({ id, stages }) => !unread.includes(id) || stages[0]?.filter === undefined,
   );
-  return `it would meet the packet filters of ${hosts} as it does not now: ${isRead ? "what they do then is not understood" : "their rules would have to be read"}`;
+  return `it would meet the packet filters of ${hosts} in a new way: ${isRead ? "what they do then is not understood" : "their rules would have to be read"}`;
 }
 
 function nameFlow(flow: Flow, { ruleOf }: RatedChange): Omit<BrokenFlow, "before" | "after" | "why"> {

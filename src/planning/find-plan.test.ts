@@ -131,7 +131,7 @@ describe("findPlan, strategy live", () => {
     const { a = {} } = FLAT;
     expect(plan(FLAT, { a })).toMatchObject({
       kind: "refused",
-      why: "Expected the same hosts on both sides: host `b` is in the network as it is and not in the one to come.",
+      why: "Expected the same hosts on both sides: host `b` is in the current network but not in the target.",
     });
   });
 
@@ -212,7 +212,7 @@ describe("findPlan, with a cluster", () => {
       [
         "rolling-stop",
         "refused",
-        "cluster `c`: with 1 of 3 etcd members stopped and one more failing 1 are left, and a majority is 2",
+        "cluster `c`: with 1 of 3 etcd members stopped and one more failing, 1 are left, and a majority is 2",
       ],
       ["full-stop", "proved", null],
     ]);
@@ -239,7 +239,7 @@ describe("findPlan, with a cluster", () => {
     expect(phases(rolling(five))).toHaveLength(5);
     expect(rolling(five.slice(0, 4))).toMatchObject({
       kind: "refused",
-      why: "The change may be made in none of these ways: strategy `rolling-stop`: cluster `c`: with 1 of 4 etcd members stopped and one more failing 2 are left, and a majority is 3.",
+      why: "No strategy allows this change: strategy `rolling-stop`: cluster `c`: with 1 of 4 etcd members stopped and one more failing, 2 are left, and a majority is 3.",
     });
   });
 });
@@ -265,7 +265,7 @@ describe("findPlan, with invariants of the fleet", () => {
     const other: SnapshotSketch = { ...gone, a: { ...FLAT["a"], routes: ["10.9.0.0/24 via 10.0.0.2"] } };
     expect(plan(gone, other, { invariants: [wanted] })).toMatchObject({
       kind: "refused",
-      why: "The target does not give what an invariant of the fleet wants.",
+      why: "The target breaks an invariant of the fleet.",
       broken: [{ from: "a", to: "10.0.0.2", why: "the operator says so" }],
     });
     expect(plan(gone, FLAT, { invariants: [wanted] }).kind).toBe("proved");

@@ -114,14 +114,14 @@ function describeBroken(broken: readonly BrokenFlow[]): string {
     return "The target breaks flows that work today, and no invariant says that they may end.";
   return broken.some(({ why }) => why === LOSES_ROUTE)
     ? "The target takes away the route to networks outside the fleet, and no invariant says that it may go."
-    : "The target does not give what an invariant of the fleet wants.";
+    : "The target breaks an invariant of the fleet.";
 }
 
 /** What a change of the CNI means for whoever has pods there. */
 function describeOtherCni(hosts: readonly HostId[]): string {
   const shown = hosts.slice(0, 6).map((host) => `\`${host}\``);
   const more = hosts.length > shown.length ? ` and ${hosts.length - shown.length} more` : "";
-  return `The pod network of ${shown.join(", ")}${more} changes hands: flannel's is there on one side only. No pod has a network until the next CNI gives it another one, and each pod has to start anew, after k3s has started again on its node. Go node by node, as the documentation of the next CNI has it; plan the rest of the change without this.`;
+  return `The pod network of ${shown.join(", ")}${more} moves to another CNI: only one side uses flannel. No pod has a network until the next CNI gives it another one, and each pod has to start anew, after k3s has started again on its node. Go node by node, as the documentation of the next CNI describes; plan the rest of the change without this.`;
 }
 
 function refused(why: string): Extract<PlanOutcome, { readonly kind: "refused" }> {
@@ -131,7 +131,7 @@ function refused(why: string): Extract<PlanOutcome, { readonly kind: "refused" }
 /** Nothing was searched, so nothing is known to be impossible. */
 function refuseAll(tried: readonly TriedStrategy[]): PlanOutcome {
   const reasons = tried.map(({ strategy, why }) => `strategy \`${strategy}\`: ${why ?? ""}`);
-  return refused(`The change may be made in none of these ways: ${reasons.join("; ")}.`);
+  return refused(`No strategy allows this change: ${reasons.join("; ")}.`);
 }
 
 /** What is impossible while the whole cluster stands still is so with less of it standing still. */

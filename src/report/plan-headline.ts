@@ -38,7 +38,7 @@ export function describeStrategy(plan: Headed): string {
 export function caveatLines({ caveats }: Pick<PlanView, "caveats">): readonly string[] {
   return caveats === undefined
     ? [
-        "No packet filter was looked at: the plan comes from a version that knew none. Make it again to have them judged.",
+        "No packet filter was looked at: an older version made this plan. Make it again to have filters judged.",
       ]
     : caveats.filter(({ kind }) => kind !== "by-hand").map(({ message }) => message);
 }

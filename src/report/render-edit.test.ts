@@ -59,7 +59,7 @@ Refused for 1 host: their files are left as they are. The diff above is proved w
 
   it("says that the edits are proved where none was refused, and that there is nothing to do where there is none", () => {
     expect(renderEditText({ ...view, refusals: [], notes: [] })).toContain(
-      "Proved: read again, the edited files (1 file of 2 hosts) mean this change and nothing else.\n",
+      "Proved: the edited files (1 file of 2 hosts) mean this change and nothing else.\n",
     );
     expect(renderEditText({ ...view, hosts: [], files: [], refusals: [] })).toBe(
       "Edits for change.yaml on now\n\nNothing to do: the configuration says all of this already.\n\nAlso:\n  - Correct the DNS.\n",

@@ -62,7 +62,7 @@ function notes(view: EditView): readonly string[] {
 function verdict({ files, refusals, hosts }: EditView, style: TextStyle): string {
   const count = `${counted(files.length, "file")} of ${counted(hosts.length, "host")}`;
   if (refusals.length === 0)
-    return `${style.green("Proved")}: read again, the edited files (${count}) mean this change and nothing else.`;
+    return `${style.green("Proved")}: the edited files (${count}) mean this change and nothing else.`;
   const refused = counted(new Set(refusals.map(({ host }) => host)).size, "host");
   const rest = files.length === 0 ? "" : " The diff above is proved without them.";
   return `${style.red("Refused")} for ${refused}: their files are left as they are.${rest}`;

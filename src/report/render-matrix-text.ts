@@ -89,7 +89,7 @@ function renderLegend(style: TextStyle): string {
     (verdict) =>
       `  ${paintVerdict(verdict, style)(verdictSymbol(verdict))}  ${verdict}: ${describeVerdict(verdict)}\n`,
   );
-  return `${lines.join("")}  ?. unknown for packet filters on the way; behind it what routing alone gives\n  *  the kernel may decide in several ways: shown is the worst\n`;
+  return `${lines.join("")}  ?. unknown because of packet filters; the second sign is the verdict of routing alone\n  *  the kernel may decide in several ways: the worst is shown\n`;
 }
 
 interface Tally {

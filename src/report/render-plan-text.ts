@@ -34,8 +34,8 @@ export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): str
 }
 
 function nothingToDo({ caveats = [] }: Pick<PlanView, "caveats">, style: TextStyle): string {
-  if (caveats.length === 0) return "Nothing to do: both sides hold the same.";
-  const title = "No command of the network is needed. The two sides differ all the same";
+  if (caveats.length === 0) return "Nothing to do: both sides are the same.";
+  const title = "No network command is needed, but the two sides differ";
   return list(
     title,
     caveats.map(({ message }) => message),
@@ -49,7 +49,7 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
     (none.caveats ?? []).flatMap(({ kind, message }) => ((kind === "rules") === isOfRules ? [message] : []));
   const blocks = [
     renderNoPlanVerdict(none, style),
-    ...list("The two sides differ in what nobody can judge", caveats(false), style),
+    ...list("The two sides differ in ways that cannot be judged", caveats(false), style),
     ...list("Firewall rules", caveats(true), style),
     ...none.findings.map((finding) =>
       [
@@ -79,7 +79,7 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
 }
 
 const WAY_OUT =
-  "Way out: if every flow that these lines name may end, write them into the fleet file. With them there is a plan; it was tried:";
+  "Way out: if every flow that these lines name may end, write them into the fleet file. Pointsman tried them and found a plan:";
 
 /** The verdict in one line, where there is no plan. */
 export function renderNoPlanVerdict(none: NoPlanView, style: TextStyle = PLAIN): string {

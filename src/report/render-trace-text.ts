@@ -40,7 +40,7 @@ function sentTo({ endpoints = [] }: FlowResult): readonly string[] {
 function headline(flow: FlowResult, { target, exit }: Omit<TraceResult, "flow">, style: TextStyle): string {
   const from = style.bold(flow.pod === undefined ? flow.from : `Pod ${flow.pod} of ${flow.from}`);
   if (exit !== null)
-    return `${from} to ${style.bold(flow.to)}${describeSize(flow)}: no host that is known here has this address. The packet leaves by \`${exit.link}\` of \`${exit.host}\`, and what is behind that is not judged.`;
+    return `${from} to ${style.bold(flow.to)}${describeSize(flow)}: no known host has this address. The packet leaves by \`${exit.link}\` of \`${exit.host}\`, and what is behind that is not judged.`;
   const name = target === null ? "" : ` (${target.host})`;
   const verdict = paintVerdict(flow.verdict, style)(flow.verdict);
   const why = describeFilters(flow) ?? describeVerdict(flow.verdict);
@@ -67,7 +67,7 @@ interface Leg {
 
 function renderLeg(title: string, path: readonly HostId[] | null, { hops, style }: Leg): string {
   const place = path?.length ? `at ${path.join(", ")}` : "nowhere";
-  const way = path === null ? "the connection does not come about" : `arrives ${place}`;
+  const way = path === null ? "the connection is not established" : `arrives ${place}`;
   const lines = hops.flatMap(({ hop, depth }, index) => {
     const indent = "  ".repeat(depth);
     const link = hop.link === null ? "" : ` ${hop.link}`;
@@ -122,7 +122,7 @@ function choices(flow: FlowResult): readonly string[] {
   const verdicts = flow.verdicts.map((verdict: Verdict) => `${verdict} (${describeVerdict(verdict)})`);
   return [
     [
-      `The kernel may decide in several ways: ${verdicts.join("; ")}. Shown is the worst.`,
+      `The kernel may decide in several ways: ${verdicts.join("; ")}. The worst is shown.`,
       ...flow.paths.map((path) => `  - request by ${path.join(", ") || "nobody"}`),
       ...flow.backs.map((path) => `  - reply by ${path.join(", ") || "nobody"}`),
     ].join("\n"),

@@ -31,7 +31,7 @@ const STATES = "plan --snapshot old --to-snapshot new";
 const CHANGE = "--fleet pointsman.yaml --change change.yaml";
 const MOVE = { "change.yaml": "version: 1\nchanges:\n  - renumber: { a: 10.0.0.7 }\n" };
 const MOVED = { a: stanza("eth0", "10.0.0.7", "gateway 10.0.0.1") };
-const TRIED = "With the new rules in the place of today's there is a plan; it was tried.";
+const TRIED = "Pointsman tried the new rules and found a plan with them.";
 
 function admitting(address: string): Files {
   return withIfupdown([`iptables -A FORWARD -s ${address} -j ACCEPT`, "iptables -A FORWARD -i eth0 -j DROP"]);

@@ -33,25 +33,25 @@ export const say = {
   onlyRules:
     "Both sides hold the same network and differ in firewall rules, which no step of a plan changes.",
   dropsFlows:
-    "The rules of the target drop flows that those of today let pass, and no invariant says that they may end.",
+    "The rules of the target drop flows that today's rules allow, and no invariant says that they may end.",
   closesPort:
     "The rules of the new files close a port that the cluster needs, from their next reload or boot on.",
   noneFirst: "No rule has to be edited before this change; its other edits are left out here.",
   byHand: (how: string): string => `Put them in force by ${how}.`,
   first: (how: string, isEdited: boolean): string =>
-    `The new rules have to be in force first, and no step of a plan does that. Bring them to the hosts without the rest of the change${isEdited ? ` (${FIRST})` : ""}, put them in force by ${how}, ${AGAIN}. With the new rules in the place of today's there is a plan; it was tried.`,
-  notEnough: "Putting the new rules in force first was tried, and is not known to give a plan.",
+    `The new rules have to be in force first, and no step of a plan does that. Bring them to the hosts without the rest of the change${isEdited ? ` (${FIRST})` : ""}, put them in force by ${how}, ${AGAIN}. Pointsman tried the new rules and found a plan with them.`,
+  notEnough: "Pointsman also tried loading the new rules first, and found no plan.",
   notFirst: (flows: readonly string[]): string =>
     `The new rules cannot go first, since they do not pass what works today: ${few(flows)}. Rules for the time of the change have to admit both the old and the new.`,
   reload: (os: OperatingSystem | undefined, file: string): string =>
     /\.fw\b/.test(file) ? "saving the files below /etc/pve" : (RELOAD[os ?? "other"] ?? "hand"),
   reloadOn: (how: string, hosts: readonly HostId[]): string => `${how} on ${names(hosts)}`,
   widened: (files: readonly string[]): string =>
-    `Rules in ${names(files)} get the new addresses beside the old ones. They belong in force before the addresses move: ${FIRST}.`,
+    `Rules in ${names(files)} get the new addresses beside the old ones. Load them before the addresses move: ${FIRST}.`,
   opened: ({ port }: ClosedPort, file: string): string =>
-    `\`${file}\` opens ${port.protocol.toUpperCase()} port ${port.number}, which the cluster needs after the change. That belongs in force before it: ${FIRST}.`,
+    `\`${file}\` opens ${port.protocol.toUpperCase()} port ${port.number}, which the cluster needs after the change. Load that rule before the change: ${FIRST}.`,
   replaced: (files: readonly string[]): string =>
-    `Rules in ${names(files)} that take one address alone get the new one. Reload them right after the change: until then they name the old one.`,
+    `Rules in ${names(files)} that can hold only one address get the new one. Reload them right after the change: until then they name the old one.`,
   left: (hosts: readonly HostId[], { rule }: Pin, source: Source): string =>
     `${place(source)}: \`${rule.text}\` on ${names(hosts)} names an old address and is not edited: change it by hand.`,
 } as const;

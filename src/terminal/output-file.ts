@@ -55,13 +55,13 @@ function isSpecial(file: string): boolean {
 
 const PROBLEMS: Readonly<Record<string, string>> = {
   ENOENT: "no such folder",
-  ENOTDIR: "a file in the place of a folder",
+  ENOTDIR: "a file instead of a folder",
   EISDIR: "a folder in its place",
   EACCES: "that access is denied",
   EPERM: "that access is denied",
   ENXIO: "a pipe or socket that nobody reads",
   ELOOP: "a symbolic link that leads back to itself",
-  ENAMETOOLONG: "a name that no file can have",
+  ENAMETOOLONG: "an invalid file name",
   EROFS: "a file system that cannot be written to",
   ENOSPC: "no space left on the disk",
 };
@@ -72,7 +72,7 @@ function asFailure(error: unknown, file: string): unknown {
   if (problem === undefined) return error;
   return usageFailure(
     `Expected to write the result, found ${problem}.`,
-    "Name a file in a folder that is there and writable; nothing was written.",
+    "Name a file in an existing, writable folder; nothing was written.",
     file,
   );
 }

@@ -8,7 +8,7 @@ export async function writeOutputTree(folder: string, files: ReadonlyMap<string,
   if (existsSync(folder) && readdirSyncOrFail(folder).length > 0)
     throw usageFailure(
       "Expected a new or empty folder to write to, found one with files.",
-      "Name another folder, or use `--diff` and `git apply` to change the files in their place.",
+      "Name another folder, or use `--diff` and `git apply` to change the files in place.",
       folder,
     );
   for (const [path, text] of files) {
@@ -23,8 +23,8 @@ function makeFolder(path: string, folder: string): void {
     mkdirSync(path, { recursive: true });
   } catch {
     throw usageFailure(
-      "Expected to make a folder for the result, found that this is not possible.",
-      "Name a folder in a place that is there and writable; not all files were written.",
+      "Expected to make a folder for the result, but could not create it.",
+      "Name a folder in an existing, writable place; not all files were written.",
       folder,
     );
   }

@@ -22,7 +22,7 @@ export interface SourceOptions {
 export function addSourceOptions(command: Command): Command {
   return addTreeOptions(
     command
-      .option("--snapshot <dir>", "a snapshot directory: live state, one folder a host")
+      .option("--snapshot <dir>", "a snapshot directory: live state, one folder per host")
       .option(
         "--fleet <file>",
         "a fleet file; without --snapshot its network is what a cold boot of the configuration gives",
@@ -33,7 +33,7 @@ export function addSourceOptions(command: Command): Command {
 /** Adds `--tree` and `--no-nix`, for verbs that need a fleet. */
 export function addTreeOptions(command: Command): Command {
   return command
-    .option("--tree <dir|git:rev>", "where the fleet's configuration lies (default: beside the fleet file)")
+    .option("--tree <dir|git:rev>", "where the fleet's configuration is (default: beside the fleet file)")
     .option("--no-nix", "do not ask an installed nix-instantiate about modules that are not literal");
 }
 

@@ -166,6 +166,6 @@ function broken(error: unknown, path: string): Failure {
   if (code === "ELOOP") return say.linkLoop(path);
   if (code === "EACCES" || code === "EPERM") return say.unreadable(path, "that access is denied");
   if (code === "ENAMETOOLONG" || code === "ERR_INVALID_ARG_VALUE")
-    return say.unreadable(path, "a name that no file can have");
+    return say.unreadable(path, "an invalid file name");
   return say.unreadable(path, error instanceof Error ? `an error of the system (\`${code}\`)` : "an error");
 }

@@ -16,14 +16,14 @@ const NEXT: Readonly<Record<Wanted, string>> = {
     "Name a directory with `wiring.json` and `hosts/NAME/addr.json`; docs/snapshot.md shows how to make one.",
   "configuration folder": "Name the folder that the paths of the fleet file start from, or `git:REVISION`.",
   "fleet file": "Name the fleet file, usually `pointsman.yaml`.",
-  "change file": "Name the file that says what is to be different; docs/change.md shows how to write one.",
+  "change file": "Name the file that describes the change; docs/change.md shows how to write one.",
   "plan file": "Name the file that `pointsman plan -o FILE` wrote.",
 };
 
 /** The texts of everything that can go wrong between the operator and a verb; each gives one failure. */
 export const say = {
   missing: (wanted: Wanted, path: string): Failure =>
-    failure("usage", `Expected a ${wanted}, found nothing of this name.`, {
+    failure("usage", `Expected a ${wanted}, found nothing with this name.`, {
       where: path,
       hint: NEXT[wanted],
     }),
@@ -63,29 +63,29 @@ export const say = {
     ),
   notAsItsFiles: (conflicts: readonly Conflict[]): Failure =>
     conflicting(
-      "Expected the hosts to hold what their files say where these change.",
+      "Expected the hosts to match their files in the parts that change.",
       conflicts,
-      "Bring files and hosts together first, or collect again if the host has changed since.",
+      "Bring files and hosts into agreement first, or collect again if the host has changed since.",
     ),
   saidAndNotHeld: (conflicts: readonly Conflict[], directory: string): Failure =>
     conflicting(
-      "Expected something that the files do not say yet, found that only the hosts are otherwise.",
+      "Expected a change to the files, but they already have it; only the hosts differ.",
       conflicts,
-      `Where the last commit has the files that the hosts were configured by: \`pointsman plan --fleet pointsman.yaml --snapshot ${directory} --from git:HEAD --to .\`. Else bring files and hosts together first, and collect again.`,
+      `If the last commit has the configuration that the hosts run now, use \`pointsman plan --fleet pointsman.yaml --snapshot ${directory} --from git:HEAD --to .\`. Else bring files and hosts into agreement first, and collect again.`,
     ),
   withoutFiles: ({ message }: Failure): Issue => ({
     code: "live/no-files",
     severity: "unmodelled",
     message: `The live state is judged without the configuration files of the fleet. ${message}`,
     source: null,
-    hint: "Name the tree that has them (`--tree`), to hear of what the next boot would change.",
+    hint: "Name the tree that has them (`--tree`) to see what the next boot would change.",
   }),
   nixFailed: (path: string, complaint: string): Issue => ({
     code: "nixos/not-evaluated",
     severity: "warning",
     message: `Expected \`nix-instantiate\` to evaluate the module, it said: ${complaint}`,
     source: { file: path, line: 1, column: 1 },
-    hint: "The module was read without nix; what that could not follow is named on its own. Make the values literal to be sure.",
+    hint: "The module was read without nix; values that stayed unknown are reported separately. Make the values literal to be sure.",
   }),
   noGit: (): Failure =>
     failure("unreadable", "Expected the command `git`, found none on the PATH.", {
@@ -104,7 +104,7 @@ export const say = {
   noRevision: (folder: string, revision: string): Failure =>
     failure("usage", `Expected a commit of the repository, found \`${revision}\`, which git does not know.`, {
       where: folder,
-      hint: "List what there is with `git log --oneline` and `git branch --all`.",
+      hint: "List the revisions with `git log --oneline` and `git branch --all`.",
     }),
   linkLoop: (path: string): Failure =>
     failure("unreadable", "Expected a file, found a symbolic link that leads back to itself.", {
@@ -126,7 +126,7 @@ function mebibytes(bytes: number): string {
 const SOURCE = { file: "measured.json", line: 1, column: 1 };
 
 const HINT =
-  "Measure this state with `pointsman verify --out DIR`, or collect anew with `pointsman collect --measure`. Until then what works now is as the model has it.";
+  "Measure this state with `pointsman verify --out DIR`, or collect again with `pointsman collect --measure`. Until then the model decides which flows work now.";
 
 /** What is wrong with a measurement beside a snapshot. */
 export const sayOfMeasured = {

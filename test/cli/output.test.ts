@@ -122,7 +122,7 @@ describe("pointsman trace", () => {
   it("calls nothing lost of which no known host has the address, and says where it leaves", async () => {
     const { stdout } = await runHere(folder, ["trace", "h1", "10.9.0.77", "--snapshot", "state"]);
     expect(stdout).toMatch(
-      /^h1 to 10\.9\.0\.77: no host that is known here has this address\. The packet leaves by `e1` of `r1`, /,
+      /^h1 to 10\.9\.0\.77: no known host has this address\. The packet leaves by `e1` of `r1`, /,
     );
   });
 

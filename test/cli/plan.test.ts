@@ -186,7 +186,7 @@ describe("pointsman plan", () => {
       ["--snapshot", "a"],
       "Expected a change file, a fleet with two trees, or two snapshots, found only `--snapshot`.",
     ],
-    [[], "Expected a change file, a fleet with two trees, or two snapshots, found none of them."],
+    [[], "Expected a change file, a fleet with two trees, or two snapshots, found no input options."],
   ])("asks for both ends: %j", async (args, message) => {
     const { code, stderr } = await runHere(folder, ["plan", ...args]);
     expect(code).toBe(64);

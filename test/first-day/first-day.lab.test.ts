@@ -74,8 +74,8 @@ describe("the first day with a network that nobody made for Pointsman", () => {
     wish("role=node", "gateway: 10.7.0.2");
     const { code, stdout } = await lab.run("plan", "--change", "change.yaml");
     expect(code).toBe(3);
-    expect(stdout).toContain("found that the link has it by a lease, now `10.7.0.15/24`.");
-    expect(stdout).toContain(`For the others alone write \`hosts: ${BY_NAME}\`.`);
+    expect(stdout).toContain("found that it comes from a lease, now `10.7.0.15/24`.");
+    expect(stdout).toContain(`To change only the other hosts, write \`hosts: ${BY_NAME}\`.`);
   });
 
   it("proves another gateway: `plan`, and tries it on a twin: `rehearse`", async () => {

@@ -4,7 +4,9 @@ import { describe, expect, it } from "vitest";
 import { anchors, pages, prose } from "./markdown.js";
 import { ROOT } from "./root.js";
 
-const manifest: { readonly files: readonly string[] } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+const manifest: { readonly files: readonly string[] } = JSON.parse(
+  readFileSync(join(ROOT, "package.json"), "utf8"),
+);
 
 /** What the npm package has at its top; npm adds the last three by itself. */
 const SHIPPED = new Set([...manifest.files, "README.md", "LICENSE", "package.json"]);

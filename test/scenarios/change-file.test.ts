@@ -46,7 +46,7 @@ describe("A change file of the incident", () => {
       "Edits for changes/fixed.yaml on before\n\nNothing to do: the configuration says all of this already.\n",
     );
     const left = await run("plan --fleet pointsman.yaml --from before --to fixed");
-    expect(left.stdout).toContain("Nothing to do: both sides hold the same.");
+    expect(left.stdout).toContain("Nothing to do: both sides are the same.");
   });
 
   it("touches only the lines that say something else, and leaves comments", async () => {
@@ -157,7 +157,7 @@ describe("The command line of change files", () => {
       "Expected `--change` with `--fleet`, and `--from`, `--snapshot` or both, found `--fleet` `--from` `--to` with `--change`.",
     ],
     [`edit ${FROM} --change changes/wide.yaml --diff --json`, "Expected `--diff` or `--json`, found both."],
-    [`edit ${FROM} --change changes/wid.yaml`, "Expected a change file, found nothing of this name."],
+    [`edit ${FROM} --change changes/wid.yaml`, "Expected a change file, found nothing with this name."],
   ])("says of `%s` what was expected", async (line, message) => {
     const { code, stderr } = await run(line);
     expect(code).toBe(64);

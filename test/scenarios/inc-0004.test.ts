@@ -131,7 +131,7 @@ describe("INC-0004, the fix that the kernel takes", () => {
     const { code, stdout } = await plan("wide", "fixed", " --strategy rolling-stop");
     expect(code).toBe(3);
     expect(stdout).toContain(
-      "with 1 of 4 etcd members stopped and one more failing 2 are left, and a majority is 3",
+      "with 1 of 4 etcd members stopped and one more failing, 2 are left, and a majority is 3",
     );
   });
 
@@ -145,7 +145,7 @@ describe("INC-0004, the fix that the kernel takes", () => {
   it("has nothing to do from the target to itself", async () => {
     const { code, stdout } = await plan("fixed", "fixed");
     expect(code).toBe(0);
-    expect(stdout).toContain("Nothing to do: both sides hold the same.");
+    expect(stdout).toContain("Nothing to do: both sides are the same.");
     expect((await plan("fixed", "fixed", " --detailed-exitcode")).code).toBe(0);
     expect((await plan("before", "fixed", " --detailed-exitcode")).code).toBe(2);
   });
@@ -269,7 +269,7 @@ describe("INC-0004, all nodes with the same MAC address", () => {
     const { code, stdout } = await run("check --fleet pointsman-proxy-arp.yaml --tree proxy-arp");
     expect(code).toBe(3);
     expect(stdout).toMatch(
-      /error: proxy-arp-shared-prefix on nl-pve-01\n.*`vmbr0` as a proxy for \d+ addresses inside its neighbours' own prefix, against their owners/,
+      /error: proxy-arp-shared-prefix on nl-pve-01\n.*`vmbr0` as a proxy for \d+ addresses inside its neighbours' own prefix, competing with their owners/,
     );
     // The guests are reached by the proxy alone: to turn it off is no way out.
     expect(stdout).toContain("Join the segments in a bridge, or give each a prefix of its own and routes");

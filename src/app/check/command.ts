@@ -35,9 +35,9 @@ interface CheckOptions extends SourceOptions, FormatOptions {}
 export function registerCheck(program: Command, context: CommandContext): void {
   const command = program
     .command("check")
-    .summary("what is wrong with a network, where it says so, and a way out")
+    .summary("find what is wrong with a network, and how to fix it")
     .description(
-      "Runs every rule on the network. Ends with 0 without findings of severity error, else with 3.",
+      "Runs every rule on the network. Exits with 3 if a finding has severity error, otherwise with 0.",
     );
   addFormatOptions(addSourceOptions(command), FORMATS)
     .addHelpText("after", EXAMPLES)

@@ -27,15 +27,15 @@ interface EditOptions {
 export function registerEdit(program: Command, context: CommandContext): void {
   program
     .command("edit")
-    .summary("the edits of configuration files that a change needs, proved to mean it")
+    .summary("turn a change file into checked edits of configuration files")
     .description(
-      "Shows what a change file means for the configuration files as a diff. The edited files are read again: they say what was asked, and nothing else has changed. Nothing is written but with --output. Ends with 3 where an edit is refused.",
+      "Shows what a change file means for the configuration files as a diff. The edited files are read again: they say what was asked, and nothing else has changed. Only --output writes files. Exits with 3 if an edit is refused.",
     )
     .option("--fleet <file>", "the fleet file (default: `pointsman.yaml` of this folder)")
-    .option("--from <dir|git:rev>", "the configuration as it is (default: beside the fleet file)")
-    .requiredOption("--change <file>", "the change file: what is to be different")
-    .option("--diff", "print the diff alone, for `git apply` or `patch -p1`")
-    .option("--rules-only", "only the edits of firewall rules that belong in force before the change")
+    .option("--from <dir|git:rev>", "the current configuration (default: beside the fleet file)")
+    .requiredOption("--change <file>", "the file that describes the change")
+    .option("--diff", "print only the diff, for `git apply` or `patch -p1`")
+    .option("--rules-only", "only the edits of firewall rules that must be loaded before the change")
     .option("--json", "print one JSON document")
     .option("-o, --output <dir>", "write the edited configuration into a new folder, for `plan --to`")
     .option("--no-nix", "do not ask an installed nix-instantiate about modules that are not literal")

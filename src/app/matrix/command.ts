@@ -24,7 +24,7 @@ interface MatrixOptions extends SourceOptions, FormatOptions, PacketOptions {
 export function registerMatrix(program: Command, context: CommandContext): void {
   const command = program
     .command("matrix")
-    .summary("every host to every address, as the kernel would decide")
+    .summary("compute which host reaches which address")
     .description("Judges every host to every address owned in the network, there and back.");
   addSourceOptions(command).option(
     "--to <address>",

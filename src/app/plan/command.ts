@@ -31,27 +31,27 @@ interface PlanOptions extends ChangeOptions {
 export function registerPlan(program: Command, context: CommandContext): void {
   program
     .command("plan")
-    .summary("the shortest safe way from one network to another, with a proof for every state")
+    .summary("find the shortest safe order for a change, and prove every state")
     .description(
-      "Checks the target, orders the change in phases, and proves every intermediate state. Ends with 0 when there is a plan, and with 3 when the target is refused or no safe way was found.",
+      "Checks the target, orders the change in phases, and proves every intermediate state. Exits with 0 when there is a plan, and with 3 when the target is refused or no safe way was found.",
     )
     .option("--fleet <file>", "the fleet file")
-    .option("--from <dir|git:rev>", "the configuration as it is")
-    .option("--to <dir|git:rev>", "the configuration as it should be")
-    .option("--to-fleet <file>", "the fleet file of the network as it should be, where its wiring differs")
-    .option("--change <file>", "a change file instead of --to: what is to be different")
+    .option("--from <dir|git:rev>", "the current configuration")
+    .option("--to <dir|git:rev>", "the target configuration")
+    .option("--to-fleet <file>", "the fleet file of the target, if its wiring differs")
+    .option("--change <file>", "a change file, instead of --to")
     .option(
       "--snapshot <dir>",
-      "the network as it is, as a snapshot directory; with --fleet the plan starts from it",
+      "the current network, as a snapshot directory; with --fleet the plan starts from it",
     )
-    .option("--to-snapshot <dir>", "the network as it should be, as a snapshot directory")
+    .option("--to-snapshot <dir>", "the target network, as a snapshot directory")
     .addOption(
       new Option("--strategy <strategy>", "how much may stand still")
         .choices(["auto", "live", "rolling-stop", "full-stop"])
         .default("auto"),
     )
     .addOption(
-      new Option("--helpers <helpers>", "facts that hosts hold only meanwhile, where no order is safe")
+      new Option("--helpers <helpers>", "temporary addresses, routes or settings, if no order is safe")
         .choices(["auto", "none"])
         .default("auto"),
     )
@@ -60,10 +60,10 @@ export function registerPlan(program: Command, context: CommandContext): void {
     .option("--runbook <file>", "write the plan as Markdown that a person can follow by hand")
     .option(
       "--witness-script <file>",
-      "where there is no plan, write a script that shows why in network namespaces",
+      "if there is no plan, write a script that shows why in network namespaces",
     )
     .option("--override-check", "plan although a check refuses the target")
-    .option("--detailed-exitcode", "end with 2 when the plan has changes")
+    .option("--detailed-exitcode", "exit with 2 when the plan has changes")
     .addHelpText("after", EXAMPLES)
     .action((options: PlanOptions) => runPlan(options, context));
 }
@@ -131,7 +131,7 @@ async function writeWitnessScript(
   if (file === undefined) return;
   const script = badState === null ? null : renderWitnessScript(badState);
   if (script?.ok === true) return await context.print([script.value], file);
-  const why = script === null ? "no flow was found to fare ill in any state" : script.error;
+  const why = script === null ? "no state with a failing flow was found" : script.error;
   context.note(`No witness script was written to \`${file}\`: ${why}.`);
 }
 

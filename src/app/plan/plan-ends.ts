@@ -42,7 +42,7 @@ export function readEnds(
 }
 
 const NEXT =
-  "Say what is to be different: `--change FILE`, of which `pointsman init` writes an example. Or name `--fleet FILE --from TREE --to TREE`, or `--snapshot DIR --to-snapshot DIR`; with `--fleet` and `--snapshot` together the plan starts from what hosts hold.";
+  "Describe the change with `--change FILE`; `pointsman init` writes an example. Or name `--fleet FILE --from TREE --to TREE`, or `--snapshot DIR --to-snapshot DIR`; with `--fleet` and `--snapshot` together the plan starts from what hosts hold.";
 
 /** Either a fleet with two trees, or two snapshots. */
 function readNamedEnds(options: ChangeOptions, context: CommandContext): PlanEnds {
@@ -82,5 +82,5 @@ function describe(options: Readonly<Record<string, string | undefined>>): string
   const given = Object.entries(options).flatMap(([name, value]) =>
     value === undefined ? [] : [`\`--${name}\``],
   );
-  return given.length === 0 ? "none of them" : `only ${given.join(" ")}`;
+  return given.length === 0 ? "no input options" : `only ${given.join(" ")}`;
 }

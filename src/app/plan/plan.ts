@@ -140,7 +140,7 @@ function stepCaveats(outcome: PlanOutcome, intent: PlanIntent): readonly Caveat[
 
 const UNFORWARDED = {
   kind: "refused",
-  why: "The new router is not said to forward all that the old one does. Where it does, state it: under `routers` of the change file, or `routes` of the device in the fleet file.",
+  why: "The new router may not forward everything that the old one does. If it does, state that under `routers` of the change file, or `routes` of the device in the fleet file.",
   findings: [],
 } as const;
 

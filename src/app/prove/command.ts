@@ -12,9 +12,9 @@ export function registerProve(program: Command, context: CommandContext): void {
   program
     .command("prove")
     .argument("<plan>", "a plan file")
-    .summary("judge a plan file again, from nothing but its own text")
+    .summary("prove a plan file again, using only that file")
     .description(
-      "Carries the steps of a plan file out on the model of the kernel and proves every state again. Ends with 0 when all that it claims holds, 3 with the witness when not, and 7 when the file is damaged.",
+      "Runs the steps of a plan file on the kernel model and proves every state again. Exits with 0 if all its claims hold, 3 if one fails, and 7 if the file is damaged.",
     )
     .option("--json", "print the result as JSON")
     .action((path: string, options: ProveOptions) => runProve(path, options, context));

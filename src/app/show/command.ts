@@ -16,7 +16,7 @@ export function registerShow(program: Command, context: CommandContext): void {
   program
     .command("show")
     .argument("<plan>", "a plan file")
-    .summary("a plan file as text, JSON or runbook")
+    .summary("print a plan file as text, JSON or runbook")
     .option("--json", "print the plan file as JSON")
     .option("--runbook", "print it as Markdown that a person can follow by hand")
     .option(

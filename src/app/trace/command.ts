@@ -22,7 +22,7 @@ interface TraceOptions extends SourceOptions, FormatOptions, PacketOptions {}
 export function registerTrace(program: Command, context: CommandContext): void {
   const command = program
     .command("trace")
-    .summary("one packet there and back, with the kernel rule that decided each hop")
+    .summary("follow a packet and its reply, with the rule that decided each hop")
     .description("Follows one request and its reply through routes, firewalls and NAT, hop by hop.")
     .argument("<from>", "a host, pod@HOST for a pod of it, or the address of a pod")
     .argument("<to>", "a host, pod@HOST, or an IPv4 address: of a host, a pod, a Service");

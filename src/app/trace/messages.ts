@@ -3,23 +3,27 @@ import { type Failure, failure, nearestNames } from "#model/index.js";
 /** What is wrong with the ends or the packet that somebody asks about. */
 export const say = {
   unknownTarget: (name: string, nearest: readonly string[]): Failure =>
-    failure("usage", `Expected a host or an IPv4 address to go to, found \`${name}\`.`, {
+    failure("usage", `Expected a host or an IPv4 address as the destination, found \`${name}\`.`, {
       hint:
         nearest.length > 0
           ? `Did you mean ${nearest.map((one) => `\`${one}\``).join(" or ")}?`
           : "Write an address as `10.0.0.1`, or the name of a host as the fleet has it.",
     }),
   noAddress: (name: string): Failure =>
-    failure("usage", `Expected an address of host \`${name}\` to go to, found none besides 127.0.0.0/8.`, {
-      hint: "Name a destination address instead of the host.",
-    }),
+    failure(
+      "usage",
+      `Expected an address of host \`${name}\` as the destination, found none besides 127.0.0.0/8.`,
+      {
+        hint: "Name a destination address instead of the host.",
+      },
+    ),
   notAnAddress: (text: string): Failure =>
     failure("usage", `Expected an IPv4 address for \`--to\`, found \`${text}\`.`, {
       hint: "Write it as four numbers, such as `10.0.0.1`; repeat `--to` for more.",
     }),
   severalPackets: (): Failure =>
     failure("usage", "Expected one of `--tcp`, `--udp` and `--size`, found several.", {
-      hint: "Ask for one kind of packet at a time; sizes are those of an echo.",
+      hint: "Ask for one kind of packet at a time; only an echo can have a size.",
     }),
   notAPort: (protocol: string, text: string): Failure =>
     failure("usage", `Expected a port from 1 to 65535 for \`--${protocol}\`, found \`${text}\`.`, {

@@ -13,10 +13,7 @@ export function addPacketOptions(command: Command): Command {
   return command
     .option("--tcp <port>", "a connection to this port instead of an echo")
     .option("--udp <port>", "a datagram to this port and its answer")
-    .option(
-      "--size <bytes|full>",
-      "packets of this length that must not be cut, or as long as both ends send them",
-    );
+    .option("--size <bytes|full>", "unfragmented packets of this length, or the largest that both ends send");
 }
 
 /** Reads those options. */

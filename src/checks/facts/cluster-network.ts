@@ -113,5 +113,5 @@ function severityOf({ backend }: MemberView, isFlat: boolean): FindingSeverity {
 }
 
 function wayOut({ noun }: ClusterNetwork, own: Prefix): string {
-  return `Keep the ${noun} out of the nodes' own network: a longer prefix than /${own.length} on all nodes, or another ${noun}, which means a new cluster. \`pointsman plan\` says what rests on the prefix before anybody changes it.`;
+  return `Keep the ${noun} out of the nodes' own network: a longer prefix than /${own.length} on all nodes, or another ${noun}, which means a new cluster. \`pointsman plan\` shows what depends on the prefix before anybody changes it.`;
 }

@@ -9,7 +9,7 @@ export const addressOutsideZone = defineRule({
   name: "address-outside-zone",
   title: "An address or its prefix lies outside the host's zone",
   explanation:
-    "The fleet file says which roles have addresses in which zone. A host in a foreign zone, or with a connected prefix that reaches into one, talks to it directly by ARP: what the router or firewall between the zones would decide is never asked.",
+    "The fleet file says which roles have addresses in which zone. A host in a foreign zone, or with a connected prefix that reaches into one, talks to it directly by ARP and bypasses the router or firewall between the zones.",
   check,
 });
 

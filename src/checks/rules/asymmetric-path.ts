@@ -51,7 +51,7 @@ function describe(input: CheckInput, group: Group<OneSided>): Found {
       ...fewLines(group.map((one) => flowLine(input, one.flow))),
     ],
     wayOut:
-      "Keep stateful filters and strict `rp_filter` off these hosts. One way for both directions needs the same prefix length and gateway at both ends: `pointsman plan` says whether every flow survives that.",
+      "Keep stateful filters and strict `rp_filter` off these hosts. A symmetric path needs the same prefix length and gateway at both ends: `pointsman plan` says whether every flow survives that.",
   };
 }
 

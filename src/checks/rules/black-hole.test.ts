@@ -16,7 +16,7 @@ describe("black-hole", () => {
     const node = findings.find((finding) => finding.host === "nl-k8s-01");
     expect(node?.source).toEqual(at("machines/nl-k8s-01/networking.nix", 2));
     expect(node?.wayOut).toBe(
-      "Look whether the next hop is the right one, is up, and is plugged into that segment; `pointsman trace nl-k8s-01 10.10.0.4` shows each hop, and `pointsman plan` tries what you want to change.",
+      "Check whether the next hop is the right one, is up, and is plugged into that segment; `pointsman trace nl-k8s-01 10.10.0.4` shows each hop, and `pointsman plan` tries what you want to change.",
     );
   });
 
@@ -29,7 +29,7 @@ describe("black-hole", () => {
     expect(lines(findings)).toEqual([
       "error b: The reply to a packet from `a` to `10.5.0.5` ends on `b`: no route leads to the destination.",
     ]);
-    expect(findings[0]?.wayOut).toContain("Look whether `b` is meant to know a way back");
+    expect(findings[0]?.wayOut).toContain("Check whether `b` should have a route back");
   });
 
   it("is a warning where only a default route says that the destination might be reached", () => {

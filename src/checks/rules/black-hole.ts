@@ -40,7 +40,7 @@ function describe(input: CheckInput, failed: Group<FailedFlow>): Found {
   const isReply = flow.verdict === "lost-reply";
   const here = isReply ? null : unicastRoute(input, drop.host, to);
   const place = drop.link === null ? `on \`${drop.host}\`` : `on \`${drop.link}\` of \`${drop.host}\``;
-  const count = failed.length === 1 ? "" : `, and so in ${failed.length} flows`;
+  const count = failed.length === 1 ? "" : `; this affects ${failed.length} flows`;
   const may = flow.verdicts.includes("delivered") ? "may end" : "ends";
   return {
     severity: drop.filter === undefined ? severityOfLoss(failed) : "warning",
@@ -59,12 +59,12 @@ function describe(input: CheckInput, failed: Group<FailedFlow>): Found {
 function wayOut({ flow, drop }: FailedFlow, isReply: boolean): string {
   const trace = `\`pointsman trace ${flow.from} ${flow.to}\` shows each hop, and \`pointsman plan\` tries what you want to change`;
   if (drop.filter !== undefined)
-    return `Look whether ${drop.rule} is meant to drop it, or the route to lead by another host; ${trace}.`;
+    return `Check whether ${drop.rule} should drop it, or whether the route should use another host; ${trace}.`;
   if (drop.rule === "no route")
-    return `Look whether \`${drop.host}\` is meant to know a way ${isReply ? "back" : "there"}, or the packet another way; ${trace}.`;
+    return `Check whether \`${drop.host}\` should have a route ${isReply ? "back" : "there"}, or whether the packet should take another path; ${trace}.`;
   if (drop.rule === "no neighbour")
-    return `Look whether the next hop is the right one, is up, and is plugged into that segment; ${trace}.`;
+    return `Check whether the next hop is the right one, is up, and is plugged into that segment; ${trace}.`;
   if (drop.rule === "not local")
-    return `Look whether \`${drop.host}\` is meant to forward, or the packet to go by another host; ${trace}.`;
-  return `Look why \`${drop.host}\` does this with the packet (\`${drop.rule}\`); ${trace}.`;
+    return `Check whether \`${drop.host}\` should forward, or whether the packet should use another host; ${trace}.`;
+  return `Find out why \`${drop.host}\` does this with the packet (\`${drop.rule}\`); ${trace}.`;
 }

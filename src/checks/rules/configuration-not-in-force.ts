@@ -9,7 +9,7 @@ export const configurationNotInForce = defineRule({
   name: "configuration-not-in-force",
   title: "A host does not hold what its configuration gives",
   explanation:
-    "Files that were edited and never applied, or a command typed by hand, leave two truths: the kernel's of today and that of the next boot. The network works until a link goes down or the host restarts, and a change that is planned from the files starts from a state that is nowhere.",
+    "Files that were edited and never applied, or a command typed by hand, make the running host differ from its next boot. The network works until a link goes down or the host restarts, and a change that is planned from the files starts from a state that no host has.",
   check,
 });
 
@@ -75,6 +75,6 @@ function describe(host: Host, { source }: Address | Route, what: string, found: 
     source,
     evidence: [found],
     wayOut:
-      "Apply the configuration, or correct the file to what the host holds; until then the next boot brings another network than that of today.",
+      "Apply the configuration, or correct the file to what the host holds; until then the next boot will change the network.",
   };
 }

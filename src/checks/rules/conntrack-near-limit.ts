@@ -6,7 +6,7 @@ export const conntrackNearLimit = defineRule({
   name: "conntrack-near-limit",
   title: "The table of connections is near its limit",
   explanation:
-    "When conntrack's table is full the kernel drops the first packet of new connections, whatever the rules say, and those that stand go on. A change of the network makes many clients connect anew at once.",
+    "When conntrack's table is full the kernel drops the first packet of new connections, whatever the rules say, while open connections continue. A change of the network makes many clients connect anew at once.",
   check: ({ snapshot }) => [...snapshot.hosts.values()].flatMap(checkHost),
 });
 
@@ -24,7 +24,7 @@ function checkHost({ id, firewall }: Host): readonly Found[] {
       source,
       evidence: [`\`nf_conntrack_count\` is ${count}, \`nf_conntrack_max\` is ${limit}`],
       wayOut:
-        "Look who holds them (`conntrack -L`), or raise `net.netfilter.nf_conntrack_max`; on a node kube-proxy sets it, by `--conntrack-max-per-core`.",
+        "Find what creates them (`conntrack -L`), or raise `net.netfilter.nf_conntrack_max`; on a node kube-proxy sets it, by `--conntrack-max-per-core`.",
     },
   ];
 }

@@ -7,7 +7,7 @@ export const etcdEvenMembers = defineRule({
   name: "etcd-even-members",
   title: "An even number of etcd members",
   explanation:
-    "etcd works while more than half of its members agree. Four members need three, as five do, and survive one failure, as three do: the fourth adds a machine that can fail and nothing that it allows to fail. Two members survive none.",
+    "etcd works while more than half of its members agree. Four members need three, as five do, and survive one failure, as three do: the fourth adds a machine that can fail, but no tolerance. Two members survive none.",
   check: (input) => clustersOf(input).flatMap(checkCluster),
 });
 

@@ -16,7 +16,7 @@ function run(snapshot: typeof TWO | typeof SAME, given: Parameters<typeof k3s>[0
 describe("flannel-link-ambiguous", () => {
   it("warns of several links with addresses of which none is named", () => {
     expect(lines(run(TWO))).toEqual([
-      "warning a: `a` has addresses on `eth0` and `eth1`, and flannel is not told by `--flannel-iface` which link to use.",
+      "warning a: `a` has addresses on `eth0` and `eth1`, and no `--flannel-iface` tells flannel which link to use.",
     ]);
   });
 
@@ -36,7 +36,7 @@ describe("flannel-link-ambiguous", () => {
 
   it("is an error where the named link is not there", () => {
     expect(lines(run(TWO, { flannelLink: linkName("enp1s0") }))).toEqual([
-      "error a: `a` is to run flannel on `enp1s0`, which is none of its links.",
+      "error a: `a` is set to run flannel on `enp1s0`, but it has no such link.",
     ]);
   });
 });

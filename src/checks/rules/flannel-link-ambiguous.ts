@@ -64,7 +64,7 @@ function unable({ host, source }: MemberView, why: string, candidates: NodeCandi
 function ambiguous({ host, source }: MemberView, links: readonly LinkName[]): Found {
   return {
     severity: "warning",
-    message: `\`${host.id}\` has addresses on ${listed(links)}, and flannel is not told by \`--flannel-iface\` which link to use.`,
+    message: `\`${host.id}\` has addresses on ${listed(links)}, and no \`--flannel-iface\` tells flannel which link to use.`,
     host: host.id,
     source,
     evidence: ["neither `--flannel-iface` nor `--node-ip` is set"],
@@ -75,7 +75,7 @@ function ambiguous({ host, source }: MemberView, links: readonly LinkName[]): Fo
 function missing({ host, source }: MemberView, wanted: string, links: readonly LinkName[]): Found {
   return {
     severity: "error",
-    message: `\`${host.id}\` is to run flannel on \`${wanted}\`, which is none of its links.`,
+    message: `\`${host.id}\` is set to run flannel on \`${wanted}\`, but it has no such link.`,
     host: host.id,
     source,
     evidence: [`links with addresses: ${listed(links)}`],

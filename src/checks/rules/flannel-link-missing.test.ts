@@ -45,7 +45,7 @@ describe("flannel-link-missing", () => {
   it("finds the node that its peers have as a tunnel end and that has no tunnel", () => {
     const findings = runRule(flannelLinkMissing, { snapshot: cluster(bare) });
     expect(lines(findings)).toEqual([
-      "error n1: `n1` has no link of flannel: its pods are cut off from other nodes.",
+      "error n1: `n1` has no flannel link: its pods are cut off from other nodes.",
     ]);
     expect(findings[0]?.evidence).toEqual([
       "`n2` sends to the tunnel's end at `10.0.1.1`",
@@ -70,7 +70,7 @@ describe("flannel-link-missing", () => {
     ],
     [
       { "flannel.1": { type: flannelType("10.0.9.9", "eth0"), addresses: ["10.42.1.0/32"] } },
-      "`flannel.1` of `n1` sends from `10.0.9.9`, which is no address of the host any more.",
+      "`flannel.1` of `n1` sends from `10.0.9.9`, which the host no longer has.",
     ],
     [
       { cni0: { type: { kind: "bridge", isVlanAware: false }, addresses: ["10.42.7.1/24"] } },

@@ -69,7 +69,7 @@ function checkNode(host: Host, end: TunnelEnd | null): readonly Found[] {
   });
   const link = host.links.find(isFlannelVxlan);
   if (link === undefined)
-    return [tell("error", `\`${host.id}\` has no link of flannel: its pods are cut off from other nodes.`)];
+    return [tell("error", `\`${host.id}\` has no flannel link: its pods are cut off from other nodes.`)];
   const fault = findFault(host, link) ?? findBridgeFault(host, link);
   if (fault !== null) return [tell("error", `\`${fault.link}\` of \`${host.id}\` ${fault.what}.`)];
   if (host.links.some(({ name }) => name === BRIDGE)) return [];
@@ -93,7 +93,7 @@ function findFault(host: Host, { name: link, isUp, type }: Link): Fault | null {
     return { link, what: "has no address: flannel did not finish its start" };
   const local = type.kind === "vxlan" ? type.local : null;
   if (local === null || host.addresses.some(({ ip }) => ip === local)) return null;
-  return { link, what: `sends from \`${formatIPv4(local)}\`, which is no address of the host any more` };
+  return { link, what: `sends from \`${formatIPv4(local)}\`, which the host no longer has` };
 }
 
 /** The bridge of the node's pods; the CNI plugin refuses new pods where it is of another network than the tunnel's end. */

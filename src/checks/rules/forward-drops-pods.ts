@@ -16,7 +16,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 /** Hosts that do not hand on what pods send each other. */
 export const forwardDropsPods = defineRule({
   name: "forward-drops-pods",
-  title: "FORWARD drops what pods send each other",
+  title: "FORWARD drops traffic between pods",
   explanation:
     "A packet between pods of two nodes is forwarded by both. Docker, ufw and firewalld close FORWARD, and an accept of the CNI does not help where the drop stands in another table or back end. The nodes themselves still reach each other and look healthy.",
   check,
@@ -45,10 +45,10 @@ function describe(dropped: Group<FilteredFlow>): Found {
   const { drop, flow } = dropped[0];
   return {
     severity: "error",
-    message: `\`${drop.host}\` drops in FORWARD what pods of different nodes send each other.`,
+    message: `\`${drop.host}\` drops traffic between pods of different nodes in FORWARD.`,
     host: drop.host,
     source: drop.filter.source,
     evidence: fewLines(dropLines(dropped)),
-    wayOut: `Accept the pod network as source and as destination in the very table that drops it; ${traceOf(flow)} shows the way.`,
+    wayOut: `Accept the pod network as source and as destination in the same table that drops it; ${traceOf(flow)} shows the way.`,
   };
 }

@@ -8,9 +8,9 @@ import { type CheckInput, defineRule, type Finding, type Found } from "../findin
 /** What was measured between hosts and is not what the model of the kernel has. */
 export const measuredDiffers = defineRule({
   name: "measured-differs",
-  title: "What was measured is not what the model has",
+  title: "The measurement differs from the model",
   explanation:
-    "Hosts asked each other, and something else came of it than the kernel's rules give for this state: a part of the network is not in the snapshot, or is broken. Measured beats modelled: a plan takes what works now from the measurement, and promises nothing of what is lost.",
+    "The measured flows differ from what the model predicts for this state: a part of the network is not in the snapshot, or is broken. A plan trusts the measurement, and promises nothing for flows that are already lost.",
   check,
 });
 
@@ -72,7 +72,7 @@ function describe({ host, pairs }: HostGroup, at: string): Found {
   const { expected, wayOut } = TEXTS[observed];
   return {
     severity: "warning",
-    message: `Expected ${flows} from or to \`${host}\` to be ${expected}, as the model has it; found ${them} ${observed} when it was measured.`,
+    message: `Expected ${flows} from or to \`${host}\` to be ${expected}, as the model predicts; found ${them} ${observed} when it was measured.`,
     host,
     source: null,
     evidence: [`measured at ${at}`, ...fewLines(pairs.map(lineOf))],

@@ -11,7 +11,7 @@ export const nextHopDoesNotForward = defineRule({
   name: "next-hop-does-not-forward",
   title: "A next hop does not forward",
   explanation:
-    "Forwarding is asked of the link on which a packet arrives (`net.ipv4.conf.LINK.forwarding`, set for all by `net.ipv4.ip_forward`). A host that does not forward there drops foreign packets silently: no ICMP error comes back.",
+    "Forwarding depends on the link on which a packet arrives (`net.ipv4.conf.LINK.forwarding`, set for all by `net.ipv4.ip_forward`). A host that does not forward there drops foreign packets silently: no ICMP error comes back.",
   check,
 });
 

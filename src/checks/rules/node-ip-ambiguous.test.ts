@@ -16,7 +16,7 @@ describe("node-ip-ambiguous", () => {
     const configurations = configure({ a: { k3s: k3s() } });
     const findings = runRule(nodeIpAmbiguous, { snapshot: TWO, configurations });
     expect(lines(findings)).toEqual([
-      "warning a: `a` has 2 addresses, and k3s is not told by `--node-ip` which one is the node's.",
+      "warning a: `a` has 2 addresses, and no `--node-ip` tells k3s which one to use.",
     ]);
     expect(findings[0]?.source).toEqual(at("k3s.nix", 5));
     expect(findings[0]?.evidence).toEqual(["`10.10.0.2/16` on `eth0`", "`10.20.0.2/16` on `eth1`"]);
@@ -49,7 +49,7 @@ describe("node-ip-ambiguous", () => {
   it("is an error where the named address is not the host's", () => {
     const configurations = configure({ a: { k3s: k3s({ nodeIp: ip("10.10.0.9") }) } });
     expect(lines(runRule(nodeIpAmbiguous, { snapshot: ONE, configurations }))).toEqual([
-      "error a: `a` is to run k3s with `--node-ip=10.10.0.9`, which is none of its addresses.",
+      "error a: `a` is set to run k3s with `--node-ip=10.10.0.9`, but it has no such address.",
     ]);
   });
 });

@@ -47,7 +47,7 @@ function ambiguous(member: MemberView, candidates: NodeCandidates): Found {
   const { host, source } = member;
   return {
     severity: "warning",
-    message: `\`${host.id}\` has ${countCandidates(candidates)} addresses, and k3s is not told by \`--node-ip\` which one is the node's.`,
+    message: `\`${host.id}\` has ${countCandidates(candidates)} addresses, and no \`--node-ip\` tells k3s which one to use.`,
     host: host.id,
     source,
     evidence: fewLines(candidateLines(candidates)),
@@ -59,7 +59,7 @@ function notOwn(member: MemberView, wanted: string, candidates: NodeCandidates):
   const { host, source } = member;
   return {
     severity: "error",
-    message: `\`${host.id}\` is to run k3s with \`--node-ip=${wanted}\`, which is none of its addresses.`,
+    message: `\`${host.id}\` is set to run k3s with \`--node-ip=${wanted}\`, but it has no such address.`,
     host: host.id,
     source,
     evidence: fewLines(candidateLines(candidates)),

@@ -48,10 +48,10 @@ describe("one-mac-many-addresses", () => {
   it("names a program as the one that answers where `proxy_arp` is off", () => {
     const [finding] = runRule(oneMacManyAddresses, withCache(NODES, { "conf.all.proxy_arp": 0 }));
     expect(finding?.evidence.at(-1)).toBe(
-      "the kernel of `nl-pve-01` is no proxy on `vmbr0`: a program there answers",
+      "the kernel of `nl-pve-01` is not a proxy on `vmbr0`: a program there answers",
     );
     expect(finding?.wayOut).toBe(
-      "Find the program on `nl-pve-01` that answers: MetalLB in layer 2 mode, kube-vip or keepalived. Look whether its pool of addresses for Services covers the hosts' own (`kubectl get ipaddresspools -A`), and whether the servicelb of k3s writes node addresses into Services beside it (`kubectl get services -A`). Take the hosts' addresses out of the pool, then flush the neighbour caches.",
+      "Find the program on `nl-pve-01` that answers: MetalLB in layer 2 mode, kube-vip or keepalived. Check whether its pool of addresses for Services covers the hosts' own (`kubectl get ipaddresspools -A`), and whether the servicelb of k3s writes node addresses into Services beside it (`kubectl get services -A`). Take the hosts' addresses out of the pool, then flush the neighbour caches.",
     );
   });
 

@@ -53,7 +53,7 @@ function checkMac(input: CheckInput, host: Host, entries: readonly Neighbour[]):
         ...(holder === undefined || answerer !== "program"
           ? []
           : [
-              `the kernel of \`${holder.host.id}\` is no proxy on \`${holder.link.name}\`: a program there answers`,
+              `the kernel of \`${holder.host.id}\` is not a proxy on \`${holder.link.name}\`: a program there answers`,
             ]),
       ],
       wayOut:
@@ -79,7 +79,7 @@ function answererAt({ host, link }: Member, entries: readonly Neighbour[]): Answ
 
 function wayOut({ host, link }: Member, answerer: Answerer): string {
   const kernel = `Look at \`sysctl net.ipv4.conf.all.proxy_arp\` and \`net.ipv4.conf.${link.name}.proxy_arp\` on \`${host.id}\`, turn it off, then flush the neighbour caches; flushing alone helps until the next answer.`;
-  const program = `Find the program on \`${host.id}\` that answers: MetalLB in layer 2 mode, kube-vip or keepalived. Look whether its pool of addresses for Services covers the hosts' own (\`kubectl get ipaddresspools -A\`), and whether the servicelb of k3s writes node addresses into Services beside it (\`kubectl get services -A\`). Take the hosts' addresses out of the pool, then flush the neighbour caches.`;
+  const program = `Find the program on \`${host.id}\` that answers: MetalLB in layer 2 mode, kube-vip or keepalived. Check whether its pool of addresses for Services covers the hosts' own (\`kubectl get ipaddresspools -A\`), and whether the servicelb of k3s writes node addresses into Services beside it (\`kubectl get services -A\`). Take the hosts' addresses out of the pool, then flush the neighbour caches.`;
   switch (answerer) {
     case "kernel":
       return kernel;

@@ -37,6 +37,6 @@ function describe(host: Host, first: Address, second: Address): Found {
     source: second.source,
     evidence: [`neighbours in the shared part are reached by \`${winner.link}\` only: ${why}`],
     wayOut:
-      "Give each link a network of its own; where both legs are wanted on one network, join them in a bridge or bond.",
+      "Give each link a network of its own; if you want both links on one network, join them in a bridge or bond.",
   };
 }

@@ -25,7 +25,7 @@ describe("prefix-covers-pod-cidr", () => {
         "an address of the pod CIDR without a route of its own is asked for by ARP on `enp1s0` instead of following the default route",
       ],
       wayOut:
-        "Keep the pod CIDR out of the nodes' own network: a longer prefix than /8 on all nodes, or another pod CIDR, which means a new cluster. `pointsman plan` says what rests on the prefix before anybody changes it.",
+        "Keep the pod CIDR out of the nodes' own network: a longer prefix than /8 on all nodes, or another pod CIDR, which means a new cluster. `pointsman plan` shows what depends on the prefix before anybody changes it.",
       advice: [
         {
           words:

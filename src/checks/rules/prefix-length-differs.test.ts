@@ -28,7 +28,7 @@ describe("prefix-length-differs", () => {
           "`nl-k8s-03`: `10.10.0.5/16` on `enp1s0`",
         ],
         wayOut:
-          "Decide for one length and plan the change before anybody makes it: `pointsman plan` says which flows rest on the difference.",
+          "Choose one length and plan the change before anybody makes it: `pointsman plan` shows which flows depend on the difference.",
         advice: [
           { words: "Give `nl-k8s-01` the prefix length /16." },
           { words: "Give the whole segment the prefix length /8 in one planned change." },

@@ -58,7 +58,7 @@ function describe(odd: Placed, usual: Group<Placed>): Found {
     source: address.source,
     evidence: fewLines([odd, ...usual].map(line)),
     wayOut:
-      "Decide for one length and plan the change before anybody makes it: `pointsman plan` says which flows rest on the difference.",
+      "Choose one length and plan the change before anybody makes it: `pointsman plan` shows which flows depend on the difference.",
     advice: adviseLengths(odd, usual),
   };
 }

@@ -27,7 +27,7 @@ describe("proxy-arp-shared-prefix", () => {
   it("is an error where the owners hear the same request", () => {
     const findings = runRule(proxyArpSharedPrefix, { snapshot: fleet(PROXY) });
     expect(lines(findings)).toEqual([
-      "error pve: `pve` answers ARP on `vmbr0` as a proxy for 3 addresses inside its neighbours' own prefix, against their owners.",
+      "error pve: `pve` answers ARP on `vmbr0` as a proxy for 3 addresses inside its neighbours' own prefix, competing with their owners.",
     ]);
     expect(findings[0]?.evidence).toEqual([
       "`10.0.0.1` of `r5c`, which is on the same segment: the first answer wins",

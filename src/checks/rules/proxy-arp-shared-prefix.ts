@@ -60,7 +60,7 @@ function describe(host: Host, link: CompiledLink, answers: readonly Answer[]): F
   const count = answers.length === 1 ? "one address" : `${answers.length} addresses`;
   return {
     severity: contested ? "error" : "warning",
-    message: `\`${host.id}\` answers ARP on \`${link.name}\` as a proxy for ${count} inside its neighbours' own prefix${contested ? ", against their owners" : ""}.`,
+    message: `\`${host.id}\` answers ARP on \`${link.name}\` as a proxy for ${count} inside its neighbours' own prefix${contested ? ", competing with their owners" : ""}.`,
     host: host.id,
     source: link.link.source,
     evidence: fewLines(
@@ -69,7 +69,7 @@ function describe(host: Host, link: CompiledLink, answers: readonly Answer[]): F
           `\`${formatIPv4(target.address.ip)}\` of \`${target.host.id}\`${isContested ? ", which is on the same segment: the first answer wins" : ""}`,
       ),
     ),
-    wayOut: `Join the segments in a bridge, or give each a prefix of its own and routes; the proxy on \`${link.name}\` of \`${host.id}\` may go only after that, as long as hosts are reached by it.`,
+    wayOut: `Join the segments in a bridge, or give each a prefix of its own and routes; the proxy on \`${link.name}\` of \`${host.id}\` must stay until then, because hosts depend on it.`,
     advice: [
       {
         words: `Set \`net.ipv4.conf.all.proxy_arp=0\` and \`net.ipv4.conf.${link.name}.proxy_arp=0\` on \`${host.id}\`: every flow survives it.`,

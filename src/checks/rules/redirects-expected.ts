@@ -29,7 +29,7 @@ function describe(input: CheckInput, sent: readonly string[]): readonly Found[] 
       host: sender,
       source: null,
       evidence: fewLines(sent),
-      wayOut: `Give the senders the prefix or route that makes the detour unnecessary; or, where the detour is wanted, set \`net.ipv4.conf.all.send_redirects\` and the link's own to 0 on \`${sender}\`.`,
+      wayOut: `Give the senders the prefix or route that makes the detour unnecessary; or, if you want the detour, set \`net.ipv4.conf.all.send_redirects\` and the link's own to 0 on \`${sender}\`.`,
     },
   ];
 }

@@ -29,7 +29,7 @@ function describe(input: CheckInput, failed: readonly FailedFlow[]): readonly Fo
       host: drop.host,
       source: drop.filter.source,
       evidence: [`by ${drop.rule}`, ...fewLines(failed.map(({ flow }) => flowLine(input, flow)))],
-      wayOut: `Make the way back leave by \`${drop.link}\`, or the test a loose one (\`--loose\`; on NixOS \`networking.firewall.checkReversePath = "loose"\`). The sysctl \`rp_filter\` has no say in it.`,
+      wayOut: `Make the way back leave by \`${drop.link}\`, or make the test loose (\`--loose\`; on NixOS \`networking.firewall.checkReversePath = "loose"\`). The sysctl \`rp_filter\` does not affect this rule.`,
     },
   ];
 }

@@ -14,7 +14,7 @@ describe("route-not-from-cold-boot", () => {
   it("finds a route that only an earlier prefix made possible, without any configuration", () => {
     expect(lines(runRule(routeNotFromColdBoot, { snapshot: host("default via 10.9.0.1 dev eth0") }))).toEqual(
       [
-        "error a: The route `0.0.0.0/0 via 10.9.0.1 dev eth0` of `a` is alive from an earlier prefix: a cold boot would not give it.",
+        "error a: The route `0.0.0.0/0 via 10.9.0.1 dev eth0` of `a` is left over from an earlier prefix: a cold boot would not create it.",
       ],
     );
   });

@@ -56,7 +56,7 @@ function holds(booted: Host, route: Route): boolean {
 function cannotReturn(host: Host, route: Route): Found {
   return {
     severity: "error",
-    message: `The route \`${describeRoute(route)}\` of \`${host.id}\` is alive from an earlier prefix: a cold boot would not give it.`,
+    message: `The route \`${describeRoute(route)}\` of \`${host.id}\` is left over from an earlier prefix: a cold boot would not create it.`,
     host: host.id,
     source: route.source,
     evidence: [connectedLine(host, null), "the gateway lies in none of them, and the route is not `onlink`"],

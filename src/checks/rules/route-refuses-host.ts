@@ -70,8 +70,8 @@ function describe(
       ),
     ],
     wayOut: isWritten
-      ? "Leave it if that is wanted; else add a longer route to the host, or a smaller one in its place."
-      : `Look why whoever set it (protocol \`${route.protocol}\`) holds it: a pool or an announced network that covers hosts, or a peer that is lost. Correct it there; a route that is deleted by hand comes back.`,
+      ? "Keep it if you want that. Otherwise add a more specific route to the host, or narrow this route."
+      : `Find out why its owner (protocol \`${route.protocol}\`) holds it: a pool or an announced network that covers hosts, or a peer that is lost. Correct it there; a route that is deleted by hand comes back.`,
   };
 }
 

@@ -8,7 +8,7 @@ import { type CheckInput, defineRule, type Finding, type Found } from "../findin
 /** Rules and programs on which the fate of a flow hangs, and of which it is not known what they do. */
 export const ruleNotUnderstood = defineRule({
   name: "rule-not-understood",
-  title: "A flow hangs on a firewall rule that is not understood",
+  title: "A flow depends on a firewall rule that is not understood",
   explanation:
     "A match that is not modelled is followed both ways, and is named only where a flow is delivered by one and not by the other. Targets that are not modelled and programs of eBPF may do anything to the packets that meet them.",
   check,
@@ -45,7 +45,7 @@ function check(input: CheckInput): readonly Found[] {
         ),
       ),
       wayOut:
-        "`pointsman verify` measures these flows; a plan keeps those that work as long as this is asked the same.",
+        "`pointsman verify` measures these flows; a plan keeps those that work as long as this rule sees the same packets.",
     };
   });
 }

@@ -9,7 +9,7 @@ export const singleControlPlaneEndpoint = defineRule({
   name: "single-control-plane-endpoint",
   title: "All members join through one server",
   explanation:
-    "Members that are given one server's address with `--server` find the control plane by it when they start. While that server is down, no member can restart into the cluster, although the others still have quorum. A virtual address (kube-vip, keepalived) or a name with several addresses moves.",
+    "Members that are given one server's address with `--server` find the control plane by it when they start. While that server is down, no member can restart into the cluster, although the others still have quorum. A virtual address (kube-vip, keepalived) or a name with several addresses avoids this.",
   check,
 });
 

@@ -46,14 +46,14 @@ export const message = {
       "no-action",
       source,
       `Expected one of ${quoted(ACTIONS)} in the entry, found none.`,
-      "Say what is to be different for these hosts, or remove the entry.",
+      "Say what should change on these hosts, or remove the entry.",
     ),
   noHosts: (source: Source): Issue =>
     issue(
       "no-hosts",
       source,
       "Expected `hosts` in the entry, found none.",
-      "Say for whom it is: `hosts: all`, `hosts: role=node`, `hosts: segment=main`, or names.",
+      "Select the hosts: `hosts: all`, `hosts: role=node`, `hosts: segment=main`, or names.",
     ),
   misplaced: (source: Source, key: string, rule: string): Issue =>
     issue(
@@ -95,6 +95,6 @@ export const message = {
       "wrong-route",
       source,
       `Expected a route such as \`10.20.0.0/16 via 10.0.0.1\`, found ${showValue(text)}: ${why}.`,
-      "Write it as behind `ip route add`: network, `via` gateway, `dev` link, `metric` number, `onlink`.",
+      "Write it as for `ip route add`: network, `via` gateway, `dev` link, `metric` number, `onlink`.",
     ),
 } as const;

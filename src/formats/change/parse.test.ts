@@ -173,11 +173,11 @@ describe("parseChange, of a mistaken file", () => {
     ],
     [
       "- { prefix: 8 }",
-      "c.yaml:3:3 Expected `hosts` in the entry, found none. Say for whom it is: `hosts: all`, `hosts: role=node`, `hosts: segment=main`, or names.",
+      "c.yaml:3:3 Expected `hosts` in the entry, found none. Select the hosts: `hosts: all`, `hosts: role=node`, `hosts: segment=main`, or names.",
     ],
     [
       "- { hosts: all }",
-      "c.yaml:3:3 Expected one of `renumber`, `prefix`, `addresses`, `gateway`, `routes`, `mtu`, `flannelBackend` in the entry, found none. Say what is to be different for these hosts, or remove the entry.",
+      "c.yaml:3:3 Expected one of `renumber`, `prefix`, `addresses`, `gateway`, `routes`, `mtu`, `flannelBackend` in the entry, found none. Say what should change on these hosts, or remove the entry.",
     ],
     [
       "- { hosts: role=nod, prefix: 8 }",
@@ -206,11 +206,11 @@ describe("parseChange, of a mistaken file", () => {
     ],
     [
       "- { hosts: all, routes: { add: [10.0.0.0/8 over 10.0.0.1] } }",
-      "c.yaml:3:33 Expected a route such as `10.20.0.0/16 via 10.0.0.1`, found `10.0.0.0/8 over 10.0.0.1`: `over` is not modelled here. Write it as behind `ip route add`: network, `via` gateway, `dev` link, `metric` number, `onlink`.",
+      "c.yaml:3:33 Expected a route such as `10.20.0.0/16 via 10.0.0.1`, found `10.0.0.0/8 over 10.0.0.1`: `over` is not modelled here. Write it as for `ip route add`: network, `via` gateway, `dev` link, `metric` number, `onlink`.",
     ],
     [
       "- { hosts: all, routes: { add: [blackhole 10.0.0.0/8] } }",
-      "c.yaml:3:33 Expected a route such as `10.20.0.0/16 via 10.0.0.1`, found `blackhole 10.0.0.0/8`: a route of type `blackhole` is written by hand. Write it as behind `ip route add`: network, `via` gateway, `dev` link, `metric` number, `onlink`.",
+      "c.yaml:3:33 Expected a route such as `10.20.0.0/16 via 10.0.0.1`, found `blackhole 10.0.0.0/8`: a route of type `blackhole` is written by hand. Write it as for `ip route add`: network, `via` gateway, `dev` link, `metric` number, `onlink`.",
     ],
     [
       "- { cluster: home }",

@@ -22,7 +22,7 @@ export function documentMessages(kind: string): DocumentMessages {
 function syntaxMessages(issue: Build) {
   return {
     yaml: (source: Source, text: string): Issue =>
-      issue("yaml", source, `${text}.`, "Mend the YAML at this place: nothing was read from the file."),
+      issue("yaml", source, `${text}.`, "Correct the YAML at this place: nothing was read from the file."),
     duplicateKey: (source: Source, text: string): Issue =>
       issue(
         "duplicate-key",
@@ -38,7 +38,7 @@ function syntaxMessages(issue: Build) {
         "Rename it.",
       ),
     more: (source: Source, count: number): Issue =>
-      issue("more", source, `${count} more mistakes are not shown.`, "Mend those above first."),
+      issue("more", source, `${count} more mistakes are not shown.`, "Correct those above first."),
   } as const;
 }
 

@@ -23,7 +23,7 @@ export function deviceMessages(issue: DocumentMessages["issue"]): DeviceMessages
         "device-with-configuration",
         source,
         `Expected \`${host}\` to have either \`device\` or \`${key}\`, found both.`,
-        `Leave \`device\` out where Pointsman can log in to the host, else \`${key}\`: nobody logs in to a device, and its facts say what its files would.`,
+        `Remove \`device\` if Pointsman can log in to the host, otherwise remove \`${key}\`: nobody logs in to a device, and its facts say what its files would.`,
       ),
     unknownDeviceLink: (source: Source, link: string, given: NamedDevice): Issue =>
       issue(

@@ -73,8 +73,8 @@ describe("A device in the fleet file", () => {
         "{ ssh: root@gw, configuration: [{ uci: gw }], device: { links: { lan: [10.0.0.1/24] } } }",
       ),
       expected: [
-        "f:4:23: fleet/device-with-configuration: Expected `gw` to have either `device` or `configuration`, found both. Leave `device` out where Pointsman can log in to the host, else `configuration`: nobody logs in to a device, and its facts say what its files would.",
-        "f:4:9: fleet/device-with-configuration: Expected `gw` to have either `device` or `ssh`, found both. Leave `device` out where Pointsman can log in to the host, else `ssh`: nobody logs in to a device, and its facts say what its files would.",
+        "f:4:23: fleet/device-with-configuration: Expected `gw` to have either `device` or `configuration`, found both. Remove `device` if Pointsman can log in to the host, otherwise remove `configuration`: nobody logs in to a device, and its facts say what its files would.",
+        "f:4:9: fleet/device-with-configuration: Expected `gw` to have either `device` or `ssh`, found both. Remove `device` if Pointsman can log in to the host, otherwise remove `ssh`: nobody logs in to a device, and its facts say what its files would.",
       ],
     },
     {

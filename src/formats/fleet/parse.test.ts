@@ -396,7 +396,7 @@ describe("A mistake in a fleet file", () => {
       text: "version: 1\nname: home\nhosts: {alpha: {role: node",
       expected: [
         expect.stringMatching(
-          /^pointsman\.yaml:\d+:\d+: fleet\/yaml: Expected YAML, found a syntax error: .*\. Mend the YAML at this place: nothing was read from the file\.$/,
+          /^pointsman\.yaml:\d+:\d+: fleet\/yaml: Expected YAML, found a syntax error: .*\. Correct the YAML at this place: nothing was read from the file\.$/,
         ),
       ],
     },
@@ -410,6 +410,6 @@ describe("A mistake in a fleet file", () => {
     const keys = Array.from({ length: 70 }, (_, index) => `key${index}: 1\n`).join("");
     const told = mistakes(minimal(keys));
     expect(told).toHaveLength(51);
-    expect(told.at(-1)).toContain("fleet/more: 20 more mistakes are not shown. Mend those above first.");
+    expect(told.at(-1)).toContain("fleet/more: 20 more mistakes are not shown. Correct those above first.");
   });
 });

@@ -38,7 +38,7 @@ export const say = {
   noHosts: (): Issue =>
     issue("error", "no-hosts", startOf("hosts"), [
       "Expected at least one host as `hosts/NAME/addr.json`, found none.",
-      "Run `ip -j -d addr show` and its siblings on each host, or `pointsman collect`.",
+      "Run `ip -j -d addr show` and the other snapshot commands on each host, or `pointsman collect`.",
     ]),
   missingFile: (folder: string, file: string): Issue =>
     issue("unmodelled", "missing-file", startOf(`${folder}/${fileName(file)}`), [
@@ -117,7 +117,7 @@ export const say = {
   badLine: (source: Source, expected: string, found: string): Issue =>
     issue("error", "bad-line", source, [
       `Expected ${expected}, found \`${found}\`.`,
-      "Collect this host again; nothing but the command's own output belongs into this file.",
+      "Collect this host again; this file must contain only the command's output.",
     ]),
   ipv6: (source: Source, texts: readonly string[]): Issue =>
     issue("unmodelled", "ipv6", source, [
@@ -157,7 +157,7 @@ export const say = {
   tunnelDf: (source: Source, link: string, df: string): Issue =>
     issue("unmodelled", "tunnel-df", source, [
       `Found \`df ${df}\` on the tunnel \`${link}\`, which is not modelled.`,
-      "Verdicts are about outer packets that may be cut.",
+      "Verdicts are about outer packets that may be fragmented.",
     ]),
   namedTable: (source: Source, name: string, number: number): Issue =>
     issue("warning", "named-table", source, [

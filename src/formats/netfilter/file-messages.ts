@@ -1,6 +1,6 @@
 import type { Issue, RuleCommand, Source } from "#model/index.js";
 
-const COLLECT = "A snapshot of the host (`pointsman collect`) has the rules that come of it.";
+const COLLECT = "A snapshot of the host (`pointsman collect`) has the resulting rules.";
 
 function blinding(code: string, source: Source, message: string, hint = COLLECT): Issue {
   return {
@@ -29,14 +29,14 @@ export const sayOfRules = {
       "missing-file",
       source,
       `Expected \`${path}\`, found no such file in the tree`,
-      "Copy the file into the tree, where it lies on the host as seen from this file.",
+      "Copy the file into the tree, at the same relative path as on the host.",
     ),
   refused: ({ source, name, table }: RuleCommand, why: string): Issue =>
     blinding(
       "refused",
       source,
       `Expected a command that works at boot, found one for \`${name}\` of \`${table}\` that ends its script, since ${why}`,
-      "Correct the command, or write `|| true` behind it.",
+      "Correct the command, or write `|| true` after it.",
     ),
   ofGuest: (source: Source, path: string): Issue =>
     blinding(

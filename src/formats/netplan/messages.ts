@@ -30,7 +30,7 @@ const TEXTS = {
   "unknown-key": {
     severity: "unmodelled",
     message: "Expected a netplan key of `%s`, found `%s`, which is not known",
-    hint: "Correct the spelling if it is one; netplan refuses keys it does not know. Otherwise verdicts that depend on it stay unknown.",
+    hint: "Check the spelling; netplan refuses keys it does not know. Otherwise verdicts that depend on it stay unknown.",
   },
   "merge-key": {
     severity: "error",

@@ -28,7 +28,7 @@ const TEXTS = {
   "unknown-key": [
     "unmodelled",
     "Expected a setting of `[%s]` that is known, found `%s`",
-    "Correct the spelling if it is one; networkd ignores what it does not know. Otherwise verdicts that depend on it stay unknown.",
+    "Check the spelling; networkd ignores what it does not know. Otherwise verdicts that depend on it stay unknown.",
   ],
   "unknown-section": ["unmodelled", "Expected a section that is modelled, found `[%s]`", UNKNOWN_EFFECT],
   "unmodelled-key": ["unmodelled", "Expected only what is modelled in `[%s]`, found `%s`", UNKNOWN_EFFECT],
@@ -65,7 +65,7 @@ const TEXTS = {
   "unknown-master": [
     "unmodelled",
     "Expected a `.netdev` file that creates `%s`, found none among the files",
-    "Give the folder with all files; the port is taken to join the link.",
+    "Give the folder with all files; Pointsman assumes that the port joins the link.",
   ],
   "netdev-kind": [
     "unmodelled",

@@ -61,7 +61,7 @@ export function missingFileIssue(file: string): Issue {
 export function missingImportIssue(what: string, source: Source): Issue {
   return issue("unmodelled", "missing-import", source, {
     message: `Expected a module that can be read here, found the import ${what}.`,
-    hint: "What it sets is not known; add its file to the configuration tree if it speaks of the network.",
+    hint: "What it sets is not known; add its file to the configuration tree if it configures the network.",
   });
 }
 

@@ -88,7 +88,7 @@ export function notAtBootIssue(section: UciSection, why: UciValue | null, facts:
   const code = why === null ? "no-protocol" : "not-at-boot";
   return issue("warning", code, why?.source ?? section.source, [
     `Expected \`${labelOf(section)}\` to come up at boot, found ${found}: it does not. It says ${facts}.`,
-    "Nothing to do if that is meant; else set `proto` and remove `disabled` and `auto`.",
+    "Ignore this if you intend it. Otherwise set `proto` and remove `disabled` and `auto`.",
   ]);
 }
 

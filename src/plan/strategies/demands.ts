@@ -168,7 +168,7 @@ export function checkQuorum(
     const isTouched = servers.some((server) => touched.has(server.host));
     const left = servers.length - stopped - 1;
     if (isTouched && stopped > 0 && left < majority) {
-      return `cluster \`${name}\`: with ${stopped} of ${servers.length} etcd members stopped and one more failing ${left} are left, and a majority is ${majority}`;
+      return `cluster \`${name}\`: with ${stopped} of ${servers.length} etcd members stopped and one more failing, ${left} are left, and a majority is ${majority}`;
     }
   }
   return null;

@@ -89,9 +89,9 @@ function refuseRestarts(own: readonly Restart[], servers: number, strategy: Stra
   const isPeer = own.some((restart) => restart.isPeer);
   if (strategy === "full-stop")
     return isPeer
-      ? "etcd is told the new peer addresses of its members while it runs, and `full-stop` has it stopped"
+      ? "etcd must run to learn the new peer addresses of its members, but `full-stop` stops it"
       : null;
-  if (servers === 1) return "its only server starts again meanwhile, and nobody answers for the cluster then";
+  if (servers === 1) return "its only server must restart, and the cluster is down during that time";
   const majority = Math.floor(servers / 2) + 1;
   if (servers - 1 >= majority) return null;
   const why = isPeer ? " for its new peer address" : "";

@@ -61,11 +61,11 @@ function howToFollow(plan: PlanView): readonly string[] {
   const { operator = null } = plan;
   const user = changedHosts(plan).find((host) => !isRoot(host));
   return [
-    `**How to follow this page.** Paste each grey block whole into a shell${operator === null ? " from which `ssh` leads to the hosts" : ` on \`${operator}\``}, from the top to the bottom. Where one ends with an error or says FAILED, stop and go to *Rollback procedure*.`,
+    `**How to follow this page.** Paste each grey block whole into a shell${operator === null ? " with `ssh` access to the hosts" : ` on \`${operator}\``}, from the top to the bottom. If a block ends with an error or says FAILED, stop and go to *Rollback procedure*.`,
     ...(user === undefined
       ? []
       : [
-          `Where \`sudo\` asks for a password, log in first (\`ssh ${user.ssh ?? user.name}\`, then \`sudo -i\`), and paste there what stands between the two lines with \`EOF\`.`,
+          `If \`sudo\` asks for a password, log in first (\`ssh ${user.ssh ?? user.name}\`, then \`sudo -i\`), and paste the text between the two lines with \`EOF\`.`,
         ]),
   ];
 }
@@ -100,7 +100,7 @@ function preflight({ plan, logins }: Page): string {
 function stopServices({ plan, logins }: Page): string {
   const head = "## Step 2: Stop cluster services";
   if (plan.strategy === "live" && !isClusterJudged(plan))
-    return `${head}\n\nNo flow that is promised needs it. What becomes of the cluster is unknown: look at the points under the strategy first.`;
+    return `${head}\n\nThe proved flows do not need a stop. What becomes of the cluster is unknown: look at the points under the strategy first.`;
   if (plan.strategy === "live") {
     return `${head}\n\nNot needed: every flow between the members keeps working in each of the proved states, and etcd keeps its quorum.`;
   }
@@ -134,7 +134,7 @@ function applyChange(page: Page): string {
     "## Step 4: Apply network configuration changes",
     "",
     describeReach(again),
-    `Each host takes the change back by itself ${minutes} minutes after its first block, unless Step 8 comes before.`,
+    `Each host takes the change back by itself ${minutes} minutes after its first block, unless you reach Step 8 first.`,
     "Inside a phase the hosts may run in any order or at the same time (option A: parallel; option B: one by one, looking at each).",
     "The order of the commands of one host must stay as it is.",
     "",
@@ -188,7 +188,7 @@ function verifyMatrix(page: Page): string {
   const note =
     last.expected.length > MAX_CELLS
       ? "The fleet is large: one flow stands for all that are alike."
-      : "Every cell, those that must fail included.";
+      : "This tests every cell, including those that must fail.";
   return `${head}\n\n${note} Nothing may say FAILED or UNEXPECTED.\n\n${measureMatrix(page, last)}`;
 }
 
@@ -218,12 +218,12 @@ function persistAndWatch(page: Page): string {
   return [
     "## Step 8: Make it permanent, and verify after the change",
     "",
-    "Only when Step 6 is as expected. First the hosts are told to keep the change:",
+    "Continue only if Step 6 is as expected. First tell the hosts to keep the change:",
     "",
     block(hosts.map((host) => logins.runAsRoot(host, DISARM))),
     ...(files.length === 0
       ? []
-      : ["", "Then it is written, so that the next boot has it:", "", files.join("\n\n")]),
+      : ["", "Then write it to disk, so that the next boot has it:", "", files.join("\n\n")]),
     ...(moved.length === 0 ? [] : ["", ...moved]),
     ...watch(page),
   ].join("\n");
@@ -263,7 +263,7 @@ function rollback(page: Page): string {
     describeReboot(restarted(plan)),
     "",
     phases.join("\n\n"),
-    ...(files.length === 0 ? [] : ["", "After Step 8 also the files:", "", files.join("\n\n")]),
+    ...(files.length === 0 ? [] : ["", "After Step 8, also restore the files:", "", files.join("\n\n")]),
     "",
     "Then clear the neighbour caches (Step 3) and look at the matrix again.",
   ].join("\n");

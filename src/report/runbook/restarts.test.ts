@@ -15,7 +15,7 @@ describe("A runbook in which services start again", () => {
     expect(describeReach(hosts)).toContain(
       "before Step 4 write the configuration of the target to its place on `n1`",
     );
-    expect(describeReboot(hosts)).toMatch(/^First restore the configuration files of before on `n1`/);
+    expect(describeReboot(hosts)).toMatch(/^First restore the old configuration files on `n1`/);
   });
 
   it("is a matter of the kernel alone where none does", () => {

@@ -46,7 +46,7 @@ export function renderWitnessScript(state: BadState): Result<string, string> {
 function headerLines({ flow, verdict, stages }: BadState): readonly string[] {
   return [
     "#!/bin/sh",
-    "# A state in which a flow fares ill, rebuilt in network namespaces of this machine.",
+    "# A state in which a flow fails, rebuilt in network namespaces of this machine.",
     `# Flow: ${comment(flow.from)} to ${formatIPv4(flow.to)}${flow.size === undefined ? "" : " with full-size packets"}. Expected: ${VERDICTS[verdict]}.`,
     ...whereLines(stages),
     "# Run it as root. It ends with 0 when the kernel shows it, 1 when it does not, 2 when the state could not be built.",
@@ -54,7 +54,7 @@ function headerLines({ flow, verdict, stages }: BadState): readonly string[] {
 }
 
 function whereLines(stages: BadState["stages"]): readonly string[] {
-  if (stages === null) return ["# In the network to come, when every host has changed."];
+  if (stages === null) return ["# In the target network, when every host has changed."];
   if (stages.length === 0) return ["# In every state of the change."];
   const lines = stages.map(({ host, done }) =>
     done === 0
