@@ -1,5 +1,5 @@
 import type { NewRoute, Wish } from "#formats/change/index.js";
-import { editedRouteText } from "#formats/editing/index.js";
+import { formatRoute } from "#formats/editing/index.js";
 import { formatIPv4, formatPrefix, type IPv4, samePrefix } from "#ip/index.js";
 import type { RouteKey, Source } from "#model/index.js";
 import { type Granting, settle } from "./granting.js";
@@ -76,8 +76,7 @@ function addRoute(granting: Granting, aim: HostAim, wanted: NewRoute, source: So
   const route = { ...wanted, link };
   const isThere = aim.routes.some(
     ({ route: own }) =>
-      editedRouteText({ ...own, metric: wanted.metric === null ? null : own.metric }) ===
-      editedRouteText(route),
+      formatRoute({ ...own, metric: wanted.metric === null ? null : own.metric }) === formatRoute(route),
   );
   if (!isThere) aim.routes = [...aim.routes, { route, was: null }];
 }
@@ -89,7 +88,7 @@ function removeRoute(granting: Granting, aim: HostAim, key: RouteKey, source: So
     (each) => matches(each, key) && (links === null || links.has(each.route.link)),
   );
   if (found.length > 1) {
-    const texts = found.map(({ route }) => editedRouteText(route));
+    const texts = found.map(({ route }) => formatRoute(route));
     granting.issues.push(mistake.severalRoutes(aim.host.id, texts, source));
     return;
   }

@@ -1,4 +1,4 @@
-import { type ConfigurationEdit, editedRouteText } from "#formats/editing/index.js";
+import { type ConfigurationEdit, formatRoute } from "#formats/editing/index.js";
 import type { AimedDefault, HostAim } from "./host-aim.js";
 
 /** What the files of a host have to say differently for its aim, what goes before what comes. */
@@ -64,8 +64,8 @@ function routeAdditions({ routes }: HostAim): readonly ConfigurationEdit[] {
     .map(({ route }) => ({ kind: "route-add", route }));
 }
 
-function isSame(a: Parameters<typeof editedRouteText>[0], b: Parameters<typeof editedRouteText>[0]): boolean {
-  return editedRouteText(a) === editedRouteText(b);
+function isSame(a: Parameters<typeof formatRoute>[0], b: Parameters<typeof formatRoute>[0]): boolean {
+  return formatRoute(a) === formatRoute(b);
 }
 
 function flagEdits({ nodeIp, backend, server, facts }: HostAim): readonly ConfigurationEdit[] {

@@ -1,5 +1,5 @@
 import type { HostRefusal } from "#change/index.js";
-import { type ConfigurationEdit, editedRouteText } from "#formats/editing/index.js";
+import { type ConfigurationEdit, formatRoute } from "#formats/editing/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import { formatSource, type HostId } from "#model/index.js";
 import { type ChangedFile, renderDiff } from "./render-diff.js";
@@ -100,9 +100,9 @@ function describe(edit: ConfigurationEdit): string {
         ? `no default gateway on ${edit.link}`
         : `default gateway ${formatIPv4(edit.gateway)} on ${edit.link}${edit.isOnlink ? ", on-link" : ""}`;
     case "route-add":
-      return `+ route ${editedRouteText(edit.route)}`;
+      return `+ route ${formatRoute(edit.route)}`;
     case "route-remove":
-      return `- route ${editedRouteText(edit.route)}`;
+      return `- route ${formatRoute(edit.route)}`;
     case "mtu":
       return `MTU ${edit.mtu} on ${edit.link}`;
     case "flannel-backend":

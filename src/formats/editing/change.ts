@@ -1,6 +1,8 @@
-import { type Cidr, formatIPv4, formatPrefix, samePrefix } from "#ip/index.js";
+import { type Cidr, formatPrefix, samePrefix } from "#ip/index.js";
 import type { LinkName } from "#model/index.js";
 import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
+import { type FlagEdit, isFlagEdit } from "./flags.js";
+import { formatDestination, formatGateway, givenKeys } from "./keys.js";
 
 /** An address of a link that gives way to another; null stands for none. */
 export interface AddressChange {
@@ -37,72 +39,50 @@ export type Task =
  * the new one takes the place of the old one in the text; the same holds for two routes of one destination or of one link.
  */
 export function tasksOf(edits: readonly ConfigurationEdit[]): readonly Task[] {
-  const partners = pairUp(edits);
-  const absorbed = new Set(partners.values());
-  return edits.flatMap((edit) => (absorbed.has(edit) ? [] : [taskOf(edit, partners.get(edit) ?? null)]));
-}
-
-function taskOf(edit: ConfigurationEdit, partner: ConfigurationEdit | null): Task {
-  switch (edit.kind) {
-    case "gateway":
-      return { kind: "gateway", edit };
-    case "flannel-backend":
-    case "k3s-server":
-    case "node-ip":
-      return { kind: "foreign", edit };
-    case "mtu":
-      return { kind: "change", change: edit, edit };
-    case "address-length": {
-      const { link, ip: address, from, to } = edit;
-      const change = { link, from: { address, length: from }, to: { address, length: to } };
-      return { kind: "change", change: { kind: "address", ...change }, edit };
-    }
-    case "address-add":
-    case "address-remove": {
-      const both = [edit, partner];
-      const change = {
-        link: edit.link,
-        from: addressOf(both, "address-remove"),
-        to: addressOf(both, "address-add"),
-      };
-      return { kind: "change", change: { kind: "address", ...change }, edit };
-    }
-    case "route-add":
-    case "route-remove": {
-      const both = [edit, partner];
-      const change = { from: routeOf(both, "route-remove"), to: routeOf(both, "route-add") };
-      return { kind: "change", change: { kind: "route", ...change }, edit };
-    }
-  }
-}
-
-type Several = readonly (ConfigurationEdit | null)[];
-
-function addressOf(edits: Several, kind: "address-add" | "address-remove"): Cidr | null {
-  for (const edit of edits) if (edit?.kind === kind) return { address: edit.ip, length: edit.length };
-  return null;
-}
-
-function routeOf(edits: Several, kind: "route-add" | "route-remove"): EditedRoute | null {
-  for (const edit of edits) if (edit?.kind === kind) return edit.route;
-  return null;
-}
-
-/** Finds for the first edit of each pair the one that it absorbs. */
-function pairUp(edits: readonly ConfigurationEdit[]): ReadonlyMap<ConfigurationEdit, ConfigurationEdit> {
   const partners = new Map<ConfigurationEdit, ConfigurationEdit>();
-  const taken = new Set<ConfigurationEdit>();
   for (const isCloseEnough of [sameNetwork, sameLink]) {
     for (const edit of edits) {
-      if (taken.has(edit)) continue;
-      const partner = edits.find((other) => !taken.has(other) && isCloseEnough(edit, other));
-      if (partner === undefined) continue;
-      taken.add(edit).add(partner);
-      const isFirst = edits.indexOf(edit) < edits.indexOf(partner);
-      partners.set(isFirst ? edit : partner, isFirst ? partner : edit);
+      const partner = edits.find((other) => !partners.has(other) && isCloseEnough(edit, other));
+      if (partner !== undefined && !partners.has(edit)) partners.set(edit, partner).set(partner, edit);
     }
   }
-  return partners;
+  return edits.flatMap((edit, index) => {
+    const partner = partners.get(edit);
+    if (partner === undefined) return [taskOf(edit, [edit])];
+    return edits.indexOf(partner) < index ? [] : [taskOf(edit, [edit, partner])];
+  });
+}
+
+function taskOf(edit: ConfigurationEdit, pair: readonly ConfigurationEdit[]): Task {
+  if (edit.kind === "gateway") return { kind: "gateway", edit };
+  return isFlagEdit(edit)
+    ? { kind: "foreign", edit }
+    : { kind: "change", change: changeOf(edit, pair), edit };
+}
+
+function changeOf(
+  edit: Exclude<ConfigurationEdit, FlagEdit | { kind: "gateway" }>,
+  pair: readonly ConfigurationEdit[],
+): Change {
+  if (edit.kind === "mtu") return edit;
+  if ("route" in edit) {
+    const from = pair.find((one) => one.kind === "route-remove")?.route ?? null;
+    return { kind: "route", from, to: pair.find((one) => one.kind === "route-add")?.route ?? null };
+  }
+  const { link, ip: address } = edit;
+  if (edit.kind === "address-length")
+    return { kind: "address", link, from: { address, length: edit.from }, to: { address, length: edit.to } };
+  return {
+    kind: "address",
+    link,
+    from: addressOf(pair, "address-remove"),
+    to: addressOf(pair, "address-add"),
+  };
+}
+
+function addressOf(edits: readonly ConfigurationEdit[], kind: "address-add" | "address-remove"): Cidr | null {
+  for (const edit of edits) if (edit.kind === kind) return { address: edit.ip, length: edit.length };
+  return null;
 }
 
 /** A route and the one that takes its place towards the same destination. */
@@ -149,13 +129,7 @@ export function formatOld(change: Change): string {
 
 /** Writes a route as `ip route add` takes it. */
 export function formatRoute(route: EditedRoute): string {
-  const { destination, gateway, link, metric, isOnlink } = route;
-  return [
-    destination.length === 0 ? "default" : formatPrefix(destination),
-    ...(gateway === null ? [] : ["via", formatIPv4(gateway)]),
-    "dev",
-    link,
-    ...(metric === null || metric === 0 ? [] : ["metric", String(metric)]),
-    ...(isOnlink ? ["onlink"] : []),
-  ].join(" ");
+  const { link, metric, isOnlink } = route;
+  const words = givenKeys({ via: formatGateway(route), dev: link, metric: metric || null }).flat();
+  return [formatDestination(route), ...words, ...(isOnlink ? ["onlink"] : [])].join(" ");
 }

@@ -49,9 +49,9 @@ export function configurationFacts(configuration: HostConfiguration): Configurat
   ];
   return {
     // A file that two others include says its facts twice, and the kernel takes each once.
-    addresses: onceEach(steps.flatMap(addressOf), addressText),
-    routes: onceEach(steps.flatMap(routeOf), routeText),
-    mtus: new Map(steps.flatMap(mtuOf)),
+    addresses: onceEach(steps.flatMap(addressOfStep), addressText),
+    routes: onceEach(steps.flatMap(routeOfStep), routeText),
+    mtus: mtusOf(steps),
     nodeIp: k3s?.nodeIp ?? null,
     backend: k3s?.flannelBackend ?? null,
     server: k3s?.server ?? null,
@@ -89,20 +89,27 @@ export function addressText(address: Address): string {
 }
 
 /** None, that of the network, or what netifd gives an address of a network without one (/31 and /32). */
-function isUsualBroadcast({ broadcast, ip, length }: Address): boolean {
+export function isUsualBroadcast({ broadcast, ip, length }: Address): boolean {
   return (
     broadcast === null || broadcast === broadcastOf(ip, length) || (length >= 31 && broadcast === 0xffffffff)
   );
 }
 
-function addressOf({ operation, source }: BootStep): ConfigurationFacts["addresses"] {
+/** The address that a step gives, if any. */
+export function addressOfStep({ operation, source }: BootStep): ConfigurationFacts["addresses"] {
   return operation.kind === "address-add" ? [{ ...operation.address, source }] : [];
 }
 
-function routeOf({ operation, source }: BootStep): ConfigurationFacts["routes"] {
+/** The route that a step installs, if any. */
+export function routeOfStep({ operation, source }: BootStep): ConfigurationFacts["routes"] {
   const isRoute =
     operation.kind === "route-add" || operation.kind === "route-append" || operation.kind === "route-replace";
   return isRoute ? [{ ...operation.route, source }] : [];
+}
+
+/** The MTUs that links end up with, where steps say anything of them. */
+export function mtusOf(steps: readonly BootStep[]): ReadonlyMap<LinkName, number> {
+  return new Map(steps.flatMap(mtuOf));
 }
 
 function mtuOf({ operation }: BootStep): readonly (readonly [LinkName, number])[] {
@@ -110,26 +117,21 @@ function mtuOf({ operation }: BootStep): readonly (readonly [LinkName, number])[
   return operation.kind === "link-add" ? [[operation.link.name, operation.link.mtu]] : [];
 }
 
-function otherStep({ operation }: BootStep): readonly string[] {
-  switch (operation.kind) {
-    case "address-add":
-    case "route-add":
-    case "route-append":
-    case "route-replace":
-    case "link-mtu":
-      return [];
-    case "link-add": {
-      const { mtu: _mtu, source: _source, ...link } = operation.link;
-      return [plain({ kind: operation.kind, ...link })];
-    }
-    default:
-      return [plain(operation)];
-  }
+function otherStep(step: BootStep): readonly string[] {
+  const { operation } = step;
+  if (operation.kind === "link-add")
+    return [`link-add ${fingerprint({ ...operation.link, mtu: undefined })}`];
+  const isEdited = [addressOfStep, routeOfStep, mtuOf].some((factOf) => factOf(step).length > 0);
+  const { kind, ...rest } = operation;
+  return isEdited ? [] : [`${kind} ${fingerprint(rest)}`];
 }
 
-function plain(value: Readonly<Record<string, unknown>>): string {
-  const { kind, ...rest } = value;
-  return `${String(kind)} ${JSON.stringify(rest, (key, inner: unknown) => (key === "source" ? undefined : inner))}`;
+/** A fact without its place. */
+export function fingerprint(fact: unknown): string {
+  return JSON.stringify(fact, (key, value: unknown) => {
+    if (key === "source") return undefined;
+    return key === "unit" && typeof value === "string" ? withoutLines(value) : value;
+  });
 }
 
 /** A range moves with its network; what the file says is where in it the range lies. */

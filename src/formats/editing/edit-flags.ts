@@ -1,17 +1,14 @@
-import { formatIPv4 } from "#ip/index.js";
 import { type ConfigurationTree, err, type HostConfiguration, ok, type Result } from "#model/index.js";
-import type { ConfigurationEdit, EditRefusal } from "./configuration-edit.js";
+import type { EditRefusal } from "./configuration-edit.js";
 import { compareEdited } from "./edited-facts.js";
+import { type FlagEdit, type Flags, flagOf, flagsOf } from "./flags.js";
 import { flagObstacle, noK3s, unknownFlag } from "./messages.js";
 import { changedFiles, type Overlay, overlayOf, withSplices } from "./overlay.js";
 import type { Proposal, TextFile } from "./text.js";
 
-/** An edit of the flags of k3s. */
-export type FlagEdit = Extract<ConfigurationEdit, { kind: "node-ip" | "flannel-backend" | "k3s-server" }>;
-
 /** A flag as it is and as it should be; `from` is null where the files do not give it. */
 export interface FlagChange {
-  readonly flag: "node-ip" | "flannel-backend" | "server";
+  readonly flag: keyof Flags;
   readonly from: string | null;
   readonly to: string;
 }
@@ -21,11 +18,6 @@ export interface FlagDialect {
   readonly read: (tree: ConfigurationTree, path: string) => HostConfiguration;
   /** Ways to make a change, the most natural first; each is read again. */
   readonly propose: (tree: ConfigurationTree, path: string, change: FlagChange) => readonly Proposal[];
-}
-
-/** Whether an edit is one of the flags of k3s. */
-export function isFlagEdit(edit: ConfigurationEdit): edit is FlagEdit {
-  return edit.kind === "node-ip" || edit.kind === "flannel-backend" || edit.kind === "k3s-server";
 }
 
 /** Makes edits of the flags of k3s; each is kept only where the files, read again, say exactly that. */
@@ -51,7 +43,8 @@ function makeEdit(
 ): Result<Overlay, EditRefusal> {
   const before = dialect.read(overlay, path);
   if (before.k3s === null) return err({ edit, ...noK3s(path) });
-  const change = changeOf(edit, before.k3s);
+  const { flag, to } = flagOf(edit);
+  const change = { flag, from: flagsOf(before.k3s)[flag], to };
   if (change.from === change.to) return ok(overlay);
   // A flag whose value is not known is there all the same: another one beside it would not replace it.
   const unknown = before.issues.find(
@@ -65,12 +58,4 @@ function makeEdit(
     if (compareEdited(before, [edit], dialect.read(next, path)).length === 0) return ok(next);
   }
   return err({ edit, ...flagObstacle(change, before.k3s.source) });
-}
-
-function changeOf(edit: FlagEdit, k3s: NonNullable<HostConfiguration["k3s"]>): FlagChange {
-  if (edit.kind === "k3s-server") return { flag: "server", from: k3s.server, to: edit.url };
-  if (edit.kind === "flannel-backend")
-    return { flag: "flannel-backend", from: k3s.flannelBackend, to: edit.backend };
-  const from = k3s.nodeIp === null ? null : formatIPv4(k3s.nodeIp);
-  return { flag: "node-ip", from, to: formatIPv4(edit.ip) };
 }

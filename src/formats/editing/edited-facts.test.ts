@@ -9,8 +9,9 @@ import {
   type Operation,
   operation,
 } from "#model/index.js";
+import { formatRoute } from "./change.js";
 import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
-import { compareEdited, editedRouteText } from "./edited-facts.js";
+import { compareEdited } from "./edited-facts.js";
 
 const eth0 = linkName("eth0");
 const source = { file: "f", line: 1, column: 1 };
@@ -141,7 +142,7 @@ describe("compareEdited", () => {
       metric: null,
       isOnlink: false,
     };
-    expect(editedRouteText(route)).toBe("10.7.0.0/16 via 10.0.0.1 dev eth0");
+    expect(formatRoute(route)).toBe("10.7.0.0/16 via 10.0.0.1 dev eth0");
     const after = boot(routes("10.7.0.0/16", "10.0.0.1", { metric: 100 }));
     expect(differences(boot(), [{ kind: "route-add", route }], after)).toEqual([]);
     expect(differences(after, [{ kind: "route-remove", route }], boot())).toEqual([]);

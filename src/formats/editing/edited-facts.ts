@@ -1,14 +1,17 @@
-import { formatIPv4, samePrefix } from "#ip/index.js";
+import { formatIPv4 } from "#ip/index.js";
 import {
   type Address,
   type HostConfiguration,
   isDefaultRoute,
-  MAIN_TABLE,
+  type LinkName,
   type Route,
   routeText,
 } from "#model/index.js";
+import { formatRoute } from "./change.js";
 import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
 import { addressText, type ConfigurationFacts, configurationFacts } from "./configuration-facts.js";
+import { isAddress, isRouteToGateway, matchesRoute } from "./facts.js";
+import { FLAGS, type Flags, flagOf, flagsOf } from "./flags.js";
 
 /** How a configuration after an edit is not what was asked. */
 export interface FactDifference {
@@ -21,10 +24,8 @@ export interface FactDifference {
 interface Comparison {
   addresses: readonly Address[];
   routes: readonly Route[];
-  mtus: Map<string, number>;
-  nodeIp: string | null;
-  backend: string | null;
-  server: string | null;
+  mtus: Map<LinkName, number>;
+  flags: Flags;
   foundAddresses: readonly Address[];
   foundRoutes: readonly Route[];
   readonly differences: FactDifference[];
@@ -46,9 +47,7 @@ export function compareEdited(
     addresses: old.addresses,
     routes: old.routes,
     mtus: new Map(old.mtus),
-    nodeIp: old.nodeIp === null ? null : formatIPv4(old.nodeIp),
-    backend: old.backend,
-    server: old.server,
+    flags: flagsOf(before.k3s),
     foundAddresses: found.addresses,
     foundRoutes: found.routes,
     differences: [],
@@ -56,7 +55,15 @@ export function compareEdited(
   for (const edit of edits) takeOut(comparison, edit);
   for (const edit of edits) account(comparison, edit);
   for (const edit of edits) if (edit.kind === "mtu") followMtu(comparison, edit, { after, found });
-  return [...comparison.differences, ...restDifferences(comparison, old, found)];
+  const flags = flagsOf(after.k3s);
+  return [
+    ...comparison.differences,
+    ...differ(comparison.addresses.map(addressText), comparison.foundAddresses.map(addressText)),
+    ...differ(comparison.routes.map(routeText), comparison.foundRoutes.map(routeText)),
+    ...differ(mtuTexts(comparison.mtus), mtuTexts(found.mtus)),
+    ...FLAGS.flatMap((flag) => differ(flagText(comparison.flags, flag), flagText(flags, flag))),
+    ...differ(old.others, found.others),
+  ];
 }
 
 /** What the edits remove no longer has to stay. */
@@ -97,14 +104,12 @@ function account(comparison: Comparison, edit: ConfigurationEdit): void {
       comparison.mtus.set(edit.link, edit.mtu);
       return;
     case "flannel-backend":
-      comparison.backend = edit.backend;
-      return;
     case "node-ip":
-      comparison.nodeIp = formatIPv4(edit.ip);
+    case "k3s-server": {
+      const { flag, to } = flagOf(edit);
+      comparison.flags[flag] = to;
       return;
-    case "k3s-server":
-      comparison.server = edit.url;
-      return;
+    }
     case "address-length":
     case "address-remove":
     case "route-remove":
@@ -118,7 +123,7 @@ function followMtu(
   edit: ConfigurationEdit & { kind: "mtu" },
   given: { readonly after: HostConfiguration; readonly found: ConfigurationFacts },
 ): void {
-  const followers = new Set<string>([edit.link]);
+  const followers = new Set([edit.link]);
   for (const { operation } of given.after.steps) {
     if (operation.kind !== "link-add") continue;
     const { name, type } = operation.link;
@@ -133,10 +138,6 @@ function withLength(address: Address, length: number): Address {
   return { ...address, length, broadcast: null };
 }
 
-function isAddress(address: Address, wanted: Pick<Address, "link" | "ip" | "length">): boolean {
-  return address.link === wanted.link && address.ip === wanted.ip && address.length === wanted.length;
-}
-
 function accountAddress(comparison: Comparison, edit: ConfigurationEdit & { kind: "address-add" }): void {
   if (comparison.addresses.some((each) => isAddress(each, edit))) return;
   const found = comparison.foundAddresses.find((each) => isAddress(each, edit));
@@ -146,45 +147,18 @@ function accountAddress(comparison: Comparison, edit: ConfigurationEdit & { kind
   } else comparison.foundAddresses = comparison.foundAddresses.filter((each) => each !== found);
 }
 
-/** Whether a route is the one that an edit names; a missing metric or link of either side fits any. */
-export function matchesRoute(route: Route, wanted: EditedRoute): boolean {
-  return (
-    route.table === MAIN_TABLE &&
-    route.type === "unicast" &&
-    samePrefix(route.destination, wanted.destination) &&
-    route.gateway === wanted.gateway &&
-    (route.link === null || route.link === wanted.link) &&
-    (wanted.metric === null || route.metric === wanted.metric) &&
-    route.isOnlink === wanted.isOnlink
-  );
-}
-
 function accountRoute(comparison: Comparison, wanted: EditedRoute): void {
   if (comparison.routes.some((each) => matchesRoute(each, wanted))) return;
   const found = comparison.foundRoutes.find((each) => matchesRoute(each, wanted));
-  if (found === undefined) comparison.differences.push({ kind: "missing", text: editedRouteText(wanted) });
+  if (found === undefined) comparison.differences.push({ kind: "missing", text: formatRoute(wanted) });
   else comparison.foundRoutes = comparison.foundRoutes.filter((each) => each !== found);
-}
-
-/** Writes the route of an edit as `ip route` does. */
-export function editedRouteText(route: EditedRoute): string {
-  const full = { ...route, metric: route.metric ?? 0, table: MAIN_TABLE, type: "unicast" } as const;
-  return routeText({
-    ...full,
-    scope: route.gateway === null ? "link" : "global",
-    preferredSource: null,
-    isDead: false,
-    protocol: "static",
-    source: null,
-  });
 }
 
 /** Without the default route that an edit replaces, and without the host route that makes its gateway on-link. */
 function withoutGateway(routes: readonly Route[], link: string): readonly Route[] {
   const replaced = replacedDefaults(routes, link);
   return routes.filter(
-    (route) =>
-      !replaced.includes(route) && !replaced.some((one) => isRouteToGateway(route, one.gateway, one.link)),
+    (route) => !replaced.includes(route) && !replaced.some((one) => isRouteToGateway(route, one)),
   );
 }
 
@@ -194,21 +168,10 @@ function replacedDefaults(routes: readonly Route[], link: string): readonly Rout
   return defaults.length === 1 ? defaults : defaults.filter((each) => each.link === link);
 }
 
-function isRouteToGateway(route: Route, gateway: Route["gateway"], link: Route["link"]): boolean {
-  return (
-    gateway !== null &&
-    route.gateway === null &&
-    route.table === MAIN_TABLE &&
-    route.destination.length === 32 &&
-    route.destination.address === gateway &&
-    route.link === link
-  );
-}
-
 function accountGateway(comparison: Comparison, edit: ConfigurationEdit & { kind: "gateway" }): void {
   const { gateway, link } = edit;
   if (gateway === null) return;
-  const helper = comparison.foundRoutes.find((route) => isRouteToGateway(route, gateway, edit.link));
+  const helper = comparison.foundRoutes.find((route) => isRouteToGateway(route, edit));
   const found = comparison.foundRoutes.find(
     (route) =>
       isDefaultRoute(route) &&
@@ -221,33 +184,18 @@ function accountGateway(comparison: Comparison, edit: ConfigurationEdit & { kind
     comparison.differences.push({ kind: "missing", text });
     return;
   }
-  const isStaying = comparison.routes.some((route) => isRouteToGateway(route, gateway, link));
+  const isStaying = comparison.routes.some((route) => isRouteToGateway(route, edit));
   comparison.foundRoutes = comparison.foundRoutes.filter(
     (each) => each !== found && (isStaying || each !== helper),
   );
 }
 
-function restDifferences(
-  comparison: Comparison,
-  old: ConfigurationFacts,
-  found: ConfigurationFacts,
-): readonly FactDifference[] {
-  const mtuTexts = (mtus: ReadonlyMap<string, number>): readonly string[] =>
-    [...mtus].map(([link, mtu]) => `mtu ${mtu} dev ${link}`).sort();
-  const nodeIp = found.nodeIp === null ? null : formatIPv4(found.nodeIp);
-  return [
-    ...differ(comparison.addresses.map(addressText), comparison.foundAddresses.map(addressText)),
-    ...differ(comparison.routes.map(routeText), comparison.foundRoutes.map(routeText)),
-    ...differ(mtuTexts(comparison.mtus), mtuTexts(found.mtus)),
-    ...differ(valueText("node-ip", comparison.nodeIp), valueText("node-ip", nodeIp)),
-    ...differ(valueText("flannel-backend", comparison.backend), valueText("flannel-backend", found.backend)),
-    ...differ(valueText("server", comparison.server), valueText("server", found.server)),
-    ...differ(old.others, found.others),
-  ];
+function mtuTexts(mtus: ReadonlyMap<LinkName, number>): readonly string[] {
+  return [...mtus].map(([link, mtu]) => `mtu ${mtu} dev ${link}`).sort();
 }
 
-function valueText(name: string, value: string | null): readonly string[] {
-  return value === null ? [] : [`${name} ${value}`];
+function flagText(flags: Flags, flag: keyof Flags): readonly string[] {
+  return flags[flag] === null ? [] : [`${flag} ${flags[flag]}`];
 }
 
 function differ(wanted: readonly string[], found: readonly string[]): readonly FactDifference[] {
@@ -259,7 +207,7 @@ function differ(wanted: readonly string[], found: readonly string[]): readonly F
 }
 
 /** The texts of the first list that the second does not have, counted. */
-function without(texts: readonly string[], taken: readonly string[]): readonly string[] {
+export function without(texts: readonly string[], taken: readonly string[]): readonly string[] {
   const left = [...taken];
   return texts.filter((text) => {
     const at = left.indexOf(text);

@@ -1,5 +1,6 @@
-import { type Cidr, samePrefix } from "#ip/index.js";
+import { hostPrefix, samePrefix } from "#ip/index.js";
 import {
+  type Address,
   type BootStep,
   type HostConfiguration,
   type LinkName,
@@ -7,71 +8,44 @@ import {
   type Operation,
   type Route,
 } from "#model/index.js";
+import type { AddressChange, RouteChange } from "./change.js";
 import type { EditedRoute } from "./configuration-edit.js";
+import { addressOfStep, routeOfStep } from "./configuration-facts.js";
 
-/** The steps that give a link this address. */
-export function addressSteps(
+/** The steps that say the old or the new value of a change. */
+export function stepsOf(
   configuration: HostConfiguration,
-  link: LinkName,
-  address: Cidr,
+  change: AddressChange | RouteChange,
+  side: "from" | "to",
 ): readonly BootStep[] {
-  return configuration.steps.filter(({ operation: { kind }, operation }) => {
-    if (kind !== "address-add" || operation.kind !== kind) return false;
-    const { ip, length } = operation.address;
-    return operation.address.link === link && ip === address.address && length === address.length;
-  });
+  if (change.kind === "route") return change[side] === null ? [] : routeSteps(configuration, change[side]);
+  if (change[side] === null) return [];
+  const wanted = { link: change.link, ip: change[side].address, length: change[side].length };
+  return configuration.steps.filter((step) => addressOfStep(step).some((one) => isAddress(one, wanted)));
 }
 
-/** The route that a step installs in table main, or null. */
-export function routeOfStep({ operation }: BootStep): Route | null {
-  const isRoute =
-    operation.kind === "route-add" || operation.kind === "route-append" || operation.kind === "route-replace";
-  return isRoute && operation.route.table === MAIN_TABLE && operation.route.type === "unicast"
-    ? operation.route
-    : null;
+/** Whether an address is the one that an edit names. */
+export function isAddress(address: Address, wanted: Pick<Address, "link" | "ip" | "length">): boolean {
+  return address.link === wanted.link && address.ip === wanted.ip && address.length === wanted.length;
 }
 
-/** The steps that install this route; one without a metric means that of metric 0, or else of any metric. */
-export function routeSteps(configuration: HostConfiguration, route: EditedRoute): readonly BootStep[] {
-  const alike = configuration.steps.filter((step) => {
-    const found = routeOfStep(step);
-    return found !== null && isAlike(found, route);
-  });
-  const ofMetric = (metric: number): readonly BootStep[] =>
-    alike.filter((step) => routeOfStep(step)?.metric === metric);
-  if (route.metric !== null) return ofMetric(route.metric);
-  const plain = ofMetric(0);
-  return plain.length > 0 ? plain : alike;
+/** A route without a metric means that of metric 0, or else of any metric. */
+function routeSteps({ steps }: HostConfiguration, route: EditedRoute): readonly BootStep[] {
+  const ofMetric = (metric: number | null): readonly BootStep[] =>
+    steps.filter((step) => routeOfStep(step).some((found) => matchesRoute(found, { ...route, metric })));
+  const plain = ofMetric(route.metric ?? 0);
+  return plain.length > 0 ? plain : ofMetric(route.metric);
 }
 
-/** A route of an `ip route` line may leave its link to the kernel. */
-function isAlike(found: Route, route: EditedRoute): boolean {
-  const isSameLink = found.link === route.link || (found.link === null && found.gateway !== null);
-  return (
-    isSameLink &&
-    samePrefix(found.destination, route.destination) &&
-    found.gateway === route.gateway &&
-    found.isOnlink === route.isOnlink
-  );
+/** Whether a route is the one to the gateway of another alone, which makes that gateway on-link. */
+export function isRouteToGateway(route: Route, { gateway, link }: Pick<Route, "gateway" | "link">): boolean {
+  const isToGateway = gateway !== null && samePrefix(route.destination, hostPrefix(gateway));
+  return isToGateway && route.gateway === null && route.table === MAIN_TABLE && route.link === link;
 }
 
-/** The MTU that a link ends up with, or null where nothing is said of it. */
-export function mtuOf(configuration: HostConfiguration, link: LinkName): number | null {
-  let mtu: number | null = null;
-  for (const { operation } of configuration.steps) {
-    if (operation.kind === "link-mtu" && operation.link === link) mtu = operation.mtu;
-    if (operation.kind === "link-add" && operation.link.name === link) mtu = operation.link.mtu;
-  }
-  return mtu;
-}
-
-/** The step that sets the MTU last, or null. */
-export function mtuStep(configuration: HostConfiguration, link: LinkName): BootStep | null {
-  return (
-    configuration.steps.findLast(
-      ({ operation }) => operation.kind === "link-mtu" && operation.link === link,
-    ) ?? null
-  );
+/** The steps that set the MTU of a link that is there. */
+export function mtuSteps({ steps }: HostConfiguration, link: LinkName): readonly BootStep[] {
+  return steps.filter(({ operation }) => operation.kind === "link-mtu" && operation.link === link);
 }
 
 /** Whether the files say anything of a link. */
@@ -84,28 +58,23 @@ export function mentionsLink(configuration: HostConfiguration, link: LinkName): 
 
 /** The link that an operation changes, or null for one of the whole host. */
 export function linkOfOperation(operation: Operation): LinkName | null {
-  switch (operation.kind) {
-    case "link-add":
-      return operation.link.name;
-    case "address-add":
-      return operation.address.link;
-    case "route-add":
-    case "route-append":
-    case "route-replace":
-    case "route-delete":
-      return operation.route.link;
-    case "rule-add":
-    case "rule-delete":
-    case "route-cache-flush":
-    case "etcd-peer":
-    case "sysctl":
-      return null;
-    case "neighbour-replace":
-      return operation.neighbour.link;
-    case "fdb-append":
-    case "fdb-delete":
-      return operation.entry.link;
-    default:
-      return "link" in operation ? operation.link : null;
-  }
+  if (operation.kind === "link-add") return operation.link.name;
+  if (operation.kind === "address-add") return operation.address.link;
+  if ("route" in operation) return operation.route.link;
+  if ("neighbour" in operation) return operation.neighbour.link;
+  if ("entry" in operation) return operation.entry.link;
+  return "link" in operation ? operation.link : null;
+}
+
+/** Whether a route is the one that an edit names; a missing metric or link of either side fits any. */
+export function matchesRoute(route: Route, wanted: EditedRoute): boolean {
+  return (
+    route.table === MAIN_TABLE &&
+    route.type === "unicast" &&
+    samePrefix(route.destination, wanted.destination) &&
+    route.gateway === wanted.gateway &&
+    (route.link === null || route.link === wanted.link) &&
+    (wanted.metric === null || route.metric === wanted.metric) &&
+    route.isOnlink === wanted.isOnlink
+  );
 }

@@ -1,8 +1,8 @@
-import { DEFAULT_PREFIX, hostPrefix, samePrefix } from "#ip/index.js";
+import { DEFAULT_PREFIX, hostPrefix } from "#ip/index.js";
 import {
-  type BootStep,
   err,
   type HostConfiguration,
+  isDefaultRoute,
   type LinkName,
   ok,
   type Result,
@@ -10,7 +10,8 @@ import {
 } from "#model/index.js";
 import type { RouteChange } from "./change.js";
 import type { ConfigurationEdit, EditedRoute, EditRefusal } from "./configuration-edit.js";
-import { routeOfStep } from "./facts.js";
+import { routeOfStep } from "./configuration-facts.js";
+import { isRouteToGateway } from "./facts.js";
 import { dynamicLink, severalDefaults } from "./messages.js";
 
 type GatewayEdit = Extract<ConfigurationEdit, { kind: "gateway" }>;
@@ -26,9 +27,10 @@ export function gatewayChanges(
   configuration: HostConfiguration,
   edit: GatewayEdit,
 ): Result<readonly RouteChange[], Omit<EditRefusal, "edit">> {
-  const all = configuration.steps.filter(isDefault);
+  const routes = configuration.steps.flatMap(routeOfStep);
+  const all = routes.filter(isDefaultRoute);
   const isMoved = all.length === 1 && edit.gateway !== null;
-  const candidates = isMoved ? all : all.filter((step) => isOn(step, edit));
+  const candidates = isMoved ? all : all.filter(({ link }) => link === edit.link || link === null);
   const [only] = candidates;
   if (candidates.length > 1) return err(severalDefaults(edit.link, candidates.length, only?.source ?? null));
   const learnt = configuration.dynamicLinks.find(
@@ -39,9 +41,10 @@ export function gatewayChanges(
       "Set the gateway where the address comes from, or write the addresses of the link into the file.";
     return err(dynamicLink(edit.link, learnt.protocol, learnt.source, hint));
   }
-  const found = only === undefined ? null : routeOfStep(only);
-  const from = found === null ? null : editedRoute(found, edit.link);
-  return ok(changesFrom(edit, from, from === null ? null : routeToGateway(configuration, from)));
+  if (only === undefined) return ok(changesFrom(edit, null, null));
+  const from = editedRoute(only, edit.link);
+  const helper = routes.find((route) => route.type === "unicast" && isRouteToGateway(route, from));
+  return ok(changesFrom(edit, from, helper === undefined ? null : editedRoute(helper, from.link)));
 }
 
 function changesFrom(
@@ -63,31 +66,6 @@ function changesFrom(
   };
   const next = keepsHelper ? { ...helper, destination: hostPrefix(gateway), link } : null;
   return [...change(from, to), ...change(helper, next)];
-}
-
-/** The route without a gateway to the gateway alone, as hosted servers have it. */
-function routeToGateway(
-  configuration: HostConfiguration,
-  { gateway, link }: EditedRoute,
-): EditedRoute | null {
-  if (gateway === null) return null;
-  const wanted = hostPrefix(gateway);
-  for (const step of configuration.steps) {
-    const route = routeOfStep(step);
-    if (route?.gateway !== null || route.link !== link) continue;
-    if (samePrefix(route.destination, wanted)) return editedRoute(route, link);
-  }
-  return null;
-}
-
-function isDefault(step: BootStep): boolean {
-  const route = routeOfStep(step);
-  return route !== null && samePrefix(route.destination, DEFAULT_PREFIX);
-}
-
-function isOn(step: BootStep, edit: GatewayEdit): boolean {
-  const link = routeOfStep(step)?.link ?? null;
-  return link === edit.link || link === null;
 }
 
 function editedRoute(route: Route, fallback: LinkName): EditedRoute {

@@ -22,7 +22,7 @@ export type {
 } from "./configuration-edit.js";
 export { type ConfigurationFacts, configurationFacts } from "./configuration-facts.js";
 export { changeEditor, type EditRequest, type Obstacle, type Proposed } from "./edit.js";
-export { editFlags, type FlagChange, isFlagEdit } from "./edit-flags.js";
+export { editFlags, type FlagChange } from "./edit-flags.js";
 export {
   addItem,
   addLines,
@@ -38,7 +38,9 @@ export {
   type YamlFile,
   type YamlValue,
 } from "./edit-yaml.js";
-export { compareEdited, editedRouteText, type FactDifference, matchesRoute } from "./edited-facts.js";
+export { compareEdited, type FactDifference } from "./edited-facts.js";
+export { isRouteToGateway, linkOfOperation, matchesRoute } from "./facts.js";
+export { isFlagEdit } from "./flags.js";
 export { asGatewayKey, changedKeys, formatDestination, formatGateway, givenKeys, type Keys } from "./keys.js";
 export { type AddressWays, networkEditor, type Old, type RouteWays } from "./network-editor.js";
 export { changedFiles, overlayOf } from "./overlay.js";
@@ -61,6 +63,7 @@ export {
 export {
   applySplices,
   indentOf,
+  insertAt,
   lineAt,
   lineCount,
   offsetOf,

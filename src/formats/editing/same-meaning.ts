@@ -1,9 +1,10 @@
-import { broadcastOf } from "#ip/index.js";
 import type { Address, BootStep, HostConfiguration, LinkName } from "#model/index.js";
 import { companionSteps } from "./address-companions.js";
 import type { AddressChange, Change, RouteChange } from "./change.js";
 import type { EditedRoute } from "./configuration-edit.js";
-import { addressSteps, linkOfOperation, mtuOf, routeOfStep, routeSteps } from "./facts.js";
+import { addressOfStep, fingerprint, isUsualBroadcast, mtusOf, routeOfStep } from "./configuration-facts.js";
+import { without } from "./edited-facts.js";
+import { isAddress, linkOfOperation, mtuSteps, stepsOf } from "./facts.js";
 
 /**
  * Compares the facts before and after an edit with the change that was asked for.
@@ -29,7 +30,9 @@ function subjectDifference(
 ): string | null {
   switch (change.kind) {
     case "mtu":
-      return mtuOf(after, change.link) === change.mtu ? null : "leaves the MTU as another line sets it";
+      return mtusOf(after.steps).get(change.link) === change.mtu
+        ? null
+        : "leaves the MTU as another line sets it";
     case "address":
       return addressDifference(before, after, change);
     case "route":
@@ -42,27 +45,20 @@ function addressDifference(
   after: HostConfiguration,
   change: AddressChange,
 ): string | null {
-  const { link, from, to } = change;
-  const last = from === null ? [] : addressSteps(after, link, from);
-  const added = to === null ? [] : addressSteps(after, link, to);
-  if (last.length > 0) return "leaves the address in another place";
-  if (to === null) return null;
-  const next = added[0]?.operation;
-  if (added.length !== 1 || next?.kind !== "address-add") return "does not give the address";
-  const old = from === null ? undefined : addressSteps(before, link, from)[0]?.operation;
-  const previous = old?.kind === "address-add" ? old.address : null;
-  if (!keepsAttributes(previous, next.address)) return "changes more of the address";
-  return previous === null || rankOf(before, previous) === rankOf(after, next.address)
-    ? null
-    : "changes the order of the addresses";
+  if (stepsOf(after, change, "from").length > 0) return "leaves the address in another place";
+  if (change.to === null) return null;
+  const [next, more] = stepsOf(after, change, "to").flatMap(addressOfStep);
+  if (next === undefined || more !== undefined) return "does not give the address";
+  const [previous = null] = stepsOf(before, change, "from").flatMap(addressOfStep);
+  if (!keepsAttributes(previous, next)) return "changes more of the address";
+  const keepsRank = previous === null || rankOf(before, previous) === rankOf(after, next);
+  return keepsRank ? null : "changes the order of the addresses";
 }
 
 /** Which of the link's addresses it is: the first of a network is the primary one. */
 function rankOf(configuration: HostConfiguration, address: Address): number {
-  return configuration.steps
-    .flatMap(({ operation }) => (operation.kind === "address-add" ? [operation.address] : []))
-    .filter((one) => one.link === address.link)
-    .findIndex((one) => one.ip === address.ip && one.length === address.length);
+  const ofLink = configuration.steps.flatMap(addressOfStep).filter(({ link }) => link === address.link);
+  return ofLink.findIndex((one) => isAddress(one, address));
 }
 
 function keepsAttributes(previous: Address | null, next: Address): boolean {
@@ -72,14 +68,10 @@ function keepsAttributes(previous: Address | null, next: Address): boolean {
     previous.peer === next.peer &&
     previous.scope === next.scope &&
     previous.hasNoPrefixRoute === next.hasNoPrefixRoute;
-  return (isPlain || isSame) && hasExpectedBroadcast(previous, next);
-}
-
-/** The one of the network, or none as before; from /31 on the dialects have none, or 255.255.255.255. */
-function hasExpectedBroadcast(previous: Address | null, { broadcast, ip, length }: Address): boolean {
-  if (broadcast === broadcastOf(ip, length)) return true;
-  if (length >= 31) return broadcast === null || broadcast === 0xffffffff;
-  return broadcast === null && (previous === null || previous.broadcast === null || previous.length >= 31);
+  // From /31 on the dialects have no broadcast address, or 255.255.255.255.
+  const hadBroadcast = previous !== null && previous.broadcast !== null && previous.length < 31;
+  const losesBroadcast = hadBroadcast && next.broadcast === null && next.length < 31;
+  return (isPlain || isSame) && isUsualBroadcast(next) && !losesBroadcast;
 }
 
 function routeDifference(
@@ -88,19 +80,13 @@ function routeDifference(
   change: RouteChange,
 ): string | null {
   const { from, to } = change;
-  if (from !== null && !isSameRoute(from, to) && countOf(after, from) > 0)
+  if (from !== null && !isSameRoute(from, to) && stepsOf(after, change, "from").length > 0)
     return "leaves the route in another place";
   if (to === null) return null;
-  const added = routeSteps(after, to);
-  const [next] = added.map(routeOfStep);
-  if (added.length !== 1 || next === null || next === undefined) return "does not give the route";
-  const old = from === null ? null : routeSteps(before, from).map(routeOfStep)[0];
-  const source = old === null || old === undefined ? null : old.preferredSource;
-  return source === next.preferredSource ? null : "changes more of the route";
-}
-
-function countOf(configuration: HostConfiguration, route: EditedRoute): number {
-  return routeSteps(configuration, route).length;
+  const [next, more] = stepsOf(after, change, "to").flatMap(routeOfStep);
+  if (next === undefined || more !== undefined) return "does not give the route";
+  const [previous] = stepsOf(before, change, "from").flatMap(routeOfStep);
+  return (previous?.preferredSource ?? null) === next.preferredSource ? null : "changes more of the route";
 }
 
 /** Whether the new route is found where the old one is looked for: one without a metric stands for any. */
@@ -116,22 +102,9 @@ function restOf(configuration: HostConfiguration, change: Change): readonly Boot
 }
 
 function subjectSteps(configuration: HostConfiguration, change: Change): readonly BootStep[] {
-  switch (change.kind) {
-    case "mtu":
-      return configuration.steps.filter(
-        ({ operation }) => operation.kind === "link-mtu" && operation.link === change.link,
-      );
-    case "address":
-      return [change.from, change.to].flatMap((address) => {
-        if (address === null) return [];
-        const steps = addressSteps(configuration, change.link, address);
-        return [...steps, ...companionSteps(configuration.steps, steps)];
-      });
-    case "route":
-      return [change.from, change.to].flatMap((route) =>
-        route === null ? [] : routeSteps(configuration, route),
-      );
-  }
+  if (change.kind === "mtu") return mtuSteps(configuration, change.link);
+  const steps = [...stepsOf(configuration, change, "from"), ...stepsOf(configuration, change, "to")];
+  return [...steps, ...companionSteps(configuration.steps, steps)];
 }
 
 /** The link that is made with the MTU, and those that stand on it and take it over. */
@@ -176,22 +149,7 @@ function factDifference(before: HostConfiguration, after: HostConfiguration, cha
 
 /** The code of an issue that is there more often than before, warnings apart. */
 function newProblem(before: HostConfiguration, after: HostConfiguration): string | null {
-  const counts = new Map<string, number>();
-  for (const { code, severity } of before.issues)
-    if (severity !== "warning") counts.set(code, (counts.get(code) ?? 0) + 1);
-  for (const { code, severity } of after.issues) {
-    if (severity === "warning") continue;
-    const left = (counts.get(code) ?? 0) - 1;
-    if (left < 0) return code;
-    counts.set(code, left);
-  }
-  return null;
-}
-
-/** A fact without its place; sections without a name are called by their line. */
-function fingerprint(fact: unknown): string {
-  return JSON.stringify(fact, (key, value: unknown) => {
-    if (key === "source") return undefined;
-    return key === "unit" && typeof value === "string" ? value.replace(/ at line \d+$/, "") : value;
-  });
+  const codesOf = ({ issues }: HostConfiguration): readonly string[] =>
+    issues.filter(({ severity }) => severity !== "warning").map(({ code }) => code);
+  return without(codesOf(after), codesOf(before))[0] ?? null;
 }

@@ -72,12 +72,11 @@ export function replaceAt(
 
 /** Puts whole lines behind the line of that number (0: at the beginning) with the line breaks of the file; the file's end stays as it is. */
 export function insertLines({ path, text }: TextFile, behind: number, lines: readonly string[]): Proposal {
-  const eol = eolOf(text);
   const last = behind === 0 ? null : lineAt(text, behind);
   const start = behind === 0 ? 0 : (last?.next ?? text.length);
   const isOpen = start > 0 && text[start - 1] !== "\n";
-  const added = lines.map((line) => (isOpen ? eol + line : line + eol)).join("");
-  return [{ path, start, end: start, text: added }];
+  const added = lines.map((line) => (isOpen ? `\n${line}` : `${line}\n`)).join("");
+  return insertAt({ path, text }, start, added);
 }
 
 /** Takes whole lines out, first to last inclusive. */
@@ -87,10 +86,10 @@ export function removeLines({ path, text }: TextFile, firstLine: number, lastLin
   return first === null || last === null ? [] : [{ path, start: first.start, end: last.next, text: "" }];
 }
 
-/** The line break of a text: that of its first line. */
-export function eolOf(text: string): string {
-  const feed = text.indexOf("\n");
-  return feed > 0 && text[feed - 1] === "\r" ? "\r\n" : "\n";
+/** Puts a text in at an offset; its line breaks become that of the file's first line. */
+export function insertAt({ path, text }: TextFile, start: number, added: string): Proposal {
+  const eol = text[text.indexOf("\n") - 1] === "\r" ? "\r\n" : "\n";
+  return [{ path, start, end: start, text: added.replaceAll("\n", eol) }];
 }
 
 /** Carries out the splices of one text; null where two of them touch the same characters. Insertions at one place keep their order. */

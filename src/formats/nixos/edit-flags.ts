@@ -1,8 +1,8 @@
-import type { FlagChange, Proposal } from "#formats/editing/index.js";
+import { type FlagChange, indentOf, type Proposal } from "#formats/editing/index.js";
 import type { ConfigurationTree } from "#model/index.js";
 import { readFiles } from "./edit-files.js";
 import { insertItemInto, insertOption, listOfOne } from "./edit-insert.js";
-import { literalSplices } from "./edit-literals.js";
+import { literalWays } from "./edit-literals.js";
 import type { NixBinding, NixSource } from "./edit-source.js";
 
 const EXTRA_FLAGS: readonly string[] = ["services", "k3s", "extraFlags"];
@@ -19,7 +19,7 @@ export function proposeFlags(tree: ConfigurationTree, path: string, change: Flag
       start: first?.binding.start ?? 0,
       end: first?.binding.semicolon ?? 0,
     };
-    return literalSplices(sources, { kind: "word", from, to }, near).map((splice) => [splice]);
+    return literalWays(sources, [{ kind: "word", from, to }], near);
   }
   const added = `--${flag}=${to}`;
   const among = bindings.flatMap(({ source, binding }) => {
@@ -46,6 +46,6 @@ function insertIntoText(source: NixSource, binding: NixBinding, added: string): 
     return [{ path, start: first?.at ?? closing.at, end: first?.at ?? closing.at, text: added }];
   const lineStart = text.lastIndexOf("\n", end - 1) + 1;
   const isOwnLine = lineStart > opening.at && inside.slice(end).includes("\n");
-  const indent = /^[ \t]*/.exec(text.slice(lineStart, end))?.[0] ?? "";
+  const indent = indentOf(text.slice(lineStart, end));
   return [{ path, start: end, end, text: isOwnLine ? `\n${indent}${added}` : ` ${added}` }];
 }

@@ -1,5 +1,5 @@
-import type { Proposal, Splice } from "#formats/editing/index.js";
-import { endOfValue, type NixBinding, type NixSource } from "./edit-source.js";
+import { insertAt, lineAt, type Proposal, type TextFile } from "#formats/editing/index.js";
+import { endOfValue, type NixBinding, type NixPiece, type NixSource } from "./edit-source.js";
 
 /** Writes a value; `indent` is that of the line it begins on, or null where it has to stay on a line with others. */
 export type ValueText = (indent: string | null) => string;
@@ -19,17 +19,17 @@ export function insertOption(
     .filter(({ shared }) => shared > 0)
     .sort((a, b) => rank(b, option) - rank(a, option))
     .slice(0, MOST_ANCHORS);
+  const statement = (skipped: number): ValueText => {
+    return (indent) => `${option.slice(skipped).map(writeName).join(".")} = ${value(indent)};`;
+  };
   const ways = anchors.map(({ source, binding }) =>
     isAround(binding, option)
-      ? insertInside(source, binding.closing.at, option.slice(binding.path.length), value)
-      : insertBehind(source, binding, { option, value }),
+      ? insertInside(source, binding.closing.at, statement(binding.path.length))
+      : insertBehind(source, binding.start, binding.semicolon + 1, statement(namesAround(source, binding))),
   );
   const [first] = sources;
-  const atEnd =
-    first === undefined || first.moduleClose === null
-      ? []
-      : [insertInside(first, first.moduleClose, option, value)];
-  return [...ways, ...atEnd].map((splice) => [splice]);
+  if (first === undefined || first.moduleClose === null) return ways;
+  return [...ways, insertInside(first, first.moduleClose, statement(0))];
 }
 
 interface Anchor {
@@ -54,56 +54,12 @@ function isAround(binding: NixBinding, option: readonly string[]): binding is Ar
   return closing?.kind === "}" && path.length < option.length && sharedLength(path, option) === path.length;
 }
 
-function insertInside(source: NixSource, brace: number, names: readonly string[], value: ValueText): Splice {
-  const { path, text } = source;
-  const lineStart = text.lastIndexOf("\n", brace - 1) + 1;
-  const own = text.slice(lineStart, brace);
-  if (own.trim() !== "") {
-    const gap = /\s$/.test(own) ? "" : " ";
-    return { path, start: brace, end: brace, text: `${gap}${statement(names, value, null)} ` };
-  }
-  const indent = `${own}${STEP}`;
-  return {
-    path,
-    start: lineStart,
-    end: lineStart,
-    text: `${indent}${withBreaks(text, statement(names, value, indent))}${breakOf(text)}`,
-  };
-}
-
-function insertBehind(
-  source: NixSource,
-  binding: NixBinding,
-  given: { readonly option: readonly string[]; readonly value: ValueText },
-): Splice {
-  const { path, text } = source;
-  // What the binding writes itself is at the end of its path; the sets around it give the rest.
-  const written = writtenNames(source, binding);
-  const names = given.option.slice(binding.path.length - written);
-  const lineStart = text.lastIndexOf("\n", binding.start - 1) + 1;
-  const before = text.slice(lineStart, binding.start);
-  const lineEnd = endOfLine(text, binding.semicolon + 1);
-  const rest = text.slice(binding.semicolon + 1, lineEnd);
-  const isAlone = before.trim() === "" && /^\s*(?:#.*)?$/.test(rest);
-  if (!isAlone) {
-    const at = binding.semicolon + 1;
-    return { path, start: at, end: at, text: ` ${statement(names, given.value, null)}` };
-  }
-  const added = withBreaks(text, statement(names, given.value, before));
-  return { path, start: lineEnd, end: lineEnd, text: `${breakOf(text)}${before}${added}` };
-}
-
-/** How many names of its path a binding writes itself. */
-function writtenNames(source: NixSource, binding: NixBinding): number {
+/** How many names of its path the sets around a binding give; it writes the rest itself. */
+function namesAround(source: NixSource, binding: NixBinding): number {
   const around = source.bindings.filter(
     (each) => each !== binding && each.start < binding.start && each.semicolon > binding.semicolon,
   );
-  const inner = around.reduce((longest, each) => Math.max(longest, each.path.length), 0);
-  return binding.path.length - inner;
-}
-
-function statement(names: readonly string[], value: ValueText, indent: string | null): string {
-  return `${names.map(writeName).join(".")} = ${value(indent)};`;
+  return around.reduce((longest, each) => Math.max(longest, each.path.length), 0);
 }
 
 function writeName(name: string): string {
@@ -121,59 +77,41 @@ export function listOfOne(item: string): ValueText {
 }
 
 /** Puts an item behind one that is there: on a line of its own where that one has one. */
-export function insertItemBehind(source: NixSource, start: number, item: string): Proposal | null {
+export function insertItemBehind({ source, start }: NixPiece, item: string): Proposal | null {
   const end = endOfValue(source, start);
-  if (end === null) return null;
-  const { path, text } = source;
-  const lineStart = text.lastIndexOf("\n", start - 1) + 1;
-  const before = text.slice(lineStart, start);
-  const lineEnd = endOfLine(text, end);
-  const isAlone = before.trim() === "" && /^\s*(?:#.*)?$/.test(text.slice(end, lineEnd));
-  const at = isAlone ? lineEnd : end;
-  return [{ path, start: at, end: at, text: isAlone ? `${breakOf(text)}${before}${item}` : ` ${item}` }];
+  return end === null ? null : insertBehind(source, start, end, () => item);
 }
 
 /** Puts an item at the end of the list of a binding. */
-export function insertItemInto(source: NixSource, binding: NixBinding, item: string): Proposal | null {
-  if (binding.closing?.kind !== "]") return null;
-  const { path, text } = source;
-  const { at } = binding.closing;
-  const lineStart = text.lastIndexOf("\n", at - 1) + 1;
-  const own = text.slice(lineStart, at);
-  if (own.trim() !== "") {
-    const gap = /\s$/.test(own) ? "" : " ";
-    return [{ path, start: at, end: at, text: `${gap}${item} ` }];
-  }
-  return [{ path, start: lineStart, end: lineStart, text: `${own}${STEP}${item}${breakOf(text)}` }];
+export function insertItemInto(source: NixSource, { closing }: NixBinding, item: string): Proposal | null {
+  return closing?.kind === "]" ? insertInside(source, closing.at, () => item) : null;
 }
 
 /** Takes a piece out: with its line where nothing else stands on it, else with the blanks before it. */
-export function removePiece(source: NixSource, start: number, end: number): Splice {
-  const { path, text } = source;
-  const lineStart = text.lastIndexOf("\n", start - 1) + 1;
-  const lineEnd = endOfLine(text, end);
-  const isAlone =
-    text.slice(lineStart, start).trim() === "" && /^\s*(?:#.*)?$/.test(text.slice(end, lineEnd));
-  if (isAlone) {
-    const next = text.indexOf("\n", lineEnd);
-    return { path, start: lineStart, end: next < 0 ? text.length : next + 1, text: "" };
-  }
-  const blanks = /[ \t]*$/.exec(text.slice(lineStart, start))?.[0].length ?? 0;
-  return { path, start: start - blanks, end, text: "" };
+export function removePiece({ source: { path, text }, start, end: valueEnd, binding }: NixPiece): Proposal {
+  const end = binding === undefined ? valueEnd : binding.semicolon + 1;
+  const { before, isAlone } = surroundings(text, start, end);
+  if (!isAlone) return [{ path, start: start - (/[ \t]*$/.exec(before)?.[0].length ?? 0), end, text: "" }];
+  const next = text.indexOf("\n", end);
+  return [{ path, start: start - before.length, end: next < 0 ? text.length : next + 1, text: "" }];
 }
 
-/** Where the line ends that holds an offset, before its line break. */
-function endOfLine(text: string, offset: number): number {
-  const feed = text.indexOf("\n", offset);
-  const end = feed < 0 ? text.length : feed;
-  return end > offset && text[end - 1] === "\r" ? end - 1 : end;
+/** Before a closing bracket: on a line of its own where the bracket has one. */
+function insertInside(file: TextFile, bracket: number, value: ValueText): Proposal {
+  const { before } = surroundings(file.text, bracket, bracket);
+  if (before.trim() !== "") return insertAt(file, bracket, `${/\s$/.test(before) ? "" : " "}${value(null)} `);
+  return insertAt(file, bracket - before.length, `${before}${STEP}${value(before + STEP)}\n`);
 }
 
-function breakOf(text: string): string {
-  const feed = text.indexOf("\n");
-  return feed > 0 && text[feed - 1] === "\r" ? "\r\n" : "\n";
+function insertBehind(file: TextFile, start: number, end: number, value: ValueText): Proposal {
+  const { before, behind, isAlone } = surroundings(file.text, start, end);
+  if (!isAlone) return insertAt(file, end, ` ${value(null)}`);
+  return insertAt(file, end + behind.length, `\n${before}${value(before)}`);
 }
 
-function withBreaks(text: string, added: string): string {
-  return added.replaceAll("\n", breakOf(text));
+/** What stands before and behind a piece on its lines, and whether that is no more than blanks and a comment. */
+function surroundings(text: string, start: number, end: number) {
+  const before = text.slice(text.lastIndexOf("\n", start - 1) + 1, start);
+  const behind = lineAt(text.slice(end), 1)?.text ?? "";
+  return { before, behind, isAlone: before.trim() === "" && /^\s*(?:#.*)?$/.test(behind) };
 }

@@ -2,12 +2,7 @@ import type { Proposal, Splice } from "#formats/editing/index.js";
 import type { NixSource } from "./edit-source.js";
 
 /** Where a literal is looked for first. */
-export interface Near {
-  readonly path: string;
-  /** The value itself. */
-  readonly start: number;
-  readonly end: number;
-}
+type Near = Omit<Splice, "text">;
 
 /** A text that gives way to another wherever it stands as a literal; `integer` only as a number. */
 export interface LiteralChange {
@@ -23,11 +18,7 @@ const MOST_PLACES = 12;
  * Places where a literal stands, the nearest first: in the value itself, then in its file, then in the others. What a place means is
  * not asked: whoever takes one of them reads the file again.
  */
-export function literalSplices(
-  sources: readonly NixSource[],
-  change: LiteralChange,
-  near: Near,
-): readonly Splice[] {
+function literalSplices(sources: readonly NixSource[], change: LiteralChange, near: Near): readonly Splice[] {
   return sources
     .flatMap((source) => splicesIn(source, change))
     .sort((a, b) => farness(a, near) - farness(b, near))
@@ -35,12 +26,19 @@ export function literalSplices(
 }
 
 /** Ways to change several literals at once: each with its nearest place, then other combinations. */
-export function combineSplices(choices: readonly (readonly Splice[])[]): readonly Proposal[] {
+export function literalWays(
+  sources: readonly NixSource[],
+  changes: readonly LiteralChange[],
+  near: Near,
+): readonly Proposal[] {
+  const choices = changes
+    .filter(({ from, to }) => from !== to)
+    .map((one) => literalSplices(sources, one, near));
   const combined = choices.reduce<readonly Proposal[]>(
     (ways, splices) => ways.flatMap((way) => splices.map((splice) => [...way, splice])),
     [[]],
   );
-  return combined.slice(0, MOST_PLACES * MOST_PLACES);
+  return choices.length === 0 ? [] : combined.slice(0, MOST_PLACES * MOST_PLACES);
 }
 
 function farness(splice: Splice, near: Near): number {
@@ -50,22 +48,20 @@ function farness(splice: Splice, near: Near): number {
 }
 
 function splicesIn({ path, text, tokens }: NixSource, change: LiteralChange): readonly Splice[] {
+  const spliceAt = (start: number): Splice => ({
+    path,
+    start,
+    end: start + change.from.length,
+    text: change.to,
+  });
   return tokens.flatMap((token) => {
     if (token.kind === "integer" && change.kind === "integer")
-      return token.text === change.from ? [{ path, ...span(token.at, change.from), text: change.to }] : [];
+      return token.text === change.from ? [spliceAt(token.at)] : [];
     if (token.kind !== "string-text" || token.isEscape === true) return [];
     if (change.kind === "integer" && token.text !== change.from) return [];
     if (!text.startsWith(token.text, token.at)) return [];
-    return wordsIn(token.text, change.from).map((at) => ({
-      path,
-      ...span(token.at + at, change.from),
-      text: change.to,
-    }));
+    return wordsIn(token.text, change.from).map((at) => spliceAt(token.at + at));
   });
-}
-
-function span(start: number, text: string): { readonly start: number; readonly end: number } {
-  return { start, end: start + text.length };
 }
 
 /** Where a word stands whole: not as a part of a longer number, name or address. */

@@ -1,11 +1,10 @@
-import {
-  type AddressChange,
-  type EditRequest,
-  type MtuChange,
-  offsetOf,
-  type Proposal,
-  type Proposed,
-  type RouteChange,
+import type {
+  AddressChange,
+  EditRequest,
+  MtuChange,
+  Proposal,
+  Proposed,
+  RouteChange,
 } from "#formats/editing/index.js";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { isDefaultRoute, type Source } from "#model/index.js";
@@ -18,16 +17,16 @@ import {
   removePiece,
   writeString,
 } from "./edit-insert.js";
-import { combineSplices, type LiteralChange, literalSplices, type Near } from "./edit-literals.js";
-import { bindingsAround, endOfValue, type NixSource } from "./edit-source.js";
-import { type AddressStyle, type LinkOptions, linkOptions, writeAddress, writeRoute } from "./edit-style.js";
+import { type LiteralChange, literalWays } from "./edit-literals.js";
+import { type NixPiece, type NixSource, pieceAt } from "./edit-source.js";
+import { type LinkOptions, linkOptions, writeAddress, writeRoute } from "./edit-style.js";
 
 /** A change with the files that it may touch. */
 interface Work {
   readonly request: EditRequest;
   /** The file of the value that gives way first. */
   readonly sources: readonly NixSource[];
-  readonly near: Near | null;
+  readonly near: NixPiece | null;
   readonly options: LinkOptions;
 }
 
@@ -35,12 +34,12 @@ interface Work {
 export function proposeNixos(request: EditRequest): Proposed {
   const { change, place } = request;
   const sources = readFiles(request.tree, request.path, place?.file ?? null);
-  const near = place === null ? null : nearOf(sources, place);
+  const near = pieceAt(sources, place);
   const link = change.kind === "route" ? (change.to ?? change.from)?.link : change.link;
   const options = linkOptions(request.configuration, link ?? "");
   const ways = waysTo({ request, sources, near, options });
   if (ways.length > 0) return ways;
-  const written = textOf(sources, near);
+  const written = quoteOf(near);
   const found =
     written === null ? "a value that code computes" : `\`${written}\`, which code computes in part`;
   return { found, source: place };
@@ -50,10 +49,9 @@ export function proposeNixos(request: EditRequest): Proposed {
 const LONGEST_QUOTE = 100;
 
 /** What stands at the place, in one line without the marks of a message. */
-function textOf(sources: readonly NixSource[], near: Near | null): string | null {
-  const source = sources.find(({ path }) => path === near?.path);
-  if (source === undefined || near === null || near.end <= near.start) return null;
-  const text = source.text.slice(near.start, near.end).replaceAll(/\s+/g, " ").replaceAll("`", "'");
+function quoteOf(near: NixPiece | null): string | null {
+  if (near === null || near.end <= near.start) return null;
+  const text = near.source.text.slice(near.start, near.end).replaceAll(/\s+/g, " ").replaceAll("`", "'");
   return text.length > LONGEST_QUOTE ? `${text.slice(0, LONGEST_QUOTE)}...` : text;
 }
 
@@ -69,47 +67,24 @@ function waysTo(work: Work): readonly Proposal[] {
   }
 }
 
-function nearOf(sources: readonly NixSource[], place: Source): Near | null {
-  const source = sources.find(({ path }) => path === place.file);
-  const start = source === undefined ? null : offsetOf(source.text, place);
-  if (source === undefined || start === null) return null;
-  const binding = bindingsAround(source, start).findLast((each) => each.start === start);
-  const end = endOfValue(source, start) ?? binding?.semicolon ?? start;
-  return { path: place.file, start, end };
-}
-
 function addressWays(work: Work, { from, to, link }: AddressChange): readonly Proposal[] {
   const { request, sources, options, near } = work;
   if (from === null && to !== null) {
     const siblings = request.configuration.steps.flatMap(({ operation, source }) =>
       operation.kind === "address-add" && operation.address.link === link ? [source] : [],
     );
-    const style: AddressStyle = { options, like: textAt(sources, siblings.at(-1) ?? null) };
-    return addItem(work, siblings, { option: options.addresses, item: writeAddress(to, style) });
+    const last = pieceAt(sources, siblings.at(-1) ?? null);
+    const item = writeAddress(to, options, last?.source.text.slice(last.start, last.end) ?? "");
+    return addItem(work, siblings, { option: options.addresses, item });
   }
-  if (from === null) return [];
-  if (to === null) return removal(work);
-  if (near === null) return [];
-  const old = formatIPv4(from.address);
-  const words: readonly LiteralChange[] = [{ kind: "word", from: old, to: formatIPv4(to.address) }];
-  const lengths: readonly LiteralChange[] = [
+  if (from === null || near === null) return [];
+  if (to === null) return [removePiece(near)];
+  const whole: LiteralChange = { kind: "word", from: formatPrefix(from), to: formatPrefix(to) };
+  const parts: readonly LiteralChange[] = [
+    { kind: "word", from: formatIPv4(from.address), to: formatIPv4(to.address) },
     { kind: "integer", from: String(from.length), to: String(to.length) },
   ];
-  const whole: LiteralChange = { kind: "word", from: formatPrefix(from), to: formatPrefix(to) };
-  const parts = [
-    ...(from.address === to.address ? [] : words),
-    ...(from.length === to.length ? [] : lengths),
-  ];
   return [...literalWays(sources, [whole], near), ...literalWays(sources, parts, near)];
-}
-
-function literalWays(
-  sources: readonly NixSource[],
-  changes: readonly LiteralChange[],
-  near: Near,
-): readonly Proposal[] {
-  if (changes.length === 0) return [];
-  return combineSplices(changes.map((change) => literalSplices(sources, change, near)));
 }
 
 function routeWays(work: Work, { from, to }: RouteChange): readonly Proposal[] {
@@ -128,31 +103,13 @@ function routeWays(work: Work, { from, to }: RouteChange): readonly Proposal[] {
     return addItem(work, siblings, { option, item: value });
   }
   if (from === null || near === null) return [];
-  if (to === null) return removal(work);
-  const words: LiteralChange[] = [];
-  const add = (old: string | null, now: string | null): void => {
-    if (old !== null && now !== null && old !== now) words.push({ kind: "word", from: old, to: now });
-  };
-  add(from.gateway && formatIPv4(from.gateway), to.gateway && formatIPv4(to.gateway));
-  add(from.link, to.link);
-  return [...literalWays(sources, words, near), ...rewriting(work, writeRoute(to, options, false).value)];
-}
-
-/** The whole value at the place, written anew. */
-function rewriting({ sources, near }: Work, value: string): readonly Proposal[] {
-  const source = sources.find(({ path }) => path === near?.path);
-  if (source === undefined || near === null) return [];
-  const binding = bindingsAround(source, near.start).findLast((each) => each.start === near.start);
-  const start = binding?.valueStart ?? near.start;
-  return [[{ path: near.path, start, end: near.end, text: value }]];
-}
-
-function removal({ sources, near }: Work): readonly Proposal[] {
-  const source = sources.find(({ path }) => path === near?.path);
-  if (source === undefined || near === null) return [];
-  const binding = bindingsAround(source, near.start).findLast((each) => each.start === near.start);
-  const end = binding === undefined ? near.end : binding.semicolon + 1;
-  return [[removePiece(source, near.start, end)]];
+  if (to === null) return [removePiece(near)];
+  const words: LiteralChange[] = [{ kind: "word", from: from.link, to: to.link }];
+  if (from.gateway !== null && to.gateway !== null)
+    words.unshift({ kind: "word", from: formatIPv4(from.gateway), to: formatIPv4(to.gateway) });
+  const start = near.binding?.valueStart ?? near.start;
+  const anew = { path: near.path, start, end: near.end, text: writeRoute(to, options, false).value };
+  return [...literalWays(sources, words, near), [anew]];
 }
 
 /** Behind the last of the link's own, else into its list where that is empty, else with a new list. */
@@ -162,9 +119,8 @@ function addItem(
   added: { readonly option: readonly string[]; readonly item: string },
 ): readonly Proposal[] {
   const behind = siblings.toReversed().flatMap((place) => {
-    const source = sources.find(({ path }) => path === place.file);
-    const start = source === undefined ? null : offsetOf(source.text, place);
-    const way = source === undefined || start === null ? null : insertItemBehind(source, start, added.item);
+    const piece = pieceAt(sources, place);
+    const way = piece === null ? null : insertItemBehind(piece, added.item);
     return way === null ? [] : [way];
   });
   const into = sources.flatMap((source) =>
@@ -181,7 +137,7 @@ function mtuWays({ sources, options, request }: Work, { link, mtu }: MtuChange):
   const value = options.isNetworkd ? writeString(String(mtu)) : String(mtu);
   const inserted = insertOption(sources, options.mtu, () => value);
   const replacing = (old: number, place: Source): readonly Proposal[] => {
-    const near = nearOf(sources, place);
+    const near = pieceAt(sources, place);
     return near === null
       ? []
       : literalWays(sources, [{ kind: "integer", from: String(old), to: String(mtu) }], near);
@@ -192,11 +148,4 @@ function mtuWays({ sources, options, request }: Work, { link, mtu }: MtuChange):
       return [...inserted, ...replacing(operation.link.mtu, source)];
   }
   return inserted;
-}
-
-function textAt(sources: readonly NixSource[], place: Source | null): string | null {
-  const source = sources.find(({ path }) => path === place?.file);
-  const start = source === undefined || place === null ? null : offsetOf(source.text, place);
-  const end = source === undefined || start === null ? null : endOfValue(source, start);
-  return source === undefined || start === null || end === null ? null : source.text.slice(start, end);
 }

@@ -1,3 +1,5 @@
+import { offsetOf } from "#formats/editing/index.js";
+import type { Source } from "#model/index.js";
 import { tokenize } from "./lexer.js";
 import type { Token } from "./tokens.js";
 
@@ -201,8 +203,28 @@ export function endOfValue(source: NixSource, start: number): number | null {
 }
 
 /** The bindings around an offset, from the outside. */
-export function bindingsAround(source: NixSource, offset: number): readonly NixBinding[] {
+function bindingsAround(source: NixSource, offset: number): readonly NixBinding[] {
   return source.bindings
     .filter(({ start, semicolon }) => start <= offset && offset <= semicolon)
     .sort((a, b) => a.start - b.start || b.semicolon - a.semicolon);
+}
+
+/** What begins at a place that the reader names: a value, or a whole binding. */
+export interface NixPiece {
+  readonly path: string;
+  readonly source: NixSource;
+  readonly start: number;
+  /** Of a binding, before its semicolon; `start` where code computes the value. */
+  readonly end: number;
+  readonly binding: NixBinding | undefined;
+}
+
+/** Finds a place in the files; null where they have none such. */
+export function pieceAt(sources: readonly NixSource[], place: Source | null): NixPiece | null {
+  const source = sources.find(({ path }) => path === place?.file);
+  const start = source === undefined || place === null ? null : offsetOf(source.text, place);
+  if (source === undefined || start === null) return null;
+  const binding = bindingsAround(source, start).findLast((each) => each.start === start);
+  const end = endOfValue(source, start) ?? binding?.semicolon ?? start;
+  return { path: source.path, source, start, end, binding };
 }

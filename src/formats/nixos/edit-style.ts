@@ -1,21 +1,14 @@
-import type { EditedRoute } from "#formats/editing/index.js";
+import { type EditedRoute, linkOfOperation } from "#formats/editing/index.js";
 import { type Cidr, formatIPv4, formatPrefix } from "#ip/index.js";
 import type { HostConfiguration } from "#model/index.js";
 import { writeString } from "./edit-insert.js";
 
 /** The options in which the modules speak of a link: those of `networking`, or those of a unit of systemd-networkd. */
 export interface LinkOptions {
-  readonly link: string;
   readonly isNetworkd: boolean;
   readonly addresses: readonly string[];
   readonly routes: readonly string[];
   readonly mtu: readonly string[];
-}
-
-/** How addresses are written; `like` is the text of one that is there. */
-export interface AddressStyle {
-  readonly options: LinkOptions;
-  readonly like: string | null;
 }
 
 const UNITS: readonly string[] = ["systemd", "network", "networks"];
@@ -23,13 +16,12 @@ const UNITS: readonly string[] = ["systemd", "network", "networks"];
 /** Finds which options the modules use for a link, by the unit of its steps. */
 export function linkOptions(configuration: HostConfiguration, link: string): LinkOptions {
   const unit = configuration.steps
-    .filter(({ operation }) => linkNamed(operation) === link)
+    .filter(({ operation }) => linkOfOperation(operation) === link)
     .map((step) => /^systemd-networkd (.+)\.network$/.exec(step.unit)?.[1])
     .find((name) => name !== undefined);
   const base = unit === undefined ? ["networking", "interfaces", link] : [...UNITS, unit];
   const isNetworkd = unit !== undefined;
   return {
-    link,
     isNetworkd,
     addresses: isNetworkd ? [...base, "address"] : [...base, "ipv4", "addresses"],
     routes: isNetworkd ? [...base, "routes"] : [...base, "ipv4", "routes"],
@@ -37,29 +29,12 @@ export function linkOptions(configuration: HostConfiguration, link: string): Lin
   };
 }
 
-function linkNamed(operation: HostConfiguration["steps"][number]["operation"]): string | null {
-  switch (operation.kind) {
-    case "address-add":
-      return operation.address.link;
-    case "route-add":
-    case "route-append":
-    case "route-replace":
-      return operation.route.link;
-    case "link-up":
-    case "link-mtu":
-    case "link-master":
-      return operation.link;
-    default:
-      return null;
-  }
-}
-
-/** Writes an address as an item of the list of addresses. */
-export function writeAddress(address: Cidr, { options, like }: AddressStyle): string {
+/** Writes an address as an item of the list of addresses; `like` is the text of one that is there. */
+export function writeAddress(address: Cidr, options: LinkOptions, like: string): string {
   const { address: ip, length } = address;
   if (!options.isNetworkd) return `{ address = "${formatIPv4(ip)}"; prefixLength = ${length}; }`;
   const text = writeString(formatPrefix(address));
-  if (like === null || !like.startsWith("{")) return text;
+  if (!like.startsWith("{")) return text;
   return like.includes("addressConfig") ? `{ addressConfig.Address = ${text}; }` : `{ Address = ${text}; }`;
 }
 

@@ -9,6 +9,7 @@ import {
   editFlags,
   formatChange,
   isFlagEdit,
+  isRouteToGateway,
   overlayOf,
 } from "#formats/editing/index.js";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
@@ -82,10 +83,7 @@ function isRouteTo(helper: Operation, operation: Operation): boolean {
     helper.kind === "route-replace" &&
     operation.kind === "route-replace" &&
     isDefaultRoute(operation.route) &&
-    helper.route.gateway === null &&
-    helper.route.destination.length === 32 &&
-    helper.route.destination.address === operation.route.gateway &&
-    helper.route.link === operation.route.link
+    isRouteToGateway(helper.route, operation.route)
   );
 }
 
