@@ -8,12 +8,12 @@
  */
 export { cablesOf, realMacs } from "./cables.js";
 export { chooseNames } from "./choose-name.js";
+export { copyOf, describeFleet } from "./describe-fleet.js";
 export { compareStates, describeState } from "./describe-state.js";
 export { type Destination, destinationLike, isAddress, parseDestination } from "./destination.js";
 export { renderExampleChange } from "./example-change.js";
 export { isNode } from "./find-clusters.js";
 export { addressesToAsk, findStrangers, isSameMachine, type Seen, type Stranger } from "./find-neighbours.js";
-export { copyOf, describeFleet } from "./fleet-file/describe-fleet.js";
 export type { DescribedFleet, TreeMap } from "./fleet-file/described.js";
 export type { FleetChange } from "./fleet-file/merge-fleet-file.js";
 export { type OpenFleetFile, openFleetFile } from "./fleet-file/update-fleet-file.js";

@@ -1,15 +1,21 @@
 import { formatIPv4, formatPrefix } from "#ip/index.js";
 import type { HostId } from "#model/index.js";
-import { cablesOf } from "../cables.js";
-import { chooseConfiguration } from "../choose-configuration.js";
-import { type FoundCluster, type FoundMember, findClusters } from "../find-clusters.js";
-import { type FoundSegment, findSegments } from "../find-segments.js";
-import type { FoundFleet, FoundHost } from "../found.js";
-import { platformOf, roleOf } from "../platform.js";
+import { cablesOf } from "./cables.js";
+import { chooseConfiguration } from "./choose-configuration.js";
 import { describeDevice, noteOfDevice } from "./describe-device.js";
-import { compact, type DescribedFleet, type Tree, type TreeComment, type TreeMap } from "./described.js";
-import type { KnownFleet } from "./known-fleet.js";
+import { type FoundCluster, type FoundMember, findClusters } from "./find-clusters.js";
+import { type FoundSegment, findSegments } from "./find-segments.js";
+import {
+  compact,
+  type DescribedFleet,
+  type Tree,
+  type TreeComment,
+  type TreeMap,
+} from "./fleet-file/described.js";
+import type { KnownFleet } from "./fleet-file/known-fleet.js";
+import type { FoundFleet, FoundHost } from "./found.js";
 import { nameGroups } from "./name-groups.js";
+import { platformOf, roleOf } from "./platform.js";
 
 /** Says what was found in the words of the fleet file, with a comment wherever it had to guess. `name`: of the fleet, where it has none. */
 export function describeFleet(found: FoundFleet, known: KnownFleet, name: string): DescribedFleet {

@@ -1,9 +1,9 @@
 import { formatIPv4 } from "#ip/index.js";
-import { DEVICE_LINK } from "../find-segments.js";
-import type { FoundDevice } from "../found.js";
-import { shortReason } from "../short-reason.js";
-import { compact, type TreeMap } from "./described.js";
-import type { KnownFleet } from "./known-fleet.js";
+import { DEVICE_LINK } from "./find-segments.js";
+import { compact, type TreeMap } from "./fleet-file/described.js";
+import type { KnownFleet } from "./fleet-file/known-fleet.js";
+import type { FoundDevice } from "./found.js";
+import { shortReason } from "./short-reason.js";
 
 /** The link by which a gateway reaches what is behind it; nothing of it is known. */
 const WAY_OUT = "wan";

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { ip } from "../../../test/fleet-builder.js";
-import type { FoundDevice } from "../found.js";
+import { ip } from "../../test/fleet-builder.js";
 import { describeDevice } from "./describe-device.js";
-import { readKnownFleet } from "./known-fleet.js";
+import { readKnownFleet } from "./fleet-file/known-fleet.js";
+import type { FoundDevice } from "./found.js";
 
 it("keeps the prefix length that a device has in the file, which no host can see", () => {
   const gateway: FoundDevice = {
