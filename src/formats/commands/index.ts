@@ -7,5 +7,5 @@
  */
 export { parseIpCommand } from "./ip-command.js";
 export { type K3sFlagWord, readK3sFlags } from "./k3s-flags.js";
-export { KEPT_K3S_FLAGS } from "./k3s-kept-flags.js";
+export { K3S_NETWORK_FLAGS, KEPT_K3S_FLAGS } from "./k3s-network-flags.js";
 export { isFilterCommand } from "./packet-filter-command.js";

@@ -5,10 +5,9 @@ import {
   type Issue,
   type K3sConfiguration,
   linkName,
-  type Severity,
   type Source,
 } from "#model/index.js";
-import { KEPT_K3S_FLAGS, KEPT_K3S_SWITCHES } from "./k3s-kept-flags.js";
+import { K3S_NETWORK_FLAGS, KEPT_K3S_FLAGS, KEPT_K3S_SWITCHES } from "./k3s-network-flags.js";
 
 /** One word of a k3s command line, after the shell, systemd or YAML has taken its quotes off. */
 export interface K3sFlagWord {
@@ -33,19 +32,6 @@ interface Setting {
   readonly unknownBecause: string | null;
 }
 
-const VALUE_FLAGS: ReadonlySet<string> = new Set([
-  "node-ip",
-  "flannel-backend",
-  "flannel-iface",
-  "cluster-cidr",
-  "service-cidr",
-  "server",
-  "tls-san",
-  "flannel-conf",
-  "multi-cluster-cidr",
-  "vpn-auth",
-  "vpn-auth-file",
-]);
 const SHORT_FLAGS: Readonly<Record<string, string>> = { i: "node-ip", s: "server" };
 /** Flags that change the pod network in a way the model has no words for. */
 const UNMODELLED_FLAGS: ReadonlySet<string> = new Set([
@@ -143,7 +129,7 @@ function readSettings(words: readonly K3sFlagWord[]): Setting[] {
       settings.push({ ...flag, value: "true" });
       continue;
     }
-    if (!VALUE_FLAGS.has(flag.flag) && !KEPT_K3S_FLAGS.has(flag.flag)) continue;
+    if (!K3S_NETWORK_FLAGS.has(flag.flag)) continue;
     index++;
     settings.push(settingOf(flag, words[index]));
   }
@@ -217,38 +203,33 @@ function readBackend(setting: Setting | null, issues: Issue[]): FlannelBackend |
   return backend ?? null;
 }
 
-function issue(
-  severity: Severity,
-  code: string,
-  setting: Setting,
-  text: Pick<Issue, "message" | "hint">,
-): Issue {
-  return { code, severity, source: setting.source, ...text };
+function issue(code: string, setting: Setting, text: Pick<Issue, "message" | "hint">): Issue {
+  return { code, severity: "unmodelled", source: setting.source, ...text };
 }
 
 function unknownValue(setting: Setting): Issue {
-  return issue("unmodelled", "k3s/unknown-value", setting, {
+  return issue("k3s/unknown-value", setting, {
     message: `Expected a value for \`--${setting.flag}\`, found one that is not known from the files: ${setting.unknownBecause}.`,
     hint: "Write the value into the configuration, or state it in the fleet file.",
   });
 }
 
 function unmodelledFlag(setting: Setting): Issue {
-  return issue("unmodelled", "k3s/unmodelled-flag", setting, {
+  return issue("k3s/unmodelled-flag", setting, {
     message: `Expected a pod network that flannel sets up by itself, found \`--${setting.flag}\`, which is not modelled.`,
     hint: "Verdicts on the pod network of this host stay unknown; check them on the live cluster.",
   });
 }
 
 function unknownBackend(setting: Setting): Issue {
-  return issue("unmodelled", "k3s/unknown-backend", setting, {
+  return issue("k3s/unknown-backend", setting, {
     message: `Expected a flannel backend of \`vxlan\`, \`host-gw\`, \`wireguard-native\` or \`none\`, found \`${setting.value}\`.`,
     hint: "Use one of these backends; any other makes the pod network unknown.",
   });
 }
 
 function unreadableValue(setting: Setting, part: string): Issue {
-  return issue("unmodelled", "k3s/unreadable-value", setting, {
+  return issue("k3s/unreadable-value", setting, {
     message: `Expected an IPv4 address or network for \`--${setting.flag}\`, found \`${part}\`.`,
     hint: "Write a dotted quad, with a prefix length where a network is meant.",
   });

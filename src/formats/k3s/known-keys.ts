@@ -29,21 +29,6 @@ export const SERVER_KEYS: ReadonlySet<string> = new Set([
   "kube-apiserver-arg",
 ]);
 
-/** Flags that the model reads itself. */
-export const MODELLED_KEYS: ReadonlySet<string> = new Set([
-  "node-ip",
-  "flannel-backend",
-  "flannel-iface",
-  "cluster-cidr",
-  "service-cidr",
-  "server",
-  "tls-san",
-  "cluster-init",
-  "multi-cluster-cidr",
-  "vpn-auth",
-  "vpn-auth-file",
-]);
-
 /** Flags without effect on the network of nodes and pods; their values are not kept (some are secrets). https://docs.k3s.io/cli/server and /agent */
 export const HARMLESS_KEYS: ReadonlySet<string> = new Set(
   `agent-token agent-token-file airgap-extra-registry alsologtostderr cluster-reset cluster-reset-restore-path config

@@ -1,7 +1,7 @@
-import { type K3sFlagWord, KEPT_K3S_FLAGS } from "#formats/commands/index.js";
+import { K3S_NETWORK_FLAGS, type K3sFlagWord } from "#formats/commands/index.js";
 import type { YamlEntry, YamlTree } from "#formats/yaml/index.js";
 import type { Issue, Source } from "#model/index.js";
-import { HARMLESS_KEYS, MODELLED_KEYS } from "./known-keys.js";
+import { HARMLESS_KEYS } from "./known-keys.js";
 import { k3sIssue } from "./messages.js";
 
 /** One value of one flag; a list in YAML, or a flag that is given again, makes several. */
@@ -41,7 +41,7 @@ export function overlayFile(
 }
 
 function isKnown(key: string): boolean {
-  return MODELLED_KEYS.has(key) || KEPT_K3S_FLAGS.has(key) || HARMLESS_KEYS.has(key);
+  return K3S_NETWORK_FLAGS.has(key) || HARMLESS_KEYS.has(key);
 }
 
 /** `<<` brings in the keys of a map that do not stand beside it; one level, as maps inside maps are no k3s flags. */
