@@ -1,32 +1,22 @@
-import { setMakingFunctions } from "./builtins-set-making.js";
-import { setMergingFunctions } from "./builtins-set-merging.js";
-import {
-  at,
-  type Caller,
-  costing,
-  curried,
-  eager,
-  type FunctionTable,
-  missing,
-  withAttributes,
-  withClosedSet,
-  withItems,
-  withTexts,
-} from "./functions.js";
+import { builtin, type Caller, costing, type FunctionTable, misused, withTexts } from "./functions.js";
 import { updateAttributes } from "./operators.js";
 import { pairsToSet, selectAttribute, sortedEntries } from "./set-parts.js";
 import {
   type AttributesValue,
   attributes,
+  attributesOf,
   boolean,
   delay,
   type Entry,
   entryOf,
   forced,
+  type ListValue,
+  later,
   list,
   listOf,
   NO_ATTRIBUTES,
   text,
+  unknown,
   type Value,
 } from "./value.js";
 
@@ -35,143 +25,191 @@ export function attributeFunctions(caller: Caller): FunctionTable {
   return {
     ...reading(caller),
     ...mapping(caller),
-    ...setMakingFunctions(caller),
-    ...setMergingFunctions(caller),
+    ...makingSets(caller),
+    ...merging(caller),
+    ...byPath(caller),
   };
 }
 
-function reading(caller: Caller): FunctionTable {
-  return { ...listing(caller), ...selecting() };
-}
-
-function listing({ session }: Caller): FunctionTable {
+function reading({ session }: Caller): FunctionTable {
   return {
-    attrNames: eager(1, (set) =>
-      withClosedSet(set, (entries) =>
-        costing(session, entries.size, () => listOf(sortedEntries(entries).map(([name]) => text(name)))),
-      ),
+    attrNames: builtin(["entries"], (entries) =>
+      costing(session, entries.size, () => listOf(sortedEntries(entries).map(([name]) => text(name)))),
     ),
-    attrValues: eager(1, (set) =>
-      withAttributes(set, ({ entries, rest }) =>
-        costing(session, entries.size, () =>
-          list(
-            sortedEntries(entries).map(([, entry]) => entry),
-            rest?.("") ?? null,
-          ),
-        ),
-      ),
+    attrValues: builtin(["set"], (set) =>
+      costing(session, set.entries.size, () => toList(set, (_, entry) => entry)),
+    ),
+    hasAttr: builtin(["text", "set"], (name, set) =>
+      set.entries.has(name) ? boolean(true) : (set.rest?.(name) ?? boolean(false)),
+    ),
+    getAttr: builtin(["text", "set"], (name, set) => selectAttribute(set, name)),
+    attrVals: builtin(["items", "set"], (names, set) =>
+      list(names.map((name) => later(() => selectNamed(set, name), name.source))),
+    ),
+    nameValuePair: builtin(["lazy", "lazy"], pairOf),
+    attrsToList: builtin(["entries"], (entries) =>
+      listOf(sortedEntries(entries).map(([name, entry]) => pairOf(entryOf(text(name)), entry))),
     ),
   };
 }
 
-function selecting(): FunctionTable {
-  return {
-    hasAttr: eager(2, (name, set) =>
-      withTexts([name], (key = "") =>
-        withAttributes(set, (found) =>
-          found.entries.has(key) ? boolean(true) : (found.rest?.(key) ?? boolean(false)),
-        ),
-      ),
-    ),
-    getAttr: eager(2, (name, set) =>
-      withTexts([name], (key = "") => withAttributes(set, (found) => selectAttribute(found, key))),
-    ),
-    attrVals: eager(2, (names, set) =>
-      withItems(names, (keys) =>
-        withAttributes(set, (found) =>
-          list(
-            keys.map((key) => ({
-              thunk: delay(() => withTexts([forced(key)], (name = "") => selectAttribute(found, name))),
-              source: key.source,
-            })),
-          ),
-        ),
-      ),
-    ),
-    nameValuePair: curried(2, (given) =>
-      attributes([
-        ["name", at(given, 0)],
-        ["value", at(given, 1)],
-      ]),
-    ),
-    attrsToList: eager(1, (set) =>
-      withClosedSet(set, (entries) =>
-        listOf(
-          sortedEntries(entries).map(([name, entry]) =>
-            attributes([
-              ["name", entryOf(text(name))],
-              ["value", entry],
-            ]),
-          ),
-        ),
-      ),
-    ),
-  };
+type Mapper = (name: string, entry: Entry) => Entry;
+
+function toList({ entries, rest }: AttributesValue, map: Mapper): ListValue {
+  const items = sortedEntries(entries).map(([name, entry]) => map(name, entry));
+  return list(items, rest?.("") ?? null);
+}
+
+function selectNamed(set: AttributesValue, name: Entry): Value {
+  return withTexts([forced(name)], (key) => selectAttribute(set, key));
+}
+
+function pairOf(name: Entry, value: Entry): Value {
+  return attributes(Object.entries({ name, value }));
 }
 
 function mapping({ session, call }: Caller): FunctionTable {
-  const applied = (callee: Value | undefined, name: string, entry: Entry): Entry => ({
-    thunk: delay(() => call(callee ?? missing(), entryOf(text(name)), entry)),
-    source: entry.source,
-  });
-  const toList = (callee: Value | undefined, set: Value | undefined): Value =>
-    withAttributes(set, ({ entries, rest }) =>
-      costing(session, entries.size, () =>
-        list(
-          sortedEntries(entries).map(([name, entry]) => applied(callee, name, entry)),
-          rest?.("") ?? null,
-        ),
-      ),
-    );
-  const renamed = (callee: Value | undefined, set: Value | undefined): Value =>
-    withAttributes(set, ({ entries, rest }) =>
-      pairsToSet(
-        sortedEntries(entries).map(([name, entry]) => applied(callee, name, entry)),
-        rest?.("") ?? null,
-      ),
-    );
+  const applying =
+    (callee: Value): Mapper =>
+    (name, entry) =>
+      later(() => call(callee, entryOf(text(name)), entry), entry.source);
+  const overSet = (body: (set: AttributesValue, map: Mapper) => Value): Value =>
+    builtin(["value", "set"], (callee, set) => body(set, applying(callee)));
   return {
-    mapAttrs: eager(2, (callee, set) =>
-      withAttributes(set, ({ entries, rest }) =>
-        costing(session, entries.size, () =>
-          attributes(
-            sortedEntries(entries).map(([name, entry]) => [name, applied(callee, name, entry)] as const),
-            rest,
-          ),
+    mapAttrs: overSet(({ entries, rest }, map) =>
+      costing(session, entries.size, () =>
+        attributes(
+          sortedEntries(entries).map(([name, entry]) => [name, map(name, entry)] as const),
+          rest,
         ),
       ),
     ),
-    "mapAttrs'": eager(2, renamed),
-    mapAttrsToList: eager(2, toList),
-    concatMapAttrs: eager(2, (callee, set) =>
-      withClosedSet(set, (entries) => {
-        let result: Value = NO_ATTRIBUTES;
-        for (const [name, entry] of sortedEntries(entries))
-          result = updateAttributes(result, forced(applied(callee, name, entry)));
-        return result;
-      }),
-    ),
-    filterAttrs: eager(2, (callee, set) =>
-      withAttributes(set, (found) => filterSet(found, (name, entry) => forced(applied(callee, name, entry)))),
-    ),
-    foldlAttrs: eager(3, (callee, first, set) =>
-      withClosedSet(set, (entries) => {
-        let result = first ?? missing();
-        for (const [name, entry] of sortedEntries(entries))
-          result = call(callee ?? missing(), entryOf(result), entryOf(text(name)), entry);
-        return result;
-      }),
-    ),
+    "mapAttrs'": overSet((set, map) => pairsToSet(toList(set, map))),
+    mapAttrsToList: overSet((set, map) => costing(session, set.entries.size, () => toList(set, map))),
+    concatMapAttrs: overSet((set, map) => set.rest?.("") ?? mergeAll(toList(set, map).items)),
+    filterAttrs: overSet(filterSet),
+    foldlAttrs: builtin(["value", "value", "entries"], (callee, first, entries) => {
+      let result: Value = first;
+      for (const [name, entry] of sortedEntries(entries))
+        result = call(callee, entryOf(result), entryOf(text(name)), entry);
+      return result;
+    }),
   };
 }
 
 /** Keeps what the test keeps; where it cannot say, the attribute is unknown. */
-function filterSet(set: AttributesValue, test: (name: string, entry: Entry) => Value): Value {
+function filterSet(set: AttributesValue, test: Mapper): Value {
   const kept = new Map<string, Entry>();
   for (const [name, entry] of set.entries) {
-    const answer = test(name, entry);
+    const answer = forced(test(name, entry));
     if (answer.kind === "unknown") kept.set(name, entryOf(answer, entry.source));
     else if (answer.kind === "boolean" && answer.value) kept.set(name, entry);
   }
   return attributes(kept, set.rest);
+}
+
+function makingSets({ session, call }: Caller): FunctionTable {
+  const generate = (names: readonly Entry[], make: (name: Entry) => Entry): Value =>
+    pairsToSet(listOf(names.map((name) => pairOf(name, make(name)))));
+  return {
+    listToAttrs: builtin(["list"], (pairs) => costing(session, pairs.items.length, () => pairsToSet(pairs))),
+    genAttrs: builtin(["items", "value"], (names, callee) =>
+      generate(names, (name) => later(() => call(callee, name), name.source)),
+    ),
+    getAttrs: builtin(["items", "set"], (names, set) =>
+      generate(names, (name) => later(() => selectNamed(set, name))),
+    ),
+    optionalAttrs: builtin(["boolean", "lazy"], (is, set) => (is ? forced(set) : NO_ATTRIBUTES)),
+    removeAttrs: builtin(["set", "items"], ({ entries, rest }, names) => {
+      const removed = names.map(forced).map((name) => (name.kind === "string" ? name.text : ""));
+      const kept = [...entries].filter(([name]) => !removed.includes(name));
+      return attributes(kept, rest);
+    }),
+    intersectAttrs: builtin(["entries", "entries"], (names, entries) =>
+      attributes([...entries].filter(([name]) => names.has(name))),
+    ),
+  };
+}
+
+function merging(caller: Caller): FunctionTable {
+  return {
+    recursiveUpdate: builtin(["value", "value"], (left, right) => recursiveUpdate(left, right, 0)),
+    mergeAttrs: builtin(["lazy", "lazy"], (left, right) => updateAttributes(forced(left), forced(right))),
+    mergeAttrsList: builtin(["items"], mergeAll),
+    zipAttrsWith: builtin(["value", "items"], (callee, sets) => zipSets(caller, callee, sets.map(forced))),
+  };
+}
+
+function mergeAll(sets: readonly Entry[]): Value {
+  return sets.map(forced).reduce(updateAttributes, NO_ATTRIBUTES);
+}
+
+const DEEPEST_UPDATE = 50;
+
+function recursiveUpdate(left: Value, right: Value, depth: number): Value {
+  if (left.kind !== "attributes" || right.kind !== "attributes" || depth > DEEPEST_UPDATE) return right;
+  const entries = new Map(left.entries);
+  for (const [name, entry] of right.entries) {
+    const below = left.entries.get(name);
+    const thunk =
+      below === undefined
+        ? entry.thunk
+        : delay(() => recursiveUpdate(forced(below), forced(entry), depth + 1));
+    entries.set(name, { thunk, source: entry.source });
+  }
+  return updateAttributes(attributes(left.entries, left.rest), attributes(entries, right.rest));
+}
+
+function zipSets({ call }: Caller, callee: Value, sets: readonly Value[]): Value {
+  const gathered = new Map<string, Entry[]>();
+  for (const set of sets) {
+    if (set.kind !== "attributes") return misused("attribute set");
+    if (set.rest !== null) return set.rest("");
+    for (const [name, entry] of set.entries) gathered.set(name, [...(gathered.get(name) ?? []), entry]);
+  }
+  const zipped = (name: string, entries: readonly Entry[]): Entry =>
+    later(() => call(callee, entryOf(text(name)), entryOf(list(entries))), entries[0]?.source);
+  return attributes([...gathered].map(([name, entries]) => [name, zipped(name, entries)] as const));
+}
+
+function byPath({ session }: Caller): FunctionTable {
+  return {
+    attrByPath: builtin(
+      ["items", "lazy", "lazy"],
+      (path, otherwise, set) => walk(path, forced(set)) ?? forced(otherwise),
+    ),
+    getAttrFromPath: builtin(
+      ["items", "value"],
+      (path, set) => walk(path, set) ?? unknown("there is no attribute of that path"),
+    ),
+    hasAttrByPath: builtin(["items", "value"], (path, set) => {
+      const found = walk(path, set);
+      return found?.kind === "unknown" ? found : boolean(found !== null);
+    }),
+    setAttrByPath: builtin(["items", "lazy"], (path, innermost) =>
+      costing(session, path.length, () => {
+        let value = forced(innermost);
+        for (const name of path.toReversed())
+          value = withTexts([forced(name)], (key) => attributesOf({ [key]: value }));
+        return value;
+      }),
+    ),
+  };
+}
+
+/** The attribute at a path, or null where there surely is none. */
+function walk(path: readonly Entry[], set: Value): Value | null {
+  let value: Value | null = set;
+  for (const step of path) {
+    if (value === null || value.kind === "unknown") break;
+    value = below(value, forced(step));
+  }
+  return value;
+}
+
+function below(value: Value, name: Value): Value | null {
+  if (name.kind !== "string") return unknown("an attribute path holds something that is no string");
+  if (value.kind !== "attributes") return null;
+  const entry = value.entries.get(name.text);
+  return entry === undefined ? (value.rest?.(name.text) ?? null) : forced(entry);
 }

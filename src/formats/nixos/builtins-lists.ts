@@ -1,26 +1,17 @@
-import { listPartFunctions } from "./builtins-list-parts.js";
-import { equalValues } from "./compare.js";
-import {
-  at,
-  type Caller,
-  costing,
-  curried,
-  eager,
-  type FunctionTable,
-  missing,
-  withItems,
-  withList,
-} from "./functions.js";
+import { compareText, compareValues, equalValues } from "./compare.js";
+import { builtin, type Caller, costing, type FunctionTable } from "./functions.js";
+import { concatenateLists } from "./operators.js";
 import { LARGEST_VALUE } from "./session.js";
 import {
   boolean,
-  delay,
   type Entry,
   entryOf,
   forced,
   integer,
+  type ListValue,
+  later,
+  lazy,
   list,
-  NULL,
   type UnknownValue,
   unknown,
   type Value,
@@ -32,60 +23,41 @@ export function listFunctions(caller: Caller): FunctionTable {
     ...transforming(caller),
     ...searching(caller),
     ...folding(caller),
-    ...listPartFunctions(caller),
+    ...picking(),
+    ...comparing(caller),
+    ...makingLists(caller),
   };
 }
 
 function transforming(caller: Caller): FunctionTable {
   const { session, call } = caller;
   const mapped = (callee: Entry, items: readonly Entry[]): Entry[] =>
-    items.map((item) => ({ thunk: delay(() => call(forced(callee), item)), source: item.source }));
-  const concatMap = curried(2, (given) =>
-    withList(forced(at(given, 1)), (found) =>
-      concatAll(caller, mapped(at(given, 0), found.items), found.rest),
-    ),
-  );
+    items.map((item) => later(() => call(forced(callee), item), item.source));
+  const indexed = (first: number): Value =>
+    builtin(["value", "items"], (callee, items) => {
+      const numbered = (item: Entry, index: number): Entry =>
+        later(() => call(callee, entryOf(integer(index + first)), item), item.source);
+      return costing(session, items.length, () => list(items.map(numbered)));
+    });
   return {
-    map: curried(2, (given) =>
-      withList(forced(at(given, 1)), ({ items, rest }) =>
-        costing(session, items.length, () => list(mapped(at(given, 0), items), rest)),
-      ),
+    map: builtin(["lazy", "list"], (callee, { items, rest }) =>
+      costing(session, items.length, () => list(mapped(callee, items), rest)),
     ),
-    imap0: indexed(caller, 0),
-    imap1: indexed(caller, 1),
-    filter: curried(2, (given) =>
-      withList(forced(at(given, 1)), (found) => filterItems(caller, at(given, 0), found.items, found.rest)),
+    imap0: indexed(0),
+    imap1: indexed(1),
+    filter: builtin(["lazy", "list"], (callee, found) => filterItems(caller, callee, found)),
+    concatLists: builtin(["list"], ({ items, rest }) => concatAll(caller, items, rest)),
+    concatMap: builtin(["lazy", "list"], (callee, { items, rest }) =>
+      concatAll(caller, mapped(callee, items), rest),
     ),
-    concatLists: eager(1, (lists) => withList(lists, ({ items, rest }) => concatAll(caller, items, rest))),
-    concatMap,
-    flatten: eager(1, (value) => flatten(caller, value ?? NULL, 0)),
-    reverseList: eager(1, (value) => withList(value, ({ items, rest }) => list([...items].reverse(), rest))),
-    unique: eager(1, (value) => withItems(value, (items) => unique(caller, items))),
-    sort: eager(2, (before, value) => withItems(value, (items) => sorted(caller, before ?? NULL, items))),
+    flatten: builtin(["value"], (value) => flatten(caller, value, 0)),
+    reverseList: builtin(["list"], ({ items, rest }) => list(items.toReversed(), rest)),
+    unique: builtin(["items"], (items) => unique(caller, items)),
+    sort: builtin(["value", "items"], (before, items) => sorted(caller, before, items)),
   };
 }
 
-function indexed({ session, call }: Caller, first: number): Value {
-  return eager(2, (callee, value) =>
-    withItems(value, (items) =>
-      costing(session, items.length, () =>
-        list(
-          items.map((item, index) => ({
-            thunk: delay(() => call(callee ?? missing(), entryOf(integer(index + first)), item)),
-            source: item.source,
-          })),
-        ),
-      ),
-    ),
-  );
-}
-
-function filterItems(
-  { call }: Caller,
-  callee: Entry,
-  items: readonly Entry[],
-  rest: UnknownValue | null,
-): Value {
+function filterItems({ call }: Caller, callee: Entry, { items, rest }: ListValue): Value {
   const kept: Entry[] = [];
   let unsure = rest;
   for (const item of items) {
@@ -151,43 +123,22 @@ function sorted({ session, call }: Caller, before: Value, items: readonly Entry[
 }
 
 function searching({ session, call }: Caller): FunctionTable {
-  const test = (callee: Value | undefined, item: Entry): Value => call(callee ?? missing(), item);
   return {
-    elem: eager(2, (wanted, value) =>
-      withList(value, ({ items, rest }) =>
-        some(
-          items.map((item) => () => equalValues(wanted ?? NULL, forced(item), session.budget)),
-          rest,
-        ),
-      ),
+    elem: builtin(["value", "list"], (wanted, found) =>
+      some(found, (item) => equalValues(wanted, forced(item), session.budget)),
     ),
-    any: eager(2, (callee, value) =>
-      withList(value, ({ items, rest }) =>
-        some(
-          items.map((item) => () => test(callee, item)),
-          rest,
-        ),
-      ),
+    any: builtin(["value", "list"], (test, found) => some(found, (item) => call(test, item))),
+    all: builtin(["value", "list"], (test, found) =>
+      negated(some(found, (item) => negated(call(test, item)))),
     ),
-    all: eager(2, (callee, value) =>
-      withList(value, ({ items, rest }) => {
-        const isSomeFalse = some(
-          items.map((item) => () => negated(test(callee, item))),
-          rest,
-        );
-        return negated(isSomeFalse);
-      }),
-    ),
-    findFirst: curried(3, (given) =>
-      withItems(forced(at(given, 2)), (items) => {
-        for (const item of items) {
-          const answer = test(forced(at(given, 0)), item);
-          if (answer.kind === "unknown") return answer;
-          if (isTrue(answer)) return forced(item);
-        }
-        return forced(at(given, 1));
-      }),
-    ),
+    findFirst: builtin(["lazy", "lazy", "items"], (test, otherwise, items) => {
+      for (const item of items) {
+        const answer = call(forced(test), item);
+        if (answer.kind === "unknown") return answer;
+        if (isTrue(answer)) return forced(item);
+      }
+      return forced(otherwise);
+    }),
   };
 }
 
@@ -196,10 +147,10 @@ function negated(value: Value): Value {
 }
 
 /** True as soon as one is; else the first that is unknown; else false. */
-function some(tests: readonly (() => Value)[], rest: UnknownValue | null): Value {
+function some({ items, rest }: ListValue, test: (item: Entry) => Value): Value {
   let unsure = rest;
-  for (const test of tests) {
-    const answer = test();
+  for (const item of items) {
+    const answer = test(item);
     if (isTrue(answer)) return answer;
     if (answer.kind === "unknown") unsure ??= answer;
   }
@@ -207,19 +158,82 @@ function some(tests: readonly (() => Value)[], rest: UnknownValue | null): Value
 }
 
 function folding({ call }: Caller): FunctionTable {
-  const foldLeft = curried(3, (given) =>
-    withItems(forced(at(given, 2)), (items) => {
-      let result = at(given, 1);
-      for (const item of items) result = entryOf(call(forced(at(given, 0)), result, item));
-      return forced(result);
-    }),
+  const foldLeft = builtin(["lazy", "lazy", "items"], (callee, first, items) =>
+    forced(items.reduce((result, item) => entryOf(call(forced(callee), result, item)), first)),
   );
-  const foldRight = curried(3, (given) =>
-    withItems(forced(at(given, 2)), (items) => {
-      let result = at(given, 1);
-      for (const item of [...items].reverse()) result = entryOf(call(forced(at(given, 0)), item, result));
-      return forced(result);
-    }),
+  const foldRight = builtin(["lazy", "lazy", "items"], (callee, first, items) =>
+    forced(items.reduceRight((result, item) => entryOf(call(forced(callee), item, result)), first)),
   );
   return { "foldl'": foldLeft, foldl: foldLeft, foldr: foldRight, fold: foldRight };
+}
+
+function picking(): FunctionTable {
+  return {
+    head: builtin(["items"], (items) => forced(itemAt(items, 0))),
+    last: builtin(["items"], (items) => forced(itemAt(items, items.length - 1))),
+    tail: builtin(["items"], (items) => list(items.slice(1))),
+    init: builtin(["items"], (items) => list(items.slice(0, -1))),
+    elemAt: builtin(["items", "integer"], (items, index) => forced(itemAt(items, index))),
+    length: builtin(["items"], (items) => integer(items.length)),
+    take: builtin(["integer", "items"], (count, items) => list(items.slice(0, Math.max(0, count)))),
+    drop: builtin(["integer", "items"], (count, items) => list(items.slice(Math.max(0, count)))),
+  };
+}
+
+function itemAt(items: readonly Entry[], index: number): Entry {
+  return items[index] ?? entryOf(unknown("an empty list has no such item"));
+}
+
+function comparing({ session }: Caller): FunctionTable {
+  const isSame = (a: Entry, b: Entry): boolean => isTrue(equalValues(forced(a), forced(b), session.budget));
+  return {
+    subtractLists: builtin(["items", "items"], (removed, items) =>
+      list(items.filter((item) => !removed.some((other) => isSame(item, other)))),
+    ),
+    lessThan: builtin(["value", "value"], (a, b) => {
+      const compared = compareValues(a, b, session.budget);
+      return typeof compared === "number" ? boolean(compared < 0) : compared;
+    }),
+    naturalSort: builtin(["items"], naturalSort),
+  };
+}
+
+function naturalSort(items: readonly Entry[]): Value {
+  const texts = items.map((item) => ({ item, value: forced(item) }));
+  if (texts.some(({ value }) => value.kind !== "string" || /\d/.test(value.text)))
+    return unknown("`lib.naturalSort` of numbers is not evaluated");
+  const key = (value: Value): string => (value.kind === "string" ? value.text : "");
+  return list(texts.sort((a, b) => compareText(key(a.value), key(b.value))).map(({ item }) => item));
+}
+
+function makingLists({ session, call }: Caller): FunctionTable {
+  const generate = (count: number, make: (index: number) => Value): Value => {
+    if (count > LARGEST_VALUE) return unknown("a list grows too long");
+    const length = Math.max(0, count);
+    return costing(session, length, () =>
+      list(Array.from({ length }, (_, index) => later(() => make(index)))),
+    );
+  };
+  return {
+    genList: builtin(["value", "integer"], (callee, count) =>
+      generate(count, (index) => call(callee, entryOf(integer(index)))),
+    ),
+    range: builtin(["integer", "integer"], (first, last) =>
+      generate(last - first + 1, (index) => integer(first + index)),
+    ),
+    replicate: builtin(["integer", "lazy"], (count, item) => generate(count, () => forced(item))),
+    singleton: lazy((item) => list([item])),
+    toList: lazy((item) => {
+      const value = forced(item);
+      return value.kind === "list" || value.kind === "unknown" ? value : list([item]);
+    }),
+    optional: builtin(["boolean", "lazy"], (is, item) => list(is ? [item] : [])),
+    optionals: builtin(["boolean", "lazy"], (is, items) => (is ? forced(items) : list([]))),
+    zipListsWith: builtin(["value", "items", "items"], (callee, left, right) =>
+      generate(Math.min(left.length, right.length), (index) =>
+        call(callee, itemAt(left, index), itemAt(right, index)),
+      ),
+    ),
+    concat: builtin(["lazy", "lazy"], (a, b) => concatenateLists(forced(a), forced(b), session.budget)),
+  };
 }

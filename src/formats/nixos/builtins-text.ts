@@ -1,20 +1,9 @@
-import {
-  at,
-  type Caller,
-  costing,
-  curried,
-  eager,
-  type FunctionTable,
-  missing,
-  withBoolean,
-  withInteger,
-  withItems,
-  withTexts,
-} from "./functions.js";
+import { builtin, type Caller, costing, type FunctionTable, withTexts } from "./functions.js";
 import { concatenate, toText, wholeText } from "./text.js";
 import {
   boolean,
   type Entry,
+  entryOf,
   forced,
   integer,
   listOf,
@@ -37,48 +26,21 @@ function joining(caller: Caller): FunctionTable {
       concatenate(withSeparators.map(textOrUnknown), session.budget),
     );
   };
-  const mapJoined = (separator: Value, callee: Value | undefined, value: Value | undefined): Value =>
-    withItems(value, (items) =>
-      joined(
-        separator,
-        items.map((item) => call(callee ?? missing(), item)),
-      ),
-    );
-  const values = (items: readonly Entry[]): Value[] => items.map(forced);
+  const mapped = (callee: Value, items: readonly Entry[]): Value[] => items.map((item) => call(callee, item));
+  const line = (item: Entry): Value => concatenate([textOrUnknown(forced(item)), text("\n")], session.budget);
   return {
-    concatStringsSep: eager(2, (separator, value) =>
-      withItems(value, (items) => joined(separator ?? text(""), values(items))),
+    concatStringsSep: builtin(["value", "items"], (separator, items) => joined(separator, items.map(forced))),
+    concatStrings: builtin(["items"], (items) => joined(text(""), items.map(forced))),
+    concatMapStrings: builtin(["value", "items"], (callee, items) => joined(text(""), mapped(callee, items))),
+    concatMapStringsSep: builtin(["value", "value", "items"], (separator, callee, items) =>
+      joined(separator, mapped(callee, items)),
     ),
-    concatStrings: eager(1, (value) => withItems(value, (items) => joined(text(""), values(items)))),
-    concatMapStrings: eager(2, (callee, value) => mapJoined(text(""), callee, value)),
-    concatMapStringsSep: eager(3, (separator, callee, value) =>
-      mapJoined(separator ?? text(""), callee, value),
-    ),
-    concatLines: eager(1, (value) =>
-      withItems(value, (items) =>
-        joined(
-          text(""),
-          values(items).flatMap((line) => [concatenate([textOrUnknown(line), text("\n")], session.budget)]),
-        ),
-      ),
-    ),
-    concatImapStringsSep: eager(3, (separator, callee, value) =>
-      withItems(value, (items) =>
-        joined(
-          separator ?? text(""),
-          items.map((item, index) =>
-            call(
-              callee ?? missing(),
-              { thunk: { value: integer(index + 1), compute: null }, source: null },
-              item,
-            ),
-          ),
-        ),
-      ),
-    ),
-    optionalString: curried(2, (given) =>
-      withBoolean(forced(at(given, 0)), (is) => (is ? forced(at(given, 1)) : text(""))),
-    ),
+    concatLines: builtin(["items"], (items) => joined(text(""), items.map(line))),
+    concatImapStringsSep: builtin(["value", "value", "items"], (separator, callee, items) => {
+      const parts = items.map((item, index) => call(callee, entryOf(integer(index + 1)), item));
+      return joined(separator, parts);
+    }),
+    optionalString: builtin(["boolean", "lazy"], (is, value) => (is ? forced(value) : text(""))),
   };
 }
 
@@ -90,59 +52,37 @@ function textOrUnknown(value: Value): Value {
 
 function testing(): FunctionTable {
   return {
-    hasPrefix: eager(2, (part, whole) =>
-      withTexts([part, whole], (a = "", b = "") => boolean(b.startsWith(a))),
-    ),
-    hasSuffix: eager(2, (part, whole) =>
-      withTexts([part, whole], (a = "", b = "") => boolean(b.endsWith(a))),
-    ),
-    hasInfix: eager(2, (part, whole) => withTexts([part, whole], (a = "", b = "") => boolean(b.includes(a)))),
-    stringLength: eager(1, (value) =>
-      withTexts([value], (whole = "") => integer(new TextEncoder().encode(whole).length)),
-    ),
+    hasPrefix: builtin(["text", "text"], (part, whole) => boolean(whole.startsWith(part))),
+    hasSuffix: builtin(["text", "text"], (part, whole) => boolean(whole.endsWith(part))),
+    hasInfix: builtin(["text", "text"], (part, whole) => boolean(whole.includes(part))),
+    stringLength: builtin(["text"], (whole) => integer(new TextEncoder().encode(whole).length)),
   };
 }
 
 function cutting(caller: Caller): FunctionTable {
   const { session } = caller;
   return {
-    splitString: eager(2, (separator, value) =>
-      withTexts([separator, value], (by = "", whole = "") =>
-        by === ""
-          ? unknown("a text is split at an empty text")
-          : costing(session, whole.length >>> 4, () => listOf(whole.split(by).map((part) => text(part)))),
-      ),
+    splitString: builtin(["text", "text"], (by, whole) =>
+      by === ""
+        ? unknown("a text is split at an empty text")
+        : costing(session, whole.length >>> 4, () => listOf(whole.split(by).map((part) => text(part)))),
     ),
-    removePrefix: eager(2, (part, value) =>
-      withTexts([part, value], (a = "", b = "") => text(b.startsWith(a) ? b.slice(a.length) : b)),
+    removePrefix: builtin(["text", "text"], (part, whole) =>
+      text(whole.startsWith(part) ? whole.slice(part.length) : whole),
     ),
-    removeSuffix: eager(2, (part, value) =>
-      withTexts([part, value], (a = "", b = "") =>
-        text(a !== "" && b.endsWith(a) ? b.slice(0, -a.length) : b),
-      ),
+    removeSuffix: builtin(["text", "text"], (part, whole) =>
+      text(part !== "" && whole.endsWith(part) ? whole.slice(0, -part.length) : whole),
     ),
-    substring: eager(3, (from, length, value) =>
-      withInteger(from, (start) =>
-        withInteger(length, (count) => withTexts([value], (whole = "") => substring(whole, start, count))),
-      ),
+    substring: builtin(["integer", "integer", "text"], substring),
+    replaceStrings: builtin(["items", "items", "text"], (...given) => replaced(caller, ...given)),
+    stringToCharacters: builtin(["text"], (whole) =>
+      costing(session, whole.length, () => listOf([...whole].map((part) => text(part)))),
     ),
-    replaceStrings: eager(3, (from, to, value) =>
-      withItems(from, (wanted) =>
-        withItems(to, (given) => withTexts([value], (whole = "") => replaced(caller, wanted, given, whole))),
-      ),
-    ),
-    stringToCharacters: eager(1, (value) =>
-      withTexts([value], (whole = "") =>
-        costing(session, whole.length, () => listOf([...whole].map((part) => text(part)))),
-      ),
-    ),
-    trim: eager(1, (value) =>
-      withTexts([value], (whole = "") => text(whole.replace(/^[ \t\n\r]+/, "").trimEnd())),
-    ),
+    trim: builtin(["text"], (whole) => text(whole.replace(/^[ \t\n\r]+/, "").trimEnd())),
   };
 }
 
-function substring(whole: string, start: number, count: number): Value {
+function substring(start: number, count: number, whole: string): Value {
   if (start < 0) return unknown("a text is cut before its start");
   return text(whole.slice(start, count < 0 ? undefined : start + count));
 }
@@ -171,36 +111,22 @@ function replaced(
 }
 
 function converting({ session }: Caller): FunctionTable {
+  const written = (value: Value): Value => toText(value, session.budget);
+  const shellWords = (values: readonly Value[]): Value =>
+    withTexts(values.map(written), (...parts) => text(parts.map(shellQuoted).join(" ")));
   return {
-    toString: eager(1, (value) => toText(value ?? missing(), session.budget)),
-    toUpper: eager(1, (value) => withTexts([value], (whole = "") => text(asciiCase(whole, "upper")))),
-    toLower: eager(1, (value) => withTexts([value], (whole = "") => text(asciiCase(whole, "lower")))),
-    boolToString: eager(1, (value) => withBoolean(value, (is) => text(String(is)))),
-    toInt: eager(1, (value) =>
-      withTexts([value], (whole = "") =>
-        /^\s*-?[1-9]\d{0,14}\s*$|^\s*0\s*$/.test(whole)
-          ? integer(Number(whole))
-          : unknown(`\`${whole.slice(0, 40)}\` is no integer`),
-      ),
+    toString: builtin(["value"], written),
+    toUpper: builtin(["text"], (whole) => text(whole.replaceAll(/[a-z]/g, (letter) => letter.toUpperCase()))),
+    toLower: builtin(["text"], (whole) => text(whole.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase()))),
+    boolToString: builtin(["boolean"], (is) => text(String(is))),
+    toInt: builtin(["text"], (whole) =>
+      /^\s*-?[1-9]\d{0,14}\s*$|^\s*0\s*$/.test(whole)
+        ? integer(Number(whole))
+        : unknown(`\`${whole.slice(0, 40)}\` is no integer`),
     ),
-    escapeShellArg: eager(1, (value) =>
-      withTexts([toText(value ?? missing(), session.budget)], (whole = "") => text(shellQuoted(whole))),
-    ),
-    escapeShellArgs: eager(1, (value) =>
-      withItems(value, (items) =>
-        withTexts(
-          items.map((item) => toText(forced(item), session.budget)),
-          (...parts) => text(parts.map(shellQuoted).join(" ")),
-        ),
-      ),
-    ),
+    escapeShellArg: builtin(["value"], (value) => shellWords([value])),
+    escapeShellArgs: builtin(["items"], (items) => shellWords(items.map(forced))),
   };
-}
-
-function asciiCase(whole: string, to: "upper" | "lower"): string {
-  return to === "upper"
-    ? whole.replaceAll(/[a-z]/g, (letter) => letter.toUpperCase())
-    : whole.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
 }
 
 function shellQuoted(whole: string): string {

@@ -2,17 +2,7 @@ import { attributeFunctions } from "./builtins-attributes.js";
 import { listFunctions } from "./builtins-lists.js";
 import { textFunctions } from "./builtins-text.js";
 import { applyValue } from "./evaluate.js";
-import {
-  at,
-  type Caller,
-  curried,
-  eager,
-  type FunctionTable,
-  missing,
-  withInteger,
-  withItems,
-  withTexts,
-} from "./functions.js";
+import { builtin, type Caller, type FunctionTable, withTexts } from "./functions.js";
 import { parseJson, toJson } from "./json.js";
 import { moduleFunctions } from "./lib-modules.js";
 import { calculate } from "./operators.js";
@@ -24,14 +14,13 @@ import {
   attributes,
   attributesOf,
   boolean,
-  delay,
   type Entry,
   entryOf,
   forced,
   integer,
+  later,
   lazy,
   NULL,
-  strict,
   text,
   unknown,
   type Value,
@@ -68,18 +57,17 @@ export function buildPrelude(session: Session): Prelude {
     made ??= entryTable(sharedFunctions(session));
     return made;
   };
-  const late = (compute: () => Value): Entry => ({ thunk: delay(compute), source: null });
   const names = new Map<string, Entry>(CONSTANTS);
   for (const name of GLOBAL_FUNCTIONS)
     names.set(
       name,
-      late(() => forced(shared().get(name) ?? entryOf(missing()))),
+      later(() => forced(shared().get(name) ?? entryOf(NULL))),
     );
   names.set(
     "builtins",
-    late(() => closedTable("builtins", [...shared(), ...BUILTIN_VALUES])),
+    later(() => closedTable("builtins", [...shared(), ...BUILTIN_VALUES])),
   );
-  return { names, lib: late(() => buildLib(shared())) };
+  return { names, lib: later(() => buildLib(shared())) };
 }
 
 function sharedFunctions(session: Session): FunctionTable {
@@ -110,7 +98,7 @@ function closedTable(name: string, entries: Iterable<readonly [string, Entry]>):
 
 function buildLib(shared: EntryTable): AttributesValue {
   const flat = [...shared, ...MODULE_FUNCTIONS];
-  const folder: Entry = { thunk: delay(() => closedTable("lib", flat)), source: null };
+  const folder: Entry = later(() => closedTable("lib", flat));
   const folders = LIB_FOLDERS.map((name) => [name, folder] as const);
   return closedTable("lib", [...flat, ...folders, ["types", TYPES]]);
 }
@@ -135,7 +123,7 @@ const TYPES: Entry = entryOf(
 
 function typeFunctions(): FunctionTable {
   const test = (...kinds: Value["kind"][]): Value =>
-    eager(1, (value) => boolean(kinds.some((kind) => kind === value?.kind)));
+    builtin(["value"], (value) => boolean(kinds.some((kind) => kind === value.kind)));
   return {
     isNull: test("null"),
     isAttrs: test("attributes"),
@@ -146,8 +134,8 @@ function typeFunctions(): FunctionTable {
     isBool: test("boolean"),
     isPath: test("path"),
     isFunction: test("function"),
-    typeOf: eager(1, (value) => text(typeName(value ?? NULL))),
-    functionArgs: eager(1, (value) => functionArguments(value ?? NULL)),
+    typeOf: builtin(["value"], (value) => text(typeName(value))),
+    functionArgs: builtin(["value"], (value) => functionArguments(value)),
   };
 }
 
@@ -176,11 +164,9 @@ function functionArguments(value: Value): Value {
 
 function arithmetic({ session }: Caller): FunctionTable {
   const binary = (operator: "+" | "-" | "*" | "/"): Value =>
-    eager(2, (a, b) => calculate(operator, a ?? NULL, b ?? NULL));
+    builtin(["value", "value"], (a, b) => calculate(operator, a, b));
   const bits = (compute: (a: bigint, b: bigint) => bigint): Value =>
-    eager(2, (a, b) =>
-      withInteger(a, (x) => withInteger(b, (y) => integer(Number(compute(BigInt(x), BigInt(y)))))),
-    );
+    builtin(["integer", "integer"], (a, b) => integer(Number(compute(BigInt(a), BigInt(b)))));
   return {
     add: binary("+"),
     sub: binary("-"),
@@ -189,33 +175,27 @@ function arithmetic({ session }: Caller): FunctionTable {
     bitAnd: bits((a, b) => a & b),
     bitOr: bits((a, b) => a | b),
     bitXor: bits((a, b) => a ^ b),
-    min: eager(2, (a, b) => withInteger(a, (x) => withInteger(b, (y) => integer(Math.min(x, y))))),
-    max: eager(2, (a, b) => withInteger(a, (x) => withInteger(b, (y) => integer(Math.max(x, y))))),
-    mod: eager(2, (a, b) =>
-      withInteger(a, (x) =>
-        withInteger(b, (y) => (y === 0 ? unknown("a division by zero") : integer(x % y))),
-      ),
+    min: builtin(["integer", "integer"], (a, b) => integer(Math.min(a, b))),
+    max: builtin(["integer", "integer"], (a, b) => integer(Math.max(a, b))),
+    mod: builtin(["integer", "integer"], (a, b) =>
+      b === 0 ? unknown("a division by zero") : integer(a % b),
     ),
-    toJSON: eager(1, (value) => toJson(value ?? NULL, session.budget)),
-    fromJSON: eager(1, (value) => withTexts([value], (json = "") => parseJson(json, session.budget))),
+    toJSON: builtin(["value"], (value) => toJson(value, session.budget)),
+    fromJSON: builtin(["text"], (json) => parseJson(json, session.budget)),
   };
 }
 
 function control({ session, call }: Caller): FunctionTable {
-  const second = curried(2, (given) => forced(at(given, 1)));
-  const thrown = eager(1, (message) =>
-    withTexts([toText(message ?? NULL, session.budget)], (why = "") =>
-      unknown(`it throws \`${why.slice(0, 120)}\``),
-    ),
+  const second = builtin(["lazy", "lazy"], (_, value) => forced(value));
+  const thrown = builtin(["value"], (message) =>
+    withTexts([toText(message, session.budget)], (why) => unknown(`it throws \`${why.slice(0, 120)}\``)),
   );
   return {
     id: lazy(forced),
-    const: curried(2, (given) => forced(at(given, 0))),
-    flip: curried(3, (given) => call(forced(at(given, 0)), at(given, 2), at(given, 1))),
-    pipe: eager(2, (value, functions) =>
-      withItems(functions, (items) =>
-        items.reduce((result, item) => call(forced(item), entryOf(result)), value ?? NULL),
-      ),
+    const: builtin(["lazy", "lazy"], (value, _) => forced(value)),
+    flip: builtin(["lazy", "lazy", "lazy"], (callee, a, b) => call(forced(callee), b, a)),
+    pipe: builtin(["value", "items"], (value, functions) =>
+      functions.reduce<Value>((result, item) => call(forced(item), entryOf(result)), value),
     ),
     throw: thrown,
     abort: thrown,
@@ -225,42 +205,48 @@ function control({ session, call }: Caller): FunctionTable {
     seq: second,
     deepSeq: second,
     addErrorContext: second,
-    throwIf: curried(3, (given) => forced(at(given, 2))),
+    throwIf: lazy(() => second),
     tryEval: lazy((argument) => {
       const value = forced(argument);
       return value.kind === "unknown" ? value : attributesOf({ success: boolean(true), value });
     }),
-    not: eager(1, (value) =>
-      value?.kind === "boolean" ? boolean(!value.value) : unknown("something that is no boolean is negated"),
+    not: builtin(["value"], (value) =>
+      value.kind === "boolean" ? boolean(!value.value) : unknown("something that is no boolean is negated"),
     ),
-    and: eager(2, (a, b) => boolean(a?.kind === "boolean" && a.value && b?.kind === "boolean" && b.value)),
-    or: eager(2, (a, b) => boolean((a?.kind === "boolean" && a.value) || (b?.kind === "boolean" && b.value))),
-    fix: eager(1, (callee) => fixedPoint(callee ?? NULL, call)),
+    and: builtin(["value", "value"], (a, b) =>
+      boolean(a.kind === "boolean" && a.value && b.kind === "boolean" && b.value),
+    ),
+    or: builtin(["value", "value"], (a, b) =>
+      boolean((a.kind === "boolean" && a.value) || (b.kind === "boolean" && b.value)),
+    ),
+    fix: builtin(["value"], (callee) => fixedPoint(callee, call)),
   };
 }
 
 function fixedPoint(callee: Value, call: Caller["call"]): Value {
-  const self: Entry = { thunk: delay((): Value => call(callee, self)), source: null };
+  const self: Entry = later(() => call(callee, self));
   return forced(self);
 }
 
 function fileFunctions(session: Session): FunctionTable {
   return {
-    import: strict((target) => importFile(target, session)),
-    readFile: strict((target) => {
+    import: builtin(["value"], (target) => importFile(target, session)),
+    readFile: builtin(["value"], (target) => {
       if (target.kind !== "path") return unknown("a file outside of the configuration tree is read");
       const found = isInTree(target.text) ? session.read(target.text) : null;
       return found === null ? unknown(`there is no file \`${target.text}\``) : text(found);
     }),
-    pathExists: strict((target) => {
+    pathExists: builtin(["value"], (target) => {
       if (target.kind !== "path" || !isInTree(target.text))
         return unknown("whether a path exists depends on the machine");
       return session.read(target.text) === null
         ? unknown(`whether \`${target.text}\` exists depends on the machine`)
         : boolean(true);
     }),
-    baseNameOf: strict((target) => nameOfPath(target, (path) => text(path.slice(path.lastIndexOf("/") + 1)))),
-    dirOf: strict((target) =>
+    baseNameOf: builtin(["value"], (target) =>
+      nameOfPath(target, (path) => text(path.slice(path.lastIndexOf("/") + 1))),
+    ),
+    dirOf: builtin(["value"], (target) =>
       nameOfPath(target, (path) =>
         target.kind === "path" ? { kind: "path", text: folderOf(path) } : text(folderOf(path)),
       ),
@@ -269,7 +255,7 @@ function fileFunctions(session: Session): FunctionTable {
 }
 
 function nameOfPath(target: Value, body: (path: string) => Value): Value {
-  return target.kind === "path" ? body(target.text) : withTexts([target], (path = "") => body(path));
+  return target.kind === "path" ? body(target.text) : withTexts([target], (path) => body(path));
 }
 
 function isInTree(path: string): boolean {

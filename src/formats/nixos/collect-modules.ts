@@ -4,12 +4,12 @@ import { missingImportIssue, notAModuleIssue } from "./messages.js";
 import { importedFile, type OpenSession } from "./open-session.js";
 import {
   attributes,
-  delay,
   describe,
   type Entry,
   entryOf,
   type FunctionValue,
   forced,
+  later,
   NO_ATTRIBUTES,
   text,
   unknown,
@@ -156,7 +156,10 @@ function argumentsFor(callee: FunctionValue, { open, given }: Collection): Entry
     unknown(`the argument \`${name}\` is given from outside of the files read`);
   for (const { name, fallback } of callee.parameter?.formals ?? []) {
     if (entries.has(name) || fallback !== null) continue;
-    entries.set(name, { thunk: delay(() => given.given(name) ?? outside(name)), source: null });
+    entries.set(
+      name,
+      later(() => given.given(name) ?? outside(name)),
+    );
   }
   return entryOf(attributes(entries, outside));
 }

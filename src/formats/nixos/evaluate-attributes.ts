@@ -3,8 +3,8 @@ import { innerScope, type Scope } from "./session.js";
 import {
   type AttributesValue,
   attributes,
-  delay,
   type Entry,
+  later,
   type UnknownValue,
   unknown,
   type Value,
@@ -35,7 +35,7 @@ function plainEntries(bindings: Bindings, scope: Scope): Map<string, Entry> {
 
 function boundEntry(bound: BoundExpression, scope: Scope): Entry {
   const { session, positions } = scope;
-  return { thunk: delay(() => session.evaluate(bound.value, scope)), source: positions.sourceAt(bound.at) };
+  return later(() => session.evaluate(bound.value, scope), positions.sourceAt(bound.at));
 }
 
 function addDynamics(bindings: Bindings, entries: Map<string, Entry>, scope: Scope): AttributesValue {
@@ -45,7 +45,10 @@ function addDynamics(bindings: Bindings, entries: Map<string, Entry>, scope: Sco
     const key = scope.session.evaluate(name, scope);
     if (key.kind === "null") continue;
     if (key.kind === "string" && key.holes.length === 0) {
-      entries.set(key.text, { thunk: delay(() => scope.session.evaluate(value, scope)), source });
+      entries.set(
+        key.text,
+        later(() => scope.session.evaluate(value, scope), source),
+      );
     } else {
       missing ??= whyUnknown(key, source);
     }

@@ -6,10 +6,10 @@ import { DEEPEST_EVALUATION, innerScope, type Scope, spend, withScope } from "./
 import { concatenate, interpolate } from "./text.js";
 import {
   boolean,
-  delay,
   type Entry,
   type FunctionValue,
   forced,
+  later,
   list,
   ready,
   type UnknownValue,
@@ -92,7 +92,7 @@ function sourceOf(expression: Expression, scope: Scope): ReturnType<Scope["posit
 }
 
 function delayed(expression: Expression, scope: Scope): Entry {
-  return { thunk: delay(() => evaluate(expression, scope)), source: sourceOf(expression, scope) };
+  return later(() => evaluate(expression, scope), sourceOf(expression, scope));
 }
 
 /** Bindings around the expression come first, from the inside; then the sets of `with`, from the inside. */
@@ -226,7 +226,10 @@ function bindParameter(parameter: Parameter, argument: Entry, scope: Scope): Sco
   if (parameter.name !== null) names.set(parameter.name, argument);
   for (const formal of parameter.formals ?? []) {
     const source = scope.positions.sourceAt(formal.at);
-    names.set(formal.name, { thunk: delay(() => formalValue(formal, argument, inner)), source });
+    names.set(
+      formal.name,
+      later(() => formalValue(formal, argument, inner), source),
+    );
   }
   return inner;
 }

@@ -21,89 +21,85 @@ export interface Caller {
   readonly call: (callee: Value, ...given: readonly Entry[]) => Value;
 }
 
-/** A curried function of uncomputed arguments. */
-export function curried(count: number, body: (given: readonly Entry[]) => Value): Value {
-  const collect = (given: readonly Entry[]): Value =>
-    given.length === count ? body(given) : lazy((next) => collect([...given, next]));
+/** What a function may ask an argument to be; each gives the argument in that form, or says why it cannot. */
+const PARAMETERS = {
+  value: (value: Value) => value,
+  list: asList,
+  /** Of a list that is known to its end. */
+  items: (value: Value) => {
+    const found = asList(value);
+    return found.kind === "list" ? (found.rest ?? found.items) : found;
+  },
+  set: asSet,
+  /** Of a set all of whose attributes are known. */
+  entries: (value: Value) => {
+    const found = asSet(value);
+    return found.kind === "attributes" ? (found.rest?.("") ?? found.entries) : found;
+  },
+  text: (value: Value) => wholeText(value),
+  integer: (value: Value) => (value.kind === "integer" ? value.value : misused("integer")),
+  boolean: (value: Value) => (value.kind === "boolean" ? value.value : misused("boolean")),
+} as const;
+
+/** A `lazy` argument stays uncomputed. */
+type Parameter = keyof typeof PARAMETERS | "lazy";
+type Argument<P> = P extends keyof typeof PARAMETERS
+  ? Exclude<ReturnType<(typeof PARAMETERS)[P]>, UnknownValue>
+  : Entry;
+type Arguments<P extends readonly Parameter[]> = { [Index in keyof P]: Argument<P[Index]> };
+
+/**
+ * A curried function of Nix by its parameters. Its result is the first argument that is unknown, else the first that has another type,
+ * else what `body` gives.
+ *
+ * @example builtin(["text", "text"], (part, whole) => boolean(whole.startsWith(part)))
+ */
+export function builtin<const P extends readonly Parameter[]>(
+  parameters: P,
+  body: (...given: Arguments<P>) => Value,
+): Value {
+  const collect = (given: readonly Entry[]): Value => {
+    if (given.length < parameters.length) return lazy((next) => collect([...given, next]));
+    const computed = given.filter((_, index) => parameters[index] !== "lazy").map(forced);
+    const taken = given.map((entry, index) => take(parameters[index] ?? "lazy", entry));
+    return [...computed, ...taken].find(isUnknown) ?? body(...(taken as unknown as Arguments<P>));
+  };
   return collect([]);
 }
 
-/** A curried function whose arguments are all computed; the first unknown one is its result. */
-export function eager(count: number, body: (...given: Value[]) => Value): Value {
-  return curried(count, (given) => {
-    const values = given.map(forced);
-    return values.find((value) => value.kind === "unknown") ?? body(...values);
-  });
+function take(parameter: Parameter, entry: Entry): Argument<Parameter> | UnknownValue {
+  return parameter === "lazy" ? entry : PARAMETERS[parameter](forced(entry));
 }
 
-/** Runs `body` with a list, or says that there is none. */
-export function withList(value: Value | undefined, body: (list: ListValue) => Value): Value {
-  if (value === undefined || value.kind === "unknown") return value ?? missing();
-  return value.kind === "list" ? body(value) : unknown("something that is no list is used as one");
+function isUnknown(taken: Argument<Parameter> | UnknownValue): taken is UnknownValue {
+  return typeof taken === "object" && "kind" in taken && taken.kind === "unknown";
 }
 
-/** Runs `body` with the items of a list that is known to its end. */
-export function withItems(value: Value | undefined, body: (items: readonly Entry[]) => Value): Value {
-  return withList(value, (list) => list.rest ?? body(list.items));
+function asList(value: Value): ListValue | UnknownValue {
+  return value.kind === "list" ? value : misused("list");
 }
 
-/** Runs `body` with an attribute set, or says that there is none. */
-export function withAttributes(value: Value | undefined, body: (set: AttributesValue) => Value): Value {
-  if (value === undefined || value.kind === "unknown") return value ?? missing();
-  return value.kind === "attributes"
-    ? body(value)
-    : unknown("something that is no attribute set is used as one");
+function asSet(value: Value): AttributesValue | UnknownValue {
+  return value.kind === "attributes" ? value : misused("attribute set");
 }
 
-/** Runs `body` with a set all of whose attributes are known. */
-export function withClosedSet(
-  value: Value | undefined,
-  body: (entries: ReadonlyMap<string, Entry>) => Value,
-): Value {
-  return withAttributes(value, (set) => (set.rest === null ? body(set.entries) : set.rest("")));
+/** What comes of a value that has not the type that is needed. */
+export function misused(type: string): UnknownValue {
+  return unknown(`something that is no ${type} is used as one`);
 }
 
 /** Runs `body` with texts that are whole. */
-export function withTexts(
-  values: readonly (Value | undefined)[],
-  body: (...texts: string[]) => Value,
-): Value {
+export function withTexts(values: readonly Value[], body: (...texts: string[]) => Value): Value {
   const texts: string[] = [];
   for (const value of values) {
-    const whole = value === undefined ? missing() : wholeText(value);
+    const whole = wholeText(value);
     if (typeof whole !== "string") return whole;
     texts.push(whole);
   }
   return body(...texts);
 }
 
-/** Runs `body` with an integer. */
-export function withInteger(value: Value | undefined, body: (value: number) => Value): Value {
-  if (value === undefined || value.kind === "unknown") return value ?? missing();
-  return value.kind === "integer"
-    ? body(value.value)
-    : unknown("something that is no integer is used as one");
-}
-
-/** Runs `body` with a boolean. */
-export function withBoolean(value: Value | undefined, body: (value: boolean) => Value): Value {
-  if (value === undefined || value.kind === "unknown") return value ?? missing();
-  return value.kind === "boolean"
-    ? body(value.value)
-    : unknown("something that is no boolean is used as one");
-}
-
 /** Spends a step for each item, then runs `body`. */
 export function costing(session: Session, items: number, body: () => Value): Value {
   return spend(session.budget, items) ?? body();
-}
-
-/** The arguments of a curried function come in full; this stands where the type does not say so. */
-export function missing(): UnknownValue {
-  return unknown("an argument is missing");
-}
-
-/** The entry at an index of a curried function's arguments. */
-export function at(given: readonly Entry[], index: number): Entry {
-  return given[index] ?? { thunk: { value: missing(), compute: null }, source: null };
 }

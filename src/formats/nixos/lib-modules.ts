@@ -1,4 +1,4 @@
-import { at, curried, type FunctionTable } from "./functions.js";
+import { builtin, type FunctionTable } from "./functions.js";
 import {
   attributes,
   boolean,
@@ -19,46 +19,21 @@ const DEFAULT_ORDER = 1000;
 
 /** The functions of `lib.modules` and `lib.options`; they only mark values, as in nixpkgs, with `_type`. */
 export function moduleFunctions(): FunctionTable {
-  const override = (priority: number): Value =>
-    lazy((content) =>
-      marked("override", [
-        ["priority", entryOf(integer(priority))],
-        ["content", content],
-      ]),
-    );
-  const order = (position: number): Value =>
-    lazy((content) =>
-      marked("order", [
-        ["priority", entryOf(integer(position))],
-        ["content", content],
-      ]),
-    );
+  const ranked = (type: string, priority: Entry): Value =>
+    lazy((content) => marked(type, { priority, content }));
+  const override = (priority: number): Value => ranked("override", entryOf(integer(priority)));
+  const order = (position: number): Value => ranked("order", entryOf(integer(position)));
   return {
-    mkIf: curried(2, (given) =>
-      marked("if", [
-        ["condition", at(given, 0)],
-        ["content", at(given, 1)],
-      ]),
-    ),
-    mkMerge: lazy((contents) => marked("merge", [["contents", contents]])),
-    mkAssert: curried(3, (given) => forced(at(given, 2))),
-    mkOverride: curried(2, (given) =>
-      marked("override", [
-        ["priority", at(given, 0)],
-        ["content", at(given, 1)],
-      ]),
-    ),
+    mkIf: builtin(["lazy", "lazy"], (condition, content) => marked("if", { condition, content })),
+    mkMerge: lazy((contents) => marked("merge", { contents })),
+    mkAssert: builtin(["lazy", "lazy"], () => lazy(forced)),
+    mkOverride: lazy((priority) => ranked("override", priority)),
     mkOptionDefault: override(OPTION_DEFAULT_PRIORITY),
     mkDefault: override(1000),
     mkImageMediaOverride: override(60),
     mkForce: override(50),
     mkVMOverride: override(10),
-    mkOrder: curried(2, (given) =>
-      marked("order", [
-        ["priority", at(given, 0)],
-        ["content", at(given, 1)],
-      ]),
-    ),
+    mkOrder: lazy((priority) => ranked("order", priority)),
     mkBefore: order(500),
     mkAfter: order(1500),
     ...optionFunctions(),
@@ -68,19 +43,19 @@ export function moduleFunctions(): FunctionTable {
 function optionFunctions(): FunctionTable {
   return {
     mkOption: lazy((given) => markedOption(given)),
-    mkEnableOption: lazy(() => marked("option", [["default", entryOf(boolean(false))]])),
-    mkPackageOption: curried(3, () => marked("option", [])),
-    mkRemovedOptionModule: curried(2, () => NO_ATTRIBUTES),
-    mkRenamedOptionModule: curried(2, () => NO_ATTRIBUTES),
-    mkAliasOptionModule: curried(2, () => NO_ATTRIBUTES),
+    mkEnableOption: lazy(() => marked("option", { default: entryOf(boolean(false)) })),
+    mkPackageOption: builtin(["lazy", "lazy", "lazy"], () => marked("option", {})),
+    mkRemovedOptionModule: builtin(["lazy", "lazy"], () => NO_ATTRIBUTES),
+    mkRenamedOptionModule: builtin(["lazy", "lazy"], () => NO_ATTRIBUTES),
+    mkAliasOptionModule: builtin(["lazy", "lazy"], () => NO_ATTRIBUTES),
     literalExpression: lazy(forced),
     literalMD: lazy(forced),
     mdDoc: lazy(forced),
   };
 }
 
-function marked(type: string, entries: readonly (readonly [string, Entry])[]): Value {
-  return attributes([["_type", entryOf(text(type))], ...entries]);
+function marked(type: string, entries: Readonly<Record<string, Entry>>): Value {
+  return attributes([["_type", entryOf(text(type))], ...Object.entries(entries)]);
 }
 
 function markedOption(given: Entry): Value {

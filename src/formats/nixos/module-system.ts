@@ -18,6 +18,7 @@ import {
   type Entry,
   force,
   forced,
+  later,
   type Thunk,
   type UnknownValue,
   unknown,
@@ -49,7 +50,7 @@ export function mergeModules(root: Entry, open: OpenSession, tree: Configuration
     open,
     modules: delay(() => {
       const given = {
-        config: { thunk: delay(() => configurationAt(merge, [])), source: null },
+        config: later(() => configurationAt(merge, [])),
         given: (name: string) => moduleArgument(merge, name),
       };
       modules = collectModules(root, { open, tree, given });
@@ -134,7 +135,10 @@ function childEntries(merge: Merge, path: readonly string[]): ReadonlyMap<string
   const entries = new Map<string, Entry>();
   for (const [name, source] of sources) {
     const below = [...path, name];
-    entries.set(name, { thunk: delay(() => configurationAt(merge, below)), source });
+    entries.set(
+      name,
+      later(() => configurationAt(merge, below), source),
+    );
   }
   return entries;
 }

@@ -2,10 +2,10 @@ import { compareText } from "./compare.js";
 import {
   type AttributesValue,
   attributes,
-  delay,
   type Entry,
   forced,
-  type UnknownValue,
+  type ListValue,
+  later,
   unknown,
   type Value,
 } from "./value.js";
@@ -23,7 +23,7 @@ export function selectAttribute(set: AttributesValue, name: string): Value {
 }
 
 /** Builds a set from `{ name, value }` pairs; the first of a name counts. */
-export function pairsToSet(pairs: readonly Entry[], rest: UnknownValue | null): Value {
+export function pairsToSet({ items: pairs, rest }: ListValue): Value {
   const entries = new Map<string, Entry>();
   let unsure = rest;
   for (const pair of pairs) {
@@ -32,10 +32,10 @@ export function pairsToSet(pairs: readonly Entry[], rest: UnknownValue | null): 
     if (value.kind !== "attributes" || name.kind !== "string" || name.holes.length > 0) {
       unsure ??= name.kind === "unknown" ? name : unknown("a pair has a name that is not known", pair.source);
     } else if (!entries.has(name.text)) {
-      entries.set(name.text, {
-        thunk: delay(() => selectAttribute(value, "value")),
-        source: value.entries.get("value")?.source ?? pair.source,
-      });
+      entries.set(
+        name.text,
+        later(() => selectAttribute(value, "value"), value.entries.get("value")?.source ?? pair.source),
+      );
     }
   }
   const why = unsure;

@@ -103,6 +103,11 @@ export function entryOf(value: Value, source: Source | null = null): Entry {
   return { thunk: ready(value), source };
 }
 
+/** An entry that is computed when somebody looks at it. */
+export function later(compute: () => Value, source: Source | null = null): Entry {
+  return { thunk: delay(compute), source };
+}
+
 /** A value that cannot be known; `reason` goes on after "found one that they do not: ". */
 export function unknown(reason: string, source: Source | null = null): UnknownValue {
   return { kind: "unknown", reason, source };
@@ -144,14 +149,6 @@ export function attributes(
 /** Attributes from values that are there. */
 export function attributesOf(values: Readonly<Record<string, Value>>): AttributesValue {
   return attributes(Object.entries(values).map(([name, value]) => [name, entryOf(value)] as const));
-}
-
-/** A function of one argument that is forced first; an unknown argument gives itself. */
-export function strict(call: (argument: Value) => Value): FunctionValue {
-  return lazy((argument) => {
-    const value = forced(argument);
-    return value.kind === "unknown" ? value : call(value);
-  });
 }
 
 /** A function of one argument that may stay uncomputed. */
