@@ -10,7 +10,7 @@ const PURE = [
 ];
 
 /** Folders of formats/ that dialects share: they split a text, splice it and read it again, or read commands and the rules of packet filters. */
-const SYNTAXES = ["yaml", "systemd", "document", "editing", "netfilter", "commands"];
+const SYNTAXES = ["yaml", "systemd", "document", "reading", "editing", "netfilter", "commands"];
 
 /** What each folder of src/ may import besides itself, and why no more. */
 const ARROWS = {

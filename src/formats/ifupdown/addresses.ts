@@ -1,4 +1,5 @@
-import { broadcastOf, DEFAULT_PREFIX, type IPv4, parseCidr, parseIPv4, parseNetmask } from "#ip/index.js";
+import { parseLength } from "#formats/reading/index.js";
+import { broadcastOf, DEFAULT_PREFIX, type IPv4, parseCidr, parseIPv4 } from "#ip/index.js";
 import type { Scope, Source } from "#model/index.js";
 import { linkName, operation } from "#model/index.js";
 import { type AddressDetails, addressDetails } from "./address-details.js";
@@ -96,11 +97,6 @@ function readAddress(
   if (draft.flavour === "ifupdown2") return { ip, length: 32 };
   draft.issues.push(noNetmaskIssue(option));
   return null;
-}
-
-function parseLength(text: string): number | null {
-  if (/^\d{1,2}$/.test(text)) return Number(text) <= 32 ? Number(text) : null;
-  return parseNetmask(text);
 }
 
 /** ifupdown asks for `broadcast +` by default (inet.defn), and iproute2 computes it up to a /30; ifupdown2 sets none. */

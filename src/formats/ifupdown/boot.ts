@@ -1,6 +1,5 @@
 import { type Mac, parseMac } from "#ip/index.js";
-import type { LinkType, Operation, PortVlans } from "#model/index.js";
-import { linkName } from "#model/index.js";
+import { type LinkType, linkName, type Operation, operation, type PortVlans } from "#model/index.js";
 import { readNumber } from "./addresses.js";
 import type { Boot } from "./boot-state.js";
 import { setBridgeForwarding } from "./bridge-forwarding.js";
@@ -8,7 +7,7 @@ import { addBridgeToVlan, addPortVlans, hasOwnPvid } from "./bridge-vlans.js";
 import type { InterfaceOption, Word } from "./document.js";
 import { addStep, type Draft } from "./draft.js";
 import { type Interface, isLinkName, optionOf } from "./interfaces.js";
-import { implicitPlan, type LinkPlan, newLink, planLink } from "./links.js";
+import { implicitPlan, type LinkPlan, planLink } from "./links.js";
 import { badValueIssue, loopbackNameIssue, nestingIssue } from "./messages.js";
 import { applyStanza, runLines } from "./stanza.js";
 
@@ -115,7 +114,7 @@ function makeLink(
   const mtu = plan.type.kind === "vxlan" && plan.lower !== null ? below - 50 : below;
   boot.mtus.set(name, mtu);
   const { source } = word;
-  const link = newLink(name, plan.type, mtu, word);
+  const link = operation.link({ name: linkName(name), type: plan.type, mtu, source: word.source });
   const iface = boot.interfaces.byName.get(name);
   const hasKnownVlans = isVlanAware(plan) && iface !== undefined && !hasOwnPvid(iface);
   const made = hasKnownVlans ? { ...link, bridgeVlans: KERNEL_VLANS } : link;

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { matchesGlob } from "#formats/reading/index.js";
 import { describeReader } from "../../../test/contract/reader-contract.js";
 import { runs } from "../../../test/property-runs.js";
-import { matchesGlob } from "./glob.js";
 import { parseInterfaces, readIfupdown, renderInterfaces, type Stanza } from "./index.js";
 
 const SAMPLE = `source /etc/network/interfaces.d/*

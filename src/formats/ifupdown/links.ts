@@ -1,5 +1,5 @@
 import { mac } from "#ip/index.js";
-import type { Link, LinkType, Operation } from "#model/index.js";
+import type { LinkType, Operation } from "#model/index.js";
 import { linkName } from "#model/index.js";
 import { readIPv4, readNumber } from "./addresses.js";
 import type { InterfaceOption, Word } from "./document.js";
@@ -176,20 +176,4 @@ function isYes(option: InterfaceOption | null): boolean {
 
 function isNo(option: InterfaceOption | null): boolean {
   return option !== null && !isYes(option);
-}
-
-/** A link as `ip link add` leaves it. */
-export function newLink(name: string, type: LinkType, mtu: number, word: Word): Link {
-  const link = linkName(name);
-  return {
-    name: link,
-    type,
-    mac: null,
-    mtu,
-    isUp: false,
-    hasCarrier: false,
-    master: null,
-    isNoArp: false,
-    source: word.source,
-  };
 }

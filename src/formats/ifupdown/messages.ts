@@ -1,23 +1,17 @@
 import { isFilterCommand } from "#formats/commands/index.js";
-import type { Issue, Severity, Source } from "#model/index.js";
+import { clip, issueBuilder, startOf } from "#formats/reading/index.js";
+import type { Issue, Source } from "#model/index.js";
 import type { InterfaceOption, Word } from "./document.js";
 
-function issue(
-  severity: Severity,
-  code: string,
-  source: Source,
-  text: readonly [message: string, hint: string],
-): Issue {
-  return { code: `ifupdown/${code}`, severity, source, message: text[0], hint: text[1] };
-}
+const issue = issueBuilder("ifupdown");
 
 /** Messages quote no more of a word than a line can hold. */
 function shorten(text: string): string {
-  return text.length <= 200 ? text : `${text.slice(0, 200)}...`;
+  return clip(text, 200);
 }
 
 export function missingFileIssue(file: string): Issue {
-  return issue("error", "no-such-file", { file, line: 1, column: 1 }, [
+  return issue("error", "no-such-file", startOf(file), [
     `Expected an interfaces file, found none at \`${file}\`.`,
     "Correct the path in the fleet file, or add the file to the configuration tree.",
   ]);

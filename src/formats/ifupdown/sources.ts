@@ -1,7 +1,7 @@
 import type { RuleFile } from "#formats/netfilter/index.js";
+import { matchesGlob } from "#formats/reading/index.js";
 import type { ConfigurationTree, Issue } from "#model/index.js";
 import type { InterfacesDocument, Stanza, Word } from "./document.js";
-import { matchesGlob } from "./glob.js";
 import { missingFileIssue, sourcedTwiceIssue, sourceNotFoundIssue } from "./messages.js";
 import { parseInterfaces } from "./parse.js";
 

@@ -1,18 +1,7 @@
-import type { Issue, Severity, Source } from "#model/index.js";
+import { issueBuilder, startOf } from "#formats/reading/index.js";
+import type { Issue, Source } from "#model/index.js";
 
-/** The first character of a file, where no better place is known. */
-export function startOf(file: string): Source {
-  return { file, line: 1, column: 1 };
-}
-
-function issue(
-  severity: Severity,
-  code: string,
-  source: Source | null,
-  [message, hint]: readonly [string, string],
-): Issue {
-  return { code: `iproute2/${code}`, severity, message, source, hint };
-}
+const issue = issueBuilder("iproute2");
 
 const COMMANDS: Readonly<Record<string, string>> = {
   addr: "ip -j -d addr show",

@@ -1,3 +1,4 @@
+import { parseScope } from "#formats/reading/index.js";
 import { type IPv4, parseIPv4 } from "#ip/index.js";
 import type { Address, Scope, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
@@ -5,24 +6,10 @@ import { say } from "./messages.js";
 import type { Reading } from "./reading.js";
 import type { RawAddress, RawLink } from "./schema.js";
 
-const SCOPES: ReadonlyMap<string, Scope> = new Map([
-  ["global", "global"],
-  ["universe", "global"],
-  ["0", "global"],
-  ["site", "site"],
-  ["200", "site"],
-  ["link", "link"],
-  ["253", "link"],
-  ["host", "host"],
-  ["254", "host"],
-  ["nowhere", "nowhere"],
-  ["255", "nowhere"],
-]);
-
 /** A scope as `ip` names it; /etc/iproute2/rt_scopes. One that no name fits is read as global and noted. */
 export function readScope(reading: Reading, text: string, source: Source): Scope {
-  const scope = SCOPES.get(text);
-  if (scope !== undefined) return scope;
+  const scope = parseScope(text);
+  if (scope !== null) return scope;
   reading.unmodelled.push(say.unknownScope(source, text));
   return "global";
 }

@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { startOf } from "#formats/reading/index.js";
 import { formatIPv6, parseIPv6 } from "#ip/index.js";
 import {
   type Address,
@@ -15,11 +16,12 @@ import {
   localRoutes,
   MAIN_TABLE,
   type Neighbour,
+  operation,
   type Route,
   type Rule,
   type Sysctls,
 } from "#model/index.js";
-import { say, startOf } from "./messages.js";
+import { say } from "./messages.js";
 import { parsePlainAddresses } from "./plain-address.js";
 import { parsePlainNeighbours } from "./plain-neighbour.js";
 import { parsePlainRoutes, parsePlainRules } from "./plain-route.js";
@@ -159,17 +161,8 @@ export function readIpv6Addresses(tree: ConfigurationTree, host: string): Readon
 
 /** A link that only the wiring tells of: everything that reaches it is unknown. */
 function unknownLink(name: string): Link {
-  return {
-    name: linkName(name),
-    type: { kind: "other", name: "unknown" },
-    mac: null,
-    mtu: 1500,
-    isUp: true,
-    hasCarrier: true,
-    master: null,
-    isNoArp: false,
-    source: null,
-  };
+  const type = { kind: "other", name: "unknown" } as const;
+  return operation.link({ name: linkName(name), type, isUp: true, hasCarrier: true });
 }
 
 function readRouteFile(reading: Reading, folder: string, tables: TableNames): readonly Route[] | null {

@@ -1,5 +1,6 @@
+import { startOf } from "#formats/reading/index.js";
 import type { Link, PortVlans } from "#model/index.js";
-import { say, startOf } from "./messages.js";
+import { say } from "./messages.js";
 import { parseJson, type Reading, readText } from "./reading.js";
 import { portVlansSchema, type RawPortVlans, withoutEmpty } from "./schema.js";
 

@@ -1,8 +1,9 @@
 import type { z } from "zod";
 import { newRuleCache, type RuleCache } from "#formats/netfilter/index.js";
+import { startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, Issue, Segment, Source } from "#model/index.js";
 import { positionOf, scanJson } from "./json-position.js";
-import { say, startOf } from "./messages.js";
+import { say } from "./messages.js";
 
 /** What a reader of one folder collects; `unmodelled` makes verdicts of the host unknown, `notes` do not. */
 export interface Reading {

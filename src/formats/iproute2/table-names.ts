@@ -1,17 +1,11 @@
-import { DEFAULT_TABLE, type Issue, LOCAL_TABLE, MAIN_TABLE, type Source } from "#model/index.js";
+import { parseTableName } from "#formats/reading/index.js";
+import type { Issue, Source } from "#model/index.js";
 import { say } from "./messages.js";
 
 /** Numbers for the tables of one host, by number or by name. */
 export interface TableNames {
   readonly numberOf: (text: string) => number;
 }
-
-const KNOWN: ReadonlyMap<string, number> = new Map([
-  ["local", LOCAL_TABLE],
-  ["main", MAIN_TABLE],
-  ["default", DEFAULT_TABLE],
-  ["unspec", 0],
-]);
 
 /** Above every number that people choose, so that a name of rt_tables meets no number in use. */
 const FIRST_NAMED = 4_000_000_000;
@@ -21,13 +15,13 @@ const FIRST_NAMED = 4_000_000_000;
  * it as long as rules and routes agree, so each name gets a number of its own and one warning.
  */
 export function newTableNames(notes: Issue[], source: Source): TableNames {
-  const named = new Map(KNOWN);
+  const named = new Map<string, number>();
   return {
     numberOf(text) {
-      const known = named.get(text);
+      const known = text === "unspec" ? 0 : (parseTableName(text) ?? named.get(text));
       if (known !== undefined) return known;
       if (/^\d+$/.test(text)) return Number(text);
-      const number = FIRST_NAMED + named.size - KNOWN.size;
+      const number = FIRST_NAMED + named.size;
       named.set(text, number);
       notes.push(say.namedTable(source, text, number));
       return number;

@@ -1,3 +1,4 @@
+import { filesIn } from "#formats/reading/index.js";
 import type { ConfigurationTree } from "#model/index.js";
 
 /** The files of one node by what they are, each list in the order in which k3s or systemd reads it. */
@@ -29,12 +30,7 @@ function nameBelow(folder: string, file: string): string {
 }
 
 function fileWithDropIns(tree: ConfigurationTree, path: string, text: string): FoundFiles {
-  const dropIns = (pattern: RegExp): readonly string[] =>
-    sorted(
-      tree
-        .list(`${path}.d`)
-        .filter((file) => pattern.test(file) && !file.slice(path.length + 3).includes("/")),
-    );
+  const dropIns = (pattern: RegExp): readonly string[] => filesIn(tree, `${path}.d`, pattern);
   const none = { yaml: [], unit: [], environment: [] };
   switch (kindOf(path, text)) {
     case "yaml":

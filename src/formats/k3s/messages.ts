@@ -1,6 +1,6 @@
-import type { Issue, Severity, Source } from "#model/index.js";
+import { type IssueText, issueTable } from "#formats/reading/index.js";
 
-const TEXTS: Readonly<Record<K3sIssueCode, readonly [Severity, string, string]>> = {
+const TEXTS = {
   "missing-file": [
     "error",
     "Expected a k3s `config.yaml`, a folder with it, or a systemd unit, found none of them at `%s`",
@@ -40,39 +40,10 @@ const TEXTS: Readonly<Record<K3sIssueCode, readonly [Severity, string, string]>>
     "Expected at most `%s` characters, found more: the rest was not read",
     "Split the file.",
   ],
-};
+} as const satisfies Record<string, IssueText>;
 
-/** The stable codes of this dialect's files, without `k3s/`; the model's flag reader has its own. */
-export type K3sIssueCode =
-  | "missing-file"
-  | "yaml-syntax"
-  | "yaml-size"
-  | "duplicate-key"
-  | "no-mapping"
-  | "wrong-kind"
-  | "unknown-key"
-  | "no-command"
-  | "malformed-line"
-  | "environment-not-read"
-  | "text-too-long";
-
-/** Longer values are cut: a message is for a person. */
-const MAX_VALUE_LENGTH = 120;
-
-/** Builds an issue; `values` take the places of `%s` in the message. */
-export function k3sIssue(code: K3sIssueCode, source: Source, ...values: readonly string[]): Issue {
-  const [severity, message, hint] = TEXTS[code];
-  const parts = message.split("%s");
-  const text = parts
-    .map((part, index) => part + (index < parts.length - 1 ? cut(values[index] ?? "") : ""))
-    .join("");
-  return { code: `k3s/${code}`, severity, message: text, source, hint };
-}
-
-function cut(value: string): string {
-  const visible = value.replace(/[\p{Cc}\u2028\u2029]/gu, "\uFFFD");
-  return visible.length > MAX_VALUE_LENGTH ? `${visible.slice(0, MAX_VALUE_LENGTH)}...` : visible;
-}
+/** Builds an issue by its code and the values for its `%s`. */
+export const k3sIssue = issueTable("k3s", TEXTS);
 
 /** An edit that the files of k3s have no words for. */
 export function notOfK3s(path: string, kind: string): { message: string; hint: string; source: null } {

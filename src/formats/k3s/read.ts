@@ -1,4 +1,5 @@
-import { parseYaml, type YamlProblem } from "#formats/yaml/index.js";
+import { MAX_ISSUES } from "#formats/reading/index.js";
+import { PROBLEM_CODES, parseYaml } from "#formats/yaml/index.js";
 import {
   type ConfigurationTree,
   emptyConfiguration,
@@ -7,7 +8,7 @@ import {
 } from "#model/index.js";
 import { assemble } from "./assemble.js";
 import { type FoundFiles, findFiles } from "./files.js";
-import { type K3sIssueCode, k3sIssue } from "./messages.js";
+import { k3sIssue } from "./messages.js";
 import { type FlagValue, type NodeSettings, overlayFile } from "./settings.js";
 import {
   environmentValues,
@@ -62,12 +63,6 @@ function environmentFileAt(tree: ConfigurationTree, files: FoundFiles, path: str
   return files.environment.includes(beside) ? { file: beside, text: "" } : null;
 }
 
-const PROBLEM_CODES: Readonly<Record<YamlProblem["kind"], K3sIssueCode>> = {
-  syntax: "yaml-syntax",
-  size: "yaml-size",
-  duplicate: "duplicate-key",
-};
-
 function readConfig(texts: readonly UnitText[]): {
   readonly values: readonly FlagValue[];
   readonly issues: readonly Issue[];
@@ -83,6 +78,3 @@ function readConfig(texts: readonly UnitText[]): {
   }
   return { values: [...flags.values()].flat(), issues };
 }
-
-/** Enough to correct a file; a file with more is no configuration. */
-const MAX_ISSUES = 1000;

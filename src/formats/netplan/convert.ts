@@ -116,7 +116,7 @@ function tableOf(device: NetplanDevice, { masters }: Converting): number | null 
 function reportKind(device: NetplanDevice, issues: Issue[]): void {
   const { own, kind, id, source } = device;
   if (own.kind === "veth") {
-    issues.push(netplanIssue("virtual-ethernet", source, [id, own.peer]));
+    issues.push(netplanIssue("virtual-ethernet", source, id, own.peer));
     return;
   }
   const found =
@@ -128,7 +128,7 @@ function reportKind(device: NetplanDevice, issues: Issue[]): void {
           ? [kind, ""]
           : null;
   if (found !== null)
-    issues.push(netplanIssue("device-kind", source, [found[0] ?? "", `${kind}.${id}`, found[1] ?? ""]));
+    issues.push(netplanIssue("device-kind", source, found[0] ?? "", `${kind}.${id}`, found[1] ?? ""));
 }
 
 function linkTypeOf(device: NetplanDevice, converting: Converting): LinkType | null {
@@ -156,7 +156,7 @@ function linkTypeOf(device: NetplanDevice, converting: Converting): LinkType | n
 function lowerOf(lower: Placed<string>, { names, issues }: Converting): LinkName {
   const name = names.get(lower.value);
   if (name === undefined)
-    issues.push(netplanIssue("undefined-interface", lower.source, [lower.value, lower.value]));
+    issues.push(netplanIssue("undefined-interface", lower.source, lower.value, lower.value));
   return name ?? linkName(lower.value);
 }
 

@@ -15,7 +15,7 @@ export interface Fields {
 /** Begins to read a mapping; anything else is reported and gives null. */
 export function openFields(tree: YamlTree, name: string, issues: Issue[]): Fields | null {
   if (tree.kind === "map") return { map: tree, name, asked: new Set(), issues };
-  issues.push(netplanIssue("wrong-kind", tree.source, ["a mapping", name, describeTree(tree)]));
+  issues.push(netplanIssue("wrong-kind", tree.source, "a mapping", name, describeTree(tree)));
   return null;
 }
 
@@ -32,7 +32,7 @@ export function takeText(fields: Fields, key: string): Placed<string> | null {
   const { value } = entry;
   if (value.kind === "scalar" && (value.text !== "" || value.isQuoted))
     return { value: value.text, source: value.source };
-  fields.issues.push(netplanIssue("wrong-kind", value.source, ["a scalar", key, describeTree(value)]));
+  fields.issues.push(netplanIssue("wrong-kind", value.source, "a scalar", key, describeTree(value)));
   return null;
 }
 
@@ -47,7 +47,7 @@ export function takeParsed<T>(
   if (text === null) return null;
   const value = parse(text.value);
   if (value !== null) return { value, source: text.source };
-  fields.issues.push(netplanIssue("wrong-value", text.source, [expected, key, text.value]));
+  fields.issues.push(netplanIssue("wrong-value", text.source, expected, key, text.value));
   return null;
 }
 
@@ -76,7 +76,7 @@ export function takeList(fields: Fields, key: string): readonly YamlTree[] {
   if (entry === null) return [];
   if (entry.value.kind === "list") return entry.value.items;
   fields.issues.push(
-    netplanIssue("wrong-kind", entry.value.source, ["a list", key, describeTree(entry.value)]),
+    netplanIssue("wrong-kind", entry.value.source, "a list", key, describeTree(entry.value)),
   );
   return [];
 }
@@ -85,7 +85,7 @@ export function takeList(fields: Fields, key: string): readonly YamlTree[] {
 export function takeTexts(fields: Fields, key: string): readonly Placed<string>[] {
   return takeList(fields, key).flatMap((item) => {
     if (item.kind === "scalar") return [{ value: item.text, source: item.source }];
-    fields.issues.push(netplanIssue("wrong-kind", item.source, ["a scalar", key, describeTree(item)]));
+    fields.issues.push(netplanIssue("wrong-kind", item.source, "a scalar", key, describeTree(item)));
     return [];
   });
 }
@@ -104,7 +104,7 @@ export function closeFields(
   for (const entry of fields.map.entries) {
     if (fields.asked.has(entry.key) || known.harmless.has(entry.key)) continue;
     const code = codeFor(entry.key, known.unmodelled);
-    fields.issues.push(netplanIssue(code, entry.source, [fields.name, entry.key]));
+    fields.issues.push(netplanIssue(code, entry.source, fields.name, entry.key));
   }
 }
 

@@ -1,4 +1,4 @@
-import { isPattern } from "#formats/systemd/index.js";
+import { isPattern } from "#formats/reading/index.js";
 import { type Issue, type LinkName, linkName } from "#model/index.js";
 import type { NetplanDevice } from "./document.js";
 import { netplanIssue } from "./messages.js";
@@ -20,6 +20,6 @@ function nameDevice(device: NetplanDevice, issues: Issue[]): LinkName {
   const pattern = by?.value ?? "*";
   const kind =
     match.name !== null ? "a name pattern" : match.mac !== null ? "its Ethernet address" : "its driver";
-  issues.push(netplanIssue("unknown-link-name", by?.source ?? match.source, [id, kind, pattern]));
+  issues.push(netplanIssue("unknown-link-name", by?.source ?? match.source, id, kind, pattern));
   return linkName(pattern);
 }

@@ -23,7 +23,7 @@ export function parseAddresses(
       given.ipv6.push({ kind: "address", text, source, ...ipv6Address(text, isPlain) });
     else
       given.issues.push(
-        netplanIssue("wrong-value", source, ["an address with its prefix length", "addresses", text]),
+        netplanIssue("wrong-value", source, "an address with its prefix length", "addresses", text),
       );
   }
   return [...found.values()];
@@ -46,7 +46,7 @@ function nameOf(item: YamlTree, issues: Issue[]): NamedAddress | null {
   if (item.kind === "scalar") return { text: item.text, source: item.source, isPlain: true };
   const entry = item.kind === "map" && item.entries.length === 1 ? item.entries[0] : undefined;
   if (entry === undefined) {
-    issues.push(netplanIssue("wrong-kind", item.source, ["an address", "addresses", describeTree(item)]));
+    issues.push(netplanIssue("wrong-kind", item.source, "an address", "addresses", describeTree(item)));
     return null;
   }
   const options = openFields(entry.value, entry.key, issues);

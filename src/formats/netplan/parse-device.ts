@@ -116,7 +116,7 @@ function parseGateway(fields: Fields): readonly NetplanRoute[] {
   if (gateway === null) return [];
   const text = fields.map.entries.find((entry) => entry.key === "gateway4")?.value;
   const written = text?.kind === "scalar" ? text.text : "";
-  fields.issues.push(netplanIssue("gateway4-deprecated", gateway.source, [written, written]));
+  fields.issues.push(netplanIssue("gateway4-deprecated", gateway.source, written, written));
   return [{ ...PLAIN_ROUTE, gateway: gateway.value, source: gateway.source }];
 }
 

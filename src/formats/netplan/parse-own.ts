@@ -77,7 +77,7 @@ function parsePair(fields: Fields): DeviceOwn {
 
 function incomplete(fields: Fields, key: string): DeviceOwn {
   const isAbsent = !fields.map.entries.some((entry) => entry.key === key);
-  if (isAbsent) fields.issues.push(netplanIssue("missing-key", fields.map.source, [key, fields.name]));
+  if (isAbsent) fields.issues.push(netplanIssue("missing-key", fields.map.source, key, fields.name));
   return { kind: "incomplete" };
 }
 
@@ -127,9 +127,7 @@ function parseVxlan(fields: Fields): DeviceOwn {
   const learning = takeBoolean(fields, "mac-learning");
   const remote = takeText(fields, "remote");
   if (remote !== null)
-    fields.issues.push(
-      netplanIssue("unmodelled-key", remote.source, [fields.name, `remote: ${remote.value}`]),
-    );
+    fields.issues.push(netplanIssue("unmodelled-key", remote.source, fields.name, `remote: ${remote.value}`));
   for (const key of [
     "ttl",
     "ageing",
@@ -147,7 +145,7 @@ function parseVxlan(fields: Fields): DeviceOwn {
   for (const key of ["arp-proxy", "short-circuit"]) {
     const isOn = takeBoolean(fields, key);
     if (isOn?.value === true)
-      fields.issues.push(netplanIssue("unmodelled-key", isOn.source, [fields.name, key]));
+      fields.issues.push(netplanIssue("unmodelled-key", isOn.source, fields.name, key));
   }
   if (id === null) return incomplete(fields, "id");
   return {

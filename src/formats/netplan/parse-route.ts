@@ -1,3 +1,4 @@
+import { MAX_U32, parseRouteType } from "#formats/reading/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
 import { parseIPv4, parsePrefix } from "#ip/index.js";
 import { type Issue, ROUTE_TYPES, readIpv6Route, routeMtuIssue, type Scope } from "#model/index.js";
@@ -7,7 +8,6 @@ import { HARMLESS_ROUTE_KEYS, NO_KEYS } from "./known-keys.js";
 import { netplanIssue } from "./messages.js";
 
 const SCOPES: readonly Scope[] = ["global", "link", "host"];
-const MAX_U32 = 2 ** 32 - 1;
 
 /** Reads one item of `routes`; an IPv6 route goes to `ipv6` and gives null. */
 export function parseRoute(
@@ -26,11 +26,12 @@ export function parseRoute(
   const to = takeParsed(fields, "to", "`default` or an IPv4 network such as `10.0.0.0/8`", parsePrefix);
   const via = takeParsed(fields, "via", "an IPv4 address", parseIPv4);
   const from = takeParsed(fields, "from", "an IPv4 address", parseIPv4);
-  const type = takeParsed(fields, "type", `one of \`${ROUTE_TYPES.join("`, `")}\``, (text) =>
-    oneOf(ROUTE_TYPES, text),
-  );
-  const scope = takeParsed(fields, "scope", `one of \`${SCOPES.join("`, `")}\``, (text) =>
-    oneOf(SCOPES, text),
+  const type = takeParsed(fields, "type", `one of \`${ROUTE_TYPES.join("`, `")}\``, parseRouteType);
+  const scope = takeParsed(
+    fields,
+    "scope",
+    `one of \`${SCOPES.join("`, `")}\``,
+    (text) => SCOPES.find((known) => known === text) ?? null,
   );
   const isOnlink = takeBoolean(fields, "on-link")?.value ?? false;
   const metric = takeNumber(fields, "metric", 0, MAX_U32);
@@ -39,7 +40,7 @@ export function parseRoute(
   if (mtu !== null) given.issues.push(routeMtuIssue("netplan", String(mtu.value), mtu.source));
   closeFields(fields, { harmless: HARMLESS_ROUTE_KEYS, unmodelled: NO_KEYS });
   if (to === null) {
-    if (!hasKey(fields, "to")) given.issues.push(netplanIssue("missing-key", item.source, ["to", "routes"]));
+    if (!hasKey(fields, "to")) given.issues.push(netplanIssue("missing-key", item.source, "to", "routes"));
     return null;
   }
   if (via === null && hasKey(fields, "via")) return null;
@@ -54,10 +55,6 @@ export function parseRoute(
     preferredSource: from?.value ?? null,
     source: item.source,
   };
-}
-
-function oneOf<T extends string>(words: readonly T[], text: string): T | null {
-  return words.find((word) => word === text) ?? null;
 }
 
 function hasKey(fields: Fields, key: string): boolean {
@@ -116,7 +113,7 @@ export function parseRule(
   const typeOfService = takeNumber(fields, "type-of-service", 1, 255);
   closeFields(fields, { harmless: NO_KEYS, unmodelled: NO_KEYS });
   if (from === null && to === null) {
-    given.issues.push(netplanIssue("missing-key", item.source, ["from` or `to", "routing-policy"]));
+    given.issues.push(netplanIssue("missing-key", item.source, "from` or `to", "routing-policy"));
     return null;
   }
   return {

@@ -41,12 +41,12 @@ function findNetwork(tree: YamlTree, issues: Issue[]): Fields | null {
       tree.kind === "map"
         ? `the keys \`${tree.entries.map(({ key }) => key).join("`, `")}\``
         : describeTree(tree);
-    issues.push(netplanIssue("no-network", tree.source, [found]));
+    issues.push(netplanIssue("no-network", tree.source, found));
     return null;
   }
   for (const other of tree.entries) {
     if (other !== entry)
-      issues.push(netplanIssue("unknown-key", other.source, ["the top of the file", other.key]));
+      issues.push(netplanIssue("unknown-key", other.source, "the top of the file", other.key));
   }
   return openFields(entry.value, "network", issues);
 }
@@ -75,6 +75,6 @@ function reportRenderers(
   const renderers = [whole, ...devices.map((device) => device.renderer)].filter((each) => each !== null);
   const places = new Map<Source, string>(renderers.map(({ source, value }) => [source, value]));
   for (const [source, value] of places) {
-    if (value !== "networkd") issues.push(netplanIssue("renderer", source, [value]));
+    if (value !== "networkd") issues.push(netplanIssue("renderer", source, value));
   }
 }

@@ -19,10 +19,10 @@ export function findMasters(devices: readonly NetplanDevice[], issues: Issue[]):
     for (const port of device.ports) {
       const before = masters.get(port.value);
       if (!defined.has(port.value)) {
-        issues.push(netplanIssue("undefined-interface", port.source, [port.value, port.value]));
+        issues.push(netplanIssue("undefined-interface", port.source, port.value, port.value));
       }
       if (before !== undefined && before.name !== device.id) {
-        issues.push(netplanIssue("two-masters", port.source, [port.value, before.name, device.id]));
+        issues.push(netplanIssue("two-masters", port.source, port.value, before.name, device.id));
       }
       masters.set(port.value, { name: linkName(device.id), vrfTable, source: port.source });
     }

@@ -1,3 +1,4 @@
+import { filesIn } from "#formats/reading/index.js";
 import { MAX_UNIT_LENGTH, parseUnitFile } from "#formats/systemd/index.js";
 import type { ConfigurationTree, Issue } from "#model/index.js";
 import { networkdIssue } from "./messages.js";
@@ -7,11 +8,7 @@ const SUFFIX = /\.(?:network|netdev|link)$/;
 
 /** The files at a path, in the order of their own names; empty where there is none. */
 export function findFiles(tree: ConfigurationTree, path: string): readonly string[] {
-  if (tree.read(path) !== null) return [path];
-  const folder = path.replace(/\/+$/, "");
-  const depth = folder === "" || folder === "." ? 1 : folder.split("/").length + 1;
-  const files = tree.list(path).filter((file) => SUFFIX.test(file) && file.split("/").length === depth);
-  return [...files].sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
+  return tree.read(path) === null ? filesIn(tree, path, SUFFIX) : [path];
 }
 
 function nameOf(file: string): string {
@@ -31,11 +28,7 @@ export function readFile(tree: ConfigurationTree, path: string): NetworkdFile {
 
 /** The drop-ins of a file, in the order in which they are appended to it. */
 export function dropInsOf(tree: ConfigurationTree, path: string): readonly string[] {
-  const folder = `${path}.d`;
-  return tree
-    .list(folder)
-    .filter((file) => file.endsWith(".conf") && !file.slice(folder.length + 1).includes("/"))
-    .sort((a, b) => (a < b ? -1 : 1));
+  return filesIn(tree, `${path}.d`, /\.conf$/);
 }
 
 function readUnit(file: string, text: string, issues: Issue[]): ReturnType<typeof parseUnitFile> {

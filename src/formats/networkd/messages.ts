@@ -1,6 +1,4 @@
-import type { Issue, Severity, Source } from "#model/index.js";
-
-type Text = readonly [Severity, message: string, hint: string];
+import { type IssueText, issueTable } from "#formats/reading/index.js";
 
 const UNKNOWN_EFFECT = "Verdicts that depend on it stay unknown; remove it or check it on the live host.";
 
@@ -117,35 +115,7 @@ const TEXTS = {
     "Expected at most `%s` issues, found more: the rest is left out",
     "Correct the first ones and read the files again.",
   ],
-} as const satisfies Record<string, Text>;
+} as const satisfies Record<string, IssueText>;
 
-/** The stable codes of this dialect, without `networkd/`. */
-export type NetworkdIssueCode = keyof typeof TEXTS;
-
-/** Builds an issue; `values` take the places of `%s` in message and then hint, in order. */
-export function networkdIssue(code: NetworkdIssueCode, source: Source, ...values: readonly string[]): Issue {
-  const [severity, message, hint] = TEXTS[code];
-  const taken = message.split("%s").length - 1;
-  return {
-    code: `networkd/${code}`,
-    severity,
-    message: fill(message, values),
-    source,
-    hint: fill(hint, values.slice(taken)),
-  };
-}
-
-function fill(text: string, values: readonly string[]): string {
-  const parts = text.split("%s");
-  return parts
-    .map((part, index) => part + (index < parts.length - 1 ? cut(values[index] ?? "") : ""))
-    .join("");
-}
-
-/** Longer values are cut: a message is for a person. */
-const MAX_VALUE_LENGTH = 120;
-
-function cut(value: string): string {
-  const visible = value.replace(/[\p{Cc}\u2028\u2029]/gu, "\uFFFD");
-  return visible.length > MAX_VALUE_LENGTH ? `${visible.slice(0, MAX_VALUE_LENGTH)}...` : visible;
-}
+/** Builds an issue by its code and the values for its `%s`. */
+export const networkdIssue = issueTable("networkd", TEXTS);

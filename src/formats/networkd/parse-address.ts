@@ -1,3 +1,4 @@
+import { parseScope } from "#formats/reading/index.js";
 import { type Placed, readBoolean } from "#formats/systemd/index.js";
 import { isZeroIPv4, parseCidr, parseIPv4 } from "#ip/index.js";
 import { type Ipv6Fact, readIpv6Address, type Scope } from "#model/index.js";
@@ -45,18 +46,9 @@ function ipv6Address({ value, source }: Placed<string>, settings: Settings | nul
   return { kind: "address", text: value, source, ...(address === null ? {} : { settings: [address] }) };
 }
 
-const SCOPES: readonly Scope[] = ["global", "site", "link", "host", "nowhere"];
-
-/** Reads a scope by name, or by the numbers of rtnetlink(7). */
+/** Reads a scope; networkd does not have the name `universe`. */
 export function readScope(text: string): Scope | null {
-  const byNumber: Readonly<Record<string, Scope>> = {
-    "0": "global",
-    "200": "site",
-    "253": "link",
-    "254": "host",
-    "255": "nowhere",
-  };
-  return SCOPES.find((scope) => scope === text) ?? byNumber[text] ?? null;
+  return text === "universe" ? null : parseScope(text);
 }
 
 /** Reads one `[Address]` section. */

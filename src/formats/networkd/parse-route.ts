@@ -1,15 +1,7 @@
+import { MAX_U32, parseRouteType, parseTableName } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import { DEFAULT_PREFIX, formatPrefix, ipv4, parseIPv4, parsePrefix, prefix } from "#ip/index.js";
-import {
-  DEFAULT_TABLE,
-  type Ipv6Fact,
-  LOCAL_TABLE,
-  MAIN_TABLE,
-  ROUTE_TYPES,
-  type RouteType,
-  readIpv6Route,
-  routeMtuIssue,
-} from "#model/index.js";
+import { type Ipv6Fact, ROUTE_TYPES, readIpv6Route, routeMtuIssue } from "#model/index.js";
 import type { NetworkRoute } from "./document.js";
 import { ROUTE_KEYS } from "./known-keys.js";
 import { networkdIssue } from "./messages.js";
@@ -70,8 +62,6 @@ const PLAIN = {
   preferredSource: null,
 } as const satisfies Partial<NetworkRoute>;
 
-const MAX_U32 = 2 ** 32 - 1;
-
 /** Reads one `[Route]` section; an IPv6 route goes to `ipv6` and gives null, as does one that networkd ignores. */
 export function parseRouteSection(settings: Settings, ipv6: Ipv6Facts): NetworkRoute | null {
   if (takeIpv6Route(settings, ipv6) || reportNamedTable(settings)) return null;
@@ -88,7 +78,8 @@ export function parseRouteSection(settings: Settings, ipv6: Ipv6Facts): NetworkR
     table: takeParsed(settings, "Table", TABLE, readTable)?.value ?? null,
     scope: takeParsed(settings, "Scope", "a scope such as `global` or `link`", readScope)?.value ?? null,
     type:
-      takeParsed(settings, "Type", `one of \`${ROUTE_TYPES.join("`, `")}\``, readType)?.value ?? "unicast",
+      takeParsed(settings, "Type", `one of \`${ROUTE_TYPES.join("`, `")}\``, parseRouteType)?.value ??
+      "unicast",
     preferredSource: takeParsed(settings, "PreferredSource", "an IPv4 address", parseIPv4)?.value ?? null,
     source: settings.source,
   };
@@ -154,19 +145,10 @@ function namedTable(settings: Settings): Placed<string> | null {
   return table !== null && /^[a-z]/i.test(table.value) && readTable(table.value) === null ? table : null;
 }
 
-function readType(text: string): RouteType | null {
-  return ROUTE_TYPES.find((type) => type === text) ?? null;
-}
-
 /** Reads a routing table by number or by the names that networkd has itself. */
 export function readTable(text: string): number | null {
-  const names: Readonly<Record<string, number>> = {
-    main: MAIN_TABLE,
-    default: DEFAULT_TABLE,
-    local: LOCAL_TABLE,
-  };
   if (/^\d{1,10}$/.test(text)) return Number(text) > 0 && Number(text) <= MAX_U32 ? Number(text) : null;
-  return names[text] ?? null;
+  return parseTableName(text);
 }
 
 function takeGateway(settings: Settings): NetworkRoute["gateway"] {

@@ -1,11 +1,10 @@
+import { MAX_U32, parseMark } from "#formats/reading/index.js";
 import type { Placed, UnrankedRule } from "#formats/systemd/index.js";
 import { parsePrefix } from "#ip/index.js";
 import { type Ipv6Fact, linkName, MAIN_TABLE, type Rule } from "#model/index.js";
 import { RULE_KEYS } from "./known-keys.js";
 import { readTable, reportNamedTable } from "./parse-route.js";
 import { closeSettings, type Settings, takeBoolean, takeNumber, takeParsed, takeText } from "./settings.js";
-
-const MAX_U32 = 2 ** 32 - 1;
 
 /** Selectors and actions that the model has no words for: the rule is kept, what it does is not known. */
 const OPAQUE_KEYS = [
@@ -39,7 +38,7 @@ export function parseRuleSection(
     to: takeParsed(settings, "To", "an IPv4 network", parsePrefix)?.value ?? null,
     incoming: takeLink(settings, "IncomingInterface"),
     outgoing: takeLink(settings, "OutgoingInterface"),
-    mark: takeParsed(settings, "FirewallMark", "a mark such as `7` or `7/255`", readMark)?.value ?? null,
+    mark: takeParsed(settings, "FirewallMark", "a mark such as `7` or `7/255`", parseMark)?.value ?? null,
     action: takeAction(settings),
   };
   closeSettings(settings, RULE_KEYS);
@@ -49,12 +48,6 @@ export function parseRuleSection(
 function takeLink(settings: Settings, key: string): Rule["incoming"] {
   const text = takeText(settings, key);
   return text === null ? null : linkName(text.value);
-}
-
-function readMark(text: string): Rule["mark"] {
-  const match = /^(0x[0-9a-f]{1,8}|\d{1,10})(?:\/(0x[0-9a-f]{1,8}|\d{1,10}))?$/i.exec(text);
-  if (match === null) return null;
-  return { value: Number(match[1]), mask: match[2] === undefined ? MAX_U32 : Number(match[2]) };
 }
 
 function takeAction(settings: Settings): Rule["action"] {

@@ -1,3 +1,4 @@
+import { cutIssues } from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
   emptyConfiguration,
@@ -32,7 +33,10 @@ export function readNetworkd(tree: ConfigurationTree, path: string): HostConfigu
 export function readUnits(files: readonly NetworkdFile[], surroundings: Surroundings): HostConfiguration {
   const documents = parseFiles(files);
   const converted = convertNetworkd(documents, surroundings);
-  return { ...converted, issues: cutIssues([...files.flatMap(issuesOf), ...converted.issues]) };
+  return {
+    ...converted,
+    issues: cutIssues([...files.flatMap(issuesOf), ...converted.issues], networkdIssue),
+  };
 }
 
 /** Reads files, each with its drop-ins, to what each says for itself. */
@@ -62,13 +66,4 @@ function kindOf(file: NetworkdFile): "network" | "netdev" | "link" {
   if (file.name.endsWith(".netdev")) return "netdev";
   if (file.name.endsWith(".network")) return "network";
   return joinedSettings(file, "NetDev") === null ? "network" : "netdev";
-}
-
-/** Enough to correct the files; what has more is no configuration. */
-const MAX_ISSUES = 1000;
-
-function cutIssues(issues: readonly Issue[]): readonly Issue[] {
-  const source = issues[MAX_ISSUES]?.source ?? null;
-  if (source === null) return issues;
-  return [...issues.slice(0, MAX_ISSUES), networkdIssue("too-many", source, String(MAX_ISSUES))];
 }

@@ -1,4 +1,5 @@
-import { isPattern, matchesPattern, type Placed } from "#formats/systemd/index.js";
+import { isPattern, matchesGlob } from "#formats/reading/index.js";
+import type { Placed } from "#formats/systemd/index.js";
 import type { Issue } from "#model/index.js";
 import type { NetdevDocument, NetworkDocument, NetworkMatch } from "./document.js";
 import { networkdIssue } from "./messages.js";
@@ -59,7 +60,7 @@ function nameMatcher(match: NetworkMatch, nameCount: number): (name: string) => 
   const patterns = match.names.map(({ value }) => value).filter(isPattern);
   const isSmall = patterns.length * nameCount <= MAX_COMPARISONS;
   const fits = (name: string): boolean =>
-    exact.has(name) || (isSmall && patterns.some((pattern) => matchesPattern(pattern, name)));
+    exact.has(name) || (isSmall && patterns.some((pattern) => matchesGlob(pattern, name)));
   return (name) => fits(name) !== match.isInverted;
 }
 

@@ -1,9 +1,7 @@
+import { type Draft, newDraft } from "#formats/reading/index.js";
 import { formatIPv4, formatPrefix, type Mac, type Prefix, prefix } from "#ip/index.js";
 import {
   type BootStep,
-  type DhcpRange,
-  type DynamicLink,
-  type Ipv6Fact,
   type Link,
   type LinkType,
   linkName,
@@ -13,11 +11,7 @@ import {
 } from "#model/index.js";
 
 /** The boot of one host while it is put together; the converters add to it in the order of the boot. */
-export interface BootPlan {
-  readonly steps: BootStep[];
-  readonly dynamicLinks: DynamicLink[];
-  readonly ipv6: Ipv6Fact[];
-  readonly dhcpRanges: DhcpRange[];
+export interface BootPlan extends Omit<Draft, "issues"> {
   /** What is there already by the steps so far, as `existenceKeys` writes it. */
   readonly existing: Set<string>;
 }
@@ -30,7 +24,7 @@ export interface Unit {
 
 /** Starts with nothing done. */
 export function emptyPlan(): BootPlan {
-  return { steps: [], dynamicLinks: [], ipv6: [], dhcpRanges: [], existing: new Set() };
+  return { ...newDraft([]), existing: new Set() };
 }
 
 /** A unit of the scripted networking; its script runs under `sh -e`. */

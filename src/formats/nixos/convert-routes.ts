@@ -1,27 +1,10 @@
+import { parseScope, parseTableName } from "#formats/reading/index.js";
 import { parseIPv4 } from "#ip/index.js";
-import { LOCAL_TABLE, linkName, operation, type Route, type Scope } from "#model/index.js";
+import { LOCAL_TABLE, linkName, operation, type Route } from "#model/index.js";
 import { child, children, type Fact, optionOf, readInteger, readText, report, wrongType } from "./fact.js";
 import { misspeltIssue, unmodelledIssue } from "./messages.js";
 import { readIPv4, readNetworkPair } from "./read-addresses.js";
 
-const SCOPES: ReadonlyMap<string, Scope> = new Map<string, Scope>([
-  ["global", "global"],
-  ["universe", "global"],
-  ["0", "global"],
-  ["site", "site"],
-  ["200", "site"],
-  ["link", "link"],
-  ["253", "link"],
-  ["host", "host"],
-  ["254", "host"],
-  ["nowhere", "nowhere"],
-  ["255", "nowhere"],
-]);
-const TABLES: ReadonlyMap<string, number> = new Map([
-  ["main", 254],
-  ["default", 253],
-  ["local", 255],
-]);
 const TYPES = ["unicast", "local", "broadcast", "multicast"] as const;
 const ROUTE_OPTIONS: ReadonlySet<string> = new Set(["address", "prefixLength", "via", "options", "type"]);
 /** Options of `ip route` that change no decision about the path of a packet. */
@@ -110,25 +93,15 @@ function readOption(name: string, fact: Fact, options: RouteOptions): boolean {
     case "metric":
     case "preference":
     case "priority":
-      return keep(readInteger(fact), (metric) => {
-        options.metric = metric;
-      });
+      return keep(options, "metric", readInteger(fact));
     case "src":
-      return keep(readIPv4(fact), (address) => {
-        options.preferredSource = address;
-      });
+      return keep(options, "preferredSource", readIPv4(fact));
     case "via":
-      return keep(parseIPv4(text) ?? wrongType(fact, "an IPv4 address"), (address) => {
-        options.gateway = address;
-      });
+      return keep(options, "gateway", parseIPv4(text) ?? wrongType(fact, "an IPv4 address"));
     case "scope":
-      return keep(SCOPES.get(text) ?? wrongType(fact, "a scope"), (scope) => {
-        options.scope = scope;
-      });
+      return keep(options, "scope", parseScope(text) ?? wrongType(fact, "a scope"));
     case "table":
-      return keep(TABLES.get(text) ?? readInteger(fact), (table) => {
-        options.table = table;
-      });
+      return keep(options, "table", parseTableName(text) ?? readInteger(fact));
     default:
       report(
         fact,
@@ -142,7 +115,11 @@ function readOption(name: string, fact: Fact, options: RouteOptions): boolean {
   }
 }
 
-function keep<T>(value: T | null, set: (value: T) => void): boolean {
-  if (value !== null) set(value);
+function keep<Key extends keyof RouteOptions>(
+  options: RouteOptions,
+  key: Key,
+  value: RouteOptions[Key] | null,
+): boolean {
+  if (value !== null) options[key] = value;
   return value !== null;
 }

@@ -176,3 +176,8 @@ export function report(fact: Fact, issue: Issue): void {
 export function rootFact(value: Value, reader: Reader, source: Source): Fact {
   return { reader, path: [], value: forced(entryOf(value)), source };
 }
+
+/** The same fact for a look that reports nothing. */
+export function withoutReports(fact: Fact): Fact {
+  return { ...fact, reader: { ...fact.reader, issues: [], told: new Set() } };
+}

@@ -1,6 +1,6 @@
 import { combine, ruleWord, unreadTest } from "#formats/netfilter/index.js";
 import type { Source } from "#model/index.js";
-import { child, children, type Fact, items, optionOf, readBoolean } from "./fact.js";
+import { child, children, type Fact, items, optionOf, readBoolean, withoutReports } from "./fact.js";
 import { findGap, type RuleReading, wordOf } from "./firewall-facts.js";
 
 /** Lets in what passes one of these tests. */
@@ -69,7 +69,7 @@ function allowSsh(reading: RuleReading, allow: Allow, otherwise: Source): void {
 /** Which ports a service opens stands in nixpkgs: any may be among them, but those of a cluster only for the cluster's own services. */
 function allowServices(reading: RuleReading, allow: Allow): void {
   // A service that cannot be read says nothing of the network.
-  const quiet = { ...reading.root, reader: { ...reading.root.reader, issues: [], told: new Set<string>() } };
+  const quiet = withoutReports(reading.root);
   const groups = [child(quiet, "services"), child(quiet, "services", "prometheus", "exporters")];
   for (const [name, service] of groups.flatMap(children)) {
     const opens = child(service, "openFirewall");

@@ -1,3 +1,4 @@
+import { ipv6SettingOf } from "#formats/reading/index.js";
 import { type Cidr, type IPv4, type Prefix, parseCidr, parseIPv4, prefix } from "#ip/index.js";
 import { type Ipv6Fact, linkName, readIpv6Address, readIpv6Route } from "#model/index.js";
 import type { BootPlan } from "./boot-plan.js";
@@ -75,7 +76,7 @@ function settingOf(kind: Ipv6Fact["kind"], text: string): Pick<Ipv6Fact, "settin
           ...(kind === "gateway" ? { destination: null, gateway: first } : { destination: first, gateway }),
           protocol: "static",
         });
-  return value === null ? {} : { settings: [value] };
+  return ipv6SettingOf(value);
 }
 
 function pairText(fact: Fact): string | null {

@@ -1,7 +1,17 @@
 import { isHarmlessSection, SECTION_NAMES } from "#formats/networkd/index.js";
 import { parseUnitFile, type UnitEntry, type UnitFile, type UnitSection } from "#formats/systemd/index.js";
 import type { Source } from "#model/index.js";
-import { child, children, type Fact, items, oneOrMore, optionOf, readText, report } from "./fact.js";
+import {
+  child,
+  children,
+  type Fact,
+  items,
+  oneOrMore,
+  optionOf,
+  readText,
+  report,
+  withoutReports,
+} from "./fact.js";
 import { unmodelledIssue } from "./messages.js";
 
 /** Keys of `[Network]` that have an option of their own, which is named like them. */
@@ -65,10 +75,6 @@ function optionSections(option: string, given: Fact): readonly UnitSection[] {
   const sets =
     fact.value.kind === "list" ? items(fact).map((item) => child(item, `${stem}Config`) ?? item) : [fact];
   return sets.map((set) => sectionOf(name, set)).filter(({ entries }) => entries.length > 0);
-}
-
-function withoutReports(fact: Fact): Fact {
-  return { ...fact, reader: { ...fact.reader, issues: [], told: new Set() } };
 }
 
 function sectionOf(name: string, set: Fact): UnitSection {

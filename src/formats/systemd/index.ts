@@ -11,7 +11,6 @@ export { bootSteps } from "./boot-steps.js";
 export type { DeclaredHost, DeclaredLink, Placed } from "./declared-link.js";
 export { MAX_UNIT_LENGTH } from "./logical-lines.js";
 export { networkdAddress, networkdIpv6, networkdPool, networkdRoute } from "./networkd-defaults.js";
-export { isPattern, matchesPattern } from "./pattern.js";
 export { rankRules, type UnrankedRule } from "./rule-priority.js";
 export {
   type MalformedLine,

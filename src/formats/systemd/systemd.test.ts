@@ -1,11 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { isPattern, matchesGlob } from "#formats/reading/index.js";
 import { formatIPv4, ipv4, type Prefix, parseIPv4, parsePrefix } from "#ip/index.js";
 import { type LinkType, linkName, operation, type Source } from "#model/index.js";
 import {
   bootSteps,
   type DeclaredLink,
-  isPattern,
-  matchesPattern,
   networkdAddress,
   networkdPool,
   networkdRoute,
@@ -130,7 +129,7 @@ describe("patterns", () => {
     ["*", "", true],
     ["eth0", "eth0", true],
   ])("matches %s against %s: %s", (pattern, name, expected) =>
-    expect(matchesPattern(pattern, name)).toBe(expected),
+    expect(matchesGlob(pattern, name)).toBe(expected),
   );
 
   it("tells a pattern from a name", () => {

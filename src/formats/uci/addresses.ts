@@ -1,3 +1,4 @@
+import { type Draft, parseLength, parseUnsigned } from "#formats/reading/index.js";
 import {
   broadcastOf,
   type Cidr,
@@ -7,12 +8,10 @@ import {
   type Prefix,
   parseCidr,
   parseIPv4,
-  parseNetmask,
   prefix,
 } from "#ip/index.js";
 import type { Source } from "#model/index.js";
 import { optionValue, optionValues, type UciSection, type UciValue } from "./document.js";
-import type { Draft } from "./draft.js";
 import { badValueIssue } from "./messages.js";
 
 /** One IPv4 address of an interface. */
@@ -56,23 +55,25 @@ export function readAddresses(
   return [...found.values()];
 }
 
-/** Reads an option that is one IPv4 address; null where it is not set, or is none and was reported. */
-export function readIPv4(section: UciSection, option: string, draft: Draft): IPv4 | null {
-  const value = optionValue(section, option);
-  if (value === null) return null;
-  const address = parseIPv4(value.text);
-  if (address === null) draft.issues.push(badValueIssue(section, option, value, "an IPv4 address"));
-  return address;
+/** A reader of options of one kind; it gives null where the option is not set, or is not what is `expected` and was reported. */
+export function optionReader<T>(
+  expected: string,
+  parse: (text: string) => T | null,
+): (section: UciSection, option: string, draft: Draft) => T | null {
+  return (section, option, draft) => {
+    const value = optionValue(section, option);
+    const parsed = value === null ? null : parse(value.text);
+    if (value !== null && parsed === null) draft.issues.push(badValueIssue(section, option, value, expected));
+    return parsed;
+  };
 }
 
-/** Reads an option that is a whole number of 32 bits; null as for addresses. */
-export function readNumber(section: UciSection, option: string, draft: Draft): number | null {
-  const value = optionValue(section, option);
-  if (value === null) return null;
-  const isNumber = /^(?:\d{1,10}|0x[0-9a-f]{1,8})$/i.test(value.text) && Number(value.text) <= 0xffffffff;
-  if (!isNumber) draft.issues.push(badValueIssue(section, option, value, "a number"));
-  return isNumber ? Number(value.text) : null;
-}
+/** Reads an option that is one IPv4 address. */
+export const readIPv4 = optionReader("an IPv4 address", parseIPv4);
+
+/** Reads an option that is a whole number of 32 bits. */
+export const readNumber = optionReader("a number", parseUnsigned);
+const readLength = optionReader("a netmask", parseLength);
 
 /** Reads `target` with or without length, else with `netmask`; host bits are cleared, as netifd does. */
 export function readNetwork(section: UciSection, option: string, draft: Draft): Prefix | null {
@@ -109,11 +110,7 @@ export function addressFacts(section: UciSection): string {
 
 /** null where `netmask` is set and is none, which was reported. */
 function readNetmask(section: UciSection, draft: Draft): number | null {
-  const value = optionValue(section, "netmask");
-  if (value === null) return 32;
-  const length = parseMask(value.text);
-  if (length === null) draft.issues.push(badValueIssue(section, "netmask", value, "a netmask"));
-  return length;
+  return optionValue(section, "netmask") === null ? 32 : readLength(section, "netmask", draft);
 }
 
 /** A bare address takes `netmask`; null where that is null, or where the text is no address. */
@@ -128,13 +125,8 @@ function parseAddressWithMask(text: string): Cidr | null {
   if (cidr !== null) return cidr;
   const slash = text.indexOf("/");
   const address = parseIPv4(text.slice(0, slash === -1 ? 0 : slash));
-  const length = parseMask(text.slice(slash + 1));
+  const length = parseLength(text.slice(slash + 1));
   return slash === -1 || address === null || length === null ? null : { address, length };
-}
-
-function parseMask(text: string): number | null {
-  if (/^\d{1,2}$/.test(text)) return Number(text) <= 32 ? Number(text) : null;
-  return parseNetmask(text);
 }
 
 /** netifd's interface-ip.c, interface_update_proto_addr: /31 and /32 get 255.255.255.255. */

@@ -1,3 +1,4 @@
+import type { Draft } from "#formats/reading/index.js";
 import type { Operation, PortVlans, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
 import {
@@ -8,7 +9,7 @@ import {
   type UciSection,
   type UciValue,
 } from "./document.js";
-import { addStep, type Draft } from "./draft.js";
+import { addStep } from "./draft.js";
 
 /** One `bridge-vlan` section. */
 export interface BridgeVlan {

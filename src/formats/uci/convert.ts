@@ -1,9 +1,10 @@
+import { type Draft, newDraft } from "#formats/reading/index.js";
 import type { HostConfiguration, LinkName } from "#model/index.js";
 import { linkName } from "#model/index.js";
 import { vlanIdOf } from "./bridge-vlans.js";
 import { type Device, readDevices } from "./devices.js";
 import { optionValue, optionValues, type UciDocument, type UciSection } from "./document.js";
-import { addStep, type Draft, finishDraft, newDraft } from "./draft.js";
+import { addStep, finishDraft } from "./draft.js";
 import { bootInterfaces, convertInterface, type Interface, interfaceLink } from "./interfaces.js";
 import { readRoute6 } from "./ipv6.js";
 import { newLinks } from "./links.js";

@@ -1,3 +1,4 @@
+import type { Draft } from "#formats/reading/index.js";
 import { type Mac, parseMac } from "#ip/index.js";
 import type { LinkType, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
@@ -10,7 +11,6 @@ import {
   type UciSection,
   type UciValue,
 } from "./document.js";
-import type { Draft } from "./draft.js";
 import { badDeviceIssue, badValueIssue, deviceTypeIssue, missingOptionIssue } from "./messages.js";
 
 /** What the file says of one network device. */

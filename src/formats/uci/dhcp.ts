@@ -1,3 +1,4 @@
+import { type Draft, newDraft } from "#formats/reading/index.js";
 import {
   broadcastOf,
   contains,
@@ -12,7 +13,7 @@ import {
 import type { DhcpRange, HostConfiguration, LinkName, Source } from "#model/index.js";
 import { readNumber } from "./addresses.js";
 import { isFalse, isTrue, optionValue, optionValues, type UciDocument, type UciSection } from "./document.js";
-import { type Draft, finishDraft, newDraft } from "./draft.js";
+import { finishDraft } from "./draft.js";
 import { badValueIssue, dhcpRangeIssue, missingOptionIssue } from "./messages.js";
 
 /** Defaults of OpenWrt's /etc/init.d/dnsmasq. */

@@ -1,27 +1,5 @@
-import type {
-  BootStep,
-  DhcpRange,
-  DynamicLink,
-  HostConfiguration,
-  Ipv6Fact,
-  Issue,
-  Operation,
-  Source,
-} from "#model/index.js";
-
-/** A configuration while it is written down; owned by one call of a reader. */
-export interface Draft {
-  readonly steps: BootStep[];
-  readonly dynamicLinks: DynamicLink[];
-  readonly ipv6: Ipv6Fact[];
-  readonly dhcpRanges: DhcpRange[];
-  readonly issues: Issue[];
-}
-
-/** An empty draft that starts with the issues of a parser. */
-export function newDraft(issues: readonly Issue[]): Draft {
-  return { steps: [], dynamicLinks: [], ipv6: [], dhcpRanges: [], issues: [...issues] };
-}
+import type { Draft } from "#formats/reading/index.js";
+import type { HostConfiguration, Operation, Source } from "#model/index.js";
 
 /** netifd marks what the kernel refuses as failed and goes on (interface-ip.c, interface_update_proto_route). */
 export function addStep(draft: Draft, unit: string, operation: Operation, source: Source): void {

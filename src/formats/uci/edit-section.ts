@@ -9,9 +9,9 @@ import {
   type Section,
   type TextFile,
 } from "#formats/editing/index.js";
+import { newDraft } from "#formats/reading/index.js";
 import type { ConfigurationTree, LinkName } from "#model/index.js";
 import { optionValues, type UciDocument, type UciOption, type UciSection } from "./document.js";
-import { newDraft } from "./draft.js";
 import { bootInterfaces, interfaceLink } from "./interfaces.js";
 import { lexUci } from "./lex.js";
 import { parseUci } from "./parse.js";

@@ -10,8 +10,8 @@ import {
   type Section,
   setKeys,
 } from "#formats/editing/index.js";
+import { newDraft } from "#formats/reading/index.js";
 import { readDevices } from "./devices.js";
-import { newDraft } from "./draft.js";
 import { ADDRESS_WAYS } from "./edit-address.js";
 import { ROUTE_WAYS } from "./edit-route.js";
 import { addConfig, interfacesOf, openSections, type Sections } from "./edit-section.js";

@@ -1,8 +1,8 @@
 import { combine, parseAddresses, type RuleDraft, ruleWord } from "#formats/netfilter/index.js";
+import { newDraft } from "#formats/reading/index.js";
 import { parseCidr } from "#ip/index.js";
 import { readAddresses } from "./addresses.js";
 import { optionValues, type UciDocument, type UciSection } from "./document.js";
-import { newDraft } from "./draft.js";
 import type { Fw4, NetworkFacts, Zone } from "./firewall-reading.js";
 import { addressTest, listTest, textOf, unreadOptions, wordsOf } from "./firewall-tests.js";
 import { bootInterfaces, DIALLED, interfaceLink } from "./interfaces.js";

@@ -1,3 +1,4 @@
+import type { Draft } from "#formats/reading/index.js";
 import { DEFAULT_PREFIX, hostPrefix, type Prefix, prefix } from "#ip/index.js";
 import type { LinkName, Operation, Route } from "#model/index.js";
 import { linkName, MAIN_TABLE, operation } from "#model/index.js";
@@ -13,7 +14,7 @@ import {
   type UciSection,
   type UciValue,
 } from "./document.js";
-import { addStep, type Draft } from "./draft.js";
+import { addStep } from "./draft.js";
 import { readIpv6 } from "./ipv6.js";
 import { bringUp, type Links } from "./links.js";
 import {

@@ -1,14 +1,7 @@
-import {
-  type Ipv6Fact,
-  type Ipv6Value,
-  type LinkName,
-  MAIN_TABLE,
-  readIpv6Address,
-  readIpv6Route,
-} from "#model/index.js";
+import { type Draft, ipv6SettingOf } from "#formats/reading/index.js";
+import { type Ipv6Fact, type LinkName, MAIN_TABLE, readIpv6Address, readIpv6Route } from "#model/index.js";
 import { isIPv6 } from "./addresses.js";
 import { isTrue, optionValue, optionValues, type UciSection } from "./document.js";
-import type { Draft } from "./draft.js";
 import { badValueIssue } from "./messages.js";
 
 const KINDS = { ip6addr: "address", addresses: "address", ip6gw: "gateway", ip6prefix: "route" } as const;
@@ -46,14 +39,10 @@ function settingOf(
     table === MAIN_TABLE &&
     optionValue(section, "ip6table") === null;
   if (!isPlain) return {};
-  if (option === "ip6addr") return settings(readIpv6Address(text));
+  if (option === "ip6addr") return ipv6SettingOf(readIpv6Address(text));
   return option === "ip6gw"
-    ? settings(readIpv6Route({ destination: null, gateway: text, protocol: "static" }))
+    ? ipv6SettingOf(readIpv6Route({ destination: null, gateway: text, protocol: "static" }))
     : {};
-}
-
-function settings(value: Ipv6Value | null): Pick<Ipv6Fact, "settings"> {
-  return value === null ? {} : { settings: [value] };
 }
 
 /** The options of a `route6` that the kernel is given as they are written. */
@@ -71,5 +60,5 @@ export function readRoute6(section: UciSection, links: ReadonlyMap<string, LinkN
   const route = isPlain
     ? readIpv6Route({ destination: target.text, gateway, metric: Number(metric), protocol: "static" })
     : null;
-  draft.ipv6.push({ link, kind: "route", text, source: target.source, ...settings(route) });
+  draft.ipv6.push({ link, kind: "route", text, source: target.source, ...ipv6SettingOf(route) });
 }

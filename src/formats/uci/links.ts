@@ -1,8 +1,8 @@
-import type { Link, LinkName, LinkType, Source } from "#model/index.js";
-import { linkName } from "#model/index.js";
+import type { Draft } from "#formats/reading/index.js";
+import { type LinkName, type LinkType, linkName, operation, type Source } from "#model/index.js";
 import { addBridgeToVlans, addPortToVlans, KERNEL_VLANS } from "./bridge-vlans.js";
 import { type Device, implicitDevice, isLinkName } from "./devices.js";
-import { addStep, type Draft } from "./draft.js";
+import { addStep } from "./draft.js";
 import { deviceNestingIssue } from "./messages.js";
 
 /** Brings devices up, each once, with what lies below them first. */
@@ -97,13 +97,8 @@ function addLink(
   const { name, type, device, unit } = given;
   const mtu = links.mtus.get(device.lower ?? "") ?? 1500;
   links.mtus.set(name, mtu);
-  const link = newLink(name, type, mtu, device.source);
+  const link = operation.link({ name, type, mtu, source: device.source });
   const isVlanAware = type.kind === "bridge" && type.isVlanAware;
   const made = isVlanAware ? { ...link, bridgeVlans: KERNEL_VLANS } : link;
   addStep(links.draft, unit, { kind: "link-add", link: made }, device.source);
-}
-
-/** A link as `ip link add` leaves it: down, with an Ethernet address of the kernel's choice. */
-function newLink(name: LinkName, type: LinkType, mtu: number, source: Source): Link {
-  return { name, type, mac: null, mtu, isUp: false, hasCarrier: false, master: null, isNoArp: false, source };
 }

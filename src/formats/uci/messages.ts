@@ -1,15 +1,9 @@
-import type { Issue, Severity, Source } from "#model/index.js";
+import { issueBuilder, startOf } from "#formats/reading/index.js";
+import type { Issue, Source } from "#model/index.js";
 import type { UciSection, UciValue } from "./document.js";
 import { labelOf } from "./document.js";
 
-function issue(
-  severity: Severity,
-  code: string,
-  source: Source | null,
-  text: readonly [message: string, hint: string],
-): Issue {
-  return { code: `uci/${code}`, severity, source, message: text[0], hint: text[1] };
-}
+const issue = issueBuilder("uci");
 
 export function syntaxIssue(source: Source, expected: string, found: string): Issue {
   return issue("error", "syntax", source, [
@@ -33,14 +27,14 @@ export function commentInWordIssue(source: Source): Issue {
 }
 
 export function missingFileIssue(file: string): Issue {
-  return issue("error", "no-such-file", { file, line: 1, column: 1 }, [
+  return issue("error", "no-such-file", startOf(file), [
     `Expected a UCI file, found none at \`${file}\`.`,
     "Correct the path in the fleet file, or add the file to the configuration tree.",
   ]);
 }
 
 export function unknownFileIssue(file: string): Issue {
-  return issue("unmodelled", "unknown-file", { file, line: 1, column: 1 }, [
+  return issue("unmodelled", "unknown-file", startOf(file), [
     `Expected the sections of \`network\`, \`dhcp\` or \`firewall\`, found none in \`${file}\`.`,
     "Name the files `network`, `dhcp` and `firewall`; other files of /etc/config are not read.",
   ]);
@@ -209,11 +203,8 @@ export function dhcpRangeIssue(section: UciSection, interfaceName: string, facts
 }
 
 export function unknownZoneIssue(section: UciSection, zone: string): Issue {
-  return {
-    code: "uci/unknown-zone",
-    severity: "warning",
-    source: section.source,
-    message: `Expected a zone of IPv4 in this \`${section.type}\`, found \`${zone.slice(0, 80)}\`: the section does nothing to IPv4.`,
-    hint: "Correct the name, or take the section out.",
-  };
+  return issue("warning", "unknown-zone", section.source, [
+    `Expected a zone of IPv4 in this \`${section.type}\`, found \`${zone.slice(0, 80)}\`: the section does nothing to IPv4.`,
+    "Correct the name, or take the section out.",
+  ]);
 }

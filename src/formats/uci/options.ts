@@ -1,16 +1,12 @@
+import { type Draft, wordSet } from "#formats/reading/index.js";
 import { optionValue, type UciDocument, type UciSection } from "./document.js";
-import type { Draft } from "./draft.js";
 import { unknownOptionIssue } from "./messages.js";
-
-function words(text: string): ReadonlySet<string> {
-  return new Set(text.split(/\s+/));
-}
 
 /** Options that are read, or that change nothing the model holds: names, DNS, DHCP client behaviour, offloads, snooping, IPv6 hints. */
 const KNOWN: ReadonlyMap<string, ReadonlySet<string>> = new Map([
   [
     "interface",
-    words(`device ifname type proto ipaddr netmask broadcast ptpaddr gateway metric mtu macaddr ip4table ip6table disabled auto
+    wordSet(`device ifname type proto ipaddr netmask broadcast ptpaddr gateway metric mtu macaddr ip4table ip6table disabled auto
       dns dns_search dns_metric peerdns hostname clientid vendorid reqopts sendopts norelease leasetime defaultroute delegate
       classlessroute customroutes broadcast6 ip6addr ip6gw ip6prefix ip6assign ip6hint ip6ifaceid ip6class ip6deprecated ipv6
       reqaddress reqprefix noslaaconly forceprefix extendprefix iface_dslite iface_map iface_464xlat ifaceid userclass verbose
@@ -20,7 +16,7 @@ const KNOWN: ReadonlyMap<string, ReadonlySet<string>> = new Map([
   ],
   [
     "device",
-    words(`name type ifname ports vid mode macaddr mtu mtu6 ipv6 disabled bridge_empty stp forward_delay hello_time max_age ageing_time
+    wordSet(`name type ifname ports vid mode macaddr mtu mtu6 ipv6 disabled bridge_empty stp forward_delay hello_time max_age ageing_time
       priority igmp_snooping multicast_querier multicast_to_unicast vlan_filtering txqueuelen promisc multicast acceptlocal isolate
       learning unicast_flood hash_max robustness query_interval last_member_interval query_response_interval speed duplex autoneg
       pause asym_pause rxpause txpause gro eee rps xps dadtransmits ip6segmentrouting neighreachabletime neighgcstaletime

@@ -1,9 +1,17 @@
+import {
+  type Draft,
+  hasNoLink,
+  parseMark,
+  parseRouteType,
+  parseTableName,
+  parseUnsigned,
+} from "#formats/reading/index.js";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
-import type { LinkName, RouteType, Rule, RuleAction } from "#model/index.js";
-import { DEFAULT_TABLE, LOCAL_TABLE, MAIN_TABLE, ROUTE_TYPES, routeMtuIssue } from "#model/index.js";
-import { readIPv4, readNetwork, readNumber } from "./addresses.js";
+import type { LinkName, Rule, RuleAction } from "#model/index.js";
+import { MAIN_TABLE, routeMtuIssue } from "#model/index.js";
+import { optionReader, readIPv4, readNetwork, readNumber } from "./addresses.js";
 import { isTrue, labelOf, optionValue, type UciSection } from "./document.js";
-import { addStep, type Draft } from "./draft.js";
+import { addStep } from "./draft.js";
 import { addRoute, type Interface } from "./interfaces.js";
 import {
   badValueIssue,
@@ -34,7 +42,7 @@ export function readRoute(section: UciSection, draft: Draft): StaticRoute | null
   }
   const destination = readNetwork(section, "target", draft);
   const gateway = readIPv4(section, "gateway", draft);
-  const type = readType(section, draft);
+  const type = optionValue(section, "type") === null ? "unicast" : readType(section, "type", draft);
   if (destination === null || type === null || (gateway === null && optionValue(section, "gateway") !== null))
     return null;
   const metric = readNumber(section, "metric", draft);
@@ -43,7 +51,6 @@ export function readRoute(section: UciSection, draft: Draft): StaticRoute | null
   const mtu = optionValue(section, "mtu");
   if (mtu !== null) draft.issues.push(routeMtuIssue("uci", mtu.text, mtu.source));
   reportUnmodelled(section, ["proto", "valid"], draft);
-  const hasNoLink = type === "blackhole" || type === "unreachable" || type === "prohibit" || type === "throw";
   const given = {
     destination,
     type,
@@ -53,7 +60,7 @@ export function readRoute(section: UciSection, draft: Draft): StaticRoute | null
     source: target.source,
     ...(metric === null ? {} : { metric }),
     ...(table === null ? {} : { table }),
-    ...(hasNoLink ? { link: null } : {}),
+    ...(hasNoLink(type) ? { link: null } : {}),
   };
   const facts = `\`${formatPrefix(destination)}\`${gateway === null ? "" : ` via \`${formatIPv4(gateway)}\``}`;
   const add = (up: Interface, into: Draft): void => addRoute(up, given, into);
@@ -97,28 +104,16 @@ export function convertRule(section: UciSection, links: ReadonlyMap<string, Link
     to: readNetwork(section, "dest", draft),
     incoming: readRuleLink(section, "in", links, draft),
     outgoing: readRuleLink(section, "out", links, draft),
-    mark: readMark(section, draft),
+    mark: readMark(section, "mark", draft),
     action: readAction(section, draft),
   };
   if (draft.issues.length === before)
     addStep(draft, labelOf(section), { kind: "rule-add", rule }, section.source);
 }
 
-function readType(section: UciSection, draft: Draft): RouteType | null {
-  const value = optionValue(section, "type");
-  if (value === null) return "unicast";
-  const type = ROUTE_TYPES.find((name) => name === value.text);
-  if (type === undefined) draft.issues.push(badValueIssue(section, "type", value, "a route type"));
-  return type ?? null;
-}
-
-function readTable(section: UciSection, option: string, draft: Draft): number | null {
-  const value = optionValue(section, option);
-  if (value?.text === "main") return MAIN_TABLE;
-  if (value?.text === "local") return LOCAL_TABLE;
-  if (value?.text === "default") return DEFAULT_TABLE;
-  return readNumber(section, option, draft);
-}
+const readType = optionReader("a route type", parseRouteType);
+const readTable = optionReader("a number", (text) => parseTableName(text) ?? parseUnsigned(text));
+const readMark = optionReader("a mark such as `0x1/0xff`", parseMark);
 
 function readRuleLink(
   section: UciSection,
@@ -132,17 +127,6 @@ function readRuleLink(
   if (link === undefined)
     draft.issues.push(ruleIssue(section, `\`${option}\` \`${value.text}\`, which has no link in this file,`));
   return link ?? null;
-}
-
-function readMark(section: UciSection, draft: Draft): Rule["mark"] {
-  const value = optionValue(section, "mark");
-  if (value === null) return null;
-  const match = /^(0x[0-9a-f]{1,8}|\d{1,10})(?:\/(0x[0-9a-f]{1,8}|\d{1,10}))?$/i.exec(value.text);
-  if (match === null) {
-    draft.issues.push(badValueIssue(section, "mark", value, "a mark such as `0x1/0xff`"));
-    return null;
-  }
-  return { value: Number(match[1]) >>> 0, mask: Number(match[2] ?? 0xffffffff) >>> 0 };
 }
 
 function readAction(section: UciSection, draft: Draft): RuleAction {

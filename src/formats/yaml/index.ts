@@ -10,6 +10,7 @@ export { MAX_YAML_LENGTH, parseYaml } from "./parse-yaml.js";
 export {
   entryOf,
   mergeYamlTrees,
+  PROBLEM_CODES,
   type YamlEntry,
   type YamlList,
   type YamlMap,

@@ -77,3 +77,10 @@ function mergeEntries(earlier: YamlEntry, later: YamlEntry): YamlEntry {
   const value = mergeYamlTrees(earlier.value, later.value);
   return value === later.value ? later : { ...earlier, value };
 }
+
+/** The code of the issue that a dialect makes of each kind of problem. */
+export const PROBLEM_CODES = {
+  syntax: "yaml-syntax",
+  size: "yaml-size",
+  duplicate: "duplicate-key",
+} as const;

@@ -55,10 +55,3 @@ function dropPositional(positional: string[], name: string): void {
 export function abbreviated(word: string, names: readonly string[]): string | null {
   return word === "" ? null : (names.find((name) => name.startsWith(word)) ?? null);
 }
-
-/** Reads a decimal or `0x` number of 32 bits, or null. */
-export function parseUnsigned(text: string): number | null {
-  if (!/^(?:0x[0-9a-f]{1,8}|\d{1,10})$/i.test(text)) return null;
-  const value = Number(text);
-  return value <= 0xffffffff ? value : null;
-}

@@ -1,6 +1,16 @@
+import { parseUnsigned } from "#formats/reading/index.js";
 import { parseIPv4, parseMac } from "#ip/index.js";
-import { err, type Link, type LinkType, linkName, type Operation, ok, type Result } from "#model/index.js";
-import { abbreviated, type KeywordValues, keywordTable, parseUnsigned, readKeywords } from "./keywords.js";
+import {
+  err,
+  type Link,
+  type LinkType,
+  linkName,
+  type Operation,
+  ok,
+  operation,
+  type Result,
+} from "#model/index.js";
+import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 
 const ACTIONS = [
   "add",
@@ -99,17 +109,8 @@ function readAdd(words: readonly string[]): Result<readonly Operation[], string>
   if (!numbers.ok) return numbers;
   const type = readType(words[typeAt + 1] ?? "", words.slice(typeAt + 2), read.value.get("link") ?? null);
   if (!type.ok) return type;
-  const link: Link = {
-    name: linkName(name),
-    type: type.value,
-    mac: numbers.value.mac,
-    mtu: numbers.value.mtu ?? 1500,
-    isUp: false,
-    hasCarrier: false,
-    master: null,
-    isNoArp: false,
-    source: null,
-  };
+  const { mac, mtu } = numbers.value;
+  const link = operation.link({ name: linkName(name), type: type.value, mac, mtu: mtu ?? 1500 });
   return ok([{ kind: "link-add", link }]);
 }
 

@@ -1,6 +1,6 @@
-import { DEFAULT_PREFIX, type IPv4, ipv4, maskOf, type Prefix, parseIPv4, parseNetmask } from "#ip/index.js";
-import { DEFAULT_TABLE, err, LOCAL_TABLE, MAIN_TABLE, ok, type Result, type Scope } from "#model/index.js";
-import { parseUnsigned } from "./keywords.js";
+import { parseLength, parseScope, parseTableName, parseUnsigned } from "#formats/reading/index.js";
+import { DEFAULT_PREFIX, type IPv4, ipv4, maskOf, type Prefix, parseIPv4 } from "#ip/index.js";
+import { err, ok, type Result, type Scope } from "#model/index.js";
 
 /** Reads an address with or without length; a bare one has 32. iproute2 fills missing octets on the right: `10/8`. */
 export function parseAddressWord(text: string): Result<Prefix, string> {
@@ -33,32 +33,16 @@ export function parseGatewayWord(text: string): Result<IPv4, string> {
 
 /** Reads a table by number or by the three names that every system has; other names depend on the host's rt_tables. */
 export function parseTableWord(text: string): Result<number, string> {
-  const known = { main: MAIN_TABLE, local: LOCAL_TABLE, default: DEFAULT_TABLE } as const;
-  if (text === "main" || text === "local" || text === "default") return ok(known[text]);
-  const table = parseUnsigned(text);
+  const table = parseTableName(text) ?? parseUnsigned(text);
   if (table === null || table === 0)
     return err(`table \`${text}\` is no number and not \`main\`, \`local\` or \`default\``);
   return ok(table);
 }
 
-const SCOPES: ReadonlyMap<string, Scope> = new Map([
-  ["global", "global"],
-  ["universe", "global"],
-  ["0", "global"],
-  ["site", "site"],
-  ["200", "site"],
-  ["link", "link"],
-  ["253", "link"],
-  ["host", "host"],
-  ["254", "host"],
-  ["nowhere", "nowhere"],
-  ["255", "nowhere"],
-]);
-
 /** Reads a scope by name or by number; /etc/iproute2/rt_scopes. */
 export function parseScopeWord(text: string): Result<Scope, string> {
-  const scope = SCOPES.get(text);
-  return scope === undefined ? err(`scope \`${text}\` is not known`) : ok(scope);
+  const scope = parseScope(text);
+  return scope === null ? err(`scope \`${text}\` is not known`) : ok(scope);
 }
 
 function parsePadded(text: string): IPv4 | null {
@@ -67,13 +51,6 @@ function parsePadded(text: string): IPv4 | null {
   while (parts.length < 4) parts.push("0");
   const address = parseIPv4(parts.join("."));
   return address === null ? null : ipv4(address);
-}
-
-function parseLength(text: string): number | null {
-  if (text.includes(".")) return parseNetmask(text);
-  if (!/^\d{1,2}$/.test(text)) return null;
-  const length = Number(text);
-  return length <= 32 ? length : null;
 }
 
 function notAnAddress(text: string): string {

@@ -1,3 +1,4 @@
+import { parseUnsigned } from "#formats/reading/index.js";
 import { DEFAULT_PREFIX } from "#ip/index.js";
 import {
   err,
@@ -14,7 +15,7 @@ import {
   type RouteType,
   type Scope,
 } from "#model/index.js";
-import { abbreviated, type KeywordValues, keywordTable, parseUnsigned, readKeywords } from "./keywords.js";
+import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 import { parseGatewayWord, parseNetworkWord, parseScopeWord, parseTableWord } from "./network.js";
 
 const ACTIONS = [

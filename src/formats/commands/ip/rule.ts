@@ -1,3 +1,4 @@
+import { parseUnsigned } from "#formats/reading/index.js";
 import type { Prefix } from "#ip/index.js";
 import {
   err,
@@ -9,7 +10,7 @@ import {
   type Rule,
   type RuleAction,
 } from "#model/index.js";
-import { abbreviated, type KeywordValues, keywordTable, parseUnsigned, readKeywords } from "./keywords.js";
+import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 import { parseNetworkWord, parseTableWord } from "./network.js";
 
 const ACTIONS = ["list", "show", "lst", "save", "add", "delete", "flush", "restore"];

@@ -1,3 +1,8 @@
+/** Whether the text has characters of a shell glob. */
+export function isPattern(text: string): boolean {
+  return /[*?[\]]/.test(text);
+}
+
 /** Whether a path matches a pattern of glob(7): `*` and `?` do not match a slash, `[a-z]` and `[!a-z]` one character. Steps back to the last `*` only, so the time is bounded by the product of the lengths. */
 export function matchesGlob(pattern: string, path: string): boolean {
   let at = 0;

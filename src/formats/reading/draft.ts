@@ -1,0 +1,15 @@
+import type { BootStep, DhcpRange, DynamicLink, Ipv6Fact, Issue } from "#model/index.js";
+
+/** A configuration while it is written down; owned by one call of a reader. */
+export interface Draft {
+  readonly steps: BootStep[];
+  readonly dynamicLinks: DynamicLink[];
+  readonly ipv6: Ipv6Fact[];
+  readonly dhcpRanges: DhcpRange[];
+  readonly issues: Issue[];
+}
+
+/** An empty draft that starts with the issues of a parser. */
+export function newDraft(issues: readonly Issue[]): Draft {
+  return { steps: [], dynamicLinks: [], ipv6: [], dhcpRanges: [], issues: [...issues] };
+}

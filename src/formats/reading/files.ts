@@ -1,0 +1,9 @@
+import type { ConfigurationTree } from "#model/index.js";
+
+/** The files right inside a folder whose paths fit a pattern, in the order of their names. */
+export function filesIn(tree: ConfigurationTree, path: string, pattern: RegExp): readonly string[] {
+  const folder = path.replace(/\/+$/, "");
+  const depth = folder === "" || folder === "." ? 1 : folder.split("/").length + 1;
+  const files = tree.list(path).filter((file) => pattern.test(file) && file.split("/").length === depth);
+  return files.sort();
+}

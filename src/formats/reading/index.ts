@@ -1,0 +1,23 @@
+/**
+ * What the readers of all dialects share: how an issue is built, how files are found, and the values that every tool spells alike.
+ *
+ * For: a reader that meets a scope, a table, a mark, a netmask or a shell pattern, or has something to report.
+ * Not for: the syntax of a file, or the meaning of any key.
+ * Law: never throws; a text that is no such value gives null.
+ */
+export { type Draft, newDraft } from "./draft.js";
+export { filesIn } from "./files.js";
+export { isPattern, matchesGlob } from "./glob.js";
+export { clip, cutIssues, type IssueText, issueBuilder, issueTable, MAX_ISSUES, startOf } from "./issues.js";
+export {
+  hasNoLink,
+  ipv6SettingOf,
+  MAX_U32,
+  parseLength,
+  parseMark,
+  parseRouteType,
+  parseScope,
+  parseTableName,
+  parseUnsigned,
+  wordSet,
+} from "./values.js";

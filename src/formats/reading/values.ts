@@ -1,0 +1,80 @@
+import { parseNetmask } from "#ip/index.js";
+import {
+  DEFAULT_TABLE,
+  type Ipv6Fact,
+  type Ipv6Value,
+  LOCAL_TABLE,
+  MAIN_TABLE,
+  ROUTE_TYPES,
+  type RouteType,
+  type Rule,
+  type Scope,
+} from "#model/index.js";
+
+/** The largest metric, table, priority and mark. */
+export const MAX_U32 = 0xffffffff;
+
+/** Reads a decimal or `0x` number of 32 bits, or null. */
+export function parseUnsigned(text: string): number | null {
+  if (!/^(?:0x[0-9a-f]{1,8}|\d{1,10})$/i.test(text)) return null;
+  const value = Number(text);
+  return value <= MAX_U32 ? value : null;
+}
+
+/** Reads the length of a prefix, as a number or as a netmask. */
+export function parseLength(text: string): number | null {
+  if (/^\d{1,2}$/.test(text)) return Number(text) <= 32 ? Number(text) : null;
+  return parseNetmask(text);
+}
+
+const SCOPES: ReadonlyMap<string, Scope> = new Map([
+  ["global", "global"],
+  ["universe", "global"],
+  ["0", "global"],
+  ["site", "site"],
+  ["200", "site"],
+  ["link", "link"],
+  ["253", "link"],
+  ["host", "host"],
+  ["254", "host"],
+  ["nowhere", "nowhere"],
+  ["255", "nowhere"],
+]);
+
+/** Reads a scope by name or by number; /etc/iproute2/rt_scopes. */
+export function parseScope(text: string): Scope | null {
+  return SCOPES.get(text) ?? null;
+}
+
+const TABLES = new Map(Object.entries({ main: MAIN_TABLE, local: LOCAL_TABLE, default: DEFAULT_TABLE }));
+
+/** Reads one of the three names of tables that every system has. */
+export function parseTableName(text: string): number | null {
+  return TABLES.get(text) ?? null;
+}
+
+/** Reads the type of a route. */
+export function parseRouteType(text: string): RouteType | null {
+  return ROUTE_TYPES.find((type) => type === text) ?? null;
+}
+
+/** Whether a route of this type leads to no link, whichever link it is written for. */
+export function hasNoLink(type: RouteType): boolean {
+  return type === "blackhole" || type === "unreachable" || type === "prohibit" || type === "throw";
+}
+
+/** Reads the mark of a rule: `7`, or `0x7/0xff`. */
+export function parseMark(text: string): Rule["mark"] {
+  const [value = null, mask = MAX_U32, ...more] = text.split("/").map(parseUnsigned);
+  return value === null || mask === null || more.length > 0 ? null : { value, mask };
+}
+
+/** The part of an IPv6 fact that says what the kernel gets; empty where that is not known. */
+export function ipv6SettingOf(value: Ipv6Value | null): Pick<Ipv6Fact, "settings"> {
+  return value === null ? {} : { settings: [value] };
+}
+
+/** The words of a text, for long lists of keys. */
+export function wordSet(text: string): ReadonlySet<string> {
+  return new Set(text.match(/\S+/g));
+}
