@@ -64,15 +64,7 @@ function convertIpv6(device: NetplanDevice, converting: Converting): HostConfigu
 
 function dynamicLinks(device: NetplanDevice, link: LinkName): HostConfiguration["dynamicLinks"] {
   const modem = device.kind === "modems" ? [{ link, protocol: "modem", source: device.source }] : [];
-  return [
-    ...modem,
-    ...device.dynamic.map(({ protocol, metric, source }) => ({
-      link,
-      protocol,
-      source,
-      ...(metric === null ? {} : { metric }),
-    })),
-  ];
+  return [...modem, ...device.dynamic.map((dynamic) => ({ link, ...dynamic }))];
 }
 
 function convertDevice(device: NetplanDevice, converting: Converting): DeclaredLink | null {
@@ -91,21 +83,10 @@ function convertDevice(device: NetplanDevice, converting: Converting): DeclaredL
     activation: device.activation,
     isManaged: true,
     sysctls: [],
-    addresses: device.addresses.map(({ ip, length, source }) =>
-      networkdAddress({ address: { link: name, ip, length, source }, broadcast: "default", scope: null }),
-    ),
-    routes: device.routes.map(({ type, table, scope, ...route }) =>
-      networkdRoute({
-        route: { ...route, link: WITHOUT_DEVICE.has(type) ? null : name },
-        type,
-        table: table ?? tableOf(device, converting),
-        scope,
-      }),
-    ),
+    addresses: device.addresses.map((address) => networkdAddress(address, name)),
+    routes: device.routes.map((route) => networkdRoute(route, name, tableOf(device, converting))),
   };
 }
-
-const WITHOUT_DEVICE: ReadonlySet<string> = new Set(["blackhole", "unreachable", "prohibit", "throw"]);
 
 /** networkd puts the routes of a VRF, and of its ports, into the VRF's table unless they name one. */
 function tableOf(device: NetplanDevice, { masters }: Converting): number | null {

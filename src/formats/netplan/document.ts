@@ -1,6 +1,6 @@
-import type { Placed } from "#formats/systemd/index.js";
+import type { DeclaredAddress, DeclaredIpv6, DeclaredRoute, Placed } from "#formats/systemd/index.js";
 import type { IPv4, Mac, Prefix } from "#ip/index.js";
-import type { Ipv6Fact, Issue, RouteType, Scope, Source } from "#model/index.js";
+import type { DynamicLink, Issue, Source } from "#model/index.js";
 
 /** The kinds of link below `network:`, by netplan's own keys. */
 export type DeviceKind =
@@ -34,9 +34,9 @@ export interface NetplanDevice {
   readonly mtu: Placed<number> | null;
   readonly mac: Placed<Mac> | null;
   readonly dynamic: readonly NetplanDynamic[];
-  readonly addresses: readonly NetplanAddress[];
-  readonly ipv6: readonly NetplanIpv6[];
-  readonly routes: readonly NetplanRoute[];
+  readonly addresses: readonly DeclaredAddress[];
+  readonly ipv6: readonly DeclaredIpv6[];
+  readonly routes: readonly DeclaredRoute[];
   readonly rules: readonly NetplanRule[];
   readonly ports: readonly Placed<string>[];
   readonly own: DeviceOwn;
@@ -70,34 +70,7 @@ export interface NetplanMatch {
 }
 
 /** DHCP or link-local addressing. */
-export interface NetplanDynamic {
-  readonly protocol: string;
-  readonly metric: number | null;
-  readonly source: Source;
-}
-
-/** A fact of IPv6, whose link gets its name later. */
-export type NetplanIpv6 = Omit<Ipv6Fact, "link">;
-
-/** An IPv4 address. */
-export interface NetplanAddress {
-  readonly ip: IPv4;
-  readonly length: number;
-  readonly source: Source;
-}
-
-/** An IPv4 route. */
-export interface NetplanRoute {
-  readonly destination: Prefix;
-  readonly gateway: IPv4 | null;
-  readonly isOnlink: boolean;
-  readonly metric: number;
-  readonly table: number | null;
-  readonly scope: Scope | null;
-  readonly type: RouteType;
-  readonly preferredSource: IPv4 | null;
-  readonly source: Source;
-}
+export type NetplanDynamic = Omit<DynamicLink, "link">;
 
 /** An IPv4 routing policy rule; null priority leaves the choice to the kernel. */
 export interface NetplanRule {

@@ -1,7 +1,8 @@
+import { ipv6SettingOf } from "#formats/reading/index.js";
+import type { DeclaredAddress, DeclaredIpv6 } from "#formats/systemd/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
 import { parseCidr } from "#ip/index.js";
 import { type Issue, readIpv6Address } from "#model/index.js";
-import type { NetplanAddress, NetplanIpv6 } from "./document.js";
 import { closeFields, describeTree, openFields } from "./fields.js";
 import { netplanIssue } from "./messages.js";
 
@@ -10,9 +11,9 @@ const ADDRESS_OPTIONS = { harmless: new Set(["label"]), unmodelled: new Set(["li
 /** Reads the items of `addresses`: `10.0.0.1/24`, or `{10.0.0.1/24: {label: ...}}`; an address that comes twice is one, as netplan has it. */
 export function parseAddresses(
   items: readonly YamlTree[],
-  given: { readonly issues: Issue[]; readonly ipv6: NetplanIpv6[] },
-): readonly NetplanAddress[] {
-  const found = new Map<string, NetplanAddress>();
+  given: { readonly issues: Issue[]; readonly ipv6: DeclaredIpv6[] },
+): readonly DeclaredAddress[] {
+  const found = new Map<string, DeclaredAddress>();
   for (const item of items) {
     const named = nameOf(item, given.issues);
     if (named === null) continue;
@@ -30,9 +31,8 @@ export function parseAddresses(
 }
 
 /** One with a lifetime is not used for new connections: a boot alone brings it. */
-function ipv6Address(text: string, isPlain: boolean): Pick<NetplanIpv6, "settings"> {
-  const address = isPlain ? readIpv6Address(text) : null;
-  return address === null ? {} : { settings: [address] };
+function ipv6Address(text: string, isPlain: boolean): Pick<DeclaredIpv6, "settings"> {
+  return ipv6SettingOf(isPlain ? readIpv6Address(text) : null);
 }
 
 interface NamedAddress {

@@ -1,15 +1,8 @@
-import type { Placed } from "#formats/systemd/index.js";
+import { type DeclaredIpv6, type DeclaredRoute, ipv6Gateway, type Placed } from "#formats/systemd/index.js";
 import type { YamlEntry } from "#formats/yaml/index.js";
 import { DEFAULT_PREFIX, parseIPv4, parseMac } from "#ip/index.js";
-import { type Issue, readIpv6Route } from "#model/index.js";
-import type {
-  DeviceKind,
-  NetplanDevice,
-  NetplanDynamic,
-  NetplanIpv6,
-  NetplanMatch,
-  NetplanRoute,
-} from "./document.js";
+import type { Issue } from "#model/index.js";
+import type { DeviceKind, NetplanDevice, NetplanDynamic, NetplanMatch } from "./document.js";
 import {
   closeFields,
   type Fields,
@@ -38,7 +31,7 @@ export function parseDevice(given: {
   const { kind, entry, issues } = given;
   const fields = openFields(entry.value, `${kind}.${entry.key}`, issues);
   if (fields === null) return null;
-  const ipv6: NetplanIpv6[] = [];
+  const ipv6: DeclaredIpv6[] = [];
   const device: NetplanDevice = {
     kind,
     id: entry.key,
@@ -60,7 +53,8 @@ export function parseDevice(given: {
     own: parseOwn(fields, kind),
     ipv6,
   };
-  parseGateway6(fields, ipv6);
+  const gateway6 = takeText(fields, "gateway6");
+  if (gateway6 !== null) ipv6.push(ipv6Gateway(gateway6));
   closeFields(fields, { harmless: HARMLESS_DEVICE_KEYS, unmodelled: UNMODELLED_DEVICE_KEYS });
   return device;
 }
@@ -102,38 +96,20 @@ function parseDynamic(fields: Fields): readonly NetplanDynamic[] {
     ["accept-ra", "ra"],
   ] as const) {
     const isOn = takeBoolean(fields, key);
-    const learned = key === "dhcp4" ? (metric?.value ?? null) : null;
-    if (isOn?.value === true) found.push({ protocol, metric: learned, source: isOn.source });
+    const learned = key === "dhcp4" && metric !== null ? { metric: metric.value } : {};
+    if (isOn?.value === true) found.push({ protocol, ...learned, source: isOn.source });
   }
   for (const family of takeTexts(fields, "link-local")) {
-    if (family.value === "ipv4") found.push({ protocol: "ipv4ll", metric: null, source: family.source });
+    if (family.value === "ipv4") found.push({ protocol: "ipv4ll", source: family.source });
   }
   return found;
 }
 
-function parseGateway(fields: Fields): readonly NetplanRoute[] {
+function parseGateway(fields: Fields): readonly DeclaredRoute[] {
   const gateway = takeParsed(fields, "gateway4", "an IPv4 address", (text) => parseIPv4(text));
   if (gateway === null) return [];
   const text = fields.map.entries.find((entry) => entry.key === "gateway4")?.value;
   const written = text?.kind === "scalar" ? text.text : "";
   fields.issues.push(netplanIssue("gateway4-deprecated", gateway.source, written, written));
-  return [{ ...PLAIN_ROUTE, gateway: gateway.value, source: gateway.source }];
-}
-
-const PLAIN_ROUTE = {
-  destination: DEFAULT_PREFIX,
-  isOnlink: false,
-  metric: 0,
-  table: null,
-  scope: null,
-  type: "unicast",
-  preferredSource: null,
-} as const;
-
-function parseGateway6(fields: Fields, ipv6: NetplanIpv6[]): void {
-  const gateway = takeText(fields, "gateway6");
-  if (gateway === null) return;
-  const { value: text, source } = gateway;
-  const route = readIpv6Route({ destination: null, gateway: text, protocol: "static" });
-  ipv6.push({ kind: "gateway", text, source, ...(route === null ? {} : { settings: [route] }) });
+  return [{ destination: DEFAULT_PREFIX, gateway: gateway.value, source: gateway.source }];
 }

@@ -1,4 +1,4 @@
-import type { Placed } from "#formats/systemd/index.js";
+import { type Placed, VXLAN_PORT } from "#formats/systemd/index.js";
 import { parseIPv4 } from "#ip/index.js";
 import type { DeviceKind, DeviceOwn } from "./document.js";
 import {
@@ -81,29 +81,31 @@ function incomplete(fields: Fields, key: string): DeviceOwn {
   return { kind: "incomplete" };
 }
 
-/** netplan's port where `port` is not given: networkd leaves it to the kernel, which takes Linux's own 8472 (drivers/net/vxlan). */
-const VXLAN_PORT = 8472;
-const TUNNEL_KEYS: ReadonlySet<string> = new Set([
-  "key",
-  "keys",
+/** Keys that move no packet elsewhere. */
+const VXLAN_TUNING = [
   "ttl",
-  "peers",
-  "mark",
-  "port",
-  "limit",
-  "flow-label",
-  "type-of-service",
   "ageing",
+  "limit",
   "notifications",
   "checksums",
   "extensions",
   "port-range",
+  "type-of-service",
+  "flow-label",
   "do-not-fragment",
+];
+const TUNNEL_KEYS = [
+  ...VXLAN_TUNING,
+  "key",
+  "keys",
+  "peers",
+  "mark",
+  "port",
   "short-circuit",
   "arp-proxy",
   "mac-learning",
   "private-key",
-]);
+];
 
 function parseTunnel(fields: Fields): DeviceOwn {
   const mode = takeText(fields, "mode");
@@ -128,20 +130,7 @@ function parseVxlan(fields: Fields): DeviceOwn {
   const remote = takeText(fields, "remote");
   if (remote !== null)
     fields.issues.push(netplanIssue("unmodelled-key", remote.source, fields.name, `remote: ${remote.value}`));
-  for (const key of [
-    "ttl",
-    "ageing",
-    "limit",
-    "notifications",
-    "checksums",
-    "extensions",
-    "port-range",
-    "type-of-service",
-    "flow-label",
-    "do-not-fragment",
-  ]) {
-    takeEntry(fields, key);
-  }
+  for (const key of VXLAN_TUNING) takeEntry(fields, key);
   for (const key of ["arp-proxy", "short-circuit"]) {
     const isOn = takeBoolean(fields, key);
     if (isOn?.value === true)

@@ -1,8 +1,9 @@
-import { MAX_U32, parseRouteType } from "#formats/reading/index.js";
+import { ipv6SettingOf, MAX_U32, parseRouteType } from "#formats/reading/index.js";
+import type { DeclaredIpv6, DeclaredRoute } from "#formats/systemd/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
 import { parseIPv4, parsePrefix } from "#ip/index.js";
 import { type Issue, ROUTE_TYPES, readIpv6Route, routeMtuIssue, type Scope } from "#model/index.js";
-import type { NetplanIpv6, NetplanRoute, NetplanRule } from "./document.js";
+import type { NetplanRule } from "./document.js";
 import { closeFields, type Fields, openFields, takeBoolean, takeNumber, takeParsed } from "./fields.js";
 import { HARMLESS_ROUTE_KEYS, NO_KEYS } from "./known-keys.js";
 import { netplanIssue } from "./messages.js";
@@ -12,8 +13,8 @@ const SCOPES: readonly Scope[] = ["global", "link", "host"];
 /** Reads one item of `routes`; an IPv6 route goes to `ipv6` and gives null. */
 export function parseRoute(
   item: YamlTree,
-  given: { readonly issues: Issue[]; readonly ipv6: NetplanIpv6[] },
-): NetplanRoute | null {
+  given: { readonly issues: Issue[]; readonly ipv6: DeclaredIpv6[] },
+): DeclaredRoute | null {
   const fields = openFields(item, "routes", given.issues);
   if (fields === null) return null;
   if (isIpv6Route(fields)) {
@@ -73,7 +74,7 @@ function isIpv6Route(fields: Fields): boolean {
 /** The keys of an IPv6 route that are set in the kernel as they are written; with another one only the daemon knows what it does. */
 const PLAIN_IPV6: ReadonlySet<string> = new Set(["to", "via", "on-link", "metric", "table"]);
 
-function readPlainRoute(fields: Fields): Pick<NetplanIpv6, "settings"> {
+function readPlainRoute(fields: Fields): Pick<DeclaredIpv6, "settings"> {
   if (!fields.map.entries.every(({ key }) => PLAIN_IPV6.has(key))) return {};
   const route = readIpv6Route({
     destination: scalarText(fields, "to"),
@@ -83,7 +84,7 @@ function readPlainRoute(fields: Fields): Pick<NetplanIpv6, "settings"> {
     isOnlink: takeBoolean(fields, "on-link")?.value ?? false,
     protocol: "static",
   });
-  return route === null ? {} : { settings: [route] };
+  return ipv6SettingOf(route);
 }
 
 function describeRoute(fields: Fields): string {
@@ -93,7 +94,7 @@ function describeRoute(fields: Fields): string {
 /** Reads one item of `routing-policy`; an IPv6 rule goes to `ipv6` and gives null. */
 export function parseRule(
   item: YamlTree,
-  given: { readonly issues: Issue[]; readonly ipv6: NetplanIpv6[] },
+  given: { readonly issues: Issue[]; readonly ipv6: DeclaredIpv6[] },
 ): NetplanRule | null {
   const fields = openFields(item, "routing-policy", given.issues);
   if (fields === null) return null;

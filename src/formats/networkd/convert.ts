@@ -15,14 +15,7 @@ import {
   type Issue,
   linkName,
 } from "#model/index.js";
-import type {
-  Documents,
-  LinkDocument,
-  NetdevDocument,
-  NetworkDocument,
-  NetworkRoute,
-  Surroundings,
-} from "./document.js";
+import type { Documents, LinkDocument, NetdevDocument, NetworkDocument, Surroundings } from "./document.js";
 import { networkdIssue } from "./messages.js";
 import { type CreatedLink, createdLinks } from "./netdev-links.js";
 import { type Assignment, assignFiles } from "./select.js";
@@ -119,11 +112,9 @@ function convertLink({ link, network }: Assignment, converting: Converting): Dec
       value: { key: `conf.${link.replaceAll(".", "/")}.${value.key}`, value: value.value },
       source: place,
     })),
-    addresses: (network?.addresses ?? []).map(({ broadcast, scope, ...address }) =>
-      networkdAddress({ address: { ...address, link: name }, broadcast, scope }),
-    ),
+    addresses: (network?.addresses ?? []).map((address) => networkdAddress(address, name)),
     routes: (network?.routes ?? []).map((route) =>
-      convertRoute(route, link, tableOf(link, network, converting)),
+      networkdRoute(route, name, tableOf(link, network, converting)),
     ),
   };
 }
@@ -142,18 +133,6 @@ function masterOf(network: NetworkDocument | null, converting: Converting): Decl
 function tableOf(link: string, network: NetworkDocument | null, { netdevs }: Converting): number | null {
   const own = (netdevs.get(link) ?? netdevs.get(network?.master?.value ?? ""))?.own;
   return own?.kind === "vrf" ? own.table : null;
-}
-
-const WITHOUT_DEVICE: ReadonlySet<string> = new Set(["blackhole", "unreachable", "prohibit", "throw"]);
-
-function convertRoute(
-  route: NetworkRoute,
-  link: string,
-  ownTable: number | null,
-): DeclaredLink["routes"][number] {
-  const { type, table, scope, viaLink, ...rest } = route;
-  const device = WITHOUT_DEVICE.has(type) ? null : linkName(viaLink ?? link);
-  return networkdRoute({ route: { ...rest, link: device }, type, table: table ?? ownTable, scope });
 }
 
 function convertPool({ link, network }: Assignment, issues: Issue[]): DhcpRange | null {

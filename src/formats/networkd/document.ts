@@ -1,6 +1,12 @@
-import type { Placed, UnrankedRule } from "#formats/systemd/index.js";
-import type { IPv4, Mac, Prefix } from "#ip/index.js";
-import type { Ipv6Fact, LinkType, RouteType, Scope, Source } from "#model/index.js";
+import type {
+  DeclaredAddress,
+  DeclaredIpv6,
+  DeclaredRoute,
+  Placed,
+  UnrankedRule,
+} from "#formats/systemd/index.js";
+import type { IPv4, Mac } from "#ip/index.js";
+import type { LinkType, Source } from "#model/index.js";
 
 /** What the files of one host say, each kind in the order of the file names. */
 export interface Documents {
@@ -38,8 +44,8 @@ export interface NetworkDocument {
   readonly master: Placed<string> | null;
   /** Links that stand on this one: VLAN, VXLAN, MACVLAN. */
   readonly stacked: readonly Placed<string>[];
-  readonly addresses: readonly NetworkAddress[];
-  readonly routes: readonly NetworkRoute[];
+  readonly addresses: readonly DeclaredAddress[];
+  readonly routes: readonly DeclaredRoute[];
   readonly rules: readonly Placed<UnrankedRule>[];
   readonly dynamic: readonly Placed<string>[];
   /** The metric of the routes that DHCP gives, or null where networkd chooses. */
@@ -48,7 +54,7 @@ export interface NetworkDocument {
   readonly linkSysctls: readonly Placed<{ readonly key: string; readonly value: number }>[];
   readonly isForwarding: Placed<boolean> | null;
   readonly pool: DhcpPool | null;
-  readonly ipv6: readonly Omit<Ipv6Fact, "link">[];
+  readonly ipv6: readonly DeclaredIpv6[];
 }
 
 /** Which links a file is for. */
@@ -58,32 +64,6 @@ export interface NetworkMatch {
   readonly isInverted: boolean;
   /** What else must hold, as text for a message; empty where only names are matched. */
   readonly others: readonly Placed<string>[];
-  readonly source: Source;
-}
-
-/** An IPv4 address of a link. */
-export interface NetworkAddress {
-  readonly ip: IPv4;
-  readonly length: number;
-  readonly peer: IPv4 | null;
-  readonly broadcast: IPv4 | "default" | "none";
-  readonly scope: Scope | null;
-  readonly hasNoPrefixRoute: boolean;
-  readonly source: Source;
-}
-
-/** An IPv4 route of a link. */
-export interface NetworkRoute {
-  readonly destination: Prefix;
-  readonly gateway: IPv4 | null;
-  /** Another link than the file's own: the first next hop of a multipath route may name one. */
-  readonly viaLink: string | null;
-  readonly isOnlink: boolean;
-  readonly metric: number;
-  readonly table: number | null;
-  readonly scope: Scope | null;
-  readonly type: RouteType;
-  readonly preferredSource: IPv4 | null;
   readonly source: Source;
 }
 

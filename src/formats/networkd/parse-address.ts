@@ -1,34 +1,35 @@
-import { parseScope } from "#formats/reading/index.js";
-import { type Placed, readBoolean } from "#formats/systemd/index.js";
+import { ipv6SettingOf, parseScope } from "#formats/reading/index.js";
+import { type DeclaredAddress, type DeclaredIpv6, type Placed, readBoolean } from "#formats/systemd/index.js";
 import { isZeroIPv4, parseCidr, parseIPv4 } from "#ip/index.js";
-import { type Ipv6Fact, readIpv6Address, type Scope } from "#model/index.js";
-import type { NetworkAddress } from "./document.js";
+import { readIpv6Address, type Scope } from "#model/index.js";
 import { ADDRESS_KEYS } from "./known-keys.js";
 import { networkdIssue } from "./messages.js";
 import { closeSettings, type Settings, takeAll, takeBoolean, takeParsed, takeText } from "./settings.js";
 
 /** Where facts other than IPv4 addresses go. */
 interface Beside {
-  readonly ipv6: Omit<Ipv6Fact, "link">[];
+  readonly ipv6: DeclaredIpv6[];
   readonly dynamic: Placed<string>[];
 }
 
-const PLAIN = { peer: null, broadcast: "default", scope: null, hasNoPrefixRoute: false } as const;
-
 /** Reads the `Address=` lines of `[Network]`. */
-export function parseNetworkAddresses(network: Settings | null, beside: Beside): readonly NetworkAddress[] {
+export function parseNetworkAddresses(network: Settings | null, beside: Beside): readonly DeclaredAddress[] {
   return takeAll(network, "Address").flatMap(
     (entry) => readAddress({ value: entry.value, source: entry.source }, network, beside) ?? [],
   );
 }
 
-function readAddress(text: Placed<string>, settings: Settings | null, beside: Beside): NetworkAddress | null {
+function readAddress(
+  text: Placed<string>,
+  settings: Settings | null,
+  beside: Beside,
+): DeclaredAddress | null {
   const { value, source } = text;
   const isBare = parseIPv4(value) !== null;
   if (isBare) settings?.issues.push(networkdIssue("no-prefix-length", source, value));
   const cidr = parseCidr(isBare ? `${value}/32` : value);
   if (cidr !== null && isZeroIPv4(cidr.address)) beside.dynamic.push({ value: "address-pool", source });
-  else if (cidr !== null) return { ip: cidr.address, length: cidr.length, ...PLAIN, source };
+  else if (cidr !== null) return { ip: cidr.address, length: cidr.length, source };
   else if (value.includes(":")) beside.ipv6.push(ipv6Address(text, settings));
   else
     settings?.issues.push(
@@ -40,10 +41,10 @@ function readAddress(text: Placed<string>, settings: Settings | null, beside: Be
 /** What an `[Address]` section of IPv6 may say without changing what `ip` sees of the address. */
 const PLAIN_IPV6: ReadonlySet<string> = new Set(["Address", "DuplicateAddressDetection", "Label"]);
 
-function ipv6Address({ value, source }: Placed<string>, settings: Settings | null): Omit<Ipv6Fact, "link"> {
+function ipv6Address({ value, source }: Placed<string>, settings: Settings | null): DeclaredIpv6 {
   const isPlain = settings?.section !== "Address" || settings.entries.every(({ key }) => PLAIN_IPV6.has(key));
   const address = isPlain ? readIpv6Address(value) : null;
-  return { kind: "address", text: value, source, ...(address === null ? {} : { settings: [address] }) };
+  return { kind: "address", text: value, source, ...ipv6SettingOf(address) };
 }
 
 /** Reads a scope; networkd does not have the name `universe`. */
@@ -52,7 +53,7 @@ export function readScope(text: string): Scope | null {
 }
 
 /** Reads one `[Address]` section. */
-export function parseAddressSection(settings: Settings, beside: Beside): NetworkAddress | null {
+export function parseAddressSection(settings: Settings, beside: Beside): DeclaredAddress | null {
   const text = takeText(settings, "Address");
   const address = text === null ? null : readAddress(text, settings, beside);
   if (text?.value.includes(":") === true) return null;
@@ -76,14 +77,14 @@ export function parseAddressSection(settings: Settings, beside: Beside): Network
 
 function readPeer(
   text: string,
-): { readonly ip: NetworkAddress["ip"]; readonly length: number | null } | null {
+): { readonly ip: DeclaredAddress["ip"]; readonly length: number | null } | null {
   const bare = parseIPv4(text);
   if (bare !== null) return { ip: bare, length: null };
   const cidr = parseCidr(text);
   return cidr === null ? null : { ip: cidr.address, length: cidr.length };
 }
 
-function readBroadcast(text: string): NetworkAddress["broadcast"] | null {
+function readBroadcast(text: string): DeclaredAddress["broadcast"] | null {
   const isSet = readBoolean(text);
   if (isSet !== null && text !== "0" && text !== "1") return isSet ? "default" : "none";
   return parseIPv4(text);

@@ -1,4 +1,4 @@
-import { type Placed, readSize } from "#formats/systemd/index.js";
+import { type Placed, readSize, VXLAN_PORT } from "#formats/systemd/index.js";
 import { parseIPv4, parseMac } from "#ip/index.js";
 import { type Issue, type LinkType, linkName } from "#model/index.js";
 import type { NetdevDocument, NetdevOwn } from "./document.js";
@@ -86,9 +86,6 @@ function incomplete(issues: Issue[], name: Placed<string>, key: string, section:
   issues.push(networkdIssue("missing-key", name.source, key, section, ` for \`${name.value}\``));
   return { kind: "incomplete" };
 }
-
-/** The UDP port that Linux takes unless it is told another; drivers/net/vxlan. */
-const VXLAN_PORT = 8472;
 
 function parseVxlan(file: NetworkdFile, name: Placed<string>): NetdevOwn {
   const vxlan = joinedSettings(file, "VXLAN");

@@ -1,6 +1,5 @@
-import { type Placed, readBoolean, readSize } from "#formats/systemd/index.js";
+import { type DeclaredIpv6, type Placed, readBoolean, readSize } from "#formats/systemd/index.js";
 import { parseCidr, parseMac } from "#ip/index.js";
-import type { Ipv6Fact } from "#model/index.js";
 import type { DhcpPool, NetworkDocument, NetworkMatch } from "./document.js";
 import {
   BRIDGE_PORT_KEYS,
@@ -32,7 +31,7 @@ import {
 export function parseNetwork(file: NetworkdFile): NetworkDocument {
   const network = joinedSettings(file, "Network");
   const link = joinedSettings(file, "Link");
-  const ipv6: Omit<Ipv6Fact, "link">[] = [];
+  const ipv6: DeclaredIpv6[] = [];
   const dynamic: Placed<string>[] = [...parseDynamic(network)];
   const document: NetworkDocument = {
     name: file.name,

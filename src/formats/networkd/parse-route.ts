@@ -1,8 +1,7 @@
-import { MAX_U32, parseRouteType, parseTableName } from "#formats/reading/index.js";
-import type { Placed } from "#formats/systemd/index.js";
-import { DEFAULT_PREFIX, formatPrefix, ipv4, parseIPv4, parsePrefix, prefix } from "#ip/index.js";
-import { type Ipv6Fact, ROUTE_TYPES, readIpv6Route, routeMtuIssue } from "#model/index.js";
-import type { NetworkRoute } from "./document.js";
+import { ipv6SettingOf, MAX_U32, parseRouteType, parseTableName } from "#formats/reading/index.js";
+import { type DeclaredIpv6, type DeclaredRoute, ipv6Gateway, type Placed } from "#formats/systemd/index.js";
+import { DEFAULT_PREFIX, formatPrefix, type IPv4, ipv4, parseIPv4, parsePrefix, prefix } from "#ip/index.js";
+import { ROUTE_TYPES, readIpv6Route, routeMtuIssue } from "#model/index.js";
 import { ROUTE_KEYS } from "./known-keys.js";
 import { networkdIssue } from "./messages.js";
 import { readScope } from "./parse-address.js";
@@ -16,14 +15,15 @@ import {
   takeText,
 } from "./settings.js";
 
-type Ipv6Facts = Omit<Ipv6Fact, "link">[];
-
 /** Reads the `Gateway=` lines of `[Network]`: default routes. */
-export function parseNetworkGateways(network: Settings | null, ipv6: Ipv6Facts): readonly NetworkRoute[] {
+export function parseNetworkGateways(
+  network: Settings | null,
+  ipv6: DeclaredIpv6[],
+): readonly DeclaredRoute[] {
   return takeAll(network, "Gateway").flatMap(({ value, source }) => {
     const gateway = parseIPv4(value);
-    if (gateway !== null) return [{ ...PLAIN, destination: DEFAULT_PREFIX, gateway, source }];
-    if (value.includes(":")) ipv6.push({ kind: "gateway", text: value, source, ...ipv6Default(value) });
+    if (gateway !== null) return [{ destination: DEFAULT_PREFIX, gateway, source }];
+    if (value.includes(":")) ipv6.push(ipv6Gateway({ value, source }));
     else if (value.startsWith("_"))
       network?.issues.push(networkdIssue("route-gateway-keyword", source, value));
     else network?.issues.push(networkdIssue("wrong-value", source, "an address", "Gateway", value));
@@ -31,44 +31,28 @@ export function parseNetworkGateways(network: Settings | null, ipv6: Ipv6Facts):
   });
 }
 
-function ipv6Default(gateway: string): Pick<Ipv6Fact, "settings"> {
-  const route = readIpv6Route({ destination: null, gateway, protocol: "static" });
-  return route === null ? {} : { settings: [route] };
-}
-
 /** 169.254.0.0/16, and the metric that networkd gives its route; RFC 3927, networkd-route.h (IPV4LL_ROUTE_METRIC). */
 const LINK_LOCAL = { destination: prefix(ipv4(0xa9fe0000), 16), metric: 2048 };
 
 /** Reads `DefaultRouteOnDevice=` and `IPv4LLRoute=`: routes without a gateway. */
-export function parseDeviceRoutes(network: Settings | null): readonly NetworkRoute[] {
+export function parseDeviceRoutes(network: Settings | null): readonly DeclaredRoute[] {
   const onDevice = takeBoolean(network, "DefaultRouteOnDevice");
   const linkLocal = takeBoolean(network, "IPv4LLRoute");
-  const routes: NetworkRoute[] = [];
+  const routes: DeclaredRoute[] = [];
   if (onDevice?.value === true) {
-    routes.push({ ...PLAIN, destination: DEFAULT_PREFIX, gateway: null, source: onDevice.source });
+    routes.push({ destination: DEFAULT_PREFIX, source: onDevice.source });
   }
-  if (linkLocal?.value === true)
-    routes.push({ ...PLAIN, ...LINK_LOCAL, gateway: null, source: linkLocal.source });
+  if (linkLocal?.value === true) routes.push({ ...LINK_LOCAL, source: linkLocal.source });
   return routes;
 }
 
-const PLAIN = {
-  viaLink: null,
-  isOnlink: false,
-  metric: 0,
-  table: null,
-  scope: null,
-  type: "unicast",
-  preferredSource: null,
-} as const satisfies Partial<NetworkRoute>;
-
 /** Reads one `[Route]` section; an IPv6 route goes to `ipv6` and gives null, as does one that networkd ignores. */
-export function parseRouteSection(settings: Settings, ipv6: Ipv6Facts): NetworkRoute | null {
+export function parseRouteSection(settings: Settings, ipv6: DeclaredIpv6[]): DeclaredRoute | null {
   if (takeIpv6Route(settings, ipv6) || reportNamedTable(settings)) return null;
   const destination = takeParsed(settings, "Destination", "an IPv4 network", parsePrefix);
   const hop = readFirstHop(settings);
   const gateway = takeGateway(settings);
-  const route: NetworkRoute = {
+  const route: DeclaredRoute = {
     destination: destination?.value ?? DEFAULT_PREFIX,
     gateway: gateway ?? hop?.gateway ?? null,
     viaLink: gateway === null ? (hop?.link ?? null) : null,
@@ -90,7 +74,7 @@ export function parseRouteSection(settings: Settings, ipv6: Ipv6Facts): NetworkR
   return isUsable(settings, route) ? route : null;
 }
 
-function takeIpv6Route(settings: Settings, ipv6: Ipv6Facts): boolean {
+function takeIpv6Route(settings: Settings, ipv6: DeclaredIpv6[]): boolean {
   const last = (key: string): string | null =>
     settings.entries.findLast((entry) => entry.key === key)?.value ?? null;
   const [destination, gateway] = [last("Destination"), last("Gateway")];
@@ -99,7 +83,7 @@ function takeIpv6Route(settings: Settings, ipv6: Ipv6Facts): boolean {
   const text = [destination ?? "default", ...(gateway ? ["via", gateway] : [])].join(" ");
   const route = readPlainRoute(settings, { destination, gateway });
   const { source } = settings;
-  ipv6.push({ kind: "route", text, source, ...(route === null ? {} : { settings: [route] }) });
+  ipv6.push({ kind: "route", text, source, ...ipv6SettingOf(route) });
   return true;
 }
 
@@ -151,14 +135,14 @@ export function readTable(text: string): number | null {
   return parseTableName(text);
 }
 
-function takeGateway(settings: Settings): NetworkRoute["gateway"] {
+function takeGateway(settings: Settings): IPv4 | null {
   const text = takeText(settings, "Gateway");
   if (text === null || /^_/.test(text.value)) return null;
   return takeParsed(settings, "Gateway", "an address", parseIPv4)?.value ?? null;
 }
 
 /** A route is left out where networkd leaves it out: neither destination nor gateway, or a value of them that it cannot read. */
-function isUsable(settings: Settings, route: NetworkRoute): boolean {
+function isUsable(settings: Settings, route: DeclaredRoute): boolean {
   const destination = takeText(settings, "Destination");
   const gateway = takeText(settings, "Gateway");
   if (gateway !== null && /^_/.test(gateway.value)) {
@@ -174,7 +158,7 @@ function isUsable(settings: Settings, route: NetworkRoute): boolean {
 }
 
 interface Hop {
-  readonly gateway: NetworkRoute["gateway"];
+  readonly gateway: IPv4 | null;
   readonly link: string | null;
 }
 
@@ -185,7 +169,7 @@ function readFirstHop(settings: Settings): Hop | null {
   return { gateway: parseIPv4(match?.[1] ?? ""), link: match?.[2] ?? null };
 }
 
-function reportMultipath(settings: Settings, route: NetworkRoute, hop: Hop | null): void {
+function reportMultipath(settings: Settings, route: DeclaredRoute, hop: Hop | null): void {
   const hops = takeAll(settings, "MultiPathRoute");
   const first = hops[0];
   if (first === undefined || hop === null) return;

@@ -1,7 +1,7 @@
 import { MAX_U32, parseMark } from "#formats/reading/index.js";
-import type { Placed, UnrankedRule } from "#formats/systemd/index.js";
+import type { DeclaredIpv6, Placed, UnrankedRule } from "#formats/systemd/index.js";
 import { parsePrefix } from "#ip/index.js";
-import { type Ipv6Fact, linkName, MAIN_TABLE, type Rule } from "#model/index.js";
+import { linkName, MAIN_TABLE, type Rule } from "#model/index.js";
 import { RULE_KEYS } from "./known-keys.js";
 import { readTable, reportNamedTable } from "./parse-route.js";
 import { closeSettings, type Settings, takeBoolean, takeNumber, takeParsed, takeText } from "./settings.js";
@@ -18,10 +18,7 @@ const OPAQUE_KEYS = [
 ] as const;
 
 /** Reads one `[RoutingPolicyRule]` section; an IPv6 rule goes to `ipv6` and gives null. */
-export function parseRuleSection(
-  settings: Settings,
-  ipv6: Omit<Ipv6Fact, "link">[],
-): Placed<UnrankedRule> | null {
+export function parseRuleSection(settings: Settings, ipv6: DeclaredIpv6[]): Placed<UnrankedRule> | null {
   const family = takeText(settings, "Family")?.value ?? null;
   const from = takeText(settings, "From");
   const to = takeText(settings, "To");

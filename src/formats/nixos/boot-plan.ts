@@ -1,14 +1,6 @@
 import { type Draft, newDraft } from "#formats/reading/index.js";
-import { formatIPv4, formatPrefix, type Mac, type Prefix, prefix } from "#ip/index.js";
-import {
-  type BootStep,
-  type Link,
-  type LinkType,
-  linkName,
-  MAIN_TABLE,
-  type Operation,
-  type Source,
-} from "#model/index.js";
+import { formatIPv4, formatPrefix, type Prefix, prefix } from "#ip/index.js";
+import { type BootStep, MAIN_TABLE, type Operation, type Source } from "#model/index.js";
 
 /** The boot of one host while it is put together; the converters add to it in the order of the boot. */
 export interface BootPlan extends Omit<Draft, "issues"> {
@@ -70,25 +62,4 @@ function existenceKeys(operation: Operation): readonly string[] {
 
 function routeKey(table: number, destination: Prefix, metric: number): string {
   return `route ${table} ${formatPrefix(destination)} ${metric}`;
-}
-
-const ETHERNET_MTU = 1500;
-
-/** A new link as `ip link add` makes it: down, without ports; address and MTU where udev or networkd sets them on its appearance. */
-export function newLink(
-  name: string,
-  type: LinkType,
-  given: { readonly source: Source; readonly mtu?: number | null; readonly mac?: Mac | null },
-): Link {
-  return {
-    name: linkName(name),
-    type,
-    mac: given.mac ?? null,
-    mtu: given.mtu ?? ETHERNET_MTU,
-    isUp: false,
-    hasCarrier: false,
-    master: null,
-    isNoArp: type.kind === "dummy" || type.kind === "other",
-    source: given.source,
-  };
 }

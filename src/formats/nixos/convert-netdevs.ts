@@ -1,6 +1,7 @@
+import { newLink } from "#formats/systemd/index.js";
 import type { Mac } from "#ip/index.js";
 import { type LinkType, linkName } from "#model/index.js";
-import { addStep, type BootPlan, newLink, scriptUnit, type Unit } from "./boot-plan.js";
+import { addStep, type BootPlan, scriptUnit, type Unit } from "./boot-plan.js";
 import {
   child,
   children,

@@ -1,7 +1,8 @@
 import { isFilterCommand, parseIpCommand } from "#formats/commands/index.js";
 import { isRuleScript } from "#formats/netfilter/index.js";
+import { newLink } from "#formats/systemd/index.js";
 import { linkName, operation } from "#model/index.js";
-import { addStep, type BootPlan, newLink, scriptUnit, type Unit } from "./boot-plan.js";
+import { addStep, type BootPlan, scriptUnit, type Unit } from "./boot-plan.js";
 import {
   child,
   children,

@@ -1,4 +1,15 @@
-import type { BootStep, Link, LinkName, LinkType, Operation, Route, Source } from "#model/index.js";
+import type { Mac } from "#ip/index.js";
+import {
+  type BootStep,
+  type Link,
+  type LinkName,
+  type LinkType,
+  linkName,
+  type Operation,
+  operation,
+  type Route,
+  type Source,
+} from "#model/index.js";
 import type { DeclaredHost, DeclaredLink } from "./declared-link.js";
 
 type LinksByName = ReadonlyMap<LinkName, DeclaredLink>;
@@ -78,18 +89,19 @@ function hardwareSteps(link: DeclaredLink): readonly BootStep[] {
 
 function creationSteps(link: DeclaredLink, byName: LinksByName): readonly BootStep[] {
   if (link.created === null) return [];
-  const created: Link = {
-    name: link.name,
-    type: link.created,
-    mac: link.mac?.value ?? null,
-    mtu: mtuOf(link, byName, 0),
-    isUp: false,
-    hasCarrier: false,
-    master: null,
-    isNoArp: link.created.kind === "dummy" || link.created.kind === "other",
-    source: link.source,
-  };
+  const given = { source: link.source, mac: link.mac?.value ?? null, mtu: mtuOf(link, byName, 0) };
+  const created = newLink(link.name, link.created, given);
   return [buildStep({ kind: "link-add", link: created }, link.source, link.unit)];
+}
+
+/** A new link as `ip link add` makes it: down, without ports; address and MTU where udev or networkd sets them on its appearance. */
+export function newLink(
+  name: string,
+  type: LinkType,
+  given: { readonly source: Source; readonly mtu?: number | null; readonly mac?: Mac | null },
+): Link {
+  const isNoArp = type.kind === "dummy" || type.kind === "other";
+  return operation.link({ ...given, name: linkName(name), type, mtu: given.mtu ?? ETHERNET_MTU, isNoArp });
 }
 
 const ETHERNET_MTU = 1500;

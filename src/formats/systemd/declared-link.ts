@@ -1,5 +1,5 @@
-import type { Mac } from "#ip/index.js";
-import type { Address, LinkName, LinkType, Route, Rule, Source } from "#model/index.js";
+import type { IPv4, Mac, Prefix } from "#ip/index.js";
+import type { Address, Ipv6Fact, LinkName, LinkType, Route, Rule, Scope, Source } from "#model/index.js";
 
 /** A value and where it stands. */
 export interface Placed<T> {
@@ -34,3 +34,27 @@ export interface DeclaredHost {
   readonly rules: readonly Placed<Rule>[];
   readonly sysctls: DeclaredLink["sysctls"];
 }
+
+/** An IPv4 address of a link; what is missing, networkd chooses. */
+export interface DeclaredAddress
+  extends Pick<Address, "ip" | "length">,
+    Partial<Pick<Address, "peer" | "hasNoPrefixRoute">> {
+  /** `none` stands for `Broadcast=no`. */
+  readonly broadcast?: IPv4 | "default" | "none";
+  readonly scope?: Scope | null;
+  readonly source: Source;
+}
+
+/** An IPv4 route of a link; what is missing or null, networkd chooses. */
+export interface DeclaredRoute
+  extends Partial<Pick<Route, "gateway" | "isOnlink" | "metric" | "type" | "preferredSource">> {
+  readonly destination: Prefix;
+  /** Another link than its own: the first next hop of a multipath route may name one. */
+  readonly viaLink?: string | null;
+  readonly table?: number | null;
+  readonly scope?: Scope | null;
+  readonly source: Source;
+}
+
+/** A fact of IPv6, whose link gets its name later. */
+export type DeclaredIpv6 = Omit<Ipv6Fact, "link">;

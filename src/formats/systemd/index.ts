@@ -7,10 +7,24 @@
  * Law: never throws; every entry and every step has the place it comes from, and nothing is dropped.
  */
 
-export { bootSteps } from "./boot-steps.js";
-export type { DeclaredHost, DeclaredLink, Placed } from "./declared-link.js";
+export { bootSteps, newLink } from "./boot-steps.js";
+export type {
+  DeclaredAddress,
+  DeclaredHost,
+  DeclaredIpv6,
+  DeclaredLink,
+  DeclaredRoute,
+  Placed,
+} from "./declared-link.js";
 export { MAX_UNIT_LENGTH } from "./logical-lines.js";
-export { networkdAddress, networkdIpv6, networkdPool, networkdRoute } from "./networkd-defaults.js";
+export {
+  ipv6Gateway,
+  networkdAddress,
+  networkdIpv6,
+  networkdPool,
+  networkdRoute,
+  VXLAN_PORT,
+} from "./networkd-defaults.js";
 export { rankRules, type UnrankedRule } from "./rule-priority.js";
 export {
   type MalformedLine,

@@ -1,39 +1,35 @@
+import { hasNoLink, ipv6SettingOf } from "#formats/reading/index.js";
 import { broadcastOf, type IPv4, ipv4 } from "#ip/index.js";
 import {
   type Address,
   type Ipv6Fact,
+  type LinkName,
   LOCAL_TABLE,
+  linkName,
   MAIN_TABLE,
   operation,
   type Route,
   type RouteType,
+  readIpv6Route,
   type Scope,
 } from "#model/index.js";
+import type { DeclaredAddress, DeclaredIpv6, DeclaredRoute, Placed } from "./declared-link.js";
 
 /** The longest prefix for which networkd sets a broadcast address. */
 const LONGEST_BROADCAST_LENGTH = 30;
 
 /**
  * Fills in what networkd sets by itself on an address: the directed broadcast address up to /30 without a peer, scope host in 127.0.0.0/8
- * (networkd-address.c). `broadcast: "none"` stands for `Broadcast=no`.
+ * (networkd-address.c).
  */
-export function networkdAddress(given: {
-  readonly address: Pick<Address, "link" | "ip" | "length" | "source"> &
-    Partial<Pick<Address, "peer" | "hasNoPrefixRoute">>;
-  readonly broadcast: IPv4 | "default" | "none";
-  readonly scope: Scope | null;
-}): Address {
-  const { ip, length, peer = null } = given.address;
-  const hasBroadcast = length <= LONGEST_BROADCAST_LENGTH && peer === null;
+export function networkdAddress(given: DeclaredAddress, link: LinkName): Address {
+  const { ip, length, peer = null, broadcast = "default" } = given;
+  const hasBroadcast = broadcast === "default" && length <= LONGEST_BROADCAST_LENGTH && peer === null;
   const ownBroadcast = hasBroadcast ? broadcastOf(ip, length) : null;
   return operation.address({
-    ...given.address,
-    broadcast:
-      typeof given.broadcast === "number"
-        ? given.broadcast
-        : given.broadcast === "none"
-          ? null
-          : ownBroadcast,
+    ...given,
+    link,
+    broadcast: typeof broadcast === "number" ? broadcast : ownBroadcast,
     scope: given.scope ?? (ip >>> 24 === 127 ? "host" : "global"),
   });
 }
@@ -41,25 +37,29 @@ export function networkdAddress(given: {
 const LOCAL_TYPES: ReadonlySet<RouteType> = new Set(["local", "broadcast", "anycast"]);
 
 /** Fills in what networkd sets by itself on a route: table, scope and protocol by its type (networkd-route.c, route_section_verify). */
-export function networkdRoute(given: {
-  readonly route: Partial<Route> & Pick<Route, "destination" | "source">;
-  readonly type: RouteType;
-  /** null where it is not set. */
-  readonly table: number | null;
-  readonly scope: Scope | null;
-}): Route {
-  const { type } = given;
+export function networkdRoute(declared: DeclaredRoute, link: LinkName, ownTable: number | null): Route {
+  const { type = "unicast", viaLink, ...given } = declared;
   const isLocal = LOCAL_TYPES.has(type);
-  const isDirect = (given.route.gateway ?? null) === null && (type === "unicast" || type === "multicast");
+  const isDirect = (given.gateway ?? null) === null && (type === "unicast" || type === "multicast");
   const scopeByType: Scope = type === "local" ? "host" : isDirect || isLocal ? "link" : "global";
   return operation.route({
-    ...given.route,
+    ...given,
+    link: hasNoLink(type) ? null : linkName(viaLink ?? link),
     type,
-    table: given.table ?? (isLocal ? LOCAL_TABLE : MAIN_TABLE),
+    table: given.table ?? ownTable ?? (isLocal ? LOCAL_TABLE : MAIN_TABLE),
     scope: given.scope ?? scopeByType,
     protocol: "static",
   });
 }
+
+/** The default route of IPv6 through a gateway. */
+export function ipv6Gateway({ value: text, source }: Placed<string>): DeclaredIpv6 {
+  const route = readIpv6Route({ destination: null, gateway: text, protocol: "static" });
+  return { kind: "gateway", text, source, ...ipv6SettingOf(route) };
+}
+
+/** The UDP port that Linux takes where networkd names none; drivers/net/vxlan. */
+export const VXLAN_PORT = 8472;
 
 /** Puts the IPv6 routes of a VRF, or of its ports, into its table, as networkd does where they name none. */
 export function networkdIpv6(fact: Ipv6Fact, ownTable: number | null): Ipv6Fact {

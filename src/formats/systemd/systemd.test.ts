@@ -146,19 +146,19 @@ describe("networkdAddress", () => {
     ["a /31", { length: 31 }, null],
     ["an address with a peer", { length: 24, peer: ipv4(0x0a0a0003) }, null],
   ])("sets the broadcast address of %s as networkd does", (_, more, broadcast) => {
-    const address = networkdAddress({ address: { ...base, ...more }, broadcast: "default", scope: null });
+    const address = networkdAddress({ ...base, ...more }, base.link);
     expect(address.broadcast === null ? null : formatIPv4(address.broadcast)).toBe(broadcast);
   });
 
   it("leaves it out where the file says so, and takes a written one", () => {
-    const given = { address: { ...base, length: 16 }, scope: null };
-    expect(networkdAddress({ ...given, broadcast: "none" }).broadcast).toBeNull();
-    expect(networkdAddress({ ...given, broadcast: ipv4(5) }).broadcast).toBe(5);
+    const given = { ...base, length: 16 };
+    expect(networkdAddress({ ...given, broadcast: "none" }, base.link).broadcast).toBeNull();
+    expect(networkdAddress({ ...given, broadcast: ipv4(5) }, base.link).broadcast).toBe(5);
   });
 
   it("gives 127.0.0.0/8 the scope host", () => {
     const address = { ...base, ip: ipv4(0x7f000001), length: 8 };
-    expect(networkdAddress({ address, broadcast: "default", scope: null }).scope).toBe("host");
+    expect(networkdAddress(address, base.link).scope).toBe("host");
   });
 });
 
@@ -170,12 +170,11 @@ describe("networkdRoute", () => {
     ["local", "local", null, [255, "host"]],
     ["broadcast", "broadcast", null, [255, "link"]],
   ] as const)("chooses table and scope of a %s route by its type", (_, type, gateway, expected) => {
-    const route = networkdRoute({
-      route: { destination: network("10.0.0.0/8"), gateway, source: SOURCE },
-      type,
-      table: null,
-      scope: null,
-    });
+    const route = networkdRoute(
+      { destination: network("10.0.0.0/8"), gateway, type, source: SOURCE },
+      linkName("eth0"),
+      null,
+    );
     expect([route.table, route.scope]).toEqual(expected);
     expect(route.protocol).toBe("static");
   });
