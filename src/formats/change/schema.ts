@@ -1,23 +1,10 @@
 import { z } from "zod";
-import { parseNetwork } from "#formats/document/index.js";
+import { DOTTED_QUAD, LENGTH, text, VALUES } from "#formats/document/index.js";
 import { parseCidr, parseIPv4 } from "#ip/index.js";
 import { parseForwarded } from "./forwarded-network.js";
 import { EXPECTED } from "./messages.js";
 
-const OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
-const DOTTED_QUAD = `${OCTET}(\\.${OCTET}){3}`;
-const LENGTH = "(3[0-2]|[12]?[0-9])";
-
-/** Patterns are for editors: they stand in the JSON Schema, while the refinement beside each decides. */
-function text(check: (value: string) => boolean, expected: string, pattern: string): z.ZodString {
-  return z.string().refine(check, { error: expected }).meta({ pattern });
-}
-
-/** dev_valid_name() in net/core/dev.c: 1 to 15 bytes without slash, colon or blanks. */
-const LINK = /^(?!\.{1,2}$)[^\s/:]{1,15}$/;
-const link = text((value) => LINK.test(value), EXPECTED.link, LINK.source);
-const address = text((value) => parseIPv4(value) !== null, EXPECTED.address, `^${DOTTED_QUAD}$`);
-const network = text((value) => parseNetwork(value) !== null, EXPECTED.network, `^${DOTTED_QUAD}/${LENGTH}$`);
+const { link, address, network } = VALUES;
 const withLength = text((value) => parseCidr(value) !== null, EXPECTED.cidr, `^${DOTTED_QUAD}/${LENGTH}$`);
 const maybeLength = text(
   (value) => parseCidr(value) !== null || parseIPv4(value) !== null,

@@ -6,7 +6,15 @@
  * Law: never throws on any text; a document is given only where its whole shape is right.
  */
 export { keySourceAt, type PathStep, sourceAt } from "./located-value.js";
-export { type DocumentMessages, didYouMean, documentMessages, quoted, showValue } from "./messages.js";
+export {
+  type DocumentMessages,
+  didYouMean,
+  documentMessages,
+  EXPECTED_VALUES,
+  quoted,
+  showValue,
+} from "./messages.js";
 export { parseNetwork } from "./network-text.js";
 export { limitIssues, type ParsedDocument, parseDocument } from "./parse-document.js";
 export type { DocumentKind } from "./schema-issues.js";
+export { DOTTED_QUAD, LENGTH, text, VALUES } from "./schema-values.js";

@@ -1,7 +1,15 @@
+import { clip, issueBuilder } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
 import { nearest } from "./nearest.js";
 
-type Build = (code: string, source: Source, message: string, hint: string) => Issue;
+/** What a value should have been, as the sentence `Expected ..., found ...` says it. */
+export const EXPECTED_VALUES = {
+  link: "a link name of 1 to 15 characters without `/`, `:` or blanks",
+  address: "an IPv4 address such as `10.0.0.1`",
+  network: "a network such as `10.0.0.0/16` with no host bits set",
+} as const;
+
+type Build = ReturnType<typeof issueBuilder>;
 
 /** What any document with a schema has to say. */
 export type DocumentMessages = { readonly issue: Build } & ReturnType<typeof syntaxMessages> &
@@ -9,75 +17,63 @@ export type DocumentMessages = { readonly issue: Build } & ReturnType<typeof syn
 
 /** The texts of mistakes in the shape of a document; `kind`, such as `fleet`, stands before the slash of each code. */
 export function documentMessages(kind: string): DocumentMessages {
-  const issue: Build = (code, source, message, hint) => ({
-    code: `${kind}/${code}`,
-    severity: "error",
-    message,
-    source,
-    hint,
-  });
+  const issue = issueBuilder(kind);
   return { issue, ...syntaxMessages(issue), ...valueMessages(issue) };
 }
 
 function syntaxMessages(issue: Build) {
   return {
     yaml: (source: Source, text: string): Issue =>
-      issue("yaml", source, `${text}.`, "Correct the YAML at this place: nothing was read from the file."),
+      issue("error", "yaml", source, [
+        `${text}.`,
+        "Correct the YAML at this place: nothing was read from the file.",
+      ]),
     duplicateKey: (source: Source, text: string): Issue =>
-      issue(
-        "duplicate-key",
-        source,
+      issue("error", "duplicate-key", source, [
         `${text.replace(/: the later one is taken$/, "")}.`,
         "Join the two entries or rename one.",
-      ),
+      ]),
     unreadableKey: (source: Source, key: string): Issue =>
-      issue(
-        "unreadable-key",
-        source,
+      issue("error", "unreadable-key", source, [
         `Expected a name as a key, found ${showValue(key)}, which JavaScript keeps for itself.`,
         "Rename it.",
-      ),
+      ]),
     more: (source: Source, count: number): Issue =>
-      issue("more", source, `${count} more mistakes are not shown.`, "Correct those above first."),
+      issue("error", "more", source, [`${count} more mistakes are not shown.`, "Correct those above first."]),
   } as const;
 }
 
 function valueMessages(issue: Build) {
   return {
     unknownKey: (source: Source, key: string, known: readonly string[]): Issue =>
-      issue(
-        "unknown-key",
-        source,
+      issue("error", "unknown-key", source, [
         `Expected one of the keys ${quoted(known)}, found ${showValue(key)}.`,
         didYouMean(key, known, "Remove the key or correct it."),
-      ),
+      ]),
     missingKey: (source: Source, key: string, where: string): Issue =>
-      issue(
-        "missing-key",
-        source,
+      issue("error", "missing-key", source, [
         `Expected the key \`${key}\` in ${where}, found none.`,
         `Add \`${key}:\` with its value.`,
-      ),
+      ]),
     wrongValue: (source: Source, expected: string, value: unknown): Issue =>
-      issue(
-        "wrong-value",
-        source,
+      issue("error", "wrong-value", source, [
         `Expected ${expected}, found ${showValue(value)}.`,
         hintFor(expected, value),
-      ),
+      ]),
     wrongChoice: (source: Source, choices: readonly string[], value: unknown): Issue =>
-      issue(
-        "wrong-value",
-        source,
+      issue("error", "wrong-value", source, [
         `Expected ${choices.length === 1 ? "" : "one of "}${quoted(choices)}, found ${showValue(value)}.`,
         didYouMean(
           typeof value === "string" ? value : "",
           choices,
           "Write one of the values that are known.",
         ),
-      ),
+      ]),
     wrongKey: (source: Source, expected: string, key: string): Issue =>
-      issue("wrong-value", source, `Expected ${expected} as a key, found ${showValue(key)}.`, "Rename it."),
+      issue("error", "wrong-value", source, [
+        `Expected ${expected} as a key, found ${showValue(key)}.`,
+        "Rename it.",
+      ]),
   } as const;
 }
 
@@ -102,7 +98,7 @@ export function showValue(value: unknown): string {
   const text = String(value)
     .replaceAll(/\p{Cc}/gu, "\uFFFD")
     .replaceAll("`", "'");
-  return `\`${text.length > 60 ? `${text.slice(0, 60)}...` : text}\``;
+  return `\`${clip(text, 60)}\``;
 }
 
 function hintFor(expected: string, value: unknown): string {

@@ -1,34 +1,17 @@
 import { z } from "zod";
-import { parseNetwork } from "#formats/document/index.js";
-import { parseIPv4, parseMac } from "#ip/index.js";
+import { DOTTED_QUAD, LENGTH, parseNetwork, text, VALUES } from "#formats/document/index.js";
+import { parseMac } from "#ip/index.js";
 import { parseHostAddress } from "./host-address.js";
 import { EXPECTED } from "./messages.js";
 
 /** The destination that is everything which no other one names; ip-route(8). */
 export const DEFAULT = "default";
 
-const OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
-const DOTTED_QUAD = `${OCTET}(\\.${OCTET}){3}`;
-
-/** Patterns are for editors: they stand in the JSON Schema, while the refinement beside each decides. */
-function text(check: (value: string) => boolean, expected: string, pattern: string): z.ZodString {
-  return z.string().refine(check, { error: expected }).meta({ pattern });
-}
-
 /** Hosts, segments, clusters and zones. One letter at least, so that no name is taken for a number or an address. */
 const NAME = /^(?=.*[A-Za-z])[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$/;
 const name = text((value) => NAME.test(value), EXPECTED.name, NAME.source);
 
-/** dev_valid_name() in net/core/dev.c: 1 to 15 bytes without slash, colon or blanks. */
-const LINK = /^(?!\.{1,2}$)[^\s/:]{1,15}$/;
-const link = text((value) => LINK.test(value), EXPECTED.link, LINK.source);
-
-const address = text((value) => parseIPv4(value) !== null, EXPECTED.address, `^${DOTTED_QUAD}$`);
-const network = text(
-  (value) => parseNetwork(value) !== null,
-  EXPECTED.network,
-  `^${DOTTED_QUAD}/(3[0-2]|[12]?[0-9])$`,
-);
+const { link, address, network } = VALUES;
 const ethernet = text(
   (value) => parseMac(value) !== null,
   EXPECTED.mac,
@@ -39,13 +22,13 @@ const ethernet = text(
 const linkAddress = text(
   (value) => parseHostAddress(value) !== null,
   EXPECTED.linkAddress,
-  `^${DOTTED_QUAD}/(3[0-2]|[12]?[0-9])$`,
+  `^${DOTTED_QUAD}/${LENGTH}$`,
 );
 
 const destination = text(
   (value) => value === DEFAULT || parseNetwork(value) !== null,
   EXPECTED.destination,
-  `^(${DEFAULT}|${DOTTED_QUAD}/(3[0-2]|[12]?[0-9]))$`,
+  `^(${DEFAULT}|${DOTTED_QUAD}/${LENGTH})$`,
 );
 
 /** Relative to the tree and inside it, with forward slashes. */

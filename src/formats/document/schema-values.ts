@@ -1,0 +1,25 @@
+import { z } from "zod";
+import { parseIPv4 } from "#ip/index.js";
+import { EXPECTED_VALUES as EXPECTED } from "./messages.js";
+import { parseNetwork } from "./network-text.js";
+
+const OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
+/** The pattern of an address. */
+export const DOTTED_QUAD = `${OCTET}(\\.${OCTET}){3}`;
+/** The pattern of the length of a prefix. */
+export const LENGTH = "(3[0-2]|[12]?[0-9])";
+
+/** Patterns are for editors: they stand in the JSON Schema, while the refinement beside each decides. */
+export function text(check: (value: string) => boolean, expected: string, pattern: string): z.ZodString {
+  return z.string().refine(check, { error: expected }).meta({ pattern });
+}
+
+/** dev_valid_name() in net/core/dev.c: 1 to 15 bytes without slash, colon or blanks. */
+const LINK = /^(?!\.{1,2}$)[^\s/:]{1,15}$/;
+
+/** The values that all our documents write alike. */
+export const VALUES = {
+  link: text((value) => LINK.test(value), EXPECTED.link, LINK.source),
+  address: text((value) => parseIPv4(value) !== null, EXPECTED.address, `^${DOTTED_QUAD}$`),
+  network: text((value) => parseNetwork(value) !== null, EXPECTED.network, `^${DOTTED_QUAD}/${LENGTH}$`),
+} as const;
