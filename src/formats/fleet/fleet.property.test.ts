@@ -13,8 +13,9 @@ import {
   segmentId,
 } from "#model/index.js";
 import { runs } from "../../../test/property-runs.js";
+import { renderFleet } from "../../../test/writers/fleet.js";
 import { findContradictions } from "./contradictions.js";
-import { parseFleet, renderFleet } from "./index.js";
+import { parseFleet } from "./index.js";
 
 const source = { file: "f", line: 1, column: 1 };
 

@@ -3,7 +3,8 @@ import { describe, expect, it } from "vitest";
 import { matchesGlob } from "#formats/reading/index.js";
 import { describeReader } from "../../../test/contract/reader-contract.js";
 import { runs } from "../../../test/property-runs.js";
-import { parseInterfaces, readIfupdown, renderInterfaces, type Stanza } from "./index.js";
+import { renderInterfaces } from "../../../test/writers/ifupdown.js";
+import { parseInterfaces, readIfupdown, type Stanza } from "./index.js";
 
 const SAMPLE = `source /etc/network/interfaces.d/*
 auto lo bond0.7

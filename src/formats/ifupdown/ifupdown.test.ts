@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
 import type { BootStep, ConfigurationTree, HostConfiguration, Operation } from "#model/index.js";
-import { type Flavour, parseInterfaces, readIfupdown, renderInterfaces } from "./index.js";
+import { renderInterfaces } from "../../../test/writers/ifupdown.js";
+import { type Flavour, parseInterfaces, readIfupdown } from "./index.js";
 
 const PATH = "pve/etc/network/interfaces";
 

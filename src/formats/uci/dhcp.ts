@@ -1,18 +1,8 @@
 import { type Draft, newDraft } from "#formats/reading/index.js";
-import {
-  broadcastOf,
-  contains,
-  type IPv4,
-  ipv4,
-  type Mac,
-  maskOf,
-  parseIPv4,
-  parseMac,
-  prefix,
-} from "#ip/index.js";
-import type { DhcpRange, HostConfiguration, LinkName, Source } from "#model/index.js";
+import { broadcastOf, contains, type IPv4, ipv4, maskOf, prefix } from "#ip/index.js";
+import type { DhcpRange, HostConfiguration, LinkName } from "#model/index.js";
 import { readNumber } from "./addresses.js";
-import { isFalse, isTrue, optionValue, optionValues, type UciDocument, type UciSection } from "./document.js";
+import { isFalse, isTrue, optionValue, type UciDocument, type UciSection } from "./document.js";
 import { finishDraft } from "./draft.js";
 import { badValueIssue, dhcpRangeIssue, missingOptionIssue } from "./messages.js";
 
@@ -25,14 +15,6 @@ export interface ServerAddress {
   readonly link: LinkName;
   readonly ip: IPv4;
   readonly length: number;
-}
-
-/** A `host` section: the address that one Ethernet address gets. It is no range: nobody else is given it. */
-export interface StaticLease {
-  readonly name: string | null;
-  readonly macs: readonly Mac[];
-  readonly ip: IPv4;
-  readonly source: Source;
 }
 
 /** The ranges that the `dhcp` sections hand out; `addressOf` gives the first address of an interface, or null. */
@@ -48,16 +30,6 @@ export function convertDhcp(
     else addRange(section, { name: name.text, server: addressOf(name.text) }, draft);
   }
   return finishDraft(draft);
-}
-
-/** The `host` sections that name an address. */
-export function readStaticLeases(document: UciDocument): readonly StaticLease[] {
-  return document.sections.flatMap((section) => {
-    const ip = parseIPv4(optionValue(section, "ip")?.text ?? "");
-    if (section.type !== "host" || ip === null) return [];
-    const macs = optionValues(section, "mac").flatMap((value) => parseMac(value.text) ?? []);
-    return [{ name: optionValue(section, "name")?.text ?? null, macs, ip, source: section.source }];
-  });
 }
 
 /** Whether no address is handed out: ignored, IPv4 off, or fixed leases only. */

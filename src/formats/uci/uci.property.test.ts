@@ -2,7 +2,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { describeReader } from "../../../test/contract/reader-contract.js";
 import { runs } from "../../../test/property-runs.js";
-import { parseUci, readUci, renderUci, type UciDocument } from "./index.js";
+import { renderUci } from "../../../test/writers/uci.js";
+import { parseUci, readUci, type UciDocument } from "./index.js";
 
 const SAMPLE = `config device
 	option name 'br-lan'

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
 import type { ConfigurationTree, HostConfiguration, Operation } from "#model/index.js";
-import { parseUci, readStaticLeases, readUci, renderUci } from "./index.js";
+import { renderUci } from "../../../test/writers/uci.js";
+import { parseUci, readUci } from "./index.js";
 
 function treeOf(files: Readonly<Record<string, string>>): ConfigurationTree {
   const map = new Map(Object.entries(files));
@@ -401,15 +402,6 @@ describe("readUci: dhcp", () => {
     );
     expect(read.issues.map((issue) => issue.message)).toEqual([
       "Expected a static address of interface `lan` in the `network` file beside this one, found none; `dhcp lan` hands out `limit` `150` addresses from offset `start` `20`, `leasetime` `2h`.",
-    ]);
-  });
-
-  it("lists fixed leases apart from the ranges", () => {
-    const leases = readStaticLeases(
-      parseUci("config host\noption name pi\nlist mac 02:00:00:00:00:01\noption ip 10.0.0.9\n", "dhcp"),
-    );
-    expect(leases.map((lease) => [lease.name, lease.macs, formatIPv4(lease.ip)])).toEqual([
-      ["pi", ["02:00:00:00:00:01"], "10.0.0.9"],
     ]);
   });
 });

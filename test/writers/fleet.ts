@@ -1,9 +1,9 @@
-import { Document } from "yaml";
+import { Document, parse } from "yaml";
+import { renderDevice } from "#formats/fleet/index.js";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
 import type {
   Cluster,
   ClusterMember,
-  DeviceFacts,
   Fleet,
   FleetHost,
   FleetSegment,
@@ -11,8 +11,6 @@ import type {
   Invariant,
   Zone,
 } from "#model/index.js";
-import { ANY } from "./convert-invariant.js";
-import { DEFAULT } from "./schema.js";
 
 /** A mapping in the order of its writing; undefined values are left out. */
 type Entries = readonly (readonly [string, unknown])[];
@@ -88,42 +86,7 @@ function renderHost(host: FleetHost): ReadonlyMap<string, unknown> {
         mapping([...host.sysctls].map(([key, value]) => [`net.ipv4.${key}`, value])),
       ),
     ],
-    ["device", host.device === undefined ? undefined : deviceEntries(host.device)],
-  ]);
-}
-
-/** Writes what is known of a device in one line, as it stands behind `device:`. */
-export function renderDevice(device: DeviceFacts): string {
-  const document = new Document(deviceEntries(device), { aliasDuplicateObjects: false });
-  return document.toString({ collectionStyle: "flow", lineWidth: 0 }).trim();
-}
-
-function deviceEntries({ links, routes, forwards, answers }: DeviceFacts): ReadonlyMap<string, unknown> {
-  return mapping([
-    [
-      "links",
-      new Map(
-        links.map(({ name, addresses }) => [
-          name,
-          addresses.map(({ ip, length }) => `${formatIPv4(ip)}/${length}`),
-        ]),
-      ),
-    ],
-    [
-      "routes",
-      unlessEmpty(
-        routes,
-        () =>
-          new Map(
-            routes.map(({ destination, gateway, link }) => [
-              destination.length === 0 ? DEFAULT : formatPrefix(destination),
-              gateway === null ? link : formatIPv4(gateway),
-            ]),
-          ),
-      ),
-    ],
-    ["forwards", forwards],
-    ["answers", answers],
+    ["device", host.device === undefined ? undefined : parse(renderDevice(host.device), { mapAsMap: true })],
   ]);
 }
 
@@ -182,7 +145,7 @@ function renderInvariant(invariant: Invariant): ReadonlyMap<string, unknown> {
 function renderFlowTarget(target: FlowTarget): string {
   switch (target.kind) {
     case "any":
-      return ANY;
+      return "any";
     case "host":
       return target.host;
     case "prefix":

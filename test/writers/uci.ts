@@ -1,4 +1,4 @@
-import type { UciDocument, UciOption, UciSection } from "./document.js";
+import type { UciDocument, UciOption, UciSection } from "#formats/uci/index.js";
 
 /**
  * Writes a document as `uci export` lays it out, without comments. `parseUci` of the text gives the sections back as long

@@ -1,4 +1,4 @@
-import type { InterfaceOption, InterfacesDocument, Stanza } from "./document.js";
+import type { InterfaceOption, InterfacesDocument, Stanza } from "#formats/ifupdown/index.js";
 
 /**
  * Writes a document as interfaces(5) lays it out, without comments. `parseInterfaces` of the text gives the stanzas back as

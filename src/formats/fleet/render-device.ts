@@ -1,0 +1,23 @@
+import { stringify } from "yaml";
+import { formatIPv4, formatPrefix } from "#ip/index.js";
+import type { DeviceFacts } from "#model/index.js";
+import { DEFAULT } from "./schema.js";
+
+/** Writes what is known of a device in one line, as it stands behind `device:`. */
+export function renderDevice(device: DeviceFacts): string {
+  const links = new Map(
+    device.links.map(({ name, addresses }) => [
+      name,
+      addresses.map(({ ip, length }) => `${formatIPv4(ip)}/${length}`),
+    ]),
+  );
+  const routes = new Map(
+    device.routes.map(({ destination, gateway, link }) => [
+      destination.length === 0 ? DEFAULT : formatPrefix(destination),
+      gateway === null ? link : formatIPv4(gateway),
+    ]),
+  );
+  const { forwards, answers } = device;
+  const facts = { links, ...(routes.size === 0 ? {} : { routes }), forwards, answers };
+  return stringify(facts, { aliasDuplicateObjects: false, collectionStyle: "flow", lineWidth: 0 }).trim();
+}
