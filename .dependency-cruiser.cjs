@@ -64,8 +64,12 @@ const ARROWS = {
     to: ["ip", "model", "formats", "derive", "rule-changes"],
     why: "Edits say what the target is; the way there is planned afterwards.",
   },
+  process: {
+    to: ["model"],
+    why: "How a program is started and ended does not depend on what it is for.",
+  },
   workspace: {
-    to: ["model", "formats", "live", "derive", "plan-file", "change"],
+    to: ["model", "process", "formats", "live", "derive", "plan-file", "change"],
     why: "Files are opened here and understood below; no host is asked.",
   },
   rollout: {
@@ -77,15 +81,15 @@ const ARROWS = {
     why: "What is expected and what differs follows from a network and from readings, whoever took them.",
   },
   probe: {
-    to: ["ip", "model", "dataplane"],
+    to: ["ip", "model", "dataplane", "process"],
     why: "Expected against observed needs the expectation and nothing of how a change is made.",
   },
   transport: {
-    to: ["rollout", "probe"],
-    why: "An implementation of ports depends on the ports, never the other way.",
+    to: ["model", "process"],
+    why: "A session runs commands on a host, and does not know who asks or why.",
   },
   lab: {
-    to: ["ip", "model", "formats", "transport"],
+    to: ["ip", "model", "formats", "transport", "process"],
     why: "A twin is built from commands and files as the formats write them, and reached like a fleet; what it is to be was decided before.",
   },
   discover: {
@@ -97,7 +101,7 @@ const ARROWS = {
     why: "Reading hosts needs a way to them, and nothing of plans.",
   },
   run: {
-    to: [...PURE, "workspace", "rollout", "probe", "transport", "lab", "collect"],
+    to: [...PURE, "workspace", "rollout", "probe", "transport", "lab", "collect", "process"],
     why: "It gives the rollout its program and its ports, and shows nothing to people.",
   },
   report: {
@@ -120,6 +124,7 @@ const ARROWS = {
       "run",
       "report",
       "terminal",
+      "process",
     ],
     why: "A verb joins all parts.",
   },
@@ -225,12 +230,11 @@ module.exports = {
       to: { path: "^src/formats/[^/]+/", pathNot: "/index[.]ts$" },
     },
     {
-      name: "ports-are-types",
-      comment:
-        "transport implements the ports of rollout and probe; it needs their shapes, not their behaviour.",
+      name: "one-way-to-run-a-process",
+      comment: "Time limits, process groups and pipes that stay open are handled in one place.",
       severity: "error",
-      from: { path: "^src/transport/", pathNot: TEST },
-      to: { path: "^src/(?:rollout|probe)/", dependencyTypesNot: ["type-only"] },
+      from: { path: "^src/", pathNot: [TEST, "^src/process/"] },
+      to: { path: "^(?:node:)?child_process$" },
     },
     {
       name: "library-without-terminal",

@@ -1,7 +1,7 @@
-import { spawn } from "node:child_process";
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CommandWords } from "#model/index.js";
+import { startProcess } from "#process/index.js";
 import type { LabRecord } from "./lab.js";
 import { say } from "./messages.js";
 import type { LabPaths } from "./places.js";
@@ -71,9 +71,9 @@ export function bootIdOf(pid: number): string | null {
 
 /** A server of its own, so that the host stays when this process ends. */
 function startSupervisor(paths: LabPaths, host: LabRecord): void {
-  const [program, ...words] = hostScriptWords(paths, host, ["supervise"]);
+  const words = hostScriptWords(paths, host, ["supervise"]);
   const log = openSync(join(paths.folderOf(host.number), "supervisor.log"), "a", 0o600);
-  spawn(program, words, { detached: true, stdio: ["ignore", log, log] }).unref();
+  startProcess(words, { isDetached: true, stdio: ["ignore", log, log] }).child.unref();
   closeSync(log);
 }
 

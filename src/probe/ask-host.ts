@@ -1,4 +1,5 @@
 import { err, type HostCommand, type HostId, ok, type Result } from "#model/index.js";
+import { TOO_LATE, within } from "#process/index.js";
 import { type SessionOf, whyNoAnswer } from "./session.js";
 
 /** How long a host may take to give a session, unless the caller says otherwise. */
@@ -30,28 +31,16 @@ export async function askHost(
 ): Promise<Result<ScriptAnswer, string>> {
   const command: HostCommand = { words: ["sh", "-c", script, "sh", ...words], timeoutMs };
   try {
-    const opened = await within(sessionOf(host), openingMs);
-    if (opened === "late") return err(`no session within ${openingMs / 1000} s`);
+    const opened = await within(openingMs, sessionOf(host));
+    if (opened === TOO_LATE) return err(`no session within ${openingMs / 1000} s`);
     if (!opened.ok) return err(`no session: ${opened.error.why}`);
     // A transport keeps time itself; this is for one that does not.
-    const answer = await within(opened.value.run(command), timeoutMs + OPENING_MS);
-    if (answer === "late") return err(whyNoAnswer({ kind: "timed-out", afterMs: timeoutMs + OPENING_MS }));
+    const answer = await within(timeoutMs + OPENING_MS, opened.value.run(command));
+    if (answer === TOO_LATE) return err(whyNoAnswer({ kind: "timed-out", afterMs: timeoutMs + OPENING_MS }));
     return answer.kind === "ended"
       ? ok({ code: answer.code, stdout: answer.stdout })
       : err(whyNoAnswer(answer));
   } catch (error) {
     return err(error instanceof Error ? error.message : String(error));
-  }
-}
-
-async function within<T>(work: Promise<T>, ms: number): Promise<T | "late"> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<"late">((resolve) => {
-    timer = setTimeout(() => resolve("late"), ms);
-  });
-  try {
-    return await Promise.race([work, late]);
-  } finally {
-    clearTimeout(timer);
   }
 }

@@ -1,4 +1,5 @@
 import type { CommandWords } from "#model/index.js";
+import { TOO_LATE, within } from "#process/index.js";
 import { renderHello } from "./hello-script.js";
 import { newMark } from "./mark.js";
 import { type ChildEnd, ShellChild } from "./shell-child.js";
@@ -22,7 +23,7 @@ export type FailedStart =
 /** How a shell is greeted. */
 export interface Greeting {
   readonly withinMs: number;
-  /** Missing: that of this process. */
+  /** Added to that of this process. */
   readonly environment?: NodeJS.ProcessEnv;
   /** Aborted when nobody waits for the answer any more: the shell is ended. */
   readonly over?: AbortSignal;
@@ -31,7 +32,7 @@ export interface Greeting {
 /** Starts a shell and greets it. Whatever a login prints before the answer is skipped. The caller owns the child. Never rejects. */
 export async function greetShell(
   words: CommandWords,
-  { withinMs, environment = process.env, over }: Greeting,
+  { withinMs, environment = {}, over }: Greeting,
 ): Promise<Greeted | FailedStart> {
   const child = new ShellChild(words, environment);
   const end = (): void => child.kill();
@@ -40,16 +41,13 @@ export async function greetShell(
   const mark = newMark();
   const answer = child.stdout.read(mark);
   child.write(renderHello(mark));
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<FailedStart>((resolve) => {
-    timer = setTimeout(() => resolve({ kind: "timed-out", afterMs: withinMs }), withinMs);
-  });
   const ended = child.ended.then((end): FailedStart => ({ kind: "ended", end }));
-  const first = await Promise.race([answer, ended, late]);
-  clearTimeout(timer);
+  const first = await within(withinMs, Promise.race([answer, ended]));
   over?.removeEventListener("abort", end);
-  if (first !== null && "text" in first) return { kind: "greeted", child, ...readHello(first.text) };
+  if (first !== null && first !== TOO_LATE && "text" in first)
+    return { kind: "greeted", child, ...readHello(first.text) };
   child.kill();
+  if (first === TOO_LATE) return { kind: "timed-out", afterMs: withinMs };
   return first ?? { kind: "ended", end: await child.ended };
 }
 

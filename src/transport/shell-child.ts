@@ -1,7 +1,5 @@
-import { type ChildProcessByStdio, spawn } from "node:child_process";
-import { constants } from "node:os";
-import type { Readable, Writable } from "node:stream";
 import type { CommandWords } from "#model/index.js";
+import { killGroup, type StartedProcess, shellCodeOf, startProcess } from "#process/index.js";
 import { MarkedStream } from "./marked-stream.js";
 
 /** How a child came to its end. */
@@ -25,48 +23,47 @@ export class ShellChild {
   readonly stderr = new MarkedStream();
   /** Resolves once, when the child has ended and what it wrote has been read. */
   readonly ended: Promise<ChildEnd>;
-  readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
+  readonly #child: StartedProcess["child"];
   #lastStderr = Buffer.alloc(0);
   #firstStdout = Buffer.alloc(0);
-  #hasExited = false;
 
   /** Starts the child as the leader of a session of its own: Ctrl-C at the terminal is for the controller alone. */
-  constructor(words: CommandWords, environment: NodeJS.ProcessEnv = process.env) {
-    const [program, ...rest] = words;
-    this.#child = spawn(program, rest, { stdio: "pipe", detached: true, env: environment });
-    this.#child.stdout.on("data", (chunk: Buffer) => this.#takeStdout(chunk));
-    this.#child.stderr.on("data", (chunk: Buffer) => this.#takeStderr(chunk));
-    // A child that is gone cannot be written to; that it is gone is told by its end.
-    this.#child.stdin.on("error", () => {});
-    this.ended = this.#waitForEnd();
+  constructor(words: CommandWords, environment: NodeJS.ProcessEnv) {
+    const { child, ended } = startProcess(words, {
+      stdio: "pipe",
+      isDetached: true,
+      environment,
+      drainMs: DRAIN_MS,
+    });
+    this.#child = child;
+    this.#child.stdout?.on("data", (chunk: Buffer) => this.#takeStdout(chunk));
+    this.#child.stderr?.on("data", (chunk: Buffer) => this.#takeStderr(chunk));
+    this.ended = ended.then((end) => ({
+      code: end.error === null ? shellCodeOf(end) : null,
+      stderr: end.error?.message ?? this.#lastStderr.toString("utf8"),
+      stdout: this.#firstStdout.toString("utf8"),
+    }));
   }
 
   /** Writes to its standard input. */
   write(text: string): void {
-    this.#child.stdin.write(text);
+    this.#child.stdin?.write(text);
   }
 
   /** Writes for the last time, and closes its standard input. */
   finish(text: string): void {
-    this.#child.stdin.end(text);
+    this.#child.stdin?.end(text);
   }
 
   /** Kills its process group; does nothing when it has ended, for then the number may be another's. */
   kill(): void {
-    const { pid } = this.#child;
-    if (this.#hasExited || pid === undefined) return;
-    try {
-      process.kill(-pid, "SIGKILL");
-    } catch {
-      this.#child.kill("SIGKILL");
-    }
+    if (this.#child.exitCode === null && this.#child.signalCode === null) killGroup(this.#child);
   }
 
   /** Whether the controller's process must wait for it. An idle session alone does not keep a process from ending. */
   holdProcess(isHeld: boolean): void {
     for (const part of [this.#child, this.#child.stdin, this.#child.stdout, this.#child.stderr]) {
-      if (isHeld) refer(part, "ref");
-      else refer(part, "unref");
+      if (part !== null) refer(part, isHeld ? "ref" : "unref");
     }
   }
 
@@ -79,32 +76,6 @@ export class ShellChild {
   #takeStderr(chunk: Buffer): void {
     this.#lastStderr = Buffer.from(Buffer.concat([this.#lastStderr, chunk]).subarray(-KEPT_STDERR_BYTES));
     this.stderr.push(chunk);
-  }
-
-  #waitForEnd(): Promise<ChildEnd> {
-    return new Promise((resolve) => {
-      const end = (code: number | null, why: string): void => {
-        this.#hasExited = true;
-        for (const stream of [this.#child.stdin, this.#child.stdout, this.#child.stderr]) stream.destroy();
-        resolve({
-          code,
-          stderr: why === "" ? this.#lastStderr.toString("utf8") : why,
-          stdout: this.#firstStdout.toString("utf8"),
-        });
-      };
-      this.#child.once("error", (error) => {
-        if (this.#child.pid === undefined) end(null, error.message);
-      });
-      this.#child.once("exit", (code, signal) => {
-        this.#hasExited = true;
-        const ended = code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
-        const drained = setTimeout(() => end(ended, ""), DRAIN_MS);
-        this.#child.once("close", () => {
-          clearTimeout(drained);
-          end(ended, "");
-        });
-      });
-    });
   }
 }
 

@@ -1,4 +1,5 @@
 import type { HostAnswer, HostCommand, HostId, HostSession } from "#model/index.js";
+import { TOO_LATE, within } from "#process/index.js";
 import { renderCommand } from "./command-script.js";
 import { END_COMMAND, FAREWELL } from "./hello-script.js";
 import { newMark } from "./mark.js";
@@ -113,22 +114,5 @@ export class ShellSession implements HostSession {
   #leave(why: string): void {
     this.#gone ??= why;
     this.#tellGone(this.#gone);
-  }
-}
-
-const TOO_LATE = Symbol("too late");
-/** Node.js takes a longer time for none. */
-const LONGEST_MS = 2 ** 31 - 1;
-
-/** What it resolves to within the time. */
-async function within<T>(ms: number, awaited: Promise<T>): Promise<T | typeof TOO_LATE> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<typeof TOO_LATE>((resolve) => {
-    timer = setTimeout(() => resolve(TOO_LATE), Math.min(ms, LONGEST_MS));
-  });
-  try {
-    return await Promise.race([late, awaited]);
-  } finally {
-    clearTimeout(timer);
   }
 }

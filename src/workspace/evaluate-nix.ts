@@ -1,9 +1,9 @@
-import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { nixInstantiateArguments, nixInstantiateEnvironment } from "#formats/nixos/index.js";
 import type { ConfigurationTree } from "#model/index.js";
+import { runProcessSync } from "#process/index.js";
 import { isFolderTree } from "./folder-tree.js";
 
 /** A module that takes longer is no network configuration; the static reader has its facts. */
@@ -24,19 +24,17 @@ export function evaluateNix(tree: ConfigurationTree, path: string): NixAnswer {
   const folder = mkdtempSync(join(tmpdir(), "pointsman-nix-"));
   try {
     const root = isFolderTree(tree) ? resolve(tree.root) : writeOut(tree, join(folder, "tree"));
-    const done = spawnSync("nix-instantiate", nixInstantiateArguments(join(root, path)), {
-      encoding: "utf8",
-      timeout: TIMEOUT_MS,
+    const done = runProcessSync(["nix-instantiate", ...nixInstantiateArguments(join(root, path))], {
+      timeoutMs: TIMEOUT_MS,
       killSignal: "SIGKILL",
       maxBuffer: MAX_OUTPUT,
-      env: { ...process.env, ...nixInstantiateEnvironment(folder) },
+      environment: nixInstantiateEnvironment(folder),
     });
-    if (done.error !== undefined && "code" in done.error && done.error.code === "ENOENT")
-      return { kind: "not-installed" };
+    if (done.error?.code === "ENOENT") return { kind: "not-installed" };
     if (done.error !== undefined)
       return { kind: "failed", complaint: `no answer within ${TIMEOUT_MS / 1000} s` };
-    if (done.status === 0) return { kind: "evaluated", json: done.stdout };
-    return { kind: "failed", complaint: complaintOf(done.stderr) };
+    if (done.status === 0) return { kind: "evaluated", json: done.stdout.toString() };
+    return { kind: "failed", complaint: complaintOf(done.stderr.toString()) };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

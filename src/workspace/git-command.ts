@@ -1,5 +1,5 @@
-import { spawnSync } from "node:child_process";
 import { InputError } from "#model/index.js";
+import { runProcessSync } from "#process/index.js";
 import { say } from "./messages.js";
 
 /** A repository that answers within this time or is taken to hang. */
@@ -19,20 +19,14 @@ export interface GitAnswer {
  * `InputError` where git is not installed or does not come to an end.
  */
 export function askGit(folder: string, args: readonly string[], input = ""): GitAnswer {
-  const done = spawnSync("git", ["-C", folder, ...args], {
+  const done = runProcessSync(["git", "-C", folder, ...args], {
     input,
-    timeout: TIMEOUT_MS,
+    timeoutMs: TIMEOUT_MS,
     maxBuffer: MAX_OUTPUT,
-    env: {
-      ...process.env,
-      LC_ALL: "C",
-      GIT_OPTIONAL_LOCKS: "0",
-      GIT_TERMINAL_PROMPT: "0",
-      GIT_NO_LAZY_FETCH: "1",
-    },
+    environment: { LC_ALL: "C", GIT_OPTIONAL_LOCKS: "0", GIT_TERMINAL_PROMPT: "0", GIT_NO_LAZY_FETCH: "1" },
   });
   if (done.error !== undefined) {
-    if ("code" in done.error && done.error.code === "ENOENT") throw new InputError(say.noGit(), done.error);
+    if (done.error.code === "ENOENT") throw new InputError(say.noGit(), done.error);
     throw new InputError(say.gitFailed(folder, done.error.message), done.error);
   }
   const complaint = done.stderr.toString("utf8").trim().split("\n")[0] ?? "";

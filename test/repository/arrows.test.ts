@@ -18,11 +18,11 @@ const VIOLATIONS: readonly { readonly file: string; readonly text: string; reado
   { file: "src/rollout/up.ts", text: 'import "#transport/index.js";', rule: "arrows-of-rollout" },
   { file: "src/probe/up.ts", text: 'import "#plan/index.js";', rule: "arrows-of-probe" },
   { file: "src/discover/up.ts", text: 'import "#probe/index.js";', rule: "arrows-of-discover" },
-  { file: "src/transport/up.ts", text: 'import "#model/index.js";', rule: "arrows-of-transport" },
+  { file: "src/transport/up.ts", text: 'import "#rollout/index.js";', rule: "arrows-of-transport" },
   {
-    file: "src/transport/value.ts",
-    text: 'import { x } from "#rollout/index.js"; x;',
-    rule: "ports-are-types",
+    file: "src/transport/spawn.ts",
+    text: 'import "node:child_process";',
+    rule: "one-way-to-run-a-process",
   },
   { file: "src/lab/up.ts", text: 'import "#plan/index.js";', rule: "arrows-of-lab" },
   { file: "src/report/up.ts", text: 'import "#app/index.js";', rule: "arrows-of-report" },
@@ -98,7 +98,7 @@ describe("The import arrows", () => {
     write("src/model/allowed.test.ts", 'import "node:fs";\nimport "vitest";\nimport "./allowed.js";');
     write("src/formats/k3s/allowed.ts", 'import "#formats/yaml/index.js";\nimport "yaml";');
     write("src/formats/index.ts", 'export { x } from "./uci/index.js";');
-    write("src/transport/allowed.ts", 'import type { X } from "#rollout/index.js";\nexport const y: X = 1;');
+    write("src/transport/allowed.ts", 'import type { X } from "#model/index.js";\nexport const y: X = 1;');
     write("src/cli/allowed.ts", 'import "commander";\nimport "#app/index.js";\nimport "node:fs";');
     write("src/ip/circle.ts", 'import "./circle-back.js";');
     write("test/fixture.ts", 'import "#ip/index.js";');

@@ -1,11 +1,7 @@
-import { spawn } from "node:child_process";
-import { constants } from "node:os";
 import { type LabPlaces, labWords } from "#lab/index.js";
 import type { Failure, Result } from "#model/index.js";
+import { shellCodeOf, startProcess } from "#process/index.js";
 import { asResult } from "./lab.js";
-
-/** Of a command that a signal ended, and the number of the signal; sh(1). */
-const SIGNALLED = 128;
 
 /** Where a command runs. */
 export interface ExecPlace {
@@ -21,13 +17,12 @@ export function execInLab(
   place: ExecPlace,
   words: readonly [string, ...string[]],
 ): Promise<Result<number, Failure>> {
-  return asResult(() => {
-    const [program, ...args] = labWords(place.lab, place.host, words, place.places);
-    return new Promise((resolve, reject) => {
-      const child = spawn(program, args, { stdio: "inherit" });
-      child.on("error", reject);
-      child.on("close", (code, by) => resolve(code ?? SIGNALLED + (by === null ? 0 : constants.signals[by])));
-      place.signal.addEventListener("abort", () => child.kill(), { once: true });
-    });
+  return asResult(async () => {
+    const entering = labWords(place.lab, place.host, words, place.places);
+    const { child, ended } = startProcess(entering, { stdio: "inherit" });
+    place.signal.addEventListener("abort", () => child.kill(), { once: true });
+    const end = await ended;
+    if (end.error !== null) throw end.error;
+    return shellCodeOf(end);
   });
 }

@@ -1,5 +1,5 @@
-import { spawn } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
+import { startProcess } from "#process/index.js";
 
 /** A controller in a process of its own, so that it can be killed. */
 export interface Controller {
@@ -25,7 +25,7 @@ export function startController(
   signal: AbortSignal,
   onEvent: (event: unknown) => void,
 ): Controller {
-  const child = spawn(words[0], words.slice(1), { stdio: ["ignore", "pipe", "pipe"], detached: true });
+  const { child, ended } = startProcess(words, { isDetached: true });
   const kill = (): void => {
     child.kill("SIGKILL");
   };
@@ -33,20 +33,16 @@ export function startController(
   if (signal.aborted) kill();
   let said = "";
   let rest = "";
-  child.stderr.on("data", (piece: Buffer) => {
+  child.stderr?.on("data", (piece: Buffer) => {
     said = `${said}${piece.toString("utf8")}`.slice(-MAX_SAID);
   });
-  child.stdout.on("data", (piece: Buffer) => {
+  child.stdout?.on("data", (piece: Buffer) => {
     const lines = `${rest}${piece.toString("utf8")}`.split("\n");
     rest = lines.pop() ?? "";
     for (const line of lines) onEvent(parseLine(line));
   });
-  const ended = new Promise<number | null>((resolve) => {
-    child.once("close", (code) => resolve(code));
-    child.once("error", () => resolve(null));
-  }).finally(() => signal.removeEventListener("abort", kill));
   return {
-    ended,
+    ended: ended.then(({ code }) => code).finally(() => signal.removeEventListener("abort", kill)),
     kill,
     resetSessions: () => {
       if (child.pid !== undefined) killChildren(child.pid);

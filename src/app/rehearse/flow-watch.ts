@@ -1,5 +1,5 @@
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import type { CommandWords, HostId } from "#model/index.js";
+import { collectText, runProcessSync, type StartedProcess, startProcess } from "#process/index.js";
 import { type EchoGaps, readEchoLog } from "./echo-log.js";
 
 /** One direction between two hosts. */
@@ -51,7 +51,7 @@ export function watchFlows(
 
 /** Whether this machine has the program that sends them. */
 export function canSendEchoes(): boolean {
-  return spawnSync("fping", ["-v"], { stdio: "ignore" }).error === undefined;
+  return runProcessSync(["fping", "-v"]).error === undefined;
 }
 
 /** Flows of one host, a few in each group. */
@@ -72,18 +72,12 @@ function startSender(
 ): { readonly stop: () => Promise<readonly WatchedGaps[]> } {
   const [first] = flows;
   if (first === undefined) return { stop: () => Promise.resolve([]) };
-  const words = onHost(first.from, echoWords(flows));
-  const child = spawn(words[0], words.slice(1), { stdio: ["ignore", "pipe", "ignore"] });
-  const pieces: Buffer[] = [];
-  child.stdout.on("data", (piece: Buffer) => pieces.push(piece));
-  const ended = new Promise<void>((resolve) => {
-    child.once("close", () => resolve());
-    child.once("error", () => resolve());
-  });
+  const sender = startProcess(onHost(first.from, echoWords(flows)), { stdio: ["ignore", "pipe", "ignore"] });
+  const printed = collectText(sender.child.stdout);
   return {
     stop: async () => {
-      await interrupt(child, ended);
-      const gaps = readEchoLog(Buffer.concat(pieces).toString("utf8"), PACE_MS);
+      await interrupt(sender);
+      const gaps = readEchoLog(printed(), PACE_MS);
       return flows.map((flow) => ({ ...flow, gaps: gaps.get(flow.to) ?? null }));
     },
   };
@@ -94,7 +88,7 @@ function echoWords(flows: readonly WatchedFlow[]): CommandWords {
   return ["fping", "-l", "-D", ...pace, ...flows.map(({ to }) => to)];
 }
 
-async function interrupt(child: ChildProcess, ended: Promise<void>): Promise<void> {
+async function interrupt({ child, ended }: StartedProcess): Promise<void> {
   child.kill("SIGINT");
   const timer = setTimeout(() => child.kill("SIGKILL"), PATIENCE_MS);
   await ended;

@@ -1,5 +1,4 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
+import { startProcess } from "#process/index.js";
 import { say } from "./messages.js";
 
 /** Longer than a root takes on a slow machine. */
@@ -10,20 +9,23 @@ const WAIT_SECONDS = 900;
  * ends when its standard input does.
  */
 export async function withLock<T>(file: string, work: () => Promise<T>): Promise<T> {
-  const holder = spawn(
+  const words = [
     "flock",
-    ["-w", String(WAIT_SECONDS), file, "sh", "-c", "echo held; exec cat >/dev/null"],
-    {
-      stdio: ["pipe", "pipe", "inherit"],
-    },
-  );
-  const ended = once(holder, "close");
+    "-w",
+    String(WAIT_SECONDS),
+    file,
+    "sh",
+    "-c",
+    "echo held; exec cat >/dev/null",
+  ] as const;
+  const { child, ended } = startProcess(words, { stdio: ["pipe", "pipe", "inherit"] });
+  const held = new Promise<null>((resolve) => child.stdout?.once("data", () => resolve(null)));
   try {
-    const first = await Promise.race([once(holder.stdout, "data"), ended.then(() => null)]);
-    if (first === null) throw say.lockTimedOut(file, WAIT_SECONDS);
+    const end = await Promise.race([held, ended]);
+    if (end !== null) throw end.error ?? say.lockTimedOut(file, WAIT_SECONDS);
     return await work();
   } finally {
-    holder.stdin.end();
+    child.stdin?.end();
     await ended;
   }
 }

@@ -1,10 +1,13 @@
-import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
+import { runProcessSync } from "#process/index.js";
 
 /** Removes a folder; what an interrupted debootstrap has left mounted below it is unmounted first, so that nothing else is ever removed. */
 export function removeFolder(folder: string): void {
   const mounts = mountsBelow(readFileSync("/proc/self/mounts", "utf8"), folder);
-  for (const mount of mounts.toReversed()) execFileSync("umount", [mount]);
+  for (const mount of mounts.toReversed()) {
+    const { status, error, stderr } = runProcessSync(["umount", mount]);
+    if (status !== 0) throw error ?? new Error(`Command failed: umount ${mount}\n${stderr}`);
+  }
   rmSync(folder, { recursive: true, force: true });
 }
 

@@ -1,7 +1,6 @@
-import { spawn } from "node:child_process";
-import { text } from "node:stream/consumers";
 import { type CommandWords, err, type Failure, type HostId, ok, type Result } from "#model/index.js";
 import { askHost, type SessionOf } from "#probe/index.js";
+import { collectText, shellCodeOf, startProcess } from "#process/index.js";
 import { say } from "./messages.js";
 import { lastLines, runTool } from "./run-tool.js";
 
@@ -60,27 +59,16 @@ async function findMissing(
 }
 
 /** Runs two programs, the output of the first into the second. Returns what was wrong, or null. */
-async function pipe(
-  [from, ...fromRest]: CommandWords,
-  [to, ...toRest]: CommandWords,
-): Promise<string | null> {
-  const source = spawn(from, fromRest, { stdio: ["ignore", "pipe", "pipe"] });
-  const sink = spawn(to, toRest, { stdio: ["pipe", "ignore", "pipe"] });
+async function pipe(from: CommandWords, to: CommandWords): Promise<string | null> {
+  const source = startProcess(from);
+  const sink = startProcess(to, { stdio: ["pipe", "ignore", "pipe"] });
   // Whoever reads has ended and says why.
-  sink.stdin.on("error", () => source.kill());
-  source.stdout.pipe(sink.stdin);
-  const codeOf = (child: typeof source | typeof sink): Promise<number> =>
-    new Promise((resolve) => {
-      child.once("error", () => resolve(127));
-      child.once("close", (code) => resolve(code ?? 128));
-    });
-  const [sent, taken, ...said] = await Promise.all([
-    codeOf(source),
-    codeOf(sink),
-    text(sink.stderr),
-    text(source.stderr),
-  ]);
-  return sent === 0 && taken === 0 ? null : lastLines(said.join("\n")) || `exit codes ${sent} and ${taken}`;
+  const input = sink.child.stdin?.on("error", () => source.child.kill());
+  if (input !== undefined) source.child.stdout?.pipe(input);
+  const complaints = [sink, source].map(({ child }) => collectText(child.stderr));
+  const [sent, taken] = (await Promise.all([source.ended, sink.ended])).map(shellCodeOf);
+  if (sent === 0 && taken === 0) return null;
+  return lastLines(complaints.map((read) => read()).join("\n")) || `exit codes ${sent} and ${taken}`;
 }
 
 function linesOf(output: string): readonly string[] {

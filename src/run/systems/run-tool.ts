@@ -1,18 +1,11 @@
-import { spawn } from "node:child_process";
-import { text } from "node:stream/consumers";
 import type { CommandWords } from "#model/index.js";
+import { type ProcessOptions, runProcess } from "#process/index.js";
 
 /** What became of it; `complaint` is the end of what it wrote to standard error. */
 export type ToolEnd =
   | { readonly kind: "done"; readonly output: string }
   | { readonly kind: "failed"; readonly complaint: string }
   | { readonly kind: "not-installed" };
-
-/** Where a program runs and what is added to this process's environment. */
-export interface ToolPlace {
-  readonly folder: string;
-  readonly environment?: Readonly<Record<string, string>>;
-}
 
 /** Lines of a complaint that are shown: nix says at the end what was wrong. */
 const LINES = 12;
@@ -21,25 +14,12 @@ const LINES = 12;
  * Runs a program without a shell to its end, however long that takes: a system may build for an hour. It belongs to the terminal's process
  * group, so Ctrl-C ends it. Never rejects.
  */
-export async function runTool(
-  words: CommandWords,
-  { folder, environment = {} }: ToolPlace,
-): Promise<ToolEnd> {
-  const [program, ...rest] = words;
-  const child = spawn(program, rest, {
-    cwd: folder,
-    stdio: ["ignore", "pipe", "pipe"],
-    env: { ...process.env, ...environment },
-  });
-  const ended = new Promise<number | string>((resolve) => {
-    child.once("error", (error) => resolve("code" in error ? String(error.code) : error.message));
-    child.once("close", (code, signal) => resolve(code ?? `ended by ${signal}`));
-  });
-  const [output, said, code] = await Promise.all([text(child.stdout), text(child.stderr), ended]);
-  if (code === 0) return { kind: "done", output };
-  if (code === "ENOENT") return { kind: "not-installed" };
-  const how = typeof code === "number" ? `exit code ${code}` : code;
-  return { kind: "failed", complaint: lastLines(said) || how };
+export async function runTool(words: CommandWords, place: ProcessOptions): Promise<ToolEnd> {
+  const { code, signal, error, stdout, stderr } = await runProcess(words, place);
+  if (code === 0) return { kind: "done", output: stdout };
+  if (error?.code === "ENOENT") return { kind: "not-installed" };
+  const how = error?.code ?? (code === null ? `ended by ${signal}` : `exit code ${code}`);
+  return { kind: "failed", complaint: lastLines(stderr) || how };
 }
 
 /** The end of what a program said, without colours and empty lines. */

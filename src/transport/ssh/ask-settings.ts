@@ -1,6 +1,5 @@
-import { spawn } from "node:child_process";
-import { text } from "node:stream/consumers";
 import type { HostId, Unreachable } from "#model/index.js";
+import { runProcess } from "#process/index.js";
 import { readSshFailure } from "./failure.js";
 import { say } from "./messages.js";
 import { parseSettings, type SshSettings } from "./settings.js";
@@ -66,34 +65,14 @@ async function runOnce(
   // In a session of its own, as logins are: the kernel gives each its share of a busy machine (sched(7), autogroup), and this process keeps its own.
   // Without a command OpenSSH ends where the configuration says `ForkAfterAuthentication yes`, and with two of them.
   const asking = ["-vv", "-G", "-o", "RemoteCommand=none", "--", destination, "exec sh"];
-  const child = spawn(program, [...rest, ...asking], {
-    detached: true,
-    stdio: ["ignore", "pipe", "pipe"],
+  // The time limit also ends what a `Match exec` of the configuration has started.
+  const { code, error, isLate, stdout, stderr } = await runProcess([program, ...rest, ...asking], {
+    isDetached: true,
+    timeoutMs: TIMEOUT_MS,
   });
-  let isLate = false;
-  const timer = setTimeout(() => {
-    isLate = true;
-    endGroup(child.pid);
-  }, TIMEOUT_MS);
-  const ended = new Promise<{ readonly code: number | null; readonly why: string }>((resolve) => {
-    child.once("error", ({ message }) => resolve({ code: null, why: message }));
-    child.once("close", (code) => resolve({ code, why: "" }));
-  });
-  const printed = Promise.all([child.stdout, child.stderr].map((stream) => text(stream).catch(() => "")));
-  const [[stdout = "", stderr = ""], { code, why }] = await Promise.all([printed, ended]);
-  clearTimeout(timer);
   if (isLate) return say.noGreeting(host, TIMEOUT_MS);
   if (code === 0) return stdout === "" ? "nothing" : (readAnswer(stdout, stderr) ?? failureOf(host, ""));
-  return failureOf(host, withoutDebugging(stderr) || why, code);
-}
-
-/** With what a `Match exec` of the configuration has started. */
-function endGroup(leader: number | undefined): void {
-  try {
-    if (leader !== undefined) process.kill(-leader, "SIGKILL");
-  } catch {
-    // It ended by itself in the same moment.
-  }
+  return failureOf(host, withoutDebugging(stderr) || (error?.message ?? ""), code);
 }
 
 function readAnswer(answer: string, debugging: string): Asked | null {

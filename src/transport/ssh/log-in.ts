@@ -89,7 +89,7 @@ async function logInPatiently(
 
 /** OpenSSH hands a `ProxyCommand` to `$SHELL`; that of the hosts on the way is written for a POSIX one. */
 function environmentOf(hops: readonly unknown[]): NodeJS.ProcessEnv {
-  return hops.length === 1 ? process.env : { ...process.env, SHELL: "/bin/sh" };
+  return hops.length === 1 ? {} : { SHELL: "/bin/sh" };
 }
 
 /** So often a login that was dropped is tried again. */

@@ -1,0 +1,18 @@
+/** What `within` gives when the time is over. */
+export const TOO_LATE = Symbol("too late");
+
+/** Node.js takes a longer time for none. */
+const LONGEST_MS = 2 ** 31 - 1;
+
+/** What it resolves to within the time. */
+export async function within<T>(ms: number, awaited: Promise<T>): Promise<T | typeof TOO_LATE> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<typeof TOO_LATE>((resolve) => {
+    timer = setTimeout(() => resolve(TOO_LATE), Math.min(ms, LONGEST_MS));
+  });
+  try {
+    return await Promise.race([late, awaited]);
+  } finally {
+    clearTimeout(timer);
+  }
+}
