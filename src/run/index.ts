@@ -54,6 +54,6 @@ export { HEALTH_NOTE, readHealthNote, renderStartNote, START_NOTE } from "./star
 export { stateFoldersOf, withStateFolders } from "./state-folders.js";
 export { cutTornTail } from "./store/file-journal.js";
 export { clearRequests } from "./store/requests.js";
-export { createRunFolder, keepText, type RunFolder } from "./store/run-folder.js";
+export { createRunFolder, keepText, listRuns, type RunFolder } from "./store/run-folder.js";
 export { copySystem } from "./systems/copy-system.js";
 export { requestAbort, requestConfirm } from "./wishes.js";

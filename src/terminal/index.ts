@@ -25,7 +25,13 @@ export {
   wrongDigest,
 } from "./run/messages.js";
 export { openProgress } from "./run/progress.js";
-export { addReachOptions, type ReachOptions, readReach, readSelection } from "./run/run-options.js";
+export {
+  addReachOptions,
+  type ReachOptions,
+  readReach,
+  readSelection,
+  stateFolder,
+} from "./run/run-options.js";
 export { addWatchOptions, readCommand, type WatchOptions } from "./run/watch-options.js";
 export { printReport, Watch } from "./run/watch-run.js";
 export { TerminalWishes } from "./run/wishes.js";
