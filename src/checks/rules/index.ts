@@ -5,6 +5,8 @@
  * Not for: what several rules need to know (`facts`).
  * Law: no rule imports another one.
  */
+
+export { addressIsBroadcast } from "./address-is-broadcast.js";
 export { addressOutsideZone } from "./address-outside-zone.js";
 export { asymmetricPath } from "./asymmetric-path.js";
 export { blackHole } from "./black-hole.js";
