@@ -22,6 +22,8 @@ const PACKAGE_OF_COMMAND = new Map([
   ["ipset", "ipset"],
   ["patch", "patch"],
   ["dash", "dash"],
+  ["zsh", "zsh"],
+  ["fish", "fish"],
   ["fping", "fping"],
   ["arping", "iputils-arping"],
   ["etcd", "etcd-server"],

@@ -3,6 +3,7 @@ import { registerAbort } from "#app/abort/command.js";
 import { registerApply } from "#app/apply/command.js";
 import { registerCheck } from "#app/check/command.js";
 import { registerCollect } from "#app/collect/command.js";
+import { registerCompletion } from "#app/completion/command.js";
 import { registerConfirm } from "#app/confirm/command.js";
 import { registerEdit } from "#app/edit/command.js";
 import { registerInit } from "#app/init/command.js";
@@ -49,6 +50,7 @@ export function buildProgram(context: CommandContext): Command {
   registerUninstall(program, context);
   registerInit(program, context);
   registerLab(program, context);
+  registerCompletion(program, context);
   return program;
 }
 
