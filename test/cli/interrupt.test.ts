@@ -11,8 +11,8 @@ import { ROOT } from "../repository/root.js";
 const HEADER = `
 import { setTimeout as sleep } from "node:timers/promises";
 import { terminalOf } from ${built("terminal")};
-import { openProgress } from ${built("progress")};
-import { TerminalWishes } from ${built("wishes")};
+import { openProgress } from ${built("run/progress")};
+import { TerminalWishes } from ${built("run/wishes")};
 const terminal = terminalOf(process);
 const progress = openProgress(terminal);
 const wishes = new TerminalWishes({
@@ -26,7 +26,7 @@ progress.say("ready");
 `;
 
 function built(name: string): string {
-  return JSON.stringify(pathToFileURL(join(ROOT, "dist", "cli", "run", `${name}.js`)).href);
+  return JSON.stringify(pathToFileURL(join(ROOT, "dist", "terminal", `${name}.js`)).href);
 }
 
 /** What a terminal sends for Ctrl-C, so that its driver makes SIGINT of it; termios(3), VINTR. */

@@ -36,6 +36,7 @@ process.kill(process.pid, "SIGKILL");
 
 /** For each line, a folder: says at once whether it got that folder's lock. Holds all that it got until it ends. */
 const RACE = `import { createInterface } from "node:readline";
+import { takeLock } from "./file-lock.js";
 const [, , run] = process.argv;
 for await (const folder of createInterface({ input: process.stdin })) {
   const answer = takeLock(folder, run);

@@ -21,4 +21,4 @@ clusters:
 invariants:
   - { from: any, to: any, expect: free, why: what runs on these hosts can wait }
 strategies: [live, rolling-stop, full-stop]
-expect: { result: refused, why: "The target does not give what an invariant of the fleet wants." }
+expect: { result: refused, why: "The target breaks an invariant of the fleet." }
