@@ -78,7 +78,10 @@ describe("solve", () => {
   ];
 
   it("gives up when its steps are used up", () => {
-    const clauses = [[order(a, b)], [order(b, a)]];
+    const clauses = [
+      [order(a, b), order(a, b)],
+      [order(b, a), order(b, a)],
+    ];
     expect(solve({ movers: two, clauses, maxPhases: 64, maxSteps: 3 })).toBe("gave-up");
     expect(solve({ movers: two, clauses, maxPhases: 8, maxSteps: 1000 })).toBe("impossible");
   });
@@ -96,6 +99,21 @@ describe("solve", () => {
         [b, [0]],
       ]),
     );
+  });
+
+  it("takes clauses of one way without a choice, however many phases they need", () => {
+    const row = Array.from({ length: 2_000 }, (_, index) => hostId(`r${index}`));
+    const all = row.map((host) => ({ host, operations: 2 }));
+    const clauses = row.flatMap((host, index) =>
+      row.slice(index + 1, index + 4).map((next) => [order(next, host)]),
+    );
+    const given = { movers: all, maxPhases: 4_000, maxSteps: 1 };
+    expect(solve({ ...given, clauses })).toEqual(
+      new Map(row.map((host, index) => [host, [1_999 - index, 1_999 - index]])),
+    );
+    expect(solve({ ...given, clauses, maxPhases: 1_999 })).toBe("impossible");
+    const closing = [order(hostId("r0"), hostId("r1999"))];
+    expect(solve({ ...given, clauses: [...clauses, closing] })).toBe("impossible");
   });
 
   it("cannot avoid a clause without a way", () => {

@@ -1,4 +1,5 @@
 import type { HostId } from "#model/index.js";
+import { type Arrow, Schedule } from "./schedule.js";
 
 /** One host's operations, numbered from 1; stage `s` is the state after operation `s`. */
 export interface Mover {
@@ -50,37 +51,12 @@ export function waysToAvoid(
   );
 }
 
-/** The phase (from 0) of each operation of each host, or null where the precedences contradict each other. */
+/** The phase (from 0) of each operation of each host. */
 export type Layering = ReadonlyMap<HostId, readonly number[]>;
 
-/** The earliest phase of every operation under the precedences: the longest path in their graph. */
-function layer(
-  movers: readonly Mover[],
-  precedences: readonly Precedence[],
-  maxPhases: number,
-): Layering | null {
-  const phases = new Map(movers.map(({ host, operations }) => [host, new Array<number>(operations).fill(0)]));
-  const at = ({ host, stage }: HostStage): number => phases.get(host)?.[stage - 1] ?? 0;
-  for (let isChanged = true; isChanged; ) {
-    isChanged = false;
-    for (const { first, second } of precedences) {
-      const earliest = at(first) + 1;
-      if (at(second) >= earliest) continue;
-      if (earliest >= maxPhases) return null;
-      raise(phases.get(second.host) ?? [], second.stage - 1, earliest);
-      isChanged = true;
-    }
-  }
-  return phases;
-}
-
-/** Operations of one host keep their order: what follows is at least as late. */
-function raise(own: number[], from: number, phase: number): void {
-  for (let index = from; index < own.length; index += 1) own[index] = Math.max(own[index] ?? 0, phase);
-}
-
 /**
- * Chooses one precedence of each clause so that the fewest phases are needed.
+ * Chooses one precedence of each clause so that the fewest phases are needed. Clauses of one way are no choice: they are taken all at
+ * once, in linear time, and their longest path is the first number of phases that is tried.
  *
  * @returns `impossible` where no choice works with any number of phases up to `maxPhases`; `gave-up` after `maxSteps` choices.
  */
@@ -92,40 +68,75 @@ export function solve(given: {
   readonly maxPhases: number;
   readonly maxSteps: number;
 }): Layering | "impossible" | "gave-up" {
-  const budget = { left: given.maxSteps };
-  for (let phases = given.minPhases ?? 1; phases <= given.maxPhases; phases += 1) {
-    const found = choose({ ...given, maxPhases: phases, budget, chosen: [] });
-    if (found !== null) return found;
-    if (budget.left <= 0) return "gave-up";
+  const starts = numberOperations(given.movers);
+  const numberOf = ({ host, stage }: HostStage): number => (starts.get(host) ?? 0) + stage - 1;
+  const clauses = given.clauses.map((clause) =>
+    clause.map(({ first, second }): Arrow => [numberOf(first), numberOf(second)]),
+  );
+  const schedule = new Schedule(given.movers.map(({ operations }) => operations));
+  const least = schedule.begin(clauses.filter((clause) => clause.length === 1).flat());
+  if (least === null || clauses.some((clause) => clause.length === 0)) return "impossible";
+  const choices = clauses.filter((clause) => clause.length > 1);
+  const effort = { left: given.maxSteps, wasTooLong: true };
+  const fewest = Math.max(least, given.minPhases ?? 1);
+  for (let maxPhases = fewest; effort.wasTooLong && maxPhases <= given.maxPhases; maxPhases += 1) {
+    effort.wasTooLong = false;
+    if (choose({ schedule, choices, maxPhases, effort })) {
+      return new Map(
+        given.movers.map(({ host, operations }) => [
+          host,
+          schedule.phasesOf(starts.get(host) ?? 0, operations),
+        ]),
+      );
+    }
+    if (effort.left <= 0) return "gave-up";
   }
   return "impossible";
 }
 
-interface Choice {
-  readonly movers: readonly Mover[];
-  readonly clauses: readonly (readonly Precedence[])[];
-  readonly maxPhases: number;
-  readonly budget: { left: number };
-  readonly chosen: readonly Precedence[];
-}
-
-/** Depth first: the first clause that the layering so far leaves open is closed in each possible way. */
-function choose(choice: Choice): Layering | null {
-  if (choice.budget.left <= 0) return null;
-  choice.budget.left -= 1;
-  const layering = layer(choice.movers, choice.chosen, choice.maxPhases);
-  if (layering === null) return null;
-  const open = choice.clauses.find((clause) => !clause.some((precedence) => holds(layering, precedence)));
-  if (open === undefined) return layering;
-  for (const precedence of open) {
-    const found = choose({ ...choice, chosen: [...choice.chosen, precedence] });
-    if (found !== null) return found;
+/** The number of each host's first operation among those of all hosts. */
+function numberOperations(movers: readonly Mover[]): ReadonlyMap<HostId, number> {
+  const starts = new Map<HostId, number>();
+  let next = 0;
+  for (const { host, operations } of movers) {
+    starts.set(host, next);
+    next += operations;
   }
-  return null;
+  return starts;
 }
 
-function holds(layering: Layering, { first, second }: Precedence): boolean {
-  return (
-    (layering.get(first.host)?.[first.stage - 1] ?? 0) < (layering.get(second.host)?.[second.stage - 1] ?? 0)
-  );
+interface Choosing {
+  readonly schedule: Schedule;
+  readonly choices: readonly (readonly Arrow[])[];
+  readonly maxPhases: number;
+  /** Where no way was left out for its length, more phases do not help. */
+  readonly effort: { left: number; wasTooLong: boolean };
+}
+
+/** Depth first: the first clause that the schedule so far leaves open is closed in each possible way. */
+function choose({ schedule, choices, maxPhases, effort }: Choosing): boolean {
+  const untried: Arrow[][] = [];
+  let isKept = true;
+  for (; effort.left > 0; effort.left -= 1) {
+    if (isKept) {
+      const open = choices.find((clause) => !clause.some((arrow) => schedule.holds(arrow)));
+      if (open === undefined) return true;
+      untried.push(open.toReversed());
+    }
+    const arrow = takeNext(untried, schedule);
+    if (arrow === null) return false;
+    const added = schedule.add(arrow, maxPhases);
+    if (added === "too-long") effort.wasTooLong = true;
+    isKept = added === "kept";
+  }
+  return false;
+}
+
+/** The next way of the last clause that has one; the choices behind that clause are taken back. */
+function takeNext(untried: Arrow[][], schedule: Schedule): Arrow | null {
+  while (untried.at(-1)?.length === 0) {
+    untried.pop();
+    schedule.takeBack();
+  }
+  return untried.at(-1)?.pop() ?? null;
 }

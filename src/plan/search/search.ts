@@ -22,8 +22,6 @@ export interface SearchProblem<P, W extends PhaseWitness> extends Staging {
 const MAX_ATTEMPTS = 200;
 /** What is unknown in so many states is so in most orders. */
 const MAX_UNKNOWN = 12;
-/** Beyond those that are known to be needed. */
-const MAX_PHASES = 64;
 const MAX_STEPS = 20_000;
 
 /**
@@ -46,23 +44,12 @@ function searchAround<P, W extends PhaseWitness>(problem: SearchProblem<P, W>, u
     ({ host, operations }): Mover => ({ host, operations: operations.length }),
   );
   const { minPhases } = problem;
+  const maxPhases = Math.max(minPhases, countOperations(movers));
   const clauses: (readonly Precedence[])[] = [...problem.given];
   const lessons: Lesson<W, readonly Precedence[]>[] = [];
   const witnesses: W[] = [];
   for (let attempts = 1; attempts <= MAX_ATTEMPTS; attempts += 1) {
-    const layering = solve({
-      movers,
-      clauses,
-      minPhases,
-      maxPhases: minPhases + MAX_PHASES,
-      maxSteps: MAX_STEPS,
-    });
-    if (
-      layering === "impossible" &&
-      countOperations(movers) > minPhases + MAX_PHASES &&
-      canOrder(problem, movers, clauses)
-    )
-      return giveUp(`more than ${minPhases + MAX_PHASES} phases would be needed`, witnesses, attempts);
+    const layering = solve({ movers, clauses, minPhases, maxPhases, maxSteps: MAX_STEPS });
     if (layering === "impossible") {
       const core = sortBySize(findContradiction(lessons, (some) => canOrder(problem, movers, some)));
       const rest = sortBySize(witnesses.filter((witness) => !core.includes(witness)));
