@@ -1,40 +1,86 @@
-import { readFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import { PassThrough } from "node:stream";
+import { pathToFileURL } from "node:url";
 import { rolldown } from "rolldown";
 import { ROOT } from "./spawn.js";
 
 /**
- * Joins the command line and all that it imports of ours into one file beside them: Node.js takes a second and a half to find and read some
- * 800 modules, and a fifth of that for one. Its argument is the folder that tsc wrote.
+ * Joins the command line and all that it imports into one file, and lets V8 compile it: Node.js takes a second and a half to find and
+ * read some 1,000 modules. Its argument is the folder that tsc wrote.
  */
 const [folder = ""] = process.argv.slice(2);
-const bundle = join(folder, "pointsman.js");
 
 /** @type {{ readonly dependencies: Readonly<Record<string, string>> }} */
 const manifest = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
-const ofThisBuild = {
-  name: "of-this-build",
-  /**
-   * `#ip/index.js` means dist/ip/index.js to Node.js, and here the folder that is to become dist/.
-   *
-   * @param {string} specifier
-   */
-  resolveId: (specifier) => (specifier.startsWith("#") ? join(folder, specifier.slice(1)) : null),
-  /**
-   * Files of the package are named from where a module was, not from where the bundle is.
-   *
-   * @param {string} code
-   * @param {string} module
-   */
-  transform: (code, module) =>
-    code.replaceAll("import.meta.url", `new URL("${relative(dirname(bundle), module)}", import.meta.url)`),
-};
+/** Names and lines stay, for stack traces. ASCII needs no decoding, and takes half the memory. */
+const MINIFY = { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } };
 
-const build = await rolldown({
-  input: join(folder, "cli", "main.js"),
-  platform: "node",
-  external: Object.keys(manifest.dependencies),
-  plugins: [ofThisBuild],
-});
-await build.write({ file: bundle, format: "esm", codeSplitting: false });
+await bundleProgram();
+await bundleStart();
+writeLicences();
+await writeCache();
+
+/** The function that `src/cli/load-program.ts` calls. */
+async function bundleProgram() {
+  const ofThisBuild = {
+    name: "of-this-build",
+    /**
+     * `#ip/index.js` means dist/ip/index.js to Node.js, and here the folder that is to become dist/.
+     *
+     * @param {string} specifier
+     */
+    resolveId: (specifier) => (specifier.startsWith("#") ? join(folder, specifier.slice(1)) : null),
+    ...placedBy("folderOfBuild"),
+  };
+  const input = join(folder, "cli", "run-command-line.js");
+  const build = await rolldown({ input, platform: "node", plugins: [ofThisBuild] });
+  const { output } = await build.generate({
+    format: "cjs",
+    codeSplitting: false,
+    comments: false,
+    strict: true,
+    minify: MINIFY,
+  });
+  const text = `(function (exports, require, folderOfBuild) {${output[0].code}\nreturn exports;\n})\n`;
+  writeFileSync(join(folder, "program.cjs"), text);
+}
+
+async function bundleStart() {
+  const plugins = [{ name: "of-this-build", ...placedBy("import.meta.url") }];
+  const build = await rolldown({ input: join(folder, "cli", "main.js"), platform: "node", plugins });
+  await build.write({ file: join(folder, "pointsman.js"), format: "esm" });
+}
+
+/**
+ * Files of the package are named from where a module was, not from where the bundle is.
+ *
+ * @param {string} base An expression for the folder of the build.
+ */
+function placedBy(base) {
+  return {
+    transform: (/** @type {string} */ code, /** @type {string} */ module) =>
+      code.replaceAll("import.meta.url", `new URL("${relative(folder, module)}", ${base})`),
+  };
+}
+
+function writeLicences() {
+  const texts = Object.keys(manifest.dependencies).map((name) => {
+    const read = (/** @type {string} */ file) => readFileSync(join(ROOT, "node_modules", name, file), "utf8");
+    return `program.cjs contains ${name} ${JSON.parse(read("package.json")).version}:\n\n${read("LICENSE").trim()}\n`;
+  });
+  writeFileSync(join(folder, "program.licenses.txt"), texts.join("\n\n"));
+}
+
+/** V8 compiles a function when it is first called, so the cache is taken after a plan. */
+async function writeCache() {
+  const { loadProgram } = await import(pathToFileURL(join(folder, "cli", "load-program.js")).href);
+  const program = loadProgram(pathToFileURL(`${folder}/`));
+  const nowhere = new PassThrough().resume();
+  const example = (/** @type {string} */ path) => join(ROOT, "examples", "inc-0004", path);
+  const from = ["--fleet", example("pointsman.yaml"), "--from", example("before")];
+  const words = ["plan", ...from, "--change", example("changes/fixed.yaml")];
+  await program.runCommandLine(words, { stdin: nowhere, stdout: nowhere, stderr: nowhere });
+  program.writeCache();
+}

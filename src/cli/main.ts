@@ -1,3 +1,3 @@
-import { runCommandLine } from "./run-command-line.js";
+import { loadProgram } from "./load-program.js";
 
-process.exitCode = await runCommandLine(process.argv.slice(2));
+process.exitCode = await loadProgram(new URL("../", import.meta.url)).runCommandLine(process.argv.slice(2));

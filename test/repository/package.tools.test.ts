@@ -1,5 +1,6 @@
+import { isAscii } from "node:buffer";
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -29,6 +30,15 @@ function node(cwd: string, args: readonly string[]): { code: number | null; text
   return { code: done.status, text: `${done.stdout}${done.stderr}` };
 }
 
+/** A folder with the command line alone. */
+function copyProgram(name: string): string {
+  buildPointsman();
+  const built = readdirSync(join(ROOT, "dist")).filter((file) => /^(?:pointsman|program)[.-]/.test(file));
+  for (const path of ["bin", "package.json", ...built.map((file) => join("dist", file))])
+    cpSync(join(ROOT, path), join(folder, name, path), { recursive: true });
+  return join(folder, name);
+}
+
 describe("The npm package", () => {
   it("runs where it was installed, without the checkout, and has no test in it", () => {
     buildPointsman();
@@ -51,11 +61,24 @@ describe("The npm package", () => {
     expect(files.filter((path) => /[.]test[.]|^src\/|^test\/|^tools\//.test(path))).toEqual([]);
   });
 
-  it("starts from one file: each module more that Node.js has to find makes every command slower", () => {
-    buildPointsman();
-    const program = readFileSync(join(ROOT, "dist", "pointsman.js"), "utf8");
-    const imported = [...program.matchAll(/^import .* from "(?!node:)([^"]+)";$/gm)].map(([, name]) => name);
-    expect(imported.toSorted()).toEqual(Object.keys(manifest.dependencies).toSorted());
+  it("starts without looking for a dependency, and has the licence of each that it contains", () => {
+    const home = copyProgram("alone");
+    expect(node(home, ["bin/pointsman", "--version"])).toEqual({ code: 0, text: `${manifest.version}\n` });
+    const licences = readFileSync(join(home, "dist", "program.licenses.txt"), "utf8");
+    for (const name of Object.keys(manifest.dependencies)) {
+      expect(licences).toContain(readFileSync(join(ROOT, "node_modules", name, "LICENSE"), "utf8").trim());
+      expect(readLock()[`node_modules/${name}`]?.dependencies).toBeUndefined();
+    }
+    expect(isAscii(readFileSync(join(home, "dist", "program.cjs")))).toBe(true);
+  });
+
+  it("starts where its compiled code is cut short, or is for another Node.js", () => {
+    const home = copyProgram("uncached");
+    const cache = join(home, "dist", `program-${process.version}-${process.platform}-${process.arch}.cache`);
+    for (const spoil of [() => truncateSync(cache, 1000), () => rmSync(cache)]) {
+      spoil();
+      expect(node(home, ["bin/pointsman", "--version"])).toEqual({ code: 0, text: `${manifest.version}\n` });
+    }
   });
 
   it("says how to build it where it was not", () => {
