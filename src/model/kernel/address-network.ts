@@ -13,7 +13,7 @@ export function networkOf(address: Address): Prefix {
 
 /** inet_ifa_match and equal masks: the two share one network, and the later one is secondary. */
 export function isSameNetwork(a: Address, b: Address): boolean {
-  return a.length === b.length && networkOf(a).address === networkOf(b).address;
+  return a.length === b.length && ((farEnd(a) ^ farEnd(b)) & maskOf(a.length)) === 0;
 }
 
 /** The highest address of the network. */

@@ -1,5 +1,6 @@
 import { hostPrefix, type IPv4, type Prefix } from "#ip/index.js";
 import { type Address, type Link, LOCAL_TABLE, MAIN_TABLE, type Route, type RouteType } from "../host.js";
+import { groupBy, grouped } from "../maps.js";
 import { compareRoutes, isSameRoute } from "../route-order.js";
 import {
   hasNetwork,
@@ -69,15 +70,14 @@ export function primaryOf(address: Address, onLink: readonly Address[]): Address
  * taken without it.
  */
 export function localRoutes(links: readonly Link[], addresses: readonly Address[]): readonly Route[] {
-  const routes: Route[] = [];
-  for (const address of addresses) {
-    const link = links.find((candidate) => candidate.name === address.link);
-    if (link === undefined) continue;
-    const onLink = addresses.filter((other) => other.link === address.link);
-    for (const route of routesOfAddress(link, address, onLink)) {
-      if (route.table === LOCAL_TABLE && !routes.some((other) => isSameRoute(other, route)))
-        routes.push(route);
-    }
-  }
-  return routes.sort(compareRoutes);
+  const linksByName = groupBy(links, ({ name }) => name);
+  const onLinks = groupBy(addresses, ({ link }) => link);
+  const routes = addresses.flatMap((address) => {
+    const link = linksByName.get(address.link)?.[0];
+    const all = link === undefined ? [] : routesOfAddress(link, address, onLinks.get(link.name) ?? []);
+    return all.filter(({ table }) => table === LOCAL_TABLE);
+  });
+  return grouped(routes, ({ destination }) => destination.address)
+    .flatMap((twins) => twins.filter((route) => twins.find((other) => isSameRoute(other, route)) === route))
+    .sort(compareRoutes);
 }

@@ -5,12 +5,13 @@ import { linkSysctl, readSysctl } from "../sysctl.js";
 import { isSameNetwork, networkOf } from "./address-network.js";
 import { routesOfAddress } from "./address-routes.js";
 import { disableIp } from "./disable-ip.js";
-import { addressesOn, type Draft, findLink } from "./draft.js";
+import { addressesOn, type Draft, findLink, insertAddress } from "./draft.js";
 import { removeAddressRoutes } from "./fib-address.js";
 import { scopeNumber } from "./fib-lookup.js";
 import { insertRoute } from "./fib-table.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
+import { removeRow } from "./rows.js";
 
 /** `ip addr add` (net/ipv4/devinet.c, __inet_insert_ifa). */
 export function addAddress(draft: Draft, given: Address): Refusal | null {
@@ -22,16 +23,15 @@ export function addAddress(draft: Draft, given: Address): Refusal | null {
   if (given.ip === 0) return null;
   if (network.some((other) => other.scope !== given.scope)) return refuse.addressScope();
   const address = { ...given, isSecondary: network.length > 0 };
-  replaceAddresses(draft, link, insertAddress(onLink, address));
+  insertAddress(draft, address, placeAmong(onLink, address));
   addAddressRoutes(draft, link, address);
   return null;
 }
 
 /** A primary goes behind the primaries of at least its own scope number, a secondary to the end. */
-function insertAddress(onLink: readonly Address[], address: Address): readonly Address[] {
-  if (address.isSecondary) return [...onLink, address];
-  const last = onLink.findLastIndex((other) => !other.isSecondary && isBefore(other, address));
-  return onLink.toSpliced(last + 1, 0, address);
+function placeAmong(onLink: readonly Address[], address: Address): number {
+  if (address.isSecondary) return onLink.length;
+  return onLink.findLastIndex((other) => !other.isSecondary && isBefore(other, address)) + 1;
 }
 
 function isBefore(other: Address, address: Address): boolean {
@@ -104,7 +104,7 @@ function isPromoting(draft: Draft, link: Link): boolean {
 
 /** The address is gone from the list when its routes are looked at; with the link's last one IP is switched off there. */
 function unlinkAddress(draft: Draft, link: Link, address: Address): void {
-  draft.addresses = draft.addresses.filter((other) => other !== address);
+  removeRow(draft.addresses, address);
   removeAddressRoutes(draft, link, { address, replaced: null });
   if (addressesOn(draft, link.name).length === 0) disableIp(draft, link.name, "forced");
 }
@@ -117,20 +117,10 @@ function promote(
 ): void {
   const primary = { ...given.heir, isSecondary: false };
   const rest = addressesOn(draft, link.name).filter((other) => other !== given.heir);
-  replaceAddresses(draft, link, rest.toSpliced(given.place, 0, primary));
+  removeRow(draft.addresses, given.heir);
+  insertAddress(draft, primary, Math.min(given.place, rest.length));
   addAddressRoutes(draft, link, primary);
   for (const other of rest) {
     if (isSameNetwork(other, given.address)) addAddressRoutes(draft, link, other);
   }
-}
-
-/** Puts the addresses of one link where they stood, or behind those of the links before it. */
-function replaceAddresses(draft: Draft, link: Link, onLink: readonly Address[]): void {
-  const order = draft.links.map(({ name }) => name);
-  const place = order.indexOf(link.name);
-  const before = draft.addresses.filter(
-    (other) => other.link !== link.name && order.indexOf(other.link) < place,
-  );
-  const after = draft.addresses.filter((other) => order.indexOf(other.link) > place);
-  draft.addresses = [...before, ...onLink, ...after];
 }

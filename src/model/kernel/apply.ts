@@ -28,7 +28,8 @@ export function applyOperation(host: Host, operation: Operation): Result<Host, R
   return refusal === null ? ok(hostOf(draft)) : err(refusal);
 }
 
-function carryOut(
+/** Changes a draft by one operation of the kernel, or gives its refusal. */
+export function carryOut(
   draft: Draft,
   operation: Exclude<Operation, { kind: "etcd-peer" | "owner-acts" }>,
 ): Refusal | null {

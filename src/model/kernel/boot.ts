@@ -3,9 +3,11 @@ import type { BootStep, HostConfiguration } from "../configuration.js";
 import { DEFAULT_RULES, type Host, type Link } from "../host.js";
 import { type HostId, type LinkName, linkName } from "../identifiers.js";
 import type { Issue, Severity } from "../issue.js";
+import type { Operation } from "../operation.js";
 import { hasNetwork, networkOf } from "./address-network.js";
-import { applyOperation } from "./apply.js";
+import { applyOperation, carryOut } from "./apply.js";
 import { gatewayHint, sayOfBoot } from "./boot-messages.js";
+import { appendLink, type Draft, draftOf, findLink, hostOf, setSysctl } from "./draft.js";
 import { linksNamed } from "./operation-links.js";
 import type { Refusal } from "./refusal.js";
 
@@ -17,11 +19,11 @@ export interface BootResult {
 
 /** A boot on its way. `stopped` maps each unit that has ended early to the step that ended it. */
 interface Boot {
-  readonly host: Host;
-  readonly issues: readonly Issue[];
-  readonly stopped: ReadonlyMap<string, BootStep>;
+  draft: Draft;
+  readonly issues: Issue[];
+  readonly stopped: Map<string, BootStep>;
   /** Links that only the configuration names: no cable leads to them. */
-  readonly unwired: ReadonlySet<LinkName>;
+  readonly unwired: Set<LinkName>;
 }
 
 /**
@@ -37,8 +39,8 @@ export function bootHost(given: {
   readonly hardware: readonly Link[];
   readonly sysctls: ReadonlyMap<string, number>;
 }): BootResult {
-  const start: Boot = { host: bareHost(given), issues: [], stopped: new Map(), unwired: new Set() };
-  const booted = given.configuration.steps.reduce(runStep, start);
+  const booted: Boot = { draft: bareHost(given), issues: [], stopped: new Map(), unwired: new Set() };
+  for (const step of given.configuration.steps) runStep(booted, step);
   const dynamic = given.configuration.dynamicLinks.map(sayOfBoot.dynamicAddress);
   const notUnderstood = given.configuration.issues.filter(({ severity }) => severity === "unmodelled");
   const filter = notUnderstood.find(({ concerns }) => concerns === "packet-filter");
@@ -47,7 +49,7 @@ export function bootHost(given: {
     ...dynamic,
   ];
   const host = {
-    ...withoutCarrier(booted.host, booted.unwired),
+    ...withoutCarrier(hostOf(booted.draft), booted.unwired),
     ...(filter === undefined ? {} : { filter: { issue: filter, seesBridged: true } }),
     unmodelled,
   };
@@ -58,9 +60,9 @@ function bareHost(given: {
   readonly id: HostId;
   readonly hardware: readonly Link[];
   readonly sysctls: ReadonlyMap<string, number>;
-}): Host {
+}): Draft {
   const hasLoopback = given.hardware.some((link) => link.type.kind === "loopback");
-  const host: Host = {
+  const draft = draftOf({
     id: given.id,
     links: hasLoopback ? given.hardware : [LOOPBACK, ...given.hardware],
     addresses: [],
@@ -70,9 +72,13 @@ function bareHost(given: {
     fdb: [],
     sysctls: new Map(),
     unmodelled: [],
-  };
-  const up = applyOperation(host, { kind: "link-up", link: LOOPBACK.name });
-  return [...given.sysctls].reduce(writeSysctl, up.ok ? up.value : host);
+  });
+  carryOut(draft, { kind: "link-up", link: LOOPBACK.name });
+  for (const [key, value] of given.sysctls) {
+    // A sysctl of a link that is yet to be made waits in the table: the kernel has no such file, the platform writes it later.
+    if (carryOut(draft, { kind: "sysctl", key, value }) !== null) setSysctl(draft, key, value);
+  }
+  return draft;
 }
 
 const LOOPBACK: Link = {
@@ -87,41 +93,38 @@ const LOOPBACK: Link = {
   source: null,
 };
 
-/** A sysctl of a link that is yet to be made waits in the table: the kernel has no such file, the platform writes it later. */
-function writeSysctl(host: Host, [key, value]: readonly [string, number]): Host {
-  const written = applyOperation(host, { kind: "sysctl", key, value });
-  return written.ok ? written.value : { ...host, sysctls: new Map([...host.sysctls, [key, value]]) };
-}
-
-function runStep(boot: Boot, step: BootStep): Boot {
+function runStep(boot: Boot, step: BootStep): void {
   const stoppedBy = boot.stopped.get(step.unit);
-  if (stoppedBy !== undefined)
-    return { ...boot, issues: [...boot.issues, sayOfBoot.skipped(step, stoppedBy)] };
-  const ready = makeMissingLinks(boot, step);
-  const applied = applyOperation(ready.host, step.operation);
-  if (applied.ok) return { ...ready, host: applied.value };
+  if (stoppedBy !== undefined) {
+    boot.issues.push(sayOfBoot.skipped(step, stoppedBy));
+    return;
+  }
+  makeMissingLinks(boot, step);
+  const refusal = runOperation(boot, step.operation);
   // What no line asks for is nobody's mistake.
-  if (step.habitOf !== undefined) return ready;
-  const way = { severity: severityOf(applied.error, step), hint: hintFor(ready.host, step, applied.error) };
-  return {
-    ...ready,
-    issues: [...ready.issues, sayOfBoot.refused(step, applied.error, way)],
-    stopped: step.onRefusal === "stop-unit" ? new Map([...ready.stopped, [step.unit, step]]) : ready.stopped,
-  };
+  if (refusal === null || step.habitOf !== undefined) return;
+  const way = { severity: severityOf(refusal, step), hint: hintFor(boot.draft, step, refusal) };
+  boot.issues.push(sayOfBoot.refused(step, refusal, way));
+  if (step.onRefusal === "stop-unit") boot.stopped.set(step.unit, step);
 }
 
-function makeMissingLinks(boot: Boot, step: BootStep): Boot {
-  const missing = linksNamed(step.operation).filter(
-    (name) => !boot.host.links.some((link) => link.name === name),
-  );
-  if (missing.length === 0) return boot;
-  const links = missing.map((name): Link => ({ ...LOOPBACK, name, type: { kind: "ethernet" }, mtu: 1500 }));
-  return {
-    ...boot,
-    host: { ...boot.host, links: [...boot.host.links, ...links] },
-    issues: [...boot.issues, ...missing.map((name) => sayOfBoot.unknownLink(name, step.source))],
-    unwired: new Set([...boot.unwired, ...missing]),
-  };
+/** All steps work on one draft, except those that need a whole host, or may be refused halfway. */
+function runOperation(boot: Boot, operation: Operation): Refusal | null {
+  if (operation.kind !== "etcd-peer" && operation.kind !== "owner-acts" && operation.kind !== "address-last")
+    return carryOut(boot.draft, operation);
+  const applied = applyOperation(hostOf(boot.draft), operation);
+  if (!applied.ok) return applied.error;
+  boot.draft = draftOf(applied.value);
+  return null;
+}
+
+function makeMissingLinks({ draft, issues, unwired }: Boot, step: BootStep): void {
+  for (const name of linksNamed(step.operation)) {
+    if (findLink(draft, name) !== null) continue;
+    appendLink(draft, { ...LOOPBACK, name, type: { kind: "ethernet" }, mtu: 1500 });
+    issues.push(sayOfBoot.unknownLink(name, step.source));
+    unwired.add(name);
+  }
 }
 
 /** What is there twice, and a sysctl of a link that is not there, do no harm by themselves. */
@@ -136,9 +139,9 @@ function severityOf({ kind }: Refusal, { operation }: BootStep): Severity {
   return HARMLESS.has(kind) || operation.kind === "sysctl" ? "warning" : "error";
 }
 
-function hintFor(host: Host, { operation }: BootStep, refusal: Refusal): string {
+function hintFor(draft: Draft, { operation }: BootStep, refusal: Refusal): string {
   if (refusal.kind === "invalid-gateway" && "route" in operation && operation.route.gateway !== null) {
-    const connected = host.addresses.filter(
+    const connected = draft.addresses.list.filter(
       (address) => hasNetwork(address) && address.link !== LOOPBACK.name,
     );
     return gatewayHint(connected.map(networkOf), formatIPv4(operation.route.gateway));

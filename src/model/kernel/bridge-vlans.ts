@@ -1,7 +1,7 @@
 import type { Link, PortVlans } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import type { Operation } from "../operation.js";
-import { changeLink, type Draft, findLink } from "./draft.js";
+import { changeLink, type Draft, findLink, replaceLink } from "./draft.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
 
@@ -79,9 +79,8 @@ export function giveVlans(draft: Draft, name: LinkName, bridge: Link): void {
 
 /** A link that is no port any more has no VLANs (net/bridge/br_vlan.c, nbp_vlan_flush). */
 export function forgetVlans(draft: Draft, name: LinkName): void {
-  draft.links = draft.links.map((link) => {
-    if (link.name !== name || link.bridgeVlans === undefined) return link;
-    const { bridgeVlans: _, ...rest } = link;
-    return rest;
-  });
+  const link = findLink(draft, name);
+  if (link?.bridgeVlans === undefined) return;
+  const { bridgeVlans: _, ...rest } = link;
+  replaceLink(draft, rest);
 }

@@ -2,10 +2,11 @@ import { type Mac, mac } from "#ip/index.js";
 import type { Link } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import { forgetVlans, giveVlans } from "./bridge-vlans.js";
-import { changeLink, type Draft, findLink, keep } from "./draft.js";
+import { changeLink, type Draft, findLink, portsOf } from "./draft.js";
 import { refreshCarrier } from "./link-state.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
+import { keepRows } from "./rows.js";
 
 /** `ip link set LINK master BRIDGE` or `nomaster` (net/bridge/br_if.c, br_add_if and br_del_if). */
 export function setMaster(draft: Draft, name: LinkName, master: LinkName | null): Refusal | null {
@@ -35,7 +36,7 @@ function whyNotAPort(link: Link, bridge: Link): Refusal | null {
 }
 
 function join(draft: Draft, link: Link, bridge: Link): void {
-  const before = draft.links;
+  const before = portsOf(draft, bridge.name);
   changeLink(draft, link.name, { master: bridge.name });
   giveVlans(draft, link.name, bridge);
   adjustBridgeMac(draft, bridge.name, before);
@@ -45,10 +46,10 @@ function join(draft: Draft, link: Link, bridge: Link): void {
 
 /** Takes a port out of its bridge or bond; what was learnt on it is forgotten. */
 export function releasePort(draft: Draft, link: Link): void {
-  const before = draft.links;
+  const before = portsOf(draft, link.master);
   changeLink(draft, link.name, { master: null });
   forgetVlans(draft, link.name);
-  draft.fdb = keep(draft.fdb, (entry) => entry.link !== link.name || entry.master === null);
+  keepRows(draft.fdb, (entry) => entry.link !== link.name || entry.master === null);
   if (link.master === null) return;
   adjustBridgeMac(draft, link.master, before);
   adjustBridgeMtu(draft, link.master, before);
@@ -59,40 +60,40 @@ export function releasePort(draft: Draft, link: Link): void {
  * A bridge without an Ethernet address of its own takes the lowest of its ports' (net/bridge/br_stp_if.c,
  * br_stp_recalculate_bridge_id). It has one of its own where none of its ports had it before.
  */
-function adjustBridgeMac(draft: Draft, name: LinkName, before: readonly Link[]): void {
+function adjustBridgeMac(draft: Draft, name: LinkName, portsBefore: readonly Link[]): void {
   const bridge = findLink(draft, name);
   if (bridge === null || (bridge.type.kind !== "bridge" && bridge.type.kind !== "bond")) return;
-  const isOwn = bridge.mac !== null && bridge.mac !== NO_MAC && !macsOf(before, name).includes(bridge.mac);
+  const isOwn = bridge.mac !== null && bridge.mac !== NO_MAC && !macsOf(portsBefore).includes(bridge.mac);
   if (isOwn) return;
-  const macs = macsOf(draft.links, name);
-  const lowest = bridge.type.kind === "bond" ? macs[0] : macs.toSorted()[0];
+  const macs = macsOf(portsOf(draft, name));
+  const lowest = bridge.type.kind === "bond" ? macs[0] : macs.reduce<Mac | undefined>(lower, undefined);
   changeLink(draft, name, { mac: lowest ?? NO_MAC });
+}
+
+function lower(a: Mac | undefined, b: Mac): Mac {
+  return a !== undefined && a < b ? a : b;
 }
 
 /** What a bridge has that lost its last port. */
 const NO_MAC: Mac = mac([0, 0, 0, 0, 0, 0]);
 
-function macsOf(links: readonly Link[], master: LinkName): readonly Mac[] {
-  return portsOf(links, master).flatMap((port) => (port.mac === null ? [] : [port.mac]));
-}
-
-function portsOf(links: readonly Link[], master: LinkName): readonly Link[] {
-  return links.filter((port) => port.master === master);
+function macsOf(ports: readonly Link[]): readonly Mac[] {
+  return ports.map((port) => port.mac).filter((own) => own !== null);
 }
 
 /** 1500, the MTU of a bridge without ports. */
 const BRIDGE_MTU = 1500;
 
 /** A bridge whose MTU nobody has set keeps the least of its ports' (net/bridge/br_if.c, br_mtu_auto_adjust). */
-export function adjustBridgeMtu(draft: Draft, name: LinkName, before: readonly Link[]): void {
+export function adjustBridgeMtu(draft: Draft, name: LinkName, portsBefore: readonly Link[]): void {
   const bridge = findLink(draft, name);
   if (bridge === null || bridge.type.kind !== "bridge") return;
-  if (bridge.mtu !== leastMtu(before, name)) return;
-  const mtu = leastMtu(draft.links, name);
+  if (bridge.mtu !== leastMtu(portsBefore)) return;
+  const mtu = leastMtu(portsOf(draft, name));
   if (mtu !== bridge.mtu) changeLink(draft, name, { mtu });
 }
 
-function leastMtu(links: readonly Link[], master: LinkName): number {
-  const mtus = portsOf(links, master).map((port) => port.mtu);
+function leastMtu(ports: readonly Link[]): number {
+  const mtus = ports.map((port) => port.mtu);
   return mtus.length === 0 ? BRIDGE_MTU : Math.min(...mtus);
 }

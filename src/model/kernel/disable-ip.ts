@@ -1,6 +1,7 @@
 import type { LinkName } from "../identifiers.js";
-import { type Draft, keep } from "./draft.js";
+import type { Draft } from "./draft.js";
 import { flushRoutes } from "./fib-table.js";
+import { keepRows } from "./rows.js";
 
 /**
  * Takes all routes of a link out of use and forgets its neighbours, permanent and proxy ones too (net/ipv4/fib_frontend.c, fib_disable_ip;
@@ -8,5 +9,5 @@ import { flushRoutes } from "./fib-table.js";
  */
 export function disableIp(draft: Draft, link: LinkName, how: "forced" | "link-down"): void {
   flushRoutes(draft, (route) => route.link === link && (how === "forced" || route.scope !== "host"));
-  draft.neighbours = keep(draft.neighbours, (neighbour) => neighbour.link !== link);
+  keepRows(draft.neighbours, (neighbour) => neighbour.link !== link);
 }

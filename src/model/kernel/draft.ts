@@ -1,58 +1,146 @@
 import type { Address, FdbEntry, Host, Link, Neighbour, Route, Rule } from "../host.js";
 import type { LinkName } from "../identifiers.js";
+import {
+  canHalve,
+  firstPlace,
+  insertRow,
+  placeBy,
+  type Rows,
+  replaceRows,
+  rowsBy,
+  rowsOf,
+  setRow,
+} from "./rows.js";
 
 /**
- * A host while one operation changes it. It lives inside one call of `applyOperation` and nobody else sees it, so its lists may be
- * replaced; the elements are the host's own and are never changed in place.
+ * A host while one operation or one boot changes it. It lives inside one call and nobody else sees it, so its lists may be replaced and
+ * its copies changed; the elements are the host's own and are never changed in place. An operation that is refused leaves it as it was,
+ * except `address-last`.
  */
 export interface Draft {
   readonly host: Host;
-  links: readonly Link[];
-  addresses: readonly Address[];
-  routes: readonly Route[];
+  readonly links: Rows<Link>;
+  readonly addresses: Rows<Address>;
+  readonly routes: Rows<Route>;
   rules: readonly Rule[];
-  neighbours: readonly Neighbour[];
-  fdb: readonly FdbEntry[];
+  readonly neighbours: Rows<Neighbour>;
+  readonly fdb: Rows<FdbEntry>;
   sysctls: ReadonlyMap<string, number>;
+  /** The same sysctls, once they are a copy that nobody else has. */
+  ownSysctls: Map<string, number> | null;
 }
 
 /** A draft that still is the host. */
 export function draftOf(host: Host): Draft {
-  const { links, addresses, routes, rules, neighbours, fdb, sysctls } = host;
-  return { host, links, addresses, routes, rules, neighbours, fdb, sysctls };
+  return {
+    host,
+    links: rowsOf(host.links),
+    addresses: rowsOf(host.addresses),
+    routes: rowsOf(host.routes),
+    rules: host.rules,
+    neighbours: rowsOf(host.neighbours),
+    fdb: rowsOf(host.fdb),
+    sysctls: host.sysctls,
+    ownSysctls: null,
+  };
 }
 
-/** The draft as a host; the same value where nothing has changed. */
+/** The draft as a host, which ends the draft; the same value where nothing has changed. */
 export function hostOf(draft: Draft): Host {
-  const { host, ...lists } = draft;
+  const { host, rules, sysctls } = draft;
+  const links = draft.links.list;
+  const addresses = draft.addresses.list;
+  const routes = draft.routes.list;
+  const neighbours = draft.neighbours.list;
+  const fdb = draft.fdb.list;
   const isSame =
-    lists.links === host.links &&
-    lists.addresses === host.addresses &&
-    lists.routes === host.routes &&
-    lists.rules === host.rules &&
-    lists.neighbours === host.neighbours &&
-    lists.fdb === host.fdb &&
-    lists.sysctls === host.sysctls;
-  return isSame ? host : { ...host, ...lists };
+    links === host.links &&
+    addresses === host.addresses &&
+    routes === host.routes &&
+    rules === host.rules &&
+    neighbours === host.neighbours &&
+    fdb === host.fdb &&
+    sysctls === host.sysctls;
+  return isSame ? host : { ...host, links, addresses, routes, rules, neighbours, fdb, sysctls };
 }
 
 /** The link of that name, or null. */
 export function findLink(draft: Draft, name: LinkName | null): Link | null {
-  return draft.links.find((link) => link.name === name) ?? null;
+  const place = name === null ? -1 : placeOfLink(draft, name);
+  return place < 0 ? null : (draft.links.list[place] ?? null);
 }
 
-/** Puts a changed link in the place of the one that has its name. */
+function placeOfLink(draft: Draft, name: LinkName): number {
+  return placeBy(draft.links, nameOf, name);
+}
+
+function nameOf(link: Link): LinkName {
+  return link.name;
+}
+
+/** The ports of a bridge, bond or VRF. */
+export function portsOf(draft: Draft, master: LinkName | null): readonly Link[] {
+  return master === null ? [] : rowsBy(draft.links, masterOf, master);
+}
+
+function masterOf(link: Link): LinkName | null {
+  return link.master;
+}
+
+/** Adds a link behind the others. */
+export function appendLink(draft: Draft, link: Link): void {
+  insertRow(draft.links, draft.links.list.length, link);
+}
+
+/** Changes some facts of the link that has this name. */
 export function changeLink(draft: Draft, name: LinkName, change: Partial<Link>): void {
-  draft.links = draft.links.map((link) => (link.name === name ? { ...link, ...change } : link));
+  const link = findLink(draft, name);
+  if (link !== null) replaceLink(draft, { ...link, ...change });
+}
+
+/** Puts a link in the place of the one that has its name. */
+export function replaceLink(draft: Draft, link: Link): void {
+  setRow(draft.links, placeOfLink(draft, link.name), link);
 }
 
 /** The addresses of one link, in the kernel's order. */
 export function addressesOn(draft: Draft, link: LinkName): readonly Address[] {
-  return draft.addresses.filter((address) => address.link === link);
+  const { list } = draft.addresses;
+  const span = spanOfLink(draft, link);
+  return span === null ? list.filter((address) => address.link === link) : list.slice(...span);
 }
 
-/** What is left of a list; the list itself where nothing goes. */
-export function keep<T>(list: readonly T[], isKept: (value: T) => boolean): readonly T[] {
-  const kept = list.filter(isKept);
-  return kept.length === list.length ? list : kept;
+/** Puts an address behind so many of its link. Those of a link stand together, behind those of the links before it. */
+export function insertAddress(draft: Draft, address: Address, behind: number): void {
+  const start = spanOfLink(draft, address.link)?.[0] ?? gatherAddresses(draft, address.link);
+  insertRow(draft.addresses, start + behind, address);
+}
+
+/** Where the addresses of a link begin and end; null where they have to be sought. */
+function spanOfLink(draft: Draft, link: LinkName): readonly [number, number] | null {
+  const placeOf = (address: Address): number => placeOfLink(draft, address.link);
+  if (!canHalve(draft.addresses, (a, b) => placeOf(a) - placeOf(b))) return null;
+  const { list } = draft.addresses;
+  const place = placeOfLink(draft, link);
+  if (place < 0) return null;
+  return [firstPlace(list, (one) => placeOf(one) >= place), firstPlace(list, (one) => placeOf(one) > place)];
+}
+
+/** Moves the addresses of a link between those of the links before and behind it, and says where they begin. */
+function gatherAddresses(draft: Draft, link: LinkName): number {
+  const place = placeOfLink(draft, link);
+  const [before, onLink, behind]: [Address[], Address[], Address[]] = [[], [], []];
+  for (const address of draft.addresses.list) {
+    if (address.link === link) onLink.push(address);
+    else (placeOfLink(draft, address.link) < place ? before : behind).push(address);
+  }
+  replaceRows(draft.addresses, before.concat(onLink, behind));
+  return before.length;
+}
+
+/** Sets one sysctl. */
+export function setSysctl(draft: Draft, key: string, value: number): void {
+  if (draft.sysctls.get(key) === value) return;
+  draft.ownSysctls ??= new Map(draft.sysctls);
+  draft.sysctls = draft.ownSysctls.set(key, value);
 }

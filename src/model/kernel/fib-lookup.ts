@@ -11,6 +11,7 @@ import {
 } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import { type Draft, findLink } from "./draft.js";
+import { routesAround } from "./route-rows.js";
 
 /** A question to the FIB as the kernel asks it of itself, not as a packet does. */
 export interface FibQuery {
@@ -55,9 +56,10 @@ type Outcome = Route | "error" | null;
  */
 export function lookUpTable(draft: Draft, table: number, query: FibQuery): Outcome {
   const isMerged = (table === MAIN_TABLE || table === LOCAL_TABLE) && !hasCustomRules(draft.rules);
-  const routes = draft.routes.filter(
+  const tables = isMerged ? [MAIN_TABLE, LOCAL_TABLE] : [table];
+  const routes = routesAround(draft, tables, query.address).filter(
     (route) =>
-      (isMerged ? route.table === MAIN_TABLE || route.table === LOCAL_TABLE : route.table === table) &&
+      tables.includes(route.table) &&
       contains(route.destination, query.address) &&
       scopeNumber(route.scope) >= query.scope,
   );
@@ -107,6 +109,7 @@ function matches(rule: Rule, query: FibQuery): boolean {
 }
 
 function hasCustomRules(rules: readonly Rule[]): boolean {
+  if (rules.length !== DEFAULT_RULES.length) return true;
   return rules !== DEFAULT_RULES && JSON.stringify(rules) !== JSON.stringify(DEFAULT_RULES);
 }
 

@@ -1,11 +1,13 @@
 import { LOCAL_TABLE, MAIN_TABLE, type Route } from "../host.js";
 import type { RouteKey } from "../operation.js";
-import { compareRoutes, isSameDestination, isSameRoute } from "../route-order.js";
-import { type Draft, findLink, keep } from "./draft.js";
+import { isSameRoute } from "../route-order.js";
+import { type Draft, findLink } from "./draft.js";
 import { checkRoute } from "./fib-check.js";
 import { isDiscard } from "./fib-lookup.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
+import { placeRoute, routesTo } from "./route-rows.js";
+import { keepRows, removeRow, setRow } from "./rows.js";
 
 /** `add`: NLM_F_CREATE|NLM_F_EXCL, `append`: NLM_F_CREATE|NLM_F_APPEND, `replace`: NLM_F_CREATE|NLM_F_REPLACE. */
 export type InsertMode = "add" | "append" | "replace";
@@ -15,13 +17,11 @@ export function insertRoute(draft: Draft, route: Route, mode: InsertMode): Refus
   const checked = checkRoute(draft, route);
   if (!checked.ok) return checked.error;
   const inserted = checked.value;
-  const twins = draft.routes.filter(
-    (other) => isSameDestination(other, inserted) && other.metric === inserted.metric,
-  );
+  const twins = routesTo(draft, inserted).filter((other) => other.metric === inserted.metric);
   const [first] = twins;
   if (first === undefined || mode === "append") {
     if (twins.some((other) => isSameRoute(other, inserted))) return refuse.routeExists();
-    draft.routes = withRoute(draft.routes, inserted);
+    placeRoute(draft, inserted);
     return null;
   }
   return mode === "add" ? refuse.routeExists() : replaceFirst(draft, first, twins, inserted);
@@ -32,22 +32,16 @@ function replaceFirst(draft: Draft, first: Route, twins: readonly Route[], inser
   const same = twins.find((other) => isSameRoute(other, inserted));
   if (same === first) return null;
   if (same !== undefined) return refuse.routeExists();
-  draft.routes = draft.routes.map((other) => (other === first ? inserted : other));
+  setRow(draft.routes, draft.routes.list.indexOf(first), inserted);
   return null;
-}
-
-/** Behind all that come before it or compare equal. */
-function withRoute(routes: readonly Route[], inserted: Route): readonly Route[] {
-  const at = routes.findIndex((other) => compareRoutes(other, inserted) > 0);
-  return at < 0 ? [...routes, inserted] : [...routes.slice(0, at), inserted, ...routes.slice(at)];
 }
 
 /** Removes the first route that fits (net/ipv4/fib_trie.c, fib_table_delete). */
 export function deleteRoute(draft: Draft, key: RouteKey): Refusal | null {
   if (key.link !== null && findLink(draft, key.link) === null) return refuse.noSuchLink(key.link);
-  const found = draft.routes.find((route) => isSameDestination(route, key) && fits(route, key));
+  const found = routesTo(draft, key).find((route) => fits(route, key));
   if (found === undefined) return hasTable(draft, key.table) ? refuse.noSuchRoute() : refuse.noSuchTable();
-  draft.routes = draft.routes.filter((route) => route !== found);
+  removeRow(draft.routes, found);
   return null;
 }
 
@@ -64,24 +58,25 @@ function fits(route: Route, key: RouteKey): boolean {
 
 /** A table that once held a route stays; of that history a host's state tells only what is in it now. */
 function hasTable(draft: Draft, table: number): boolean {
-  return table === MAIN_TABLE || table === LOCAL_TABLE || draft.routes.some((route) => route.table === table);
+  return (
+    table === MAIN_TABLE || table === LOCAL_TABLE || draft.routes.list.some((route) => route.table === table)
+  );
 }
 
 /** Removes what the kernel itself made for an address (net/ipv4/fib_frontend.c, fib_magic with RTM_DELROUTE). */
 export function deleteMagicRoute(draft: Draft, magic: Route): void {
-  const found = draft.routes.find(
+  const found = routesTo(draft, magic).find(
     (route) =>
-      isSameDestination(route, magic) &&
       route.type === magic.type &&
       route.scope === magic.scope &&
       route.link === magic.link &&
       route.preferredSource === magic.preferredSource &&
       route.protocol === magic.protocol,
   );
-  if (found !== undefined) draft.routes = draft.routes.filter((route) => route !== found);
+  if (found !== undefined) removeRow(draft.routes, found);
 }
 
 /** Takes the routes that `isDead` names out of use; those that discard packets stay (net/ipv4/fib_trie.c, fib_table_flush). */
 export function flushRoutes(draft: Draft, isDead: (route: Route) => boolean): void {
-  draft.routes = keep(draft.routes, (route) => isDiscard(route.type) || !isDead(route));
+  keepRows(draft.routes, (route) => isDiscard(route.type) || !isDead(route));
 }

@@ -3,9 +3,10 @@ import type { Address, Link } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import { addAddress, addAddressRoutes } from "./addresses.js";
 import { disableIp } from "./disable-ip.js";
-import { addressesOn, changeLink, type Draft, findLink, keep } from "./draft.js";
+import { addressesOn, changeLink, type Draft, findLink, portsOf } from "./draft.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
+import { keepRows, rowsBy } from "./rows.js";
 
 /**
  * `ip link set LINK up`. Connected routes come back, static ones do not (net/ipv4/fib_frontend.c, fib_netdev_event). A cable is taken
@@ -49,14 +50,18 @@ export function setLinkDown(draft: Draft, name: LinkName): Refusal | null {
   for (const vlan of vlansOn(draft, name)) setLinkDown(draft, vlan.name);
   changeLink(draft, name, { isUp: false, hasCarrier: false });
   disableIp(draft, name, "link-down");
-  draft.fdb = keep(draft.fdb, (entry) => entry.isPermanent || entry.link !== name);
+  keepRows(draft.fdb, (entry) => entry.isPermanent || entry.link !== name);
   refreshCarrier(draft, link.master);
   return null;
 }
 
 /** The VLAN links whose lower link this is. */
 export function vlansOn(draft: Draft, lower: LinkName): readonly Link[] {
-  return draft.links.filter(({ type }) => type.kind === "vlan" && type.lower === lower);
+  return rowsBy(draft.links, lowerOfVlan, lower);
+}
+
+function lowerOfVlan({ type }: Link): LinkName | null {
+  return type.kind === "vlan" ? type.lower : null;
 }
 
 function hasOwnCarrier(draft: Draft, link: Link): boolean {
@@ -77,12 +82,12 @@ function hasOwnCarrier(draft: Draft, link: Link): boolean {
 }
 
 function hasLivePort(draft: Draft, { name }: Link): boolean {
-  return draft.links.some((port) => port.master === name && port.isUp && port.hasCarrier);
+  return portsOf(draft, name).some((port) => port.isUp && port.hasCarrier);
 }
 
 /** A bridge that never had a port has carrier; one that lost its last port has none, and the zero address tells the two apart. */
 function isFreshBridge(draft: Draft, { name, mac }: Link): boolean {
-  return mac !== "00:00:00:00:00:00" && !draft.links.some((port) => port.master === name);
+  return mac !== "00:00:00:00:00:00" && portsOf(draft, name).length === 0;
 }
 
 /** A bridge or bond has carrier as long as one of its ports has (net/bridge/br_stp.c, br_port_state_selection), and VLANs on it follow. */

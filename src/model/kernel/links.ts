@@ -4,11 +4,12 @@ import type { LinkName } from "../identifiers.js";
 import { adjustBridgeMtu, releasePort, setMaster } from "./bridge.js";
 import { DEFAULT_PORT_VLANS, forgetVlans } from "./bridge-vlans.js";
 import { disableIp } from "./disable-ip.js";
-import { addressesOn, changeLink, type Draft, findLink, keep } from "./draft.js";
+import { addressesOn, appendLink, changeLink, type Draft, findLink, portsOf } from "./draft.js";
 import { removeAddressRoutes } from "./fib-address.js";
 import { setLinkDown, vlansOn } from "./link-state.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
+import { keepRows, placeBy, removeRow } from "./rows.js";
 
 /** `ip link add`: the link is made down; a VLAN takes its lower link's Ethernet address where none is given. */
 export function addLink(draft: Draft, given: Link): Refusal | null {
@@ -16,14 +17,16 @@ export function addLink(draft: Draft, given: Link): Refusal | null {
   const lower = given.type.kind === "vlan" || given.type.kind === "vxlan" ? given.type.lower : null;
   const lowerLink = findLink(draft, lower);
   if (lower !== null && lowerLink === null) return refuse.noSuchLink(lower);
-  const isTwin = draft.links.some(({ type }) => isSameVlan(type, given.type));
-  if (isTwin) return refuse.linkExists();
+  const vlan = vlanKey(given);
+  if (vlan !== null && placeBy(draft.links, vlanKey, vlan) >= 0) return refuse.linkExists();
   const mac = given.type.kind === "vlan" ? (given.mac ?? lowerLink?.mac ?? null) : given.mac;
   const { master } = given;
   const mtu = given.type.kind === "vxlan" ? Math.min(given.mtu, mostVxlanMtu(draft, given)) : given.mtu;
-  draft.links = [...draft.links, { ...given, mac, mtu, isUp: false, hasCarrier: false, master: null }];
+  appendLink(draft, { ...given, mac, mtu, isUp: false, hasCarrier: false, master: null });
   if (given.bridgeVlans !== undefined) startVlans(draft, given);
-  return master === null ? null : setMaster(draft, given.name, master);
+  const refusal = master === null ? null : setMaster(draft, given.name, master);
+  if (refusal !== null) keepRows(draft.links, ({ name }) => name !== given.name);
+  return refusal;
 }
 
 /** Whatever VLANs the new link is to have, the kernel gives a bridge the default ones and a plain link none. */
@@ -32,8 +35,8 @@ function startVlans(draft: Draft, { name, type }: Link): void {
   else forgetVlans(draft, name);
 }
 
-function isSameVlan(a: Link["type"], b: Link["type"]): boolean {
-  return a.kind === "vlan" && b.kind === "vlan" && a.id === b.id && a.lower === b.lower;
+function vlanKey({ type }: Link): string | null {
+  return type.kind === "vlan" ? `${type.id} ${type.lower}` : null;
 }
 
 /** `ip link del`: with it go its addresses, routes, neighbours, forwarding entries, sysctls and the VLAN and VXLAN links on it. */
@@ -44,27 +47,29 @@ export function deleteLink(draft: Draft, name: LinkName): Refusal | null {
   for (const upper of uppersOn(draft, name)) deleteLink(draft, upper.name);
   setLinkDown(draft, name);
   if (link.master !== null) releasePort(draft, link);
-  for (const port of draft.links) if (port.master === name) releasePort(draft, port);
+  for (const port of portsOf(draft, name)) releasePort(draft, port);
   for (const address of addressesOn(draft, name)) {
-    draft.addresses = draft.addresses.filter((other) => other !== address);
+    removeRow(draft.addresses, address);
     removeAddressRoutes(draft, link, { address, replaced: null, isLinkGoing: true });
   }
   disableIp(draft, name, "forced");
-  draft.fdb = keep(draft.fdb, (entry) => entry.link !== name && entry.master !== name);
-  draft.sysctls = withoutLink(draft.sysctls, name);
-  draft.links = draft.links.filter((other) => other.name !== name);
+  keepRows(draft.fdb, (entry) => entry.link !== name && entry.master !== name);
+  forgetSysctls(draft, name);
+  keepRows(draft.links, (other) => other.name !== name);
   return null;
 }
 
 function uppersOn(draft: Draft, lower: LinkName): readonly Link[] {
-  const tunnels = draft.links.filter(({ type }) => type.kind === "vxlan" && type.lower === lower);
+  const tunnels = draft.links.list.filter(({ type }) => type.kind === "vxlan" && type.lower === lower);
   return [...vlansOn(draft, lower), ...tunnels];
 }
 
-function withoutLink(sysctls: ReadonlyMap<string, number>, name: LinkName): ReadonlyMap<string, number> {
+function forgetSysctls(draft: Draft, name: LinkName): void {
   const prefix = `conf.${name.replaceAll(".", "/")}.`;
-  const kept = [...sysctls].filter(([key]) => !key.startsWith(prefix));
-  return kept.length === sysctls.size ? sysctls : new Map(kept);
+  const kept = [...draft.sysctls].filter(([key]) => !key.startsWith(prefix));
+  if (kept.length === draft.sysctls.size) return;
+  draft.ownSysctls = new Map(kept);
+  draft.sysctls = draft.ownSysctls;
 }
 
 /** IPv4's own least MTU (RFC 791) and the most that a header's length field can say. */
@@ -87,7 +92,7 @@ export function setMtu(draft: Draft, name: LinkName, mtu: number): Refusal | nul
   const refusal = mtuRefusal(draft, link, mtu);
   if (refusal !== null) return refusal;
   if (mtu === link.mtu) return null;
-  const portsBefore = draft.links;
+  const portsBefore = portsOf(draft, link.master);
   changeLink(draft, name, { mtu });
   for (const vlan of vlansOn(draft, name)) if (vlan.mtu > mtu) setMtu(draft, vlan.name, mtu);
   if (link.master !== null) adjustBridgeMtu(draft, link.master, portsBefore);
@@ -111,7 +116,7 @@ export function setMac(draft: Draft, name: LinkName, mac: Mac): Refusal | null {
     return refuse.macNotUnicast();
   if (mac === link.mac) return null;
   changeLink(draft, name, { mac });
-  draft.neighbours = keep(draft.neighbours, (neighbour) => neighbour.link !== name || neighbour.isProxy);
+  keepRows(draft.neighbours, (neighbour) => neighbour.link !== name || neighbour.isProxy);
   for (const vlan of vlansOn(draft, name)) if (vlan.mac === link.mac) setMac(draft, vlan.name, mac);
   return null;
 }

@@ -1,17 +1,20 @@
 import type { IPv4 } from "#ip/index.js";
 import type { Neighbour } from "../host.js";
 import type { LinkName } from "../identifiers.js";
-import { type Draft, findLink, keep } from "./draft.js";
+import { type Draft, findLink } from "./draft.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
+import { insertRow, keepRows, rowsBy, setRow } from "./rows.js";
 
 /** `ip neigh replace` (net/core/neighbour.c, neigh_add). */
 export function replaceNeighbour(draft: Draft, neighbour: Neighbour): Refusal | null {
   if (findLink(draft, neighbour.link) === null) return refuse.noSuchLink(neighbour.link);
   if (neighbour.mac === null && !neighbour.isProxy && NEEDS_MAC.has(neighbour.state))
     return refuse.neighbourWithoutMac();
-  const at = draft.neighbours.findIndex((other) => isSameEntry(other, neighbour));
-  draft.neighbours = at < 0 ? [...draft.neighbours, neighbour] : draft.neighbours.with(at, neighbour);
+  const twin = rowsBy(draft.neighbours, ipOf, neighbour.ip).find((other) => isSameEntry(other, neighbour));
+  const at = twin === undefined ? -1 : draft.neighbours.list.indexOf(twin);
+  if (at < 0) insertRow(draft.neighbours, draft.neighbours.list.length, neighbour);
+  else setRow(draft.neighbours, at, neighbour);
   return null;
 }
 
@@ -25,6 +28,10 @@ const NEEDS_MAC: ReadonlySet<string> = new Set([
   "delay",
 ]);
 
+function ipOf({ ip }: Neighbour): IPv4 {
+  return ip;
+}
+
 function isSameEntry(a: Neighbour, b: Pick<Neighbour, "link" | "ip" | "isProxy">): boolean {
   return a.link === b.link && a.ip === b.ip && a.isProxy === b.isProxy;
 }
@@ -36,16 +43,15 @@ export function deleteNeighbour(
 ): Refusal | null {
   if (findLink(draft, key.link) === null) return refuse.noSuchLink(key.link);
   const isProxy = key.isProxy ?? false;
-  const kept = keep(draft.neighbours, (other) => !isSameEntry(other, { ...key, isProxy }));
-  if (kept === draft.neighbours) return refuse.noSuchNeighbour();
-  draft.neighbours = kept;
-  return null;
+  const before = draft.neighbours.list;
+  keepRows(draft.neighbours, (other) => !isSameEntry(other, { ...key, isProxy }));
+  return draft.neighbours.list === before ? refuse.noSuchNeighbour() : null;
 }
 
 /** `ip neigh flush`: permanent, noarp and proxy entries stay. */
 export function flushNeighbours(draft: Draft, link: LinkName | null): Refusal | null {
   if (link !== null && findLink(draft, link) === null) return refuse.noSuchLink(link);
-  draft.neighbours = keep(
+  keepRows(
     draft.neighbours,
     (entry) =>
       entry.isProxy ||

@@ -1,7 +1,7 @@
 import type { Link } from "../host.js";
 import { linkName } from "../identifiers.js";
 import { readSysctl } from "../sysctl.js";
-import { addressesOn, type Draft, findLink } from "./draft.js";
+import { addressesOn, type Draft, findLink, setSysctl } from "./draft.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
 
@@ -14,23 +14,22 @@ export function writeSysctl(draft: Draft, key: string, value: number): Refusal |
   const isOfLink = owner !== undefined && owner !== "all" && owner !== "default";
   if (isOfLink && findLink(draft, linkName(owner.replaceAll("/", "."))) === null)
     return refuse.noSuchSysctl(key);
-  const sysctls = new Map(draft.sysctls);
-  if (key === "ip_forward" || key === "conf.all.forwarding") setForwarding(draft, sysctls, value);
-  else if (owner === "default") setDefault(draft, sysctls, name, value);
-  else sysctls.set(key, value);
-  draft.sysctls = isSameMap(sysctls, draft.sysctls) ? draft.sysctls : sysctls;
+  if (key === "ip_forward" || key === "conf.all.forwarding") setForwarding(draft, value);
+  else if (owner === "default") setDefault(draft, name, value);
+  else setSysctl(draft, key, value);
   return null;
 }
 
 /** One switch under two names; a change of it is copied to every link and to the default, and who forwards takes no redirects (inet_forward_change). */
-function setForwarding(draft: Draft, sysctls: Map<string, number>, value: number): void {
-  const isChange = forwardingOf(sysctls) !== value;
-  sysctls.set("ip_forward", value);
-  sysctls.set("conf.all.forwarding", value);
+function setForwarding(draft: Draft, value: number): void {
+  const isChange = forwardingOf(draft.sysctls) !== value;
+  setSysctl(draft, "ip_forward", value);
+  setSysctl(draft, "conf.all.forwarding", value);
   if (!isChange) return;
-  sysctls.set("conf.all.accept_redirects", value === 0 ? 1 : 0);
-  sysctls.set("conf.default.forwarding", value);
-  for (const link of draft.links) sysctls.set(`conf.${link.name.replaceAll(".", "/")}.forwarding`, value);
+  setSysctl(draft, "conf.all.accept_redirects", value === 0 ? 1 : 0);
+  setSysctl(draft, "conf.default.forwarding", value);
+  for (const link of draft.links.list)
+    setSysctl(draft, `conf.${link.name.replaceAll(".", "/")}.forwarding`, value);
 }
 
 function forwardingOf(sysctls: ReadonlyMap<string, number>): number {
@@ -51,22 +50,18 @@ const FOR_NEW_LINKS_ONLY: ReadonlySet<string> = new Set([
  * A default is copied to the links that have neither an address nor a value of their own (devinet_copy_dflt_conf; an address pins all
  * values of its link). The others keep theirs, which is written down here because readers fall back to the default.
  */
-function setDefault(draft: Draft, sysctls: Map<string, number>, name: string, value: number): void {
-  const before = readSysctl(sysctls, `conf.default.${name}`);
-  for (const link of draft.links) {
+function setDefault(draft: Draft, name: string, value: number): void {
+  const before = readSysctl(draft.sysctls, `conf.default.${name}`);
+  for (const link of draft.links.list) {
     const key = `conf.${link.name.replaceAll(".", "/")}.${name}`;
-    const own = sysctls.get(key) ?? before;
+    const own = draft.sysctls.get(key) ?? before;
     const isPinned = FOR_NEW_LINKS_ONLY.has(name) || own !== before || isAddressed(draft, link);
-    sysctls.set(key, isPinned ? own : value);
+    setSysctl(draft, key, isPinned ? own : value);
   }
-  sysctls.set(`conf.default.${name}`, value);
+  setSysctl(draft, `conf.default.${name}`, value);
 }
 
 /** The loopback has had an address since it came up first; of other links' past a host's state says nothing. */
 function isAddressed(draft: Draft, link: Link): boolean {
   return link.type.kind === "loopback" || addressesOn(draft, link.name).length > 0;
-}
-
-function isSameMap(a: ReadonlyMap<string, number>, b: ReadonlyMap<string, number>): boolean {
-  return a.size === b.size && [...a].every(([key, value]) => b.get(key) === value);
 }

@@ -1,0 +1,46 @@
+import { type IPv4, maskOf } from "#ip/index.js";
+import type { Route } from "../host.js";
+import { compareRoutes, isSameDestination } from "../route-order.js";
+import type { Draft } from "./draft.js";
+import { canHalve, firstPlace, insertRow } from "./rows.js";
+
+/** The routes of one table and prefix, in their order. */
+export function routesTo({ routes }: Draft, key: Pick<Route, "table" | "destination">): readonly Route[] {
+  const near = canHalve(routes, compareRoutes)
+    ? startingAt(routes.list, key.table, key.destination.address)
+    : routes.list;
+  return near.filter((route) => isSameDestination(route, key));
+}
+
+/** Routes among which are all of these tables that contain the address; those of one prefix in their order. */
+export function routesAround({ routes }: Draft, tables: readonly number[], address: IPv4): readonly Route[] {
+  if (!canHalve(routes, compareRoutes)) return routes.list;
+  const found: Route[] = [];
+  let last = -1;
+  for (let length = 0; length <= 32; length += 1) {
+    const network = (address & maskOf(length)) >>> 0;
+    if (network === last) continue;
+    last = network;
+    for (const table of tables)
+      for (const route of startingAt(routes.list, table, network)) found.push(route);
+  }
+  return found;
+}
+
+function startingAt(routes: readonly Route[], table: number, address: number): readonly Route[] {
+  const distance = (route: Route | undefined): number =>
+    route === undefined ? 1 : route.table - table || route.destination.address - address;
+  const start = firstPlace(routes, (route) => distance(route) >= 0);
+  let end = start;
+  while (distance(routes[end]) === 0) end += 1;
+  return routes.slice(start, end);
+}
+
+/** Puts a route behind all that come before it or compare equal. */
+export function placeRoute({ routes }: Draft, route: Route): void {
+  const isBehind = (other: Route): boolean => compareRoutes(other, route) > 0;
+  const place = canHalve(routes, compareRoutes)
+    ? firstPlace(routes.list, isBehind)
+    : routes.list.findIndex(isBehind);
+  insertRow(routes, place < 0 ? routes.list.length : place, route);
+}
