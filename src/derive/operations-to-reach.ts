@@ -33,7 +33,7 @@ export function operationsToReach(told: readonly Host[]): Result<readonly Operat
 }
 
 /** In a namespace nobody keeps anything by itself: the commands have to make all of it. */
-function withoutOwners({ owners: _, ...host }: Host): Host {
+function withoutOwners({ owners: _, etcdMove: _move, ...host }: Host): Host {
   return host;
 }
 

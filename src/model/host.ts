@@ -23,6 +23,8 @@ export interface Host {
   readonly sysctls: Sysctls;
   /** Where the other members dial the etcd member of this host; missing where there is none, or nothing is known of it. */
   readonly etcdPeer?: IPv4;
+  /** Only in the stages of a plan in which that member is on its way to another address. */
+  readonly etcdMove?: EtcdMove;
   /** Those of `CLUSTER_PORTS` on which it listens for others; missing where there is none, or nobody looked. */
   readonly listening?: readonly number[];
   /** Missing where there are no such links, or their peers were not read. */
@@ -35,6 +37,14 @@ export interface Host {
   readonly owners?: HostOwners;
   /** What makes this host's behaviour uncertain; a walk that depends on it is `unknown`. */
   readonly unmodelled: readonly Issue[];
+}
+
+/** An etcd member between two addresses: its certificates name both, and it runs at the one that `etcdPeer` says. */
+export interface EtcdMove {
+  readonly oldIp: IPv4;
+  readonly newIp: IPv4;
+  /** Both are its peer URLs, so that it can start at either; else the old one alone is. */
+  readonly isListed: boolean;
 }
 
 /** Rules that may drop, translate or mark packets, or that were not read: only packets that meet them are uncertain. */

@@ -100,6 +100,7 @@ export {
   type Address,
   DEFAULT_RULES,
   DEFAULT_TABLE,
+  type EtcdMove,
   type FdbEntry,
   type Host,
   type HostOwners,
@@ -141,12 +142,13 @@ export { networkOf } from "./kernel/address-network.js";
 export { localRoutes } from "./kernel/address-routes.js";
 export { applyOperation } from "./kernel/apply.js";
 export { type BootResult, bootHost } from "./kernel/boot.js";
+export { isOfEtcd, isRestart } from "./kernel/etcd-member.js";
 export type { Refusal } from "./kernel/refusal.js";
 export { isMadeUp, makeUpMac } from "./made-up-mac.js";
 export { addTo, cached, type Group, groupBy, grouped } from "./maps.js";
 export type { MeasuredPair, Measurement, Probe, ProbedPair } from "./measurement.js";
 export { nearestNames } from "./nearest-names.js";
-export { type Operation, operation, type RouteKey } from "./operation.js";
+export { type EtcdOperation, type Operation, operation, type RouteKey } from "./operation.js";
 export { ownedPart, withOwnedPart } from "./owners/owned-part.js";
 export { type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";

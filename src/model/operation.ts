@@ -79,8 +79,7 @@ export type Operation =
       readonly lastVlan: number;
       readonly isSelf: boolean;
     }
-  /** The etcd member of this host gets another peer address (`etcdctl member update`, and a restart): no packet goes another way. */
-  | { readonly kind: "etcd-peer"; readonly ip: IPv4 }
+  | EtcdOperation
   /** An address goes behind all others of its link, and the routes that go with it come back: one batch, so that it is away for a moment only. */
   | { readonly kind: "address-last"; readonly address: Address; readonly routes: readonly Route[] }
   /**
@@ -93,11 +92,34 @@ export type Operation =
       readonly service: string | null;
       readonly isRestart: boolean;
       readonly isLease?: true;
+      /** The same restart is an `etcd-restart` at this address. */
+      readonly etcdPeer?: IPv4;
       readonly announced: AnnouncedAddress | null;
       readonly expected: OwnedPart;
     }
   /** `sysctl -w net.ipv4.KEY=VALUE`; the key is written without `net.ipv4.`. */
   | { readonly kind: "sysctl"; readonly key: string; readonly value: number };
+
+/** What a person does to the etcd member of a host: no packet goes another way. */
+export type EtcdOperation =
+  /** It gets another peer address at once (`etcdctl member update`, and a restart): outside k3s, and in plan files of older versions. */
+  | { readonly kind: "etcd-peer"; readonly ip: IPv4 }
+  /** k3s restarts at `oldIp`, told to name these addresses in its certificates (`tls-san`). */
+  | {
+      readonly kind: "etcd-certificates";
+      readonly oldIp: IPv4;
+      readonly newIp: IPv4;
+      readonly names: "old" | "both";
+    }
+  /** These addresses become its peer URLs (MemberUpdate), without a restart. */
+  | {
+      readonly kind: "etcd-urls";
+      readonly oldIp: IPv4;
+      readonly newIp: IPv4;
+      readonly names: "old" | "both" | "new";
+    }
+  /** k3s restarts with this `node-ip`. */
+  | { readonly kind: "etcd-restart"; readonly ip: IPv4 };
 
 /** What `ip route del` matches: null selectors match any; the first route that fits is removed (net/ipv4/fib_trie.c, fib_table_delete). */
 export interface RouteKey {

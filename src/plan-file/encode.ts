@@ -1,6 +1,17 @@
 import { formatIPv4, formatPrefix, ipv4 } from "#ip/index.js";
 
-const ADDRESS_KEYS = new Set(["ip", "gateway", "preferredSource", "peer", "broadcast", "local", "remote"]);
+const ADDRESS_KEYS = new Set([
+  "ip",
+  "gateway",
+  "preferredSource",
+  "peer",
+  "broadcast",
+  "local",
+  "remote",
+  "etcdPeer",
+  "oldIp",
+  "newIp",
+]);
 
 /** A JSON value. */
 export type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };

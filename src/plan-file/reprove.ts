@@ -6,7 +6,7 @@ import {
   askEnd,
   buildDemands,
   buildEndDemands,
-  checkQuorum,
+  checkTurns,
   collectMembers,
   type HostChange,
   joinWiring,
@@ -97,7 +97,7 @@ function provePhases(read: JoinedPlan, changes: readonly HostChange[], phases: r
     measured: measuredOf(read.plan),
   });
   const strategy = read.plan.strategy ?? "live";
-  const quorum = checkQuorum(clusters, strategy, new Set(changes.map((change) => change.host)));
+  const quorum = checkTurns({ clusters, strategy, changes, phases });
   if (quorum !== null) return refuted(`${quorum}.`);
   const ends = judgeEnds(read, rated);
   if (ends !== null) return ends;

@@ -112,6 +112,7 @@ const caveat = z.strictObject({
     "by-hand",
     "ipv6",
     "way-back",
+    "runbook-only",
   ]),
   message: z.string().min(1),
 });

@@ -7,6 +7,7 @@
  */
 
 export { type Difference, findDifference } from "./difference/difference.js";
+export { findWayBetween } from "./difference/etcd-operations.js";
 export { findIpv6Difference, type Ipv6Side } from "./difference/ipv6-difference.js";
 export { describeDifference, routeKey, routeSlot } from "./difference/sameness.js";
 export type {
@@ -40,10 +41,10 @@ export type {
 } from "./phases/plan.js";
 export { allowedStages, askEnd, wholeStages } from "./phases/staging.js";
 export { type Changes, findChanges, type PlanProblem, planChange, type Tried } from "./plan-change.js";
+export { checkTurns } from "./strategies/check-turns.js";
 export {
   buildDemands,
   buildEndDemands,
-  checkQuorum,
   collectMembers,
   type FlowRating,
   type Members,
@@ -52,5 +53,6 @@ export {
 } from "./strategies/demands.js";
 export { peerInvariants, withPeers } from "./strategies/etcd-peers.js";
 export { findOtherCni } from "./strategies/pod-network.js";
+export { findRenumberings } from "./strategies/renumbering.js";
 export { isWiringHost, type JoinedWiring, joinWiring, resolveWiring } from "./wiring/wiring.js";
 export { segmentOfLink, type WiringPart, wiringPartOf } from "./wiring/wiring-hosts.js";

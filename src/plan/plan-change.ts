@@ -1,5 +1,5 @@
 import type { Cluster, Host, HostId, Snapshot } from "#model/index.js";
-import { findDifference } from "./difference/difference.js";
+import { findWay } from "./difference/etcd-operations.js";
 import type {
   HelperEffort,
   HelperSearch,
@@ -19,6 +19,7 @@ import {
 } from "./strategies/demands.js";
 import { checkPeerQuorum, takePeerTurns, withPeers } from "./strategies/etcd-peers.js";
 import { checkBackend } from "./strategies/pod-network.js";
+import { checkBothAddresses } from "./strategies/renumbering-turns.js";
 import { describeWiring, haveSameWiring } from "./wiring/wiring.js";
 
 /** The stages of every host that changes, or what cannot be reached. */
@@ -39,7 +40,7 @@ export function findChanges(before: Snapshot, after: Snapshot): Changes {
   if (mismatch !== null) return { kind: "mismatch", message: mismatch };
   const changes: HostChange[] = [];
   for (const host of before.hosts.values()) {
-    const difference = findDifference(host, after.hosts.get(host.id) ?? host);
+    const difference = findWay(host, after.hosts.get(host.id) ?? host);
     if (difference.kind === "not-found") return { ...difference, host: host.id };
     if (difference.operations.length > 0) changes.push({ host: host.id, ...difference });
   }
@@ -152,7 +153,8 @@ function refuseStrategy<P, W extends WalkedWitness>(
   return (
     checkQuorum(clusters, strategy, new Set(changes.map((change) => change.host))) ??
     checkBackend(strategy, changes) ??
-    checkPeerQuorum(clusters, strategy, changes)
+    checkPeerQuorum(clusters, strategy, changes) ??
+    checkBothAddresses(clusters, strategy, changes)
   );
 }
 
@@ -176,7 +178,7 @@ function searchStrategy<P, W extends WalkedWitness>(
     demands: buildDemands(judge.rate, strategy, members),
     turnsOf: (own) => {
       const turns = strategy === "rolling-stop" ? takeTurns(own, members) : { clauses: [], phases: 1 };
-      const peers = strategy === "full-stop" ? [] : takePeerTurns(own, clusters);
+      const peers = strategy === "full-stop" ? [] : takePeerTurns(own, clusters, strategy);
       return { given: [...turns.clauses, ...peers], minPhases: turns.phases };
     },
     prove: withPeers(judge.prove, { clusters, strategy, rate: judge.rate }),

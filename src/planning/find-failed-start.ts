@@ -1,5 +1,5 @@
 import { whyK3sDoesNotStart } from "#checks/index.js";
-import type { Host, HostConfiguration, HostId } from "#model/index.js";
+import { type Host, type HostConfiguration, type HostId, isRestart } from "#model/index.js";
 import type { Step } from "#plan/index.js";
 import type { PlanOutcome } from "./plan-outcome.js";
 
@@ -50,8 +50,9 @@ function startsIn(
   const onTheWay = stages.slice(fromStage + 1, toStage + 1).flatMap((state, index): readonly Start[] => {
     const operation = operations[fromStage + index];
     if (operation?.kind === "etcd-peer") return [{ state, configured: "before" }];
-    const isRestart = operation?.kind === "owner-acts" && operation.isRestart;
-    return isRestart ? [{ state, configured: "after" }] : [];
+    // For its certificates a server restarts with `node-ip` set to the address that it has.
+    const isAnew = operation !== undefined && isRestart(operation) && operation.kind !== "etcd-certificates";
+    return isAnew ? [{ state, configured: "after" }] : [];
   });
   const end = stages[toStage];
   return isStopped && end !== undefined ? [...onTheWay, { state: end, configured: "before" }] : onTheWay;

@@ -1,5 +1,5 @@
 import type { Host, HostId, Segment } from "#model/index.js";
-import { findDifference, type PhaseAnswer, type PhaseQuestion, type Prove } from "#plan/index.js";
+import { findWayBetween, type PhaseAnswer, type PhaseQuestion, type Prove } from "#plan/index.js";
 import { findConditions, type PhaseProof, provePhase, type Witness } from "#prove/index.js";
 import { classesOfPhase } from "./phase-classes.js";
 import type { RatedChange } from "./rate-flows.js";
@@ -113,7 +113,7 @@ export function inWholeChange(witness: PlanWitness): PlanWitness {
 function lastCommand(history: readonly Host[]): string | null {
   const [previous, last] = history.slice(-2);
   if (previous === undefined || last === undefined) return null;
-  const step = findDifference(previous, last);
+  const step = findWayBetween(previous, last);
   return step.kind === "found" ? (renderSteps(previous, step.operations).at(-1) ?? null) : null;
 }
 

@@ -8,7 +8,7 @@ import {
   type Operation,
   readSysctl,
 } from "#model/index.js";
-import { findDifference } from "#plan/index.js";
+import { findWayBetween } from "#plan/index.js";
 import { renderSteps } from "./render-step.js";
 
 /** The way back of a step as commands; empty where the model of the kernel finds none. */
@@ -69,7 +69,7 @@ function leave(stages: readonly Host[], place: number): Leaving | null {
 }
 
 function findStep(from: Host | undefined, to: Host | undefined): readonly Operation[] | null {
-  const found = from === undefined || to === undefined ? null : findDifference(from, to);
+  const found = from === undefined || to === undefined ? null : findWayBetween(from, to);
   return found?.kind === "found" ? found.operations : null;
 }
 

@@ -127,7 +127,7 @@ function comparable(found: Host, wanted: Host, moving: ReadonlySet<IPv4>): Host 
 
 /** Both sides without what moves; an etcd's peer address is no fact of the kernel. */
 function plain(host: Host, moving: ReadonlySet<IPv4>): Host {
-  const { etcdPeer: _, ...rest } = host;
+  const { etcdPeer: _, etcdMove: _move, ...rest } = host;
   return {
     ...rest,
     // What arrives on the loopback was routed when it was sent (drivers/net/loopback.c): its sysctls decide nothing.

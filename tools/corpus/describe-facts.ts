@@ -50,6 +50,10 @@ function describeOperation(operation: Operation): string {
       return `address-delete ${formatPrefix({ address: operation.ip, length: operation.length })} dev ${operation.link}`;
     case "etcd-peer":
       return `etcd-peer ${formatIPv4(operation.ip)}`;
+    case "etcd-certificates":
+    case "etcd-urls":
+    case "etcd-restart":
+      return operation.kind;
     case "owner-acts":
       return `owner-acts ${operation.service ?? "unknown"}`;
     case "address-last":

@@ -172,11 +172,13 @@ class HostLists {
 /** What a host has besides its lists, so that nothing is left out but who owns them, which no packet sees. */
 function restText(
   words: FactWords,
-  { etcdPeer, filter, owners: _, ...rest }: Omit<Host, keyof HostListsOf>,
+  { etcdPeer, etcdMove, filter, owners: _, ...rest }: Omit<Host, keyof HostListsOf>,
 ): string {
   // What nobody knows is the same of every host: exchanging two exchanges what they are asked.
   const asked = filter === undefined ? "" : `filter ${filter.seesBridged}`;
-  return `${asked} ${etcdPeer === undefined ? "" : words.ordered(addressName(etcdPeer))} ${JSON.stringify(rest)}`;
+  const member =
+    etcdPeer === undefined ? "" : `${words.ordered(addressName(etcdPeer))} ${etcdMove?.isListed}`;
+  return `${asked} ${member} ${JSON.stringify(rest)}`;
 }
 
 type HostListsOf = Pick<

@@ -1,5 +1,13 @@
 import { formatIPv4, formatPrefix } from "#ip/index.js";
-import type { FdbEntry, LinkName, Neighbour, Operation } from "#model/index.js";
+import {
+  type EtcdOperation,
+  type FdbEntry,
+  isOfEtcd,
+  type LinkName,
+  type Neighbour,
+  type Operation,
+} from "#model/index.js";
+import { describeEtcdStep, describeMove } from "./render-etcd.js";
 import { linkAddWords } from "./render-link.js";
 import { addressWords, routeKeyWords, routeWords, ruleWords } from "./render-words.js";
 import { shellCommand } from "./shell-quote.js";
@@ -13,9 +21,8 @@ type Words = readonly (string | number)[];
  * @example renderOperation(addressAdd) // "ip addr add 10.0.0.1/8 brd + dev eth0"
  */
 export function renderOperation(operation: Operation): string {
+  if (isOfEtcd(operation)) return `# by hand: ${describeEtcdStep(operation)}`;
   switch (operation.kind) {
-    case "etcd-peer":
-      return `# by hand: make https://${formatIPv4(operation.ip)}:2380 the peer URL of this host's etcd member (etcdctl member update), restart it, and wait until all members are healthy`;
     case "owner-acts":
       return describeOwnerActs(operation);
     case "address-last":
@@ -31,7 +38,9 @@ function describeOwnerActs({
   isRestart,
   isLease,
   announced,
+  etcdPeer,
 }: Extract<Operation, { kind: "owner-acts" }>): string {
+  if (etcdPeer !== undefined) return `# by hand: ${describeMove(etcdPeer, announced?.ip ?? null)}`;
   if (isLease)
     return "# by hand: see that the DHCP server hands out the routes that belong to this state, and have the DHCP client renew its lease";
   if (!isRestart)
@@ -53,7 +62,7 @@ function batchOf({ address, routes }: Extract<Operation, { kind: "address-last" 
 }
 
 /** Operations that are more or less than one command. */
-type Special = "etcd-peer" | "owner-acts" | "address-last";
+type Special = EtcdOperation["kind"] | "owner-acts" | "address-last";
 
 /**
  * The words of the same command, for whoever runs it without a shell; null for what is no single command.
@@ -61,7 +70,7 @@ type Special = "etcd-peer" | "owner-acts" | "address-last";
  * @example operationWords(addressAdd) // ["ip", "addr", "add", "10.0.0.1/8", "dev", "eth0"]
  */
 export function operationWords(operation: Operation): readonly [string, ...string[]] | null {
-  if (operation.kind === "etcd-peer" || operation.kind === "owner-acts" || operation.kind === "address-last")
+  if (isOfEtcd(operation) || operation.kind === "owner-acts" || operation.kind === "address-last")
     return null;
   const [program = "ip", ...rest] = wordsOf(operation).map(String);
   return [program, ...rest];

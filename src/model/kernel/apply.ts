@@ -1,11 +1,12 @@
 import type { Host } from "../host.js";
-import type { Operation } from "../operation.js";
+import type { EtcdOperation, Operation } from "../operation.js";
 import { err, ok, type Result } from "../result.js";
 import { putAddressLast } from "./address-last.js";
 import { addAddress, deleteAddress } from "./addresses.js";
 import { setMaster } from "./bridge.js";
 import { addVlans, deleteVlans } from "./bridge-vlans.js";
 import { type Draft, draftOf, hostOf } from "./draft.js";
+import { isOfEtcd, moveMember, restartMember } from "./etcd-member.js";
 import { appendFdbEntry, deleteFdbEntry, flushFdb } from "./fdb.js";
 import { deleteRoute, insertRoute } from "./fib-table.js";
 import { setLinkDown, setLinkUp } from "./link-state.js";
@@ -21,8 +22,11 @@ import { writeSysctl } from "./sysctls.js";
  * that `ip` prints. The host given is never changed. Measured against a kernel by test/lab-operations.
  */
 export function applyOperation(host: Host, operation: Operation): Result<Host, Refusal> {
-  if (operation.kind === "etcd-peer") return ok({ ...host, etcdPeer: operation.ip });
-  if (operation.kind === "owner-acts") return letOwnerAct(host, operation);
+  if (isOfEtcd(operation)) return moveMember(host, operation);
+  if (operation.kind === "owner-acts") {
+    const moved = operation.etcdPeer === undefined ? ok(host) : restartMember(host, operation.etcdPeer);
+    return moved.ok ? letOwnerAct(moved.value, operation) : moved;
+  }
   const draft = draftOf(host);
   const refusal = carryOut(draft, operation);
   return refusal === null ? ok(hostOf(draft)) : err(refusal);
@@ -31,7 +35,7 @@ export function applyOperation(host: Host, operation: Operation): Result<Host, R
 /** Changes a draft by one operation of the kernel, or gives its refusal. */
 export function carryOut(
   draft: Draft,
-  operation: Exclude<Operation, { kind: "etcd-peer" | "owner-acts" }>,
+  operation: Exclude<Operation, EtcdOperation | { kind: "owner-acts" }>,
 ): Refusal | null {
   switch (operation.kind) {
     case "link-add":

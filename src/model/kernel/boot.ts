@@ -8,6 +8,7 @@ import { hasNetwork, networkOf } from "./address-network.js";
 import { applyOperation, carryOut } from "./apply.js";
 import { gatewayHint, sayOfBoot } from "./boot-messages.js";
 import { appendLink, type Draft, draftOf, findLink, hostOf, setSysctl } from "./draft.js";
+import { isOfEtcd } from "./etcd-member.js";
 import { linksNamed } from "./operation-links.js";
 import type { Refusal } from "./refusal.js";
 
@@ -110,7 +111,7 @@ function runStep(boot: Boot, step: BootStep): void {
 
 /** All steps work on one draft, except those that need a whole host, or may be refused halfway. */
 function runOperation(boot: Boot, operation: Operation): Refusal | null {
-  if (operation.kind !== "etcd-peer" && operation.kind !== "owner-acts" && operation.kind !== "address-last")
+  if (!isOfEtcd(operation) && operation.kind !== "owner-acts" && operation.kind !== "address-last")
     return carryOut(boot.draft, operation);
   const applied = applyOperation(hostOf(boot.draft), operation);
   if (!applied.ok) return applied.error;

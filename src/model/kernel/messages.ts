@@ -35,6 +35,14 @@ export const refuse = {
   /** Nor these: a client holds the routes of its lease until the DHCP server gives others. */
   leaseHolds: (destination: string): Refusal =>
     refusal("invalid-value", `the route to ${destination} is of a DHCP lease, which stays as it is`),
+  /** Nor these: what k3s and etcd need of a member that changes its address. */
+  memberElsewhere: (): Refusal => refusal("invalid-value", "its etcd member is not where this step begins"),
+  notCertified: (): Refusal =>
+    refusal("invalid-value", "the certificates of its etcd member do not name both addresses"),
+  notListed: (): Refusal =>
+    refusal("invalid-value", "its etcd member would run at an address that is none of its peer URLs"),
+  cannotBind: (): Refusal =>
+    refusal("no-such-address", "its etcd member would listen at an address that the host does not have"),
   addressExists: (): Refusal => refusal("address-exists", "Error: ipv4: Address already assigned."),
   addressScope: (): Refusal => refusal("invalid-value", "Error: ipv4: Invalid scope value."),
   noSuchAddress: (): Refusal => refusal("no-such-address", "Error: ipv4: Address not found."),

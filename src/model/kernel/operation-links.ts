@@ -39,6 +39,9 @@ export function linksNamed(operation: Operation): readonly LinkName[] {
     case "fdb-flush":
     case "bridge-vlan-delete":
     case "etcd-peer":
+    case "etcd-certificates":
+    case "etcd-urls":
+    case "etcd-restart":
     case "owner-acts":
     case "address-last":
     case "sysctl":

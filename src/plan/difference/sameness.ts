@@ -100,6 +100,7 @@ export function describeDifference(host: Host, target: Host): readonly string[] 
     ...(after.etcdPeer === undefined || after.etcdPeer === host.etcdPeer
       ? []
       : [`missing etcd peer address ${formatIPv4(after.etcdPeer)}`]),
+    ...(host.etcdMove?.isListed === after.etcdMove?.isListed ? [] : ["missing step of its etcd member"]),
     ...misplacedRoutes(host, after).map((route) => `out of order route ${routeIdentity(route)}`),
     ...describeAnnounced(host, after),
   ];

@@ -1,5 +1,6 @@
 import { applyOperation, type Host, type HostId, type Operation } from "#model/index.js";
 import { findDifference } from "../difference/difference.js";
+import { findWay } from "../difference/etcd-operations.js";
 import { describeDifference } from "../difference/sameness.js";
 import type { HelperProposal, PlacedHelper } from "../phases/helper-stage.js";
 import type { HostChange } from "../phases/plan.js";
@@ -84,7 +85,7 @@ function differenceInOrder(
   to: Host,
   order: readonly string[] | null,
 ): Pick<HostChange, "operations" | "stages"> | null {
-  const difference = findDifference(from, to);
+  const difference = findWay(from, to);
   if (difference.kind === "not-found") return null;
   if (order === null) return difference;
   const operations = sortBy(difference.operations, order);

@@ -147,10 +147,12 @@ export function takeTurns(changes: readonly HostChange[], members: Members): Tur
   return { clauses, phases: Math.max(1, groups.length) };
 }
 
+/** The restart of a server for its certificates is a turn of its own, before all of these. */
 function turn(one: HostChange, next: HostChange): Precedence {
+  const certified = next.operations.findIndex(({ kind }) => kind === "etcd-certificates") + 1;
   return {
     first: { host: one.host, stage: one.operations.length },
-    second: { host: next.host, stage: 1 },
+    second: { host: next.host, stage: certified + 1 },
   };
 }
 

@@ -1,5 +1,14 @@
 import { hostPrefix, type IPv4 } from "#ip/index.js";
-import type { Cluster, Flow, Host, HostId, Invariant, Operation, Snapshot } from "#model/index.js";
+import {
+  type Cluster,
+  type Flow,
+  type Host,
+  type HostId,
+  type Invariant,
+  isOfEtcd,
+  isRestart,
+  type Snapshot,
+} from "#model/index.js";
 import type { Precedence } from "../phases/constraints.js";
 import type {
   HostChange,
@@ -10,27 +19,34 @@ import type {
   Strategy,
 } from "../phases/plan.js";
 import type { FlowRating, RateFlow } from "./demands.js";
+import { findRenumberings } from "./renumbering.js";
+import { orderRenumbering } from "./renumbering-turns.js";
 
 /**
  * What the members of an embedded etcd need while their peer addresses change: a member is dialled at its old address until its own
  * update, and at the new one from then on. So for each both addresses have to be reached while it is updated, and only one member at a
  * time is; etcd.io, "Runtime reconfiguration", update advertise peer URLs. A server whose k3s starts again is away for as long, too. The
- * other nodes hear a moment later where its pods are: a gate stands behind each start.
+ * other nodes hear a moment later where its pods are: a gate stands behind each start. Where k3s servers are renumbered, `orderRenumbering` has the rest.
  */
 export function takePeerTurns(
   changes: readonly HostChange[],
   clusters: readonly Cluster[],
+  strategy: Strategy,
 ): readonly (readonly Precedence[])[] {
+  const renumberings = findRenumberings(changes, clusters);
+  const known = new Map(changes.map((change) => [change.host, change]));
+  const ordered = renumberings.flatMap((each) => orderRenumbering(each, { strategy, changes: known }));
   const restarts = restartsOf(changes);
-  const alone = restarts.flatMap(({ host, first, last, end, isPeer }) => [
-    ...(isPeer && first > 1 ? [[before({ host, stage: first - 1 }, { host, stage: first })]] : []),
+  const alone = restarts.flatMap(({ host, first, last, end, isAtOnce }) => [
+    ...(isAtOnce && first > 1 ? [[before({ host, stage: first - 1 }, { host, stage: first })]] : []),
     ...(last < end ? [[before({ host, stage: last }, { host, stage: last + 1 })]] : []),
   ]);
-  const turns = clusters.flatMap(({ servers }) => {
+  const others = clusters.filter(({ name }) => !renumberings.some(({ cluster }) => cluster === name));
+  const turns = others.flatMap(({ servers }) => {
     const own = restarts.filter(({ host }) => servers.some((server) => server.host === host));
     return own.flatMap((one, index) => own.slice(index + 1).map((other) => inTurn(one, other, own.length)));
   });
-  return [...alone, ...turns];
+  return [...ordered.map((precedence) => [precedence]), ...alone, ...turns];
 }
 
 /** Beyond this many members only the order of the fleet is tried. */
@@ -54,6 +70,8 @@ interface Restart {
   readonly end: number;
   /** Its peer address changes. */
   readonly isPeer: boolean;
+  /** It does so by one operation, `etcd-peer`. */
+  readonly isAtOnce: boolean;
 }
 
 function restartsOf(changes: readonly HostChange[]): readonly Restart[] {
@@ -61,13 +79,10 @@ function restartsOf(changes: readonly HostChange[]): readonly Restart[] {
     const stages = operations.flatMap((operation, index) => (isRestart(operation) ? [index + 1] : []));
     const [first] = stages;
     if (first === undefined) return [];
-    const isPeer = operations.some(({ kind }) => kind === "etcd-peer");
-    return [{ host, first, last: stages.at(-1) ?? first, end: operations.length, isPeer }];
+    const isPeer = operations.some(isOfEtcd);
+    const isAtOnce = operations.some(({ kind }) => kind === "etcd-peer");
+    return [{ host, first, last: stages.at(-1) ?? first, end: operations.length, isPeer, isAtOnce }];
   });
-}
-
-function isRestart(operation: Operation): boolean {
-  return operation.kind === "etcd-peer" || (operation.kind === "owner-acts" && operation.isRestart);
 }
 
 /** Why the members cannot start again one after the other while a majority runs, or null where they can. */

@@ -3,6 +3,7 @@ import type { PhaseView, PlanView, StepView } from "../plan-view.js";
 import { instruction, isByHand, isInstruction, movedHost, placedInstruction } from "../wiring-text.js";
 import type { LoginPart, Logins } from "./logins.js";
 import { hostOf, membersOf, unitOf } from "./members.js";
+import { renumberedServers } from "./renumbering.js";
 import { block, hereDocument } from "./words.js";
 
 /** How long a host waits for the next phase before it takes all of the change back. */
@@ -75,9 +76,18 @@ function renderStep({ plan, logins }: Telling, { step, phase, index, isStopped }
     ...part,
     commands: part.commands.map((command) => `${command}${comments.get(command) ?? ""}`),
   }));
+  if (renumberedServers(plan).length > 0) {
+    const guard = isGuarded(step) ? layWayBack(around(step.revert), index + 1, MINUTES_A_PHASE * 60) : [];
+    return renderScripts(host, parts, guard);
+  }
   const back = around(wayBackFrom(plan, step.host, index));
   const seconds = (plan.phases.length - index) * MINUTES_A_PHASE * 60;
   return renderScripts(host, parts, [DISARM, ...layWayBack(back, index + 1, seconds)]);
+}
+
+/** While etcd is renumbered, whether a host can take a step back by itself: not what a person has told k3s or etcd. */
+export function isGuarded({ revert }: StepView): boolean {
+  return revert.length > 0 && !revert.some(isInstruction);
 }
 
 /** All that leads a host from this phase to its old state. Where no commands do, a reboot does: nothing is written yet. */

@@ -1,17 +1,17 @@
-import { describeHelper, HELPERS_ARE } from "../helper-stage-text.js";
 import { withIpv6 } from "../ipv6-steps.js";
 import { reachableHosts } from "../person-steps.js";
 import { CAVEATS_ARE, caveatLines, describeStrategy, isClusterJudged } from "../plan-headline.js";
 import type { PlanView } from "../plan-view.js";
-import { expectations } from "../render-plan-text.js";
 import { isByHand } from "../wiring-text.js";
+import { applyChange } from "./apply-change.js";
 import { NO_FACTS, type RunbookFacts } from "./facts.js";
 import { restoreFiles, takeFilesOver, writeFiles } from "./files.js";
 import { isRoot, Logins } from "./logins.js";
 import { measureMatrix } from "./matrix.js";
-import { changedHosts, hostOf, membersOf, unitOf } from "./members.js";
-import { DISARM, MINUTES_A_PHASE, renderByHand, renderSteps, renderWayBack } from "./phase.js";
-import { describeReach, describeReboot, describeStarted, restarted } from "./restarts.js";
+import { changedHosts, membersOf, unitOf } from "./members.js";
+import { DISARM, renderByHand, renderWayBack } from "./phase.js";
+import { concludeRenumbering } from "./renumbering.js";
+import { describeReboot, describeStarted, restarted } from "./restarts.js";
 import { block } from "./words.js";
 
 /** The page as it is written, from the top to the bottom: where a host is logged in to changes on the way. */
@@ -126,46 +126,6 @@ function clearCaches({ plan, logins }: Page): string {
   ].join("\n");
 }
 
-function applyChange(page: Page): string {
-  const { plan } = page;
-  const minutes = plan.phases.length * MINUTES_A_PHASE;
-  const again = restarted(plan);
-  return [
-    "## Step 4: Apply network configuration changes",
-    "",
-    describeReach(again),
-    `Each host takes the change back by itself ${minutes} minutes after its first block, unless you reach Step 8 first.`,
-    "Inside a phase the hosts may run in any order or at the same time (option A: parallel; option B: one by one, looking at each).",
-    "The order of the commands of one host must stay as it is.",
-    "",
-    ...again.flatMap((name) => writeFiles(page, hostOf(plan, name)).flatMap((part) => [part, ""])),
-    ...helperStages(plan),
-    plan.phases.map((_, index) => renderPhase(page, index)).join("\n\n"),
-  ].join("\n");
-}
-
-function helperStages({ helpers }: PlanView): readonly string[] {
-  if (helpers.length === 0) return [];
-  return [
-    `Helper stages are ${HELPERS_ARE}; without them no order of the rest is safe:`,
-    "",
-    ...helpers.map((helper) => `- ${describeHelper(helper)}`),
-    "",
-  ];
-}
-
-function renderPhase(page: Page, index: number): string {
-  const { plan } = page;
-  const phase = plan.phases[index];
-  if (phase === undefined) return "";
-  const steps = renderSteps(page, index);
-  const isLast = index === plan.phases.length - 1;
-  const end = isLast
-    ? [`Go on when the matrix of Step 6 shows ${expectations(phase, plan)}.`]
-    : [`Go on when this shows ${expectations(phase, plan)}:`, "", measureMatrix(page, phase)];
-  return [`### Phase ${index + 1} of ${plan.phases.length}`, "", steps, "", ...end].join("\n");
-}
-
 function verifyConfiguration({ plan, logins }: Page): string {
   const ipv6 = new Set((plan.ipv6 ?? []).map(({ host }) => host));
   const commands = changedHosts(plan).map((host) =>
@@ -225,6 +185,7 @@ function persistAndWatch(page: Page): string {
       ? []
       : ["", "Then write it to disk, so that the next boot has it:", "", files.join("\n\n")]),
     ...(moved.length === 0 ? [] : ["", ...moved]),
+    ...concludeRenumbering(plan),
     ...watch(page),
   ].join("\n");
 }

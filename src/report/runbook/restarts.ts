@@ -1,10 +1,10 @@
 import type { PlanView } from "../plan-view.js";
 
 /** The hosts whose service starts again on the way, with the configuration files of the target. */
-export function restarted({ phases }: PlanView): readonly string[] {
+export function restarted({ phases }: Pick<PlanView, "phases">): readonly string[] {
   const steps = phases.flatMap((phase) => phase.steps);
   const again = steps.filter(({ operations }) =>
-    operations.some(({ operation }) => operation?.isRestart === true),
+    operations.some(({ operation }) => operation?.isRestart === true || operation?.kind === "etcd-restart"),
   );
   return [...new Set(again.map(({ host }) => host))];
 }

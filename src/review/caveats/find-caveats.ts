@@ -16,6 +16,7 @@ import { caveat } from "./messages.js";
 import { findRestartCaveats } from "./node-address.js";
 import { findOnLinkCaveats } from "./on-link.js";
 import { findOutsideCaveats } from "./outside.js";
+import { findRestartStepCaveats } from "./restarts.js";
 import { findUnmodelledCaveats } from "./unmodelled.js";
 import { findUnusedRoutes } from "./unused-routes.js";
 
@@ -76,6 +77,7 @@ export function findStepCaveats(
     .flatMap((command) => (command.startsWith(BY_HAND) ? [command.slice(BY_HAND.length)] : []));
   const [first] = byHand;
   return [
+    ...findRestartStepCaveats(outcome.change.changes, given.clusters),
     ...findFreedFlows(outcome, given),
     ...(first === undefined ? [] : [caveat.byHand(byHand.length, first)]),
     ...findBackProblems(outcome, given).map((problem) => caveat.wayBack(describeBackProblem(problem))),

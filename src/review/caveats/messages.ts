@@ -68,6 +68,14 @@ export const caveat = {
         ? `One step is a person's, and holds only once it is done: ${first}.`
         : `${count} steps are a person's, and hold only once they are done; the first: ${first}.`,
   }),
+  runbookOnly: (hosts: readonly HostId[]): Caveat => ({
+    kind: "runbook-only",
+    message: `\`pointsman apply\` refuses this plan: it cannot carry out the restarts on ${names(hosts)}. Follow the runbook (\`--runbook FILE\`).`,
+  }),
+  notRestarted: (hosts: readonly HostId[]): Caveat => ({
+    kind: "restart",
+    message: `No step restarts k3s on ${names(hosts)}, where flannel lays no pod network: restart it with the files of the target after the last server has moved, and before the old addresses go.`,
+  }),
   wayBack: (message: string): Caveat => ({ kind: "way-back", message }),
 } as const;
 

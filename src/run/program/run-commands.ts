@@ -35,7 +35,11 @@ export function findMixedHandwork(
 
 function whyByHand(operation: Operation): string | null {
   switch (operation.kind) {
+    case "etcd-certificates":
+    case "etcd-restart":
+      return "k3s has to start again for the new address of its etcd member";
     case "etcd-peer":
+    case "etcd-urls":
       return "the peer URL of its etcd member changes";
     case "owner-acts":
       if (operation.isLease) return "its DHCP client has to renew its lease";

@@ -1,0 +1,67 @@
+import type { IPv4 } from "#ip/index.js";
+import type { Host } from "../host.js";
+import type { EtcdOperation, Operation } from "../operation.js";
+import { err, ok, type Result } from "../result.js";
+import { refuse } from "./messages.js";
+import type { Refusal } from "./refusal.js";
+
+/** Whether an operation concerns the etcd member of a host and nothing else: no packet goes another way by it. */
+export function isOfEtcd(operation: Operation): operation is EtcdOperation {
+  return operation.kind.startsWith("etcd-");
+}
+
+/** Whether the service of the cluster starts again by an operation, so that its node is away for a moment. */
+export function isRestart(operation: Operation): boolean {
+  if (operation.kind === "owner-acts") return operation.isRestart;
+  return isOfEtcd(operation) && operation.kind !== "etcd-urls";
+}
+
+/** The host after one step of its etcd member; refused where the step before it is not done, on the way there or back. */
+export function moveMember(host: Host, operation: EtcdOperation): Result<Host, Refusal> {
+  switch (operation.kind) {
+    case "etcd-peer":
+      return host.etcdMove === undefined
+        ? ok({ ...host, etcdPeer: operation.ip })
+        : err(refuse.memberElsewhere());
+    case "etcd-certificates":
+      return certify(host, operation);
+    case "etcd-urls":
+      return list(host, operation);
+    case "etcd-restart":
+      return restartMember(host, operation.ip);
+  }
+}
+
+function certify(
+  { etcdMove, ...host }: Host,
+  { oldIp, newIp, names }: Extract<Operation, { readonly kind: "etcd-certificates" }>,
+): Result<Host, Refusal> {
+  if (host.etcdPeer !== oldIp) return err(refuse.memberElsewhere());
+  if (names === "both" && etcdMove === undefined)
+    return ok({ ...host, etcdMove: { oldIp, newIp, isListed: false } });
+  const isUndone = names === "old" && etcdMove?.newIp === newIp && !etcdMove.isListed;
+  return isUndone ? ok(host) : err(refuse.memberElsewhere());
+}
+
+function list(
+  { etcdMove, ...host }: Host,
+  { oldIp, newIp, names }: Extract<Operation, { readonly kind: "etcd-urls" }>,
+): Result<Host, Refusal> {
+  // A member that has arrived keeps both addresses in its certificates: k3s makes them anew only where one is missing.
+  const hasArrived = etcdMove === undefined && host.etcdPeer === newIp;
+  if (!hasArrived && (etcdMove?.oldIp !== oldIp || etcdMove.newIp !== newIp))
+    return err(refuse.notCertified());
+  if (names === "both") return ok({ ...host, etcdMove: { oldIp, newIp, isListed: true } });
+  if (host.etcdPeer !== { old: oldIp, new: newIp }[names]) return err(refuse.notListed());
+  return ok(names === "new" ? host : { ...host, etcdMove: { oldIp, newIp, isListed: false } });
+}
+
+/** k3s serves only once the member list has its `node-ip` (k3s, pkg/etcd/etcd.go, Test), and etcd binds to that address. */
+export function restartMember(host: Host, ip: IPv4): Result<Host, Refusal> {
+  const { etcdMove, addresses } = host;
+  if (etcdMove?.isListed !== true || (ip !== etcdMove.oldIp && ip !== etcdMove.newIp))
+    return err(refuse.notListed());
+  return addresses.some((address) => address.ip === ip)
+    ? ok({ ...host, etcdPeer: ip })
+    : err(refuse.cannotBind());
+}

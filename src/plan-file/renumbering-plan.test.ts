@@ -1,0 +1,235 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { findPlan } from "#planning/index.js";
+import { readReadyPlan } from "#run/index.js";
+import { planFiles, withFiles } from "../../test/plan-files.js";
+import { type RenumberedCluster, renumberedCluster } from "../../test/renumbered-cluster.js";
+import { ROOT } from "../../test/repository/root.js";
+import { clustersOf, parsePlanFile, type ReadPlan } from "./read.js";
+import { reprovePlan } from "./reprove.js";
+import { reproveWayBack } from "./reprove-way-back.js";
+import type { PlanFile } from "./schema.js";
+import { renderPlanFile } from "./write.js";
+
+function read(text: string): ReadPlan {
+  const parsed = parsePlanFile(text, "plan.json");
+  if (!parsed.ok) throw new Error(parsed.error.message);
+  return parsed.value;
+}
+
+function planOf(cluster: RenumberedCluster): ReadPlan {
+  const { file, outcome } = planFiles(renumberedCluster(cluster));
+  if (file === null) throw new Error(`expected a plan, found ${outcome.kind}`);
+  return read(renderPlanFile(file));
+}
+
+/** For each phase: its hosts, and the operations of the first one. */
+function outline({ plan }: ReadPlan): readonly string[] {
+  return plan.phases.map(
+    ({ steps }) =>
+      `${steps.map(({ host }) => host).join(" ")}: ${steps[0]?.operations.map(({ operation }) => operation.kind).join(" ")}`,
+  );
+}
+
+const FLANNEL = planOf({ servers: 3, agents: 2, backend: "vxlan" });
+const BARE = planOf({ servers: 3, agents: 1, backend: "none" });
+const DROP_IN = "/etc/rancher/k3s/config.yaml.d/90-pointsman.yaml";
+const RESTART = "hand etcd's leadership over if this server has it, and run `systemctl restart k3s`";
+const HEALTHY = "every etcd member has a leader and sees all others";
+const URLS =
+  "of this server's etcd member, without a restart (k3s has no etcdctl: the runbook has a script); check the member list";
+
+describe("The plan for other addresses of k3s servers", () => {
+  it("has the certificates first, then servers, then agents, and the old addresses go last", () => {
+    expect(outline(FLANNEL)).toEqual([
+      "s1: etcd-certificates",
+      "s2: etcd-certificates",
+      "s3: etcd-certificates",
+      "s1 s2 s3 a1 a2: address-add route-replace",
+      "s1: etcd-urls address-last owner-acts",
+      "s2: etcd-urls address-last owner-acts",
+      "s3: etcd-urls address-last owner-acts",
+      "a1 a2: address-last owner-acts",
+      "s1 s2 s3: etcd-urls",
+      "s1 s2 s3 a1 a2: address-delete",
+    ]);
+    expect(reprovePlan(FLANNEL).kind).toBe("proved");
+    expect(reproveWayBack(FLANNEL)).toEqual([]);
+  });
+
+  it("is the first proposal", () => {
+    let proofs = 0;
+    const task = { ...FLANNEL, clusters: clustersOf(FLANNEL.plan), invariants: [] };
+    findPlan({ ...task, strategies: ["live"], observe: () => proofs++ });
+    expect(proofs).toBe(FLANNEL.plan.phases.length + 1);
+  });
+
+  it("restarts a server without flannel all the same, and says which agents no step restarts", () => {
+    expect(outline(BARE)[4]).toBe("s1: etcd-urls etcd-restart");
+    expect(BARE.plan.caveats).toContainEqual({
+      kind: "restart",
+      message:
+        "No step restarts k3s on `a1`, where flannel lays no pod network: restart it with the files of the target after the last server has moved, and before the old addresses go.",
+    });
+  });
+
+  it("says of each step what to do, what to check, and how to take it back", () => {
+    const [certificates, , turn, close] = FLANNEL.plan.phases.flatMap(({ steps }) =>
+      steps.filter(({ host }) => host === "s1"),
+    );
+    const words = (step: typeof turn) => [
+      ...(step?.operations.map(({ command }) => command) ?? []),
+      ...(step?.revert ?? []),
+    ];
+    const both = `# by hand: make https://10.0.0.1:2380 and https://10.1.0.1:2380 the peer URLs ${URLS}`;
+    const move = (ip: string) =>
+      `# by hand: put the configuration files of this state in place, set \`node-ip: ${ip}\` in ${DROP_IN}, ${RESTART}; check that ${HEALTHY}, and that the node is Ready with InternalIP ${ip} and flannel's public-ip ${ip}`;
+    expect(words(certificates)).toEqual([
+      `# by hand: write \`node-ip: 10.0.0.1\` and \`tls-san+: [10.0.0.1, 10.1.0.1]\` to ${DROP_IN}, ${RESTART}; check that /var/lib/rancher/k3s/server/tls/etcd/peer-server-client.crt names both addresses, and that ${HEALTHY}`,
+      `# by hand: remove ${DROP_IN}, ${RESTART}; check that ${HEALTHY}`,
+    ]);
+    expect(words(turn)).toEqual([
+      both,
+      "ip addr del 10.0.0.1/24 dev eth0 && ip addr add 10.0.0.1/24 brd + dev eth0",
+      move("10.1.0.1"),
+      "ip addr del 10.1.0.1/24 dev eth0 && ip addr add 10.1.0.1/24 brd + dev eth0",
+      move("10.0.0.1"),
+      `# by hand: make https://10.0.0.1:2380 the only peer URL ${URLS}`,
+    ]);
+    expect(words(close)).toEqual([
+      `# by hand: make https://10.1.0.1:2380 the only peer URL ${URLS}, and that \`ss -Htn state established\` shows no connection of 10.0.0.1`,
+      both,
+    ]);
+  });
+
+  it("says that `apply` refuses it, and `apply` does", () => {
+    expect(BARE.plan.caveats).toContainEqual({
+      kind: "runbook-only",
+      message:
+        "`pointsman apply` refuses this plan: it cannot carry out the restarts on `s1`, `s2`, `s3`. Follow the runbook (`--runbook FILE`).",
+    });
+    const ready = withFiles({ "plan.json": renderPlanFile(BARE.plan) }, (folder) =>
+      readReadyPlan(join(folder, "plan.json")),
+    );
+    expect(ready.ok || ready.error.message).toContain(
+      "`s1`: k3s has to start again for the new address of its etcd member",
+    );
+  });
+
+  it("has the certificates first under `rolling-stop` too, and then one member after the other", () => {
+    const five = planOf({ servers: 5, agents: 0, backend: "none" });
+    const outcome = findPlan({
+      ...five,
+      clusters: clustersOf(five.plan),
+      invariants: [],
+      strategies: ["rolling-stop"],
+    });
+    const hosts =
+      outcome.kind === "proved"
+        ? outcome.phases.map(({ steps }) => steps.map(({ host }) => host).join("+"))
+        : [];
+    expect(hosts.join(" ")).toBe("s1 s2 s3 s4 s5 s1 s1 s2 s2 s3 s3 s4 s4 s5 s5");
+  });
+
+  it("is refused where a member gets the old address of another", () => {
+    const after = (node: number) => `10.0.0.${node + 1}`;
+    const { outcome } = planFiles(renumberedCluster({ servers: 3, agents: 0, backend: "none", after }));
+    expect(outcome.kind === "refused" && outcome.why).toContain(
+      "cluster `c`: `s1` gets `10.0.0.2`, which `s2` has to keep until all members have restarted; go by a free address, in two plans",
+    );
+  });
+});
+
+/** What `prove` says of the plan with its phases, numbered from 1, in another order; those of one list are joined. */
+function problemOf(order: readonly (readonly number[])[], more: Partial<PlanFile> = {}): string {
+  const phases = order.flatMap((numbers) => {
+    const joined = numbers.flatMap((number) => FLANNEL.plan.phases[number - 1] ?? []);
+    return joined.slice(0, 1).map((phase) => ({ ...phase, steps: joined.flatMap(({ steps }) => steps) }));
+  });
+  const reproof = reprovePlan({ ...FLANNEL, plan: { ...FLANNEL.plan, phases, ...more } });
+  return reproof.kind === "refuted" ? reproof.problem : reproof.kind;
+}
+
+const apart = (...numbers: readonly number[]) => numbers.map((number) => [number]);
+
+describe("An edited plan for other addresses of k3s servers", () => {
+  it("is refuted where two servers restart in one phase", () => {
+    expect(problemOf([[1, 2], ...apart(3, 4, 5, 6, 7, 8, 9, 10)])).toBe(
+      "Phase 1 restarts the servers `s1` and `s2`; only one may be away at a time.",
+    );
+    expect(problemOf([...apart(1, 2, 3, 4, 5), [6, 7], ...apart(8, 9, 10)])).toMatch(
+      /^Phase 6 restarts the servers/,
+    );
+  });
+
+  it("is refuted where a host goes on after its restart without a gate", () => {
+    expect(problemOf([...apart(1, 2, 3, 4, 5, 6, 7), [8, 9, 10]])).toBe(
+      "In phase 8 `a1` goes on after its restart; a gate has to stand between.",
+    );
+  });
+
+  it("is refuted where an agent restarts before the last server", () => {
+    expect(problemOf(apart(1, 2, 3, 4, 5, 6, 8, 7, 9, 10))).toBe(
+      "The agent `a1` restarts in phase 7, and the server `s3` has moved only after phase 8.",
+    );
+  });
+
+  it("is refuted where a server moves before all certificates name both addresses", () => {
+    const [first, second, third, add, ...rest] = FLANNEL.plan.phases;
+    if (!(first && second && third && add)) throw new Error("expected ten phases");
+    const early = { ...add, steps: add.steps.filter(({ host }) => host !== "s3") };
+    const late = { ...add, steps: add.steps.filter(({ host }) => host === "s3") };
+    const phases = [first, second, early, ...rest.slice(0, 1), third, late, ...rest.slice(1)];
+    expect(problemOf([], { phases })).toBe(
+      "`s1` begins to move in phase 4, and the certificates of `s3` name both of its addresses only after phase 5.",
+    );
+  });
+
+  it("is refuted where an old address goes before an agent has restarted", () => {
+    const { phases } = FLANNEL.plan;
+    const [agents, close, release] = phases.slice(7);
+    if (!(agents && close && release)) throw new Error("expected ten phases");
+    const of = (letter: string) => ({
+      ...release,
+      steps: release.steps.filter(({ host }) => host.startsWith(letter)),
+    });
+    expect(problemOf([], { phases: [...phases.slice(0, 7), close, of("s"), agents, of("a")] })).toBe(
+      "`s1` gives up its old address in phase 9, and `a2` may use it until it has restarted in phase 10.",
+    );
+  });
+
+  it.each([
+    [
+      "the certificates",
+      apart(2, 3, 4, 5, 6, 7, 8, 9, 10),
+      "the certificates of its etcd member do not name both addresses",
+    ],
+    ["the last peer URLs", apart(1, 2, 3, 4, 5, 6, 7, 8, 10), "missing step of its etcd member"],
+  ])("is refuted without %s of a server", (_, order, words) => {
+    expect(problemOf(order)).toContain(words);
+  });
+
+  it("is refuted where an old address goes while it is a peer URL", () => {
+    expect(problemOf(apart(1, 2, 3, 4, 5, 6, 7, 8, 10, 9))).toBe(
+      "`s1` gives up its old address while that is one of its peer URLs.",
+    );
+  });
+
+  it("is refuted as a `full-stop`, in which etcd cannot be told", () => {
+    expect(problemOf(apart(1, 2, 3, 4, 5, 6, 7, 8, 9, 10), { strategy: "full-stop" })).toContain(
+      "etcd must run",
+    );
+  });
+});
+
+describe("A plan with `etcd-peer` that version 0.1.0 has stored", () => {
+  it("is proved as it was then", () => {
+    const stored = read(
+      readFileSync(join(ROOT, "src/plan-file/fixtures/version-0.1.0-renumber.json"), "utf8"),
+    );
+    expect(outline(stored).join()).toContain("etcd-peer");
+    expect(stored.isIntact).toBe(true);
+    expect(reprovePlan(stored).kind).toBe("proved");
+  });
+});

@@ -1,0 +1,131 @@
+import { type Cluster, type HostId, isRestart, type Operation } from "#model/index.js";
+import type { HostChange, Phase, Strategy } from "../phases/plan.js";
+import { checkQuorum } from "./demands.js";
+import { checkPeerQuorum } from "./etcd-peers.js";
+import { findRenumberings, type Milestones, type Renumbering } from "./renumbering.js";
+
+/** Phases that somebody claims to be a plan. */
+export interface ClaimedTurns {
+  readonly clusters: readonly Cluster[];
+  readonly strategy: Strategy;
+  readonly changes: readonly HostChange[];
+  readonly phases: readonly Phase[];
+}
+
+/**
+ * The first rule of quorum and restarts that the phases break, or null. No packet shows these rules, so the proof of the flows cannot; any
+ * order that keeps them passes, not only the planner's.
+ */
+export function checkTurns(claimed: ClaimedTurns): string | null {
+  const { clusters, strategy, changes } = claimed;
+  const renumberings = findRenumberings(changes, clusters);
+  const quorum =
+    checkQuorum(clusters, strategy, new Set(changes.map(({ host }) => host))) ??
+    (renumberings.length === 0 ? null : checkPeerQuorum(clusters, strategy, changes));
+  if (quorum !== null || strategy === "full-stop") return quorum;
+  const timeline = buildTimeline(claimed);
+  const broken = [
+    ...clusters.map((cluster) => findJointRestart(cluster, timeline)),
+    findMissingGate(timeline),
+    ...renumberings.map((each) => findUncertifiedMove(each, timeline)),
+    ...(strategy === "live" ? renumberings : []).map(
+      (each) => findEarlyAgent(each, timeline) ?? findEarlyRelease(each, timeline),
+    ),
+  ];
+  return broken.find((why) => why !== null) ?? null;
+}
+
+/** Each host's operations with the phase of each, from 1. */
+type Timeline = ReadonlyMap<HostId, readonly { readonly operation: Operation; readonly phase: number }[]>;
+
+function buildTimeline({ changes, phases }: ClaimedTurns): Timeline {
+  const numbers = new Map(changes.map(({ host }): [HostId, number[]] => [host, []]));
+  for (const [index, { steps }] of phases.entries())
+    for (const { host, fromStage, toStage } of steps)
+      numbers.get(host)?.push(...new Array<number>(toStage - fromStage).fill(index + 1));
+  return new Map(
+    changes.map(({ host, operations }) => [
+      host,
+      operations.map((operation, index) => ({ operation, phase: numbers.get(host)?.[index] ?? 0 })),
+    ]),
+  );
+}
+
+function findJointRestart({ servers }: Cluster, timeline: Timeline): string | null {
+  const away = new Map<number, HostId>();
+  for (const { host } of servers)
+    for (const { phase } of timeline.get(host)?.filter(({ operation }) => isRestart(operation)) ?? []) {
+      const other = away.get(phase) ?? host;
+      if (other !== host)
+        return `Phase ${phase} restarts the servers \`${other}\` and \`${host}\`; only one may be away at a time`;
+      away.set(phase, host);
+    }
+  return null;
+}
+
+/** The other nodes hear of a restart later. Plans with `etcd-peer` have both restarts of a server in one step. */
+function findMissingGate(timeline: Timeline): string | null {
+  for (const [host, own] of timeline) {
+    const last = own.findLastIndex(({ operation }) => isRestart(operation));
+    const open = own.find(
+      ({ operation, phase }, index) =>
+        (index === last || operation.kind === "etcd-certificates") && own[index + 1]?.phase === phase,
+    );
+    if (open !== undefined)
+      return `In phase ${open.phase} \`${host}\` goes on after its restart; a gate has to stand between`;
+  }
+  return null;
+}
+
+interface Moment {
+  readonly host: HostId;
+  readonly phase: number;
+}
+
+type Milestone = Exclude<keyof Milestones, "host" | "operations">;
+
+/** When the hosts pass a milestone, the earliest first. */
+function momentsOf(
+  hosts: readonly Milestones[],
+  milestone: Milestone,
+  timeline: Timeline,
+): readonly Moment[] {
+  return hosts
+    .flatMap(({ host, [milestone]: stage }) => {
+      const phase = stage === null ? undefined : timeline.get(host)?.[stage - 1]?.phase;
+      return phase === undefined ? [] : [{ host, phase }];
+    })
+    .sort((a, b) => a.phase - b.phase);
+}
+
+/** etcd refuses a peer whose source address is not in its certificate; etcd, pkg/transport/listener_tls.go, checkCertSAN. */
+function findUncertifiedMove({ servers }: Renumbering, timeline: Timeline): string | null {
+  const bare = servers.find(({ host }) =>
+    timeline.get(host)?.some(({ operation }) => operation.kind === "etcd-peer"),
+  );
+  if (bare !== undefined)
+    return `\`${bare.host}\` moves to its new address without both addresses in its certificates`;
+  const [first] = momentsOf(servers, "begun", timeline);
+  const last = momentsOf(servers, "certified", timeline).at(-1);
+  if (first === undefined || last === undefined || last.phase < first.phase) return null;
+  return `\`${first.host}\` begins to move in phase ${first.phase}, and the certificates of \`${last.host}\` name both of its addresses only after phase ${last.phase}`;
+}
+
+/** An agent starts with the new address of a server, which has to serve there by then. */
+function findEarlyAgent({ servers, agents }: Renumbering, timeline: Timeline): string | null {
+  const [first] = momentsOf(agents, "restarted", timeline);
+  const last = momentsOf(servers, "restarted", timeline).at(-1);
+  if (first === undefined || last === undefined || last.phase < first.phase) return null;
+  return `The agent \`${first.host}\` restarts in phase ${first.phase}, and the server \`${last.host}\` has moved only after phase ${last.phase}`;
+}
+
+function findEarlyRelease({ servers, agents, others }: Renumbering, timeline: Timeline): string | null {
+  const [first] = momentsOf([...servers, ...agents, ...others], "released", timeline);
+  const last = momentsOf([...servers, ...agents], "restarted", timeline).at(-1);
+  if (first !== undefined && last !== undefined && first.phase <= last.phase)
+    return `\`${first.host}\` gives up its old address in phase ${first.phase}, and \`${last.host}\` may use it until it has restarted in phase ${last.phase}`;
+  const listed = servers.find(({ released, closed }) => released !== null && released < (closed ?? 0));
+  return listed === undefined
+    ? null
+    : `\`${listed.host}\` gives up its old address while that is one of its peer URLs`;
+}

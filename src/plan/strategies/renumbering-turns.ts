@@ -1,0 +1,116 @@
+import { formatIPv4 } from "#ip/index.js";
+import type { Cluster, HostId } from "#model/index.js";
+import type { HostStage, Precedence } from "../phases/constraints.js";
+import type { HostChange, Strategy } from "../phases/plan.js";
+import { isWiringHost } from "../wiring/wiring.js";
+import { findRenumberings, type Milestones, oldNodeAddresses, type Renumbering } from "./renumbering.js";
+
+/**
+ * The order of a renumbering, as precedences that all have to hold: certificates server by server; the new addresses on all members; the
+ * servers' turns, one after the other; the agents' turns; the new peer URLs alone; the old addresses away. Each rule between two groups of
+ * hosts goes by one server, so that there are a few precedences for each host.
+ *
+ * Under `rolling-stop` a member may be unable to hold both addresses: after the certificates each does all the rest in its own turn.
+ */
+export function orderRenumbering(
+  { servers, agents, others }: Renumbering,
+  { strategy, changes }: { readonly strategy: Strategy; readonly changes: ReadonlyMap<HostId, HostChange> },
+): readonly Precedence[] {
+  const members = [...servers, ...agents];
+  const certified = at(servers, ({ certified }) => certified);
+  const certificates = [
+    ...inSequence(
+      certified,
+      strategy === "live" ? certified : certified.map(({ host }) => ({ host, stage: 1 })),
+    ),
+    ...allBefore(certified.slice(-1), at(members, firstAfterCertificates)),
+  ];
+  if (strategy !== "live") {
+    const wiring = [...changes.keys()].filter(isWiringHost).map((host) => ({ host, stage: 1 }));
+    return [...certificates, ...allBefore(certified.slice(-1), wiring)];
+  }
+  const turning = servers.filter(({ restarted }) => restarted !== null);
+  const [begun, restarted] = [at(turning, ({ begun }) => begun), at(turning, ({ restarted }) => restarted)];
+  const closed = at(servers, ({ closed }) => closed);
+  const prepared = at(members, (member) => lastOfPreparation(member, changes.get(member.host)));
+  return [
+    ...certificates,
+    ...allBefore(prepared, begun.slice(0, 1)),
+    ...inSequence(restarted, begun),
+    ...allBefore(restarted.slice(-1), [...at(agents, ({ begun }) => begun), ...closed]),
+    ...allBefore(
+      at(agents, ({ restarted }) => restarted),
+      closed,
+    ),
+    ...allBefore(
+      closed.slice(-1),
+      at([...members, ...others], ({ released }) => released),
+    ),
+  ];
+}
+
+function at(
+  hosts: readonly Milestones[],
+  stageOf: (host: Milestones) => number | null,
+): readonly HostStage[] {
+  return hosts.flatMap((each) => {
+    const stage = stageOf(each);
+    return stage === null ? [] : [{ host: each.host, stage }];
+  });
+}
+
+function inSequence(ends: readonly HostStage[], starts: readonly HostStage[]): readonly Precedence[] {
+  return ends.flatMap((end, index) => allBefore([end], starts.slice(index + 1, index + 2)));
+}
+
+function allBefore(firsts: readonly HostStage[], seconds: readonly HostStage[]): readonly Precedence[] {
+  return firsts.flatMap((first) => seconds.map((second) => ({ first, second })));
+}
+
+function firstAfterCertificates({ certified, operations }: Milestones): number | null {
+  const next = (certified ?? 0) + 1;
+  return next <= operations ? next : null;
+}
+
+/** What a member does before its turn, before it hears of the others' turns, and before anything goes. */
+function lastOfPreparation({ begun }: Milestones, change: HostChange | undefined): number | null {
+  const own = change?.operations.slice(0, begun === null ? undefined : begun - 1) ?? [];
+  const end = own.findIndex(({ kind }) => kind === "owner-acts" || kind.endsWith("-delete"));
+  return (end < 0 ? own.length : end) || null;
+}
+
+/** Why the members cannot hold their old and their new addresses until all have restarted, as `live` needs; null where they can. */
+export function checkBothAddresses(
+  clusters: readonly Cluster[],
+  strategy: Strategy,
+  changes: readonly HostChange[],
+): string | null {
+  if (strategy !== "live") return null;
+  const known = new Map(changes.map((change) => [change.host, change]));
+  for (const { cluster, servers, agents } of findRenumberings(changes, clusters)) {
+    const members = [...servers, ...agents];
+    const why =
+      findEarlyRelease(members) ?? findTakenAddress(members.flatMap(({ host }) => known.get(host) ?? []));
+    if (why !== null) return `cluster \`${cluster}\`: ${why}`;
+  }
+  return null;
+}
+
+function findEarlyRelease(members: readonly Milestones[]): string | null {
+  const early = members.find(({ released, restarted }) => released !== null && released < (restarted ?? 0));
+  return early === undefined
+    ? null
+    : `\`${early.host}\` loses its old address before it can restart at its new one`;
+}
+
+function findTakenAddress(members: readonly HostChange[]): string | null {
+  const owners = new Map(
+    members.flatMap((change) => oldNodeAddresses(change).map((ip) => [ip, change.host])),
+  );
+  for (const { host, stages } of members) {
+    const taken = stages.at(-1)?.addresses.find(({ ip }) => owners.has(ip));
+    if (taken !== undefined)
+      return `\`${host}\` gets \`${formatIPv4(taken.ip)}\`, which \`${owners.get(taken.ip)}\` has to keep until all members have restarted; go by a free address, in two plans`;
+  }
+  return null;
+}
