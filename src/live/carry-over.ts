@@ -1,7 +1,9 @@
 import {
   type Address,
   applyOperation,
+  cached,
   err,
+  groupBy,
   type Host,
   type HostId,
   type Issue,
@@ -148,9 +150,12 @@ function bringBack(host: Host, live: Host, { was, is }: Pick<HostChange, "was" |
   const [known, held] = [was, host].map(({ addresses }) => new Set(addresses.map(addressText)));
   const isNew = (address: Address): boolean =>
     known?.has(addressText(address)) === false && held?.has(addressText(address)) === false;
-  const isLost = (route: Route): boolean =>
-    isSet(route) && !host.routes.some((one) => isSameRoute(one, route));
-  const has = ({ routes }: Host, route: Route): boolean => routes.some((one) => isSameRoute(one, route));
+  const byAddress = new Map<Host, ReadonlyMap<number, readonly Route[]>>();
+  const has = (holder: Host, route: Route): boolean =>
+    cached(byAddress, holder, ({ routes }) => groupBy(routes, ({ destination }) => destination.address))
+      .get(route.destination.address)
+      ?.some((one) => isSameRoute(one, route)) === true;
+  const isLost = (route: Route): boolean => isSet(route) && !has(host, route);
   const lost = [
     ...live.routes.filter((route) => isLost(route) && !has(was, route)),
     ...is.routes.filter((route) => isLost(route) && has(live, route) && has(was, route)),

@@ -263,10 +263,5 @@ export interface FdbEntry {
   readonly isSticky?: boolean;
 }
 
-/** The link of that name, or null. */
-export function linkOf(host: Host, name: LinkName): Link | null {
-  return host.links.find((link) => link.name === name) ?? null;
-}
-
 /** What of a host's network belongs to software that keeps it by itself. */
 export type OwnedPart = Pick<Host, "links" | "addresses" | "routes" | "rules" | "neighbours" | "fdb">;

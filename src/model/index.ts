@@ -107,7 +107,6 @@ export {
   type Link,
   type LinkType,
   LOCAL_TABLE,
-  linkOf,
   MAIN_TABLE,
   type Neighbour,
   type NextHop,
@@ -144,6 +143,7 @@ export { applyOperation } from "./kernel/apply.js";
 export { type BootResult, bootHost } from "./kernel/boot.js";
 export { isOfEtcd, isRestart } from "./kernel/etcd-member.js";
 export type { Refusal } from "./kernel/refusal.js";
+export { addressesOfLink, linkOf, portsOfLink, vlansOfLink } from "./link-lookup.js";
 export { isMadeUp, makeUpMac } from "./made-up-mac.js";
 export { addTo, cached, type Group, groupBy, grouped } from "./maps.js";
 export type { MeasuredPair, Measurement, Probe, ProbedPair } from "./measurement.js";

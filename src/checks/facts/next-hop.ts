@@ -1,6 +1,14 @@
 import { compileHost } from "#dataplane/index.js";
 import { contains, formatIPv4, formatPrefix, type IPv4 } from "#ip/index.js";
-import { type Host, isClusterLink, type LinkName, type Route, type Snapshot } from "#model/index.js";
+import {
+  cached,
+  groupBy,
+  type Host,
+  isClusterLink,
+  type LinkName,
+  type Route,
+  type Snapshot,
+} from "#model/index.js";
 import { addressesOf, topologyOf } from "./topology.js";
 
 /** A route through a gateway, with its host. */
@@ -23,14 +31,23 @@ export function gatewayRoutes(host: Host): readonly GatewayRoute[] {
 
 /** The routes that make a gateway on-link; net/ipv4/fib_semantics.c, fib_check_nh: a unicast route of link scope without gateway. */
 function connectedRoutes(host: Host, link: LinkName | null): readonly Route[] {
-  return host.routes.filter(
-    (route) =>
-      route.type === "unicast" &&
-      route.gateway === null &&
-      route.scope === "link" &&
-      !route.isDead &&
-      (link === null || route.link === link),
+  const { all, byLink } = cached(connected, host.routes, findConnected);
+  return link === null ? all : (byLink.get(link) ?? []);
+}
+
+interface Connected {
+  readonly all: readonly Route[];
+  readonly byLink: ReadonlyMap<LinkName | null, readonly Route[]>;
+}
+
+const connected = new WeakMap<readonly Route[], Connected>();
+
+function findConnected(routes: readonly Route[]): Connected {
+  const all = routes.filter(
+    ({ type, gateway, scope, isDead }) =>
+      type === "unicast" && gateway === null && scope === "link" && !isDead,
   );
+  return { all, byLink: groupBy(all, ({ link }) => link) };
 }
 
 /** Whether the kernel would take the gateway today without `onlink`. */

@@ -6,7 +6,9 @@ import {
   type HostId,
   isClusterLink,
   type Link,
+  linkOf,
   type Port,
+  portsOfLink,
   type Snapshot,
 } from "#model/index.js";
 
@@ -62,9 +64,8 @@ function isPluggedIn(snapshot: Snapshot, host: Host, link: Link): boolean {
     const { name, type } = next;
     if (plugged.some((port) => port.link === name)) return true;
     seen.add(next);
-    const below = host.links.filter(
-      (one) => one.master === name || (type.kind === "vlan" && one.name === type.lower),
-    );
+    const lower = type.kind === "vlan" ? linkOf(host, type.lower) : null;
+    const below = [...portsOfLink(host, name), ...(lower === null ? [] : [lower])];
     open.push(...below.filter((one) => !seen.has(one)));
   }
   return false;

@@ -2,11 +2,13 @@ import { buildSnapshotWorld, type Domain, type World } from "#dataplane/index.js
 import type { IPv4 } from "#ip/index.js";
 import {
   type Address,
+  addressesOfLink,
   addTo,
   cached,
   type Host,
   type Link,
   type LinkName,
+  linkOf,
   type Snapshot,
 } from "#model/index.js";
 
@@ -41,8 +43,8 @@ export function topologyOf(snapshot: Snapshot): Topology {
 /** The addresses of domain members that take part in the segment: 127.0.0.0/8 and host scope are left out. */
 export function addressesOf(members: readonly Member[]): readonly Placed[] {
   return members.flatMap(({ host, link }) =>
-    host.addresses
-      .filter((address) => address.link === link.name && address.scope !== "host")
+    addressesOfLink(host, link.name)
+      .filter((address) => address.scope !== "host")
       .map((address) => ({ host, link, address })),
   );
 }
@@ -71,8 +73,8 @@ function buildTopology(snapshot: Snapshot): Topology {
     world,
     domains: [...members.values()],
     neighboursOf: (host, name) => {
-      const link = host.links.find((one) => one.name === name);
-      const domain = link === undefined ? undefined : domainByLink.get(link);
+      const link = linkOf(host, name);
+      const domain = link === null ? undefined : domainByLink.get(link);
       return (domain === undefined ? undefined : members.get(domain)) ?? [];
     },
     ownersOf: (address) =>

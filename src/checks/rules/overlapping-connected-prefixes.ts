@@ -18,12 +18,28 @@ function checkHost(host: Host): readonly Found[] {
     const isLan = link !== undefined && link.type.kind !== "loopback" && !isClusterLink(link);
     return isLan && address.length < 32 && !address.hasNoPrefixRoute && !address.isSecondary;
   });
-  return connected.flatMap((second, index) =>
-    connected
-      .slice(0, index)
-      .filter((first) => first.link !== second.link && overlaps(networkOf(first), networkOf(second)))
-      .map((first) => describe(host, first, second)),
+  return overlappingPairs(connected).map(([first, second]) => describe(host, first, second));
+}
+
+/** Pairs on different links, by the place of the later one and then of the earlier one. Two prefixes overlap where one holds the other. */
+function overlappingPairs(addresses: readonly Address[]): readonly (readonly [Address, Address])[] {
+  const placed = addresses.map((address, place) => ({ address, place, network: networkOf(address) }));
+  const sorted = placed.toSorted(
+    (a, b) => a.network.address - b.network.address || a.network.length - b.network.length,
   );
+  const pairs: (readonly [(typeof placed)[number], (typeof placed)[number]])[] = [];
+  let around: typeof placed = [];
+  for (const one of sorted) {
+    around = around.filter(({ network }) => overlaps(network, one.network));
+    for (const other of around) {
+      if (other.address.link !== one.address.link)
+        pairs.push(other.place < one.place ? [other, one] : [one, other]);
+    }
+    around.push(one);
+  }
+  return pairs
+    .sort((a, b) => a[1].place - b[1].place || a[0].place - b[0].place)
+    .map(([first, second]) => [first.address, second.address]);
 }
 
 function describe(host: Host, first: Address, second: Address): Found {

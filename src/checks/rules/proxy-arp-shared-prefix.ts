@@ -31,6 +31,7 @@ interface Answer {
 function checkLink(input: CheckInput, host: Host, link: CompiledLink): readonly Found[] {
   const segment = topologyOf(input.snapshot).neighboursOf(host, link.name);
   const askers = addressesOf(segment).filter((placed) => placed.host.id !== host.id);
+  if (askers.length === 0) return [];
   const targets = allAddresses(input.snapshot).filter((placed) => placed.host.id !== host.id);
   const answers = targets.flatMap((target): readonly Answer[] => {
     const asker = askers.find(

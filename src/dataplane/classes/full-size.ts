@@ -1,4 +1,11 @@
-import type { Flow, Host, Link, LinkName, Segment, StagedHost } from "#model/index.js";
+import {
+  type Flow,
+  type Host,
+  type LinkName,
+  portsOfLink,
+  type Segment,
+  type StagedHost,
+} from "#model/index.js";
 import { VXLAN_BYTES } from "../layer2/domain-graph.js";
 import type { FlowKind, FoldedFlows } from "./fold.js";
 
@@ -32,15 +39,15 @@ function reachingLinks(host: Host, isWired: (name: LinkName) => boolean): Readon
   for (let size = -1; size !== reach.size; ) {
     size = reach.size;
     for (const link of host.links) {
-      const below = link.type.kind === "vlan" ? [link.type.lower] : portsOf(host.links, link.name);
+      const below = link.type.kind === "vlan" ? [link.type.lower] : portsOf(host, link.name);
       if (below.some((name) => reach.has(name))) reach.add(link.name);
     }
   }
   return reach;
 }
 
-function portsOf(links: readonly Link[], master: LinkName): readonly LinkName[] {
-  return links.filter((link) => link.master === master).map(({ name }) => name);
+function portsOf(host: Host, master: LinkName): readonly LinkName[] {
+  return portsOfLink(host, master).map(({ name }) => name);
 }
 
 /** The same flows with full-size packets besides, where they are asked about: hosts that are alike are so for packets of any size. */

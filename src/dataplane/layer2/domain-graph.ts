@@ -1,4 +1,13 @@
-import type { Link, LinkName, PortVlans, Segment } from "#model/index.js";
+import {
+  cached,
+  type Host,
+  type Link,
+  type LinkName,
+  type PortVlans,
+  portsOfLink,
+  type Segment,
+  vlansOfLink,
+} from "#model/index.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
 
 /** The hosts in their order of index, each in one state. */
@@ -45,7 +54,11 @@ export class DomainGraph {
   find(node: string): string {
     let root = node;
     for (let up = this.#parents.get(root); up !== undefined; up = this.#parents.get(root)) root = up;
-    if (root !== node) this.#parents.set(node, root);
+    for (let at = node; at !== root; ) {
+      const up = this.#parents.get(at) ?? root;
+      this.#parents.set(at, root);
+      at = up;
+    }
     return root;
   }
 
@@ -81,12 +94,29 @@ export class DomainGraph {
   joinPorts(): void {
     const tags = this.#tags();
     this.#hosts.forEach((host, index) => {
+      const tagsByBridge = new Map<Link, readonly number[]>();
+      const tagsAt = (bridge: Link): readonly number[] =>
+        cached(tagsByBridge, bridge, () => (this.#seesTags(host.host, bridge) ? tags : [0]));
       for (const { link } of host.links) {
         const master = link.master === null ? undefined : host.linkByName.get(link.master)?.link;
         if (master?.type.kind === "bond") this.#joinBond(index, { port: link, bond: master, tags });
-        if (master?.type.kind === "bridge") this.#joinBridge(index, { port: link, bridge: master, tags });
+        if (master?.type.kind === "bridge")
+          this.#joinBridge(index, { port: link, bridge: master, tags: tagsAt(master) });
       }
     });
+  }
+
+  /** Whether a frame with a tag can come to a bridge: not to one between VLAN links and guests that have no VLAN links themselves. */
+  #seesTags(host: Host, bridge: Link): boolean {
+    const isEnd = ({ name, type }: Link): boolean =>
+      type.kind === "vlan" || (type.kind === "ethernet" && !this.#wires.has(`${host.id} ${name}`));
+    const ports = portsOfLink(host, bridge.name);
+    const isPlain = bridge.type.kind === "bridge" && !bridge.type.isVlanAware && bridge.master === null;
+    return (
+      !isPlain ||
+      !ports.every(isEnd) ||
+      [bridge, ...ports].some(({ name }) => vlansOfLink(host, name).length > 0)
+    );
   }
 
   #wire(host: number, name: LinkName, tag: number): string {
@@ -140,11 +170,9 @@ export class DomainGraph {
 
   /** Frames with these tags are the port's own VLAN links', and its bridge does not see them (net/core/dev.c, vlan_do_receive comes first). */
   #ownTags(host: number, port: Link): ReadonlySet<number> {
-    return new Set(
-      this.#hosts[host]?.links.flatMap(({ link: { type, isUp } }) =>
-        type.kind === "vlan" && type.lower === port.name && isUp ? [type.id] : [],
-      ),
-    );
+    const own = this.#hosts[host]?.host;
+    const vlans = own === undefined ? [] : vlansOfLink(own, port.name);
+    return new Set(vlans.flatMap(({ type, isUp }) => (type.kind === "vlan" && isUp ? [type.id] : [])));
   }
 
   #joinAware(host: number, { port, bridge, tags }: Joining & { readonly bridge: Link }): void {

@@ -1,5 +1,5 @@
 import type { Mac } from "#ip/index.js";
-import type { FdbEntry, LinkName } from "#model/index.js";
+import { type FdbEntry, type LinkName, linkName, portsOfLink } from "#model/index.js";
 import type { Edge, HostStates } from "./domain-graph.js";
 import type { Leg } from "./leg.js";
 
@@ -77,13 +77,10 @@ function placeOf(name: string, hosts: HostStates, edgesOf: Given["edgesOf"]): Dr
     return { name, kind: kind === "bond" ? "bond" : "segment", edges, legs: [], entries: new Map() };
   }
   const compiled = hosts[Number(host)];
-  const link = compiled?.links.find((each) => each.name === bridge)?.link;
+  const link = compiled?.linkByName.get(linkName(bridge))?.link;
   const isAware = link?.type.kind === "bridge" && link.type.isVlanAware;
-  const own = new Set(
-    compiled?.links.flatMap((each) =>
-      each.link.mac !== null && (each.name === bridge || each.link.master === bridge) ? [each.link.mac] : [],
-    ),
-  );
+  const ports = compiled === undefined ? [] : portsOfLink(compiled.host, linkName(bridge));
+  const own = new Set([link?.mac, ...ports.map(({ mac }) => mac)]);
   const entries = (compiled?.host.fdb ?? []).filter(
     (entry) =>
       entry.master === bridge && entry.vlan === (isAware ? Number(vlan) : null) && !own.has(entry.mac),

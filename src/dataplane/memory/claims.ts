@@ -1,8 +1,9 @@
 import type { IPv4, Mac } from "#ip/index.js";
-import type { LinkName } from "#model/index.js";
+import { cached, type LinkName } from "#model/index.js";
 import { answerArp, mayClaim } from "../routing/arp-answer.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
 import { eachLocalAddress, mayAnswerForOthers } from "../routing/owners.js";
+import { isLocalAddress } from "../routing/route-lookup.js";
 import type { Ages, HostAge } from "./ages.js";
 
 /** A host that, in one of its stages, gives others its link's address for an address that they look for. */
@@ -54,6 +55,7 @@ interface Asked {
 }
 
 function collect(stages: Ages["stages"], { asker, ip, hosts }: Asked): readonly Claim[] {
+  if (hosts.size === 0) return [];
   const senders = [...new Set((stages[asker] ?? []).flatMap(({ ownAddresses }) => [...ownAddresses]))];
   return [...hosts].flatMap((host) =>
     (stages[host] ?? []).flatMap((state, stage) =>
@@ -82,7 +84,18 @@ function indexOwners(stages: Ages["stages"]): ReadonlyMap<IPv4, readonly number[
 
 /** Whether a host does not claim the address in the same way in all its stages. */
 function isClaimedInChange(stages: readonly CompiledHost[], ip: IPv4): boolean {
-  const claimOf = (stage: CompiledHost): string =>
+  return (
+    stages.length > 1 && ip >>> 24 !== 127 && new Set(stages.map((stage) => claimOf(stage, ip))).size > 1
+  );
+}
+
+/** For stages that may announce any own address on any link, as by default; null for others. */
+const commonClaims = new WeakMap<CompiledHost, string | null>();
+
+function claimOf(stage: CompiledHost, ip: IPv4): string {
+  const own = (): string =>
     stage.links.map((link) => (mayClaim(stage, link, ip) ? `${link.name} ${link.link.mac}` : "")).join();
-  return stages.length > 1 && ip >>> 24 !== 127 && new Set(stages.map(claimOf)).size > 1;
+  if (!isLocalAddress(stage, ip)) return own();
+  const common = (): string | null => (stage.links.every((link) => link.arpAnnounce === 0) ? own() : null);
+  return cached(commonClaims, stage, common) ?? own();
 }

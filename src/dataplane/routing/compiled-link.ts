@@ -1,4 +1,12 @@
-import { type Address, type Host, type Link, type LinkName, linkSysctl, readSysctl } from "#model/index.js";
+import {
+  type Address,
+  addressesOfLink,
+  type Host,
+  type Link,
+  type LinkName,
+  linkSysctl,
+  readSysctl,
+} from "#model/index.js";
 
 /** A link with its own addresses in order and the sysctls that hold for it. */
 export interface CompiledLink {
@@ -47,7 +55,7 @@ class LazyLink implements CompiledLink {
   }
 
   get addresses(): readonly Address[] {
-    this.#addresses ??= this.#host.addresses.filter((address) => address.link === this.name);
+    this.#addresses ??= addressesOfLink(this.#host, this.name);
     return this.#addresses;
   }
 

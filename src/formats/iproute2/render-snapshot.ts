@@ -1,16 +1,17 @@
 import { formatIPv4, formatPrefix, type Prefix } from "#ip/index.js";
-import type {
-  Address,
-  FdbEntry,
-  Host,
-  HostOwners,
-  Link,
-  Neighbour,
-  NextHop,
-  Route,
-  Rule,
-  Segment,
-  Snapshot,
+import {
+  type Address,
+  addressesOfLink,
+  type FdbEntry,
+  type Host,
+  type HostOwners,
+  type Link,
+  type Neighbour,
+  type NextHop,
+  type Route,
+  type Rule,
+  type Segment,
+  type Snapshot,
 } from "#model/index.js";
 import { renderWireguard } from "./read-wireguard.js";
 import { renderPortVlans } from "./render-port-vlans.js";
@@ -107,7 +108,7 @@ function rawLink(link: Link, { addresses, firewall }: Host): unknown {
     ...(link.mac === null ? {} : { address: link.mac }),
     promiscuity: 0,
     ...(Object.keys(linkinfo).length === 0 ? {} : { linkinfo }),
-    addr_info: addresses.filter((address) => address.link === link.name).map(rawAddress),
+    addr_info: addressesOfLink({ addresses }, link.name).map(rawAddress),
   };
 }
 

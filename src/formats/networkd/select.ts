@@ -25,10 +25,11 @@ export function assignFiles(given: {
 }): readonly Assignment[] {
   const { networks, netdevs } = given;
   const names = knownNames(networks, netdevs);
+  const places = new Map([...names].map((name, place) => [name, place]));
   const assigned = new Map<string, NetworkDocument>();
   for (const network of networks) {
     const matches = nameMatcher(network.match, names.size);
-    for (const name of names) {
+    for (const name of candidatesOf(network.match, places)) {
       if (!assigned.has(name) && matches(name)) assigned.set(name, network);
     }
   }
@@ -52,6 +53,16 @@ function knownNames(
     match.names.filter(({ value }) => !match.isInverted && !isPattern(value)),
   );
   return new Set([...netdevs.map(({ name }) => name), ...matched.map(({ value }) => value)]);
+}
+
+/** The names that a file may be for, in their order: without a pattern it is for its own names alone. */
+function candidatesOf(
+  { names, isInverted }: NetworkMatch,
+  places: ReadonlyMap<string, number>,
+): Iterable<string> {
+  const own = names.map(({ value }) => value);
+  if (own.length === 0 || isInverted || own.some(isPattern)) return places.keys();
+  return own.sort((a, b) => (places.get(a) ?? 0) - (places.get(b) ?? 0));
 }
 
 function nameMatcher(match: NetworkMatch, nameCount: number): (name: string) => boolean {

@@ -1,11 +1,13 @@
 import { type Draft, newDraft } from "#formats/reading/index.js";
 import { formatIPv4, formatPrefix, type Prefix, prefix } from "#ip/index.js";
-import { type BootStep, MAIN_TABLE, type Operation, type Source } from "#model/index.js";
+import { type BootStep, cached, MAIN_TABLE, type Operation, type Source } from "#model/index.js";
 
 /** The boot of one host while it is put together; the converters add to it in the order of the boot. */
 export interface BootPlan extends Omit<Draft, "issues"> {
   /** What is there already by the steps so far, as `existenceKeys` writes it. */
   readonly existing: Set<string>;
+  /** The MTU that the first step about a link's MTU gives it. */
+  readonly firstMtus: Map<string, number>;
 }
 
 /** The unit that a step belongs to, and what its script does after a refusal. */
@@ -16,7 +18,7 @@ export interface Unit {
 
 /** Starts with nothing done. */
 export function emptyPlan(): BootPlan {
-  return { ...newDraft([]), existing: new Set() };
+  return { ...newDraft([]), existing: new Set(), firstMtus: new Map() };
 }
 
 /** A unit of the scripted networking; its script runs under `sh -e`. */
@@ -33,7 +35,7 @@ export function addStep(plan: BootPlan, operation: Operation, source: Source, un
   const isRepetition =
     operation.kind !== "route-append" && keys[0] !== undefined && plan.existing.has(keys[0]);
   for (const key of keys) plan.existing.add(key);
-  plan.steps.push({
+  pushStep(plan, {
     operation,
     source,
     unit: unit.name,
@@ -45,8 +47,15 @@ export function addStep(plan: BootPlan, operation: Operation, source: Source, un
 export function addSteps(plan: BootPlan, steps: readonly BootStep[]): void {
   for (const step of steps) {
     for (const key of existenceKeys(step.operation)) plan.existing.add(key);
-    plan.steps.push(step);
+    pushStep(plan, step);
   }
+}
+
+function pushStep(plan: BootPlan, step: BootStep): void {
+  const { operation } = step;
+  if (operation.kind === "link-mtu") cached(plan.firstMtus, operation.link, () => operation.mtu);
+  if (operation.kind === "link-add") cached(plan.firstMtus, operation.link.name, () => operation.link.mtu);
+  plan.steps.push(step);
 }
 
 /** What the kernel compares when it says "File exists"; an address brings its connected route along. */

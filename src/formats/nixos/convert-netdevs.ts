@@ -157,13 +157,5 @@ function virtualType(fact: Fact, name: string): LinkType {
 /** A VLAN takes the MTU of its lower link, which udev has set by then. */
 function lowerMtu(plan: BootPlan, netdev: Netdev): number | null {
   const [lower] = netdev.lower;
-  return netdev.hasPorts || lower === undefined ? null : mtuStep(plan, lower);
-}
-
-function mtuStep(plan: BootPlan, name: string): number | null {
-  for (const { operation } of plan.steps) {
-    if (operation.kind === "link-mtu" && operation.link === name) return operation.mtu;
-    if (operation.kind === "link-add" && operation.link.name === name) return operation.link.mtu;
-  }
-  return null;
+  return netdev.hasPorts || lower === undefined ? null : (plan.firstMtus.get(lower) ?? null);
 }

@@ -4,11 +4,13 @@ import {
   type Host,
   type Link,
   LOCAL_TABLE,
+  linkOf,
   type Operation,
   ownedPart,
   type Route,
   withOwnedPart,
 } from "#model/index.js";
+import { type Routed, withDifferingRoutes } from "./differing-routes.js";
 import { withMacsOf } from "./known-macs.js";
 import { changeMtus } from "./link-mtus.js";
 import { areOwnersTold, ownerOperations } from "./owner-operations.js";
@@ -142,7 +144,7 @@ function makeOperations(state: Host, after: Host): readonly Operation[] {
       after.neighbours.filter(isConfigured),
       neighbourIdentity,
     ).map((neighbour): Operation => ({ kind: "neighbour-replace", neighbour })),
-    ...addRoutes(state, after),
+    ...addRoutes(...withDifferingRoutes(state, after)),
     ...missing(state.rules, after.rules, ruleIdentity).map((rule): Operation => ({ kind: "rule-add", rule })),
     ...(after.etcdPeer === undefined || after.etcdPeer === state.etcdPeer
       ? []
@@ -151,6 +153,7 @@ function makeOperations(state: Host, after: Host): readonly Operation[] {
 }
 
 function breakOperations(state: Host, after: Host, making: readonly Operation[]): readonly Operation[] {
+  const [held, wanted] = withDifferingRoutes(state, after);
   const replaced = new Set(
     making.flatMap((made) => (made.kind === "route-replace" ? [routeSlot(made.route)] : [])),
   );
@@ -158,7 +161,7 @@ function breakOperations(state: Host, after: Host, making: readonly Operation[])
     ...missing(after.rules, state.rules, ruleIdentity).map(
       (rule): Operation => ({ kind: "rule-delete", rule }),
     ),
-    ...missing(after.routes, settableRoutes(state, after), routeKey)
+    ...missing(wanted.routes, settableRoutes(held, wanted), routeKey)
       .filter((route) => !replaced.has(routeSlot(route)) && hasOneHop(route))
       .map(deleteRoute),
     ...misplacedRoutes(state, after).flatMap((route) => [
@@ -182,7 +185,8 @@ function breakOperations(state: Host, after: Host, making: readonly Operation[])
  * Routes that only a command of their own can bring or take: also the connected ones of addresses that are on both sides, and those with a
  * gateway, which the kernel never makes, whoever wrote its name on them (ifupdown2 does).
  */
-function settableRoutes(host: Host, other: Host): readonly Route[] {
+function settableRoutes(host: Routed, other: Routed): readonly Route[] {
+  if (host.routes.length === 0) return [];
   const [own, others] = [host, other].map((each) => new Set(each.addresses.map(addressIdentity)));
   const staying = new Set(
     host.addresses
@@ -198,7 +202,7 @@ function settableRoutes(host: Host, other: Host): readonly Route[] {
 }
 
 /** Device routes first, so that a gateway behind one is on-link when its own route comes. */
-function addRoutes(state: Host, after: Host): readonly Operation[] {
+function addRoutes(state: Routed, after: Routed): readonly Operation[] {
   const wanted = missing(state.routes, settableRoutes(after, state), routeKey).filter(hasOneHop);
   const keep = new Set(after.routes.map(routeKey));
   const taken = new Set(
@@ -236,8 +240,8 @@ function removeNeighbours(state: Host, after: Host): readonly Operation[] {
 
 function changeLinks(state: Host, after: Host): readonly Operation[] {
   return after.links.flatMap((link): readonly Operation[] => {
-    const old = state.links.find((candidate) => candidate.name === link.name);
-    if (old === undefined) return addLink(link);
+    const old = linkOf(state, link.name);
+    if (old === null) return addLink(link);
     if (linkIdentity(old) === linkIdentity(link) || isOtherType(old, link)) return [];
     return [
       ...(old.mac !== link.mac && link.mac !== null
@@ -264,8 +268,8 @@ function isOtherType(old: Link, link: Link): boolean {
 
 function removeLinks(state: Host, after: Host): readonly Operation[] {
   return state.links.flatMap((link): readonly Operation[] => {
-    const wanted = after.links.find((candidate) => candidate.name === link.name);
-    if (wanted === undefined || isOtherType(link, wanted)) return [{ kind: "link-delete", link: link.name }];
+    const wanted = linkOf(after, link.name);
+    if (wanted === null || isOtherType(link, wanted)) return [{ kind: "link-delete", link: link.name }];
     return link.isUp && !wanted.isUp ? [{ kind: "link-down", link: link.name }] : [];
   });
 }

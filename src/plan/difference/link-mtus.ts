@@ -1,4 +1,4 @@
-import type { Host, Link, LinkName, Operation } from "#model/index.js";
+import { type Host, type Link, type LinkName, linkOf, type Operation, portsOfLink } from "#model/index.js";
 
 /**
  * The MTUs to set, in the order in which no link ever sends more than what is below it takes: what rises does so from below, and what
@@ -7,8 +7,8 @@ import type { Host, Link, LinkName, Operation } from "#model/index.js";
 export function changeMtus(state: Host, after: Host): readonly Operation[] {
   const depths = new Map(after.links.map((link) => [link.name, depthOf(after.links, link)]));
   const changed = after.links.flatMap((link) => {
-    const old = state.links.find(({ name }) => name === link.name);
-    const isSame = old === undefined || JSON.stringify(old.type) !== JSON.stringify(link.type);
+    const old = linkOf(state, link.name);
+    const isSame = old === null || JSON.stringify(old.type) !== JSON.stringify(link.type);
     return isSame || old.mtu === link.mtu ? [] : [{ link, isRising: link.mtu > old.mtu }];
   });
   const depth = ({ link }: { readonly link: Link }): number => depths.get(link.name) ?? 0;
@@ -25,5 +25,6 @@ function depthOf(links: readonly Link[], link: Link, guard = links.length): numb
 
 function belowOf(links: readonly Link[], { name, type }: Link): readonly Link[] {
   const lower: LinkName | null = type.kind === "vlan" || type.kind === "vxlan" ? type.lower : null;
-  return links.filter((other) => other.name === lower || other.master === name);
+  const below = lower === null ? null : linkOf({ links }, lower);
+  return [...(below === null ? [] : [below]), ...portsOfLink({ links }, name)];
 }

@@ -1,4 +1,4 @@
-import type { Host, Link, Operation, PortVlans } from "#model/index.js";
+import { type Host, type Link, linkOf, type Operation, type PortVlans } from "#model/index.js";
 
 /**
  * The VLANs that a bridge port has to get. Tagged ones are added first. One without a tag is exchanged by taking the old one away and then
@@ -45,8 +45,8 @@ interface Pair {
 /** Links of which the VLANs are known at both ends; a port of another bridge gets its own in the next round. */
 function pairs(state: Host, after: Host): readonly Pair[] {
   return after.links.flatMap((link) => {
-    const old = state.links.find(({ name }) => name === link.name);
-    const isSame = old !== undefined && old.master === link.master && old.type.kind === link.type.kind;
+    const old = linkOf(state, link.name);
+    const isSame = old !== null && old.master === link.master && old.type.kind === link.type.kind;
     if (!isSame || old.bridgeVlans === undefined || link.bridgeVlans === undefined) return [];
     return [{ link, old: old.bridgeVlans, next: link.bridgeVlans }];
   });

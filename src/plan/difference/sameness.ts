@@ -10,6 +10,7 @@ import {
   type Route,
   type Rule,
 } from "#model/index.js";
+import { differingRoutes } from "./differing-routes.js";
 import { withMacsOf } from "./known-macs.js";
 import { sysctlKeys, sysctlValue } from "./sysctl-value.js";
 
@@ -111,7 +112,7 @@ export function describePart(host: OwnedPart, after: OwnedPart): readonly string
   return [
     ...compare("link", host.links.map(linkIdentity), after.links.map(linkIdentity)),
     ...compare("address", host.addresses.map(addressIdentity), after.addresses.map(addressIdentity)),
-    ...compareRoutes(host.routes, after.routes),
+    ...compareRoutes(...differingRoutes(host.routes, after.routes)),
     ...(host.rules === after.rules
       ? []
       : compare("rule", host.rules.map(ruleIdentity), after.rules.map(ruleIdentity))),
@@ -139,9 +140,10 @@ function describeAnnounced({ owners: old }: Host, { owners }: Host): readonly st
  * kernel takes the first. Moved to the end one after the other they are in the order of `after`.
  */
 export function misplacedRoutes(host: Host, after: Host): readonly Route[] {
-  const want = groupBySlot(after);
+  const [held, wantedRoutes] = differingRoutes(host.routes, after.routes);
+  const want = groupBySlot(wantedRoutes);
   if (want.size === 0) return [];
-  const have = groupBySlot(host);
+  const have = groupBySlot(held);
   return [...want].flatMap(([slot, routes]) => {
     const present = (have.get(slot) ?? []).map(routeIdentity);
     const wanted = routes.filter((route) => present.includes(routeIdentity(route)));
@@ -155,9 +157,9 @@ export function misplacedRoutes(host: Host, after: Host): readonly Route[] {
 }
 
 /** Slots with several routes; what the table `local` holds is the kernel's own business. */
-function groupBySlot(host: Host): ReadonlyMap<string, readonly Route[]> {
+function groupBySlot(all: readonly Route[]): ReadonlyMap<string, readonly Route[]> {
   const groups = new Map<string, Route[]>();
-  for (const route of host.routes) {
+  for (const route of all) {
     if (route.table === LOCAL_TABLE) continue;
     const slot = routeSlot(route);
     const group = groups.get(slot);

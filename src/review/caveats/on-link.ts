@@ -43,8 +43,13 @@ export function findOnLinkCaveats(before: Network, after: Network): readonly Cav
 }
 
 function isWider(old: Host, young: Host): boolean {
+  const lengths = new Map(
+    old.addresses.filter(({ peer }) => peer === null).map(({ ip, length }) => [ip, length]),
+  );
   return young.addresses.some(
-    ({ ip, length }) => !old.addresses.some((own) => own.length <= length && contains(networkOf(own), ip)),
+    ({ ip, length }) =>
+      lengths.get(ip) !== length &&
+      !old.addresses.some((own) => own.length <= length && contains(networkOf(own), ip)),
   );
 }
 

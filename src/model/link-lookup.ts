@@ -1,0 +1,42 @@
+import type { Address, Host, Link } from "./host.js";
+import type { LinkName } from "./identifiers.js";
+import { cached, groupBy } from "./maps.js";
+
+/** Up to so many, a list is scanned; a longer one gets an index for as long as it lives. */
+const SHORT = 32;
+
+const byName = finderBy((link: Link) => link.name);
+const byMaster = finderBy((link: Link) => link.master);
+const byLower = finderBy(({ type }: Link) => (type.kind === "vlan" ? type.lower : null));
+const byLink = finderBy((address: Address) => address.link);
+
+/** The link of that name, or null. */
+export function linkOf({ links }: Pick<Host, "links">, name: LinkName): Link | null {
+  return (links.length > SHORT ? byName(links, name)[0] : links.find((link) => link.name === name)) ?? null;
+}
+
+/** The ports of a bridge, bond or VRF, in the host's order. */
+export function portsOfLink({ links }: Pick<Host, "links">, master: LinkName): readonly Link[] {
+  return byMaster(links, master);
+}
+
+/** The VLAN links on a link, in the host's order. */
+export function vlansOfLink({ links }: Pick<Host, "links">, lower: LinkName): readonly Link[] {
+  return byLower(links, lower);
+}
+
+/** The addresses of a link, in the kernel's order. */
+export function addressesOfLink({ addresses }: Pick<Host, "addresses">, link: LinkName): readonly Address[] {
+  return byLink(addresses, link);
+}
+
+function finderBy<T>(
+  keyOf: (value: T) => LinkName | null,
+): (list: readonly T[], key: LinkName) => readonly T[] {
+  const indexes = new WeakMap<readonly T[], ReadonlyMap<LinkName | null, readonly T[]>>();
+  const index = (list: readonly T[]): ReadonlyMap<LinkName | null, readonly T[]> => groupBy(list, keyOf);
+  return (list, key) =>
+    list.length > SHORT
+      ? (cached(indexes, list, index).get(key) ?? [])
+      : list.filter((value) => keyOf(value) === key);
+}
