@@ -1,6 +1,14 @@
-import { buildWorld, judgeExits, judgeFlow, ownedAddresses, type Verdict } from "#dataplane/index.js";
+import {
+  buildWorld,
+  judgeExits,
+  judgeFlow,
+  ownedAddresses,
+  type Verdict,
+  type World,
+} from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
 import type { HostId, Segment, StagedHost } from "#model/index.js";
+import { withEntries } from "./flannel-entries.js";
 
 /** Says what is wrong in a state of the fleet, or null. */
 export type Judge = (state: readonly StagedHost[]) => string | null;
@@ -58,13 +66,21 @@ export function buildJudge({ staged, segments, outside, isFree }: Judged): Judge
   };
 }
 
+function worldOf(state: readonly StagedHost[], segments: readonly Segment[]): World {
+  const hosts = withEntries(state.flatMap(({ stages }) => stages));
+  return buildWorld(
+    hosts.map((host) => ({ id: host.id, stages: [host] })),
+    segments,
+  );
+}
+
 /** Where each host's packets to the world outside end. */
 function exitsOf(
   state: readonly StagedHost[],
   segments: readonly Segment[],
   outside: readonly IPv4[],
 ): ReadonlyMap<string, { readonly exits: readonly string[]; readonly isLoop: boolean }> {
-  const world = buildWorld(state, segments);
+  const world = worldOf(state, segments);
   return new Map(
     state.flatMap(({ id }, host) =>
       outside.map((to) => {
@@ -85,7 +101,7 @@ function judgeState(
   segments: readonly Segment[],
   { targets, sizes }: { readonly targets: readonly IPv4[]; readonly sizes: readonly Size[] },
 ): ReadonlyMap<string, readonly Verdict[]> {
-  const world = buildWorld(state, segments);
+  const world = worldOf(state, segments);
   return new Map(
     state.flatMap(({ id }, host) =>
       targets.flatMap((to) =>

@@ -15,12 +15,11 @@ export {
   collectSnapshot,
   readCollected,
 } from "#collect/index.js";
-export {
-  type DerivedNetwork,
-  deriveSnapshot,
-  type LoadedFleet,
-  type Network,
-  type PlaceSource,
+export type {
+  DerivedNetwork,
+  LoadedFleet,
+  Network,
+  PlaceSource,
 } from "#derive/index.js";
 export { renderMeasurement } from "#formats/measured/index.js";
 export type { Lab, LabSummary } from "#lab/index.js";
@@ -97,8 +96,6 @@ export {
   newSnapshotFolder,
   openFolderTree,
   openGitTree,
-  openNetwork,
-  openWholeNetwork,
   readConfigurations,
   type SourceSearch,
 } from "#workspace/index.js";
@@ -134,3 +131,4 @@ export { runStatus } from "./status/status.js";
 export { type Trace, type TraceRequest, trace } from "./trace/trace.js";
 export { type UninstalledHost, type UninstallRequest, uninstall } from "./uninstall/uninstall.js";
 export { type VerifyRequest, type VerifyResult, verify, verifyNetwork } from "./verify/verify.js";
+export { deriveSnapshot, openNetwork, openWholeNetwork } from "./written-out.js";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type EditResult, edit, openNetwork } from "#app/index.js";
-import type { Snapshot } from "#model/index.js";
+import { type Snapshot, writeOutSnapshot } from "#model/index.js";
 
 const INCIDENT = "examples/inc-0004";
 let folder: string;
@@ -95,7 +95,7 @@ describe("edit, of the incident's fleet", () => {
   /** A snapshot without the places of its facts, which are other lines of other files. */
   function plain(snapshot: Snapshot): unknown {
     return JSON.parse(
-      JSON.stringify([...snapshot.hosts.values()], (key, value: unknown) =>
+      JSON.stringify([...writeOutSnapshot(snapshot).hosts.values()], (key, value: unknown) =>
         key === "source" ? null : value instanceof Map ? [...value] : value,
       ),
     );

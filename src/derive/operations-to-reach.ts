@@ -9,6 +9,7 @@ import {
   ok,
   type Result,
   type Route,
+  writeOut,
 } from "#model/index.js";
 import { findDifference } from "#plan/index.js";
 import { withoutUnstatedWay } from "./without-unstated-way.js";
@@ -19,7 +20,7 @@ import { withoutUnstatedWay } from "./without-unstated-way.js";
  * @returns them in their order, or why there are none.
  */
 export function operationsToReach(told: readonly Host[]): Result<readonly Operation[], string> {
-  const history = told.map((host) => withoutOwners(withoutUnstatedWay(host)));
+  const history = told.map((host) => withoutOwners(withoutUnstatedWay(writeOut(host))));
   const first = history[0];
   const last = history.at(-1);
   if (first === undefined || last === undefined) return ok([]);

@@ -1,63 +1,78 @@
-import { contains, formatPrefix } from "#ip/index.js";
-import { compareRoutes, type Host, linkName, type Operation, operation, type Route } from "#model/index.js";
-import type { MacSource } from "./mac.js";
-import type { OverlayNode } from "./overlay-nodes.js";
-import { carryOut, type LaidHost, podBridge } from "./overlay-operations.js";
+import { broadcastOf, type Prefix } from "#ip/index.js";
+import {
+  cached,
+  findPeer,
+  type Host,
+  linkName,
+  type Overlay,
+  type OverlayNode,
+  type OverlayTable,
+  peersOf,
+} from "#model/index.js";
+import {
+  carryOut,
+  type LaidHost,
+  type Laying,
+  podBridge,
+  routeOf,
+  withOverlay,
+} from "./overlay-operations.js";
 
 /**
  * Lays one node's end of flannel's host-gw: `cni0`, and for each other node a route by its address; the kernel refuses it where that
  * address is not on-link; flannel, pkg/backend/hostgw/hostgw.go.
  */
-export function layHostGateway(
-  host: Host,
-  given: { readonly node: OverlayNode; readonly nodes: readonly OverlayNode[]; readonly macOf: MacSource },
-): LaidHost {
-  const { node, nodes, macOf } = given;
-  const peers = nodes.filter((peer) => peer.host !== node.host);
-  const bridged = carryOut(
-    host,
-    node,
-    podBridge(node, { mtu: node.mtu, mac: macOf(node.host, linkName("cni0")) }),
-  );
-  const isApart = peers.every(
-    ({ subnet, address }) => !contains(subnet, node.address) && !contains(subnet, address),
-  );
-  const routed = isApart ? layEach(bridged.host, node, peers) : layInTurn(bridged.host, node, peers);
-  return { host: routed.host, issues: [...bridged.issues, ...routed.issues] };
-}
-
-function routeTo(peer: OverlayNode, node: OverlayNode): Operation {
-  const { subnet: destination, address: gateway } = peer;
-  const route = operation.route({ destination, gateway, link: node.link, source: node.source });
-  return { kind: "route-replace", route };
-}
-
-/** A pod network that holds a node's address may decide about the routes after it. */
-function layInTurn(host: Host, node: OverlayNode, peers: readonly OverlayNode[]): LaidHost {
-  return carryOut(
-    host,
-    node,
-    peers.map((peer) => routeTo(peer, node)),
-  );
-}
-
-/**
- * Each route is tried on the host without the others, which have no say in whether its gateway is on-link: one after the other
- * would take the square of the nodes in time.
- */
-function layEach(host: Host, node: OverlayNode, peers: readonly OverlayNode[]): LaidHost {
-  const own = new Set(host.routes);
-  const tried = peers.map((peer) => carryOut(host, node, [routeTo(peer, node)]));
-  const added = tried.flatMap((each) => each.host.routes.filter((route) => !own.has(route)));
-  const taken = new Set(added.map(slotOf));
-  const kept = host.routes.filter((route) => !taken.has(slotOf(route)));
+export function layHostGateway(host: Host, { node, table, macOf }: Laying): LaidHost {
+  const bridge = podBridge(node, { mtu: node.mtu, mac: macOf(node.host, linkName("cni0")) });
+  const bridged = carryOut(host, node, bridge);
+  const overlay: Overlay = { table, link: node.link, apart: [], source: node.source };
+  const lay = (peers: readonly OverlayNode[]): LaidHost =>
+    carryOut(
+      bridged.host,
+      node,
+      peers.map((peer) => routeOf(overlay, peer)),
+    );
+  // A pod network that holds the node's address may decide about the routes after it.
+  if (findPeer(node.host, overlay, node.address) !== null) {
+    const routed = lay(peersOf(node.host, overlay));
+    return { host: routed.host, issues: [...bridged.issues, ...routed.issues] };
+  }
+  const refused = findRefused(bridged.host, table, (peer) => lay([peer]).issues.length > 0);
   return {
-    host: { ...host, routes: [...kept, ...added].sort(compareRoutes) },
-    issues: tried.flatMap(({ issues }) => issues),
+    host: withOverlay(bridged.host, { ...overlay, apart: refused.map((peer) => peer.host) }),
+    issues: [...bridged.issues, ...lay(refused).issues],
   };
 }
 
-/** What `ip route replace` takes the place of. */
-function slotOf({ table, destination, metric }: Route): string {
-  return `${table} ${formatPrefix(destination)} ${metric}`;
+const BY_ADDRESS = new WeakMap<OverlayTable, readonly OverlayNode[]>();
+
+/** The kernel has one answer for all gateways between two bounds of the host's routes and rules: it is asked once for each such stretch. */
+function findRefused(
+  host: Host,
+  table: OverlayTable,
+  isRefused: (peer: OverlayNode) => boolean,
+): readonly OverlayNode[] {
+  const nodes = cached(BY_ADDRESS, table, () => [...table.nodes].sort((a, b) => a.address - b.address));
+  const networks = [...host.routes.map(({ destination }) => destination), ...host.rules.map(({ to }) => to)];
+  const bounds = networks.flatMap(boundsOf).map((bound) => countBelow(nodes, bound));
+  const cuts = [...new Set([0, ...bounds, nodes.length])].sort((a, b) => a - b);
+  const refused = cuts.flatMap((from, index) => {
+    const first = nodes[from];
+    return first !== undefined && isRefused(first) ? nodes.slice(from, cuts[index + 1]) : [];
+  });
+  return refused.filter((peer) => peer.host !== host.id).sort((a, b) => a.subnet.address - b.subnet.address);
+}
+
+function boundsOf(network: Prefix | null): readonly number[] {
+  return network === null ? [] : [network.address, broadcastOf(network.address, network.length) + 1];
+}
+
+function countBelow(nodes: readonly OverlayNode[], address: number): number {
+  let [low, high] = [0, nodes.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((nodes[middle]?.address ?? 0) < address) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -14,7 +14,7 @@ import { overlayIssue } from "./overlay-issues.js";
 import type { Lease } from "./pod-leases.js";
 
 /** A member as flannel sees it at its start. */
-export interface OverlayNode extends Lease {
+export interface StartedNode extends Lease {
   /** The link and address by which the other nodes reach it. */
   readonly link: LinkName;
   readonly address: IPv4;
@@ -36,8 +36,8 @@ export interface Members {
 export function findOverlayNodes(
   members: Members,
   leases: readonly Lease[],
-): { readonly nodes: readonly OverlayNode[]; readonly issues: readonly Issue[] } {
-  const nodes: OverlayNode[] = [];
+): { readonly nodes: readonly StartedNode[]; readonly issues: readonly Issue[] } {
+  const nodes: StartedNode[] = [];
   const issues: Issue[] = [];
   for (const lease of leases) {
     const host = members.hosts.get(lease.host);
@@ -51,7 +51,7 @@ export function findOverlayNodes(
 }
 
 type Found =
-  | { readonly node: OverlayNode; readonly issues: readonly Issue[] }
+  | { readonly node: StartedNode; readonly issues: readonly Issue[] }
   | { readonly issues: readonly Issue[] };
 
 function findNode(

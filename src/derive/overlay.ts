@@ -1,12 +1,19 @@
 import type { Prefix } from "#ip/index.js";
-import type { FlannelBackend, Host, HostId, Issue, K3sConfiguration } from "#model/index.js";
+import {
+  buildOverlayTable,
+  type FlannelBackend,
+  type Host,
+  type HostId,
+  type Issue,
+  type K3sConfiguration,
+} from "#model/index.js";
 import { assume } from "./assumptions.js";
 import type { MacSource } from "./mac.js";
 import { layHostGateway } from "./overlay-host-gateway.js";
 import { overlayIssue } from "./overlay-issues.js";
-import { findOverlayNodes, type Members, type OverlayNode } from "./overlay-nodes.js";
+import { findOverlayNodes, type Members, type StartedNode } from "./overlay-nodes.js";
 import type { LaidHost } from "./overlay-operations.js";
-import { buildVxlanWays, layVxlan } from "./overlay-vxlan.js";
+import { layVxlan, VXLAN } from "./overlay-vxlan.js";
 import { assignLeases } from "./pod-leases.js";
 
 /** The hosts of a cluster with the pod network that flannel makes when k3s starts. */
@@ -17,8 +24,8 @@ export interface Overlay {
 }
 
 /**
- * Adds to booted hosts what flannel makes of their cluster: links, addresses, routes, neighbours and forwarding entries, as the
- * kernel takes them. A member that has no address for it stays as it is. Hosts outside the cluster are not in the result.
+ * Adds to booted hosts what flannel makes of their cluster: links and addresses as the kernel takes them, and one table for
+ * their routes, neighbours and forwarding entries. A member that has no address for it stays as it is. Hosts outside the cluster are not in the result.
  */
 export function deriveOverlay(members: Members, macOf: MacSource): Overlay {
   const { cluster } = members;
@@ -50,28 +57,21 @@ export function deriveOverlay(members: Members, macOf: MacSource): Overlay {
 }
 
 interface Laying {
-  readonly nodes: readonly OverlayNode[];
+  readonly nodes: readonly StartedNode[];
   readonly backend: "vxlan" | "host-gw";
   readonly macOf: MacSource;
 }
 
 function layAll({ hosts }: Members, { backend, nodes, macOf }: Laying): readonly LaidHost[] {
-  const layOne = backend === "vxlan" ? vxlanLayer(nodes, macOf) : hostGatewayLayer(nodes, macOf);
+  const rows = nodes.map(({ host, subnet, address }) => {
+    return { host, subnet, mac: backend === "vxlan" ? macOf(host, VXLAN) : null, address };
+  });
+  const table = buildOverlayTable(backend, rows);
+  const lay = backend === "vxlan" ? layVxlan : layHostGateway;
   return nodes.flatMap((node) => {
     const host = hosts.get(node.host);
-    return host === undefined ? [] : [layOne(host, node)];
+    return host === undefined ? [] : [lay(host, { node, table, macOf })];
   });
-}
-
-type Layer = (host: Host, node: OverlayNode) => LaidHost;
-
-function vxlanLayer(nodes: readonly OverlayNode[], macOf: MacSource): Layer {
-  const ways = buildVxlanWays(nodes, macOf);
-  return (host, node) => layVxlan(host, { node, ways, macOf });
-}
-
-function hostGatewayLayer(nodes: readonly OverlayNode[], macOf: MacSource): Layer {
-  return (host, node) => layHostGateway(host, { node, nodes, macOf });
 }
 
 /** The network of a cluster's pods, as its servers or else the fleet file have it. */

@@ -3,7 +3,14 @@ import { judgeMatrix } from "#dataplane/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
 import { DIALECTS } from "#formats/index.js";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
-import { emptyConfiguration, type Fleet, type Host, hostId, mergeConfigurations } from "#model/index.js";
+import {
+  emptyConfiguration,
+  type Fleet,
+  type Host,
+  hostId,
+  mergeConfigurations,
+  writeOutSnapshot,
+} from "#model/index.js";
 import { type DerivedNetwork, deriveSnapshot } from "./snapshot.js";
 
 interface Given {
@@ -32,7 +39,8 @@ function deriveFleet(fleet: Fleet, texts: ReadonlyMap<string, string>): DerivedN
       ]),
     ]),
   );
-  return deriveSnapshot(fleet, configurations);
+  const derived = deriveSnapshot(fleet, configurations);
+  return { ...derived, snapshot: writeOutSnapshot(derived.snapshot) };
 }
 
 function describeFleet({ backend, files, k3s, cluster }: Given): {

@@ -1,13 +1,13 @@
 import {
   applyOperation,
   bootHost,
-  type Cluster,
   type Fleet,
   type FleetHost,
   type Host,
   type HostConfiguration,
   type HostId,
   type Issue,
+  roleOf,
   type Snapshot,
   tellOwners,
 } from "#model/index.js";
@@ -139,7 +139,5 @@ function assumedMacs(fleet: Fleet): readonly string[] {
 }
 
 function isK3sNode(fleet: Fleet, id: HostId): boolean {
-  const isMember = (cluster: Cluster): boolean =>
-    [...cluster.servers, ...cluster.agents].some((member) => member.host === id);
-  return fleet.clusters.some((cluster) => cluster.distribution === "k3s" && isMember(cluster));
+  return fleet.clusters.some((cluster) => cluster.distribution === "k3s" && roleOf(cluster, id) !== null);
 }

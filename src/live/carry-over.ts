@@ -1,6 +1,7 @@
 import {
   type Address,
   applyOperation,
+  areOverlaysSame,
   cached,
   err,
   groupBy,
@@ -76,7 +77,10 @@ function carryHost(
       `no kernel operations lead from its files to the new ones: ${difference.remaining[0] ?? ""}`,
     ]);
   const unmodelled = [...live.unmodelled, ...newlyUnknown(was, is)];
-  if (difference.operations.length === 0) return ok(sameOr(live, unmodelled));
+  if (difference.operations.length === 0) {
+    const hearsNothing = isOverlayLost || isUnread(live) || areOverlaysSame(was.overlay, is.overlay);
+    return ok(sameOr(hearsNothing ? live : followOwners(live, { was, is }), unmodelled));
+  }
   if (isUnread(live)) return err(["its state was not collected"]);
   const drift = findDrift(live, was, is);
   if (drift.length > 0) return err(drift);

@@ -1,5 +1,5 @@
 import type { IPv4, Mac } from "#ip/index.js";
-import type { Fleet, Host, HostId, Snapshot } from "#model/index.js";
+import { type Fleet, type Host, type HostId, type Snapshot, writeOut } from "#model/index.js";
 import { isUnread, type JoinedState } from "./join-state.js";
 
 /**
@@ -22,7 +22,7 @@ export function fillUnread({ snapshot, issues }: JoinedState, fleet: Fleet, boot
     const isDescribed = withoutFiles.has(host.id) && expected.unmodelled.length === 0;
     if (isDescribed) described.add(host.id);
     const unmodelled = isDescribed ? [] : [...host.unmodelled, ...expected.unmodelled];
-    hosts.set(host.id, { ...withMacs(expected, learnt), unmodelled });
+    hosts.set(host.id, { ...withMacs(writeOut(expected), learnt), unmodelled });
   }
   const settled = new Set(unread.filter(({ id }) => described.has(id)).flatMap((host) => host.unmodelled));
   return { snapshot: { ...snapshot, hosts }, issues: issues.filter((issue) => !settled.has(issue)) };

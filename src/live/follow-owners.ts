@@ -1,4 +1,5 @@
 import {
+  areOverlaysSame,
   compareRoutes,
   type FdbEntry,
   type Host,
@@ -9,6 +10,7 @@ import {
   ownedPart,
   type Route,
   type Rule,
+  writeOutPart,
 } from "#model/index.js";
 import { addressText } from "./drift.js";
 
@@ -17,7 +19,7 @@ import { addressText } from "./drift.js";
  * is otherwise here too. The rest of that part, such as Ethernet addresses and what belongs to other software, stays as the host has it.
  */
 export function followOwners(host: Host, { was, is }: { readonly was: Host; readonly is: Host }): Host {
-  const [old, whole] = [ownedPart(was), ownedPart(is)];
+  const [old, whole] = ownedParts(was, is);
   const links = followLinks(host.links, old, whole);
   const next = onlyOn(new Set(links.map(({ name }) => name)), whole);
   const announced = is.owners?.announced ?? null;
@@ -32,6 +34,13 @@ export function followOwners(host: Host, { was, is }: { readonly was: Host; read
     neighbours: follow(host.neighbours, old.neighbours, next.neighbours, neighbourKey),
     fdb: follow(host.fdb, old.fdb, next.fdb, entryKey),
   };
+}
+
+/** A live host has flannel's entries written out. Those of a table that stays as it is need no look. */
+function ownedParts(was: Host, is: Host): readonly [OwnedPart, OwnedPart] {
+  const [old, next] = [ownedPart(was), ownedPart(is)];
+  if (areOverlaysSame(old.overlay, next.overlay)) return [old, next];
+  return [writeOutPart(was.id, old), writeOutPart(is.id, next)];
 }
 
 /** What a boot gives a link that the host does not have, as where another CNI runs than the fleet file has, is not there to follow. */

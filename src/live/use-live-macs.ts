@@ -1,5 +1,5 @@
 import type { Mac } from "#ip/index.js";
-import type { Host, Snapshot } from "#model/index.js";
+import { cached, type Host, type OverlayTable, type Snapshot } from "#model/index.js";
 
 /**
  * A network that was derived from files, with the Ethernet addresses that its links really have. Those that no file states were made
@@ -14,17 +14,23 @@ export function useLiveMacs(derived: Snapshot, live: Snapshot): Snapshot {
       if (mac !== null && found !== null) real.set(mac, found);
     }
   }
-  const hosts = [...derived.hosts.values()].map((host) => translate(host, real));
+  const tables = new Map<OverlayTable, OverlayTable>();
+  const hosts = [...derived.hosts.values()].map((host) => translate(host, real, tables));
   return { ...derived, hosts: new Map(hosts.map((host) => [host.id, host])) };
 }
 
-function translate(host: Host, real: ReadonlyMap<Mac, Mac>): Host {
+function translate(host: Host, real: ReadonlyMap<Mac, Mac>, tables: Map<OverlayTable, OverlayTable>): Host {
   const swap = <T extends { readonly mac: Mac | null }>(fact: T): T => {
     const mac = fact.mac === null ? undefined : real.get(fact.mac);
     return mac === undefined || mac === fact.mac ? fact : { ...fact, mac };
   };
+  const { overlay } = host;
+  const translated = (table: OverlayTable): OverlayTable => ({ ...table, nodes: table.nodes.map(swap) });
   return {
     ...host,
+    ...(overlay === undefined
+      ? {}
+      : { overlay: { ...overlay, table: cached(tables, overlay.table, translated) } }),
     links: host.links.map(swap),
     neighbours: host.neighbours.map(swap),
     fdb: host.fdb.map(swap),

@@ -2,6 +2,7 @@ import type { IPv4, Mac, Prefix } from "#ip/index.js";
 import type { Firewall } from "./firewall.js";
 import type { HostId, LinkName } from "./identifiers.js";
 import type { Issue, Source } from "./issue.js";
+import type { Overlay } from "./overlay.js";
 import type { Sysctls } from "./sysctl.js";
 import type { WireguardLink } from "./wireguard.js";
 
@@ -20,6 +21,8 @@ export interface Host {
   readonly rules: readonly Rule[];
   readonly neighbours: readonly Neighbour[];
   readonly fdb: readonly FdbEntry[];
+  /** What it holds for the other nodes of flannel beside these lists; missing where it is no node, or those entries are written out. */
+  readonly overlay?: Overlay;
   readonly sysctls: Sysctls;
   /** Where the other members dial the etcd member of this host; missing where there is none, or nothing is known of it. */
   readonly etcdPeer?: IPv4;
@@ -264,4 +267,7 @@ export interface FdbEntry {
 }
 
 /** What of a host's network belongs to software that keeps it by itself. */
-export type OwnedPart = Pick<Host, "links" | "addresses" | "routes" | "rules" | "neighbours" | "fdb">;
+export type OwnedPart = Pick<
+  Host,
+  "links" | "addresses" | "routes" | "rules" | "neighbours" | "fdb" | "overlay"
+>;

@@ -24,6 +24,7 @@ export {
   SSH_PORT,
   WORKLOAD_PORT,
 } from "./cluster-ports.js";
+export { roleOf } from "./cluster-role.js";
 export {
   type BootStep,
   type DhcpRange,
@@ -76,6 +77,10 @@ export type {
   ServicePort,
   VirtualServer,
 } from "./firewall.js";
+export { areOverlaysAlike, areOverlaysSame, areTablesAlike } from "./flannel/alike.js";
+export { buildOverlayTable, findPeer, peersOf, routeToPeer, rowOf } from "./flannel/entries.js";
+export { foldOverlays } from "./flannel/fold.js";
+export { writeOut, writeOutPart, writeOutSnapshot } from "./flannel/write-out.js";
 export type {
   Cluster,
   ClusterMember,
@@ -149,6 +154,7 @@ export { addTo, cached, type Group, groupBy, grouped } from "./maps.js";
 export type { MeasuredPair, Measurement, Probe, ProbedPair } from "./measurement.js";
 export { nearestNames } from "./nearest-names.js";
 export { type EtcdOperation, type Operation, operation, type RouteKey } from "./operation.js";
+export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
 export { ownedPart, withOwnedPart } from "./owners/owned-part.js";
 export { type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";

@@ -20,6 +20,7 @@ import type { MeasuredFlow } from "#planning/index.js";
 import type { Json } from "./encode.js";
 import { say } from "./messages.js";
 import { type PlanFile, planFileSchema } from "./schema.js";
+import { restoreOverlays } from "./stored-overlays.js";
 import { restoreRules } from "./stored-rules.js";
 import { digestOf } from "./write.js";
 
@@ -152,22 +153,22 @@ function readNetwork(plan: PlanFile, end: "before" | "after"): Result<Snapshot, 
   if (!reading.ok) return err(reading.error[0]?.message.replace(/[.]$/, "") ?? "it cannot be read");
   const { hosts, segments } = reading.value.snapshot;
   const marked = [...hosts.values()].map((host) => markUnmodelled(host, notedOf(unmodelled, host.id)));
-  return ok({ hosts: new Map(marked.map((host) => [host.id, host])), segments });
+  return restoreOverlays(plan.overlays, end, {
+    hosts: new Map(marked.map((host) => [host.id, host])),
+    segments,
+  });
 }
 
 const wiringSchema = z.object({ segments: z.record(z.string(), z.array(z.tuple([z.string(), z.string()]))) });
 
 type Files = Readonly<Record<string, unknown>>;
 
-function hasFolder(files: Files, host: string): boolean {
-  return Object.keys(files).some((path) => path.startsWith(`hosts/${host}/`));
-}
-
 function findUnknownPorts(files: Files): readonly string[] {
   const wiring = wiringSchema.safeParse(files["wiring.json"]);
   if (!wiring.success) return [];
   const hosts = Object.values(wiring.data.segments).flatMap((ports) => ports.map(([host]) => host));
-  return [...new Set(hosts)].filter((host) => !hasFolder(files, host));
+  const folders = new Set(Object.keys(files).map((path) => path.slice(0, path.lastIndexOf("/"))));
+  return [...new Set(hosts)].filter((host) => !folders.has(`hosts/${host}`));
 }
 
 /** The wiring without the ports of hosts that are gone: the rest of the plan can still be judged. Nothing where all is known. */

@@ -1,6 +1,16 @@
-import { applyOperation, type Host, type HostId, hostId, type Operation } from "#model/index.js";
+import {
+  applyOperation,
+  type Host,
+  type HostId,
+  hostId,
+  type Operation,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { describeDifference, type HostChange, isWiringHost, type Phase, type Step } from "#plan/index.js";
 import type { ReadPlan } from "./read.js";
+import type { PlanFilePhase } from "./schema.js";
+import { buildPartReader, type PartReader } from "./stored-overlays.js";
 
 /** The steps of a plan file carried out on its network before, or the first thing that does not go. */
 export type Replay =
@@ -23,6 +33,7 @@ export function replayPlan({ plan, before, after, missing: lost }: ReadPlan): Re
     };
   const ways = new Map<HostId, Way>();
   const phases: Phase[] = [];
+  const readPart = buildPartReader(plan.overlays, after);
   for (const phase of plan.phases) {
     const steps: Step[] = [];
     for (const { host: name, operations } of phase.steps) {
@@ -33,10 +44,7 @@ export function replayPlan({ plan, before, after, missing: lost }: ReadPlan): Re
       const way = ways.get(host) ?? { operations: [], stages: [start] };
       ways.set(host, way);
       const fromStage = way.operations.length;
-      const refusal = advance(
-        way,
-        operations.map(({ operation }) => operation),
-      );
+      const refusal = advance(way, operations, readPart);
       if (refusal !== null) return { kind: "stuck", host, problem: refusal };
       steps.push({ host, fromStage, toStage: way.operations.length });
     }
@@ -47,8 +55,13 @@ export function replayPlan({ plan, before, after, missing: lost }: ReadPlan): Re
   return { kind: "replayed", phases, changes: [...ways].map(([host, way]) => ({ host, ...way })) };
 }
 
-function advance(way: Way, operations: readonly Operation[]): string | null {
-  for (const operation of operations) {
+type StoredOperation = PlanFilePhase["steps"][number]["operations"][number];
+
+function advance(way: Way, operations: readonly StoredOperation[], readPart: PartReader): string | null {
+  for (const stored of operations) {
+    const whole = withOverlay(stored, readPart);
+    if (!whole.ok) return whole.error;
+    const operation = whole.value;
     const result = applyOperation(way.stages.at(-1) ?? ({} as Host), operation);
     if (!result.ok) {
       return `the kernel refuses its operation ${way.operations.length + 1} (${operation.kind}): ${result.error.kernelMessage}`;
@@ -57,6 +70,15 @@ function advance(way: Way, operations: readonly Operation[]): string | null {
     way.stages.push(result.value);
   }
   return null;
+}
+
+function withOverlay(
+  { operation, overlay }: StoredOperation,
+  readPart: PartReader,
+): Result<Operation, string> {
+  if (overlay === undefined || operation.kind !== "owner-acts") return ok(operation);
+  const read = readPart(overlay);
+  return read.ok ? ok({ ...operation, expected: { ...operation.expected, overlay: read.value } }) : read;
 }
 
 type Ends = Pick<ReadPlan, "before" | "after">;

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { HELPER_KINDS } from "#plan/index.js";
 import { hostIpv6Schema } from "./ipv6-schema.js";
 import { operationSchema } from "./operation-schema.js";
+import { storedOverlaysSchema, storedPartSchema } from "./stored-overlays.js";
 import { storedRulesSchema } from "./stored-rules.js";
 
 const verdicts = z.array(z.enum(["delivered", "unknown", "lost-reply", "lost", "loop"]));
@@ -16,6 +17,8 @@ const step = z.strictObject({
       z.strictObject({
         command: z.string(),
         operation: operationSchema,
+        /** The table that the host holds once flannel has acted; `operation.expected` has the rest. */
+        overlay: storedPartSchema.exactOptional(),
         /** Makes or unmakes the helper stage of that place in `helpers`; missing for what the change itself needs. */
         helper: z.strictObject({ place: count, does: z.enum(["make", "unmake"]) }).exactOptional(),
       }),
@@ -160,6 +163,8 @@ export const planFileSchema = z.strictObject({
   /** Hosts whose files set IPv6; plans of before that was tried do not have the key. */
   ipv6: z.array(hostIpv6Schema).exactOptional(),
   network: z.strictObject({ before: snapshot, after: snapshot }),
+  /** Missing where no host holds a table of flannel, as in older plans: their entries are written out. */
+  overlays: storedOverlaysSchema.exactOptional(),
   /** Missing where no rules of a packet filter were read. */
   rules: storedRulesSchema.exactOptional(),
   unmodelled: z.strictObject({ before: unmodelled, after: unmodelled }),

@@ -1,7 +1,14 @@
 import { createHash } from "node:crypto";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { formatIPv4 } from "#ip/index.js";
-import { type Fleet, type Snapshot, tellOwners, type UnknownFilter } from "#model/index.js";
+import {
+  type Fleet,
+  foldOverlays,
+  type Operation,
+  type Snapshot,
+  tellOwners,
+  type UnknownFilter,
+} from "#model/index.js";
 import {
   type MeasuredFlow,
   type PlannedPhase,
@@ -13,6 +20,7 @@ import { canonicalJson, encodeModel, type Json } from "./encode.js";
 import { markOf } from "./helper-stage-marks.js";
 import type { HostIpv6 } from "./ipv6-schema.js";
 import { type Caveat, type ChangedFile, type PlanFile, planFileSchema } from "./schema.js";
+import { buildOverlayWriter, type OverlayWriter } from "./stored-overlays.js";
 import { storeRules } from "./stored-rules.js";
 
 /** What a plan is made of besides the phases. */
@@ -40,8 +48,9 @@ export function buildPlanFile(
 ): PlanFile {
   const isProved = outcome.kind === "proved";
   const clusters = context.fleet?.clusters ?? [];
-  const before = tellOwners(context.before, clusters);
-  const after = tellOwners(context.after, clusters);
+  const before = tellOwners(foldOverlays(context.before), clusters);
+  const after = tellOwners(foldOverlays(context.after), clusters);
+  const overlays = buildOverlayWriter(before, after);
   const body = {
     schemaVersion: 1,
     tool: { name: "pointsman", version: context.version },
@@ -70,10 +79,11 @@ export function buildPlanFile(
       ...(device === undefined ? {} : { device: true }),
     })),
     helpers: isProved ? outcome.helpers.map(({ kind, host, why }) => ({ kind, host, why })) : [],
-    phases: isProved ? outcome.phases.map((phase) => encodePhase(phase, outcome)) : [],
+    phases: isProved ? outcome.phases.map((phase) => encodePhase(phase, outcome, overlays)) : [],
     files: context.files ?? [],
     ...(context.ipv6 === undefined || context.ipv6.length === 0 ? {} : { ipv6: context.ipv6 }),
     network: { before: encodeSnapshot(before), after: encodeSnapshot(after) },
+    ...overlays.stored,
     ...storeRules(before, after),
     unmodelled: { before: encodeUnmodelled(context.before), after: encodeUnmodelled(context.after) },
   };
@@ -96,7 +106,11 @@ function encodeMeasured({ from, to, size, observed }: MeasuredFlow): object {
   return { from, to: formatIPv4(to), ...(size === undefined ? {} : { size }), observed };
 }
 
-function encodePhase(phase: PlannedPhase, { change, helpers }: ProvedOutcome): object {
+function encodePhase(
+  phase: PlannedPhase,
+  { change, helpers }: ProvedOutcome,
+  overlays: OverlayWriter,
+): object {
   const changes = new Map(change.changes.map((each) => [each.host, each]));
   return {
     steps: phase.steps.map(({ host, fromStage, toStage }) => {
@@ -109,7 +123,7 @@ function encodePhase(phase: PlannedPhase, { change, helpers }: ProvedOutcome): o
         operations: operations.map((operation, index) => {
           const helper = markOf(helpers, host, fromStage + index);
           const command = commands[index] ?? "";
-          return helper === null ? { command, operation } : { command, operation, helper };
+          return { command, ...encodeOperation(operation, overlays), ...(helper === null ? {} : { helper }) };
         }),
         revert: revertCommands(own?.stages.slice(fromStage, toStage + 1) ?? []),
       };
@@ -118,6 +132,12 @@ function encodePhase(phase: PlannedPhase, { change, helpers }: ProvedOutcome): o
     proof: phase.effort,
     expected: phase.expected.map(({ count, ...flow }) => (count === 1 ? flow : { ...flow, count })),
   };
+}
+
+function encodeOperation(operation: Operation, overlays: OverlayWriter): object {
+  if (operation.kind !== "owner-acts" || operation.expected.overlay === undefined) return { operation };
+  const { overlay, ...expected } = operation.expected;
+  return { operation: { ...operation, expected }, overlay: overlays.part(overlay) };
 }
 
 function encodeUnmodelled(snapshot: Snapshot): Record<string, readonly object[]> {
@@ -141,8 +161,9 @@ function encodeFilter({ issue: { code, message }, seesBridged }: UnknownFilter):
 const FILTER_FILES = /\/(?:iptables-nft|iptables-legacy|ipset|bridge|conntrack|ipvs|bpf)\.txt$|\/nft\.json$/;
 
 function encodeSnapshot(snapshot: Snapshot): Record<string, unknown> {
-  // Rules stand apart; that a host has no packet filter is said by saying nothing of one.
-  const written = [...renderSnapshot(snapshot)].filter(([path]) => !FILTER_FILES.test(path));
+  const hosts = new Map([...snapshot.hosts].map(([id, { overlay: _, ...host }]) => [id, host]));
+  // Rules and overlays stand apart; that a host has no packet filter is said by saying nothing of one.
+  const written = [...renderSnapshot({ ...snapshot, hosts })].filter(([path]) => !FILTER_FILES.test(path));
   const files = written.map(([path, text]) => [path, path.endsWith(".json") ? JSON.parse(text) : text]);
   return Object.fromEntries(files) as Record<string, unknown>;
 }

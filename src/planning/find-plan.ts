@@ -1,4 +1,11 @@
-import { type Cluster, type HostId, type Invariant, type Snapshot, tellOwners } from "#model/index.js";
+import {
+  type Cluster,
+  foldOverlays,
+  type HostId,
+  type Invariant,
+  type Snapshot,
+  tellOwners,
+} from "#model/index.js";
 import {
   allowedStages,
   findChanges,
@@ -45,14 +52,15 @@ export interface PlanTask {
 
 /**
  * Finds the stages of the change, what its flows are worth at both ends, and then the phases in which all of them hold. What other software
- * owns on the hosts is told to both networks first, so that no command touches it.
+ * owns on the hosts is told to both networks first, so that no command touches it, and flannel's entries become its table, so that they
+ * follow their nodes.
  */
 export function findPlan(task: PlanTask): PlanOutcome {
   const { clusters } = task;
   return findToldPlan({
     ...task,
-    before: tellOwners(task.before, clusters),
-    after: tellOwners(task.after, clusters),
+    before: tellOwners(foldOverlays(task.before), clusters),
+    after: tellOwners(foldOverlays(task.after), clusters),
   });
 }
 

@@ -1,5 +1,12 @@
 import { buildLongestPrefixMatch, type IPv4, ipv4, type LongestPrefixMatch, type Prefix } from "#ip/index.js";
-import type { StagedHost } from "#model/index.js";
+import {
+  compareRoutes,
+  type Host,
+  type OverlayTable,
+  type Route,
+  routeToPeer,
+  type StagedHost,
+} from "#model/index.js";
 import { foldOutside, type Inside } from "./fold-outside.js";
 
 /** Fewer than these are followed one by one: to find out which of them are alike would cost more. */
@@ -16,13 +23,15 @@ export function findOutsideAddresses(
   staged: readonly StagedHost[],
   named: readonly Prefix[] = [],
 ): readonly IPv4[] {
-  const { networks, routed, owned } = collectNetworks(staged);
+  const { networks, routed, owned, pods } = collectNetworks(staged);
   const table = buildLongestPrefixMatch([...networks.values()].map((prefix) => ({ prefix, value: prefix })));
   const found = [...routed.values()].flatMap((network): readonly Inside[] => {
     const address = pickInside(network, owned, table);
     return address === null ? [] : [{ network, address }];
   });
-  return (found.length <= FEW ? found : foldOutside(found, staged, named)).map(({ address }) => address);
+  return (found.length <= FEW ? found : foldOutside(found, staged, [...named, ...pods])).map(
+    ({ address }) => address,
+  );
 }
 
 interface Networks {
@@ -32,15 +41,18 @@ interface Networks {
   readonly routed: ReadonlyMap<number, Prefix>;
   /** Addresses that something says more about than their network does. */
   readonly owned: ReadonlySet<IPv4>;
+  /** Those of the nodes of overlays: each leads to another host. */
+  readonly pods: readonly Prefix[];
 }
 
 function collectNetworks(staged: readonly StagedHost[]): Networks {
   const networks = new Map<number, Prefix>();
   const withGateway = new Set<number>();
   const owned = new Set<IPv4>();
-  for (const { addresses, routes } of staged.flatMap(({ stages }) => stages)) {
-    for (const { ip } of addresses) owned.add(ip);
-    for (const { type, destination, gateway } of routes) {
+  const tables = new Set<OverlayTable>();
+  for (const stage of staged.flatMap(({ stages }) => stages)) {
+    for (const { ip } of stage.addresses) owned.add(ip);
+    for (const { type, destination, gateway } of routesOf(stage, tables)) {
       const key = keyOf(destination);
       // A route to one address says nothing of its neighbours: it must not be the one that stands for them.
       if (destination.length === 32) owned.add(destination.address);
@@ -48,7 +60,15 @@ function collectNetworks(staged: readonly StagedHost[]): Networks {
       if (gateway !== null) withGateway.add(key);
     }
   }
-  return { networks, routed: new Map([...networks].filter(([key]) => withGateway.has(key))), owned };
+  const pods = [...tables].flatMap(({ nodes }) => nodes.map(({ subnet }) => subnet));
+  return { networks, routed: new Map([...networks].filter(([key]) => withGateway.has(key))), owned, pods };
+}
+
+/** The routes to all nodes of a table come with the first host that holds it; `met` takes the table. */
+function routesOf({ routes, overlay }: Host, met: Set<OverlayTable>): readonly Route[] {
+  if (overlay === undefined || met.has(overlay.table)) return routes;
+  met.add(overlay.table);
+  return [...routes, ...overlay.table.nodes.map((node) => routeToPeer(overlay, node))].sort(compareRoutes);
 }
 
 function keyOf({ address, length }: Prefix): number {

@@ -1,4 +1,4 @@
-import type { Host } from "#model/index.js";
+import { areOverlaysAlike, type Host } from "#model/index.js";
 
 /**
  * Whether two states of a host are the same to every packet: all facts in the same order. Where they were written and by which
@@ -14,6 +14,7 @@ export function holdsTheSame(a: Host | undefined, b: Host | undefined): boolean 
     isSame(a.rules, b.rules) &&
     isSame(a.neighbours, b.neighbours) &&
     isSame(a.fdb, b.fdb) &&
+    areOverlaysAlike(a.overlay, b.overlay) &&
     hasSameSettings(a.sysctls, b.sysctls) &&
     isSame(a.unmodelled.map(openIssue), b.unmodelled.map(openIssue))
   );

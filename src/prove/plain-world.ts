@@ -73,6 +73,7 @@ function isPlainHost(state: CompiledHost): boolean {
     !state.needsFullSourceCheck &&
     state.host.neighbours.length === 0 &&
     state.host.fdb.length === 0 &&
+    state.host.overlay === undefined &&
     !hasRivalDefaults(state) &&
     state.links.every(isPlainLink)
   );

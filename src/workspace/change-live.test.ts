@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { plan } from "#app/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { mac } from "#ip/index.js";
-import { type Host, hostId } from "#model/index.js";
+import { type Host, hostId, writeOutSnapshot } from "#model/index.js";
 import { type PlanFile, parsePlanFile, renderPlanFile, reprovePlan } from "#plan-file/index.js";
 import { writeFiles } from "../../test/cli/snapshot-files.js";
 import { buildHost, ip } from "../../test/fleet-builder.js";
@@ -45,7 +45,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 function collect(others: (host: Host) => Host): string {
   const opened = openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null });
   if (!opened.ok) throw new Error(opened.error.message);
-  const { hosts, segments } = opened.value.snapshot;
+  const { hosts, segments } = writeOutSnapshot(opened.value.snapshot);
   const real = <T extends { readonly mac: Host["links"][number]["mac"] }>(fact: T): T => {
     const octets = fact.mac?.split(":").map((octet) => Number.parseInt(octet, 16));
     return octets === undefined ? fact : { ...fact, mac: mac([0x0a, ...octets.slice(1)]) };
@@ -247,7 +247,7 @@ describe("changeLive", () => {
         /^n2: # by hand: .* start k3s-agent again: .* tells the other nodes 10\.0\.0\.22$/,
       ),
     );
-    expect(commands).toContainEqual(expect.stringMatching(/^n1: # by itself: k3s hears/));
+    expect(commands.filter((command) => command.startsWith("n1:") && !command.includes("flush"))).toEqual([]);
   });
 
   it("names a host that does not hold what its files say where they change", () => {

@@ -1,7 +1,8 @@
 import { renderOperation } from "#formats/iproute2/index.js";
 import { formatIPv4 } from "#ip/index.js";
-import type { Host, Link, Segment, Snapshot } from "#model/index.js";
+import { applyOperation, type Host, type Link, type Segment, type Snapshot } from "#model/index.js";
 import { findDifference, type HostChange, isWiringHost } from "#plan/index.js";
+import { withEntries } from "../flannel-entries.js";
 import { bareHost, type FleetSpecification, type HostSpecification } from "../lab/fleet-specification.js";
 
 /** A change in names that the kernel takes for links and the laboratory for hosts and segments. */
@@ -135,22 +136,45 @@ export function commandsTo(
   return { ok: false, why: `${wanted.id}: ${found.remaining.join("; ")} (the kernel says ${found.refusal})` };
 }
 
-/** The commands by which a host goes from one stage of its change to a later one; what its software does by itself is done for it. */
+/** A part of the change of one host, which may have none. */
+interface Stretch {
+  readonly change: HostChange | undefined;
+  readonly from: number;
+  readonly to: number;
+}
+
+/**
+ * The commands by which a host of the state `now` goes to a later stage of its change; what its software does by itself is done for it. Last,
+ * flannel hears what its peers announce in the state that is wanted.
+ */
 export function commandsAlong(
-  { operations, stages }: HostChange,
-  from: number,
-  to: number,
+  { change, from, to }: Stretch,
+  now: readonly Host[],
+  wanted: Host,
 ): readonly string[] {
-  return operations.slice(from, to).flatMap((operation, index) => {
-    if (operation.kind === "address-last") return renderOperation(operation).split(" && ");
-    const [before, after] = [stages[from + index], stages[from + index + 1]];
-    if (operation.kind !== "owner-acts" || before === undefined || after === undefined)
-      return [renderOperation(operation)];
-    const { owners: _, ...bare } = before;
-    const way = commandsTo(bare, after);
+  const written = (stage: Host | undefined): Host =>
+    withEntries(now.map((host) => (host.id === stage?.id ? stage : host))).find(
+      ({ id }) => id === wanted.id,
+    ) ?? wanted;
+  const commands: string[] = [];
+  let held = written(undefined);
+  const become = (next: Host): void => {
+    const { owners: _, ...bare } = held;
+    const way = commandsTo(bare, next);
     if (!way.ok) throw new Error(way.why);
-    return way.commands;
-  });
+    commands.push(...way.commands);
+    held = next;
+  };
+  for (const [index, operation] of change?.operations.slice(from, to).entries() ?? []) {
+    if (operation.kind === "owner-acts") become(written(change?.stages[from + index + 1]));
+    else {
+      commands.push(...renderOperation(operation).split(" && "));
+      const applied = applyOperation(held, operation);
+      if (applied.ok) held = applied.value;
+    }
+  }
+  if (now.some(({ overlay }) => overlay !== undefined)) become(wanted);
+  return commands;
 }
 
 /** Keys of a link that decide about packets; what else a new namespace has is left as it is. */

@@ -1,12 +1,13 @@
 import { contains, type IPv4, ipv4, type Prefix } from "#ip/index.js";
 import type { Host } from "#model/index.js";
+import { withEntries } from "../flannel-entries.js";
 
 /**
  * For each network that some of these host states has a route by a gateway to: an address in it that nobody owns and no longer route covers, or
  * none. Found anew here, so that brute force does not look where the planner looked.
  */
 export function outsideOf(hosts: readonly Host[]): readonly IPv4[] {
-  const routes = hosts.flatMap((host) => host.routes);
+  const routes = hosts.flatMap((host) => withEntries([host])[0]?.routes ?? []);
   const owned = new Set(hosts.flatMap((host) => host.addresses.map(({ ip }) => ip)));
   const routed = new Map(
     routes

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { readSnapshot } from "#formats/iproute2/index.js";
 import type { Host, HostId } from "#model/index.js";
 import { describeDifference } from "#plan/index.js";
+import { withEntries } from "../flannel-entries.js";
 import type { FleetSpecification, FlowQuestion } from "../lab/fleet-specification.js";
 import type { KernelFlow, Laboratory } from "../lab/laboratory.js";
 import {
@@ -29,7 +30,7 @@ export async function openTwin(laboratory: Laboratory, change: KernelChange): Pr
   const bare = bareSpecification("scenario", change);
   const wired = readHosts((await laboratory.build(bare)).snapshot);
   const commands: Record<string, readonly string[]> = {};
-  for (const host of change.hosts) {
+  for (const host of withEntries(change.hosts)) {
     const first = isWiring(host) ? bareWiring(host) : withKnownSysctls(wired.get(host.id) ?? host);
     const way = commandsTo(first, host);
     if (!way.ok) throw new Error(`no kernel operations bring a new host to the network before: ${way.why}`);
@@ -40,10 +41,12 @@ export async function openTwin(laboratory: Laboratory, change: KernelChange): Pr
   if (start.length > 0) throw new Error(`the kernel does not hold the network before: ${start.join("\n")}`);
   return {
     moveTo: async (numbers) => {
-      const steps = change.changes.map((each, index) => [
-        each.host,
-        commandsAlong(each, reached[index] ?? 0, numbers[index] ?? 0),
-      ]);
+      const [now, wanted] = [hostsIn(change, reached), withEntries(hostsIn(change, numbers))];
+      const steps = wanted.map((host) => {
+        const index = change.changes.findIndex((each) => each.host === host.id);
+        const way = { change: change.changes[index], from: reached[index] ?? 0, to: numbers[index] ?? 0 };
+        return [host.id, commandsAlong(way, now, host)];
+      });
       reached = numbers;
       return await become(laboratory, Object.fromEntries(steps), { change, bare, numbers });
     },
@@ -62,7 +65,7 @@ async function become(
   commands: Readonly<Record<string, readonly string[]>>,
   { change, bare, numbers }: Wanted,
 ): Promise<readonly string[]> {
-  const state = hostsIn(change, numbers);
+  const state = withEntries(hostsIn(change, numbers));
   const specification = specificationOf(bare, state);
   const { snapshot, refused } = await laboratory.become(commands, specification);
   const kernel = readHosts(snapshot);

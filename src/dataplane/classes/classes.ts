@@ -3,6 +3,8 @@ import { buildNumbers, type FactsContext } from "./fact-words.js";
 import { findFixedNetworks } from "./fixed-networks.js";
 import { findHomes, type Homes } from "./homes.js";
 import { buildFactsReader, type HostFacts } from "./host-facts.js";
+import { networkName } from "./names.js";
+import { findOverlayTables } from "./overlay-facts.js";
 import { refineClasses } from "./refine.js";
 import { findRuleFacts } from "./rule-facts.js";
 
@@ -23,7 +25,12 @@ export function classifyHosts(hosts: readonly StagedHost[], segments: readonly S
   const rules = findRuleFacts(hosts.flatMap(everyStage));
   if (rules === null) return { names: hosts.map((_, host) => `c${host}`), homes };
   const named = [...rules.values()].flatMap(({ names }) => names);
-  const shared = { homes, rules, fixed: findFixedNetworks(hosts, homes, named), numberOf: buildNumbers() };
+  const overlays = findOverlayTables(hosts);
+  const subnets = [...overlays.tables.keys()].flatMap(({ nodes }) =>
+    nodes.map(({ subnet }) => networkName(subnet)),
+  );
+  const fixed = findFixedNetworks(hosts, homes, [...named, ...subnets]);
+  const shared = { homes, rules, overlays, fixed, numberOf: buildNumbers() };
   const wiring = indexWiring(segments);
   const first = readFleet(hosts, wiring, { ...shared, constants: null });
   const constants = first.frozen.size === 0 ? null : findSingles(first.facts);

@@ -1,14 +1,21 @@
 import type { IPv4 } from "#ip/index.js";
-import type { Firewall } from "#model/index.js";
+import type { Firewall, HostId, OverlayTable } from "#model/index.js";
 import type { FixedNetworks } from "./fixed-networks.js";
 import type { Homes } from "./homes.js";
 import { addressName, type Name } from "./names.js";
 import type { RuleFacts } from "./rule-facts.js";
 
+/** The tables of a fleet's overlays in all stages, each with a number, and the indexes of the hosts that they name. */
+export interface OverlayTables {
+  readonly tables: ReadonlyMap<OverlayTable, number>;
+  readonly indexOf: ReadonlyMap<HostId, number>;
+}
+
 /** What the facts of a fleet's hosts are read against. */
 export interface FactsContext {
   readonly homes: Homes;
   readonly fixed: FixedNetworks;
+  readonly overlays: OverlayTables;
   readonly rules: ReadonlyMap<Firewall, RuleFacts>;
   /** Hosts whose names stand for themselves, as nobody else is like them; null where that is not known yet: what names several hosts is then left out. */
   readonly constants: ReadonlySet<number> | null;

@@ -17,9 +17,9 @@ export type FixedNetworks = LongestPrefixMatch<Name>;
 export function findFixedNetworks(
   hosts: readonly StagedHost[],
   homes: Homes,
-  ofFilters: readonly Name[],
+  others: readonly Name[],
 ): FixedNetworks {
-  const names = new Set<Name>([...SPECIAL.map(networkName), ...ofFilters]);
+  const names = new Set<Name>([...SPECIAL.map(networkName), ...others]);
   for (const host of hosts) {
     let last: Host | null = null;
     for (const stage of everyStage(host)) {

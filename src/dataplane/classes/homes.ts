@@ -8,7 +8,7 @@ import {
   type Prefix,
   prefix,
 } from "#ip/index.js";
-import { everyStage, type Host, type StagedHost } from "#model/index.js";
+import { everyStage, type Host, rowOf, type StagedHost } from "#model/index.js";
 import { addressName, type Name, networkName, networkOfName } from "./names.js";
 
 /** The host that a name belongs to, by index, and which of that host's names it is. */
@@ -93,6 +93,7 @@ export function eachClaim(host: StagedHost, claim: (name: Name) => void): void {
   for (const stage of everyStage(host)) {
     if (stage.links !== last?.links) claimLinks(stage, claim);
     if (stage.addresses !== last?.addresses) claimAddresses(stage, claim);
+    if (stage.overlay !== last?.overlay) claimSubnet(stage, claim);
     last = stage;
   }
 }
@@ -114,6 +115,12 @@ function claimAddresses({ addresses }: Host, claim: (name: Name) => void): void 
     claim(networkName(network));
     if (length < 31) claim(addressName(lastOf(network)));
   }
+}
+
+/** A node has its pod network before it has a bridge for it. */
+function claimSubnet({ id, overlay }: Host, claim: (name: Name) => void): void {
+  const row = overlay === undefined ? null : rowOf(overlay.table, id);
+  if (row !== null) claim(networkName(row.subnet));
 }
 
 function lastOf({ address, length }: Prefix): IPv4 {

@@ -23,6 +23,7 @@ import {
   restFields,
 } from "./list-facts.js";
 import { addressName, networkName } from "./names.js";
+import { readOverlay, rowsText } from "./overlay-facts.js";
 
 /** What a host is in all its stages. Two hosts of one key differ at most in the names that have their home there, and in whom they mention. */
 export interface HostFacts {
@@ -44,7 +45,8 @@ export function buildFactsReader(context: FactsContext): (host: StagedHost, self
     const lists = new HostLists(words, readers);
     const stages = everyStage(host).map((stage) => lists.read(stage));
     const [claims, way] = [readClaims(context, host), wayText(words, host)];
-    return { key: [claims, way, stages.join(";"), ...lists.texts].join("\n"), mentions: lists.mentions };
+    const key = [claims, way, rowsText(words, host.id), stages.join(";"), ...lists.texts].join("\n");
+    return { key, mentions: lists.mentions };
   };
 }
 
@@ -132,6 +134,7 @@ class HostLists {
       unmodelled,
       firewall,
       wireguard,
+      overlay,
       ...rest
     } = host;
     const words = this.#words;
@@ -147,6 +150,8 @@ class HostLists {
       this.#once(unmodelled, () => JSON.stringify(unmodelled.map(({ code }) => code))),
       firewall && this.#once(firewall, () => firewallText(words, firewall)),
       wireguard && this.#once(wireguard, () => wireguardText(words, wireguard)),
+      overlay &&
+        this.#once(overlay, (list) => this.#take(list, readOverlay(words.context.overlays, overlay))),
       restText(words, rest),
     ].join();
   }
@@ -169,16 +174,18 @@ class HostLists {
   }
 }
 
-/** What a host has besides its lists, so that nothing is left out but who owns them, which no packet sees. */
+/** What a host has besides its lists, so that nothing is left out but who owns them: packets see only what it announces. */
 function restText(
   words: FactWords,
-  { etcdPeer, etcdMove, filter, owners: _, ...rest }: Omit<Host, keyof HostListsOf>,
+  { etcdPeer, etcdMove, filter, owners, ...rest }: Omit<Host, keyof HostListsOf>,
 ): string {
   // What nobody knows is the same of every host: exchanging two exchanges what they are asked.
   const asked = filter === undefined ? "" : `filter ${filter.seesBridged}`;
+  const announced = owners?.announced?.ip;
+  const told = announced === undefined ? "" : words.ordered(addressName(announced));
   const member =
     etcdPeer === undefined ? "" : `${words.ordered(addressName(etcdPeer))} ${etcdMove?.isListed}`;
-  return `${asked} ${member} ${JSON.stringify(rest)}`;
+  return `${asked} ${told} ${member} ${JSON.stringify(rest)}`;
 }
 
 type HostListsOf = Pick<
@@ -194,6 +201,7 @@ type HostListsOf = Pick<
   | "unmodelled"
   | "firewall"
   | "wireguard"
+  | "overlay"
 >;
 
 function linkText(words: FactWords, { type, mac, source: _, ...rest }: Link): string {

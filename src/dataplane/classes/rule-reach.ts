@@ -37,11 +37,12 @@ export function buildReach(hosts: readonly Host[]): Reach {
   };
 }
 
-function addressesOf({ addresses, routes, fdb }: Host): readonly number[] {
+function addressesOf({ addresses, routes, fdb, links }: Host): readonly number[] {
   return [
     ...addresses.map(({ ip }) => ip),
     ...routes.flatMap(({ type, destination }) => (type === "local" ? [destination.address] : [])),
     ...fdb.flatMap(({ remote }) => remote ?? []),
+    ...links.flatMap(({ type }) => (type.kind === "vxlan" ? (type.local ?? []) : [])),
   ];
 }
 

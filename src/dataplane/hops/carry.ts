@@ -1,4 +1,5 @@
 import { BROADCAST_MAC, formatIPv4, type IPv4, type Mac } from "#ip/index.js";
+import { findPeer, type Host, type OverlayNode, peersOf } from "#model/index.js";
 import { VXLAN_BYTES } from "../layer2/domain-graph.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
@@ -7,6 +8,7 @@ import { firstTo } from "../walk/header.js";
 import type { Packet } from "../walk/packet.js";
 import { domainOf, note, stateOf, type Walk } from "../walk/walk.js";
 import { sendUnicast } from "./frame.js";
+import { hearAddress } from "./hear-peer.js";
 import { carryIpip, isOpenIpip } from "./ipip.js";
 import { dropsTooLong } from "./mtu.js";
 import { type Egress, ownLeg, resolveNeighbour } from "./resolve-neighbour.js";
@@ -92,9 +94,10 @@ function unsureOfSize(
 function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Carried {
   const { host, link, nextHop } = egress;
   const type = link.link.type;
-  const cached = stateOf(walk, host).neighbours.get(`${nextHop} ${link.name}`);
+  const peer = peerAt(stateOf(walk, host).host, link, nextHop);
+  const mac = stateOf(walk, host).neighbours.get(`${nextHop} ${link.name}`)?.mac ?? peer?.mac ?? null;
   if (type.kind !== "vxlan") return { kind: "lost" };
-  if (cached === undefined) {
+  if (mac === null) {
     if (type.isLearning)
       return {
         kind: "unknown",
@@ -107,9 +110,9 @@ function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Car
       `no entry for \`${formatIPv4(nextHop)}\`, and nobody hears a request on \`${link.name}\``,
     );
   }
-  const remote = remoteOf(walk, host, link, cached.mac);
+  const remote = remoteOf(walk, egress, mac, peer);
   if (remote === null)
-    return dropped(walk, egress, "vxlan fdb", `no entry of \`${link.name}\` says where ${cached.mac} is`);
+    return dropped(walk, egress, "vxlan fdb", `no entry of \`${link.name}\` says where ${mac} is`);
   if (type.local === null)
     return {
       kind: "unknown",
@@ -119,7 +122,7 @@ function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Car
     link: link.name,
     decision: "send",
     rule: "vxlan fdb",
-    why: `${cached.mac} is behind \`${formatIPv4(remote)}\`: the packet goes inside one from \`${formatIPv4(type.local)}\``,
+    why: `${mac} is behind \`${formatIPv4(remote)}\`: the packet goes inside one from \`${formatIPv4(type.local)}\``,
   });
   // encap_bypass_if_local: what goes to an address of this host never leaves it, and no one looks at the inner MAC address.
   if (isLocalAddress(stateOf(walk, host), remote)) return { kind: "arrived", host, link: link.name };
@@ -132,16 +135,23 @@ function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Car
   );
   if (outer.kind !== "arrived") return outer;
   const port = outer.outer?.header?.destinationPort ?? type.port;
-  const inner = decapsulate(walk, egress, { host: outer.host, mac: cached.mac, sender: link, port });
+  const inner = decapsulate(walk, egress, { host: outer.host, mac, sender: link, port });
   return inner.kind === "arrived" && outer.mark ? { ...inner, mark: outer.mark } : inner;
 }
 
-function remoteOf(walk: Walk, host: number, link: CompiledLink, mac: Mac): IPv4 | null {
-  const entries = stateOf(walk, host).host.fdb;
-  return (
-    entries.find((entry) => entry.link === link.name && entry.mac === mac && entry.remote !== null)?.remote ??
-    null
-  );
+/** The node of the overlay whose VXLAN link has this address, or null. */
+function peerAt({ id, overlay }: Host, link: CompiledLink, address: IPv4): OverlayNode | null {
+  const peer = overlay?.link === link.name ? findPeer(id, overlay, address) : null;
+  return peer?.subnet.address === address ? peer : null;
+}
+
+/** The host's own entries go before the table of its overlay, which also knows the peer whose address a wrong neighbour entry names. */
+function remoteOf(walk: Walk, { host, link }: Egress, mac: Mac, usual: OverlayNode | null): IPv4 | null {
+  const { id, fdb, overlay } = stateOf(walk, host).host;
+  const own = fdb.find((entry) => entry.link === link.name && entry.mac === mac && entry.remote !== null);
+  if (own !== undefined || overlay?.link !== link.name) return own?.remote ?? null;
+  const peer = usual?.mac === mac ? usual : peersOf(id, overlay).find((each) => each.mac === mac);
+  return peer === undefined ? null : hearAddress(walk, host, peer);
 }
 
 interface Inner {

@@ -11,6 +11,7 @@ import type { Held, Station } from "../walk/held.js";
 import { ended, type Packet, type Sending, type Way } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
 import { selectDefault } from "./default-route.js";
+import { hearGateways } from "./hear-peer.js";
 import { chooseNextHop, choosePath } from "./next-hop.js";
 import type { Egress } from "./resolve-neighbour.js";
 import { ask } from "./unread-filters.js";
@@ -57,6 +58,7 @@ function findRoute(walk: Walk, { host, source, destination, mark = 0 }: Sending)
     mark,
     select: (rivals) => selectDefault(walk, host, rivals),
     pick: (paths) => choosePath(walk, { host, source: source ?? ipv4(0), destination }, paths),
+    hear: hearGateways(walk, host),
   });
 }
 

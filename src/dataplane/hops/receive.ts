@@ -14,6 +14,7 @@ import type { Held } from "../walk/held.js";
 import type { Arrived, Packet, Place } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
 import { departBalanced } from "./depart.js";
+import { hearGateways } from "./hear-peer.js";
 import { chooseNextHop, choosePath } from "./next-hop.js";
 import type { Egress } from "./resolve-neighbour.js";
 import { ask, undoMasquerade } from "./unread-filters.js";
@@ -66,6 +67,7 @@ export function receivePacket(walk: Walk, place: Arrived, arrived: Packet): Rece
     isArp: false,
     mark: held?.mark ?? 0,
     pick,
+    hear: hearGateways(walk, host),
   });
   const bridged = held?.isDiverted === true ? bridgeOn(walk, held, incoming, input) : null;
   if (bridged !== null) return bridged;

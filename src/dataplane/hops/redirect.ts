@@ -4,6 +4,7 @@ import { acceptsRedirect } from "../routing/redirect-rules.js";
 import { nextHopGateway } from "../routing/source-address.js";
 import { errorAbout } from "../walk/header.js";
 import { type Send, stateOf, type Walk } from "../walk/walk.js";
+import { hearGateways } from "./hear-peer.js";
 import { resolveNeighbour } from "./resolve-neighbour.js";
 
 interface Redirection {
@@ -27,7 +28,9 @@ export function redirect(walk: Walk, { host, packet, gateway }: Redirection, sen
   if (way.end !== "accepted" || way.at === null || way.isLocal || way.pod !== undefined) return;
   const state = stateOf(walk, way.at.host);
   const incoming = state.linkByName.get(way.at.link);
-  const route = routeOutput(state, packet.source, packet.destination);
+  const route = routeOutput(state, packet.source, packet.destination, {
+    hear: hearGateways(walk, way.at.host),
+  });
   if (incoming === undefined || route.kind !== "out") return;
   if (nextHopGateway(state, route.route) !== way.source || gateway === way.source) return;
   if (!acceptsRedirect(state, incoming, gateway, way.source)) return;

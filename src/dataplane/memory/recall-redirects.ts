@@ -1,6 +1,6 @@
 import type { IPv4 } from "#ip/index.js";
 import type { Recollection } from "#model/index.js";
-import { keepingOf, mayHaveMet } from "./ages.js";
+import { type HostAge, keepingOf, mayHaveMet } from "./ages.js";
 import {
   type AskedNextHop,
   type Known,
@@ -21,15 +21,19 @@ export function recallRedirects(known: Known, asked: AskedNextHop, stageOf: Stag
   const present = taughtNow(lessons, asked, stageOf);
   const keeping = keepingOf(known.ages, host, stageOf(host), { kind: "redirect", link });
   const span = spanOf(known, host, keeping, stageOf);
-  const isRemembered = ({ own, teacher }: Lesson): boolean =>
+  const isRemembered = ({ own, teacher, peer }: Lesson): boolean =>
     own >= keeping.from &&
     own <= stageOf(host) &&
-    teacher.stage <= stageOf(teacher.host) &&
-    mayHaveMet(known.ages, keeping.phase, [{ host, stage: own }, teacher]) &&
+    [teacher, peer ?? teacher].every(
+      (other) =>
+        other.stage <= stageOf(other.host) &&
+        mayHaveMet(known.ages, keeping.phase, [{ host, stage: own }, other]),
+    ) &&
     known.past.haveMet({ host, link }, { host: teacher.host, link: teacher.link }, span);
   const kept = new Map<IPv4, Recollection>();
   for (const lesson of lessons) {
-    const { teacher, nextHop, own } = lesson;
+    const { nextHop, own } = lesson;
+    const teacher = causeOf(known, lesson, stageOf);
     if (present.has(nextHop) || (kept.get(nextHop)?.stage ?? -1) >= teacher.stage || !isRemembered(lesson))
       continue;
     kept.set(nextHop, {
@@ -42,6 +46,13 @@ export function recallRedirects(known: Known, asked: AskedNextHop, stageOf: Stag
     });
   }
   return [...kept.values()];
+}
+
+/** Who has moved on, so that the lesson is taught no more: the node that announced its next hop, else the teacher. */
+function causeOf({ ages }: Known, { teacher, peer, nextHop }: Lesson, stageOf: StageOf): HostAge {
+  if (peer === undefined) return teacher;
+  const now = ages.stages[peer.host]?.[stageOf(peer.host)]?.host.owners?.announced?.ip;
+  return now === nextHop ? teacher : peer;
 }
 
 function recallGivenRedirect(known: Known, asked: AskedNextHop, stageOf: StageOf): Recalled {
@@ -58,7 +69,7 @@ function recallGivenRedirect(known: Known, asked: AskedNextHop, stageOf: StageOf
 
 /** The next hops that the gateways would give the host now. */
 function taughtNow(lessons: readonly Lesson[], { host }: AskedNextHop, stageOf: StageOf): ReadonlySet<IPv4> {
-  const isNow = ({ own, teacher }: Lesson): boolean =>
-    own === stageOf(host) && teacher.stage === stageOf(teacher.host);
+  const isNow = ({ own, teacher, peer }: Lesson): boolean =>
+    own === stageOf(host) && [teacher, peer ?? teacher].every((other) => other.stage === stageOf(other.host));
   return new Set(lessons.filter(isNow).map(({ nextHop }) => nextHop));
 }

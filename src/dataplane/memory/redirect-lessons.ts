@@ -1,11 +1,13 @@
 import { type IPv4, ipv4 } from "#ip/index.js";
-import type { Route } from "#model/index.js";
+import { findPeer, type Route } from "#model/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { routeInput } from "../routing/input-route.js";
 import { routeOutput } from "../routing/output-route.js";
+import type { Hear } from "../routing/peer-route.js";
 import { acceptsRedirect, isRedirecting } from "../routing/redirect-rules.js";
 import { isLocalAddress, lookupRoute } from "../routing/route-lookup.js";
 import { nextHopGateway, nextHopOf } from "../routing/source-address.js";
+import type { HostAge } from "./ages.js";
 import type { Claim } from "./claims.js";
 import type { AskedNextHop, Known } from "./recollection.js";
 
@@ -14,6 +16,8 @@ export interface Lesson {
   readonly own: number;
   readonly teacher: Claim;
   readonly nextHop: IPv4;
+  /** The node of a `host-gw` overlay, in a stage in which it announces this next hop to the teacher; missing: nobody does. */
+  readonly peer?: HostAge;
 }
 
 const lessons = new WeakMap<Known["ages"], Map<string, readonly Lesson[]>>();
@@ -60,7 +64,9 @@ export function changingLessons(known: Known, asked: AskedNextHop): readonly Les
   const found = lessonsOf(known, asked);
   const isFixed = (host: number): boolean => known.ages.stages[host]?.length === 1;
   const isStill =
-    !known.past.isVarying && isFixed(asked.host) && found.every(({ teacher }) => isFixed(teacher.host));
+    !known.past.isVarying &&
+    isFixed(asked.host) &&
+    found.every(({ teacher, peer }) => isFixed(teacher.host) && peer === undefined);
   return isStill ? [] : found;
 }
 
@@ -73,12 +79,33 @@ function taughtBy(known: Known, asked: AskedNextHop, by: IPv4): readonly Lesson[
     return owners.flatMap((teacher): readonly Lesson[] => {
       const gateway = ages.stages[teacher.host]?.[teacher.stage];
       if (gateway === undefined) return [];
-      const nextHops = taught({ state, incoming, gateway, on: teacher, by, destination: asked.destination });
-      return nextHops
-        .filter((nextHop) => isFound(known, asked.host, nextHop))
-        .map((nextHop) => ({ own, teacher, nextHop }));
+      const { destination } = asked;
+      return hearings(ages, gateway, destination).flatMap(({ hear, ...heard }) =>
+        taught({ state, incoming, gateway, on: teacher, by, destination, hear })
+          .filter((nextHop) => isFound(known, asked.host, nextHop))
+          .map((nextHop) => ({ own, teacher, nextHop, ...heard })),
+      );
     });
   });
+}
+
+interface Hearing extends Pick<Lesson, "peer"> {
+  readonly hear: Hear | undefined;
+}
+
+/** What a gateway may have heard of the node that has the destination among its pods: one thing for each stage of that node, where it moves. */
+function hearings(
+  ages: Known["ages"],
+  { host: { id, overlay } }: CompiledHost,
+  destination: IPv4,
+): readonly Hearing[] {
+  const node = overlay?.table.backend === "host-gw" ? findPeer(id, overlay, destination) : null;
+  const host = node === null ? -1 : ages.ids.indexOf(node.host);
+  const told = (ages.stages[host] ?? []).map(
+    (state) => state.host.owners?.announced?.ip ?? node?.address ?? null,
+  );
+  if (told.every((address) => address === node?.address)) return [{ hear: undefined }];
+  return told.map((address, stage) => ({ hear: () => address, peer: { host, stage } }));
 }
 
 function sendsBy(state: CompiledHost, { link, gateway, destination }: AskedNextHop): boolean {
@@ -86,6 +113,7 @@ function sendsBy(state: CompiledHost, { link, gateway, destination }: AskedNextH
   const route = routeOutput(state, null, destination, {
     select: (rivals) => rivals.find(isThere) ?? null,
     pick: (paths) => paths.find(isThere),
+    hear: () => gateway,
   });
   return route.kind === "out" && route.out.name === link && nextHopGateway(state, route.route) === gateway;
 }
@@ -97,14 +125,15 @@ interface Teaching {
   readonly on: Claim;
   readonly by: IPv4;
   readonly destination: IPv4;
+  readonly hear: Hear | undefined;
 }
 
 /** What the gateway answers to packets of the host, from any of its addresses. */
-function taught({ state, incoming, gateway, on, by, destination }: Teaching): readonly IPv4[] {
+function taught({ state, incoming, gateway, on, by, destination, hear }: Teaching): readonly IPv4[] {
   const link = gateway.linkByName.get(on.link);
   if (link === undefined || !mayTeach(gateway, link, destination) || !isLocalAddress(gateway, by)) return [];
   const nextHops = [...state.ownAddresses].flatMap((source): readonly IPv4[] => {
-    const input = routeInput(gateway, { incoming: link, source, destination, isArp: false });
+    const input = routeInput(gateway, { incoming: link, source, destination, isArp: false, hear });
     if (input.kind !== "forward" || !input.isDirectSource) return [];
     if (!isRedirecting(link, input.out, source, nextHopGateway(gateway, input.route))) return [];
     const back = routeOutput(gateway, null, source);

@@ -5,7 +5,7 @@ import { type Lookup, type LookupKey, lookupRoute, preferLink } from "./route-lo
 import { isDirect } from "./source-address.js";
 
 /** A packet, or an ARP request seen as one: from the asking address to the address asked for. */
-export interface Arrival extends Pick<LookupKey, "mark" | "pick"> {
+export interface Arrival extends Pick<LookupKey, "mark" | "pick" | "hear"> {
   readonly incoming: CompiledLink;
   readonly source: IPv4;
   readonly destination: IPv4;
@@ -28,7 +28,7 @@ export type InputRoute =
 export function routeInput(host: CompiledHost, arrival: Arrival): InputRoute {
   const martian = checkMartian(arrival);
   if (martian !== null) return martian;
-  const { source, destination, incoming, mark = 0, pick } = arrival;
+  const { source, destination, incoming, mark = 0, pick, hear } = arrival;
   const found = lookupRoute(host, {
     source,
     destination,
@@ -36,6 +36,7 @@ export function routeInput(host: CompiledHost, arrival: Arrival): InputRoute {
     outgoing: null,
     mark,
     pick,
+    hear,
   });
   if (found.kind === "unknown") return found;
   if (found.kind !== "found") return dropUnrouted(found, incoming);

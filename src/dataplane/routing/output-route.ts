@@ -23,7 +23,7 @@ export type OutputRoute =
   | { readonly kind: "unknown"; readonly why: string };
 
 /** What decides beside the addresses. */
-interface Choices extends Pick<LookupKey, "mark" | "pick"> {
+interface Choices extends Pick<LookupKey, "mark" | "pick" | "hear"> {
   /** Among default routes of one metric. */
   readonly select?: (rivals: readonly Route[]) => Route | null;
 }
@@ -33,7 +33,7 @@ export function routeOutput(
   host: CompiledHost,
   source: IPv4 | null,
   destination: IPv4,
-  { select, pick, mark = 0 }: Choices = {},
+  { select, pick, hear, mark = 0 }: Choices = {},
 ): OutputRoute {
   if (source !== null && !host.ownAddresses.has(source)) {
     return {
@@ -56,6 +56,7 @@ export function routeOutput(
     outgoing: null,
     mark,
     pick,
+    hear,
   });
   if (found.kind === "unknown") return found;
   if (found.kind === "refused") {

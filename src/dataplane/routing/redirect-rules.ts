@@ -1,4 +1,5 @@
 import type { IPv4 } from "#ip/index.js";
+import { writeOut } from "#model/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { isBroadcastAddress, isLocalAddress } from "./route-lookup.js";
 import { isOnlink } from "./source-address.js";
@@ -23,7 +24,7 @@ export function acceptsRedirect(
   if (!incoming.acceptsRedirects) return false;
   if (incoming.hasSharedMedia) return !isLocalAddress(state, gateway) && !isBroadcastAddress(state, gateway);
   if (!isOnlink(incoming, gateway, by)) return false;
-  const isGateway = state.host.routes.some(
+  const isGateway = writeOut(state.host).routes.some(
     (route) => route.gateway === gateway && route.link === incoming.name,
   );
   return !incoming.hasSecureRedirects || isGateway;

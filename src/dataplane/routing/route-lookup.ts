@@ -1,6 +1,7 @@
 import { contains, formatPrefix, type IPv4 } from "#ip/index.js";
-import { LOCAL_TABLE, type Route, type Rule } from "#model/index.js";
+import { LOCAL_TABLE, MAIN_TABLE, type Route, type Rule } from "#model/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
+import { findPeerRoute, type Hear } from "./peer-route.js";
 
 /** What a look-up is asked for; `source` is 0.0.0.0 where a new packet has none yet. */
 export interface LookupKey {
@@ -14,6 +15,8 @@ export interface LookupKey {
   readonly mark?: number;
   /** Chooses among the next hops of a route that has several, each as a route of its own; missing: such a route is `unknown`. */
   readonly pick?: PickPath | undefined;
+  /** Where the peers of a `host-gw` overlay are while a change runs; missing: where its table has them. */
+  readonly hear?: Hear | undefined;
 }
 
 /** One of these routes. */
@@ -119,10 +122,16 @@ function suppress(found: Lookup | null, length: number | null): Lookup | null {
   return found.route.destination.length <= length ? null : found;
 }
 
+/** The route to a peer's pods takes part in the longest match like one of the host's own. */
 function lookupTable(host: CompiledHost, table: number, key: LookupKey): Lookup | null {
-  let result: Lookup | null = null;
+  const { overlay } = host.host;
+  const isAsked =
+    table === MAIN_TABLE && overlay !== undefined && (key.outgoing?.name ?? overlay.link) === overlay.link;
+  const peer = isAsked ? findPeerRoute(host.host, key.destination, key.hear) : null;
+  let result: Lookup | null = peer === null ? null : { kind: "found", route: peer, rivals: [] };
   host.tables.get(table)?.search(key.destination, (routes) => {
     for (const route of routes) {
+      if (peer !== null && isBehind(route, peer)) return true;
       const match =
         route.nextHops === undefined ? matchRoute(route, routes, key.outgoing) : matchPaths(host, route, key);
       if (match === "next") continue;
@@ -132,6 +141,11 @@ function lookupTable(host: CompiledHost, table: number, key: LookupKey): Lookup 
     return false;
   });
   return result;
+}
+
+function isBehind({ destination, metric }: Route, other: Route): boolean {
+  const shorter = other.destination.length - destination.length;
+  return shorter > 0 || (shorter === 0 && metric > other.metric);
 }
 
 function matchRoute(

@@ -5,6 +5,7 @@ import { findPlugSwitches, plugIn, readPlugs, type UnpluggedLayer2 } from "../la
 import { buildMemory, type Memory } from "../memory/memory.js";
 import { type CompiledHost, compileHost } from "../routing/compiled-host.js";
 import { eachLocalAddress, mayAnswerForOthers } from "../routing/owners.js";
+import { type Announced, indexAnnounced } from "./announced.js";
 
 /** Hosts with their possible states and an index of who may own or answer for what; shared by all walks through it. */
 export interface World {
@@ -26,6 +27,8 @@ export interface World {
   readonly isWired: (host: HostId, link: LinkName) => boolean;
   /** What hosts may have kept in their caches on the way to their stages; null where none has a way behind it. */
   readonly memory: Memory | null;
+  /** Where a host, by its index, tells the other nodes of its overlay that its pods are. */
+  readonly announced: (host: number) => Announced;
 }
 
 /** A host of the world. */
@@ -65,6 +68,7 @@ export function buildWorld(
     hasRules: staged.some(({ stages }) => stages.some(({ firewall }) => firewall !== undefined)),
     isWired: indexWired(segments),
     memory: buildMemory(staged, segments, only),
+    announced: indexAnnounced(staged),
   };
 }
 

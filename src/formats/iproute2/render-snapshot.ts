@@ -12,6 +12,7 @@ import {
   type Rule,
   type Segment,
   type Snapshot,
+  writeOutSnapshot,
 } from "#model/index.js";
 import { renderWireguard } from "./read-wireguard.js";
 import { renderPortVlans } from "./render-port-vlans.js";
@@ -20,7 +21,7 @@ import { tableName } from "./render-words.js";
 /** Writes a snapshot directory that `readSnapshot` reads as the same snapshot; `unmodelled` notes and sources are not written. */
 export function renderSnapshot(snapshot: Snapshot): ReadonlyMap<string, string> {
   const files = new Map([["wiring.json", renderJson(wiringOf(snapshot.segments))]]);
-  for (const host of snapshot.hosts.values()) {
+  for (const host of writeOutSnapshot(snapshot).hosts.values()) {
     for (const [file, text] of renderHost(host)) files.set(`hosts/${host.id}/${file}`, text);
   }
   return files;

@@ -8,7 +8,7 @@ import {
   prefix,
   samePrefix,
 } from "#ip/index.js";
-import type { Cluster, Host, HostId, Snapshot } from "#model/index.js";
+import { type Cluster, type Host, type HostId, type Snapshot, writeOut } from "#model/index.js";
 import type { PlatformHost } from "./platform-host.js";
 
 /**
@@ -23,7 +23,7 @@ export function clusterFacts({ fleet, host, snapshot }: PlatformHost): string | 
   const lines = [
     `role ${isServer ? "server" : "agent"}`,
     ...(isServer ? etcdLines(cluster, state, snapshot) : []),
-    ...overlayLines(cluster, state, snapshot),
+    ...overlayLines(cluster, writeOut(state), snapshot),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -46,7 +46,7 @@ function overlayLines(cluster: Cluster, state: Host, snapshot: Snapshot): readon
   if (bridge === null) return [];
   const peers = [...cluster.servers, ...cluster.agents].flatMap((member) => {
     const peer = snapshot.hosts.get(member.host);
-    const subnet = peer === undefined || peer === state ? null : (bridgeOf(peer)?.subnet ?? null);
+    const subnet = peer === undefined || peer.id === state.id ? null : (bridgeOf(peer)?.subnet ?? null);
     return subnet === null ? [] : [{ subnet, ...wayTo(state, subnet) }];
   });
   const link = vxlanOf(state)?.lower ?? peers.find((peer) => peer.link !== null)?.link ?? null;

@@ -12,6 +12,7 @@ import { deleteRoute, insertRoute } from "./fib-table.js";
 import { setLinkDown, setLinkUp } from "./link-state.js";
 import { addLink, deleteLink, setMac, setMtu } from "./links.js";
 import { deleteNeighbour, flushNeighbours, replaceNeighbour } from "./neighbours.js";
+import { dropFlushedOverlay } from "./overlay-flush.js";
 import { letOwnerAct } from "./owner-acts.js";
 import type { Refusal } from "./refusal.js";
 import { addRule, deleteRule } from "./rules.js";
@@ -29,7 +30,7 @@ export function applyOperation(host: Host, operation: Operation): Result<Host, R
   }
   const draft = draftOf(host);
   const refusal = carryOut(draft, operation);
-  return refusal === null ? ok(hostOf(draft)) : err(refusal);
+  return refusal === null ? ok(dropFlushedOverlay(hostOf(draft))) : err(refusal);
 }
 
 /** Changes a draft by one operation of the kernel, or gives its refusal. */

@@ -25,8 +25,10 @@ export function withOwnedPart(host: Host, owned: OwnedPart): Host {
   const links = [...own.links, ...owned.links];
   const place = new Map(links.map(({ name }, index) => [name, index]));
   const placeOf = (link: LinkName): number => place.get(link) ?? links.length;
+  const { overlay: _, ...rest } = host;
   return {
-    ...host,
+    ...rest,
+    ...(owned.overlay === undefined ? {} : { overlay: owned.overlay }),
     links,
     addresses: [...own.addresses, ...owned.addresses].sort((a, b) => placeOf(a.link) - placeOf(b.link)),
     routes: [...own.routes, ...owned.routes].sort(compareRoutes),
@@ -76,7 +78,8 @@ function findSplit(host: Host): Split {
     neighbours: lists.neighbours[side],
     fdb: lists.fdb[side],
   });
-  return { own: pick("kept"), owned: pick("taken") };
+  const { overlay } = host;
+  return { own: pick("kept"), owned: overlay === undefined ? pick("taken") : { ...pick("taken"), overlay } };
 }
 
 /** A port of an owned bridge is owned with it: the other end of it is in a container. */

@@ -1,4 +1,6 @@
 import { covers, type Prefix, prefix } from "#ip/index.js";
+import { roleOf } from "../cluster-role.js";
+import { rowOf } from "../flannel/entries.js";
 import type { Cluster } from "../fleet.js";
 import type { AnnouncedAddress, Host, HostOwners } from "../host.js";
 import type { HostId } from "../identifiers.js";
@@ -21,15 +23,13 @@ export function tellOwners(
   return { ...snapshot, hosts: new Map(hosts) };
 }
 
-function usualService({ distribution, agents }: Cluster, host: HostId): string | null {
-  if (distribution !== "k3s") return null;
-  return agents.some((member) => member.host === host) ? "k3s-agent" : "k3s";
+function usualService(cluster: Cluster, host: HostId): string | null {
+  if (cluster.distribution !== "k3s") return null;
+  return roleOf(cluster, host) === "agent" ? "k3s-agent" : "k3s";
 }
 
 function ownersOf(host: Host, clusters: readonly Cluster[], serviceOf: ServiceOf): HostOwners {
-  const own = clusters.filter(({ servers, agents }) =>
-    [...servers, ...agents].some((member) => member.host === host.id),
-  );
+  const own = clusters.filter((cluster) => roleOf(cluster, host.id) !== null);
   const podNetworks = own.length > 0 ? own.map(({ podCidr }) => podCidr) : usualPodNetworks(host);
   const [first] = own;
   return {
@@ -48,9 +48,12 @@ function usualPodNetworks({ addresses }: Host): readonly Prefix[] {
 
 /** The near end of the tunnel; without one the first address on the link by which pods of others are reached. */
 function announcedBy(host: Host, podNetworks: HostOwners["podNetworks"]): AnnouncedAddress | null {
+  const { overlay } = host;
+  const row = overlay?.table.backend === "host-gw" ? rowOf(overlay.table, host.id) : null;
+  if (overlay !== undefined && row !== null) return { link: overlay.link, ip: row.address };
   for (const link of host.links) {
-    const { type } = link;
-    if (ownerOfLink(link) === null || type.kind !== "vxlan") continue;
+    const { type, name } = link;
+    if (ownerOfLink(link) === null || type.kind !== "vxlan" || name !== (overlay?.link ?? name)) continue;
     if (type.local !== null && type.lower !== null) return { link: type.lower, ip: type.local };
   }
   const [way] = host.routes.filter((route) => leadsToPods(route, podNetworks));

@@ -22,7 +22,7 @@ export function ownerOperations(host: Host, after: Host): readonly Operation[] {
   if (!areOwnersTold(host, after)) return [];
   const [held, expected] = [ownedPart(host), ownedPart(after)];
   const have = { ...held, routes: withLeaseOf(held.routes, expected.routes) };
-  const lease = describePart(held, have).length === 0 ? [] : [renewLease(host, have)];
+  const lease = describePart(host.id, held, have).length === 0 ? [] : [renewLease(host, have)];
   return [...lease, ...podNetworkOperations(host, after, { have, expected })];
 }
 
@@ -44,15 +44,16 @@ function podNetworkOperations(
 ): readonly Operation[] {
   const announced = after.owners?.announced ?? null;
   const isTold = isSameAnnounced(host, after);
-  if (isTold && describePart(have, expected).length === 0) return [];
-  const ends = (part: typeof have): typeof have => ({
-    ...part,
+  if (isTold && describePart(host.id, have, expected).length === 0) return [];
+  const ends = ({ links, addresses }: OwnedPart): OwnedPart => ({
+    links,
+    addresses,
     routes: [],
     rules: [],
     neighbours: [],
     fdb: [],
   });
-  const isRestart = !isTold || describePart(ends(have), ends(expected)).length > 0;
+  const isRestart = !isTold || describePart(host.id, ends(have), ends(expected)).length > 0;
   return [
     ...(isRestart && announced !== null ? putFirst(host, announced) : []),
     { kind: "owner-acts", service: after.owners?.service ?? null, isRestart, announced, expected },

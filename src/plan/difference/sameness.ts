@@ -1,14 +1,17 @@
 import { formatIPv4, formatPrefix } from "#ip/index.js";
 import {
   type Address,
+  areOverlaysAlike,
   type FdbEntry,
   type Host,
+  type HostId,
   type Link,
   LOCAL_TABLE,
   type Neighbour,
   type OwnedPart,
   type Route,
   type Rule,
+  writeOutPart,
 } from "#model/index.js";
 import { differingRoutes } from "./differing-routes.js";
 import { withMacsOf } from "./known-macs.js";
@@ -94,7 +97,7 @@ export function isConfigured(entry: Neighbour): boolean {
 export function describeDifference(host: Host, target: Host): readonly string[] {
   const after = host.owners === undefined || target.owners === undefined ? target : withMacsOf(host, target);
   return [
-    ...describePart(host, after),
+    ...describePart(host.id, host, after),
     ...sysctlKeys(host, after)
       .filter((key) => sysctlValue(host, key) !== sysctlValue(after, key))
       .map((key) => `missing sysctl ${key}=${sysctlValue(after, key)}`),
@@ -107,8 +110,21 @@ export function describeDifference(host: Host, target: Host): readonly string[] 
   ];
 }
 
-/** The same of the lists alone. */
-export function describePart(host: OwnedPart, after: OwnedPart): readonly string[] {
+/** The same of the lists alone, and of the table of the overlay. What its peers announce a host follows by itself: that is no difference. */
+export function describePart(self: HostId, host: OwnedPart, after: OwnedPart): readonly string[] {
+  if (areOverlaysAlike(host.overlay, after.overlay)) return compareLists(host, after);
+  const isUnlike =
+    (host.overlay !== undefined && after.overlay !== undefined && host.overlay.link !== after.overlay.link) ||
+    countRoutes(host) !== countRoutes(after);
+  if (isUnlike) return [...compareLists(host, after), "other entries for the pods of other nodes"];
+  return compareLists(writeOutPart(self, host), writeOutPart(self, after));
+}
+
+function countRoutes({ routes, overlay }: OwnedPart): number {
+  return routes.length + (overlay === undefined ? 0 : overlay.table.nodes.length - 1 - overlay.apart.length);
+}
+
+function compareLists(host: OwnedPart, after: OwnedPart): readonly string[] {
   return [
     ...compare("link", host.links.map(linkIdentity), after.links.map(linkIdentity)),
     ...compare("address", host.addresses.map(addressIdentity), after.addresses.map(addressIdentity)),

@@ -21,11 +21,11 @@ export interface Lead {
 export function wholeStages(staging: Staging): PhaseQuestion["whole"] {
   const known = new Map(staging.changes.map((change) => [change.host, change]));
   const wayOf = findWays(staging, []);
-  return staging.hosts.map((host) => ({
-    id: host.id,
-    stages: known.get(host.id)?.stages ?? [host],
-    ...wayOf(host.id, 0),
-  }));
+  return staging.hosts.map((host) => {
+    const { way } = wayOf(host.id, 0);
+    const whole = { id: host.id, stages: known.get(host.id)?.stages ?? [host] };
+    return way === undefined ? whole : { ...whole, way: { ...way, isWhole: true } };
+  });
 }
 
 /**

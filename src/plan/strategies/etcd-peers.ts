@@ -46,7 +46,23 @@ export function takePeerTurns(
     const own = restarts.filter(({ host }) => servers.some((server) => server.host === host));
     return own.flatMap((one, index) => own.slice(index + 1).map((other) => inTurn(one, other, own.length)));
   });
-  return [...ordered.map((precedence) => [precedence]), ...alone, ...turns];
+  return [
+    ...ordered.map((precedence) => [precedence]),
+    ...alone,
+    ...changes.flatMap(gateBeforeAnnouncing),
+    ...turns,
+  ];
+}
+
+/** Others hear later on the way back too: the address that a node announces does not come in the same phase. */
+function gateBeforeAnnouncing({ host, operations, stages }: HostChange): readonly (readonly Precedence[])[] {
+  return operations.flatMap((operation, index) => {
+    const ip = operation.kind === "owner-acts" ? operation.announced?.ip : undefined;
+    if (ip === undefined || ip === stages[index]?.owners?.announced?.ip) return [];
+    const added = stages.findIndex(({ addresses }) => addresses.some((address) => address.ip === ip));
+    const prepared = operations.findLastIndex(({ kind }, at) => at < index && kind !== "address-last") + 1;
+    return added > 0 ? [[before({ host, stage: added }, { host, stage: prepared + 1 })]] : [];
+  });
 }
 
 /** Beyond this many members only the order of the fleet is tried. */

@@ -2,7 +2,7 @@ import { judgeOne, type Verdict } from "#dataplane/index.js";
 import { isHardware, operationsToReach } from "#derive/index.js";
 import { renderOperation, shellCommand } from "#formats/iproute2/index.js";
 import { formatIPv4, type IPv4 } from "#ip/index.js";
-import { err, type Host, type HostId, type Link, ok, type Result } from "#model/index.js";
+import { err, type Host, type HostId, type Link, ok, type Result, writeOut } from "#model/index.js";
 import type { BadState } from "#planning/index.js";
 import { memoryLines, restsOnRedirect } from "./memory-lines.js";
 import { CLOSING, OPENING } from "./script-text.js";
@@ -23,9 +23,12 @@ export function renderWitnessScript(state: BadState): Result<string, string> {
     return err("the witness rests on a redirect that a host remembers, which no command of a script makes");
   const hosts = [...state.histories];
   const numbers = new Map(hosts.map(([id], index) => [id, index + 1]));
+  const lasts = new Map(
+    hosts.flatMap(([id, history]) => history.slice(-1).map((last) => [id, last] as const)),
+  );
   const built: string[] = [];
   for (const [id, history] of hosts) {
-    const operations = operationsToReach(history);
+    const operations = operationsToReach(history.map((stage) => writeOut(stage, lasts)));
     if (!operations.ok) return operations;
     const commands = operations.value.map(renderOperation);
     built.push(...hostLines({ id, number: numbers.get(id) ?? 0, commands }));

@@ -1,0 +1,48 @@
+import { samePrefix } from "#ip/index.js";
+import { cached } from "../maps.js";
+import type { Overlay, OverlayTable } from "../overlay.js";
+
+/** Whether a host gets the same entries from both, once it has heard what its peers announce: their addresses make no difference. */
+export function areOverlaysAlike(one: Overlay | undefined, other: Overlay | undefined): boolean {
+  if (one === undefined || other === undefined) return one === other;
+  return (
+    one.link === other.link &&
+    one.apart.length === other.apart.length &&
+    one.apart.every((host, index) => host === other.apart[index]) &&
+    areTablesAlike(one.table, other.table)
+  );
+}
+
+/** The same with the same addresses. */
+export function areOverlaysSame(one: Overlay | undefined, other: Overlay | undefined): boolean {
+  if (one === undefined || other === undefined) return one === other;
+  return areOverlaysAlike(one, other) && compare(one.table, other.table) === "same";
+}
+
+/** Whether two tables differ at most in the addresses that their nodes announce. */
+export function areTablesAlike(one: OverlayTable, other: OverlayTable): boolean {
+  return compare(one, other) !== "other";
+}
+
+type Likeness = "same" | "alike" | "other";
+
+/** Each node of a cluster asks about the same two. */
+const COMPARED = new WeakMap<OverlayTable, WeakMap<OverlayTable, Likeness>>();
+
+function compare(one: OverlayTable, other: OverlayTable): Likeness {
+  if (one === other) return "same";
+  const known = cached(COMPARED, one, () => new WeakMap());
+  return cached(known, other, () => compareRows(one, other));
+}
+
+function compareRows(one: OverlayTable, other: OverlayTable): Likeness {
+  const isAlike =
+    one.backend === other.backend &&
+    one.nodes.length === other.nodes.length &&
+    one.nodes.every(({ host, subnet, mac }, index) => {
+      const twin = other.nodes[index];
+      return twin?.host === host && twin.mac === mac && samePrefix(twin.subnet, subnet);
+    });
+  if (!isAlike) return "other";
+  return one.nodes.every(({ address }, index) => address === other.nodes[index]?.address) ? "same" : "alike";
+}

@@ -1,0 +1,62 @@
+import { type IPv4, type Prefix, prefix } from "#ip/index.js";
+import { type Host, type Link, MAIN_TABLE, type Route } from "../host.js";
+import type { LinkName } from "../identifiers.js";
+import type { OverlayNode } from "../overlay.js";
+
+/** A host on which flannel runs, with what it would tell the others, and the link of its entries. */
+export interface OverlayEnd {
+  readonly state: Host;
+  readonly node: OverlayNode;
+  readonly link: LinkName;
+}
+
+/** flanneld names the link after its VNI; flannel, pkg/backend/vxlan/vxlan.go. */
+const TUNNEL = /^flannel[.]\d+$/;
+const BRIDGE = "cni0";
+
+/** The hosts of a snapshot that are made as flannel's `vxlan` or `host-gw` makes them. A link that only has flannel's name is none of it. */
+export function findEnds(hosts: readonly Host[]): readonly OverlayEnd[] {
+  const bridged = hosts.flatMap((host) => bridgeNetworkOf(host) ?? []);
+  const subnets = new Map(bridged.map((subnet) => [subnet.address, subnet]));
+  const lengths = new Set(bridged.map(({ length }) => length));
+  const [usualLength = null] = lengths.size === 1 ? lengths : [];
+  return hosts.flatMap((host) => {
+    const tunnel = host.links.find(({ name }) => TUNNEL.test(name));
+    const end = tunnel === undefined ? gatewayEnd(host, subnets) : tunnelEnd(host, tunnel, usualLength);
+    const announced = host.owners === undefined ? end?.node.address : host.owners.announced?.ip;
+    return end !== null && announced === end.node.address ? [end] : [];
+  });
+}
+
+function bridgeNetworkOf({ addresses }: Host): Prefix | null {
+  const address = addresses.find(({ link }) => link === BRIDGE);
+  return address === undefined ? null : prefix(address.ip, address.length);
+}
+
+/** A node that has not run a pod has no bridge yet: all pod networks of a cluster have one length. */
+function tunnelEnd(host: Host, { name, type, mac, isUp }: Link, length: number | null): OverlayEnd | null {
+  if (type.kind !== "vxlan" || type.isLearning || type.local === null || type.lower === null) return null;
+  const own = host.addresses.find(({ link }) => link === name)?.ip;
+  if (!isUp || mac === null || own === undefined) return null;
+  const subnet = bridgeNetworkOf(host) ?? prefix(own, length ?? lengthOfRoutes(host, name));
+  if (subnet.address !== own) return null;
+  return { state: host, link: name, node: { host: host.id, subnet, mac, address: type.local } };
+}
+
+function lengthOfRoutes({ routes }: Host, link: LinkName): number {
+  return routes.find((route) => route.link === link && route.gateway !== null)?.destination.length ?? 32;
+}
+
+/** flannel announces the first address of the link by which it routes to the pods of others. */
+function gatewayEnd(host: Host, subnets: ReadonlyMap<IPv4, Prefix>): OverlayEnd | null {
+  const subnet = bridgeNetworkOf(host);
+  if (subnet === null) return null;
+  const leadsToPods = ({ table, gateway, destination }: Route): boolean =>
+    table === MAIN_TABLE &&
+    gateway !== null &&
+    subnets.get(destination.address)?.length === destination.length;
+  const link = host.routes.find(leadsToPods)?.link;
+  const first = host.addresses.find((address) => address.link === link && address.scope === "global");
+  if (first === undefined) return null;
+  return { state: host, link: first.link, node: { host: host.id, subnet, mac: null, address: first.ip } };
+}

@@ -1,0 +1,127 @@
+import type { Mac } from "#ip/index.js";
+import { type FdbEntry, type Host, MAIN_TABLE, type Neighbour, type Route } from "../host.js";
+import type { HostId } from "../identifiers.js";
+import { cached, type Group, groupBy, grouped } from "../maps.js";
+import type { OverlayNode, OverlayTable } from "../overlay.js";
+import { isSameRoute } from "../route-order.js";
+import type { Snapshot } from "../snapshot.js";
+import { buildOverlayTable, routeToPeer } from "./entries.js";
+import { findEnds, type OverlayEnd } from "./find-ends.js";
+
+const FOLDED = new WeakMap<Snapshot["hosts"], Snapshot["hosts"]>();
+
+/**
+ * The same network with one table for each cluster in place of flannel's written-out entries; writing it out gives them back. An entry that is
+ * missing, or is not what its peer announces, stays a fact of its host. A snapshot that has tables already comes back as it is.
+ */
+export function foldOverlays(snapshot: Snapshot): Snapshot {
+  const hosts = cached(FOLDED, snapshot.hosts, foldHosts);
+  return hosts === snapshot.hosts ? snapshot : { ...snapshot, hosts };
+}
+
+function foldHosts(hosts: Snapshot["hosts"]): Snapshot["hosts"] {
+  const all = [...hosts.values()];
+  if (all.some(({ overlay }) => overlay !== undefined)) return hosts;
+  const folded = findClusters(findEnds(all)).flatMap((ends) => {
+    const table = buildOverlayTable(
+      ends[0].node.mac === null ? "host-gw" : "vxlan",
+      ends.map(({ node }) => node),
+    );
+    return ends.map((end) => [end.state.id, foldEnd(end, table)] as const);
+  });
+  return folded.length === 0 ? hosts : new Map([...hosts, ...folded]);
+}
+
+/** Ends of which one holds the entries of another are of one cluster. None is folded in which two claim one pod network or MAC address. */
+function findClusters(ends: readonly OverlayEnd[]): readonly Group<OverlayEnd>[] {
+  const leaders = new Map<OverlayEnd, OverlayEnd>();
+  const leaderOf = (end: OverlayEnd): OverlayEnd => {
+    const next = leaders.get(end);
+    const leader = next === undefined ? end : leaderOf(next);
+    if (next !== undefined) leaders.set(end, leader);
+    return leader;
+  };
+  for (const end of ends) {
+    const held = indexEntries(end);
+    const own = leaderOf(end);
+    for (const peer of ends) {
+      if (isSameKind(end, peer) && leaderOf(peer) !== own && entriesFor(held, peer.node) !== null)
+        leaders.set(leaderOf(peer), own);
+    }
+  }
+  return grouped(ends, leaderOf).filter((cluster) => cluster.length > 1 && areDistinct(cluster));
+}
+
+function isSameKind({ node: one }: OverlayEnd, { node: other }: OverlayEnd): boolean {
+  return (one.mac === null) === (other.mac === null);
+}
+
+function areDistinct(ends: readonly OverlayEnd[]): boolean {
+  const macs = ends.flatMap(({ node }) => node.mac ?? []);
+  const subnets = new Set(ends.map(({ node }) => node.subnet.address));
+  return subnets.size === ends.length && new Set(macs).size === macs.length;
+}
+
+function foldEnd(end: OverlayEnd, table: OverlayTable): Host {
+  const { state, link } = end;
+  const held = indexEntries(end);
+  const taken = new Set<Entry>();
+  const apart: HostId[] = [];
+  for (const peer of table.nodes) {
+    if (peer.host === state.id) continue;
+    const entries = entriesFor(held, peer);
+    if (entries === null) apart.push(peer.host);
+    else for (const entry of entries) taken.add(entry);
+  }
+  const isKept = (entry: Entry): boolean => !taken.has(entry);
+  const source = state.routes.find((route) => taken.has(route))?.source ?? null;
+  return {
+    ...state,
+    routes: state.routes.filter(isKept),
+    neighbours: state.neighbours.filter(isKept),
+    fdb: state.fdb.filter(isKept),
+    overlay: { table, link, apart, source },
+  };
+}
+
+type Entry = Route | Neighbour | FdbEntry;
+
+/** What a host has in the places of flannel's entries. */
+interface HeldEntries {
+  readonly link: OverlayEnd["link"];
+  readonly routes: ReadonlyMap<number, Group<Route>>;
+  readonly neighbours: ReadonlyMap<number, Group<Neighbour>>;
+  readonly fdb: ReadonlyMap<Mac, Group<FdbEntry>>;
+}
+
+function indexEntries({ state, link }: OverlayEnd): HeldEntries {
+  const routes = state.routes.filter(({ table, metric }) => table === MAIN_TABLE && metric === 0);
+  const neighbours = state.neighbours.filter((entry) => entry.link === link);
+  const fdb = state.fdb.filter((entry) => entry.link === link);
+  return {
+    link,
+    routes: groupBy(routes, ({ destination }) => destination.address),
+    neighbours: groupBy(neighbours, ({ ip }) => ip),
+    fdb: groupBy(fdb, ({ mac }) => mac),
+  };
+}
+
+/** The entries for a peer where all are there, each alone in its place and just as flannel writes it; else null. */
+function entriesFor({ link, routes, neighbours, fdb }: HeldEntries, peer: OverlayNode): Entry[] | null {
+  const { subnet, mac, address } = peer;
+  const route = only(routes.get(subnet.address)?.filter((one) => one.destination.length === subnet.length));
+  if (route === null || route.isDead || route.nextHops !== undefined) return null;
+  if (!isSameRoute(route, routeToPeer({ link, source: null }, peer))) return null;
+  if (mac === null) return [route];
+  const [neighbour, entry] = [only(neighbours.get(subnet.address)), only(fdb.get(mac))];
+  if (neighbour?.mac !== mac || neighbour.state !== "permanent" || neighbour.isProxy) return null;
+  return entry?.remote === address && isPlain(entry) ? [route, neighbour, entry] : null;
+}
+
+function isPlain({ master, vlan, isPermanent, isStatic, isSticky }: FdbEntry): boolean {
+  return master === null && vlan === null && isPermanent && isStatic !== true && isSticky !== true;
+}
+
+function only<T>(values: readonly T[] | undefined): T | null {
+  return values?.length === 1 ? (values[0] ?? null) : null;
+}
