@@ -1,4 +1,5 @@
-import { type Host, linkOf } from "../host.js";
+import type { Host } from "../host.js";
+import { linkOf } from "../link-lookup.js";
 
 /** The routes of a link go when it goes down or away, or loses its last address (net/ipv4/fib_frontend.c, fib_disable_ip): flannel's too. */
 export function dropFlushedOverlay(host: Host): Host {
