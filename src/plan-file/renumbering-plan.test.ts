@@ -1,8 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { applyOperation, hostId, linkName } from "#model/index.js";
 import { findPlan } from "#planning/index.js";
 import { readReadyPlan } from "#run/index.js";
+import { ip } from "../../test/fleet-builder.js";
 import { planFiles, withFiles } from "../../test/plan-files.js";
 import { type RenumberedCluster, renumberedCluster } from "../../test/renumbered-cluster.js";
 import { ROOT } from "../../test/repository/root.js";
@@ -83,8 +85,8 @@ describe("The plan for other addresses of k3s servers", () => {
       ...(step?.revert ?? []),
     ];
     const both = `# by hand: make https://10.0.0.1:2380 and https://10.1.0.1:2380 the peer URLs ${URLS}`;
-    const move = (ip: string) =>
-      `# by hand: put the configuration files of this state in place, set \`node-ip: ${ip}\` in ${DROP_IN}, ${RESTART}; check that ${HEALTHY}, and that the node is Ready with InternalIP ${ip} and flannel's public-ip ${ip}`;
+    const move = (address: string) =>
+      `# by hand: put the configuration files of this state in place, set \`node-ip: ${address}\` in ${DROP_IN}, ${RESTART}; check that ${HEALTHY}, and that the node is Ready with InternalIP ${address} and flannel's public-ip ${address}`;
     expect(words(certificates)).toEqual([
       `# by hand: write \`node-ip: 10.0.0.1\` and \`tls-san+: [10.0.0.1, 10.1.0.1]\` to ${DROP_IN}, ${RESTART}; check that /var/lib/rancher/k3s/server/tls/etcd/peer-server-client.crt names both addresses, and that ${HEALTHY}`,
       `# by hand: remove ${DROP_IN}, ${RESTART}; check that ${HEALTHY}`,
@@ -130,6 +132,29 @@ describe("The plan for other addresses of k3s servers", () => {
         ? outcome.phases.map(({ steps }) => steps.map(({ host }) => host).join("+"))
         : [];
     expect(hosts.join(" ")).toBe("s1 s2 s3 s4 s5 s1 s1 s2 s2 s3 s3 s4 s4 s5 s5");
+  });
+
+  it("lets the router give up its old address in the last phase only", () => {
+    const router = BARE.after.hosts.get(hostId("gw"));
+    const deletion = {
+      kind: "address-delete",
+      link: linkName("lan"),
+      ip: ip("10.0.0.254"),
+      length: 24,
+      peer: null,
+    } as const;
+    const left = router === undefined ? null : applyOperation(router, deletion);
+    if (left?.ok !== true) throw new Error("expected a router with that address");
+    const after = { ...BARE.after, hosts: new Map([...BARE.after.hosts, [left.value.id, left.value]]) };
+    const outcome = findPlan({
+      before: BARE.before,
+      after,
+      clusters: clustersOf(BARE.plan),
+      invariants: [],
+      strategies: ["live"],
+    });
+    const phases = outcome.kind === "proved" ? outcome.phases : [];
+    expect(phases.findIndex(({ steps }) => steps.some(({ host }) => host === "gw"))).toBe(8);
   });
 
   it("is refused where a member gets the old address of another", () => {
