@@ -116,6 +116,7 @@ const caveat = z.strictObject({
     "ipv6",
     "way-back",
     "runbook-only",
+    "pod-gap",
   ]),
   message: z.string().min(1),
 });

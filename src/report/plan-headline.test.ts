@@ -33,6 +33,12 @@ describe("describeStrategy", () => {
     },
   );
 
+  it("takes the moment of a restart out of the promise where pod traffic may stop", () => {
+    expect(headline("pod-gap")).toBe(
+      "the cluster keeps running; every flow that works now keeps working in every state on the way, apart from a moment at each restart.",
+    );
+  });
+
   it("takes flows out of the promise that an invariant frees", () => {
     expect(headline("freed")).toBe(
       "the members of the cluster keep reaching each other; every flow that works now and that no invariant frees keeps working in every state on the way.",

@@ -16,7 +16,10 @@ export function describeStrategy(plan: Headed): string {
   const isFreed = (plan.caveats ?? []).some(({ kind }) => kind === "freed");
   const working = isFreed ? "that works now and that no invariant frees" : "that works now";
   const isIpv6 = (plan.caveats ?? []).some(({ kind }) => kind === "ipv6");
-  const flows = `every ${isIpv6 ? "IPv4 " : ""}flow ${working} keeps working in every state on the way`;
+  const gap = (plan.caveats ?? []).some(({ kind }) => kind === "pod-gap")
+    ? ", apart from a moment at each restart"
+    : "";
+  const flows = `every ${isIpv6 ? "IPv4 " : ""}flow ${working} keeps working in every state on the way${gap}`;
   if (plan.clusters.length === 0) return `${flows}.`;
   const isJudged = isClusterJudged(plan);
   const rest = isJudged ? "" : " What becomes of the cluster is unknown.";

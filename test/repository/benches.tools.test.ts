@@ -11,7 +11,7 @@ const BENCHES = readdirSync(join(ROOT, "bench")).filter((file) => file.endsWith(
 const ORDERS = "orders.js";
 
 /** They make hosts on this machine, as root: `npm run bench incident-lab`. */
-const ON_HOSTS = ["firewalls.js", "host-program.js", "incident-lab.js", "ssh-matrix.js"];
+const ON_HOSTS = ["firewalls.js", "host-program.js", "incident-lab.js", "restart-gap.js", "ssh-matrix.js"];
 
 beforeAll(buildPointsman);
 
@@ -51,7 +51,7 @@ describe("The benches", () => {
     });
     expect(done.stderr).toBe("");
     const { id, machine, results } = JSON.parse(done.stdout);
-    expect(id).toMatch(/^B(?:[578]|10)$/);
+    expect(id).toMatch(/^B(?:[578]|1[02])$/);
     expect(machine.cores).toBeGreaterThan(0);
     expect(results).toEqual([]);
   });

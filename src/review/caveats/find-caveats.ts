@@ -77,7 +77,7 @@ export function findStepCaveats(
     .flatMap((command) => (command.startsWith(BY_HAND) ? [command.slice(BY_HAND.length)] : []));
   const [first] = byHand;
   return [
-    ...findRestartStepCaveats(outcome.change.changes, given.clusters),
+    ...findRestartStepCaveats(outcome.change.changes, given.clusters, outcome.strategy),
     ...findFreedFlows(outcome, given),
     ...(first === undefined ? [] : [caveat.byHand(byHand.length, first)]),
     ...findBackProblems(outcome, given).map((problem) => caveat.wayBack(describeBackProblem(problem))),
