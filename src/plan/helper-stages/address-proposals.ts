@@ -128,8 +128,8 @@ function holdersOf({ around }: Ask, asking: Leg, gateway: IPv4): readonly Helper
     }));
 }
 
-function lengthOf({ legs }: Surroundings, gateway: IPv4): number {
-  const own = legs.flatMap(({ addresses }) => addresses).find(({ ip }) => ip === gateway);
+function lengthOf({ ownersOf, legsOf }: Surroundings, gateway: IPv4): number {
+  const own = ownersOf(gateway).flatMap(legsOf).flatMap(({ addresses }) => addresses).find(({ ip }) => ip === gateway);
   return own?.length ?? 32;
 }
 

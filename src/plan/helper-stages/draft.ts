@@ -1,4 +1,4 @@
-import type { Host, HostId, Snapshot } from "#model/index.js";
+import { type Host, type HostId, type Snapshot, groupBy } from "#model/index.js";
 import type { HelperProposal } from "../phases/helper-stage.js";
 import type { HostChange } from "../phases/plan.js";
 import { proposalName } from "./propose.js";
@@ -44,8 +44,7 @@ export function changesBuilder(
 ): BuildChanges {
   const plain = new Map(changes.map((change) => [change.host, change]));
   const known = new Map<string, HostChange | null>();
-  const build = (host: Host, { helpers, orders }: Draft): HostChange | null | undefined => {
-    const own = helpers.filter((helper) => helper.host === host.id);
+  const build = (host: Host, own: Draft["helpers"], { orders }: Draft): HostChange | null | undefined => {
     const order = orders.get(host.id) ?? null;
     if (own.length === 0 && order === null) return plain.get(host.id);
     const name = [...own.map(proposalName), host.id, ...(order ?? [])].join("\n");
@@ -62,7 +61,8 @@ export function changesBuilder(
     return built;
   };
   return (draft) => {
-    const built = [...before.hosts.values()].map((host) => build(host, draft));
+    const helpers = groupBy(draft.helpers, ({ host }) => host);
+    const built = [...before.hosts.values()].map((host) => build(host, helpers.get(host.id) ?? [], draft));
     return built.includes(null) ? null : built.filter((change) => change !== undefined && change !== null);
   };
 }

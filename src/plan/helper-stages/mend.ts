@@ -30,7 +30,7 @@ export interface Broken {
 interface Attempt {
   readonly draft: Draft;
   /** The same with the helpers of all alike hosts. */
-  readonly whole: Draft;
+  readonly whole: () => Draft;
   readonly walk: FlowWalk;
 }
 
@@ -40,7 +40,7 @@ interface Attempt {
  */
 export function mend(mending: Mending, broken: Broken, depth: number): readonly Draft[] {
   const seen = new Set<string>();
-  let frontier: readonly Attempt[] = [{ draft: broken.draft, whole: broken.draft, walk: broken.witness }];
+  let frontier: readonly Attempt[] = [{ draft: broken.draft, whole: () => broken.draft, walk: broken.witness }];
   for (let level = 1; level < depth; level += 1) {
     frontier = frontier.flatMap((attempt) =>
       tryAll(mending, broken, attempt, seen).flatMap(({ walk, ...tried }) =>
@@ -51,7 +51,7 @@ export function mend(mending: Mending, broken: Broken, depth: number): readonly 
   const mended = frontier.flatMap((attempt) =>
     tryAll(mending, broken, attempt, seen).filter(({ walk }) => walk === null),
   );
-  return mended.map(({ whole }) => whole);
+  return mended.map(({ whole }) => whole());
 }
 
 interface TriedAddition extends Omit<Attempt, "walk"> {
@@ -74,7 +74,7 @@ function tryAll(
     if (changes === null) return [];
     const isPrevented = preventsLearning(addition, broken.witness);
     const walk = isPrevented ? null : walkUnder(mending, broken, changes);
-    return [{ draft, whole: extend(attempt.whole, whole()), walk }];
+    return [{ draft, whole: () => extend(attempt.whole(), whole()), walk }];
   });
 }
 

@@ -9,8 +9,7 @@ export const proposePinnedNeighbour: Propose = (ask) =>
   targetsOf(ask).flatMap(({ host, target }) =>
     ask.around.legsOf(host).flatMap((leg) =>
       ask.around
-        .near(leg)
-        .filter((other) => ask.around.ownersOf(target).includes(other.host))
+        .ownersNear(leg, target)
         .flatMap((other): readonly HelperProposal[] => {
           const { mac } = other.link;
           if (mac === null) return [];

@@ -57,10 +57,9 @@ function waysOf(ask: Ask, decision: Decision, ends: readonly Host[]): readonly W
 
 /** The owner hears a link of the host. */
 function directWays({ around }: Ask, { host, destination }: Decision): readonly Way[] {
-  const owners = new Set(around.ownersOf(destination));
   return around
     .legsOf(host)
-    .filter((leg) => around.near(leg).some((other) => owners.has(other.host)))
+    .filter((leg) => around.ownersNear(leg, destination).length > 0)
     .map(({ link }) => ({ link: link.name, gateway: null, label: "no gateway" }));
 }
 

@@ -61,6 +61,7 @@ export function seekHelpers<P, W extends WalkedWitness>(problem: SeekProblem<P, 
   function startSeeking(of: SeekProblem<P, W>): Seeker<P, W> {
     const share = Math.min(1, SMALL_FLEET / before.hosts.size);
     const walks = Math.max(MIN_WALKS, Math.floor(MAX_WALKS * share));
+    const alike = alikeBy(before, helpers.classOf);
     return {
       problem: of,
       budget: { sets: Math.max(MIN_SETS, Math.floor(MAX_SETS * share)), walks },
@@ -70,8 +71,8 @@ export function seekHelpers<P, W extends WalkedWitness>(problem: SeekProblem<P, 
         build: changesBuilder(before, helpers.after, of.changes),
         askFlow: helpers.askFlow,
         segments: before.segments,
-        around: survey(before, helpers.after),
-        alike: alikeBy(before, helpers.classOf),
+        around: survey(before, helpers.after, alike),
+        alike,
         budget: { left: walks },
       },
     };

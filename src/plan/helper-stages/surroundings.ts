@@ -1,15 +1,5 @@
 import { contains, type IPv4, type Prefix, prefix } from "#ip/index.js";
-import {
-  type Address,
-  type Host,
-  type HostId,
-  type Link,
-  type LinkName,
-  MAIN_TABLE,
-  type Route,
-  type Segment,
-  type Snapshot,
-} from "#model/index.js";
+import { type Address, type Host, type HostId, type Link, type LinkName, MAIN_TABLE, type Route, type Segment, type Snapshot, groupBy } from "#model/index.js";
 import { wiringPartOf } from "../wiring/wiring-hosts.js";
 
 /** The fleet at both ends of the change, as far as proposals need it. They may be wrong about it: the proof is not. */
@@ -21,11 +11,12 @@ export interface Surroundings {
   readonly ownersOf: (address: IPv4) => readonly HostId[];
   /** The addresses of a host at either end, loopback left out. */
   readonly addressesOf: (host: HostId) => readonly IPv4[];
-  /** Every link that has an address at either end and frames can reach, with its broadcast domain. */
-  readonly legs: readonly Leg[];
+  /** Its links that frames can reach at either end, with their broadcast domains. */
   readonly legsOf: (host: HostId) => readonly Leg[];
-  /** Legs of other hosts that hear this one. */
+  /** Legs of other hosts that hear this one; of many hosts that are alike the first few. */
   readonly near: (leg: Leg) => readonly Leg[];
+  /** Those of the owners of an address that hear it. */
+  readonly ownersNear: (leg: Leg, address: IPv4) => readonly Leg[];
 }
 
 /** A host's link in a broadcast domain. */
@@ -37,43 +28,38 @@ export interface Leg {
   readonly addresses: readonly Address[];
 }
 
-/** Looks both ends over once. */
-export function survey(before: Snapshot, after: Snapshot): Surroundings {
+/** Both ends of a flow, and one more that stands for all others. */
+const OF_A_CLASS = 3;
+
+/** Looks both ends over once; `alike` gives the hosts of a host's class. */
+export function survey(before: Snapshot, after: Snapshot, alike: (host: HostId) => readonly HostId[]): Surroundings {
   const hosts = [...before.hosts.keys()].filter((host) => wiringPartOf(host) === null);
   const ends = (host: HostId): readonly Host[] =>
     [before.hosts.get(host), after.hosts.get(host)].filter((end) => end !== undefined);
   const domainOf = joinDomains(hosts.flatMap(ends), [...before.segments, ...after.segments]);
   const legs = hosts.flatMap((host) => collectLegs(ends(host), domainOf));
   const byHost = groupBy(legs, ({ host }) => host);
-  const byDomain = groupBy(legs, ({ domain }) => domain);
+  const byDomain = groupBy(legs.filter(({ host }) => alike(host).slice(0, OF_A_CLASS).includes(host)), ({ domain }) => domain);
   const owners = groupBy(
     hosts.flatMap((host) => ownAddresses(ends(host)).map((ip) => ({ host, ip }))),
     ({ ip }) => ip,
   );
+  const ownersOf = (address: IPv4): readonly HostId[] => [...new Set((owners.get(address) ?? []).map(({ host }) => host))];
+  const legsOf = (host: HostId): readonly Leg[] => byHost.get(host) ?? [];
   return {
     hosts,
     endsOf: ends,
-    ownersOf: (address) => [...new Set((owners.get(address) ?? []).map(({ host }) => host))],
+    ownersOf,
     addressesOf: (host) => ownAddresses(ends(host)),
-    legs,
-    legsOf: (host) => byHost.get(host) ?? [],
+    legsOf,
     near: (leg) => (byDomain.get(leg.domain) ?? []).filter(({ host }) => host !== leg.host),
+    ownersNear: (leg, address) => ownersOf(address).flatMap(legsOf).filter(({ host, domain }) => host !== leg.host && domain === leg.domain),
   };
 }
 
 function ownAddresses(ends: readonly Host[]): readonly IPv4[] {
   const all = ends.flatMap((end) => end.addresses.map(({ ip }) => ip));
   return [...new Set(all)].filter((ip) => ip >>> 24 !== 127);
-}
-
-function groupBy<T, K>(items: readonly T[], keyOf: (item: T) => K): ReadonlyMap<K, readonly T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 type DomainOf = (host: Host, link: Link) => string | null;
