@@ -8,7 +8,9 @@ const RANK: Readonly<Record<FindingSeverity, number>> = { error: 0, warning: 1, 
 
 /** Runs every rule; findings come by severity, host (the fleet's own first), place and rule, and otherwise as the rules gave them. */
 export function runChecks(input: CheckInput): readonly Finding[] {
-  return RULES.flatMap((rule) => rule.check(input)).sort(compare);
+  const { sample } = input;
+  const finding = sample === undefined ? RULES : RULES.filter((rule) => rule.check(sample).length > 0);
+  return finding.flatMap((rule) => rule.check(input)).sort(compare);
 }
 
 function compare(a: Finding, b: Finding): number {

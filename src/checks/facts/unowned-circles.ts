@@ -1,5 +1,5 @@
 import { type IPv4, ipv4, type Prefix } from "#ip/index.js";
-import type { Host, HostId } from "#model/index.js";
+import { type Host, type HostId, rowOf } from "#model/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { unicastRoute } from "./flow-cause.js";
 import { forwardsOn, gatewayRoutes } from "./next-hop.js";
@@ -20,6 +20,11 @@ export function unownedCircles(input: CheckInput): readonly Circle[] {
   const networks = new Map<string, Prefix>();
   for (const { route } of [...input.snapshot.hosts.values()].flatMap(gatewayRoutes)) {
     networks.set(`${route.destination.address}/${route.destination.length}`, route.destination);
+  }
+  // A node whose table is not written out has another one of its class to speak for it, and for its pods.
+  for (const { id, overlay } of input.snapshot.hosts.values()) {
+    const subnet = overlay?.table.backend === "host-gw" ? rowOf(overlay.table, id)?.subnet : undefined;
+    if (subnet !== undefined) networks.delete(`${subnet.address}/${subnet.length}`);
   }
   const isFree = (address: IPv4): boolean => ownersOf(address).length === 0;
   return [...networks.values()].flatMap((network) => {
@@ -61,9 +66,10 @@ function nextHost(input: CheckInput, host: Host, to: IPv4): Host | null {
   const route = unicastRoute(input, host.id, to);
   if (route === null || route.gateway === null || route.link === null) return null;
   const topology = topologyOf(input.snapshot);
-  const owners = topology.ownersOf(route.gateway);
+  const heard = topology.neighboursOf(host, route.link);
   const leg = topology
-    .neighboursOf(host, route.link)
-    .find((member) => owners.includes(member.host) && member.host.id !== host.id);
+    .ownersOf(route.gateway)
+    .flatMap((owner) => (owner.id === host.id ? [] : owner.links.map((link) => ({ host: owner, link }))))
+    .find((member) => heard.length > 0 && topology.neighboursOf(member.host, member.link.name) === heard);
   return leg !== undefined && forwardsOn(leg.host, leg.link.name) ? leg.host : null;
 }

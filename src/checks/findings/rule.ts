@@ -53,6 +53,8 @@ export interface CheckInput {
   readonly measurement?: Measurement;
   /** Every host to every address owned in the snapshot, in large fleets one pair of each kind; computed on first use and then shared. */
   readonly flows: () => readonly FlowResult[];
+  /** The same with one pair of each kind: a rule that finds nothing there finds nothing among all pairs. */
+  readonly sample?: CheckInput;
 }
 
 /** One check: a pure function with its explanation. */
