@@ -23,23 +23,24 @@ export function encodeModel(value: unknown, key = ""): Json {
   if (Array.isArray(value)) return value.map((item) => encodeModel(item));
   if (typeof value !== "object") throw new TypeError(`a ${typeof value} has no place in a plan file`);
   if (isPrefix(value)) return formatPrefix(value);
-  return Object.fromEntries(
-    Object.entries(value)
-      .filter(([name]) => name !== "source")
-      .map(([name, item]) => [name, encodeModel(item, name)]),
-  );
+  const copy: Record<string, unknown> = "source" in value ? withoutSource(value) : { ...value };
+  for (const name of Object.keys(copy)) copy[name] = encodeModel(copy[name], name);
+  return copy as Json;
+}
+
+function withoutSource({ source: _, ...rest }: { readonly source: unknown }): Record<string, unknown> {
+  return rest;
 }
 
 function isPrefix(value: object): value is Parameters<typeof formatPrefix>[0] {
-  return Object.keys(value).length === 2 && "address" in value && "length" in value;
+  return "address" in value && "length" in value && Object.keys(value).length === 2;
 }
 
 /** JSON with sorted keys and no space: equal values have equal text. */
 export function canonicalJson(value: Json): string {
   if (Array.isArray(value)) return `[${value.map((item: Json) => canonicalJson(item)).join(",")}]`;
   if (value === null || typeof value !== "object") return JSON.stringify(value);
-  const entries = Object.entries(value as { readonly [key: string]: Json }).sort(([a], [b]) =>
-    a < b ? -1 : 1,
-  );
-  return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${canonicalJson(item)}`).join(",")}}`;
+  const fields = value as { readonly [key: string]: Json };
+  const keys = Object.keys(fields).sort();
+  return `{${keys.map((key) => `${JSON.stringify(key)}:${canonicalJson(fields[key] ?? null)}`).join(",")}}`;
 }

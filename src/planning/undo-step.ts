@@ -1,6 +1,7 @@
 import {
   type Address,
   applyOperation,
+  cached,
   type Host,
   isDevice,
   type LinkName,
@@ -68,9 +69,16 @@ function leave(stages: readonly Host[], place: number): Leaving | null {
   return null;
 }
 
+/** The proof of the way back and the plan file ask for the same steps. */
+const STEPS = new WeakMap<Host, WeakMap<Host, readonly Operation[] | null>>();
+
 function findStep(from: Host | undefined, to: Host | undefined): readonly Operation[] | null {
-  const found = from === undefined || to === undefined ? null : findWayBetween(from, to);
-  return found?.kind === "found" ? found.operations : null;
+  if (from === undefined || to === undefined) return null;
+  const known = cached(STEPS, from, () => new WeakMap());
+  return cached(known, to, () => {
+    const found = findWayBetween(from, to);
+    return found.kind === "found" ? found.operations : null;
+  });
 }
 
 /**

@@ -242,7 +242,7 @@ function changeLinks(state: Host, after: Host): readonly Operation[] {
   return after.links.flatMap((link): readonly Operation[] => {
     const old = linkOf(state, link.name);
     if (old === null) return addLink(link);
-    if (linkIdentity(old) === linkIdentity(link) || isOtherType(old, link)) return [];
+    if (old === link || linkIdentity(old) === linkIdentity(link) || isOtherType(old, link)) return [];
     return [
       ...(old.mac !== link.mac && link.mac !== null
         ? [{ kind: "link-mac", link: link.name, mac: link.mac } as const]
@@ -263,7 +263,7 @@ function addLink(link: Link): readonly Operation[] {
 
 /** A VLAN's tag and a tunnel's ends are given when the link is made: it has to go, and comes back in the next round. */
 function isOtherType(old: Link, link: Link): boolean {
-  return JSON.stringify(old.type) !== JSON.stringify(link.type);
+  return old.type !== link.type && JSON.stringify(old.type) !== JSON.stringify(link.type);
 }
 
 function removeLinks(state: Host, after: Host): readonly Operation[] {

@@ -125,19 +125,14 @@ function countRoutes({ routes, overlay }: OwnedPart): number {
 }
 
 function compareLists(host: OwnedPart, after: OwnedPart): readonly string[] {
+  const configured = ({ neighbours }: OwnedPart): readonly Neighbour[] => neighbours.filter(isConfigured);
   return [
-    ...compare("link", host.links.map(linkIdentity), after.links.map(linkIdentity)),
-    ...compare("address", host.addresses.map(addressIdentity), after.addresses.map(addressIdentity)),
+    ...compare("link", [host.links, after.links], linkIdentity),
+    ...compare("address", [host.addresses, after.addresses], addressIdentity),
     ...compareRoutes(...differingRoutes(host.routes, after.routes)),
-    ...(host.rules === after.rules
-      ? []
-      : compare("rule", host.rules.map(ruleIdentity), after.rules.map(ruleIdentity))),
-    ...compare(
-      "neighbour",
-      host.neighbours.filter(isConfigured).map(neighbourIdentity),
-      after.neighbours.filter(isConfigured).map(neighbourIdentity),
-    ),
-    ...compare("fdb entry", staticFdb(host).map(fdbIdentity), staticFdb(after).map(fdbIdentity)),
+    ...compare("rule", [host.rules, after.rules], ruleIdentity),
+    ...compare("neighbour", [configured(host), configured(after)], neighbourIdentity),
+    ...compare("fdb entry", [staticFdb(host), staticFdb(after)], fdbIdentity),
   ];
 }
 
@@ -202,7 +197,13 @@ function compareRoutes(have: readonly Route[], want: readonly Route[]): readonly
   ];
 }
 
-function compare(what: string, have: readonly string[], want: readonly string[]): readonly string[] {
+function compare<T>(
+  what: string,
+  [held, wanted]: readonly [readonly T[], readonly T[]],
+  identity: (item: T) => string,
+): readonly string[] {
+  if (held.length === wanted.length && held.every((item, index) => item === wanted[index])) return [];
+  const [have, want] = [held.map(identity), wanted.map(identity)];
   const [haveSet, wantSet] = [new Set(have), new Set(want)];
   return [
     ...want.filter((item) => !haveSet.has(item)).map((item) => `missing ${what} ${item}`),

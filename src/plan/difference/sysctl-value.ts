@@ -24,8 +24,9 @@ function linkOfSysctl(key: string): LinkName | null {
   return linkName(owner.replaceAll("/", "."));
 }
 
-/** Keys that are set on either side, those of links that the target does not have or other software owns left out. */
+/** Keys that may differ: those set on either side, those of links that the target does not have or other software owns left out. */
 export function sysctlKeys(host: Host, after: Host): readonly string[] {
+  if (host.sysctls === after.sysctls) return [];
   const owned = new Set(ownedPart(after).links);
   const links = new Set(after.links.filter((link) => !owned.has(link)).map((link) => link.name));
   return [...new Set([...after.sysctls.keys(), ...host.sysctls.keys()])].filter((key) => {

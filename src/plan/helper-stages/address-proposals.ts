@@ -129,7 +129,10 @@ function holdersOf({ around }: Ask, asking: Leg, gateway: IPv4): readonly Helper
 }
 
 function lengthOf({ ownersOf, legsOf }: Surroundings, gateway: IPv4): number {
-  const own = ownersOf(gateway).flatMap(legsOf).flatMap(({ addresses }) => addresses).find(({ ip }) => ip === gateway);
+  const own = ownersOf(gateway)
+    .flatMap(legsOf)
+    .flatMap(({ addresses }) => addresses)
+    .find(({ ip }) => ip === gateway);
   return own?.length ?? 32;
 }
 

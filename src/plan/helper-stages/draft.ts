@@ -1,4 +1,4 @@
-import { type Host, type HostId, type Snapshot, groupBy } from "#model/index.js";
+import { groupBy, type Host, type HostId, type Snapshot } from "#model/index.js";
 import type { HelperProposal } from "../phases/helper-stage.js";
 import type { HostChange } from "../phases/plan.js";
 import { proposalName } from "./propose.js";

@@ -40,7 +40,9 @@ interface Attempt {
  */
 export function mend(mending: Mending, broken: Broken, depth: number): readonly Draft[] {
   const seen = new Set<string>();
-  let frontier: readonly Attempt[] = [{ draft: broken.draft, whole: () => broken.draft, walk: broken.witness }];
+  let frontier: readonly Attempt[] = [
+    { draft: broken.draft, whole: () => broken.draft, walk: broken.witness },
+  ];
   for (let level = 1; level < depth; level += 1) {
     frontier = frontier.flatMap((attempt) =>
       tryAll(mending, broken, attempt, seen).flatMap(({ walk, ...tried }) =>

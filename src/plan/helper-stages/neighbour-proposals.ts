@@ -8,22 +8,20 @@ import { routeTo } from "./surroundings.js";
 export const proposePinnedNeighbour: Propose = (ask) =>
   targetsOf(ask).flatMap(({ host, target }) =>
     ask.around.legsOf(host).flatMap((leg) =>
-      ask.around
-        .ownersNear(leg, target)
-        .flatMap((other): readonly HelperProposal[] => {
-          const { mac } = other.link;
-          if (mac === null) return [];
-          const neighbour = { link: leg.link.name, ip: target, mac, state: "permanent", isProxy: false };
-          return [
-            {
-              kind: "pinned-neighbour",
-              host,
-              make: [{ kind: "neighbour-replace", neighbour }],
-              why: `\`${formatIPv4(target)}\` is \`${other.host}\` (${isMadeUp(mac) ? `ask it for the address of \`${other.link.name}\`` : `\`${mac}\``}), whoever else answers`,
-              shape: `${formatIPv4(target)} on ${leg.link.name} is ${other.host} ${other.link.name}`,
-            },
-          ];
-        }),
+      ask.around.ownersNear(leg, target).flatMap((other): readonly HelperProposal[] => {
+        const { mac } = other.link;
+        if (mac === null) return [];
+        const neighbour = { link: leg.link.name, ip: target, mac, state: "permanent", isProxy: false };
+        return [
+          {
+            kind: "pinned-neighbour",
+            host,
+            make: [{ kind: "neighbour-replace", neighbour }],
+            why: `\`${formatIPv4(target)}\` is \`${other.host}\` (${isMadeUp(mac) ? `ask it for the address of \`${other.link.name}\`` : `\`${mac}\``}), whoever else answers`,
+            shape: `${formatIPv4(target)} on ${leg.link.name} is ${other.host} ${other.link.name}`,
+          },
+        ];
+      }),
     ),
   );
 

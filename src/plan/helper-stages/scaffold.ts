@@ -18,11 +18,13 @@ export interface Scaffold {
 /** Names are asked for again and again, and operations never change. */
 const NAMES = new WeakMap<Operation, string>();
 
-/** An operation by all that it says. */
+/** An operation by all that it says, but for the rows of an overlay. */
 export function operationName(operation: Operation): string {
   const known = NAMES.get(operation);
   if (known !== undefined) return known;
-  const name = JSON.stringify(operation, (key, value: unknown) => (key === "source" ? undefined : value));
+  const name = JSON.stringify(operation, (key, value: unknown) =>
+    key === "source" || key === "nodes" ? undefined : value,
+  );
   NAMES.set(operation, name);
   return name;
 }

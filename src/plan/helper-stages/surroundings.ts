@@ -1,5 +1,16 @@
 import { contains, type IPv4, type Prefix, prefix } from "#ip/index.js";
-import { type Address, type Host, type HostId, type Link, type LinkName, MAIN_TABLE, type Route, type Segment, type Snapshot, groupBy } from "#model/index.js";
+import {
+  type Address,
+  groupBy,
+  type Host,
+  type HostId,
+  type Link,
+  type LinkName,
+  MAIN_TABLE,
+  type Route,
+  type Segment,
+  type Snapshot,
+} from "#model/index.js";
 import { wiringPartOf } from "../wiring/wiring-hosts.js";
 
 /** The fleet at both ends of the change, as far as proposals need it. They may be wrong about it: the proof is not. */
@@ -32,19 +43,28 @@ export interface Leg {
 const OF_A_CLASS = 3;
 
 /** Looks both ends over once; `alike` gives the hosts of a host's class. */
-export function survey(before: Snapshot, after: Snapshot, alike: (host: HostId) => readonly HostId[]): Surroundings {
+export function survey(
+  before: Snapshot,
+  after: Snapshot,
+  alike: (host: HostId) => readonly HostId[],
+): Surroundings {
   const hosts = [...before.hosts.keys()].filter((host) => wiringPartOf(host) === null);
   const ends = (host: HostId): readonly Host[] =>
     [before.hosts.get(host), after.hosts.get(host)].filter((end) => end !== undefined);
   const domainOf = joinDomains(hosts.flatMap(ends), [...before.segments, ...after.segments]);
   const legs = hosts.flatMap((host) => collectLegs(ends(host), domainOf));
   const byHost = groupBy(legs, ({ host }) => host);
-  const byDomain = groupBy(legs.filter(({ host }) => alike(host).slice(0, OF_A_CLASS).includes(host)), ({ domain }) => domain);
+  const byDomain = groupBy(
+    legs.filter(({ host }) => alike(host).slice(0, OF_A_CLASS).includes(host)),
+    ({ domain }) => domain,
+  );
   const owners = groupBy(
     hosts.flatMap((host) => ownAddresses(ends(host)).map((ip) => ({ host, ip }))),
     ({ ip }) => ip,
   );
-  const ownersOf = (address: IPv4): readonly HostId[] => [...new Set((owners.get(address) ?? []).map(({ host }) => host))];
+  const ownersOf = (address: IPv4): readonly HostId[] => [
+    ...new Set((owners.get(address) ?? []).map(({ host }) => host)),
+  ];
   const legsOf = (host: HostId): readonly Leg[] => byHost.get(host) ?? [];
   return {
     hosts,
@@ -53,7 +73,10 @@ export function survey(before: Snapshot, after: Snapshot, alike: (host: HostId) 
     addressesOf: (host) => ownAddresses(ends(host)),
     legsOf,
     near: (leg) => (byDomain.get(leg.domain) ?? []).filter(({ host }) => host !== leg.host),
-    ownersNear: (leg, address) => ownersOf(address).flatMap(legsOf).filter(({ host, domain }) => host !== leg.host && domain === leg.domain),
+    ownersNear: (leg, address) =>
+      ownersOf(address)
+        .flatMap(legsOf)
+        .filter(({ host, domain }) => host !== leg.host && domain === leg.domain),
   };
 }
 
