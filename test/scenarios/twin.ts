@@ -74,7 +74,8 @@ async function become(
     if (isWiring(host) || held === undefined) return [];
     // Who is a member of etcd, and where, is nothing that the kernel knows.
     const etcd = host.etcdPeer === undefined ? {} : { etcdPeer: host.etcdPeer };
-    const known = { ...withKnownSysctls(held), ...etcd };
+    const move = host.etcdMove === undefined ? {} : { etcdMove: host.etcdMove };
+    const known = { ...withKnownSysctls(held), ...etcd, ...move };
     return describeDifference(known, host).map((line) => `${host.id}: ${line}`);
   });
   return [
