@@ -8,7 +8,8 @@ import { bootHost, emptyConfiguration, hostId, linkName, operation, segmentId } 
  * @property {string} name
  * @property {number} index Decides its MAC addresses.
  * @property {boolean} forwards
- * @property {readonly { readonly name: string, readonly address: number, readonly length: number, readonly on: string }[]} links
+ * @property {readonly (readonly [string, number])[]} [sysctls]
+ * @property {readonly { readonly name: string, readonly address: number, readonly length: number, readonly on: string, readonly mtu?: number }[]} links
  * @property {readonly { readonly to: number, readonly length: number, readonly via: number }[]} routes
  */
 
@@ -39,7 +40,7 @@ export function bootFleet(sketches) {
  * @param {Sketch} sketch
  * @returns {import("#model/index.js").Host}
  */
-function bootOne({ name, index, forwards, links, routes }) {
+function bootOne({ name, index, forwards, links, routes, sysctls = [] }) {
   const source = { file: "bench", line: 1, column: 1 };
   /** @type {(op: import("#model/index.js").Operation) => import("#model/index.js").BootStep} */
   const step = (op) => ({ operation: op, source, unit: "boot", onRefusal: "continue" });
@@ -66,8 +67,8 @@ function bootOne({ name, index, forwards, links, routes }) {
   const booted = bootHost({
     id: hostId(name),
     configuration: { ...emptyConfiguration(), steps },
-    hardware: links.map((link, place) => hardware(link.name, index, place)),
-    sysctls: new Map([["ip_forward", forwards ? 1 : 0]]),
+    hardware: links.map((link, place) => ({ ...hardware(link.name, index, place), mtu: link.mtu ?? 1500 })),
+    sysctls: new Map([["ip_forward", forwards ? 1 : 0], ...sysctls]),
   });
   const [refused] = booted.issues;
   if (refused !== undefined) throw new RangeError(refused.message);

@@ -1,3 +1,6 @@
+import { MAX_HOPS } from "#dataplane/index.js";
+import { ipv4, prefix } from "#ip/index.js";
+import { hostId } from "#model/index.js";
 import { bootFleet } from "./boot.js";
 
 /**
@@ -10,6 +13,17 @@ import { bootFleet } from "./boot.js";
  * @returns {import("#model/index.js").Snapshot}
  */
 export function chain(size, side) {
+  return bootFleet(sketchChain(size, side));
+}
+
+/**
+ * The hosts of that chain, for those who change them before they boot.
+ *
+ * @param {number} size
+ * @param {"left" | "right"} side
+ * @returns {readonly import("./boot.js").Sketch[]}
+ */
+export function sketchChain(size, side) {
   const names = ["left", ...Array.from({ length: size }, (_, index) => `r${index + 1}`), "right"];
   const network = (/** @type {number} */ cable) => 0x0a000000 + cable * 2;
   const routers = names.map((name, place) => ({
@@ -41,7 +55,28 @@ export function chain(size, side) {
     links: [{ name: "e0", address: SERVERS + 10, length: 24, on: "servers" }],
     routes: [{ to: 0, length: 0, via: SERVERS + 1 }],
   };
-  return bootFleet([...routers, server]);
+  return [...routers, server];
+}
+
+/**
+ * A packet lives for 64 hops. In a longer chain the routers at the left end reach the server and both gateways before the change and cannot after it,
+ * and `plan` refuses such a target unless these flows are freed. Those to the rest of that network are not, so the one safe order stays.
+ *
+ * @param {number} size
+ * @returns {readonly import("#model/index.js").Invariant[]}
+ */
+export function freeFarFlows(size) {
+  const free = /** @type {const} */ ({
+    expect: "free",
+    why: "too far",
+    source: { file: "bench", line: 1, column: 1 },
+  });
+  return Array.from({ length: Math.max(0, size + 2 - MAX_HOPS) }, (_, index) =>
+    hostId(`r${index + 1}`),
+  ).flatMap((host) => [
+    { ...free, from: { kind: "host", host }, to: { kind: "prefix", prefix: prefix(ipv4(SERVERS), 28) } },
+    { ...free, from: { kind: "host", host: hostId("server") }, to: { kind: "host", host } },
+  ]);
 }
 
 /** 192.0.2.0. */

@@ -1,29 +1,69 @@
 import { planSnapshots } from "#app/index.js";
 import { findChanges } from "#plan/index.js";
+import { judgeWayBack, rateMeasured } from "#planning/index.js";
+
+/**
+ * @typedef {object} Ends
+ * @property {import("#model/index.js").Snapshot} before
+ * @property {import("#model/index.js").Snapshot} after
+ * @property {readonly import("#model/index.js").Invariant[]} [invariants]
+ */
 
 /**
  * Plans a change and proves it. `difference` is the time to find the operations and stages of each host; `plan` is that of everything, of
  * snapshots that are there already; `proof` is what is left: the flows at both ends, the classes, all states of all phases, and what each
- * gate expects.
+ * gate expects. `proofs` counts the phases of all proposals that were judged, and the end; `walks` are those of the plan's own phases.
  *
- * @param {{ readonly before: import("#model/index.js").Snapshot, readonly after: import("#model/index.js").Snapshot }} ends
+ * @param {Ends} ends
  */
-export function timePlan({ before, after }) {
+export function timePlan(ends) {
+  return planAndCount(ends).counts;
+}
+
+/**
+ * The same with the proof of the way back: `back` is its time, and `all` that of `plan` and `back` together.
+ *
+ * @param {Ends} ends
+ */
+export function timePlanAndBack(ends) {
+  const { outcome, counts } = planAndCount(ends);
+  if (outcome.kind !== "proved") return { ...counts, backProblems: null };
+  const start = performance.now();
+  const { change, phases, strategy } = outcome;
+  const rated = rateMeasured({ ...change, clusters: [], invariants: ends.invariants ?? [] });
+  const problems = judgeWayBack({ ...change, clusters: [], operator: null, phases, strategy, rated });
+  const back = performance.now() - start;
+  return {
+    ...counts,
+    backProblems: problems.length,
+    times: { ...counts.times, back, all: counts.times.plan + back },
+  };
+}
+
+/** @param {Ends} ends */
+function planAndCount({ before, after, invariants = [] }) {
   const start = performance.now();
   findChanges(before, after);
   const difference = performance.now() - start;
   const again = performance.now();
-  const outcome = planSnapshots({ before, after, clusters: [], invariants: [], strategies: ["live"] });
+  let proofs = 0;
+  const observe = () => {
+    proofs += 1;
+  };
+  const outcome = planSnapshots({ before, after, clusters: [], invariants, strategies: ["live"], observe });
   const plan = performance.now() - again;
   const phases = outcome.kind === "proved" ? outcome.phases : [];
-  return {
+  const counts = {
     result: outcome.kind,
     hosts: before.hosts.size,
     phases: phases.length,
+    attempts: outcome.kind === "proved" ? outcome.attempts : null,
+    proofs,
     stateDigits: Math.max(0, ...phases.map(({ effort }) => effort.states.length)),
     flows: phases[0]?.effort.flows ?? 0,
     classes: phases[0]?.effort.classes ?? 0,
     walks: phases.reduce((sum, { effort }) => sum + effort.walks, 0),
     times: { difference, proof: Math.max(0, plan - difference), plan },
   };
+  return { outcome, counts };
 }

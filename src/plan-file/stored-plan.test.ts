@@ -17,8 +17,8 @@ describe("A plan file that version 0.1.0 has stored", () => {
     expect(reprovePlan(read.value)).toMatchObject({
       kind: "proved",
       phases: [
-        { states: "343", flows: 39, walks: 1281 },
-        { states: "8", flows: 30, walks: 96 },
+        { states: "343", flows: 39 },
+        { states: "8", flows: 30 },
       ],
     });
   });

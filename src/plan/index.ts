@@ -28,6 +28,7 @@ export {
 export { lastPhaseOf } from "./phases/last-phase.js";
 export type {
   DemandOf,
+  Foresee,
   HostChange,
   Phase,
   PhaseAnswer,

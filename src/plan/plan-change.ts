@@ -8,7 +8,7 @@ import type {
 } from "./helper-stages/helper-stage-search.js";
 import { searchLegs } from "./helper-stages/search-legs.js";
 import { seekHelpers } from "./helper-stages/seek-helper-stages.js";
-import type { HostChange, PhaseWitness, Prove, Search, Strategy } from "./phases/plan.js";
+import type { Foresee, HostChange, PhaseWitness, Prove, Search, Strategy } from "./phases/plan.js";
 import {
   buildDemands,
   buildEndDemands,
@@ -78,6 +78,8 @@ export interface PlanProblem<P, W extends WalkedWitness> {
   readonly rate: RateFlow;
   readonly strategies: readonly Strategy[];
   readonly prove: Prove<P, W>;
+  /** Missing: the search learns from witnesses alone. */
+  readonly foresee?: Foresee | undefined;
   /** How to look for helper stages where no order is safe; missing: not at all. */
   readonly helpers?: HelperSearch<P, W>;
 }
@@ -164,7 +166,7 @@ interface Staged<P, W extends PhaseWitness> {
 }
 
 function searchStrategy<P, W extends WalkedWitness>(
-  { before, clusters, operator = null, helpers }: PlanProblem<P, W>,
+  { before, clusters, operator = null, helpers, foresee }: PlanProblem<P, W>,
   strategy: Strategy,
   { changes, judge }: Staged<P, W>,
 ): Search<P, W> {
@@ -182,6 +184,7 @@ function searchStrategy<P, W extends WalkedWitness>(
       return { given: [...turns.clauses, ...peers], minPhases: turns.phases };
     },
     prove: withPeers(judge.prove, { clusters, strategy, rate: judge.rate }),
+    foresee,
     atEnd: buildEndDemands(judge.rate),
     mayFlush: helpers?.kinds.includes("flush") === true,
   });

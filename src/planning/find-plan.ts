@@ -23,6 +23,7 @@ import { findBrokenFlows, findUnknownFlows, GETS_FILTERED, LOSES_ROUTE } from ".
 import { expectFlows } from "./expected-flows.js";
 import type { BrokenFlow, Change, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
 import {
+  buildForesee,
   buildProve,
   inWholeChange,
   newWalkBudget,
@@ -103,6 +104,7 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
     changes: found.changes,
     rate: rated.rate,
     prove: observed(buildProve(rated, budget)),
+    foresee: buildForesee(rated),
     helpers: {
       after,
       kinds: task.helpers ?? HELPER_KINDS,
@@ -159,7 +161,16 @@ function conclude(change: Change, tried: readonly TriedHere[]): PlanOutcome {
     const proved = { ...change, changes: last.changes };
     const phases = expectPhases(proved, last.search.phases);
     const helpers = last.changes.flatMap((each) => each.helpers ?? []);
-    return { kind: "proved", change: proved, strategy: last.strategy, phases, helpers, tried: summary };
+    const { attempts } = last.search;
+    return {
+      kind: "proved",
+      change: proved,
+      strategy: last.strategy,
+      phases,
+      helpers,
+      attempts,
+      tried: summary,
+    };
   }
   if (summary.every((each) => each.outcome === "refused")) return refuseAll(summary);
   const unknown = summary.find((each) => each.outcome === "unknown");

@@ -17,24 +17,33 @@ interface Worlds {
   readonly after: readonly World[];
 }
 
+/** The one host, by index, at which a request ends, where that is known without a walk; else null. */
+type OnlyExit = (world: World, key: FlowKey) => number | null;
+
 /** Of each flow for itself: exits are hosts by name, and those of a flow are not those of another one that it stands for. */
-export function memoiseExits(ends: Worlds): (flow: Flow) => OutsideEnds | null {
+export function memoiseExits(ends: Worlds, onlyExit: OnlyExit): (flow: Flow) => OutsideEnds | null {
   const known = new Map<string, OutsideEnds>();
   return ({ from, to }) => {
     const host = ends.before.indexOf.get(from);
     if (host === undefined) return null;
     const name = `${host} ${to}`;
-    const exits = known.get(name) ?? exitsAtEnds(ends, { host, to });
+    const exits = known.get(name) ?? exitsAtEnds(ends, { host, to }, onlyExit);
     known.set(name, exits);
     return exits;
   };
 }
 
-function exitsAtEnds({ before, after }: Worlds, key: FlowKey): OutsideEnds {
+function exitsAtEnds({ before, after }: Worlds, key: FlowKey, onlyExit: OnlyExit): OutsideEnds {
+  const exitsIn = (world: World): Exits["exits"] => {
+    const only = onlyExit(world, key);
+    const host = only === null ? undefined : world.hosts[only];
+    if (host === undefined) return judgeExits(world, key);
+    return [only === key.host ? "self" : host.id];
+  };
   const isRouted = hasRoute(before, key);
   return {
-    before: judgeExits(before, key),
-    after: [...new Set(after.flatMap((world) => judgeExits(world, key)))],
+    before: exitsIn(before),
+    after: [...new Set(after.flatMap(exitsIn))],
     losesRoute: isRouted && !after.every((world) => hasRoute(world, key)),
     getsFiltered: isRouted && after.some((world) => isFilteredOut(world, key)) && !isFilteredOut(before, key),
   };

@@ -72,6 +72,8 @@ export type PlanOutcome =
       readonly phases: readonly PlannedPhase[];
       /** Facts that hosts hold only while the change runs; none where the order of the steps is enough. */
       readonly helpers: readonly PlacedHelper[];
+      /** How many orders the search that found it has proposed. */
+      readonly attempts: number;
       readonly tried: readonly TriedStrategy[];
     }
   /** A check, the kernel or the default invariant says no to the target itself. */

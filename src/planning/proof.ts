@@ -1,6 +1,12 @@
 import type { Host, HostId, Segment } from "#model/index.js";
-import { findWayBetween, type PhaseAnswer, type PhaseQuestion, type Prove } from "#plan/index.js";
-import { findConditions, type PhaseProof, provePhase, type Witness } from "#prove/index.js";
+import {
+  type Foresee,
+  findWayBetween,
+  type PhaseAnswer,
+  type PhaseQuestion,
+  type Prove,
+} from "#plan/index.js";
+import { findConditions, foreseeHazards, type PhaseProof, provePhase, type Witness } from "#prove/index.js";
 import { classesOfPhase } from "./phase-classes.js";
 import type { RatedChange } from "./rate-flows.js";
 import { renderSteps } from "./render-step.js";
@@ -47,6 +53,12 @@ export function buildProve(
   budget = newWalkBudget(),
 ): Prove<ProvedPhaseProof, PlanWitness> {
   return (question) => answer(question, rated, budget);
+}
+
+/** What graphs show of the hazards of a change, where so few hosts are alike that the proof draws them too. */
+export function buildForesee({ kinds, alike }: Pick<RatedChange, "kinds" | "alike">): Foresee {
+  return ({ whole, segments, demandOf }) =>
+    kinds.length < alike.staged.length ? [] : foreseeHazards({ hosts: whole, segments, kinds, demandOf });
 }
 
 const TOO_MANY = "the proofs of its phases took too many walks";

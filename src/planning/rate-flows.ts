@@ -10,7 +10,6 @@ import {
   foldFlows,
   hasMixedMtus,
   labelClasses,
-  sortVerdicts,
   type Verdict,
   type World,
 } from "#dataplane/index.js";
@@ -35,13 +34,13 @@ import {
   peerInvariants,
   type RateFlow,
 } from "#plan/index.js";
-import { buildRelation, type Relation } from "#prove/index.js";
+import { buildRelation } from "#prove/index.js";
 import { findInvariant, indexOwners, namedBy } from "./invariants.js";
-import { buildEndJudge, findRule, findUnread } from "./judge-at-end.js";
+import { type Ends, findRule, judgeEnds } from "./judge-at-end.js";
 import { keepFilters } from "./keep-filters.js";
 import { findNeededConnections } from "./needed-connections.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
-import { memoiseExits, type OutsideEnds } from "./outside-ends.js";
+import type { OutsideEnds } from "./outside-ends.js";
 import { holdsTheSame } from "./same-host.js";
 
 /** Both ends of a change, and what every flow of it is worth. */
@@ -129,8 +128,7 @@ export function rateFlows(given: ChangeToRate): RatedChange {
   const { kinds, kindOf } =
     connectionsOf === null ? echoes : addConnections<true>(echoes, connectionsOf, () => true);
   const ends = buildEnds(staged, change, reaches);
-  const verdictsOf = memoiseEnds(ends, kinds);
-  const exitsOf = memoiseExits(ends);
+  const { verdictsOf, exitsOf } = judgeEnds(ends, { kinds, isOutside, segments: before.segments });
   const verdicts = (flow: Flow): EndVerdicts | null => {
     const kind = kindOf(flow);
     if (kind === null) return null;
@@ -235,14 +233,6 @@ function inOrderOf(staged: readonly StagedHost[], { hosts, segments }: Snapshot)
   return { hosts: new Map(ordered.map((host) => [host.id, host])), segments };
 }
 
-interface Ends {
-  /** What packet filters are asked is compared with the network as it is; null where none is unknown. */
-  readonly relation: Relation | null;
-  readonly before: World;
-  /** The end of the steps, and the target where that is not the same. */
-  readonly after: readonly World[];
-}
-
 /** The hosts whose last stage is what the target has. */
 function findReached(staged: readonly StagedHost[], after: Snapshot): ReadonlySet<HostId> {
   const reached = staged.filter(({ id, stages }) => holdsTheSame(stages.at(-1), after.hosts.get(id)));
@@ -267,22 +257,4 @@ function buildEnds(staged: readonly StagedHost[], change: ChangeToRate, reaches:
   const isRewired = rewired !== undefined && rewired.segments !== after.segments;
   const judged = isRewired ? [buildSnapshotWorld(inOrderOf(staged, rewired))] : target;
   return { relation, before: only(({ stages }) => stages[0]), after: [end, ...judged] };
-}
-
-function memoiseEnds(
-  ends: Ends,
-  kinds: readonly FlowKind<true>[],
-): (kind: FlowKind<true>) => Omit<EndVerdicts, "exits"> {
-  const known = new Map<FlowKind<true>, Omit<EndVerdicts, "exits">>();
-  const judgeAtEnd = buildEndJudge(kinds, ends.relation);
-  return (kind) => {
-    const found = known.get(kind);
-    if (found !== undefined) return found;
-    const before = judgeAtEnd(ends.before, kind);
-    const after = sortVerdicts(ends.after.flatMap((end) => judgeAtEnd(end, kind)));
-    const unread = after.includes("unknown") ? findUnread(ends.relation, ends.after, kind.key) : [];
-    const judged = { before, after, unread };
-    known.set(kind, judged);
-    return judged;
-  };
 }

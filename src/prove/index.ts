@@ -9,9 +9,11 @@
 export type { WitnessInChange } from "./conditions.js";
 export { findConditions } from "./conditions.js";
 export type { Budget } from "./enumerate.js";
+export { type Foreseen, foreseeHazards } from "./foresee.js";
+export type { Bound } from "./graph/bound.js";
+export { type Bounds, openBounds } from "./graph/bounds.js";
+export { Watch } from "./graph/watch.js";
 export type { Effort, PhaseProblem, PhaseProof, ProvedFlow, Witness } from "./phase.js";
 export { provePhase } from "./prove-phase.js";
-export type { Reach } from "./reach.js";
-export { buildReach } from "./reach.js";
 export type { Relation } from "./relation.js";
 export { buildRelation } from "./relation.js";

@@ -7,7 +7,7 @@ export interface PhaseProblem {
   /** All hosts of the fleet; a host that does not change in this phase has one stage. What came before is in their ways: caches remember it. */
   readonly hosts: readonly StagedHost[];
   readonly segments: readonly Segment[];
-  /** The demand on a flow of any host to any owned address (127.0.0.0/8 left out), or null where it is not looked at. */
+  /** The demand on a flow of any host to any owned address (127.0.0.0/8 left out), or null where it is not looked at; always the same. */
   readonly demandOf: (flow: Flow) => Demand | null;
   /** Destinations that no host owns: one stands for all that the same prefixes hold. */
   readonly outside?: readonly IPv4[];
@@ -55,6 +55,8 @@ export type PhaseProof =
   | {
       readonly kind: "proved";
       readonly flows: readonly ProvedFlow[];
+      /** The place in `flows` of the kind of any flow, or -1; the same function for phases of the same kinds. */
+      readonly placeOf: (flow: Flow) => number;
       /** What was proved of any flow of the phase, or null where it was not looked at. */
       readonly lookup: (flow: Flow) => ProvedFlow | null;
       readonly effort: Effort;

@@ -73,8 +73,8 @@ describe("provePhase", () => {
   });
 
   it("gives up when the walks are used up, with the flow that was not finished", () => {
-    const network = stage({ a: [leaf(16), leaf(8)], b: [PEER, { ...PEER, sysctls: { ip_forward: 1 } }] });
-    expect(prove(network, "delivered", 1)).toMatchObject({ kind: "gave-up", effort: { walks: 1 } });
+    const network = stage({ a: [leaf(16), leaf(24)], b: [PEER] });
+    expect(prove(network, "free", 1)).toMatchObject({ kind: "gave-up", effort: { walks: 1 } });
   });
 
   it.each([

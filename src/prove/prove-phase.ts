@@ -1,24 +1,19 @@
 import {
-  addConnections,
-  addFullSize,
   buildWorld,
   classifyHosts,
   describeWay,
   type FlowKind,
-  type FlowOutcome,
-  foldFlows,
   labelClasses,
   sortVerdicts,
-  type Verdict,
   type World,
 } from "#dataplane/index.js";
-import type { Demand, Flow, HostId, Recollection, StagedHost } from "#model/index.js";
-import { type Budget, enumerateFlow } from "./enumerate.js";
-import { buildGrade, type Grade } from "./grade.js";
+import type { Demand, Flow, HostId, StagedHost } from "#model/index.js";
+import type { Budget } from "./enumerate.js";
+import { type Bounds, openBounds } from "./graph/bounds.js";
+import { isGoodBound, judgeFlowOverStates, type Related } from "./judge-flow.js";
 import type { Effort, PhaseProblem, PhaseProof, ProvedFlow } from "./phase.js";
-import { buildReach } from "./reach.js";
-import { buildRelation, type Relation } from "./relation.js";
-import { isDeliveredByUnion } from "./union-graph.js";
+import { foldPhase, type PhaseFlows } from "./phase-flows.js";
+import { buildRelation } from "./relation.js";
 import { type RawWitness, reduceWitness } from "./witness.js";
 
 /**
@@ -29,31 +24,30 @@ export function provePhase(problem: PhaseProblem): PhaseProof {
   const world = buildWorld(problem.hosts, problem.segments);
   const fleet = problem.classes ?? classifyHosts(problem.hosts.map(withPast), problem.segments);
   const classes = labelClasses(fleet, problem.hosts, labelWays(problem));
-  const { demandOf, outside = [], connectionsOf = null } = problem;
-  const small = foldFlows({ world, classes, outside, demandOf });
-  const echoes = problem.isSized === true ? addFullSize(small, demandOf) : small;
-  const { kinds, kindOf } = connectionsOf === null ? echoes : addConnections(echoes, connectionsOf, demandOf);
+  const folded = foldPhase(problem, world, classes);
   const budget: Budget = { left: problem.maxWalks };
   const effort = (): Effort => ({
     states: countStates(problem.hosts),
-    flows: kinds.reduce((sum, kind) => sum + kind.count, 0),
+    flows: folded.count,
     classes: new Set(classes.names).size,
     walks: problem.maxWalks - budget.left,
   });
   const relation = buildRelation(problem.hosts, problem.segments);
-  const judged = judgeAll({ world, relation }, kinds, budget);
+  // Where most hosts are alike, their few flows cost less than the graphs of all hosts.
+  const isGraphed = folded.kinds.length >= world.hosts.length;
+  const bounds = isGraphed ? openBounds({ world, hosts: problem.hosts }, problem.segments) : null;
+  settle(folded, world, bounds);
+  const judged = judgeAll({ world, relation }, folded, budget);
   const bad = judged.hazard ?? judged.unknown;
   if (bad !== null) {
     const witness = reduceWitness(problem, bad, alikeBy(problem.hosts, classes.names));
     return { kind: judged.hazard === null ? "unknown" : "hazard", witness, effort: effort() };
   }
   if (judged.unfinished !== null) return { kind: "gave-up", flow: judged.unfinished.flow, effort: effort() };
-  const proved = new Map(kinds.map((kind, index) => [kind, judged.flows[index] ?? null]));
-  const lookup = (flow: Flow): ProvedFlow | null => {
-    const kind = kindOf(flow);
-    return kind === null ? null : (proved.get(kind) ?? null);
-  };
-  return { kind: "proved", flows: judged.flows, lookup, effort: effort() };
+  const { flows } = judged;
+  const { placeOf } = folded;
+  const lookup = (flow: Flow): ProvedFlow | null => flows[placeOf(flow)] ?? null;
+  return { kind: "proved", flows, placeOf, lookup, effort: effort() };
 }
 
 /** Alike are only hosts that are so in the stages behind them too: others remember those. */
@@ -75,127 +69,32 @@ interface Judged {
   readonly unfinished: FlowKind<Demand> | null;
 }
 
-/** A world, and what it is compared with where packet filters are in it that nobody knows. */
-interface Related {
-  readonly world: World;
-  readonly relation: Relation | null;
-}
-
-function judgeAll(given: Related, kinds: readonly FlowKind<Demand>[], budget: Budget): Judged {
-  const { world } = given;
-  const flows: ProvedFlow[] = [];
-  const isReached = reachOf(world, kinds, budget);
+/** Flows that their bounds do not settle are walked, in the order of their kinds. */
+function judgeAll(given: Related, { kinds, watch, proved, open }: PhaseFlows, budget: Budget): Judged {
   let unknown: RawWitness | null = null;
   let unfinished: FlowKind<Demand> | null = null;
-  for (const kind of kinds) {
-    const judged = isReached(kind) ? DELIVERED : judgeFlowOverStates(given, kind, budget);
+  const flows = [...proved];
+  for (const place of [...open].sort((a, b) => a - b)) {
+    const kind = kinds[place];
+    if (kind === undefined) continue;
+    const judged = judgeFlowOverStates(given, { ...kind, bound: watch.at(place) }, budget);
     if (judged.hazard !== null) return { flows, hazard: judged.hazard, unknown, unfinished };
     unknown ??= judged.unknown;
     if (!judged.isComplete) unfinished ??= kind;
-    flows.push({ flow: kind.flow, verdicts: sortVerdicts(judged.verdicts), count: kind.count });
+    flows[place] = { flow: kind.flow, verdicts: sortVerdicts(judged.verdicts), count: kind.count };
   }
   return { flows, hazard: null, unknown, unfinished };
 }
 
-/** Where few hosts are alike, all senders of a destination are judged at once, before one flow after the other. */
-function reachOf(
-  world: World,
-  kinds: readonly FlowKind<Demand>[],
-  budget: Budget,
-): (kind: FlowKind<Demand>) => boolean {
-  if (kinds.length < world.hosts.length) return () => false;
-  const reach = buildReach(world, budget);
-  return ({ key, demand }) =>
-    typeof demand === "string" && demand !== "lost" && key.pod === undefined && reach.isDelivered(key);
-}
-
-interface JudgedFlow {
-  readonly verdicts: ReadonlySet<Verdict>;
-  readonly hazard: RawWitness | null;
-  readonly unknown: RawWitness | null;
-  readonly isComplete: boolean;
-}
-
-const DELIVERED: JudgedFlow = {
-  verdicts: new Set(["delivered"]),
-  hazard: null,
-  unknown: null,
-  isComplete: true,
-};
-
-/** Flows of few states are enumerated at once; for the others the union graph is asked first. */
-const SMALL_SUPPORT_WALKS = 1024;
-
-function judgeFlowOverStates(given: Related, kind: FlowKind<Demand>, budget: Budget): JudgedFlow {
-  const small = Math.min(SMALL_SUPPORT_WALKS, budget.left);
-  const first = enumerateVerdicts(given, kind, { left: small });
-  if (first.isComplete || first.hazard !== null || small < SMALL_SUPPORT_WALKS) {
-    budget.left -= small - first.left;
-    return first;
+/** A bound of one verdict that meets the demand is the whole proof of a flow. */
+function settle({ kinds, watch, proved, open }: PhaseFlows, world: World, bounds: Bounds | null): void {
+  for (const place of watch.update(bounds)) {
+    const [kind, bound] = [kinds[place], watch.at(place)];
+    if (kind !== undefined && bound?.verdicts?.length === 1 && isGoodBound(world, kind, bound)) {
+      proved[place] = { flow: kind.flow, verdicts: bound.verdicts, count: kind.count };
+      open.delete(place);
+    } else open.add(place);
   }
-  budget.left -= small;
-  const isSmall = kind.key.size === undefined && kind.key.port === undefined;
-  if (isSmall && typeof kind.demand === "string" && isDeliveredByUnion(given.world, kind.key, budget)) {
-    return DELIVERED;
-  }
-  return enumerateVerdicts(given, kind, budget);
-}
-
-/** Visits the outcomes up to the budget; the hazard of the fewest stages among those of the first thousand walks is kept. */
-function enumerateVerdicts(
-  { world, relation }: Related,
-  { key: asked, demand }: FlowKind<Demand>,
-  budget: Budget,
-): JudgedFlow & { readonly left: number } {
-  const verdicts = new Set<Verdict>();
-  const limit = budget.left - SMALL_SUPPORT_WALKS;
-  let hazard: RawWitness | null = null;
-  let unknown: RawWitness | null = null;
-  const key = relation === null ? asked : { ...asked, followsFilters: true as const };
-  const relate = (outcome: FlowOutcome): FlowOutcome | null => relation?.relate(asked, outcome) ?? null;
-  const known = relation === null ? (outcome: FlowOutcome): FlowOutcome => outcome : relate;
-  const grade = buildGrade(world, key, demand);
-  const isComplete = enumerateFlow(world, key, budget, (walked, walk) => {
-    const outcome = known(walked);
-    if (outcome === null) return false;
-    verdicts.add(outcome.verdict);
-    const memories = [...walk.recalled.values()].filter((memory) => memory !== null);
-    const graded = isForgiven(demand, memories) ? "good" : grade(outcome);
-    if (graded === "good" || (graded === "unknown" && unknown !== null)) return false;
-    const stages = new Map(walk.support.map((host) => [host, walk.stageOf[host] ?? 0]));
-    const { verdict } = outcome;
-    const raw = { key, demand, verdict, stages, memories, isBad: isLike(grade, outcome, known) };
-    if (graded === "unknown") unknown = raw;
-    else if (hazard === null || sizeOf(raw) < sizeOf(hazard)) hazard = raw;
-    return hazard !== null && budget.left < limit;
-  });
-  return { verdicts, hazard, unknown, isComplete, left: budget.left };
-}
-
-/**
- * A circle that only an old entry closes ends with that entry, after seconds. It is held against flows that are to arrive, not against
- * those that nobody is promised: each address that a forwarding host gives up would make one.
- */
-function isForgiven(demand: Demand, memories: readonly Recollection[]): boolean {
-  return demand === "free" && memories.length > 0;
-}
-
-/** What makes a witness hard to read; one without memories is easier to avoid as well. */
-function sizeOf({ stages, memories }: RawWitness): number {
-  return stages.size + 2 * memories.length;
-}
-
-/** The same verdict and the same grade: what a smaller witness has to show as well. */
-function isLike(
-  grade: (outcome: FlowOutcome) => Grade,
-  outcome: FlowOutcome,
-  known: (walked: FlowOutcome) => FlowOutcome | null,
-): (other: FlowOutcome) => boolean {
-  const graded = grade(outcome);
-  return (walked) => {
-    const other = known(walked);
-    return other?.verdict === outcome.verdict && grade(other) === graded;
-  };
 }
 
 function countStates(hosts: readonly StagedHost[]): string {

@@ -13,6 +13,7 @@ import {
 } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
 import type { Budget } from "./enumerate.js";
+import { hasRivalDefaults } from "./graph/treatment.js";
 
 /**
  * Whether a flow is delivered in every state, shown without enumerating states: one node for each host, incoming link and stage,
@@ -24,7 +25,8 @@ import type { Budget } from "./enumerate.js";
  * default routes of one metric) the answer is `false`.
  */
 export function isDeliveredByUnion(world: World, key: FlowKey, budget: Budget): boolean {
-  if (hasStaleCaches(world) || hasSharedMac(world) || hasRivalDefaults(world)) return false;
+  const hasRivals = world.hosts.some(({ stages }) => stages.some(hasRivalDefaults));
+  if (hasStaleCaches(world) || hasSharedMac(world) || hasRivals) return false;
   const learnable: Learnable = new Map();
   for (;;) {
     const size = countEntries(learnable);
@@ -178,17 +180,6 @@ function isShortAndAcyclic(edges: Edges, start: number): boolean {
 function hasStaleCaches(world: World): boolean {
   return world.hosts.some(({ stages }) =>
     stages.some((stage) => [...stage.neighbours.values()].some((entry) => !entry.isPermanent)),
-  );
-}
-
-function hasRivalDefaults(world: World): boolean {
-  return world.hosts.some(({ stages }) =>
-    stages.some(({ host }) => {
-      const defaults = host.routes.filter(
-        (route) => route.destination.length === 0 && route.gateway !== null,
-      );
-      return new Set(defaults.map((route) => `${route.table} ${route.metric}`)).size < defaults.length;
-    }),
   );
 }
 

@@ -21,6 +21,8 @@ export interface RawWitness {
   /** What is known of the outcome: `unknown` also where it depends on what packet filters do. */
   readonly verdict: Verdict;
   readonly stages: ReadonlyMap<number, number>;
+  /** The stages in which its walk is shown, where they are more than those. */
+  readonly shown?: ReadonlyMap<number, number>;
   /** What hosts remembered. */
   readonly memories: readonly Recollection[];
 }
@@ -42,7 +44,7 @@ export function reduceWitness(
     fixed.delete(host);
     if (!isAlwaysBad(fixWorld(problem, fixed, memories), raw)) fixed.set(host, stage);
   }
-  const walk = explain(fixWorld(problem, raw.stages, memories), raw);
+  const walk = explain(fixWorld(problem, raw.shown ?? raw.stages, memories), raw);
   const name = (host: number): HostId => problem.hosts[host]?.id ?? ("" as HostId);
   return {
     stages: [...fixed].map(([host, stage]) => ({ host: name(host), stage })),

@@ -39,13 +39,16 @@ export function foldFlows<D>({ world, classes, outside = [], demandOf }: FoldInp
   const groups = groupHosts(classes.names);
   const targetOf = nameTargets(world, classes, new Set(outside));
   const targets = collectTargets([...world.owners.keys(), ...outside], targetOf);
-  const kinds = new Map<string, FlowKind<D>>();
+  const kinds: FlowKind<D>[] = [];
+  const byGroup = new Map(targets.map(({ group }) => [group, new Map<string, FlowKind<D>>()]));
   const add = (name: string, target: Target, { from, count }: Sender): void => {
     const host = world.hosts[from];
     const flow = host && { from: host.id, to: target.to };
     const demand = flow === undefined ? null : demandOf(flow);
     if (flow === undefined || demand === null) return;
-    kinds.set(kindName(name, target, from), { flow, key: { host: from, to: target.to }, demand, count });
+    const kind = { flow, key: { host: from, to: target.to }, demand, count };
+    kinds.push(kind);
+    byGroup.get(target.group)?.set(senderName(name, target, from), kind);
   };
   for (const [name, members] of groups) {
     for (const target of targets) {
@@ -54,12 +57,12 @@ export function foldFlows<D>({ world, classes, outside = [], demandOf }: FoldInp
     }
   }
   return {
-    kinds: [...kinds.values()],
+    kinds,
     kindOf: ({ from, to }) => {
       const host = world.indexOf.get(from);
       const target = targetOf(to);
       if (host === undefined || target === null) return null;
-      return kinds.get(kindName(classes.names[host] ?? "", target, host)) ?? null;
+      return byGroup.get(target.group)?.get(senderName(classes.names[host] ?? "", target, host)) ?? null;
     },
   };
 }
@@ -102,12 +105,18 @@ function nameTargets(
   { names, homes }: FleetClasses,
   outside: ReadonlySet<IPv4>,
 ): (to: IPv4) => Target | null {
-  return (to) => {
+  const name = (to: IPv4): Target | null => {
     if ((!world.owners.has(to) && !outside.has(to)) || to >>> 24 === 127) return null;
     const home = homes.homeOf(addressName(to));
     if (home === null) return { to, group: `address ${to}`, owner: null, class: null };
     const own = names[home.host] ?? "";
     return { to, group: `${home.place} of ${own}`, owner: home.host, class: own };
+  };
+  const known = new Map<IPv4, Target | null>();
+  return (to) => {
+    const target = known.get(to) ?? name(to);
+    known.set(to, target);
+    return target;
   };
 }
 
@@ -130,8 +139,8 @@ function senders(
   return other === undefined ? [self] : [self, { from: other, count: members.length * (members.length - 1) }];
 }
 
-function kindName(from: string, target: Target, host: number): string {
-  return `${host === target.owner ? "self" : from} > ${target.group}`;
+function senderName(from: string, target: Target, host: number): string {
+  return host === target.owner ? "self" : from;
 }
 
 /** Marks hosts as different wherever their labels differ. */

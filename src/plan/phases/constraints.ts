@@ -58,7 +58,8 @@ export type Layering = ReadonlyMap<HostId, readonly number[]>;
  * Chooses one precedence of each clause so that the fewest phases are needed. Clauses of one way are no choice: they are taken all at
  * once, in linear time, and their longest path is the first number of phases that is tried.
  *
- * @returns `impossible` where no choice works with any number of phases up to `maxPhases`; `gave-up` after `maxSteps` choices.
+ * @returns `impossible` where no choice works with any number of phases up to `maxPhases`; `gave-up` after `maxSteps` choices for
+ * the fewest phases, and as many for any number of them.
  */
 export function solve(given: {
   readonly movers: readonly Mover[];
@@ -77,19 +78,29 @@ export function solve(given: {
   const least = schedule.begin(clauses.filter((clause) => clause.length === 1).flat());
   if (least === null || clauses.some((clause) => clause.length === 0)) return "impossible";
   const choices = clauses.filter((clause) => clause.length > 1);
-  const effort = { left: given.maxSteps, wasTooLong: true };
   const fewest = Math.max(least, given.minPhases ?? 1);
-  for (let maxPhases = fewest; effort.wasTooLong && maxPhases <= given.maxPhases; maxPhases += 1) {
+  const found = deepen({ ...given, schedule, choices, fewest });
+  if (found !== "found") return found;
+  return new Map(
+    given.movers.map(({ host, operations }) => [host, schedule.phasesOf(starts.get(host) ?? 0, operations)]),
+  );
+}
+
+interface Deepening extends Pick<Choosing, "schedule" | "choices" | "maxPhases"> {
+  readonly fewest: number;
+  readonly maxSteps: number;
+}
+
+/** Tries one more phase at a time. Where it takes too long to show that few will not do, any number is taken. */
+function deepen({ fewest, maxSteps, ...choosing }: Deepening): "found" | "impossible" | "gave-up" {
+  const effort = { left: maxSteps, wasTooLong: true };
+  for (let maxPhases = fewest; effort.wasTooLong && maxPhases <= choosing.maxPhases; maxPhases += 1) {
     effort.wasTooLong = false;
-    if (choose({ schedule, choices, maxPhases, effort })) {
-      return new Map(
-        given.movers.map(({ host, operations }) => [
-          host,
-          schedule.phasesOf(starts.get(host) ?? 0, operations),
-        ]),
-      );
-    }
-    if (effort.left <= 0) return "gave-up";
+    if (choose({ ...choosing, maxPhases, effort })) return "found";
+    if (effort.left > 0) continue;
+    choosing.schedule.takeAllBack();
+    const isLast = maxPhases === choosing.maxPhases;
+    return !isLast && choose({ ...choosing, effort: { ...effort, left: maxSteps } }) ? "found" : "gave-up";
   }
   return "impossible";
 }

@@ -8,6 +8,7 @@ import type {
   Segment,
   StagedHost,
 } from "#model/index.js";
+import type { HostRange } from "./constraints.js";
 import type { PlacedHelper } from "./helper-stage.js";
 
 /** How much of the cluster stands still while the change runs; least disruptive first. */
@@ -68,6 +69,11 @@ export type PhaseAnswer<P, W extends PhaseWitness> =
 
 /** The proof, given to `plan` by its caller. */
 export type Prove<P, W extends PhaseWitness> = (question: PhaseQuestion) => PhaseAnswer<P, W>;
+
+/** Sets of stages that are likely to break a flow when they meet, of a question whose hosts are in all their stages. They prove nothing. */
+export type Foresee = (
+  question: Omit<PhaseQuestion, "hosts" | "moving">,
+) => readonly (readonly HostRange[])[];
 
 /** A phase with what was proved of it. */
 export interface ProvedPhase<P> extends Phase {

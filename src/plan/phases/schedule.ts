@@ -78,6 +78,11 @@ export class Schedule {
     for (const [operation, phase] of added.raised.toReversed()) this.#phases[operation] = phase;
   }
 
+  /** Leaves only the arrows of the beginning. */
+  takeAllBack(): void {
+    while (this.#added.length > 0) this.takeBack();
+  }
+
   /** The phases of so many operations from a number on. */
   phasesOf(from: number, count: number): readonly number[] {
     return [...this.#phases.subarray(from, from + count)];

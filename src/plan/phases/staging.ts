@@ -96,10 +96,7 @@ function findWays(staging: Staging, phases: readonly Phase[]): WayOf {
   const offsets = offsetsOf(staging);
   const early = new Map(lead?.changes.map((change) => [change.host, change]));
   const own = new Map(staging.changes.map((change) => [change.host, change]));
-  const earlier = [...(lead?.phases.keys() ?? [])].map((index) =>
-    reachedBy(lead?.phases.slice(0, index) ?? []),
-  );
-  const later = [...phases.keys(), phases.length].map((index) => reachedBy(phases.slice(0, index)));
+  const [earlier, later] = [indexStarts(lead?.phases ?? []), indexStarts(phases)];
   return (host, from) => {
     const [before, change] = [early.get(host), own.get(host)];
     if (before === undefined && change === undefined) return {};
@@ -107,11 +104,24 @@ function findWays(staging: Staging, phases: readonly Phase[]): WayOf {
       way: {
         operations: [...(before?.operations ?? []), ...(change?.operations ?? [])],
         left: [...(before?.stages.slice(0, -1) ?? []), ...(change?.stages.slice(0, from) ?? [])],
-        starts: [
-          ...earlier.map((reached) => reached.get(host) ?? 0),
-          ...later.map((reached) => (offsets.get(host) ?? 0) + (reached.get(host) ?? 0)),
-        ],
+        starts: earlier(host, 0)
+          .slice(0, -1)
+          .concat(later(host, offsets.get(host) ?? 0)),
       },
     };
+  };
+}
+
+/** The stage of a host before each phase and behind the last, counted from an offset. */
+function indexStarts(phases: readonly Phase[]): (host: HostId, offset: number) => readonly number[] {
+  const steps = new Map<HostId, (readonly [phase: number, toStage: number])[]>();
+  phases.forEach((phase, index) => {
+    for (const { host, toStage } of phase.steps)
+      steps.set(host, [...(steps.get(host) ?? []), [index, toStage]]);
+  });
+  return (host, offset) => {
+    const starts = new Array<number>(phases.length + 1).fill(offset);
+    for (const [phase, toStage] of steps.get(host) ?? []) starts.fill(offset + toStage, phase + 1);
+    return starts;
   };
 }

@@ -1,8 +1,18 @@
 import type { HostId, Segment } from "#model/index.js";
 import { type HostRange, type Layering, type Mover, type Precedence, solve } from "../phases/constraints.js";
-import type { DemandOf, Phase, PhaseWitness, Prove, ProvedPhase, Search, Step } from "../phases/plan.js";
+import type {
+  DemandOf,
+  Foresee,
+  Phase,
+  PhaseWitness,
+  Prove,
+  ProvedPhase,
+  Search,
+  Step,
+} from "../phases/plan.js";
 import { allowedRanges, allowedStages, askEnd, type Staging, wholeStages } from "../phases/staging.js";
 import { findContradiction, type Lesson } from "./contradiction.js";
+import { buildProposer, foreseeClauses } from "./foresight.js";
 import { learn } from "./learn.js";
 
 /** One change to find phases for. */
@@ -15,6 +25,8 @@ export interface SearchProblem<P, W extends PhaseWitness> extends Staging {
   /** Phases that these clauses need at least. */
   readonly minPhases: number;
   readonly prove: Prove<P, W>;
+  /** Missing: the search learns from witnesses alone. */
+  readonly foresee?: Foresee | undefined;
   /** What must hold when all phases are over, whatever caches remember; null where more is to come. */
   readonly atEnd: DemandOf | null;
 }
@@ -48,8 +60,12 @@ function searchAround<P, W extends PhaseWitness>(problem: SearchProblem<P, W>, u
   const clauses: (readonly Precedence[])[] = [...problem.given];
   const lessons: Lesson<W, readonly Precedence[]>[] = [];
   const witnesses: W[] = [];
+  const propose = buildProposer(
+    { movers, minPhases, maxPhases, maxSteps: MAX_STEPS },
+    foreseeClauses(problem),
+  );
   for (let attempts = 1; attempts <= MAX_ATTEMPTS; attempts += 1) {
-    const layering = solve({ movers, clauses, minPhases, maxPhases, maxSteps: MAX_STEPS });
+    const layering = propose(clauses);
     if (layering === "impossible") {
       const core = sortBySize(findContradiction(lessons, (some) => canOrder(problem, movers, some)));
       const rest = sortBySize(witnesses.filter((witness) => !core.includes(witness)));

@@ -41,16 +41,21 @@ export function buildDemands(
   strategy: Strategy,
   members: Members,
 ): (moving: ReadonlySet<HostId>) => DemandOf {
-  return (moving) => (flow) => {
-    // Where nodes stand still, so do pods.
-    if (wiringPartOf(flow.from) !== null || (flow.pod !== undefined && strategy !== "live")) return null;
-    const wanted = wantedOf(rate(flow));
-    const isStopped = (host: HostId): boolean => isStoppedIn(host, { strategy, members, moving });
-    const isDemanded = wanted === "delivered" || typeof wanted === "object";
-    const isExcused = flow.from !== members.operator && touches(flow, members, isStopped);
-    const demand = isDemanded && isExcused ? "free" : wanted;
-    return isAsked(flow, demand) ? demand : null;
-  };
+  const demandsOf =
+    (moving: ReadonlySet<HostId>): DemandOf =>
+    (flow) => {
+      // Where nodes stand still, so do pods.
+      if (wiringPartOf(flow.from) !== null || (flow.pod !== undefined && strategy !== "live")) return null;
+      const wanted = wantedOf(rate(flow));
+      const isStopped = (host: HostId): boolean => isStoppedIn(host, { strategy, members, moving });
+      const isDemanded = wanted === "delivered" || typeof wanted === "object";
+      const isExcused = flow.from !== members.operator && touches(flow, members, isStopped);
+      const demand = isDemanded && isExcused ? "free" : wanted;
+      return isAsked(flow, demand) ? demand : null;
+    };
+  // The proof folds the flows of one function once for all phases.
+  const always = demandsOf(new Set());
+  return strategy === "rolling-stop" ? demandsOf : () => always;
 }
 
 /** What must hold when all phases are over and every service runs again, whatever caches remember: what the target itself gives. */

@@ -1,0 +1,67 @@
+import type { HostId, Segment } from "#model/index.js";
+import { type Precedence, solve, waysToAvoid } from "../phases/constraints.js";
+import type { DemandOf, Foresee } from "../phases/plan.js";
+import { type Staging, wholeStages } from "../phases/staging.js";
+
+type Clauses = readonly (readonly Precedence[])[];
+
+/** A change, and who may say what stands in its way before anything is proved. */
+interface Outlook extends Staging {
+  readonly segments: readonly Segment[];
+  readonly demands: (moving: ReadonlySet<HostId>) => DemandOf;
+  readonly foresee?: Foresee | undefined;
+}
+
+/** With fewer hosts that change, one witness after the other is as fast. */
+const MANY_MOVERS = 6;
+
+/** The clauses of all hazards that are foreseen, whoever moves together. */
+export function foreseeClauses(outlook: Outlook): Clauses {
+  const { changes, segments, demands, foresee } = outlook;
+  if (foresee === undefined || changes.length < MANY_MOVERS) return [];
+  const movers = new Map(changes.map(({ host, operations }) => [host, operations.length]));
+  const demandOf = demands(new Set(movers.keys()));
+  return foresee({ whole: wholeStages(outlook), segments, demandOf }).map((ranges) =>
+    waysToAvoid(ranges, movers),
+  );
+}
+
+type Limits = Omit<Parameters<typeof solve>[0], "clauses">;
+
+/**
+ * Solves the clauses of witnesses together with the foreseen ones. Those that stand in the way of an order are left out for good, and the proof
+ * then finds their witnesses: so `impossible` and `gave-up` never rest on foresight.
+ */
+export function buildProposer(
+  limits: Limits,
+  foreseen: Clauses,
+): (clauses: Clauses) => ReturnType<typeof solve> {
+  let kept = foreseen;
+  return (clauses) => {
+    const solveWith = (more: Clauses): ReturnType<typeof solve> =>
+      solve({ ...limits, clauses: [...clauses, ...more] });
+    const all = solveWith(kept);
+    if (typeof all !== "string" || kept.length === 0) return all;
+    const own = solveWith([]);
+    if (typeof own === "string") return own;
+    const [sure, open] = [kept.filter(({ length }) => length === 1), kept.filter(({ length }) => length > 1)];
+    const quickly = { ...limits, minPhases: limits.maxPhases, maxSteps: MAX_TRIAL_STEPS };
+    const canOrder = (more: Clauses): boolean =>
+      typeof solve({ ...quickly, clauses: [...clauses, ...more] }) !== "string";
+    kept = keepAll([], all === "gave-up" ? sure : [...sure, ...open], canOrder);
+    const fewer = solveWith(kept);
+    if (typeof fewer !== "string") return fewer;
+    kept = [];
+    return own;
+  };
+}
+
+const MAX_TRIAL_STEPS = 2_000;
+
+/** Adds to clauses that have an order each further one that leaves them one; by halves, as most do. */
+function keepAll(kept: Clauses, more: Clauses, canOrder: (clauses: Clauses) => boolean): Clauses {
+  if (canOrder([...kept, ...more])) return [...kept, ...more];
+  if (more.length <= 1) return kept;
+  const half = more.length >> 1;
+  return keepAll(keepAll(kept, more.slice(0, half), canOrder), more.slice(half), canOrder);
+}
