@@ -2,6 +2,7 @@ import type { BinaryOperator, Expression } from "./ast.js";
 import { compareValues, equalValues } from "./compare.js";
 import { type Budget, LARGEST_VALUE, type Scope, spend } from "./session.js";
 import { coerceToText, concatenate } from "./text.js";
+import { updatedEntries } from "./updated-entries.js";
 import {
   type AttributesValue,
   attributes,
@@ -162,15 +163,12 @@ export function updateAttributes(left: Value, right: Value): Value {
   const first = asAttributes(left);
   const second = asAttributes(right);
   if (first === null || second === null) return unknown("something that is no attribute set is updated");
+  const { rest } = second;
+  if (rest === null) return attributes(updatedEntries(first.entries, second.entries), first.rest);
   const entries = new Map<string, Entry>();
-  for (const [name, entry] of first.entries) {
-    entries.set(
-      name,
-      second.rest === null ? entry : { thunk: ready(second.rest(name)), source: entry.source },
-    );
-  }
+  for (const [name, { source }] of first.entries) entries.set(name, { thunk: ready(rest(name)), source });
   for (const [name, entry] of second.entries) entries.set(name, entry);
-  return attributes(entries, second.rest ?? first.rest);
+  return attributes(entries, rest);
 }
 
 function asAttributes(value: Value): AttributesValue | null {

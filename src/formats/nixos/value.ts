@@ -143,7 +143,7 @@ export function attributes(
   entries: ReadonlyMap<string, Entry> | Iterable<readonly [string, Entry]>,
   rest: AttributesValue["rest"] = null,
 ): AttributesValue {
-  return { kind: "attributes", entries: entries instanceof Map ? entries : new Map(entries), rest };
+  return { kind: "attributes", entries: "has" in entries ? entries : new Map(entries), rest };
 }
 
 /** Attributes from values that are there. */
