@@ -18,6 +18,24 @@ export const say = {
         hint: "Correct the path in the fleet file, or name the tree that holds the file (`--tree`, `--from`, `--to`).",
       },
     ),
+  tooManyLinks: (host: FleetHost, limit: number): Failure =>
+    failure(
+      "unreadable",
+      `Expected at most \`${limit}\` links of a host, found more in the files of \`${host.id}\`.`,
+      {
+        where: formatSource(host.source),
+        hint: "Name files for this host that leave out the links which the fleet does not use.",
+      },
+    ),
+  tooManyRoutes: (host: FleetHost, limit: number): Failure =>
+    failure(
+      "unreadable",
+      `Expected at most \`${limit}\` routes of a host, found more in the files of \`${host.id}\`.`,
+      {
+        where: formatSource(host.source),
+        hint: "Name files for this host that leave out the routes which the fleet does not use.",
+      },
+    ),
   noConfiguration: (host: FleetHost): Issue => ({
     code: "fleet/no-configuration",
     severity: "unmodelled",

@@ -10,6 +10,7 @@ import {
   type Failure,
   type Fleet,
   type FleetHost,
+  HOST_LIMITS,
   type HostConfiguration,
   type HostId,
   mergeConfigurations,
@@ -32,10 +33,28 @@ export function readHosts(
     for (const host of fleet.hosts) {
       const missing = host.configuration.find((file) => isMissing(tree, file));
       if (missing !== undefined) return err(say.missingConfiguration(host.id, missing));
-      read.set(host.id, readHost(host, tree, readFile));
+      const configuration = readHost(host, tree, readFile);
+      const excess = findExcess(host, configuration);
+      if (excess !== null) return err(excess);
+      read.set(host.id, configuration);
     }
     return ok(read);
   });
+}
+
+/** Links that the files make count apart from those that they only bring up. */
+function findExcess(host: FleetHost, { steps }: HostConfiguration): Failure | null {
+  const { links, routes } = HOST_LIMITS;
+  if (steps.length <= links) return null;
+  const operations = steps.map(({ operation }) => operation);
+  const made = new Set(operations.flatMap((each) => (each.kind === "link-add" ? [each.link.name] : [])));
+  const others = new Set(
+    operations.flatMap((each) => (each.kind === "link-up" && !made.has(each.link) ? [each.link] : [])),
+  );
+  if (Math.max(made.size, others.size) > links) return say.tooManyLinks(host, links);
+  return operations.filter((each) => "route" in each).length > routes
+    ? say.tooManyRoutes(host, routes)
+    : null;
 }
 
 /** Reads one configuration file of a host, or the folder in its place. */

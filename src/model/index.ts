@@ -125,6 +125,7 @@ export {
   type Scope,
   type UnknownFilter,
 } from "./host.js";
+export { HOST_LIMITS, type HostLimits } from "./host-limits.js";
 export type {
   CommandWords,
   HostAnswer,

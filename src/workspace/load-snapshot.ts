@@ -1,5 +1,5 @@
 import { readSnapshot, type SnapshotReading } from "#formats/iproute2/index.js";
-import { attempt, err, type Failure, failureOfIssues, type Result } from "#model/index.js";
+import { attempt, err, type Failure, failureOfIssues, HOST_LIMITS, type Result } from "#model/index.js";
 import { MAX_SNAPSHOT_BYTES, openFolderTree } from "./folder-tree.js";
 
 /** Reads a snapshot directory (docs/snapshot.md); what is wrong beyond doubt is a failure with its place. */
@@ -11,7 +11,7 @@ export function loadSnapshot(directory: string): Result<SnapshotReading, Failure
   });
   if (!opened.ok) return opened;
   return attempt(() => {
-    const reading = readSnapshot(opened.value);
+    const reading = readSnapshot(opened.value, HOST_LIMITS);
     if (reading.ok) return reading;
     return err(failureOfIssues(reading.error, directory));
   });

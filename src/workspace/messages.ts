@@ -1,3 +1,4 @@
+import { withoutRoutesOf } from "#formats/iproute2/index.js";
 import type { Conflict } from "#live/index.js";
 import { type Failure, failure, firstProblems, type HostId, type Issue } from "#model/index.js";
 
@@ -40,7 +41,9 @@ export const say = {
       `Expected at most \`${mebibytes(limit)}\`, found a file of \`${mebibytes(size)}\`.`,
       {
         where: path,
-        hint: "Check that it is the right file; no configuration or command output of a host is that long.",
+        hint: /(?:^|\/)hosts\/[^/]+\/route\.(?:json|txt)$/.test(path)
+          ? `Leave out the routes of the routing daemon, except a default route and any that lead to hosts of the fleet. For protocol \`bird\`, this keeps the default route: \`${withoutRoutesOf("bird", path)}\``
+          : "Check that it is the right file; no configuration or command output of a host is that long.",
       },
     ),
   tooMany: (path: string, limit: number): Failure =>
@@ -86,6 +89,13 @@ export const say = {
     message: `Expected \`nix-instantiate\` to evaluate the module, it said: ${complaint}`,
     source: { file: path, line: 1, column: 1 },
     hint: "The module was read without nix; values that stayed unknown are reported separately. Make the values literal to be sure.",
+  }),
+  nixOutOfMemory: (path: string, limit: number): Issue => ({
+    code: "nixos/not-evaluated",
+    severity: "warning",
+    message: `Expected \`nix-instantiate\` to evaluate the module within \`${mebibytes(limit)}\` of memory, found that it needs more.`,
+    source: { file: path, line: 1, column: 1 },
+    hint: "Look for a list or string that grows without end. The module was read without nix; values that stayed unknown are reported separately.",
   }),
   noGit: (): Failure =>
     failure("unreadable", "Expected the command `git`, found none on the PATH.", {

@@ -64,6 +64,17 @@ describe("A module that is not literal", () => {
     expect(readdirSync(tmpdir()), "the private store is removed").toEqual([]);
   });
 
+  it.skipIf(!HAS_NIX)("is read without nix where that needs more than 1 GiB", () => {
+    const doubled = `builtins.stringLength (builtins.foldl' (text: _: text + text) "x" (builtins.genList (n: n) 40))`;
+    const from = tree(COMPUTED.replace(/\(builtins.fromTOML.*\).a/, doubled));
+    expect(buildNixosReader("auto")(from, "h1/networking.nix").issues.at(-1)).toMatchObject({
+      code: "nixos/not-evaluated",
+      message:
+        "Expected `nix-instantiate` to evaluate the module within `1024 MiB` of memory, found that it needs more.",
+      hint: "Look for a list or string that grows without end. The module was read without nix; values that stayed unknown are reported separately.",
+    });
+  });
+
   it("stays unknown in part where nix is not to be asked", () => {
     expect(unknowns("never", tree(COMPUTED))).toEqual(["nixos/unknown-value"]);
   });

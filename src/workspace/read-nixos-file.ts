@@ -1,7 +1,7 @@
 import { type FileReader, readDialect, readHosts } from "#derive/index.js";
 import { readNixos, readNixosEvaluated } from "#formats/nixos/index.js";
 import type { ConfigurationTree, Fleet, HostConfiguration } from "#model/index.js";
-import { evaluateNix, type NixAnswer } from "./evaluate-nix.js";
+import { evaluateNix, MAX_NIX_BYTES, type NixAnswer } from "./evaluate-nix.js";
 import { say } from "./messages.js";
 
 /** Whether NixOS modules may be evaluated by an installed `nix-instantiate`. */
@@ -31,6 +31,8 @@ export function buildNixosReader(use: NixUse): NixosReader {
         return readNixosEvaluated(answer.json, tree, path);
       case "failed":
         return { ...read, issues: [...read.issues, say.nixFailed(path, answer.complaint)] };
+      case "out-of-memory":
+        return { ...read, issues: [...read.issues, say.nixOutOfMemory(path, MAX_NIX_BYTES)] };
       case "not-installed":
         return read;
     }

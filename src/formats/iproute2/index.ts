@@ -5,6 +5,8 @@
  * Not for: running anything, or configuration files of a distribution.
  * Law: no input makes the reader throw; what it does not understand is an issue; reading what was written gives the same snapshot.
  */
+
+export { withoutRoutesOf } from "./messages.js";
 export { readIpv6Addresses } from "./read-host.js";
 export type { SnapshotReading } from "./read-snapshot.js";
 export { readSnapshot } from "./read-snapshot.js";

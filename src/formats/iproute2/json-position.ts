@@ -62,9 +62,11 @@ export function scanJson(text: string, sought: readonly PropertyKey[]): JsonScan
 
 /** Line and column of an offset. */
 export function positionOf(text: string, offset: number): Position {
-  const before = text.slice(0, offset);
-  const lastBreak = before.lastIndexOf("\n");
-  const line = before.length === 0 ? 1 : before.split("\n").length;
+  let [line, lastBreak] = [1, -1];
+  for (let at = text.indexOf("\n"); at >= 0 && at < offset; at = text.indexOf("\n", at + 1)) {
+    line += 1;
+    lastBreak = at;
+  }
   return { line, column: offset - lastBreak };
 }
 

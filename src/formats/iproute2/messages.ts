@@ -1,5 +1,6 @@
 import { issueBuilder, startOf } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
+import { shellCommand } from "./shell-quote.js";
 
 const issue = issueBuilder("iproute2");
 
@@ -52,7 +53,22 @@ export const say = {
   tooLong: (path: string, length: number, limit: number): Issue =>
     issue("error", "too-long", startOf(path), [
       `Expected at most \`${limit}\` characters, found \`${length}\`.`,
-      "Collect this host again; no command of the snapshot prints that much.",
+      "Take out what does not concern the fleet, such as a long list of blocked addresses; or delete the file, and what depends on it is unknown.",
+    ]),
+  tooManyRoutes: (path: string, limit: number, protocol: string): Issue =>
+    issue("error", "too-many-routes", startOf(path), [
+      `Expected at most \`${limit}\` routes of a host, found more, most of them of protocol \`${protocol}\`.`,
+      `Leave those out, except a default route and any that lead to hosts of the fleet. In the snapshot directory, this keeps the default route: \`${withoutRoutesOf(protocol, path)}\``,
+    ]),
+  tooManyLinks: (path: string, limit: number): Issue =>
+    issue("error", "too-many-links", startOf(path), [
+      `Expected at most \`${limit}\` links of a host, found more.`,
+      "Take the links that the fleet does not use, such as those of containers, out of the host's files.",
+    ]),
+  tooManyEntries: (path: string, limit: number): Issue =>
+    issue("error", "too-many-entries", startOf(path), [
+      `Expected at most \`${limit}\` entries, found more.`,
+      "Take the entries that do not concern the fleet out of the file.",
     ]),
   notJson: (source: Source, found: string): Issue =>
     issue("error", "not-json", source, [
@@ -172,4 +188,18 @@ export const say = {
 
 function fileName(kind: string): string {
   return kind === "sysctl" ? "sysctl.txt" : `${kind}.json`;
+}
+
+/** The command that takes the routes of one protocol out of `route.json` or `route.txt`, except a default route. */
+export function withoutRoutesOf(protocol: string, path: string): string {
+  // `ip` names no protocol for `boot`; in its plain output further next hops stand on indented lines.
+  const ofProtocol = protocol === "boot" ? '(.protocol // "boot")' : ".protocol";
+  const isOther =
+    protocol === "boot"
+      ? "/ proto / && !/ proto boot /"
+      : `!index($0 " ", ${JSON.stringify(` proto ${protocol} `)})`;
+  const filter = path.endsWith(".json")
+    ? ["jq", "-c", `map(select(${ofProtocol} != ${JSON.stringify(protocol)} or .dst == "default"))`]
+    : ["awk", `/^[^ \\t]/ { keep = ${isOther} || $1 == "default" } keep`];
+  return `${shellCommand([...filter, path])} > kept && ${shellCommand(["mv", "kept", path])}`;
 }

@@ -25,22 +25,45 @@ const KEPT: ReadonlyMap<string, string> = new Map([
 /** Words of a route whose value is the path's, not the route's: each is one of the route's own metrics. */
 const PATH_METRICS: ReadonlySet<string> = new Set(["mtu", "advmss", "window", "rtt", "initcwnd", "hoplimit"]);
 
-/** Reads the plain output of `ip route show [table all]` as what `ip -j` would have printed. */
-export function parsePlainRoutes(reading: Reading, file: string, text: string): RawRoute[] {
-  const routes: Record<string, unknown>[] = [];
-  for (const [index, line] of text.split("\n").entries()) {
+/** Routes that are held as words at one time. */
+const BATCH = 10_000;
+
+/** Reads the plain output of `ip route show [table all]` as what `ip -j` would have printed, in batches; null after a wrong line. */
+export function* parsePlainRoutes(
+  reading: Reading,
+  file: string,
+  text: string,
+): Generator<readonly RawRoute[] | null> {
+  const routes: RawRoute[] = [];
+  let current: Record<string, unknown> | null = null;
+  for (const [index, line] of linesOf(text)) {
     if (line.trim() === "") continue;
     const words = wordsOf(line);
-    const current = routes.at(-1);
-    if (words.peek() === "nexthop" && current !== undefined) addHop(current, words);
-    else routes.push(parseRoute(words));
-    const problem = routeSchema.safeParse(routes.at(-1));
-    if (problem.success) continue;
-    const source = { file, line: index + 1, column: 1 };
-    reading.errors.push(say.badLine(source, "a line of `ip route show`", line.trim().slice(0, 80)));
-    return [];
+    if (words.peek() === "nexthop" && current !== null) {
+      addHop(current, words);
+      routes.pop();
+    } else {
+      current = parseRoute(words);
+      if (routes.length >= BATCH) yield routes.splice(0);
+    }
+    const parsed = routeSchema.safeParse(current);
+    if (!parsed.success) {
+      const source = { file, line: index + 1, column: 1 };
+      reading.errors.push(say.badLine(source, "a line of `ip route show`", line.trim().slice(0, 80)));
+      return yield null;
+    }
+    routes.push(parsed.data);
   }
-  return routes.map((route) => routeSchema.parse(route));
+  yield routes;
+}
+
+function* linesOf(text: string): Generator<readonly [number, string]> {
+  for (let [index, start] = [0, 0]; start < text.length; index += 1) {
+    const found = text.indexOf("\n", start);
+    const end = found < 0 ? text.length : found;
+    yield [index, text.slice(start, end)];
+    start = end + 1;
+  }
 }
 
 function addHop(route: Record<string, unknown>, words: WordCursor): void {

@@ -1,4 +1,3 @@
-import type { z } from "zod";
 import { startOf } from "#formats/reading/index.js";
 import { formatIPv6, parseIPv6 } from "#ip/index.js";
 import {
@@ -21,6 +20,7 @@ import {
   type Rule,
   type Sysctls,
 } from "#model/index.js";
+import { type Counter, entryCounter, linkCounter, routeCounter } from "./limits.js";
 import { say } from "./messages.js";
 import { parsePlainAddresses } from "./plain-address.js";
 import { parsePlainNeighbours } from "./plain-neighbour.js";
@@ -28,6 +28,7 @@ import { parsePlainRoutes, parsePlainRules } from "./plain-route.js";
 import { readAddresses } from "./read-address.js";
 import { readEtcdPeer } from "./read-etcd.js";
 import { findPairs, readLink, surroundingsOf } from "./read-link.js";
+import { type Intake, type Output, readList } from "./read-list.js";
 import { readListening } from "./read-listening.js";
 import { readFdb, readNeighbours } from "./read-neighbour.js";
 import { readOwners } from "./read-owners.js";
@@ -37,7 +38,7 @@ import { readRoutes } from "./read-route.js";
 import { readRules } from "./read-rule.js";
 import { readSysctls } from "./read-sysctl.js";
 import { readWireguard } from "./read-wireguard.js";
-import { newReading, parseJson, type Reading, readText } from "./reading.js";
+import { newReading, type Reading, readText } from "./reading.js";
 import {
   fdbSchema,
   linkSchema,
@@ -49,30 +50,26 @@ import {
 } from "./schema.js";
 import { newTableNames, type TableNames } from "./table-names.js";
 
-/** One kind of output of a host: its JSON file, or its plain one where `ip -j` was not to be had. */
-interface Output<T> {
-  readonly kind: string;
-  readonly schema: z.ZodType<T[], unknown>;
-  readonly parsePlain: ((reading: Reading, file: string, text: string) => T[]) | null;
-}
-
-/** A file's elements and its path; null where it is missing (`isMissing`) or unreadable (an error was noted). */
-interface Elements<T> {
-  readonly file: string;
-  readonly elements: readonly T[] | null;
-  readonly isMissing: boolean;
-}
-
-const LINKS = { kind: "addr", schema: withoutEmpty(linkSchema), parsePlain: parsePlainAddresses };
+const LINKS = { kind: "addr", schema: withoutEmpty(linkSchema), parsePlain: inOneBatch(parsePlainAddresses) };
 const ROUTES = { kind: "route", schema: withoutEmpty(routeSchema), parsePlain: parsePlainRoutes };
-const RULES = { kind: "rule", schema: withoutEmpty(ruleSchema), parsePlain: parsePlainRules };
-const NEIGHBOURS = { kind: "neigh", schema: withoutEmpty(neighbourSchema), parsePlain: parsePlainNeighbours };
+const RULES = { kind: "rule", schema: withoutEmpty(ruleSchema), parsePlain: inOneBatch(parsePlainRules) };
+const NEIGHBOURS = {
+  kind: "neigh",
+  schema: withoutEmpty(neighbourSchema),
+  parsePlain: inOneBatch(parsePlainNeighbours),
+};
 const PROXIES = {
   kind: "proxy-neigh",
   schema: withoutEmpty(neighbourSchema),
-  parsePlain: parsePlainNeighbours,
+  parsePlain: inOneBatch(parsePlainNeighbours),
 };
 const FDB = { kind: "fdb", schema: withoutEmpty(fdbSchema), parsePlain: null };
+
+function inOneBatch<T>(
+  parse: (reading: Reading, file: string, text: string) => T[],
+): Output<T>["parsePlain"] {
+  return (reading, file, text) => [parse(reading, file, text)];
+}
 
 /** Reads one host's folder. `wired` names its links that wiring.json plugs in. What is missing is unknown, not empty. */
 export function readHost(reading: Reading, name: string, wired: ReadonlySet<string>): Host {
@@ -103,20 +100,9 @@ export function readHost(reading: Reading, name: string, wired: ReadonlySet<stri
   };
 }
 
-function readElements<T>(reading: Reading, folder: string, output: Output<T>): Elements<T> {
-  const file = `${folder}/${output.kind}.json`;
-  const text = readText(reading, file);
-  if (text === null) return { file, elements: null, isMissing: false };
-  if (text !== "missing")
-    return { file, elements: parseJson(reading, file, text, output.schema), isMissing: false };
-  const plainFile = `${folder}/${output.kind}.txt`;
-  const plain = output.parsePlain === null ? "missing" : readText(reading, plainFile);
-  if (plain === null || plain === "missing") return { file, elements: null, isMissing: plain === "missing" };
-  return {
-    file: plainFile,
-    elements: output.parsePlain?.(reading, plainFile, plain) ?? null,
-    isMissing: false,
-  };
+/** The elements of a file as `ip` prints them. */
+function asPrinted<T>(count: Counter<T>): Intake<T, T> {
+  return { convert: (_, batch) => batch, count };
 }
 
 interface ReadLinks {
@@ -126,7 +112,12 @@ interface ReadLinks {
 }
 
 function readLinks(reading: Reading, folder: string, wired: ReadonlySet<string>): ReadLinks {
-  const { file, elements, isMissing } = readElements(reading, folder, LINKS);
+  const { file, elements, isMissing } = readList(
+    reading,
+    folder,
+    LINKS,
+    asPrinted(linkCounter(reading.limits)),
+  );
   if (isMissing) reading.unmodelled.push(say.missingFile(folder, "addr"));
   if (elements === null) return { links: [...wired].map(unknownLink), addresses: [], raw: [] };
   const source = startOf(file);
@@ -148,7 +139,12 @@ function readLinks(reading: Reading, folder: string, wired: ReadonlySet<string>)
 
 /** The IPv6 addresses of a host as `ADDRESS/LENGTH LINK`, which its state leaves out; null where they were not read. */
 export function readIpv6Addresses(tree: ConfigurationTree, host: string): ReadonlySet<string> | null {
-  const { elements } = readElements(newReading(tree), `hosts/${host}`, LINKS);
+  const { elements } = readList(
+    newReading(tree),
+    `hosts/${host}`,
+    LINKS,
+    asPrinted<RawLink>(() => null),
+  );
   if (elements === null) return null;
   const addresses = elements.flatMap(({ ifname, addr_info: own }) =>
     own.flatMap(({ family, local, prefixlen }) => {
@@ -166,15 +162,21 @@ function unknownLink(name: string): Link {
 }
 
 function readRouteFile(reading: Reading, folder: string, tables: TableNames): readonly Route[] | null {
-  const { file, elements, isMissing } = readElements(reading, folder, ROUTES);
+  const { elements, isMissing } = readList(reading, folder, ROUTES, {
+    convert: (own, batch, source) => readRoutes(own, batch, { tables, source }),
+    count: routeCounter(reading.limits),
+  });
   if (isMissing) reading.unmodelled.push(say.missingFile(folder, "route"));
-  return elements === null ? null : readRoutes(reading, elements, { tables, source: startOf(file) });
+  return elements;
 }
 
 function readRuleFile(reading: Reading, folder: string, tables: TableNames): readonly Rule[] {
-  const { file, elements, isMissing } = readElements(reading, folder, RULES);
+  const { elements, isMissing } = readList(reading, folder, RULES, {
+    convert: (own, batch, source) => readRules(own, batch, { tables, source }),
+    count: entryCounter(reading.limits),
+  });
   if (isMissing) reading.unmodelled.push(say.missingFile(folder, "rule"));
-  return elements === null ? DEFAULT_RULES : readRules(reading, elements, { tables, source: startOf(file) });
+  return elements ?? DEFAULT_RULES;
 }
 
 const ALWAYS_THERE: ReadonlySet<number> = new Set([LOCAL_TABLE, MAIN_TABLE, DEFAULT_TABLE]);
@@ -198,19 +200,21 @@ function noteMissingTables(
 }
 
 function readNeighbourFiles(reading: Reading, folder: string): readonly Neighbour[] {
-  const cache = readElements(reading, folder, NEIGHBOURS);
+  const intake = { convert: readNeighbours, count: entryCounter(reading.limits) };
+  const cache = readList(reading, folder, NEIGHBOURS, intake);
   if (cache.isMissing) reading.unmodelled.push(say.missingFile(folder, "neigh"));
-  const proxies = readElements(reading, folder, PROXIES);
-  return [cache, proxies].flatMap(({ file, elements }) =>
-    elements === null ? [] : readNeighbours(reading, elements, startOf(file)),
-  );
+  const proxies = readList(reading, folder, PROXIES, intake);
+  return [cache, proxies].flatMap(({ elements }) => elements ?? []);
 }
 
 function readFdbFile(reading: Reading, folder: string, links: readonly Link[]): readonly FdbEntry[] {
-  const { file, elements, isMissing } = readElements(reading, folder, FDB);
+  const { elements, isMissing } = readList(reading, folder, FDB, {
+    convert: readFdb,
+    count: entryCounter(reading.limits),
+  });
   const isNeeded = links.some(({ type }) => type.kind === "bridge" || type.kind === "vxlan");
   if (isMissing && isNeeded) reading.unmodelled.push(say.missingFile(folder, "fdb"));
-  return elements === null ? [] : readFdb(reading, elements, startOf(file));
+  return elements ?? [];
 }
 
 function readSysctlFile(reading: Reading, folder: string): Sysctls {

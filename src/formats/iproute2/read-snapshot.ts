@@ -3,6 +3,7 @@ import {
   err,
   type Host,
   type HostId,
+  type HostLimits,
   hostId,
   type Issue,
   ok,
@@ -22,12 +23,16 @@ export interface SnapshotReading {
 
 /**
  * Reads a snapshot directory (docs/formats/iproute2.md). Never throws, whatever the files hold. A missing file is unknown, not empty:
- * it stands in `unmodelled` of its host. What is wrong beyond doubt is an error, and then there is no snapshot.
+ * it stands in `unmodelled` of its host. What is wrong beyond doubt is an error, and then there is no snapshot. So is a host
+ * beyond the limits, where some are given.
  */
-export function readSnapshot(tree: ConfigurationTree): Result<SnapshotReading, readonly Issue[]> {
+export function readSnapshot(
+  tree: ConfigurationTree,
+  limits?: HostLimits,
+): Result<SnapshotReading, readonly Issue[]> {
   const names = hostNames(tree);
   if (names.length === 0 && tree.read("wiring.json") === null) return err([say.emptyDirectory()]);
-  const reading = newReading(tree);
+  const reading = newReading(tree, limits);
   if (names.length === 0) reading.errors.push(say.noHosts());
   const wiring = readWiring(reading);
   const hosts = readHosts(reading, names, wiring);
@@ -44,7 +49,7 @@ function readHosts(reading: Reading, names: readonly string[], wiring: Wiring | 
   for (const name of names) {
     const own: Reading = { ...reading, unmodelled: [] };
     hosts.set(hostId(name), readHost(own, name, wiredLinks(wiring, name)));
-    reading.unmodelled.push(...own.unmodelled);
+    for (const issue of own.unmodelled) reading.unmodelled.push(issue);
   }
   return hosts;
 }

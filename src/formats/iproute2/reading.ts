@@ -1,7 +1,8 @@
 import type { z } from "zod";
 import { newRuleCache, type RuleCache } from "#formats/netfilter/index.js";
 import { startOf } from "#formats/reading/index.js";
-import type { ConfigurationTree, Issue, Segment, Source } from "#model/index.js";
+import type { ConfigurationTree, HostLimits, Issue, Segment, Source } from "#model/index.js";
+import { jsonBatches } from "./json-batches.js";
 import { positionOf, scanJson } from "./json-position.js";
 import { say } from "./messages.js";
 
@@ -14,28 +15,35 @@ export interface Reading {
   /** Segments that a host has within itself, which no wiring tells of. */
   readonly inner: Segment[];
   readonly rules: RuleCache;
+  readonly limits: HostLimits;
 }
 
-/** More than the largest fleet's longest file, less than what would exhaust the memory. */
+const NO_LIMITS: HostLimits = {
+  links: Number.POSITIVE_INFINITY,
+  routes: Number.POSITIVE_INFINITY,
+  entries: Number.POSITIVE_INFINITY,
+};
+
+/** Of a file that is parsed at once, which takes some twenty times its size. */
 const MAX_CHARACTERS = 64 * 1024 * 1024;
 
 /** What stands for bytes that are no text. */
 const NOT_TEXT = ["\0", "\ufffd"];
 
 /** A reading that has found nothing yet. */
-export function newReading(tree: ConfigurationTree): Reading {
-  return { tree, errors: [], notes: [], unmodelled: [], inner: [], rules: newRuleCache() };
+export function newReading(tree: ConfigurationTree, limits = NO_LIMITS): Reading {
+  return { tree, errors: [], notes: [], unmodelled: [], inner: [], rules: newRuleCache(), limits };
 }
 
 /** The text of a file, or null where there is none (`missing`) or where it is no text (an error is noted). Comments of people may be in any encoding. */
 export function readText(
   reading: Reading,
   path: string,
-  { hasComments = false } = {},
+  { hasComments = false, isInBatches = false } = {},
 ): string | "missing" | null {
   const text = reading.tree.read(path);
   if (text === null) return "missing";
-  if (text.length > MAX_CHARACTERS) {
+  if (!isInBatches && text.length > MAX_CHARACTERS) {
     reading.errors.push(say.tooLong(path, text.length, MAX_CHARACTERS));
     return null;
   }
@@ -57,12 +65,54 @@ export function parseJson<T>(reading: Reading, path: string, text: string, schem
   if (value === undefined || hasUnreadableKey(reading, path, text)) return null;
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
-  const problem = parsed.error.issues[0];
-  const where = problem?.path ?? [];
-  reading.errors.push(
-    say.wrongShape(sourceOfPath(path, text, where), formatPath(where), problem?.message ?? "another shape"),
-  );
+  reading.errors.push(wrongShape(path, text, parsed.error, 0));
   return null;
+}
+
+/** The elements of a JSON list that fits `schema`, in batches; the last is null where an error was noted. */
+export function* parseJsonList<T>(
+  reading: Reading,
+  path: string,
+  text: string,
+  schema: z.ZodType<T[]>,
+): Generator<readonly T[] | null> {
+  let count = 0;
+  for (const batch of jsonBatches(text)) {
+    if (batch === text) return yield parseJson(reading, path, text, schema);
+    const parsed = parseBatch(batch, schema);
+    if (parsed?.success !== true) {
+      // What is no JSON further on is told first, as of a short file.
+      const { errorAt, unreadableAt } = scanJson(text, []);
+      if (errorAt !== null) reading.errors.push(notJson(path, text, errorAt));
+      else if (unreadableAt !== null)
+        reading.errors.push(say.unreadableKey(sourceAt(path, text, unreadableAt)));
+      else reading.errors.push(wrongShape(path, text, parsed?.error ?? null, count));
+      return yield null;
+    }
+    count += parsed.data.length;
+    yield parsed.data;
+  }
+}
+
+function parseBatch<T>(batch: string, schema: z.ZodType<T>): z.ZodSafeParseResult<T> | null {
+  try {
+    return findUnreadableKey(batch) === null ? schema.safeParse(JSON.parse(batch)) : null;
+  } catch {
+    return null;
+  }
+}
+
+/** @param before the elements of the list that stand before those which the error counts. */
+function wrongShape(path: string, text: string, error: z.ZodError | null, before: number): Issue {
+  const problem = error?.issues[0];
+  const where = (problem?.path ?? []).map((key, depth) =>
+    depth === 0 && typeof key === "number" ? key + before : key,
+  );
+  return say.wrongShape(
+    sourceOfPath(path, text, where),
+    formatPath(where),
+    problem?.message ?? "another shape",
+  );
 }
 
 /** Where the value at `where` of a JSON text stands; its nearest enclosing value where it is missing. */
@@ -83,21 +133,26 @@ function parseSyntax(reading: Reading, path: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    const { errorAt } = scanJson(text, []);
-    const offset = errorAt ?? 0;
-    const found =
-      offset >= text.length ? "the end of the file" : `\`${text.slice(offset, offset + 20).trim()}\``;
-    reading.errors.push(say.notJson(sourceAt(path, text, offset), found));
+    reading.errors.push(notJson(path, text, scanJson(text, []).errorAt ?? 0));
     return undefined;
   }
 }
 
-/** The scan costs as much as parsing, so only a text that may hold such a key is scanned; `\u005f` is how JSON may also write `_`. */
+function notJson(path: string, text: string, offset: number): Issue {
+  const found =
+    offset >= text.length ? "the end of the file" : `\`${text.slice(offset, offset + 20).trim()}\``;
+  return say.notJson(sourceAt(path, text, offset), found);
+}
+
 function hasUnreadableKey(reading: Reading, path: string, text: string): boolean {
-  if (!/__proto__|\\u005f/i.test(text)) return false;
-  const { unreadableAt } = scanJson(text, []);
+  const unreadableAt = findUnreadableKey(text);
   if (unreadableAt !== null) reading.errors.push(say.unreadableKey(sourceAt(path, text, unreadableAt)));
   return unreadableAt !== null;
+}
+
+/** The scan costs as much as parsing, so only a text that may hold such a key is scanned; `\u005f` is how JSON may also write `_`. */
+function findUnreadableKey(text: string): number | null {
+  return /__proto__|\\u005f/i.test(text) ? scanJson(text, []).unreadableAt : null;
 }
 
 function formatPath(where: readonly PropertyKey[]): string {

@@ -1,0 +1,144 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { formatPrefix } from "#ip/index.js";
+import { type HostLimits, hostId, type Issue } from "#model/index.js";
+import { readSnapshot } from "./index.js";
+
+const HAS_JQ = spawnSync("jq", ["--version"]).status === 0;
+const FEW: HostLimits = { links: 2, routes: 2, entries: 2 };
+
+function read(file: string, text: string, limits?: HostLimits): ReturnType<typeof readSnapshot> {
+  const files = new Map([
+    ["wiring.json", '{"segments":{}}'],
+    [`hosts/a/${file}`, text],
+  ]);
+  return readSnapshot({ read: (path) => files.get(path) ?? null, list: () => [`hosts/a/${file}`] }, limits);
+}
+
+function errorsOf(reading: ReturnType<typeof readSnapshot>): readonly Issue[] {
+  return reading.ok ? [] : reading.error;
+}
+
+function destinationsOf(reading: ReturnType<typeof readSnapshot>): readonly string[] {
+  const routes = reading.ok ? reading.value.snapshot.hosts.get(hostId("a"))?.routes : undefined;
+  return routes?.map(({ destination }) => formatPrefix(destination)) ?? [];
+}
+
+function routes(count: number, protocol?: string): readonly object[] {
+  return Array.from({ length: count }, (_, n) => ({
+    dst: `11.${n >> 8}.${n & 255}.0/24`,
+    dev: "e0",
+    protocol,
+  }));
+}
+
+/** The file after the command that its refusal prints. */
+function followAdvice(file: string, text: string): string {
+  const command = /`([^`]+)`$/.exec(errorsOf(read(file, text, FEW))[0]?.hint ?? "")?.[1] ?? "false";
+  const cwd = mkdtempSync(join(tmpdir(), "pointsman-advice-"));
+  try {
+    mkdirSync(join(cwd, "hosts/a"), { recursive: true });
+    writeFileSync(join(cwd, "hosts/a", file), text);
+    execFileSync("sh", ["-c", command], { cwd });
+    return readFileSync(join(cwd, "hosts/a", file), "utf8");
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+describe("A host with many routes", () => {
+  it("may have as many of daemons as of others, and any number for IPv6", () => {
+    const ipv6 = [1, 2, 3].map((n) => ({ dst: `2001:db8:${n}::/48`, dev: "e0", protocol: "bird" }));
+    const text = JSON.stringify([...routes(2, "bird"), ...routes(2, "static"), ...ipv6]);
+    expect(destinationsOf(read("route.json", text, FEW))).toHaveLength(4);
+  });
+
+  it("is refused with the command that leaves out those of the commonest protocol", () => {
+    const text = JSON.stringify([...routes(1, "ospf"), ...routes(2, "bird")]);
+    expect(errorsOf(read("route.json", text, FEW))).toMatchObject([
+      {
+        message: "Expected at most `2` routes of a host, found more, most of them of protocol `bird`.",
+        hint: 'Leave those out, except a default route and any that lead to hosts of the fleet. In the snapshot directory, this keeps the default route: `jq -c \'map(select(.protocol != "bird" or .dst == "default"))\' hosts/a/route.json > kept && mv kept hosts/a/route.json`',
+      },
+    ]);
+  });
+
+  it.skipIf(!HAS_JQ).each(["bird", "it's", undefined])(
+    "is read after that command, for protocol %s",
+    (protocol) => {
+      const own = [
+        { dst: "default", dev: "e0", protocol },
+        { dst: "10.0.0.0/8", dev: "e0", protocol: "dhcp" },
+      ];
+      const kept = followAdvice("route.json", JSON.stringify([...own, ...routes(3, protocol)]));
+      expect(destinationsOf(read("route.json", kept, FEW))).toEqual(["0.0.0.0/0", "10.0.0.0/8"]);
+    },
+  );
+
+  it.each([" proto bird", ""])(
+    "is read after that command for plain text, for routes with `%s`",
+    (protocol) => {
+      const hops = "\tnexthop via 10.0.0.1 dev e0\n\tnexthop via 10.0.0.2 dev e0\n";
+      const own = `default${protocol}\n${hops}10.0.0.0/8 dev e0 proto kernel\n`;
+      const learnt = [1, 2, 3].map((n) => `11.0.${n}.0/24${protocol}\n${hops}`);
+      expect(followAdvice("route.txt", own + learnt.join(""))).toBe(own);
+    },
+  );
+});
+
+describe("A list of several batches", () => {
+  const all = routes(1500).map((route) => ({ ...route, padding: "x".repeat(1000) }));
+  const text = JSON.stringify(all, null, 1);
+
+  it("is read whole", () => {
+    expect(destinationsOf(read("route.json", text))).toHaveLength(1500);
+  });
+
+  it("is refused at the place of an element of another shape", () => {
+    const [issue] = errorsOf(read("route.json", text.replace('"11.5.200.0/24"', "7")));
+    expect(issue?.message).toContain("1480.dst");
+    expect(issue?.source).toMatchObject({ line: 3 + 5 * 1480, column: 10 });
+  });
+
+  it("is refused for its end alone where it is cut off", () => {
+    const issues = errorsOf(read("route.json", text.replace("11.0.0.0/24", "nowhere").slice(0, -1)));
+    expect(issues.map(({ message }) => message)).toEqual(["Expected JSON, found the end of the file."]);
+  });
+});
+
+it("A host may have as many virtual links as others, and no more.", () => {
+  const links = (count: number, linkinfo?: object): readonly object[] =>
+    Array.from({ length: count }, (_, n) => ({ ifname: `${linkinfo ? "v" : "e"}${n}`, mtu: 1500, linkinfo }));
+  const dummy = { info_kind: "dummy" };
+  expect(errorsOf(read("addr.json", JSON.stringify([...links(2), ...links(2, dummy)]), FEW))).toEqual([]);
+  expect(errorsOf(read("addr.json", JSON.stringify(links(3, dummy)), FEW))).toMatchObject([
+    {
+      message: "Expected at most `2` links of a host, found more.",
+      hint: "Take the links that the fleet does not use, such as those of containers, out of the host's files.",
+    },
+  ]);
+});
+
+it("Too many neighbours are refused.", () => {
+  const neighbours = [1, 2, 3].map((n) => ({ dst: `10.0.0.${n}`, dev: "e0", state: ["STALE"] }));
+  expect(errorsOf(read("neigh.json", JSON.stringify(neighbours), FEW))).toMatchObject([
+    {
+      message: "Expected at most `2` entries, found more.",
+      hint: "Take the entries that do not concern the fleet out of the file.",
+    },
+  ]);
+});
+
+it("A list may have more than 64 Mi characters, and firewall rules may not.", () => {
+  const long = `[${" ".repeat(2 ** 26)}]`;
+  expect(errorsOf(read("neigh.json", long))).toEqual([]);
+  expect(errorsOf(read("ipset.txt", long))).toMatchObject([
+    {
+      message: "Expected at most `67108864` characters, found `67108866`.",
+      hint: "Take out what does not concern the fleet, such as a long list of blocked addresses; or delete the file, and what depends on it is unknown.",
+    },
+  ]);
+});

@@ -1,0 +1,70 @@
+import type { z } from "zod";
+import { startOf } from "#formats/reading/index.js";
+import type { Issue, Source } from "#model/index.js";
+import type { Counter } from "./limits.js";
+import { parseJsonList, type Reading, readText } from "./reading.js";
+
+/** One kind of output of a host: its JSON file, or its plain one where `ip -j` was not to be had. */
+export interface Output<Raw> {
+  readonly kind: string;
+  readonly schema: z.ZodType<Raw[], unknown>;
+  /** Gives the elements in batches; the last is null where an error was noted. */
+  readonly parsePlain:
+    | ((reading: Reading, file: string, text: string) => Iterable<readonly Raw[] | null>)
+    | null;
+}
+
+/** What is made of each batch of elements, and what says when they are too many. */
+export interface Intake<Raw, T> {
+  readonly convert: (reading: Reading, batch: readonly Raw[], source: Source) => readonly T[];
+  readonly count: Counter<T>;
+}
+
+/** A file's elements and its path; null where it is missing (`isMissing`) or unreadable (an error was noted). */
+interface Elements<T> {
+  readonly file: string;
+  readonly elements: readonly T[] | null;
+  readonly isMissing: boolean;
+}
+
+/** Reads one output of a host's folder batch by batch, and no further than to its limit. */
+export function readList<Raw, T>(
+  reading: Reading,
+  folder: string,
+  output: Output<Raw>,
+  intake: Intake<Raw, T>,
+): Elements<T> {
+  const { file, batches } = openList(reading, folder, output);
+  if (batches === null || batches === "missing") return { file, elements: null, isMissing: batches !== null };
+  const own: Issue[] = [];
+  const elements: T[] = [];
+  for (const batch of batches) {
+    if (batch === null) return { file, elements: null, isMissing: false };
+    const converted = intake.convert({ ...reading, errors: own }, batch, startOf(file));
+    const tooMany = intake.count(converted, file);
+    if (tooMany !== null) {
+      reading.errors.push(tooMany);
+      return { file, elements: null, isMissing: false };
+    }
+    for (const element of converted) elements.push(element);
+  }
+  // What is wrong with single values is told only of a file that is whole.
+  for (const issue of own) reading.errors.push(issue);
+  return { file, elements, isMissing: false };
+}
+
+function openList<Raw>(
+  reading: Reading,
+  folder: string,
+  { kind, schema, parsePlain }: Output<Raw>,
+): { readonly file: string; readonly batches: Iterable<readonly Raw[] | null> | "missing" | null } {
+  const file = `${folder}/${kind}.json`;
+  const text = readText(reading, file, { isInBatches: true });
+  if (text === null) return { file, batches: null };
+  if (text !== "missing") return { file, batches: parseJsonList(reading, file, text, schema) };
+  const plainFile = `${folder}/${kind}.txt`;
+  const plain =
+    parsePlain === null ? "missing" : readText(reading, plainFile, { isInBatches: kind === "route" });
+  if (plain === null || plain === "missing") return { file, batches: plain };
+  return { file: plainFile, batches: parsePlain?.(reading, plainFile, plain) ?? null };
+}
