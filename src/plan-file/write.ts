@@ -16,7 +16,7 @@ import {
   renderSteps,
   revertCommands,
 } from "#planning/index.js";
-import { canonicalJson, encodeModel, type Json } from "./encode.js";
+import { encodeModel, type Json, writeCanonicalJson } from "./encode.js";
 import { markOf } from "./helper-stage-marks.js";
 import type { HostIpv6 } from "./ipv6-schema.js";
 import { type Caveat, type ChangedFile, type PlanFile, planFileSchema } from "./schema.js";
@@ -99,7 +99,9 @@ export function renderPlanFile(plan: PlanFile): string {
 /** SHA-256 over the canonical JSON, its own field left out. */
 export function digestOf(json: Json): string {
   const { digest: _, ...rest } = json as { readonly [key: string]: Json };
-  return `sha256:${createHash("sha256").update(canonicalJson(rest)).digest("hex")}`;
+  const hash = createHash("sha256");
+  writeCanonicalJson(rest, (piece) => hash.update(piece));
+  return `sha256:${hash.digest("hex")}`;
 }
 
 function encodeMeasured({ from, to, size, observed }: MeasuredFlow): object {

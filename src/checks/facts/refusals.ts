@@ -23,10 +23,17 @@ const PREFIX = "boot/";
 
 /** The kernel's refusals at boot, each with the step of the configuration that stands at the same place. */
 export function refusalsOf(input: CheckInput): readonly BootRefusal[] {
+  return cached(known, input, findRefusals);
+}
+
+const known = new WeakMap<CheckInput, readonly BootRefusal[]>();
+
+function findRefusals(input: CheckInput): readonly BootRefusal[] {
+  const byPlace = new Map<string, ReturnType<typeof findSteps>>();
   const refused = new Map<string, BootRefusal>();
   for (const issue of input.issues.filter((one) => one.code.startsWith(PREFIX))) {
     const kind = kindOf(issue);
-    const places = findSteps(input, issue);
+    const places = cached(byPlace, placeKey(issue), () => findSteps(input, issue));
     const key = `${issue.code} ${issue.message} ${placeKey(issue)}`;
     if (places.length === 0) refused.set(key, { kind, issue, at: null });
     for (const at of places) refused.set(`${key} ${at.host.id}`, { kind, issue, at });
@@ -101,10 +108,12 @@ const stepsByPlace = new WeakMap<CheckInput, ReadonlyMap<string, readonly Placed
 function findSteps(input: CheckInput, issue: Issue): readonly { host: Host; step: BootStep }[] {
   const index = cached(stepsByPlace, input, indexSteps);
   const found = issue.source === null ? [] : (index.get(placeKey(issue)) ?? []);
-  return found.flatMap(({ id, step }) => {
+  const refused = found.flatMap(({ id, step }) => {
     const host = (input.booted ?? input.snapshot).hosts.get(id);
     return host === undefined || holdsRoute(host, step) ? [] : [{ host, step }];
   });
+  // One line may make thousands of steps; the last of each host stands for them.
+  return [...new Map(refused.map((at) => [at.host.id, at])).values()];
 }
 
 function indexSteps(input: CheckInput): ReadonlyMap<string, readonly PlacedStep[]> {
@@ -112,15 +121,19 @@ function indexSteps(input: CheckInput): ReadonlyMap<string, readonly PlacedStep[
   return groupBy(all, ({ step }) => placeKey(step));
 }
 
+const routesByAddress = new WeakMap<Host, ReadonlyMap<number, readonly Route[]>>();
+
 function holdsRoute(host: Host, { operation }: BootStep): boolean {
   if (operation.kind !== "route-add" && operation.kind !== "route-append") return false;
   const wanted = operation.route;
-  return host.routes.some(
+  const byAddress = cached(routesByAddress, host, ({ routes }) =>
+    groupBy(routes, ({ destination }) => destination.address),
+  );
+  return (byAddress.get(wanted.destination.address) ?? []).some(
     (route) =>
       route.table === wanted.table &&
       route.metric === wanted.metric &&
       route.gateway === wanted.gateway &&
-      route.destination.address === wanted.destination.address &&
       route.destination.length === wanted.destination.length,
   );
 }

@@ -26,12 +26,14 @@ interface HiddenRoute {
 
 function findHidden(old: readonly Route[], routes: readonly Route[]): readonly HiddenRoute[] {
   if (old === routes) return [];
-  const known = new Set(old.map(routeKey));
+  let known: ReadonlySet<string> | null = null;
   const firsts = new Map<string, Route>();
   return routes.flatMap((route) => {
     const slot = routeSlot(route);
     const first = firsts.get(slot);
     if (first === undefined) firsts.set(slot, route);
-    return first === undefined || known.has(routeKey(route)) ? [] : [{ route, first }];
+    if (first === undefined) return [];
+    known ??= new Set(old.map(routeKey));
+    return known.has(routeKey(route)) ? [] : [{ route, first }];
   });
 }
