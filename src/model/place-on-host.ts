@@ -48,6 +48,8 @@ function defaultPlace({ dialect, path }: ConfigurationFile, isFolder: boolean): 
       return inside("/etc/systemd/network");
     case "k3s":
       if (isFolder) return null;
+      // k3s writes its kubeconfig under that name.
+      if (name === "k3s.yaml") return "/etc/rancher/k3s/config.yaml";
       return /\.ya?ml$/.test(name) ? `/etc/rancher/k3s/${name}` : `/etc/systemd/system/${name}`;
   }
 }
