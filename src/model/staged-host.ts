@@ -24,6 +24,6 @@ export interface StagedWay {
   readonly left: readonly Host[];
   /** The stage in which it began each phase so far, this one included; stages are numbered from 0 over the whole change. */
   readonly starts: readonly number[];
-  /** Its stages are those of all phases to come, not of one: what it announces in a stage has been heard. */
-  readonly isWhole?: true;
+  /** What it announces in a stage has been heard, as in later phases; missing: others may hold what it announced earlier in this phase. */
+  readonly isHeardAtOnce?: true;
 }

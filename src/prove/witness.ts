@@ -110,5 +110,7 @@ function fixWorld(
 }
 
 function fixStage(host: StagedHost, stage: number | undefined): StagedHost {
-  return stage === undefined ? host : narrow(host, stage, stage);
+  if (stage !== undefined) return narrow(host, stage, stage);
+  // A stage that is bad only until others have heard of it is a good one in the next phase: it must not make its host look as if it did not matter.
+  return host.way === undefined ? host : { ...host, way: { ...host.way, isHeardAtOnce: true } };
 }

@@ -283,8 +283,7 @@ export function overheard(walk: Walk, domain: Domain, ip: IPv4): Mac | null {
   return said?.mac ?? null;
 }
 
-/** Which of its `count` stages a host is in; the first question chooses. */
-export function stageIndex(walk: Walk, host: number, count: number): number {
+function stageIndex(walk: Walk, host: number, count: number): number {
   const known = walk.stageOf[host] ?? 0;
   if (known >= 0) return known;
   const chosen = walk.chooser.choose(count);

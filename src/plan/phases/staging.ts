@@ -24,7 +24,7 @@ export function wholeStages(staging: Staging): PhaseQuestion["whole"] {
   return staging.hosts.map((host) => {
     const { way } = wayOf(host.id, 0);
     const whole = { id: host.id, stages: known.get(host.id)?.stages ?? [host] };
-    return way === undefined ? whole : { ...whole, way: { ...way, isWhole: true } };
+    return way === undefined ? whole : { ...whole, way: { ...way, isHeardAtOnce: true } };
   });
 }
 

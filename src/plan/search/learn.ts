@@ -15,7 +15,7 @@ interface Meeting {
   readonly memories: readonly Recollection[];
 }
 
-/** A witness among alike hosts forbids the same among all of them; beyond this many it is learnt one by one. */
+/** A witness among alike hosts forbids the same among all of them; beyond this many only a part of that is learnt. */
 const MAX_GENERALISED = 5_000;
 
 /** The clauses that a witness teaches, for its own hosts and for all that are alike: each has to be obeyed by one of its precedences. */
@@ -28,7 +28,7 @@ export function learn(staging: Staging, { witness, ranges }: Judgement): readonl
     return { host, from: at, to: at };
   });
   const own: Meeting = { stages, memories: witness.memories };
-  return [own, ...likewise(own, witness)].map((meeting) => [
+  const clauseOf = (meeting: Meeting): readonly Precedence[] => [
     ...waysToAvoid(
       [
         ...meeting.stages,
@@ -38,7 +38,9 @@ export function learn(staging: Staging, { witness, ranges }: Judgement): readonl
       movers,
     ),
     ...meeting.memories.flatMap((memory) => neverTaught(memory, { movers, offsets })),
-  ]);
+  ];
+  const clause = clauseOf(own);
+  return [clause, ...likewise(own, witness, clause.length === 1).map(clauseOf)];
 }
 
 interface Numbers {
@@ -73,7 +75,7 @@ function neverTaught(
   return waysToAvoid(met, movers);
 }
 
-function likewise({ stages, memories }: Meeting, witness: PhaseWitness): readonly Meeting[] {
+function likewise({ stages, memories }: Meeting, witness: PhaseWitness, isOneWay: boolean): readonly Meeting[] {
   const conditions = new Set(witness.conditions);
   const named = new Set([
     ...stages.map(({ host }) => host),
@@ -85,11 +87,8 @@ function likewise({ stages, memories }: Meeting, witness: PhaseWitness): readonl
       : (witness.alike.get(host) ?? [host]).filter((other) => !conditions.has(other)),
   );
   const count = choices.reduce((product, hosts) => product * hosts.length, 1);
-  if (count > MAX_GENERALISED) return [];
-  const tuples = choices.reduce<readonly (readonly HostId[])[]>(
-    (tuples, hosts) => tuples.flatMap((tuple) => hosts.map((host) => [...tuple, host])),
-    [[]],
-  );
+  if (count > MAX_GENERALISED && !isOneWay) return [];
+  const tuples = count > MAX_GENERALISED ? exchangeOne([...named], choices) : chooseAll(choices);
   return tuples
     .filter((tuple) => new Set(tuple).size === tuple.length)
     .map((tuple) => {
@@ -100,4 +99,23 @@ function likewise({ stages, memories }: Meeting, witness: PhaseWitness): readonl
         memories: memories.map((memory) => ({ ...memory, host: other(memory.host), of: other(memory.of) })),
       };
     });
+}
+
+type Tuples = readonly (readonly HostId[])[];
+
+function chooseAll(choices: Tuples): Tuples {
+  return choices.reduce<Tuples>(
+    (tuples, hosts) => tuples.flatMap((tuple) => hosts.map((host) => [...tuple, host])),
+    [[]],
+  );
+}
+
+/**
+ * Each host of a class once in the place of each named one. Operations are put as early as they may be, so hosts that wait for the same move
+ * together, and all other pairs are in order too.
+ */
+function exchangeOne(named: readonly HostId[], choices: Tuples): Tuples {
+  return named.flatMap((host, place) =>
+    (choices[place] ?? []).map((other) => named.map((each) => (each === host ? other : each === other ? host : each))),
+  );
 }
