@@ -21,7 +21,8 @@ function readAnnounced(host: StagedHost | undefined): Announced {
   const all = everyStage(host).map(announcedIn);
   const base = all.length - stages.length;
   const byStage = stages.map((state, stage) => {
-    const since = way?.isHeardAtOnce === true ? base + stage : Math.min(way?.starts.at(-1) ?? 0, base + stage);
+    const since =
+      way?.isHeardAtOnce === true ? base + stage : Math.min(way?.starts.at(-1) ?? 0, base + stage);
     const told = all.slice(since, base + stage + 1).reverse();
     return [state, [...new Set(told.filter((address) => address !== null))]] as const;
   });

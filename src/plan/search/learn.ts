@@ -75,7 +75,11 @@ function neverTaught(
   return waysToAvoid(met, movers);
 }
 
-function likewise({ stages, memories }: Meeting, witness: PhaseWitness, isOneWay: boolean): readonly Meeting[] {
+function likewise(
+  { stages, memories }: Meeting,
+  witness: PhaseWitness,
+  isOneWay: boolean,
+): readonly Meeting[] {
   const conditions = new Set(witness.conditions);
   const named = new Set([
     ...stages.map(({ host }) => host),
@@ -116,6 +120,8 @@ function chooseAll(choices: Tuples): Tuples {
  */
 function exchangeOne(named: readonly HostId[], choices: Tuples): Tuples {
   return named.flatMap((host, place) =>
-    (choices[place] ?? []).map((other) => named.map((each) => (each === host ? other : each === other ? host : each))),
+    (choices[place] ?? []).map((other) =>
+      named.map((each) => (each === host ? other : each === other ? host : each)),
+    ),
   );
 }

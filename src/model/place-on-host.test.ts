@@ -1,0 +1,13 @@
+import { expect, it } from "vitest";
+import { placeOnHost } from "./place-on-host.js";
+
+it.each(["config.yaml", "k3s.yaml"])(
+  "A configuration of k3s named %s is not written over the kubeconfig",
+  (name) => {
+    const path = `s1/${name}`;
+    const entry = { dialect: "k3s", path, source: { file: "pointsman.yaml", line: 1, column: 1 } } as const;
+    expect(placeOnHost({ os: "debian" }, entry, { path, isFolder: false })).toBe(
+      "/etc/rancher/k3s/config.yaml",
+    );
+  },
+);

@@ -1,0 +1,42 @@
+import { join } from "node:path";
+import { openNetwork, type PlanOutcome, type PlanResult } from "#app/index.js";
+import { mac } from "#ip/index.js";
+import type { Host, Snapshot } from "#model/index.js";
+import { type Files, withFiles } from "../plan-files.js";
+
+/** A tree of these files as its hosts would print it: every entry written out, Ethernet addresses that no file has, and no word of owners. */
+export function collected(files: Files, tree = "before"): Snapshot {
+  const opened = withFiles(files, (folder) =>
+    openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }),
+  );
+  if (!opened.ok) throw new Error(opened.error.message);
+  return mapHosts(opened.value.snapshot, ({ owners: _, ...host }) => ({
+    ...host,
+    links: host.links.map(real),
+    neighbours: host.neighbours.map(real),
+    fdb: host.fdb.map(real),
+  }));
+}
+
+function real<T extends Pick<Host["links"][number], "mac">>(fact: T): T {
+  const octets = fact.mac?.split(":").map((octet) => Number.parseInt(octet, 16));
+  return octets === undefined ? fact : { ...fact, mac: mac([0x0a, ...octets.slice(1)]) };
+}
+
+/** The snapshot with each host changed. */
+export function mapHosts(snapshot: Snapshot, change: (host: Host) => Host): Snapshot {
+  return { ...snapshot, hosts: new Map([...snapshot.hosts].map(([id, host]) => [id, change(host)])) };
+}
+
+/** The same files with each text changed whose path fits. */
+export function editFiles(files: Files, paths: RegExp, edit: (text: string) => string): Files {
+  return Object.fromEntries(
+    Object.entries(files).map(([path, text]) => [path, paths.test(path) ? edit(text) : text]),
+  );
+}
+
+/** The outcome of a plan that has to be proved. */
+export function provedOf({ outcome }: Pick<PlanResult, "outcome">): Extract<PlanOutcome, { kind: "proved" }> {
+  if (outcome.kind !== "proved") throw new Error(`expected a proved plan, found \`${outcome.kind}\``);
+  return outcome;
+}
