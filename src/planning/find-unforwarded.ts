@@ -1,7 +1,7 @@
 import { type CompiledHost, compileHost } from "#dataplane/index.js";
 import type { Network } from "#derive/index.js";
 import { contains, formatIPv4, formatPrefix, type IPv4, type Prefix } from "#ip/index.js";
-import type { HostId, Invariant, Snapshot } from "#model/index.js";
+import { type HostId, type Invariant, type Snapshot, foldOverlays } from "#model/index.js";
 import { findInvariant } from "./invariants.js";
 import { findMovedWays, type MovedWay, routeTo } from "./moved-ways.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
@@ -35,9 +35,11 @@ export function findUnforwarded(
 }
 
 function outsideOf(before: Snapshot, after: Snapshot, invariants: readonly Invariant[]): readonly IPv4[] {
-  const staged = [...before.hosts.values()].map((host) => ({
+  const [old, young] = [foldOverlays(before), foldOverlays(after)];
+  // What flannel routes goes by no router.
+  const staged = [...old.hosts.values()].map((host) => ({
     id: host.id,
-    stages: [host, after.hosts.get(host.id) ?? host],
+    stages: [host, young.hosts.get(host.id) ?? host].map(({ overlay: _, ...stage }) => stage),
   }));
   const named = invariants.flatMap(({ to }) => (to.kind === "prefix" ? [to.prefix] : []));
   return findOutsideAddresses(staged, named);
