@@ -1,5 +1,14 @@
 import { type FlowResult, judgeMatrix } from "#dataplane/index.js";
-import { type Host, type HostId, roleOf, type Snapshot, writeOut } from "#model/index.js";
+import {
+  areOverlaysSame,
+  foldOverlays,
+  type Group,
+  type Host,
+  type HostId,
+  roleOf,
+  type Snapshot,
+  writeOut,
+} from "#model/index.js";
 import { classesOf, representativeFlows } from "./facts/representative-flows.js";
 import type { CheckInput } from "./findings/rule.js";
 
@@ -15,11 +24,11 @@ export function buildCheckInput(given: Given): CheckInput {
   const { snapshot, booted } = given;
   const { size } = snapshot.hosts;
   const classes = size < SAMPLED_FROM ? [] : classesOf(snapshot, labelHosts(given));
-  const firsts = new Set(classes.map(([first]) => first));
+  const hidden = size > ALL_PAIRS_UP_TO ? findSpokenFor(given, classes) : new Map<HostId, Host>();
   const shown = {
     ...given,
-    snapshot: withGatewayRoutes(snapshot, (host) => size <= ALL_PAIRS_UP_TO || firsts.has(host)),
-    booted: booted && withGatewayRoutes(booted, () => true),
+    snapshot: withGatewayRoutes(snapshot, (host) => hidden.get(host.id)),
+    booted: booted && withGatewayRoutes(booted, (host) => (hidden.has(host.id) ? host : undefined)),
   };
   const sample = { ...shown, flows: once(() => representativeFlows(snapshot, classes)) };
   if (size > ALL_PAIRS_UP_TO) return sample;
@@ -43,12 +52,30 @@ function once(judge: CheckInput["flows"]): CheckInput["flows"] {
   };
 }
 
-/** The routes of `host-gw` go over the hosts' own links, so that rules judge them like any other; in a large fleet one host speaks for its class. */
-function withGatewayRoutes(snapshot: Snapshot, isShown: (host: Host) => boolean): Snapshot {
-  const shown = [...snapshot.hosts.values()].filter(
-    (host) => host.overlay?.table.backend === "host-gw" && isShown(host),
+/** The nodes of `host-gw`, with their table, for whose routes the first of their class speaks, unless their files would give them others. */
+function findSpokenFor(
+  { snapshot, booted }: Given,
+  classes: readonly Group<Host>[],
+): ReadonlyMap<HostId, Host> {
+  const { hosts } = foldOverlays(snapshot);
+  const others = classes.flatMap((members) => members.slice(1).flatMap(({ id }) => hosts.get(id) ?? []));
+  const isAsBooted = ({ id, overlay }: Host): boolean => {
+    const twin = booted?.hosts.get(id);
+    return twin === undefined || areOverlaysSame(overlay, twin.overlay);
+  };
+  return new Map(
+    others.filter((host) => isHostGateway(host) && isAsBooted(host)).map((host) => [host.id, host]),
   );
-  if (shown.length === 0) return snapshot;
-  const written = shown.map((host) => [host.id, writeOut(host)] as const);
-  return { ...snapshot, hosts: new Map([...snapshot.hosts, ...written]) };
+}
+
+/** The routes of `host-gw` go over the hosts' own links: they are written out, so that rules judge them like any other. */
+function withGatewayRoutes(snapshot: Snapshot, instead: (host: Host) => Host | undefined): Snapshot {
+  const hosts = [...snapshot.hosts.values()];
+  const shown = hosts.map((host) => instead(host) ?? (isHostGateway(host) ? writeOut(host) : host));
+  if (shown.every((host, index) => host === hosts[index])) return snapshot;
+  return { ...snapshot, hosts: new Map(shown.map((host) => [host.id, host])) };
+}
+
+function isHostGateway({ overlay }: Host): boolean {
+  return overlay?.table.backend === "host-gw";
 }

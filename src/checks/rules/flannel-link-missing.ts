@@ -1,5 +1,5 @@
 import { contains, formatIPv4, type IPv4, prefix } from "#ip/index.js";
-import type { FdbEntry, Host, Link } from "#model/index.js";
+import { addTo, type FdbEntry, type Host, type Link } from "#model/index.js";
 import { clustersOf, isFlannelVxlan } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type FindingSeverity, type Found } from "../findings/rule.js";
@@ -43,7 +43,7 @@ function tunnelEnds(hosts: readonly Host[]): ReadonlyMap<IPv4, TunnelEnd> {
     const tunnels = new Set(host.links.filter(isFlannelVxlan).map((link) => link.name));
     const isOfTunnel = ({ link, remote }: FdbEntry): boolean => remote !== null && tunnels.has(link);
     for (const remote of new Set(host.fdb.filter(isOfTunnel).map((entry) => entry.remote))) {
-      if (remote !== null) ends.set(remote, [...(ends.get(remote) ?? []), host]);
+      if (remote !== null) addTo(ends, remote, host);
     }
   }
   return new Map([...ends].map(([address, peers]) => [address, { address, peers }]));
