@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** What a node has before any change. The router has all of these gateways. */
-const BEFORE = { network: 10, length: 20, gateway: 1, mtu: 1500 };
+const BEFORE = { network: 10, length: 20, gateway: 1, mtu: 1500, hasOtherBackend: false };
 
 /** What each kind of change makes of it. */
 const CHANGES = {
@@ -10,12 +10,13 @@ const CHANGES = {
   prefix: { ...BEFORE, length: 18 },
   mtu: { ...BEFORE, mtu: 1400 },
   subnet: { ...BEFORE, network: 20 },
+  backend: { ...BEFORE, hasOtherBackend: true },
 };
 
 /** @typedef {keyof typeof CHANGES} ChangeKind */
 
 /** @type {readonly ChangeKind[]} */
-export const CHANGE_KINDS = ["gateway", "prefix", "mtu", "subnet"];
+export const CHANGE_KINDS = ["gateway", "prefix", "mtu", "subnet", "backend"];
 
 const SERVERS = 3;
 
@@ -81,7 +82,8 @@ function nodeText(index, facts) {
  */
 function k3sText(index, facts, backend) {
   const joins = index === 0 ? "cluster-init: true" : `server: https://${addressOf(0, facts)}:6443`;
-  const ofServer = index < SERVERS ? `flannel-backend: ${backend}\n` : "";
+  const other = backend === "vxlan" ? "host-gw" : "vxlan";
+  const ofServer = index < SERVERS ? `flannel-backend: ${facts.hasOtherBackend ? other : backend}\n` : "";
   return `${joins}\nnode-ip: ${addressOf(index, facts)}\n${ofServer}`;
 }
 

@@ -1,0 +1,88 @@
+import { readFileSync } from "node:fs";
+import { cpus } from "node:os";
+import { join } from "node:path";
+import { plan } from "#app/index.js";
+import { CHANGE_KINDS, writeCluster } from "./fleets/cluster.js";
+import { inScratchFolder, timeMedian } from "./parts/command.js";
+import { growthOf } from "./parts/measure.js";
+
+/** B13: the whole command `plan`, from the files of a k3s cluster to its plan file, for each back end and kind of change. */
+const BARS = [
+  { nodes: 30, maxMs: 3_000, runs: 3 },
+  { nodes: 200, maxMs: 10_000, maxMiB: 512, runs: 3 },
+  { nodes: 1_000, maxMs: 60_000, runs: 1 },
+];
+/** From 200 nodes on. */
+const MAX_EXPONENT = 1.3;
+const IS_SMOKE = process.env["BENCH_SMOKE"] !== undefined;
+
+const wanted = process.env["SIZES"]?.split(",").map(Number);
+const sizes = IS_SMOKE
+  ? [{ nodes: 4, maxMs: 3_000, runs: 1 }]
+  : BARS.filter(({ nodes }) => wanted?.includes(nodes) !== false);
+const kinds = IS_SMOKE ? CHANGE_KINDS.slice(0, 1) : CHANGE_KINDS;
+const document = {
+  id: "B13",
+  bench: "cluster",
+  machine: { cpu: cpus()[0]?.model ?? "", cores: cpus().length, node: process.version },
+  results: (IS_SMOKE ? ["vxlan"] : ["vxlan", "host-gw"]).flatMap(measure),
+};
+process.stdout.write(`${JSON.stringify(document, null, 2)}\n`);
+
+/** @param {string} backend */
+function measure(backend) {
+  const all = sizes.flatMap((bar) =>
+    inScratchFolder((folder) => {
+      writeCluster(folder, { nodes: bar.nodes, backend, kinds });
+      return kinds.map((change) => ({ change, ...measureOne(folder, change, bar) }));
+    }),
+  );
+  return kinds.map((change) => {
+    const runs = all.filter((each) => each.change === change).map(({ change: _, ...rest }) => rest);
+    const growthExponent = growthOf(runs.filter(({ nodes }) => nodes >= 200).map(({ nodes, ms }) => [nodes, ms]));
+    const isMet = runs.every((run) => run.isMet) && (growthExponent ?? 0) <= MAX_EXPONENT;
+    return { backend, change, runs, growthExponent, isMet };
+  });
+}
+
+/**
+ * @param {string} folder
+ * @param {string} change
+ * @param {{ readonly nodes: number, readonly maxMs: number, readonly maxMiB?: number, readonly runs: number }} bar
+ */
+function measureOne(folder, change, { nodes, maxMs, maxMiB = Number.POSITIVE_INFINITY, runs }) {
+  const file = `${change}.json`;
+  const timed = timeMedian(`plan --fleet pointsman.yaml --from before --to ${change} -o ${file}`, folder, runs);
+  if (timed.exit !== 0) return { nodes, ...timed, isMet: false };
+  const counts = { ...countFile(join(folder, file)), ...(nodes > 200 ? {} : countAttempts(folder, change)) };
+  return { nodes, ...timed, ...counts, isMet: timed.ms <= maxMs && timed.peakMiB <= maxMiB };
+}
+
+/** @param {string} path */
+function countFile(path) {
+  const text = readFileSync(path, "utf8");
+  /** @type {import("#app/index.js").PlanFile} */
+  const { strategy, phases } = JSON.parse(text);
+  return {
+    strategy,
+    phases: phases.length,
+    operations: phases.flatMap(({ steps }) => steps.flatMap(({ operations }) => operations)).length,
+    walks: phases.reduce((sum, { proof }) => sum + proof.walks, 0),
+    bytes: Buffer.byteLength(text),
+  };
+}
+
+/**
+ * No file says how many proposals it took.
+ *
+ * @param {string} folder
+ * @param {string} change
+ */
+function countAttempts(folder, change) {
+  const tree = (/** @type {string} */ name) =>
+    /** @type {const} */ ({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, name) });
+  const names = { from: "before", to: change };
+  const choices = /** @type {const} */ ({ strategy: "auto", version: "0", overridesChecks: false });
+  const planned = plan({ from: tree("before"), to: tree(change), names, ...choices });
+  return planned.ok && planned.value.outcome.kind === "proved" ? { attempts: planned.value.outcome.attempts } : {};
+}

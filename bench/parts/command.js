@@ -1,0 +1,57 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+const PROGRAM = fileURLToPath(new URL("../../bin/pointsman", import.meta.url));
+const TELL_USAGE =
+  "data:text/javascript,process.on('exit',()=>process.stderr.write('\\n'+JSON.stringify(process.resourceUsage())))";
+
+/**
+ * One whole command, from the start of its process to its end.
+ *
+ * @param {string} command The words behind `pointsman`.
+ * @param {string} cwd
+ */
+export function timeCommand(command, cwd) {
+  const before = performance.now();
+  const { status, stderr } = spawnSync(process.execPath, ["--import", TELL_USAGE, PROGRAM, ...command.split(" ")], {
+    cwd,
+    encoding: "utf8",
+    stdio: ["ignore", "ignore", "pipe"],
+    timeout: Number(process.env["BENCH_SECONDS"] ?? 600) * 1000,
+  });
+  const ms = Math.round(performance.now() - before);
+  if (status === null) return { failed: "was ended", ms, cpuMs: Number.NaN, peakMiB: Number.NaN };
+  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr.slice(stderr.lastIndexOf("\n")));
+  const cpuMs = Math.round((userCPUTime + systemCPUTime) / 1000);
+  return { exit: status, ms, cpuMs, peakMiB: Math.round(maxRSS / 1024) };
+}
+
+/**
+ * The run of median time among so many.
+ *
+ * @param {string} command
+ * @param {string} cwd
+ * @param {number} runs
+ */
+export function timeMedian(command, cwd, runs) {
+  const all = Array.from({ length: runs }, () => timeCommand(command, cwd)).sort((a, b) => a.ms - b.ms);
+  return { ...(all[runs >> 1] ?? timeCommand(command, cwd)), runs };
+}
+
+/**
+ * A folder for as long as the work takes.
+ *
+ * @template T
+ * @param {(folder: string) => T} use
+ */
+export function inScratchFolder(use) {
+  const folder = mkdtempSync(join(tmpdir(), "pointsman-bench-"));
+  try {
+    return use(folder);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
