@@ -116,6 +116,20 @@ describe("solve", () => {
     expect(solve({ ...given, clauses: [...clauses, closing] })).toBe("impossible");
   });
 
+  it("takes more phases than the fewest where it takes too long to rule fewer out", () => {
+    const hosts = Array.from({ length: 9 }, (_, index) => hostId(`h${index}`));
+    const clauses = hosts.flatMap((one, index) =>
+      hosts.slice(index + 1).map((other) => [order(one, other), order(other, one)]),
+    );
+    const solved = solve({
+      movers: hosts.map((host) => ({ host, operations: 1 })),
+      clauses,
+      maxPhases: 20,
+      maxSteps: 100,
+    });
+    expect(typeof solved === "string" ? solved : new Set([...solved.values()].flat()).size).toBe(9);
+  });
+
   it("cannot avoid a clause without a way", () => {
     expect(solve({ movers: two, clauses: [[]], maxPhases: 8, maxSteps: 1000 })).toBe("impossible");
   });

@@ -54,6 +54,9 @@ export function waysToAvoid(
 /** The phase (from 0) of each operation of each host. */
 export type Layering = ReadonlyMap<HostId, readonly number[]>;
 
+/** Where there is a choice among so few clauses, all are closed in the order of the list: that decides between plans of as many phases. */
+const FEW_CLAUSES = 64;
+
 /**
  * Chooses one precedence of each clause so that the fewest phases are needed. Clauses of one way are no choice: they are taken all at
  * once, in linear time, and their longest path is the first number of phases that is tried.
@@ -74,10 +77,13 @@ export function solve(given: {
   const clauses = given.clauses.map((clause) =>
     clause.map(({ first, second }): Arrow => [numberOf(first), numberOf(second)]),
   );
-  const schedule = new Schedule(given.movers.map(({ operations }) => operations));
-  const least = schedule.begin(clauses.filter((clause) => clause.length === 1).flat());
+  const counts = given.movers.map(({ operations }) => operations);
+  const forced = new Schedule(counts);
+  const least = forced.begin(clauses.filter((clause) => clause.length === 1).flat());
   if (least === null || clauses.some((clause) => clause.length === 0)) return "impossible";
-  const choices = clauses.filter((clause) => clause.length > 1);
+  const isInTurn = clauses.length <= FEW_CLAUSES && clauses.some((clause) => clause.length > 1);
+  const schedule = isInTurn ? new Schedule(counts) : forced;
+  const choices = isInTurn ? clauses : clauses.filter((clause) => clause.length > 1);
   const fewest = Math.max(least, given.minPhases ?? 1);
   const found = deepen({ ...given, schedule, choices, fewest });
   if (found !== "found") return found;

@@ -12,18 +12,21 @@ interface Outlook extends Staging {
   readonly foresee?: Foresee | undefined;
 }
 
-/** With fewer hosts that change, one witness after the other is as fast. */
-const MANY_MOVERS = 6;
+/** Among fewer hosts one witness after the other is fast enough. */
+const MANY_HOSTS = 12;
 
-/** The clauses of all hazards that are foreseen, whoever moves together. */
+/** The clauses of all hazards that are foreseen, whoever moves together; none where few hosts have a part in them. */
 export function foreseeClauses(outlook: Outlook): Clauses {
   const { changes, segments, demands, foresee } = outlook;
-  if (foresee === undefined || changes.length < MANY_MOVERS) return [];
+  if (foresee === undefined || changes.length < MANY_HOSTS) return [];
   const movers = new Map(changes.map(({ host, operations }) => [host, operations.length]));
-  const demandOf = demands(new Set(movers.keys()));
-  return foresee({ whole: wholeStages(outlook), segments, demandOf }).map((ranges) =>
-    waysToAvoid(ranges, movers),
-  );
+  const hazards = foresee({
+    whole: wholeStages(outlook),
+    segments,
+    demandOf: demands(new Set(movers.keys())),
+  });
+  if (new Set(hazards.flat().map(({ host }) => host)).size < MANY_HOSTS) return [];
+  return hazards.map((ranges) => waysToAvoid(ranges, movers));
 }
 
 type Limits = Omit<Parameters<typeof solve>[0], "clauses">;
