@@ -20,6 +20,7 @@ import type { MeasuredFlow } from "#planning/index.js";
 import type { Json } from "./encode.js";
 import { say } from "./messages.js";
 import { type PlanFile, planFileSchema } from "./schema.js";
+import { completeMatrices } from "./stored-matrices.js";
 import { restoreOverlays } from "./stored-overlays.js";
 import { restoreRules } from "./stored-rules.js";
 import { digestOf } from "./write.js";
@@ -40,7 +41,9 @@ export function parsePlanFile(text: string, path: string): Result<ReadPlan, Fail
   if (json === undefined) return err(say.damagedPlan(path, "its JSON is incomplete or broken"));
   const parsed = planFileSchema.safeParse(json);
   if (!parsed.success) return err(say.damagedPlan(path, describeIssue(parsed.error.issues[0])));
-  const plan = parsed.data;
+  const phases = completeMatrices(parsed.data.phases);
+  if (!phases.ok) return err(say.damagedPlan(path, phases.error));
+  const plan = { ...parsed.data, phases: phases.value };
   const before = readNetwork(plan, "before");
   if (!before.ok) return err(say.damagedPlan(path, `its network before: ${before.error}`));
   const after = readNetwork(plan, "after");

@@ -16,7 +16,6 @@ import {
 } from "#plan/index.js";
 import {
   buildProve,
-  type ExpectedFlow,
   expectFlows,
   findBrokenFlows,
   findToldPlan,
@@ -27,6 +26,7 @@ import {
   renderSteps,
 } from "#planning/index.js";
 import type { Effort, Witness } from "#prove/index.js";
+import { buildCompareExpected } from "./compare-expected.js";
 import { findUntrueMark } from "./helper-stage-marks.js";
 import { findUntrueIpv6 } from "./host-ipv6.js";
 import { clustersOf, invariantsOf, measuredOf, operatorOf, type ReadPlan } from "./read.js";
@@ -130,6 +130,7 @@ function buildJudge({ read, changes, phases, rated }: Judging): (index: number) 
   const demands = buildDemands(rated.rate, strategy, members);
   const prove = withPeers(buildProve(rated), { clusters: clustersOf(read.plan), strategy, rate: rated.rate });
   const whole = wholeStages({ hosts, changes });
+  const compareExpected = buildCompareExpected(rated.outside);
   return (index) => {
     const moving = new Set(phases[index]?.steps.map((step) => step.host));
     const together = [...moving].filter((host) => members.hosts.has(host)).length;
@@ -144,7 +145,7 @@ function buildJudge({ read, changes, phases, rated }: Judging): (index: number) 
     if (answer.kind === "gave-up") return { kind: "gave-up", problem: answer.why };
     if (answer.kind !== "proved") return notProved(answer.kind, answer.witness, index);
     const expected = expectFlows(answer.proof, stages, segments, measuredOf(read.plan));
-    const claim = compareExpected(read.plan.phases[index], expected, rated);
+    const claim = compareExpected(read.plan.phases[index]?.expected ?? [], expected);
     if (claim !== null) return refuted(`Phase ${index + 1}: ${claim}.`, index);
     const size = compareEffort(read.plan.phases[index], answer.proof.effort);
     if (size !== null) return refuted(`Phase ${index + 1}: ${size}.`, index);
@@ -191,30 +192,6 @@ function compareEffort(phase: PlanFilePhase | undefined, { states, flows }: Effo
   const said = phase?.proof;
   if (said?.states === states && said.flows === flows) return null;
   return `the plan was proved for ${said?.states ?? 0} states and ${said?.flows ?? 0} flows, and its text has ${states} states and ${flows} flows`;
-}
-
-function compareExpected(
-  phase: PlanFilePhase | undefined,
-  found: readonly ExpectedFlow[],
-  { outside }: RatedChange,
-): string | null {
-  // No gate asks these, and older plans have pods as lost.
-  const unasked = new Set(outside.map(formatIPv4));
-  const key = ({ from, to }: { readonly from: string; readonly to: string }): string => `${from} ${to}`;
-  const claimed = new Map((phase?.expected ?? []).map((flow) => [key(flow), flow]));
-  for (const flow of found) {
-    const claim = claimed.get(key(flow));
-    const isSame =
-      claim !== undefined &&
-      String(claim.during) === String(flow.during) &&
-      String(claim.after) === String(flow.after);
-    if (!isSame && !unasked.has(flow.to)) {
-      const said =
-        claim === undefined ? "nothing" : `${claim.during.join("/")}, then ${claim.after.join("/")}`;
-      return `the plan expects ${said} of the flow from \`${flow.from}\` to \`${flow.to}\`, and it is ${flow.during.join("/")}, then ${flow.after.join("/")}`;
-    }
-  }
-  return claimed.size === found.length ? null : "the plan expects flows that do not exist";
 }
 
 /** Commands are for people and machines to run: they must say what the operations say. */

@@ -48,6 +48,8 @@ const phase = z.strictObject({
   gate,
   proof: z.strictObject({ states: z.string().regex(/^\d+$/), flows: count, classes: count, walks: count }),
   expected: z.array(expectedFlow),
+  /** The text of `expected` has only the lines that differ from the phase before; as read, it has all of them. */
+  expectedIsDifference: z.literal(true).exactOptional(),
 });
 
 /** Facts that a host holds only while the change runs. */

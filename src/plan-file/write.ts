@@ -19,7 +19,14 @@ import {
 import { encodeModel, type Json, writeCanonicalJson } from "./encode.js";
 import { markOf } from "./helper-stage-marks.js";
 import type { HostIpv6 } from "./ipv6-schema.js";
-import { type Caveat, type ChangedFile, type PlanFile, planFileSchema } from "./schema.js";
+import {
+  type Caveat,
+  type ChangedFile,
+  type PlanFile,
+  type PlanFilePhase,
+  planFileSchema,
+} from "./schema.js";
+import { completeMatrices, markDifferences, shortenMatrices } from "./stored-matrices.js";
 import { buildOverlayWriter, type OverlayWriter } from "./stored-overlays.js";
 import { storeRules } from "./stored-rules.js";
 
@@ -79,7 +86,9 @@ export function buildPlanFile(
       ...(device === undefined ? {} : { device: true }),
     })),
     helpers: isProved ? outcome.helpers.map(({ kind, host, why }) => ({ kind, host, why })) : [],
-    phases: isProved ? outcome.phases.map((phase) => encodePhase(phase, outcome, overlays)) : [],
+    phases: isProved
+      ? shortenMatrices(markDifferences(outcome.phases)).map((phase) => encodePhase(phase, outcome, overlays))
+      : [],
     files: context.files ?? [],
     ...(context.ipv6 === undefined || context.ipv6.length === 0 ? {} : { ipv6: context.ipv6 }),
     network: { before: encodeSnapshot(before), after: encodeSnapshot(after) },
@@ -87,13 +96,19 @@ export function buildPlanFile(
     ...storeRules(before, after),
     unmodelled: { before: encodeUnmodelled(context.before), after: encodeUnmodelled(context.after) },
   };
-  const json = encodeModel(body);
-  return planFileSchema.parse({ ...(json as object), digest: digestOf(json) });
+  return seal(encodeModel(body));
+}
+
+function seal(json: Json): PlanFile {
+  const stored = planFileSchema.parse({ ...(json as object), digest: digestOf(json) });
+  const phases = completeMatrices(stored.phases);
+  if (!phases.ok) throw new RangeError(`the plan cannot be stored: ${phases.error}`);
+  return { ...stored, phases: phases.value };
 }
 
 /** The text of a plan file. */
 export function renderPlanFile(plan: PlanFile): string {
-  return `${JSON.stringify(encodeModel(plan), null, 1)}\n`;
+  return `${JSON.stringify(encodeModel({ ...plan, phases: shortenMatrices(plan.phases) }), null, 1)}\n`;
 }
 
 /** SHA-256 over the canonical JSON, its own field left out. */
@@ -109,7 +124,7 @@ function encodeMeasured({ from, to, size, observed }: MeasuredFlow): object {
 }
 
 function encodePhase(
-  phase: PlannedPhase,
+  phase: PlannedPhase & Pick<PlanFilePhase, "expectedIsDifference">,
   { change, helpers }: ProvedOutcome,
   overlays: OverlayWriter,
 ): object {
@@ -133,6 +148,7 @@ function encodePhase(
     gate: { consecutive: 3, settleSeconds: 5, timeoutSeconds: 120 },
     proof: phase.effort,
     expected: phase.expected.map(({ count, ...flow }) => (count === 1 ? flow : { ...flow, count })),
+    ...(phase.expectedIsDifference === true ? { expectedIsDifference: true } : {}),
   };
 }
 

@@ -131,11 +131,12 @@ function renderStep(
 
 /** What the gate expects, in numbers. Behind packet filters that nobody has judged, what works is measured before the first phase. */
 export function expectations(phase: PhaseView, { caveats = [] }: Pick<PlanView, "caveats">): string {
-  const total = (isWanted: (verdicts: readonly string[]) => boolean): number =>
-    phase.expected.reduce((sum, flow) => sum + (isWanted(flow.after) ? (flow.count ?? 1) : 0), 0);
-  const delivered = total((verdicts) => String(verdicts) === "delivered");
-  const open = total((verdicts) => verdicts.includes("unknown"));
-  const lost = total(() => true) - delivered - open;
+  let [delivered, open, lost] = [0, 0, 0];
+  for (const { after, count = 1 } of phase.expected) {
+    if (after.length === 1 && after[0] === "delivered") delivered += count;
+    else if (after.includes("unknown")) open += count;
+    else lost += count;
+  }
   const unknown = open === 0 ? "" : `; nothing is expected of ${open} more`;
   const hasFilter = caveats.some(({ kind }) => kind === "packet-filter");
   const ofThem = hasFilter ? " where they are before the first phase," : "";

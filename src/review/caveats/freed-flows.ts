@@ -40,25 +40,28 @@ export function findFreedFlows(
     const host = world.indexOf.get(from);
     return host !== undefined && isDelivered(judgeFlow(world, { host, to }, false).verdicts);
   };
-  const freed = followFlows(phases.flatMap(({ expected }) => expected)).flatMap(
-    (flow): readonly FreedFlow[] => {
-      const to = parseIPv4(flow.to);
-      if (to === null || flow.meanwhile.length === 0) return [];
-      const invariant = findInvariant(invariants, { from: flow.from, to }, ownerOf);
-      if (invariant?.expect !== "free" || !worksNow(flow.from, to)) return [];
-      const owner = ownerOf.get(to);
-      const fate = `delivered now, ${flow.meanwhile.join("/")} meanwhile, ${flow.after.join("/")} after`;
-      return [
-        {
-          from: flow.from,
-          owner,
-          why: invariant.why,
-          to: `\`${flow.to}\`${owner === undefined ? "" : ` (\`${owner}\`)`}`,
-          fate,
-        },
-      ];
-    },
-  );
+  // A line that a phase shares with the one before says nothing new.
+  const news = phases.flatMap(({ expected }, index) => {
+    const last = phases[index - 1]?.expected ?? [];
+    return expected.filter((line, at) => line !== last[at]);
+  });
+  const freed = followFlows(news).flatMap((flow): readonly FreedFlow[] => {
+    const to = parseIPv4(flow.to);
+    if (to === null || flow.meanwhile.length === 0) return [];
+    const invariant = findInvariant(invariants, { from: flow.from, to }, ownerOf);
+    if (invariant?.expect !== "free" || !worksNow(flow.from, to)) return [];
+    const owner = ownerOf.get(to);
+    const fate = `delivered now, ${flow.meanwhile.join("/")} meanwhile, ${flow.after.join("/")} after`;
+    return [
+      {
+        from: flow.from,
+        owner,
+        why: invariant.why,
+        to: `\`${flow.to}\`${owner === undefined ? "" : ` (\`${owner}\`)`}`,
+        fate,
+      },
+    ];
+  });
   return [...clusters.flatMap((cluster) => partedMembers(cluster, freed)), ...byInvariant(freed)];
 }
 

@@ -1,0 +1,95 @@
+import { err, ok, type Result } from "#model/index.js";
+import type { PlanFilePhase } from "./schema.js";
+
+/** A line of an expected matrix. */
+interface Line {
+  readonly from: string;
+  readonly to: string;
+  readonly count?: number | undefined;
+  readonly during: readonly string[];
+  readonly after: readonly string[];
+}
+
+/** A phase with its matrix; with `expectedIsDifference` its text has only the lines that the phase before has otherwise. */
+interface Expecting {
+  readonly expected: readonly Line[];
+  readonly expectedIsDifference?: true;
+}
+
+/** Plans of fewer phases, or of fewer lines in all their matrices, have each matrix written out. */
+const MANY_PHASES = 9;
+const MANY_LINES = 50_000;
+/** A short text must not stand for more lines than fit into memory. */
+const MOST_LINES = 100_000_000;
+
+/** Marks the phases of a long plan whose matrices are about the same flows as the one before. */
+export function markDifferences<T extends Expecting>(phases: readonly T[]): readonly (T & Expecting)[] {
+  const lines = phases.reduce((sum, { expected }) => sum + expected.length, 0);
+  if (phases.length < MANY_PHASES || lines < MANY_LINES) return phases;
+  return phases.map((phase, index) => {
+    const last = phases[index - 1]?.expected;
+    const isAlike =
+      last?.length === phase.expected.length &&
+      phase.expected.every((line, at) => isSameFlow(line, last[at]));
+    return isAlike ? { ...phase, expectedIsDifference: true } : phase;
+  });
+}
+
+/** The phases as their text has them. */
+export function shortenMatrices<T extends Expecting>(phases: readonly T[]): readonly T[] {
+  return phases.map((phase, index) => {
+    const last = phases[index - 1]?.expected;
+    if (phase.expectedIsDifference !== true || last === undefined) return phase;
+    return { ...phase, expected: phase.expected.filter((line, at) => !isSameLine(line, last[at])) };
+  });
+}
+
+/** The phases of a text, each with its whole matrix; lines that stay the same are one value. */
+export function completeMatrices(stored: readonly PlanFilePhase[]): Result<PlanFilePhase[], string> {
+  const phases: PlanFilePhase[] = [];
+  let places: ReadonlyMap<string, number> | null = null;
+  let lines = 0;
+  for (const phase of stored) {
+    if (phase.expectedIsDifference !== true) {
+      phases.push(phase);
+      places = null;
+      continue;
+    }
+    const expected = [...(phases.at(-1)?.expected ?? [])];
+    lines += expected.length;
+    if (lines > MOST_LINES) return err(`its matrices have more than ${MOST_LINES} lines`);
+    places ??= new Map(expected.map((line, at) => [nameFlow(line), at]));
+    for (const line of phase.expected) {
+      const at = places.get(nameFlow(line));
+      if (at === undefined)
+        return err(
+          `phase ${phases.length + 1} has a difference for a flow that the phase before does not have`,
+        );
+      expected[at] = line;
+    }
+    phases.push({ ...phase, expected });
+  }
+  return ok(phases);
+}
+
+/** One text for the flow of a line. */
+export function nameFlow({ from, to }: Pick<Line, "from" | "to">): string {
+  return `${from} ${to}`;
+}
+
+/** Whether two lines say the same of the same flow. */
+export function isSameLine(line: Line, other: Line | undefined): boolean {
+  if (line === other) return true;
+  return (
+    isSameFlow(line, other) && isSameList(line.during, other?.during) && isSameList(line.after, other?.after)
+  );
+}
+
+function isSameFlow(line: Line, other: Line | undefined): boolean {
+  if (line === other) return true;
+  return line.from === other?.from && line.to === other.to && (line.count ?? 1) === (other.count ?? 1);
+}
+
+function isSameList(some: readonly string[], others: readonly string[] | undefined): boolean {
+  return some.length === others?.length && some.every((each, at) => each === others[at]);
+}
