@@ -1,4 +1,4 @@
-import { type FlowResult, judgeMatrix } from "#dataplane/index.js";
+import type { FlowResult } from "#dataplane/index.js";
 import {
   areOverlaysSame,
   foldOverlays,
@@ -9,7 +9,7 @@ import {
   type Snapshot,
   writeOut,
 } from "#model/index.js";
-import { classesOf, representativeFlows } from "./facts/representative-flows.js";
+import { allFlows, type BuildJudge, classesOf, representativeFlows } from "./facts/representative-flows.js";
 import type { CheckInput } from "./findings/rule.js";
 
 /** Fleets up to this many hosts are judged pair by pair, so that findings count every flow. */
@@ -20,7 +20,7 @@ const SAMPLED_FROM = 12;
 type Given = Omit<CheckInput, "flows" | "sample">;
 
 /** Joins what the rules look at; the flows are judged once, when a rule first asks for them. */
-export function buildCheckInput(given: Given): CheckInput {
+export function buildCheckInput(given: Given, buildJudge: BuildJudge | null = null): CheckInput {
   const { snapshot, booted } = given;
   const { size } = snapshot.hosts;
   const classes = size < SAMPLED_FROM ? [] : classesOf(snapshot, labelHosts(given));
@@ -30,9 +30,13 @@ export function buildCheckInput(given: Given): CheckInput {
     snapshot: withGatewayRoutes(snapshot, (host) => hidden.get(host.id)),
     booted: booted && withGatewayRoutes(booted, (host) => (hidden.has(host.id) ? host : undefined)),
   };
-  const sample = { ...shown, flows: once(() => representativeFlows(snapshot, classes)) };
+  const sample = { ...shown, flows: once(() => representativeFlows(snapshot, classes, buildJudge)) };
   if (size > ALL_PAIRS_UP_TO) return sample;
-  return { ...shown, flows: once(() => judgeMatrix(snapshot)), ...(size < SAMPLED_FROM ? {} : { sample }) };
+  return {
+    ...shown,
+    flows: once(() => allFlows(snapshot, size < SAMPLED_FROM ? null : buildJudge)),
+    ...(size < SAMPLED_FROM ? {} : { sample }),
+  };
 }
 
 /** What rules know of a host beside its network. */

@@ -6,6 +6,7 @@
  * Law: only what `prove` has proved is called a plan.
  */
 
+export { buildStraightJudge } from "#prove/index.js";
 export { avoidFailedStarts } from "./avoid-failed-starts.js";
 export { type BadState, findBadState } from "./bad-state.js";
 export { findBrokenFlows, findUnknownFlows, GETS_FILTERED } from "./broken-flows.js";

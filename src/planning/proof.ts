@@ -6,7 +6,14 @@ import {
   type PhaseQuestion,
   type Prove,
 } from "#plan/index.js";
-import { findConditions, foreseeHazards, type PhaseProof, provePhase, type Witness } from "#prove/index.js";
+import {
+  findConditions,
+  foreseeHazards,
+  type PhaseProblem,
+  type PhaseProof,
+  provePhase,
+  type Witness,
+} from "#prove/index.js";
 import { classesOfPhase } from "./phase-classes.js";
 import type { RatedChange } from "./rate-flows.js";
 import { renderSteps } from "./render-step.js";
@@ -47,11 +54,12 @@ export function newWalkBudget(): WalkBudget {
   return { perPhase: 5_000_000, left: 15_000_000 };
 }
 
+/** What the proof needs of a rated change, and whether its verdicts will be read. */
+type Proving = Pick<RatedChange, "labels" | "outside" | "isSized" | "connectionsOf" | "alike"> &
+  Pick<PhaseProblem, "mayOverstate">;
+
 /** The proof in the form in which `plan` asks for it. */
-export function buildProve(
-  rated: Pick<RatedChange, "labels" | "outside" | "isSized" | "connectionsOf" | "alike">,
-  budget = newWalkBudget(),
-): Prove<ProvedPhaseProof, PlanWitness> {
+export function buildProve(rated: Proving, budget = newWalkBudget()): Prove<ProvedPhaseProof, PlanWitness> {
   return (question) => answer(question, rated, budget);
 }
 
@@ -65,13 +73,7 @@ const TOO_MANY = "the proofs of its phases took too many walks";
 
 function answer(
   { hosts, segments, demandOf, moving, whole }: PhaseQuestion,
-  {
-    labels,
-    outside,
-    isSized,
-    connectionsOf,
-    alike,
-  }: Pick<RatedChange, "labels" | "outside" | "isSized" | "connectionsOf" | "alike">,
+  { labels, outside, isSized, connectionsOf, alike, mayOverstate = false }: Proving,
   budget: WalkBudget,
 ): PhaseAnswer<ProvedPhaseProof, PlanWitness> {
   const moved = new Map(
@@ -86,6 +88,7 @@ function answer(
     outside,
     isSized,
     connectionsOf,
+    mayOverstate,
     labels: moved,
     ...(classes === null ? {} : { classes }),
     maxWalks: Math.min(budget.perPhase, budget.left),

@@ -132,10 +132,9 @@ export function rateFlows(given: ChangeToRate): RatedChange {
   const verdicts = (flow: Flow): EndVerdicts | null => {
     const kind = kindOf(flow);
     if (kind === null) return null;
-    return {
-      ...verdictsOf(kind),
-      exits: isOutside.has(flow.to) && flow.pod === undefined ? exitsOf(flow) : null,
-    };
+    const { before: now, after, unread } = verdictsOf(kind);
+    const exits = isOutside.has(flow.to) && flow.pod === undefined ? exitsOf(flow) : null;
+    return { before: now, after, unread, exits };
   };
   return {
     kinds,

@@ -54,7 +54,7 @@ export function judgeWayBack(way: ProvedWay): readonly BackProblem[] {
     const question = askBack(staging, before);
     const moving = new Set(phase.steps.map(({ host }) => host));
     const alike = alikeBack(rated.alike, question.hosts);
-    const prove = withPeers(buildProve({ ...rated, alike }, budget), {
+    const prove = withPeers(buildProve({ ...rated, alike, mayOverstate: true }, budget), {
       clusters,
       strategy,
       rate: rated.rate,

@@ -12,6 +12,7 @@ export type { Budget } from "./enumerate.js";
 export { type Foreseen, foreseeHazards } from "./foresee.js";
 export type { Bound } from "./graph/bound.js";
 export { type Bounds, openBounds } from "./graph/bounds.js";
+export { buildStraightJudge } from "./graph/straight-flows.js";
 export { Watch } from "./graph/watch.js";
 export type { Effort, PhaseProblem, PhaseProof, ProvedFlow, Witness } from "./phase.js";
 export { provePhase } from "./prove-phase.js";

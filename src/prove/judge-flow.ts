@@ -9,7 +9,7 @@ import {
 import type { Demand, Recollection } from "#model/index.js";
 import { type Budget, enumerateFlow } from "./enumerate.js";
 import { buildGrade, type Grade, gradeVerdict, isExit } from "./grade.js";
-import type { Bound } from "./graph/bound.js";
+import { type Bound, isShownByEnds } from "./graph/bound.js";
 import { narrowWorld } from "./graph/narrow-world.js";
 import type { Relation } from "./relation.js";
 import { isDeliveredByUnion } from "./union-graph.js";
@@ -50,9 +50,10 @@ export function judgeFlowOverStates(
 ): JudgedFlow {
   const { bound } = kind;
   if (bound?.verdicts == null) return judgeByWalks(given, kind, budget, null);
+  const isGood = isGoodBound(given.world, kind, bound);
+  if (isGood && isShownByEnds(bound)) return { ...DELIVERED, verdicts: new Set(bound.verdicts) };
   const world = narrowWorld(given.world, bound.trail);
-  if (isGoodBound(world, kind, bound))
-    return showVerdicts(world, { ...kind, most: bound.verdicts.length }, budget);
+  if (isGood) return showVerdicts(world, { ...kind, most: bound.verdicts.length }, budget);
   const narrow = enumerateVerdicts({ world, relation: given.relation }, kind, budget);
   if (narrow.hazard !== null)
     return judgeByWalks(given, kind, budget, widen(narrow.hazard, world, given.world));

@@ -29,7 +29,7 @@ export interface PhaseFlows {
 export function foldPhase(problem: PhaseProblem, world: World, classes: FleetClasses): PhaseFlows {
   const { demandOf, outside, isSized, connectionsOf = null } = problem;
   const made = [
-    ...[outside, isSized, connectionsOf, classes.homes],
+    ...[outside, isSized, connectionsOf, problem.mayOverstate, classes.homes],
     ...[classes.names, world.hosts.map(({ id }) => id), [...world.owners.keys()]].flat(),
   ];
   const last = lastFolded.get(demandOf);

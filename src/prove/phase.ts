@@ -22,6 +22,8 @@ export interface PhaseProblem {
    * Missing: it is found out here.
    */
   readonly classes?: FleetClasses;
+  /** Only whether the demands hold is asked: a proved flow may then list good verdicts that no state gives it. */
+  readonly mayOverstate?: boolean;
   /** How many walks may be made before the answer is `gave-up`. */
   readonly maxWalks: number;
 }

@@ -73,7 +73,7 @@ describe("provePhase", () => {
   });
 
   it("gives up when the walks are used up, with the flow that was not finished", () => {
-    const network = stage({ a: [leaf(16), leaf(24)], b: [PEER] });
+    const network = stage({ a: [leaf(16), leaf(24), leaf(16)], b: [PEER] });
     expect(prove(network, "free", 1)).toMatchObject({ kind: "gave-up", effort: { walks: 1 } });
   });
 

@@ -36,7 +36,7 @@ export function provePhase(problem: PhaseProblem): PhaseProof {
   // Where most hosts are alike, their few flows cost less than the graphs of all hosts.
   const isGraphed = folded.kinds.length >= world.hosts.length;
   const bounds = isGraphed ? openBounds({ world, hosts: problem.hosts }, problem.segments) : null;
-  settle(folded, world, bounds);
+  settle(folded, { world, bounds }, problem.mayOverstate === true);
   const judged = judgeAll({ world, relation }, folded, budget);
   const bad = judged.hazard ?? judged.unknown;
   if (bad !== null) {
@@ -87,10 +87,15 @@ function judgeAll(given: Related, { kinds, watch, proved, open }: PhaseFlows, bu
 }
 
 /** A bound of one verdict that meets the demand is the whole proof of a flow. */
-function settle({ kinds, watch, proved, open }: PhaseFlows, world: World, bounds: Bounds | null): void {
+function settle(
+  { kinds, watch, proved, open }: PhaseFlows,
+  { world, bounds }: { readonly world: World; readonly bounds: Bounds | null },
+  mayOverstate: boolean,
+): void {
   for (const place of watch.update(bounds)) {
     const [kind, bound] = [kinds[place], watch.at(place)];
-    if (kind !== undefined && bound?.verdicts?.length === 1 && isGoodBound(world, kind, bound)) {
+    const isEnough = mayOverstate || bound?.verdicts?.length === 1;
+    if (kind !== undefined && bound?.verdicts != null && isEnough && isGoodBound(world, kind, bound)) {
       proved[place] = { flow: kind.flow, verdicts: bound.verdicts, count: kind.count };
       open.delete(place);
     } else open.add(place);

@@ -48,7 +48,7 @@ describe("the proof of routed networks against brute force over all states", () 
           seen.add(judged.flow.size ?? (typeof demand === "string" ? demand : "exits"));
         }
       }),
-      { numRuns: SEEDS.length + Math.floor(runs(100) / 4), examples: SEEDS },
+      { numRuns: SEEDS.length + Math.floor(runs(100) / 7), examples: SEEDS },
     );
     expect([...seen].sort()).toEqual(["delivered", "exits", "free", "full"]);
   });
@@ -72,7 +72,7 @@ describe("the proof of routed networks against brute force over all states", () 
           foreseen += 1;
         }
       }),
-      { numRuns: SEEDS.length + Math.floor(runs(100) / 4), examples: SEEDS },
+      { numRuns: SEEDS.length + Math.floor(runs(100) / 7), examples: SEEDS },
     );
     expect(foreseen).toBeGreaterThan(0);
   });

@@ -1,6 +1,34 @@
-import { classifyHosts, type FlowResult, judgeFlow, ownedAddresses } from "#dataplane/index.js";
-import { foldOverlays, type Group, grouped, type Host, type HostId, type Snapshot } from "#model/index.js";
+import {
+  classifyHosts,
+  type FlowKey,
+  type FlowResult,
+  judgeFlow,
+  judgeMatrix,
+  ownedAddresses,
+  type World,
+} from "#dataplane/index.js";
+import {
+  foldOverlays,
+  type Group,
+  grouped,
+  type Host,
+  type HostId,
+  type Segment,
+  type Snapshot,
+} from "#model/index.js";
 import { topologyOf } from "./topology.js";
+
+/** Gives a judge of echoes that is faster than walks. Of a flow that goes one way and meets no redirect it may leave out all hops but its drop. */
+export type BuildJudge = (world: World, segments: readonly Segment[]) => (key: FlowKey) => FlowResult;
+
+/** Every host to every owned address. */
+export function allFlows(snapshot: Snapshot, buildJudge: BuildJudge | null): readonly FlowResult[] {
+  if (buildJudge === null) return judgeMatrix(snapshot);
+  const { world } = topologyOf(snapshot);
+  const judge = buildJudge(world, snapshot.segments);
+  const targets = ownedAddresses(snapshot.hosts.values());
+  return world.hosts.flatMap((_, host) => targets.map((to) => judge({ host, to })));
+}
 
 /**
  * One flow for each kind of pair: the first host of each class sends to the addresses of the first two of every class. Every other pair is
@@ -9,13 +37,16 @@ import { topologyOf } from "./topology.js";
 export function representativeFlows(
   snapshot: Snapshot,
   classes = classesOf(snapshot),
+  buildJudge: BuildJudge | null = null,
 ): readonly FlowResult[] {
   const { world } = topologyOf(snapshot);
   const targets = ownedAddresses(classes.flatMap((hosts) => hosts.slice(0, 2)));
+  const isMany = classes.length * targets.length >= world.hosts.length;
+  const judge = isMany ? buildJudge?.(world, snapshot.segments) : undefined;
   return classes.flatMap(([sender]) => {
     const host = world.indexOf.get(sender.id);
     if (host === undefined) return [];
-    return targets.map((to) => judgeFlow(world, { host, to }, true));
+    return targets.map((to) => judge?.({ host, to }) ?? judgeFlow(world, { host, to }, true));
   });
 }
 

@@ -3,14 +3,15 @@ import type { IPv4 } from "#ip/index.js";
 import type { Graphs } from "./graphs.js";
 import type { Port, Router } from "./router.js";
 import { type Ends, LEAST_MTU, spread } from "./spread.js";
-import { Trail } from "./trail.js";
+import { Reading, Trail } from "./trail.js";
 
 /** What may become of a flow in any state of a world: never too little, and so exact where it is one verdict. */
 export interface Bound {
   /** The worst last; the same list for the same verdicts. null: the flow meets something that graphs do not follow. */
   readonly verdicts: readonly Verdict[] | null;
-  /** The last hosts that a small request may reach. */
+  /** The last hosts that a small request may reach, where it cannot loop. */
   readonly exits: readonly number[];
+  readonly echo: Echo;
   readonly trail: Trail;
 }
 
@@ -22,10 +23,11 @@ export interface Echo {
 }
 
 /** Follows request and reply through the graphs of their destinations, and for a full-size packet the ICMP errors too. */
-export function findBound(graphs: Graphs, { from, to, isFullSize }: Echo): Bound {
-  const trail = new Trail(graphs);
+export function findBound(graphs: Graphs, echo: Echo, stage: Trail["stage"] = null): Bound {
+  const { from, to, isFullSize } = echo;
+  const trail = new Trail(graphs, stage);
   const found: Found = { verdicts: new Set(), exits: new Set() };
-  const cell = trail.cellAt(trail.graphOf(to), from);
+  const cell = new Reading(trail, to, null).cellAt(from);
   if (cell.mayDrop) {
     found.verdicts.add("lost");
     found.exits.add(from.host);
@@ -36,9 +38,20 @@ export function findBound(graphs: Graphs, { from, to, isFullSize }: Echo): Bound
     // Sizes grow no more, and each is tried once.
     for (const bytes of sizes) for (const less of exchangeOnce(exchange, bytes, false)) sizes.add(less);
   }
+  // Behind a circle not every path was followed.
+  if (found.verdicts.has("loop")) found.verdicts.add("delivered").add("lost-reply").add("lost");
   // A rule that drops a redirect counts as one that drops the request.
   const isOdd = trail.isOdd || (trail.isHandedBack && graphs.world.hasRules);
-  return { verdicts: isOdd ? null : share(found.verdicts), exits: [...found.exits], trail };
+  return { verdicts: isOdd ? null : share(found.verdicts), exits: [...found.exits], echo, trail };
+}
+
+/** Whether the first and the last state of its world have between them all verdicts of a bound, each surely: then it is exact. */
+export function isShownByEnds({ verdicts, echo, trail }: Bound): boolean {
+  if (verdicts?.length !== 2 || trail.isRecalled) return false;
+  const [first, last] = (["first", "last"] as const).map(
+    (stage) => findBound(trail.graphs, echo, stage).verdicts,
+  );
+  return first?.length === 1 && last?.length === 1 && first !== last;
 }
 
 interface Found {
@@ -114,7 +127,7 @@ function tellSender(
   port: Port,
   bytes: number,
 ): readonly number[] {
-  const cell = trail.cellAt(trail.graphOf(to), port.router);
+  const cell = new Reading(trail, to, null).cellAt(port.router);
   const errors = cell.sources.map((source) =>
     spread(trail, { from: port.router, to, source, isChosen: true, bytes: 0, mayFragment: true }),
   );

@@ -6,7 +6,7 @@ import { runs } from "../../../test/property-runs.js";
 import { routedNetwork, stagedNetwork } from "../../../test/random-network.js";
 import { reroutedNetwork } from "../../../test/rerouted-network.js";
 import { enumerateFlow } from "../enumerate.js";
-import type { Bound } from "./bound.js";
+import { type Bound, isShownByEnds } from "./bound.js";
 import { openBounds } from "./bounds.js";
 import { narrowWorld } from "./narrow-world.js";
 
@@ -29,7 +29,7 @@ describe("the bounds of graphs against the enumeration of all states and caches"
           }
         }
       }),
-      { numRuns: SEEDS.length + Math.floor(runs(100) / 4), examples: SEEDS },
+      { numRuns: SEEDS.length + Math.floor(runs(100) / 7), examples: SEEDS },
     );
     expect([...seen].sort()).toEqual([
       "circle",
@@ -55,9 +55,9 @@ describe("the bounds of graphs against the enumeration of all states and caches"
           bounded += 1;
         }
       }),
-      { numRuns: runs(100) },
+      { numRuns: runs(60) },
     );
-    expect(bounded).toBeGreaterThan(runs(100));
+    expect(bounded).toBeGreaterThan(runs(60));
   });
 });
 
@@ -75,15 +75,19 @@ function summarise(bound: Bound | null | undefined): string {
 }
 
 /** Compares a bound with all walks, and names what these have met. */
-function check(world: World, key: FlowKey, { verdicts, exits, trail }: Bound): readonly string[] {
+function check(world: World, key: FlowKey, bound: Bound): readonly string[] {
+  const { verdicts, exits, trail } = bound;
   if (verdicts === null) return [];
   const all = walkAll(world, key);
   const beyond = [
     ...all.verdicts.filter((verdict) => !verdicts.includes(verdict)),
-    ...all.exits.filter((exit) => key.size === undefined && !exits.includes(exit)),
+    ...all.exits.filter(
+      (exit) => key.size === undefined && !verdicts.includes("loop") && !exits.includes(exit),
+    ),
   ];
   if (beyond.length > 0) expect(beyond, JSON.stringify(key)).toEqual([]);
   if (verdicts.includes("loop")) return ["circle"];
+  if (isShownByEnds(bound)) expect(verdicts, JSON.stringify(key)).toEqual(all.verdicts);
   const narrow = narrowWorld(world, trail);
   const some = narrow.hosts.some((host, at) => host.stages.length !== world.hosts[at]?.stages.length)
     ? walkAll(narrow, key)

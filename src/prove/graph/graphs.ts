@@ -26,14 +26,15 @@ export interface View {
 export interface Graph {
   readonly address: IPv4;
   readonly cells: (Cell | undefined)[];
+  /** Of packets to the address, and of packets from it. */
   readers: Reader[];
+  senders: Reader[];
 }
 
 /** Something that was read from graphs at these hosts, and holds until one of them treats it otherwise. */
 export interface Reader {
-  readonly number: number;
+  readonly trail: { readonly number: number; isStale: boolean };
   readonly hosts: readonly number[];
-  isStale: boolean;
 }
 
 /**
@@ -42,7 +43,7 @@ export interface Reader {
  */
 export class Graphs {
   readonly routers: readonly Router[];
-  /** The numbers of all readers that have become stale, in that order. */
+  /** The numbers of all trails that have become stale, in that order. */
   readonly spoilt: number[] = [];
   readonly #graphs = new Map<IPv4, Graph>();
   #view: View;
@@ -81,7 +82,7 @@ export class Graphs {
   graphOf(address: IPv4): Graph {
     const known = this.#graphs.get(address);
     if (known !== undefined) return known;
-    const graph = { address, cells: new Array<undefined>(this.routers.length), readers: [] };
+    const graph = { address, cells: new Array<undefined>(this.routers.length), readers: [], senders: [] };
     this.#graphs.set(address, graph);
     return graph;
   }
@@ -143,6 +144,9 @@ export class Graphs {
       router.isSettled = differInRoutesAlone(life);
       isCalm &&= router.isSettled && differInRoutesAlone([...router.life.slice(0, 1), ...life.slice(0, 1)]);
       router.isLearner = life.some(({ links }) => links.some((link) => link.acceptsRedirects));
+      router.isValidating = life.some(({ links }) =>
+        links.some((link) => link.rpFilter !== 0 || link.filtersArp),
+      );
       router.life = life;
       aged.push(router);
     }
@@ -158,8 +162,7 @@ export class Graphs {
       moved.add(router.host);
       if (restage(router, stages)) changed.add(router.host);
     }
-    if (changed.size > 0)
-      for (const graph of this.#graphs.values()) this.#spoil(graph, (host) => changed.has(host));
+    if (changed.size > 0) this.#spoilAll((host) => changed.has(host));
     return moved;
   }
 
@@ -177,35 +180,57 @@ export class Graphs {
   }
 
   #checkCells(router: Router): void {
+    const isHere = (host: number): boolean => host === router.host;
     router.hasRecalled = false;
     for (const graph of this.#graphs.values()) {
       const known = graph.cells[router.host];
       const cell = known && this.#findCell(router, graph.address);
       if (cell === known) continue;
       graph.cells[router.host] = cell;
-      this.#spoil(graph, (host) => host === router.host);
+      graph.readers = this.#spoil(graph.readers, isHere);
+      if (!isSameAsSource(cell, known)) graph.senders = this.#spoil(graph.senders, isHere);
     }
   }
 
-  /** In a calm world a crossing depends on the stages of its sender and of who has its next hop; null: on anybody's. */
+  /** In a calm world only routes have changed: those by which the next hop validates who asks, or that lead to a pod. null: anything may have. */
   #checkCrossings(router: Router, moved: ReadonlySet<number> | null): void {
     const isMoved = (host: number): boolean => moved?.has(host) !== false;
+    const mayAnswerOtherwise = (host: number): boolean =>
+      isMoved(host) && this.routers[host]?.isValidating === true;
     for (const crossing of router.crossings.values()) {
       const { handing, crossed, owners } = crossing;
-      if (!isMoved(router.host) && !owners.some(isMoved)) continue;
+      const isAsked = owners.length === 0 ? isMoved(router.host) : owners.some(mayAnswerOtherwise);
+      if (moved !== null && !isAsked) continue;
       Object.assign(crossing, this.#cross(handing));
       if (crossing.crossed.name === crossed.name) continue;
-      const graphs = handing.source === 0 ? this.#graphs.values() : [this.graphOf(handing.source)];
-      for (const graph of graphs) this.#spoil(graph, (host) => host === router.host);
+      const isHere = (host: number): boolean => host === router.host;
+      const graph = handing.source === 0 ? null : this.graphOf(handing.source);
+      if (graph === null) this.#spoilAll(isHere);
+      else graph.senders = this.#spoil(graph.senders, isHere);
     }
   }
 
-  #spoil(graph: Graph, isChanged: (host: number) => boolean): void {
-    for (const reader of graph.readers) {
-      if (reader.isStale || !reader.hosts.some(isChanged)) continue;
-      reader.isStale = true;
-      this.spoilt.push(reader.number);
+  #spoilAll(isChanged: (host: number) => boolean): void {
+    for (const graph of this.#graphs.values()) {
+      graph.readers = this.#spoil(graph.readers, isChanged);
+      graph.senders = graph.senders.filter(({ trail }) => !trail.isStale);
     }
-    graph.readers = graph.readers.filter(({ isStale }) => !isStale);
   }
+
+  /** Gives the readers that still hold. */
+  #spoil(readers: readonly Reader[], isChanged: (host: number) => boolean): Reader[] {
+    for (const { trail, hosts } of readers) {
+      if (trail.isStale || !hosts.some(isChanged)) continue;
+      trail.isStale = true;
+      this.spoilt.push(trail.number);
+    }
+    return readers.filter(({ trail }) => !trail.isStale);
+  }
+}
+
+/** Whether two cells do the same with packets from their address. */
+function isSameAsSource(one: Cell | undefined, other: Cell | undefined): boolean {
+  return (
+    one?.isOdd === other?.isOdd && [...(one?.refusing ?? [])].join() === [...(other?.refusing ?? [])].join()
+  );
 }

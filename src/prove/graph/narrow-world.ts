@@ -11,9 +11,12 @@ export function narrowWorld(world: World, trail: Trail): World {
   if (trail.isRecalled || (trail.isHandedBack && trail.unsteady.length > 0)) return world;
   const decides = (host: number): boolean =>
     trail.unsteady.some(({ crossed }) => crossed.isDecidedBy?.(host));
-  const met = new Set(trail.hosts);
+  const met = new Set(trail.readings.flatMap(({ hosts }) => hosts));
+  const read = [
+    ...new Set(trail.readings.flatMap(({ to, source }) => (source === null ? [to] : [to, source]))),
+  ];
   const nameOf = (stage: CompiledHost): string =>
-    [profileOf(stage), ...trail.read.map(({ address }) => treatmentOf(stage, address).name)].join("\n");
+    [profileOf(stage), ...read.map(({ address }) => treatmentOf(stage, address).name)].join("\n");
   const hosts = world.hosts.map((host, index) => {
     if (host.stages.length === 1 || decides(index)) return host;
     const names = host.stages.map((stage) => (met.has(index) ? nameOf(stage) : ""));

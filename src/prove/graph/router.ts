@@ -16,13 +16,15 @@ export interface Router {
   isSettled: boolean;
   /** Some link takes redirects in some stage of its life. */
   isLearner: boolean;
+  /** In some stage of its life it asks its routes before it answers ARP. */
+  isValidating: boolean;
   /** It has been asked which redirects it remembers. */
   hasRecalled: boolean;
   readonly ports: Map<LinkName, Port>;
   readonly cells: Map<string, Cell>;
   readonly crossings: Map<string, Crossing>;
-  /** The last trail that it was put on. */
-  trail: number;
+  /** The number of the last packet that has met it. */
+  mark: number;
 }
 
 /** A link of a router, over all stages. */
@@ -40,6 +42,8 @@ export interface Port {
 /** Packets of some lengths that come in by a port, after so many hops of one spreading. */
 export interface Arrival {
   readonly port: Port;
+  /** The first arrival that led to it. */
+  readonly before: Arrival | null;
   readonly spreading: number;
   readonly hops: number;
   leastBytes: number;
@@ -78,8 +82,18 @@ export interface Crossing {
 /** A router without stages. */
 export function buildRouter(host: number): Router {
   return {
-    ...{ host, stages: [], life: [], profile: "", isSettled: true, isLearner: false, hasRecalled: false },
-    ...{ ports: new Map(), cells: new Map(), crossings: new Map(), trail: 0 },
+    host,
+    stages: [],
+    life: [],
+    profile: "",
+    isSettled: true,
+    isLearner: false,
+    isValidating: false,
+    hasRecalled: false,
+    ports: new Map(),
+    cells: new Map(),
+    crossings: new Map(),
+    mark: 0,
   };
 }
 

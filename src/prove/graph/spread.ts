@@ -1,8 +1,7 @@
 import { MAX_HOPS } from "#dataplane/index.js";
 import { type IPv4, ipv4 } from "#ip/index.js";
-import type { Graph } from "./graphs.js";
 import type { Arrival, Crossing, Edge, Port, Router } from "./router.js";
-import type { Trail } from "./trail.js";
+import { Reading, type Trail } from "./trail.js";
 
 /** A packet of a host's own. */
 export interface Sent {
@@ -25,6 +24,7 @@ export interface Ends {
   readonly tooLong: readonly Port[];
   /** The links by which it may leave its sender. */
   readonly outs: readonly Port[];
+  /** Then the other ends are not all. */
   readonly mayLoop: boolean;
 }
 
@@ -49,25 +49,23 @@ class Spreading implements Ends {
   readonly outs: Port[] = [];
   readonly #trail: Trail;
   readonly #sent: Sent;
-  readonly #to: Graph;
-  readonly #source: Graph;
-  readonly #number: number;
+  readonly #reading: Reading;
   readonly #arrivals: Arrival[] = [];
-  #hops = 0;
+  /** The arrival that is being handed on. */
+  #current: Arrival | null = null;
+  #isCircling = false;
   #isRepeated = false;
   #isExpired = false;
 
   constructor(trail: Trail, sent: Sent) {
     this.#trail = trail;
     this.#sent = sent;
-    this.#to = trail.graphOf(sent.to);
-    this.#source = trail.graphOf(sent.source);
-    this.#number = trail.graphs.takeNumber();
+    this.#reading = new Reading(trail, sent.to, sent.source);
   }
 
-  /** A circle brings the packet to one port again and again, until its time is over. */
+  /** A circle brings the packet to one port again and again, until its time is over or the circle is seen. */
   get mayLoop(): boolean {
-    return this.#isRepeated && this.#isExpired;
+    return this.#isCircling || (this.#isRepeated && this.#isExpired);
   }
 
   run(): Ends {
@@ -78,7 +76,7 @@ class Spreading implements Ends {
 
   #leave(): void {
     const { from, source, isChosen, bytes, mayFragment } = this.#sent;
-    const cell = this.#trail.cellAt(this.#to, from);
+    const cell = this.#reading.cellAt(from);
     this.#trail.isRecalled ||= cell.isRecalled;
     if (cell.mayBeOwn) note(this.accepted, from);
     if (cell.mayDrop) note(this.lost, from);
@@ -95,8 +93,8 @@ class Spreading implements Ends {
   #receive(arrival: Arrival): void {
     const { port } = arrival;
     const { router } = port;
-    const cell = this.#trail.cellAt(this.#to, router);
-    const isAlwaysRefused = this.#trail.cellAt(this.#source, router).refusing?.get(port.link);
+    const cell = this.#reading.cellAt(router);
+    const isAlwaysRefused = this.#reading.refusingAt(router)?.get(port.link);
     if (isAlwaysRefused !== undefined) note(this.lost, router);
     if (isAlwaysRefused === true) return;
     if (cell.mayBeOwn) note(this.accepted, router);
@@ -117,7 +115,7 @@ class Spreading implements Ends {
     const isTooLong = arrival.mostBytes > out.leastMtu;
     if (isTooLong && !this.#sent.mayFragment) note(this.tooLong, out);
     if (!this.#sent.mayFragment && arrival.leastBytes > out.mostMtu) return;
-    this.#hops = arrival.hops;
+    this.#current = arrival;
     edge.crossing ??= this.#trail.graphs.crossingOf(out.router, edge, NOT_OWN);
     this.#cross(edge, edge.crossing, isTooLong && this.#sent.mayFragment ? cut(arrival, out) : arrival);
   }
@@ -131,7 +129,8 @@ class Spreading implements Ends {
     for (let at = 0; at < ports.length; at += 1) {
       const port = ports[at];
       if (port === undefined) continue;
-      trail.cellAt(this.#to, port.router);
+      // Its MTU is read too, also of a packet that does not get in.
+      if (lengths.mostBytes > 0 || port.leastMtu < LEAST_MTU) this.#reading.cellAt(port.router);
       const narrowest = crossed.landings[at]?.narrowest ?? 0;
       trail.isOdd ||= port.leastMtu < LEAST_MTU || narrowest < Math.max(LEAST_MTU, lengths.mostBytes);
       if (lengths.mostBytes > port.leastMtu + TAG_BYTES) note(this.lost, out.router);
@@ -140,17 +139,27 @@ class Spreading implements Ends {
   }
 
   #arrive(port: Port, { leastBytes, mostBytes }: Lengths): void {
-    const hops = this.#hops + 1;
-    const last = port.last?.spreading === this.#number ? port.last : null;
+    const hops = (this.#current?.hops ?? 0) + 1;
+    const last = port.last?.spreading === this.#reading.number ? port.last : null;
     if (last?.hops === hops) {
       last.leastBytes = Math.min(last.leastBytes, leastBytes);
       last.mostBytes = Math.max(last.mostBytes, mostBytes);
       return;
     }
     this.#isRepeated ||= last !== null;
-    port.last = { port, spreading: this.#number, hops, leastBytes, mostBytes };
+    if (last !== null && (this.#isCircling || hasPassed(this.#current, port))) {
+      this.#isCircling = true;
+      note(this.lost, port.router);
+      return;
+    }
+    port.last = { port, before: this.#current, spreading: this.#reading.number, hops, leastBytes, mostBytes };
     this.#arrivals.push(port.last);
   }
+}
+
+function hasPassed(last: Arrival | null, port: Port): boolean {
+  for (let arrival = last; arrival !== null; arrival = arrival.before) if (arrival.port === port) return true;
+  return false;
 }
 
 function note<T>(list: T[], value: T): void {

@@ -1,11 +1,15 @@
 import { buildCheckInput, type Finding, runChecks } from "#checks/index.js";
 import type { Network } from "#derive/index.js";
+import { buildStraightJudge } from "#planning/index.js";
 
 /** What the rules say of a network, with places that can be opened from here, and with advice that nobody has tried yet. */
 export function judgeNetwork(network: Network): readonly Finding[] {
   const { snapshot, fleet, configurations, issues, placeOf, measurement, booted = null } = network;
   const measured = measurement === undefined ? {} : { measurement };
-  const input = buildCheckInput({ snapshot, fleet, configurations, issues, booted, ...measured });
+  const input = buildCheckInput(
+    { snapshot, fleet, configurations, issues, booted, ...measured },
+    buildStraightJudge,
+  );
   return runChecks(input).map((finding) => ({
     ...finding,
     source: finding.source === null ? null : placeOf(finding.source),
