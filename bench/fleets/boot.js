@@ -8,8 +8,7 @@ import { bootHost, emptyConfiguration, hostId, linkName, operation, segmentId } 
  * @property {string} name
  * @property {number} index Decides its MAC addresses.
  * @property {boolean} forwards
- * @property {readonly (readonly [string, number])[]} [sysctls]
- * @property {readonly { readonly name: string, readonly address: number, readonly length: number, readonly on: string, readonly mtu?: number }[]} links
+ * @property {readonly { readonly name: string, readonly address: number, readonly length: number, readonly on: string }[]} links
  * @property {readonly { readonly to: number, readonly length: number, readonly via: number }[]} routes
  */
 
@@ -40,7 +39,7 @@ export function bootFleet(sketches) {
  * @param {Sketch} sketch
  * @returns {import("#model/index.js").Host}
  */
-function bootOne({ name, index, forwards, links, routes, sysctls = [] }) {
+function bootOne({ name, index, forwards, links, routes }) {
   const source = { file: "bench", line: 1, column: 1 };
   /** @type {(op: import("#model/index.js").Operation) => import("#model/index.js").BootStep} */
   const step = (op) => ({ operation: op, source, unit: "boot", onRefusal: "continue" });
@@ -67,8 +66,8 @@ function bootOne({ name, index, forwards, links, routes, sysctls = [] }) {
   const booted = bootHost({
     id: hostId(name),
     configuration: { ...emptyConfiguration(), steps },
-    hardware: links.map((link, place) => ({ ...hardware(link.name, index, place), mtu: link.mtu ?? 1500 })),
-    sysctls: new Map([["ip_forward", forwards ? 1 : 0], ...sysctls]),
+    hardware: links.map((link, place) => hardware(link.name, index, place)),
+    sysctls: new Map([["ip_forward", forwards ? 1 : 0]]),
   });
   const [refused] = booted.issues;
   if (refused !== undefined) throw new RangeError(refused.message);

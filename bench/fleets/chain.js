@@ -13,17 +13,6 @@ import { bootFleet } from "./boot.js";
  * @returns {import("#model/index.js").Snapshot}
  */
 export function chain(size, side) {
-  return bootFleet(sketchChain(size, side));
-}
-
-/**
- * The hosts of that chain, for those who change them before they boot.
- *
- * @param {number} size
- * @param {"left" | "right"} side
- * @returns {readonly import("./boot.js").Sketch[]}
- */
-export function sketchChain(size, side) {
   const names = ["left", ...Array.from({ length: size }, (_, index) => `r${index + 1}`), "right"];
   const network = (/** @type {number} */ cable) => 0x0a000000 + cable * 2;
   const routers = names.map((name, place) => ({
@@ -55,7 +44,7 @@ export function sketchChain(size, side) {
     links: [{ name: "e0", address: SERVERS + 10, length: 24, on: "servers" }],
     routes: [{ to: 0, length: 0, via: SERVERS + 1 }],
   };
-  return [...routers, server];
+  return bootFleet([...routers, server]);
 }
 
 /**
