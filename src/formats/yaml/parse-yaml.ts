@@ -1,5 +1,6 @@
 import { Composer, type CST, type Document, Lexer, LineCounter, Parser } from "yaml";
 import { buildTree } from "./build-tree.js";
+import { parseSimpleYaml } from "./parse-simple.js";
 import type { YamlProblem, YamlText } from "./yaml-tree.js";
 
 /** Longer texts are refused: 2 Mi characters are a fleet file of some 12,000 hosts, and take seconds. */
@@ -21,6 +22,12 @@ export function parseYaml(text: string, file: string): YamlText {
       `Expected at most ${MAX_YAML_LENGTH} characters of YAML, found \`${text.length}\``,
     );
   }
+  const tree = parseSimpleYaml(text, file);
+  return tree === null ? parseAnyYaml(text, file) : { tree, problems: [] };
+}
+
+/** The same by the whole parser, whatever the text is like. */
+export function parseAnyYaml(text: string, file: string): YamlText {
   const lines = new LineCounter();
   const tokens = parseTokens(text, lines);
   if (tokens === null || tokens.some((token) => depthOf(token) > MAX_DEPTH)) {
