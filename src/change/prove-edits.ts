@@ -23,9 +23,11 @@ export function proveEdits(
   edited: EditedTexts,
   given: Asked & { readonly fleet: Fleet },
 ): void {
+  const editsOf = new Map(given.wanted.map(({ host, edits }) => [host.id, edits]));
   for (let isSettled = false; !isSettled; ) {
     isSettled = true;
-    for (const host of given.fleet.hosts) if (!proveHost(tree, edited, { ...given, host })) isSettled = false;
+    for (const host of given.fleet.hosts)
+      if (!proveHost(tree, edited, { ...given, host, asked: editsOf.get(host.id) ?? [] })) isSettled = false;
   }
 }
 
@@ -33,15 +35,15 @@ export function proveEdits(
 function proveHost(
   tree: ConfigurationTree,
   edited: EditedTexts,
-  given: Asked & { readonly host: FleetHost },
+  given: Asked & { readonly host: FleetHost; readonly asked: HostEdits["edits"] },
 ): boolean {
-  const { host, wanted, read } = given;
+  const { host, asked, read } = given;
   const before = given.before.get(host.id);
   if (before === undefined || host.configuration.length === 0) return true;
   const recording = recordingTree(overlayTree(tree, edited.texts));
   const after = readHost(host, recording, read);
   const isRefused = edited.refusals.some((each) => each.host === host.id);
-  const edits = isRefused ? [] : (wanted.find((each) => each.host.id === host.id)?.edits ?? []);
+  const edits = isRefused ? [] : asked;
   const differences = compareEdited(before, edits, after);
   if (differences.length === 0) return true;
   const paths = [...edited.texts.keys()].filter((path) => recording.opened.has(path));

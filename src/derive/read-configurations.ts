@@ -18,6 +18,7 @@ import {
   type Result,
 } from "#model/index.js";
 import { say } from "./messages.js";
+import { rememberReads } from "./remembered-reads.js";
 
 /**
  * Reads the configuration files of every host of a fleet from a tree. A file or folder that the fleet names and the tree
@@ -91,4 +92,6 @@ function isMissing(tree: ConfigurationTree, { path }: ConfigurationFile): boolea
 }
 
 /** Reads a file of any dialect from its text alone. */
-export const readDialect: FileReader = (tree, { dialect, path }) => DIALECTS[dialect](tree, path);
+export const readDialect: FileReader = rememberReads((tree, { dialect, path }) =>
+  DIALECTS[dialect](tree, path),
+);

@@ -1,7 +1,15 @@
 import { isAscii } from "node:buffer";
 import { type Dirent, readdirSync, readFileSync, realpathSync, type Stats, statSync } from "node:fs";
 import { join, posix } from "node:path";
-import { type ConfigurationTree, err, type Failure, InputError, ok, type Result } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  cached,
+  err,
+  type Failure,
+  InputError,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { say, type Wanted } from "./messages.js";
 
 /** More than any configuration file of a host. */
@@ -62,6 +70,17 @@ export function openFolderTree(path: string, options: FolderTreeOptions = {}): R
   });
 }
 
+/** The same tree, of which each file and folder is asked once: for one piece of work that reads them many times. */
+export function readingOnce<Tree extends ConfigurationTree>(tree: Tree): Tree {
+  const texts = new Map<string, string | null>();
+  const lists = new Map<string, readonly string[]>();
+  return {
+    ...tree,
+    read: (path: string) => cached(texts, path, tree.read),
+    list: (folder: string) => cached(lists, folder, tree.list),
+  };
+}
+
 /** The text of one file that the operator named. */
 export function readNamedFile(
   path: string,
@@ -81,7 +100,8 @@ export function readNamedFile(
 function readBelow(folder: Folder, file: string): string | null {
   const path = join(folder.root, file);
   try {
-    const stats = statSync(path);
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats === undefined) return null;
     if (stats.isFile()) return readWhole(path, stats.size, folder.maxBytes);
     if (stats.isDirectory() && !folder.refusesFolders) return null;
     if (realpathSync(path) === "/dev/null") return "";
@@ -119,7 +139,8 @@ function listBelow({ root }: Folder, below: string): readonly string[] {
 
 function realFolder(path: string): string | null {
   try {
-    return realpathSync(path);
+    // Most folders that readers ask for are not there, and an exception costs ten times a look.
+    return statSync(path, { throwIfNoEntry: false }) === undefined ? null : realpathSync(path);
   } catch (error) {
     if (isMissing(error)) return null;
     throw new InputError(broken(error, path), error);

@@ -1,7 +1,7 @@
 import { type EditResult, editFleet } from "#change/index.js";
 import { parseChange } from "#formats/change/index.js";
 import { attempt, err, type Failure, failureOfIssues, type Result, type Snapshot } from "#model/index.js";
-import { readNamedFile } from "./folder-tree.js";
+import { readingOnce, readNamedFile } from "./folder-tree.js";
 import { loadFleet } from "./load-fleet.js";
 import type { FleetSource } from "./open-network.js";
 import { buildFileReader } from "./read-nixos-file.js";
@@ -37,7 +37,7 @@ export function edit({ from, change, live, isRulesOnly = false }: EditRequest): 
       read: buildFileReader(from.nix),
       placeOf: (source) => (source.file === change ? source : placeInTree(source)),
       loaded: loaded.value,
-      tree: tree.value,
+      tree: readingOnce(tree.value),
       live,
     }),
   );

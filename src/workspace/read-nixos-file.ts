@@ -7,8 +7,12 @@ import { say } from "./messages.js";
 /** Whether NixOS modules may be evaluated by an installed `nix-instantiate`. */
 export type NixUse = "auto" | "never";
 
-/** Reads NixOS modules; made once for all hosts of a tree. */
-export type NixosReader = (tree: ConfigurationTree, path: string) => HostConfiguration;
+/** Reads NixOS modules; made once for all hosts of a tree. `read` is what the static reader gives, where that is at hand. */
+export type NixosReader = (
+  tree: ConfigurationTree,
+  path: string,
+  read?: HostConfiguration,
+) => HostConfiguration;
 
 /**
  * A reader that asks `nix-instantiate` only about modules of which the static reader leaves something unknown: what both read
@@ -21,8 +25,7 @@ export function buildNixosReader(use: NixUse): NixosReader {
     if (answer.kind === "not-installed") isInstalled = false;
     return answer;
   };
-  return (tree, path) => {
-    const read = readNixos(tree, path);
+  return (tree, path, read = readNixos(tree, path)) => {
     const isWhole = read.issues.every((issue) => issue.severity !== "unmodelled");
     if (isWhole || !isInstalled) return read;
     const answer = evaluate(tree, path);
@@ -42,8 +45,10 @@ export function buildNixosReader(use: NixUse): NixosReader {
 /** A reader of all dialects; made once for all hosts of a tree. */
 export function buildFileReader(nix: NixUse = "auto"): FileReader {
   const readNixosFile: NixosReader = buildNixosReader(nix);
-  return (tree, file) =>
-    file.dialect === "nixos" ? readNixosFile(tree, file.path) : readDialect(tree, file);
+  return (tree, file) => {
+    const read = readDialect(tree, file);
+    return file.dialect === "nixos" ? readNixosFile(tree, file.path, read) : read;
+  };
 }
 
 /** Reads the configuration files of every host of a fleet from a tree. */
