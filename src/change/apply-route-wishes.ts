@@ -76,6 +76,7 @@ function addRoute(granting: Granting, aim: HostAim, wanted: NewRoute, source: So
   const route = { ...wanted, link };
   const isThere = aim.routes.some(
     ({ route: own }) =>
+      samePrefix(own.destination, route.destination) &&
       formatRoute({ ...own, metric: wanted.metric === null ? null : own.metric }) === formatRoute(route),
   );
   if (!isThere) aim.routes = [...aim.routes, { route, was: null }];

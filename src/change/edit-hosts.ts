@@ -1,7 +1,15 @@
 import { type FileReader, overlayTree, recordingTree } from "#derive/index.js";
 import type { ConfigurationEdit } from "#formats/editing/index.js";
 import { EDITORS } from "#formats/index.js";
-import { type ConfigurationTree, err, type FleetHost, type HostId, ok, type Result } from "#model/index.js";
+import {
+  addTo,
+  type ConfigurationTree,
+  err,
+  type FleetHost,
+  type HostId,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { type FilePart, holdingFile, partOf } from "./holding-file.js";
 import { describeEdit, refusal, type Told } from "./messages.js";
 
@@ -106,7 +114,7 @@ function sortByFile(
   for (const edit of edits) {
     const part = holdingFile(edit, parts);
     if (part === null) return err(refusal.noFile(host.id, describeEdit(edit)));
-    sorted.set(part, [...(sorted.get(part) ?? []), edit]);
+    addTo(sorted, part, edit);
   }
   return ok(sorted);
 }

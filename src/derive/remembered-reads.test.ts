@@ -7,7 +7,7 @@ import { recordingTree } from "./recording-tree.js";
 const FILE: ConfigurationFile = {
   dialect: "netplan",
   path: "n",
-  at: null,
+
   source: { file: "fleet", line: 1, column: 1 },
 };
 const withMtu = (mtu: number): string => `network: { version: 2, ethernets: { e0: { mtu: ${mtu} } } }\n`;

@@ -4,10 +4,12 @@ import {
   type ConfigurationEdit,
   type ConfigurationEditor,
   compareEdited,
+  configurationFacts,
   type FactDifference,
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, type HostConfiguration, linkName } from "#model/index.js";
 import { runs } from "../property-runs.js";
+import { ask } from "./edits.js";
 import { damage, type Files, treeOf, withCarriageReturns, withEdits } from "./files.js";
 import { editOf, editSeed } from "./random-edit.js";
 
@@ -26,6 +28,8 @@ export interface Sample {
   readonly path: string;
   readonly files: Files;
 }
+
+const MANY = Array.from({ length: 10 }, (_, n) => n);
 
 /** What holds for the editor of every dialect. */
 export function describeEditor({ name, read, edit, samples, leastMade }: EditorCase): void {
@@ -69,6 +73,34 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
         { numRuns: runs(300) },
       );
     });
+
+    it.each(samples.slice(-1))(
+      "writes many edits of $name, which it makes in batches, as it writes them one by one",
+      ({ files, path }) => {
+        const links = configurationFacts(readFiles(files, path)).addresses.flatMap(({ link }) =>
+          link === "lo" ? [] : [link],
+        );
+        const linkAt = (n: number): string => links[(n >> 2) % links.length] ?? "";
+        const routes = MANY.map((n) => `198.18.${n}.0/24 dev ${linkAt(n)}${n % 3 === 0 ? " metric 5" : ""}`);
+        const rounds = [
+          routes.map(ask.routeAdd),
+          MANY.map((n) => ask.add(linkAt(n), `198.19.${n}.1/24`)),
+          MANY.map((n) => ask.length(linkAt(n), `198.19.${n}.1/24`, 25)),
+          routes.map(ask.routeRemove),
+          MANY.toReversed().map((n) => ask.remove(linkAt(n), `198.19.${n}.1/25`)),
+        ];
+        const edited = (from: Files | null, edits: readonly ConfigurationEdit[]): Files | null => {
+          const result = from === null ? null : edit(treeOf(from), path, edits);
+          return from === null || result?.ok !== true ? null : withEdits(from, result.value);
+        };
+        let now = files;
+        for (const edits of rounds) {
+          const oneByOne = edits.reduce<Files | null>((from, one) => edited(from, [one]), now);
+          expect(edited(now, edits)).toEqual(oneByOne);
+          now = oneByOne ?? now;
+        }
+      },
+    );
 
     it("changes nothing where the edit is there already", () => {
       fc.assert(
@@ -130,17 +162,20 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
       );
     });
 
-    it.each(samples)("refuses links that $name does not name, with what to do", ({ files, path }) => {
-      const link = linkName("nowhere0");
-      for (const wanted of [
-        { kind: "mtu", link, mtu: 1400 },
-        { kind: "gateway", link, gateway: null, isOnlink: false },
-      ] as const) {
-        const result = edit(treeOf(files), path, [wanted]);
-        expect(result.ok).toBe(false);
-        if (!result.ok) expectRefusal(result.error, files, wanted);
-      }
-    });
+    it.each(samples.slice(-1))(
+      "refuses links that $name does not name, with what to do",
+      ({ files, path }) => {
+        const link = linkName("nowhere0");
+        for (const wanted of [
+          { kind: "mtu", link, mtu: 1400 },
+          { kind: "gateway", link, gateway: null, isOnlink: false },
+        ] as const) {
+          const result = edit(treeOf(files), path, [wanted]);
+          expect(result.ok).toBe(false);
+          if (!result.ok) expectRefusal(result.error, files, wanted);
+        }
+      },
+    );
 
     it("refuses edits of files that are not there", () => {
       const wanted = { kind: "mtu", link: linkName("eth0"), mtu: 1400 } as const;

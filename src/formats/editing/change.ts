@@ -40,9 +40,11 @@ export type Task =
  */
 export function tasksOf(edits: readonly ConfigurationEdit[]): readonly Task[] {
   const partners = new Map<ConfigurationEdit, ConfigurationEdit>();
+  const removals = edits.filter(({ kind }) => kind.endsWith("-remove"));
+  const additions = edits.filter(({ kind }) => kind.endsWith("-add"));
   for (const isCloseEnough of [sameNetwork, sameLink]) {
-    for (const edit of edits) {
-      const partner = edits.find((other) => !partners.has(other) && isCloseEnough(edit, other));
+    for (const edit of removals) {
+      const partner = additions.find((other) => !partners.has(other) && isCloseEnough(edit, other));
       if (partner !== undefined && !partners.has(edit)) partners.set(edit, partner).set(partner, edit);
     }
   }

@@ -10,6 +10,7 @@ import {
   type YAMLSeq,
 } from "yaml";
 import { parseYaml } from "#formats/yaml/index.js";
+import { cached } from "#model/index.js";
 import { insertLines, lineAt, type Proposal, removeLines, type TextFile } from "./text.js";
 
 /** One YAML text with the nodes that it is made of, each with its range. */
@@ -24,11 +25,14 @@ export function openYaml(path: string, text: string): YamlFile | null {
   return { path, text, root: contents };
 }
 
+const pairsByKey = new WeakMap<YAMLMap, ReadonlyMap<unknown, Pair>>();
+
 /** The last pair of that key, as the reader takes it. */
 export function pairOf(map: unknown, key: string): Pair | null {
-  return isMap(map)
-    ? (map.items.findLast((pair) => isScalar(pair.key) && pair.key.value === key) ?? null)
-    : null;
+  if (!isMap(map)) return null;
+  const index = (): ReadonlyMap<unknown, Pair> =>
+    new Map(map.items.map((pair) => [isScalar(pair.key) ? pair.key.value : null, pair]));
+  return cached(pairsByKey, map, index).get(key) ?? null;
 }
 
 /** The mapping below a chain of keys, or null. */

@@ -6,6 +6,7 @@ import {
   ok,
   type Source,
 } from "#model/index.js";
+import { type Batch, joinBatch, linkOfChange, newBatch } from "./batch.js";
 import { type Change, formatChange, formatOld, type Task, tasksOf } from "./change.js";
 import type { ConfigurationEdit, ConfigurationEditor } from "./configuration-edit.js";
 import { mentionsLink } from "./facts.js";
@@ -47,7 +48,7 @@ export interface EditRequest {
 }
 
 /** What a dialect answers when it is asked for a change. */
-export type Proposed = readonly Proposal[] | Obstacle;
+export type Proposed = Iterable<Proposal> | Obstacle;
 
 /** Why a dialect has no way: what was found instead of a line that can be edited, as half a sentence. */
 export interface Obstacle {
@@ -60,17 +61,28 @@ interface Editing {
   readonly path: string;
   overlay: Overlay;
   configuration: HostConfiguration;
+  /** The splices that made the overlay of the one before. */
+  last: Proposal;
 }
 
+/** Up to so many edits, each is read again by itself. */
+const FEW = 8;
+
 /**
- * An editor that makes edits one after the other in memory; each is read again and kept only where it means exactly what was asked. It
+ * An editor that makes edits one after the other in memory; each is read again, many in batches, and kept only where it means exactly what was asked. It
  * answers with the files whose text differs, or with the first refusal and its place in the files as they were.
  */
 export function changeEditor(dialect: EditableDialect): ConfigurationEditor {
   return (tree, path, edits) => {
-    const start = { dialect, path, overlay: overlayOf(tree, []), configuration: dialect.read(tree, path) };
+    const start = {
+      dialect,
+      path,
+      overlay: overlayOf(tree, []),
+      configuration: dialect.read(tree, path),
+      last: [],
+    };
     const editing: Editing = { ...start };
-    for (const task of tasksOf(edits)) {
+    for (const task of leftByBatches(editing, tasksOf(edits))) {
       const refusal = carryOut(editing, task);
       if (refusal === null) continue;
       const placed = editing.overlay === start.overlay ? refusal : carryOut(start, task);
@@ -78,6 +90,54 @@ export function changeEditor(dialect: EditableDialect): ConfigurationEditor {
     }
     return ok(changedFiles(editing.overlay));
   };
+}
+
+/** Carries out what batches can, and gives each other task when its turn has come. A batch that fails is halved. */
+function* leftByBatches(editing: Editing, tasks: readonly Task[]): Generator<Task> {
+  const lastOfLinks = new Set(
+    new Map(tasks.map((task) => [task.kind === "change" && linkOfChange(task.change), task])).values(),
+  );
+  let most = tasks.length > FEW ? tasks.length : 0;
+  for (let at = 0; at < tasks.length; ) {
+    const { changes, splices } = gatherBatch(
+      editing,
+      most < 2 ? [] : tasks.slice(at, at + most),
+      lastOfLinks,
+    );
+    if (changes.length < 2) {
+      yield* tasks.slice(at, at + 1);
+      at += 1;
+      most = most === 1 ? 2 : most;
+    } else if (trySplices(editing, splices, changes) === "kept") {
+      at += changes.length;
+      most = Math.min(2 * most, tasks.length);
+    } else most = changes.length >> 1;
+  }
+}
+
+/** The first tasks, as far as they need no more than their most natural way. */
+function gatherBatch(editing: Editing, tasks: readonly Task[], lastOfLinks: ReadonlySet<Task>): Batch {
+  const { dialect, path, overlay, configuration } = editing;
+  const batch = newBatch(editing.last);
+  for (const task of tasks) {
+    if (task.kind !== "change" || linkRefusal(editing, linksOf(task.change), "") !== null) break;
+    const { change, places, isThere } = lookUp(configuration, task.change);
+    const isOldMissing = task.edit.kind === "address-length" && places.length === 0;
+    if (isThere || isOldMissing || places.length > 1) break;
+    const proposed = dialect.propose({
+      tree: overlay,
+      path,
+      configuration,
+      change,
+      place: places[0] ?? null,
+    });
+    const [first] = "found" in proposed ? [] : proposed;
+    const splices = first?.filter(
+      ({ path, start, end, text }) => overlay.read(path)?.slice(start, end) !== text,
+    );
+    if (splices === undefined || !joinBatch(batch, change, splices, lastOfLinks.has(task))) break;
+  }
+  return batch;
 }
 
 function carryOut(editing: Editing, task: Task): Told | null {
@@ -130,18 +190,28 @@ function tryProposals(
   if ("found" in proposed) return obstacle(what, { ...proposed, hint });
   let difference: string | null = null;
   for (const proposal of proposed) {
-    const next = withSplices(overlay, proposal);
-    if (next === null) continue;
-    const after = dialect.read(next, path);
-    const other = otherDifference(configuration, after, change);
-    if (other === null) {
-      editing.overlay = next;
-      editing.configuration = after;
-      return null;
-    }
-    difference ??= other;
+    const tried = trySplices(editing, proposal, [change]);
+    if (tried === "kept") return null;
+    difference ??= tried.difference;
   }
   return otherMeaning(what, { difference: difference ?? "cannot be written there", source: place, hint });
+}
+
+/** Keeps the splices where they mean exactly the changes; `difference` is null where they cannot be carried out. */
+function trySplices(
+  editing: Editing,
+  splices: Proposal,
+  changes: readonly Change[],
+): "kept" | { readonly difference: string | null } {
+  const next = withSplices(editing.overlay, splices);
+  if (next === null) return { difference: null };
+  const after = editing.dialect.read(next, editing.path);
+  const difference = otherDifference(editing.configuration, after, changes);
+  if (difference !== null) return { difference };
+  editing.overlay = next;
+  editing.configuration = after;
+  editing.last = splices;
+  return "kept";
 }
 
 /** Links must be known to the reader by name: what a file says of a pattern may be true of others too. */

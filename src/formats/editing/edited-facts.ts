@@ -208,10 +208,11 @@ function differ(wanted: readonly string[], found: readonly string[]): readonly F
 
 /** The texts of the first list that the second does not have, counted. */
 export function without(texts: readonly string[], taken: readonly string[]): readonly string[] {
-  const left = [...taken];
+  const left = new Map<string, number>();
+  for (const text of taken) left.set(text, (left.get(text) ?? 0) + 1);
   return texts.filter((text) => {
-    const at = left.indexOf(text);
-    if (at >= 0) left.splice(at, 1);
-    return at < 0;
+    const count = left.get(text) ?? 0;
+    left.set(text, count - 1);
+    return count <= 0;
   });
 }

@@ -2,6 +2,8 @@ import { hostPrefix, samePrefix } from "#ip/index.js";
 import {
   type Address,
   type BootStep,
+  cached,
+  groupBy,
   type HostConfiguration,
   type LinkName,
   MAIN_TABLE,
@@ -10,7 +12,7 @@ import {
 } from "#model/index.js";
 import type { AddressChange, RouteChange } from "./change.js";
 import type { EditedRoute } from "./configuration-edit.js";
-import { addressOfStep, routeOfStep } from "./configuration-facts.js";
+import { addressOfStep, mtusOf, routeOfStep } from "./configuration-facts.js";
 
 /** The steps that say the old or the new value of a change. */
 export function stepsOf(
@@ -21,7 +23,9 @@ export function stepsOf(
   if (change.kind === "route") return change[side] === null ? [] : routeSteps(configuration, change[side]);
   if (change[side] === null) return [];
   const wanted = { link: change.link, ip: change[side].address, length: change[side].length };
-  return configuration.steps.filter((step) => addressOfStep(step).some((one) => isAddress(one, wanted)));
+  return stepsOfLink(configuration, change.link).filter((step) =>
+    addressOfStep(step).some((one) => isAddress(one, wanted)),
+  );
 }
 
 /** Whether an address is the one that an edit names. */
@@ -31,10 +35,33 @@ export function isAddress(address: Address, wanted: Pick<Address, "link" | "ip" 
 
 /** A route without a metric means that of metric 0, or else of any metric. */
 function routeSteps({ steps }: HostConfiguration, route: EditedRoute): readonly BootStep[] {
+  const near = cached(byDestination, steps, indexRoutes).get(route.destination.address) ?? [];
   const ofMetric = (metric: number | null): readonly BootStep[] =>
-    steps.filter((step) => routeOfStep(step).some((found) => matchesRoute(found, { ...route, metric })));
+    near.filter((step) => routeOfStep(step).some((found) => matchesRoute(found, { ...route, metric })));
   const plain = ofMetric(route.metric ?? 0);
   return plain.length > 0 ? plain : ofMetric(route.metric);
+}
+
+const byDestination = new WeakMap<readonly BootStep[], ReadonlyMap<number | null, readonly BootStep[]>>();
+
+function indexRoutes(steps: readonly BootStep[]): ReadonlyMap<number | null, readonly BootStep[]> {
+  return groupBy(steps, ({ operation }) =>
+    "route" in operation ? operation.route.destination.address : null,
+  );
+}
+
+const byLink = new WeakMap<readonly BootStep[], ReadonlyMap<LinkName | null, readonly BootStep[]>>();
+
+/** The steps that change a link, in their order. */
+export function stepsOfLink({ steps }: HostConfiguration, link: LinkName): readonly BootStep[] {
+  return (
+    cached(byLink, steps, () => groupBy(steps, ({ operation }) => linkOfOperation(operation))).get(link) ?? []
+  );
+}
+
+/** The MTU that the files give a link in the end. */
+export function mtuOfLink(configuration: HostConfiguration, link: LinkName): number | undefined {
+  return mtusOf(stepsOfLink(configuration, link)).get(link);
 }
 
 /** Whether a route is the one to the gateway of another alone, which makes that gateway on-link. */
@@ -44,14 +71,14 @@ export function isRouteToGateway(route: Route, { gateway, link }: Pick<Route, "g
 }
 
 /** The steps that set the MTU of a link that is there. */
-export function mtuSteps({ steps }: HostConfiguration, link: LinkName): readonly BootStep[] {
-  return steps.filter(({ operation }) => operation.kind === "link-mtu" && operation.link === link);
+export function mtuSteps(configuration: HostConfiguration, link: LinkName): readonly BootStep[] {
+  return stepsOfLink(configuration, link).filter(({ operation }) => operation.kind === "link-mtu");
 }
 
 /** Whether the files say anything of a link. */
 export function mentionsLink(configuration: HostConfiguration, link: LinkName): boolean {
   return (
-    configuration.steps.some(({ operation }) => linkOfOperation(operation) === link) ||
+    stepsOfLink(configuration, link).length > 0 ||
     configuration.dynamicLinks.some((dynamic) => dynamic.link === link)
   );
 }

@@ -39,7 +39,7 @@ export {
   type YamlValue,
 } from "./edit-yaml.js";
 export { compareEdited, type FactDifference } from "./edited-facts.js";
-export { isRouteToGateway, linkOfOperation, matchesRoute } from "./facts.js";
+export { isRouteToGateway, matchesRoute, stepsOfLink } from "./facts.js";
 export { isFlagEdit } from "./flags.js";
 export { asGatewayKey, changedKeys, formatDestination, formatGateway, givenKeys, type Keys } from "./keys.js";
 export { type AddressWays, networkEditor, type Old, type RouteWays } from "./network-editor.js";

@@ -1,7 +1,7 @@
 import type { HostConfiguration, Source } from "#model/index.js";
 import type { Change } from "./change.js";
-import { mtusOf, routeOfStep } from "./configuration-facts.js";
-import { mtuSteps, stepsOf } from "./facts.js";
+import { routeOfStep } from "./configuration-facts.js";
+import { mtuOfLink, mtuSteps, stepsOf } from "./facts.js";
 
 /** A change as far as the files do not say it yet. */
 export interface Wanted {
@@ -16,7 +16,7 @@ export interface Wanted {
 export function lookUp(configuration: HostConfiguration, change: Change): Wanted {
   if (change.kind === "mtu") {
     const places = mtuSteps(configuration, change.link).map(({ source }) => source);
-    const isThere = mtusOf(configuration.steps).get(change.link) === change.mtu;
+    const isThere = mtuOfLink(configuration, change.link) === change.mtu;
     return { change, places: places.slice(-1), isThere };
   }
   const old = stepsOf(configuration, change, "from");

@@ -1,11 +1,17 @@
 import { type Cidr, formatPrefix } from "#ip/index.js";
-import type { ConfigurationTree, LinkName, Source } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  cached,
+  type HostConfiguration,
+  type LinkName,
+  type Source,
+} from "#model/index.js";
 import type { AddressChange, Change, MtuChange, RouteChange } from "./change.js";
 import type { ConfigurationEditor, EditedRoute } from "./configuration-edit.js";
 import { changeEditor, type EditableDialect, type EditRequest, type Proposed } from "./edit.js";
 import type { Proposal } from "./text.js";
 
-/** What a network dialect knows of its own files, opened once for each change. */
+/** What a network dialect knows of its own files, opened once for each state of them. */
 export interface NetworkDialect<Files, Found> {
   readonly read: EditableDialect["read"];
   readonly open: (tree: ConfigurationTree, path: string) => Files;
@@ -45,8 +51,9 @@ interface EditHints {
 
 /** The editor of a dialect from its ways to make each kind of change. */
 export function networkEditor<Files, Found>(dialect: NetworkDialect<Files, Found>): ConfigurationEditor {
-  const propose = ({ tree, path, change, place }: EditRequest): Proposed => {
-    const files = dialect.open(tree, path);
+  const opened = new WeakMap<HostConfiguration, Files>();
+  const propose = ({ tree, path, configuration, change, place }: EditRequest): Proposed => {
+    const files = cached(opened, configuration, () => dialect.open(tree, path));
     const found = place === null ? null : dialect.find(files, place);
     if (change.kind === "address") return proposeAddress(dialect.address, files, change, found);
     if (change.kind === "route") return proposeRoute(dialect.route, files, change, found);

@@ -2,24 +2,27 @@ import type { Address, BootStep, HostConfiguration, LinkName } from "#model/inde
 import { companionSteps } from "./address-companions.js";
 import type { AddressChange, Change, RouteChange } from "./change.js";
 import type { EditedRoute } from "./configuration-edit.js";
-import { addressOfStep, fingerprint, isUsualBroadcast, mtusOf, routeOfStep } from "./configuration-facts.js";
+import { addressOfStep, fingerprint, isUsualBroadcast, routeOfStep } from "./configuration-facts.js";
 import { without } from "./edited-facts.js";
-import { isAddress, linkOfOperation, mtuSteps, stepsOf } from "./facts.js";
+import { isAddress, linkOfOperation, mtuOfLink, mtuSteps, stepsOf, stepsOfLink } from "./facts.js";
 
 /**
- * Compares the facts before and after an edit with the change that was asked for.
+ * Compares the facts before and after an edit with the changes that were asked for.
  *
  * @returns null where exactly that has changed; else what else has, or what has not, as half a sentence.
  */
 export function otherDifference(
   before: HostConfiguration,
   after: HostConfiguration,
-  change: Change,
+  changes: readonly Change[],
 ): string | null {
   return (
-    subjectDifference(before, after, change) ??
-    stepDifference(restOf(before, change), restOf(after, change)) ??
-    factDifference(before, after, change)
+    changes.reduce<string | null>(
+      (found, change) => found ?? subjectDifference(before, after, change),
+      null,
+    ) ??
+    stepDifference(restOf(before, changes), restOf(after, changes)) ??
+    factDifference(before, after, changes)
   );
 }
 
@@ -30,9 +33,7 @@ function subjectDifference(
 ): string | null {
   switch (change.kind) {
     case "mtu":
-      return mtusOf(after.steps).get(change.link) === change.mtu
-        ? null
-        : "leaves the MTU as another line sets it";
+      return mtuOfLink(after, change.link) === change.mtu ? null : "leaves the MTU as another line sets it";
     case "address":
       return addressDifference(before, after, change);
     case "route":
@@ -57,7 +58,7 @@ function addressDifference(
 
 /** Which of the link's addresses it is: the first of a network is the primary one. */
 function rankOf(configuration: HostConfiguration, address: Address): number {
-  const ofLink = configuration.steps.flatMap(addressOfStep).filter(({ link }) => link === address.link);
+  const ofLink = stepsOfLink(configuration, address.link).flatMap(addressOfStep);
   return ofLink.findIndex((one) => isAddress(one, address));
 }
 
@@ -94,22 +95,25 @@ function isSameRoute(from: EditedRoute, to: EditedRoute | null): boolean {
   return to !== null && JSON.stringify({ ...from, metric: to.metric }) === JSON.stringify(to);
 }
 
-/** The steps that the change says nothing of; what a tool does by itself follows from them. */
-function restOf(configuration: HostConfiguration, change: Change): readonly BootStep[] {
-  const subject = new Set(subjectSteps(configuration, change));
+/** The steps that the changes say nothing of; what a tool does by itself follows from them. */
+function restOf(configuration: HostConfiguration, changes: readonly Change[]): readonly BootStep[] {
+  const named = changes.flatMap((change) =>
+    change.kind === "mtu"
+      ? mtuSteps(configuration, change.link)
+      : [...stepsOf(configuration, change, "from"), ...stepsOf(configuration, change, "to")],
+  );
+  const subject = new Set([...named, ...companionSteps(configuration.steps, named)]);
   const rest = configuration.steps.filter((step) => step.habitOf === undefined && !subject.has(step));
-  return change.kind === "mtu" ? withoutMtu(rest, change.link) : rest;
+  return withoutMtus(
+    rest,
+    changes.flatMap((change) => (change.kind === "mtu" ? [change.link] : [])),
+  );
 }
 
-function subjectSteps(configuration: HostConfiguration, change: Change): readonly BootStep[] {
-  if (change.kind === "mtu") return mtuSteps(configuration, change.link);
-  const steps = [...stepsOf(configuration, change, "from"), ...stepsOf(configuration, change, "to")];
-  return [...steps, ...companionSteps(configuration.steps, steps)];
-}
-
-/** The link that is made with the MTU, and those that stand on it and take it over. */
-function withoutMtu(steps: readonly BootStep[], link: LinkName): readonly BootStep[] {
-  const dependent = new Set<LinkName>([link]);
+/** The links that are made with the MTUs, and those that stand on them and take them over. */
+function withoutMtus(steps: readonly BootStep[], links: readonly LinkName[]): readonly BootStep[] {
+  if (links.length === 0) return steps;
+  const dependent = new Set(links);
   return steps.map((step) => {
     if (step.operation.kind !== "link-add") return step;
     const { link: made } = step.operation;
@@ -132,9 +136,16 @@ function stepDifference(before: readonly BootStep[], after: readonly BootStep[])
   return null;
 }
 
-function factDifference(before: HostConfiguration, after: HostConfiguration, change: Change): string | null {
+function factDifference(
+  before: HostConfiguration,
+  after: HostConfiguration,
+  changes: readonly Change[],
+): string | null {
+  const readdressed = new Set<LinkName | null>(
+    changes.flatMap((change) => (change.kind === "address" ? [change.link] : [])),
+  );
   const pools = ({ dhcpRanges }: HostConfiguration): unknown =>
-    dhcpRanges.filter(({ link }) => change.kind !== "address" || link !== change.link);
+    dhcpRanges.filter(({ link }) => !readdressed.has(link));
   const facts = [
     ["links with addresses from elsewhere", before.dynamicLinks, after.dynamicLinks],
     ["IPv6", before.ipv6, after.ipv6],

@@ -45,7 +45,9 @@ export interface PlacedEntry<S extends Section = Section> {
 /** The entry that a reader names by that place, or null. */
 export function findEntry<S extends Section>(sections: readonly S[], place: Source): PlacedEntry<S> | null {
   for (const section of sections) {
-    const entry = section.entries.find(({ source }) => formatSource(source) === formatSource(place));
+    const entry = section.entries.find(
+      ({ source }) => source.line === place.line && formatSource(source) === formatSource(place),
+    );
     if (entry !== undefined) return { section, entry };
   }
   return null;

@@ -2,8 +2,8 @@ import type { ConfigurationTree } from "#model/index.js";
 import { type NixSource, readSource } from "./edit-source.js";
 import { readNixos } from "./read.js";
 
-/** The files that the reader opens for a module, with one of them first where it is named. */
-export function readFiles(tree: ConfigurationTree, path: string, first: string | null): readonly NixSource[] {
+/** The files that the reader opens for a module. */
+export function readFiles(tree: ConfigurationTree, path: string): readonly NixSource[] {
   const texts = new Map<string, string>();
   const read = (file: string): string | null => {
     const text = tree.read(file);
@@ -11,6 +11,5 @@ export function readFiles(tree: ConfigurationTree, path: string, first: string |
     return text;
   };
   readNixos({ read, list: tree.list }, path);
-  const sources = [...texts].map(([file, text]) => readSource(file, text));
-  return [...sources.filter((each) => each.path === first), ...sources.filter((each) => each.path !== first)];
+  return [...texts].map(([file, text]) => readSource(file, text));
 }

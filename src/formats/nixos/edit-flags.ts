@@ -9,7 +9,7 @@ const EXTRA_FLAGS: readonly string[] = ["services", "k3s", "extraFlags"];
 
 /** Ways to give k3s another flag: the value where it stands as a literal, else a new flag among the others. */
 export function proposeFlags(tree: ConfigurationTree, path: string, change: FlagChange): readonly Proposal[] {
-  const sources = readFiles(tree, path, null);
+  const sources = readFiles(tree, path);
   const bindings = sources.flatMap((source) => flagBindings(source).map((binding) => ({ source, binding })));
   const { flag, from, to } = change;
   if (from !== null) {
@@ -19,7 +19,7 @@ export function proposeFlags(tree: ConfigurationTree, path: string, change: Flag
       start: first?.binding.start ?? 0,
       end: first?.binding.semicolon ?? 0,
     };
-    return literalWays(sources, [{ kind: "word", from, to }], near);
+    return [...literalWays(sources, [{ kind: "word", from, to }], near)];
   }
   const added = `--${flag}=${to}`;
   const among = bindings.flatMap(({ source, binding }) => {

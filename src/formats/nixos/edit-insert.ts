@@ -13,12 +13,7 @@ export function insertOption(
   option: readonly string[],
   value: ValueText,
 ): readonly Proposal[] {
-  const anchors = sources
-    .flatMap((source) => source.bindings.map((binding) => ({ source, binding })))
-    .map(({ source, binding }) => ({ source, binding, shared: sharedLength(binding.path, option) }))
-    .filter(({ shared }) => shared > 0)
-    .sort((a, b) => rank(b, option) - rank(a, option))
-    .slice(0, MOST_ANCHORS);
+  const anchors = nearestAnchors(sources, option);
   const statement = (skipped: number): ValueText => {
     return (indent) => `${option.slice(skipped).map(writeName).join(".")} = ${value(indent)};`;
   };
@@ -33,8 +28,23 @@ export function insertOption(
 }
 
 interface Anchor {
+  readonly source: NixSource;
   readonly binding: NixBinding;
   readonly shared: number;
+}
+
+/** Of equals the earlier goes first. */
+function nearestAnchors(sources: readonly NixSource[], option: readonly string[]): readonly Anchor[] {
+  let nearest: readonly Anchor[] = [];
+  for (const source of sources) {
+    for (const binding of source.bindings) {
+      const anchor = { source, binding, shared: sharedLength(binding.path, option) };
+      const last = nearest[MOST_ANCHORS - 1];
+      if (anchor.shared === 0 || (last !== undefined && rank(anchor, option) <= rank(last, option))) continue;
+      nearest = [...nearest, anchor].sort((a, b) => rank(b, option) - rank(a, option)).slice(0, MOST_ANCHORS);
+    }
+  }
+  return nearest;
 }
 
 /** The more names are shared the nearer; of equals the set around goes before a neighbour, and a neighbour in the same set before a deeper one. */

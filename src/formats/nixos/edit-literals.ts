@@ -1,5 +1,5 @@
 import type { Proposal, Splice } from "#formats/editing/index.js";
-import type { NixSource } from "./edit-source.js";
+import { type NixSource, tokenFrom } from "./edit-source.js";
 
 /** Where a literal is looked for first. */
 type Near = Omit<Splice, "text">;
@@ -26,19 +26,34 @@ function literalSplices(sources: readonly NixSource[], change: LiteralChange, ne
 }
 
 /** Ways to change several literals at once: each with its nearest place, then other combinations. */
-export function literalWays(
+export function* literalWays(
   sources: readonly NixSource[],
   changes: readonly LiteralChange[],
   near: Near,
-): readonly Proposal[] {
-  const choices = changes
-    .filter(({ from, to }) => from !== to)
-    .map((one) => literalSplices(sources, one, near));
+): Generator<Proposal> {
+  const differing = changes.filter(({ from, to }) => from !== to);
+  if (differing.length === 0) return;
+  // Mostly the first way is taken, and it lies in the value itself: the other tokens are then not looked at.
+  const inside = differing.flatMap((one) => firstInside(sources, one, near));
+  const isInside = inside.length === differing.length;
+  if (isInside) yield inside;
+  const choices = differing.map((one) => literalSplices(sources, one, near));
   const combined = choices.reduce<readonly Proposal[]>(
     (ways, splices) => ways.flatMap((way) => splices.map((splice) => [...way, splice])),
     [[]],
   );
-  return choices.length === 0 ? [] : combined.slice(0, MOST_PLACES * MOST_PLACES);
+  yield* combined.slice(isInside ? 1 : 0, MOST_PLACES * MOST_PLACES);
+}
+
+function firstInside(sources: readonly NixSource[], change: LiteralChange, near: Near): readonly Splice[] {
+  const source = sources.find(({ path }) => path === near.path);
+  if (source === undefined) return [];
+  const tokens = source.tokens.slice(
+    Math.max(0, tokenFrom(source, near.start) - 1),
+    tokenFrom(source, near.end),
+  );
+  const found = splicesIn({ ...source, tokens }, change);
+  return found.filter(({ start, end }) => start >= near.start && end <= near.end).slice(0, 1);
 }
 
 function farness(splice: Splice, near: Near): number {

@@ -1,13 +1,14 @@
-import type {
-  AddressChange,
-  EditRequest,
-  MtuChange,
-  Proposal,
-  Proposed,
-  RouteChange,
+import {
+  type AddressChange,
+  type EditRequest,
+  type MtuChange,
+  type Proposal,
+  type Proposed,
+  type RouteChange,
+  stepsOfLink,
 } from "#formats/editing/index.js";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
-import { isDefaultRoute, type Source } from "#model/index.js";
+import { cached, type HostConfiguration, isDefaultRoute, type Source } from "#model/index.js";
 import { readFiles } from "./edit-files.js";
 import {
   insertItemBehind,
@@ -30,19 +31,30 @@ interface Work {
   readonly options: LinkOptions;
 }
 
+/** The files of each state that changes are proposed for. */
+const opened = new WeakMap<HostConfiguration, readonly NixSource[]>();
+
 /** Ways to make one change in NixOS modules: literals first, then whole items and options. */
 export function proposeNixos(request: EditRequest): Proposed {
   const { change, place } = request;
-  const sources = readFiles(request.tree, request.path, place?.file ?? null);
+  const all = cached(opened, request.configuration, () => readFiles(request.tree, request.path));
+  const sources = all.toSorted((a, b) => Number(b.path === place?.file) - Number(a.path === place?.file));
   const near = pieceAt(sources, place);
   const link = change.kind === "route" ? (change.to ?? change.from)?.link : change.link;
   const options = linkOptions(request.configuration, link ?? "");
-  const ways = waysTo({ request, sources, near, options });
-  if (ways.length > 0) return ways;
+  const ways = waysTo({ request, sources, near, options })[Symbol.iterator]();
+  const first = ways.next();
+  if (first.done !== true) return chained([first.value], { [Symbol.iterator]: () => ways });
   const written = quoteOf(near);
   const found =
     written === null ? "a value that code computes" : `\`${written}\`, which code computes in part`;
   return { found, source: place };
+}
+
+/** Later ways are worked out only where the earlier ones fail. */
+function* chained(first: Iterable<Proposal>, then: Iterable<Proposal>): Generator<Proposal> {
+  yield* first;
+  yield* then;
 }
 
 /** Longer pieces of a file are no part of a sentence. */
@@ -55,7 +67,7 @@ function quoteOf(near: NixPiece | null): string | null {
   return text.length > LONGEST_QUOTE ? `${text.slice(0, LONGEST_QUOTE)}...` : text;
 }
 
-function waysTo(work: Work): readonly Proposal[] {
+function waysTo(work: Work): Iterable<Proposal> {
   const { change } = work.request;
   switch (change.kind) {
     case "address":
@@ -67,10 +79,10 @@ function waysTo(work: Work): readonly Proposal[] {
   }
 }
 
-function addressWays(work: Work, { from, to, link }: AddressChange): readonly Proposal[] {
+function addressWays(work: Work, { from, to, link }: AddressChange): Iterable<Proposal> {
   const { request, sources, options, near } = work;
   if (from === null && to !== null) {
-    const siblings = request.configuration.steps.flatMap(({ operation, source }) =>
+    const siblings = stepsOfLink(request.configuration, link).flatMap(({ operation, source }) =>
       operation.kind === "address-add" && operation.address.link === link ? [source] : [],
     );
     const last = pieceAt(sources, siblings.at(-1) ?? null);
@@ -84,10 +96,10 @@ function addressWays(work: Work, { from, to, link }: AddressChange): readonly Pr
     { kind: "word", from: formatIPv4(from.address), to: formatIPv4(to.address) },
     { kind: "integer", from: String(from.length), to: String(to.length) },
   ];
-  return [...literalWays(sources, [whole], near), ...literalWays(sources, parts, near)];
+  return chained(literalWays(sources, [whole], near), literalWays(sources, parts, near));
 }
 
-function routeWays(work: Work, { from, to }: RouteChange): readonly Proposal[] {
+function routeWays(work: Work, { from, to }: RouteChange): Iterable<Proposal> {
   const { request, sources, options, near } = work;
   const isDefault = (to ?? from)?.destination.length === 0;
   if (from === null && to !== null) {
@@ -96,7 +108,7 @@ function routeWays(work: Work, { from, to }: RouteChange): readonly Proposal[] {
     );
     const { option, value } = writeRoute(to, options, hasDefault);
     if (isDefault && option.at(-1) === "defaultGateway") return insertOption(sources, option, () => value);
-    const siblings = request.configuration.steps.flatMap(({ operation, source }) => {
+    const siblings = stepsOfLink(request.configuration, to.link).flatMap(({ operation, source }) => {
       const isRoute = operation.kind === "route-add" || operation.kind === "route-append";
       return isRoute && operation.route.link === to.link ? [source] : [];
     });
@@ -109,43 +121,46 @@ function routeWays(work: Work, { from, to }: RouteChange): readonly Proposal[] {
     words.unshift({ kind: "word", from: formatIPv4(from.gateway), to: formatIPv4(to.gateway) });
   const start = near.binding?.valueStart ?? near.start;
   const anew = { path: near.path, start, end: near.end, text: writeRoute(to, options, false).value };
-  return [...literalWays(sources, words, near), [anew]];
+  return chained(literalWays(sources, words, near), [[anew]]);
 }
 
 /** Behind the last of the link's own, else into its list where that is empty, else with a new list. */
-function addItem(
+function* addItem(
   { sources }: Work,
   siblings: readonly Source[],
   added: { readonly option: readonly string[]; readonly item: string },
-): readonly Proposal[] {
-  const behind = siblings.toReversed().flatMap((place) => {
+): Generator<Proposal> {
+  for (const place of siblings.toReversed()) {
     const piece = pieceAt(sources, place);
     const way = piece === null ? null : insertItemBehind(piece, added.item);
-    return way === null ? [] : [way];
-  });
-  const into = sources.flatMap((source) =>
+    if (way !== null) yield way;
+  }
+  yield* sources.flatMap((source) =>
     source.bindings
-      .filter(({ path }) => path.join("\0") === added.option.join("\0"))
+      .filter(
+        ({ path }) =>
+          path.length === added.option.length && path.every((name, at) => name === added.option[at]),
+      )
       .flatMap((binding) => insertItemInto(source, binding, added.item) ?? [])
       .map((splice) => [splice]),
   );
-  return [...behind, ...into, ...insertOption(sources, added.option, listOfOne(added.item))];
+  yield* insertOption(sources, added.option, listOfOne(added.item));
 }
 
 /** A netdev is made with its MTU, so no step says whether, or where, that is written. */
-function mtuWays({ sources, options, request }: Work, { link, mtu }: MtuChange): readonly Proposal[] {
+function mtuWays({ sources, options, request }: Work, { link, mtu }: MtuChange): Iterable<Proposal> {
   const value = options.isNetworkd ? writeString(String(mtu)) : String(mtu);
   const inserted = insertOption(sources, options.mtu, () => value);
-  const replacing = (old: number, place: Source): readonly Proposal[] => {
+  const replacing = (old: number, place: Source): Iterable<Proposal> => {
     const near = pieceAt(sources, place);
     return near === null
       ? []
       : literalWays(sources, [{ kind: "integer", from: String(old), to: String(mtu) }], near);
   };
-  for (const { operation, source } of request.configuration.steps.toReversed()) {
+  for (const { operation, source } of stepsOfLink(request.configuration, link).toReversed()) {
     if (operation.kind === "link-mtu" && operation.link === link) return replacing(operation.mtu, source);
     if (operation.kind === "link-add" && operation.link.name === link)
-      return [...inserted, ...replacing(operation.link.mtu, source)];
+      return chained(inserted, replacing(operation.link.mtu, source));
   }
   return inserted;
 }

@@ -191,9 +191,9 @@ function isEnd({ kind }: Token): boolean {
 
 /** Where the list item or value ends that begins at an offset: a set, list, string or number; null for anything else. */
 export function endOfValue(source: NixSource, start: number): number | null {
-  const index = source.tokens.findIndex((token) => token.at === start);
+  const index = tokenFrom(source, start);
   const token = source.tokens[index];
-  if (token === undefined) return null;
+  if (token?.at !== start) return null;
   if (token.kind === "integer") return start + token.text.length;
   const partner = source.partners.get(index);
   const last = partner === undefined ? undefined : source.tokens[partner];
@@ -203,6 +203,17 @@ export function endOfValue(source: NixSource, start: number): number | null {
 }
 
 /** The bindings around an offset, from the outside. */
+/** The index of the first token that begins at an offset or behind it. */
+export function tokenFrom({ tokens }: NixSource, offset: number): number {
+  let [low, high] = [0, tokens.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((tokens[middle]?.at ?? offset) < offset) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
 function bindingsAround(source: NixSource, offset: number): readonly NixBinding[] {
   return source.bindings
     .filter(({ start, semicolon }) => start <= offset && offset <= semicolon)

@@ -1,6 +1,6 @@
-import { type EditedRoute, linkOfOperation } from "#formats/editing/index.js";
+import { type EditedRoute, stepsOfLink } from "#formats/editing/index.js";
 import { type Cidr, formatIPv4, formatPrefix } from "#ip/index.js";
-import type { HostConfiguration } from "#model/index.js";
+import { type HostConfiguration, linkName } from "#model/index.js";
 import { writeString } from "./edit-insert.js";
 
 /** The options in which the modules speak of a link: those of `networking`, or those of a unit of systemd-networkd. */
@@ -15,8 +15,7 @@ const UNITS: readonly string[] = ["systemd", "network", "networks"];
 
 /** Finds which options the modules use for a link, by the unit of its steps. */
 export function linkOptions(configuration: HostConfiguration, link: string): LinkOptions {
-  const unit = configuration.steps
-    .filter(({ operation }) => linkOfOperation(operation) === link)
+  const unit = stepsOfLink(configuration, linkName(link))
     .map((step) => /^systemd-networkd (.+)\.network$/.exec(step.unit)?.[1])
     .find((name) => name !== undefined);
   const base = unit === undefined ? ["networking", "interfaces", link] : [...UNITS, unit];

@@ -11,6 +11,7 @@ import {
   setKeys,
 } from "#formats/editing/index.js";
 import { newDraft } from "#formats/reading/index.js";
+import { cached } from "#model/index.js";
 import { readDevices } from "./devices.js";
 import { ADDRESS_WAYS } from "./edit-address.js";
 import { ROUTE_WAYS } from "./edit-route.js";
@@ -40,11 +41,15 @@ export const editUci: ConfigurationEditor = networkEditor({
   },
 });
 
+const devicesOf = new WeakMap<Sections, ReturnType<typeof readDevices>>();
+
 /** Where the MTU stands, else in the section that makes the device (a `device`, or the interface of a bridge), else in a new one. */
 function proposeMtu(files: Sections, { link, mtu }: MtuChange): Proposed {
   const set = (section: Section): Proposal => setKeys(section, { mtu });
   const interfaces = interfacesOf(files, link);
-  const place = readDevices(files.document, newDraft([])).get(link)?.source;
+  const place = cached(devicesOf, files, ({ document }) => readDevices(document, newDraft([]))).get(
+    link,
+  )?.source;
   const devices = files.sections.filter(({ source }) => source === place);
   const written = [...interfaces, ...devices].filter((section) => countingEntry(section, "mtu") !== null);
   if (written.length + devices.length > 0) return [...written, ...devices].map(set);
