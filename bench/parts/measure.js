@@ -127,7 +127,7 @@ function medianOf(result, time) {
  *
  * @param {readonly (readonly [number, number])[]} points
  */
-function growthOf(points) {
+export function growthOf(points) {
   const logs = points
     .filter(([size, ms]) => size > 0 && ms > 0)
     .map(([size, ms]) => /** @type {const} */ ([Math.log(size), Math.log(ms)]));

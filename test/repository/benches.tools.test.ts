@@ -10,13 +10,16 @@ const BENCHES = readdirSync(join(ROOT, "bench")).filter((file) => file.endsWith(
 /** It counts orders and measures no time. */
 const ORDERS = "orders.js";
 
+/** It measures several commands at each size. */
+const INPUTS = "inputs.js";
+
 /** They make hosts on this machine, as root: `npm run bench incident-lab`. */
 const ON_HOSTS = ["firewalls.js", "host-program.js", "incident-lab.js", "restart-gap.js", "ssh-matrix.js"];
 
 beforeAll(buildPointsman);
 
 describe("The benches", () => {
-  it.each(BENCHES.filter((file) => file !== ORDERS && !ON_HOSTS.includes(file)))(
+  it.each(BENCHES.filter((file) => file !== ORDERS && file !== INPUTS && !ON_HOSTS.includes(file)))(
     "%s measures its smallest size and prints one JSON document",
     (file) => {
       const done = spawnSync(process.execPath, [join(ROOT, "bench", file)], {
@@ -42,6 +45,17 @@ describe("The benches", () => {
     const { scenarios, totals } = JSON.parse(done.stdout);
     expect(scenarios).toBe(1);
     expect(totals.pointsman.alwaysSafe + totals.pointsman.neverSafe).toBe(1);
+  });
+
+  it("inputs.js runs the commands of one small input and prints one JSON document", () => {
+    const done = spawnSync(process.execPath, [join(ROOT, "bench", INPUTS)], {
+      encoding: "utf8",
+      env: { ...process.env, BENCH_SMOKE: "1" },
+    });
+    expect(done.stderr).toBe("");
+    const { id, results } = JSON.parse(done.stdout);
+    expect(id).toBe("B11");
+    expect(results).toMatchObject(Array(4).fill({ runs: [{ exit: 0, peakMiB: expect.any(Number) }] }));
   });
 
   it.each(ON_HOSTS)("%s names its machine where it is to measure nothing", (file) => {
