@@ -231,6 +231,8 @@ export class Graphs {
 /** Whether two cells do the same with packets from their address. */
 function isSameAsSource(one: Cell | undefined, other: Cell | undefined): boolean {
   return (
-    one?.isOdd === other?.isOdd && [...(one?.refusing ?? [])].join() === [...(other?.refusing ?? [])].join()
+    one?.isOdd === other?.isOdd &&
+    (one?.refusing === other?.refusing ||
+      [...(one?.refusing ?? [])].join() === [...(other?.refusing ?? [])].join())
   );
 }

@@ -148,8 +148,6 @@ export function cellOf(
   if (known !== undefined) return known;
   const exits = [...treatments.flatMap((treatment) => treatment.exits), ...(recalled ?? [])];
   const distinct = [...new Map(exits.map((exit) => [nameExit(exit), exit])).values()];
-  const refusing = treatments.flatMap((treatment) => treatment.refusing);
-  const isAlways = (link: LinkName): boolean => treatments.every((each) => each.refusing.includes(link));
   const cell: Cell = {
     isOdd: treatments.some(({ kind }) => kind === "odd"),
     mayBeOwn: treatments.some(({ kind }) => kind === "own"),
@@ -159,10 +157,26 @@ export function cellOf(
       return { link, nextHop, source, out: portOf(router, link), crossing: null };
     }),
     sources: [...new Set(treatments.flatMap(({ sources }) => sources))],
-    refusing: refusing.length === 0 ? null : new Map(refusing.map((link) => [link, isAlways(link)])),
+    refusing: refusingOf(treatments.map(({ refusing }) => refusing)),
   };
   router.cells.set(name, cell);
   return cell;
+}
+
+type Refusers = readonly (readonly LinkName[])[];
+
+/** By the first list. All own addresses of a host have the same lists, and a host may have thousands of addresses and links. */
+const lastRefusing = new WeakMap<object, { readonly lists: Refusers; readonly refusing: Cell["refusing"] }>();
+
+function refusingOf(lists: Refusers): Cell["refusing"] {
+  const [first] = lists;
+  if (first === undefined || lists.every(({ length }) => length === 0)) return null;
+  const known = lastRefusing.get(first);
+  if (known !== undefined && isSameList(known.lists, lists)) return known.refusing;
+  const sets = lists.map((list) => new Set(list));
+  const refusing = new Map(lists.flat().map((link) => [link, sets.every((set) => set.has(link))]));
+  lastRefusing.set(first, { lists, refusing });
+  return refusing;
 }
 
 function nameAll(treatments: readonly Treatment[]): string {

@@ -9,7 +9,7 @@ import {
   type Walk,
 } from "#dataplane/index.js";
 import { type IPv4, ipv4 } from "#ip/index.js";
-import type { LinkName } from "#model/index.js";
+import { cached, type LinkName } from "#model/index.js";
 
 /** All that one stage of a plain host does with packets to an address, and with packets from it. */
 export interface Treatment {
@@ -120,10 +120,12 @@ export function exitOf({
   return { link: egress.link.name, nextHop: egress.nextHop, source };
 }
 
+const allLinks = new WeakMap<CompiledHost, readonly LinkName[]>();
+
 /** An own address is a martian source on every link. */
 function own(stage: CompiledHost, address: IPv4, source: IPv4): Treatment {
   if (!stage.ownAddresses.has(address)) return ODD;
-  const refusing = stage.links.map(({ name }) => name);
+  const refusing = cached(allLinks, stage, ({ links }) => links.map(({ name }) => name));
   return { name: `own ${source}`, kind: "own", exits: [], sources: [source], refusing };
 }
 
