@@ -66,6 +66,17 @@ function describeIssue(
   return `${place === "" ? "at its top" : `at \`${place}\``}, ${message}`;
 }
 
+/** The same with its hosts in the order in which it was planned: a large matrix has lines for the first hosts of each class. */
+export function inWrittenOrder(read: ReadPlan): ReadPlan {
+  const names = Object.keys(read.plan.network.before).map((path) => path.split("/")[1]);
+  const places = new Map([...new Set(names)].map((name, place) => [name, place]));
+  const sorted = (snapshot: Snapshot): Snapshot => ({
+    ...snapshot,
+    hosts: new Map([...snapshot.hosts].sort(([a], [b]) => (places.get(a) ?? 0) - (places.get(b) ?? 0))),
+  });
+  return { ...read, before: sorted(read.before), after: sorted(read.after) };
+}
+
 /** The host that the operator works from, or null. */
 export function operatorOf({ operator }: PlanFile): HostId | null {
   return operator === null ? null : hostId(operator);

@@ -29,7 +29,7 @@ import type { Effort, Witness } from "#prove/index.js";
 import { buildCompareExpected } from "./compare-expected.js";
 import { findUntrueMark } from "./helper-stage-marks.js";
 import { findUntrueIpv6 } from "./host-ipv6.js";
-import { clustersOf, invariantsOf, measuredOf, operatorOf, type ReadPlan } from "./read.js";
+import { clustersOf, invariantsOf, inWrittenOrder, measuredOf, operatorOf, type ReadPlan } from "./read.js";
 import { replayPlan } from "./replay.js";
 import type { PlanFilePhase } from "./schema.js";
 
@@ -54,7 +54,8 @@ export type Reproof =
   | { readonly kind: "altered" };
 
 /** Carries the steps out, proves every phase, and compares everything that the file claims with what comes out. */
-export function reprovePlan(given: ReadPlan): Reproof {
+export function reprovePlan(file: ReadPlan): Reproof {
+  const given = inWrittenOrder(file);
   const read = { ...given, ...joinWiring(given.before, given.after), target: given.after };
   const replay = replayPlan(read);
   if (replay.kind === "stuck") return refuted(`Host \`${replay.host}\`: ${replay.problem}.`);

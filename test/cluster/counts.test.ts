@@ -47,6 +47,19 @@ describe("The plan for another subnet", () => {
   );
 });
 
+it("A plan whose matrix has kinds of flows is proved again, though its hosts are not in the order of their names", () => {
+  const same = renumberedCluster({
+    servers: 3,
+    agents: 82,
+    backend: "vxlan",
+    after: (node) => `10.0.0.${node}`,
+  });
+  const { file } = planFiles(editFiles(same, /^after\/.*network$/, (text) => text.replace("/24", "/23")));
+  expect(file?.phases[0]?.expected.some(({ count = 1 }) => count > 1)).toBe(true);
+  const read = parsePlanFile(file === null ? "" : renderPlanFile(file), "plan.json");
+  expect(read.ok && reprovePlan(read.value).kind).toBe("proved");
+});
+
 describe.each(["vxlan", "host-gw"] as const)("The plan file of a cluster under %s", (backend) => {
   const textOf = (): string => {
     const { file } = planFiles(renumberedCluster({ servers: 3, agents: 1, backend }));
