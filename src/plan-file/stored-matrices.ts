@@ -17,7 +17,7 @@ interface Expecting {
 }
 
 /** Plans of fewer phases, or of fewer lines in all their matrices, have each matrix written out. */
-const MANY_PHASES = 9;
+const MANY_PHASES = 24;
 const MANY_LINES = 50_000;
 /** A short text must not stand for more lines than fit into memory. */
 const MOST_LINES = 100_000_000;

@@ -87,7 +87,7 @@ export function buildPlanFile(
     })),
     helpers: isProved ? outcome.helpers.map(({ kind, host, why }) => ({ kind, host, why })) : [],
     phases: isProved
-      ? shortenMatrices(markDifferences(outcome.phases)).map((phase) => encodePhase(phase, outcome, overlays))
+      ? shortenMatrices(markLongPlan(outcome)).map((phase) => encodePhase(phase, outcome, overlays))
       : [],
     files: context.files ?? [],
     ...(context.ipv6 === undefined || context.ipv6.length === 0 ? {} : { ipv6: context.ipv6 }),
@@ -97,6 +97,11 @@ export function buildPlanFile(
     unmodelled: { before: encodeUnmodelled(context.before), after: encodeUnmodelled(context.after) },
   };
   return seal(encodeModel(body));
+}
+
+/** Scripts have always had the whole matrices of `rolling-stop`. */
+function markLongPlan({ strategy, phases }: ProvedOutcome): ReturnType<typeof markDifferences<PlannedPhase>> {
+  return strategy === "rolling-stop" ? phases : markDifferences(phases);
 }
 
 function seal(json: Json): PlanFile {
