@@ -39,7 +39,9 @@ function measure(backend) {
   );
   return kinds.map((change) => {
     const runs = all.filter((each) => each.change === change).map(({ change: _, ...rest }) => rest);
-    const growthExponent = growthOf(runs.filter(({ nodes }) => nodes >= 200).map(({ nodes, ms }) => [nodes, ms]));
+    const growthExponent = growthOf(
+      runs.filter(({ nodes }) => nodes >= 200).map(({ nodes, ms }) => [nodes, ms]),
+    );
     const isMet = runs.every((run) => run.isMet) && (growthExponent ?? 0) <= MAX_EXPONENT;
     return { backend, change, runs, growthExponent, isMet };
   });
@@ -52,7 +54,11 @@ function measure(backend) {
  */
 function measureOne(folder, change, { nodes, maxMs, maxMiB = Number.POSITIVE_INFINITY, runs }) {
   const file = `${change}.json`;
-  const timed = timeMedian(`plan --fleet pointsman.yaml --from before --to ${change} -o ${file}`, folder, runs);
+  const timed = timeMedian(
+    `plan --fleet pointsman.yaml --from before --to ${change} -o ${file}`,
+    folder,
+    runs,
+  );
   if (timed.exit !== 0) return { nodes, ...timed, isMet: false };
   const counts = { ...countFile(join(folder, file)), ...(nodes > 200 ? {} : countAttempts(folder, change)) };
   return { nodes, ...timed, ...counts, isMet: timed.ms <= maxMs && timed.peakMiB <= maxMiB };
@@ -84,5 +90,7 @@ function countAttempts(folder, change) {
   const names = { from: "before", to: change };
   const choices = /** @type {const} */ ({ strategy: "auto", version: "0", overridesChecks: false });
   const planned = plan({ from: tree("before"), to: tree(change), names, ...choices });
-  return planned.ok && planned.value.outcome.kind === "proved" ? { attempts: planned.value.outcome.attempts } : {};
+  return planned.ok && planned.value.outcome.kind === "proved"
+    ? { attempts: planned.value.outcome.attempts }
+    : {};
 }

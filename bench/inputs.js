@@ -1,25 +1,21 @@
-import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { LARGE_INPUTS } from "./fleets/large-inputs.js";
+import { inScratchFolder, timeCommand } from "./parts/command.js";
 import { growthOf } from "./parts/measure.js";
 
 /**
  * B11: whole commands on inputs that grow in one direction, each run once. The growth exponent is that of the processor time without the
  * start of the program; 1 is in proportion. `INPUTS=vlans,fleet` chooses inputs by the beginning of their names.
  */
-const PROGRAM = fileURLToPath(new URL("../bin/pointsman", import.meta.url));
-const TELL_USAGE =
-  "data:text/javascript,process.on('exit',()=>process.stderr.write('\\n'+JSON.stringify(process.resourceUsage())))";
 const IS_SMOKE = process.env["BENCH_SMOKE"] !== undefined;
 
 const beginnings = process.env["INPUTS"]?.split(",") ?? [""];
 const inputs = IS_SMOKE
   ? LARGE_INPUTS.slice(0, 1).map((input) => ({ ...input, sizes: [10] }))
   : LARGE_INPUTS.filter(({ name }) => beginnings.some((beginning) => name.startsWith(beginning)));
-const start = run("--version", tmpdir());
+const start = timeCommand("--version", tmpdir());
 const document = {
   id: "B11",
   bench: "inputs",
@@ -33,7 +29,7 @@ process.stdout.write(`${JSON.stringify(document, null, 2)}\n`);
 function measure({ name, sizes, write, commands }) {
   const all = sizes.flatMap((size) =>
     inFolder(write(size), (folder) =>
-      commands.map((command) => ({ command, size, ...run(command, folder) })),
+      commands.map((command) => ({ command, size, ...timeCommand(command, folder) })),
     ),
   );
   return commands.map((command) => {
@@ -49,37 +45,11 @@ function measure({ name, sizes, write, commands }) {
  * @param {(folder: string) => T} use
  */
 function inFolder(files, use) {
-  const folder = mkdtempSync(join(tmpdir(), "pointsman-bench-"));
-  try {
+  return inScratchFolder((folder) => {
     for (const [path, text] of Object.entries(files)) {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), text);
     }
     return use(folder);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
-
-/**
- * @param {string} command
- * @param {string} cwd
- */
-function run(command, cwd) {
-  const before = performance.now();
-  const { status, stderr } = spawnSync(
-    process.execPath,
-    ["--import", TELL_USAGE, PROGRAM, ...command.split(" ")],
-    {
-      cwd,
-      encoding: "utf8",
-      stdio: ["ignore", "ignore", "pipe"],
-      timeout: Number(process.env["BENCH_SECONDS"] ?? 600) * 1000,
-    },
-  );
-  const ms = Math.round(performance.now() - before);
-  if (status === null) return { failed: "was ended", ms, cpuMs: Number.NaN };
-  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr.slice(stderr.lastIndexOf("\n")));
-  const cpuMs = Math.round((userCPUTime + systemCPUTime) / 1000);
-  return { exit: status, ms, cpuMs, peakMiB: Math.round(maxRSS / 1024) };
+  });
 }

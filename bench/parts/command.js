@@ -16,12 +16,16 @@ const TELL_USAGE =
  */
 export function timeCommand(command, cwd) {
   const before = performance.now();
-  const { status, stderr } = spawnSync(process.execPath, ["--import", TELL_USAGE, PROGRAM, ...command.split(" ")], {
-    cwd,
-    encoding: "utf8",
-    stdio: ["ignore", "ignore", "pipe"],
-    timeout: Number(process.env["BENCH_SECONDS"] ?? 600) * 1000,
-  });
+  const { status, stderr } = spawnSync(
+    process.execPath,
+    ["--import", TELL_USAGE, PROGRAM, ...command.split(" ")],
+    {
+      cwd,
+      encoding: "utf8",
+      stdio: ["ignore", "ignore", "pipe"],
+      timeout: Number(process.env["BENCH_SECONDS"] ?? 600) * 1000,
+    },
+  );
   const ms = Math.round(performance.now() - before);
   if (status === null) return { failed: "was ended", ms, cpuMs: Number.NaN, peakMiB: Number.NaN };
   const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr.slice(stderr.lastIndexOf("\n")));

@@ -10,8 +10,9 @@ const BENCHES = readdirSync(join(ROOT, "bench")).filter((file) => file.endsWith(
 /** It counts orders and measures no time. */
 const ORDERS = "orders.js";
 
-/** It measures several commands at each size. */
+/** They measure whole commands. */
 const INPUTS = "inputs.js";
+const CLUSTER = "cluster.js";
 
 /** They make hosts on this machine, as root: `npm run bench incident-lab`. */
 const ON_HOSTS = ["firewalls.js", "host-program.js", "incident-lab.js", "restart-gap.js", "ssh-matrix.js"];
@@ -19,7 +20,7 @@ const ON_HOSTS = ["firewalls.js", "host-program.js", "incident-lab.js", "restart
 beforeAll(buildPointsman);
 
 describe("The benches", () => {
-  it.each(BENCHES.filter((file) => file !== ORDERS && file !== INPUTS && !ON_HOSTS.includes(file)))(
+  it.each(BENCHES.filter((file) => ![ORDERS, INPUTS, CLUSTER, ...ON_HOSTS].includes(file)))(
     "%s measures its smallest size and prints one JSON document",
     (file) => {
       const done = spawnSync(process.execPath, [join(ROOT, "bench", file)], {
@@ -28,7 +29,7 @@ describe("The benches", () => {
       });
       expect(done.stderr).toBe("");
       const { id, machine, results } = JSON.parse(done.stdout);
-      expect(id).toMatch(/^B\d$/);
+      expect(id).toMatch(/^B\d+$/);
       expect(machine.cores).toBeGreaterThan(0);
       expect(results).toHaveLength(1);
       expect(results[0].failed).toBeUndefined();
@@ -56,6 +57,17 @@ describe("The benches", () => {
     const { id, results } = JSON.parse(done.stdout);
     expect(id).toBe("B11");
     expect(results).toMatchObject(Array(4).fill({ runs: [{ exit: 0, peakMiB: expect.any(Number) }] }));
+  });
+
+  it("cluster.js plans one small cluster and prints its counts", () => {
+    const done = spawnSync(process.execPath, [join(ROOT, "bench", CLUSTER)], {
+      encoding: "utf8",
+      env: { ...process.env, BENCH_SMOKE: "1" },
+    });
+    expect(done.stderr).toBe("");
+    expect(JSON.parse(done.stdout).results).toMatchObject([
+      { runs: [{ exit: 0, strategy: "live", phases: 1, operations: 4, attempts: 1 }] },
+    ]);
   });
 
   it.each(ON_HOSTS)("%s names its machine where it is to measure nothing", (file) => {
