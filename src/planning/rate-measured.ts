@@ -10,6 +10,7 @@ import {
   rateFlows,
   stageHosts,
 } from "./rate-flows.js";
+import { rateOnce } from "./rate-once.js";
 import { findOtherTreatment } from "./same-treatment.js";
 
 /** A flow that was measured, and does not fare as the model has it. */
@@ -28,7 +29,7 @@ export interface MeasuredChange extends ChangeToRate {
  */
 export function rateMeasured({ measured = [], ...change }: MeasuredChange): RatedChange {
   if (change.changes.length === 0) return askNothing(rateFlows(change));
-  if (measured.length === 0) return rateFlows(change);
+  if (measured.length === 0) return rateOnce(change);
   const ownerOf = indexOwners(stageHosts(change.before, change.changes));
   const rated = rateFlows({
     ...change,

@@ -140,11 +140,15 @@ function tellSender(
     : [];
 }
 
-const lists = new Map<string, readonly Verdict[]>();
+const VERDICTS: readonly Verdict[] = ["delivered", "lost-reply", "lost", "loop"];
+
+/** Every choice of them, by one bit for each. */
+const LISTS = Array.from({ length: 2 ** VERDICTS.length }, (_, bits) =>
+  sortVerdicts(VERDICTS.filter((_, bit) => (bits >> bit) & 1)),
+);
 
 function share(verdicts: ReadonlySet<Verdict>): readonly Verdict[] {
-  const name = [...verdicts].sort().join();
-  const known = lists.get(name) ?? sortVerdicts(verdicts);
-  lists.set(name, known);
-  return known;
+  return (
+    LISTS[VERDICTS.reduce((bits, verdict, bit) => bits | (Number(verdicts.has(verdict)) << bit), 0)] ?? []
+  );
 }

@@ -9,6 +9,7 @@ import {
   type Crossing,
   cellOf,
   differInRoutesAlone,
+  type Edge,
   isSameList,
   portOf,
   type Router,
@@ -99,6 +100,15 @@ export class Graphs {
     const name = `${link} ${nextHop} ${source}`;
     const crossing = router.crossings.get(name) ?? this.#cross({ host: router.host, link, nextHop, source });
     router.crossings.set(name, crossing);
+    return crossing;
+  }
+
+  /** The crossing of a host's own packet by an edge. */
+  ownCrossingOf(edge: Edge, source: IPv4): Crossing {
+    const known = edge.own.get(source);
+    if (known !== undefined) return known;
+    const crossing = this.crossingOf(edge.out.router, edge, source);
+    edge.own.set(source, crossing);
     return crossing;
   }
 
@@ -230,9 +240,9 @@ export class Graphs {
 
 /** Whether two cells do the same with packets from their address. */
 function isSameAsSource(one: Cell | undefined, other: Cell | undefined): boolean {
+  if (one?.isOdd !== other?.isOdd) return false;
   return (
-    one?.isOdd === other?.isOdd &&
-    (one?.refusing === other?.refusing ||
-      [...(one?.refusing ?? [])].join() === [...(other?.refusing ?? [])].join())
+    one?.refusing === other?.refusing ||
+    [...(one?.refusing ?? [])].join() === [...(other?.refusing ?? [])].join()
   );
 }

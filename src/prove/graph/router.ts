@@ -68,6 +68,8 @@ export interface Edge extends Exit {
   readonly out: Port;
   /** Of packets that are forwarded, once it has been asked for. */
   crossing: Crossing | null;
+  /** Of the host's own packets, by their source. */
+  readonly own: Map<IPv4, Crossing>;
 }
 
 /** One hop over a segment, and the ports of its landings in their order. */
@@ -154,7 +156,7 @@ export function cellOf(
     mayDrop: treatments.some(({ kind }) => kind === "drop"),
     isRecalled: recalled !== null,
     edges: distinct.map(({ link, nextHop, source }) => {
-      return { link, nextHop, source, out: portOf(router, link), crossing: null };
+      return { link, nextHop, source, out: portOf(router, link), crossing: null, own: new Map() };
     }),
     sources: [...new Set(treatments.flatMap(({ sources }) => sources))],
     refusing: refusingOf(treatments.map(({ refusing }) => refusing)),

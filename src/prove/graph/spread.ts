@@ -85,7 +85,7 @@ class Spreading implements Ends {
       if ((isChosen && edge.source !== source) || (!mayFragment && bytes > edge.out.mostMtu)) continue;
       note(this.outs, edge.out);
       const whole = { leastBytes: bytes, mostBytes: bytes };
-      const crossing = this.#trail.graphs.crossingOf(from, edge, source);
+      const crossing = this.#trail.graphs.ownCrossingOf(edge, source);
       this.#cross(edge, crossing, mayFragment ? cut(whole, edge.out) : whole);
     }
   }

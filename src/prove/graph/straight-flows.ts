@@ -99,7 +99,7 @@ function follow(
   if (edge === undefined || edges.length > 1) return mayDrop && !isOdd ? run : null;
   const along = { graphs, to, from: graphs.graphOf(source), number: graphs.takeNumber() };
   router.mark = along.number;
-  let next: Step = arrive(along, run, edge, graphs.crossingOf(router, edge, source));
+  let next: Step = arrive(along, run, edge, graphs.ownCrossingOf(edge, source));
   while (typeof next !== "string") {
     next.crossing ??= graphs.crossingOf(run.router, next, ipv4(0));
     next = arrive(along, run, next, next.crossing);
