@@ -95,7 +95,7 @@ async function runPlan(given: PlanOptions, context: CommandContext): Promise<voi
     return;
   }
   await writeWitnessScript(options, result, context);
-  const file = renderPlanFile(result.file);
+  const file = options.output === undefined && options.json !== true ? "" : renderPlanFile(result.file);
   if (options.output !== undefined) await context.print([file], options.output);
   if (options.runbook !== undefined) {
     const facts = runbookFacts(result.file, options.fleet ?? "pointsman.yaml");

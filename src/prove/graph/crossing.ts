@@ -9,6 +9,7 @@ import {
   type World,
 } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
+import { cached, type Route } from "#model/index.js";
 
 /** A packet on its way out of a link; `source` is 0.0.0.0 where it is not the host's own. */
 export interface Handing extends Place {
@@ -82,9 +83,7 @@ interface Walked {
 function walkAll(world: World, handing: Handing): Walked | null {
   const walked: Walked = { places: [], asked: new Set([handing.host]), mayBeLost: false };
   const isBroadcast = ({ host }: World["hosts"][number]["stages"][number]): boolean =>
-    host.routes.some(
-      ({ type, destination }) => type === "broadcast" && destination.address === handing.nextHop,
-    );
+    cached(broadcasts, host.routes, findBroadcasts).has(handing.nextHop);
   for (const [stage, state] of (world.hosts[handing.host]?.stages ?? []).entries()) {
     const link = state.linkByName.get(handing.link);
     if (link === undefined) continue;
@@ -152,4 +151,12 @@ function mtusBelow(world: World, place: Place): readonly number[] {
     const lower = { host: place.host, link: type.lower };
     return [mtu, ...mtusOf(world, lower), ...mtusBelow(world, lower)];
   });
+}
+
+const broadcasts = new WeakMap<readonly Route[], ReadonlySet<number>>();
+
+function findBroadcasts(routes: readonly Route[]): ReadonlySet<number> {
+  const found = new Set<number>();
+  for (const { type, destination } of routes) if (type === "broadcast") found.add(destination.address);
+  return found;
 }
