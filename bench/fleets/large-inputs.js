@@ -65,7 +65,7 @@ export const LARGE_INPUTS = [
   },
   {
     name: "snapshot-ports",
-    sizes: [1000, 10_000],
+    sizes: [1000, 9999],
     write: (ports) => snapshots({ ports }),
     commands: ON_SNAPSHOT,
   },
