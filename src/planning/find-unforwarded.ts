@@ -1,7 +1,7 @@
 import { type CompiledHost, compileHost } from "#dataplane/index.js";
 import type { Network } from "#derive/index.js";
 import { contains, formatIPv4, formatPrefix, type IPv4, type Prefix } from "#ip/index.js";
-import { type HostId, type Invariant, type Snapshot, foldOverlays } from "#model/index.js";
+import { foldOverlays, type HostId, type Invariant, type Snapshot } from "#model/index.js";
 import { findInvariant } from "./invariants.js";
 import { findMovedWays, type MovedWay, routeTo } from "./moved-ways.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
