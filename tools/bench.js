@@ -6,7 +6,7 @@ import { ROOT } from "./spawn.js";
 /**
  * Runs the measurements of bench/, one after the other: all of them, or those whose name begins with one of the arguments. Each is plain
  * JavaScript against dist/, prints one JSON document, and measures each of its sizes in a process of its own. With `--keep` the documents
- * are written to docs/measurements/ as well, for `tools/chart.js`.
+ * are written to docs/measurements/ as well.
  */
 const chosen = process.argv.slice(2).filter((argument) => argument !== "--keep");
 const isKept = process.argv.includes("--keep");
