@@ -11,11 +11,13 @@ export interface CheckedChange {
   readonly measured: readonly Finding[];
 }
 
-/** Checks the network as it is and the one to come. An error that is there today does not forbid a change that leaves it as it is. */
+/** Checks the network to come, and the one that is there where that matters. An error that is there today does not forbid a change that leaves it as it is. */
 export function checkChange(before: Network, after: Network): CheckedChange {
-  const now = judgeNetwork(before);
-  const known = new Set(now.map(identity));
   const findings = judgeNetwork(after);
+  const isTodayAsked =
+    before.measurement !== undefined || findings.some(({ severity }) => severity === "error");
+  const now = isTodayAsked ? judgeNetwork(before) : [];
+  const known = new Set(now.map(identity));
   return {
     findings,
     newErrors: findings.filter((finding) => finding.severity === "error" && !known.has(identity(finding))),
