@@ -29,6 +29,7 @@ const PACKAGE_OF_COMMAND = new Map([
   ["etcd", "etcd-server"],
   ["mke2fs", "e2fsprogs"],
   ["curl", "curl"],
+  ["jq", "jq"],
 ]);
 
 /**

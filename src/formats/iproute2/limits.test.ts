@@ -8,6 +8,7 @@ import { type HostLimits, hostId, type Issue } from "#model/index.js";
 import { readSnapshot } from "./index.js";
 
 const HAS_JQ = spawnSync("jq", ["--version"]).status === 0;
+const IS_REQUIRED = process.env["CI"] !== undefined && process.env["CI"] !== "";
 const FEW: HostLimits = { links: 2, routes: 2, entries: 2 };
 
 function read(file: string, text: string, limits?: HostLimits): ReturnType<typeof readSnapshot> {
@@ -66,7 +67,7 @@ describe("A host with many routes", () => {
     ]);
   });
 
-  it.skipIf(!HAS_JQ).each(["bird", "it's", undefined])(
+  it.skipIf(!HAS_JQ && !IS_REQUIRED).each(["bird", "it's", undefined])(
     "is read after that command, for protocol %s",
     (protocol) => {
       const own = [
