@@ -33,13 +33,16 @@ interface Scanner {
   unreadableAt: number | null;
 }
 
+/** Deeper than this a text counts as broken: each level takes memory. */
+const MAX_DEPTH = 200_000;
+
 const SPACE = /[ \t\n\r]*/y;
 const SCALAR = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null/y;
 const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
 
 /**
  * Walks a JSON text (RFC 8259) without building its value. It is used only to find places for messages, after JSON.parse or the
- * schema has said that there is something to tell; it needs no stack, so deep nesting does no harm.
+ * schema has said that there is something to tell; it needs no stack.
  */
 export function scanJson(text: string, sought: readonly PropertyKey[]): JsonScan {
   const scanner: Scanner = {
@@ -95,6 +98,7 @@ function startValue(scanner: Scanner): boolean {
 }
 
 function openContainer(scanner: Scanner, isArray: boolean): "is-empty" | "has-values" | "broken" {
+  if (scanner.levels.length >= MAX_DEPTH) return "broken";
   scanner.at += 1;
   skip(scanner, SPACE);
   if (scanner.text[scanner.at] === (isArray ? "]" : "}")) {

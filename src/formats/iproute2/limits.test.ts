@@ -133,12 +133,18 @@ it("Too many neighbours are refused.", () => {
   ]);
 });
 
+it("Brackets that go on and on are an error at their place.", () => {
+  expect(errorsOf(read("route.json", "[".repeat(1_000_000)))).toMatchObject([
+    { source: { column: 200_001 } },
+  ]);
+});
+
 it("A list may have more than 64 Mi characters, and firewall rules may not.", () => {
-  const long = `[${" ".repeat(2 ** 26)}]`;
+  const long = `[${`{}${" ".repeat(2 ** 20)},`.repeat(64)}{}]`;
   expect(errorsOf(read("neigh.json", long))).toEqual([]);
   expect(errorsOf(read("ipset.txt", long))).toMatchObject([
     {
-      message: "Expected at most `67108864` characters, found `67108866`.",
+      message: "Expected at most `67108864` characters, found `67109060`.",
       hint: "Take out what does not concern the fleet, such as a long list of blocked addresses; or delete the file, and what depends on it is unknown.",
     },
   ]);

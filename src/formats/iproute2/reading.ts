@@ -78,6 +78,11 @@ export function* parseJsonList<T>(
 ): Generator<readonly T[] | null> {
   let count = 0;
   for (const batch of jsonBatches(text)) {
+    // What cannot be cut is no list of `ip`.
+    if (batch.length > MAX_CHARACTERS) {
+      reading.errors.push(say.tooLong(path, batch.length, MAX_CHARACTERS));
+      return yield null;
+    }
     if (batch === text) return yield parseJson(reading, path, text, schema);
     const parsed = parseBatch(batch, schema);
     if (parsed?.success !== true) {
