@@ -1,6 +1,7 @@
 import { broadcastOf, type Prefix } from "#ip/index.js";
 import {
   cached,
+  countBelow,
   findPeer,
   type Host,
   linkName,
@@ -54,7 +55,9 @@ function findRefused(
 ): readonly OverlayNode[] {
   const nodes = cached(BY_ADDRESS, table, () => [...table.nodes].sort((a, b) => a.address - b.address));
   const networks = [...host.routes.map(({ destination }) => destination), ...host.rules.map(({ to }) => to)];
-  const bounds = networks.flatMap(boundsOf).map((bound) => countBelow(nodes, bound));
+  const bounds = networks
+    .flatMap(boundsOf)
+    .map((bound) => countBelow(nodes, ({ address }) => address, bound));
   const cuts = [...new Set([0, ...bounds, nodes.length])].sort((a, b) => a - b);
   const refused = cuts.flatMap((from, index) => {
     const first = nodes[from];
@@ -65,14 +68,4 @@ function findRefused(
 
 function boundsOf(network: Prefix | null): readonly number[] {
   return network === null ? [] : [network.address, broadcastOf(network.address, network.length) + 1];
-}
-
-function countBelow(nodes: readonly OverlayNode[], address: number): number {
-  let [low, high] = [0, nodes.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((nodes[middle]?.address ?? 0) < address) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

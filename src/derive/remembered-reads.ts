@@ -1,4 +1,9 @@
-import type { ConfigurationFile, ConfigurationTree, HostConfiguration } from "#model/index.js";
+import {
+  type ConfigurationFile,
+  type ConfigurationTree,
+  type HostConfiguration,
+  isSameList,
+} from "#model/index.js";
 
 type Reader = (tree: ConfigurationTree, file: ConfigurationFile) => HostConfiguration;
 
@@ -34,8 +39,7 @@ export function rememberReads(read: Reader): Reader {
 
 function isAnsweredAlike(tree: ConfigurationTree, { kind, path, answer }: Question): boolean {
   if (kind === "read") return tree.read(path) === answer;
-  const listed = tree.list(path);
-  return listed.length === answer.length && listed.every((one, place) => one === answer[place]);
+  return isSameList(tree.list(path), answer);
 }
 
 function readAnew(read: Reader, tree: ConfigurationTree, file: ConfigurationFile): Reading {

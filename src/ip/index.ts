@@ -11,6 +11,7 @@ export {
   type IPv4,
   ipv4,
   isMulticastIPv4,
+  isUnicastIPv4,
   isZeroIPv4,
   maskOf,
   parseIPv4,

@@ -64,3 +64,9 @@ export function isMulticastIPv4(address: IPv4): boolean {
 export function isZeroIPv4(address: IPv4): boolean {
   return address >>> 24 === 0;
 }
+
+/** Neither zero, loopback nor multicast and above: RFC 1122, 3.2.1.3, and RFC 5771. */
+export function isUnicastIPv4(address: IPv4): boolean {
+  const first = address >>> 24;
+  return first > 0 && first < 224 && first !== 127;
+}

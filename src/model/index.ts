@@ -150,6 +150,7 @@ export { type BootResult, bootHost } from "./kernel/boot.js";
 export { isOfEtcd, isRestart } from "./kernel/etcd-member.js";
 export type { Refusal } from "./kernel/refusal.js";
 export { addressesOfLink, linkOf, portsOfLink, vlansOfLink } from "./link-lookup.js";
+export { countBelow, isSameList } from "./lists.js";
 export { isMadeUp, makeUpMac } from "./made-up-mac.js";
 export { addTo, cached, type Group, groupBy, grouped } from "./maps.js";
 export type { MeasuredPair, Measurement, Probe, ProbedPair } from "./measurement.js";

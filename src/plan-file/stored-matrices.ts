@@ -1,4 +1,4 @@
-import { err, ok, type Result } from "#model/index.js";
+import { err, isSameList, ok, type Result } from "#model/index.js";
 import type { PlanFilePhase } from "./schema.js";
 
 /** A line of an expected matrix. */
@@ -81,15 +81,14 @@ export function nameFlow({ from, to }: Pick<Line, "from" | "to">): string {
 export function isSameLine(line: Line, other: Line | undefined): boolean {
   if (line === other) return true;
   return (
-    isSameFlow(line, other) && isSameList(line.during, other?.during) && isSameList(line.after, other?.after)
+    other !== undefined &&
+    isSameFlow(line, other) &&
+    isSameList(line.during, other.during) &&
+    isSameList(line.after, other.after)
   );
 }
 
 function isSameFlow(line: Line, other: Line | undefined): boolean {
   if (line === other) return true;
   return line.from === other?.from && line.to === other.to && (line.count ?? 1) === (other.count ?? 1);
-}
-
-function isSameList(some: readonly string[], others: readonly string[] | undefined): boolean {
-  return some.length === others?.length && some.every((each, at) => each === others[at]);
 }

@@ -1,4 +1,11 @@
-import { buildLongestPrefixMatch, type IPv4, ipv4, type LongestPrefixMatch, type Prefix } from "#ip/index.js";
+import {
+  buildLongestPrefixMatch,
+  type IPv4,
+  ipv4,
+  isUnicastIPv4,
+  type LongestPrefixMatch,
+  type Prefix,
+} from "#ip/index.js";
 import {
   compareRoutes,
   type Host,
@@ -85,7 +92,7 @@ function pickInside(
   const offsets = [0.93, 0.77, 0.61, 0.5, 0.37, 0.21, 0.09].map((part) => Math.floor(size * part) | 1);
   const candidates = offsets.map((offset) => ipv4(prefix.address + offset));
   const isOwn = (address: IPv4): boolean => table.lookup(address)?.[0] === prefix;
-  const found = candidates.find((address) => isUnicast(address) && !owned.has(address) && isOwn(address));
+  const found = candidates.find((address) => isUnicastIPv4(address) && !owned.has(address) && isOwn(address));
   return found ?? findRoom(prefix, owned, table);
 }
 
@@ -96,7 +103,7 @@ function findRoom(prefix: Prefix, owned: ReadonlySet<IPv4>, table: LongestPrefix
     const address = ipv4(at);
     const longest = table.lookup(address)?.[0] ?? prefix;
     if (longest !== prefix) at = endOf(longest);
-    else if (!isUnicast(address)) at = (Math.floor(at / 2 ** 24) + 1) * 2 ** 24;
+    else if (!isUnicastIPv4(address)) at = (Math.floor(at / 2 ** 24) + 1) * 2 ** 24;
     else if (owned.has(address)) at += 1;
     else return address;
   }
@@ -105,10 +112,4 @@ function findRoom(prefix: Prefix, owned: ReadonlySet<IPv4>, table: LongestPrefix
 
 function endOf({ address, length }: Prefix): number {
   return address + 2 ** (32 - length);
-}
-
-/** Neither zero, loopback nor multicast and above: RFC 1122, 3.2.1.3, and RFC 5771. */
-function isUnicast(address: IPv4): boolean {
-  const first = address >>> 24;
-  return first > 0 && first < 224 && first !== 127;
 }

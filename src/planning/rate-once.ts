@@ -1,3 +1,4 @@
+import { isSameList } from "#model/index.js";
 import { type ChangeToRate, type RatedChange, rateFlows } from "./rate-flows.js";
 
 const lastRated = new WeakMap<
@@ -12,8 +13,7 @@ export function rateOnce(change: ChangeToRate): RatedChange {
   const rewired = target?.segments === after.segments ? undefined : target;
   const made = [before, after, rewired, operator, unlike, ...clusters, null, ...invariants];
   const last = lastRated.get(change.changes);
-  if (last?.made.length === made.length && last.made.every((part, at) => part === made[at]))
-    return last.rated;
+  if (last !== undefined && isSameList(last.made, made)) return last.rated;
   const rated = rateFlows(change);
   lastRated.set(change.changes, { made, rated });
   return rated;

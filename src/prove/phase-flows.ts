@@ -6,8 +6,7 @@ import {
   foldFlows,
   type World,
 } from "#dataplane/index.js";
-import type { Demand, Flow } from "#model/index.js";
-import { isSameList } from "./graph/router.js";
+import { type Demand, type Flow, isSameList } from "#model/index.js";
 import { Watch } from "./graph/watch.js";
 import type { PhaseProblem, ProvedFlow } from "./phase.js";
 

@@ -8,7 +8,7 @@ import {
   type Prefix,
   prefix,
 } from "#ip/index.js";
-import { everyStage, type Host, rowOf, type StagedHost } from "#model/index.js";
+import { countBelow, everyStage, type Host, rowOf, type StagedHost } from "#model/index.js";
 import { addressName, type Name, networkName, networkOfName } from "./names.js";
 
 /** The host that a name belongs to, by index, and which of that host's names it is. */
@@ -178,7 +178,7 @@ function indexAddresses(claims: ReadonlyMap<Name, Claim>): AddressIndex {
   }
   return {
     areAllOf: (host, network) => {
-      const at = lowerBound(sorted, network.address);
+      const at = countBelow(sorted, ({ name }) => name, network.address);
       const first = sorted[at];
       const last = lastOf(network);
       if (first === undefined || first.name > last) return true;
@@ -186,16 +186,6 @@ function indexAddresses(claims: ReadonlyMap<Name, Claim>): AddressIndex {
       return first.host === host && (next === undefined || next.name > last);
     },
   };
-}
-
-function lowerBound(sorted: readonly { readonly name: number }[], value: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle]?.name ?? 0) < value) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** The widest homed network that holds the name, and the name's place in it: the same distance in the network of another host is the same place. */

@@ -1,4 +1,5 @@
 import { samePrefix } from "#ip/index.js";
+import { isSameList } from "../lists.js";
 import { cached } from "../maps.js";
 import type { Overlay, OverlayTable } from "../overlay.js";
 
@@ -6,10 +7,7 @@ import type { Overlay, OverlayTable } from "../overlay.js";
 export function areOverlaysAlike(one: Overlay | undefined, other: Overlay | undefined): boolean {
   if (one === undefined || other === undefined) return one === other;
   return (
-    one.link === other.link &&
-    one.apart.length === other.apart.length &&
-    one.apart.every((host, index) => host === other.apart[index]) &&
-    areTablesAlike(one.table, other.table)
+    one.link === other.link && isSameList(one.apart, other.apart) && areTablesAlike(one.table, other.table)
   );
 }
 

@@ -5,6 +5,7 @@ import {
   type FdbEntry,
   type Host,
   type HostId,
+  isSameList,
   type Link,
   LOCAL_TABLE,
   type Neighbour,
@@ -202,7 +203,7 @@ function compare<T>(
   [held, wanted]: readonly [readonly T[], readonly T[]],
   identity: (item: T) => string,
 ): readonly string[] {
-  if (held.length === wanted.length && held.every((item, index) => item === wanted[index])) return [];
+  if (isSameList(held, wanted)) return [];
   const [have, want] = [held.map(identity), wanted.map(identity)];
   const [haveSet, wantSet] = [new Set(have), new Set(want)];
   return [

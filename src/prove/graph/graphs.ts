@@ -1,6 +1,6 @@
 import { compileHost, type World } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
-import type { StagedHost } from "#model/index.js";
+import { isSameList, type StagedHost } from "#model/index.js";
 import { cross, type Handing } from "./crossing.js";
 import { buildRecall, type RecallExits } from "./old-redirects.js";
 import {
@@ -10,7 +10,6 @@ import {
   cellOf,
   differInRoutesAlone,
   type Edge,
-  isSameList,
   portOf,
   type Router,
   restage,

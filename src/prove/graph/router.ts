@@ -1,6 +1,6 @@
 import type { CompiledHost } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
-import { type Host, type LinkName, LOCAL_TABLE, type Route } from "#model/index.js";
+import { type Host, isSameList, type LinkName, LOCAL_TABLE, type Route } from "#model/index.js";
 import type { Crossed, Handing } from "./crossing.js";
 import { type Exit, nameExit, type Treatment } from "./treatment.js";
 
@@ -203,9 +203,4 @@ function isSameButRoutes(one: Host, other: Host): boolean {
 
 function isLocal({ table, type }: Route): boolean {
   return table === LOCAL_TABLE || type === "local";
-}
-
-/** Whether two lists hold the same values in the same order. */
-export function isSameList<T>(some: readonly T[], others: readonly T[]): boolean {
-  return some === others || (some.length === others.length && some.every((each, at) => each === others[at]));
 }

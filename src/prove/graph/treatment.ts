@@ -8,7 +8,7 @@ import {
   startWalk,
   type Walk,
 } from "#dataplane/index.js";
-import { type IPv4, ipv4 } from "#ip/index.js";
+import { type IPv4, ipv4, isUnicastIPv4 } from "#ip/index.js";
 import { cached, type LinkName } from "#model/index.js";
 
 /** All that one stage of a plain host does with packets to an address, and with packets from it. */
@@ -40,7 +40,7 @@ export function treatmentOf(stage: CompiledHost, address: IPv4): Treatment {
   const asked = askedStages.get(stage) ?? beginAsking(stage);
   const known = asked.treatments.get(address);
   if (known !== undefined) return known;
-  const found = asked.walk !== null && isUnicast(address) ? treat(asked.walk, stage, address) : ODD;
+  const found = asked.walk !== null && isUnicastIPv4(address) ? treat(asked.walk, stage, address) : ODD;
   const shared = asked.byName.get(found.name) ?? found;
   asked.byName.set(shared.name, shared);
   asked.treatments.set(address, shared);
@@ -86,12 +86,6 @@ function isPlain(stage: CompiledHost): boolean {
 export function hasRivalDefaults({ host }: CompiledHost): boolean {
   const defaults = host.routes.filter((route) => route.destination.length === 0 && route.gateway !== null);
   return new Set(defaults.map((route) => `${route.table} ${route.metric}`)).size < defaults.length;
-}
-
-/** Neither zero, loopback nor multicast and above: these are martians to every router. */
-function isUnicast(address: IPv4): boolean {
-  const first = address >>> 24;
-  return first > 0 && first < 224 && first !== 127;
 }
 
 function treat(walk: Walk, stage: CompiledHost, address: IPv4): Treatment {
@@ -152,7 +146,7 @@ function findRefusing(walk: Walk, stage: CompiledHost, source: IPv4): readonly L
 }
 
 function treatsAsOwn(stage: CompiledHost, destination: IPv4): boolean {
-  if (!isUnicast(destination)) return false;
+  if (!isUnicastIPv4(destination)) return false;
   const found = lookupRoute(stage, { source: ipv4(0), destination, incoming: null, outgoing: null });
   return found.kind === "found" && found.route.type === "local";
 }
