@@ -27,6 +27,7 @@ const FILES: Files = {
 
 const cells = z.record(z.string(), z.boolean());
 
+// The real states are no part of the checkout: whoever has that alone has nothing to compare with.
 describe.skipIf(!existsSync(FOLDER))("Files in the place of the rules that real hosts made of them", () => {
   it.each<[string, Dialect, Files]>([
     [

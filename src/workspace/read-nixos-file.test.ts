@@ -41,6 +41,7 @@ function unknowns(use: "auto" | "never", from: ConfigurationTree): readonly stri
 }
 
 describe("A module that is not literal", () => {
+  // Where nix is missing read-evaluated.property.test.ts says so, and fails in continuous integration.
   it.skipIf(!HAS_NIX)("has the same rules by nix as without it", () => {
     const options = `
   services = { openssh = { enable = true; ports = [ 2222 ]; }; samba.openFirewall = true; };
@@ -64,6 +65,7 @@ describe("A module that is not literal", () => {
     expect(readdirSync(tmpdir()), "the private store is removed").toEqual([]);
   });
 
+  // Where nix is missing read-evaluated.property.test.ts says so, and fails in continuous integration.
   it.skipIf(!HAS_NIX)("is read without nix where that needs more than 1 GiB", () => {
     const doubled = `builtins.stringLength (builtins.foldl' (text: _: text + text) "x" (builtins.genList (n: n) 40))`;
     const from = tree(COMPUTED.replace(/\(builtins.fromTOML.*\).a/, doubled));

@@ -67,6 +67,7 @@ describe("A host with many routes", () => {
     ]);
   });
 
+  // The quick tests need no package of the system; continuous integration installs jq, and fails without it.
   it.skipIf(!HAS_JQ && !IS_REQUIRED).each(["bird", "it's", undefined])(
     "is read after that command, for protocol %s",
     (protocol) => {
