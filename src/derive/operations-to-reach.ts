@@ -24,7 +24,7 @@ export function operationsToReach(told: readonly Host[]): Result<readonly Operat
   const first = history[0];
   const last = history.at(-1);
   if (first === undefined || last === undefined) return ok([]);
-  const strange = last.links.find(({ type }) => type.kind === "other" || type.kind === "bond");
+  const strange = last.links.find(({ type }) => ["other", "bond", "vrf"].includes(type.kind));
   if (strange !== undefined)
     return err(`link \`${strange.name}\` of \`${last.id}\` is of a kind that no script makes`);
   const direct = difference(bareHost(last), last);

@@ -145,7 +145,9 @@ export type LinkType =
       readonly port: number;
       readonly isLearning: boolean;
     }
-  /** Known to be there, not modelled (`vrf`, `wireguard`, `tun`, ...): its traffic is `unknown`. */
+  /** Its own routes and those of its ports are in this table. */
+  | { readonly kind: "vrf"; readonly table: number }
+  /** Known to be there, not modelled (`wireguard`, `tun`, a `vrf` of unknown table, ...): its traffic is `unknown`. */
   | { readonly kind: "other"; readonly name: string };
 
 export type Scope = "global" | "site" | "link" | "host" | "nowhere";
@@ -217,6 +219,8 @@ export type RuleAction =
   | { readonly kind: "blackhole" }
   | { readonly kind: "unreachable" }
   | { readonly kind: "prohibit" }
+  /** Looks in the table of the packet's VRF; other packets do not meet it. */
+  | { readonly kind: "l3mdev" }
   /** An action or selector outside the model; the rule's match makes the look-up `unknown`. */
   | {
       readonly kind: "unmodelled";

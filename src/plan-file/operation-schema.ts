@@ -44,6 +44,7 @@ const linkType = z.discriminatedUnion("kind", [
     port: count,
     isLearning: z.boolean(),
   }),
+  z.strictObject({ kind: z.literal("vrf"), table: count }),
   z.strictObject({ kind: z.literal("other"), name: z.string() }),
 ]);
 
@@ -110,6 +111,7 @@ const ruleAction = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("blackhole") }),
   z.strictObject({ kind: z.literal("unreachable") }),
   z.strictObject({ kind: z.literal("prohibit") }),
+  z.strictObject({ kind: z.literal("l3mdev") }),
   z.strictObject({
     kind: z.literal("unmodelled"),
     text: z.string(),

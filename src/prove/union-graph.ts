@@ -107,7 +107,7 @@ function explore(world: World, sending: Sending, exploring: Exploring): Explored
       const received = receivePacket(walk, node, packet);
       if (received.kind === "end") {
         accepted.add(node.host);
-        return received.end === "accepted";
+        return received.end === "accepted" && !isInVrf(world, node);
       }
       const next = received.isRedirecting ? null : carryOn(walk, received.egress, packet);
       if (next !== null) arrive(node.host, next, packet);
@@ -116,6 +116,11 @@ function explore(world: World, sending: Sending, exploring: Exploring): Explored
     if (!isGood) return null;
   }
   return isShortAndAcyclic(edges, sending.host) ? { accepted, sources } : null;
+}
+
+/** The reply that is explored is one outside all VRFs. */
+function isInVrf(world: World, { host, link }: Place): boolean {
+  return world.hosts[host]?.stages.some((stage) => stage.linkByName.get(link)?.vrf) === true;
 }
 
 /** null where the hop ends badly, or is of a kind that the graph does not follow: tunnels and broadcast frames. */

@@ -77,7 +77,7 @@ export function isMoving({ ip, length, link }: Address, host: Host, lens: Lens):
   if (host.owners?.virtualAddresses.includes(ip) === true) return true;
   if (length !== 32 || lens.stated.includes(formatIPv4(ip))) return false;
   const kind = host.links.find(({ name }) => name === link)?.type.kind;
-  if (kind === "loopback" || kind === "dummy" || kind === "other") return false;
+  if (kind === "loopback" || kind === "dummy" || kind === "vrf" || kind === "other") return false;
   return host.addresses.some((other) => other.link === link && other.length < 32);
 }
 

@@ -65,6 +65,7 @@ export function walkEcho(walk: Walk, asking: Asking): Echo {
     destination: accepted.source,
     header: answer,
     pod: request.pod,
+    answering: at.link,
   });
   return {
     verdict: conclude(walk, asking, { header, request, reply }),

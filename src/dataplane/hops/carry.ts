@@ -14,6 +14,7 @@ import { dropsTooLong } from "./mtu.js";
 import { type Egress, ownLeg, resolveNeighbour } from "./resolve-neighbour.js";
 import { type Carried, type SendUnderlay, sendOuter } from "./tunnel.js";
 import { leavesFleet } from "./unstated-way.js";
+import { doubtTunnel } from "./vrf-doubts.js";
 import { carryWireguard } from "./wireguard.js";
 
 /** Brings a packet to the next hop: neighbour resolution, then the segment or the tunnel. */
@@ -23,17 +24,18 @@ export function carry(walk: Walk, egress: Egress, packet: Packet, sendUnderlay: 
   if (kind === "other" && isWireguard(walk, egress))
     return carryWireguard(walk, egress, sendUnderlay, packet);
   if (isOpenIpip(egress.link.link)) return carryIpip(walk, egress, sendUnderlay);
-  if (kind === "other")
+  if (kind === "other" || kind === "vrf")
     return {
       kind: "unknown",
-      why: `link \`${egress.link.name}\` is not modelled`,
+      why: `${kind === "vrf" ? "a route into the VRF" : "link"} \`${egress.link.name}\` is not modelled`,
     };
   if (!egress.link.link.isUp || kind === "dummy" || kind === "loopback") {
     return dropped(walk, egress, "no carrier", `nothing leaves by \`${egress.link.name}\``);
   }
   const unsure = unsureOfSize(walk, egress.link);
   if (unsure !== null) return unsure;
-  if (kind === "vxlan") return carryVxlan(walk, egress, sendUnderlay);
+  if (kind === "vxlan")
+    return doubtTunnel(stateOf(walk, egress.host), egress.link) ?? carryVxlan(walk, egress, sendUnderlay);
   const resolution = resolveNeighbour(walk, egress);
   if (resolution.kind === "failed") return { kind: "lost" };
   if (resolution.kind === "unknown") return resolution;

@@ -15,6 +15,7 @@ import { hearGateways } from "./hear-peer.js";
 import { chooseNextHop, choosePath } from "./next-hop.js";
 import type { Egress } from "./resolve-neighbour.js";
 import { ask } from "./unread-filters.js";
+import { doubtOwn, doubtRules } from "./vrf-doubts.js";
 
 /** What a host does with a packet of its own: it ends there, or it leaves. */
 export type Departure =
@@ -52,13 +53,18 @@ export function departBalanced(walk: Walk, held: Held): Departure {
   return "source" in route ? passOutput(walk, held, route) : stop(walk, held.host, route);
 }
 
-function findRoute(walk: Walk, { host, source, destination, mark = 0 }: Sending): OutputRoute {
-  return routeOutput(stateOf(walk, host), source, destination, {
+function findRoute(walk: Walk, { host, source, destination, answering, mark = 0 }: Sending): OutputRoute {
+  const state = stateOf(walk, host);
+  const found = routeOutput(state, source, destination, {
+    vrf: answering === undefined ? null : state.linkByName.get(answering)?.vrf,
     mark,
     select: (rivals) => selectDefault(walk, host, rivals),
     pick: (paths) => choosePath(walk, { host, source: source ?? ipv4(0), destination }, paths),
     hear: hearGateways(walk, host),
   });
+  if (!("source" in found)) return found;
+  if (found.kind !== "local") return doubtRules(state, found.out) ?? found;
+  return (found.route.link && doubtOwn(state.linkByName.get(found.route.link))) || found;
 }
 
 /** Rules of OUTPUT see the link of the first route to the end, and the source stays that of it; net/ipv4/netfilter.c, ip_route_me_harder. */

@@ -18,6 +18,7 @@ import { hearGateways } from "./hear-peer.js";
 import { chooseNextHop, choosePath } from "./next-hop.js";
 import type { Egress } from "./resolve-neighbour.js";
 import { ask, undoMasquerade } from "./unread-filters.js";
+import { doubtRules, doubtSocket } from "./vrf-doubts.js";
 
 /** What a host does with a packet that arrived. */
 export type Received =
@@ -42,12 +43,15 @@ export function receivePacket(walk: Walk, place: Arrived, arrived: Packet): Rece
   const { host, link } = place;
   const state = stateOf(walk, host);
   const incoming = state.linkByName.get(link);
-  if (state.isUncertain || incoming === undefined) {
-    return stop(walk, place, {
-      kind: "unknown",
-      why: state.doubt || "the link is not known",
-    });
-  }
+  if (state.isUncertain || incoming === undefined)
+    return stop(walk, place, { kind: "unknown", why: state.doubt || "the link is not known" });
+  const doubt = doubtRules(state, incoming);
+  return doubt === null ? routePacket(walk, place, incoming, arrived) : stop(walk, place, doubt);
+}
+
+function routePacket(walk: Walk, place: Arrived, incoming: CompiledLink, arrived: Packet): Received {
+  const { host } = place;
+  const state = stateOf(walk, host);
   let packet =
     walk.translations.length === 0
       ? arrived
@@ -73,9 +77,11 @@ export function receivePacket(walk: Walk, place: Arrived, arrived: Packet): Rece
   if (bridged !== null) return bridged;
   if (input.kind === "forward") return forwardPacket(walk, place, { packet, incoming, input, held });
   ask(walk, host, { hook: "in", source, destination, incoming });
-  return input.kind === "local"
+  if (input.kind !== "local") return stop(walk, place, input);
+  const doubt = doubtSocket(state, incoming, packet);
+  return doubt === null
     ? deliver(walk, host, { incoming, route: input.route, held })
-    : stop(walk, place, input);
+    : stop(walk, place, doubt);
 }
 
 function passPrerouting(walk: Walk, held: Held, incoming: CompiledLink): boolean {

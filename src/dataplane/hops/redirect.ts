@@ -29,6 +29,7 @@ export function redirect(walk: Walk, { host, packet, gateway }: Redirection, sen
   const state = stateOf(walk, way.at.host);
   const incoming = state.linkByName.get(way.at.link);
   const route = routeOutput(state, packet.source, packet.destination, {
+    vrf: incoming?.vrf,
     hear: hearGateways(walk, way.at.host),
   });
   if (incoming === undefined || route.kind !== "out") return;

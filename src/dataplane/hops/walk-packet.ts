@@ -4,7 +4,7 @@ import { neighbourKey } from "../routing/compiled-host.js";
 import { isBroadcastAddress } from "../routing/route-lookup.js";
 import { ECHO_REQUEST } from "../walk/header.js";
 import { ended, MAX_HOPS, type Packet, type Place, type Sending, type Way } from "../walk/packet.js";
-import { domainOf, note, stateOf, type Walk } from "../walk/walk.js";
+import { domainOf, note, type Send, stateOf, type Walk } from "../walk/walk.js";
 import { departPacket } from "./depart.js";
 import { type HandedOver, handOver, leavePod } from "./hand-over.js";
 import { aside, dropsTooLong, fitLink, noteTunnelMtu, sayTooLong } from "./mtu.js";
@@ -136,7 +136,7 @@ function forward(
   { egress, packet, isRedirecting }: Extract<Received, { readonly kind: "forward" }>,
 ): CarriedPacket {
   if (!fitLink(walk, egress)) {
-    const end = sayTooLong(walk, egress, arrived, walkPacket);
+    const end = sayTooLong(walk, egress, arrived, answerAt(place));
     return end === "lost"
       ? { kind: end }
       : { kind: end, why: "it is not known whether the sender hears of the MTU" };
@@ -144,6 +144,11 @@ function forward(
   if (isRedirecting && !packet.isError)
     sendRedirect(walk, place, { packet: arrived, gateway: egress.nextHop });
   return carryPacket(walk, egress, packet);
+}
+
+/** An error is sent in the VRF of the link by which its cause came; net/ipv4/icmp.c, icmp_route_lookup. */
+function answerAt({ link }: Place): Send {
+  return (walk, sending) => walkPacket(walk, { ...sending, answering: link });
 }
 
 interface Redirecting {
@@ -155,10 +160,10 @@ interface Redirecting {
  * What is asked on its behalf goes on while the packet itself waits for its neighbour. The redirect's own way is no part of the
  * explanation: it is named among the findings.
  */
-function sendRedirect(walk: Walk, { host }: Place, { packet, gateway }: Redirecting): void {
+function sendRedirect(walk: Walk, place: Place, { packet, gateway }: Redirecting): void {
   const from = walk.announcements.length;
   const asked = walk.questions.length;
-  aside(walk, () => redirect(walk, { host, packet, gateway }, walkPacket));
+  aside(walk, () => redirect(walk, { host: place.host, packet, gateway }, answerAt(place)));
   // No packet of the flow depends on it: whether it gets through filters does not matter.
   walk.questions.length = asked;
   walk.concurrentFrom = from;
@@ -167,7 +172,7 @@ function sendRedirect(walk: Walk, { host }: Place, { packet, gateway }: Redirect
 /** A next hop that is a broadcast address here is never asked for (net/ipv4/arp.c, arp_constructor); a permanent entry comes first. */
 function isBroadcastHop(walk: Walk, { host, link, nextHop }: Egress): boolean {
   const state = stateOf(walk, host);
-  return isBroadcastAddress(state, nextHop) && !state.neighbours.has(neighbourKey(link.name, nextHop));
+  return isBroadcastAddress(state, nextHop, link) && !state.neighbours.has(neighbourKey(link.name, nextHop));
 }
 
 /** All of the segment hear it, none forwards it (net/ipv4/ip_forward.c), its owner accepts it. */

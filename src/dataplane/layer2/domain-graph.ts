@@ -95,6 +95,7 @@ export class DomainGraph {
       case "loopback":
       case "dummy":
       case "vxlan":
+      case "vrf":
       case "other":
         return null;
     }

@@ -114,6 +114,7 @@ function sendsBy(state: CompiledHost, { link, gateway, destination }: AskedNextH
     select: (rivals) => rivals.find(isThere) ?? null,
     pick: (paths) => paths.find(isThere),
     hear: () => gateway,
+    vrf: state.linkByName.get(link)?.vrf,
   });
   return route.kind === "out" && route.out.name === link && nextHopGateway(state, route.route) === gateway;
 }
@@ -131,12 +132,13 @@ interface Teaching {
 /** What the gateway answers to packets of the host, from any of its addresses. */
 function taught({ state, incoming, gateway, on, by, destination, hear }: Teaching): readonly IPv4[] {
   const link = gateway.linkByName.get(on.link);
-  if (link === undefined || !mayTeach(gateway, link, destination) || !isLocalAddress(gateway, by)) return [];
+  if (link === undefined || !mayTeach(gateway, link, destination) || !isLocalAddress(gateway, by, link))
+    return [];
   const nextHops = [...state.ownAddresses].flatMap((source): readonly IPv4[] => {
     const input = routeInput(gateway, { incoming: link, source, destination, isArp: false, hear });
     if (input.kind !== "forward" || !input.isDirectSource) return [];
     if (!isRedirecting(link, input.out, source, nextHopGateway(gateway, input.route))) return [];
-    const back = routeOutput(gateway, null, source);
+    const back = routeOutput(gateway, null, source, { vrf: link.vrf });
     if (back.kind !== "out" || back.source !== by) return [];
     const nextHop = nextHopOf(gateway, input.route, destination);
     return nextHop !== by && acceptsRedirect(state, incoming, nextHop, by) ? [nextHop] : [];

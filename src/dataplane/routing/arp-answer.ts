@@ -20,7 +20,7 @@ export function answerArp(host: CompiledHost, request: ArpRequest): ArpAnswer {
   const { link, sender, target } = request;
   if (link.link.isNoArp || isMulticastIPv4(target)) return "silent";
   if (target >>> 24 === 127 && !link.routesLocalnet) return "silent";
-  if (sender === 0) return isLocalAddress(host, target) && !ignores(host, request) ? "own" : "silent";
+  if (sender === 0) return isLocalAddress(host, target, link) && !ignores(host, request) ? "own" : "silent";
   const input = routeInput(host, {
     incoming: link,
     source: sender,
@@ -45,7 +45,7 @@ export function answerArp(host: CompiledHost, request: ArpRequest): ArpAnswer {
  * request there. What its routes say of the one who asks is left out.
  */
 export function mayClaim(host: CompiledHost, link: CompiledLink, address: IPv4): boolean {
-  if (link.link.isNoArp || link.link.mac === null || !isLocalAddress(host, address)) return false;
+  if (link.link.isNoArp || link.link.mac === null || !isOwnOn(host, link, address)) return false;
   return (
     !ignores(host, { link, sender: 0 as IPv4, target: address }) ||
     link.arpAnnounce === 0 ||
@@ -53,9 +53,14 @@ export function mayClaim(host: CompiledHost, link: CompiledLink, address: IPv4):
   );
 }
 
+/** Rules may lead a request on a VRF's port to table `local` as well. */
+function isOwnOn(host: CompiledHost, link: CompiledLink, address: IPv4): boolean {
+  return isLocalAddress(host, address) || (link.vrf !== null && isLocalAddress(host, address, link));
+}
+
 /** The sender address of a host's own request; net/ipv4/arp.c, arp_solicit. `packetSource` is the source of the packet that waits. */
 export function arpSender(host: CompiledHost, link: CompiledLink, target: IPv4, packetSource: IPv4): IPv4 {
-  const isOwn = isLocalAddress(host, packetSource);
+  const isOwn = isLocalAddress(host, packetSource, link);
   if (link.arpAnnounce === 0 && isOwn) return packetSource;
   if (link.arpAnnounce === 1 && isOwn && isOnlink(link, target, packetSource)) return packetSource;
   return selectAddress(host, link, target, "link");
@@ -89,7 +94,7 @@ function confirmsAddress(link: CompiledLink, peer: IPv4 | null, local: IPv4, lim
 /** net/ipv4/arp.c, arp_filter: answer only where the way back to the sender leaves by this link. */
 function isFiltered(host: CompiledHost, { link, sender, target }: ArpRequest): boolean {
   if (!link.filtersArp) return false;
-  const back = routeOutput(host, target, sender);
+  const back = routeOutput(host, target, sender, { vrf: link.vrf });
   return (back.kind !== "out" && back.kind !== "broadcast") || back.out !== link;
 }
 

@@ -1,6 +1,7 @@
 import { buildLongestPrefixMatch, type IPv4, type LongestPrefixMatch, type Mac } from "#ip/index.js";
 import {
   type Host,
+  isVrf,
   type Lease,
   type LinkName,
   LOCAL_TABLE,
@@ -102,7 +103,8 @@ class LazyHost implements CompiledHost {
   }
 
   get needsFullSourceCheck(): boolean {
-    this.#needsFullSourceCheck ??= hasCustomRules(this.host) || hasCustomLocalRoutes(this.host);
+    this.#needsFullSourceCheck ??=
+      hasCustomRules(this.host) || hasCustomLocalRoutes(this.host) || this.host.links.some(isVrf);
     return this.#needsFullSourceCheck;
   }
 

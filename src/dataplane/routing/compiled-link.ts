@@ -6,12 +6,15 @@ import {
   type LinkName,
   linkSysctl,
   readSysctl,
+  vrfOf,
 } from "#model/index.js";
 
 /** A link with its own addresses in order and the sysctls that hold for it. */
 export interface CompiledLink {
   readonly name: LinkName;
   readonly link: Link;
+  /** The VRF that it is, or is a port of. */
+  readonly vrf: Link | null;
   readonly addresses: readonly Address[];
   readonly forwards: boolean;
   readonly rpFilter: number;
@@ -44,6 +47,7 @@ export function isProxyLink(host: Host, link: LinkName): boolean {
 class LazyLink implements CompiledLink {
   readonly name: LinkName;
   readonly link: Link;
+  readonly vrf: Link | null;
   readonly #host: Host;
   #addresses: readonly Address[] | null = null;
   #settings: LinkSettings | null = null;
@@ -51,6 +55,7 @@ class LazyLink implements CompiledLink {
   constructor(host: Host, link: Link) {
     this.name = link.name;
     this.link = link;
+    this.vrf = vrfOf(host, link);
     this.#host = host;
   }
 

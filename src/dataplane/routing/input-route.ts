@@ -141,6 +141,7 @@ function validateByRoute(host: CompiledHost, arrival: Arrival, out: CompiledLink
     source: destination,
     destination: source,
     incoming: out,
+    vrf: incoming.vrf,
     outgoing: null,
     mark,
     pick: preferLink(incoming),

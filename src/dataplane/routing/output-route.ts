@@ -24,7 +24,7 @@ export type OutputRoute =
   | { readonly kind: "unknown"; readonly why: string };
 
 /** What decides beside the addresses. */
-interface Choices extends Pick<LookupKey, "mark" | "pick" | "hear"> {
+interface Choices extends Pick<LookupKey, "mark" | "pick" | "hear" | "vrf"> {
   /** Among default routes of one metric. */
   readonly select?: (rivals: readonly Route[]) => Route | null;
 }
@@ -34,27 +34,16 @@ export function routeOutput(
   host: CompiledHost,
   source: IPv4 | null,
   destination: IPv4,
-  { select, pick, hear, mark = 0 }: Choices = {},
+  { select, pick, hear, vrf, mark = 0 }: Choices = {},
 ): OutputRoute {
-  if (source !== null && !host.ownAddresses.has(source)) {
-    return {
-      kind: "drop",
-      rule: "source not own",
-      why: "the source address is no longer an address of this host",
-    };
-  }
-  if (destination === 0 || destination === 0xffffffff || isMulticastIPv4(destination)) {
-    return {
-      kind: "drop",
-      rule: "no unicast address",
-      why: "the destination is no unicast address",
-    };
-  }
+  const refusal = refuseOutput(host, source, destination, vrf);
+  if (refusal !== null) return refusal;
   const found = lookupRoute(host, {
     source: source ?? ipv4(0),
     destination,
     incoming: null,
     outgoing: null,
+    vrf,
     mark,
     pick,
     hear,
@@ -70,6 +59,31 @@ export function routeOutput(
   if (found.kind === "none") return NO_ROUTE;
   const route = select?.(found.rivals) ?? found.route;
   return follow(host, route, source, destination);
+}
+
+function refuseOutput(
+  host: CompiledHost,
+  source: IPv4 | null,
+  destination: IPv4,
+  vrf: Choices["vrf"],
+): OutputRoute | null {
+  if (source !== null && !host.ownAddresses.has(source)) {
+    return {
+      kind: "drop",
+      rule: "source not own",
+      why: "the source address is no longer an address of this host",
+    };
+  }
+  if (destination === 0 || destination === 0xffffffff || isMulticastIPv4(destination)) {
+    return {
+      kind: "drop",
+      rule: "no unicast address",
+      why: "the destination is no unicast address",
+    };
+  }
+  return vrf?.isUp === false
+    ? { kind: "drop", rule: "no route", why: `the VRF \`${vrf.name}\` is down` }
+    : null;
 }
 
 const NO_ROUTE: OutputRoute = { kind: "drop", rule: "no route", why: "no route leads to the destination" };

@@ -1,8 +1,9 @@
 import { contains, formatPrefix, type IPv4 } from "#ip/index.js";
-import { LOCAL_TABLE, MAIN_TABLE, type Route, type Rule } from "#model/index.js";
+import { type Link, LOCAL_TABLE, MAIN_TABLE, type Route, type Rule } from "#model/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findLeased, findLeasedRule, type Leased } from "./leased-route.js";
 import { findPeerRoute, type Hear } from "./peer-route.js";
+import { doubtInVrf } from "./vrf-rules.js";
 
 /** What a look-up is asked for; `source` is 0.0.0.0 where a new packet has none yet. */
 export interface LookupKey {
@@ -12,6 +13,8 @@ export interface LookupKey {
   readonly incoming: CompiledLink | null;
   /** Only routes out of this link, where it is given. */
   readonly outgoing: CompiledLink | null;
+  /** The VRF in which it is asked; missing or null: that of the links. */
+  readonly vrf?: Link | null | undefined;
   /** The mark of the packet; missing: none was set. */
   readonly mark?: number;
   /** Chooses among the next hops of a route that has several, each as a route of its own; missing: such a route is `unknown`. */
@@ -48,27 +51,32 @@ const NONE: Lookup = { kind: "none" };
 
 /** Rules in order of priority, then in each table the longest prefix; net/ipv4/fib_rules.c and fib_trie.c (fib_table_lookup). */
 export function lookupRoute(host: CompiledHost, key: LookupKey): Lookup {
+  // net/l3mdev/l3mdev.c, l3mdev_update_flow.
+  const vrf = key.vrf ?? (key.outgoing ?? key.incoming)?.vrf ?? null;
   for (const rule of host.rules) {
-    if (!matchesRule(rule, key) || isOfOtherVrf(host, rule, key)) continue;
-    const found = findLeasedRule(host, rule.priority, key.destination) ?? followRule(host, rule, key);
+    const why = vrf === null ? null : doubtInVrf(host, rule, vrf);
+    if (why !== null) return { kind: "unknown", why };
+    if (!matchesRule(rule, key) || (vrf === null && isForVrfs(rule))) continue;
+    const found = findLeasedRule(host, rule.priority, key.destination) ?? followRule(host, rule, key, vrf);
     if (found !== null) return found;
   }
   return NONE;
 }
 
-/** The type that the local table alone gives an address; net/ipv4/fib_frontend.c, inet_addr_type_dev_table. */
-export function isLocalAddress(host: CompiledHost, address: IPv4): boolean {
-  return routeInLocalTable(host, address)?.type === "local";
+/** The type that the local table alone gives an address, or that of the link's VRF; net/ipv4/fib_frontend.c, inet_addr_type_dev_table. */
+export function isLocalAddress(host: CompiledHost, address: IPv4, link?: CompiledLink): boolean {
+  return routeInLocalTable(host, address, link)?.type === "local";
 }
 
 /** As `isLocalAddress`, for a broadcast address of some link. */
-export function isBroadcastAddress(host: CompiledHost, address: IPv4): boolean {
-  return routeInLocalTable(host, address)?.type === "broadcast";
+export function isBroadcastAddress(host: CompiledHost, address: IPv4, link?: CompiledLink): boolean {
+  return routeInLocalTable(host, address, link)?.type === "broadcast";
 }
 
-/** What the local table alone has for an address. */
-export function routeInLocalTable(host: CompiledHost, address: IPv4): Route | null {
-  const found = lookupTable(host, LOCAL_TABLE, {
+/** What the local table alone has for an address, or that of the link's VRF. */
+export function routeInLocalTable(host: CompiledHost, address: IPv4, link?: CompiledLink): Route | null {
+  const type = link?.vrf?.type;
+  const found = lookupTable(host, type?.kind === "vrf" ? type.table : LOCAL_TABLE, {
     source: address,
     destination: address,
     incoming: null,
@@ -88,13 +96,8 @@ function matchesRule(rule: Rule, key: LookupKey): boolean {
 }
 
 /** Links that are in no VRF do not meet the rule of VRFs; net/l3mdev/l3mdev.c, l3mdev_fib_rule_match. */
-function isOfOtherVrf(host: CompiledHost, { action }: Rule, { incoming, outgoing }: LookupKey): boolean {
-  if (action.kind !== "unmodelled" || action.isOfVrf !== true) return false;
-  return ![incoming, outgoing].some((each) => {
-    const master = each?.link.master ?? null;
-    const type = master === null ? undefined : host.linkByName.get(master)?.link.type;
-    return type?.kind === "other" && type.name === "vrf";
-  });
+function isForVrfs({ action }: Rule): boolean {
+  return action.kind === "l3mdev" || (action.kind === "unmodelled" && action.isOfVrf === true);
 }
 
 /** include/net/fib_rules.h: the bits of the mask, of a packet without a mark all 0. */
@@ -103,8 +106,12 @@ function isMarked({ value, mask }: NonNullable<Rule["mark"]>, mark: number): boo
 }
 
 /** null: go on with the next rule. */
-function followRule(host: CompiledHost, rule: Rule, key: LookupKey): Lookup | null {
+function followRule(host: CompiledHost, rule: Rule, key: LookupKey, vrf: Link | null): Lookup | null {
   switch (rule.action.kind) {
+    case "l3mdev":
+      return vrf?.type.kind === "vrf"
+        ? lookupLeased(host, { kind: "lookup", table: vrf.type.table, suppressPrefixLength: null }, key)
+        : null;
     case "lookup":
       return lookupLeased(host, rule.action, key);
     case "blackhole":

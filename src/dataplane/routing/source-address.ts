@@ -36,7 +36,7 @@ export function selectAddress(
     if (target === null || target === 0 || matches(address, target)) return address.ip;
     first ??= address.ip;
   }
-  return first ?? selectElsewhere(host, limit);
+  return first ?? selectElsewhere(host, out, limit);
 }
 
 /** net/ipv4/devinet.c, inet_addr_onlink: whether one address of the link has both in its network. */
@@ -81,8 +81,11 @@ export function scopeNumber(scope: Scope): number {
   return SCOPE[scope];
 }
 
-function selectElsewhere(host: CompiledHost, limit: number): IPv4 {
-  for (const link of host.links) {
+/** Only links of the same VRF, or of none, lend an address; a VRF itself comes before its ports. */
+function selectElsewhere(host: CompiledHost, { vrf }: CompiledLink, limit: number): IPv4 {
+  const first = vrf === null ? undefined : host.linkByName.get(vrf.name);
+  for (const link of first === undefined ? host.links : [first, ...host.links]) {
+    if (link.vrf !== vrf) continue;
     for (const address of link.addresses) {
       const scope = SCOPE[address.scope];
       if (!address.isSecondary && scope !== SCOPE.link && scope <= limit) return address.ip;

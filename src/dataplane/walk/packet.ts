@@ -48,6 +48,8 @@ export interface Sending {
   /** Missing: an echo request. */
   readonly header?: Header;
   readonly mark?: number;
+  /** The link by which the packet came that this one answers: the kernel answers in its VRF. */
+  readonly answering?: LinkName | undefined;
   /** The tunnel whose outer packet it is. */
   readonly tunnel?: CompiledLink;
   /** The pod of the host that sends it. */

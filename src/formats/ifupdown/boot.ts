@@ -1,4 +1,4 @@
-import { type LinkType, linkName, operation, type PortVlans } from "#model/index.js";
+import { type LinkType, linkName, operation, type PortVlans, VRF_MTU } from "#model/index.js";
 import type { Boot } from "./boot-state.js";
 import { setBridgeForwarding } from "./bridge-forwarding.js";
 import { addBridgeToVlan, addPortVlans, hasOwnPvid } from "./bridge-vlans.js";
@@ -13,6 +13,7 @@ import { checkClassicStanza } from "./refusals.js";
 import { runLines } from "./run-lines.js";
 import { applyStanza, applyStanzas, dial } from "./stanza.js";
 import { say } from "./tool-messages.js";
+import { startVrf, vrfTypeOf } from "./vrf.js";
 
 /** The kernel nests no deeper than eight links (include/linux/netdevice.h, MAX_NEST_DEV). */
 const MAX_NESTING = 8;
@@ -58,6 +59,7 @@ function buildLink(boot: Boot, iface: Interface): void {
   if (!makesFirst) runLines(boot, firstStanza(boot, iface), ["pre-up"]);
   setLowerMtus(boot, iface, plan);
   makeLink(boot, { name: iface.link, word: iface.name, unit }, plan);
+  startVrf(boot, iface, plan.type);
   if (makesFirst) runLines(boot, firstStanza(boot, iface), ["pre-up"]);
   for (const port of plan.ports) {
     addPort(boot, { port, master: iface.link, unit }, plan.type);
@@ -122,8 +124,9 @@ export function planOf(boot: Boot, iface: Interface): LinkPlan {
   if (known !== undefined) return known;
   const plan =
     name === iface.link ? planLink(iface, boot.draft) : implicitPlan({ ...iface.name, text: iface.link });
-  boot.plans.set(name, plan);
-  return plan;
+  const planned = { ...plan, type: vrfTypeOf(boot, iface) ?? plan.type };
+  boot.plans.set(name, planned);
+  return planned;
 }
 
 function isVlanAware({ type }: LinkPlan): boolean {
@@ -163,7 +166,7 @@ function makeLink(
   const { name, word, unit } = place;
   if (plan.type === null || boot.made.has(name)) return;
   boot.made.add(name);
-  const below = boot.mtus.get(plan.lower?.text ?? "") ?? 1500;
+  const below = boot.mtus.get(plan.lower?.text ?? "") ?? (plan.type.kind === "vrf" ? VRF_MTU : 1500);
   const mtu = plan.type.kind === "vxlan" && plan.lower !== null ? below - 50 : below;
   boot.mtus.set(name, mtu);
   const { source } = word;
@@ -219,7 +222,7 @@ function setUp(boot: Boot, word: Word, unit: string): void {
 
 /** `vrf`, `bond-master` and `ovs_bridge` name the master from the port's side. */
 function joinMaster(boot: Boot, iface: Interface, unit: string): void {
-  for (const name of ["bond-master", "ovs-bridge", "vrf"]) {
+  for (const name of ["bond-master", "ovs-bridge", ...(boot.draft.flavour === "ifupdown2" ? ["vrf"] : [])]) {
     const option = optionOf(iface.options, name);
     if (option === null || !isLinkName(option.value.text) || option.value.text === "none") continue;
     const master = boot.interfaces.byName.get(option.value.text);

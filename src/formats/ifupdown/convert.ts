@@ -1,4 +1,4 @@
-import type { HostConfiguration } from "#model/index.js";
+import { type HostConfiguration, isVrf } from "#model/index.js";
 import { bringUp, planOf } from "./boot.js";
 import { bootNames } from "./boot-names.js";
 import { type Boot, newBoot } from "./boot-state.js";
@@ -18,7 +18,7 @@ import { isKnownOption, isReadOption, isUnmodelledOption } from "./options.js";
 import { checkStanzas, issuesFor } from "./refusals.js";
 import type { JoinedDocument } from "./sources.js";
 import { INVISIBLE, say } from "./tool-messages.js";
-import { separateVrfs } from "./vrf.js";
+import { routeInVrfs } from "./vrf.js";
 
 /** What a boot with these stanzas does: the `auto` and `allow-hotplug` interfaces in their order, what they need first. */
 export function convertInterfaces(document: JoinedDocument, flavour: Flavour): HostConfiguration {
@@ -29,7 +29,7 @@ export function convertInterfaces(document: JoinedDocument, flavour: Flavour): H
   const atBoot = interfaces.boot.flatMap(({ text }) => interfaces.byName.get(text) ?? []);
   if (flavour === "ifupdown2") for (const iface of atBoot) notePorts(boot, iface);
   for (const iface of atBoot) bringUp(boot, iface);
-  separateVrfs(boot);
+  routeInVrfs(boot);
   for (const iface of interfaces.byName.values()) reportInterface(boot, iface);
   reportAddressedPorts(boot, draft);
   return finishDraft(draft);
@@ -109,8 +109,7 @@ function reportAddressedPorts(boot: Boot, draft: Draft): void {
     const iface = boot.interfaces.byName.get(port);
     const masterIface = boot.interfaces.byName.get(master);
     const type = masterIface === undefined ? null : planOf(boot, masterIface).type;
-    const isVrf = type?.kind === "other" && type.name === "vrf";
-    if (iface !== undefined && addressed.has(port) && !isVrf)
+    if (iface !== undefined && addressed.has(port) && !(type !== null && isVrf({ type })))
       draft.issues.push(addressedPortIssue(iface.name, master));
   }
 }

@@ -270,7 +270,7 @@ describe("readIfupdown: stanzas", () => {
     ["iface d\n link-type dummy", ["add d dummy", "up d"], "d"],
     [
       "iface eth1\n vrf red\niface red\n vrf-table auto",
-      ["add red other", "up red", "master eth1 red", "up eth1", "rule 1000", "rule 32765", "rule-delete"],
+      ["add red vrf", "rule 32765", "rule-delete", "up red", "master eth1 red", "up eth1"],
       "eth1",
     ],
     [

@@ -11,6 +11,7 @@ import {
 } from "./command-context.js";
 import type { Draft } from "./draft.js";
 import { say } from "./tool-messages.js";
+import { tableOfVrf } from "./vrf.js";
 
 /** Where a command stands in a boot. */
 export interface Place {
@@ -20,7 +21,10 @@ export interface Place {
 
 /** Reads the words behind `ip`, with what only a boot knows: the names of tables, and the state that the command meets. */
 export function readIp(all: readonly string[], place: Place): Reading {
-  const words = all.filter((word) => word !== "-4");
+  const words = withVrfTable(
+    all.filter((word) => word !== "-4"),
+    place.draft,
+  );
   const at = words.findIndex((word) => word === "table" || word === "lookup") + 1;
   const name = words[at] ?? "";
   if (at === 0 || !/^[a-z_][\w.-]*$/i.test(name) || parseTableName(name) !== null)
@@ -37,6 +41,13 @@ export function readIp(all: readonly string[], place: Place): Reading {
   );
 }
 
+/** `vrf NAME` of a route stands for the table of that VRF; ip-route(8). */
+function withVrfTable(words: readonly string[], draft: Draft): readonly string[] {
+  const at = "route".startsWith(words[0] ?? "-") ? words.indexOf("vrf") : -1;
+  const table = at === -1 ? null : tableOfVrf(draft, words[at + 1]);
+  return table === null ? words : words.toSpliced(at, 2, "table", String(table));
+}
+
 const UNUSED_TABLE = "4294967294";
 
 function tableNumber(draft: Draft, name: string): string | null {
@@ -45,7 +56,7 @@ function tableNumber(draft: Draft, name: string): string | null {
   const row = lines
     .map((line) => line.trim().split(/\s+/))
     .find(([id = "", own]) => own === name && /^\d/.test(id));
-  return row?.[0] ?? null;
+  return row?.[0] ?? (draft.flavour === "ifupdown2" ? tableOfVrf(draft, name)?.toString() : null) ?? null;
 }
 
 function readNumbered(words: readonly string[], place: Place): Reading {

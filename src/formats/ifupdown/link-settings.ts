@@ -77,9 +77,10 @@ export function followPorts(boot: Boot, bridge: string, { type, ports }: LinkPla
     boot.mtus.set(bridge, Math.min(...ports.map(({ text }) => mtuOf(boot, text))));
 }
 
-/** ifupdown2 gives 1500 to a link without `mtu`, but not to VLANs and slaves of bonds (addons/address.py, _process_mtu_config_mtu_none). */
+/** ifupdown2 gives 1500 to a link without `mtu`, but not to VLANs, VRFs and slaves of bonds (addons/address.py, _process_mtu_config_mtu_none). */
 function needsUsualMtu(boot: Boot, iface: Interface, { type }: LinkPlan): boolean {
   if (boot.draft.flavour !== "ifupdown2" || iface.isOfOpenVswitch || iface.link === "lo") return false;
+  if (type?.kind === "vrf") return false;
   const mtu = mtuOf(boot, iface.link);
   return type?.kind === "vxlan" ? mtu > USUAL_MTU : type?.kind !== "vlan" && mtu !== USUAL_MTU;
 }

@@ -30,7 +30,6 @@ export function planLink(iface: Interface, draft: Draft): LinkPlan {
   if (has("bond-slaves") || has("bond-mode")) return planBond(iface, draft);
   if (has("bridge-ports") || has("bridge-vlan-aware")) return planBridge(iface, draft);
   if (has("vxlan-id")) return planVxlan(iface, draft);
-  if (has("vrf-table")) return { ...HARDWARE, type: { kind: "other", name: "vrf" } };
   const linkType = optionOf(options, "link-type")?.value.text;
   if (linkType === "dummy") return { ...HARDWARE, type: { kind: "dummy" } };
   if (linkType === "veth" || linkType === "macvlan") return { ...HARDWARE, type: { kind: "ethernet" } };

@@ -227,12 +227,12 @@ describe("ifupdown2", () => {
     [
       "knows the rest of a host with a VRF of DHCP",
       `${LAN}auto e1\niface e1 inet dhcp\nvrf m\niface m\nvrf-table auto`,
-      "e0 1500, e1 1500 in m, m 1500, e0 10.0.0.1/24, e1 dhcp",
+      "e0 1500, e1 1500 in m, m 65575, e0 10.0.0.1/24, e1 dhcp, warning vrf-lease-in-main",
     ],
     [
-      "does not know a VRF with an address",
-      `${LAN}vrf m\niface m\nvrf-table 1010`,
-      "e0 1500 in m, m 1500, e0 10.0.0.1/24, unmodelled link-type",
+      "does not know a VRF whose table needs a policy",
+      `${LAN}vrf m\niface m\nvrf-table 10`,
+      "e0 1500 in m, m 1500, e0 10.0.0.1/24, unmodelled vrf-table",
     ],
     [
       "takes only `ovs_mtu` for Open vSwitch",

@@ -42,6 +42,21 @@ const TEXTS = {
     "Expected a keyword, found `%s`: the tools take that character for a letter.",
     "Remove it, or put a plain blank there: Debian's ifupdown refuses the whole file for a line outside a stanza.",
   ],
+  "vrf-table": [
+    "unmodelled",
+    "Expected `auto` or a table from 1001 to 5000, found `%s`: ifupdown2 makes no such VRF unless a policy file allows it.",
+    "Take a table of that range.",
+  ],
+  "vrf-lease": [
+    "warning",
+    "The default route of the lease of `%s` is taken to be in the table of its VRF, which needs a hook of the DHCP client.",
+    "Set `os: debian` for the host in the fleet file if it has no such hook.",
+  ],
+  "vrf-lease-in-main": [
+    "warning",
+    "The default route of the lease of `%s` is taken to be in table `main`: Debian's dhclient-script knows nothing of VRFs.",
+    "Give the link a static address and a `gateway`, which ifupdown2 puts into the table of the VRF.",
+  ],
   "second-method": [
     "warning",
     "Expected `dhcp` in the first stanza of `%s`, found `%s` there: ifupdown2 goes by that one and starts no client.",

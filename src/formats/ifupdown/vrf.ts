@@ -1,58 +1,112 @@
-import { DEFAULT_RULES, type Operation } from "#model/index.js";
+import {
+  type BootStep,
+  DEFAULT_RULES,
+  isOfIpv4,
+  type LinkType,
+  MAIN_TABLE,
+  type Source,
+} from "#model/index.js";
 import type { Boot } from "./boot-state.js";
-import { addStep } from "./draft.js";
+import { addStep, type Draft } from "./draft.js";
 import { type Interface, linesOf, optionOf, unitOf } from "./interfaces.js";
-import { linkTypeIssue } from "./messages.js";
+import { say } from "./tool-messages.js";
 
-/** The first table that `vrf-table auto` gives; addons/vrf.py, VRF_TABLE_START. */
-const FIRST_TABLE = 1001;
-const L3MDEV_PRIORITY = 1000;
+/** The tables that ifupdown2 takes for a VRF without a policy file; addons/vrf.py, VRF_TABLE_START and VRF_TABLE_END. */
+const [FIRST_TABLE, LAST_TABLE] = [1001, 5000];
 const LOCAL_PRIORITY = 32_765;
 
-/**
- * Sets the VRFs of a finished boot apart. Their leases go to their tables, and what meets their rule is unknown. The model would put the
- * routes of a static IPv4 address into the main table, so a VRF with one leaves the whole host unknown.
- */
-export function separateVrfs(boot: Boot): void {
-  const { draft, interfaces, masters } = boot;
-  const vrfs = [...interfaces.byName.values()].filter(
-    ({ name, options }) => boot.done.has(name.text) && optionOf(options, "vrf-table") !== null,
-  );
-  const tables = new Map(vrfs.map((vrf, index) => [vrf.link, tableOf(vrf) ?? FIRST_TABLE + index]));
-  const used = new Set(
-    draft.steps
-      .flatMap(({ operation }) => linkWithRoutes(operation) ?? [])
-      .map((link) => masters.get(link) ?? link),
-  );
-  for (const { link, name } of vrfs) if (used.has(link)) draft.issues.push(linkTypeIssue(name, "vrf"));
-  for (const [index, dynamic] of draft.dynamicLinks.entries()) {
-    const table = tables.get(masters.get(dynamic.link) ?? "");
-    if (table !== undefined) draft.dynamicLinks[index] = { ...dynamic, table };
+/** The type of a VRF; null for other links, and under ifupdown, which has none. `auto` is the next table that no stanza names. */
+export function vrfTypeOf({ draft, interfaces }: Boot, iface: Interface): LinkType | null {
+  if (draft.flavour === "ifupdown" || tableWord(iface) === null) return null;
+  const stated = Number(tableWord(iface));
+  if (isUsualTable(stated)) return { kind: "vrf", table: stated };
+  if (tableWord(iface) !== "auto") return { kind: "other", name: "vrf" };
+  const all = [...interfaces.byName.values()];
+  const taken = new Set(all.map((each) => Number(tableWord(each))));
+  let table = FIRST_TABLE - 1;
+  for (const each of all.slice(0, all.indexOf(iface) + 1)) {
+    if (tableWord(each) !== "auto") continue;
+    do table += 1;
+    while (taken.has(table));
   }
-  const [first] = vrfs;
-  if (first === undefined) return;
-  for (const operation of vrfRules())
-    addStep(draft, operation, { unit: unitOf(first), source: first.name.source });
+  return { kind: "vrf", table };
 }
 
-function tableOf(vrf: Interface): number | null {
-  const text = linesOf(vrf, "vrf-table")[0]?.value.text ?? "";
-  return /^\d{1,9}$/.test(text) ? Number(text) : null;
+function tableWord({ options }: Interface): string | null {
+  return optionOf(options, "vrf-table")?.value.text ?? null;
 }
 
-function linkWithRoutes(operation: Operation): string | null {
-  if (operation.kind === "route-add") return operation.route.link;
-  return operation.kind === "address-add" && operation.address.ip >>> 24 !== 127
-    ? operation.address.link
-    : null;
+function isUsualTable(table: number): boolean {
+  return Number.isInteger(table) && table >= FIRST_TABLE && table <= LAST_TABLE;
 }
 
-/** The kernel's rule for all VRFs, and table local behind it (addons/vrf.py, _add_vrf_rules). */
-function vrfRules(): readonly Operation[] {
-  const action = { kind: "unmodelled", text: "l3mdev", isOfVrf: true } as const;
-  return DEFAULT_RULES.slice(0, 1).flatMap((local) => [
-    { kind: "rule-add", rule: { ...local, priority: L3MDEV_PRIORITY, action } },
-    { kind: "rule-add", rule: { ...local, priority: LOCAL_PRIORITY } },
-    { kind: "rule-delete", rule: local },
-  ]);
+/** With its first VRF ifupdown2 puts table `local` behind the rule of VRFs; addons/vrf.py, _add_vrf_rules. */
+export function startVrf({ draft }: Boot, iface: Interface, type: LinkType | null): void {
+  const line = optionOf(iface.options, "vrf-table");
+  if (line === null || draft.flavour === "ifupdown") return;
+  if (type?.kind !== "vrf") draft.issues.push(say("vrf-table", line.value.source, line.value.text));
+  if (draft.steps.filter(makesVrf).length !== 1) return;
+  const place = { unit: unitOf(iface), source: iface.name.source };
+  for (const rule of DEFAULT_RULES.slice(0, 1)) {
+    addStep(draft, { kind: "rule-add", rule: { ...rule, priority: LOCAL_PRIORITY } }, place);
+    addStep(draft, { kind: "rule-delete", rule }, place);
+  }
+}
+
+function makesVrf({ operation }: BootStep): boolean {
+  return operation.kind === "link-add" && operation.link.type.kind === "vrf";
+}
+
+/** The table of a VRF that a step so far has made; ifupdown2 gives that table its name (/etc/iproute2/rt_tables.d). */
+export function tableOfVrf({ steps }: Draft, name: string | undefined): number | null {
+  if (name === undefined) return null;
+  for (const { operation } of steps) {
+    if (operation.kind === "link-add" && operation.link.name === name && operation.link.type.kind === "vrf")
+      return operation.link.type.table;
+  }
+  return null;
+}
+
+/** Puts the gateways and the leases of VRFs' ports into their tables, after a boot. */
+export function routeInVrfs(boot: Boot): void {
+  moveGateways(boot);
+  moveLeases(boot);
+}
+
+/** lib/iproute2.py, route_add_gateway. */
+function moveGateways(boot: Boot): void {
+  const { draft, interfaces } = boot;
+  const gateways = new Map<string, number>();
+  for (const iface of interfaces.byName.values()) {
+    const table = tableOfVrf(draft, optionOf(iface.options, "vrf")?.value.text);
+    if (table === null) continue;
+    for (const { name } of linesOf(iface, "gateway")) gateways.set(lineOf(name), table);
+  }
+  for (const [index, step] of draft.steps.entries()) {
+    const { operation } = step;
+    const table = gateways.get(lineOf(step));
+    if (
+      table !== undefined &&
+      (operation.kind === "route-add" ||
+        operation.kind === "route-replace" ||
+        operation.kind === "route-append")
+    )
+      draft.steps[index] = { ...step, operation: { ...operation, route: { ...operation.route, table } } };
+  }
+}
+
+function moveLeases(boot: Boot): void {
+  const { draft, masters } = boot;
+  for (const [index, dynamic] of draft.dynamicLinks.entries()) {
+    const table = tableOfVrf(draft, masters.get(dynamic.link));
+    if (table === null || !isOfIpv4(dynamic)) continue;
+    // Debian's dhclient-script knows nothing of VRFs; ifupdown2's own example counts on a hook that does.
+    const isPlain = ["debian", "proxmox", "ubuntu"].includes(draft.host?.os ?? "");
+    draft.dynamicLinks[index] = { ...dynamic, table: isPlain ? MAIN_TABLE : table };
+    draft.issues.push(say(isPlain ? "vrf-lease-in-main" : "vrf-lease", dynamic.source, dynamic.link));
+  }
+}
+
+function lineOf({ source }: { readonly source: Source }): string {
+  return `${source.line} ${source.file}`;
 }

@@ -98,9 +98,10 @@ const KIND_WORDS: ReadonlyMap<string, "protocol" | "local" | "link" | "mode" | "
   ["mode", "mode"],
   ["type", "type"],
 ]);
-const KIND_NUMBERS: ReadonlyMap<string, "id" | "port" | "vlan_filtering"> = new Map([
+const KIND_NUMBERS: ReadonlyMap<string, "id" | "port" | "table" | "vlan_filtering"> = new Map([
   ["id", "id"],
   ["dstport", "port"],
+  ["table", "table"],
   ["vlan_filtering", "vlan_filtering"],
 ]);
 

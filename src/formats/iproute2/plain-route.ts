@@ -129,6 +129,7 @@ function parseRule(words: WordCursor): Record<string, unknown> {
     if (key === "not") rule["not"] = null;
     else if (key === "suppress_prefixlength") rule["suppress_prefixlen"] = Number(words.take());
     else if (key === "blackhole" || key === "unreachable" || key === "prohibit") rule["action"] = key;
+    else if (key === "lookup" && words.peek() === "[l3mdev-table]") rule["l3mdev"] = words.take();
     else if (key === "[detached]") continue;
     else rule[kept ?? key] = words.take();
   }

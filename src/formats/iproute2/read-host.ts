@@ -48,6 +48,7 @@ import {
   ruleSchema,
   withoutEmpty,
 } from "./schema.js";
+import { settleVrfs } from "./settle-vrfs.js";
 import { newTableNames, type TableNames } from "./table-names.js";
 
 const LINKS = { kind: "addr", schema: withoutEmpty(linkSchema), parsePlain: inOneBatch(parsePlainAddresses) };
@@ -81,13 +82,14 @@ export function readHost(reading: Reading, name: string, wired: ReadonlySet<stri
   const hasLocal = routes === null || routes.some((route) => route.table === LOCAL_TABLE);
   if (!hasLocal) noteMissingTables(reading, folder, routes, rules);
   const all = hasLocal ? (routes ?? []) : [...routes, ...localRoutes(links, addresses)];
+  const settled = settleVrfs({ links, routes: all, rules }, hasLocal);
   const fdb = readFdbFile(reading, folder, links);
   return {
     id: hostId(name),
-    links: readPortVlans(reading, folder, links),
+    links: readPortVlans(reading, folder, settled.links),
     addresses,
-    routes: [...all].sort(compareRoutes),
-    rules,
+    routes: [...settled.routes].sort(compareRoutes),
+    rules: settled.rules,
     neighbours: readNeighbourFiles(reading, folder),
     fdb,
     sysctls: readSysctlFile(reading, folder),

@@ -82,6 +82,8 @@ function typeOfKind(raw: RawLink, kind: string): LinkType {
       return { kind: "bridge", isVlanAware: given.vlan_filtering === 1 };
     case "bond":
       return { kind: "bond", mode: given.mode ?? "balance-rr" };
+    case "vrf":
+      return given.table === undefined ? { kind: "other", name: kind } : { kind, table: given.table };
     case "vlan":
       return vlanType(raw, kind);
     case "vxlan":
@@ -114,6 +116,7 @@ function vxlanType(raw: RawLink, kind: string): LinkType {
 
 /** Without `-d` a name and a role are all there is; what neither explains stays unknown. */
 function guessType(raw: RawLink, { masters, wired }: LinkSurroundings): LinkType {
+  if (raw.flags.includes("MASTER") && raw.flags.includes("NOARP")) return { kind: "other", name: "vrf" };
   if (masters.has(raw.ifname)) {
     return raw.flags.includes("MASTER")
       ? { kind: "bond", mode: "unknown" }

@@ -66,7 +66,9 @@ function readMark(rule: RawRule): Rule["mark"] {
 function readAction(rule: RawRule, tables: TableNames): RuleAction {
   const others = Object.keys(rule).filter((key) => !UNDERSTOOD.has(key));
   if (others.length > 0) {
-    const isOfVrf = others.every((key) => key === "l3mdev");
+    const isOfVrf = others.every((key) => key === "l3mdev") && rule.not === undefined;
+    if (isOfVrf && rule.action === undefined && rule.suppress_prefixlen === undefined)
+      return { kind: "l3mdev" };
     return { kind: "unmodelled", text: JSON.stringify(rule), ...(isOfVrf ? { isOfVrf } : {}) };
   }
   switch (rule.action) {

@@ -47,6 +47,8 @@ function typeWords(type: LinkType): Words {
         type.port,
         type.isLearning ? "learning" : "nolearning",
       ];
+    case "vrf":
+      return ["vrf", "table", type.table];
     case "other":
       return [type.name];
   }

@@ -174,6 +174,8 @@ function linkInfo({ type }: Link, isFiltered: boolean): object {
           learning: type.isLearning,
         },
       };
+    case "vrf":
+      return { info_kind: "vrf", info_data: { table: type.table } };
     case "other":
       return { info_kind: type.name };
   }
@@ -249,6 +251,7 @@ function rawUnmodelled(priority: number, text: string): unknown {
 }
 
 function rawAction(action: Rule["action"]): Readonly<Record<string, unknown>> {
+  if (action.kind === "l3mdev") return { l3mdev: null };
   if (action.kind !== "lookup") return { action: action.kind };
   const suppressed = action.suppressPrefixLength;
   return {

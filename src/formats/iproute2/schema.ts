@@ -20,6 +20,7 @@ const linkDetails = z.object({
       local: z.string().optional(),
       link: z.string().optional(),
       port: z.number().optional(),
+      table: z.number().optional(),
       learning: z.boolean().optional(),
       /** What the outer packet of a tunnel has for `DF`: `unset`, `set` or `inherit`. */
       df: z.string().optional(),

@@ -28,3 +28,8 @@ export function newTableNames(notes: Issue[], source: Source): TableNames {
     },
   };
 }
+
+/** Whether a number stands for a name. */
+export function isNamedTable(table: number): boolean {
+  return table >= FIRST_NAMED;
+}

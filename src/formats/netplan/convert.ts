@@ -23,7 +23,7 @@ import {
 import { convertManaged } from "./convert-managed.js";
 import type { NetplanDevice, NetplanDocument, NetplanRule } from "./document.js";
 import { booleanOf, nodeOf, scalarsIn } from "./fields.js";
-import { isInHardware, isWired, reportGaps, reportKeyfiles, vrfRule } from "./gaps.js";
+import { isInHardware, isWired, reportGaps, reportKeyfiles } from "./gaps.js";
 import { isHardware, type Names, nameDevices } from "./names.js";
 import { bridgeMtuSteps, onLinkSteps } from "./networkd-ways.js";
 import { findMasters, type Master } from "./ports.js";
@@ -60,7 +60,7 @@ export function convertNetplan(
   const declared = links.map(convertLink);
   const steps = bootSteps({
     links: declared,
-    rules: [...vrfRule(devices), ...rankRules(rules)],
+    rules: rankRules(rules),
     sysctls: [],
   });
   const onLink = links.flatMap((link) => onLinkSteps(convertLink(link), link.device));
@@ -178,7 +178,7 @@ function linkTypeOf(
     case "vlan":
       return { kind: "vlan", id: own.id, lower: lowerOf(own.lower) };
     case "vrf":
-      return { kind: "other", name: "vrf" };
+      return { kind: "vrf", table: own.table };
     case "vxlan":
       return { ...own, lower: own.lower === null ? null : lowerOf(own.lower) };
     case "tunnel":

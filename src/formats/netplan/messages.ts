@@ -175,11 +175,6 @@ const TEXTS = {
     "Expected to know the version of netplan, found `%s`, which only newer ones hand to NetworkManager",
     "Set `versions: {netplan: ...}` for the host in the fleet file.",
   ],
-  "device-kind": [
-    "unmodelled",
-    "Expected a kind of link that is modelled, found `%s` in `%s`%s",
-    UNKNOWN_EFFECT,
-  ],
   "virtual-ethernet": [
     "unmodelled",
     "Expected a link on a segment of the fleet, found `%s`, one end of a pair with `%s` inside the host",

@@ -196,10 +196,9 @@ vrfs:
     expect(steps(configuration).filter((step) => /table|rule/.test(step))).toEqual([
       "unicast 10.9.0.0/16 via 10.0.0.1 e1 metric 0 table 7",
       "unicast 0.0.0.0/0 via 10.0.0.2 blue metric 0 table 7",
-      "rule 1000 unmodelled",
       "rule 32765 7",
     ]);
-    expect(codes(configuration)).toEqual(["netplan/device-kind"]);
+    expect(codes(configuration)).toEqual([]);
   });
 
   it("reads a VXLAN tunnel as a link and any other tunnel as one that is not modelled", () => {
@@ -504,8 +503,6 @@ describe("readNetplan: what netplan makes of it", () => {
   it.each([
     ["a pair", "virtual-ethernets: {a: {peer: b}, b: {peer: a}}", "route"],
     ["a VXLAN with a peer", "tunnels: {x: {mode: vxlan, id: 5, remote: 10.0.0.9}}", "route"],
-    ["a VRF without addresses", "bridges: {b: {}}, vrfs: {v: {table: 5, interfaces: [b]}}", "route"],
-    ["a VRF with an address", `bridges: {b: {${LAN}}}, vrfs: {v: {table: 5, interfaces: [b]}}`, undefined],
   ])("leaves the rest of the host known, if it can, beside %s", (_, network, concerns) => {
     expect(readOn([], network).issues[0]).toSatisfy(
       (issue) => issue.severity === "unmodelled" && issue.concerns === concerns,

@@ -14,6 +14,7 @@ export function createdType({ netdev, lower }: Assignment): LinkType | null {
     case "bridge":
       return { kind: "bridge", isVlanAware: own.isVlanAware };
     case "vrf":
+      return own;
     case "wireguard":
       return { kind: "other", name: own.kind };
     case "veth":

@@ -169,9 +169,6 @@ function parseVrf(file: OpenFile, head: Head): NetdevOwn {
   const vrf = joinedSettings(file, "VRF");
   const table = takeTable(vrf, "Table") ?? takeTable(vrf, "TableId");
   if (table === null) return incomplete(file, head, "Table", "VRF");
-  file.issues.push(
-    networkdIssue("netdev-kind", head.kind.source, "vrf", head.name.value, ` with table \`${table.value}\``),
-  );
   return { kind: "vrf", table: table.value };
 }
 

@@ -61,6 +61,7 @@ function ruleValues(rule: Rule, { tables }: RouterNames, nameOf: (link: LinkName
   const { from, to, incoming, action } = rule;
   if (rule.isInverted || rule.mark !== null || rule.outgoing !== null || action.kind === "unmodelled")
     return null;
+  if (action.kind === "l3mdev") return null;
   const selectors = [
     ...(from === null ? [] : [`src-address=${formatPrefix(from)}`]),
     ...(to === null ? [] : [`dst-address=${formatPrefix(to)}`]),

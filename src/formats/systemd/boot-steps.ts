@@ -9,6 +9,7 @@ import {
   operation,
   type Route,
   type Source,
+  VRF_MTU,
 } from "#model/index.js";
 import type { DeclaredHost, DeclaredLink } from "./declared-link.js";
 
@@ -102,7 +103,7 @@ export function newLink(
   type: LinkType,
   given: { readonly source: Source; readonly mtu?: number | null; readonly mac?: Mac | null },
 ): Link {
-  const isNoArp = type.kind === "dummy" || type.kind === "other";
+  const isNoArp = type.kind === "dummy" || type.kind === "vrf" || type.kind === "other";
   return operation.link({ ...given, name: linkName(name), type, mtu: given.mtu ?? ETHERNET_MTU, isNoArp });
 }
 
@@ -114,6 +115,7 @@ const MAX_NESTING = 8;
 
 function mtuOf(link: DeclaredLink, byName: LinksByName, depth: number): number {
   if (link.mtu !== null) return link.mtu.value;
+  if (link.created?.kind === "vrf") return VRF_MTU;
   const lowerName = lowerOf(link.created);
   if (lowerName === null || depth === MAX_NESTING) return ETHERNET_MTU;
   const lower = byName.get(lowerName);

@@ -2,6 +2,7 @@ import { hostPrefix, type IPv4, type Prefix } from "#ip/index.js";
 import { type Address, type Link, LOCAL_TABLE, MAIN_TABLE, type Route, type RouteType } from "../host.js";
 import { groupBy, grouped } from "../maps.js";
 import { compareRoutes, isSameRoute } from "../route-order.js";
+import { vrfTableOf } from "../vrf.js";
 import {
   hasNetwork,
   isSameNetwork,
@@ -16,9 +17,10 @@ export function magicRoute(given: {
   readonly destination: Prefix;
   readonly link: Link;
   readonly preferredSource: IPv4;
+  readonly vrfTable: number | null;
 }): Route {
   return {
-    table: given.type === "unicast" ? MAIN_TABLE : LOCAL_TABLE,
+    table: given.vrfTable ?? (given.type === "unicast" ? MAIN_TABLE : LOCAL_TABLE),
     type: given.type,
     destination: given.destination,
     gateway: null,
@@ -37,11 +39,16 @@ export function magicRoute(given: {
  * The routes that come with an address, in the order in which the kernel adds them: the local one always, broadcast and connected
  * ones while the link is up (net/ipv4/fib_frontend.c, fib_add_ifaddr). A secondary address prefers its primary's as source.
  */
-export function routesOfAddress(link: Link, address: Address, onLink: readonly Address[]): Route[] {
+export function routesOfAddress(
+  link: Link,
+  address: Address,
+  onLink: readonly Address[],
+  vrfTable: number | null,
+): Route[] {
   const primary = address.isSecondary ? primaryOf(address, onLink) : address;
   if (primary === null) return [];
   const make = (type: RouteType, destination: Prefix): Route => ({
-    ...magicRoute({ type, destination, link, preferredSource: primary.ip }),
+    ...magicRoute({ type, destination, link, preferredSource: primary.ip, vrfTable }),
     source: address.source,
   });
   const routes = [make("local", hostPrefix(address.ip))];
@@ -74,7 +81,10 @@ export function localRoutes(links: readonly Link[], addresses: readonly Address[
   const onLinks = groupBy(addresses, ({ link }) => link);
   const routes = addresses.flatMap((address) => {
     const link = linksByName.get(address.link)?.[0];
-    const all = link === undefined ? [] : routesOfAddress(link, address, onLinks.get(link.name) ?? []);
+    const all =
+      link === undefined
+        ? []
+        : routesOfAddress(link, address, onLinks.get(link.name) ?? [], vrfTableOf({ links }, link.name));
     return all.filter(({ table }) => table === LOCAL_TABLE);
   });
   return grouped(routes, ({ destination }) => destination.address)

@@ -5,7 +5,7 @@ import { linkSysctl, readSysctl } from "../sysctl.js";
 import { isSameNetwork, networkOf } from "./address-network.js";
 import { routesOfAddress } from "./address-routes.js";
 import { disableIp } from "./disable-ip.js";
-import { addressesOn, type Draft, findLink, insertAddress } from "./draft.js";
+import { addressesOn, type Draft, findLink, insertAddress, vrfTableIn } from "./draft.js";
 import { removeAddressRoutes } from "./fib-address.js";
 import { scopeNumber } from "./fib-lookup.js";
 import { insertRoute } from "./fib-table.js";
@@ -40,7 +40,12 @@ function isBefore(other: Address, address: Address): boolean {
 
 /** What fib_add_ifaddr does; a route that is there already stays as it is. */
 export function addAddressRoutes(draft: Draft, link: Link, address: Address): void {
-  for (const route of routesOfAddress(link, address, addressesOn(draft, link.name))) {
+  for (const route of routesOfAddress(
+    link,
+    address,
+    addressesOn(draft, link.name),
+    vrfTableIn(draft, link),
+  )) {
     insertRoute(draft, route, "append");
   }
 }

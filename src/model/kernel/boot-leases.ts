@@ -4,7 +4,7 @@ import { MAIN_TABLE, type Route } from "../host.js";
 import type { Issue } from "../issue.js";
 import type { LeasedRoute } from "../lease.js";
 import { sayOfBoot } from "./boot-messages.js";
-import type { Draft } from "./draft.js";
+import { type Draft, findLink, vrfTableIn } from "./draft.js";
 import type { Refusal } from "./refusal.js";
 
 /** Behind every metric that a route can have: where no route is left, the address may still be in the leased network. */
@@ -24,15 +24,20 @@ export function leavesByLease(dynamic: readonly DynamicLink[], route: Route, dra
 }
 
 /** What each lease leaves open: its default route, and the routes of the files that hang on it. */
-export function describeLeases(dynamic: readonly DynamicLink[], hanging: readonly Route[]): readonly Issue[] {
+export function describeLeases(
+  dynamic: readonly DynamicLink[],
+  hanging: readonly Route[],
+  draft: Draft,
+): readonly Issue[] {
   return dynamic.map((each, place) => {
     const own = hanging.filter(({ link }) => (link === null ? place === 0 : link === each.link));
-    const table = each.table ?? MAIN_TABLE;
+    const connected = vrfTableIn(draft, findLink(draft, each.link)) ?? MAIN_TABLE;
+    const table = each.table ?? connected;
     const routes: readonly LeasedRoute[] = [
       ...(each.hasNoDefault === true
         ? []
         : [{ table, destination: DEFAULT_PREFIX, metric: each.metric ?? 0 }]),
-      { table: MAIN_TABLE, destination: DEFAULT_PREFIX, metric: LAST_METRIC },
+      { table: connected, destination: DEFAULT_PREFIX, metric: LAST_METRIC },
       ...own.map((route) => ({ table: route.table, destination: route.destination, metric: route.metric })),
     ];
     const priority = each.rulePriorities?.to;

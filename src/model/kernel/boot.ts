@@ -54,7 +54,7 @@ export function bootHost(given: {
     hanging: [],
   };
   for (const step of given.configuration.steps) runStep(booted, step);
-  const dynamic = describeLeases(booted.dynamic, booted.hanging);
+  const dynamic = describeLeases(booted.dynamic, booted.hanging, booted.draft);
   const notUnderstood = given.configuration.issues.filter(({ severity }) => severity === "unmodelled");
   const filter = notUnderstood.find(({ concerns }) => concerns === "packet-filter");
   const unmodelled = [

@@ -7,6 +7,7 @@ import { refreshCarrier, vlansOn } from "./link-state.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
 import { keepRows } from "./rows.js";
+import { cycleLink, whyNotInVrf } from "./vrfs.js";
 
 /** `ip link set LINK master BRIDGE` or `nomaster` (net/bridge/br_if.c, br_add_if and br_del_if). */
 export function setMaster(draft: Draft, name: LinkName, master: LinkName | null): Refusal | null {
@@ -30,6 +31,7 @@ export function setMaster(draft: Draft, name: LinkName, master: LinkName | null)
 
 function whyNotAPort(link: Link, bridge: Link): Refusal | null {
   const { kind } = bridge.type;
+  if (kind === "vrf") return whyNotInVrf(link);
   if (kind !== "bridge" && kind !== "bond" && kind !== "other") return refuse.notAMaster();
   if (kind === "bridge" && link.type.kind === "loopback") return refuse.loopbackInBridge();
   return kind === "bridge" && link.type.kind === "bridge" ? refuse.bridgeInBridge() : null;
@@ -42,19 +44,21 @@ function join(draft: Draft, link: Link, bridge: Link): void {
     master: bridge.name,
     mtu: bridge.type.kind === "bond" ? bridge.mtu : link.mtu,
   });
+  if (bridge.type.kind === "vrf") cycleLink(draft, link);
   giveVlans(draft, link.name, bridge);
   adjustBridgeMac(draft, bridge.name, before);
   adjustBridgeMtu(draft, bridge.name, before);
   refreshCarrier(draft, bridge.name);
 }
 
-/** Takes a port out of its bridge or bond; what was learnt on it is forgotten. */
+/** Takes a port out of its bridge, bond or VRF; what was learnt on it is forgotten. */
 export function releasePort(draft: Draft, link: Link): void {
   const before = portsOf(draft, link.master);
   changeLink(draft, link.name, { master: null });
   forgetVlans(draft, link.name);
   keepRows(draft.fdb, (entry) => entry.link !== link.name || entry.master === null);
   if (link.master === null) return;
+  if (findLink(draft, link.master)?.type.kind === "vrf") cycleLink(draft, link);
   adjustBridgeMac(draft, link.master, before);
   adjustBridgeMtu(draft, link.master, before);
   refreshCarrier(draft, link.master);

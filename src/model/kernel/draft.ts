@@ -87,6 +87,12 @@ function masterOf(link: Link): LinkName | null {
   return link.master;
 }
 
+/** The table of the VRF that a link is or is a port of, else null; net/l3mdev/l3mdev.c, l3mdev_fib_table. */
+export function vrfTableIn(draft: Draft, link: Link | null): number | null {
+  const type = link?.type.kind === "vrf" ? link.type : findLink(draft, link?.master ?? null)?.type;
+  return type?.kind === "vrf" ? type.table : null;
+}
+
 /** Adds a link behind the others. */
 export function appendLink(draft: Draft, link: Link): void {
   insertRow(draft.links, draft.links.list.length, link);

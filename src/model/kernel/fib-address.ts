@@ -1,8 +1,8 @@
 import { hostPrefix, type IPv4 } from "#ip/index.js";
-import { type Address, type Link, MAIN_TABLE } from "../host.js";
+import { type Address, type Link, LOCAL_TABLE, MAIN_TABLE } from "../host.js";
 import { hasNetwork, isSameNetwork, networkBroadcast, networkOf } from "./address-network.js";
 import { connectedType, magicRoute, primaryOf } from "./address-routes.js";
-import { addressesOn, type Draft } from "./draft.js";
+import { addressesOn, type Draft, vrfTableIn } from "./draft.js";
 import { addressType } from "./fib-lookup.js";
 import { deleteMagicRoute, flushRoutes } from "./fib-table.js";
 
@@ -24,7 +24,7 @@ interface Needed {
 
 /**
  * Takes the routes of an address away, except those that another address of the link still needs
- * (net/ipv4/fib_frontend.c, fib_del_ifaddr). Where the address is gone from the link for good, routes of table main that prefer it as
+ * (net/ipv4/fib_frontend.c, fib_del_ifaddr). Where the address is gone from the link for good, routes of table main, or of its VRF, that prefer it as
  * source go too (fib_sync_down_addr).
  */
 export function removeAddressRoutes(draft: Draft, link: Link, leaving: Leaving): void {
@@ -32,8 +32,9 @@ export function removeAddressRoutes(draft: Draft, link: Link, leaving: Leaving):
   const onLink = addressesOn(draft, link.name);
   const primary = address.isSecondary ? (replaced ?? primaryOf(address, onLink)) : address;
   if (primary === null) return;
+  const vrfTable = vrfTableIn(draft, link);
   const remove = (type: "local" | "broadcast" | "unicast", destination = hostPrefix(address.ip)): void =>
-    deleteMagicRoute(draft, magicRoute({ type, destination, link, preferredSource: primary.ip }));
+    deleteMagicRoute(draft, magicRoute({ type, destination, link, preferredSource: primary.ip, vrfTable }));
   const hasConnected = !address.isSecondary && hasNetwork(address);
   if (hasConnected && !address.hasNoPrefixRoute) {
     remove(connectedType(link) === "local" ? "local" : "unicast", networkOf(address));
@@ -46,9 +47,12 @@ export function removeAddressRoutes(draft: Draft, link: Link, leaving: Leaving):
   }
   if (needed.local) return;
   remove("local");
-  if (isGone && addressType(draft, address.ip) !== "local") {
-    flushRoutes(draft, (route) => route.table === MAIN_TABLE && route.preferredSource === address.ip);
-  }
+  if (isGone) flushRoutesFrom(draft, address.ip, vrfTable);
+}
+
+function flushRoutesFrom(draft: Draft, source: IPv4, vrfTable: number | null): void {
+  if (addressType(draft, source, vrfTable ?? LOCAL_TABLE) === "local") return;
+  flushRoutes(draft, (route) => route.table === (vrfTable ?? MAIN_TABLE) && route.preferredSource === source);
 }
 
 function broadcastsToRemove(address: Address, hasConnected: boolean, needed: Needed): readonly IPv4[] {

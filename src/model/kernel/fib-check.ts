@@ -1,7 +1,7 @@
 import { type IPv4, isZeroIPv4 } from "#ip/index.js";
 import { LOCAL_TABLE, MAIN_TABLE, type Route } from "../host.js";
 import { err, ok, type Result } from "../result.js";
-import { type Draft, findLink } from "./draft.js";
+import { type Draft, findLink, vrfTableIn } from "./draft.js";
 import { addressType, isDiscard, isLinkUp, lookUp, lookUpTable, scopeNumber } from "./fib-lookup.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
@@ -57,7 +57,7 @@ function checkOnlink(draft: Draft, route: Route, gateway: IPv4): Result<Route, R
   if (scopeNumber(route.scope) >= LINK_SCOPE) return err(refuse.gatewayScope());
   if (route.link === null) return err(refuse.onlinkWithoutLink());
   if (!isLinkUp(draft, route.link)) return err(refuse.onlinkLinkIsDown());
-  const type = addressType(draft, gateway);
+  const type = addressType(draft, gateway, vrfTableIn(draft, findLink(draft, route.link)) ?? LOCAL_TABLE);
   return type === "unicast" ? ok(route) : err(refuse.invalidGateway());
 }
 

@@ -10,7 +10,7 @@ import {
   type Scope,
 } from "../host.js";
 import type { LinkName } from "../identifiers.js";
-import { type Draft, findLink } from "./draft.js";
+import { type Draft, findLink, vrfTableIn } from "./draft.js";
 import { routesAround } from "./route-rows.js";
 
 /** A question to the FIB as the kernel asks it of itself, not as a packet does. */
@@ -88,6 +88,7 @@ export function lookUp(draft: Draft, query: FibQuery): Outcome {
 
 function act(draft: Draft, { action }: Rule, query: FibQuery): Outcome {
   if (action.kind === "unmodelled") return null;
+  if (action.kind === "l3mdev") return lookUpVrf(draft, query);
   if (action.kind !== "lookup") return "error";
   const outcome = lookUpTable(draft, action.table, query);
   const isSuppressed =
@@ -96,6 +97,14 @@ function act(draft: Draft, { action }: Rule, query: FibQuery): Outcome {
     action.suppressPrefixLength !== null &&
     outcome.destination.length <= action.suppressPrefixLength;
   return isSuppressed ? null : outcome;
+}
+
+/** Asked of a VRF itself, a route by any link counts; net/l3mdev/l3mdev.c, l3mdev_update_flow. */
+function lookUpVrf(draft: Draft, query: FibQuery): Outcome {
+  const link = findLink(draft, query.link);
+  const table = vrfTableIn(draft, link);
+  if (table === null) return null;
+  return lookUpTable(draft, table, link?.type.kind === "vrf" ? { ...query, link: null } : query);
 }
 
 function matches(rule: Rule, query: FibQuery): boolean {

@@ -76,6 +76,7 @@ function hasOwnCarrier(draft: Draft, link: Link): boolean {
     case "ethernet":
     case "dummy":
     case "vxlan":
+    case "vrf":
     case "other":
       return true;
   }

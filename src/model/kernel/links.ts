@@ -1,6 +1,7 @@
 import type { Mac } from "#ip/index.js";
 import type { Link } from "../host.js";
 import type { LinkName } from "../identifiers.js";
+import { VRF_MTU } from "../vrf.js";
 import { adjustBridgeMtu, releasePort, setMaster } from "./bridge.js";
 import { DEFAULT_PORT_VLANS, forgetVlans } from "./bridge-vlans.js";
 import { disableIp } from "./disable-ip.js";
@@ -10,6 +11,7 @@ import { setLinkDown, vlansOn } from "./link-state.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
 import { keepRows, placeBy, removeRow } from "./rows.js";
+import { prepareVrf } from "./vrfs.js";
 
 /** `ip link add`: the link is made down; a VLAN takes its lower link's Ethernet address where none is given. */
 export function addLink(draft: Draft, given: Link): Refusal | null {
@@ -19,6 +21,12 @@ export function addLink(draft: Draft, given: Link): Refusal | null {
   if (lower !== null && lowerLink === null) return refuse.noSuchLink(lower);
   const vlan = vlanKey(given);
   if (vlan !== null && placeBy(draft.links, vlanKey, vlan) >= 0) return refuse.linkExists();
+  const unfit = given.type.kind === "vrf" ? prepareVrf(draft, given.type.table) : null;
+  if (unfit !== null) return unfit;
+  return makeLink(draft, given, lowerLink);
+}
+
+function makeLink(draft: Draft, given: Link, lowerLink: Link | null): Refusal | null {
   const mac = given.type.kind === "vlan" ? (given.mac ?? lowerLink?.mac ?? null) : given.mac;
   const { master } = given;
   const mtu = given.type.kind === "vxlan" ? Math.min(given.mtu, mostVxlanMtu(draft, given)) : given.mtu;
@@ -46,7 +54,7 @@ export function deleteLink(draft: Draft, name: LinkName): Refusal | null {
   if (link.type.kind === "loopback") return refuse.linkNotDeletable();
   for (const upper of uppersOn(draft, name)) deleteLink(draft, upper.name);
   setLinkDown(draft, name);
-  if (link.master !== null) releasePort(draft, link);
+  if (link.master !== null) releasePort(draft, { ...link, isUp: false });
   for (const port of portsOf(draft, name)) releasePort(draft, port);
   for (const address of addressesOn(draft, name)) {
     removeRow(draft.addresses, address);
@@ -75,6 +83,8 @@ function forgetSysctls(draft: Draft, name: LinkName): void {
 /** IPv4's own least MTU (RFC 791) and the most that a header's length field can say. */
 const LEAST_MTU = 68;
 const MOST_MTU = 65535;
+/** That of IPv6; drivers/net/vrf.c, vrf_setup. */
+const LEAST_VRF_MTU = 1280;
 
 /** Outer IPv4, UDP and VXLAN headers and the inner Ethernet header (RFC 7348). */
 const VXLAN_HEADROOM = 50;
@@ -102,8 +112,10 @@ export function setMtu(draft: Draft, name: LinkName, mtu: number): Refusal | nul
 
 function mtuRefusal(draft: Draft, link: Link, mtu: number): Refusal | null {
   const { type } = link;
-  if (type.kind !== "loopback" && mtu < LEAST_MTU) return refuse.mtuTooSmall();
-  if (type.kind !== "loopback" && mtu > MOST_MTU) return refuse.mtuTooLarge();
+  if (type.kind === "loopback") return null;
+  const [least, most] = type.kind === "vrf" ? [LEAST_VRF_MTU, VRF_MTU] : [LEAST_MTU, MOST_MTU];
+  if (mtu < least) return refuse.mtuTooSmall();
+  if (mtu > most) return refuse.mtuTooLarge();
   if (type.kind === "vlan" && mtu > (findLink(draft, type.lower)?.mtu ?? mtu)) return refuse.mtuAboveLower();
   if (type.kind === "vxlan" && mtu > mostVxlanMtu(draft, link)) return refuse.mtuAboveVxlanLower();
   return null;

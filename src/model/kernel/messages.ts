@@ -23,6 +23,9 @@ export const refuse = {
     refusal("invalid-value", "RTNETLINK answers: Cannot assign requested address"),
   notAMaster: (): Refusal => refusal("invalid-value", "RTNETLINK answers: Operation not supported"),
   bridgeInBridge: (): Refusal => refusal("invalid-value", "Error: Can not enslave a bridge to a bridge."),
+  loopbackInVrf: (): Refusal => refusal("invalid-value", "Error: Can not enslave loopback device to a VRF."),
+  vrfInVrf: (): Refusal => refusal("invalid-value", "Error: Can not enslave an L3 master device to a VRF."),
+  vrfTable: (): Refusal => refusal("invalid-value", "Error: Invalid VRF table id."),
   loopbackInBridge: (): Refusal => refusal("invalid-value", "RTNETLINK answers: Invalid argument"),
   /** The kernel would do it; whoever asked for one address alone would lose others. */
   takesOthersAlong: (): Refusal =>

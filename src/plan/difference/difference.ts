@@ -29,6 +29,7 @@ import {
   staticFdb,
 } from "./sameness.js";
 import { sysctlKeys, sysctlValue } from "./sysctl-value.js";
+import { changesOfVrfs } from "./vrf-changes.js";
 
 /** The operations that turn one host into another, with every state on the way. */
 export type Difference =
@@ -46,6 +47,8 @@ const MAX_ROUNDS = 6;
  * The first stage is `before`; the last holds the same facts as `after`, whatever it took to get there.
  */
 export function findDifference(before: Host, after: Host): Difference {
+  const ofVrfs = changesOfVrfs(before, after);
+  if (ofVrfs.length > 0) return { kind: "not-found", remaining: ofVrfs, refusal: null };
   const operations: Operation[] = [];
   const stages: Host[] = [before];
   let refusal: string | null = null;

@@ -9,6 +9,7 @@ import {
   ok,
   operation,
   type Result,
+  VRF_MTU,
 } from "#model/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 
@@ -110,7 +111,8 @@ function readAdd(words: readonly string[]): Result<readonly Operation[], string>
   const type = readType(words[typeAt + 1] ?? "", words.slice(typeAt + 2), read.value.get("link") ?? null);
   if (!type.ok) return type;
   const { mac, mtu } = numbers.value;
-  const link = operation.link({ name: linkName(name), type: type.value, mac, mtu: mtu ?? 1500 });
+  const usual = type.value.kind === "vrf" ? VRF_MTU : 1500;
+  const link = operation.link({ name: linkName(name), type: type.value, mac, mtu: mtu ?? usual });
   return ok([{ kind: "link-add", link }]);
 }
 
@@ -144,6 +146,8 @@ function readType(kind: string, words: readonly string[], lower: string | null):
       return ok({ kind: "bond", mode: wordAfter(words, "mode") ?? "balance-rr" });
     case "vlan":
       return readVlan(words, lower);
+    case "vrf":
+      return readVrf(words);
     case "vxlan":
       return readVxlan(words);
     case "":
@@ -152,6 +156,11 @@ function readType(kind: string, words: readonly string[], lower: string | null):
     default:
       return ok({ kind: "other", name: kind });
   }
+}
+
+function readVrf(words: readonly string[]): Result<LinkType, string> {
+  const table = parseUnsigned(wordAfter(words, "table") ?? "");
+  return table === null ? err("a VRF needs the number of a `table`") : ok({ kind: "vrf", table });
 }
 
 function readVlan(words: readonly string[], lower: string | null): Result<LinkType, string> {

@@ -111,9 +111,10 @@ function readMark(text: string | undefined): Result<Rule["mark"], string> {
 }
 
 function readAction(values: KeywordValues): Result<RuleAction, string> {
-  const outside = UNMODELLED.concat("l3mdev").find((word) => values.has(word));
+  const outside = UNMODELLED.find((word) => values.has(word));
   if (outside !== undefined)
     return ok({ kind: "unmodelled", text: `${outside} ${values.get(outside) ?? ""}`.trim() });
+  if (values.has("l3mdev")) return readVrfAction(values);
   for (const kind of ["blackhole", "unreachable", "prohibit"] as const) {
     if (values.has(kind) || values.get("type") === kind) return ok({ kind });
   }
@@ -125,4 +126,12 @@ function readAction(values: KeywordValues): Result<RuleAction, string> {
   if (suppressWord !== undefined && suppressPrefixLength === null)
     return err(`suppress_prefixlength \`${suppressWord}\` is no number`);
   return ok({ kind: "lookup", table: table.value, suppressPrefixLength });
+}
+
+/** `l3mdev unreachable` ends the look-up of a VRF's packet; that is not modelled. */
+function readVrfAction(values: KeywordValues): Result<RuleAction, string> {
+  const isPlain = !["blackhole", "unreachable", "prohibit", "type", "not", "suppress_prefixlength"].some(
+    (word) => values.has(word),
+  );
+  return ok(isPlain ? { kind: "l3mdev" } : { kind: "unmodelled", text: "l3mdev" });
 }

@@ -1,0 +1,20 @@
+import { type Host, isVrf, linkOf, vrfOf } from "#model/index.js";
+
+/**
+ * What a change does to VRFs and their ports, in words. No commands are written for that: a link that joins or leaves a VRF goes down and
+ * loses its routes, also when the step is taken back, and the sockets on it are in another VRF from then on.
+ */
+export function changesOfVrfs(before: Host, after: Host): readonly string[] {
+  if (before.links === after.links || ![before, after].some(({ links }) => links.some(isVrf))) return [];
+  const names = new Set([...before.links, ...after.links].map(({ name }) => name));
+  return [...names].flatMap((name) => {
+    const [old, link] = [linkOf(before, name), linkOf(after, name)];
+    const [from, to] = [vrfOf(before, old), vrfOf(after, link)];
+    if (from?.name === name || to?.name === name)
+      return JSON.stringify(old?.type) === JSON.stringify(link?.type)
+        ? []
+        : `the VRF \`${name}\` is made, deleted or given another table, which no plan does`;
+    if (old === null || link === null || from?.name === to?.name) return [];
+    return `link \`${name}\` joins or leaves the VRF \`${(to ?? from)?.name}\`, which no plan does`;
+  });
+}
