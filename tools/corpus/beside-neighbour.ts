@@ -8,6 +8,7 @@ import {
   type Host,
   type HostConfiguration,
   hostId,
+  isVrf,
   leasesOf,
   linkName,
   type Operation,
@@ -61,7 +62,7 @@ export function judgeBesideNeighbour(file: HostFile): Standing {
     return (
       // A link that stands for a match has no name that a fleet file takes.
       snapshot.hosts.size > 0 &&
-      verdicts(snapshot, wiring.lan) === "delivered delivered" &&
+      isReached(verdicts(snapshot, wiring.lan), alone) &&
       !verdicts(cut, wiring.lan).includes("delivered")
     );
   });
@@ -74,6 +75,11 @@ export function judgeBesideNeighbour(file: HostFile): Standing {
 }
 
 const MAX_TRIES = 200;
+
+/** What a host sends of itself does not take the routes of its VRFs: there the neighbour alone has to arrive. */
+function isReached(found: string, { links }: Host): boolean {
+  return found === "delivered delivered" || (found === "lost delivered" && links.some(isVrf));
+}
 
 function lansOf(host: Host): readonly Lan[] {
   const stated = host.addresses.flatMap(({ ip, length, peer, link }): readonly Lan[] => {
@@ -94,7 +100,7 @@ function hasCable({ links }: Host, name: string): boolean {
   const kind = links.find((link) => link.name === name)?.type.kind;
   return kind === "bridge"
     ? links.some(({ master }) => master === name)
-    : kind !== "dummy" && kind !== "loopback";
+    : kind !== "dummy" && kind !== "loopback" && kind !== "vrf";
 }
 
 interface Wiring {

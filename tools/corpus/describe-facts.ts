@@ -103,6 +103,8 @@ function describeType(type: LinkType): string {
       return `bond mode ${type.mode}`;
     case "vxlan":
       return `vxlan id ${type.id} port ${type.port}${type.local === null ? "" : ` local ${formatIPv4(type.local)}`}${type.lower === null ? "" : ` on ${type.lower}`}`;
+    case "vrf":
+      return `vrf table ${type.table}`;
     case "other":
       return type.name;
   }
