@@ -5,7 +5,7 @@ import { passHook } from "../netfilter/hook.js";
 import { askAboutSocket, passLink } from "../netfilter/link-hooks.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { describeRoute } from "../routing/describe-route.js";
-import { type OutputRoute, routeOutput } from "../routing/output-route.js";
+import { type OutputRoute, routeOutput, vrfIsDown } from "../routing/output-route.js";
 import { ECHO_REQUEST } from "../walk/header.js";
 import type { Held, Station } from "../walk/held.js";
 import { ended, type Packet, type Sending, type Way } from "../walk/packet.js";
@@ -63,8 +63,13 @@ function findRoute(walk: Walk, { host, source, destination, answering, mark = 0 
     hear: hearGateways(walk, host),
   });
   if (!("source" in found)) return found;
-  if (found.kind !== "local") return doubtRules(state, found.out) ?? found;
+  if (found.kind !== "local") return doubtRules(state, found.out) ?? dropInVrf(found.out) ?? found;
   return (found.route.link && doubtOwn(state.linkByName.get(found.route.link))) || found;
+}
+
+/** A host's own packet passes through the VRF of its link, whichever table led it there; drivers/net/vrf.c, vrf_ip_out. */
+function dropInVrf({ vrf }: CompiledLink): OutputRoute | null {
+  return vrf?.isUp === false ? vrfIsDown(vrf) : null;
 }
 
 /** Rules of OUTPUT see the link of the first route to the end, and the source stays that of it; net/ipv4/netfilter.c, ip_route_me_harder. */

@@ -1,5 +1,5 @@
 import { type IPv4, ipv4, isMulticastIPv4 } from "#ip/index.js";
-import type { Route } from "#model/index.js";
+import type { Link, Route } from "#model/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
 import { type LookupKey, lookupRoute } from "./route-lookup.js";
@@ -81,9 +81,12 @@ function refuseOutput(
       why: "the destination is no unicast address",
     };
   }
-  return vrf?.isUp === false
-    ? { kind: "drop", rule: "no route", why: `the VRF \`${vrf.name}\` is down` }
-    : null;
+  return vrf?.isUp === false ? vrfIsDown(vrf) : null;
+}
+
+/** The end of a host's own packet in a VRF that is down. */
+export function vrfIsDown({ name }: Link): OutputRoute {
+  return { kind: "drop", rule: "no route", why: `the VRF \`${name}\` is down` };
 }
 
 const NO_ROUTE: OutputRoute = { kind: "drop", rule: "no route", why: "no route leads to the destination" };
