@@ -5,6 +5,7 @@ import {
   type Host,
   type HostId,
   type Issue,
+  isMereDoubt,
   type Lease,
   type LinkName,
   leasesOf,
@@ -72,8 +73,10 @@ export function placeLeases(host: Host, { hearersOf, isClear }: Wires): Host {
 
 function onWire(lease: Lease, hearers: readonly Hearer[]): Lease {
   const networks = hearers.flatMap(({ addresses }) => addresses.map(({ ip, length }) => prefix(ip, length)));
+  // That of the link's VRF, where it is in one.
+  const table = lease.routes.find(isMereDoubt)?.table ?? MAIN_TABLE;
   const routes = [...new Map(networks.map((each) => [formatPrefix(each), each])).values()].map(
-    (destination) => ({ table: lease.networkRule?.table ?? MAIN_TABLE, destination, metric: 0 }),
+    (destination) => ({ table: lease.networkRule?.table ?? table, destination, metric: 0 }),
   );
   return { ...lease, routes: [...lease.routes, ...routes] };
 }
