@@ -24,6 +24,15 @@ describe("overlapping-connected-prefixes", () => {
     ]);
   });
 
+  it("says nothing of links in different VRFs", () => {
+    const links = {
+      red: { type: { kind: "vrf", table: 7 } },
+      eth0: { addresses: ["10.0.0.1/24"] },
+      eth1: { addresses: ["10.0.0.2/24"], master: "red" },
+    } as const;
+    expect(runRule(overlappingConnectedPrefixes, { snapshot: { a: { links } } })).toEqual([]);
+  });
+
   it("says nothing of networks apart, of two addresses on one link, and of one without a connected route", () => {
     expect(runRule(overlappingConnectedPrefixes, { snapshot: host("10.0.0.1/16", "10.1.0.1/16") })).toEqual(
       [],

@@ -1,5 +1,5 @@
 import { formatPrefix, overlaps, samePrefix } from "#ip/index.js";
-import { type Address, type Host, isClusterLink, networkOf } from "#model/index.js";
+import { type Address, type Host, isClusterLink, type Link, networkOf, vrfOf } from "#model/index.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
 /** Two links of one host whose networks share addresses. */
@@ -18,7 +18,10 @@ function checkHost(host: Host): readonly Found[] {
     const isLan = link !== undefined && link.type.kind !== "loopback" && !isClusterLink(link);
     return isLan && address.length < 32 && !address.hasNoPrefixRoute && !address.isSecondary;
   });
-  return overlappingPairs(connected).map(([first, second]) => describe(host, first, second));
+  const vrfAt = ({ link }: Address): Link | null => vrfOf(host, links.get(link) ?? null);
+  return overlappingPairs(connected)
+    .filter(([first, second]) => vrfAt(first) === vrfAt(second))
+    .map(([first, second]) => describe(host, first, second));
 }
 
 /** Pairs on different links, by the place of the later one and then of the earlier one. Two prefixes overlap where one holds the other. */
