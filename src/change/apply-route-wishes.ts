@@ -1,7 +1,7 @@
 import type { NewRoute, Wish } from "#formats/change/index.js";
 import { type EditedRoute, formatRoute } from "#formats/editing/index.js";
 import { formatIPv4, formatPrefix, type IPv4, samePrefix } from "#ip/index.js";
-import type { RouteKey, Source } from "#model/index.js";
+import { type LinkName, linkOf, type RouteKey, type Source, vrfOf } from "#model/index.js";
 import { type Granting, settle } from "./granting.js";
 import type { AimedDefault, HostAim } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
@@ -44,7 +44,7 @@ function setGateway(granting: Granting, aim: HostAim, wish: Extract<Wish, { kind
     return;
   }
   const link = linkTowards(granting, aim, { ip: gateway, what: `towards \`${text}\``, source });
-  if (link === null) return;
+  if (link === null || isInVrf(granting, aim, link, source)) return;
   const next = { link, gateway, isOnlink: isOnlink ?? old?.isOnlink ?? false, was: old?.was ?? null };
   aim.defaults = [...aim.defaults.filter((each) => each !== old), next];
 }
@@ -63,11 +63,17 @@ function isItself(
   return true;
 }
 
+function isInVrf({ issues }: Granting, { host, booted }: HostAim, link: LinkName, source: Source): boolean {
+  if (vrfOf(booted, linkOf(booted, link)) === null) return false;
+  issues.push(mistake.routeInVrf(host.id, link, source));
+  return true;
+}
+
 function addRoute(granting: Granting, aim: HostAim, wanted: NewRoute, source: Source): void {
   if (isItself(granting, aim, { gateway: wanted.gateway, source })) return;
   const what = `for the route to \`${formatPrefix(wanted.destination)}\``;
   const link = wanted.link ?? linkTowards(granting, aim, { ip: wanted.gateway, what, source });
-  if (link === null) return;
+  if (link === null || isInVrf(granting, aim, link, source)) return;
   const known = linkNames(aim);
   if (!known.includes(link)) {
     granting.issues.push(mistake.unknownLink(aim.host.id, { names: [link], known, source }));

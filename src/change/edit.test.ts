@@ -132,6 +132,13 @@ describe("edit, of next hops and default routes", () => {
     );
   });
 
+  it("refuses a gateway behind the port of a VRF", () => {
+    write({ a: "auto eth1\niface eth1\naddress 10.1.0.2/24\nvrf red\niface red\nvrf-table auto\n" });
+    expect(mistake("  - { hosts: a, gateway: 10.1.0.3 }")).toContain(
+      "Expected a link outside VRFs, found `eth1` of `a`: a change file has only the routes of the main table.",
+    );
+  });
+
   it("takes the default route away where it is removed as a route", () => {
     const result = edited("  - { hosts: a, routes: { remove: [default] } }");
     expect(result.notes).toEqual([]);

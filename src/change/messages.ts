@@ -118,6 +118,13 @@ export const mistake = {
       `Expected the address of a neighbour of \`${host}\` as next hop, found its own \`${gateway}\`.`,
       "Leave this host out, or name the next hop that it should use.",
     ),
+  routeInVrf: (host: HostId, link: string, source: Source): Issue =>
+    issue(
+      "route-in-vrf",
+      source,
+      `Expected a link outside VRFs, found \`${link}\` of \`${host}\`: a change file has only the routes of the main table.`,
+      "Change the routes of a VRF in the files, and plan with `--to`.",
+    ),
   contradiction: (what: string, given: { readonly first: Source; readonly source: Source }): Issue =>
     issue(
       "contradiction",
