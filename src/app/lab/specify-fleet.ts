@@ -1,5 +1,15 @@
+import { existsSync } from "node:fs";
 import { ensureRoot, type LabHost, type LabSpecification, platformFiles, rootKindOf } from "#lab/index.js";
-import { err, type Fleet, type FleetHost, type Host, hasNoLogin, ok, type Result } from "#model/index.js";
+import {
+  err,
+  type Fleet,
+  type FleetHost,
+  type Host,
+  hasNoLogin,
+  isVrf,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { type FleetNetwork, platformHostOf } from "./fleet-network.js";
 import { reachAddress, specifyLinks, specifyNamespace, specifySegments } from "./specify.js";
 
@@ -17,6 +27,10 @@ export async function specifyFleet(
   for (const fleetHost of fleet.hosts) {
     const state = network.snapshot.hosts.get(fleetHost.id);
     if (state === undefined) return err(`nothing is known of the network of \`${fleetHost.id}\``);
+    if (state.links.some(isVrf) && !hasVrfDriver())
+      return err(
+        `\`${fleetHost.id}\` has a VRF, and this kernel has no driver for them loaded (\`modprobe vrf\`)`,
+      );
     const made = isBooted(fleet, fleetHost)
       ? ok(await bootedHost(given, fleetHost, state))
       : specifyNamespace(state);
@@ -25,6 +39,11 @@ export async function specifyFleet(
   }
   const mtus = new Map(fleet.segments.flatMap(({ id, mtu }) => (mtu === null ? [] : [[id, mtu] as const])));
   return ok({ name, hosts, segments: specifySegments(network.snapshot, mtus), operator: fleet.operator });
+}
+
+/** Without the driver a booted host would come up with other routes than its files give. */
+function hasVrfDriver(): boolean {
+  return existsSync("/sys/module/vrf") || existsSync("/proc/sys/net/vrf");
 }
 
 function isBooted(fleet: Fleet, host: FleetHost): boolean {
