@@ -18,7 +18,7 @@ import { isKnownOption, isReadOption, isUnmodelledOption } from "./options.js";
 import { checkStanzas, issuesFor } from "./refusals.js";
 import type { JoinedDocument } from "./sources.js";
 import { INVISIBLE, say } from "./tool-messages.js";
-import { routeInVrfs } from "./vrf.js";
+import { isIgnoredVrf, routeInVrfs } from "./vrf.js";
 
 /** What a boot with these stanzas does: the `auto` and `allow-hotplug` interfaces in their order, what they need first. */
 export function convertInterfaces(document: JoinedDocument, flavour: Flavour): HostConfiguration {
@@ -75,6 +75,7 @@ function reportInterface(boot: Boot, iface: Interface): void {
     const { text, source } = option.name;
     if (isVlanOption(option)) reportVlans(boot, iface, option);
     else if (isUnmodelledOption(option)) issues.push(unknownOptionIssue(option));
+    else if (isIgnoredVrf(boot, option)) issues.push(say("ignored-vrf", source, text));
     else if (!isKnownOption(option) && text.search(INVISIBLE) === -1)
       issues.push(say("unread-option", source, text));
   }

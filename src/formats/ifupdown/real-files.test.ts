@@ -216,6 +216,25 @@ iface v inet manual\novs_type OVSBridge\novs_ports e0 m
 iface e0 inet manual\novs_type OVSPort\novs_bridge v
 iface m inet static\naddress 10.0.0.1/24\novs_type OVSIntPort\novs_bridge v\novs_options tag=7\n`;
 
+describe("VRFs", () => {
+  const RED = "auto red\niface red\nvrf-table auto\n";
+  const IN_RED = "red 65575, e0 10.0.0.1/24";
+
+  it("puts the gateway into the first table that no stanza names", () => {
+    const text = `${LAN}vrf red\ngateway 10.0.0.9\n${RED}iface blue\nvrf-table 1001`;
+    expect(boot(SECOND, text).join(", ")).toContain(`${IN_RED}, 0.0.0.0/0 via 10.0.0.9 table 1002`);
+  });
+
+  it.each(["vrf", "table"])("knows the table of `ip route add ... %s red`", (word) => {
+    const text = `${LAN}vrf red\nup ip route add 10.7.0.0/16 via 10.0.0.9 ${word} red\n${RED}`;
+    expect(boot(SECOND, text).at(-1)).toBe("10.7.0.0/16 via 10.0.0.9 table 1001");
+  });
+
+  it("has none under Debian's ifupdown", () => {
+    expect(boot(CLASSIC, `${LAN}vrf red`).join(", ")).toBe(`${UP}, warning ignored-vrf`);
+  });
+});
+
 describe("ifupdown2", () => {
   it.each([
     ["gives a bridge 1500", `iface e0\nmtu 9000\n${BRIDGE}`, "e0 9000 in b, b 1500"],

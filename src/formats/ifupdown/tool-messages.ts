@@ -42,6 +42,11 @@ const TEXTS = {
     "Expected a keyword, found `%s`: the tools take that character for a letter.",
     "Remove it, or put a plain blank there: Debian's ifupdown refuses the whole file for a line outside a stanza.",
   ],
+  "ignored-vrf": [
+    "warning",
+    "Expected ifupdown2 for `%s`, found Debian's ifupdown, which passes the line over: there is no VRF.",
+    "Install ifupdown2, or make the VRF with `ip link` in `pre-up` lines.",
+  ],
   "vrf-table": [
     "unmodelled",
     "Expected `auto` or a table from 1001 to 5000, found `%s`: ifupdown2 makes no such VRF unless a policy file allows it.",

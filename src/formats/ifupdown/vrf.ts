@@ -7,6 +7,7 @@ import {
   type Source,
 } from "#model/index.js";
 import type { Boot } from "./boot-state.js";
+import type { InterfaceOption } from "./document.js";
 import { addStep, type Draft } from "./draft.js";
 import { type Interface, linesOf, optionOf, unitOf } from "./interfaces.js";
 import { say } from "./tool-messages.js";
@@ -30,6 +31,11 @@ export function vrfTypeOf({ draft, interfaces }: Boot, iface: Interface): LinkTy
     while (taken.has(table));
   }
   return { kind: "vrf", table };
+}
+
+/** Whether a line speaks of VRFs to a tool that has none. */
+export function isIgnoredVrf({ draft }: Boot, { name }: InterfaceOption): boolean {
+  return draft.flavour === "ifupdown" && /^vrf(?:[-_]table)?$/.test(name.text);
 }
 
 function tableWord({ options }: Interface): string | null {

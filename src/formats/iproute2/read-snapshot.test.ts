@@ -506,3 +506,36 @@ describe("plain output", () => {
     },
   );
 });
+
+describe("readSnapshot: VRFs", () => {
+  const red = { ...LINK, ifname: "red", flags: ["NOARP", "MASTER", "UP", "LOWER_UP"], addr_info: [] };
+  const local = { type: "local", dst: "10.0.0.1", dev: "e0", protocol: "kernel", scope: "host", flags: [] };
+  const loopback = { ...local, dst: "127.0.0.1", dev: "lo", table: "local" };
+  const read = (details: object, routes: readonly object[]): string => {
+    const host = hostOf({
+      ...GOOD,
+      "hosts/a/addr.json": JSON.stringify([
+        { ...LINK, master: "red", addr_info: [INET] },
+        { ...red, linkinfo: { info_kind: "vrf", info_data: details } },
+      ]),
+      "hosts/a/route.json": JSON.stringify(routes),
+      "hosts/a/rule.json": '[{"priority":1000,"src":"all","l3mdev":null,"protocol":"kernel"}]',
+    });
+    const tables = host.routes.filter(({ link }) => link === "e0").map(({ table }) => table);
+    return [host.links[1]?.type.kind, host.rules[0]?.action.kind, ...tables].join(" ");
+  };
+
+  it.each([
+    ["takes the table by its number", { table: 7 }, [loopback, { ...local, table: "7" }], "vrf l3mdev 7"],
+    [
+      "finds the number of a named table",
+      { table: 7 },
+      [loopback, { ...local, table: "red" }],
+      "vrf l3mdev 7",
+    ],
+    ["does not know a VRF without its table", {}, [loopback], "other l3mdev"],
+    ["does not know a VRF from the main table alone", { table: 7 }, [], "other l3mdev"],
+  ])("%s", (_, details, routes, expected) => {
+    expect(read(details, routes)).toBe(expected);
+  });
+});

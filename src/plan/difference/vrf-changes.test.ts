@@ -1,0 +1,25 @@
+import { describe, expect, it } from "vitest";
+import type { Host } from "#model/index.js";
+import { buildHost } from "../../../test/fleet-builder.js";
+import { findDifference } from "./difference.js";
+
+function host(table: number, e0: { readonly master?: string; readonly mtu?: number }): Host {
+  return buildHost("a", { links: { red: { type: { kind: "vrf", table } }, e0 } });
+}
+
+describe("findDifference beside VRFs", () => {
+  const before = host(7, { master: "red" });
+
+  it.each([
+    [host(7, {}), "link `e0` joins or leaves the VRF `red`, which no plan does"],
+    [host(8, { master: "red" }), "the VRF `red` is made, deleted or given another table, which no plan does"],
+  ])("refuses a change of a VRF or its ports (%#)", (after, why) => {
+    expect(findDifference(before, after)).toEqual({ kind: "not-found", remaining: [why], refusal: null });
+  });
+
+  it("changes a port that stays in its VRF", () => {
+    expect(findDifference(before, host(7, { master: "red", mtu: 1400 }))).toMatchObject({
+      operations: [{ kind: "link-mtu", link: "e0", mtu: 1400 }],
+    });
+  });
+});
