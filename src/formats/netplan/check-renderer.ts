@@ -11,7 +11,8 @@ import {
   textsOf,
 } from "./fields.js";
 import { DHCP_SWITCHES } from "./grammar.js";
-import { type Judge, report, reportFor } from "./judge.js";
+import { isWireguardKey } from "./grammar-tunnels.js";
+import { type Judge, OLDEST, report, reportFor } from "./judge.js";
 
 /** What a renderer cannot do, in words; null where the definition does not ask for it. */
 type Limit = (definition: Definition) => string | null;
@@ -25,6 +26,9 @@ export function checkRenderer(definition: Definition, judge: Judge): void {
     if (found !== null) report(judge, "not-rendered", source, renderer, label, found);
   }
   for (const point of accessPointsOf(definition)) checkChannel(point, judge);
+  const mode = textOf(fields, "mode")?.value ?? "";
+  if (renderer !== "networkd" && mode.endsWith("gretap"))
+    reportFor(judge, OLDEST, "not-rendered", source, renderer, label, `\`mode: ${mode}\``);
   if (renderer !== "networkd") return;
   if (textOf(fields, "ipv6-address-generation")?.value === "stable-privacy")
     reportFor(judge, { before: "1.1" }, "not-rendered", source, renderer, label, "`stable-privacy`");
@@ -60,6 +64,14 @@ function keyOutside(modes: RegExp): Limit {
   };
 }
 
+function keyInFile(tunnel: Definition): string | null {
+  const peers = itemsOf(tunnel.fields, "peers").map((peer) => fieldsOf(joinFields([peer]), "keys"));
+  const keys = [tunnelKeyOf(tunnel, "private"), ...peers.map((peer) => textOf(peer, "shared"))];
+  return keys.some((key) => key?.value.startsWith("/") && !isWireguardKey(key.value))
+    ? "a key in a file"
+    : null;
+}
+
 const LIMITS: Readonly<Record<Definition["renderer"], readonly Limit[]>> = {
   networkd: [
     ({ kind }) => (kind === "modems" ? "a modem" : null),
@@ -85,7 +97,7 @@ const LIMITS: Readonly<Record<Definition["renderer"], readonly Limit[]>> = {
       )
         ? "a route that is not `unicast`"
         : null,
-    (tunnel) => (tunnelKeyOf(tunnel, "private")?.value.match(/^\/(?!.{42}=$)/) ? "a key in a file" : null),
+    keyInFile,
     having("activation-mode", /^off$/),
     having("ipv6-mtu", /[1-9]/),
     keyOutside(/gre|wireguard/),

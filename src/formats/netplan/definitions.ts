@@ -13,6 +13,8 @@ export interface Definitions {
   readonly byId: Map<string, Growing>;
   /** The patch ports of Open vSwitch, which are links without a definition. */
   readonly patchPorts: Map<string, Source>;
+  /** All that stands in `openvswitch` at the top of the files. */
+  readonly openVswitch: Map<string, YamlTree[]>;
   /** The last one at the top of any file; it counts for the files before it too. */
   renderer: Placed<string> | null;
 }
@@ -44,6 +46,7 @@ export function addFile(all: Definitions, tree: YamlTree): void {
     const kind = DEVICE_KINDS.find((known) => known === key);
     if (kind !== undefined) addSection(all, pass, kind, value);
     if (key === "renderer") all.renderer = scalarsIn(value)[0] ?? null;
+    if (key === "openvswitch" && value.kind === "map") addFields(all.openVswitch, value);
     const patchPorts = key === "openvswitch" ? itemsOf(joinFields([value]), "ports").flatMap(scalarsIn) : [];
     for (const port of patchPorts) all.patchPorts.set(port.value, port.source);
   }

@@ -1,6 +1,7 @@
 import {
   BOOLEAN,
   dictionaryOf,
+  familyOf,
   keysOf,
   listOf,
   mapOf,
@@ -14,7 +15,19 @@ import {
 
 const TAGS = keysOf("external-ids other-config", dictionaryOf(TEXT));
 const PROTOCOLS = listOf(scalar("`OpenFlow10` to `OpenFlow16`", (text) => /^OpenFlow1[0-6]$/.test(text)));
-const TARGET = scalar("a target such as `tcp:HOST:PORT`", (text) => /^p?(?:tcp|ssl|unix):/.test(text));
+const TARGET = scalar("a target such as `tcp:HOST:PORT`", isTarget);
+
+/** `tcp:HOST[:PORT]`, `ptcp:[PORT[:HOST]]`, the same with `ssl`, or a socket; validation.c, validate_ovs_target. */
+function isTarget(text: string): boolean {
+  if (/^p?unix:/.test(text)) return true;
+  const parts =
+    /^(?:tcp|ssl):(?<host>\[.*\]|[^:]+)(?::(?<port>\d+))?$/.exec(text) ??
+    /^p(?:tcp|ssl):(?:(?<port>\d+)(?::(?<host>.+))?)?$/.exec(text);
+  if (parts === null) return false;
+  const { host = "0.0.0.0", port = "6653" } = parts.groups ?? {};
+  const address = host.replace(/^\[([^%]*)(?:%.*)?\]$/, "$1");
+  return familyOf(address) !== null && Number(port) > 0 && Number(port) <= 65535;
+}
 
 const PATCH_PORTS: Shape = (node, at) => {
   listOf(TEXT)(node, at);

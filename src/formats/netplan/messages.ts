@@ -74,6 +74,16 @@ const TEXTS = {
     "Expected the same `%s` in `dhcp4-overrides` and `dhcp6-overrides` of `%s`, found a difference",
     `Write it into both: ${REFUSED}`,
   ],
+  "no-switch": [
+    "error",
+    "Expected `%s` among the `interfaces` of a bridge or bond of Open vSwitch, found it in none",
+    `Add it to one, or take it from Open vSwitch: ${REFUSED}`,
+  ],
+  "not-switched": [
+    "error",
+    "Expected %s for Open vSwitch in `%s`, found %s",
+    `Correct it, or take it from Open vSwitch: ${REFUSED}`,
+  ],
   "not-rendered": [
     "error",
     "Expected what netplan can write for %s in `%s`, found %s",

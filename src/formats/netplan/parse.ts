@@ -1,6 +1,7 @@
 import { startOf } from "#formats/reading/index.js";
 import { PROBLEM_CODES, parseYaml, type YamlTree } from "#formats/yaml/index.js";
 import type { ConfigurationTree, Issue } from "#model/index.js";
+import { checkOpenVswitch } from "./check-openvswitch.js";
 import { checkRelations } from "./check-relations.js";
 import { checkRenderer } from "./check-renderer.js";
 import { checkText, isBareDocument } from "./check-text.js";
@@ -13,14 +14,21 @@ import { parseDevice } from "./parse-device.js";
 /** Reads the files of one host in their order, as netplan does: all of them, or with one error none. */
 export function parseNetplan(tree: ConfigurationTree, files: readonly string[]): NetplanDocument {
   const judge: Judge = { host: tree.host, issues: new Map(), isRefused: false };
-  const all: Definitions = { judge, byId: new Map(), patchPorts: new Map(), renderer: null };
+  const all: Definitions = {
+    judge,
+    byId: new Map(),
+    patchPorts: new Map(),
+    openVswitch: new Map(),
+    renderer: null,
+  };
   const trees = files.flatMap((file) => parseFile(tree.read(file) ?? "", file, judge) ?? []);
   // What follows from a wrong key or value would only hide it.
   for (const each of judge.isRefused ? [] : trees) addFile(all, each);
   const definitions = definitionsOf(all);
   checkRelations(definitions, judge);
+  checkOpenVswitch(definitions, all);
   for (const definition of definitions) checkRenderer(definition, judge);
-  for (const source of all.patchPorts.values())
+  for (const source of judge.isRefused ? [] : all.patchPorts.values())
     report(judge, "unmodelled-key", source, "openvswitch", "ports");
   const issues: Issue[] = [...judge.issues.values()];
   if (judge.isRefused) return { devices: [], renderer: null, issues };

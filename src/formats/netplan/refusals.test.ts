@@ -28,6 +28,11 @@ function said(networks: string, netplan?: string): readonly string[] {
 const link = (keys: string): string => `ethernets: {e: {${keys}}}`;
 const managed = (keys: string): string => `renderer: NetworkManager, ${link(keys)}`;
 const wifi = (keys: string): string => `wifis: {w: {access-points: {home: {${keys}}}}}`;
+const switchedBond = (keys: string): string =>
+  `ethernets: {e: {}, f: {}}, bonds: {b: {${keys}}}, bridges: {s: {interfaces: [b]}}`;
+const controller = (target: string): string =>
+  `bridges: {s: {openvswitch: {controller: {addresses: ["${target}"]}}}}`;
+const KEY = `${"A".repeat(43)}=`;
 
 describe("what netplan refuses", () => {
   it.each([
@@ -66,6 +71,22 @@ describe("what netplan refuses", () => {
     ["mixed-families", link('routes: [{to: 10.0.0.0/8, via: "fd00::1"}]')],
     ["default-without-family", link("routes: [{to: default, scope: link}]")],
     ["overrides-differ", link("dhcp4: y, dhcp6: y, dhcp4-overrides: {use-dns: n}")],
+    ["no-switch", link("openvswitch: {external-ids: {a: b}}")],
+    ["no-switch", "openvswitch: {ports: [[a, b]]}, bridges: {s: {interfaces: [a]}}"],
+    ["no-switch", "ethernets: {e: {}, f: {}}, bonds: {b: {interfaces: [e, f], openvswitch: {}}}"],
+    ["not-switched", link("openvswitch: {}")],
+    ["not-switched", switchedBond("interfaces: [e], parameters: {mode: balance-slb}")],
+    ["not-switched", switchedBond("interfaces: [e, f], parameters: {mode: 802.3ad}, openvswitch: {}")],
+    ["conflict", "openvswitch: {ports: [[a, b], [c, a]]}, bridges: {s: {interfaces: [a, b, c]}}"],
+    ["conflict", "openvswitch: {other-config: {a: b}} | openvswitch: {other-config: {a: c}}"],
+    ["wrong-value", controller("ptcp:70000")],
+    ["wrong-value", controller("tcp:controller.example")],
+    ["missing-key", `${controller("pssl:")}, openvswitch: {ssl: {ca-cert: /a, certificate: /b}}`],
+    [
+      "not-rendered",
+      `renderer: NetworkManager, tunnels: {w: {mode: wireguard, key: ${KEY},
+      peers: [{allowed-ips: [10.0.0.0/8], keys: {public: ${KEY}, shared: /etc/shared}}]}}`,
+    ],
     ["not-rendered", "modems: {m: {}}"],
     ["not-rendered", wifi("mode: ap")],
     ["not-rendered", managed("match: {driver: igb}")],
@@ -97,6 +118,13 @@ describe("what netplan refuses", () => {
       recent,
       unknown,
     ]);
+  });
+
+  it.each([
+    ...["ptcp:", "ptcp:6653:[fd00::1%e]", "tcp:10.0.0.1:6653", "unix:/run/s"].map(controller),
+    switchedBond("interfaces: [e, f], openvswitch: {lacp: active}"),
+  ])("is not what Open vSwitch takes: %s", (network) => {
+    expect(said(network)).toEqual(["unmodelled unmodelled-key"]);
   });
 
   it("is not a pair whose second end names no peer", () => {
