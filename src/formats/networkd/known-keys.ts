@@ -15,7 +15,7 @@ export const LATER_KEYS: ReadonlyMap<string, number> = new Map([
   ["IPv4ReversePathFilter", 255],
   ["IPv4Forwarding", 256],
   ["IPv4ProxyARPPrivateVLAN", 256],
-  ["IPv4SrcValidMark", 258],
+  ["IPv4SrcValidMark", 261],
 ]);
 
 export const LINK_KEYS = {

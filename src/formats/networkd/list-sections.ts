@@ -25,7 +25,7 @@ export function listSections(
   const isEmpty = (section: UnitSection): boolean =>
     section.name === "Network" && section.entries[0]?.value === "";
   const last = all.findLastIndex(isEmpty);
-  const clears = hasRelease(file.host, RELEASE.clearing);
+  const clears = hasRelease(file.host, name === "Address" ? RELEASE.emptyAddress : RELEASE.emptyGateway);
   const empty = all[last];
   if (empty !== undefined && clears !== true && !all.slice(0, last).every(isEmpty))
     file.issues.push(networkdIssue("nothing-cleared", empty.source, shortKey));

@@ -170,12 +170,28 @@ describe("the release of systemd", () => {
   });
 
   it.each([
-    ["252", "Address=10.0.0.5/24|Address=|Address=10.0.1.7/24", ["eth0 10.0.0.5/24", "eth0 10.0.1.7/24"]],
-    ["257", "Address=10.0.0.5/24|Address=|Address=10.0.1.7/24", ["eth0 10.0.1.7/24"]],
+    ["255", "Address=10.0.0.5/24|Address=|Address=10.0.1.7/24", ["eth0 10.0.0.5/24", "eth0 10.0.1.7/24"]],
+    ["256", "Address=10.0.0.5/24|Address=|Address=10.0.1.7/24", ["eth0 10.0.1.7/24"]],
     ["252", "Address=172.16.0.3", ["eth0 172.16.0.3/16"]],
     ["257", "Address=172.16.0.3", ["eth0 172.16.0.3/32"]],
   ])("%s decides on %s", (systemd, lines, expected) => {
     expect(addresses(boot(eth0(`[Network]|${lines}`), { systemd }).host)).toEqual(expected);
+  });
+
+  it.each([
+    ["256", ["0.0.0.0/0 254 0"]],
+    ["257", []],
+  ])("%s decides whether an empty `Gateway=` clears the routes", (systemd, expected) => {
+    expect(routes(boot(eth0("[Network]|Gateway=10.0.0.9|Gateway="), { systemd }).host)).toEqual(expected);
+  });
+
+  it.each([
+    ["252", "[RoutingPolicyRule]|From=10.0.0.0/8|Type=table|Table=5", ["wrong-value"]],
+    ["257", "[RoutingPolicyRule]|From=10.0.0.0/8|Type=table|Table=5", []],
+    ["260", "[Network]|IPv4SrcValidMark=yes", ["later-key"]],
+    ["261", "[Network]|IPv4SrcValidMark=yes", []],
+  ])("%s decides whether it knows %s", (systemd, lines, expected) => {
+    expect(boot(eth0(lines), { systemd }).codes).toEqual(expected);
   });
 
   it("has forwarding and names of tables in networkd.conf", () => {

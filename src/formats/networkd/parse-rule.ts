@@ -5,6 +5,7 @@ import { linkName, MAIN_TABLE, type Rule } from "#model/index.js";
 import { NO_KEYS } from "./known-keys.js";
 import { networkdIssue } from "./messages.js";
 import { takeTable } from "./parse-table.js";
+import { hasRelease, RELEASE } from "./platform.js";
 import {
   closeSettings,
   type Settings,
@@ -63,9 +64,9 @@ function takeLink(settings: Settings, key: string): Rule["incoming"] {
 function takeAction(settings: Settings): Rule["action"] {
   const table = takeTable(settings, "Table")?.value ?? MAIN_TABLE;
   const suppressed = takeNumber(settings, "SuppressPrefixLength", 0, 128)?.value ?? null;
+  const later = hasRelease(settings.host, RELEASE.ruleTypes) === false ? [] : ["table", "goto", "nop"];
   const type =
-    takeChoice(settings, "Type", ["table", "goto", "nop", "blackhole", "unreachable", "prohibit"])?.value ??
-    "table";
+    takeChoice(settings, "Type", [...later, "blackhole", "unreachable", "prohibit"])?.value ?? "table";
   const opaque = OPAQUE_KEYS.flatMap((key) => {
     const text = takeText(settings, key);
     return text === null ? [] : [`${key}=${text.value}`];

@@ -7,12 +7,16 @@ export interface Platform {
   readonly tables: ReadonlyMap<string, number> | null;
 }
 
-/** The releases of systemd that changed what a file means; NEWS and systemd.network(5) of 257. */
+/** The releases of systemd that changed what a file means; NEWS and systemd.network(5) of 257 and 262. */
 export const RELEASE = {
   /** An address without a length is a /32, and no longer of its class. */
   hostLength: 253,
-  /** An empty `Address=` clears the addresses before it. */
-  clearing: 255,
+  /** An empty `Address=` clears the addresses before it; systemd's pull request 30541. */
+  emptyAddress: 256,
+  /** An empty `Gateway=` clears the routes before it; pull request 39801, which updates of 257 have too. */
+  emptyGateway: 257,
+  /** A rule may have the `Type=` `table`, `goto` or `nop`. */
+  ruleTypes: 257,
   /** `IPv4Forwarding=` takes the place of `IPForward=`. */
   forwarding: 256,
   /** A port loses the VLANs that `[BridgeVLAN]` does not name. */
