@@ -89,6 +89,11 @@ const TEXTS = {
     "Expected an address with its prefix length, found `%s`: systemd 253 and later take /32, older releases /%s",
     "Write the length. Or: give the release in the fleet file, such as `versions: { systemd: 257 }`.",
   ],
+  "address-families": [
+    "error",
+    "Expected one family in `[Address]`, found IPv4 and IPv6: networkd ignores the section",
+    "Give each address a section of its own.",
+  ],
   "nothing-cleared": [
     "warning",
     "Expected a value for `%s=`, found none: it is taken to clear nothing, as with systemd 252; release 257 forgets all before it",

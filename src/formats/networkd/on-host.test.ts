@@ -292,6 +292,11 @@ describe("links", () => {
     expect([linkOf(host, "br0")?.mtu, codes]).toEqual([1500, ["bridge-mtu"]]);
   });
 
+  it("have no address from a section with both families", () => {
+    const { host, codes } = boot(eth0("[Address]|Address=10.0.0.1/24|Address=fd00::1/64"));
+    expect([addresses(host), codes]).toEqual([[], ["address-families"]]);
+  });
+
   it("have the metric of an address on its prefix route, and their neighbours", () => {
     const { host } = boot(
       eth0(

@@ -30,12 +30,19 @@ export function parseAddresses(file: OpenFile): Addresses {
   const found: Addresses = { ipv4: [], ipv6: [], chosen: [] };
   for (const settings of listSections(file, "Address", "Address")) {
     const text = takeText(settings, "Address");
-    if (text?.value.includes(":") === true) found.ipv6.push(ipv6Address(text, settings));
+    if (mixesFamilies(settings)) settings.issues.push(networkdIssue("address-families", settings.source));
+    else if (text?.value.includes(":") === true) found.ipv6.push(ipv6Address(text, settings));
     else if (text === null)
       settings.issues.push(networkdIssue("missing-key", settings.source, "Address", "Address"));
     else addIpv4(found, parseIpv4(settings));
   }
   return { ...found, ipv4: withoutTwins(found.ipv4) };
+}
+
+/** The first `Address=` or `Peer=` of a section sets its family (networkd-address.c, config_parse_address). */
+function mixesFamilies({ entries }: Settings): boolean {
+  const ends = entries.filter(({ key }) => key === "Address" || key === "Peer");
+  return new Set(ends.map(({ value }) => value.includes(":"))).size > 1;
 }
 
 /** Of two equal addresses the later counts (networkd-address.c, network_drop_invalid_addresses). */
