@@ -37,6 +37,8 @@ export interface BootStep {
   readonly onRefusal: "continue" | "stop-unit";
   /** The tool that does this by itself; missing where a line of the configuration asks for it. */
   readonly habitOf?: HabitOwner;
+  /** What the platform makes of the operation because of other lines; the boot carries this out, and editors see what is written. */
+  readonly becomes?: Operation;
 }
 
 /** The tools that set sysctls or routes on links which their files name, without a line that says so. */

@@ -127,10 +127,10 @@ function otherStep(step: BootStep): readonly string[] {
   return isEdited ? [] : [`${kind} ${fingerprint(rest)}`];
 }
 
-/** A fact without its place. */
+/** A fact as it is written, without its place. */
 export function fingerprint(fact: unknown): string {
   return JSON.stringify(fact, (key, value: unknown) => {
-    if (key === "source") return undefined;
+    if (key === "source" || key === "becomes") return undefined;
     return key === "unit" && typeof value === "string" ? withoutLines(value) : value;
   });
 }

@@ -53,7 +53,8 @@ export function bootHost(given: {
     dynamic: given.configuration.dynamicLinks.filter(isOfIpv4),
     hanging: [],
   };
-  for (const step of given.configuration.steps) runStep(booted, step);
+  for (const step of given.configuration.steps)
+    runStep(booted, step.becomes === undefined ? step : { ...step, operation: step.becomes });
   const dynamic = describeLeases(booted.dynamic, booted.hanging, booted.draft);
   const notUnderstood = given.configuration.issues.filter(({ severity }) => severity === "unmodelled");
   const filter = notUnderstood.find(({ concerns }) => concerns === "packet-filter");
