@@ -1,7 +1,16 @@
 import { spawnSync } from "node:child_process";
 import { DIALECTS } from "#formats/index.js";
-import { parseMac } from "#ip/index.js";
-import { bootHost, type Host, hostId, type Issue, linkName, operation } from "#model/index.js";
+import { parseMac, samePrefix } from "#ip/index.js";
+import {
+  bootHost,
+  type Host,
+  hostId,
+  type Issue,
+  leasesOf,
+  linkName,
+  operation,
+  type Route,
+} from "#model/index.js";
 import { comparable } from "../lab-operations/comparable.js";
 import { applyFiles } from "./apply-files.js";
 import { portMac, type RealTool, type Trial } from "./trial.js";
@@ -24,7 +33,7 @@ export async function judge(tool: RealTool, trial: Trial): Promise<Judgement> {
     return { kind: "unknown", lines: said };
   const real = await applyFiles(tool, trial);
   const model = linesOf(host, tool);
-  const kernel = linesOf(real.host, tool);
+  const kernel = linesOf(withoutHanging(real.host, host), tool);
   const lines = [
     ...model.filter((line) => !kernel.includes(line)).map((line) => `model only:  ${line}`),
     ...kernel.filter((line) => !model.includes(line)).map((line) => `kernel only: ${line}`),
@@ -51,6 +60,16 @@ function bootFiles(tool: RealTool, trial: Trial): { readonly host: Host; readonl
   const hardware = ports.map(({ name, mac }) => operation.link({ name, mac, type: { kind: "ethernet" } }));
   const { host, issues } = bootHost({ id, configuration, hardware, sysctls: new Map() });
   return { host, issues: [...configuration.issues, ...issues] };
+}
+
+/** The model leaves the routes of a link open until its lease comes, and no server answers here. */
+function withoutHanging(kernel: Host, model: Host): Host {
+  const leases = leasesOf(model).filter(({ link }) => !model.addresses.some((one) => one.link === link));
+  const isHanging = ({ link, table, destination }: Route): boolean =>
+    leases
+      .flatMap((lease) => (lease.link === link ? lease.routes : []))
+      .some((open) => open.table === table && samePrefix(open.destination, destination));
+  return { ...kernel, routes: kernel.routes.filter((route) => !isHanging(route)) };
 }
 
 const PROBES: ReadonlyMap<string, string> = new Map([

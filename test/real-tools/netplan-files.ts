@@ -64,7 +64,7 @@ function linkKeys(dice: Dice, net: number): Keys {
       : text;
   };
   // Without an address NetworkManager probes for a link-local one, for longer than a trial waits.
-  const isNumbered = random() < 0.9 || isManaged;
+  const isNumbered = random() < 0.75 || isManaged;
   return {
     addresses: [...(isNumbered ? [`10.${net}.0.9/24`] : []), ...some(dice, 2, address)],
     routes: some(dice, 2, () => routeKeys(dice, net)),
@@ -72,8 +72,7 @@ function linkKeys(dice: Dice, net: number): Keys {
     ...maybe(dice, 0.25, { mtu: choose(random, [0, 1000, 1400, 9000]) }),
     ...maybe(dice, 0.1, { macaddress: `02:00:00:00:07:0${net}` }),
     ...maybe(dice, 0.1, { "link-local": [] }),
-    // Routes on a link with a lease alone hang on the lease, and no server answers here.
-    ...maybe(dice, isManaged || !isNumbered ? 0 : 0.1, { dhcp4: true }),
+    ...maybe(dice, isManaged ? 0 : isNumbered ? 0.1 : 0.4, { dhcp4: true }),
     ...maybe(dice, 0.06, { "activation-mode": isManaged ? "manual" : choose(random, ["manual", "off"]) }),
     ...maybe(dice, 0.2, {
       "routing-policy": [

@@ -59,9 +59,9 @@ export function stepsOfLink({ steps }: HostConfiguration, link: LinkName): reado
   );
 }
 
-/** The MTU that the lines of the files give a link in the end. */
+/** The MTU that the files give a link in the end. */
 export function mtuOfLink(configuration: HostConfiguration, link: LinkName): number | undefined {
-  return mtusOf(stepsOfLink(configuration, link).filter(({ habitOf }) => habitOf === undefined)).get(link);
+  return mtusOf(stepsOfLink(configuration, link)).get(link);
 }
 
 /** Whether a route is the one to the gateway of another alone, which makes that gateway on-link. */

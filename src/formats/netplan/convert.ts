@@ -1,6 +1,7 @@
 import {
   bootSteps,
   type DeclaredLink,
+  followPorts,
   IPV6_MTU,
   networkdAddress,
   networkdIpv6,
@@ -24,12 +25,9 @@ import { convertManaged } from "./convert-managed.js";
 import type { NetplanDevice, NetplanDocument, NetplanRule } from "./document.js";
 import { booleanOf, nodeOf, scalarsIn } from "./fields.js";
 import { isInHardware, isWired, reportGaps, reportKeyfiles } from "./gaps.js";
+import { netplanIssue } from "./messages.js";
 import { isHardware, type Names, nameDevices } from "./names.js";
-import { bridgeMtuSteps, onLinkSteps } from "./networkd-ways.js";
 import { findMasters, type Master } from "./ports.js";
-
-/** `written` leaves out what networkd concludes for one line from others: that changes back and forth while files are edited. */
-export type View = "booted" | "written";
 
 /** One link of the host with the definition that is for it. */
 interface Bound {
@@ -40,11 +38,7 @@ interface Bound {
 }
 
 /** Turns the document into what a cold boot does. */
-export function convertNetplan(
-  document: NetplanDocument,
-  host: HostFacts | undefined,
-  view: View,
-): HostConfiguration {
+export function convertNetplan(document: NetplanDocument, host: HostFacts | undefined): HostConfiguration {
   const issues: Issue[] = [...document.issues];
   const { devices } = document;
   const names = nameDevices(devices, host, issues);
@@ -63,16 +57,14 @@ export function convertNetplan(
     rules: rankRules(rules),
     sysctls: [],
   });
-  const onLink = links.flatMap((link) => onLinkSteps(convertLink(link), link.device));
+  const createdWith = new Map(devices.map(({ id, mtu }) => [id, mtu?.value]));
+  const ofBridges = followPorts(declared, { createdWith, say: netplanIssue });
   const own = {
     ...emptyConfiguration(),
-    steps:
-      view === "booted"
-        ? [...steps, ...onLink, ...bridgeMtuSteps(declared, { steps, devices }, issues)]
-        : steps,
+    steps: [...steps, ...ofBridges.steps],
     dynamicLinks: links.flatMap(dynamicLinks),
     ipv6: links.flatMap(convertIpv6),
-    issues,
+    issues: [...issues, ...ofBridges.issues],
   };
   return mergeConfigurations([own, convertManaged(devices, names, host).configuration]);
 }
@@ -146,6 +138,8 @@ function convertLink(link: Bound): DeclaredLink {
     sysctls: [],
     addresses: device.addresses.map((address) => networkdAddress(address, name)),
     routes: device.routes.map((route) => networkdRoute(route, name, tableOf(link))),
+    // Without a static address, even beside a lease; networkd-route.c, route_section_verify.
+    hasGatewaysOnLink: device.addresses.length === 0 && !device.ipv6.some(({ kind }) => kind === "address"),
   };
 }
 

@@ -12,7 +12,7 @@ import {
   setScalar,
 } from "#formats/editing/index.js";
 import { type Cidr, formatPrefix } from "#ip/index.js";
-import type { LinkName } from "#model/index.js";
+import type { ConfigurationTree, HostConfiguration, LinkName } from "#model/index.js";
 import {
   addListItem,
   type Devices,
@@ -25,14 +25,14 @@ import {
   setPassed,
 } from "./edit-device.js";
 import { ROUTE_WAYS } from "./edit-route.js";
-import { readView } from "./read.js";
+import { readNetplan } from "./read.js";
 
 /**
  * Edits netplan files: `addresses`, `gateway4`, `routes` and `mtu`, in the file of several that says what counts. What a pattern or an
  * anchor gives to several links is refused.
  */
 export const editNetplan: ConfigurationEditor = networkEditor({
-  read: (tree, path) => readView(tree, path, "written"),
+  read: readWritten,
   open: openDevices,
   find: nodeAtPlace,
   address: { add: addAddress, drop: dropNode, replace: setAddress },
@@ -46,6 +46,12 @@ export const editNetplan: ConfigurationEditor = networkEditor({
     setMtu: ({ link, mtu }) => `Write \`mtu: ${mtu}\` into the definition of \`${link}\` by hand.`,
   },
 });
+
+/** The MTU that a bridge takes from its ports changes back and forth while it and they are edited, and netplan has no line against it. */
+function readWritten(tree: ConfigurationTree, path: string): HostConfiguration {
+  const booted = readNetplan(tree, path);
+  return { ...booted, steps: booted.steps.filter(({ habitOf }) => habitOf === undefined) };
+}
 
 function addAddress(devices: Devices, link: LinkName, address: Cidr): Proposed {
   const part = homeOf(partsOf(devices, link), "addresses");

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { formatIPv4, formatPrefix, parseMac } from "#ip/index.js";
 import {
   type BootStep,
+  bootHost,
   formatSource,
   type HostConfiguration,
   type HostFacts,
@@ -489,9 +490,20 @@ describe("readNetplan: what netplan makes of it", () => {
     expect(addresses(readOn([], network))).toEqual(["10.0.0.6/24 e", "10.0.0.5/24 e"]);
   });
 
-  it("takes a gateway to be on a link that has no address", () => {
-    const last = readOn([], "ethernets: {e: {gateway4: 10.0.0.9}}").steps.at(-1);
-    expect(last).toMatchObject({ operation: { route: { isOnlink: true } }, habitOf: "systemd-networkd" });
+  it.each([
+    ["", true],
+    ["dhcp4: true,", true],
+    ['addresses: ["fd00::1/64"],', false],
+  ])("takes a gateway to be on a link that has no static address: %s", (keys, isOnlink) => {
+    const last = readOn([], `ethernets: {e: {${keys} gateway4: 10.0.0.9}}`).steps.at(-1);
+    expect(last?.becomes ?? last?.operation).toMatchObject({ route: { isOnlink } });
+  });
+
+  it("boots a gateway on a link without an address, with no refusal", () => {
+    const configuration = readOn([], "ethernets: {e: {gateway4: 10.0.0.9}}");
+    const { host, issues } = bootHost({ id: hostId("h"), configuration, hardware: [], sysctls: new Map() });
+    expect(host.routes.filter(({ gateway }) => gateway !== null)).toMatchObject([{ isOnlink: true }]);
+    expect(issues.map(({ code }) => code)).toEqual(["boot/unknown-link"]);
   });
 
   it("gives a bridge the MTU of its ports in the end, and says so", () => {

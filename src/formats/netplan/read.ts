@@ -1,6 +1,6 @@
 import { cutIssues, filesIn } from "#formats/reading/index.js";
 import { type ConfigurationTree, emptyConfiguration, type HostConfiguration } from "#model/index.js";
-import { convertNetplan, type View } from "./convert.js";
+import { convertNetplan } from "./convert.js";
 import { netplanIssue } from "./messages.js";
 import { parseNetplan } from "./parse.js";
 
@@ -11,17 +11,12 @@ import { parseNetplan } from "./parse.js";
  * @example readNetplan(tree, "etc/netplan").steps // link-up eth0, address-add 10.0.0.2/24, ...
  */
 export function readNetplan(tree: ConfigurationTree, path: string): HostConfiguration {
-  return readView(tree, path, "booted");
-}
-
-/** The same in one of the two views. */
-export function readView(tree: ConfigurationTree, path: string, view: View): HostConfiguration {
   const files = filesAt(tree, path);
   if (files.length === 0) {
     const issue = netplanIssue("missing-file", { file: path, line: 1, column: 1 }, path);
     return { ...emptyConfiguration(), issues: [issue] };
   }
-  const converted = convertNetplan(parseNetplan(tree, files), tree.host, view);
+  const converted = convertNetplan(parseNetplan(tree, files), tree.host);
   return { ...converted, issues: cutIssues(converted.issues, netplanIssue) };
 }
 

@@ -2,6 +2,7 @@ import {
   bootSteps,
   type DeclaredLink,
   type DeclaredRoute,
+  followPorts,
   networkdAddress,
   networkdIpv6,
   networkdRoute,
@@ -10,7 +11,6 @@ import {
 import { prefix } from "#ip/index.js";
 import {
   emptyConfiguration,
-  groupBy,
   type HostConfiguration,
   type Issue,
   linkName,
@@ -19,17 +19,15 @@ import {
 import { type Configured, convertDynamic, convertServer } from "./convert-dhcp.js";
 import { convertEntries, convertVlans } from "./convert-entries.js";
 import { convertForwarding, masqueradeRules, type Switches, switchSysctls } from "./convert-forwarding.js";
-import { bootedMtu } from "./convert-mtu.js";
+import { givenMtu } from "./convert-mtu.js";
 import type { Documents, NetdevDocument, NetworkAddress, NetworkDocument, Surroundings } from "./document.js";
+import { networkdIssue } from "./messages.js";
 import { createdType, reportUnattached, resolveNetdevs } from "./netdev-links.js";
 import { type Assignment, assignFiles } from "./select.js";
 
 interface Converting extends Surroundings {
   readonly netdevs: ReadonlyMap<string, NetdevDocument>;
-  /** By their master. */
-  readonly ports: ReadonlyMap<string, readonly Assignment[]>;
   readonly switches: Switches;
-  readonly issues: Issue[];
 }
 
 /** Turns the documents of one host, in the order of their file names, into what a cold boot does. */
@@ -45,20 +43,22 @@ export function convertNetworkd(written: Documents, surroundings: Surroundings):
   const converting: Converting = {
     ...surroundings,
     netdevs: new Map(given.netdevs.map((netdev) => [netdev.name, netdev])),
-    ports: groupBy(assignments, ({ network }) => network?.master?.value ?? ""),
     switches: convertForwarding(networks, { forwarding: given.forwarding, host: surroundings.host, issues }),
-    issues,
   };
   const servers = configured.flatMap((each) => convertServer(each, issues) ?? []);
   const dhcpReservations = servers.flatMap(({ reservations }) => reservations);
   const rules = networks.flatMap(masqueradeRules);
+  const links = assignments.flatMap((assignment) => convertLink(assignment, converting) ?? []);
+  const steps = bootSteps({
+    links,
+    rules: rankRules(networks.flatMap((network) => network.rules)),
+    sysctls: switchSysctls("ip_forward", converting.switches.ofHost),
+  });
+  const createdWith = new Map(given.netdevs.map(({ name, mtu }) => [name, mtu?.value]));
+  const ofBridges = followPorts(links, { createdWith, say: networkdIssue });
   return {
     ...emptyConfiguration(),
-    steps: bootSteps({
-      links: assignments.flatMap((assignment) => convertLink(assignment, converting) ?? []),
-      rules: rankRules(networks.flatMap((network) => network.rules)),
-      sysctls: switchSysctls("ip_forward", converting.switches.ofHost),
-    }),
+    steps: [...steps, ...ofBridges.steps],
     dynamicLinks: configured.flatMap((each) => convertDynamic(each, configured, issues)),
     ipv6: configured.flatMap(({ link, network }) =>
       network.ipv6.map((fact) =>
@@ -68,7 +68,7 @@ export function convertNetworkd(written: Documents, surroundings: Surroundings):
     dhcpRanges: servers.map(({ range }) => range),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
     ...(rules.length === 0 ? {} : { rules }),
-    issues,
+    issues: [...issues, ...ofBridges.issues],
   };
 }
 
@@ -109,7 +109,7 @@ function convertLink(assignment: Assignment, converting: Converting): DeclaredLi
     unit: `systemd-networkd ${network?.name ?? link}`,
     source,
     created,
-    mtu: bootedMtu(assignment, converting.ports.get(link) ?? [], converting.issues),
+    mtu: givenMtu(assignment),
     mac: network?.mac ?? linkFile?.mac ?? (netdev?.name === link ? netdev.mac : null),
     master: master && { value: linkName(master.value), source: master.source },
     // networkd brings a link up only where a .network file is for it.

@@ -91,7 +91,7 @@ function hardwareSteps(link: DeclaredLink): readonly BootStep[] {
 
 function creationSteps(link: DeclaredLink, byName: LinksByName): readonly BootStep[] {
   if (link.created === null) return [];
-  const given = { source: link.source, mac: link.mac?.value ?? null, mtu: mtuOf(link, byName, 0) };
+  const given = { source: link.source, mac: link.mac?.value ?? null, mtu: mtuOf(link, byName) };
   const { bridgeVlans } = link;
   const created = { ...newLink(link.name, link.created, given), ...(bridgeVlans && { bridgeVlans }) };
   return [buildStep({ kind: "link-add", link: created }, link.source, link.unit)];
@@ -113,7 +113,8 @@ const VXLAN_OVERHEAD = 50;
 /** Deeper stacks of links than the kernel allows (MAX_NEST_DEV) end the search for a lower link's MTU. */
 const MAX_NESTING = 8;
 
-function mtuOf(link: DeclaredLink, byName: LinksByName, depth: number): number {
+/** The MTU that a link is given, or that it has by itself. */
+export function mtuOf(link: DeclaredLink, byName: LinksByName, depth = 0): number {
   if (link.mtu !== null) return link.mtu.value;
   if (link.created?.kind === "vrf") return VRF_MTU;
   const lowerName = lowerOf(link.created);
@@ -157,9 +158,11 @@ function addressSteps(link: DeclaredLink): readonly BootStep[] {
 }
 
 function routeSteps(link: DeclaredLink): readonly BootStep[] {
-  return link.routes.map((route: Route) =>
-    buildStep({ kind: "route-append", route }, route.source ?? link.source, link.unit),
-  );
+  return link.routes.map((route: Route) => {
+    const step = buildStep({ kind: "route-append", route }, route.source ?? link.source, link.unit);
+    if (link.hasGatewaysOnLink !== true || route.gateway === null || route.isOnlink) return step;
+    return { ...step, becomes: { kind: "route-append", route: { ...route, isOnlink: true } } };
+  });
 }
 
 function hasGateway(step: BootStep): boolean {

@@ -37,6 +37,8 @@ export interface DeclaredLink {
   readonly sysctls: readonly Placed<{ readonly key: string; readonly value: number }>[];
   readonly addresses: readonly Address[];
   readonly routes: readonly Route[];
+  /** networkd takes each gateway to be on the link, and the dialect has no word against it. */
+  readonly hasGatewaysOnLink?: boolean;
   /** What a VLAN-aware bridge starts with; missing where the VLANs of its ports are not known. */
   readonly bridgeVlans?: PortVlans;
   /** Its VLANs as a bridge port, its neighbours and its forwarding entries. */

@@ -8,6 +8,7 @@
  */
 
 export { bootSteps, newLink } from "./boot-steps.js";
+export { followPorts } from "./bridge-mtu.js";
 export type {
   DeclaredAddress,
   DeclaredHost,

@@ -1,0 +1,40 @@
+import { type BootStep, groupBy, type Issue, type LinkName, type Source } from "#model/index.js";
+import { mtuOf } from "./boot-steps.js";
+import type { DeclaredLink } from "./declared-link.js";
+
+/** What a dialect adds to its links. */
+interface Bridges {
+  /** The MTUs that links are created with, where a line gives one. */
+  readonly createdWith: ReadonlyMap<string, number | undefined>;
+  readonly say: (code: "bridge-mtu", source: Source, bridge: LinkName, own: string, least: string) => Issue;
+}
+
+/**
+ * The MTU that a bridge is created with does not count as set, and networkd does not set the same one again: the bridge takes the least
+ * of its ports' (net/bridge/br_if.c, br_mtu_auto_adjust). Gives the steps that end a boot, and a warning for each.
+ */
+export function followPorts(
+  links: readonly DeclaredLink[],
+  { createdWith, say }: Bridges,
+): { readonly steps: readonly BootStep[]; readonly issues: readonly Issue[] } {
+  const byName = new Map(links.map((link) => [link.name, link]));
+  const portsOf = groupBy(links, ({ master }): LinkName | undefined => master?.value);
+  const found = links.flatMap(({ name, unit, created, mtu }) => {
+    const ports = portsOf.get(name) ?? [];
+    if (created?.kind !== "bridge" || mtu === null || ports.length === 0) return [];
+    const least = ports.reduce((others, port) => Math.min(others, mtuOf(port, byName)), Infinity);
+    return least === mtu.value || createdWith.get(name) !== mtu.value ? [] : [{ name, unit, mtu, least }];
+  });
+  return {
+    steps: found.map(({ name, unit, mtu: { source }, least }) => ({
+      operation: { kind: "link-mtu", link: name, mtu: least },
+      source,
+      unit,
+      onRefusal: "continue",
+      habitOf: "systemd-networkd",
+    })),
+    issues: found.map(({ name, mtu, least }) =>
+      say("bridge-mtu", mtu.source, name, `${mtu.value}`, `${least}`),
+    ),
+  };
+}
