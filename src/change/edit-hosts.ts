@@ -1,12 +1,14 @@
 import { type FileReader, overlayTree, recordingTree } from "#derive/index.js";
 import type { ConfigurationEdit } from "#formats/editing/index.js";
 import { EDITORS } from "#formats/index.js";
+import { watchSavedFiles } from "#formats/reading/index.js";
 import {
   addTo,
   type ConfigurationTree,
   err,
   type FleetHost,
   type HostId,
+  isFromUtf16,
   ok,
   type Result,
 } from "#model/index.js";
@@ -87,12 +89,14 @@ function editHost(
   if (!sorted.ok) return sorted;
   for (const [{ file }, own] of sorted.value) {
     const edit = EDITORS[file.dialect];
-    const result = edit({ ...overlayTree(tree, texts), host: file.host }, file.path, own);
+    const saved = watchSavedFiles(overlayTree(tree, texts), file.dialect).tree;
+    const result = edit({ ...saved, host: file.host }, file.path, own);
     if (!result.ok) {
       const { message, hint, source } = result.error;
       return err({ message, hint, source: source ?? { file: file.path, line: 1, column: 1 } });
     }
     for (const { path, text } of result.value) {
+      if (isFromUtf16(tree.read(path))) return err(refusal.utf16(path));
       const lines = text.split("\n");
       const foreign = lines.findIndex((line) => line.includes(REPLACEMENT_CHARACTER));
       if (foreign !== -1) return err(refusal.notUtf8({ file: path, line: foreign + 1, column: 1 }));

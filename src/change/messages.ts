@@ -239,6 +239,11 @@ export const refusal = {
     hint: "Convert the file with `iconv -f latin1 -t utf8`, on the host too, then ask again.",
     source,
   }),
+  utf16: (path: string): Told => ({
+    message: `Expected UTF-8 in \`${path}\`, found UTF-16, which is read but not edited.`,
+    hint: "Convert the file with `iconv -f UTF-16 -t UTF-8`, on the host too, then ask again.",
+    source: { file: path, line: 1, column: 1 },
+  }),
   shared: (host: HostId, others: readonly HostId[], path: string): Told => ({
     message: `Expected one text of \`${path}\` for all that include it, found that \`${host}\` needs a different text from ${listed(others)}.`,
     hint: "Give each host a value of its own, or ask for the same for all of them.",

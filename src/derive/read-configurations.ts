@@ -94,7 +94,7 @@ function isMissing(tree: ConfigurationTree, { path }: ConfigurationFile): boolea
 
 /** Reads a file of any dialect from its text alone. */
 export const readDialect: FileReader = rememberReads((tree, { dialect, path }) => {
-  const watched = watchSavedFiles(tree);
+  const watched = watchSavedFiles(tree, dialect);
   const configuration = DIALECTS[dialect](watched.tree, path);
   const issues = [...watched.errors.values()];
   return issues.length === 0 ? configuration : { ...emptyConfiguration(), issues };

@@ -2,10 +2,23 @@ import type { HostFacts } from "./host-facts.js";
 
 /** Read access to one tree of configuration files (a folder, or a git revision); paths are relative with forward slashes. The caller owns the I/O. */
 export interface ConfigurationTree {
-  /** The text of a file, or null where there is none. Bytes that are no UTF-8 come as U+FFFD. */
+  /** The text of a file, or null where there is none. Bytes that are no UTF-8 come as U+FFFD; see also `UTF_16_MARK`. */
   readonly read: (path: string) => string | null;
   /** The paths of the files below a folder, sorted, or an empty list. */
   readonly list: (folder: string) => readonly string[];
   /** The host for which the files are read; missing where they are read alone. */
   readonly host?: HostFacts | undefined;
+}
+
+/** Stands for the byte-order mark at the start of a host's file that was decoded from UTF-16: its text is not its bytes. */
+export const UTF_16_MARK = "\ufffe";
+
+/** Whether a text of a tree was decoded from UTF-16. */
+export function isFromUtf16(text: string | null): boolean {
+  return text?.startsWith(UTF_16_MARK) === true;
+}
+
+/** A text of a tree with the byte-order mark that its file has. */
+export function withOwnMark(text: string): string {
+  return isFromUtf16(text) ? `\ufeff${text.slice(1)}` : text;
 }

@@ -40,7 +40,7 @@ export {
   type K3sSetting,
   mergeConfigurations,
 } from "./configuration.js";
-export type { ConfigurationTree } from "./configuration-tree.js";
+export { type ConfigurationTree, isFromUtf16, UTF_16_MARK, withOwnMark } from "./configuration-tree.js";
 export {
   hasNoLogin,
   isDescribedByFacts,

@@ -10,16 +10,24 @@ import { printTo } from "./print.js";
  * Writes a file that is complete or not there: beside it first, then in its place by one rename. An interrupt removes
  * what was begun. What is no plain file (a pipe, /dev/null) is written into.
  */
-export async function writeOutputFile(file: string, pieces: Iterable<string>): Promise<void> {
+export async function writeOutputFile(
+  file: string,
+  pieces: Iterable<string>,
+  encoding: BufferEncoding = "utf8",
+): Promise<void> {
   try {
-    if (isSpecial(file)) return await writeInto(await open(file, "w"), pieces);
-    await replaceFile(existsSync(file) ? realpathSync(file) : file, pieces);
+    if (isSpecial(file)) return await writeInto(await open(file, "w"), pieces, encoding);
+    await replaceFile(existsSync(file) ? realpathSync(file) : file, pieces, encoding);
   } catch (error) {
     throw asFailure(error, file);
   }
 }
 
-async function replaceFile(target: string, pieces: Iterable<string>): Promise<void> {
+async function replaceFile(
+  target: string,
+  pieces: Iterable<string>,
+  encoding: BufferEncoding,
+): Promise<void> {
   const fresh = join(dirname(target), `.${basename(target)}.${randomBytes(6).toString("hex")}.part`);
   const mode = existsSync(target) ? statSync(target).mode & 0o777 : 0o666;
   const onInterrupt = (): void => {
@@ -29,7 +37,7 @@ async function replaceFile(target: string, pieces: Iterable<string>): Promise<vo
   process.on("SIGINT", onInterrupt);
   process.on("SIGTERM", onInterrupt);
   try {
-    await writeInto(await open(fresh, "wx", mode), pieces);
+    await writeInto(await open(fresh, "wx", mode), pieces, encoding);
     await rename(fresh, target);
   } finally {
     rmSync(fresh, { force: true });
@@ -38,9 +46,13 @@ async function replaceFile(target: string, pieces: Iterable<string>): Promise<vo
   }
 }
 
-async function writeInto(handle: FileHandle, pieces: Iterable<string>): Promise<void> {
+async function writeInto(
+  handle: FileHandle,
+  pieces: Iterable<string>,
+  encoding: BufferEncoding,
+): Promise<void> {
   try {
-    await printTo({ write: (text) => handle.writeFile(text) }, pieces);
+    await printTo({ write: (text) => handle.writeFile(text, encoding) }, pieces);
     if ((await handle.stat()).isFile()) await handle.sync();
   } finally {
     await handle.close();

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
+import { isFromUtf16, withOwnMark } from "#model/index.js";
 import { usageFailure } from "./command-failure.js";
 import { writeOutputFile } from "./output-file.js";
 
@@ -19,7 +20,7 @@ export async function addOutputFiles(folder: string, files: ReadonlyMap<string, 
   for (const [path, text] of files) {
     const target = join(folder, posix.join("/", path));
     makeFolder(dirname(target), folder);
-    await writeOutputFile(target, [text]);
+    await writeOutputFile(target, [withOwnMark(text)], isFromUtf16(text) ? "utf16le" : "utf8");
   }
 }
 

@@ -1,4 +1,5 @@
 import { isAscii } from "node:buffer";
+import { UTF_16_MARK } from "#model/index.js";
 
 /** The text of a file as a shell or an editor has saved it: UTF-8, or UTF-16 in either order of bytes. A byte-order mark stays as U+FEFF. */
 export function decodeText(bytes: Buffer): string {
@@ -6,8 +7,14 @@ export function decodeText(bytes: Buffer): string {
   return encoding === null ? decodeUtf8(bytes) : new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
 }
 
+/** The text of a host's file. No platform takes UTF-16 without a byte-order mark, so that stays as it is. */
+export function decodeHostFile(bytes: Buffer): string {
+  const hasMark = /^(?:\xff\xfe|\xfe\xff)/.test(bytes.toString("latin1", 0, 2));
+  return hasMark ? UTF_16_MARK + decodeText(bytes).slice(1) : decodeUtf8(bytes);
+}
+
 /** Bytes that are no UTF-8 come as U+FFFD. */
-export function decodeUtf8(bytes: Buffer): string {
+function decodeUtf8(bytes: Buffer): string {
   // Rules of packet filters are megabytes of ASCII, which needs no decoding.
   return bytes.toString(isAscii(bytes) ? "latin1" : "utf8");
 }

@@ -18,7 +18,7 @@ import {
   type Result,
 } from "#model/index.js";
 import { findDanglingLink, isLeftBehind } from "./dangling-link.js";
-import { decodeText, decodeUtf8 } from "./decode-text.js";
+import { decodeHostFile, decodeText } from "./decode-text.js";
 import { say, type Wanted } from "./messages.js";
 
 /** More than any configuration file of a host. */
@@ -35,7 +35,7 @@ export interface FolderTreeOptions {
   readonly maxBytes?: number;
   /** Whether `read` refuses a folder in the place of a file; else it gives null, as some dialects take either. */
   readonly refusesFolders?: boolean;
-  /** Whether UTF-16 is decoded: in what was saved on this machine, and not in what goes to a host. */
+  /** Whether UTF-16 is text like any other: in what was saved on this machine, and not in what goes to a host. */
   readonly takesUtf16?: boolean;
 }
 
@@ -74,7 +74,7 @@ export function openFolderTree(path: string, options: FolderTreeOptions = {}): R
     root: path,
     maxBytes: options.maxBytes ?? MAX_CONFIGURATION_BYTES,
     refusesFolders: options.refusesFolders ?? false,
-    decode: options.takesUtf16 === true ? decodeText : decodeUtf8,
+    decode: options.takesUtf16 === true ? decodeText : decodeHostFile,
   };
   return ok({
     root: path,

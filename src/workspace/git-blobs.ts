@@ -1,4 +1,5 @@
 import { InputError } from "#model/index.js";
+import { decodeHostFile } from "./decode-text.js";
 import { MAX_CONFIGURATION_BYTES } from "./folder-tree.js";
 import { askGit } from "./git-command.js";
 import { say } from "./messages.js";
@@ -50,7 +51,7 @@ function fetchBlobs(folder: string, objects: readonly string[]): Map<string, str
     const [object = "", type, size] = output.toString("latin1", at, end).split(" ");
     at = end + 1;
     if (type !== "blob") continue;
-    found.set(object, output.toString("utf8", at, at + Number(size)));
+    found.set(object, decodeHostFile(output.subarray(at, at + Number(size))));
     at += Number(size) + 1;
   }
   return found;

@@ -1,7 +1,9 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { plan } from "#app/index.js";
 import { renderPlanFile } from "#plan-file/index.js";
+import { writeOutputTree } from "#terminal/index.js";
 import { need, saveFiles } from "../../test/saved-fleet.js";
 import { loadFleet } from "./load-fleet.js";
 import { loadPlan } from "./load-plan.js";
@@ -92,6 +94,47 @@ describe("A host's file", () => {
     expect(() => need(openWholeNetwork({ kind: "fleet", file, tree: null }))).toThrow(
       /a:4:1 .* merge conflict/,
     );
+  });
+});
+
+describe("A host's YAML in UTF-16", () => {
+  const YAML = {
+    "n.yaml": "network:\n  ethernets:\n    e0: {addresses: [10.0.0.1/24]} # Büro\n",
+    "config.yaml": "flannel-backend: host-gw\n",
+  };
+  const fleet = (entry: string): Files => ({ "pointsman.yaml": FLEET.replace("ifupdown: a", entry) });
+  const little = UTF_16["UTF-16"];
+  const read = (files: Files) => {
+    const folder = saveFiles({ ...fleet("netplan: n.yaml }, { k3s: config.yaml"), ...files });
+    return need(openWholeNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null }))
+      .configurations;
+  };
+
+  it.each([
+    ["low", little],
+    ["high", (text: string) => little(text).swap16()],
+  ])("with a mark and the %s byte first is that of a clean file for netplan and k3s", (_, save) => {
+    expect(read(savedAs(YAML, save))).toEqual(read(savedAs(YAML, (text) => `\ufeff${text}`)));
+  });
+
+  it("without a mark is an error", () => {
+    expect(() => read(savedAs(YAML, UTF_16["UTF-16LE"]))).toThrow(/found one in UTF-16/);
+  });
+
+  it("is not edited", () => {
+    const { files, refusals } = edited({ ...fleet("netplan: n.yaml"), ...savedAs(YAML, little) });
+    expect([files, refusals.map(({ message }) => message)]).toEqual([
+      [],
+      ["Expected UTF-8 in `n.yaml`, found UTF-16, which is read but not edited."],
+    ]);
+  });
+
+  it("stays as it is in the tree of an edit of another file", async () => {
+    const bytes = little(YAML["config.yaml"]);
+    const { tree } = edited({ ...fleet("ifupdown: a }, { k3s: config.yaml"), "config.yaml": bytes });
+    const folder = join(saveFiles({}), "out");
+    await writeOutputTree(folder, tree);
+    expect(readFileSync(join(folder, "config.yaml"))).toEqual(bytes);
   });
 });
 

@@ -1,5 +1,5 @@
 import { SECRET_MARK } from "#discover/index.js";
-import type { ConfigurationTree } from "#model/index.js";
+import { type ConfigurationTree, isFromUtf16 } from "#model/index.js";
 import { type PlanFile, parsePlanFile, renderPlanFile, sha256Of, wordForPerson } from "#plan-file/index.js";
 import { renderRunbook } from "#report/index.js";
 import { openPlannedTree } from "#workspace/index.js";
@@ -17,7 +17,7 @@ export function buildRunbook(plan: PlanFile, fleetFile: string): string {
     after,
     textOf: ({ path, after: digest }) => {
       const text = tree?.read(path) ?? null;
-      if (text === null || sha256Of(text) !== digest) return { kind: "missing" };
+      if (text === null || isFromUtf16(text) || sha256Of(text) !== digest) return { kind: "missing" };
       return text.includes(SECRET_MARK) ? { kind: "marked", mark: SECRET_MARK } : { kind: "whole", text };
     },
   });

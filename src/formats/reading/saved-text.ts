@@ -1,4 +1,11 @@
-import type { ConfigurationTree, Issue, Source } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  type Dialect,
+  type Issue,
+  isFromUtf16,
+  type Source,
+  withOwnMark,
+} from "#model/index.js";
 import { issueTable, startOf } from "./issues.js";
 
 const issue = issueTable("file", {
@@ -26,14 +33,18 @@ export function withoutMark(text: string): string {
   return text.startsWith("\ufeff") ? text.slice(1) : text;
 }
 
-/** The same tree, and an error for each file read from it so far that is no text of any dialect: UTF-16, or an unfinished merge. */
-export function watchSavedFiles(tree: ConfigurationTree): {
+/** The same tree, and an error for each file read from it so far that is no text of its dialect: UTF-16, or an unfinished merge. */
+export function watchSavedFiles(
+  tree: ConfigurationTree,
+  dialect: Dialect,
+): {
   readonly tree: ConfigurationTree;
   readonly errors: ReadonlyMap<string, Issue>;
 } {
   const errors = new Map<string, Issue>();
   const read = (path: string): string | null => {
-    const text = tree.read(path);
+    const saved = tree.read(path);
+    const text = saved !== null && takesUtf16(dialect, path) ? withOwnMark(saved) : saved;
     const error = text === null ? null : (findUtf16(text, path) ?? findMergeConflict(text, path));
     if (error !== null) errors.set(path, error);
     return text;
@@ -41,7 +52,13 @@ export function watchSavedFiles(tree: ConfigurationTree): {
   return { tree: { ...tree, read }, errors };
 }
 
+/** netplan's libyaml and k3s's go-yaml go by the byte-order mark (yaml_parser_determine_encoding of both). */
+function takesUtf16(dialect: Dialect, path: string): boolean {
+  return dialect === "netplan" || (dialect === "k3s" && /\.ya?ml$/.test(path));
+}
+
 function findUtf16(text: string, file: string): Issue | null {
+  if (isFromUtf16(text)) return issue("utf-16", startOf(file), "UTF-16");
   const found = UTF_16.find(([start]) => start.test(text));
   return found === undefined ? null : issue("utf-16", startOf(file), found[1]);
 }

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hostId, ok } from "#model/index.js";
+import { hostId, ok, UTF_16_MARK } from "#model/index.js";
 import { sha256Of } from "#plan-file/index.js";
 import type { RunProgram } from "#rollout/index.js";
 import { loadFleet, openFolderTree } from "#workspace/index.js";
@@ -170,6 +170,14 @@ describe("What is written", () => {
   ])("is refused: $name", ({ file, message }) => {
     const program = buildWith([file], join(INCIDENT, "fixed"));
     expect(program.ok ? "" : program.error.message).toBe(message);
+  });
+
+  it("is refused in UTF-16, as its text is not its bytes", () => {
+    mkdirSync(join(scratch.path, "machines", "nl-pve-01"), { recursive: true });
+    writeFileSync(join(scratch.path, FILE.path), `\ufeff${text}`, "utf16le");
+    const file = { ...FILE, at: "/etc/a", before: digest, after: sha256Of(UTF_16_MARK + text) };
+    const program = buildWith([file], scratch.path);
+    expect(program.ok ? "" : program.error.message).toContain("found UTF-16, which is not written to hosts");
   });
 
   it("is removed where the new tree has the file no more", () => {

@@ -87,6 +87,12 @@ export const say = {
         hint: `Name the tree that the plan leads to with \`--configuration TREE\`, or make the plan again.`,
       },
     ),
+  utf16: ({ host, path }: ChangedFile): Failure =>
+    failure(
+      "refused",
+      `Expected \`${path}\` of \`${host}\` in UTF-8, found UTF-16, which is not written to hosts. ${NOTHING_CHANGED}`,
+      { hint: "Convert the file with `iconv -f UTF-16 -t UTF-8`, on the host too, and make the plan again." },
+    ),
   placeUnknown: ({ host, path }: ChangedFile): Failure =>
     failure(
       "refused",

@@ -1,4 +1,12 @@
-import { type ConfigurationTree, err, type Failure, type HostId, ok, type Result } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  err,
+  type Failure,
+  type HostId,
+  isFromUtf16,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { type ChangedFile, sha256Of } from "#plan-file/index.js";
 import type { PersistItem } from "#rollout/index.js";
 import { say } from "./messages.js";
@@ -61,5 +69,6 @@ function itemOf(
   }
   const text = tree.read(file.path);
   if (text === null || sha256Of(text) !== after) return err(say.otherText(file));
+  if (isFromUtf16(text)) return err(say.utf16(file));
   return ok({ kind: "file", path: at, before, text });
 }
