@@ -506,6 +506,11 @@ describe("readNetplan: what netplan makes of it", () => {
     expect(issues.map(({ code }) => code)).toEqual(["boot/unknown-link"]);
   });
 
+  it("expects no default route of a link-local address", () => {
+    const { dynamicLinks } = readOn([], "ethernets: {e: {link-local: [ipv4]}}");
+    expect(dynamicLinks).toMatchObject([{ protocol: "ipv4ll", hasNoDefault: true }]);
+  });
+
   it("gives a bridge the MTU of its ports in the end, and says so", () => {
     const configuration = readOn([], "ethernets: {e: {}}, bridges: {b: {interfaces: [e], mtu: 9000}}");
     expect(configuration.steps.at(-1)?.operation).toEqual({ kind: "link-mtu", link: "b", mtu: 1500 });

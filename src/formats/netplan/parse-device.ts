@@ -82,7 +82,9 @@ function parseDynamic({ kind, fields }: Definition): readonly NetplanDynamic[] {
     ...switched("dhcp4", { protocol: "dhcp", ...lease }),
     ...switched("dhcp6", { protocol: "dhcpv6" }),
     ...switched("accept-ra", { protocol: "ra" }),
-    ...(linkLocal === undefined ? [] : [{ protocol: "ipv4ll", source: linkLocal.source }]),
+    ...(linkLocal === undefined
+      ? []
+      : [{ protocol: "ipv4ll", hasNoDefault: true, source: linkLocal.source } as const]),
   ];
 }
 
