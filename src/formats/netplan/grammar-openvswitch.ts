@@ -17,12 +17,13 @@ const TAGS = keysOf("external-ids other-config", dictionaryOf(TEXT));
 const PROTOCOLS = listOf(scalar("`OpenFlow10` to `OpenFlow16`", (text) => /^OpenFlow1[0-6]$/.test(text)));
 const TARGET = scalar("a target such as `tcp:HOST:PORT`", isTarget);
 
-/** `tcp:HOST[:PORT]`, `ptcp:[PORT[:HOST]]`, the same with `ssl`, or a socket; validation.c, validate_ovs_target. */
+/** `tcp:HOST[:PORT]`, `ptcp:[PORT[:HOST]]`, `ptcp:IPV4`, the same with `ssl`, or a socket; as the generator takes them. */
 function isTarget(text: string): boolean {
   if (/^p?unix:/.test(text)) return true;
   const parts =
     /^(?:tcp|ssl):(?<host>\[.*\]|[^:]+)(?::(?<port>\d+))?$/.exec(text) ??
-    /^p(?:tcp|ssl):(?:(?<port>\d+)(?::(?<host>.+))?)?$/.exec(text);
+    /^p(?:tcp|ssl):(?:(?<port>\d+)(?::(?<host>.+))?)?$/.exec(text) ??
+    /^p(?:tcp|ssl):(?<host>[\d.]+)$/.exec(text);
   if (parts === null) return false;
   const { host = "0.0.0.0", port = "6653" } = parts.groups ?? {};
   const address = host.replace(/^\[([^%]*)(?:%.*)?\]$/, "$1");

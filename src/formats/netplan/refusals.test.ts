@@ -121,7 +121,9 @@ describe("what netplan refuses", () => {
   });
 
   it.each([
-    ...["ptcp:", "ptcp:6653:[fd00::1%e]", "tcp:10.0.0.1:6653", "unix:/run/s"].map(controller),
+    ...["ptcp:", "ptcp:10.0.0.1", "ptcp:6653:[fd00::1%e]", "tcp:10.0.0.1:6653", "unix:/run/s"].map(
+      controller,
+    ),
     switchedBond("interfaces: [e, f], openvswitch: {lacp: active}"),
   ])("is not what Open vSwitch takes: %s", (network) => {
     expect(said(network)).toEqual(["unmodelled unmodelled-key"]);
