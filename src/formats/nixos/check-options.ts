@@ -1,38 +1,50 @@
-import { type Issue, nearestNames, type Source } from "#model/index.js";
-import { child, children, type Fact, items, optionOf, readBoolean, report, withoutReports } from "./fact.js";
+import type { Source } from "#model/index.js";
+import {
+  child,
+  children,
+  type Fact,
+  items,
+  optionOf,
+  readBoolean,
+  readText,
+  report,
+  withoutReports,
+} from "./fact.js";
 import { addressesOf, interfacesOf, portsOf } from "./interface-facts.js";
 import {
   missingImportIssue,
   misspeltIssue,
   notAModuleIssue,
   refusedIssue,
+  removedIssue,
   unknownOptionIssue,
   wrongTypeIssue,
 } from "./messages.js";
-import { NETWORK_OPTIONS, type OptionType, ROOT_OPTIONS } from "./option-types.js";
+import type { OptionScope } from "./option-scope.js";
+import { NETWORK_OPTIONS, type OptionSet, type OptionType, ROOT_OPTIONS } from "./option-types.js";
 import { entryAt, namesOf } from "./set-parts.js";
+import { judgeUnlisted } from "./unlisted-option.js";
 import { describe, type Value } from "./value.js";
 
 interface Check {
   /** Takes the issues; the facts that are looked at report nothing, as their unknown values are the converters' to tell. */
   readonly root: Fact;
   readonly isNetworkd: boolean;
-  readonly declaredAt: (path: readonly string[]) => readonly string[];
-  /** Whether every module is read; one that is not may declare options. */
-  readonly isWhole: boolean;
+  /** Is asked only about a name that is not listed. */
+  readonly scope: () => OptionScope;
 }
 
 /** The kernel's IFNAMSIZ, less the closing zero. */
 const LONGEST_NAME = 15;
 
 /** Reports options of the network that NixOS does not have, values of another type, and what its assertions refuse. */
-export function checkOptions(root: Fact, declaredAt: Check["declaredAt"]): void {
+export function checkOptions(root: Fact, declared: readonly string[], scope: Check["scope"]): void {
   const quiet = withoutReports(root);
   const networking = child(quiet, "networking");
   const isNetworkd = readBoolean(child(networking, "useNetworkd")) === true;
-  const isWhole = !root.reader.issues.some(({ code }) => code === "nixos/missing-import");
-  const check = { root, isNetworkd, declaredAt, isWhole };
-  checkRoots(check, quiet);
+  const check = { root, isNetworkd, scope };
+  checkRoots(check, quiet, declared);
+  checkRole(root, child(quiet, "services", "k3s"));
   checkValue(check, quiet, NETWORK_OPTIONS);
   const ports = new Set(portsOf(networking));
   for (const [name, fact] of interfacesOf(networking)) {
@@ -50,16 +62,23 @@ export function checkOptions(root: Fact, declaredAt: Check["declaredAt"]): void 
   }
 }
 
+/** The assertions of services/cluster/rancher/k3s.nix. */
+function checkRole(root: Fact, k3s: Fact | null): void {
+  if (readBoolean(child(k3s, "enable")) !== true || readText(child(k3s, "role")) !== "agent") return;
+  for (const fact of [child(k3s, "clusterInit"), child(k3s, "disableAgent")])
+    if (fact !== null && readBoolean(fact) === true)
+      report(root, refusedIssue(`no \`${optionOf(fact)}\` on an agent`, "it set", fact.source));
+}
+
 /** A set without any option of NixOS is something else than a module: variables, or a part of another tool's configuration. */
-function checkRoots({ root, declaredAt, isWhole }: Check, quiet: Fact): void {
+function checkRoots({ root, scope }: Check, quiet: Fact, declared: readonly string[]): void {
   const names = namesOf(quiet.value);
-  const declared = declaredAt([]);
   const foreign = names.filter((name) => !(ROOT_OPTIONS.has(name) || declared.includes(name)));
-  const misspelt = foreign.find((name) => isWhole && /^net[workin]{3,7}g?$/i.test(name));
+  const misspelt = foreign.find((name) => /^net[workin]{3,7}g?$/i.test(name) && !scope().mayDeclare([name]));
   const sourceOf = (name: string): Source => entryAt(quiet.value, name)?.source ?? root.source;
   // `network` is also where NixOps and morph describe a deployment.
   if (misspelt === "network") report(root, unknownOptionIssue(misspelt, "networking", sourceOf(misspelt)));
-  else if (misspelt !== undefined) report(root, misspeltIssue(misspelt, sourceOf(misspelt)));
+  else if (misspelt !== undefined) report(root, misspeltIssue(misspelt, "networking", sourceOf(misspelt)));
   const other = foreign.length === names.length ? foreign[0] : foreign.find((name) => name === "flake");
   if (other !== undefined && other !== misspelt)
     report(root, notAModuleIssue(`a set with \`${other}\`, which is no option of NixOS`, sourceOf(other)));
@@ -75,13 +94,20 @@ function checkValue(check: Check, fact: Fact, type: OptionType): void {
   const expected = expectedInstead(check, fact, type);
   if (expected !== null) {
     const found = fact.value.kind === "string" ? `"${fact.value.text}"` : describe(fact.value);
-    report(check.root, wrongTypeIssue(optionOf(fact), expected, found, fact.source));
-  } else if (typeof type === "string" || type.kind === "one-of") return;
-  else if (type.kind === "set") checkSet(check, fact, type);
-  else {
-    const inner = type.kind === "list" ? items(fact) : children(fact).map(([, each]) => each);
-    for (const each of inner) checkValue(check, each, type.of);
-  }
+    const shown = fact.value.kind === "integer" && typeof type !== "string" && type.kind === "range";
+    report(
+      check.root,
+      wrongTypeIssue(optionOf(fact), expected, shown ? `${fact.value.value}` : found, fact.source),
+    );
+  } else if (typeof type !== "string") checkBelow(check, fact, type);
+}
+
+function checkBelow(check: Check, fact: Fact, type: Exclude<OptionType, string>): void {
+  if (type.kind === "set") checkSet(check, fact, type);
+  else if (type.kind === "list") for (const each of items(fact)) checkValue(check, each, type.of);
+  else if (type.kind === "by-name") for (const [, each] of children(fact)) checkValue(check, each, type.of);
+  else if (type.kind === "removed" && check.scope().release !== "old" && !check.scope().mayDeclare(fact.path))
+    report(check.root, removedIssue(optionOf(fact), type.instead, fact.source));
 }
 
 /** NixOS takes a whole module for a link, a unit or an item of a list. */
@@ -93,13 +119,41 @@ function isSubmodule({ path, value }: Fact, type: OptionType): boolean {
 /** What the option takes, where the value is something else; else null. */
 function expectedInstead(check: Check, { value }: Fact, type: Exclude<OptionType, "any">): string | null {
   if (typeof type === "string") return expectedScalar(check, value, type);
-  if (type.kind === "list") return value.kind === "list" ? null : "a list";
-  if (type.kind === "one-of") {
-    const isAmong = value.kind === "string" && (value.holes.length > 0 || type.words.includes(value.text));
-    return isAmong ? null : type.words.map((word) => `\`${word}\``).join(" or ");
+  const [fits, what] = testOf(value, type);
+  return fits ? null : what;
+}
+
+function testOf(value: Value, type: Exclude<OptionType, string>): readonly [boolean, string] {
+  const isText = value.kind === "string";
+  const isOpenText = isText && value.holes.length > 0;
+  switch (type.kind) {
+    case "removed":
+      return [true, ""];
+    case "list":
+      return [value.kind === "list", "a list"];
+    case "words":
+      return [isText || value.kind === "list", "a string or a list"];
+    case "range":
+      return [
+        isInRange(value, type.most),
+        value.kind === "integer" ? `an integer from 0 to ${type.most}` : SCALARS.integer,
+      ];
+    case "pattern":
+      return [isOpenText || (isText && type.pattern.test(value.text)), type.what];
+    case "one-of":
+      return [isOpenText || isAmong(value, type.words), type.words.map((word) => `\`${word}\``).join(" or ")];
+    default:
+      return [value.kind === "attributes" || (isText && "text" in type), "an attribute set"];
   }
-  const isText = type.kind === "set" && type.text === true && value.kind === "string";
-  return isText || value.kind === "attributes" ? null : "an attribute set";
+}
+
+function isInRange(value: Value, most: number): boolean {
+  return value.kind === "integer" && value.value >= 0 && value.value <= most;
+}
+
+function isAmong(value: Value, words: readonly (string | boolean)[]): boolean {
+  if (value.kind === "boolean") return words.includes(value.value);
+  return value.kind === "string" && words.includes(value.text);
 }
 
 function expectedScalar(
@@ -113,27 +167,21 @@ function expectedScalar(
 
 const SCALARS = { boolean: "a boolean", integer: "an integer", string: "a string" } as const;
 
-function checkSet(check: Check, fact: Fact, type: Extract<OptionType, { kind: "set" }>): void {
-  if (fact.value.kind !== "attributes") return;
-  const mayBeDeclared = !check.isWhole && fact.path.length <= 2;
-  for (const name of fact.value.entries.keys()) {
+function checkSet(check: Check, fact: Fact, type: OptionSet): void {
+  for (const name of namesOf(fact.value)) {
     const inner = Object.hasOwn(type.options, name) ? type.options[name] : undefined;
-    if (inner === undefined && (type.isOpen === true || mayBeDeclared)) continue;
-    const below = child(fact, name);
-    if (below === null) continue;
-    if (inner !== undefined) checkValue(check, below, inner);
-    else if (!isDeclared(check, below.path)) report(check.root, unlistedIssue(below, name, type));
+    if (inner === undefined) checkUnlisted(check, fact, name, type);
+    else {
+      const below = child(fact, name);
+      if (below !== null) checkValue(check, below, inner);
+    }
   }
 }
 
-/** An error only where all names are known: NixOS has options that differ in one letter. */
-function unlistedIssue(fact: Fact, name: string, type: Extract<OptionType, { kind: "set" }>): Issue {
-  if (type.isPartial !== true) return misspeltIssue(optionOf(fact), fact.source);
-  return unknownOptionIssue(optionOf(fact), nearestNames(name, Object.keys(type.options))[0], fact.source);
-}
-
-/** A module may add an option, or declare one of NixOS again to add to its parts. */
-function isDeclared({ declaredAt }: Check, path: readonly string[]): boolean {
-  const depths = path.length <= 2 ? [path.length - 1] : [1, 2];
-  return depths.some((depth) => declaredAt(path.slice(0, depth)).includes(path[depth] ?? ""));
+/** The value is looked at only where the name is at fault: the other options of a set may cost much to evaluate. */
+function checkUnlisted({ root, scope }: Check, set: Fact, name: string, type: OptionSet): void {
+  const source = entryAt(set.value, name)?.source ?? set.source;
+  const issue = judgeUnlisted({ ...set, path: [...set.path, name], source }, type, scope);
+  const below = issue === null ? null : child(set, name);
+  if (issue !== null && below !== null) report(root, { ...issue, source: below.source });
 }

@@ -145,20 +145,6 @@ describe("The options of the network", () => {
   });
 
   it.each([
-    ["networking.defaultGatway", undefined, "`defaultGateway`?"],
-    ["networking.elsewhere", undefined, "Check the name"],
-    ["networking.nat.site", undefined, "Check the name"],
-    ["systemd.network.site", undefined, "Check the name"],
-    ["networking.firewall.allowedTcpPorts", "packet-filter", "`allowedTCPPorts`?"],
-    ["network", undefined, "`networking`?"],
-  ])("leave open what a release may have: %s", (option, concerns, hint) => {
-    const { issues } = read(`${ETH0} ${option} = 1;`);
-    expect(issues.map((each) => [each.severity, each.code, each.concerns, each.hint])).toEqual([
-      ["unmodelled", "nixos/unknown-option", concerns, expect.stringContaining(hint)],
-    ]);
-  });
-
-  it.each([
     'options.networking.site = { _type = "option"; }; config.networking.site = 1;',
     "imports = [ ./elsewhere.nix ]; networking.site = 1;",
   ])("may be added to by modules: %s", (text) => {

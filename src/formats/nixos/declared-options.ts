@@ -55,3 +55,10 @@ export function groupOf(declared: Value, path: readonly string[], given: Submodu
     ? valueAt(module, "options")
     : NULL;
 }
+
+/** Whether declarations lead into something unknown before the end of a path. */
+export function isOpenAt(declared: Value, [name, ...more]: readonly string[]): boolean {
+  if (name === undefined || markOf(declared) !== null) return false;
+  if (declared.kind !== "attributes") return declared.kind === "unknown";
+  return declared.rest !== null || isOpenAt(valueAt(declared, name), more);
+}

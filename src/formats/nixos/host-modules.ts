@@ -33,6 +33,8 @@ import {
 export interface HostModules {
   readonly root: Entry;
   readonly special: ReadonlyMap<string, Entry>;
+  /** Where they are those of a whole system; `nixpkgs` is the URL of that input of a flake. */
+  readonly system?: { readonly nixpkgs: readonly string[] };
 }
 
 /** A file that describes whole systems, and the name of the one that is meant. */
@@ -71,9 +73,16 @@ export function findHostModules(file: string, open: OpenSession, tree: Configura
     return {
       root: { ...root, source: root.source ?? whole.source },
       special: entriesOf(valueAt(system, "specialArgs")),
+      system: { nixpkgs: kind === "flake" ? [nixpkgsOf(value)] : [] },
     };
   open.session.issues.push(noHostIssue(kind, host, foundInstead(system, systems), startOf(file)));
   return { root: entryOf(NO_ATTRIBUTES), special: new Map() };
+}
+
+/** Without a URL the input is the registry's, which follows the unstable channel. */
+function nixpkgsOf(flake: Value): string {
+  const url = valueAt(flake, "inputs", "nixpkgs", "url");
+  return url.kind === "string" ? url.text : "nixpkgs";
 }
 
 /** The flake or hive that an entry of a host names; null for a module, and where no host is given. */

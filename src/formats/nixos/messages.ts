@@ -118,10 +118,18 @@ export function filterIssue(option: string, source: Source | null): Issue {
 }
 
 /** An option name that NixOS does not have. */
-export function misspeltIssue(option: string, source: Source | null): Issue {
+export function misspeltIssue(option: string, nearest: string | undefined, source: Source | null): Issue {
   return issue("error", "no-such-option", source, [
     `Expected an option that NixOS has, found \`${option}\`.`,
-    "NixOS would refuse this configuration; correct the name.",
+    `${nearest === undefined ? "Correct the name." : `Did you mean \`${nearest}\`?`} NixOS would refuse it. If a module of yours declares it, name that module in the fleet file too.`,
+  ]);
+}
+
+/** An option that NixOS had. */
+export function removedIssue(option: string, instead: string, source: Source): Issue {
+  return issue("error", "no-such-option", source, [
+    `Expected an option that NixOS has, found \`${option}\`, which was removed.`,
+    `NixOS would refuse it. ${instead}`,
   ]);
 }
 
@@ -135,7 +143,9 @@ export function unknownOptionIssue(
     `Expected an option that Pointsman knows, found \`${option}\`.`,
     `${nearest === undefined ? "Check the name" : `Did you mean \`${nearest}\`? Check it`} with \`nixos-rebuild dry-build\`. If NixOS has it, verdicts that depend on it stay unknown.`,
   ]);
-  return option.startsWith("networking.firewall.") ? { ...found, concerns: "packet-filter" } : found;
+  return /^networking\.(?:firewall|nftables)\./.test(option)
+    ? { ...found, concerns: "packet-filter" }
+    : found;
 }
 
 /** DHCP on all links that have no addresses. */

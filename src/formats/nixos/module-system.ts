@@ -1,6 +1,6 @@
 import type { ConfigurationTree, Source } from "#model/index.js";
 import { collectModules, type NixModule } from "./collect-modules.js";
-import { declaredAt, groupOf, type SubmoduleArguments } from "./declared-options.js";
+import { declaredAt, groupOf, isOpenAt, type SubmoduleArguments } from "./declared-options.js";
 import {
   type Definition,
   definitionOf,
@@ -37,6 +37,8 @@ export interface MergedConfiguration {
   readonly unknownAt: (path: readonly string[]) => readonly UnknownValue[];
   /** The names of the options that the modules themselves declare below a path. */
   readonly declaredAt: (path: readonly string[]) => readonly string[];
+  /** Whether a module declares options on the way to a path whose names the files do not give. */
+  readonly hasUnknownOptions: (path: readonly string[]) => boolean;
 }
 
 const OPTION_DEFAULT_PRIORITY = 1500;
@@ -79,6 +81,7 @@ export function mergeModules(
     root: configurationAt(merge, []),
     unknownAt: (path) => unknownDefinitions(merge, path),
     declaredAt: (path) => declaredNames(merge, path),
+    hasUnknownOptions: (path) => merge.collected().some(({ options }) => isOpenAt(forced(options), path)),
   };
 }
 

@@ -7,97 +7,143 @@ export type OptionType =
   /** A string that NixOS computes only where its scripts carry the options out. */
   | "string-of-scripts"
   | { readonly kind: "list" | "by-name"; readonly of: OptionType }
-  | { readonly kind: "one-of"; readonly words: readonly string[] }
-  | {
-      readonly kind: "set";
-      readonly options: Options;
-      /** A string may stand for the set. */
-      readonly text?: true;
-      /** It has more options than these, which need no word. */
-      readonly isOpen?: true;
-      /** It may have more options than these, which may move packets. */
-      readonly isPartial?: true;
-    };
+  /** NixOS has removed it. */
+  | { readonly kind: "removed"; readonly instead: string }
+  | { readonly kind: "range"; readonly most: number }
+  | { readonly kind: "pattern"; readonly pattern: RegExp; readonly what: string }
+  | { readonly kind: "one-of"; readonly words: readonly (string | boolean)[] }
+  /** A string, or a list of them. */
+  | { readonly kind: "words" }
+  | OptionSet;
+
+/** Options below one name. */
+export interface OptionSet {
+  readonly kind: "set";
+  readonly options: Options;
+  /** A string may stand for the set. */
+  readonly text?: true;
+  /**
+   * What another name may be. `none`: nothing, as in a link. `newer`: an option of a later release. `added`: that, or an option that a module
+   * adds. `unlisted`: an option of NixOS, unless it is a slip of a listed one. `any`: anything.
+   */
+  readonly others: "none" | "newer" | "added" | "unlisted" | "any";
+}
 
 type Options = Readonly<Record<string, OptionType>>;
 
 const listOf = (of: OptionType): OptionType => ({ kind: "list", of });
 const byName = (of: OptionType): OptionType => ({ kind: "by-name", of });
-const set = (options: Options): OptionType => ({ kind: "set", options });
-const open = (options: Options): OptionType => ({ kind: "set", options, isOpen: true });
-const partial = (options: Options): OptionType => ({ kind: "set", options, isPartial: true });
-const oneOf = (...words: readonly string[]): OptionType => ({ kind: "one-of", words });
+const group = (others: OptionSet["others"], options: Options): OptionSet => ({
+  kind: "set",
+  options,
+  others,
+});
+const set = (options: Options): OptionSet => group("none", options);
+const oneOf = (...words: readonly (string | boolean)[]): OptionType => ({ kind: "one-of", words });
+const upTo = (most: number): OptionType => ({ kind: "range", most });
+const removed = (instead: string): OptionType => ({ kind: "removed", instead });
 const all = (type: OptionType, names: string): Options =>
   Object.fromEntries(names.split(/\s+/).map((name) => [name, type]));
 
-const PAIR: Options = { address: "string", prefixLength: "integer" };
-const ROUTE = set({
-  ...PAIR,
-  via: "string",
-  type: "string",
-  options: {
-    kind: "set",
-    isOpen: true,
-    options: {
-      ...all("string", "metric mtu table src scope advmss initcwnd initrwnd protocol"),
-      ...all("string-of-scripts", "onlink window preference priority"),
-    },
-  },
+const ROUTE_OPTIONS = group("any", {
+  ...all("string", "metric mtu table src scope advmss initcwnd initrwnd protocol"),
+  ...all("string-of-scripts", "onlink window preference priority"),
 });
-const FAMILY = set({ addresses: listOf(set(PAIR)), routes: listOf(ROUTE) });
-const GATEWAY: OptionType = {
-  kind: "set",
-  text: true,
-  options: { ...all("string", "address interface source"), metric: "integer" },
+const ROUTE: Options = {
+  via: "string",
+  type: oneOf("unicast", "local", "broadcast", "multicast"),
+  options: ROUTE_OPTIONS,
 };
+const pair = (bits: number): Options => ({ address: "string", prefixLength: upTo(bits) });
+const family = (bits: number): OptionType =>
+  set({ addresses: listOf(set(pair(bits))), routes: listOf(set({ ...pair(bits), ...ROUTE })) });
+const GATEWAY: OptionType = {
+  ...set({ ...all("string", "address interface source"), metric: "integer" }),
+  text: true,
+};
+const TEMPORARY = oneOf("default", "enabled", "disabled");
 
 const INTERFACE = set({
-  ipv4: FAMILY,
-  ipv6: FAMILY,
-  ...all(listOf(set(PAIR)), "ip4 ip6"),
+  ipv4: family(32),
+  ipv6: family(128),
+  ip4: listOf(set(pair(32))),
+  ip6: listOf(set(pair(128))),
+  subnetMask: removed("Give `prefixLength` in `ipv4.addresses`."),
   ...all("string", "name macAddress virtualOwner ipAddress ipv6Address"),
   ...all("integer", "mtu prefixLength ipv6PrefixLength"),
   ...all("boolean", "useDHCP virtual proxyARP preferTempAddress"),
-  tempAddress: oneOf("default", "enabled", "disabled"),
+  tempAddress: TEMPORARY,
   virtualType: oneOf("tun", "tap"),
   wakeOnLan: set({ enable: "boolean", policy: listOf("string") }),
 });
 
 const OPENINGS: Options = {
-  ...all(listOf("integer"), "allowedTCPPorts allowedUDPPorts"),
-  ...all(listOf(byName("integer")), "allowedTCPPortRanges allowedUDPPortRanges"),
+  ...all(listOf(upTo(65535)), "allowedTCPPorts allowedUDPPorts"),
+  ...all(listOf(byName(upTo(65535))), "allowedTCPPortRanges allowedUDPPortRanges"),
 };
 
-const FIREWALL = partial({
+const FIREWALL = group("newer", {
   ...OPENINGS,
-  interfaces: byName(partial(OPENINGS)),
+  interfaces: byName(group("newer", OPENINGS)),
   trustedInterfaces: listOf("string"),
   ...all("boolean", "enable allowPing rejectPackets filterForward autoLoadConntrackHelpers"),
   ...all("boolean", "logRefusedConnections logRefusedPackets logRefusedUnicastsOnly logReversePathDrops"),
   ...all("string", "extraCommands extraStopCommands extraInputRules extraForwardRules"),
-  ...all("string", "extraReversePathFilterRules pingLimit backend"),
-  ...all("any", "package extraPackages checkReversePath connectionTrackingModules"),
+  ...all("string", "extraReversePathFilterRules pingLimit"),
+  backend: oneOf("iptables", "nftables", "firewalld"),
+  checkReversePath: oneOf(true, false, "strict", "loose"),
+  connectionTrackingModules: listOf("string"),
+  ...all("any", "package extraPackages"),
 });
 
-const NAT = partial({
+const NAT = group("newer", {
   ...all("boolean", "enable enableIPv6"),
   ...all(listOf("string"), "internalInterfaces internalIPs internalIPv6s"),
   ...all("string", "externalInterface externalIP externalIPv6 dmzHost extraCommands extraStopCommands"),
-  forwardPorts: listOf(partial(all("any", "sourcePort destination proto loopbackIPs"))),
+  forwardPorts: listOf(
+    group("newer", {
+      ...all("string", "destination proto"),
+      sourcePort: "any",
+      loopbackIPs: listOf("string"),
+    }),
+  ),
 });
 
-/** Options of `networking` that some release has and that are not looked into. */
-const OTHERS = `connman defaultMailServer dnsExtensionMechanism dnsSingleRequest enableB43Firmware
-  enableIntel2200BGFirmware extraResolvconfConf fooOverUDP fqdn fqdnOrHostName getaddrinfo greTunnels hostFiles
-  hosts ifstate ipips iproute2 ipvlans jool modemmanager networkmanager nftables openconnect proxy resolvconf
-  resolvconfOptions rxe sits stevenblack supplicant tcpcrypt tempAddresses timeServers ucarp vpnc vswitches
-  wg-quick wicd wireguard wireless wlanInterfaces`;
+const NFTABLES = group("added", {
+  ...all("boolean", "enable checkRuleset flattenRulesetFile flushRuleset"),
+  ...all("string", "ruleset preCheckRuleset extraDeletions"),
+  ...all("any", "rulesetFile checkRulesetRedirects"),
+  tables: byName(
+    group("newer", {
+      ...all("string", "name content"),
+      enable: "boolean",
+      family: oneOf("ip", "ip6", "inet", "arp", "bridge", "netdev"),
+    }),
+  ),
+});
 
-const NETWORKING = partial({
+const DHCPCD = group("newer", {
+  ...all("boolean", "enable persistent setHostname IPv6rs allowSetuid"),
+  ...all(listOf("string"), "allowInterfaces denyInterfaces"),
+  ...all("string", "extraConfig runHook readGroup"),
+  wait: oneOf("background", "any", "ipv4", "ipv6", "both", "if-carrier-up"),
+});
+
+/** Options of `networking` that some release has and that are not looked into; `domains` is of NixOS-DNS. */
+const OTHERS = `connman defaultMailServer dnsExtensionMechanism dnsSingleRequest domains enableB43Firmware
+  enableIntel2200BGFirmware extraResolvconfConf fooOverUDP fqdn fqdnOrHostName getaddrinfo greTunnels hostFiles
+  ifstate ipips iproute2 ipvlans jool modemmanager netplan openconnect proxy resolvconf resolvconfOptions rxe sits
+  stevenblack supplicant tcpcrypt ucarp vswitches wg-quick wireguard wireless wlanInterfaces`;
+
+const NETWORKING = group("added", {
   ...all("any", OTHERS),
+  ...all(removed("Take it out."), "vpnc wicd"),
   ...all("boolean", "useDHCP useNetworkd enableIPv6 useHostResolvConf usePredictableInterfaceNames"),
-  ...all("string", "hostName hostId domain extraHosts localCommands"),
-  ...all(listOf("string"), "nameservers search"),
+  ...all("string", "hostName domain extraHosts localCommands"),
+  hostId: { kind: "pattern", pattern: /^[\da-f]{8}$/i, what: "eight hexadecimal digits" },
+  hosts: byName(listOf("string")),
+  tempAddresses: TEMPORARY,
+  ...all(listOf("string"), "nameservers search timeServers"),
   ...all(GATEWAY, "defaultGateway defaultGateway6"),
   defaultGatewayWindowSize: "integer",
   interfaces: byName(INTERFACE),
@@ -112,38 +158,68 @@ const NETWORKING = partial({
       ...all("string", "mode lacp_rate xmit_hash_policy"),
     }),
   ),
-  dhcpcd: open({ enable: "boolean", ...all(listOf("string"), "allowInterfaces denyInterfaces") }),
+  dhcpcd: DHCPCD,
   firewall: FIREWALL,
   nat: NAT,
+  nftables: NFTABLES,
+  networkmanager: group("unlisted", {
+    enable: "boolean",
+    unmanaged: listOf("string"),
+    ensureProfiles: "any",
+  }),
 });
 
-const NETWORK_UNIT = open({
-  ...all(listOf("string"), "address gateway dns ntp domains bridge bond vrf vlan macvlan vxlan tunnel"),
-  ...all(listOf("any"), "addresses routes routingPolicyRules"),
+/** Each is one section of a `.network` file, with `Config` behind its name. */
+const SECTIONS = `match link sriov network dhcpV4 dhcpV6 dhcpPrefixDelegation ipv6AcceptRA dhcpServer ipv6SendRA bridge
+  lldp can ipoIB qdisc networkEmulator tokenBucketFilter pie flowQueuePIE stochasticFairBlue stochasticFairnessQueueing
+  bfifo pfifo pfifoHeadDrop pfifoFast cake controlledDelay deficitRoundRobinScheduler deficitRoundRobinSchedulerClass
+  enhancedTransmissionSelection genericRandomEarlyDetection fairQueueingControlledDelay fairQueueing trivialLinkEqualizer
+  hierarchyTokenBucket hierarchyTokenBucketClass classfulMultiQueueing bandMultiQueueing heavyHitterFilter
+  quickFairQueueing mobileNetwork`;
+
+const NETWORK_UNIT = group("newer", {
+  ...all(byName("any"), `${SECTIONS.replaceAll(/\w+/g, "$&Config")} quickFairQueueingConfigClass`),
+  ...all(listOf("string"), "address gateway dns ntp domains bridge bond vrf vlan"),
+  ...all(listOf("string"), "macvlan ipvlan macvtap vxlan tunnel xfrm"),
+  ...all(listOf("any"), "addresses neighbors routes routingPolicyRules nextHops dhcpServerStaticLeases"),
+  ...all(listOf("any"), "bridgeFDBs bridgeMDBs bridgeVLANs"),
+  ...all(listOf("any"), "ipv6AddressLabels ipv6Prefixes ipv6RoutePrefixes ipv6PREF64Prefixes"),
   ...all("string", "name DHCP extraConfig"),
   enable: "boolean",
+  dhcpConfig: removed("Write `dhcpV4Config`."),
+  dhcpV6PrefixDelegationConfig: removed("Write `dhcpPrefixDelegationConfig`."),
+  ipv6PrefixDelegationConfig: removed("Write `ipv6SendRAConfig`."),
 });
 
+const K3S = group("newer", {
+  ...all("boolean", "enable clusterInit disableAgent selinux"),
+  ...all("string", "serverAddr token agentToken nodeName nodeIP nodeExternalIP containerdConfigTemplate"),
+  ...all(listOf("string"), "disable nodeLabel nodeTaint"),
+  ...all("any", "package tokenFile agentTokenFile environmentFile configPath manifests images charts"),
+  ...all("any", "autoDeployCharts gracefulNodeShutdown extraKubeletConfig extraKubeProxyConfig"),
+  role: oneOf("server", "agent"),
+  extraFlags: { kind: "words" },
+  docker: removed("Take it out."),
+});
+
+/** The last release that the lists here are complete for; they were read in the main branch after it. */
+export const LISTED_RELEASE = "26.05";
+
 /**
- * The options of the network, with their types: nixos/modules/tasks/network-interfaces.nix, services/networking/firewall.nix and nat.nix,
- * system/boot/networkd.nix, services/cluster/rancher/default.nix.
+ * The options of the network, with their types: nixos/modules/tasks/network-interfaces.nix, system/boot/networkd.nix,
+ * services/networking/{dhcpcd,firewall,nat,nftables}.nix, services/cluster/rancher/{default,k3s}.nix and rename.nix.
  */
-export const NETWORK_OPTIONS: OptionType = open({
+export const NETWORK_OPTIONS: OptionType = group("any", {
+  boot: group("any", { kernel: group("unlisted", { sysctl: "any" }) }),
   networking: NETWORKING,
-  systemd: open({
-    network: partial({
+  systemd: group("unlisted", {
+    network: group("newer", {
       enable: "boolean",
       networks: byName(NETWORK_UNIT),
       ...all("any", "links netdevs units config wait-online"),
     }),
   }),
-  services: open({
-    k3s: open({
-      ...all("boolean", "enable clusterInit"),
-      ...all("string", "serverAddr nodeIP nodeExternalIP"),
-      role: oneOf("server", "agent"),
-    }),
-  }),
+  services: group("any", { k3s: K3S }),
 });
 
 /** The first names of the options of NixOS, and of the modules that hosts commonly add. */

@@ -43,7 +43,7 @@ export function readNixosEvaluated(json: string, tree: ConfigurationTree, path: 
   // A system has passed NixOS' own checks, and nix has read all its imports.
   const isSystem = findSystem(tree, path) !== null;
   const written = rootFact(merged.root, { session, issues: session.issues, told: new Set() }, start);
-  if (!isSystem) checkOptions(written, merged.declaredAt);
+  if (!isSystem) checkOptions(written, merged.declaredAt([]), open.scope);
   const ofFiles = session.issues.filter((issue) => !isSystem && FILE_ISSUES.has(issue.code));
   session.issues.splice(0, session.issues.length, ...ofFiles);
   reportOtherWays(written);

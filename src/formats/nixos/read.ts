@@ -8,6 +8,7 @@ import { findHostModules } from "./host-modules.js";
 import { budgetIssue, missingFileIssue, unknownIssue } from "./messages.js";
 import { type MergedConfiguration, mergeModules } from "./module-system.js";
 import { entryFile, type OpenSession, openSession } from "./open-session.js";
+import { type AllModules, buildOptionScope, type OptionScope } from "./option-scope.js";
 import { reportOtherWays } from "./other-ways.js";
 import { attributesOf, entryOf, list, type Value } from "./value.js";
 
@@ -53,6 +54,8 @@ export function readNixos(tree: ConfigurationTree, path: string): HostConfigurat
 interface ReadSession extends OpenSession {
   readonly texts: ReadonlyMap<string, string>;
   readonly tree: ConfigurationTree;
+  /** What is known of the options that the host can have; it takes all its entries, which are read when it is asked. */
+  readonly scope: () => OptionScope;
 }
 
 /** Reads and merges the modules; nothing is evaluated before it is looked at. */
@@ -66,10 +69,37 @@ export function readModules(
     if (text !== null) texts.set(path, text);
     return text;
   };
-  const open = { ...openSession({ ...tree, read }), texts, tree };
-  const { root, special } = findHostModules(file, open, tree);
-  return { open, merged: mergeModules(root, open, tree, special) };
+  const opened = openSession({ ...tree, read });
+  const files = filesOf(tree);
+  const own = mergeFiles([file], opened, tree);
+  let known: OptionScope | null = null;
+  const scope = (): OptionScope => {
+    known ??= buildOptionScope(files.length < 2 ? own : mergeFiles(files, openSession(tree), tree), tree);
+    return known;
+  };
+  return { open: { ...opened, texts, tree, scope }, merged: own.merged };
 }
+
+function filesOf(tree: ConfigurationTree): readonly string[] {
+  const entries = (tree.host?.entries ?? []).filter(({ dialect }) => dialect === "nixos");
+  return entries.flatMap(({ path }) => entryFile(path, tree) ?? []);
+}
+
+function mergeFiles(files: readonly string[], open: OpenSession, tree: ConfigurationTree): AllModules {
+  const found = files.map((file) => findHostModules(file, open, tree));
+  const [only, ...more] = found.map(({ root }) => root);
+  const imports = list(found.map(({ root }) => root));
+  const root = only !== undefined && more.length === 0 ? only : entryOf(attributesOf({ imports }));
+  const merged = mergeModules(root, open, tree, new Map(found.flatMap(({ special }) => [...special])));
+  return {
+    merged,
+    isWhole: !open.session.issues.some(({ code }) => LEFT_OUT.includes(code)),
+    nixpkgs: found.flatMap(({ system }) => system?.nixpkgs ?? []),
+    isFlakeOrHive: found.some(({ system }) => system !== undefined),
+  };
+}
+
+const LEFT_OUT: readonly string[] = ["nixos/missing-import", "nixos/syntax", "nixos/duplicate-attribute"];
 
 /** Converts a configuration and tells what of it is unknown. */
 export function convertMerged(
@@ -81,7 +111,7 @@ export function convertMerged(
   const issues: Issue[] = open.session.issues;
   const root = rootFact(value, { session: open.session, issues, told: new Set(issues.map(keyOf)) }, source);
   if (merged !== null) reportUnknown(root, merged);
-  if (merged !== null) checkOptions(root, merged.declaredAt);
+  if (merged !== null) checkOptions(root, merged.declaredAt([]), open.scope);
   if (merged !== null) reportOtherWays(root);
   const { texts, tree } = open;
   const configuration = convertConfiguration(root, { texts, host: tree.host, whole: wholeOf(root, tree) });
@@ -97,13 +127,10 @@ function wholeOf(root: Fact, tree: ConfigurationTree): Fact | null {
   const entries = (tree.host?.entries ?? []).filter(({ dialect }) => !OF_NO_LINKS.includes(dialect));
   if (entries.some(({ dialect }) => dialect !== "nixos")) return null;
   if (entries.length < 2) return root;
-  const files = entries.flatMap(({ path }) => entryFile(path, tree) ?? []);
+  const files = filesOf(tree);
   if (files.at(-1) !== root.source.file) return null;
   const open = openSession(tree);
-  const found = files.map((file) => findHostModules(file, open, tree));
-  const imports = list(found.map((each) => each.root));
-  const special = new Map(found.flatMap((each) => [...each.special]));
-  const merged = mergeModules(entryOf(attributesOf({ imports })), open, tree, special);
+  const { merged } = mergeFiles(files, open, tree);
   return rootFact(merged.root, { session: open.session, issues: [], told: new Set() }, root.source);
 }
 

@@ -1,0 +1,58 @@
+import type { ConfigurationTree } from "#model/index.js";
+import type { MergedConfiguration } from "./module-system.js";
+import { LISTED_RELEASE } from "./option-types.js";
+import { valueAt } from "./set-parts.js";
+import type { Value } from "./value.js";
+
+/** What decides whether a host can have an option that is not listed. */
+export interface OptionScope {
+  /** Whether a module of the host declares the option, or may. */
+  readonly mayDeclare: (path: readonly string[]) => boolean;
+  /** Whether the files are a whole system; else one that is not named may declare options. */
+  readonly isSystem: boolean;
+  /** `newer`: the release is, or may be, past the listed one. `old`: it may have what was removed since. */
+  readonly release: "old" | "listed" | "newer";
+}
+
+/** All modules of a host that could be read. */
+export interface AllModules {
+  readonly merged: MergedConfiguration;
+  /** Whether none is left out. */
+  readonly isWhole: boolean;
+  /** The inputs `nixpkgs` of its flakes, by their URL. */
+  readonly nixpkgs: readonly string[];
+  readonly isFlakeOrHive: boolean;
+}
+
+/** Releases before this one are not told apart. */
+const OLDEST_RELEASE = "23.05";
+
+/** Asks the fleet file for the release, else the flake, else `system.stateVersion`, which is the least that it can be. */
+export function buildOptionScope(all: AllModules, { host }: ConfigurationTree): OptionScope {
+  const { merged, isWhole, nixpkgs } = all;
+  const state = textOf(valueAt(merged.root, "system", "stateVersion"));
+  const [url] = nixpkgs;
+  const ofFlake = url === undefined ? undefined : (/\b\d\d\.(?:05|11)\b/.exec(url)?.[0] ?? "99.99");
+  const release = (host?.versions.nixos ?? ofFlake)?.slice(0, LISTED_RELEASE.length);
+  const isOld = release !== undefined && release < OLDEST_RELEASE;
+  const check = valueAt(merged.root, "_module", "check");
+  const takesAll = check.kind === "boolean" && !check.value;
+  return {
+    mayDeclare: (path) => takesAll || (!isWhole && path.length <= 3) || isDeclared(merged, path),
+    isSystem: all.isFlakeOrHive || state !== undefined,
+    release: (release ?? state ?? "") > LISTED_RELEASE ? "newer" : isOld ? "old" : "listed",
+  };
+}
+
+function textOf(value: Value): string | undefined {
+  return value.kind === "string" ? value.text : undefined;
+}
+
+/** A module may add an option, or declare one of NixOS again to add to its parts. */
+function isDeclared(merged: MergedConfiguration, path: readonly string[]): boolean {
+  const depths = path.length <= 3 ? [path.length - 1] : [1, 2];
+  return (
+    depths.some((depth) => merged.declaredAt(path.slice(0, depth)).includes(path[depth] ?? "")) ||
+    merged.hasUnknownOptions(path)
+  );
+}
