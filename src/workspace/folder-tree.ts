@@ -156,8 +156,8 @@ function listBelow({ root }: Folder, below: string): readonly string[] {
     const above = new Set([...folder.above, real]);
     for (const entry of entriesOf(join(root, folder.path))) {
       const path = posix.join(folder.path, entry.name);
-      if (isFolder(entry, join(root, path))) open.push({ path, above });
-      else found.push(path);
+      if (!isFolder(entry, join(root, path))) found.push(path);
+      else if (!isOfTools(entry)) open.push({ path, above });
     }
     if (found.length + open.length > MAX_FILES)
       throw new InputError(say.tooMany(join(root, below), MAX_FILES));
@@ -165,6 +165,13 @@ function listBelow({ root }: Folder, below: string): readonly string[] {
   return found
     .filter((path) => !isLeftBehind(path) || existsSync(join(root, path)))
     .sort((a, b) => (a < b ? -1 : 1));
+}
+
+/** The history, and links into the Nix store that direnv and builds leave: a whole system lies behind them. */
+function isOfTools(entry: Dirent): boolean {
+  return (
+    /^\.(?:git|direnv)$/.test(entry.name) || (entry.isSymbolicLink() && /^result(?:-|$)/.test(entry.name))
+  );
 }
 
 function realFolder(path: string): string | null {
