@@ -101,6 +101,20 @@ describe("The files that a change is written to", () => {
     expect(places(files)).toEqual(["n1.nix -> null x>x"]);
   });
 
+  it.each([
+    ["{ }", ["flake.lock", "n1.nix"]],
+    ["{ imports = [ (import <lib> ./more) ]; }", ["flake.lock", "more/a.nix", "n1.nix"]],
+  ])("are also those that only nix reads, beside %s", (other, expected) => {
+    const filesWith = (mtu: number): Readonly<Record<string, string>> => ({
+      "n1.nix": `{ imports = [ ${other} ]; networking.interfaces.eth0.mtu = ${mtu}; }`,
+      ...Object.fromEntries(
+        ["flake.lock", "more/a.nix", "README.md", ".git/a.nix"].map((path) => [path, `${mtu}`]),
+      ),
+    });
+    const files = changed("{ nixos: n1.nix }", filesWith(1400), filesWith(1500), "nixos");
+    expect(files.map(({ path }) => path).sort()).toEqual(expected);
+  });
+
   it("are none between equal trees, and stand in the plan of an example", () => {
     expect(changed("{ uci: r/network }", { "r/network": "" }, { "r/network": "" })).toEqual([]);
     const { files } = planIncident("before", "fixed");

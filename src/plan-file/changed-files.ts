@@ -1,6 +1,8 @@
 import { createHash } from "node:crypto";
+import { posix } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { type Network, readDialect, recordingTree } from "#derive/index.js";
-import { type ConfigurationTree, type Dialect, placeOnHost } from "#model/index.js";
+import { type ConfigurationTree, type Dialect, type FleetHost, placeOnHost } from "#model/index.js";
 import type { ChangedFile } from "./schema.js";
 
 /** SHA-256 in hex of a text in UTF-8. */
@@ -17,13 +19,52 @@ export function findChangedFiles(before: Network, after: Network): readonly Chan
   const old = listFiles(before, before.tree);
   const young = listFiles(after, after.tree);
   const names = [...new Set([...old.keys(), ...young.keys()])].sort();
-  return names.flatMap((name) => {
+  const read = names.flatMap((name) => {
     const [was, is] = [old.get(name), young.get(name)];
     const file = is ?? was;
     if (file === undefined || was?.digest === is?.digest) return [];
     const { host, dialect, path, at } = file;
     return [{ host, dialect, path, at, before: was?.digest ?? null, after: is?.digest ?? null }];
   });
+  const trees = [before.tree, after.tree] as const;
+  const ofNix = (after.fleet?.hosts ?? [])
+    .filter(({ configuration }) => configuration.some(({ dialect }) => dialect === "nixos"))
+    .filter(({ id }) => !isDeepStrictEqual(before.configurations.get(id), after.configurations.get(id)))
+    .flatMap((host) => findInputsOfNix(host, trees, read));
+  return [...read, ...ofNix];
+}
+
+/** What nix takes values from. */
+const OF_NIX = /\.(?:nix|json|toml)$|(?:^|\/)flake\.lock$/;
+
+/**
+ * Nix does not say which files it has read. Where the reader's own files do not account for the change of a host, each changed file that nix can
+ * read counts; a changed lock file always does.
+ */
+function findInputsOfNix(
+  host: FleetHost,
+  trees: readonly [ConfigurationTree, ConfigurationTree],
+  read: readonly ChangedFile[],
+): readonly ChangedFile[] {
+  const own = read.filter((file) => file.host === host.id);
+  const entries = host.configuration.filter(({ dialect }) => dialect === "nixos");
+  const issues = trees.flatMap((tree) => entries.flatMap((entry) => readDialect(tree, entry).issues));
+  const isOpen = own.length === 0 || issues.some(({ code }) => NOT_READ.includes(code));
+  const paths = isOpen
+    ? trees.flatMap((tree) => tree.list(".")).filter((path) => OF_NIX.test(path))
+    : entries.map(({ path }) => posix.join(path, path.endsWith(".nix") ? ".." : ".", "flake.lock"));
+  return [...new Set(paths)].sort().flatMap((path) => {
+    const [before, after] = [digestOf(trees[0], path), digestOf(trees[1], path)];
+    if (before === after || own.some((file) => file.path === path)) return [];
+    return [{ host: host.id, dialect: "nixos", path, at: null, before, after }];
+  });
+}
+
+const NOT_READ: readonly string[] = ["nixos/host-not-found", "nixos/missing-import", "nixos/unknown-value"];
+
+function digestOf(tree: ConfigurationTree, path: string): string | null {
+  const text = tree.read(path);
+  return text === null ? null : sha256Of(text);
 }
 
 interface ReadFile extends Pick<ChangedFile, "host" | "dialect" | "path" | "at"> {
