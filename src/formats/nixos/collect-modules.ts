@@ -133,6 +133,7 @@ function argumentsFor(callee: FunctionValue, { open, given }: Collection): Entry
     ["lib", lib],
     ["pkgs", entryOf(pkgs)],
     ["modulesPath", entryOf(text(MODULES_PATH))],
+    ["specialArgs", entryOf(attributes(given.special, outsideArgument))],
   ]);
   for (const [name, entry] of given.special)
     if (!entries.has(name) || (name === "lib" && forced(entry).kind === "attributes"))
@@ -155,6 +156,7 @@ function splitModule(
   const none = entryOf(NO_ATTRIBUTES, source);
   if (markOf(value) !== null) return { config: entryOf(value, source), options: none };
   queueImports(value.entries.get("imports") ?? value.entries.get("require"), collection);
+  reportDisabled(value.entries.get("disabledModules"), collection);
   const options = value.entries.get("options") ?? none;
   const config = value.entries.get("config");
   const rest = [...value.entries].filter(([name]) => !NOT_CONFIG.has(name));
@@ -180,3 +182,18 @@ function queueImports(imports: Entry | undefined, { open, queue }: Collection): 
     open.session.issues.push(missingImportIssue(`list whose value is not known: ${why.reason}`, source));
   if (value.kind === "list") queue.push(...value.items);
 }
+
+/** A module of the tree, or one of nixpkgs that the converters stand for, is read all the same. */
+function reportDisabled(disabled: Entry | undefined, { open }: Collection): void {
+  const value = disabled === undefined ? NO_ATTRIBUTES : forced(disabled);
+  for (const item of value.kind === "list" ? value.items : []) {
+    const module = forced(item);
+    const isRead = module.kind === "string" ? OF_THE_NETWORK.test(module.text) : module.kind === "path";
+    if (isRead && item.source !== null)
+      open.session.issues.push(
+        missingImportIssue("in `disabledModules`, which is not followed", item.source),
+      );
+  }
+}
+
+const OF_THE_NETWORK = /network-interfaces|boot\/networkd|networking\/(?:firewall|nat|dhcpcd|nftables)\b/;

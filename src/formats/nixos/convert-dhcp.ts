@@ -13,7 +13,7 @@ type Client = (link: string) => Pick<DynamicLink, "metric" | "hasNoDefault"> | n
 const DHCPCD_METRIC = 1002;
 /** `RouteMetric=` in systemd.network(5). */
 const NETWORKD_METRIC = 1024;
-/** `ipv4.route-metric` of an Ethernet device. */
+/** Of an Ethernet device; nm-device.c, nm_device_get_route_metric_default. */
 const MANAGER_METRIC = 100;
 /** nixos/modules/services/networking/dhcpcd.nix. */
 const ALWAYS_DENIED = ["lo", "peth*", "vif*", "tap*", "tun*", "virbr*", "vnet*", "vboxnet*", "sit*"];

@@ -12,7 +12,7 @@ import {
   sayOfRules,
 } from "#formats/netfilter/index.js";
 import type { Source } from "#model/index.js";
-import { child, children, type Fact, readBoolean, readText } from "./fact.js";
+import { child, children, type Fact, readBoolean, readText, withoutReports } from "./fact.js";
 import { type RuleReading, scriptOf, withoutPackages, wordOf } from "./firewall-facts.js";
 import { convertNat, NFT_TABLE } from "./firewall-nat.js";
 import { type Allow, allowEach, allowOpenings } from "./firewall-openings.js";
@@ -101,7 +101,8 @@ function addExtra(reading: RuleReading, chain: ChainWriter, rules: Fact | null):
 
 function testReversePath(reading: RuleReading, firewall: Fact): void {
   const check = child(firewall, "checkReversePath");
-  const mode = check?.value.kind === "string" ? readText(check) : readBoolean(check);
+  const said = check?.value.kind === "string" ? readText(check) : readBoolean(check);
+  const mode = check === null && isTailscaleClient(reading.root) ? "loose" : said;
   if (mode === false) return;
   const { source } = check ?? firewall;
   const chain = openChain(reading.draft, "mangle", "nixos-fw-rpfilter", source);
@@ -110,6 +111,13 @@ function testReversePath(reading: RuleReading, firewall: Fact): void {
   if (reading.isNftables) addExtra(reading, chain, child(firewall, "extraReversePathFilterRules"));
   chain.add(source, "-j DROP");
   openChain(reading.draft, "mangle", "PREROUTING", source).add(source, "-j nixos-fw-rpfilter");
+}
+
+/** nixos/modules/services/networking/tailscale.nix. */
+function isTailscaleClient(root: Fact): boolean {
+  const tailscale = child(withoutReports(root), "services", "tailscale");
+  const features = readText(child(tailscale, "useRoutingFeatures")) ?? "";
+  return readBoolean(child(tailscale, "enable")) === true && ["client", "both"].includes(features);
 }
 
 function convertTables(reading: RuleReading): void {

@@ -1,7 +1,17 @@
 import type { Source } from "#model/index.js";
 import { addStep, type BootPlan } from "./boot-plan.js";
 import { compareText } from "./compare.js";
-import { child, children, type Fact, isUnknown, optionOf, readBoolean, report } from "./fact.js";
+import {
+  child,
+  children,
+  type Fact,
+  isUnknown,
+  optionOf,
+  readBoolean,
+  readText,
+  report,
+  withoutReports,
+} from "./fact.js";
 import { unmodelledIssue } from "./messages.js";
 
 interface Sysctl {
@@ -15,7 +25,7 @@ const DECIDING = /^(?:ip_forward$|conf\.|neigh\.|route\.)/;
 /** Keys that may be unknown. */
 const OF_SOCKETS = /^(?:tcp_|udp_|ping_group_range|ip_local_|ip_unprivileged_)/;
 
-/** `boot.kernel.sysctl."net.ipv4.*"` and what `networking.nat` adds, in the order of the generated file: sorted by key. */
+/** `boot.kernel.sysctl."net.ipv4.*"` and what NAT, Docker and Tailscale add, in the order of the generated file: sorted by key. */
 export function convertSysctls(plan: BootPlan, root: Fact): void {
   const sysctls = new Map<string, Sysctl>();
   for (const [name, fact] of children(child(root, "boot", "kernel", "sysctl"))) {
@@ -24,7 +34,7 @@ export function convertSysctls(plan: BootPlan, root: Fact): void {
     if (key !== null && value !== null) sysctls.set(key, { value, source: fact.source });
   }
   addProxyArp(sysctls, root);
-  addNat(sysctls, root);
+  addForwarding(sysctls, root);
   for (const [key, { value, source }] of [...sysctls].sort(([a], [b]) => compareText(a, b))) {
     addStep(plan, { kind: "sysctl", key, value }, source, {
       name: "systemd-sysctl.service",
@@ -62,10 +72,17 @@ function addProxyArp(sysctls: Map<string, Sysctl>, root: Fact): void {
     sysctls.set("conf.all.forwarding", { value: 1, source: proxy.source });
 }
 
-/** nixos/modules/services/networking/nat.nix sets both with `mkOverride 99`, which outranks plain definitions. */
-function addNat(sysctls: Map<string, Sysctl>, root: Fact): void {
-  const enable = child(root, "networking", "nat", "enable");
-  if (enable === null || readBoolean(enable) !== true) return;
-  for (const key of ["conf.all.forwarding", "conf.default.forwarding"])
-    sysctls.set(key, { value: 1, source: enable.source });
+/** nat.nix, docker.nix and tailscale.nix of nixpkgs set these with `mkOverride` 99, 98 and 97, which outranks plain definitions. */
+function addForwarding(sysctls: Map<string, Sysctl>, root: Fact): void {
+  const quiet = withoutReports(root);
+  const tailscale = child(quiet, "services", "tailscale");
+  const features = readBoolean(child(tailscale, "enable")) ? child(tailscale, "useRoutingFeatures") : null;
+  if (features !== null && ["server", "both"].includes(readText(features) ?? ""))
+    sysctls.set("conf.all.forwarding", { value: 1, source: features.source });
+  const docker = child(quiet, "virtualisation", "docker", "enable");
+  for (const enable of [docker, child(root, "networking", "nat", "enable")]) {
+    if (enable === null || readBoolean(enable) !== true) continue;
+    for (const key of ["conf.all.forwarding", "conf.default.forwarding"])
+      sysctls.set(key, { value: 1, source: enable.source });
+  }
 }

@@ -275,3 +275,33 @@ it("`services.k3s.nodeIP` is read and edited like `--node-ip`", () => {
   const edited = editNixos(treeOf(text), "0.nix", [{ kind: "node-ip", ip }]);
   expect(edited.ok && edited.value[0]?.text).toBe(`{ ${text.replace('IP = "10.0.0.2', 'IP = "10.0.0.3')} }`);
 });
+
+describe("What other modules of nixpkgs do to the network", () => {
+  const TAILSCALE = 'services.tailscale = { enable = true; useRoutingFeatures = "both"; };';
+
+  it.each([TAILSCALE, "virtualisation.docker.enable = true;"])("is forwarding: %s", (text) => {
+    expect(read(text).steps.map(({ operation }) => operation)).toContainEqual({
+      kind: "sysctl",
+      key: "conf.all.forwarding",
+      value: 1,
+    });
+  });
+
+  it("is a loose test of the reverse path for a client of Tailscale", () => {
+    const rulesOf = (text: string): string =>
+      JSON.stringify(read(`networking.firewall.enable = true; ${text}`).rules);
+    expect(rulesOf(TAILSCALE)).toContain("--loose");
+    expect(rulesOf("")).not.toContain("--loose");
+  });
+
+  it.each([
+    ["services.cloud-init = { enable = true; network.enable = true; };", ["nixos/other-way"]],
+    ["services.cloud-init.enable = true;", []],
+    ["networking.netplan.enable = true;", ["nixos/other-way"]],
+    ["services.firewalld.enable = true;", ["nixos/unmodelled-option"]],
+    [`${ETH0} hardware.facter.reportPath = ./facter.json;`, ["nixos/other-way"]],
+    ["hardware.facter.reportPath = ./facter.json;", []],
+  ])("is told where it is not modelled: %s", (text, codes) => {
+    expect(read(text).issues.map(({ code }) => code)).toEqual(codes);
+  });
+});

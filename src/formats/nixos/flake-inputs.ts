@@ -1,7 +1,7 @@
 import type { ConfigurationTree } from "#model/index.js";
 import { pathsOf, withFiles } from "./builtins-files.js";
 import { applyValue } from "./evaluate.js";
-import { outsideArgument, projectOf } from "./foreign-modules.js";
+import { isAlias, outsideArgument, projectOf } from "./foreign-modules.js";
 import { builtin } from "./functions.js";
 import { mergeModules } from "./module-system.js";
 import type { OpenSession } from "./open-session.js";
@@ -35,7 +35,7 @@ export interface Reading {
 export const SYSTEM = "nixos-system";
 
 /**
- * The outputs of a flake. Its inputs are not read: of nixpkgs, flake-parts, import-tree and colmena the functions that put systems
+ * The outputs of a flake. Its inputs are not read: of nixpkgs, flake-parts, flake-utils, import-tree and colmena the functions that put systems
  * together stand in, and all else is unknown under the name of its project.
  */
 export function flakeOutputs(flake: Value, file: string, reading: Reading): Value {
@@ -97,7 +97,8 @@ function inputOf(name: string, url: string | null, reading: Reading): Value {
   const project = name === "nixpkgs" ? name : ((url === null ? null : projectOf(url)) ?? byName);
   const input: UnknownValue = {
     ...unknown(`the input \`${name}\` is not read without nix`),
-    origin: ["inputs", project],
+    // A repository or folder that is itself called `hardware` is the user's own.
+    origin: ["inputs", url !== null && isAlias(project) ? url : project],
   };
   const withLibrary = (lib: Value): Value =>
     attributes([["lib", entryOf(lib)]], (part) => unknownBelow(input, [part]));
@@ -106,8 +107,26 @@ function inputOf(name: string, url: string | null, reading: Reading): Value {
   if (project === "nixpkgs") return withLibrary(libraryOf(reading));
   if (project === "colmena") return functions({ makeHive: lazy(forced) });
   if (project === "flake-parts") return functions({ mkFlake: makeFlake(reading) });
+  if (project === "flake-utils") return functions(EACH_SYSTEM);
   return project === "import-tree" ? importTree(reading) : input;
 }
+
+const ANY_SYSTEM = entryOf(unknown("it depends on the system that the flake is built for"));
+
+/** numtide/flake-utils, lib.nix: each output gets one value for each system, which no host is. */
+const bySystem = (outputs: Value): Value => {
+  const found = applyValue(outputs, ANY_SYSTEM);
+  return found.kind === "attributes"
+    ? attributes(
+        namesOf(found).map((name) => [name, ANY_SYSTEM] as const),
+        found.rest,
+      )
+    : found;
+};
+const EACH_SYSTEM = {
+  eachDefaultSystem: builtin(["value"], bySystem),
+  eachSystem: builtin(["lazy", "value"], (_, outputs) => bySystem(outputs)),
+};
 
 function libraryOf(reading: Reading): Value {
   const nixosSystem = builtin(["set"], (given) => {
@@ -139,6 +158,7 @@ function makeFlake(reading: Reading): Value {
     const special = new Map([
       ["inputs", inputs],
       ["self", self],
+      ["lib", later(() => libraryOf(reading))],
       ...entriesOf(valueAt(given, "specialArgs")),
     ]);
     return partsOutputs(module, special, reading);

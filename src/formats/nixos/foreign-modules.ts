@@ -13,9 +13,9 @@ const ANY_SILENT = "(silent)";
 
 /** Projects whose modules set none either, by the names of their repositories and those that flakes commonly give them. */
 const SILENT_PROJECTS: ReadonlySet<string> = new Set(
-  `agenix agenix-rekey catppuccin determinate disko hardware hm home-manager impermanence lanzaboote lix-module
-  nix-flatpak nix-index-database nix-ld nixos-hardware nixos-vscode-server nixvim nur preservation ragenix sops
-  sops-nix stylix vscode-server`.split(/\s+/),
+  `agenix agenix-rekey catppuccin comin determinate disko hardware hm home-manager impermanence lanzaboote lix-module
+  nix-flatpak nix-index-database nix-ld nixos-hardware nixos-vscode-server nixvim nur preservation ragenix
+  raspberry-pi-nix sops sops-nix stylix vscode-server`.split(/\s+/),
 );
 
 /** What `import` gives for a file of such a project. */
@@ -45,12 +45,12 @@ export function isSilent(value: Value): boolean {
   const project = hole.unknown.origin?.findLast((name) => name !== "outPath") ?? "";
   return project === "nixpkgs"
     ? isSilentPath(`/nixpkgs${value.text}`)
-    : isSilentProject(project, hole.unknown);
+    : isSilentProject(project, hole.unknown.origin ?? []);
 }
 
 /** `PROJECT.nixosModules.NAME`, and what other projects add to flake-parts: formatters, shells and the like. */
 function isSilentOutput(origin: readonly string[]): boolean {
-  const at = origin.findLastIndex((name) => /^(?:nixos|flake)Modules?$|^modules$/.test(name));
+  const at = origin.findIndex((name) => /^(?:nixos|flake)Modules?$|^modules$/.test(name));
   const [project = "", group = "", name = ""] = at < 1 ? [] : origin.slice(at - 1);
   if (group.startsWith("flake")) return project !== "self";
   if (project === "nixpkgs") return name === "notDetected" || name === "readOnlyPkgs";
@@ -58,11 +58,12 @@ function isSilentOutput(origin: readonly string[]): boolean {
 }
 
 /** A folder that a user calls `hardware` is theirs, unless it is an input. */
-function isSilentProject(project: string, { origin = [] }: UnknownValue): boolean {
+function isSilentProject(project: string, origin: readonly string[]): boolean {
   return SILENT_PROJECTS.has(project) && (!isAlias(project) || origin.includes("inputs"));
 }
 
-function isAlias(project: string): boolean {
+/** Names that flakes commonly give such a project, and that no repository of one has. */
+export function isAlias(project: string): boolean {
   return ["hardware", "hm", "sops"].includes(project);
 }
 
@@ -70,5 +71,5 @@ function isSilentPath(path: string): boolean {
   const inside = path.replace(/^<nixpkgs\/nixos\/modules\/(.*)>$/, `${MODULES_PATH}/$1`);
   if (inside.startsWith(`${MODULES_PATH}/`))
     return SILENT_OF_NIXPKGS.test(inside.slice(MODULES_PATH.length + 1));
-  return SILENT_PROJECTS.has(/^<([^/>]+)/.exec(path)?.[1] ?? "");
+  return isSilentProject(/^<([^/>]+)/.exec(path)?.[1] ?? "", []);
 }

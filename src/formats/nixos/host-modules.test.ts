@@ -178,3 +178,47 @@ describe("A module from elsewhere", () => {
     expect(importing(module)).toEqual([expect.stringContaining("Expected a module that can be read here")]);
   });
 });
+
+describe("A flake as people write it", () => {
+  const NOT_READ = expect.stringContaining("Expected a module that can be read here");
+  const withInput = (name: string, url: string, outputs: string): Files => ({
+    "flake.nix": `{ inputs.${name}.url = "${url}"; outputs = { nixpkgs, ... }@inputs: ${outputs}; }`,
+  });
+  const host = (more: string): string =>
+    `{ nixosConfigurations.a = nixpkgs.lib.nixosSystem { modules = [ ${A} ${more} ]; }; }`;
+
+  it("has its systems beside the outputs of flake-utils", () => {
+    const outputs = `${host("")} // inputs.utils.lib.eachDefaultSystem (system: { devShells.default = system; })`;
+    expect(read(withInput("utils", "github:numtide/flake-utils", outputs))).toEqual(["10.0.0.1"]);
+  });
+
+  it("takes `lib` and the modules of flake-parts, and `specialArgs` as an argument", () => {
+    const outputs = `flake-parts.lib.mkFlake { inherit inputs; } ({ lib, ... }: {
+      imports = [ flake-parts.flakeModules.modules ];
+      flake.nixosConfigurations.a = lib.nixosSystem { specialArgs.own = ${A}; modules = [ ({ specialArgs, ... }: { imports = [ specialArgs.own ]; }) ]; };
+    })`;
+    expect(read({ "flake.nix": flake(outputs) })).toEqual(["10.0.0.1"]);
+  });
+
+  it.each([
+    ["github:NixOS/nixos-hardware", []],
+    ["github:somebody/hardware", [NOT_READ]],
+    ["path:./hardware", [NOT_READ]],
+  ])("passes over an input `hardware` only if it is nixos-hardware: %s", (url, messages) => {
+    const files = withInput("hardware", url, host("inputs.hardware.nixosModules.board"));
+    expect(read(files)).toEqual(["10.0.0.1", ...messages]);
+  });
+
+  it.each([
+    '(nixpkgs.lib.mkAliasOptionModule [ "net" ] [ "networking" ])',
+    "{ disabledModules = [ ./lan.nix ]; }",
+  ])("is unknown with %s", (module) => {
+    expect(read(withInput("other", "github:a/b", host(module)))).toEqual(["10.0.0.1", NOT_READ]);
+  });
+
+  it("is no host where it only offers a module", () => {
+    expect(read({ "flake.nix": flake(`{ nixosModules.default = ${A}; }`) })).toEqual([
+      "Expected the system `a` in this flake, found none.",
+    ]);
+  });
+});

@@ -64,7 +64,7 @@ export function findHostModules(file: string, open: OpenSession, tree: Configura
           kind === "flake"
             ? flakeOutputs(value, file, reading)
             : partsOutputs(whole, looseInputs(reading), reading),
-          host,
+          { host, isFlake: kind === "flake" },
           reading,
         );
   const system = choose(systems, host);
@@ -111,8 +111,12 @@ function identify(file: string, reading: Reading): { readonly kind: Kind; readon
   return { kind: isHive ? "hive" : "module", value };
 }
 
-/** The systems of a flake by name: those of NixOS, else the nodes of its hive, else its modules. */
-function systemsOf(outputs: Value, host: string | null, reading: Reading): Value {
+/** The systems of a flake by name: those of NixOS, else the nodes of its hive, else its modules. The only module of a whole flake is a library. */
+function systemsOf(
+  outputs: Value,
+  { host, isFlake }: { readonly host: string | null; readonly isFlake: boolean },
+  reading: Reading,
+): Value {
   const configurations = attributeOf(outputs, "nixosConfigurations") ?? NO_ATTRIBUTES;
   const hive = entryAt(outputs, "colmena") ?? entryAt(outputs, "colmenaHive");
   if (hive !== null && entryAt(configurations, host ?? "") === null) return nodesOf(forced(hive), reading);
@@ -124,9 +128,9 @@ function systemsOf(outputs: Value, host: string | null, reading: Reading): Value
   if (modules.length === 0) return configurations;
   const named = modules.map(([name, module]) => {
     const system = later(() => systemOf(module, entryOf(NO_ATTRIBUTES), reading));
-    return [modules.length === 1 ? "default" : name.replace(/^hosts?[/-]/, ""), system] as const;
+    return [modules.length === 1 && !isFlake ? "default" : name.replace(/^hosts?[/-]/, ""), system] as const;
   });
-  return attributes(named);
+  return attributes(named.filter(([name]) => !isFlake || name !== "default"));
 }
 
 /** Each node has `defaults` before its own modules, and the arguments `name` and `nodes`. */

@@ -9,6 +9,7 @@ import {
   lazy,
   NO_ATTRIBUTES,
   text,
+  unknown,
   type Value,
 } from "./value.js";
 
@@ -46,13 +47,29 @@ function optionFunctions(): FunctionTable {
     mkEnableOption: lazy(() => marked("option", { default: entryOf(boolean(false)) })),
     mkPackageOption: builtin(["lazy", "lazy", "lazy"], () => marked("option", {})),
     mkRemovedOptionModule: builtin(["lazy", "lazy"], () => NO_ATTRIBUTES),
-    mkRenamedOptionModule: builtin(["lazy", "lazy"], () => NO_ATTRIBUTES),
-    mkAliasOptionModule: builtin(["lazy", "lazy"], () => NO_ATTRIBUTES),
+    mkRenamedOptionModule: builtin(["value", "value"], aliasOf),
+    mkAliasOptionModule: builtin(["value", "value"], aliasOf),
     literalExpression: lazy(forced),
     literalMD: lazy(forced),
     mdDoc: lazy(forced),
   };
 }
+
+/** What is set under the other name is not carried over, so a module that does that for the network is unknown. */
+function aliasOf(from: Value, to: Value): Value {
+  const paths = [from, to].map((path) =>
+    (path.kind === "list" ? path.items.map(forced) : []).map((name) =>
+      name.kind === "string" ? name.text : "",
+    ),
+  );
+  const found = paths.map((names) => names.join(".")).find((path) => OF_THE_NETWORK.test(path));
+  return found === undefined
+    ? NO_ATTRIBUTES
+    : unknown(`it is another name for \`${found}\`, or the other way round`);
+}
+
+const OF_THE_NETWORK =
+  /^(?:networking|systemd\.network|services\.k3s|boot\.kernel)(?:\.|$)|^(?:systemd|services|boot)$/;
 
 function marked(type: string, entries: Readonly<Record<string, Entry>>): Value {
   return attributes([["_type", entryOf(text(type))], ...Object.entries(entries)]);

@@ -9,7 +9,8 @@ import {
   report,
   withoutReports,
 } from "./fact.js";
-import { otherWayIssue } from "./messages.js";
+import { addressesOf, interfacesOf } from "./interface-facts.js";
+import { filterIssue, otherWayIssue } from "./messages.js";
 
 /** Where daemons look for what configures a link, below `/etc`. */
 const NETWORK_FILE = /^(?:\/(?:etc|run)\/)?(?:systemd\/network|NetworkManager\/system-connections)\//;
@@ -24,9 +25,15 @@ const SCRIPTS = [
   ["serviceConfig", "ExecStartPost"],
 ];
 
-/** Reports what configures the network past the options for it: files that are put in place for a daemon, and services that run `ip`. */
+/** Daemons that set addresses or routes from settings of their own. */
+const DAEMONS =
+  `networking.netplan networking.connman services.connman services.babeld services.bird services.bird2
+  services.frr.bgpd services.frr.bgp services.frr.ospfd services.frr.ospf`.split(/\s+/);
+
+/** Reports what configures the network past the options for it: files that are put in place for a daemon, other daemons, and services that run `ip`. */
 export function reportOtherWays(root: Fact): void {
   const quiet = withoutReports(root);
+  reportDaemons(root, quiet);
   for (const group of ["environment.etc", "sops.templates", "sops.secrets", "age.secrets"]) {
     for (const [name, file] of children(child(quiet, ...group.split(".")))) {
       const path = readText(child(file, "path") ?? child(file, "target")) ?? name;
@@ -39,6 +46,35 @@ export function reportOtherWays(root: Fact): void {
     if (script !== undefined)
       report(root, otherWayIssue(optionOf(script), "changes addresses or routes with `ip`", script.source));
   }
+}
+
+function reportDaemons(root: Fact, quiet: Fact): void {
+  const enabled = (group: string): Fact | null => {
+    const enable = child(quiet, ...group.split("."), "enable");
+    return readBoolean(enable) === true ? enable : null;
+  };
+  const cloud = enabled("services.cloud-init") && enabled("services.cloud-init.network");
+  for (const enable of [cloud, ...DAEMONS.map(enabled)])
+    if (enable !== null)
+      report(root, otherWayIssue(optionOf(enable), "sets addresses or routes of its own", enable.source));
+  const firewalld = enabled("services.firewalld");
+  if (firewalld !== null) report(root, filterIssue(optionOf(firewalld), firewalld.source));
+}
+
+/**
+ * nixos/modules/hardware/facter/networking turns DHCP on for each port of its report that does not say otherwise. That is reported where it
+ * differs from the default: without `networking.useDHCP`, and beside static addresses.
+ */
+export function reportFacter(root: Fact): void {
+  const quiet = withoutReports(root);
+  const facter = child(quiet, "hardware", "facter");
+  const used = child(facter, "reportPath") ?? child(facter, "report");
+  if (used === null || readBoolean(child(facter, "detected", "dhcp", "enable")) === false) return;
+  const networking = child(quiet, "networking");
+  const links = [...interfacesOf(networking).values()];
+  const isBeside = links.some((link) => addressesOf(link).length > 0 && child(link, "useDHCP") === null);
+  if (isBeside || readBoolean(child(networking, "useDHCP")) === false)
+    report(root, otherWayIssue(optionOf(used), "turns DHCP on for the ports in its report", used.source));
 }
 
 function runsOnHost(service: Fact): boolean {

@@ -7,7 +7,7 @@ import { findSystem } from "./host-modules.js";
 import { fromJson } from "./json.js";
 import { evaluationOutputIssue, missingFileIssue } from "./messages.js";
 import { entryFile } from "./open-session.js";
-import { reportOtherWays } from "./other-ways.js";
+import { reportFacter, reportOtherWays } from "./other-ways.js";
 import { convertMerged, readModules } from "./read.js";
 
 /** Issues about the files themselves; those about values do not hold where `nix` has evaluated them. */
@@ -47,6 +47,7 @@ export function readNixosEvaluated(json: string, tree: ConfigurationTree, path: 
   const ofFiles = session.issues.filter((issue) => !isSystem && FILE_ISSUES.has(issue.code));
   session.issues.splice(0, session.issues.length, ...ofFiles);
   reportOtherWays(written);
+  if (!isSystem) reportFacter(written);
   return convertMerged(open, value, start, null);
 }
 

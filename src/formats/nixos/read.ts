@@ -9,7 +9,7 @@ import { budgetIssue, missingFileIssue, unknownIssue } from "./messages.js";
 import { type MergedConfiguration, mergeModules } from "./module-system.js";
 import { entryFile, type OpenSession, openSession } from "./open-session.js";
 import { type AllModules, buildOptionScope, type OptionScope } from "./option-scope.js";
-import { reportOtherWays } from "./other-ways.js";
+import { reportFacter, reportOtherWays } from "./other-ways.js";
 import { attributesOf, entryOf, list, type Value } from "./value.js";
 
 /** Sets of options whose unknown definitions are told, because the reader looks into them. */
@@ -113,6 +113,7 @@ export function convertMerged(
   if (merged !== null) reportUnknown(root, merged);
   if (merged !== null) checkOptions(root, merged.declaredAt([]), open.scope);
   if (merged !== null) reportOtherWays(root);
+  if (merged !== null) reportFacter(root);
   const { texts, tree } = open;
   const configuration = convertConfiguration(root, { texts, host: tree.host, whole: wholeOf(root, tree) });
   if (open.session.budget.isSpent) issues.push(budgetIssue(source));

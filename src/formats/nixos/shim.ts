@@ -144,7 +144,8 @@ plain {
   // within [ "enable" "openFirewall" "ports" ] services "openssh"
   // within [ "enable" "role" "extraFlags" "serverAddr" "clusterInit" "configPath" "nodeIP" "nodeExternalIP" ] services "k3s"
   // within [ "enable" "vrrpInstances" "extraConfig" ] services "keepalived"
-  // within [ "enable" "openFirewall" "authKeyFile" "extraUpFlags" "extraSetFlags" ] services "tailscale";
+  // within [ "enable" "openFirewall" "authKeyFile" "extraUpFlags" "extraSetFlags" "useRoutingFeatures" ] services "tailscale";
+  virtualisation = within [ "enable" ] (config.virtualisation or { }) "docker";
 }
 `;
 
