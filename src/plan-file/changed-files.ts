@@ -1,6 +1,4 @@
 import { createHash } from "node:crypto";
-import { posix } from "node:path";
-import { isDeepStrictEqual } from "node:util";
 import { type Network, readDialect, recordingTree } from "#derive/index.js";
 import { type ConfigurationTree, type Dialect, type FleetHost, placeOnHost } from "#model/index.js";
 import type { ChangedFile } from "./schema.js";
@@ -29,7 +27,10 @@ export function findChangedFiles(before: Network, after: Network): readonly Chan
   const trees = [before.tree, after.tree] as const;
   const ofNix = (after.fleet?.hosts ?? [])
     .filter(({ configuration }) => configuration.some(({ dialect }) => dialect === "nixos"))
-    .filter(({ id }) => !isDeepStrictEqual(before.configurations.get(id), after.configurations.get(id)))
+    .filter(
+      ({ id }) =>
+        JSON.stringify(before.configurations.get(id)) !== JSON.stringify(after.configurations.get(id)),
+    )
     .flatMap((host) => findInputsOfNix(host, trees, read));
   return [...read, ...ofNix];
 }
@@ -52,7 +53,7 @@ function findInputsOfNix(
   const isOpen = own.length === 0 || issues.some(({ code }) => NOT_READ.includes(code));
   const paths = isOpen
     ? trees.flatMap((tree) => tree.list(".")).filter((path) => OF_NIX.test(path))
-    : entries.map(({ path }) => posix.join(path, path.endsWith(".nix") ? ".." : ".", "flake.lock"));
+    : entries.map(({ path }) => lockBeside(path));
   return [...new Set(paths)].sort().flatMap((path) => {
     const [before, after] = [digestOf(trees[0], path), digestOf(trees[1], path)];
     if (before === after || own.some((file) => file.path === path)) return [];
@@ -61,6 +62,11 @@ function findInputsOfNix(
 }
 
 const NOT_READ: readonly string[] = ["nixos/host-not-found", "nixos/missing-import", "nixos/unknown-value"];
+
+function lockBeside(entry: string): string {
+  const folder = entry.split("/").filter((name) => name !== "" && name !== "." && !name.endsWith(".nix"));
+  return [...folder, "flake.lock"].join("/");
+}
 
 function digestOf(tree: ConfigurationTree, path: string): string | null {
   const text = tree.read(path);
