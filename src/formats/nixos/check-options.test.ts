@@ -67,10 +67,12 @@ describe("An option that NixOS does not have", () => {
     expect(codesOf(texts, nixos)).toBe(codes);
   });
 
-  it("is an error in a unit of networkd", () => {
-    expect(codesOf(['systemd.network.networks.a = { name = "eth0"; adress = [ ]; };'])).toBe(
-      "no-such-option",
-    );
+  it.each([
+    'networks.a = { name = "eth0"; adress = [ ]; }',
+    'networks.a = { name = "eth0"; networkConfig.Adress = "10.0.0.1/24"; }',
+    'netdevs.a = { netdevConfig = { Name = "br0"; Kind = "bridge"; }; bridgConfig.STP = true; }',
+  ])("is an error in a unit of networkd: %s", (unit) => {
+    expect(codesOf([`systemd.network.${unit};`])).toContain("no-such-option");
   });
 });
 

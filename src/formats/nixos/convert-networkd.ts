@@ -123,7 +123,7 @@ function renderFile(
   generated: Generated,
 ): NetworkdFile | null {
   // A module in place of the unit is reported by the check of the options.
-  const isModule = kind.option === "networks" && ["function", "path"].includes(fact.value.kind);
+  const isModule = ["function", "path"].includes(fact.value.kind);
   if (isModule || !isEnabled(fact)) return null;
   const { unit, hasGaps } = renderSections(fact, kind.main);
   // A unit that NixOS writes too gets more lines from `networking`.

@@ -169,23 +169,42 @@ const NETWORKING = group("added", {
   }),
 });
 
-/** Each is one section of a `.network` file, with `Config` behind its name. */
-const SECTIONS = `match link sriov network dhcpV4 dhcpV6 dhcpPrefixDelegation ipv6AcceptRA dhcpServer ipv6SendRA bridge
-  lldp can ipoIB qdisc networkEmulator tokenBucketFilter pie flowQueuePIE stochasticFairBlue stochasticFairnessQueueing
-  bfifo pfifo pfifoHeadDrop pfifoFast cake controlledDelay deficitRoundRobinScheduler deficitRoundRobinSchedulerClass
-  enhancedTransmissionSelection genericRandomEarlyDetection fairQueueingControlledDelay fairQueueing trivialLinkEqualizer
-  hierarchyTokenBucket hierarchyTokenBucketClass classfulMultiQueueing bandMultiQueueing heavyHitterFilter
-  quickFairQueueing mobileNetwork`;
+const sections = (names: string): Options => all(byName("any"), names.replaceAll(/\w+/g, "$&Config"));
+/** NixOS refuses a key that it does not know, where networkd would pass over it. */
+const keys = (names: string): OptionType => group("unlisted", all("any", names));
+const UNIT: Options = { enable: "boolean", extraConfig: "string", matchConfig: keys("Name MACAddress") };
+
+const LINK_UNIT = group("newer", { ...UNIT, linkConfig: keys("Name MACAddress MTUBytes") });
+
+const NETDEV_UNIT = group("newer", {
+  ...UNIT,
+  netdevConfig: keys("Name Kind MTUBytes"),
+  vlanConfig: keys("Id"),
+  ...sections(`bridge macvlan macvtap ipvlan ipvtap vxlan geneve hsr bareUDP l2tp macsec tunnel fooOverUDP peer vxcan
+    tun tap wireguard bond xfrm vrf batmanAdvanced ipoib wlan`),
+  ...all(listOf("any"), "wireguardPeers l2tpSessions macsecReceiveChannels"),
+  ...all(listOf("any"), "macsecTransmitAssociations macsecReceiveAssociations"),
+});
 
 const NETWORK_UNIT = group("newer", {
-  ...all(byName("any"), `${SECTIONS.replaceAll(/\w+/g, "$&Config")} quickFairQueueingConfigClass`),
+  ...UNIT,
+  linkConfig: keys("MACAddress MTUBytes"),
+  networkConfig: keys("Address Gateway DHCP Bridge Bond VLAN"),
+  addresses: listOf(keys("Address")),
+  routes: listOf(keys("Destination Gateway Metric Table")),
+  ...sections(`sriov dhcpV4 dhcpV6 dhcpPrefixDelegation ipv6AcceptRA dhcpServer ipv6SendRA bridge lldp can ipoIB qdisc
+    networkEmulator tokenBucketFilter pie flowQueuePIE stochasticFairBlue stochasticFairnessQueueing bfifo pfifo
+    pfifoHeadDrop pfifoFast cake controlledDelay deficitRoundRobinScheduler deficitRoundRobinSchedulerClass
+    enhancedTransmissionSelection genericRandomEarlyDetection fairQueueingControlledDelay fairQueueing
+    trivialLinkEqualizer hierarchyTokenBucket hierarchyTokenBucketClass classfulMultiQueueing bandMultiQueueing
+    heavyHitterFilter quickFairQueueing mobileNetwork`),
+  quickFairQueueingConfigClass: byName("any"),
   ...all(listOf("string"), "address gateway dns ntp domains bridge bond vrf vlan"),
   ...all(listOf("string"), "macvlan ipvlan macvtap vxlan tunnel xfrm"),
-  ...all(listOf("any"), "addresses neighbors routes routingPolicyRules nextHops dhcpServerStaticLeases"),
+  ...all(listOf("any"), "neighbors routingPolicyRules nextHops dhcpServerStaticLeases"),
   ...all(listOf("any"), "bridgeFDBs bridgeMDBs bridgeVLANs"),
   ...all(listOf("any"), "ipv6AddressLabels ipv6Prefixes ipv6RoutePrefixes ipv6PREF64Prefixes"),
-  ...all("string", "name DHCP extraConfig"),
-  enable: "boolean",
+  ...all("string", "name DHCP"),
   dhcpConfig: removed("Write `dhcpV4Config`."),
   dhcpV6PrefixDelegationConfig: removed("Write `dhcpPrefixDelegationConfig`."),
   ipv6PrefixDelegationConfig: removed("Write `ipv6SendRAConfig`."),
@@ -216,7 +235,9 @@ export const NETWORK_OPTIONS: OptionType = group("any", {
     network: group("newer", {
       enable: "boolean",
       networks: byName(NETWORK_UNIT),
-      ...all("any", "links netdevs units config wait-online"),
+      netdevs: byName(NETDEV_UNIT),
+      links: byName(LINK_UNIT),
+      ...all("any", "units config wait-online"),
     }),
   }),
   services: group("any", { k3s: K3S }),
