@@ -75,7 +75,7 @@ function address({ one, maybe, flavour }: Dice, ip: string): readonly string[] {
   const form = one("length", "length", "length", "mask", "mask", "both", "bare", "peer");
   if (form === "mask") return [` address ${ip}`, ` netmask ${one("255.255.255.0", "16")}`];
   if (form === "both") return [` address ${ip}/24`, " netmask 255.255.0.0"];
-  if (form === "bare") return [` address ${ip}`];
+  if (form === "bare") return [` address ${ip}${one("", "", "/31", "/32")}`];
   if (form === "peer") return [` address ${ip}/32`, ` pointopoint ${ip.replace(/\d+$/, "1")}`];
   const more = flavour === "ifupdown2" ? maybe(0.2, ` address ${ip}0/24`) : [];
   return [` address ${ip}/24${maybe(0.03, " # see http://wiki").join("")}`, ...more];

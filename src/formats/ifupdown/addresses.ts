@@ -92,11 +92,7 @@ function addAddress(
     ip,
     length,
     peer: peer?.address ?? readIPv4(pointopoint, draft),
-    // With a peer ifupdown computes it by itself, also for a /32.
-    broadcast:
-      pointopoint !== null && broadcast === null && draft.flavour === "ifupdown"
-        ? broadcastOf(ip, cidr.length)
-        : readBroadcast(broadcast, cidr, draft),
+    broadcast: readBroadcast(broadcast, cidr, draft),
     scope:
       scope === null && ip >>> 24 === 127 && draft.flavour === "ifupdown" ? "host" : readScope(scope, draft),
     source,
@@ -129,9 +125,11 @@ function readAddress(
   return { ip, length: draft.flavour === "ifupdown2" ? 32 : classfulLength(ip) };
 }
 
-/** ifupdown asks for `broadcast +` by default (inet.defn), and iproute2 computes it up to a /30; ifupdown2 sets none. */
+/** ifupdown computes one for every length, that of all networks for a /31; iproute2 computes `+` up to a /30; ifupdown2 sets none. */
 function readBroadcast(option: InterfaceOption | null, address: AddressAndLength, draft: Draft): IPv4 | null {
-  const text = option?.value.text ?? (draft.flavour === "ifupdown" ? "+" : "-");
+  if (option === null && draft.flavour === "ifupdown")
+    return broadcastOf(address.ip, address.length === 31 ? 0 : address.length);
+  const text = option?.value.text ?? "-";
   const computed = address.length <= 30 ? broadcastOf(address.ip, address.length) : null;
   if (text === "-") return null;
   if (text === "+") return computed;

@@ -6,6 +6,7 @@ import { hasOwnPvid, isVlanOption } from "./bridge-vlans.js";
 import type { InterfaceOption, Stanza } from "./document.js";
 import { type Draft, type Flavour, finishDraft, newDraft } from "./draft.js";
 import { canonicalName, type Interface, type Interfaces, joinInterfaces, linkOfName } from "./interfaces.js";
+import { planLink } from "./links.js";
 import {
   addressedPortIssue,
   bridgeVlanIssue,
@@ -27,7 +28,7 @@ export function convertInterfaces(document: JoinedDocument, flavour: Flavour): H
   const interfaces = collectInterfaces(document.stanzas, draft);
   const boot = newBoot(interfaces, draft, bringUp);
   const atBoot = interfaces.boot.flatMap(({ text }) => interfaces.byName.get(text) ?? []);
-  if (flavour === "ifupdown2") for (const iface of atBoot) notePorts(boot, iface);
+  if (flavour === "ifupdown2") notePorts(boot);
   for (const iface of atBoot) bringUp(boot, iface);
   routeInVrfs(boot);
   for (const iface of interfaces.byName.values()) reportInterface(boot, iface);
@@ -52,15 +53,12 @@ function collectInterfaces(stanzas: readonly Stanza[], draft: Draft): Interfaces
   return { byName, boot: [...boot, ...ports].map(({ name }) => name) };
 }
 
-function notePorts(boot: Boot, bridge: Interface): void {
-  const work = [bridge];
-  for (let iface = work.pop(); iface !== undefined; iface = work.pop()) {
-    for (const { text } of iface.isOfOpenVswitch ? [] : planOf(boot, iface).ports) {
-      const port = boot.interfaces.byName.get(text);
-      if (port !== undefined && !boot.ports.has(text)) work.push(port);
-      boot.ports.set(text, iface.link);
-    }
-  }
+/** ifupdown2 takes a link for a port wherever a stanza names it, also one that no boot brings up (ifupdownmain.py, _set_iface_role_n_kind). */
+function notePorts({ interfaces, draft, ports }: Boot): void {
+  const quiet = { ...draft, issues: [] };
+  for (const iface of interfaces.byName.values())
+    if (!iface.isOfOpenVswitch)
+      for (const { text } of planLink(iface, quiet).ports) ports.set(text, iface.link);
 }
 
 function reportInterface(boot: Boot, iface: Interface): void {

@@ -288,7 +288,7 @@ describe("readIfupdown: stanzas", () => {
     ],
     [
       "iface eth0:1 inet static\n address 10.0.0.9/32",
-      ["up eth0", "address 10.0.0.9/32 brd none dev eth0"],
+      ["up eth0", "address 10.0.0.9/32 brd 10.0.0.9 dev eth0"],
       "eth0:1",
     ],
   ])("makes the links of %j", (text, expected, name) => {
@@ -346,7 +346,7 @@ describe("readIfupdown: commands", () => {
       "ip route add 10.0.0.0/8 via 10.10.0.1 dev $IFACE",
       ["route 10.0.0.0/8 via 10.10.0.1 dev eth0 proto boot"],
     ],
-    [`/sbin/ip addr add 10.0.0.9/32 dev "\${IFACE}" || true`, ["address 10.0.0.9/32 brd none dev eth0"]],
+    [`/sbin/ip addr add 10.0.0.9/32 dev "\${IFACE}" || true`, ["address 10.0.0.9/32 brd 10.0.0.9 dev eth0"]],
     [
       "route add -net 10.0.0.0 netmask 255.0.0.0 gw 10.10.0.1 eth0",
       ["route 10.0.0.0/8 via 10.10.0.1 dev eth0 proto boot"],

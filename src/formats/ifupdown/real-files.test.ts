@@ -260,6 +260,16 @@ describe("ifupdown2", () => {
     ],
     ["leaves the MTU of ports", `${BRIDGE}mtu 9000`, "e0 1500 in b, b 9000"],
     ["gives a port no address", `${LAN}${BRIDGE}`, "e0 1500 in b, b 1500, warning ignored-address"],
+    [
+      "starts no DHCP client on a port",
+      `${LEASED}${BRIDGE}`,
+      "e0 1500 in b, b 1500, warning ignored-address",
+    ],
+    [
+      "leaves the port of a bridge without `auto` down",
+      `${LAN}iface b\nbridge-ports e0`,
+      "warning ignored-address, warning not-at-boot",
+    ],
     ["keeps a link down", `iface e0\nlink-down yes\n${BRIDGE}`, ""],
     [
       "goes by the first method",

@@ -26,26 +26,26 @@ export function applyStanza(draft: Draft, iface: Interface, stanza: IfaceStanza)
 }
 
 /**
- * ifupdown2 makes one stanza of all, with the method of the first (ifupdown/iface.py, squash). It gives no address beside DHCP, and none
- * to a port of a bridge or bond (addons/address.py).
+ * ifupdown2 makes one stanza of all, with the method of the first (ifupdown/iface.py, squash). It gives no address beside DHCP, and
+ * neither an address nor a DHCP client to a port of a bridge or bond.
  */
 export function applyStanzas({ draft, ports }: Boot, iface: Interface): void {
   const method = iface.stanzas[0]?.method ?? "static";
+  const master = ports.get(iface.link);
   const families = new Set<string | null>();
   for (const stanza of iface.stanzas) {
-    if (!families.has(stanza.family))
+    if (master === undefined && !families.has(stanza.family))
       startClient(draft, iface, { ...stanza, method: methodOf(stanza, method) });
     families.add(stanza.family);
     if (stanza.family === "inet" && stanza.method === "dhcp" && method !== "dhcp")
       draft.issues.push(say("second-method", stanza.source, iface.link, method));
   }
   const addresses = linesOf(iface, "address");
-  const [first] = addresses;
+  const asked = method === "dhcp" ? iface.stanzas[0]?.source : addresses[0]?.value.source;
   if (method === "dhcp")
     for (const option of addresses) draft.issues.push(ignoredOptionIssue(option, method));
-  const master = ports.get(iface.link);
-  if (master !== undefined && first !== undefined)
-    draft.issues.push(say("ignored-address", first.value.source, iface.link, master));
+  if (master !== undefined && asked !== undefined)
+    draft.issues.push(say("ignored-address", asked, iface.link, master));
   const hasNoAddresses = method === "dhcp" || master !== undefined;
   addAddresses({ link: iface.link, unit: unitOf(iface), stanzas: iface.stanzas, hasNoAddresses }, draft);
 }
