@@ -18,6 +18,8 @@ export interface HostConfiguration {
   readonly dhcpRanges: readonly DhcpRange[];
   /** Missing or empty where there are none. */
   readonly dhcpReservations?: readonly DhcpReservation[];
+  /** Links that the boot leaves with IFF_NOARP. */
+  readonly noArpLinks?: readonly LinkName[];
   /** null where the files say nothing of k3s. */
   readonly k3s: K3sConfiguration | null;
   /** What the boot does to packet filters; missing or empty where no file speaks of one. */
@@ -135,7 +137,9 @@ export function ipv6Settings({ ipv6 }: Pick<HostConfiguration, "ipv6">): readonl
 export function mergeConfigurations(parts: readonly HostConfiguration[]): HostConfiguration {
   const rules = parts.flatMap((part) => part.rules ?? []);
   const dhcpReservations = parts.flatMap((part) => part.dhcpReservations ?? []);
+  const noArpLinks = parts.flatMap((part) => part.noArpLinks ?? []);
   return {
+    ...(noArpLinks.length === 0 ? {} : { noArpLinks }),
     ...(rules.length === 0 ? {} : { rules }),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
     steps: parts.flatMap((part) => part.steps),

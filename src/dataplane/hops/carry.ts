@@ -175,6 +175,9 @@ function decapsulate(walk: Walk, egress: Egress, inner: Inner): Carried {
       link.type.port === inner.port,
   );
   if (receiver === undefined) {
+    const { links } = stateOf(walk, inner.host);
+    const other = links.find(({ link: { type } }) => type.kind === "other" && type.name === "vxlan");
+    if (other !== undefined) return { kind: "unknown", why: `link \`${other.name}\` is not modelled` };
     return dropped(
       walk,
       { ...egress, host: inner.host },

@@ -182,6 +182,10 @@ export class DomainGraph {
       for (const tag of tags) this.#cloud(`bridge ${host} ${bridge.name} ${tag}`, why);
     } else if (port.type.kind === "vxlan" || port.type.kind === "other") {
       this.#unknown.set(`bridge ${host} ${bridge.name} 0`, why);
+      // A VLAN-aware bridge has a place for each VLAN.
+      for (const tag of tags)
+        if (port.bridgeVlans !== undefined && tagOf(port.bridgeVlans, tag) !== "none")
+          this.#cloud(`bridge ${host} ${bridge.name} ${tag}`, why);
     }
   }
 
@@ -251,7 +255,7 @@ export class DomainGraph {
         ...(bridgeVlans?.pvid == null ? [] : [bridgeVlans.pvid]),
       ]),
     );
-    return [0, ...new Set(ids)];
+    return [...new Set([0, ...ids])];
   }
 }
 

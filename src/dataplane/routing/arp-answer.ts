@@ -17,6 +17,19 @@ export interface ArpRequest {
 
 /** net/ipv4/arp.c, arp_process: the target is routed as a packet from the sender, so source validation comes before the answer. */
 export function answerArp(host: CompiledHost, request: ArpRequest): ArpAnswer {
+  const answer = answerOnLink(host, request);
+  return answer !== "own" && isOfMacvlan(host, request.target) ? "unknown" : answer;
+}
+
+/** Such a link hears what its lower link hears, and the model does not know which that is. */
+function isOfMacvlan({ links }: CompiledHost, target: IPv4): boolean {
+  return links.some(
+    ({ link: { type }, addresses }) =>
+      type.kind === "other" && type.name === "macvlan" && addresses.some(({ ip }) => ip === target),
+  );
+}
+
+function answerOnLink(host: CompiledHost, request: ArpRequest): ArpAnswer {
   const { link, sender, target } = request;
   if (link.link.isNoArp || isMulticastIPv4(target)) return "silent";
   if (target >>> 24 === 127 && !link.routesLocalnet) return "silent";

@@ -147,6 +147,8 @@ class LazyHost implements CompiledHost {
     this.#mayAnswerForOthers ??=
       this.hasUnknownSysctls ||
       this.host.routes.some(isLocalNetwork) ||
+      // Such a rule stands beside that of table local: the address may be the host's own.
+      this.host.rules.some(({ priority, action }) => priority === 0 && action.kind === "unmodelled") ||
       this.host.neighbours.some((entry) => entry.isProxy) ||
       // Asked of every host of a fleet: not even its links are indexed for it.
       this.host.links.some(({ name }) => isProxyLink(this.host, name));

@@ -9,7 +9,7 @@ import { hasNetwork, networkOf } from "./address-network.js";
 import { applyOperation, carryOut } from "./apply.js";
 import { describeLeases, hangsOnLease, leavesByLease } from "./boot-leases.js";
 import { gatewayHint, sayOfBoot } from "./boot-messages.js";
-import { appendLink, type Draft, draftOf, findLink, hostOf, setSysctl } from "./draft.js";
+import { appendLink, changeLink, type Draft, draftOf, findLink, hostOf, setSysctl } from "./draft.js";
 import { isOfEtcd } from "./etcd-member.js";
 import { linksNamed } from "./operation-links.js";
 import type { Refusal } from "./refusal.js";
@@ -55,6 +55,8 @@ export function bootHost(given: {
   };
   for (const step of given.configuration.steps)
     runStep(booted, step.becomes === undefined ? step : { ...step, operation: step.becomes });
+  for (const name of given.configuration.noArpLinks ?? [])
+    if (findLink(booted.draft, name) !== null) changeLink(booted.draft, name, { isNoArp: true });
   const dynamic = describeLeases(booted.dynamic, booted.hanging, booted.draft);
   const notUnderstood = given.configuration.issues.filter(({ severity }) => severity === "unmodelled");
   const filter = notUnderstood.find(({ concerns }) => concerns === "packet-filter");
