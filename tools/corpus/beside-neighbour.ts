@@ -89,7 +89,7 @@ function lansOf(host: Host): readonly Lan[] {
     const other = peer ?? (length === 32 ? gateway : findFree(host, first));
     return other === null || other === undefined ? [] : [{ own: ip, other, length }];
   });
-  return [...stated.slice(0, 4), ...(leasesOf(host).length > 0 ? [LEASED] : [])];
+  return [...(leasesOf(host).length > 0 ? [LEASED] : []), ...stated.slice(0, 4)];
 }
 
 function findFree(host: Host, from: number): IPv4 {
