@@ -13,6 +13,7 @@ import { checkClassicStanza } from "./refusals.js";
 import { runLines } from "./run-lines.js";
 import { applyStanza, applyStanzas, dial } from "./stanza.js";
 import { say } from "./tool-messages.js";
+import { addVirtualAddresses, doubtFloatingAddresses } from "./virtual-addresses.js";
 import { startVrf, vrfTypeOf } from "./vrf.js";
 
 /** The kernel nests no deeper than eight links (include/linux/netdevice.h, MAX_NEST_DEV). */
@@ -45,6 +46,7 @@ function runInterface(boot: Boot, iface: Interface): void {
   else {
     buildLink(boot, iface);
     runStanzas(boot, iface);
+    doubtFloatingAddresses(boot, iface);
   }
 }
 
@@ -103,6 +105,7 @@ function runStanzas(boot: Boot, iface: Interface): void {
   const { draft } = boot;
   if (draft.flavour === "ifupdown2") {
     applyStanzas(boot, iface);
+    addVirtualAddresses(boot, iface);
     for (const name of ["up", "post-up"]) runLines(boot, iface, [name]);
     return;
   }
@@ -178,6 +181,7 @@ function makeLink(
   const lower = plan.lower === null ? undefined : boot.interfaces.byName.get(plan.lower.text);
   if (
     plan.type.kind === "vlan" &&
+    plan.type.id !== 0 &&
     plan.lower !== null &&
     lower !== undefined &&
     isVlanAware(planOf(boot, lower))

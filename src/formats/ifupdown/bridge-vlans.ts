@@ -74,11 +74,13 @@ export function addBridgeToVlan(
 
 type VlanAdd = Extract<Operation, { readonly kind: "bridge-vlan-add" }>;
 
-function vlanAdd(given: Pick<VlanAdd, "link" | "vlan" | "lastVlan"> & Partial<VlanAdd>): Operation {
+/** `bridge vlan add`, tagged and on a port unless said otherwise. */
+export function vlanAdd(given: Pick<VlanAdd, "link" | "vlan" | "lastVlan"> & Partial<VlanAdd>): Operation {
   return { kind: "bridge-vlan-add", isPvid: false, isUntagged: false, isSelf: false, ...given };
 }
 
-function vlanDelete(link: VlanAdd["link"], vlan: number): Operation {
+/** `bridge vlan del` on a port. */
+export function vlanDelete(link: VlanAdd["link"], vlan: number): Operation {
   return { kind: "bridge-vlan-delete", link, vlan, lastVlan: vlan, isSelf: false };
 }
 

@@ -1,4 +1,5 @@
 import { err, type Operation, ok } from "#model/index.js";
+import { readArp } from "./arp.js";
 import type { Reading } from "./command-context.js";
 import { isHarmlessCommand, isHarmlessFile, programOf } from "./harmless-commands.js";
 import { type Place, readIp } from "./ip-line.js";
@@ -22,6 +23,8 @@ export function readCommand(command: ShellCommand, place: Place): Reading {
       return dropLeasedDefault(place.draft, readRoute(words, place.draft));
     case "ifconfig":
       return readIfconfig(words, place.draft);
+    case "arp":
+      return readArp(words, place.draft);
     case "brctl":
       return readBrctl(words);
     case "vconfig":

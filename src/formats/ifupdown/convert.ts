@@ -4,8 +4,17 @@ import { bootNames } from "./boot-names.js";
 import { type Boot, newBoot } from "./boot-state.js";
 import { hasOwnPvid, isVlanOption } from "./bridge-vlans.js";
 import type { InterfaceOption, Stanza } from "./document.js";
-import { type Draft, type Flavour, finishDraft, newDraft } from "./draft.js";
-import { canonicalName, type Interface, type Interfaces, joinInterfaces, linkOfName } from "./interfaces.js";
+import { addressedLinks, addStep, type Draft, type Flavour, finishDraft, newDraft } from "./draft.js";
+import { isNextGeneration } from "./flavour.js";
+import { rewriteIfupdownNg } from "./ifupdown-ng.js";
+import {
+  canonicalName,
+  type Interface,
+  type Interfaces,
+  joinInterfaces,
+  linkOfName,
+  unitOf,
+} from "./interfaces.js";
 import { planLink } from "./links.js";
 import {
   addressedPortIssue,
@@ -14,30 +23,42 @@ import {
   notAtBootIssue,
   unknownOptionIssue,
 } from "./messages.js";
-import { rewriteOpenVswitch } from "./open-vswitch.js";
-import { isKnownOption, isReadOption, isUnmodelledOption } from "./options.js";
+import { rewriteOpenVswitch, type Switch } from "./open-vswitch.js";
+import { isKnownOption, isReadOption, isUnmodelledOption, isUnmodelledVlanOption } from "./options.js";
 import { checkStanzas, issuesFor } from "./refusals.js";
 import type { JoinedDocument } from "./sources.js";
+import { confineTemplates } from "./templates.js";
 import { INVISIBLE, say } from "./tool-messages.js";
+import { veilBridges } from "./unknown-bridges.js";
 import { isIgnoredVrf, routeInVrfs } from "./vrf.js";
 
 /** What a boot with these stanzas does: the `auto` and `allow-hotplug` interfaces in their order, what they need first. */
 export function convertInterfaces(document: JoinedDocument, flavour: Flavour): HostConfiguration {
-  const issues = [...issuesFor(document.issues, flavour), ...checkStanzas(document.stanzas, flavour)];
+  const isRewritten = flavour === "ifupdown" && isNextGeneration(document);
+  const stanzas = isRewritten ? rewriteIfupdownNg(document.stanzas) : document.stanzas;
+  const issues = [...issuesFor(document.issues, flavour), ...checkStanzas(stanzas, flavour)];
   const draft = newDraft(flavour, issues, document);
-  const interfaces = collectInterfaces(document.stanzas, draft);
+  const { switches, ...interfaces } = collectInterfaces(stanzas, draft);
   const boot = newBoot(interfaces, draft, bringUp);
   const atBoot = interfaces.boot.flatMap(({ text }) => interfaces.byName.get(text) ?? []);
   if (flavour === "ifupdown2") notePorts(boot);
   for (const iface of atBoot) bringUp(boot, iface);
+  for (const { bridge, vlans } of switches.filter((each) => boot.made.has(each.bridge.link)))
+    for (const each of vlans)
+      addStep(draft, each, { unit: unitOf(bridge), source: bridge.name.source, isTolerated: true });
   routeInVrfs(boot);
   for (const iface of interfaces.byName.values()) reportInterface(boot, iface);
   reportAddressedPorts(boot, draft);
+  confineTemplates(boot, document.templates ?? []);
+  veilBridges(boot);
   return finishDraft(draft);
 }
 
 /** A link that gets the stanzas of another name stands in their place. */
-function collectInterfaces(stanzas: readonly Stanza[], draft: Draft): Interfaces {
+function collectInterfaces(
+  stanzas: readonly Stanza[],
+  draft: Draft,
+): Interfaces & { readonly switches: readonly Switch[] } {
   const written = joinInterfaces(stanzas, draft);
   const byName = new Map(written);
   const names = new Map(bootNames(stanzas, draft).map((each) => [each.name.text, each]));
@@ -48,9 +69,12 @@ function collectInterfaces(stanzas: readonly Stanza[], draft: Draft): Interfaces
     if (!names.has(logical)) byName.delete(logical);
     byName.set(name.text, { ...iface, name, link: linkOfName(name.text) });
   }
-  const ports = rewriteOpenVswitch({ byName, boot: new Set(names.keys()), stanzas }, draft);
-  const boot = [...names.values()].filter(({ logical }) => written.has(logical));
-  return { byName, boot: [...boot, ...ports].map(({ name }) => name) };
+  const switches = rewriteOpenVswitch({ byName, boot: new Set(names.keys()), stanzas }, draft);
+  const before = new Map(switches.map((each) => [each.bridge.link, each.before]));
+  const boot = [...names.values()]
+    .filter(({ logical }) => written.has(logical))
+    .flatMap(({ name }) => [...(before.get(name.text) ?? []), name]);
+  return { byName, switches, boot: [...boot, ...switches.flatMap(({ behind }) => behind)] };
 }
 
 /** ifupdown2 takes a link for a port wherever a stanza names it, also one that no boot brings up (ifupdownmain.py, _set_iface_role_n_kind). */
@@ -72,6 +96,7 @@ function reportInterface(boot: Boot, iface: Interface): void {
   for (const option of iface.options) {
     const { text, source } = option.name;
     if (isVlanOption(option)) reportVlans(boot, iface, option);
+    else if (isUnmodelledVlanOption(option)) reportBridge(boot, iface, option);
     else if (isUnmodelledOption(option)) issues.push(unknownOptionIssue(option));
     else if (isIgnoredVrf(boot, option)) issues.push(say("ignored-vrf", source, text));
     else if (!isKnownOption(option) && text.search(INVISIBLE) === -1)
@@ -89,6 +114,13 @@ function reportVlans(boot: Boot, iface: Interface, option: InterfaceOption): voi
     boot.draft.issues.push(bridgeVlanIssue(option, iface.link));
 }
 
+function reportBridge(boot: Boot, { link }: Interface, { name }: InterfaceOption): void {
+  const bridge = boot.masters.get(link) ?? link;
+  if (boot.plans.get(bridge)?.type?.kind !== "bridge") return;
+  boot.draft.unknownBridges.add(bridge);
+  boot.draft.issues.push(say("unknown-bridge", name.source, bridge, name.text));
+}
+
 /** The first lines of an interface, as text for a report; other options and commands may hold keys. */
 function describe(iface: Interface): string {
   const words = iface.options
@@ -101,9 +133,7 @@ function describe(iface: Interface): string {
 
 /** A VRF's ports keep their addresses; those of bridges and bonds do not answer. */
 function reportAddressedPorts(boot: Boot, draft: Draft): void {
-  const addressed = new Set<string>(draft.dynamicLinks.map((dynamic) => dynamic.link));
-  for (const { operation } of draft.steps)
-    if (operation.kind === "address-add") addressed.add(operation.address.link);
+  const addressed = addressedLinks(draft);
   for (const [port, master] of boot.masters) {
     const iface = boot.interfaces.byName.get(port);
     const masterIface = boot.interfaces.byName.get(master);

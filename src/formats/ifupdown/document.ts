@@ -46,6 +46,13 @@ export interface IfaceStanza {
   readonly source: Source;
 }
 
+/** A template of mako, which is reported and not run. */
+export interface Template {
+  readonly issue: Issue;
+  /** The patterns of the ports that it sets up; null where it may do more. */
+  readonly links: readonly string[] | null;
+}
+
 /** One file in the language of interfaces(5), sourced files not joined in. */
 export interface InterfacesDocument {
   readonly file: string;
@@ -54,4 +61,5 @@ export interface InterfacesDocument {
   readonly isProxmox: boolean;
   /** Lines that could not be read, and templates. */
   readonly issues: readonly Issue[];
+  readonly templates: readonly Template[];
 }

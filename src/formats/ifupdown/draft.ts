@@ -7,6 +7,7 @@ import type {
   HostFacts,
   Ipv6Fact,
   Issue,
+  LinkName,
   Operation,
   RuleCommand,
   Source,
@@ -30,6 +31,9 @@ export interface Draft {
   rulePriority: number;
   /** The networks that a step has given a route to. */
   readonly destinations: Set<string>;
+  /** Bridges of which it is not known what they pass. */
+  readonly unknownBridges: Set<string>;
+  readonly noArpLinks: Set<LinkName>;
   /** How many steps were booted to learn the state that a command meets. */
   stepsBooted: number;
 }
@@ -51,6 +55,8 @@ export function newDraft(
     issues: [...issues],
     rulePriority: 32_766,
     destinations: new Set(),
+    unknownBridges: new Set(),
+    noArpLinks: new Set(),
     stepsBooted: 0,
   };
 }
@@ -72,9 +78,17 @@ export function addStep(
   draft.steps.push({ operation, source, unit, onRefusal: goesOn ? "continue" : "stop-unit" });
 }
 
+/** The links that have got an IPv4 address so far, or ask for one. */
+export function addressedLinks({ steps, dynamicLinks }: Draft): ReadonlySet<string> {
+  const stated = steps.flatMap(({ operation }) =>
+    operation.kind === "address-add" ? operation.address.link : [],
+  );
+  return new Set([...stated, ...dynamicLinks.map(({ link }) => link)]);
+}
+
 /** The configuration that was written down; interfaces(5) says nothing of k3s or DHCP ranges. */
 export function finishDraft(draft: Draft): HostConfiguration {
-  const { steps, dynamicLinks, ipv6, issues, rules } = draft;
+  const { steps, dynamicLinks, ipv6, issues, rules, noArpLinks } = draft;
   return {
     steps,
     dynamicLinks,
@@ -83,5 +97,6 @@ export function finishDraft(draft: Draft): HostConfiguration {
     dhcpRanges: [],
     k3s: null,
     ...(rules.length === 0 ? {} : { rules }),
+    ...(noArpLinks.size === 0 ? {} : { noArpLinks: [...noArpLinks] }),
   };
 }

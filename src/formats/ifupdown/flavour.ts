@@ -1,6 +1,7 @@
 import type { HostFacts } from "#model/index.js";
 import type { IfaceStanza } from "./document.js";
 import type { Flavour } from "./draft.js";
+import { isOfIfupdownNg } from "./ifupdown-ng.js";
 import { linesOf } from "./interfaces.js";
 import { isIfupdown2Option } from "./options.js";
 import type { JoinedDocument } from "./sources.js";
@@ -17,7 +18,12 @@ export function detectFlavour(document: JoinedDocument): Flavour {
     document.host?.os === "proxmox" ||
     document.isProxmox ||
     document.stanzas.some((stanza) => stanza.kind === "iface" && isIfupdown2Stanza(stanza));
-  return statedFlavour(document.host) ?? (isNew ? "ifupdown2" : "ifupdown");
+  return statedFlavour(document.host) ?? (isNew && !isNextGeneration(document) ? "ifupdown2" : "ifupdown");
+}
+
+/** Whether the file is one of ifupdown-ng, which is read as a kind of Debian's ifupdown. */
+export function isNextGeneration({ host, stanzas }: JoinedDocument): boolean {
+  return statedFlavour(host) === null && host?.os !== "proxmox" && isOfIfupdownNg(stanzas);
 }
 
 function isIfupdown2Stanza(stanza: IfaceStanza): boolean {

@@ -27,6 +27,10 @@ const USES: Readonly<Record<string, (line: string, words: readonly string[]) => 
   brctl: (line) =>
     /^ (?:stp|show\w*|set(?:fd|ageing|bridgeprio|hello|maxage|pathcost|portprio))\b/.test(line),
   vconfig: (line) => /^ set_(?:flag|egress_map|ingress_map) /.test(line),
+  // ovs-vsctl(8): spanning tree, snooping and labels.
+  "ovs-vsctl": (line) => line.split(" -- ").every((part) => isSwitchTuning(part.trim().split(" "))),
+  batctl: (line) =>
+    /^ (?:(?:-m|meshif) \S+ )?(?:it|orig_interval|gw|gw_mode|hp|hop_penalty|mm|multicast_mode) /.test(line),
   // A CAN bus carries no IP.
   ip: (line) =>
     /^ (?:-6 )?(?:token|addrlabel|maddr\w*|ntable|tcp_metrics) /.test(line) ||
@@ -53,6 +57,12 @@ export function isHarmlessCommand([path = "", ...words]: readonly string[]): boo
 /** The last part of a path. */
 export function programOf(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
+}
+
+function isSwitchTuning([verb, , , ...settings]: readonly string[]): boolean {
+  const tuning =
+    /^(?:(?:r?stp|mcast_snooping)_enable=|other[_-]config:(?:r?stp|mcast|lacp|bond)-|external[_-]ids:)/;
+  return verb === "set" && settings.every((word) => tuning.test(word));
 }
 
 function areServices(names: readonly string[]): boolean {

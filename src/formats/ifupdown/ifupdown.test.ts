@@ -322,7 +322,7 @@ describe("readIfupdown: stanzas", () => {
     ["auto b\niface b\n bridge-ports none\n bridge-vids 2-4094\n", ["ifupdown/ignored-vlans"]],
     [
       "auto b\niface b inet manual\n ovs_type OVSBridge\n ovs_options fail_mode=secure\n",
-      ["ifupdown/link-type"],
+      ["ifupdown/unknown-bridge"],
     ],
     ["auto e\nmapping e*\n script /s\niface e inet manual\n", ["ifupdown/mapping"]],
     [
@@ -346,7 +346,7 @@ describe("readIfupdown: commands", () => {
       "ip route add 10.0.0.0/8 via 10.10.0.1 dev $IFACE",
       ["route 10.0.0.0/8 via 10.10.0.1 dev eth0 proto boot"],
     ],
-    [`/sbin/ip addr add 10.0.0.9/32 dev "\${IFACE}" || true`, ["address 10.0.0.9/32 brd 10.0.0.9 dev eth0"]],
+    [`/sbin/ip addr add 10.0.0.9/32 dev "\${IFACE}" || true`, ["address 10.0.0.9/32 brd none dev eth0"]],
     [
       "route add -net 10.0.0.0 netmask 255.0.0.0 gw 10.10.0.1 eth0",
       ["route 10.0.0.0/8 via 10.10.0.1 dev eth0 proto boot"],

@@ -38,6 +38,17 @@ export function linesOf({ options }: Pick<Interface, "options">, name: string): 
   return options.filter((option) => canonicalName(option) === name);
 }
 
+/** Lines that stand for a word of the file, at its place. */
+export function writeLines(
+  lines: Readonly<Record<string, string>>,
+  { source }: Word,
+): readonly InterfaceOption[] {
+  return Object.entries(lines).map(([name, text]) => ({
+    name: { text: name, source },
+    value: { text, source },
+  }));
+}
+
 /** What a boot runs as one script. */
 export function unitOf({ name }: Interface): string {
   return `iface ${name.text}`;

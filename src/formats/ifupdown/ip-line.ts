@@ -1,6 +1,7 @@
 import { parseIpCommand } from "#formats/commands/index.js";
 import { parseTableName } from "#formats/reading/index.js";
 import { err, linkName, type Operation, ok, operation, routeMtuIssue, type Source } from "#model/index.js";
+import { switchArp } from "./arp.js";
 import {
   deleteAddresses,
   deleteRoute,
@@ -64,9 +65,21 @@ function readNumbered(words: readonly string[], place: Place): Reading {
   const is = (name: string): boolean => object !== "" && name.startsWith(object);
   if (is("address") && verb === "flush") return flushAddresses(rest, place.draft);
   if (is("route")) return readRoute(verb, rest, place);
+  if (is("link") && verb === "set" && rest.includes("arp")) return setArp(rest, place.draft);
   if (is("tunnel") && verb === "add") return addTunnel(rest);
   if (object === "tuntap" && verb === "add") return addTuntap(rest);
   return parseIpCommand(words, place.draft.rulePriority - 1);
+}
+
+function setArp(words: readonly string[], draft: Draft): Reading {
+  const at = words.indexOf("arp");
+  const rest = words.toSpliced(at, 2);
+  const read = parseIpCommand(["link", "set", ...rest, "up"]);
+  const last = read.ok ? read.value.find(({ kind }) => kind === "link-up") : undefined;
+  if (last?.kind !== "link-up" || !/^o(?:n|ff)$/.test(words[at + 1] ?? ""))
+    return err("`ip link set` with that `arp` is not modelled");
+  switchArp(draft, last.link, words[at + 1] === "on");
+  return parseIpCommand(["link", "set", ...rest]);
 }
 
 function flushAddresses(words: readonly string[], draft: Draft): Reading {

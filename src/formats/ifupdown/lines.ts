@@ -1,6 +1,7 @@
 import type { Issue, Source } from "#model/index.js";
-import type { Word } from "./document.js";
+import type { Template, Word } from "./document.js";
 import { templateIssue } from "./messages.js";
+import { linksOfTemplate } from "./templates.js";
 import { say } from "./tool-messages.js";
 
 /** One line as ifupdown reads it: continuations joined, white space around it gone. */
@@ -23,10 +24,15 @@ interface Piece {
 export function readLines(
   text: string,
   file: string,
-): { readonly lines: readonly LogicalLine[]; readonly issues: readonly Issue[] } {
+): {
+  readonly lines: readonly LogicalLine[];
+  readonly issues: readonly Issue[];
+  readonly templates: readonly Template[];
+} {
   const physical = text.split("\n");
   const issues: Issue[] = [];
   const lines: LogicalLine[] = [];
+  const templates: Template[] = [];
   let index = 0;
   while (index < physical.length) {
     const raw = physical[index] ?? "";
@@ -34,17 +40,36 @@ export function readLines(
     if (line === "" || line.startsWith("#")) {
       index += 1;
     } else if (line.startsWith("<%") || /^%(?!%)/.test(line)) {
-      const end = templateEnd(physical, index);
-      const source = { file, line: index + 1, column: (physical[index] ?? "").indexOf(line) + 1 };
-      issues.push(templateIssue(source, end.next - index, end.isClosed));
-      index = end.next;
+      const { issue, links, next } = readTemplate(physical, {
+        file,
+        line: index + 1,
+        column: raw.length - line.length + 1,
+      });
+      issues.push(issue);
+      templates.push({ issue, links });
+      index = next;
     } else {
       if (line.endsWith("\\\r"))
         issues.push(say("crlf-continuation", { file, line: index + 1, column: raw.length - 1 }));
       index = joinLine(physical, { index, file, lines });
     }
   }
-  return { lines, issues };
+  return { lines, issues, templates };
+}
+
+function readTemplate(physical: readonly string[], source: Source): Template & { readonly next: number } {
+  const start = source.line - 1;
+  const { next, isClosed } = templateEnd(physical, start);
+  const body = physical.slice(start, next).map((line) => line.trim());
+  const links = isClosed ? linksOfTemplate(body, firstLine(physical, next)) : null;
+  return { issue: templateIssue(source, next - start, isClosed), links, next };
+}
+
+/** The first line from an index on that is neither blank nor a comment. */
+function firstLine(physical: readonly string[], from: number): string {
+  let index = from;
+  while (/^\s*(?:#|$)/.test(physical[index] ?? "end")) index += 1;
+  return physical[index]?.trim() ?? "";
 }
 
 function joinLine(

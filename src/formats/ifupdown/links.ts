@@ -7,6 +7,7 @@ import type { InterfaceOption, Word } from "./document.js";
 import type { Draft } from "./draft.js";
 import { canonicalName, type Interface, isLinkName, optionOf } from "./interfaces.js";
 import { badValueIssue, linkTypeIssue } from "./messages.js";
+import { isProviderVlan, unmodelledKindOf } from "./options.js";
 import { portsOf } from "./ports.js";
 
 /** What an interface's lines make of its link. */
@@ -29,7 +30,14 @@ export function planLink(iface: Interface, draft: Draft): LinkPlan {
   const has = (name: string): boolean => optionOf(options, name) !== null;
   if (has("bond-slaves") || has("bond-mode")) return planBond(iface, draft);
   if (has("bridge-ports") || has("bridge-vlan-aware")) return planBridge(iface, draft);
+  const [kind] = options.flatMap((option) => unmodelledKindOf(option) ?? []);
+  if (kind !== undefined) return planOther(iface, kind, draft);
   if (has("vxlan-id")) return planVxlan(iface, draft);
+  return planByType(iface, draft);
+}
+
+function planByType(iface: Interface, draft: Draft): LinkPlan {
+  const { options } = iface;
   const linkType = optionOf(options, "link-type")?.value.text;
   if (linkType === "dummy") return { ...HARDWARE, type: { kind: "dummy" } };
   if (linkType === "veth" || linkType === "macvlan") return { ...HARDWARE, type: { kind: "ethernet" } };
@@ -37,7 +45,10 @@ export function planLink(iface: Interface, draft: Draft): LinkPlan {
   if (linkType !== undefined && linkType !== "ether") return planOther(iface, linkType, draft);
   if (iface.stanzas.some((stanza) => /^(?:tunnel|v4tunnel|6to4)$/.test(stanza.method ?? "")))
     return planOther(iface, "tunnel", draft);
-  return planVlan(iface, draft);
+  const plan = planVlan(iface, draft);
+  return plan.lower !== null && options.some(isProviderVlan)
+    ? { ...planOther(iface, "802.1ad", draft), lower: plan.lower }
+    : plan;
 }
 
 const HARDWARE: LinkPlan = { type: null, ports: [], lower: null, extra: [] };
@@ -121,7 +132,8 @@ function planOvs(iface: Interface, type: InterfaceOption, draft: Draft): LinkPla
 }
 
 function planOther(iface: Interface, name: string, draft: Draft): LinkPlan {
-  draft.issues.push(linkTypeIssue(iface.name, name));
+  // What is routed into it is unknown by the kind of the link.
+  draft.issues.push({ ...linkTypeIssue(iface.name, name), severity: "warning" });
   return { ...HARDWARE, type: { kind: "other", name } };
 }
 

@@ -141,9 +141,7 @@ export function bridgeVlanIssue(option: InterfaceOption, link: string): Issue {
 }
 
 export function linkTypeIssue(name: Word, type: string): Issue {
-  // What is routed into a tunnel is unknown by the kind of the link; the others change what becomes of their ports' packets.
-  const isLocal = /^(?:tunnel|wireguard|gre|sit|ipip|vti|ifb)$/.test(type);
-  return issue(isLocal ? "warning" : "unmodelled", "link-type", name.source, [
+  return issue("unmodelled", "link-type", name.source, [
     `Expected a link type that is modelled for \`${shorten(name.text)}\`, found \`${type}\`.`,
     "Its traffic is unknown to the checks; verify it by hand.",
   ]);

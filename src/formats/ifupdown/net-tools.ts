@@ -2,6 +2,7 @@ import { parseIpCommand } from "#formats/commands/index.js";
 import { broadcastOf, type IPv4, parseCidr, parseIPv4, parseNetmask, prefix } from "#ip/index.js";
 import { err, type LinkName, linkName, type Operation, ok, operation, type Result } from "#model/index.js";
 import { classfulLength } from "./address-details.js";
+import { switchArp } from "./arp.js";
 import { deleteAddresses, prependRoute, type Reading, withState } from "./command-context.js";
 import type { Draft } from "./draft.js";
 
@@ -69,6 +70,7 @@ export function readIfconfig([name = "", ...all]: readonly string[], draft: Draf
   const flags: Operation[] = [];
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     if (word === "netmask" || word === "broadcast") values.set(word, words.shift() ?? "");
+    else if (/^-?arp$/.test(word)) switchArp(draft, dev, word === "arp");
     else if (/^\d/.test(word)) values.set("address", word);
     else {
       const read = readFlag(name, word, words);

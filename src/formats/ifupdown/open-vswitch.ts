@@ -1,6 +1,10 @@
-import type { InterfaceOption, Stanza } from "./document.js";
+import { makeUpMac, type Operation } from "#model/index.js";
+import type { InterfaceOption, Stanza, Word } from "./document.js";
 import type { Draft } from "./draft.js";
-import { canonicalName, type Interface, linesOf, optionOf } from "./interfaces.js";
+import { statedFlavour } from "./flavour.js";
+import { isHarmlessCommand } from "./harmless-commands.js";
+import { canonicalName, type Interface, linesOf, optionOf, writeLines } from "./interfaces.js";
+import { isPlainTrunk, parseSwitchVlans, type SwitchVlans, vlanOperations } from "./open-vswitch-vlans.js";
 import { say } from "./tool-messages.js";
 
 /** The interfaces by name, and what a boot brings up. */
@@ -10,38 +14,34 @@ interface Switches {
   readonly stanzas: readonly Stanza[];
 }
 
+/** A bridge of Open vSwitch that was rewritten. */
+export interface Switch {
+  readonly bridge: Interface;
+  /** Ports without `auto` that come up with the bridge: physical ones and bonds before its addresses, internal ones behind them. */
+  readonly before: readonly Word[];
+  readonly behind: readonly Word[];
+  /** What gives its ports their VLANs, once they have all joined. */
+  readonly vlans: readonly Operation[];
+}
+
 /**
- * Rewrites the plain bridges of Open vSwitch as Linux links. A port without options is a trunk of all VLANs (ovs-vswitchd.conf.db(5)), as on
- * a Linux bridge that knows none; an internal port with a tag is a VLAN on the bridge. Any other bridge stays as it is, and is unknown.
- *
- * @returns the ports that come up with their bridge.
+ * Rewrites the bridges of Open vSwitch as Linux bridges, and their internal ports as VLANs on them; one without a tag is VLAN 0. A link
+ * is a port by its own `ovs_type` and `ovs_bridge` (addons/openvswitch_port.py, and ifupdown.sh of Open vSwitch).
  */
-export function rewriteOpenVswitch(switches: Switches, draft: Draft): readonly Interface[] {
-  const { byName, boot } = switches;
-  const all = [...byName.values()].filter((iface) => textOf(iface, "ovs-type") !== "");
+export function rewriteOpenVswitch(switches: Switches, draft: Draft): readonly Switch[] {
+  const all = [...switches.byName.values()].filter((iface) => textOf(iface, "ovs-type") !== "");
   if (all.length > MAX_INTERFACES) return [];
-  const bridges = all.filter((iface) => textOf(iface, "ovs-type") === "OVSBridge" && boot.has(iface.link));
-  return bridges.flatMap((bridge) => {
-    const ports = all.filter((iface) => textOf(iface, "ovs-bridge") === bridge.link);
-    const listed = textOf(bridge, "ovs-ports")
-      .split(/\s+/)
-      .filter((name) => name !== "");
-    // The two tools go by different sides, so both must say the same.
-    const isAgreed =
-      listed.toSorted().join() ===
-      ports
-        .map(({ link }) => link)
-        .sort()
-        .join();
-    const comesUp = ({ link }: Interface): boolean =>
-      boot.has(link) || (draft.flavour === "ifupdown" && isAllowed(switches, bridge.link, link));
-    if (!isAgreed || !ports.every(comesUp) || ![bridge, ...ports].every(isPlain)) return [];
-    draft.issues.push(say("open-vswitch", bridge.name.source, bridge.link));
-    const outer = ports.filter((port) => textOf(port, "ovs-type") !== "OVSIntPort").map(({ link }) => link);
-    byName.set(bridge.link, rewritten(bridge, { "bridge-ports": outer.join(" ") || "none" }, draft));
-    for (const port of ports) byName.set(port.link, rewritten(port, linesOfPort(port, bridge.link), draft));
-    return ports;
-  });
+  return all
+    .filter((iface) => textOf(iface, "ovs-type") === "OVSBridge")
+    .flatMap((bridge) => {
+      const isUp = switches.boot.has(bridge.link);
+      const ports = all.filter(
+        (port) =>
+          textOf(port, "ovs-bridge") === bridge.link &&
+          (switches.boot.has(port.link) || (isUp && isAllowed(switches, bridge, port.link))),
+      );
+      return isUp || ports.length > 0 ? rewriteBridge(switches, bridge, ports, draft) : [];
+    });
 }
 
 const MAX_INTERFACES = 500;
@@ -52,59 +52,147 @@ function textOf(iface: Interface, name: string): string {
     .join(" ");
 }
 
-function isAllowed({ stanzas }: Switches, bridge: string, port: string): boolean {
-  return stanzas.some(
-    (stanza) =>
-      stanza.kind === "names" &&
-      stanza.keyword === `allow-${bridge}` &&
-      stanza.names.some(({ text }) => text === port),
-  );
+function wordsOf(iface: Interface, name: string): readonly string[] {
+  return textOf(iface, name).match(/\S+/g) ?? [];
 }
 
-const PLAIN_OPTIONS: ReadonlyMap<string, RegExp> = new Map([
-  ["OVSBridge", /^$/],
-  ["OVSPort", /^$/],
-  ["OVSBond", /^(?:$|bond_\w+=|lacp=|other[_-]config:(?:lacp|bond)-)/],
-  ["OVSIntPort", /^(?:tag=[1-9]\d{0,3})?$/],
-]);
-
-/** An internal port without a tag is a second leg of the host on the bridge, which Linux links cannot say: it must be idle. */
-function isPlain(iface: Interface): boolean {
-  const type = textOf(iface, "ovs-type");
-  const options = textOf(iface, "ovs-options");
-  const isIdle = textOf(iface, "address") === "" && iface.stanzas.every(({ method }) => method === "manual");
+/** The script of Debian's ifupdown runs `ifup --allow=BRIDGE` for the `ovs_ports`. */
+function isAllowed({ stanzas }: Switches, bridge: Interface, port: string): boolean {
+  const names = (stanza: Stanza): readonly Word[] =>
+    stanza.kind === "names" && stanza.keyword === `allow-${bridge.link}` ? stanza.names : [];
   return (
-    options.split(/\s+/).every((word) => PLAIN_OPTIONS.get(type)?.test(word)) &&
-    /^(?:set interface \S+ external-ids:iface-id=(?:\$\(hostname -s\))?\S*)?$/.test(
-      textOf(iface, "ovs-extra"),
-    ) &&
-    (type !== "OVSIntPort" || options !== "" || isIdle)
+    wordsOf(bridge, "ovs-ports").includes(port) && stanzas.flatMap(names).some(({ text }) => text === port)
   );
 }
 
-function linesOfPort(port: Interface, bridge: string): Readonly<Record<string, string>> {
-  const type = textOf(port, "ovs-type");
-  const options = textOf(port, "ovs-options");
-  if (type === "OVSPort") return {};
-  if (type === "OVSBond") {
-    const mode = options.includes("lacp=active") ? "802.3ad" : "active-backup";
-    return { "bond-slaves": textOf(port, "ovs-bonds"), "bond-mode": mode };
+function rewriteBridge(
+  switches: Switches,
+  bridge: Interface,
+  all: readonly Interface[],
+  draft: Draft,
+): Switch {
+  const { byName, boot } = switches;
+  const slaves = new Set(all.flatMap((port) => wordsOf(port, "ovs-bonds")));
+  const ports = all.filter(({ link }) => !slaves.has(link));
+  const outer = ports.filter((port) => /^OVS(?:Port|Bond)$/.test(textOf(port, "ovs-type")));
+  const inner = ports.filter((port) => !outer.includes(port));
+  const vlans = new Map(outer.map((port) => [port.link, vlansOf(port) ?? NO_VLANS]));
+  const isAware = ![...vlans.values()].every(isPlainTrunk);
+  // ifupdown2 brings the bridge up before its ports, which matters to the order of their routes.
+  const late = outer.filter((port) => draft.flavour === "ifupdown2" && !isIdle(port));
+  const lines = {
+    "bridge-ports": outer.flatMap((port) => (late.includes(port) ? [] : port.link)).join(" ") || "none",
+    ...(isAware ? { "bridge-vlan-aware": "yes" } : {}),
+  };
+  byName.set(bridge.link, rewritten(bridge, lines, draft));
+  for (const port of all.filter((each) => !inner.includes(each))) {
+    const master = late.includes(port) ? { "ovs-bridge": bridge.link } : {};
+    byName.set(port.link, rewritten(port, { ...linesOfBond(port), ...master }, draft));
   }
-  return options === ""
-    ? { "link-type": "dummy" }
-    : { "vlan-raw-device": bridge, "vlan-id": options.slice("tag=".length) };
+  const stranger = rewriteInner(byName, inner, draft) ?? all.find(({ link }) => slaves.has(link));
+  report(bridge, all, stranger?.link ?? findDoubt(switches, bridge, all, draft), draft);
+  const used = new Set(ports.map((port) => vlansOf(port)?.native ?? null));
+  const unnamed = (some: readonly Interface[]): readonly Word[] =>
+    some.flatMap(({ name, link }) => (boot.has(link) ? [] : name));
+  const operations = isAware ? vlanOperations(bridge.link, vlans, used) : [];
+  return { bridge, before: unnamed(outer), behind: unnamed([bridge, ...inner]), vlans: operations };
+}
+
+const NO_VLANS: SwitchVlans = { native: null, isNativeTagged: false, trunks: [] };
+
+function vlansOf(port: Interface): SwitchVlans | null {
+  return parseSwitchVlans(textOf(port, "ovs-options"));
+}
+
+function isIdle(iface: Interface): boolean {
+  return textOf(iface, "address") === "" && iface.stanzas.every(({ method }) => method !== "dhcp");
+}
+
+function linesOfBond(port: Interface): Readonly<Record<string, string>> {
+  if (textOf(port, "ovs-type") !== "OVSBond") return {};
+  const mode = textOf(port, "ovs-options").includes("lacp=active") ? "802.3ad" : "active-backup";
+  return { "bond-slaves": textOf(port, "ovs-bonds"), "bond-mode": mode };
+}
+
+/** Linux has one link for each VLAN of a bridge. Returns a port that it cannot express: a second busy one, a patch port, a tunnel. */
+function rewriteInner(
+  byName: Switches["byName"],
+  ports: readonly Interface[],
+  draft: Draft,
+): Interface | undefined {
+  const taken = new Set<number>();
+  const strangers: Interface[] = [];
+  for (const port of ports.toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b)))) {
+    const id = textOf(port, "ovs-type") === "OVSIntPort" ? (vlansOf(port)?.native ?? null) : null;
+    const isFirst = id !== null && !taken.has(id);
+    const isSpare = id !== null && isIdle(port);
+    if (isFirst) taken.add(id);
+    else if (!isSpare) strangers.push(port);
+    const lines = isFirst ? linesOfVlan(port, id, draft) : { "link-type": isSpare ? "dummy" : "openvswitch" };
+    byName.set(port.link, rewritten(port, lines, draft));
+  }
+  return strangers[0];
+}
+
+/** Without a tag the port is beside the bridge itself, and only its Ethernet address tells the two apart. */
+function linesOfVlan(port: Interface, id: number, { host }: Draft): Readonly<Record<string, string>> {
+  const lines = { "vlan-raw-device": textOf(port, "ovs-bridge"), "vlan-id": String(id) };
+  if (id > 0 || textOf(port, "hwaddress") !== "") return lines;
+  const hash = [...`${host?.id} ${port.link}`].reduce(
+    (sum, letter) => (Math.imul(sum, 31) + letter.charCodeAt(0)) >>> 0,
+    0,
+  );
+  return { ...lines, hwaddress: makeUpMac(hash) };
+}
+
+/** The text of what makes a bridge unknown, or null. */
+function findDoubt(
+  { boot }: Switches,
+  bridge: Interface,
+  ports: readonly Interface[],
+  draft: Draft,
+): string | null {
+  const options = textOf(bridge, "ovs-options");
+  const isTuning =
+    draft.flavour === "ifupdown2" && isHarmlessSwitchLine(`set bridge ${bridge.link} ${options}`);
+  const doubts = [
+    // Debian's ifupdown then finds the bridge only if the database of Open vSwitch still has it.
+    ...(draft.flavour === "ifupdown" && !boot.has(bridge.link)
+      ? ports.map(({ link }) => `auto ${link}`)
+      : []),
+    ...(statedFlavour(draft.host) === "ifupdown2" && ports.some(({ link }) => !boot.has(link))
+      ? [`allow-${bridge.link}`]
+      : []),
+    ...(options === "" || isTuning ? [] : [options]),
+    ...ports.filter((port) => vlansOf(port) === null).map((port) => textOf(port, "ovs-options")),
+    ...[bridge, ...ports]
+      .flatMap((iface) => linesOf(iface, "ovs-extra"))
+      .flatMap(({ value }) => (isHarmlessSwitchLine(value.text) ? [] : value.text)),
+  ];
+  return doubts[0] ?? null;
+}
+
+function isHarmlessSwitchLine(line: string): boolean {
+  return isHarmlessCommand(["ovs-vsctl", ...line.replace("$(hostname -s)", "").split(/\s+/)]);
+}
+
+function report(bridge: Interface, ports: readonly Interface[], doubt: string | null, draft: Draft): void {
+  const { link, name } = bridge;
+  if (doubt !== null) draft.unknownBridges.add(link);
+  draft.issues.push(
+    doubt === null ? say("open-vswitch", name.source, link) : say("unknown-bridge", name.source, link, doubt),
+  );
+  const joined = new Set(ports.map((port) => port.link));
+  for (const port of wordsOf(bridge, "ovs-ports").slice(0, MAX_INTERFACES))
+    if (!joined.has(port) && port !== "none") draft.issues.push(say("foreign-port", name.source, link, port));
 }
 
 /** ifupdown2 leaves the MTU of such a link to `ovs_mtu` (addons/address.py, process_mtu). */
 function rewritten(iface: Interface, lines: Readonly<Record<string, string>>, { flavour }: Draft): Interface {
-  const { source } = iface.name;
   const mtu = optionOf(iface.options, "ovs-mtu");
   const options: readonly InterfaceOption[] = [
     ...(mtu === null ? [] : [{ ...mtu, name: { ...mtu.name, text: "mtu" } }]),
-    ...Object.entries(lines).map(([name, text]) => ({
-      name: { text: name, source },
-      value: { text, source },
-    })),
+    ...writeLines(lines, iface.name),
     ...iface.options.filter(
       (option) => !(flavour === "ifupdown" ? /^ovs-/ : /^(?:ovs-|mtu$)/).test(canonicalName(option)),
     ),

@@ -26,7 +26,7 @@ const FAMILIES: ReadonlySet<string> = new Set(["inet", "inet6", "ipx", "can"]);
  * @example parseInterfaces("auto eth0\niface eth0 inet dhcp\n", "interfaces").stanzas.length // 2
  */
 export function parseInterfaces(text: string, file: string): InterfacesDocument {
-  const { lines, issues } = readLines(text, file);
+  const { lines, issues, templates } = readLines(text, file);
   const parser: Parser = {
     stanzas: [],
     issues: [...issues],
@@ -43,6 +43,7 @@ export function parseInterfaces(text: string, file: string): InterfacesDocument 
     stanzas: parser.stanzas,
     isProxmox: text.includes("PVE will preserve these directives"),
     issues: parser.issues,
+    templates,
   };
 }
 

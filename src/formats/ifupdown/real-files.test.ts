@@ -58,6 +58,7 @@ const BRIDGE = "auto b\niface b inet manual\nbridge_ports e0\n";
 describe("Debian's ifupdown", () => {
   it.each([
     ["takes the old class for a missing netmask", `${STATIC}address 172.16.0.1`, "e0 1500, e0 172.16.0.1/16"],
+    ["sets a port down that no wiring names", `${LAN}pre-up ifconfig e7 down`, UP],
     ["adds nothing for 0.0.0.0", `${STATIC}address 0.0.0.0`, "e0 1500"],
     ["gives an address with a peer 32 bits", `${LAN}pointopoint 10.9.0.1`, "e0 1500, e0 10.0.0.1/32"],
     [
@@ -302,10 +303,16 @@ describe("ifupdown2", () => {
     expect(boot(PROXMOX, text).join(", ")).toBe(expected);
   });
 
-  it("does not know Open vSwitch with an access port", () => {
-    expect(boot(PROXMOX, OVS.replace("OVSPort", "OVSPort\novs_options tag=7"))).toContain(
-      "unmodelled link-type",
+  it("warns of a link that only `ovs_ports` names", () => {
+    expect(boot(PROXMOX, OVS.replace("e0 m\niface e0", "e0 e1 m\niface e0"))).toContain(
+      "warning foreign-port",
     );
+  });
+
+  it("puts virtual addresses on a link of their own", () => {
+    expect(
+      boot(SECOND, `${LAN}mtu 1400\naddress-virtual 00:00:5e:00:01:01 10.0.0.2/24 fd00::1/64`).join(", "),
+    ).toBe("e0 1400, e0-v0 1400, e0 10.0.0.1/24, e0-v0 10.0.0.2/24");
   });
 
   it("follows no relative `source` in version 3.0", () => {

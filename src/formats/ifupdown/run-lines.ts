@@ -1,5 +1,5 @@
 import { isRuleScript, type RuleDraft, readRuleScript } from "#formats/netfilter/index.js";
-import { type Issue, linkName, type Operation, type Source } from "#model/index.js";
+import { operation as build, type Issue, linkName, type Operation, type Source } from "#model/index.js";
 import type { Boot } from "./boot-state.js";
 import { isLastRefused } from "./command-context.js";
 import { isIpv6Command, readCommand } from "./commands.js";
@@ -26,7 +26,7 @@ export function runLines(boot: Boot, iface: Interface, names: readonly string[])
 
 function runLine(boot: Boot, iface: Interface, option: InterfaceOption): void {
   const { draft } = boot;
-  const line = expand(boot, iface, option.value.text);
+  const line = withoutGuard(boot, expand(boot, iface, option.value.text));
   if (writeRules(boot, line, option)) return;
   const commands = parseShell(line, iface.name.text);
   if (typeof commands === "string") {
@@ -61,6 +61,17 @@ function expand({ draft }: Boot, iface: Interface, line: string): string {
   );
 }
 
+const GUARD =
+  /^(?:(?:\[|test) -[de] \/sys\/class\/net\/([\w.-]+)(?: \])?|ip link show (?:dev )?([\w.-]+)(?: 2?> ?(?:\/dev\/null|&1))*) \|\| ([^;|]*)$/;
+
+/** `[ -d /sys/class/net/br0 ] || brctl addbr br0` makes a link unless an earlier line has. */
+function withoutGuard({ made }: Boot, line: string): string {
+  const [, path, shown, rest = ""] = GUARD.exec(line) ?? [];
+  const link = path ?? shown ?? "";
+  const makesIt = /\b(?:addbr|add)\b/.test(rest) && rest.split(" ").includes(link) && !rest.includes("&");
+  return link === "" || !makesIt ? line : made.has(link) ? "true" : rest;
+}
+
 /** Whether the line is one that writes rules. ifupdown2 goes on after a command that fails, and a line after one before `;`. */
 function writeRules({ draft }: Boot, line: string, { value }: InterfaceOption): boolean {
   if (!isRuleScript(line)) return false;
@@ -82,16 +93,27 @@ function runCommand(boot: Boot, { unit, option, command }: PlacedCommand): Issue
   const quoted = command.words.map((word) => `'${word.replaceAll("'", " ")}'`).join(" ");
   if (writeRules(boot, command.isTolerated ? `${quoted} || true` : quoted, option)) return null;
   if (startsOther(boot, command, source)) return null;
+  if (makesMesh(boot, command, { unit, source })) return null;
   const read = readCommand(command, { draft: boot.draft, source });
   if (!read.ok) return commandIssue(option, read.error);
   const makesLink = read.value.some(({ kind }) => kind === "link-add");
   const early = makesLink ? null : checkTooEarly(boot, command, source);
   if (early !== null) return early;
-  for (const operation of read.value) {
-    remember(boot, operation);
-    addStep(boot.draft, withSource(operation, source), { unit, source, isTolerated: command.isTolerated });
-  }
+  addOperations(boot, read.value, { unit, source, isTolerated: command.isTolerated });
   return null;
+}
+
+function addOperations(
+  boot: Boot,
+  operations: readonly Operation[],
+  place: Parameters<typeof addStep>[2],
+): void {
+  for (const operation of operations) {
+    // A port is down at first, and the boot would refuse this for one that no wiring names.
+    if (operation.kind === "link-down" && !boot.ups.has(operation.link)) continue;
+    remember(boot, operation);
+    addStep(boot.draft, withSource(operation, place.source), place);
+  }
 }
 
 /** A command fails that names a link which its stanza makes only behind the `pre-up` lines. */
@@ -111,7 +133,9 @@ function checkTooEarly(
 
 /** Whether the command brings up another interface or a DHCP client. A second `ifup` of ifupdown2 fails on the lock of the first. */
 function startsOther(boot: Boot, { words }: ShellCommand, source: Source): boolean {
-  const [path = "", name = "", more] = words.filter((word) => !/^-(?:v|q|4|nw|b)$/.test(word));
+  const [path = "", name = "", more] = words.filter(
+    (word, index) => !/^-(?:v|q|4|nw|b|[pl]f)$/.test(word) && !/^-[pl]f$/.test(words[index - 1] ?? ""),
+  );
   const program = programOf(path);
   if (more !== undefined || !/^\w[\w.:-]*$/.test(name)) return false;
   if (program === "dhclient" || program === "dhcpcd") {
@@ -121,6 +145,22 @@ function startsOther(boot: Boot, { words }: ShellCommand, source: Source): boole
   const iface = boot.interfaces.byName.get(name);
   if (program !== "ifup" || iface === undefined || boot.draft.flavour === "ifupdown2") return false;
   if (!boot.open.has(name)) boot.bringUp(iface);
+  return true;
+}
+
+/** `batctl if add LINK` makes `bat0` with its first link; batctl(8). */
+function makesMesh(
+  boot: Boot,
+  { words }: ShellCommand,
+  place: { readonly unit: string; readonly source: Source },
+): boolean {
+  const line = [programOf(words[0] ?? ""), ...words.slice(1)].join(" ");
+  const match = /^batctl (?:(?:-m|meshif) (\w[\w.-]{0,14}) )?(?:if|interface) add /.exec(line);
+  const name = linkName(match?.[1] ?? "bat0");
+  if (match === null || boot.made.has(name)) return match !== null;
+  boot.made.add(name);
+  const link = build.link({ name, type: { kind: "other", name: "batadv" }, source: place.source });
+  addStep(boot.draft, { kind: "link-add", link }, place);
   return true;
 }
 

@@ -2,7 +2,7 @@ import type { RuleFile } from "#formats/netfilter/index.js";
 import { matchesGlob, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostFacts, Issue } from "#model/index.js";
 import { isAtLeast } from "#model/index.js";
-import type { InterfacesDocument, Stanza, Word } from "./document.js";
+import type { InterfacesDocument, Stanza, Template, Word } from "./document.js";
 import { checkHooks } from "./hooks.js";
 import { missingFileIssue, sourcedTwiceIssue, sourceNotFoundIssue } from "./messages.js";
 import { parseInterfaces } from "./parse.js";
@@ -14,6 +14,7 @@ export interface JoinedDocument {
   readonly isProxmox: boolean;
   readonly host?: HostFacts | undefined;
   readonly issues: readonly Issue[];
+  readonly templates?: readonly Template[];
   /** The file of the tree for a path of the host; missing where there is no tree. */
   readonly open?: (path: string) => RuleFile | null;
 }
@@ -25,6 +26,7 @@ interface Joiner {
   readonly seen: Set<string>;
   readonly stanzas: Stanza[];
   readonly issues: Issue[];
+  readonly templates: Template[];
 }
 
 /** Where the tree keeps what the host has in /etc/network: beside the interfaces file. */
@@ -37,7 +39,15 @@ export function joinSources(tree: ConfigurationTree, path: string): JoinedDocume
   const folder = path.slice(0, path.lastIndexOf("/") + 1);
   const isHome = `/${folder}`.endsWith(HOME);
   const root = isHome ? folder.slice(0, folder.length - (HOME.length - 1)) : folder;
-  const joiner: Joiner = { tree, root, folder, seen: new Set([path]), stanzas: [], issues: [] };
+  const joiner: Joiner = {
+    tree,
+    root,
+    folder,
+    seen: new Set([path]),
+    stanzas: [],
+    issues: [],
+    templates: [],
+  };
   const document = parseInterfaces(text, path);
   appendDocument(joiner, document);
   if (!joiner.stanzas.some(({ kind }) => kind === "iface") && joiner.issues.length === 0)
@@ -47,6 +57,7 @@ export function joinSources(tree: ConfigurationTree, path: string): JoinedDocume
     stanzas: joiner.stanzas,
     isProxmox: document.isProxmox,
     issues: [...joiner.issues, ...checkHooks(tree, folder)],
+    templates: joiner.templates,
     open: (wanted) => openFile(joiner, wanted),
   };
 }
@@ -64,7 +75,7 @@ function openFile(joiner: Joiner, path: string): RuleFile | null {
 /** A list of work instead of recursion: a chain of sourced files may be longer than the stack is deep. */
 function appendDocument(joiner: Joiner, document: InterfacesDocument): void {
   const work: Stanza[] = [...document.stanzas].reverse();
-  for (const issue of document.issues) joiner.issues.push(issue);
+  noteDocument(joiner, document);
   for (let stanza = work.pop(); stanza !== undefined; stanza = work.pop()) {
     if (stanza.kind !== "source") {
       joiner.stanzas.push(stanza);
@@ -73,6 +84,11 @@ function appendDocument(joiner: Joiner, document: InterfacesDocument): void {
     const found = sourcedDocuments(joiner, stanza.pattern, stanza.isDirectory).toReversed();
     for (const sourced of found) for (const next of sourced.stanzas.toReversed()) work.push(next);
   }
+}
+
+function noteDocument(joiner: Joiner, { issues, templates }: InterfacesDocument): void {
+  for (const issue of issues) joiner.issues.push(issue);
+  for (const template of templates) joiner.templates.push(template);
 }
 
 function sourcedDocuments(joiner: Joiner, pattern: Word, isDirectory: boolean): InterfacesDocument[] {
@@ -91,7 +107,7 @@ function sourcedDocuments(joiner: Joiner, pattern: Word, isDirectory: boolean): 
     const text = joiner.tree.read(path);
     if (text === null) return [];
     const document = parseInterfaces(text, path);
-    for (const issue of document.issues) joiner.issues.push(issue);
+    noteDocument(joiner, document);
     return [document];
   });
 }

@@ -109,8 +109,23 @@ const TEXTS = {
   ],
   "open-vswitch": [
     "warning",
-    "Found the Open vSwitch bridge `%s`: it is taken for a Linux bridge that passes all VLANs.",
+    "Found the Open vSwitch bridge `%s`: it is taken for a Linux bridge with the same VLANs.",
     "Flows that a controller or `ovs-ofctl` adds are not known; change its ports by hand.",
+  ],
+  "unknown-bridge": [
+    "warning",
+    "Expected settings of the bridge `%s` that are modelled, found `%s`: what passes this bridge is unknown.",
+    "Check its traffic by hand; the host's other links are judged as usual.",
+  ],
+  "foreign-port": [
+    "warning",
+    "Expected `ovs_type` and `ovs_bridge %s` in a stanza of `%s` that comes up, found none: it does not become a port.",
+    "Add both lines and `auto`, or take it out of `ovs_ports`.",
+  ],
+  "floating-address": [
+    "warning",
+    "Found `%s`, which a daemon gives to one host of several: packets for `%s` are unknown at this host.",
+    "Collect the live state to see which host has it.",
   ],
   pattern: [
     "unmodelled",

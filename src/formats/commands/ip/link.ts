@@ -175,8 +175,7 @@ function readVxlan(words: readonly string[]): Result<LinkType, string> {
   const port = parseUnsigned(wordAfter(words, "dstport") ?? "8472");
   const dev = wordAfter(words, "dev");
   if (id === null || port === null) return err("a VXLAN link needs numbers as `id` and `dstport`");
-  if (words.includes("remote") || words.includes("group"))
-    return err("a VXLAN link with `remote` or `group` is not modelled");
+  if (words.includes("remote") || words.includes("group")) return ok({ kind: "other", name: "vxlan" });
   return ok({
     kind: "vxlan",
     id,

@@ -1,0 +1,37 @@
+import { parseIpCommand } from "#formats/commands/index.js";
+import { contains, parseIPv4 } from "#ip/index.js";
+import { err, type Host, linkName, MAIN_TABLE, ok } from "#model/index.js";
+import { type Reading, withState } from "./command-context.js";
+import type { Draft } from "./draft.js";
+
+/** arp(8) of net-tools: `-s ADDRESS MAC`, and `pub` for a proxy. Without `-i` the kernel takes the link of the route (net/ipv4/arp.c). */
+export function readArp(all: readonly string[], draft: Draft): Reading {
+  const words = all.filter((word) => word !== "-v" && word !== "-n");
+  const [, named] = words.includes("-i") ? words.splice(words.indexOf("-i"), 2) : [];
+  const [verb = "", address = "", mac = "", ...flags] = words;
+  const isProxy = flags.join() === "pub" && named !== undefined;
+  if (verb === "" || verb === "-a") return ok([]);
+  if (isProxy && /^-(?:s|Ds|sD)$/.test(verb))
+    return parseIpCommand(["neigh", "replace", "proxy", address, "dev", named]);
+  if (verb !== "-s" || flags.length > 0)
+    return err("`arp` is modelled with `-s ADDRESS MAC`, and with `-i LINK` for `pub`");
+  const set = (link: string | null): Reading =>
+    link === null
+      ? err("no line before it makes a route to that neighbour")
+      : parseIpCommand(["neigh", "replace", address, "lladdr", mac, "dev", link]);
+  return named === undefined ? withState(draft, (host) => set(linkTo(host, address))) : set(named);
+}
+
+function linkTo({ routes }: Host, address: string): string | null {
+  const ip = parseIPv4(address);
+  const [best] = routes
+    .filter(({ table, destination }) => table === MAIN_TABLE && ip !== null && contains(destination, ip))
+    .toSorted((a, b) => b.destination.length - a.destination.length || a.metric - b.metric);
+  return best?.link ?? null;
+}
+
+/** Notes whether a link resolves neighbours; no operation changes IFF_NOARP. */
+export function switchArp({ noArpLinks }: Draft, link: string, isOn: boolean): void {
+  if (isOn) noArpLinks.delete(linkName(link));
+  else noArpLinks.add(linkName(link));
+}

@@ -1,0 +1,69 @@
+import { matchesGlob } from "#formats/reading/index.js";
+import { groupBy } from "#model/index.js";
+import type { Boot } from "./boot-state.js";
+import type { Template } from "./document.js";
+import { addressedLinks } from "./draft.js";
+
+const CONTROL =
+  /^(?:$|#|<%$|%>$|%\s*(?:end\w+|else:)$|%\s*(?:for|if|elif) (?:range\(|[\w\s,+*<>=!%[\])-]){1,200}:$)/;
+const ASSIGNMENT = /^(?:<%\s*)?\w+\s*[+*-]?=[\w\s,+*[\]-]{1,200}(?:%>)?$/;
+const HEAD = /^(?:auto|iface)\s+(\S+)(?:\s+inet\s+manual)?$/;
+const PORT_OPTION =
+  /^(?:mtu|alias|link-(?:speed|duplex|autoneg|fec)|bridge-(?:access|vids|pvid|allow-untagged|learning)|mstpctl-(?:port(?!s)|bpdu)\w+)\s/;
+
+/**
+ * The patterns of the links that a mako template can touch, where it only counts, and writes stanzas with settings of ports. It is not
+ * run: `${...}` may be any word. null where it may do more.
+ *
+ * @param next the line behind it, which must not go on with its last stanza.
+ */
+export function linksOfTemplate(lines: readonly string[], next: string): readonly string[] | null {
+  if (lines.some((line) => line.length > 300) || !/^(?:$|(?:auto|iface|source)\s|allow-|<%|%)/.test(next))
+    return null;
+  const written = lines
+    .filter((line) => !CONTROL.test(line) && !ASSIGNMENT.test(line))
+    .map((line) => line.replace(/\$\{[\w\s+*-]+\}/g, "*"));
+  const isPlain = written.every(
+    (line, index) => !line.includes("$") && (HEAD.test(line) || (index > 0 && PORT_OPTION.test(line))),
+  );
+  return isPlain ? [...new Set(written.flatMap((line) => HEAD.exec(line)?.[1] ?? []))] : null;
+}
+
+/** Each is compared with each link. */
+const MAX_PATTERNS = 100;
+
+/** Keeps the doubt of such templates at the bridges above their links, unless an address stands on one of these in another way. */
+export function confineTemplates(boot: Boot, templates: readonly Template[]): void {
+  const { draft } = boot;
+  const patterns = templates.flatMap(({ links }) => links ?? []);
+  if (draft.flavour !== "ifupdown2" || templates.length === 0 || patterns.length > MAX_PATTERNS) return;
+  const touched = linksAbove(boot, patterns);
+  const bridges = [...touched].filter((link) => isBridge(boot, link));
+  for (const bridge of bridges) touched.delete(bridge);
+  if ([...addressedLinks(draft)].some((link) => touched.has(link) && !isVrf(boot, link))) return;
+  for (const bridge of bridges) draft.unknownBridges.add(bridge);
+  const confined = new Set(templates.flatMap(({ issue, links }) => (links === null ? [] : issue)));
+  for (const [index, issue] of draft.issues.entries())
+    if (confined.has(issue)) draft.issues[index] = { ...issue, concerns: "route" };
+}
+
+/** The links that fit the patterns, and all that stands on them up to the first bridge. */
+function linksAbove(boot: Boot, patterns: readonly string[]): Set<string> {
+  const names = [...boot.interfaces.byName.keys(), ...boot.masters.keys(), ...boot.ups];
+  const links = new Set(names.filter((name) => patterns.some((pattern) => matchesGlob(pattern, name))));
+  const uppers = groupBy([...boot.plans], ([, plan]) => plan.lower?.text);
+  for (const link of links) {
+    const above = [boot.masters.get(link) ?? [], (uppers.get(link) ?? []).map(([name]) => name)].flat();
+    for (const upper of isBridge(boot, link) ? [] : above) links.add(upper);
+  }
+  return links;
+}
+
+function isBridge({ plans }: Boot, link: string): boolean {
+  return plans.get(link)?.type?.kind === "bridge";
+}
+
+/** A VRF has an address of the loopback's network, which no port's settings reach. */
+function isVrf({ interfaces }: Boot, link: string): boolean {
+  return interfaces.byName.get(link)?.options.some(({ name }) => name.text === "vrf-table") === true;
+}
