@@ -163,6 +163,7 @@ export { applyOperation } from "./kernel/apply.js";
 export { type BootResult, bootHost } from "./kernel/boot.js";
 export { isLeasedDefault, isMereDoubt } from "./kernel/boot-leases.js";
 export { isOfEtcd, isRestart } from "./kernel/etcd-member.js";
+export { lookUpGateway } from "./kernel/fib-check.js";
 export type { Refusal } from "./kernel/refusal.js";
 export { isOfIpv4, type Lease, type LeasedRoute, leasesOf } from "./lease.js";
 export { addressesOfLink, linkOf, portsOfLink, vlansOfLink } from "./link-lookup.js";

@@ -1,7 +1,7 @@
 import { type IPv4, isZeroIPv4 } from "#ip/index.js";
-import { LOCAL_TABLE, MAIN_TABLE, type Route } from "../host.js";
+import { type Host, LOCAL_TABLE, MAIN_TABLE, type Route } from "../host.js";
 import { err, ok, type Result } from "../result.js";
-import { type Draft, findLink, vrfTableIn } from "./draft.js";
+import { type Draft, draftOf, findLink, vrfTableIn } from "./draft.js";
 import { addressType, isDiscard, isLinkUp, lookUp, lookUpTable, scopeNumber } from "./fib-lookup.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
@@ -61,12 +61,21 @@ function checkOnlink(draft: Draft, route: Route, gateway: IPv4): Result<Route, R
   return type === "unicast" ? ok(route) : err(refuse.invalidGateway());
 }
 
-/** The second half of fib_check_nh_v4_gw: the gateway must be reachable by a route of nearer scope, first in the route's own table. */
-function checkGateway(draft: Draft, route: Route, gateway: IPv4): Result<Route, Refusal> {
+/** What the kernel finds when it is given a route with this gateway: a route to it, one that discards or a rule that does (`error`), or nothing. */
+export function lookUpGateway(host: Host, route: Route, gateway: IPv4): Route | "error" | null {
+  return findGateway(draftOf(host), route, gateway);
+}
+
+function findGateway(draft: Draft, route: Route, gateway: IPv4): Route | "error" | null {
   const scope = Math.max(scopeNumber(route.scope) + 1, LINK_SCOPE);
   const query = { address: gateway, scope, link: route.link };
   const own = route.table === MAIN_TABLE ? null : lookUpTable(draft, route.table, query);
-  const found = own === null || own === "error" ? lookUp(draft, query) : own;
+  return own === null || own === "error" ? lookUp(draft, query) : own;
+}
+
+/** The second half of fib_check_nh_v4_gw: the gateway must be reachable by a route of nearer scope, first in the route's own table. */
+function checkGateway(draft: Draft, route: Route, gateway: IPv4): Result<Route, Refusal> {
+  const found = findGateway(draft, route, gateway);
   if (found === null || found === "error") return err(refuse.invalidGateway());
   if (found.type !== "unicast" && found.type !== "local") return err(refuse.invalidGateway());
   if (found.link === null || !isLinkUp(draft, found.link)) return err(refuse.gatewayLinkIsDown());
