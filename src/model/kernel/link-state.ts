@@ -91,12 +91,13 @@ function isFreshBridge(draft: Draft, { name, mac }: Link): boolean {
   return mac !== "00:00:00:00:00:00" && portsOf(draft, name).length === 0;
 }
 
-/** A bridge or bond has carrier as long as one of its ports has (net/bridge/br_stp.c, br_port_state_selection), and VLANs on it follow. */
+/** A bridge or bond has carrier as long as one of its ports has (net/bridge/br_stp.c, br_port_state_selection), and what stands on it follows. */
 export function refreshCarrier(draft: Draft, master: LinkName | null): void {
   const link = findLink(draft, master);
   if (link === null || !link.isUp) return;
   const hasCarrier = hasOwnCarrier(draft, link);
   if (hasCarrier === link.hasCarrier) return;
   changeLink(draft, link.name, { hasCarrier });
-  for (const vlan of vlansOn(draft, link.name)) if (vlan.isUp) changeLink(draft, vlan.name, { hasCarrier });
+  for (const vlan of vlansOn(draft, link.name)) refreshCarrier(draft, vlan.name);
+  refreshCarrier(draft, link.master);
 }
