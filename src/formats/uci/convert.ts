@@ -105,7 +105,7 @@ function startInterfaces(
   return up;
 }
 
-/** A route without an interface is left to the kernel by a netifd of 2024, and left out by older ones (interface_ip_add_route). */
+/** A newer netifd sets a route without an interface with the one named `loopback`, an older one never (interface_ip_add_route). */
 function convertLooseRoutes(
   routes: Routes,
   up: ReadonlyMap<string, Interface>,
@@ -120,12 +120,12 @@ function convertLooseRoutes(
     if (name !== null) {
       const found = `\`${name}\`, which ${names.has(name) ? "does not" : "is not in this file"}`;
       if (!up.has(name)) draft.issues.push(routeInterfaceIssue(section, found, facts));
-    } else if (isAtLeast(tree.host, "openwrt", "24.10") === true) {
+    } else if (!up.has("loopback") || isAtLeast(tree.host, "openwrt", "23.05") === false)
+      draft.issues.push(routeInterfaceIssue(section, "none", facts));
+    else if (isAtLeast(tree.host, "openwrt", "24.10") === true) {
       const added = operation.route({ protocol: "static", ...route });
       addStep(draft, labelOf(section), { kind: "route-replace", route: added }, route.source);
-    } else if (isAtLeast(tree.host, "openwrt", "23.05") === false)
-      draft.issues.push(routeInterfaceIssue(section, "none", facts));
-    else draft.issues.push(routeVersionIssue(section, facts));
+    } else draft.issues.push(routeVersionIssue(section, facts));
   }
 }
 

@@ -1,7 +1,10 @@
+import { newDraft } from "#formats/reading/index.js";
+import { parseIPv4 } from "#ip/index.js";
 import { type ConfigurationTree, type Issue, isAtLeast } from "#model/index.js";
-import { optionValue, type UciDocument, type UciSection } from "./document.js";
+import { readNetwork } from "./addresses.js";
+import { isTrue, optionValue, type UciDocument, type UciSection, type UciValue } from "./document.js";
 import { protocolOf } from "./protocols.js";
-import { newerSyntaxIssue } from "./scope-messages.js";
+import { hostBitsIssue, newerSyntaxIssue } from "./scope-messages.js";
 
 /**
  * /etc/config/network as the netifd of its host takes it: an `alias` is an interface on another, and before OpenWrt 21.02 the words of
@@ -12,6 +15,11 @@ export function asNetifdReads(document: UciDocument, { host }: ConfigurationTree
   const isOld = isAtLeast(host, "openwrt", "21.02") === false;
   const sections = document.sections.flatMap((section) => {
     if (section.type === "alias") return asInterface(section);
+    const hostBits = isOld ? findHostBits(section) : null;
+    if (hostBits !== null) {
+      issues.push(hostBitsIssue(section, hostBits.text, hostBits.source));
+      return [];
+    }
     const word = isOld ? newerWord(section) : null;
     const value = word === null ? null : optionValue(section, word);
     if (word === null || value === null) return section;
@@ -40,10 +48,18 @@ function asInterface(section: UciSection): UciSection {
   };
 }
 
+/** The netifd of 19.07 (753c351, interface_ip_add_route) hands a target on as it is written, and the kernel refuses one with host bits. */
+function findHostBits(section: UciSection): UciValue | null {
+  const target = section.type === "route" ? optionValue(section, "target") : null;
+  const network = target === null ? null : readNetwork(section, "target", newDraft([]));
+  return network === null || network.address === parseIPv4(target?.text.split("/")[0] ?? "") ? null : target;
+}
+
 /** The `device` of a modem is its terminal, in every version. */
 function newerWord(section: UciSection): string | null {
   if (section.type === "bridge-vlan") return "vlan";
   if (section.type === "device") return "ports";
+  if (section.type === "route") return isTrue(section, "disabled") ? "disabled" : null;
   const { name, prefix } = protocolOf(section);
   return section.type === "interface" && (prefix === null || name === "pppoe") ? "device" : null;
 }

@@ -243,11 +243,11 @@ describe("a router's other parts", () => {
 });
 
 describe("the version of OpenWrt", () => {
-  const LOOSE = [
-    `interface lan ifname=eth0 ${INSIDE}`,
-    `interface wan ifname=eth1 ${OUTSIDE}`,
-    "route target=10.9.0.2 type=blackhole",
-  ];
+  const OLD = [`interface lan ifname=eth0 ${INSIDE}`, `interface wan ifname=eth1 ${OUTSIDE}`];
+  const BLACKHOLE = "route target=10.9.0.2 type=blackhole";
+  const LOOSE = [...OLD, "interface loopback ifname=lo proto=static ipaddr=127.0.0.1/8", BLACKHOLE];
+  const DISABLED = [...OLD, `${BLACKHOLE} interface=wan disabled=1`];
+  const HOST_BITS = [...OLD, "route target=10.9.0.3/31 type=blackhole interface=wan"];
 
   it.each([
     ["19.07.10", [LAN, WAN], "lost"],
@@ -255,6 +255,11 @@ describe("the version of OpenWrt", () => {
     ["22.03.5", LOOSE, "delivered"],
     ["24.10.1", LOOSE, "lost"],
     [undefined, LOOSE, "unknown"],
+    ["24.10.1", [...OLD, BLACKHOLE], "delivered"],
+    ["19.07.10", DISABLED, "lost"],
+    ["24.10.1", DISABLED, "delivered"],
+    ["19.07.10", HOST_BITS, "delivered"],
+    ["24.10.1", HOST_BITS, "lost"],
   ])("decides what a file means: %s", (version, sections, verdict) => {
     const fleet = fleetOf({ sections, ...(version === undefined ? {} : { version }) });
     expect(judge(fleet, { "a 10.9.0.2": "" })).toEqual({ "a 10.9.0.2": verdict });

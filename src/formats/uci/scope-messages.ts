@@ -68,7 +68,15 @@ export function scriptVersionIssue(source: Source, path: string): Issue {
 export function newerSyntaxIssue(section: UciSection, option: string, source: Source): Issue {
   return issue("warning", "newer-syntax", source, [
     `Expected the syntax of OpenWrt before 21.02 in \`${labelOf(section)}\`, found \`${option}\`; this netifd passes over it.`,
-    "Use `ifname`, or correct `versions` in the fleet file.",
+    `${option === "disabled" ? "Remove the section" : "Use `ifname`"}, or correct \`versions\` in the fleet file.`,
+  ]);
+}
+
+/** A route that the kernel refuses from an old netifd. */
+export function hostBitsIssue(section: UciSection, target: string, source: Source): Issue {
+  return issue("warning", "host-bits", source, [
+    `Expected a network as \`target\` of \`${labelOf(section)}\`, found \`${target}\`; OpenWrt before 21.02 does not set this route.`,
+    "Write the first address of the network, or correct `versions` in the fleet file.",
   ]);
 }
 
