@@ -6,12 +6,26 @@ import { stepOf } from "./convert-links.js";
 import type { ProfileRoute } from "./profile.js";
 import type { Activation } from "./select.js";
 
+/** The kernel has given the loopback this one. */
+const LOCALHOST = ipv4(0x7f000001);
+
 /** An activation with the metric that its routes have unless they name one. */
 export interface Ranked extends Activation {
   readonly metric: number;
+  /** What other boots may give it instead. */
+  readonly metrics: { readonly least: number; readonly most: number };
 }
 
-type PlacedRoute = Route & { readonly source: Source };
+/** What a profile does to IPv4, in this order. */
+export interface IpSteps {
+  /** Addresses, rules, and the routes without a gateway. */
+  readonly near: readonly BootStep[];
+  readonly routed: readonly PlacedRoute[];
+  readonly settings: readonly BootStep[];
+}
+
+/** A route with the line that asks for it. */
+export type PlacedRoute = Route & { readonly source: Source };
 
 /** A link that shares its connection without an address of its own takes 10.42.N.1/24. */
 export function addressesOf({ profile }: Activation, shared: number): readonly Placed<Cidr>[] {
@@ -22,41 +36,50 @@ export function addressesOf({ profile }: Activation, shared: number): readonly P
 
 /**
  * The addresses, routes and rules of one link. NetworkManager keeps the kernel from adding the network of an address, and adds it with the
- * metric and table of the profile; to a gateway outside of all networks of the link it adds a route (nm-l3-config-data.c,
+ * metric and table of the profile; to a gateway that no route without a gateway covers, of whatever table and type, it adds one (nm-l3-config-data.c,
  * nm_l3_config_data_add_dependent_device_routes and _onlink_routes). Rules come before routes.
  */
-export function ipSteps(ranked: Ranked, addresses: readonly Placed<Cidr>[]): readonly BootStep[] {
+export function ipSteps(ranked: Ranked, addresses: readonly Placed<Cidr>[]): IpSteps {
   const { link, profile } = ranked;
   const { rules, forwarding } = profile.ipv4;
   const connected = addresses.flatMap((address) => connectedRoute(ranked, address));
   const routes = staticRoutes(ranked);
   const direct = routes.filter(({ gateway }) => gateway === null);
   const routed = routes.filter(({ gateway }) => gateway !== null);
-  const append = (route: PlacedRoute): BootStep => stepOf({ kind: "route-append", route }, route.source);
-  const habit = (route: PlacedRoute): BootStep => ({ ...append(route), habitOf: "NetworkManager" });
   const key = `conf.${link.replaceAll(".", "/")}.forwarding`;
-  return [
-    ...addresses.map(({ value: { address: ip, length }, source }) => {
-      const broadcast = length < 31 ? broadcastOf(ip, length) : null;
-      const address = operation.address({
-        link,
-        ip,
-        length,
-        broadcast,
-        hasNoPrefixRoute: link !== "lo",
-        source,
-      });
-      return stepOf({ kind: "address-add", address }, source);
-    }),
+  const near = [
+    ...addresses
+      .filter(({ value }) => link !== "lo" || value.address !== LOCALHOST)
+      .map(({ value: { address: ip, length }, source }) => {
+        const broadcast = length < 31 ? broadcastOf(ip, length) : null;
+        const address = operation.address({
+          link,
+          ip,
+          length,
+          broadcast,
+          hasNoPrefixRoute: link !== "lo",
+          source,
+        });
+        return stepOf({ kind: "address-add", address }, source);
+      }),
     ...rules.map(({ value, source }) => stepOf({ kind: "rule-add", rule: value }, source)),
-    ...connected.map(habit),
-    ...direct.map(append),
-    ...routed.flatMap((route) => routeToGateway(route, [...connected, ...direct])).map(habit),
-    ...routed.map(append),
-    ...(forwarding === null
-      ? []
-      : [stepOf({ kind: "sysctl", key, value: forwarding.value }, forwarding.source)]),
+    ...connected.map(habitStep),
+    ...direct.map(routeStep),
+    ...routed.flatMap((route) => routeToGateway(route, [...connected, ...direct])).map(habitStep),
   ];
+  const settings =
+    forwarding === null ? [] : [stepOf({ kind: "sysctl", key, value: forwarding.value }, forwarding.source)];
+  return { near, routed, settings };
+}
+
+/** Adds a route that a file asks for. */
+export function routeStep(route: PlacedRoute): BootStep {
+  return stepOf({ kind: "route-append", route }, route.source);
+}
+
+/** Adds a route that NetworkManager makes by itself. */
+export function habitStep(route: PlacedRoute): BootStep {
+  return { ...routeStep(route), habitOf: "NetworkManager" };
 }
 
 function connectedRoute({ link, metric, profile }: Ranked, { value, source }: Placed<Cidr>): PlacedRoute[] {
@@ -99,13 +122,8 @@ function routeOf({ link, metric, profile }: Ranked, given: ProfileRoute): Placed
 }
 
 function routeToGateway(route: PlacedRoute, direct: readonly Route[]): readonly PlacedRoute[] {
-  const { gateway, table, isOnlink } = route;
-  if (gateway === null || isOnlink) return [];
-  const isNear = direct.some(
-    (one) =>
-      one.link !== null &&
-      (one.table === table || one.table === MAIN_TABLE) &&
-      contains(one.destination, gateway),
-  );
-  return isNear ? [] : [{ ...route, destination: hostPrefix(gateway), gateway: null, scope: "link" }];
+  const { gateway, isOnlink } = route;
+  if (gateway === null || isOnlink || direct.some(({ destination }) => contains(destination, gateway)))
+    return [];
+  return [{ ...route, destination: hostPrefix(gateway), gateway: null, scope: "link" }];
 }

@@ -1,6 +1,7 @@
 import { newLink, type Placed } from "#formats/systemd/index.js";
 import {
   type BootStep,
+  DEFAULT_PORT_VLANS,
   type LinkName,
   type LinkType,
   linkName,
@@ -49,8 +50,9 @@ function makingSteps(activation: Activation, byLink: ByLink): readonly BootStep[
   const type = typeOf(activation);
   const inherited = lower === null ? null : (byLink.get(lower)?.profile.mtu?.value ?? null);
   const made = type === null ? null : newLink(link, type, { source, mtu: inherited ?? usualMtu(type) });
+  const vlans = type?.kind === "bridge" && type.isVlanAware ? { bridgeVlans: DEFAULT_PORT_VLANS } : {};
   return [
-    ...(made === null ? [] : [stepOf({ kind: "link-add", link: made }, source)]),
+    ...(made === null ? [] : [stepOf({ kind: "link-add", link: { ...made, ...vlans } }, source)]),
     ...(clonedMac === null
       ? []
       : [stepOf({ kind: "link-mac", link, mac: clonedMac.value }, clonedMac.source)]),

@@ -30,7 +30,14 @@ export function sharedRules(link: LinkName, { value, source }: Placed<Cidr>): re
   return [
     { verb: "append", table: "nat", name: "POSTROUTING", text: masquerade, source },
     ...forward.map(
-      (text) => ({ verb: "append", table: `nm-shared-${link}`, name: "FORWARD", text, source }) as const,
+      (text) =>
+        ({
+          verb: "append",
+          table: `nm_shared_${link.replace(/\W/g, "_")}`,
+          name: "FORWARD",
+          text,
+          source,
+        }) as const,
     ),
   ];
 }

@@ -2,8 +2,9 @@ import { type DynamicLink, emptyConfiguration, type HostConfiguration } from "#m
 import { addressesOf, ipSteps, type Ranked } from "./convert-ip.js";
 import { linkSteps, stepOf } from "./convert-links.js";
 import { sharedRange, sharedRules } from "./convert-shared.js";
+import { findDoubtfulRoutes, stepsWithGateways } from "./gateways.js";
 import { keyfileIssue } from "./messages.js";
-import { findChances, findRaces, metricOfLease, rankLinks } from "./metrics.js";
+import { findChances, findRaces, metricOfLease, type Routed, rankLinks } from "./metrics.js";
 import type { Activation } from "./select.js";
 
 /** Turns the profiles that a boot activates into what it does. */
@@ -15,7 +16,8 @@ export function convertProfiles(activations: readonly Activation[]): HostConfigu
       ranked,
       unnumbered.findIndex(({ link }) => link === ranked.link),
     );
-    return { ranked, addresses, steps: ipSteps(ranked, addresses) };
+    const link = { ranked, ...ipSteps(ranked, addresses) };
+    return { ...link, addresses, steps: stepsWithGateways(link) };
   });
   const shared = links.flatMap(({ ranked: { link }, addresses: [address] }) =>
     address !== undefined && sharing.some((one) => one.link === link) ? [{ link, address }] : [],
@@ -30,9 +32,7 @@ export function convertProfiles(activations: readonly Activation[]): HostConfigu
         .map(({ profile }) => stepOf({ kind: "sysctl", key: "ip_forward", value: 1 }, profile.source)),
       ...links.flatMap(({ steps }) => steps),
     ],
-    dynamicLinks: links.flatMap(({ ranked }) =>
-      dynamicLinkOf({ ...ranked, metric: metricOfLease(ranked, links) }),
-    ),
+    dynamicLinks: links.flatMap(({ ranked }) => dynamicLinkOf(ranked, links)),
     ipv6: activations.flatMap(({ link, profile }) => profile.ipv6.map((fact) => ({ ...fact, link }))),
     dhcpRanges: shared.flatMap(({ link, address }) => sharedRange(link, address)),
     ...(rules.length === 0 ? {} : { rules }),
@@ -44,12 +44,14 @@ export function convertProfiles(activations: readonly Activation[]): HostConfigu
           keyfileIssue("not-modelled", profile.source, "a VLAN whose parent is not known"),
         ),
       ...findRaces(links),
+      ...findDoubtfulRoutes(links),
       ...findChances(activations),
     ],
   };
 }
 
-function dynamicLinkOf({ link, metric, profile }: Ranked): readonly DynamicLink[] {
+function dynamicLinkOf(ranked: Ranked, links: readonly Routed[]): readonly DynamicLink[] {
+  const { link, profile } = ranked;
   const { method, table, takesLeasedDefault } = profile.ipv4;
   const { source } = method;
   if (method.value === "link-local") return [{ link, protocol: "ipv4ll", hasNoDefault: true, source }];
@@ -59,5 +61,5 @@ function dynamicLinkOf({ link, metric, profile }: Ranked): readonly DynamicLink[
     ...(takesLeasedDefault ? {} : { hasNoDefault: true as const }),
     ...(table ? { table } : {}),
   };
-  return [{ link, protocol, metric, ...routes, source }];
+  return [{ link, protocol, metric: metricOfLease(ranked, links), ...routes, source }];
 }

@@ -96,13 +96,23 @@ const TEXTS = {
   ],
   "metric-order": [
     "unmodelled",
-    "Expected one best route to `%s`, found `%s` and `%s`, which get their metrics in the order in which they come up",
-    "Set `route-metric` in both profiles, or `never-default=true` in one.",
+    "Expected one best route to `%s`, found `%s` and `%s`, of which the one that comes up first wins",
+    "Give the profiles different values of `route-metric`, or one `never-default=true`.",
   ],
   "metric-by-chance": [
     "warning",
-    "Expected `route-metric` for `%s` or `%s`, found none: they get their metrics in the order in which they come up",
+    "Expected `route-metric` for `%s`, found none: it and `%s` get their metrics in the order in which they come up",
     "Set it in each profile; else the host may differ from its files after any boot, and `apply` then refuses.",
+  ],
+  "gateway-order": [
+    "unmodelled",
+    "Expected the route to `%s` on `%s` in each boot, found a rule or route of another profile that decides on its gateway if it comes first",
+    "Add `onlink=true` to the options of the route, or keep its gateway out of that rule or route.",
+  ],
+  "source-order": [
+    "unmodelled",
+    "Expected an address of `%s` as `src`, found `%s` of `%s`: the kernel refuses the route if that link comes up later",
+    "Take `src` out, or give this profile the address too.",
   ],
   "not-modelled": ["unmodelled", "Found %s, which is not modelled", ON_THE_HOST],
 } as const satisfies Readonly<Record<string, IssueText>>;

@@ -1,5 +1,5 @@
 import { formatPrefix } from "#ip/index.js";
-import { type BootStep, groupBy, type Issue, type Route, type Source } from "#model/index.js";
+import { type BootStep, groupBy, type Issue, MAIN_TABLE, type Route, type Source } from "#model/index.js";
 import type { Ranked } from "./convert-ip.js";
 import { keyfileIssue } from "./messages.js";
 import type { Activation } from "./select.js";
@@ -28,18 +28,35 @@ const GENERIC_METRIC = 950;
  */
 export function rankLinks(activations: readonly Activation[]): readonly Ranked[] {
   const taken = new Set<number>();
+  const rivals = groupBy(activations.filter(mayCount), ({ profile }) => profile.type);
   return activations.map((activation) => {
-    const { type, ipv4 } = activation.profile;
-    let metric = METRICS.get(type) ?? GENERIC_METRIC;
-    if (!isCounted(activation)) return { ...activation, metric: ipv4.metric ?? metric };
+    const { type, ipv4, ipv6Metric } = activation.profile;
+    const least = METRICS.get(type) ?? GENERIC_METRIC;
+    let metric = least;
     while (taken.has(metric)) metric += 1;
-    taken.add(metric);
-    return { ...activation, metric };
+    if (isCounted(activation) || ipv6Metric === "counted") taken.add(metric);
+    const most = Math.max(metric, least + (rivals.get(type)?.length ?? 0) - 1);
+    return isCounted(activation)
+      ? { ...activation, metric, metrics: { least, most } }
+      : { ...activation, metric: ipv4.metric ?? least, metrics: only(ipv4.metric ?? least) };
   });
 }
 
-function isCounted({ profile, controller }: Activation): boolean {
-  return profile.ipv4.metric === null && controller === null;
+function isCounted({ profile: { ipv4 } }: Activation): boolean {
+  return ipv4.metric === null && ipv4.method.value !== "disabled";
+}
+
+/** A link has one number for both families. */
+function mayCount(activation: Activation): boolean {
+  return isCounted(activation) || activation.profile.ipv6Metric !== "none";
+}
+
+function only(metric: number): Ranked["metrics"] {
+  return { least: metric, most: metric };
+}
+
+function overlap(a: Ranked["metrics"], b: Ranked["metrics"]): boolean {
+  return a.least <= b.most && b.least <= a.most;
 }
 
 /** A link with what a boot does on it. */
@@ -50,43 +67,66 @@ export interface Routed {
 
 /** Links of one type whose metrics are counted: another boot may exchange them. */
 export function findChances(activations: readonly Activation[]): readonly Issue[] {
-  const counted = activations.filter((one) => isCounted(one) && one.profile.ipv4.method.value !== "disabled");
-  return [...groupBy(counted, ({ profile }) => profile.type).values()].flatMap((rivals) => {
-    const first = rivals.find(({ profile }) => profile.ipv4.addresses.length > 0);
-    const other = rivals.find((one) => one !== first);
-    if (first === undefined || other === undefined) return [];
-    return [keyfileIssue("metric-by-chance", first.profile.source, first.link, other.link)];
+  return [...groupBy(activations.filter(mayCount), ({ profile }) => profile.type).values()].flatMap(
+    (rivals) => {
+      const first = rivals.find((one) => isCounted(one) && one.profile.ipv4.addresses.length > 0);
+      const other = rivals.find((one) => one !== first);
+      if (first === undefined || other === undefined) return [];
+      return [keyfileIssue("metric-by-chance", first.profile.source, first.link, other.link)];
+    },
+  );
+}
+
+/** Where that order decides between two routes of the files, none of them says which one wins. Of one metric the earlier route does. */
+export function findRaces(links: readonly Routed[]): readonly Issue[] {
+  const rivalries = groupBy(
+    links.flatMap(claimsOf),
+    ({ route }) => `${formatPrefix(route.destination)} ${route.table}`,
+  );
+  return [...rivalries.values()].flatMap((claims) => {
+    const races = claims.flatMap((first) => {
+      const other = claims.find((one) => isRace(first, one));
+      return other === undefined ? [] : [{ first, other }];
+    });
+    return races
+      .slice(0, 1)
+      .map(({ first, other }) =>
+        keyfileIssue(
+          "metric-order",
+          other.source,
+          formatPrefix(first.route.destination),
+          first.link,
+          other.link,
+        ),
+      );
   });
 }
 
-/** Where that order decides between two routes of the files, none of them says which one wins. */
-export function findRaces(links: readonly Routed[]): readonly Issue[] {
-  const claims = links.flatMap((one) =>
-    countedRoutes(one).map((route) => ({ ...route, to: formatPrefix(route.destination), by: one.ranked })),
-  );
-  const rivalries = groupBy(claims, ({ to, table, by }) => `${to} ${table} ${by.profile.type}`);
-  return [...rivalries.values()].flatMap(([first, ...rest]) => {
-    const other = rest.find(({ by }) => by !== first?.by);
-    if (first === undefined || other === undefined) return [];
-    return [keyfileIssue("metric-order", other.source, first.to, first.by.link, other.by.link)];
-  });
+function isRace(a: Claim, b: Claim): boolean {
+  return a.link !== b.link && a.route.link !== b.route.link && overlap(a.metrics, b.metrics);
 }
 
 /** Where that order decides between a lease and a default route of the files, the lease has that route's metric: either may win. */
 export function metricOfLease(ranked: Ranked, links: readonly Routed[]): number {
-  const isRival = (other: Routed): boolean =>
-    other.ranked.profile.type === ranked.profile.type &&
-    countedRoutes(other).some(({ destination }) => destination.length === 0);
-  return ((isCounted(ranked) ? links.find(isRival)?.ranked : undefined) ?? ranked).metric;
+  const table = ranked.profile.ipv4.table ?? MAIN_TABLE;
+  const isRival = ({ link, route, metrics }: Claim): boolean =>
+    link !== ranked.link &&
+    route.destination.length === 0 &&
+    route.table === table &&
+    overlap(metrics, ranked.metrics);
+  return links.flatMap(claimsOf).find(isRival)?.route.metric ?? ranked.metric;
 }
 
-function countedRoutes({ ranked, steps }: Routed): readonly (Route & { readonly source: Source })[] {
-  if (!isCounted(ranked)) return [];
-  return steps.flatMap(({ operation, source }) =>
-    operation.kind === "route-append" &&
-    operation.route.metric === ranked.metric &&
-    operation.route.link !== null
-      ? [{ ...operation.route, source }]
-      : [],
-  );
+/** A route of a link's profile, with the metrics that boots may give it. */
+interface Claim extends Pick<Ranked, "link" | "metrics"> {
+  readonly route: Route;
+  readonly source: Source;
+}
+
+function claimsOf({ ranked: { link, metric, metrics }, steps }: Routed): readonly Claim[] {
+  return steps.flatMap(({ operation, source }) => {
+    if (operation.kind !== "route-append") return [];
+    const { route } = operation;
+    return [{ link, route, source, metrics: route.metric === metric ? metrics : only(route.metric) }];
+  });
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { renderOperation } from "#formats/iproute2/index.js";
 import { formatIPv4, parseMac } from "#ip/index.js";
-import { type HostConfiguration, hostId, linkName } from "#model/index.js";
+import { bootHost, type HostConfiguration, hostId, linkName } from "#model/index.js";
 import { treeOf } from "../../../test/contract/files.js";
 import { readNetworkManager } from "./index.js";
 
@@ -93,6 +93,8 @@ describe("The addresses and routes of a profile", () => {
       "10.42.0.254",
     ]);
     expect(shared.rules?.[0]?.text).toBe("-s 10.42.0.0/24 ! -d 10.42.0.0/24 -j MASQUERADE");
+    // The tables are written as `iptables-save` has them, whose reader takes only words.
+    expect(new Set(shared.rules?.map(({ table }) => table))).toEqual(new Set(["nat", "nm_shared_eth0"]));
   });
 
   it("come with the MTU of `[802-3-ethernet]` where there is `[ethernet]` too", () => {
@@ -207,16 +209,97 @@ describe("The link of a profile", () => {
     `);
   });
 
+  it("is no bridge without `autoconnect` whose only port has lost its card", () => {
+    const bridge = `[connection]\ntype=bridge\ninterface-name=br0\nautoconnect=false\n${OTHER}`;
+    const found = read([
+      bridge,
+      `${ETH0}master=br0\n[bridge-port]`,
+      `${ETH0}autoconnect-priority=5\n${STATIC}`,
+    ]);
+    expect(commands(found, /br0/)).toEqual([]);
+  });
+
   it("has its VLANs in a bridge that filters them", () => {
     const bridge = "[connection]\ninterface-name=br0\n[bridge]\nvlan-filtering=true\nvlan-default-pvid=0";
     const port = `${ETH0}master=br0\n[bridge-port]\nvlans=5 pvid untagged,10-12`;
-    expect(commands(read([bridge, port]), /^bridge.*eth0/)).toMatchInlineSnapshot(`
+    const configuration = read([bridge, port]);
+    const { host } = bootHost({ id: hostId("h"), configuration, hardware: [], sysctls: new Map() });
+    expect(host.links.at(-1)?.bridgeVlans).toEqual({ pvid: 5, untagged: [5], tagged: [10, 11, 12] });
+    expect(commands(configuration, /^bridge.*eth0/)).toMatchInlineSnapshot(`
       [
         "bridge vlan del dev eth0 vid 1",
         "bridge vlan add dev eth0 vid 5 pvid untagged",
         "bridge vlan add dev eth0 vid 10-12",
       ]
     `);
+  });
+});
+
+describe("A gateway", () => {
+  const BLACKHOLE = "route1=0.0.0.0/0,,900\nroute1_options=type=blackhole\n";
+  const FAR = "route2=10.5.0.0/16,172.30.0.1\n";
+  const ELSEWHERE = "route-table=7\nroute2=10.5.0.0/16,10.1.0.1\nroute2_options=table=254,src=10.1.0.2\n";
+  const DROP = "routing-rule1=priority 5 iif lo type blackhole\n";
+
+  it.each([
+    ["no route where a blackhole covers it", `${BLACKHOLE}${FAR}`, []],
+    ["a plain one where its network is in another table", ELSEWHERE, [false]],
+    ["a plain one after one with a foreign source", `${FAR}route2_options=src=10.9.9.9`, [true, false]],
+  ])("gets %s", (_, lines, haveSource) => {
+    const added = commands(read([`${ETH0}${STATIC}${lines}`]), /append (?:172.30|10.1).0.1\b/);
+    expect(added.map((line) => line.includes(" src "))).toEqual(haveSource);
+  });
+
+  it.each([
+    ["another's rule", FAR, DROP, ["unmodelled gateway-order"]],
+    ["another's rule, with `onlink`", `${FAR}route2_options=onlink=true`, DROP, []],
+    ["another's rule behind the main table", FAR, DROP.replace("5", "40000"), []],
+    ["another's blackhole", ELSEWHERE, BLACKHOLE, ["unmodelled gateway-order"]],
+    ["another's blackhole and a nearer route", FAR, BLACKHOLE, []],
+    ["another's address as source", `${FAR}route2_options=src=10.2.0.2`, "", ["unmodelled source-order"]],
+    [
+      "its own rule `unreachable`",
+      `${FAR}${DROP.replace("blackhole", "unreachable")}`,
+      "",
+      ["unmodelled not-modelled"],
+    ],
+  ])("is known or not beside %s", (_, own, other, expected) => {
+    const second = `${ETH1}${OTHER}route-metric=5\n${other}`;
+    expect(said(read([`${ETH0}${STATIC}route-metric=6\n${own}`, second]))).toEqual(expected);
+  });
+});
+
+describe("The metric of a card", () => {
+  const NO_IPV6 = "[ipv6]\nmethod=disabled\n";
+
+  it.each([
+    ["no IP", `[ipv4]\nmethod=disabled\n${NO_IPV6}`, 100, []],
+    ["a metric and no IPv6", `${STATIC}route-metric=5\n${NO_IPV6}`, 100, []],
+    ["a metric and automatic IPv6", `${STATIC}route-metric=5`, 100, ["warning metric-by-chance"]],
+    [
+      "static IPv6",
+      `${STATIC}route-metric=5\n[ipv6]\nmethod=manual\naddress1=fd00::2/64`,
+      101,
+      ["warning metric-by-chance"],
+    ],
+  ])("follows one with %s", (_, lines, metric, expected) => {
+    const found = read([`${ETH0}${lines}`, `${ETH1}${OTHER}`]);
+    expect(commands(found, /route.*eth1/).join()).toContain(`metric ${metric} `);
+    expect(said(found)).toEqual(expected);
+  });
+
+  it.each([
+    ["route-metric=50\n", "route-metric=50\n", true],
+    ["", `route-metric=100\n${NO_IPV6}`, true],
+    ["", "route-metric=101\n", true],
+    ["", `route-metric=101\n${NO_IPV6}`, false],
+    ["", "route-metric=102\n", false],
+  ])("with %j beside %j leaves the default route to chance: %s", (first, second, isOpen) => {
+    const texts = [
+      `${ETH0}${STATIC}gateway=10.1.0.1\n${first}`,
+      `${ETH1}${OTHER}gateway=10.2.0.1\n${second}`,
+    ];
+    expect(said(read(texts)).includes("unmodelled metric-order")).toBe(isOpen);
   });
 });
 
@@ -231,7 +314,6 @@ describe("NetworkManager", () => {
     ["missing-key", `${ETH0}[ipv4]\nmethod=auto\ngateway=10.1.0.1`],
     ["missing-key", `${ETH0}${STATIC}[ipv6]\nmethod=manual`],
     ["missing-key", `${ETH0}master=br0`],
-    ["missing-key", "[connection]\ntype=loopback"],
     ["refused-value", `${ETH0}uuid=my-lan`],
     ["refused-value", `${ETH0}${STATIC}method=static`],
     ["refused-value", `${ETH0}${STATIC}gateway=`],
@@ -253,6 +335,18 @@ describe("NetworkManager", () => {
     const found = read([`${ETH0}${STATIC}${line}`]);
     expect(said(found)).toEqual(expected);
     expect(commands(found)).toEqual(commands(read([`${ETH0}${STATIC}`])));
+  });
+
+  it("takes a loopback without its group, as nmstate writes it", () => {
+    const found = read(["[connection]\ntype=loopback\n[ipv4]\nmethod=manual\naddress0=127.0.0.1/8"]);
+    expect([...commands(found, /addr|route/), ...said(found)]).toEqual([
+      "ip route append 127.0.0.0/8 dev lo proto kernel metric 30 src 127.0.0.1",
+    ]);
+  });
+
+  it("loses the options of a route behind one that it does not know", () => {
+    const found = read([`${ETH0}${STATIC}route1=10.5.0.0/16\nroute1_options=metric=1,table=8`]);
+    expect([...commands(found, /table/), ...said(found)]).toEqual(["error ignored-value"]);
   });
 
   it("passes over backups, and no message repeats a line that may be a secret", () => {

@@ -62,6 +62,14 @@ export function parseIpv6(setting: Setting): Profile["ipv6"] {
   ];
 }
 
+/** Whether `[ipv6]` makes the link take a metric that IPv4 of another link would have had. */
+export function parseIpv6Metric(setting: Setting): Profile["ipv6Metric"] {
+  const method = textOf(setting, "method")?.value ?? "auto";
+  const hasOwn = /^\d/.test(textOf(setting, "route-metric")?.value ?? "");
+  if (hasOwn || method === "disabled" || method === "ignore") return "none";
+  return method === "manual" ? "counted" : "perhaps";
+}
+
 function keepIpv6(text: string): string | null {
   return parseIPv6(text) === null ? null : text;
 }

@@ -4,7 +4,7 @@ import type { Issue } from "#model/index.js";
 import type { Keyfile } from "./keyfile.js";
 import { keyfileIssue } from "./messages.js";
 import { parseDevice, parseVlans } from "./parse-device.js";
-import { parseIpv4, parseIpv6 } from "./parse-ip.js";
+import { parseIpv4, parseIpv6, parseIpv6Metric } from "./parse-ip.js";
 import type { Match, Profile } from "./profile.js";
 import {
   booleanOf,
@@ -155,13 +155,18 @@ function parseIp(given: {
   readonly type: string;
   readonly controller: Placed<string> | null;
   readonly gaps: Issue[];
-}): Pick<Profile, "ipv4" | "ipv6"> {
+}): Pick<Profile, "ipv4" | "ipv6" | "ipv6Metric"> {
   const { settings, type, controller, gaps } = given;
   const [ipv4, ipv6] = [settings("ipv4"), settings("ipv6")];
   const usual = type === "wireguard" || type === "dummy" || type === "loopback" ? "disabled" : "auto";
-  if (controller === null) return { ipv4: parseIpv4(ipv4, usual, gaps), ipv6: parseIpv6(ipv6) };
+  if (controller === null)
+    return { ipv4: parseIpv4(ipv4, usual, gaps), ipv6: parseIpv6(ipv6), ipv6Metric: parseIpv6Metric(ipv6) };
   const [address] = parseIpv4(ipv4, usual, []).addresses;
   parseIpv6(ipv6);
   if (address !== undefined) ipv4.issues.push(keyfileIssue("port-address", address.source, controller.value));
-  return { ipv4: parseIpv4({ ...ipv4, isGiven: false, entries: new Map() }, "disabled", gaps), ipv6: [] };
+  return {
+    ipv4: parseIpv4({ ...ipv4, isGiven: false, entries: new Map() }, "disabled", gaps),
+    ipv6: [],
+    ipv6Metric: "none",
+  };
 }

@@ -9,6 +9,7 @@ import { type Setting, textOf } from "./settings.js";
 const isNumber = (text: string): boolean => /^\d+$/.test(text) && parseUnsigned(text) !== null;
 const isBoolean = (text: string): boolean => /^(?:true|yes|on|1|false|no|off|0)$/i.test(text);
 const NUMBERS = /^(?:table|tos|scope|weight|mtu|advmss|cwnd|initcwnd|initrwnd|window|rto_min)$/;
+const OTHERS = /^(?:onlink|quickack|lock-.*|src|from|type)$/;
 
 /** Reads a route with its `routeN_options`. */
 export function parseRoute(setting: Setting, item: Item<IPv4>, gaps: Issue[]): ProfileRoute {
@@ -35,7 +36,7 @@ export function parseRoute(setting: Setting, item: Item<IPv4>, gaps: Issue[]): P
   };
 }
 
-/** One number or truth value that is none costs all options of the route; nm_utils_parse_variant_attributes. */
+/** One number or truth value that is none costs all options of the route, and an unknown name those behind it; nm_utils_parse_variant_attributes. */
 function parseOptions(setting: Setting, key: string): ReadonlyMap<string, string> {
   const text = textOf(setting, key);
   if (text === null) return new Map();
@@ -45,7 +46,8 @@ function parseOptions(setting: Setting, key: string): ReadonlyMap<string, string
   });
   const isWrong = ([name, value]: readonly [string, string]): boolean =>
     NUMBERS.test(name) ? !isNumber(value) : /^(?:onlink|lock-.*)$/.test(name) && !isBoolean(value);
-  if (!pairs.some(isWrong)) return new Map(pairs);
+  const stranger = pairs.slice(0, -1).findIndex(([name]) => !NUMBERS.test(name) && !OTHERS.test(name));
+  if (stranger < 0 && !pairs.some(isWrong)) return new Map(pairs);
   setting.issues.push(keyfileIssue("ignored-value", text.source, "`NAME=VALUE,...`", key, text.value));
-  return new Map();
+  return new Map(pairs.some(isWrong) ? [] : pairs.slice(0, stranger));
 }

@@ -25,6 +25,8 @@ export interface Profile {
   readonly portVlans: readonly Placed<VlanRange>[];
   readonly ipv4: Ipv4Setting;
   readonly ipv6: readonly Omit<Ipv6Fact, "link">[];
+  /** Whether IPv6 takes one of the metrics that are counted; `perhaps` where that hangs on a router. */
+  readonly ipv6Metric: "counted" | "perhaps" | "none";
   /** What is not modelled, and counts only where the profile is active. */
   readonly gaps: readonly Issue[];
 }

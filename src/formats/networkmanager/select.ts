@@ -41,7 +41,8 @@ export function chooseProfiles(all: readonly Profile[], choosing: Choosing): rea
   forCards.sort((a, b) => b.priority - a.priority || Number(isLoose(a)) - Number(isLoose(b)));
   for (const profile of forCards) takeCard(profile, cards, chosen, choosing);
   const lowerOf = (profile: Profile): LinkName | null => findLower(profile, { all, chosen, cards });
-  for (const profile of wanted.filter((one) => !needsCard(one))) {
+  const active = wanted.filter((one) => !needsCard(one) || [...chosen.values()].includes(one));
+  for (const profile of active.filter((one) => !needsCard(one) && isCalled(one, active))) {
     const link = madeLink(profile, lowerOf(profile));
     if (link === null) issues.push(withoutLink(profile));
     else take(profile, link, chosen, issues);
@@ -71,6 +72,13 @@ function atBoot(all: readonly Profile[], issues: Issue[]): readonly Profile[] {
   for (const { source, id, whyNotAtBoot } of all.filter((profile) => !wanted.has(profile)))
     issues.push(keyfileIssue("not-at-boot", source, id, whyNotAtBoot ?? "a VPN never starts by itself"));
   return [...wanted];
+}
+
+/** A port that has lost its card brings no controller up. */
+function isCalled(profile: Profile, active: readonly Profile[]): boolean {
+  return (
+    profile.whyNotAtBoot === null || active.some((one) => isPortOf(one, profile) || isPortOf(profile, one))
+  );
 }
 
 function isPortOf({ controller }: Profile, { name, uuid }: Profile): boolean {

@@ -34,8 +34,6 @@ export function verifyProfile(settings: (name: string) => Setting, type: string)
 }
 
 function verifyLoopback(own: Setting, settings: (name: string) => Setting): void {
-  if (!own.isGiven)
-    own.issues.push(keyfileIssue("missing-key", own.source, "[loopback]", "a profile of that type"));
   for (const name of ["ipv4", "ipv6"]) {
     const method = textOf(settings(name), "method");
     if (method !== null && /^(?:disabled|link-local|shared)$/.test(method.value))

@@ -1,0 +1,94 @@
+import { formatIPv4, formatPrefix, hostPrefix } from "#ip/index.js";
+import {
+  type BootStep,
+  bootHost,
+  emptyConfiguration,
+  type Host,
+  hostId,
+  type Issue,
+  lookUpGateway,
+} from "#model/index.js";
+import { habitStep, type IpSteps, type PlacedRoute, type Ranked, routeStep } from "./convert-ip.js";
+import { stepOf } from "./convert-links.js";
+import { keyfileIssue } from "./messages.js";
+
+/** A link with what its profile does to IPv4. */
+export interface Configured extends IpSteps {
+  readonly ranked: Ranked;
+}
+
+/**
+ * All steps of a link. Where the kernel finds nothing for a gateway, NetworkManager adds a plain route to it and tries again
+ * (nm-platform.c, nm_platform_ip_route_sync). It does not where a route or rule discards the gateway.
+ */
+export function stepsWithGateways(link: Configured): readonly BootStep[] {
+  let host = link.routed.length === 0 ? null : bootNear([link]);
+  const near = [...link.near];
+  for (const route of link.routed) {
+    if (host === null || route.gateway === null || answerOf(host, route) !== "nothing") continue;
+    const way = { destination: hostPrefix(route.gateway), gateway: null, preferredSource: null };
+    const added: PlacedRoute = { ...route, ...way, scope: "link" };
+    near.push(habitStep(added));
+    host = { ...host, routes: [...host.routes, added] };
+  }
+  return [...near, ...link.routed.map(routeStep), ...link.settings];
+}
+
+/** Routes that the kernel takes or refuses by the order in which links come up, or after which the daemon's next try is not modelled. */
+export function findDoubtfulRoutes(links: readonly Configured[]): readonly Issue[] {
+  return [...findForeignSources(links), ...(links.some(canHideGateway) ? findHiddenGateways(links) : [])];
+}
+
+function findForeignSources(links: readonly Configured[]): readonly Issue[] {
+  const has = ({ ranked }: Configured, ip: number | null): boolean =>
+    ranked.profile.ipv4.addresses.some(({ value }) => value.address === ip);
+  return links.flatMap((link) =>
+    link.ranked.profile.ipv4.routes.flatMap(({ preferredSource: ip, source }) => {
+      const owner = ip === null || has(link, ip) ? undefined : links.find((other) => has(other, ip));
+      return ip === null || owner === undefined
+        ? []
+        : [keyfileIssue("source-order", source, link.ranked.link, formatIPv4(ip), owner.ranked.link)];
+    }),
+  );
+}
+
+function canHideGateway({ ranked: { profile } }: Configured): boolean {
+  return profile.ipv4.rules.length > 0 || profile.ipv4.routes.some(({ type }) => type !== "unicast");
+}
+
+function findHiddenGateways(links: readonly Configured[]): readonly Issue[] {
+  const together = bootNear(links);
+  return links
+    .filter(({ routed }) => routed.length > 0)
+    .flatMap((link) => {
+      const alone = bootNear([link]);
+      // The kernel answers for such a rule as if it had found nothing.
+      const mayRetry = alone.rules.some(({ action }) => action.kind === "unreachable");
+      return link.routed.flatMap((route) => {
+        const { destination, source } = route;
+        const answer = answerOf(alone, route);
+        if (answer !== answerOf(together, route))
+          return [keyfileIssue("gateway-order", source, formatPrefix(destination), link.ranked.link)];
+        return answer === "discarded" && mayRetry
+          ? [keyfileIssue("not-modelled", source, "a gateway behind a rule of type `unreachable`")]
+          : [];
+      });
+    });
+}
+
+function answerOf(host: Host, route: PlacedRoute): "found" | "discarded" | "nothing" {
+  if (route.gateway === null || route.isOnlink) return "found";
+  const found = lookUpGateway(host, route, route.gateway);
+  if (found === null) return "nothing";
+  return found === "error" ? "discarded" : "found";
+}
+
+/** The kernel as these links leave it before their first route with a gateway. */
+function bootNear(links: readonly Configured[]): Host {
+  const steps = links.flatMap(({ ranked: { link, profile }, near }) => [
+    stepOf({ kind: "link-up", link }, profile.source),
+    ...near,
+  ]);
+  const configuration = { ...emptyConfiguration(), steps };
+  return bootHost({ id: hostId("host"), configuration, hardware: [], sysctls: new Map() }).host;
+}
