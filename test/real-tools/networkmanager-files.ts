@@ -112,14 +112,12 @@ function ipv4Of(dice: Dice, index: number): readonly (string | false)[] {
       "table=100",
       "table=254",
       `src=${net}.0.2`,
+      `src=${dice.pick("10.1.0.2", "10.9.9.9")}`,
+      "from=10.9.9.0/24",
       ...typed,
       ...(/\.[19]\b/.test(tail) ? ["onlink=true"] : []),
     );
-    // A blackhole for all makes the kernel refuse gateways off the link, on other cards by chance.
-    const to =
-      tail !== "" && dice.chance(10)
-        ? "0.0.0.0/0"
-        : `192.${168 + index}.${n}.${dice.pick("0/24", "5/24", "7/32")}`;
+    const to = dice.chance(15) ? "0.0.0.0/0" : `192.${168 + index}.${n}.${dice.pick("0/24", "5/24", "7/32")}`;
     return [`route${n + 1}=${to}${tail}`, dice.chance(35) && `route${n + 1}_options=${option}`];
   });
   const selector = dice.pick(
@@ -129,9 +127,13 @@ function ipv4Of(dice: Dice, index: number): readonly (string | false)[] {
     "not from 10.0.0.0/8",
     "iif lo",
   );
-  // A rule that drops the host's own packets makes the kernel refuse gateways, on other cards by chance.
-  const dropping = /^(?:not|iif)/.test(selector) ? [] : ["type blackhole"];
-  const action = dice.pick("table 100", "lookup main", ...dropping, "suppress_prefixlength 0 table 254");
+  const action = dice.pick(
+    "table 100",
+    "lookup main",
+    "type blackhole",
+    "type unreachable",
+    "suppress_prefixlength 0 table 254",
+  );
   return [
     "method=manual",
     ...more,
@@ -139,7 +141,7 @@ function ipv4Of(dice: Dice, index: number): readonly (string | false)[] {
     (style === "key" || style === "both") && `gateway=${gateway()}`,
     ...routes.flat(),
     dice.chance(20) && `routing-rule1=priority ${100 + index} ${selector} ${action}`,
-    (index > 0 || dice.chance(25)) &&
+    dice.chance(index > 0 ? 70 : 25) &&
       `route-metric=${dice.pick("0", "20", "700").replace(/.$/, String(index))}`,
     dice.chance(12) && "route-table=100",
     dice.chance(12) && "never-default=true",

@@ -1,24 +1,8 @@
 import { expect, it } from "vitest";
 import { randomTrials, runCampaign } from "./campaign.js";
 import { KEYFILES, randomKeyfiles } from "./networkmanager-files.js";
-import type { RealTool, Trial } from "./trial.js";
-
-const NETWORK_MANAGER: RealTool = {
-  name: "NetworkManager",
-  dialect: "networkmanager",
-  entry: KEYFILES,
-  host: { os: "debian", versions: {} },
-  hasReadOnlySys: true,
-  quietMs: 200,
-  start: `chmod 600 /${KEYFILES}/*
-printf '[main]\\nplugins=keyfile\\nno-auto-default=*\\ndns=none\\nauth-polkit=false\\n' >/etc/NetworkManager/NetworkManager.conf
-rm /etc/NetworkManager/dispatcher.d/01-ifupdown
-mkdir -p /run/dbus; dbus-uuidgen >/etc/machine-id; dbus-daemon --system --fork
-NetworkManager --debug --log-level=WARN &
-nm-online -q -s -t 20`,
-  // NetworkManager brings up the cards without a profile too.
-  normalise: (line) => line.replace(/^(link eth\d .*) up \w+/, "$1"),
-};
+import { NETWORK_MANAGER } from "./networkmanager-tool.js";
+import type { Trial } from "./trial.js";
 
 const HEAD = "[ipv6]\nmethod=disabled\n[connection]\ntype=ethernet\ninterface-name=eth0\n";
 const STATIC = "[ipv4]\nmethod=manual\naddress1=10.1.0.2/24\n";
@@ -57,6 +41,15 @@ const DOUBTS: Readonly<Record<string, string>> = {
   "any card": `${HEAD.replace("interface-name=eth0\n", "")}${STATIC}`,
   "the loopback": `${HEAD}type=loopback\ninterface-name=lo\n[loopback]\n${STATIC}`,
   "an address of the loopback": `[connection]\ntype=loopback\n[loopback]\n${STATIC}address2=10.2.0.2/32\n`,
+  "the loopback as nmstate writes it":
+    "[connection]\ntype=loopback\n[ipv4]\nmethod=manual\naddress0=127.0.0.1/8\n",
+  "an unknown option first": `${HEAD}${STATIC}route1=10.5.0.0/16\nroute1_options=metric=1,table=8\n`,
+  "an unknown option between": `${HEAD}${STATIC}route1=10.5.0.0/16\nroute1_options=table=8,metric=1,src=10.1.0.2\n`,
+  "a blackhole for all": `${HEAD}${STATIC}gateway=172.30.0.1\nroute1=0.0.0.0/0,,900\nroute1_options=type=blackhole\n`,
+  "a foreign source": `${HEAD}${STATIC}route1=10.5.0.0/16,172.30.0.1\nroute1_options=src=10.9.9.9\n`,
+  "a gateway in another table": `${HEAD}${STATIC}route-table=7\nroute1=10.5.0.0/16,10.1.0.1\nroute1_options=table=8,src=10.1.0.2\nroute2=10.6.0.0/16,10.1.0.1,5\nroute2_options=table=8\n`,
+  "a rule that drops its own packets": `${HEAD}${STATIC}gateway=172.30.0.1\nrouting-rule1=priority 5 iif lo type blackhole\n`,
+  "a shared link": `${HEAD}[ipv4]\nmethod=shared\n`,
   "an empty group of the long name": `${HEAD}${STATIC}[802-3-ethernet]\n[ethernet]\nmtu=1400\n`,
   "no method": `${HEAD}[ipv4]\naddress1=10.1.0.2/24\n`,
   "no method of IPv6": `${HEAD.replace("method=disabled\n", "")}${STATIC}`,
@@ -73,5 +66,8 @@ it("NetworkManager decides what its manual leaves open as the reader does.", asy
 });
 
 it("NetworkManager leaves the kernel as the reader says.", async () => {
-  expect(await runCampaign(NETWORK_MANAGER, randomTrials(randomKeyfiles))).toEqual([]);
+  // Cards without a metric count from 100 in the order in which they come up; the reader warns of that.
+  const normalise = (line: string): string | null =>
+    NETWORK_MANAGER.normalise?.(line.replace(/ metric 10[12] /, " metric 100 ")) ?? null;
+  expect(await runCampaign({ ...NETWORK_MANAGER, normalise }, randomTrials(randomKeyfiles))).toEqual([]);
 });
