@@ -10,6 +10,8 @@ export interface Lease {
    */
   readonly kind: "wired" | "uplink" | "way-out" | "reserved";
   readonly routes: readonly LeasedRoute[];
+  /** Only in plans, of a `wired` one that the change leaves alone: the proof leaves its flows out, and they are tried with what it may be. */
+  readonly isTried?: true;
   /** The rule that comes with the lease and leads packets for its network to a table; missing: the network is in `main`. */
   readonly networkRule?: { readonly priority: number; readonly table: number };
 }

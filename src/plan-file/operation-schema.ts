@@ -26,6 +26,7 @@ export const leaseSchema = z.strictObject({
   link: name,
   kind: z.enum(["wired", "uplink", "way-out", "reserved"]),
   routes: z.array(z.strictObject({ table: count, destination: network, metric: count })),
+  isTried: z.literal(true).exactOptional(),
   networkRule: z.strictObject({ priority: count, table: count }).exactOptional(),
 });
 

@@ -25,6 +25,7 @@ import {
   type RatedChange,
   rateMeasured,
   renderSteps,
+  tryLeases,
 } from "#planning/index.js";
 import type { Effort, Witness } from "#prove/index.js";
 import { buildCompareExpected } from "./compare-expected.js";
@@ -88,7 +89,7 @@ function provePhases(read: JoinedPlan, changes: readonly HostChange[], phases: r
   const { before, after, target } = read;
   const clusters = clustersOf(read.plan);
   const operator = operatorOf(read.plan);
-  const rated = rateMeasured({
+  const asked = {
     before,
     after,
     target,
@@ -97,7 +98,8 @@ function provePhases(read: JoinedPlan, changes: readonly HostChange[], phases: r
     operator,
     invariants: invariantsOf(read.plan),
     measured: measuredOf(read.plan),
-  });
+  };
+  const rated = rateMeasured(asked);
   const strategy = read.plan.strategy ?? "live";
   const claimed = { clusters, strategy, changes, phases, before };
   const quorum = checkTurns(claimed) ?? findRefusedPeer(claimed);
@@ -113,6 +115,8 @@ function provePhases(read: JoinedPlan, changes: readonly HostChange[], phases: r
   }
   const end = judgeMemories({ read, changes, phases, rated });
   if (end !== null) return end;
+  const risk = tryLeases(asked, { phases, strategy });
+  if (risk !== null) return { kind: "unknown", problem: risk.why, phase: null, witness: null };
   return { kind: "proved", phases: efforts };
 }
 

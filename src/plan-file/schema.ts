@@ -112,6 +112,7 @@ const caveat = z.strictObject({
     "setting",
     "known-setting",
     "unmodelled",
+    "lease",
     "freed",
     "quorum",
     "packet-filter",

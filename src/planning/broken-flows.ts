@@ -7,7 +7,10 @@ import { type EndVerdicts, isDelivered, isLost, type RatedChange } from "./rate-
 export const LOSES_ROUTE =
   "this address stands for the networks outside, to which the host has no route any more";
 
-/** The same where the route is there. */
+/** Why a change with flows of `findUnknownFlows` is not proved. */
+export const UNKNOWN_FLOWS = "Some flows depend on what is not modelled.";
+
+/** Why a flow to an address of no host is broken where the route is there. */
 export const GETS_FILTERED = "this address stands for its network, and a rule drops what is sent there";
 
 /**

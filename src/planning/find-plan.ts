@@ -19,7 +19,13 @@ import {
   type Tried,
 } from "#plan/index.js";
 import { askFlow } from "./ask-flow.js";
-import { findBrokenFlows, findUnknownFlows, GETS_FILTERED, LOSES_ROUTE } from "./broken-flows.js";
+import {
+  findBrokenFlows,
+  findUnknownFlows,
+  GETS_FILTERED,
+  LOSES_ROUTE,
+  UNKNOWN_FLOWS,
+} from "./broken-flows.js";
 import { expectFlows } from "./expected-flows.js";
 import { findRefusedPeer } from "./find-refused-peer.js";
 import { noteBackends } from "./note-backends.js";
@@ -32,8 +38,10 @@ import {
   type PlanWitness,
   type ProvedPhaseProof,
 } from "./proof.js";
-import { type MeasuredFlow, rateMeasured } from "./rate-measured.js";
+import type { RatedChange } from "./rate-flows.js";
+import { type MeasuredChange, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
 import { findTouchedLease, settleLeases } from "./settle-leases.js";
+import { tryLeases } from "./try-leases.js";
 
 /** A change between two networks that both passed their checks. */
 export interface PlanTask {
@@ -86,11 +94,10 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
   const others = findOtherCni(found.changes);
   if (others.length > 0) return refused(describeOtherCni(others));
   const change: Change = { before, after, changes: found.changes, measured: task.measured ?? [] };
-  const rated = rateMeasured({ ...task, before, after, target: task.after, changes: found.changes });
-  const unknown = findUnknownFlows(rated);
-  if (unknown.length > 0) return unproved("Some flows depend on what is not modelled.", unknown);
-  const broken = findBrokenFlows(rated, after);
-  if (broken.length > 0) return { ...refused(describeBroken(broken)), broken };
+  const asked = { ...task, before, after, target: task.after, changes: found.changes };
+  const rated = rateMeasured(asked);
+  const atEnds = refuseEnds(asked, rated);
+  if (atEnds !== null) return atEnds;
   const budget = newWalkBudget();
   const all = budget.left;
   let proofs = 0;
@@ -111,20 +118,34 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
       after,
       kinds: task.helpers ?? HELPER_KINDS,
       judge: (changes) => {
-        const again = rateMeasured({ ...task, before, after, target: task.after, changes });
+        const again = rateMeasured({ ...asked, changes });
         return { rate: again.rate, prove: observed(buildProve(again, budget)) };
       },
       askFlow,
       classOf: (host) => rated.labels.get(host) ?? host,
     },
   });
-  return admitRefusedPeer(admitTouchedLease(conclude(change, tried)), task.clusters);
+  return admitRefusedPeer(admitTouchedLease(conclude(change, tried), asked), task.clusters);
+}
+
+/** What the two ends alone say against a change, or null. */
+function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | null {
+  const unknown = findUnknownFlows(rated);
+  if (unknown.length > 0) return unproved(UNKNOWN_FLOWS, unknown);
+  const broken = findBrokenFlows(rated, asked.after);
+  if (broken.length > 0) return { ...refused(describeBroken(broken)), broken };
+  const risk = tryLeases(asked, null);
+  return risk === null ? null : unproved(risk.why, risk.flows);
 }
 
 /** Helper stages may touch what the change itself leaves alone. */
-function admitTouchedLease(outcome: PlanOutcome): PlanOutcome {
-  const why = outcome.kind === "proved" ? findTouchedLease(outcome.change, outcome.change.changes) : null;
-  return why === null ? outcome : unproved(why);
+function admitTouchedLease(outcome: PlanOutcome, asked: MeasuredChange): PlanOutcome {
+  if (outcome.kind !== "proved") return outcome;
+  const { changes } = outcome.change;
+  const why = findTouchedLease(outcome.change, changes);
+  if (why !== null) return unproved(why);
+  const risk = tryLeases({ ...asked, changes }, outcome);
+  return risk === null ? outcome : unproved(risk.why, risk.flows);
 }
 
 function unproved(why: string, flows: readonly BrokenFlow[] = []): PlanOutcome {

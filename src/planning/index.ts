@@ -18,6 +18,7 @@ export { findUnforwarded } from "./find-unforwarded.js";
 export { findInvariant, indexOwners } from "./invariants.js";
 export { findRule } from "./judge-at-end.js";
 export { keepFilters } from "./keep-filters.js";
+export { findTriedHosts } from "./lease-trials.js";
 export { findUnknownValue, withoutMadeUp } from "./made-up-values.js";
 export { routeTo } from "./moved-ways.js";
 export { noteSettings } from "./note-endpoints.js";
@@ -29,5 +30,6 @@ export { isExplained, type MeasuredFlow, rateMeasured } from "./rate-measured.js
 export { renderStep, renderSteps } from "./render-step.js";
 export { findOtherTreatment } from "./same-treatment.js";
 export { settleLeases } from "./settle-leases.js";
+export { tryLeases } from "./try-leases.js";
 export { isWayBack, revertCommands, revertOperations } from "./undo-step.js";
 export { describeBackProblem, judgeWayBack } from "./way-back.js";

@@ -2,6 +2,7 @@ import type { Verdict } from "#dataplane/index.js";
 import type { Flow, HostId } from "#model/index.js";
 import type { FlowRating } from "#plan/index.js";
 import { indexOwners } from "./invariants.js";
+import { findTriedHosts } from "./lease-trials.js";
 import {
   type ChangeToRate,
   type EndVerdicts,
@@ -29,7 +30,11 @@ export interface MeasuredChange extends ChangeToRate {
  */
 export function rateMeasured({ measured = [], ...change }: MeasuredChange): RatedChange {
   if (change.changes.length === 0) return askNothing(rateFlows(change));
-  if (measured.length === 0) return rateOnce(change);
+  const rated = measured.length === 0 ? rateOnce(change) : correctByMeasured(change, measured);
+  return findTriedHosts(change.before).length === 0 ? rated : leaveOutUnknown(rated);
+}
+
+function correctByMeasured(change: ChangeToRate, measured: readonly MeasuredFlow[]): RatedChange {
   const ownerOf = indexOwners(stageHosts(change.before, change.changes));
   const rated = rateFlows({
     ...change,
@@ -54,6 +59,18 @@ function askNothing(rated: RatedChange): RatedChange {
   return {
     ...rated,
     rate: (flow) => ({ ...rated.rate(flow), loopsBefore: true, stated: "free", exits: null }),
+  };
+}
+
+/** Beside leases that are tried, `tryLeases` answers for all that is unknown without them, whatever the cause. */
+function leaveOutUnknown(rated: RatedChange): RatedChange {
+  return {
+    ...rated,
+    rate: (flow) => {
+      const { before = [], after = [] } = rated.verdicts(flow) ?? {};
+      const isUnknown = before.includes("unknown") || after.includes("unknown");
+      return isUnknown ? { ...rated.rate(flow), stated: "free", exits: null } : rated.rate(flow);
+    },
   };
 }
 

@@ -25,7 +25,7 @@ const CHANGED: Issue = {
 
 /**
  * Both ends of a change as a plan may take them. An uplink that is the same at both is a way out of the fleet, like any gateway that is no host
- * of it. A host whose leases differ is unknown at the end: they are not Pointsman's to command.
+ * of it; one on a shared wire is tried. A host whose leases differ is unknown at the end: they are not Pointsman's to command.
  */
 export function settleLeases({ before, after }: SnapshotEnds): SnapshotEnds {
   const old: Host[] = [];
@@ -81,12 +81,19 @@ function settle(host: Host, other: Host): Host {
       routes.map((route) => [`${route.table} ${formatPrefix(route.destination)} ${route.metric}`, route]),
     );
     const sorted = [...byText].sort(([one], [next]) => (one < next ? -1 : 1));
-    return lease.kind === "wired" ? { ...lease, routes: sorted.map(([, route]) => route) } : lease;
+    if (lease.kind !== "wired") return lease;
+    const isTried = lease.networkRule === undefined && !hasLeasedPods(host);
+    return { ...lease, routes: sorted.map(([, route]) => route), ...(isTried && { isTried }) };
   };
   const unmodelled = host.unmodelled.map(
     (issue): Issue => (issue.lease === undefined ? issue : { ...issue, lease: settled(issue.lease) }),
   );
   return { ...host, unmodelled };
+}
+
+/** No stand-in for an address says what flannel makes of it. */
+function hasLeasedPods({ unmodelled }: Host): boolean {
+  return unmodelled.some(({ code }) => code === "overlay/leased-node-link");
 }
 
 /** Whether the links that leases stand on, their learnt routes, or the addresses that stay on them differ between stages. */

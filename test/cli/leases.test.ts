@@ -157,19 +157,65 @@ describe("A plan beside an uplink", () => {
     expect([planned.code, proved.code]).toEqual([0, 0]);
   });
 
-  it("names the flows of a lease on the LAN, and takes no new network there for a change of it", async () => {
-    const fleet = (files["pointsman.yaml"] ?? "").replace("ports: [", "ports: [{ host: c, link: eth0 }, ");
-    const [planned] = await plan(
-      { ...files, "pointsman.yaml": fleet, c: stanza("eth0", "dhcp") },
-      { r: `${LAN}  up ip addr add 10.5.0.1/24 dev eth0\n${stanza("eth1", "dhcp")}` },
-    );
-    expect(planned.stdout + planned.stderr).toContain("c to 10.0.0.1: unknown");
-  });
-
   it("is refused where a host loses its way to it", async () => {
     const [planned] = await plan(files, { b: stanza("eth0", "static", "address 10.0.0.2/24") });
     expect(planned.stdout + planned.stderr).toContain("no route");
     expect(planned.code).not.toBe(0);
+  });
+});
+
+describe("A plan beside a laptop without a reservation", () => {
+  const WAN = stanza("eth1", "dhcp");
+  const node = (address: string, gateway = "10.0.0.1", ...more: readonly string[]): string =>
+    stanza("eth0", "static", `address ${address}`, `gateway ${gateway}`, ...more);
+  const bare = home("ifupdown: r", { r: LAN + WAN, c: stanza("eth0", "dhcp") });
+  const fleet = (bare["pointsman.yaml"] ?? "").replace("ports: [", "ports: [{ host: c, link: eth0 }, ");
+  const files = { ...bare, "pointsman.yaml": fleet };
+
+  it.each([
+    ["another network on the router", { r: `${LAN}  up ip addr add 10.5.0.1/24 dev eth0\n${WAN}` }],
+    ["a gateway that is no host of the fleet", { b: node("10.0.0.2/24", "10.0.0.254") }],
+    ["a shorter prefix", { b: node("10.0.0.2/23") }],
+    ["another address on the laptop", { c: stanza("eth0", "dhcp", "up ip addr add 10.5.0.3/24 dev eth0") }],
+  ])("proves %s, and says what it left out", async (_, changed) => {
+    const [planned, proved] = await plan(files, changed);
+    expect(planned.stdout + planned.stderr).toMatch(/Proved.*Flows that take a lease of `c` are not proved/s);
+    expect([planned.code, proved.code]).toEqual([0, 0]);
+  });
+
+  it.each([
+    [
+      "its router moves",
+      { r: stanza("eth0", "static", "address 10.0.0.9/24") + WAN, b: node("10.0.0.2/24", "10.0.0.9") },
+      /If `c` has leased `10.0.0.\d+\/24` with the router `10.0.0.1`/,
+    ],
+    [
+      "a few addresses of the LAN are cut off",
+      { b: node("10.0.0.2/24", "10.0.0.1", "up ip route add blackhole 10.0.0.64/30") },
+      /If `c` has leased `10.0.0.6[4-7]\/24`/,
+    ],
+  ])("is unknown where %s", async (_, changed, said) => {
+    const [planned] = await plan(files, changed);
+    expect(planned.stdout + planned.stderr).toMatch(said);
+    expect(planned.stdout + planned.stderr).not.toContain("Proved");
+  });
+
+  it("moves its router once an invariant frees it", async () => {
+    const free = "invariants: [{ flow: { from: c, to: any }, expect: free, why: it renews }]\n";
+    const [planned] = await plan(
+      { ...files, "pointsman.yaml": fleet + free },
+      { r: stanza("eth0", "static", "address 10.0.0.9/24") + WAN, b: node("10.0.0.2/24", "10.0.0.9") },
+    );
+    expect(planned.stdout + planned.stderr).toContain("Proved");
+  });
+
+  it("is unknown where flannel takes the lease", async () => {
+    const clusters = "clusters: { main: { distribution: k3s, servers: [b], agents: [c] } }\n";
+    const [planned] = await plan(
+      { ...files, "pointsman.yaml": fleet.replace("role: other", "role: node") + clusters },
+      { b: node("10.0.0.2/23") },
+    );
+    expect(planned.stdout + planned.stderr).toContain("Some flows depend on what is not modelled");
   });
 });
 

@@ -258,7 +258,7 @@ function issueText(words: FactWords, { code, lease }: Issue): string {
   const routes = lease.routes.map(
     ({ table, destination, metric }) => `${table} ${words.ordered(networkName(destination))} ${metric}`,
   );
-  return `${lease.kind} ${word(lease.link)} ${JSON.stringify(lease.networkRule)} ${routes.join(" ")}`;
+  return `${lease.kind} ${lease.isTried} ${word(lease.link)} ${JSON.stringify(lease.networkRule)} ${routes.join(" ")}`;
 }
 
 function firewallText(words: FactWords, firewall: Firewall): string {

@@ -116,14 +116,16 @@ function chooseAnswer(walk: Walk, egress: Egress, { answers, domain, sender }: H
   return { kind: "resolved", mac };
 }
 
-/** Another host on the wire whose address there nobody knows. */
+/** Another host on the wire whose address there nobody knows. A plan tries that case apart. */
 function findTenant(walk: Walk, domain: Domain, asker: number): string | undefined {
   const found = walk.world.tenants.find(
     (host) =>
       host !== asker &&
       domain.byHost
         .get(host)
-        ?.some((leg) => stateOf(walk, host).leases.some(({ link }) => link === leg.link)),
+        ?.some((leg) =>
+          stateOf(walk, host).leases.some(({ link, isTried }) => link === leg.link && !isTried),
+        ),
   );
   return found === undefined ? undefined : walk.world.hosts[found]?.id;
 }

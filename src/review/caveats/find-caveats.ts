@@ -4,6 +4,7 @@ import { hostId } from "#model/index.js";
 import { type Caveat, changesIpv6, findHostIpv6 } from "#plan-file/index.js";
 import {
   describeBackProblem,
+  findTriedHosts,
   judgeWayBack,
   type PlanIntent,
   type PlanOutcome,
@@ -81,7 +82,9 @@ export function findStepCaveats(
     })
     .flatMap((command) => (command.startsWith(BY_HAND) ? [command.slice(BY_HAND.length)] : []));
   const [first] = byHand;
+  const tried = changes.size === 0 ? [] : findTriedHosts(outcome.change.before);
   return [
+    ...(tried.length === 0 ? [] : [caveat.leases(tried)]),
     ...findAwayCaveats({ ...outcome.change, clusters: given.clusters, strategy: outcome.strategy }),
     ...findRestartStepCaveats(outcome.change.changes, outcome.strategy),
     ...findFreedFlows(outcome, given),

@@ -29,6 +29,10 @@ export const caveat = {
     kind: "unmodelled",
     message: `The sides differ on ${names(hosts)} in what is not modelled, and what that does is unknown: ${what}`,
   }),
+  leases: (hosts: readonly HostId[]): Caveat => ({
+    kind: "lease",
+    message: `Flows that take a lease of ${names(hosts)} are not proved: the files do not say what it is. They held with sample addresses from each network of the segment, and with each router there. See that no lease has an address that the change gives out.`,
+  }),
   ipv6: (hosts: readonly HostId[]): Caveat => ({
     kind: "ipv6",
     message: `IPv6 changes on ${names(hosts)}, and the proof is about IPv4 alone: the addresses of IPv6 are measured when the plan is applied, and taken back with the rest.`,
