@@ -16,12 +16,13 @@ export interface SeededNetwork {
 /** An address from elsewhere: the live host has it. */
 const DYNAMIC = "boot/dynamic-address";
 
-/** What a cold boot of these files gives the hosts that are there: with their own Ethernet addresses, leases and pod networks. */
+/** What a cold boot of these files gives the hosts that are there: with their own Ethernet addresses, leases and pod networks. They run by `running` now. */
 export function deriveSeeded(
   live: Snapshot,
   files: { readonly fleet: Fleet; readonly configurations: ReadonlyMap<HostId, HostConfiguration> },
+  running = files.configurations,
 ): SeededNetwork {
-  const configurations = seedConfigurations(files.configurations, live);
+  const configurations = seedConfigurations(files.configurations, live, running);
   const derived = deriveSnapshot(seedFleet(files.fleet, live), configurations);
   const snapshot = useLiveMacs(derived.snapshot, live);
   const isWhole = ({ id, unmodelled }: Host): boolean =>

@@ -9,6 +9,7 @@ export { type CarriedChange, type Conflict, carryOver, type FileChange } from ".
 export { type ClaimedState, claimStated } from "./claim-stated.js";
 export { addressText, isSameRoute, isSet } from "./drift.js";
 export { fillUnread } from "./fill-unread.js";
+export { findEndedLeases } from "./find-ended-leases.js";
 export { findUnheld } from "./find-unheld.js";
 export { isUnread, type JoinedState, joinState } from "./join-state.js";
 export { hasLeaseSteps, seedConfigurations, withLeaseSteps } from "./seed-configuration.js";

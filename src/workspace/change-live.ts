@@ -1,6 +1,6 @@
 import { assume, deriveSeeded, joinLive, type Network, type SeededNetwork } from "#derive/index.js";
 import { renderOperation } from "#formats/iproute2/index.js";
-import { carryOver, claimStated, findUnheld, withoutPods } from "#live/index.js";
+import { carryOver, claimStated, findEndedLeases, findUnheld, withoutPods } from "#live/index.js";
 import { err, type Failure, type Issue, ok, type Result, type Snapshot } from "#model/index.js";
 import { findChangedFiles } from "#plan-file/index.js";
 import { say } from "./messages.js";
@@ -24,7 +24,9 @@ export function changeLive(
   if (!collected.ok) return collected;
   const joined = joinLive(collected.value, before, withoutPods(collected.value.snapshot));
   const booted = bootFiles(joined.snapshot, before);
-  const target = bootFiles(joined.snapshot, after);
+  const target = bootFiles(joined.snapshot, after, before.configurations);
+  const ended = findEndedLeases(joined.snapshot, booted.snapshot, target.snapshot);
+  if (ended.length > 0) return err(say.endsLease(ended));
   const lost = newlyFailed(booted, target);
   const { snapshot, signedByOthers } = claimStated(joined.snapshot, booted.snapshot);
   const { hosts, conflicts } = carryOver(snapshot, {
@@ -54,10 +56,14 @@ export function changeLive(
 
 type BootedFiles = Omit<SeededNetwork, "issues">;
 
-function bootFiles(live: Snapshot, { fleet, configurations, snapshot }: Network): BootedFiles {
+function bootFiles(
+  live: Snapshot,
+  { fleet, configurations, snapshot }: Network,
+  running = configurations,
+): BootedFiles {
   return fleet === null
     ? { snapshot, whole: snapshot, failedOverlay: [] }
-    : deriveSeeded(live, { fleet, configurations });
+    : deriveSeeded(live, { fleet, configurations }, running);
 }
 
 /** A pod network that is there now says nothing of whether it would be laid again after the change. */

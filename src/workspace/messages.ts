@@ -101,6 +101,12 @@ export const say = {
       conflicts,
       "Bring files and hosts into agreement first, or collect again if the host has changed since.",
     ),
+  endsLease: (conflicts: readonly Conflict[]): Failure =>
+    conflicting(
+      "Expected links to keep their leases: a DHCP client takes its address and routes away when it stops, even those that the new files state, and no plan covers that gap.",
+      conflicts,
+      "To keep an address, reserve it at the DHCP server. Else change one host at a time by hand, drained and from its console; then collect again, and plan the rest.",
+    ),
   saidAndNotHeld: (conflicts: readonly Conflict[], directory: string): Failure =>
     conflicting(
       "Expected a change to the files, but they already have it; only the hosts differ.",

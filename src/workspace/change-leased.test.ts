@@ -1,0 +1,75 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { plan } from "#app/index.js";
+import { renderSnapshot } from "#formats/iproute2/index.js";
+import { buildSnapshot } from "../../test/fleet-builder.js";
+import { withFiles } from "../../test/plan-files.js";
+import { changeLive } from "./change-live.js";
+import { openNetwork } from "./open-network.js";
+
+const FLEET = `version: 1
+name: home
+hosts: { n: { role: other, os: ubuntu, configuration: [{ netplan: n.yaml }] } }
+segments: { lan: { ports: [{ host: n, link: e0 }] } }
+`;
+const LEASED = "default via 10.0.0.1 dev e0 proto dhcp src 10.0.0.12 metric 100";
+const GATEWAY = "routes: [{to: default, via: 10.0.0.1}]";
+
+/** The commands that lead `n` from one text of its link to another, or why there are none. */
+function change(was: string, is: string, addresses: readonly string[], routes: readonly string[]): string {
+  const netplan = (rest: string): string => `network: {version: 2, ethernets: {e0: {${rest}}}}\n`;
+  const live = buildSnapshot({ n: { links: { e0: { on: "lan", addresses } }, routes } });
+  const state = [...renderSnapshot(live)].map(([path, text]) => [`state/${path}`, text]);
+  const files = { "pointsman.yaml": FLEET, "was/n.yaml": netplan(was), "is/n.yaml": netplan(is) };
+  return withFiles({ ...files, ...Object.fromEntries(state) }, (folder) => {
+    const [before, after] = ["was", "is"].map((tree) =>
+      openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }),
+    );
+    if (!before?.ok || !after?.ok) throw new Error("the files do not open");
+    const ends = changeLive(join(folder, "state"), { before: before.value, after: after.value });
+    if (!ends.ok) return ends.error.message;
+    const planned = plan({
+      from: { kind: "open", network: ends.value.before },
+      to: { kind: "open", network: ends.value.after },
+      names: { from: "was", to: "is" },
+      strategy: "auto",
+      version: "0",
+      overridesChecks: true,
+    });
+    if (!planned.ok) return planned.error.message;
+    const { file, outcome } = planned.value;
+    const steps = file?.phases.flatMap((phase) => phase.steps) ?? [];
+    const commands = steps.flatMap(({ operations }) => operations.map(({ command }) => command));
+    return commands.join("\n") || JSON.stringify(outcome);
+  });
+}
+
+describe("A change of a leased link, from a snapshot", () => {
+  it.each(["10.0.0.12/24", "10.0.0.12/23", "10.0.0.13/24"])("does not end the lease for %s", (address) => {
+    const said = change("dhcp4: true", `addresses: [${address}], ${GATEWAY}`, ["10.0.0.12/24"], [LEASED]);
+    expect(said).toContain("`n`: `10.0.0.12/24 dev e0` is leased");
+    expect(said).toContain("a DHCP client takes its address and routes away when it stops");
+  });
+
+  it("takes away an address that only the old files state", () => {
+    expect(
+      change(
+        "dhcp4: true, addresses: [10.5.0.1/24]",
+        "dhcp4: true",
+        ["10.0.0.12/24", "10.5.0.1/24"],
+        [LEASED],
+      ),
+    ).toBe("ip addr del 10.5.0.1/24 dev e0");
+  });
+
+  it("takes away a route that only the old files state, where the lease signs as they do", () => {
+    const routes = [
+      "default via 10.0.0.1 dev e0 proto static",
+      "10.9.0.0/16 via 10.0.0.2 dev e0 proto static",
+    ];
+    const was = "dhcp4: true, routes: [{to: 10.9.0.0/16, via: 10.0.0.2}]";
+    expect(change(was, "dhcp4: true", ["10.0.0.12/24"], routes)).toMatch(
+      /^ip route del unicast 10.9.0.0\/16 [^\n]*$/,
+    );
+  });
+});
