@@ -1,4 +1,13 @@
-import type { Fleet, FleetHost, HostConfiguration, Link, LinkName, Source } from "#model/index.js";
+import {
+  addTo,
+  type BootStep,
+  type Fleet,
+  type FleetHost,
+  type HostConfiguration,
+  type Link,
+  type LinkName,
+  type Source,
+} from "#model/index.js";
 import type { MacSource } from "./mac.js";
 
 /** Ethernet's own; no file of the fleet says what a port is set to before its configuration is applied. */
@@ -6,7 +15,7 @@ const DEFAULT_MTU = 1500;
 
 /**
  * The physical links of a host before its configuration is applied: those that the fleet's wiring, its `macs` or the facts of a device name, without the
- * ones that the configuration makes. A link that only the configuration names is for the boot to tell of.
+ * ones that the configuration makes; for a wired one of those, the ports below it. A link that only the configuration names is for the boot to tell of.
  */
 export function deriveHardware(
   fleet: Fleet,
@@ -20,13 +29,14 @@ export function deriveHardware(
   );
   const wired = wiredLinks(fleet, host);
   const stated = host.device?.links.map(({ name }) => name) ?? [];
-  const names = new Set([...wired.keys(), ...host.macs.keys(), ...stated]);
+  const below = findPortsBelow(given.configuration, wired);
+  const names = new Set([...wired.keys(), ...host.macs.keys(), ...stated, ...below.keys()]);
   return [...names]
     .filter((name) => name !== "lo" && !made.has(name))
     .map((name) => ({
       name,
       type: { kind: "ethernet" } as const,
-      mac: host.macs.get(name) ?? given.macOf(host.id, name),
+      mac: host.macs.get(name) ?? host.macs.get(below.get(name) ?? name) ?? given.macOf(host.id, name),
       mtu: DEFAULT_MTU,
       isUp: false,
       hasCarrier: false,
@@ -34,6 +44,56 @@ export function deriveHardware(
       isNoArp: false,
       source: wired.get(name) ?? host.source,
     }));
+}
+
+/** A wired bridge without ports, such as one for guests, has no port to take an Ethernet address from. */
+export function withBridgeMacs(
+  fleet: Fleet,
+  host: FleetHost,
+  { configuration, macOf }: { readonly configuration: HostConfiguration; readonly macOf: MacSource },
+): HostConfiguration {
+  const wired = wiredLinks(fleet, host);
+  const lowers = indexLowers(configuration);
+  const give = (step: BootStep): BootStep => {
+    if (step.operation.kind !== "link-add") return step;
+    const { link } = step.operation;
+    if (link.type.kind !== "bridge" || link.mac !== null || !wired.has(link.name) || lowers.has(link.name))
+      return step;
+    const mac = host.macs.get(link.name) ?? macOf(host.id, link.name);
+    return { ...step, operation: { ...step.operation, link: { ...link, mac } } };
+  };
+  return { ...configuration, steps: configuration.steps.map(give) };
+}
+
+/** What lies below wired links that have nothing wired below them, each with that link where it is the first port of it. */
+function findPortsBelow(
+  configuration: HostConfiguration,
+  wired: ReadonlyMap<LinkName, Source>,
+): ReadonlyMap<LinkName, LinkName | null> {
+  const lowers = indexLowers(configuration);
+  return new Map(
+    [...wired.keys()].flatMap((top) => {
+      const found = new Set(lowers.get(top));
+      for (const name of found) for (const lower of lowers.get(name) ?? []) found.add(lower);
+      if ([...found].some((name) => wired.has(name))) return [];
+      return [...found]
+        .filter((name) => !lowers.has(name))
+        .map((name, place) => [name, place === 0 ? top : null] as const);
+    }),
+  );
+}
+
+function indexLowers({ steps }: HostConfiguration): ReadonlyMap<LinkName, readonly LinkName[]> {
+  const lowers = new Map<LinkName, LinkName[]>();
+  for (const { operation } of steps) {
+    if (operation.kind === "link-master" && operation.master !== null)
+      addTo(lowers, operation.master, operation.link);
+    if (operation.kind !== "link-add") continue;
+    const { name, type, master } = operation.link;
+    if (master !== null) addTo(lowers, master, name);
+    if (type.kind === "vlan") addTo(lowers, name, type.lower);
+  }
+  return lowers;
 }
 
 function wiredLinks(fleet: Fleet, host: FleetHost): ReadonlyMap<LinkName, Source> {

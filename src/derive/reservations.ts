@@ -1,4 +1,4 @@
-import { contains, DEFAULT_PREFIX, formatIPv4, formatPrefix, type IPv4, prefix } from "#ip/index.js";
+import { contains, DEFAULT_PREFIX, formatIPv4, type IPv4, prefix } from "#ip/index.js";
 import { hasLeaseSteps, withLeaseSteps } from "#live/index.js";
 import {
   type Address,
@@ -13,7 +13,7 @@ import {
   MAIN_TABLE,
   type Operation,
   operation,
-  type Route,
+  sayWay,
 } from "#model/index.js";
 import type { Hearer, HearersOf } from "./leases.js";
 
@@ -136,7 +136,7 @@ function noteOf({ link, source }: DynamicLink, { server, reservation, length, ga
   const { routes = [] } = reservation;
   const router = gateway === null ? "no router" : `the router \`${formatIPv4(gateway)}\``;
   const by =
-    routes === "unread" || routes.length === 0 ? router : `the routes ${routes.map(sayRoute).join(", ")}`;
+    routes === "unread" || routes.length === 0 ? router : `the routes ${routes.map(sayWay).join(", ")}`;
   return {
     code: "boot/dynamic-address",
     severity: "unmodelled",
@@ -146,8 +146,4 @@ function noteOf({ link, source }: DynamicLink, { server, reservation, length, ga
     message: `Link \`${link}\` gets \`${formatIPv4(reservation.ip)}/${length}\` and ${by} from a reservation of \`${server}\`.`,
     hint: "Nothing to do.",
   };
-}
-
-function sayRoute({ destination, gateway }: Pick<Route, "destination" | "gateway">): string {
-  return `\`${formatPrefix(destination)}${gateway === null ? "" : ` via ${formatIPv4(gateway)}`}\``;
 }

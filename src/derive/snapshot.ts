@@ -18,7 +18,7 @@ import { assumedDevices } from "./device-assumptions.js";
 import { deriveEtcdMembers } from "./etcd-members.js";
 import { deriveFirewalls } from "./firewalls.js";
 import { assumedHabits } from "./habits.js";
-import { deriveHardware } from "./hardware.js";
+import { deriveHardware, withBridgeMacs } from "./hardware.js";
 import { buildWires, placeLeases } from "./leases.js";
 import { buildMacSource, type MacSource } from "./mac.js";
 import { deriveOverlay, podNetworkOf } from "./overlay.js";
@@ -106,7 +106,10 @@ function boot(fleet: Fleet, host: FleetHost, given: Booting): BootedHost {
   const hardware = deriveHardware(fleet, host, { configuration, macOf: given.macOf });
   const result = bootHost({
     id: host.id,
-    configuration: withoutStatedHabits(host, configuration),
+    configuration: withoutStatedHabits(
+      host,
+      withBridgeMacs(fleet, host, { configuration, macOf: given.macOf }),
+    ),
     hardware,
     sysctls: platformSysctls(host),
   });

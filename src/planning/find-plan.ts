@@ -28,6 +28,7 @@ import {
 } from "./broken-flows.js";
 import { expectFlows } from "./expected-flows.js";
 import { findRefusedPeer } from "./find-refused-peer.js";
+import { findUnknownCable } from "./find-unknown-cable.js";
 import { noteBackends } from "./note-backends.js";
 import type { BrokenFlow, Change, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
 import {
@@ -88,7 +89,7 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
       `No sequence of kernel operations brings \`${found.host}\` to the target: ${found.remaining.slice(0, 3).join("; ")}${refusal}.`,
     );
   }
-  const touched = findTouchedLease(task, found.changes);
+  const touched = findTouchedLease(task, found.changes) ?? findUnknownCable(before.segments, found.changes);
   if (touched !== null) return unproved(touched);
   if (found.changes.length === 0 && task.changesBeside !== true) return { kind: "nothing-to-do" };
   const others = findOtherCni(found.changes);

@@ -10,6 +10,7 @@ import {
   type LinkName,
   leasesOf,
   linkOf,
+  linksBelow,
   MAIN_TABLE,
 } from "#model/index.js";
 import type { HostChange } from "#plan/index.js";
@@ -124,14 +125,8 @@ function isDisturbed(stages: readonly Host[]): boolean {
 
 /** The leased links, and below an uplink all that carries it: nobody follows its frames. */
 function findBearers(host: Host): readonly LinkName[] {
-  const withLower = (link: Link): readonly LinkName[] => [
-    link.name,
-    ...host.links
-      .filter(
-        ({ name, master }) => master === link.name || (link.type.kind === "vlan" && link.type.lower === name),
-      )
-      .flatMap(withLower),
-  ];
+  const withLower = (link: Link): readonly LinkName[] =>
+    [link, ...linksBelow(host.links, link)].map(({ name }) => name);
   return leasesOf(host).flatMap(({ link: name, kind }) => {
     const link = linkOf(host, name);
     if (kind !== "way-out") return [name];

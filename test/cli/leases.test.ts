@@ -99,6 +99,18 @@ describe("An uplink beside a LAN", () => {
     ).toEqual(["delivered", "delivered", "unknown", "lost"]);
   });
 
+  it.each([
+    ["pppoe", "eth1"],
+    ["pppoe", "eth1.7"],
+    ["dhcp", "eth1.7"],
+  ])("needs no wiring of the port below %s on %s", async (protocol, device) => {
+    const wan = `config interface wan\n option device ${device}\n option proto ${protocol}\n`;
+    const lab =
+      "config interface lab\n option device eth2\n option proto static\n option ipaddr 10.2.0.1/24\n";
+    const { stdout } = await run(save(home("uci: r/network", { "r/network": UCI_LAN + wan + lab })), "check");
+    expect(stdout.match(/found `eth[12]`/g)).toEqual(["found `eth2`"]);
+  });
+
   it("needs no wiring, unless no port of the files has any", async () => {
     const checked = async (r: string): Promise<string> =>
       (await run(save(home("ifupdown: r", { r })), "check")).stdout;
@@ -145,6 +157,36 @@ async function plan(files: Files, changed: Files): Promise<readonly [Answer, Ans
     await runHere(folder, ["prove", "plan.json"]),
   ];
 }
+
+describe("A segment that names a link which the files make", () => {
+  const address = "address 10.0.0.1/24";
+  const wired = (link: string, r: string): Files => {
+    const files = home("ifupdown: r", { r });
+    const fleet = (files["pointsman.yaml"] ?? "").replace("host: r, link: eth0", `host: r, link: ${link}`);
+    return { ...files, "pointsman.yaml": fleet };
+  };
+
+  it.each([
+    ["br0", stanza("br0", "static", address, "bridge_ports eth0 eth1")],
+    ["br0", stanza("br0", "static", address, "bridge_ports none")],
+    ["bond0", stanza("bond0", "static", address, "bond-slaves eth0 eth1")],
+    ["eth0.5", stanza("eth0.5", "static", address)],
+  ])("hears %s", async (link, r) => {
+    const folder = save(wired(link, r));
+    expect(await verdicts(folder, "b 10.0.0.1", "r 10.0.0.2")).toEqual(["delivered", "delivered"]);
+    expect((await run(folder, "check")).stdout).not.toContain("r:");
+  });
+
+  it("is proved for another address, and not for another port", async () => {
+    const files = wired("br0", stanza("br0", "static", address, "bridge_ports eth0 eth1"));
+    const said = async (...lines: readonly string[]): Promise<string> => {
+      const [planned, proved] = await plan(files, { r: stanza("br0", "static", ...lines) });
+      return `${proved.code} ${planned.stdout}${planned.stderr}`;
+    };
+    expect(await said("address 10.0.0.1/23", "bridge_ports eth0 eth1")).toMatch(/^0 .*Proved/s);
+    expect(await said(address, "bridge_ports eth0")).toMatch(/which port has the cable/);
+  });
+});
 
 describe("A plan beside an uplink", () => {
   const files = home("ifupdown: r", { r: LAN + stanza("eth1", "dhcp") });

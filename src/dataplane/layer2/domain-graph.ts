@@ -3,9 +3,11 @@ import {
   type Host,
   type Link,
   type LinkName,
+  linksBelow,
   type PortVlans,
   portsOfLink,
   type Segment,
+  standsOnPorts,
   vlansOfLink,
 } from "#model/index.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
@@ -83,6 +85,7 @@ export class DomainGraph {
   plugOf(host: number, name: LinkName, tag = 0): string | null {
     const link = this.#hosts[host]?.linkByName.get(name)?.link;
     if (link === undefined || !link.isUp || !link.hasCarrier) return null;
+    if (this.#isPlugged(host, link)) return this.#wire(host, name, tag);
     switch (link.type.kind) {
       case "bridge":
         return link.type.isVlanAware ? this.#plugOfAware(host, link, tag) : `bridge ${host} ${name} ${tag}`;
@@ -109,8 +112,10 @@ export class DomainGraph {
         cached(tagsByBridge, bridge, () => (this.#seesTags(host.host, bridge) ? tags : [0]));
       for (const { link } of host.links) {
         const master = link.master === null ? undefined : host.linkByName.get(link.master)?.link;
-        if (master?.type.kind === "bond") this.#joinBond(index, { port: link, bond: master, tags });
-        if (master?.type.kind === "bridge")
+        // Which of its ports has the cable is not known, and the others lead to nobody.
+        if (master === undefined || this.#isPlugged(index, master)) continue;
+        if (master.type.kind === "bond") this.#joinBond(index, { port: link, bond: master, tags });
+        if (master.type.kind === "bridge")
           this.#joinBridge(index, { port: link, bridge: master, tags: tagsAt(master) });
       }
     });
@@ -126,6 +131,19 @@ export class DomainGraph {
       !isPlain ||
       !ports.every(isEnd) ||
       [bridge, ...ports].some(({ name }) => vlansOfLink(host, name).length > 0)
+    );
+  }
+
+  /** A bridge, bond or VLAN that a segment names is a port of it, unless the wiring names a port of the host that it may stand for. */
+  #isPlugged(index: number, link: Link): boolean {
+    const host = this.#hosts[index]?.host;
+    if (host === undefined || !standsOnPorts(link)) return false;
+    const segmentOf = ({ name }: Link): string | undefined => this.#wires.get(`${host.id} ${name}`);
+    const own = segmentOf(link);
+    return (
+      own !== undefined &&
+      !host.links.some((other) => other.type.kind === "ethernet" && segmentOf(other) === own) &&
+      linksBelow(host.links, link).every((lower) => segmentOf(lower) === undefined)
     );
   }
 

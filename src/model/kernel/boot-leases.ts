@@ -1,8 +1,10 @@
 import { DEFAULT_PREFIX } from "#ip/index.js";
 import type { DynamicLink } from "../configuration.js";
-import { MAIN_TABLE, type Route } from "../host.js";
+import { type Host, type Link, MAIN_TABLE, type Route } from "../host.js";
+import type { LinkName } from "../identifiers.js";
 import type { Issue } from "../issue.js";
 import type { LeasedRoute } from "../lease.js";
+import { linksBelow, standsOnPorts } from "../links-below.js";
 import { sayOfBoot } from "./boot-messages.js";
 import { type Draft, findLink, vrfTableIn } from "./draft.js";
 import type { Refusal } from "./refusal.js";
@@ -21,6 +23,33 @@ export function leavesByLease(dynamic: readonly DynamicLink[], route: Route, dra
     dynamic.some(({ link }) => link === route.link) &&
     !draft.addresses.list.some(({ link }) => link === route.link)
   );
+}
+
+/**
+ * The ports that no wiring names and that carry a lease: they are the way to a provider, and no slip of the pen, where the files use a port that it
+ * does name. No reader says on which port a line is dialled: it is one that leads up to no address and no bridge.
+ */
+export function findUplinks(
+  { links, addresses }: Host,
+  {
+    dynamic,
+    unwired,
+  }: { readonly dynamic: readonly DynamicLink[]; readonly unwired: ReadonlyMap<LinkName, Issue> },
+): readonly LinkName[] {
+  const isWired = ({ name, type, isUp }: Link): boolean =>
+    type.kind === "ethernet" && isUp && !unwired.has(name);
+  if (dynamic.length === 0 || unwired.size === 0 || !links.some(isWired)) return [];
+  const isLeased = ({ name }: Link): boolean => dynamic.some(({ link }) => link === name);
+  const isUsed = ({ name, type }: Link): boolean =>
+    type.kind === "bridge" || addresses.some(({ link }) => link === name);
+  const isDialling = dynamic.some(({ protocol }) => protocol.startsWith("pppoe"));
+  const below = new Map(links.filter(standsOnPorts).map((link) => [link, linksBelow(links, link)]));
+  const isUplink = (port: Link): boolean => {
+    const above = [port, ...links.filter((link) => below.get(link)?.includes(port))];
+    const isLan = above.some((link) => !isLeased(link) && addresses.some((each) => each.link === link.name));
+    return isLeased(port) || (above.some(isLeased) && !isLan) || (isDialling && !above.some(isUsed));
+  };
+  return links.flatMap((link) => (unwired.has(link.name) && isUplink(link) ? link.name : []));
 }
 
 /** What each lease leaves open: its default route, and the routes of the files that hang on it. */

@@ -32,15 +32,17 @@ export const sayOfBoot = {
           ? ""
           : ` These routes hang on them: ${hanging
               .slice(0, 8)
-              .map(
-                (route) =>
-                  `\`${formatPrefix(route.destination)}${route.gateway === null ? "" : ` via ${formatIPv4(route.gateway)}`}\``,
-              )
+              .map(sayWay)
               .join(", ")}${hanging.length > 8 ? ` and ${hanging.length - 8} more` : ""}.`
       }`,
       "Flows that take this link are unknown, others are not. To know them, use a live snapshot (`--snapshot`), or name the link in `macs` and add the files of its DHCP server, with a reservation.",
     ]),
 } as const;
+
+/** Where a route leads and by which gateway, in backticks. */
+export function sayWay({ destination, gateway }: Pick<Route, "destination" | "gateway">): string {
+  return `\`${formatPrefix(destination)}${gateway === null ? "" : ` via ${formatIPv4(gateway)}`}\``;
+}
 
 /** What to do about a gateway that is no neighbour. */
 export function gatewayHint(connected: readonly Prefix[], gateway: string): string {

@@ -7,7 +7,7 @@ import { isOfIpv4 } from "../lease.js";
 import type { Operation } from "../operation.js";
 import { hasNetwork, networkOf } from "./address-network.js";
 import { applyOperation, carryOut } from "./apply.js";
-import { describeLeases, hangsOnLease, leavesByLease } from "./boot-leases.js";
+import { describeLeases, findUplinks, hangsOnLease, leavesByLease } from "./boot-leases.js";
 import { gatewayHint, sayOfBoot } from "./boot-messages.js";
 import { appendLink, changeLink, type Draft, draftOf, findLink, hostOf, setSysctl } from "./draft.js";
 import { isOfEtcd } from "./etcd-member.js";
@@ -71,16 +71,8 @@ export function bootHost(given: {
     ...(filter === undefined ? {} : { filter: { issue: filter, seesBridged: true } }),
     unmodelled,
   };
-  const uplinks = findUplinks(booted);
+  const uplinks = new Set(findUplinks(host, booted).map((name) => booted.unwired.get(name)));
   return { host, issues: [...booted.issues.filter((issue) => !uplinks.has(issue)), ...dynamic] };
-}
-
-/** A leased port that no wiring names is the way to a provider, and no slip of the pen, where the files use a port that it does name. */
-function findUplinks({ draft, dynamic, unwired }: Boot): ReadonlySet<Issue> {
-  const isWired = ({ name, type, isUp }: Link): boolean =>
-    type.kind === "ethernet" && isUp && !unwired.has(name);
-  const issues = dynamic.flatMap(({ link }) => unwired.get(link) ?? []);
-  return new Set(issues.length > 0 && hostOf(draft).links.some(isWired) ? issues : []);
 }
 
 function bareHost(given: {
