@@ -9,7 +9,7 @@ export { buildCheckInput } from "./check-input.js";
 export { findUnmetNeeds } from "./facts/cluster-needs.js";
 export { whyK3sDoesNotStart } from "./facts/k3s-start.js";
 export { modelEchoes } from "./facts/measured-echoes.js";
-export { addressesOf, type Member, type Placed, type Topology, topologyOf } from "./facts/topology.js";
+export { addressesOf, type Placed } from "./facts/topology.js";
 export { listed } from "./findings/evidence.js";
 export type { Advice, CheckInput, Finding, FindingSeverity, Rule } from "./findings/rule.js";
 export { isOfMeasurement } from "./rules/measured-differs.js";

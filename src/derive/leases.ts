@@ -1,7 +1,9 @@
-import { buildSnapshotWorld, type Domain } from "#dataplane/index.js";
+import { type Topology, topologyOf } from "#dataplane/index.js";
 import { formatPrefix, prefix } from "#ip/index.js";
 import {
   type Address,
+  addressesOfLink,
+  cached,
   type Host,
   type HostId,
   type Issue,
@@ -30,30 +32,24 @@ export interface Wires {
   readonly isClear: (host: HostId, link: LinkName) => boolean;
 }
 
-/** Indexes the wires of a network. */
+/** The wires of a network, by the names of its hosts. */
 export function buildWires(snapshot: Snapshot): Wires {
-  const world = buildSnapshotWorld(snapshot);
-  const layer2 = world.layer2(() => 0);
-  const known = new Map<object, readonly Hearer[]>();
-  const hosts = [...snapshot.hosts.values()];
-  const domainOf = (id: HostId, link: LinkName): Domain | null =>
-    layer2.domainOf(world.indexOf.get(id) ?? -1, link);
-  const isClear = (id: HostId, link: LinkName): boolean => {
-    const domain = domainOf(id, link);
-    return (domain?.fog ?? domain?.unknown ?? null) === null;
-  };
-  const hearersOf: HearersOf = (id, link) => {
-    const domain = domainOf(id, link);
-    if (domain === null) return [];
-    const all =
-      known.get(domain) ??
-      domain.legs.flatMap((leg) => {
-        const host = hosts[leg.host];
-        const addresses = host?.addresses.filter((each) => each.link === leg.link) ?? [];
-        return host === undefined ? [] : { host: host.id, link: leg.link, addresses };
-      });
-    known.set(domain, all);
+  const topology = topologyOf(snapshot);
+  const known = new Map<ReturnType<Topology["neighboursOf"]>, readonly Hearer[]>();
+  const hearersOf: HearersOf = (id, name) => {
+    const own = snapshot.hosts.get(id);
+    const all = cached(known, own === undefined ? [] : topology.neighboursOf(own, name), (members) =>
+      members.map(({ host, link }) => ({
+        host: host.id,
+        link: link.name,
+        addresses: addressesOfLink(host, link.name),
+      })),
+    );
     return all.filter(({ host }) => host !== id);
+  };
+  const isClear = (id: HostId, link: LinkName): boolean => {
+    const own = snapshot.hosts.get(id);
+    return own === undefined || topology.isClear(own, link);
   };
   return { hearersOf, isClear };
 }

@@ -1,4 +1,4 @@
-import { compileHost, type FlowResult, somePodOf } from "#dataplane/index.js";
+import { compileHost, type FlowResult, somePodOf, topologyOf } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
 import {
   API_PORT,
@@ -13,7 +13,6 @@ import {
 } from "#model/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { filteredNodes, filteredPairs, judgeUndelivered } from "./filtered-flows.js";
-import { topologyOf } from "./topology.js";
 
 interface Need {
   readonly to: IPv4;

@@ -1,10 +1,10 @@
+import { topologyOf } from "#dataplane/index.js";
 import { formatPrefix, overlaps, type Prefix, prefix } from "#ip/index.js";
 import { type Address, type Host, isClusterLink, linkOf } from "#model/index.js";
 import type { Advice, CheckInput, FindingSeverity, Found } from "../findings/rule.js";
 import { type ClusterView, clustersOf, type MemberView } from "./cluster-view.js";
 import { adviseLongerPrefix } from "./prefix-advice.js";
 import { isPrivateLink } from "./private-links.js";
-import { topologyOf } from "./topology.js";
 
 /** Which of the cluster's networks is looked at, and how texts call it. */
 export interface ClusterNetwork {

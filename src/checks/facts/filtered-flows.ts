@@ -1,8 +1,7 @@
-import { type FlowKey, type FlowResult, type Hop, judgeFlow } from "#dataplane/index.js";
+import { type FlowKey, type FlowResult, type Hop, judgeFlow, topologyOf } from "#dataplane/index.js";
 import { type ClusterNode, findNodes, type HostId, pairNodes } from "#model/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { clustersOf } from "./cluster-view.js";
-import { topologyOf } from "./topology.js";
 
 /** A flow, and the rule that may end it. */
 export interface FilteredFlow {

@@ -1,10 +1,9 @@
-import { compileHost, type FlowResult, type Hop, lookupRoute } from "#dataplane/index.js";
+import { compileHost, type FlowResult, type Hop, lookupRoute, topologyOf } from "#dataplane/index.js";
 import { contains, type IPv4, ipv4, parseIPv4 } from "#ip/index.js";
 import { type HostId, isClusterLink, type Route } from "#model/index.js";
 import type { CheckInput, FindingSeverity } from "../findings/rule.js";
 import { clustersOf } from "./cluster-view.js";
 import { privateAddresses } from "./private-links.js";
-import { topologyOf } from "./topology.js";
 import { addressesOutside, isWayOut } from "./ways-out.js";
 
 /** A flow that is meant to work and may fail, with the hop that ends it. */

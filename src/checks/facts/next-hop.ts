@@ -1,4 +1,4 @@
-import { compileHost } from "#dataplane/index.js";
+import { compileHost, topologyOf } from "#dataplane/index.js";
 import { contains, formatIPv4, formatPrefix, type IPv4 } from "#ip/index.js";
 import {
   cached,
@@ -9,7 +9,7 @@ import {
   type Route,
   type Snapshot,
 } from "#model/index.js";
-import { addressesOf, topologyOf } from "./topology.js";
+import { addressesOf } from "./topology.js";
 
 /** A route through a gateway, with its host. */
 export interface GatewayRoute {

@@ -5,6 +5,7 @@ import {
   judgeFlow,
   judgeMatrix,
   ownedAddresses,
+  topologyOf,
   type World,
 } from "#dataplane/index.js";
 import {
@@ -16,7 +17,6 @@ import {
   type Segment,
   type Snapshot,
 } from "#model/index.js";
-import { topologyOf } from "./topology.js";
 
 /** Gives a judge of echoes that is faster than walks. Of a flow that goes one way and meets no redirect it may leave out all hops but its drop. */
 export type BuildJudge = (world: World, segments: readonly Segment[]) => (key: FlowKey) => FlowResult;

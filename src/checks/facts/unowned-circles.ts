@@ -1,9 +1,9 @@
+import { topologyOf } from "#dataplane/index.js";
 import { type IPv4, ipv4, type Prefix } from "#ip/index.js";
 import { type Host, type HostId, rowOf } from "#model/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { unicastRoute } from "./flow-cause.js";
 import { forwardsOn, gatewayRoutes } from "./next-hop.js";
-import { topologyOf } from "./topology.js";
 
 /** Hosts that hand packets for an address that nobody owns on in a circle. */
 export interface Circle {

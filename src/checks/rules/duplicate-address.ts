@@ -1,6 +1,7 @@
+import { topologyOf } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import { type Group, grouped } from "#model/index.js";
-import { addressesOf, type Placed, topologyOf } from "../facts/topology.js";
+import { addressesOf, type Placed } from "../facts/topology.js";
 import { listed } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 

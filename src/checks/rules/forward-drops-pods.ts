@@ -1,4 +1,4 @@
-import { compileHost, somePodOf } from "#dataplane/index.js";
+import { compileHost, somePodOf, topologyOf } from "#dataplane/index.js";
 import { type Group, grouped, WORKLOAD_PORT } from "#model/index.js";
 import {
   asFiltered,
@@ -9,7 +9,6 @@ import {
   judgeUndelivered,
   traceOf,
 } from "../facts/filtered-flows.js";
-import { topologyOf } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 

@@ -1,7 +1,7 @@
+import { type Member, topologyOf } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import type { Host, Neighbour } from "#model/index.js";
 import { isInUse } from "../facts/neighbour-state.js";
-import { type Member, topologyOf } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Neighbour entries that lead to another machine than the owner of the address. */

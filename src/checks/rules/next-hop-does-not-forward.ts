@@ -1,8 +1,7 @@
-import { compileHost } from "#dataplane/index.js";
+import { compileHost, topologyOf } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import { type Group, grouped, type Host } from "#model/index.js";
 import { forwardsOn, type GatewayRoute, gatewayRoutes, routeText } from "../facts/next-hop.js";
-import { topologyOf } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 

@@ -1,7 +1,7 @@
+import { topologyOf } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import { type Group, grouped } from "#model/index.js";
 import { type GatewayRoute, gatewayRoutes, routeText } from "../facts/next-hop.js";
-import { topologyOf } from "../facts/topology.js";
 import { isWayOut } from "../facts/ways-out.js";
 import { fewLines, listed } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

@@ -1,8 +1,7 @@
-import { compileHost } from "#dataplane/index.js";
+import { compileHost, type Member, topologyOf } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import { grouped, type Host, type Neighbour } from "#model/index.js";
 import { isInUse } from "../facts/neighbour-state.js";
-import { type Member, topologyOf } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 

@@ -1,7 +1,8 @@
+import { topologyOf } from "#dataplane/index.js";
 import { contains, formatPrefix } from "#ip/index.js";
 import { type Group, grouped, networkOf } from "#model/index.js";
 import { adviseLengths } from "../facts/prefix-advice.js";
-import { addressesOf, type Placed, topologyOf } from "../facts/topology.js";
+import { addressesOf, type Placed } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 

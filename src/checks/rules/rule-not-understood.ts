@@ -1,7 +1,7 @@
+import { topologyOf } from "#dataplane/index.js";
 import { grouped } from "#model/index.js";
 import { unmetNeeds } from "../facts/cluster-needs.js";
 import { flowLine } from "../facts/flow-cause.js";
-import { topologyOf } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Finding, type Found } from "../findings/rule.js";
 

@@ -1,4 +1,5 @@
-import { addressesOf, type Member, type Placed, type Topology, topologyOf } from "#checks/index.js";
+import { addressesOf, type Placed } from "#checks/index.js";
+import { type Member, type Topology, topologyOf } from "#dataplane/index.js";
 import type { Network } from "#derive/index.js";
 import type { IPv4 } from "#ip/index.js";
 import { isUnread } from "#live/index.js";
