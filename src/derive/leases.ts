@@ -59,7 +59,7 @@ export function placeLeases(host: Host, { hearersOf, isClear }: Wires): Host {
   if (leasesOf(host).length === 0) return host;
   const place = (issue: Issue): Issue => {
     const { lease } = issue;
-    if (lease === undefined || lease.kind === "reserved") return issue;
+    if (lease === undefined) return issue;
     const hearers = hearersOf(host.id, lease.link);
     const isUplink = hearers.length === 0 && isClear(host.id, lease.link);
     return { ...issue, lease: isUplink ? { ...lease, kind: "uplink" } : onWire(lease, hearers) };

@@ -9,10 +9,10 @@ import {
   type Host,
   type HostConfiguration,
   type HostId,
-  type Issue,
   MAIN_TABLE,
   type Operation,
   operation,
+  type ReservedLease,
   sayWay,
 } from "#model/index.js";
 import type { Hearer, HearersOf } from "./leases.js";
@@ -22,7 +22,7 @@ export interface Reserved {
   /** Its configuration with those leases as steps of the boot. */
   readonly configuration: HostConfiguration;
   /** One for each lease, so that no change takes it for the host's own. */
-  readonly notes: readonly Issue[];
+  readonly leases: readonly ReservedLease[];
 }
 
 interface Offer {
@@ -81,7 +81,7 @@ export function buildReserve(
     const dynamicLinks = leased.dynamicLinks.filter((each) => !given.some(({ dynamic }) => dynamic === each));
     return {
       configuration: { ...leased, dynamicLinks },
-      notes: noted.map(({ dynamic, offer }) => noteOf(dynamic, offer)),
+      leases: noted.map(({ dynamic, offer }) => describeLease(dynamic, offer)),
     };
   };
 }
@@ -132,18 +132,16 @@ function operationsOf(dynamic: DynamicLink, { reservation, length, gateway }: Of
   ];
 }
 
-function noteOf({ link, source }: DynamicLink, { server, reservation, length, gateway }: Offer): Issue {
+function describeLease(
+  { link }: DynamicLink,
+  { server, reservation, length, gateway }: Offer,
+): ReservedLease {
   const { routes = [] } = reservation;
   const router = gateway === null ? "no router" : `the router \`${formatIPv4(gateway)}\``;
   const by =
     routes === "unread" || routes.length === 0 ? router : `the routes ${routes.map(sayWay).join(", ")}`;
   return {
-    code: "boot/dynamic-address",
-    severity: "unmodelled",
-    concerns: "lease",
-    lease: { link, kind: "reserved", routes: [] },
-    source,
+    link,
     message: `Link \`${link}\` gets \`${formatIPv4(reservation.ip)}/${length}\` and ${by} from a reservation of \`${server}\`.`,
-    hint: "Nothing to do.",
   };
 }

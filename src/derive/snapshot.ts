@@ -95,8 +95,7 @@ function bootAll(fleet: Fleet, segments: Snapshot["segments"], given: Booting): 
     const configurations = new Map(reserved === null ? [] : [[each.host.id, reserved.configuration]]);
     const { host, issues } =
       reserved === null ? each : boot(fleet, each.stated, { ...given, configurations });
-    const unmodelled = [...host.unmodelled, ...(reserved?.notes ?? [])];
-    return { host: placeLeases({ ...host, unmodelled }, wires), issues };
+    return { host: placeLeases({ ...host, ...(reserved && { reserved: reserved.leases }) }, wires), issues };
   });
 }
 
@@ -117,10 +116,11 @@ function boot(fleet: Fleet, host: FleetHost, given: Booting): BootedHost {
     (issue) => issue.severity === "error" && !result.host.unmodelled.includes(issue),
   );
   const late = distributionOf(fleet, host.id) !== "other" ? k3sSysctls(host) : [];
+  const { routeros } = configuration;
   const running = late.reduce(writeSysctl, result.host);
   return {
     // What could not be read may say anything: verdicts that depend on this host are unknown, not wrong.
-    host: { ...running, unmodelled: [...result.host.unmodelled, ...unread] },
+    host: { ...running, ...(routeros && { routeros }), unmodelled: [...result.host.unmodelled, ...unread] },
     issues: [...new Set([...configuration.issues, ...result.issues])],
   };
 }
@@ -164,11 +164,8 @@ function assumedMacs(fleet: Fleet): readonly string[] {
 }
 
 function assumedLeases(hosts: readonly Host[]): readonly string[] {
-  const having = (isReserved: boolean): readonly HostId[] =>
-    hosts.flatMap((host) =>
-      leasesOf(host).some(({ kind }) => (kind === "reserved") === isReserved) ? host.id : [],
-    );
-  const [open, reserved] = [having(false), having(true)];
+  const open = hosts.flatMap((host) => (leasesOf(host).length > 0 ? host.id : []));
+  const reserved = hosts.flatMap((host) => (host.reserved === undefined ? [] : host.id));
   return [
     ...(open.length > 0 ? [assume.leases(open)] : []),
     ...(reserved.length > 0 ? [assume.reservations(reserved)] : []),

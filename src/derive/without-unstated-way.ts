@@ -1,16 +1,16 @@
-import { type Host, isDevice, isRouterosMark, isUnstatedWay } from "#model/index.js";
+import { type Host, isDevice, isUnstatedWay } from "#model/index.js";
 
 /** A device as a namespace can be it: what nobody has stated leads nowhere there. Any other host comes back as it is. */
 export function withoutUnstatedWay(host: Host): Host {
   if (!isDevice(host)) return host;
-  const isOfExport = host.links.some(isRouterosMark);
+  const { routeros, ...plain } = host;
   const unreal = host.links.filter(
-    (link) => isUnstatedWay(link) || (isOfExport && link.type.kind === "other"),
+    (link) => isUnstatedWay(link) || (routeros !== undefined && link.type.kind === "other"),
   );
   const gone = new Set<string>(unreal.map(({ name }) => name));
   const isOfGone = (key: string): boolean => gone.has(/^conf\.(.+)\.[a-z0-9_]+$/.exec(key)?.[1] ?? "");
   return {
-    ...host,
+    ...plain,
     links: host.links.filter(({ name }) => !gone.has(name)),
     addresses: host.addresses.filter(({ link }) => !gone.has(link)),
     routes: host.routes.filter(({ link }) => link === null || !gone.has(link)),

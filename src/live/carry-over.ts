@@ -76,10 +76,10 @@ function carryHost(
     return err([
       `no kernel operations lead from its files to the new ones: ${difference.remaining[0] ?? ""}`,
     ]);
-  const unmodelled = [...live.unmodelled, ...newlyUnknown(was, is)];
+  const news = findNews(live, was, is);
   if (difference.operations.length === 0) {
     const hearsNothing = isOverlayLost || isUnread(live) || areOverlaysSame(was.overlay, is.overlay);
-    return ok(sameOr(hearsNothing ? live : followOwners(live, { was, is }), unmodelled));
+    return ok(withNews(hearsNothing ? live : followOwners(live, { was, is }), news));
   }
   if (isUnread(live)) return err(["its state was not collected"]);
   const drift = findDrift(live, was, is);
@@ -93,11 +93,25 @@ function carryHost(
       refused.map(({ operation, refusal }) => `\`${describe(operation)}\`: ${refusal.kernelMessage}`),
     );
   const whole = bringBack(carried.host, live, { was, is });
-  return ok({ ...(isOverlayLost ? whole : followOwners(whole, { was, is })), unmodelled });
+  return ok({ ...(isOverlayLost ? whole : followOwners(whole, { was, is })), ...news });
 }
 
-function sameOr(live: Host, unmodelled: readonly Issue[]): Host {
-  return unmodelled.length === live.unmodelled.length ? live : { ...live, unmodelled };
+function withNews(host: Host, news: Partial<Host>): Host {
+  return Object.keys(news).length === 0 ? host : { ...host, ...news };
+}
+
+/** What the new files say otherwise of a host, beside what its kernel holds. */
+function findNews(live: Host, was: Host, is: Host): Partial<Host> {
+  const unknown = newlyUnknown(was, is);
+  const reserved = (is.reserved ?? []).filter(
+    ({ message }) => !was.reserved?.some((old) => old.message === message),
+  );
+  const { routeros } = is;
+  return {
+    ...(unknown.length > 0 && { unmodelled: [...live.unmodelled, ...unknown] }),
+    ...(reserved.length > 0 && { reserved }),
+    ...(routeros && JSON.stringify(routeros) !== JSON.stringify(was.routeros) && { routeros }),
+  };
 }
 
 /** What the new files leave open and the old ones did not, such as an address by DHCP. */

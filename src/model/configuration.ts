@@ -4,6 +4,7 @@ import type { LinkName } from "./identifiers.js";
 import type { Ipv6Setting, Ipv6Value } from "./ipv6-setting.js";
 import type { Issue, Source } from "./issue.js";
 import type { Operation } from "./operation.js";
+import type { RouterosNames } from "./routeros-names.js";
 import type { RuleCommand } from "./rule-command.js";
 
 /**
@@ -20,6 +21,8 @@ export interface HostConfiguration {
   readonly dhcpReservations?: readonly DhcpReservation[];
   /** Links that the boot leaves with IFF_NOARP. */
   readonly noArpLinks?: readonly LinkName[];
+  /** Missing unless the files are an export of RouterOS. */
+  readonly routeros?: RouterosNames;
   /** null where the files say nothing of k3s. */
   readonly k3s: K3sConfiguration | null;
   /** What the boot does to packet filters; missing or empty where no file speaks of one. */
@@ -138,8 +141,10 @@ export function mergeConfigurations(parts: readonly HostConfiguration[]): HostCo
   const rules = parts.flatMap((part) => part.rules ?? []);
   const dhcpReservations = parts.flatMap((part) => part.dhcpReservations ?? []);
   const noArpLinks = parts.flatMap((part) => part.noArpLinks ?? []);
+  const routeros = parts.find((part) => part.routeros !== undefined)?.routeros;
   return {
     ...(noArpLinks.length === 0 ? {} : { noArpLinks }),
+    ...(routeros && { routeros }),
     ...(rules.length === 0 ? {} : { rules }),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
     steps: parts.flatMap((part) => part.steps),

@@ -9,22 +9,14 @@ export function isUnstatedWay({ type }: Link): boolean {
   return type.kind === "other" && type.name === UNSTATED_WAY;
 }
 
-/** How the kind of the link begins that marks a host which was read from an export of RouterOS; no kernel has one of that name. */
-export const ROUTEROS_MARK = "RouterOS";
-
-/** Whether a link is that mark. */
-export function isRouterosMark({ type }: Link): boolean {
-  return type.kind === "other" && type.name.startsWith(`${ROUTEROS_MARK} `);
-}
-
 /** Whether a host is described by a few facts, which leave the rest open. */
 export function isDescribedByFacts({ links }: Host): boolean {
   return links.some(isUnstatedWay);
 }
 
 /** Whether a host is changed by a person, and nobody logs in to it: it is described by facts or by an export. */
-export function isDevice({ links }: Host): boolean {
-  return links.some((link) => isUnstatedWay(link) || isRouterosMark(link));
+export function isDevice(host: Host): boolean {
+  return host.routeros !== undefined || isDescribedByFacts(host);
 }
 
 /** The same of a host of the fleet file. */

@@ -1,4 +1,5 @@
 import type { IPv4, Mac, Prefix } from "#ip/index.js";
+import type { FileFacts } from "./file-facts.js";
 import type { Firewall } from "./firewall.js";
 import type { HostId, LinkName } from "./identifiers.js";
 import type { Issue, Source } from "./issue.js";
@@ -13,7 +14,7 @@ export const MAIN_TABLE = 254;
 export const DEFAULT_TABLE = 253;
 
 /** The complete layer-2 and layer-3 state of one host: what `ip`, `bridge` and `sysctl` would print. Lists keep the kernel's order. */
-export interface Host {
+export interface Host extends FileFacts {
   readonly id: HostId;
   readonly links: readonly Link[];
   readonly addresses: readonly Address[];

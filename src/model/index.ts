@@ -45,9 +45,7 @@ export {
   hasNoLogin,
   isDescribedByFacts,
   isDevice,
-  isRouterosMark,
   isUnstatedWay,
-  ROUTEROS_MARK,
   UNSTATED_WAY,
 } from "./device.js";
 export { distributionOfService, serviceOfRole } from "./distribution.js";
@@ -167,7 +165,7 @@ export { DEFAULT_PORT_VLANS } from "./kernel/bridge-vlans.js";
 export { isOfEtcd, isRestart } from "./kernel/etcd-member.js";
 export { lookUpGateway } from "./kernel/fib-check.js";
 export type { Refusal } from "./kernel/refusal.js";
-export { isOfIpv4, type Lease, type LeasedRoute, leasesOf } from "./lease.js";
+export { isOfIpv4, type Lease, type LeasedRoute, leasesOf, type ReservedLease } from "./lease.js";
 export { addressesOfLink, linkOf, portsOfLink, vlansOfLink } from "./link-lookup.js";
 export { linksBelow, standsOnPorts } from "./links-below.js";
 export { countBelow, isSameList } from "./lists.js";
@@ -184,6 +182,7 @@ export type { Recollection, RememberedEntry } from "./recollection.js";
 export { err, ok, type Result } from "./result.js";
 export { compareRoutes } from "./route-order.js";
 export { isDefaultRoute, routeText } from "./route-text.js";
+export { joinRouterosNames, type RouterosNames } from "./routeros-names.js";
 export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
 export type { Port, Segment, Snapshot } from "./snapshot.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";

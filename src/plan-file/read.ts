@@ -212,8 +212,12 @@ function notedOf(unmodelled: Unmodelled, host: HostId): Unmodelled[string] {
   return Object.hasOwn(unmodelled, host) ? (unmodelled[host] ?? []) : [];
 }
 
-/** Packet filters stand among the notes: a plan that says nothing of them was made as if there were none, and is judged so. */
-function markUnmodelled({ filter: _, ...host }: Host, noted: Unmodelled[string]): Host {
+/** Reservations and packet filters stand among the notes: a plan that says nothing of filters was made as if there were none, and is judged so. */
+function markUnmodelled({ filter: _, ...bare }: Host, noted: Unmodelled[string]): Host {
+  const reserved = noted.flatMap(({ lease, message }) =>
+    lease?.kind === "reserved" ? { link: lease.link, message } : [],
+  );
+  const host = reserved.length === 0 ? bare : { ...bare, reserved };
   const filter = noted.find(({ seesBridged }) => seesBridged !== undefined);
   if (filter === undefined) return markUncertain(host, noted);
   const { seesBridged = true, ...issue } = filter;
@@ -230,11 +234,12 @@ function markUncertain(host: Host, noted: Unmodelled[string]): Host {
   const isKnown = new Set(host.unmodelled.map(({ code, message }) => `${code} ${message}`));
   const issues = noted
     .filter(({ code, message }) => code !== "iproute2/multipath" && !isKnown.has(`${code} ${message}`))
-    .map(
-      ({ code, message, lease }): Issue => ({
-        ...toIssue({ code, message }),
-        ...(lease && { concerns: "lease", lease }),
-      }),
-    );
+    .flatMap(({ code, message, lease }): readonly Issue[] => {
+      if (lease === undefined) return [toIssue({ code, message })];
+      const { kind } = lease;
+      return kind === "reserved"
+        ? []
+        : [{ ...toIssue({ code, message }), concerns: "lease", lease: { ...lease, kind } }];
+    });
   return issues.length === 0 ? host : { ...host, unmodelled: [...host.unmodelled, ...issues] };
 }

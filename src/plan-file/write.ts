@@ -6,6 +6,7 @@ import {
   foldOverlays,
   hasNoLogin,
   type Operation,
+  type ReservedLease,
   type Snapshot,
   tellOwners,
   type UnknownFilter,
@@ -16,7 +17,7 @@ import {
   type PlanOutcome,
   renderSteps,
   revertCommands,
-  settleLeases,
+  settleEnds,
 } from "#planning/index.js";
 import { encodeModel, type Json, writeCanonicalJson } from "./encode.js";
 import { markOf } from "./helper-stage-marks.js";
@@ -57,7 +58,7 @@ export function buildPlanFile(
 ): PlanFile {
   const isProved = outcome.kind === "proved";
   const clusters = context.fleet?.clusters ?? [];
-  const ends = settleLeases(context);
+  const ends = settleEnds(context);
   const before = tellOwners(foldOverlays(ends.before), clusters);
   const after = tellOwners(foldOverlays(ends.after), clusters);
   const overlays = buildOverlayWriter(before, after);
@@ -172,15 +173,20 @@ function encodeOperation(operation: Operation, overlays: OverlayWriter): object 
 function encodeUnmodelled(snapshot: Snapshot): Record<string, readonly object[]> {
   return Object.fromEntries(
     [...snapshot.hosts.values()]
-      .filter((host) => host.unmodelled.length > 0 || host.filter !== undefined)
-      .map(({ id, unmodelled, filter }) => [
+      .filter((host) => host.unmodelled.length > 0 || (host.filter ?? host.reserved) !== undefined)
+      .map(({ id, unmodelled, filter, reserved = [] }) => [
         id,
         [
           ...unmodelled.map(({ code, message, lease }) => ({ code, message, ...(lease && { lease }) })),
+          ...reserved.map(encodeReserved),
           ...(filter === undefined ? [] : [encodeFilter(filter)]),
         ],
       ]),
   );
+}
+
+function encodeReserved({ link, message }: ReservedLease): object {
+  return { code: "boot/dynamic-address", message, lease: { link, kind: "reserved", routes: [] } };
 }
 
 function encodeFilter({ issue: { code, message }, seesBridged }: UnknownFilter): object {

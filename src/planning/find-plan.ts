@@ -41,7 +41,8 @@ import {
 } from "./proof.js";
 import type { RatedChange } from "./rate-flows.js";
 import { type MeasuredChange, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
-import { findTouchedLease, settleLeases } from "./settle-leases.js";
+import { settleEnds } from "./settle-ends.js";
+import { findTouchedLease } from "./settle-leases.js";
 import { tryLeases } from "./try-leases.js";
 
 /** A change between two networks that both passed their checks. */
@@ -70,7 +71,7 @@ export interface PlanTask {
  */
 export function findPlan(task: PlanTask): PlanOutcome {
   const { clusters } = task;
-  const { before, after } = noteBackends(settleLeases(task), clusters);
+  const { before, after } = noteBackends(settleEnds(task), clusters);
   return findToldPlan({
     ...task,
     before: tellOwners(foldOverlays(before), clusters),

@@ -29,7 +29,7 @@ export { isDelivered, isLost, type RatedChange, stageHosts } from "./rate-flows.
 export { isExplained, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
 export { renderStep, renderSteps } from "./render-step.js";
 export { findOtherTreatment } from "./same-treatment.js";
-export { settleLeases } from "./settle-leases.js";
+export { settleEnds } from "./settle-ends.js";
 export { tryLeases } from "./try-leases.js";
 export { isWayBack, revertCommands, revertOperations } from "./undo-step.js";
 export { describeBackProblem, judgeWayBack } from "./way-back.js";

@@ -26,7 +26,7 @@ export function renderSteps(
   let state = start;
   return operations.map((operation) => {
     const applied = applyOperation(state, operation);
-    const states = { start, before: state, after: applied.ok ? applied.value : state };
+    const states = { before: state, after: applied.ok ? applied.value : state };
     const own = describeRouterosStep(states, operation, renderOperation(operation));
     const words = own === null ? deviceWords(state, operation) : `on \`${state.id}\`: ${own}`;
     state = states.after;

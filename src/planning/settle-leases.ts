@@ -33,7 +33,7 @@ export function settleLeases({ before, after }: SnapshotEnds): SnapshotEnds {
   const young: Host[] = [];
   for (const [id, now] of before.hosts) {
     const then = after.hosts.get(id);
-    if (then === undefined || leasesOf(now).length + leasesOf(then).length === 0) continue;
+    if (then === undefined || !(hasLease(now) || hasLease(then))) continue;
     if (describe(now) === describe(then)) {
       old.push(settle(now, then));
       young.push(settle(then, now));
@@ -57,18 +57,23 @@ export function findTouchedLease({ after }: SnapshotEnds, changes: readonly Host
   return `The change alters a lease of ${names.join(", ")}${more}, or the link that has it, and no command can say when a client renews. ${CHANGED.hint}`;
 }
 
+function hasLease(host: Host): boolean {
+  return host.reserved !== undefined || leasesOf(host).length > 0;
+}
+
 /** Without the networks of a shared wire: they are the neighbours'. The routes that the files hang on a lease are in its message. */
-function describe({ unmodelled }: Host): string {
+function describe({ unmodelled, reserved }: Host): string {
   const own = ({ kind, routes }: Lease): readonly LeasedRoute[] =>
     routes.filter(
       ({ destination, metric, table }) =>
         kind !== "wired" || destination.length === 0 || metric > 0 || table !== MAIN_TABLE,
     );
-  return JSON.stringify(
+  return JSON.stringify([
+    reserved,
     unmodelled.flatMap(({ lease, message }) =>
       lease === undefined ? [] : [lease.kind, lease.link, lease.networkRule, own(lease), message],
     ),
-  );
+  ]);
 }
 
 /** On a shared wire the networks of either end may be the leased one. */
@@ -100,9 +105,9 @@ function hasLeasedPods({ unmodelled }: Host): boolean {
 /** Whether the links that leases stand on, their learnt routes, or the addresses that stay on them differ between stages. */
 function isDisturbed(stages: readonly Host[]): boolean {
   const [first, last] = [stages[0], stages.at(-1)];
-  if (first === undefined || last === undefined || leasesOf(first).length === 0) return false;
-  const names = [...new Set([first, last].flatMap(findBearers))];
-  const reserved = new Set(leasesOf(first).flatMap(({ kind, link }) => (kind === "reserved" ? link : [])));
+  if (first === undefined || last === undefined || !hasLease(first)) return false;
+  const reserved = new Set(first.reserved?.map(({ link }) => link));
+  const names = [...new Set([...reserved, ...[first, last].flatMap(findBearers)])];
   const kept = new Set(last.addresses.filter(({ link }) => reserved.has(link)).map(({ ip }) => ip));
   const held = new Set(first.addresses.filter(({ ip }) => kept.has(ip)).map(({ ip }) => ip));
   const describeStage = (stage: Host): string =>

@@ -20,7 +20,7 @@ function check(input: CheckInput): readonly Found[] {
       found.set(issue.source === null ? `${key} ${host ?? ""}` : key, foundOfIssue(issue, "note", host));
   };
   for (const host of input.snapshot.hosts.values()) {
-    for (const issue of host.unmodelled) if (issue.lease?.kind !== "reserved") add(issue, host.id);
+    for (const issue of host.unmodelled) add(issue, host.id);
   }
   for (const issue of input.issues) {
     if (issue.severity === "unmodelled" && !isOfHost(input, issue)) add(issue, hostOf(input, issue));

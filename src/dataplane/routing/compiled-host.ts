@@ -79,7 +79,7 @@ class LazyHost implements CompiledHost {
 
   constructor(host: Host) {
     this.host = host;
-    this.leases = leasesOf(host).filter(({ kind }) => kind !== "reserved");
+    this.leases = leasesOf(host);
   }
 
   get links(): readonly CompiledLink[] {

@@ -35,6 +35,7 @@ import { readOwners } from "./read-owners.js";
 import { readPacketFilter } from "./read-packet-filter.js";
 import { readPortVlans } from "./read-port-vlans.js";
 import { readRoutes } from "./read-route.js";
+import { readRouteros } from "./read-routeros.js";
 import { readRules } from "./read-rule.js";
 import { readSysctls } from "./read-sysctl.js";
 import { readWireguard } from "./read-wireguard.js";
@@ -99,6 +100,7 @@ export function readHost(reading: Reading, name: string, wired: ReadonlySet<stri
     ...readPacketFilter(reading, folder, raw),
     ...readWireguard(reading, folder),
     ...readOwners(reading, folder),
+    ...readRouteros(reading, folder, links),
     unmodelled: reading.unmodelled,
   };
 }

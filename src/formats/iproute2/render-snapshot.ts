@@ -56,6 +56,7 @@ function renderHost(host: Host): readonly (readonly [string, string])[] {
       : [["listening.json", renderJson({ tcp: host.listening })] as const]),
     ...renderFilters(host),
     ...(host.wireguard === undefined ? [] : [["wireguard.txt", renderWireguard(host.wireguard)] as const]),
+    ...(host.routeros === undefined ? [] : [["routeros.json", renderJson(host.routeros)] as const]),
     ...(host.owners === undefined ? [] : [["owners.json", renderJson(rawOwners(host.owners))] as const]),
   ];
 }

@@ -2,6 +2,7 @@ import { formatIPv4, formatPrefix, prefix } from "#ip/index.js";
 import {
   type Address,
   type Host,
+  joinRouterosNames,
   type LinkName,
   MAIN_TABLE,
   type Neighbour,
@@ -9,8 +10,8 @@ import {
   type Route,
 } from "#model/index.js";
 import { linkCommands } from "./link-commands.js";
-import { type RouterNames, RUN_TIME, readMarks } from "./mark.js";
 import { renderValue } from "./parse.js";
+import { indexNames, type RouterNames, RUN_TIME } from "./router-names.js";
 import { RECURSIVE } from "./routes.js";
 
 /**
@@ -22,8 +23,8 @@ export function stepCommands(
   operation: Operation,
   names: RouterNames,
 ): readonly string[] | null {
-  const marked = markCommands(before, operation, names);
-  if (marked !== null) return marked;
+  const link = operation.kind === "link-add" ? operation.link.name : "link" in operation && operation.link;
+  if (link === RUN_TIME && operation.kind.startsWith("link-")) return [];
   const own = /^(?:address|route|neighbour)-(?!flush|last)/.test(operation.kind)
     ? []
     : linkCommands(before, operation, names);
@@ -34,32 +35,34 @@ export function stepCommands(
 
 /** The commands that give a router the MTUs, addresses and routes of another state, what comes before what goes; null where that cannot be said. */
 export function renderRouterosDifference(before: Host, after: Host): readonly string[] | null {
-  const names = readMarks(before, after);
-  if (names === null) return null;
+  if (before.routeros === undefined || after.routeros === undefined) return null;
+  const names = indexNames(joinRouterosNames(before.routeros, after.routeros));
+  const { first, last } = tableCommands(before, after, names);
   const entries = entryCommands(before, after, names);
   const mtus = after.links.flatMap(({ name: link, mtu }) => {
     const isOther = before.links.some((old) => old.name === link && old.mtu !== mtu);
     return isOther ? (linkCommands(before, { kind: "link-mtu", link, mtu }, names) ?? []) : [];
   });
-  return entries && [...mtus, ...entries];
+  return entries && [...mtus, ...first, ...entries, ...last];
 }
 
-/** Links with `~` are none of the router's; one that holds the name of a table stands for that table, which RouterOS 7 wants made first. */
-function markCommands(
-  { links }: Host,
-  operation: Operation,
-  { major }: RouterNames,
-): readonly string[] | null {
-  if (!("link" in operation)) return null;
-  const link =
-    operation.kind === "link-add" ? operation.link : links.find(({ name }) => name === operation.link);
-  if (link?.name.startsWith("~") !== true) return null;
-  const tables =
-    major === 6 ? [] : [...(readMarks({ links: [link] })?.tables.values() ?? [])].map(renderValue);
-  return tables.map(
-    (name) =>
-      `/routing table ${operation.kind === "link-add" ? `add name=${name} fib` : `remove [find where name=${name}]`}`,
-  );
+/** RouterOS 7 wants a table made before its first use. One that a change brings or takes away is there while something uses it. */
+export function tableCommands(
+  before: Host,
+  after: Host,
+  { major, tables, passingTables }: RouterNames,
+): { readonly first: readonly string[]; readonly last: readonly string[] } {
+  const uses = ({ routes, rules }: Host, number: string): boolean =>
+    routes.some(({ table }) => table === Number(number)) ||
+    rules.some(({ action }) => action.kind === "lookup" && action.table === Number(number));
+  const onlyIn = (one: Host, other: Host): readonly string[] =>
+    passingTables
+      .filter((number) => major === 7 && uses(one, number) && !uses(other, number))
+      .map((number) => renderValue(tables.get(number) ?? number));
+  return {
+    first: onlyIn(after, before).map((name) => `/routing table add name=${name} fib`),
+    last: onlyIn(before, after).map((name) => `/routing table remove [find where name=${name}]`),
+  };
 }
 
 /** An entry of a menu: `values` make it and `query` finds it. One takes the place of another of the same `slot`. */

@@ -1,6 +1,6 @@
 import type { Host, Link, LinkName, Operation } from "#model/index.js";
-import type { RouterNames } from "./mark.js";
 import { renderValue } from "./parse.js";
+import type { RouterNames } from "./router-names.js";
 import { IP_SETTINGS } from "./settings.js";
 
 type NameOf = (link: LinkName) => string;

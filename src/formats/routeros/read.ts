@@ -1,4 +1,5 @@
 import { cutIssues, newDraft, startOf } from "#formats/reading/index.js";
+import type { RouterosNames } from "#model/index.js";
 import {
   type ConfigurationTree,
   emptyConfiguration,
@@ -11,9 +12,8 @@ import { isVersion6, readDocument } from "./document.js";
 import { convertFirewall } from "./firewall.js";
 import { findInterfaces } from "./interfaces.js";
 import { convertLinks } from "./links.js";
-import { buildMarks } from "./mark.js";
 import { say } from "./messages.js";
-import { addSteps, type Router } from "./router.js";
+import type { Router } from "./router.js";
 import { convertRoutes } from "./routes.js";
 import { convertRules } from "./rules.js";
 import { convertSettings, reportSettings } from "./settings.js";
@@ -48,20 +48,17 @@ export function readRouteros(tree: ConfigurationTree, path: string): HostConfigu
   );
   if (!isWhole && draft.issues.length + draft.dynamicLinks.length === 0)
     draft.issues.push(say("partial", start));
-  const names = {
+  const routeros: RouterosNames = {
     major: isVersion6(document) ? 6 : 7,
-    links: new Map(
-      [...interfaces.values()].flatMap(({ link, name }) => (link === name ? [] : [[link, name]])),
+    links: [...interfaces.values()].flatMap(({ link, name }) =>
+      link === name ? [] : [[link, name] as const],
     ),
-    tables: new Map([...router.tables].map(([name, number]) => [String(number), name])),
-  } as const;
-  // Marks are made first, so that a change has the name of a link before it makes the link.
-  const steps = draft.steps.splice(0);
-  for (const link of buildMarks(names, start)) addSteps(router, start, { kind: "link-add", link });
+    tables: [...router.tables].map(([name, number]) => [String(number), name]),
+  };
   return {
     ...emptyConfiguration(),
     ...draft,
-    steps: [...draft.steps, ...steps],
+    routeros,
     issues: cutIssues(onceEach(draft.issues), say),
   };
 }

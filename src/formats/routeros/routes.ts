@@ -3,9 +3,9 @@ import { contains, formatPrefix, type IPv4, ipv4, type Prefix, parseIPv4, prefix
 import { groupBy, MAIN_TABLE, type NextHop, operation, type Route, type Source } from "#model/index.js";
 import { parseAddress } from "./addresses.js";
 import { enabledIn, type Item, isVersion6, listOf, textOf } from "./document.js";
-import { numberOf, RUN_TIME } from "./mark.js";
 import { say } from "./messages.js";
 import { addSteps, between, type Router, readValue, reportOthers } from "./router.js";
+import { numberOf, RUN_TIME } from "./router-names.js";
 
 /** An entry of `/ip route`; its distance is the metric. */
 interface StaticRoute extends Pick<Route, "table" | "type" | "destination" | "metric"> {

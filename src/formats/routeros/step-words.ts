@@ -1,13 +1,11 @@
 import { formatPrefix } from "#ip/index.js";
 import { type Host, type LinkName, MAIN_TABLE, type Operation, type Rule } from "#model/index.js";
-import { stepCommands } from "./commands.js";
-import { type RouterNames, readMarks } from "./mark.js";
+import { stepCommands, tableCommands } from "./commands.js";
 import { renderValue } from "./parse.js";
+import { indexNames, type RouterNames } from "./router-names.js";
 
 /** The states of a router around one operation of a step. */
 export interface StepStates {
-  /** Where the step begins: it may know names that are gone by now. */
-  readonly start: Host;
   readonly before: Host;
   readonly after: Host;
 }
@@ -23,15 +21,19 @@ export function describeRouterosStep(
   operation: Operation,
   onLinux: string,
 ): string | null {
-  const { start, before, after } = states;
-  const names = readMarks(start, before, after);
-  if (names === null) return null;
-  const commands = stepCommands({ before, after }, operation, names);
-  if (commands?.length === 0) return "nothing to type, only the simulation needs this step";
-  if (commands !== null) return `run ${commands.map((command) => `\`${command}\``).join(", then ")}`;
+  const { before, after } = states;
+  if (before.routeros === undefined) return null;
+  const names = indexNames(before.routeros);
+  const { first, last } = tableCommands(before, after, names);
+  const run = (some: readonly string[]): readonly string[] =>
+    some.length === 0 ? [] : [`run ${some.map((command) => `\`${command}\``).join(", then ")}`];
+  const commands = stepCommands(states, operation, names);
+  if (commands !== null)
+    return run([...first, ...commands, ...last])[0] ?? "nothing to type, only the simulation needs this step";
   const table = "route" in operation ? names.tables.get(String(operation.route.table)) : undefined;
   const where = table === undefined ? "" : `, in the table \`${renderValue(table)}\``;
-  return wordsOf(operation, names) ?? `do what \`${onLinux}\` does on Linux${where}`;
+  const words = wordsOf(operation, names) ?? `do what \`${onLinux}\` does on Linux${where}`;
+  return [...run(first), words, ...run(last)].join(", then ");
 }
 
 /** Entries of these menus hold several facts, and their order counts: no command fits each way in which they may be written. */

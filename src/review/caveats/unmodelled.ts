@@ -26,7 +26,8 @@ export function findUnmodelledCaveats(before: Network, after: Network): readonly
 function factsOf(network: Network, id: HostId): readonly string[] {
   const configuration = network.configurations.get(id);
   const issues = [...(network.snapshot.hosts.get(id)?.unmodelled ?? []), ...(configuration?.issues ?? [])];
-  const messages = issues.filter(isUnmodelled).map(({ message }) => withoutPlaces(message));
+  const reserved = network.snapshot.hosts.get(id)?.reserved ?? [];
+  const messages = [...issues.filter(isUnmodelled), ...reserved].map(({ message }) => withoutPlaces(message));
   const links = new Set(network.snapshot.hosts.get(id)?.links.map(({ name }) => name));
   return [
     ...new Set([...messages, ...(configuration === undefined ? [] : configured(configuration, links))]),

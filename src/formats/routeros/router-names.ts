@@ -1,0 +1,23 @@
+import { linkName, type RouterosNames } from "#model/index.js";
+
+/** The names of a router, to be looked up. */
+export interface RouterNames {
+  readonly major: 6 | 7;
+  /** The router's names of tables by their numbers, and of the links that have another one here. */
+  readonly tables: ReadonlyMap<string, string>;
+  readonly links: ReadonlyMap<string, string>;
+  readonly passingTables: readonly string[];
+}
+
+/** The link by which packets leave whose way is settled at run time; `~` stands in no name that an export gives. */
+export const RUN_TIME = linkName("~run-time");
+
+/** A number of at most ten digits that depends on a name alone. */
+export function numberOf(name: string): number {
+  return [...name].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % 2_000_000_011, 0);
+}
+
+/** Indexes the names of a host. */
+export function indexNames({ major, links, tables, passingTables = [] }: RouterosNames): RouterNames {
+  return { major, links: new Map(links), tables: new Map(tables), passingTables };
+}
