@@ -36,6 +36,11 @@ function actualOf({ masters }: Router, port: Interface): Interface {
 
 function convertAddress(router: Router, item: Item): void {
   reportOthers(router, item, ADDRESS_KEYS);
+  // An export has `network` behind `interface`: such a line is whole, and was not cut off.
+  if (!item.values.has("interface") && item.values.has("network")) {
+    router.draft.issues.push(say("unplaced-address", item.source, textOf(item, "address")));
+    return;
+  }
   const mask = item.values.has("netmask") ? `/${textOf(item, "netmask")}` : "";
   const parse = (text: string): Cidr | null => parseAddress(text.includes("/") ? text : `${text}${mask}`);
   const given = readValue(router, item, ["address"], ["an address such as `10.0.0.1/24`", parse]);

@@ -44,7 +44,9 @@ export function findInterfaces(
   );
   for (const name of [...wired].filter((port) => !taken.has(port))) {
     const source = startOf(document.file);
-    if (!FACTORY_NAME.test(name)) document.issues.push(say("unknown-port", source, name));
+    const known = named.get(name);
+    if (known !== undefined) document.issues.push(say("renamed-port", source, name, known.link));
+    else if (!FACTORY_NAME.test(name)) document.issues.push(say("unknown-port", source, name));
     if (!named.has(name))
       named.set(name, { name, link: linkName(name), kind: "ethernet", item: null, isEnabled: true, source });
   }

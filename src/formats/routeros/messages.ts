@@ -68,6 +68,16 @@ const TEXTS = {
     "Expected an interface of the export or a port such as `ether1`, found `%s` in the fleet file.",
     "Name the port in the fleet file as the router does.",
   ],
+  "renamed-port": [
+    "warning",
+    "Found `%s` in the fleet file, which is no name for a link of Linux: this interface is `%s` here.",
+    "Use that name in the fleet file.",
+  ],
+  "unplaced-address": [
+    "warning",
+    "Expected an interface for the address `%s`, found none: the router does not have it.",
+    "Give the address an interface on the router, or remove it.",
+  ],
   "lease-without-network": [
     "warning",
     "Expected an entry of `/ip dhcp-server network` for the lease of `%s`, found none: its mask and router are not known.",

@@ -292,3 +292,18 @@ add address=10.0.0.14 mac-address=52:54:00:00:00:0D server=other
     ]);
   });
 });
+
+describe("An export as routers have it", () => {
+  it("has an address without an interface, which stops nothing", () => {
+    const configuration = read(`${LAN}add address=10.1.0.1/24 network=10.1.0.0\n`);
+    expect(addressesOf(configuration)).toEqual(["10.0.0.1/24 ether2"]);
+    expect(configuration.issues.map(({ severity }) => severity)).toEqual(["warning"]);
+  });
+
+  it("has a bridge called `default`, for which the fleet file is told another name", () => {
+    const { issues } = read("/interface bridge add name=default\n", "7.15", ["default"]);
+    expect(issues.map(({ message }) => message)).toEqual([
+      "Found `default` in the fleet file, which is no name for a link of Linux: this interface is `default_2` here.",
+    ]);
+  });
+});

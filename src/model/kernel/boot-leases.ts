@@ -36,8 +36,12 @@ export function findUplinks(
     unwired,
   }: { readonly dynamic: readonly DynamicLink[]; readonly unwired: ReadonlyMap<LinkName, Issue> },
 ): readonly LinkName[] {
+  // A bridge without ports is there to be wired itself.
   const isWired = ({ name, type, isUp }: Link): boolean =>
-    type.kind === "ethernet" && isUp && !unwired.has(name);
+    isUp &&
+    (type.kind === "bridge"
+      ? links.every(({ master }) => master !== name)
+      : type.kind === "ethernet" && !unwired.has(name));
   if (dynamic.length === 0 || unwired.size === 0 || !links.some(isWired)) return [];
   const isLeased = ({ name }: Link): boolean => dynamic.some(({ link }) => link === name);
   const isUsed = ({ name, type }: Link): boolean =>
