@@ -1,0 +1,38 @@
+import { execFileSync } from "node:child_process";
+import { appendFileSync, writeFileSync } from "node:fs";
+import { relative } from "node:path";
+import { afterEach, beforeAll, expect, type RunnerTask } from "vitest";
+
+/** What the probes of script-mutants.js fill. */
+const reached = new Set<number>();
+Object.assign(globalThis, { reachedMutants: reached });
+
+/** The probes of shell-mutants.js write into /etc of their host: that of the sandbox, or a layer in the folder of a lab. */
+const FIND_MARKS = "find /etc /tmp -xdev -name 'reached-mutant.*' -newer /mnt/begun 2>/dev/null; :";
+
+let since = performance.now();
+writeFileSync("/mnt/begun", "");
+
+const file = relative(".", expect.getState().testPath ?? "");
+beforeAll(() => record("", false));
+afterEach(({ task }) => record(nameOf(task), task.result?.state === "fail"));
+
+function record(name: string, hasFailed: boolean): void {
+  if (file.includes("host-program") || file.endsWith(".lab.test.ts")) {
+    const marks = execFileSync("sh", ["-c", FIND_MARKS], { encoding: "utf8" });
+    for (const [, number] of marks.matchAll(/\.(\d+)$/gm)) reached.add(Number(number));
+    writeFileSync("/mnt/begun", "");
+  }
+  const seconds = (performance.now() - since) / 1000;
+  appendFileSync(
+    "/mnt/tests.jsonl",
+    `${JSON.stringify({ file, name, seconds, hasFailed, reached: [...reached] })}\n`,
+  );
+  reached.clear();
+  since = performance.now();
+}
+
+/** As `--testNamePattern` sees it. */
+function nameOf({ suite, name }: RunnerTask): string {
+  return suite === undefined ? name : `${nameOf(suite)} ${name}`;
+}

@@ -1,0 +1,124 @@
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { ROOT } from "../spawn.js";
+import { listScriptMutants } from "./script-mutants.js";
+import { listShellMutants, SHELL_PROBE } from "./shell-mutants.js";
+
+/**
+ * @typedef {object} Edit
+ * @property {number} start
+ * @property {number} end
+ * @property {string} replacement
+ * @property {string} probe Does what the source does, and records where the mutant would have done something else.
+ *
+ * @typedef {Edit & { readonly id: string, readonly area: string, readonly file: string, readonly title: string }} Mutant
+ */
+
+/** The folders of each area. */
+export const AREAS = new Map([
+  ["dataplane", ["src/dataplane"]],
+  ["proof", ["src/prove"]],
+  ["rollout", ["src/rollout", "src/run"]],
+  ["host", ["host"]],
+]);
+
+/**
+ * So many mutants of an area, of which no two overlap. A mutant's lot follows from the seed and the text of its line, so a sample outlives
+ * edits of other lines.
+ *
+ * @param {string} area
+ * @param {{ readonly seed: string, readonly each: number }} wish
+ * @returns {readonly Mutant[]}
+ */
+export function drawMutants(area, { seed, each }) {
+  const files = (AREAS.get(area) ?? [])
+    .flatMap(filesBelow)
+    .filter((file) => /(?<!\.test)\.(?:ts|sh)$/.test(file));
+  const lots = files
+    .flatMap((file) => mutantsOf(area, file))
+    .map((mutant) => ({ mutant, lot: hash(seed, mutant.id) }));
+  /** @type {Mutant[]} */
+  const drawn = [];
+  for (const { mutant } of lots.sort((a, b) => a.lot.localeCompare(b.lot))) {
+    const overlaps = drawn.some(
+      ({ file, start, end }) => file === mutant.file && start < mutant.end && mutant.start < end,
+    );
+    if (!overlaps && drawn.length < each) drawn.push(mutant);
+  }
+  return drawn;
+}
+
+/**
+ * @param {string} area
+ * @param {string} file
+ * @returns {readonly Mutant[]}
+ */
+function mutantsOf(area, file) {
+  const text = read(file);
+  /** @type {Map<string, number>} */
+  const seen = new Map();
+  return (file.endsWith(".sh") ? listShellMutants : listScriptMutants)(text).map((edit) => {
+    const before = text.slice(0, edit.start).split("\n");
+    const original = text.slice(edit.start, edit.end);
+    const key = [file, before.at(-1)?.trim(), original, edit.replacement].join("\0");
+    seen.set(key, (seen.get(key) ?? 0) + 1);
+    const title = `${file}:${before.length}: \`${short(original)}\` -> \`${short(edit.replacement)}\``;
+    return { ...edit, id: hash(key, `${seen.get(key)}`).slice(0, 8), area, file, title };
+  });
+}
+
+/**
+ * The file of a mutant, with it.
+ *
+ * @param {Mutant} mutant
+ * @returns {ReadonlyMap<string, string>}
+ */
+export function mutate({ file, start, end, replacement }) {
+  const text = read(file);
+  return new Map([[file, `${text.slice(0, start)}${replacement}${text.slice(end)}`]]);
+}
+
+/**
+ * The files of all mutants, with a probe in the place of each; its number is its place in the list.
+ *
+ * @param {readonly Mutant[]} mutants
+ * @returns {ReadonlyMap<string, string>}
+ */
+export function withProbes(mutants) {
+  const first = "host/0-start.sh";
+  const texts = new Map([[first, read(first)]]);
+  for (const [number, { file, start, end, probe }] of [...mutants.entries()].sort(
+    ([, a], [, b]) => b.start - a.start,
+  )) {
+    const text = texts.get(file) ?? read(file);
+    texts.set(file, `${text.slice(0, start)}${probe.replace("MUTANT", `${number}`)}${text.slice(end)}`);
+  }
+  return texts.set(
+    first,
+    (texts.get(first) ?? "").replace("\n", () => `\n${SHELL_PROBE}\n`),
+  );
+}
+
+/** @param {string} folder */
+export function filesBelow(folder) {
+  return readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
+    .map((path) => join(folder, path))
+    .sort();
+}
+
+/** @param {string} file */
+export function read(file) {
+  return readFileSync(join(ROOT, file), "utf8");
+}
+
+/** @param {readonly string[]} parts */
+export function hash(...parts) {
+  return createHash("sha256").update(parts.join("\0")).digest("hex");
+}
+
+/** @param {string} code */
+function short(code) {
+  const line = code.replace(/\s+/g, " ");
+  return line.length > 70 ? `${line.slice(0, 67)}...` : line;
+}

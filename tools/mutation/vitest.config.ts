@@ -1,0 +1,32 @@
+import { relative } from "node:path";
+import { defineConfig } from "vitest/config";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
+
+const FILES = (process.env["POINTSMAN_TEST_FILES"] ?? "").split(" ");
+
+class AsGiven extends BaseSequencer {
+  override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const place = ({ moduleId }: TestSpecification): number => FILES.indexOf(relative(".", moduleId));
+    return Promise.resolve(files.toSorted((a, b) => place(a) - place(b)));
+  }
+}
+
+const conditions = ["source"];
+
+/** The test files of one sandbox, one after the other. */
+export default defineConfig({
+  resolve: { conditions },
+  ssr: { resolve: { conditions } },
+  test: {
+    include: FILES,
+    setupFiles: ["test/property-seed.ts", "tools/mutation/record-tests.ts"],
+    sequence: { sequencer: AsGiven },
+    maxWorkers: 1,
+    isolate: false,
+    experimental: { fsModuleCache: true, fsModuleCachePath: "node_modules/.cache/pointsman/mutants/modules" },
+    reporters: ["dot"],
+    testTimeout: 600_000,
+    hookTimeout: 600_000,
+    expect: { poll: { timeout: 30_000 } },
+  },
+});
