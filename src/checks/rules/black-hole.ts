@@ -1,5 +1,6 @@
 import { describeRoute } from "#dataplane/index.js";
-import { type Group, grouped } from "#model/index.js";
+import { formatIPv4 } from "#ip/index.js";
+import { type Group, grouped, type Route } from "#model/index.js";
 import { type FailedFlow, failedFlows, flowLine, severityOfLoss, unicastRoute } from "../facts/flow-cause.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -46,13 +47,24 @@ function describe(input: CheckInput, failed: Group<FailedFlow>): Found {
     severity: drop.filter === undefined ? severityOfLoss(failed) : "warning",
     message: `The ${isReply ? "reply to a packet" : "packet"} from \`${flow.from}\` to \`${flow.to}\` ${may} ${place}: ${drop.why}${count}.`,
     host: drop.host,
-    source: drop.filter?.source ?? here?.source ?? route.source,
+    source: drop.filter?.source ?? routeToSilent(input, worst)?.source ?? here?.source ?? route.source,
     evidence: [
       `\`${flow.from}\` sends by \`${describeRoute(route)}\``,
       ...fewLines(failed.map((one) => flowLine(input, one.flow))),
     ],
     wayOut: wayOut(worst, isReply),
   };
+}
+
+/** The route whose next hop does not answer. For a packet in a tunnel, or a reply, it is not the route to the flow's address. */
+function routeToSilent(input: CheckInput, { drop, to }: FailedFlow): Route | undefined {
+  const leadsThere = ({ link, gateway }: Route): boolean =>
+    link === drop.link && gateway !== null && drop.why.includes(`asking for \`${formatIPv4(gateway)}\``);
+  const routes = [
+    unicastRoute(input, drop.host, to) ?? [],
+    input.snapshot.hosts.get(drop.host)?.routes ?? [],
+  ];
+  return routes.flat().find(leadsThere);
 }
 
 /** None of these names a change: which one is right hangs on what was meant, and it is tried by `plan`. */
