@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { ROOT } from "./root.js";
 import { filesBelow } from "./sources.js";
 
@@ -22,7 +22,7 @@ export function pages(): readonly string[] {
 /** The text of a page, or an empty one where it is missing. */
 export function readPage(page: string): string {
   try {
-    return readFileSync(join(ROOT, page), "utf8");
+    return readFileSync(resolve(ROOT, page), "utf8");
   } catch {
     return "";
   }
@@ -44,8 +44,22 @@ export function fences(page: string): readonly Fence[] {
   return found;
 }
 
+/** The links of a page to other files below `top`, or to headings, that lead nowhere. */
+export function brokenLinks(page: string, top = ROOT): readonly string[] {
+  const own = join(top, page);
+  if (!existsSync(own)) return [`${page} is missing`];
+  return [...prose(own).matchAll(/\]\(<?([^)\s>]+)>?(?:\s+"[^"]*")?\)/g)].flatMap(([, target = ""]) => {
+    if (/^[a-z]+:/i.test(target)) return [];
+    const [path = "", anchor = ""] = target.split("#");
+    const file = path === "" ? own : join(dirname(own), decodeURIComponent(path));
+    if (!existsSync(file)) return `${page}: \`${target}\` leads to no file`;
+    const isLost = anchor !== "" && file.endsWith(".md") && !anchors(file).has(anchor);
+    return isLost ? `${page}: \`${target}\` leads to no heading` : [];
+  });
+}
+
 /** The text of a page outside its fenced blocks and code spans. */
-export function prose(page: string): string {
+function prose(page: string): string {
   return readPage(page)
     .replaceAll(/^ {0,3}(`{3,}|~{3,})[\s\S]*?^ {0,3}\1\s*$/gm, "")
     .replaceAll(/`[^`\n]*`/g, "");

@@ -1,11 +1,10 @@
 import { isAscii } from "node:buffer";
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildPointsman } from "./built.js";
-import { pages } from "./markdown.js";
 import { ROOT } from "./root.js";
 
 const manifest: { readonly version: string; readonly dependencies: Readonly<Record<string, string>> } =
@@ -18,12 +17,6 @@ beforeAll(() => {
 });
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-function npm(cwd: string, args: readonly string[]): string {
-  const done = spawnSync("npm", args, { cwd, encoding: "utf8" });
-  if (done.status !== 0) throw new Error(`npm ${args.join(" ")} failed:\n${done.stdout}${done.stderr}`);
-  return done.stdout;
-}
 
 function node(cwd: string, args: readonly string[]): { code: number | null; text: string } {
   const done = spawnSync(process.execPath, args, { cwd, encoding: "utf8" });
@@ -40,27 +33,6 @@ function copyProgram(name: string): string {
 }
 
 describe("The npm package", () => {
-  it("runs where it was installed, without the checkout, and has no test in it", () => {
-    buildPointsman();
-    // The dependencies come from this checkout's node_modules, so that the test needs no network.
-    const sources = [
-      ROOT,
-      ...Object.keys(manifest.dependencies).map((name) => join(ROOT, "node_modules", name)),
-    ];
-    const packed: { readonly filename: string; readonly files: readonly { readonly path: string }[] }[] =
-      JSON.parse(npm(folder, ["pack", "--json", "--ignore-scripts", ...sources]));
-    const home = join(folder, "home");
-    mkdirSync(home);
-    const tarballs = packed.map(({ filename }) => join(folder, filename));
-    npm(home, ["install", "--offline", "--no-audit", "--no-fund", "--ignore-scripts", ...tarballs]);
-    const installed = join(home, "node_modules", ".bin", "pointsman");
-    expect(node(home, [installed, "--version"])).toEqual({ code: 0, text: `${manifest.version}\n` });
-    const files = packed[0]?.files.map(({ path }) => path) ?? [];
-    expect(files).toContain("schemas/pointsman.schema.json");
-    expect(pages().filter((page) => !files.includes(page))).toEqual([]);
-    expect(files.filter((path) => /[.]test[.]|^src\/|^test\/|^tools\//.test(path))).toEqual([]);
-  });
-
   it("starts without looking for a dependency, and has the licence of each that it contains", () => {
     const home = copyProgram("alone");
     expect(node(home, ["bin/pointsman", "--version"])).toEqual({ code: 0, text: `${manifest.version}\n` });

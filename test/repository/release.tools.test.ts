@@ -1,0 +1,93 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { buildPointsman } from "./built.js";
+import { brokenLinks, pages } from "./markdown.js";
+import { ROOT } from "./root.js";
+
+const folder = mkdtempSync(join(tmpdir(), "pointsman-release-"));
+
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+function succeed(cwd: string, [program = "", ...words]: readonly string[], path = ""): string {
+  const env = { ...process.env, PATH: `${path}${process.env["PATH"]}` };
+  const done = spawnSync(program, words, { cwd, env, encoding: "utf8" });
+  expect(done.status, `${[program, ...words].join(" ")}:\n${done.stdout}${done.stderr}`).toBe(0);
+  return done.stdout;
+}
+
+/** That of `npm run release`, or a new one. */
+function packageFile(): string {
+  const given = process.env["POINTSMAN_PACKAGE"];
+  if (given !== undefined) return given;
+  buildPointsman();
+  const printed = succeed(folder, ["npm", "pack", "--ignore-scripts", "--loglevel=warn", ROOT]);
+  return join(folder, printed.trim().split("\n").at(-1) ?? "");
+}
+
+describe.each([
+  { from: "its file", source: packageFile },
+  { from: "a git URL", source: () => `git+${pathToFileURL(ROOT).href}` },
+])("The package, installed from $from,", ({ source }) => {
+  const home = mkdtempSync(join(folder, "home-"));
+  const installed = join(home, "node_modules", "pointsman");
+  const example = join(home, "inc-0004");
+  const sh = (line: string): string =>
+    succeed(example, ["bash", "-ec", line], `${join(home, "node_modules", ".bin")}${delimiter}`);
+
+  beforeAll(() => {
+    writeFileSync(join(home, "package.json"), "{}");
+    succeed(home, ["npm", "install", "--prefer-offline", "--no-audit", "--no-fund", source()]);
+    cpSync(join(installed, "examples", "inc-0004"), example, { recursive: true });
+  });
+
+  it("brings no compiler, no source and no test", () => {
+    const packages = readdirSync(join(home, "node_modules")).filter((name) => !name.startsWith("."));
+    expect(packages).toEqual(["commander", "diff", "pointsman", "yaml", "zod"]);
+    const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
+    expect(files.filter((path) => /[.]test[.]|^(?:src|test|tools)\//.test(path))).toEqual([]);
+  });
+
+  it("plans the incident's change, proves it again and writes its page", () => {
+    sh("pointsman plan --from before --change changes/fixed.yaml -o plan.json");
+    expect(sh("pointsman prove plan.json")).toMatch(/^Proved/);
+    sh("pointsman report --plan plan.json -o plan.html");
+    expect(readFileSync(join(example, "plan.html"), "utf8")).toContain("<svg");
+  });
+
+  it("has every page, and all that they link to", () => {
+    expect(pages().flatMap((page) => brokenLinks(page, installed))).toEqual([]);
+  });
+
+  it("completes a host in bash", () => {
+    const words = "COMP_WORDS=(pointsman trace r5); COMP_CWORD=2; _pointsman; echo $COMPREPLY";
+    expect(sh(`eval "$(pointsman completion bash)"; ${words}`)).toBe("r5c\n");
+  });
+
+  it("gives each schema by the package's name", () => {
+    const names = readdirSync(join(ROOT, "schemas"));
+    const each = `for (const name of ${JSON.stringify(names)}) console.log(typeof require("pointsman/schemas/" + name).$schema)`;
+    expect(succeed(home, [process.execPath, "-e", each])).toBe("string\n".repeat(names.length));
+  });
+
+  it("is a library with types, and with the program for hosts", () => {
+    cpSync(join(installed, "examples", "library", "review.mjs"), join(example, "review.mjs"));
+    expect(sh("node review.mjs")).toContain("4 files to edit: proved");
+    const lines = [
+      'import { check, readHostProgram } from "pointsman";',
+      'export const found = check({ kind: "snapshot", directory: "." });',
+      "// @ts-expect-error: a failure has no value.",
+      "export const value = found.value;",
+      "console.log(readHostProgram().text.slice(0, 9));",
+    ];
+    mkdirSync(join(home, "typed"));
+    writeFileSync(join(home, "typed", "use.mts"), lines.join("\n"));
+    const tsc = [process.execPath, join(ROOT, "node_modules", "typescript", "bin", "tsc")];
+    const types = ["--types", "node", "--typeRoots", join(ROOT, "node_modules", "@types")];
+    succeed(home, [...tsc, ...types, "--strict", "--module", "nodenext", "--skipLibCheck", "typed/use.mts"]);
+    expect(succeed(home, [process.execPath, "typed/use.mjs"])).toBe("#!/bin/sh\n");
+  });
+});

@@ -1,0 +1,20 @@
+// Makes the npm package of this commit, and keeps it only if it works where no checkout is.
+import { execFileSync } from "node:child_process";
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { installNodePackages } from "./install.js";
+import { ROOT, runOrExit } from "./spawn.js";
+import { runTests } from "./vitest.js";
+
+const changed = execFileSync("git", ["status", "--porcelain"], { cwd: ROOT, encoding: "utf8" });
+if (changed !== "") {
+  process.stderr.write(`Expected a checkout without changes, found these. Commit them first.\n${changed}`);
+  process.exit(1);
+}
+installNodePackages();
+const { name, version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+const file = join(ROOT, `${name}-${version}.tgz`);
+runOrExit("npm", ["pack", "--loglevel=warn"]);
+process.exitCode = runTests(["tools"], ["test/repository/release"], { POINTSMAN_PACKAGE: file });
+if (process.exitCode === 0) process.stdout.write(`\nThe package is ${file}\n`);
+else rmSync(file);
