@@ -121,8 +121,10 @@ export {
   specifyLab,
 } from "./lab/lab.js";
 export { type Matrix, type MatrixRequest, matrix } from "./matrix/matrix.js";
+export { readPackageVersion } from "./package-version.js";
 export { buildRunbook } from "./plan/build-runbook.js";
-export { type PlanRequest, type PlanResult, plan } from "./plan/plan.js";
+export { type PlanChoices, type PlanRequest, type PlanResult, plan } from "./plan/plan.js";
+export { type PlanChangeRequest, type PlannedChange, planChange } from "./plan/plan-change.js";
 export { type ProveResult, prove } from "./prove/prove.js";
 export { describeFault } from "./rehearse/fault.js";
 export { type FlowWatch, type WatchedFlow, type WatchedGaps, watchFlows } from "./rehearse/flow-watch.js";

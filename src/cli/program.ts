@@ -25,13 +25,20 @@ import { registerWatch } from "#app/watch/command.js";
 import type { CommandContext } from "#terminal/index.js";
 
 /** The command line with all its verbs. */
-export function buildProgram(context: CommandContext): Command {
+export function buildProgram(
+  context: CommandContext,
+  { stdout, stderr }: Record<"stdout" | "stderr", NodeJS.WritableStream>,
+): Command {
   const program = new Command("pointsman");
   program
     .description("Changes the network under a live Kubernetes cluster without derailing it.")
     .version(context.version, "-V, --version", "print the version")
     .helpOption("-h, --help", "print this help")
-    .configureOutput({ outputError: () => undefined })
+    .configureOutput({
+      writeOut: (text) => stdout.write(text),
+      writeErr: (text) => stderr.write(text),
+      outputError: () => undefined,
+    })
     .exitOverride()
     .addHelpText("after", EXIT_CODES);
   registerCollect(program, context);

@@ -1,4 +1,5 @@
 import { CommanderError } from "commander";
+import { readPackageVersion } from "#app/index.js";
 import { COLOURED, PLAIN } from "#report/index.js";
 import {
   type CommandContext,
@@ -14,7 +15,6 @@ import {
   terminalText,
   writeOutputFile,
 } from "#terminal/index.js";
-import { readPackageVersion } from "./package-version.js";
 import { buildProgram } from "./program.js";
 
 /** Cannot be opened by name where it is a socket. */
@@ -59,7 +59,7 @@ export async function runCommandLine(
     },
   };
   try {
-    await buildProgram(context).parseAsync(args, { from: "user" });
+    await buildProgram(context, { stdout, stderr }).parseAsync(args, { from: "user" });
     return code;
   } catch (error) {
     return explain(error, stderr);

@@ -6,6 +6,7 @@
  * Law: only what `prove` has proved is called a plan.
  */
 
+export { LOSES_ROUTE } from "./broken-flows.js";
 export { buildStraightJudge } from "#prove/index.js";
 export { avoidFailedStarts } from "./avoid-failed-starts.js";
 export { type BadState, findBadState } from "./bad-state.js";

@@ -10,7 +10,7 @@ export { escapeXml } from "./escape-xml.js";
 export { describeHelper } from "./helper-stage-text.js";
 export { withIpv6 } from "./ipv6-steps.js";
 export { listPersonSteps } from "./person-steps.js";
-export { CAVEATS_ARE, caveatLines } from "./plan-headline.js";
+export { CAVEATS_ARE, caveatLines, isClusterJudged } from "./plan-headline.js";
 export type { NoPlanView } from "./plan-view.js";
 export { renderCheckJson } from "./render-check-json.js";
 export { renderCheckJUnit } from "./render-check-junit.js";

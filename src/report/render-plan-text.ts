@@ -1,5 +1,6 @@
 import { describePackets } from "#dataplane/index.js";
 import { formatSource } from "#model/index.js";
+import { LOSES_ROUTE } from "#planning/index.js";
 import { commentHelper, describeHelped, describeHelper, HELPERS_ARE } from "./helper-stage-text.js";
 import { listHolderFiles } from "./holder-files.js";
 import { withIpv6 } from "./ipv6-steps.js";
@@ -32,12 +33,21 @@ export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): strin
 
 /** The verdict of a plan in one line. */
 export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): string {
-  if (plan.result === "nothing-to-do") return nothingToDo({ caveats: [] }, style);
+  if (plan.result === "nothing-to-do")
+    return nothingToDo({ ...plan, caveats: [] }, style).split("\n")[0] ?? "";
   return `${style.green("Proved")}, strategy ${style.bold(plan.strategy ?? "")}: ${describeStrategy(plan)}`;
 }
 
-function nothingToDo({ caveats = [] }: Pick<PlanView, "caveats">, style: TextStyle): string {
-  if (caveats.length === 0) return "Nothing to do: both sides are the same.";
+function nothingToDo(
+  { caveats = [], files = [] }: Pick<PlanView, "caveats" | "files">,
+  style: TextStyle,
+): string {
+  if (caveats.length === 0 && files.length === 0) return "Nothing to do: both sides are the same.";
+  if (caveats.length === 0) {
+    const names = files.map(({ host, path }) => `${path} of ${host}`);
+    const unjudged = "These files differ in what is not judged, such as name servers; no plan writes them";
+    return ["Nothing to do: both sides hold the same network.", ...list(unjudged, names, style)].join("\n\n");
+  }
   const title = "No network command is needed, but the two sides differ";
   return list(
     title,
@@ -65,7 +75,7 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
       "Flows",
       none.flows.map(
         ({ from, to, before, after, why, rule, ...packets }) =>
-          `${from} to ${to}${describePackets(packets)}: ${before.join("/")} now, ${after.join("/")} after${why === null ? "" : ` (${why})`}${rule === undefined ? "" : `\n      ${rule}`}`,
+          `${from} to ${to}${describePackets(packets)}: ${describeFate(before, after, why)}${rule === undefined ? "" : `\n      ${rule}`}`,
       ),
       style,
     ),
@@ -150,4 +160,11 @@ export function expectations(phase: PhaseView, { caveats = [] }: Pick<PlanView, 
 function list(title: string, lines: readonly string[], style: TextStyle): readonly string[] {
   if (lines.length === 0) return [];
   return [[style.bold(`${title} (${lines.length}):`), ...lines.map((line) => `  - ${line}`)].join("\n")];
+}
+
+/** Nobody answers outside the fleet, so what goes there is lost on both sides: only the reason tells what changes. */
+function describeFate(before: readonly string[], after: readonly string[], why: string | null): string {
+  const fate = `${before.join("/")} now, ${after.join("/")} after`;
+  if (why === null) return fate;
+  return fate === "lost now, lost after" && why === LOSES_ROUTE ? why : `${fate} (${why})`;
 }

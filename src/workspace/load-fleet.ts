@@ -1,13 +1,29 @@
+import { basename } from "node:path";
 import type { LoadedFleet } from "#derive/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
-import { err, type Failure, failureOfIssues, type Result } from "#model/index.js";
+import { attempt, err, type Failure, failureOfIssues, type Result } from "#model/index.js";
 import { readNamedFile } from "./folder-tree.js";
+import { say } from "./messages.js";
+import { openTree } from "./tree-reference.js";
 
 /** Reads a fleet file; its places start with the path as it is given here. */
 export function loadFleet(file: string): Result<LoadedFleet, Failure> {
   const text = readNamedFile(file, "fleet file");
-  if (!text.ok) return text;
-  const parsed = parseFleet(text.value, file);
-  if (parsed.ok) return parsed;
-  return err(failureOfIssues(parsed.error, ""));
+  return text.ok ? parse(text.value, file) : text;
+}
+
+/** Reads the fleet file of that name at the top of a tree, such as an earlier commit. */
+export function loadFleetOfTree(file: string, reference: string | null): Result<LoadedFleet, Failure> {
+  const tree = openTree(file, reference);
+  if (!tree.ok) return tree;
+  const name = basename(file);
+  return attempt(() => {
+    const text = tree.value.read(name);
+    return text === null ? err(say.noOwnFleet(name, reference ?? ".")) : parse(text, file);
+  });
+}
+
+function parse(text: string, file: string): Result<LoadedFleet, Failure> {
+  const parsed = parseFleet(text, file);
+  return parsed.ok ? parsed : err(failureOfIssues(parsed.error, ""));
 }

@@ -153,6 +153,10 @@ export const say = {
       where: folder,
       hint: "List the revisions with `git log --oneline` and `git branch --all`.",
     }),
+  noOwnFleet: (name: string, tree: string): Failure =>
+    failure("usage", `Expected the fleet file \`${name}\` in \`${tree}\`, found none.`, {
+      hint: "Leave out `--own-fleets` until both sides have one.",
+    }),
   danglingLink: (path: string, target: string): Failure =>
     failure(
       "usage",

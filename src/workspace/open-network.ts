@@ -1,6 +1,6 @@
 import { joinLive, type Network, networkOf, wholeNetwork } from "#derive/index.js";
 import { err, type Failure, ok, type Result, type Snapshot } from "#model/index.js";
-import { loadFleet } from "./load-fleet.js";
+import { loadFleet, loadFleetOfTree } from "./load-fleet.js";
 import { loadSnapshot } from "./load-snapshot.js";
 import { say } from "./messages.js";
 import { readMeasured } from "./read-measured.js";
@@ -23,6 +23,8 @@ export interface FleetSource {
   readonly file: string;
   /** A folder, `git:REVISION`, or null for the folder of the fleet file. */
   readonly tree: string | null;
+  /** The fleet file of this name at the top of the tree is read, as it is there. */
+  readonly isInTree?: boolean;
   /** Whether an installed `nix-instantiate` may be asked; it is where this is missing. */
   readonly nix?: NixUse;
   /** The hosts as they are: their ports tell which link a file means by an Ethernet address or a pattern. */
@@ -98,8 +100,8 @@ function openLive({ directory, fleet }: LiveSource): Result<Network, Failure> {
   return live.ok ? ok(joinLive(live.value, known.value)) : live;
 }
 
-function openFleet({ file, tree: reference, nix, state }: FleetSource): Result<Network, Failure> {
-  const loaded = loadFleet(file);
+function openFleet({ file, tree: reference, nix, state, isInTree }: FleetSource): Result<Network, Failure> {
+  const loaded = isInTree === true ? loadFleetOfTree(file, reference) : loadFleet(file);
   if (!loaded.ok) return loaded;
   const tree = openTree(file, reference);
   if (!tree.ok) return tree;

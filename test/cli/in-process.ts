@@ -10,7 +10,7 @@ export interface Answer {
 
 /**
  * Runs a command line in this process, in a folder, without a terminal and without the caller's own settings: the same as `pointsman` of
- * command-line.ts, without the half second in which a process starts. What only a process can show (signals, pipes, `--help`) needs that one.
+ * command-line.ts, without the half second in which a process starts. What only a process can show (signals, pipes) needs that one.
  */
 export async function runHere(
   cwd: string,

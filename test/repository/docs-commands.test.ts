@@ -29,6 +29,8 @@ beforeAll(() => {
   if (BLOCKS.length > 0) buildPointsman();
   folder = mkdtempSync(join(tmpdir(), "pointsman-docs-"));
   mkdirSync(join(folder, "bin"));
+  mkdirSync(join(folder, "node_modules"));
+  symlinkSync(ROOT, join(folder, "node_modules", "pointsman"));
   symlinkSync(join(ROOT, "bin", "pointsman"), join(folder, "bin", "pointsman"));
 });
 
@@ -65,8 +67,8 @@ interface Said {
   readonly text: string;
 }
 
-/** Words that mean the same to a shell and to nobody: only help and what has other signs needs one. */
-const PLAIN = /^pointsman (?!.*--help)[\w ./:=,@-]+$/;
+/** Words that mean the same to a shell and to nobody: only what has other signs needs one. */
+const PLAIN = /^pointsman [\w ./:=,@-]+$/;
 
 /** Runs a plain command of the program in this process, which takes a tenth of the time, and any other by `sh`. */
 async function runCommand(cwd: string, command: string): Promise<Said> {

@@ -1,14 +1,7 @@
 import { type Diagnosis, diagnoseNetwork, diagnosePaste } from "#diagnose/index.js";
-import { type Failure, ok, type Result, type Snapshot } from "#model/index.js";
-import {
-  changeLive,
-  edit,
-  type LiveSource,
-  openNetwork,
-  readArpAnswers,
-  readPastes,
-} from "#workspace/index.js";
-import { plan } from "../plan/plan.js";
+import { type Failure, ok, type Result } from "#model/index.js";
+import { type LiveSource, openNetwork, readArpAnswers, readPastes } from "#workspace/index.js";
+import { planChange } from "../plan/plan-change.js";
 
 /** Output and log lines: in files and folders, as text, or both. */
 export interface DiagnoseRequest {
@@ -31,21 +24,11 @@ export function diagnoseSnapshot(source: StateSource): Result<Diagnosis, Failure
   if (!network.ok) return network;
   const answers = readArpAnswers(source.directory);
   if (!answers.ok) return answers;
-  const tryChange = (text: string): boolean =>
-    source.kind === "live" && isProved(source, network.value.snapshot, text);
+  const tryChange = (text: string): boolean => source.kind === "live" && isProved(source, text);
   return ok(diagnoseNetwork({ network: network.value, answers: answers.value, tryChange }));
 }
 
-/** What `plan --fleet --snapshot --change` does. */
-function isProved({ directory, fleet }: LiveSource, state: Snapshot, text: string): boolean {
-  const edited = edit({ from: { ...fleet, state }, change: "way-out.yaml", text });
-  if (!edited.ok || edited.value.after === null) return false;
-  const ends = changeLive(directory, { before: edited.value.before, after: edited.value.after });
-  if (!ends.ok) return false;
-  const planned = plan({
-    from: { kind: "open", network: ends.value.before },
-    to: { kind: "open", network: ends.value.after },
-    ...{ names: { from: "", to: "" }, strategy: "auto", version: "", overridesChecks: false },
-  });
-  return planned.ok && planned.value.outcome.kind === "proved";
+function isProved(from: LiveSource, text: string): boolean {
+  const planned = planChange({ from, change: "way-out.yaml", text });
+  return planned.ok && planned.value.plan?.outcome.kind === "proved";
 }

@@ -26,7 +26,7 @@ export interface Matrix {
 export interface MatrixRequest extends AskedPackets {
   readonly source: NetworkSource;
   /** Destinations besides the addresses that hosts own, as the operator wrote them. */
-  readonly to: readonly string[];
+  readonly to?: readonly string[];
   /** Flows that are delivered come without their hops, which takes less time. */
   readonly isBrief?: boolean;
 }
@@ -34,7 +34,7 @@ export interface MatrixRequest extends AskedPackets {
 /** Judges every host of the network to every address owned in it, and to each one asked for. */
 export function matrix(request: MatrixRequest): Result<Matrix, Failure> {
   const extra: IPv4[] = [];
-  for (const text of request.to) {
+  for (const text of request.to ?? []) {
     const address = parseIPv4(text);
     if (address === null) return err(say.notAnAddress(text));
     extra.push(address);

@@ -11,6 +11,7 @@ export interface ChangeOptions {
   readonly from?: string;
   readonly to?: string;
   readonly toFleet?: string;
+  readonly ownFleets?: true;
   readonly change?: string;
   readonly snapshot?: string;
   readonly toSnapshot?: string;

@@ -1,7 +1,8 @@
 import { resolve } from "node:path";
 import { type Command, Option } from "commander";
-import { renderPlanFile } from "#plan-file/index.js";
+import { type PlanFile, renderPlanFile } from "#plan-file/index.js";
 import {
+  isClusterJudged,
   type NoPlanView,
   renderGuideRunbook,
   renderNoPlanJson,
@@ -19,12 +20,13 @@ import { type PlanRequest, type PlanResult, plan } from "./plan.js";
 import { findStart, readEnds } from "./plan-ends.js";
 
 interface PlanOptions extends ChangeOptions {
-  readonly strategy: PlanRequest["strategy"];
+  readonly strategy: NonNullable<PlanRequest["strategy"]>;
   readonly helpers: "auto" | "none";
   readonly output?: string;
   readonly runbook?: string;
   readonly witnessScript?: string;
   readonly overrideCheck?: true;
+  readonly strict?: true;
   readonly detailedExitcode?: true;
 }
 
@@ -40,6 +42,12 @@ export function registerPlan(program: Command, context: CommandContext): void {
     .option("--from <dir|git:rev>", "the current configuration")
     .option("--to <dir|git:rev>", "the target configuration")
     .option("--to-fleet <file>", "the fleet file of the target, if its wiring differs")
+    .addOption(
+      new Option(
+        "--own-fleets",
+        "read each of --from and --to with the fleet file that it contains",
+      ).conflicts(["change", "toSnapshot"]),
+    )
     .option("--change <file>", "a change file, instead of --to")
     .option(
       "--snapshot <dir>",
@@ -64,6 +72,7 @@ export function registerPlan(program: Command, context: CommandContext): void {
       "if there is no plan, write a script that shows why in network namespaces",
     )
     .option("--override-check", "plan although a check refuses the target")
+    .option("--strict", "exit with 3 also if the plan's effect on the cluster is unknown")
     .option("--detailed-exitcode", "exit with 2 when the plan has changes")
     .addHelpText("after", EXAMPLES)
     .action((options: PlanOptions) => runPlan(options, context));
@@ -107,7 +116,14 @@ async function runPlan(given: PlanOptions, context: CommandContext): Promise<voi
     const last = context.isWatched ? [`\n${renderPlanVerdict(result.file, style)}\n`] : [];
     await context.print([renderFindings(result), renderPlanText(result.file, style), ...last], null);
   }
-  if (options.detailedExitcode === true && result.file.result === "proved") context.exitWith(EXIT.hasChanges);
+  chooseExitCode(result.file, options, context);
+}
+
+function chooseExitCode(file: PlanFile, options: PlanOptions, context: CommandContext): void {
+  if (options.strict === true && !isClusterJudged(file)) {
+    context.note("Refused by `--strict`: what becomes of the cluster is unknown.\n");
+    context.exitWith(EXIT.refused);
+  } else if (options.detailedExitcode === true && file.result === "proved") context.exitWith(EXIT.hasChanges);
 }
 
 /** Why there is no plan. What else the checks have to say of the target stands below: it may be the reason. */

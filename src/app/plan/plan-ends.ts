@@ -66,7 +66,13 @@ function readNamedEnds(options: ChangeOptions, context: CommandContext): PlanEnd
         NEXT,
       );
     }
-    const tree = (file: string, name: string | null): NetworkSource => ({ kind: "fleet", file, tree: name });
+    const isInTree = options.ownFleets === true;
+    const tree = (file: string, name: string | null): NetworkSource => ({
+      kind: "fleet",
+      file,
+      tree: name,
+      isInTree,
+    });
     return {
       from: tree(fleet, from ?? null),
       to: tree(toFleet ?? fleet, to),

@@ -30,30 +30,35 @@ import {
   checkChange,
   compareEnds,
   findFreeingInvariants,
+  findLostPodNetwork,
   findMeasuredCaveats,
   findStepCaveats,
   findUnknownRules,
   isOpen,
-  type Trial,
   withTriedAdvice,
 } from "#review/index.js";
 import { judgeRules } from "#rule-changes/index.js";
-import { type NetworkSource, openLooks, openWholeNetwork } from "#workspace/index.js";
+import { type ChangeEnds, type NetworkSource, openLooks, openWholeNetwork } from "#workspace/index.js";
+import { readPackageVersion } from "../package-version.js";
 
-/** What to plan: both ends, as the operator names them, and how much may be disturbed. */
-export interface PlanRequest {
+/** What to plan: both ends, as the operator names them. */
+export interface PlanRequest extends PlanChoices {
   readonly from: NetworkSource;
   readonly to: NetworkSource;
-  /** How the operator wrote the two, for the plan file. */
-  readonly names: { readonly from: string; readonly to: string };
-  /** `auto`: the least disruptive that is proved. */
-  readonly strategy: Strategy | "auto";
+}
+
+/** How much a plan may disturb, and what its file says of its making. */
+export interface PlanChoices {
+  /** How the operator wrote the two ends, for the plan file; missing: their folders. */
+  readonly names?: { readonly from: string; readonly to: string };
+  /** `auto`, or missing: the least disruptive that is proved. */
+  readonly strategy?: Strategy | "auto";
   /** The kinds of helper stages that may be used where no order is safe; missing: all of them. */
   readonly helpers?: readonly HelperKind[];
-  /** Of the program; it stands in the plan file. */
-  readonly version: string;
+  /** Of the program; it stands in the plan file. Missing: that of this package. */
+  readonly version?: string;
   /** Plan although the checks refuse the target; the findings stay in the result. */
-  readonly overridesChecks: boolean;
+  readonly overridesChecks?: boolean;
   /** Hears what the search is at, as a short text for a person; missing: nobody listens. */
   readonly observe?: (what: string) => void;
 }
@@ -86,15 +91,15 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
   const given = noteMoves(forgetLeaving({ before: from.value, after: to.value }));
   const checked = checkChange(given.before, given.after);
   const { before, after } = noteSettings(given);
-  const isRefused = checked.newErrors.length > 0 && !request.overridesChecks;
+  const refusal = request.overridesChecks ? null : findRefusal(checked, given);
   const measured = findMeasuredFlows(before);
   const search = (invariants?: PlanIntent["invariants"]): PlanOutcome =>
     find({ request, measured, before, after }, invariants);
-  const searched = isRefused ? refuse(checked, { now: given.before, target: given.after }) : search();
+  const searched = refusal ?? search();
   const ends = compareEnds(before, after, searched);
   const found = admitDifferences(searched, ends);
   const { outcome, caveats: ofRules } = judgeRules({
-    ...{ before, after, outcome: found, overridesChecks: request.overridesChecks },
+    ...{ before, after, outcome: found, overridesChecks: request.overridesChecks === true },
     hasPlan: (start, end) => hasPlan({ request, measured, before: start, after: end }),
   });
   const assumptions = [...new Set([...before.assumptions, ...assumeMeasured(before), ...after.assumptions])];
@@ -116,9 +121,11 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
   return ok({ ...result, file: fileOf(request, result, files) });
 }
 
-function refuse({ newErrors }: CheckedChange, trial: Trial): PlanOutcome {
-  const findings = withTriedAdvice(newErrors, trial);
-  return { kind: "refused", why: "A check refuses the target.", findings, broken: [] };
+function findRefusal({ newErrors }: CheckedChange, { before, after }: ChangeEnds): PlanOutcome | null {
+  const why = newErrors.length > 0 ? "A check refuses the target." : findLostPodNetwork(before, after);
+  if (why === null) return null;
+  const findings = withTriedAdvice(newErrors, { now: before, target: after });
+  return { kind: "refused", why, findings, broken: [] };
 }
 
 /** Two sides that hold the same network may differ in settings of which nobody knows what they do: then nothing is known to be nothing. */
@@ -177,7 +184,8 @@ function find(
       observe: (proofs, walks) =>
         request.observe?.(`Looking for a safe order: ${proofs} phases judged, ${walks} walks`),
     });
-  const strategies = request.strategy === "auto" ? STRATEGIES : [request.strategy];
+  const { strategy = "auto" } = request;
+  const strategies = strategy === "auto" ? STRATEGIES : [strategy];
   return avoidFailedStarts(planBy, strategies, {
     before: before.configurations,
     after: after.configurations,
@@ -215,9 +223,9 @@ function fileOf(
   if (!hasFile(outcome)) return null;
   const fleet = after.fleet ?? before.fleet;
   return buildPlanFile(outcome, {
-    version: request.version,
+    version: request.version ?? readPackageVersion(),
     fleet: fleet === null ? null : { ...fleet, ...planIntent(before, after) },
-    ...request.names,
+    ...(request.names ?? { from: nameOf(request.from), to: nameOf(request.to) }),
     before: before.snapshot,
     after: after.snapshot,
     assumptions,
@@ -225,4 +233,9 @@ function fileOf(
     files,
     ipv6: findHostIpv6(before, after),
   });
+}
+
+function nameOf(source: NetworkSource): string {
+  if (source.kind === "open") return "a network in memory";
+  return source.kind === "fleet" ? (source.tree ?? ".") : source.directory;
 }

@@ -4,8 +4,8 @@ import { say } from "./messages.js";
 
 /** Which packets are asked about, as the operator wrote it; without any of it, a small echo. */
 export interface AskedPackets {
-  /** How large the echo is; null: small. */
-  readonly size: string | null;
+  /** How large the echo is; null or missing: small. */
+  readonly size?: string | null;
   /** The port of a connection, or of a datagram and its answer. */
   readonly tcp?: string | undefined;
   readonly udp?: string | undefined;
@@ -13,7 +13,7 @@ export interface AskedPackets {
 
 /** Reads them; one of the three may be given. */
 export function parsePackets({
-  size: bytes,
+  size: bytes = null,
   tcp,
   udp,
 }: AskedPackets): Result<Pick<FlowKey, "size" | "port">, Failure> {

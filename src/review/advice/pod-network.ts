@@ -1,0 +1,22 @@
+import type { Network } from "#derive/index.js";
+import { covers, formatPrefix, type Prefix } from "#ip/index.js";
+import type { Cluster } from "#model/index.js";
+
+/**
+ * Why a running cluster cannot take the pod network of the target, or null. A node's slice is fixed when it joins, and the controller
+ * manager ends k3s at its start if a slice lies outside (https://github.com/k3s-io/k3s/issues/2603).
+ */
+export function findLostPodNetwork(before: Network, after: Network): string | null {
+  for (const old of before.fleet?.clusters ?? []) {
+    const young = after.fleet?.clusters.find(({ name }) => name === old.name);
+    if (young === undefined || young.distribution !== "k3s") continue;
+    const [was, is] = [podNetworkOf(old, before), podNetworkOf(young, after)];
+    if (!covers(is, was))
+      return `The pod network of \`${old.name}\` goes from \`${formatPrefix(was)}\` to \`${formatPrefix(is)}\`: nodes keep their slices of the old one, and k3s then ends at its start. Keep it, or build the cluster anew; \`--override-check\` plans the network for that.`;
+  }
+  return null;
+}
+
+function podNetworkOf({ servers, podCidr }: Cluster, { configurations }: Network): Prefix {
+  return servers.flatMap(({ host }) => configurations.get(host)?.k3s?.podCidr ?? [])[0] ?? podCidr;
+}

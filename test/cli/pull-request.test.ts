@@ -1,0 +1,85 @@
+import { execFileSync } from "node:child_process";
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { ROOT } from "../repository/root.js";
+import { type Answer, runHere } from "./in-process.js";
+
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "pointsman-pull-"));
+  cpSync(join(ROOT, "examples", "control-plane"), folder, { recursive: true });
+  const who = "-c user.name=test -c user.email=test@example.invalid";
+  execFileSync("sh", ["-c", `git init -q && git add . && git ${who} commit -qm base`], { cwd: folder });
+});
+
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+function plan(...options: readonly string[]): Promise<Answer> {
+  return runHere(folder, ["plan", "--from", "git:HEAD", "--to", ".", ...options]);
+}
+
+function replace(path: string, old: string, young: string): void {
+  writeFileSync(join(folder, path), readFileSync(join(folder, path), "utf8").replaceAll(old, young));
+}
+
+function tellServers(line: string): void {
+  for (const server of ["s1", "s2", "s3"]) appendFileSync(join(folder, server, "config.yaml"), `${line}\n`);
+}
+
+describe("A plan for a pull request", () => {
+  it("names the files that differ in nothing but what is not judged", async () => {
+    appendFileSync(join(folder, "s2", "10-lan.network"), "DNS=10.10.0.99\n");
+    const { code, stdout } = await plan();
+    expect(code).toBe(0);
+    expect(stdout).toContain(
+      "Nothing to do: both sides hold the same network.\n\nThese files differ in what is not judged, such as name servers; no plan writes them (1):\n  - s2/10-lan.network of s2\n",
+    );
+  });
+
+  it("refuses a pod network that the nodes' slices are not in, unless it is told to go on", async () => {
+    tellServers("cluster-cidr: 10.52.0.0/16");
+    const { code, stdout } = await plan();
+    expect(code).toBe(3);
+    expect(stdout).toContain("The pod network of `home` goes from `10.42.0.0/16` to `10.52.0.0/16`");
+    expect((await plan("--override-check")).stdout).toContain("Proved");
+  });
+
+  it("does not refuse the pod network that the cluster has", async () => {
+    tellServers("cluster-cidr: 10.42.0.0/16");
+    expect((await plan()).stdout).not.toContain("Refused");
+  });
+
+  it("ends with 3 under `--strict` only where the effect on the cluster is unknown", async () => {
+    appendFileSync(
+      join(folder, "s1", "10-lan.network"),
+      "[Route]\nDestination=10.7.0.0/16\nGateway=10.10.0.1\n",
+    );
+    expect((await plan("--strict")).code).toBe(0);
+    tellServers("disable-network-policy: true");
+    expect((await plan()).code).toBe(0);
+    const { code, stderr } = await plan("--strict", "--detailed-exitcode");
+    expect(code).toBe(3);
+    expect(stderr).toContain("Refused by `--strict`");
+  });
+
+  it("reads each side with its own fleet file under `--own-fleets`", async () => {
+    cpSync(join(folder, "s2"), join(folder, "moved"), { recursive: true });
+    replace("pointsman.yaml", "s2/", "moved/");
+    expect((await plan()).code).toBe(64);
+    expect(await plan("--own-fleets")).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("Nothing to do"),
+    });
+  });
+
+  it("points at the line of a gateway that nobody has, also for packets in a tunnel", async () => {
+    replace("s2/10-lan.network", "10.10.0.12/24", "10.10.0.12/32");
+    replace("s2/10-lan.network", "Gateway=10.10.0.1", "[Route]\nGateway=10.10.0.254\nGatewayOnLink=yes");
+    const { stdout } = await runHere(folder, ["check", "--fleet", "pointsman.yaml"]);
+    const places = stdout.match(/^\S+(?=: \w+: black-hole on s2)/gm);
+    expect(new Set(places)).toEqual(new Set(["s2/10-lan.network:7:1"]));
+  });
+});

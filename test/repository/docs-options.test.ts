@@ -1,0 +1,29 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { runHere } from "../cli/in-process.js";
+import { ROOT } from "./root.js";
+
+const HEAD = `# Verbs and options
+
+This page is what \`--help\` prints for each verb. [The manual](README.md) explains them by task.
+`;
+
+/** The help of a verb, then that of each verb below it. */
+async function sectionsOf(verb: readonly string[]): Promise<readonly string[]> {
+  const { code, stdout } = await runHere(ROOT, [...verb, "--help"]);
+  expect(code).toBe(0);
+  const heading = `${verb.length > 1 ? "###" : "##"} ${verb.join(" ") || "pointsman"}`;
+  const sections = [`${heading}\n\n\`\`\`text\n${stdout.trimEnd()}\n\`\`\`\n`];
+  const list = /^Commands:\n((?: .*\n)+)/m.exec(stdout)?.[1] ?? "";
+  for (const [below = ""] of list.matchAll(/(?<=^ {2})(?!help\b)[a-z-]+/gm))
+    sections.push(...(await sectionsOf([...verb, below])));
+  return sections;
+}
+
+describe("The reference of options", () => {
+  it("is the program's help: if it is not, run `npm test -- docs-options --update`", async () => {
+    const page = [HEAD, ...(await sectionsOf([]))].join("\n");
+    expect(page).toContain("### lab up");
+    await expect(page).toMatchFileSnapshot(join(ROOT, "docs", "options.md"));
+  });
+});
