@@ -32,6 +32,7 @@ import {
   findFreeingInvariants,
   findLostPodNetwork,
   findMeasuredCaveats,
+  findRewiredSwitch,
   findStepCaveats,
   findUnknownRules,
   isOpen,
@@ -91,7 +92,7 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
   const given = noteMoves(forgetLeaving({ before: from.value, after: to.value }));
   const checked = checkChange(given.before, given.after);
   const { before, after } = noteSettings(given);
-  const refusal = request.overridesChecks ? null : findRefusal(checked, given);
+  const refusal = (request.overridesChecks ? null : findRefusal(checked, given)) ?? findUnwritable(given);
   const measured = findMeasuredFlows(before);
   const search = (invariants?: PlanIntent["invariants"]): PlanOutcome =>
     find({ request, measured, before, after }, invariants);
@@ -126,6 +127,11 @@ function findRefusal({ newErrors }: CheckedChange, { before, after }: ChangeEnds
   if (why === null) return null;
   const findings = withTriedAdvice(newErrors, { now: before, target: after });
   return { kind: "refused", why, findings, broken: [] };
+}
+
+function findUnwritable({ before, after }: ChangeEnds): PlanOutcome | null {
+  const why = findRewiredSwitch(before, after);
+  return why === null ? null : { kind: "refused", why, findings: [], broken: [] };
 }
 
 /** Two sides that hold the same network may differ in settings of which nobody knows what they do: then nothing is known to be nothing. */
