@@ -93,15 +93,18 @@ function reportInterface(boot: Boot, iface: Interface): void {
     if (hasFacts && iface.link !== "lo") issues.push(notAtBootIssue(iface.name, describe(iface)));
     return;
   }
-  for (const option of iface.options) {
-    const { text, source } = option.name;
-    if (isVlanOption(option)) reportVlans(boot, iface, option);
-    else if (isUnmodelledVlanOption(option)) reportBridge(boot, iface, option);
-    else if (isUnmodelledOption(option)) issues.push(unknownOptionIssue(option));
-    else if (isIgnoredVrf(boot, option)) issues.push(say("ignored-vrf", source, text));
-    else if (!isKnownOption(option) && text.search(INVISIBLE) === -1)
-      issues.push(say("unread-option", source, text));
-  }
+  for (const option of iface.options) reportOption(boot, iface, option);
+}
+
+function reportOption(boot: Boot, iface: Interface, option: InterfaceOption): void {
+  const { issues } = boot.draft;
+  const { text, source } = option.name;
+  if (isVlanOption(option)) reportVlans(boot, iface, option);
+  else if (isUnmodelledVlanOption(option)) reportBridge(boot, iface, option);
+  else if (isUnmodelledOption(option)) issues.push(unknownOptionIssue(option));
+  else if (isIgnoredVrf(boot, option)) issues.push(say("ignored-vrf", source, text));
+  else if (!isKnownOption(option) && text.search(INVISIBLE) === -1)
+    issues.push(say("unread-option", source, text));
 }
 
 /** VLANs of a VLAN-aware bridge and of its ports are followed, but for the one that the bridge itself has without a tag. */
