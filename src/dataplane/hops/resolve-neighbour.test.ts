@@ -143,9 +143,15 @@ describe("resolveNeighbour", () => {
   });
 
   it("does not know whether a host without sysctls answers", () => {
-    const issue = { code: "x/y", severity: "unmodelled", message: "", source: null, hint: "" } as const;
+    const issue = {
+      code: "x/y",
+      severity: "unmodelled",
+      message: "No file.",
+      source: null,
+      hint: "",
+    } as const;
     expect(resolved({ a: A, b: { ...B, unmodelled: [issue] } })).toEqual([
-      "whether `10.0.0.2` is answered for is not known",
+      "whether `b` answers for `10.0.0.2` is not known: No file.",
     ]);
   });
 
@@ -162,7 +168,7 @@ describe("resolveNeighbour", () => {
       return askIn({ hosts: new Map(without), segments }).map(({ resolution }) => described(resolution));
     };
     expect(lost([])).toEqual(["failed"]);
-    expect(lost([issue])).toEqual(["whether `10.0.0.2` is answered for is not known"]);
+    expect(lost([issue])).toEqual(["whether `b` answers for `10.0.0.2` is not known"]);
   });
 });
 

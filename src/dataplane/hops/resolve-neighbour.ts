@@ -151,9 +151,7 @@ function collectAnswers(walk: Walk, question: Question): Answers {
       return { kind: "unknown", why: domain.fog };
     }
     asked.push(...legs.map((leg) => ({ leg, as: answerOn(walk, leg, question) })));
-    if (asked.some(({ as }) => as === "unknown")) {
-      return { kind: "unknown", why: `whether \`${formatIPv4(target)}\` is answered for is not known` };
-    }
+    if (asked.some(({ as }) => as === "unknown")) return unknownAnswer(walk, candidate, target);
   }
   const answers = asked.flatMap(({ leg, as }) =>
     as === "own" || as === "proxy" ? [{ mac: leg.mac, leg, as }] : [],
@@ -174,6 +172,12 @@ interface Asked {
 function isHeard(walk: Walk, { domain, own }: Question, { leg, mac }: Answer): boolean {
   const takers = sendUnicast(walk, domain, leg, own.mac);
   return mac !== own.mac && takers.includes(own);
+}
+
+function unknownAnswer(walk: Walk, asked: number, target: IPv4): Answers {
+  const { host, doubt } = stateOf(walk, asked);
+  const why = `whether \`${host.id}\` answers for \`${formatIPv4(target)}\` is not known`;
+  return { kind: "unknown", why: doubt === "" ? why : `${why}: ${doubt}` };
 }
 
 /** Asks one leg; a host that answers takes the sender into its cache. */
