@@ -123,7 +123,7 @@ const ARROWS = {
     why: "A page tells what other verbs have found, in their words; it opens no file and reaches no host.",
   },
   terminal: {
-    to: ["model", "workspace", "rollout", "collect", "run", "report"],
+    to: ["model", "dataplane", "workspace", "rollout", "collect", "run", "report"],
     why: "What all commands share knows none of them.",
   },
   app: {
