@@ -8,11 +8,13 @@ import {
   EXIT_OF_FAILURE,
   type ExitCode,
   printTo,
+  renderEntries,
   renderFailure,
   type Sink,
   streamSink,
   terminalOf,
   terminalText,
+  topicsOfFailure,
   writeOutputFile,
 } from "#terminal/index.js";
 import { buildProgram } from "./program.js";
@@ -82,7 +84,7 @@ function dropBrokenPipe(error: NodeJS.ErrnoException): void {
 
 function explain(error: unknown, stderr: NodeJS.WriteStream): ExitCode {
   if (error instanceof CommandFailure) {
-    stderr.write(terminalText(renderFailure(error.failure)));
+    stderr.write(terminalText(renderFailure(error.failure) + renderEntries(topicsOfFailure(error.failure))));
     return EXIT_OF_FAILURE[error.failure.kind];
   }
   if (error instanceof CommanderError) return explainUsage(error, stderr);

@@ -15,6 +15,7 @@ export const say = {
       `Expected the ${file.dialect} configuration of \`${host}\` at \`${file.path}\` of the tree, found no such file.`,
       {
         where: formatSource(file.source),
+        topic: "a-file-is-missing",
         hint: "Correct the path in the fleet file, or name the tree that holds the file (`--tree`, `--from`, `--to`).",
       },
     ),
@@ -24,6 +25,7 @@ export const say = {
       `Expected at most \`${limit}\` links of a host, found more in the files of \`${host.id}\`.`,
       {
         where: formatSource(host.source),
+        topic: "an-input-is-too-large",
         hint: "Name files for this host that leave out the links which the fleet does not use.",
       },
     ),
@@ -33,6 +35,7 @@ export const say = {
       `Expected at most \`${limit}\` routes of a host, found more in the files of \`${host.id}\`.`,
       {
         where: formatSource(host.source),
+        topic: "an-input-is-too-large",
         hint: "Name files for this host that leave out the routes which the fleet does not use.",
       },
     ),

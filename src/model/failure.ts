@@ -1,4 +1,5 @@
 import { formatSource, type Issue } from "./issue.js";
+import type { Topic } from "./topic.js";
 
 /**
  * Why a verb could not do its work. `usage`: what the command line names is not there or not of the right kind;
@@ -18,6 +19,8 @@ export interface Failure {
   readonly hint: string;
   /** Further problems of the same input, one line each. */
   readonly more: readonly string[];
+  /** Its entry in docs/troubleshooting.md; missing where the hint says all. */
+  readonly topic?: Topic;
 }
 
 /** Input that broke while it was read; thrown through the pure readers, which know no I/O, and caught by `attempt`. */
@@ -47,7 +50,12 @@ export function failureOfIssues(issues: readonly Issue[], root: string): Failure
   const [first, ...rest] = issues;
   if (first === undefined) throw new RangeError("a failure needs an issue");
   const more = firstProblems(rest.map((issue) => shorten(`${placeOf(issue, root)}: ${issue.message}`)));
-  return failure("unreadable", first.message, { where: placeOf(first, root), hint: first.hint, more });
+  return failure("unreadable", first.message, {
+    where: placeOf(first, root),
+    hint: first.hint,
+    more,
+    topic: "a-file-has-a-mistake",
+  });
 }
 
 /** As many further problems as a failure shows, and how many are left. */

@@ -7,6 +7,7 @@ export const say = {
   damagedPlan: (path: string, problem: string): Failure =>
     failure("altered", `Expected a plan file, found one that is damaged: ${problem}.`, {
       where: path,
+      topic: "a-plan-file-does-not-hold",
       hint: MAKE_AGAIN,
     }),
 };

@@ -44,6 +44,7 @@ export const say = {
       `Expected the fleet \`${fleet}\` for this run alone, found run \`${holder.run}\` at work on it: process ${holder.pid} of \`${holder.machine}\`${isSeenRunning ? "" : ", which cannot be seen from here"}. ${NOTHING_CHANGED}`,
       {
         where: file,
+        topic: "another-run-holds-the-fleet",
         hint: `Watch it with \`pointsman status ${holder.run}\`, or wait until it has ended; \`pointsman abort ${holder.run}\` takes everything back.${isSeenRunning ? "" : " If that process is gone for good, remove the file."}`,
       },
     ),
@@ -52,6 +53,7 @@ export const say = {
       "locked",
       `Expected no other run on \`${host}\`, found \`${run}\`, which may be at work. ${NOTHING_CHANGED}`,
       {
+        topic: "another-run-holds-the-fleet",
         hint: `On the machine that started it, \`pointsman status ${run}\` shows its state: wait until it has ended, or finish it with \`pointsman resume ${run}\` if nobody works on it. If its journal is lost: \`sh /var/lib/pointsman/pointsman-host unclaim ${run}\` on each host.`,
       },
     ),
@@ -61,6 +63,7 @@ export const say = {
       `Expected the lock to say who holds it, found a file that says nothing. ${NOTHING_CHANGED}`,
       {
         where: file,
+        topic: "another-run-holds-the-fleet",
         hint: "Make sure that no controller works on the fleet, on any machine, and remove the file.",
       },
     ),
@@ -76,13 +79,14 @@ export const say = {
     failure(
       "refused",
       `Expected ${Math.ceil(seconds / 60)} minutes, which this run may take at most, before the end of the window \`${window}\`, found less. ${NOTHING_CHANGED}`,
-      { hint: "Begin it earlier in the window, or name another one." },
+      { topic: "the-window-is-too-short", hint: "Begin it earlier in the window, or name another one." },
     ),
   leftBehind: ({ host, run }: { readonly host: HostId; readonly run: string }): Failure =>
     failure(
       "refused",
       `Expected no other run on \`${host}\`, found what \`${run}\` left there. ${NOTHING_CHANGED}`,
       {
+        topic: "another-run-holds-the-fleet",
         hint: `Finish it with \`pointsman resume ${run}\`, or take it back with \`pointsman rollback ${run}\`.`,
       },
     ),
@@ -91,6 +95,7 @@ export const say = {
       "altered",
       `Expected the hosts as the plan found them, and ${list(misfits.map(({ host }) => host))} ${misfits.length === 1 ? "is" : "are"} already in the target state. ${NOTHING_CHANGED}`,
       {
+        topic: "hosts-have-changed-since-the-plan",
         hint: "There is nothing left to do in their kernels: `pointsman status` shows the run that did it. If their files still have to be written, take that run back first: `pointsman rollback`.",
       },
     ),
@@ -100,6 +105,7 @@ export const say = {
       `Expected the live state of every host, found none of ${list(hosts.map(({ host }) => host))}. ${NOTHING_CHANGED}`,
       {
         more: hosts.slice(0, MAX_NAMED).map(({ host, why }) => `${host}: ${why}`),
+        topic: "a-host-does-not-answer",
         hint: "Fix the problem of each host, and run this again.",
       },
     ),
@@ -112,6 +118,7 @@ export const say = {
           ...lines.slice(0, MAX_LINES).map((line) => `${host}: ${line}`),
           ...(lines.length > MAX_LINES ? [`${host}: and ${lines.length - MAX_LINES} more`] : []),
         ]),
+        topic: "hosts-have-changed-since-the-plan",
         hint: `These commands would restore the expected state. If the current state is right, make the plan again from it: \`pointsman init\` or \`pointsman collect\`, or configuration files that say it.${settingHint(misfits)}`,
       },
     ),
@@ -124,6 +131,7 @@ export const say = {
       `The check \`${first?.name ?? ""}\` failed: ${first?.detail ?? ""} ${NOTHING_CHANGED}`,
       {
         more: rest.map(({ name, detail }) => `${name}: ${detail}`),
+        topic: "a-pre-flight-check-fails",
         hint: `${hints.join(" ")} \`${skips}\` starts the run anyway, and the journal records that.`.trim(),
       },
     );
@@ -147,10 +155,11 @@ export const say = {
   noJournal: (path: string): Failure =>
     failure("unreadable", "Expected the journal of the run, found none.", {
       where: path,
+      topic: "the-journal-is-damaged",
       hint: "There is no sign that the run changed anything. Look at each host with `sh /var/lib/pointsman/pointsman-host status` (on OpenWrt in `/etc/pointsman`).",
     }),
   badJournal: (path: string, { problem, hint }: JournalProblem): Failure =>
-    failure("altered", problem, { where: path, hint }),
+    failure("altered", problem, { where: path, topic: "the-journal-is-damaged", hint }),
   noStart: (run: string): Failure =>
     failure("usage", `Expected to know how the hosts of run \`${run}\` are reached, found no note of it.`, {
       hint: "Name `--fleet FILE`, and `--ssh-config FILE` or `--lab NAME`, as the run was started.",

@@ -39,6 +39,7 @@ export {
 export { addWatchOptions, readCommand, readWebhook, type WatchOptions } from "./run/watch-options.js";
 export { printReport, Watch } from "./run/watch-run.js";
 export { TerminalWishes } from "./run/wishes.js";
+export { renderEntries, seeEntries } from "./see-entries.js";
 export {
   addSourceOptions,
   addTreeOptions,
@@ -49,3 +50,13 @@ export {
 } from "./source-options.js";
 export { terminalOf } from "./terminal.js";
 export { terminalText } from "./terminal-text.js";
+export {
+  topicOfNoPlan,
+  topicOfSilence,
+  topicsOfCollected,
+  topicsOfFailure,
+  topicsOfFlow,
+  topicsOfProbes,
+  topicsOfRehearsal,
+  topicsOfRun,
+} from "./topics.js";

@@ -53,6 +53,7 @@ export const say = {
       `Expected at most \`${mebibytes(limit)}\`, found a file of \`${mebibytes(size)}\`.`,
       {
         where: path,
+        topic: "an-input-is-too-large",
         hint: /(?:^|\/)hosts\/[^/]+\/route\.(?:json|txt)$/.test(path)
           ? `Leave out the routes of the routing daemon, except a default route and any that lead to hosts of the fleet. For protocol \`bird\`, this keeps the default route: \`${withoutRoutesOf("bird", path)}\``
           : "Check that it is the right file; no configuration or command output of a host is that long.",
@@ -64,6 +65,7 @@ export const say = {
       `Expected at most \`${mebibytes(limit.bytes)}\` and \`${limit.lines}\` lines of output in all, found more.`,
       {
         where: path,
+        topic: "an-input-is-too-large",
         hint: "Keep the time of the fault, as with `journalctl --since`.",
       },
     ),
@@ -80,6 +82,7 @@ export const say = {
   tooMany: (path: string, limit: number): Failure =>
     failure("unreadable", `Expected at most \`${limit}\` files below the folder, found more.`, {
       where: path,
+      topic: "an-input-is-too-large",
       hint: "Name the folder of the configuration itself, not one far above it.",
     }),
   unreadable: (path: string, problem: string): Failure =>
@@ -163,6 +166,7 @@ export const say = {
       `Expected a file or folder, found a symbolic link to \`${target}\`, which is not there.`,
       {
         where: path,
+        topic: "a-file-is-missing",
         hint: "Put what it leads to in its place; `cp -L` and `rsync -L` copy that from a host.",
       },
     ),
@@ -185,7 +189,11 @@ export const say = {
 /** What hosts hold otherwise than their files; the first reason stands in the message. */
 function conflicting(expected: string, conflicts: readonly Conflict[], hint: string): Failure {
   const lines = conflicts.flatMap(({ host, reasons }) => reasons.map((reason) => `\`${host}\`: ${reason}`));
-  return failure("refused", `${expected} ${lines[0] ?? ""}.`, { hint, more: firstProblems(lines.slice(1)) });
+  return failure("refused", `${expected} ${lines[0] ?? ""}.`, {
+    topic: "hosts-differ-from-their-files",
+    hint,
+    more: firstProblems(lines.slice(1)),
+  });
 }
 
 function mebibytes(bytes: number): string {

@@ -67,7 +67,9 @@ function makeLarge(path: string, start: string, bytes: number): void {
 
 /** One clear message with what to do, an exit code for bad input, nothing on the standard output, nothing written. */
 function expectOneMessage(run: Answer, before: readonly string[]): void {
-  expect(run.stderr).toMatch(/^Error: [^\n]+\n(?: {2}\S[^\n]*\n)* {2}Next: {2}[^\n]+\n$/);
+  expect(run.stderr).toMatch(
+    /^Error: [^\n]+\n(?: {2}\S[^\n]*\n)* {2}Next: {2}[^\n]+\n(?: {2}See: [^\n]+\n)?$/,
+  );
   expect(run.stderr.match(/^Error: /gm)).toHaveLength(1);
   expect(run.stderr).not.toMatch(/^\s+at /m);
   expect(run.stderr.length).toBeLessThan(2_000);
@@ -160,7 +162,9 @@ describe.each(["show", "prove"])("pointsman %s", (verb) => {
     make(join(folder, "plan.json"));
     const before = everything(folder);
     const run = await runHere(folder, [verb, "plan.json"]);
-    expect(run.stderr).toMatch(/^Error: [^\n]+\n(?: {2}\S[^\n]*\n)* {2}Next: {2}[^\n]+\n$/);
+    expect(run.stderr).toMatch(
+      /^Error: [^\n]+\n(?: {2}\S[^\n]*\n)* {2}Next: {2}[^\n]+\n(?: {2}See: [^\n]+\n)?$/,
+    );
     expect([7, 9, 64]).toContain(run.code);
     expect(run.stdout).toBe("");
     expect(everything(folder)).toEqual(before);

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
+import { ROOT } from "../repository/root.js";
 import { runHere } from "./in-process.js";
 import { snapshotFiles, writeFiles } from "./snapshot-files.js";
 
@@ -52,7 +53,9 @@ describe("A mistake of the operator", () => {
       git(["commit", "--quiet", "--message", "before"]);
     }
     const run = await runHere(folder, given.args);
-    expect(run.stderr).toBe(readFileSync(join(ERRORS, `${name}.stderr`), "utf8"));
+    expect(run.stderr.replace(join(ROOT, "docs"), "docs")).toBe(
+      readFileSync(join(ERRORS, `${name}.stderr`), "utf8"),
+    );
     expect(run).toMatchObject({ code: given.exit, stdout: "" });
   });
 });

@@ -12,6 +12,7 @@ import { ROOT } from "./root.js";
  * The convention: a block fenced as `console` is a session in a copy of the checkout's examples/. A line `$ command` is
  * run by `sh`, must end with 0 or with the code in a comment `# exits 3` behind it, and `$ cd folder` holds for the
  * lines after it. The lines below a command are its output: each must appear, in this order, and `...` stands for any.
+ * Behind `See:`, it stands for the folder of the package.
  */
 interface Command {
   readonly text: string;
@@ -96,7 +97,7 @@ async function runBlock(fence: Fence, top: string): Promise<void> {
       continue;
     }
     const done = await runCommand(cwd, text);
-    const said = done.text;
+    const said = done.text.replaceAll(`See:   ${join(ROOT, "docs")}`, "See:   .../docs");
     expect(done.code, `${fence.page}:${fence.line}: \`${text}\` printed:\n${said.slice(0, 4000)}`).toBe(
       exitCode,
     );

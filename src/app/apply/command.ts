@@ -53,7 +53,8 @@ async function runApply(path: string, options: ApplyOptions, context: CommandCon
       apply({ ...watch.surroundings, ...request, tell: watch.progress.say, mayBegin }),
     ),
   );
-  await printReport(report, options, context);
+  const isDeclined = report.folder === "";
+  await printReport(report, options, context, isDeclined ? [] : undefined);
   const isCalledOff = report.outcome.kind === "refused" && watch.isInterrupted();
   context.exitWith(isCalledOff ? EXIT.interrupted : EXIT_OF_RUN[report.outcome.kind]);
 }

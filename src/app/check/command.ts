@@ -18,6 +18,7 @@ import {
   readPrinter,
   readSource,
   type SourceOptions,
+  seeEntries,
   withProgress,
 } from "#terminal/index.js";
 import { type Check, check } from "./check.js";
@@ -51,7 +52,9 @@ async function runCheck(options: CheckOptions, context: CommandContext): Promise
     withProgress(context, "Checking the network, and trying what could help", () => check(source)),
   );
   await print(result);
-  if (countFindings(result.findings).error > 0) context.exitWith(EXIT.refused);
+  if (countFindings(result.findings).error === 0) return;
+  seeEntries(["a-check-finds-an-error"], options, context);
+  context.exitWith(EXIT.refused);
 }
 
 const EXAMPLES = `

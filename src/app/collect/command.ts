@@ -7,6 +7,8 @@ import {
   type HostOptions,
   orFail,
   readHostOptions,
+  seeEntries,
+  topicsOfCollected,
   writeOutputTree,
 } from "#terminal/index.js";
 import { newSnapshotFolder } from "#workspace/index.js";
@@ -58,6 +60,7 @@ async function runCollect(options: CollectOptions, context: CommandContext): Pro
       ? renderCollectJson(result, out)
       : renderCollectText(result, out, context.styleFor(null));
   await context.print([text], null);
+  seeEntries(result.hosts.flatMap(topicsOfCollected), options, context);
   if (options.measure === true && result.unreadable === null)
     await keepMeasurement({ directory: out, fleet: fleetPath, reach }, context);
 }

@@ -17,6 +17,7 @@ import {
   readHostOptions,
   readPrinter,
   type SourceOptions,
+  seeEntries,
   usageFailure,
   writeOutputFile,
   writeOutputTree,
@@ -67,7 +68,9 @@ async function runDiagnose(
   const print = readPrinter(options, FORMATS, context);
   const result = await (pastes.length > 0 ? ofPastes(pastes, options, context) : ofFleet(options, context));
   await print(result);
-  if (result.causes.length === 0) context.exitWith(EXIT.unknown);
+  if (result.causes.length > 0) return;
+  seeEntries(["no-cause-is-found"], options, context);
+  context.exitWith(EXIT.unknown);
 }
 
 async function ofPastes(

@@ -5,6 +5,7 @@ import {
   EXIT,
   findFleet,
   orFail,
+  seeEntries,
   usageFailure,
   writeOutputTree,
 } from "#terminal/index.js";
@@ -65,6 +66,7 @@ async function runEdit(options: EditOptions, context: CommandContext): Promise<v
   await printEdits(editView(result, { from: from ?? file, change }), options, context);
   if (!isRefused) return;
   if (output !== undefined) context.note(`Nothing was written to \`${output}\`: an edit is refused.\n`);
+  seeEntries(["an-edit-is-refused"], options, context);
   context.exitWith(EXIT.refused);
 }
 

@@ -9,6 +9,8 @@ import {
   type HostOptions,
   orFail,
   readHostOptions,
+  seeEntries,
+  topicOfSilence,
   usageFailure,
   writeOutputFile,
 } from "#terminal/index.js";
@@ -82,6 +84,7 @@ async function findFleet(
   for (const path of result.removed) rmSync(path, { force: true });
   context.exitWith(result.isWhole ? EXIT.done : EXIT.notMeasured);
   await context.print([result.summary], null);
+  seeEntries(result.silences.map(topicOfSilence), {}, context);
   if (options.measure === true)
     await keepMeasurement({ directory: result.snapshot, fleet: FLEET_FILE, reach }, context);
 }

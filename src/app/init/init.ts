@@ -49,6 +49,8 @@ export interface InitResult {
   readonly snapshot: string;
   /** Whether each host that was named answered. */
   readonly isWhole: boolean;
+  /** Why, for each one that did not. */
+  readonly silences: readonly string[];
 }
 
 const EXAMPLE = "change.example.yaml";
@@ -133,7 +135,8 @@ function write({ folder, now }: InitRequest, file: OpenFleetFile, found: SearchR
     problems: parsed.ok ? [] : parsed.error.map(({ message, source }) => `${source?.line ?? 1}: ${message}`),
     snapshot: `snapshots/${time}`,
   });
-  return { files, removed, summary, snapshot: `snapshots/${time}`, isWhole: found.silent.length === 0 };
+  const silences = found.silent.map(({ why }) => why);
+  return { files, removed, summary, snapshot: `snapshots/${time}`, isWhole: silences.length === 0, silences };
 }
 
 function exampleOf({ fleet }: SearchResult, { tree }: DescribedFleet): string {

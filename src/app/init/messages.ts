@@ -1,4 +1,5 @@
 import { type Failure, failure } from "#model/index.js";
+import { topicOfSilence } from "#terminal/index.js";
 
 /** All that this folder says. */
 export const say = {
@@ -22,7 +23,8 @@ export const say = {
       "unreadable",
       `Expected a host to log in to, found none. Nothing was written. ${silent[0]?.name ?? ""}: ${silent[0]?.why ?? ""}`,
       {
-        hint: "Try `ssh -o BatchMode=yes HOST` by hand. `--accept-new-host-keys` accepts unknown host keys, on a network that you trust. Talos has no SSH: name another host, and its nodes become devices.",
+        topic: "a-host-does-not-answer",
+        hint: loginHint(silent[0]?.why ?? ""),
         more: silent.slice(1).map(({ name, why }) => `${name}: ${why}`),
       },
     ),
@@ -32,3 +34,12 @@ export const say = {
       hint: "Correct it, or put it aside: `init` then writes a new one. Nothing was written.",
     }),
 } as const;
+
+function loginHint(why: string): string {
+  const topic = topicOfSilence(why);
+  if (topic === "a-host-key-is-not-trusted")
+    return "Compare the key with the one on the host's console. `--accept-new-host-keys` accepts unknown keys, on a network that you trust; a changed one has to be removed first: `ssh-keygen -R HOST`.";
+  if (topic === "the-login-is-refused")
+    return "Put your key on the host (`ssh-copy-id USER@HOST`) or into your agent (`ssh-add`), or name another user.";
+  return "Try `ssh -o BatchMode=yes HOST` by hand. Talos has no SSH: name another host, and its nodes become devices.";
+}

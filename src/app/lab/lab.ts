@@ -122,7 +122,10 @@ export async function asResult<T>(work: () => Promise<T>): Promise<Result<T, Fai
     return ok(await work());
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    return err(failure(KINDS[error.code], error.message, { hint: error.hint }));
+    const failed = failure(KINDS[error.code], error.message, { hint: error.hint });
+    return err(
+      error.code === "not-possible" ? { ...failed, topic: "this-machine-cannot-run-a-lab" } : failed,
+    );
   }
 }
 

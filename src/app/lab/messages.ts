@@ -14,6 +14,7 @@ export const say = {
     ),
   cannotBuild: (problem: string): Failure =>
     failure("refused", `Expected a network that a lab can be made of: ${problem}.`, {
+      topic: "no-twin-can-be-built",
       hint: "Leave the host out, or describe it without what cannot be built.",
     }),
   noNixos: (fleet: string): Failure =>

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import type { Topic } from "#model/index.js";
 import { renderMatrixJson, renderMatrixText } from "#report/index.js";
 import {
   addFormatOptions,
@@ -10,6 +11,8 @@ import {
   readPrinter,
   readSource,
   type SourceOptions,
+  seeEntries,
+  topicsOfFlow,
 } from "#terminal/index.js";
 import { addPacketOptions, type PacketOptions, readPackets } from "../trace/packet-options.js";
 import { type Matrix, matrix } from "./matrix.js";
@@ -47,7 +50,17 @@ async function runMatrix(options: MatrixOptions, context: CommandContext): Promi
       isBrief: options.json !== true && options.format !== "json",
     }),
   );
-  await print(result);
+  const topics = new Set<Topic>();
+  await print({ ...result, flows: noteTopics(result, topics) });
+  seeEntries(topics, options, context);
+}
+
+/** Flows are judged while they are printed, and only once. */
+function* noteTopics({ flows, network }: Matrix, topics: Set<Topic>): Matrix["flows"] {
+  for (const flow of flows) {
+    for (const topic of topicsOfFlow(flow, network.snapshot)) topics.add(topic);
+    yield flow;
+  }
 }
 
 function gather(value: string, before: readonly string[]): readonly string[] {

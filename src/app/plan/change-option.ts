@@ -1,6 +1,6 @@
 import type { EditResult } from "#change/index.js";
 import { type EditView, renderEditJson, renderEditText } from "#report/index.js";
-import { type CommandContext, EXIT, orFail, usageFailure } from "#terminal/index.js";
+import { type CommandContext, EXIT, orFail, seeEntries, usageFailure } from "#terminal/index.js";
 import { edit, loadSnapshot } from "#workspace/index.js";
 import { editView } from "../edit/edit-view.js";
 import type { PlanRequest } from "./plan.js";
@@ -54,8 +54,10 @@ export async function printChange(
   const text = renderEditText(view, context.styleFor(null));
   if (options.json !== true) await context.print([isPlanned ? `${text}\n` : text], null);
   else if (!isPlanned) await context.print([renderEditJson(view)], null);
-  if (!isPlanned) context.exitWith(EXIT.refused);
-  return isPlanned;
+  if (isPlanned) return true;
+  seeEntries(["an-edit-is-refused"], options, context);
+  context.exitWith(EXIT.refused);
+  return false;
 }
 
 /** The two ends of the plan: the files as they are, and as they are edited. */

@@ -13,7 +13,15 @@ import {
   renderWitnessScript,
 } from "#report/index.js";
 import { guideToCilium } from "#review/index.js";
-import { type CommandContext, EXIT, orFail, usageFailure, withProgress } from "#terminal/index.js";
+import {
+  type CommandContext,
+  EXIT,
+  orFail,
+  seeEntries,
+  topicOfNoPlan,
+  usageFailure,
+  withProgress,
+} from "#terminal/index.js";
 import { buildRunbook } from "./build-runbook.js";
 import { type ChangeOptions, printChange, readChange } from "./change-option.js";
 import { type PlanRequest, type PlanResult, plan } from "./plan.js";
@@ -139,6 +147,7 @@ async function printNoPlan(options: PlanOptions, result: PlanResult, context: Co
   const findings = hasFindings ? [`\n${renderFindings(result).trimEnd()}\n`] : [];
   const last = context.isWatched ? [`\n${renderNoPlanVerdict(none, style)}\n`] : [];
   await context.print([renderNoPlanText(none, style), ...findings, ...last], null);
+  seeEntries([topicOfNoPlan(none)], options, context);
 }
 
 /** The script of what stands in the way; a plan, or a refusal without a walk, has none, and that is said. */
@@ -151,7 +160,7 @@ async function writeWitnessScript(
   const script = badState === null ? null : renderWitnessScript(badState);
   if (script?.ok === true) return await context.print([script.value], file);
   const why = script === null ? "no state with a failing flow was found" : script.error;
-  context.note(`No witness script was written to \`${file}\`: ${why}.`);
+  context.note(`No witness script was written to \`${file}\`: ${why}.\n`);
 }
 
 function readChoices(

@@ -1,6 +1,13 @@
 import type { Command } from "commander";
 import { renderJson, renderWitness, witnessJson } from "#report/index.js";
-import { type CommandContext, EXIT, type ExitCode, orFail, withProgress } from "#terminal/index.js";
+import {
+  type CommandContext,
+  EXIT,
+  type ExitCode,
+  orFail,
+  seeEntries,
+  withProgress,
+} from "#terminal/index.js";
 import { type ProveResult, prove } from "./prove.js";
 
 interface ProveOptions {
@@ -24,6 +31,7 @@ async function runProve(path: string, options: ProveOptions, context: CommandCon
   const result = orFail(withProgress(context, "Proving each phase again", () => prove(path)));
   const text = options.json === true ? proofJson(result) : proofText(path, result, context);
   await context.print([text], null);
+  if (result.reproof.kind !== "proved") seeEntries(["a-plan-file-does-not-hold"], options, context);
   context.exitWith(exitCode(result));
 }
 

@@ -1,6 +1,13 @@
 import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
-import { type CommandContext, EXIT, orFail, usageFailure } from "#terminal/index.js";
+import {
+  type CommandContext,
+  EXIT,
+  orFail,
+  seeEntries,
+  topicsOfRehearsal,
+  usageFailure,
+} from "#terminal/index.js";
 import { describeFault } from "./fault.js";
 import type { RehearsedRun } from "./rehearsal.js";
 import type { RehearsedRunView } from "./rehearsal-view.js";
@@ -56,6 +63,7 @@ async function runRehearse(path: string, options: RehearseOptions, context: Comm
     null,
   );
   if (enough.signal.aborted) return context.exitWith(EXIT.interrupted);
+  seeEntries(topicsOfRehearsal(rehearsal.runs), options, context);
   context.exitWith(rehearsal.runs.every((run) => run.isAsPromised) ? EXIT.done : EXIT.refused);
 }
 

@@ -18,10 +18,14 @@ export const say = {
     failure(
       "refused",
       "Expected `fping` on this machine, which sends the echoes that show gaps, found none.",
-      { hint: "Install it (Debian: `apt-get install fping`), then rehearse again." },
+      {
+        topic: "this-machine-cannot-run-a-lab",
+        hint: "Install it (Debian: `apt-get install fping`), then rehearse again.",
+      },
     ),
   noTwin: (problem: string): Failure =>
     failure("refused", `Expected a network that a twin can be made of: ${problem}.`, {
-      hint: "The plan's proof holds without it; try the plan on a network without what cannot be built.",
+      topic: "no-twin-can-be-built",
+      hint: "The plan stays proved, and `apply` needs no rehearsal. To rehearse the rest, plan it without what cannot be built.",
     }),
 } as const;

@@ -8,6 +8,7 @@ export const say = {
   alteredPlan: (path: string): Failure =>
     failure("altered", "Expected a plan file that fits its digest, found one that was changed.", {
       where: path,
+      topic: "a-plan-file-does-not-hold",
       hint: "Make the plan again with `pointsman plan -o FILE`.",
     }),
   otherPlan: (path: string, run: string): Failure =>

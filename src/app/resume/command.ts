@@ -89,7 +89,8 @@ export async function continueRun(
   });
   if (result === null) return context.exitWith(EXIT.interrupted);
   const report = orFail(result);
-  await printReport(report, options, context);
+  const isAsAsked = verb !== resume && report.outcome.kind === "rolled-back";
+  await printReport(report, options, context, isAsAsked ? [] : undefined);
   context.exitWith(EXIT_OF_RUN[report.outcome.kind]);
 }
 

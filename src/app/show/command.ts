@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { renderPlanFile } from "#plan-file/index.js";
 import { renderPlanText, renderPlanVerdict } from "#report/index.js";
-import { type CommandContext, EXIT, orFail } from "#terminal/index.js";
+import { type CommandContext, EXIT, orFail, seeEntries } from "#terminal/index.js";
 import { buildRunbook } from "../plan/build-runbook.js";
 import { show } from "./show.js";
 
@@ -37,5 +37,8 @@ async function runShow(path: string, options: ShowOptions, context: CommandConte
     const last = context.isWatched ? [`\n${renderPlanVerdict(plan, style)}\n`] : [];
     await context.print([renderPlanText(plan, style), ...last], null);
   }
-  if (!isIntact) context.exitWith(EXIT.altered);
+  if (isIntact) return;
+  context.note(`Altered: the digest of \`${path}\` does not fit its text. Do not rely on what is shown.\n`);
+  seeEntries(["a-plan-file-does-not-hold"], options, context);
+  context.exitWith(EXIT.altered);
 }

@@ -10,6 +10,8 @@ import {
   readPrinter,
   readSource,
   type SourceOptions,
+  seeEntries,
+  topicsOfFlow,
 } from "#terminal/index.js";
 import { addPacketOptions, type PacketOptions, readPackets } from "./packet-options.js";
 import { type Trace, trace } from "./trace.js";
@@ -40,6 +42,7 @@ async function runTrace(
   const print = readPrinter(options, FORMATS, context);
   const result = orFail(trace({ source: readSource(options, context), from, to, ...readPackets(options) }));
   await print(result);
+  if (result.exit === null) seeEntries(topicsOfFlow(result.flow, result.network.snapshot), options, context);
 }
 
 const EXAMPLES = `

@@ -18,6 +18,8 @@ import {
   readPrinter,
   readSource,
   type SourceOptions,
+  seeEntries,
+  topicsOfProbes,
   usageFailure,
   writeOutputFile,
 } from "#terminal/index.js";
@@ -69,6 +71,7 @@ async function runVerify(options: VerifyOptions, context: CommandContext): Promi
     await writeOutputFile(join(keptIn, MEASURED_FILE), renderMeasurement(result.measurement));
   context.exitWith(exitCodeOfVerify(result));
   await print(result);
+  seeEntries(topicsOfProbes(result), options, context);
 }
 
 /** What differs goes before what could not be measured: it is known. */

@@ -49,6 +49,7 @@ export const say = {
   nobodyAnswers: (first: CollectedHost | undefined): Failure =>
     failure("unreadable", "Expected the state of at least one host, found none that answers.", {
       more: first === undefined ? [] : [`${first.host}: ${first.why}`],
+      topic: "a-host-does-not-answer",
       hint: "Check the logins with `pointsman verify`.",
     }),
   noStateOf: (hosts: readonly string[]): Failure =>

@@ -21,7 +21,7 @@ export function outcomeSentence(outcome: RunOutcome, { policy, phases }: RunProg
       if (outcome.hosts.length === 0) return sentence(outcome.why);
       return `${sentence(outcome.why)} Nothing is known for certain of ${quoted(outcome.hosts)}: an armed host takes its change back by itself at its deadline.`;
     case "refused":
-      return `${sentence(outcome.why)} Nothing was changed.`;
+      return `${sentence(outcome.why.replace(/ No host was changed\.$/, ""))} Nothing was changed.`;
     case "locked":
       return `Run \`${outcome.by}\` has the fleet or one of its hosts. Nothing was changed.`;
     case "taken-over":

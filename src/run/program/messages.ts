@@ -28,13 +28,17 @@ export const say = {
     failure(
       "refused",
       `Expected a way back for the step of \`${host}\` in phase ${phase}, and the model of the kernel finds none. ${NOTHING_CHANGED}`,
-      { hint: "Carry this step out by the runbook, with a console of the host at hand." },
+      {
+        topic: "the-plan-needs-its-runbook",
+        hint: "Carry this step out by the runbook, with a console of the host at hand.",
+      },
     ),
   nothingToWrite: (hosts: readonly string[]): Failure =>
     failure(
       "refused",
       `Expected changed configuration files of ${list(hosts)}, found none in the plan: after a reboot the old network would be back. ${NOTHING_CHANGED}`,
       {
+        topic: "the-new-files-cannot-be-written",
         hint: "Make the plan from configuration trees (`--fleet --from --to`), or try the change in the kernel alone: `--persist never`.",
       },
     ),
@@ -54,7 +58,10 @@ export const say = {
     failure(
       "refused",
       `Expected to restart k3s on \`${host}\` with other flags, but they are part of a NixOS system, which runs only from the next boot on. ${NOTHING_CHANGED}`,
-      { hint: "Carry this plan out by its runbook, with `nixos-rebuild switch` for each restart." },
+      {
+        topic: "the-plan-needs-its-runbook",
+        hint: "Carry this plan out by its runbook, with `nixos-rebuild switch` for each restart.",
+      },
     ),
   pausesAlone: (): Failure =>
     failure("usage", "Expected `--one-by-one` with `--pause`, found `--pause` alone.", {
@@ -65,6 +72,7 @@ export const say = {
       "refused",
       `Expected the new NixOS system of ${list(hosts)}, whose modules change, found none. ${NOTHING_CHANGED}`,
       {
+        topic: "a-nixos-system-is-missing",
         hint: `Name each, \`--system ${hosts[0] ?? "HOST"}=/nix/store/...\`, as \`pointsman lab build\` prints it for the hosts of a lab. Or try the change without writing it: \`--persist never\`.`,
       },
     ),
@@ -76,6 +84,7 @@ export const say = {
       `Expected the plan to hold with the firewall rules that the hosts have now, and it does not. ${NOTHING_CHANGED}`,
       {
         more: problems.slice(0, MAX_LINES),
+        topic: "hosts-have-changed-since-the-plan",
         hint: "Make the plan again from the hosts as they are: `pointsman collect`, as root, and `pointsman plan`.",
       },
     ),
@@ -84,6 +93,7 @@ export const say = {
       "refused",
       `Expected \`${path}\` of \`${host}\` with the text that the plan was made for, found another one or none. ${NOTHING_CHANGED}`,
       {
+        topic: "the-new-files-cannot-be-written",
         hint: `Name the tree that the plan leads to with \`--configuration TREE\`, or make the plan again.`,
       },
     ),
@@ -98,6 +108,7 @@ export const say = {
       "refused",
       `Expected to know where \`${path}\` lies on \`${host}\`, but the plan has no path for it. ${NOTHING_CHANGED}`,
       {
+        topic: "the-new-files-cannot-be-written",
         hint: "Add `at: /path/on/the/host` beside it in the fleet file and make the plan again, or use `--persist never`.",
       },
     ),
@@ -105,37 +116,51 @@ export const say = {
     failure(
       "altered",
       `Expected the plan file as it was written, found one whose digest does not fit its text. ${NOTHING_CHANGED}`,
-      { where: path, hint: PLAN_AGAIN },
+      { where: path, topic: "a-plan-file-does-not-hold", hint: PLAN_AGAIN },
     ),
   handwork: (path: string, steps: readonly string[]): Failure =>
     failure(
       "refused",
       `Expected a plan that can be carried out by commands on its hosts, found ${steps.length === 1 ? "a step" : `${steps.length} steps`} that only a person can do: ${steps.slice(0, MAX_NAMED).join("; ")}. ${NOTHING_CHANGED}`,
-      { where: path, hint: "Carry this plan out by its runbook: `pointsman plan --runbook FILE` writes it." },
+      {
+        where: path,
+        topic: "the-plan-needs-its-runbook",
+        hint: "Carry this plan out by its runbook: `pointsman plan --runbook FILE` writes it.",
+      },
     ),
   notProved: (path: string, kind: string, problem: string): Failure =>
     failure(
       "refused",
       `Expected a plan that is proved, but proving it again gives \`${kind}\`: ${problem} ${NOTHING_CHANGED}`,
-      { where: path, hint: `\`pointsman prove ${path}\` shows the details. ${PLAN_AGAIN}` },
+      {
+        where: path,
+        topic: "a-plan-file-does-not-hold",
+        hint: `\`pointsman prove ${path}\` shows the details. ${PLAN_AGAIN}`,
+      },
     ),
   ownedCommands: (path: string, commands: readonly string[]): Failure =>
     failure(
       "refused",
       `Expected a plan that leaves alone what other software keeps on its hosts, found ${commands.length === 1 ? "a command" : `${commands.length} commands`} of an older version that changes it: ${commands.slice(0, MAX_NAMED).join("; ")}. ${NOTHING_CHANGED}`,
-      { where: path, hint: PLAN_AGAIN },
+      { where: path, topic: "a-plan-file-does-not-hold", hint: PLAN_AGAIN },
     ),
   distributionUnknown: (strategy: string, cluster: string): Failure =>
     failure(
       "refused",
       `Expected clusters of k3s for \`${strategy}\`, found \`${cluster}\` of another distribution, whose units are not known. ${NOTHING_CHANGED}`,
-      { hint: "Carry this plan out by its runbook, or find one with `--strategy live`." },
+      {
+        topic: "the-plan-needs-its-runbook",
+        hint: "Carry this plan out by its runbook, or find one with `--strategy live`.",
+      },
     ),
   staticPods: (strategy: string, cluster: string): Failure =>
     failure(
       "refused",
       `Expected clusters of k3s for \`${strategy}\`, found \`${cluster}\`, whose etcd and API server are static pods that go on when its units stop. ${NOTHING_CHANGED}`,
-      { hint: "Carry this plan out by its runbook, or find one with `--strategy live`." },
+      {
+        topic: "the-plan-needs-its-runbook",
+        hint: "Carry this plan out by its runbook, or find one with `--strategy live`.",
+      },
     ),
   servicesUnknown: (strategy: string): Failure =>
     failure(

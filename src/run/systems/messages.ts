@@ -5,7 +5,14 @@ const OTHER_WAYS =
   "name another builder with `--build-with COMMAND`, or a system that is on its host already with `--system HOST=/nix/store/...`, or try the change without writing it: `--persist never`.";
 
 function refused(message: string, hint: string, more: readonly string[] = []): Failure {
-  return { kind: "refused", message: `${message} ${NOTHING_CHANGED}`, where: null, more, hint };
+  return {
+    kind: "refused",
+    message: `${message} ${NOTHING_CHANGED}`,
+    where: null,
+    more,
+    hint,
+    topic: "a-nixos-system-is-missing",
+  };
 }
 
 function list(hosts: readonly string[]): string {

@@ -1,10 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Topic } from "#model/index.js";
 import { openRecords, renderByHand, renderRunJson, renderRunText } from "#report/index.js";
 import type { Clock, JournalEntry, RunEvent, RunReport } from "#rollout/index.js";
 import type { RunSurroundings } from "#run/index.js";
 import type { CommandContext } from "../context.js";
 import { EXIT } from "../exit-code.js";
+import { seeEntries } from "../see-entries.js";
 import type { Terminal } from "../terminal.js";
+import { topicsOfRun } from "../topics.js";
 import { type EventStream, openEventStream } from "./event-stream.js";
 import { openProgress, type Progress } from "./progress.js";
 import { stateFolder } from "./run-options.js";
@@ -123,8 +126,10 @@ export async function printReport(
   report: RunReport,
   { json, events }: WatchOptions,
   context: CommandContext,
+  topics: readonly Topic[] = topicsOfRun(report.outcome),
 ): Promise<void> {
   if (json === true) return context.print([renderRunJson(report)], null);
-  if (events === "-") return context.note(renderRunText(report, context.terminal.style));
-  await context.print([renderRunText(report, context.styleFor(null))], null);
+  if (events === "-") context.note(renderRunText(report, context.terminal.style));
+  else await context.print([renderRunText(report, context.styleFor(null))], null);
+  seeEntries(topics, {}, context);
 }
