@@ -60,6 +60,7 @@ describe("A run", () => {
     const torn = readRun(run);
     expect(torn.ok ? null : torn.error).toEqual({
       kind: "altered",
+      topic: "the-journal-is-damaged",
       message:
         "Entry 3: expected a whole line, found 1 byte without a line feed: the controller ended while it wrote.",
       where: path,
