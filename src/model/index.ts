@@ -200,6 +200,6 @@ export {
   type StartSettings,
 } from "./start-settings.js";
 export { linkSysctl, readSysctl, type Sysctls } from "./sysctl.js";
-export { TOPICS, type Topic } from "./topic.js";
+export { findLoginTopic, TOPICS, type Topic, topicOfSilence } from "./topic.js";
 export { isVrf, VRF_MTU, vrfOf, vrfTableOf } from "./vrf.js";
 export type { WireguardLink, WireguardPeer } from "./wireguard.js";

@@ -52,7 +52,6 @@ export { terminalOf } from "./terminal.js";
 export { terminalText } from "./terminal-text.js";
 export {
   topicOfNoPlan,
-  topicOfSilence,
   topicsOfCollected,
   topicsOfFailure,
   topicsOfFlow,

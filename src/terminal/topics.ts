@@ -1,29 +1,21 @@
 import type { CollectedHost } from "#collect/index.js";
 import type { FlowResult, Hop } from "#dataplane/index.js";
-import { type Failure, hostId, type Issue, type Snapshot, type Topic } from "#model/index.js";
+import {
+  type Failure,
+  findLoginTopic,
+  hostId,
+  type Issue,
+  type Snapshot,
+  type Topic,
+  topicOfSilence,
+} from "#model/index.js";
 import type { NoPlanView, VerifyView } from "#report/index.js";
 import type { RunOutcome } from "#rollout/index.js";
-
-/** Why a host gave no session reaches reports and journals only as the text of `transport`. */
-const CAUSES: readonly (readonly [RegExp, Topic])[] = [
-  [/Expected (?:a|the) host key of /, "a-host-key-is-not-trusted"],
-  [/Expected to log in to /, "the-login-is-refused"],
-  [/Expected to run the host program on \S+ as root/, "sudo-refuses"],
-];
-
-/** The entry for why a host gave no session. */
-export function topicOfSilence(why: string): Topic {
-  return findCause(why) ?? "a-host-does-not-answer";
-}
-
-function findCause(text: string): Topic | undefined {
-  return CAUSES.find(([pattern]) => pattern.test(text))?.[1];
-}
 
 /** The entries for a failure; a login that failed goes before what it has led to. */
 export function topicsOfFailure({ topic, message, more }: Failure): readonly Topic[] {
   if (topic === undefined) return [];
-  const causes = [message, ...more].flatMap((line) => findCause(line) ?? []);
+  const causes = [message, ...more].flatMap((line) => findLoginTopic(line) ?? []);
   return causes.length > 0 ? causes : [topic];
 }
 
@@ -86,7 +78,7 @@ export function topicsOfRun(outcome: RunOutcome): readonly Topic[] {
     case "done":
       return [];
     case "refused":
-      return [findCause(outcome.why) ?? "the-run-is-refused"];
+      return [findLoginTopic(outcome.why) ?? "the-run-is-refused"];
     case "locked":
     case "taken-over":
       return ["another-run-holds-the-fleet"];

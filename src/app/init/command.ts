@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Command } from "commander";
+import { topicOfSilence } from "#model/index.js";
 import { readHostProgram } from "#run/index.js";
 import {
   addHostOptions,
@@ -10,7 +11,6 @@ import {
   orFail,
   readHostOptions,
   seeEntries,
-  topicOfSilence,
   usageFailure,
   writeOutputFile,
 } from "#terminal/index.js";

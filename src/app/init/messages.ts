@@ -1,5 +1,4 @@
-import { type Failure, failure } from "#model/index.js";
-import { topicOfSilence } from "#terminal/index.js";
+import { type Failure, failure, topicOfSilence } from "#model/index.js";
 
 /** All that this folder says. */
 export const say = {
