@@ -18,6 +18,7 @@ import { installSystems } from "../lab/install-systems.js";
 import { specifyLab } from "../lab/lab.js";
 import { specifyNamespaces } from "../lab/specify.js";
 import { say } from "./messages.js";
+import { withStatedRouters } from "./stated-routers.js";
 
 /** What a plan is rehearsed on: how each run's new lab is made, and what `apply` has to be told of it. */
 export interface Twin {
@@ -63,7 +64,7 @@ function withIpv6(lab: LabSpecification, ipv6: readonly HostIpv6[], before: Snap
 
 /** Hosts that boot from the files that the plan was made from, with services and etcd; what the plan writes is written to their disks. */
 export async function twinOfBootedHosts(
-  { plan }: ReadyPlan,
+  { plan, ends }: ReadyPlan,
   fleetFile: string,
   place: TwinPlace,
 ): Promise<Result<Twin, Failure>> {
@@ -84,8 +85,10 @@ export async function twinOfBootedHosts(
     operator: null,
   });
   if (!specification.ok) return specification;
+  const whole = withStatedRouters(specification.value, ends.before);
+  if (!whole.ok) return err(say.noTwin(whole.error));
   return ok({
-    specification: specification.value,
+    specification: whole.value,
     makeReady: async (signal) => {
       await membersAreHealthy(fleet.clusters, place, signal);
       const systems = await systemsOf(fleet, treeOf(plan.to), place);
