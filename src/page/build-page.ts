@@ -91,8 +91,8 @@ function showStates({ states, hosts }: Story): readonly Block[] {
   return states.flatMap((set) => buildMatrix(set, hosts));
 }
 
-function showPlan({ plan }: Story): readonly Block[] {
-  return plan === null ? [] : describePlan(plan);
+function showPlan(story: Story): readonly Block[] {
+  return story.plan === null ? [] : describePlan(story.plan, story);
 }
 
 function showRun({ run }: Story): readonly Block[] {

@@ -3,6 +3,15 @@ import { type Network, readDialect, recordingTree } from "#derive/index.js";
 import { type ConfigurationTree, type Dialect, type FleetHost, placeOnHost } from "#model/index.js";
 import type { ChangedFile } from "./schema.js";
 
+/** A changed file of a plan with its texts as a checkout has them: empty where there is no file, null where no text has the digest. */
+export interface PlannedText {
+  readonly file: ChangedFile;
+  readonly before: string | null;
+  readonly after: string | null;
+  /** The checkout has another text than the plan was made from, or leads to another one. */
+  readonly isStale: boolean;
+}
+
 /** SHA-256 in hex of a text in UTF-8. */
 export function sha256Of(text: string): string {
   return createHash("sha256").update(text, "utf8").digest("hex");

@@ -6,7 +6,7 @@
  * Law: a plan file stands alone, and nothing that it claims is trusted.
  */
 
-export { findChangedFiles, sha256Of } from "./changed-files.js";
+export { findChangedFiles, type PlannedText, sha256Of } from "./changed-files.js";
 export { wordForPerson } from "./for-person.js";
 export { changedIpv6Addresses, changesIpv6, findHostIpv6, ipv6Commands } from "./host-ipv6.js";
 export type { HostIpv6 } from "./ipv6-schema.js";

@@ -152,6 +152,16 @@ const changedFile = z.strictObject({
   after: sha256.nullable(),
 });
 
+/** What a check says of the target, and not of the network as it is. */
+const finding = z.strictObject({
+  severity: z.string(),
+  rule: z.string(),
+  host: z.string().nullable(),
+  message: z.string(),
+});
+
+const commit = z.string().regex(/^[0-9a-f]{40,64}$/);
+
 /** A plan file: everything that `prove` needs to judge it again from scratch, and a person to carry it out. */
 export const planFileSchema = z.strictObject({
   schemaVersion: z.literal(1),
@@ -161,11 +171,15 @@ export const planFileSchema = z.strictObject({
   fleet: z.string(),
   from: z.string(),
   to: z.string(),
+  /** The commits that `from` and `to` named when the plan was made; missing where neither is a revision of git. */
+  commits: z.strictObject({ from: commit.exactOptional(), to: commit.exactOptional() }).exactOptional(),
   result: z.enum(["proved", "nothing-to-do"]),
   strategy: strategy.nullable(),
   assumptions: z.array(z.string()),
   /** Plans of before there was any do not have the key, and nobody knows what they left out. */
   caveats: z.array(caveat).exactOptional(),
+  /** Missing where the change brings none, and in older plans. */
+  findings: z.array(finding).exactOptional(),
   /** The host that the operator works from, where it is one of the fleet. */
   operator: z.string().min(1).nullable(),
   clusters: z.array(member),

@@ -122,7 +122,7 @@ describe("The turns of a cluster", () => {
       "rolling-stop",
       3,
       "s1 s2 s3 s1 s1 s1 s2 s2 s2 s3 s3 s3",
-      "unsupported no-spare",
+      "unsupported no-spare runbook-only",
     ],
   ])("keep the quorum with %s, as the file alone proves", (_, files, strategy, ...[count, turns, kinds]) => {
     const read = planOf(files, strategy);

@@ -43,6 +43,8 @@ export interface PlanContext {
   readonly after: Snapshot;
   readonly assumptions: readonly string[];
   readonly caveats?: readonly Caveat[];
+  readonly findings?: PlanFile["findings"];
+  readonly commits?: PlanFile["commits"];
   /** The changed configuration files; missing: none is known, as between snapshots. */
   readonly files?: readonly ChangedFile[];
   /** What files set of IPv6; missing: none is known, as between snapshots. */
@@ -71,7 +73,7 @@ export function buildPlanFile(
     result: outcome.kind,
     strategy: isProved ? outcome.strategy : null,
     assumptions: context.assumptions,
-    ...(context.caveats === undefined ? {} : { caveats: context.caveats }),
+    ...encodeRemarks(context),
     operator: context.fleet?.operator ?? null,
     clusters: (context.fleet?.clusters ?? []).map(({ name, servers, agents, etcd }) => ({
       name,
@@ -104,6 +106,15 @@ export function buildPlanFile(
     unmodelled: { before: encodeUnmodelled(before), after: encodeUnmodelled(after) },
   };
   return seal(encodeModel(body));
+}
+
+function encodeRemarks({ caveats, findings = [], commits = {} }: PlanContext): object {
+  const brief = findings.map(({ severity, rule, host, message }) => ({ severity, rule, host, message }));
+  return {
+    ...(caveats === undefined ? {} : { caveats }),
+    ...(brief.length === 0 ? {} : { findings: brief }),
+    ...(Object.keys(commits).length === 0 ? {} : { commits }),
+  };
 }
 
 /** Scripts have always had the whole matrices of `rolling-stop`. */

@@ -10,7 +10,15 @@ export { escapeXml } from "./escape-xml.js";
 export { describeHelper } from "./helper-stage-text.js";
 export { withIpv6 } from "./ipv6-steps.js";
 export { listPersonSteps } from "./person-steps.js";
-export { CAVEATS_ARE, caveatLines, isClusterJudged } from "./plan-headline.js";
+export {
+  CAVEATS_ARE,
+  caveatLines,
+  commitLines,
+  describeFinding,
+  FINDINGS_ARE,
+  findingLines,
+  isClusterJudged,
+} from "./plan-headline.js";
 export type { NoPlanView } from "./plan-view.js";
 export { renderCheckJson } from "./render-check-json.js";
 export { renderCheckJUnit } from "./render-check-junit.js";
@@ -45,6 +53,7 @@ export { renderEventLine, renderRunJson, renderStatusJson } from "./run/render-r
 export { describeCheck, renderRunText } from "./run/render-run-text.js";
 export { renderStatus } from "./run/render-status-text.js";
 export { renderRunbook } from "./runbook/render-runbook.js";
+export { describeStaleFiles } from "./stale-files.js";
 export { COLOURED, counted, PLAIN, type TextStyle } from "./style-text.js";
 export { nameMover } from "./wiring-text.js";
 export { renderWitnessScript } from "./witness-script/render-script.js";

@@ -44,14 +44,42 @@ function describeRunning(has: Has): string {
   return has("freed") ? "the members of the cluster keep reaching each other" : "the cluster keeps running";
 }
 
-/** What stands right under the headline, but for the steps of a person, which have a list of their own; a plan file from before there were caveats says what nobody looked at then. */
+/** What stands right under the headline, but for the steps of a person and the refusal of `apply`, which have places of their own; a plan file from before there were caveats says what nobody looked at then. */
 export function caveatLines({ caveats }: Pick<PlanView, "caveats">): readonly string[] {
   return caveats === undefined
     ? [
         "No packet filter was looked at: an older version made this plan. Make it again to have filters judged.",
       ]
-    : caveats.filter(({ kind }) => kind !== "by-hand").map(({ message }) => message);
+    : caveats
+        .filter(({ kind }) => kind !== "by-hand" && kind !== "runbook-only")
+        .map(({ message }) => message);
 }
 
 /** The title of that list. */
 export const CAVEATS_ARE = "Not covered by this";
+
+/** What the checks find in the target and not today, a line for each. */
+export function findingLines({ findings = [] }: Pick<PlanView, "findings">): readonly string[] {
+  return findings.map(describeFinding);
+}
+
+/** One finding in a line. */
+export function describeFinding({
+  severity,
+  rule,
+  host,
+  message,
+}: NonNullable<PlanView["findings"]>[number]): string {
+  return `${severity}: ${rule}${host === null ? "" : ` on ${host}`}: ${message}`;
+}
+
+/** The title of that list. */
+export const FINDINGS_ARE = "Findings that the change brings";
+
+/** Which commit each end that names a revision of git was. */
+export function commitLines(plan: Pick<PlanView, "from" | "to" | "commits">): readonly string[] {
+  return (["from", "to"] as const).flatMap((end) => {
+    const commit = plan.commits?.[end];
+    return commit === undefined ? [] : [`Commit ${commit} (${plan[end]})`];
+  });
+}

@@ -5,7 +5,14 @@ import { commentHelper, describeHelped, describeHelper, HELPERS_ARE } from "./he
 import { listHolderFiles } from "./holder-files.js";
 import { withIpv6 } from "./ipv6-steps.js";
 import { listPersonSteps } from "./person-steps.js";
-import { CAVEATS_ARE, caveatLines, describeStrategy } from "./plan-headline.js";
+import {
+  CAVEATS_ARE,
+  caveatLines,
+  commitLines,
+  describeStrategy,
+  FINDINGS_ARE,
+  findingLines,
+} from "./plan-headline.js";
 import type { NoPlanView, PhaseView, PlanView, StepView } from "./plan-view.js";
 import { renderGuideText } from "./render-guide.js";
 import { renderWitness } from "./render-witness-text.js";
@@ -21,21 +28,27 @@ export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): strin
     style.bold(title),
     renderPlanVerdict(plan, style),
     ...list(CAVEATS_ARE, caveatLines(plan), style),
+    ...list(FINDINGS_ARE, findingLines(plan), style),
     ...list("Steps of a person", listPersonSteps(plan), style),
     ...listHolderFiles(plan).map(({ title, text }) => `${style.bold(title)}\n${text}`),
     ...list(`Helper stages, ${HELPERS_ARE}`, plan.helpers.map(describeHelper), style),
     ...plan.phases.map((phase, index) => renderPhase(phase, { index, plan, style })),
     ...list("Assumed", plan.assumptions, style),
-    `Digest ${plan.digest}`,
+    [...commitLines(plan), `Digest ${plan.digest}`].join("\n"),
   ];
   return `${blocks.join("\n\n")}\n`;
 }
 
-/** The verdict of a plan in one line. */
+/** The verdict of a plan in one line, and in a second one that `apply` refuses it, where it does. */
 export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): string {
   if (plan.result === "nothing-to-do")
     return nothingToDo({ ...plan, caveats: [] }, style).split("\n")[0] ?? "";
-  return `${style.green("Proved")}, strategy ${style.bold(plan.strategy ?? "")}: ${describeStrategy(plan)}`;
+  return [
+    `${style.green("Proved")}, strategy ${style.bold(plan.strategy ?? "")}: ${describeStrategy(plan)}`,
+    ...(plan.caveats ?? []).flatMap(({ kind, message }) =>
+      kind === "runbook-only" ? [style.yellow(message)] : [],
+    ),
+  ].join("\n");
 }
 
 function nothingToDo(

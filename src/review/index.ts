@@ -14,7 +14,12 @@ export { findLostPodNetwork } from "./advice/pod-network.js";
 export { withTriedAdvice } from "./advice/print-advice.js";
 export type { Trial } from "./advice/try-advice.js";
 export { isOpen } from "./caveats/caveat.js";
-export { compareEnds, findStepCaveats, findUnknownRules } from "./caveats/find-caveats.js";
+export {
+  compareEnds,
+  findReplayedCaveats,
+  findStepCaveats,
+  findUnknownRules,
+} from "./caveats/find-caveats.js";
 export { assumeMeasured, findMeasuredCaveats } from "./caveats/measured-caveats.js";
 export { few } from "./caveats/messages.js";
 export { guideToCilium } from "./cilium/guide.js";

@@ -37,6 +37,7 @@ export { expectNewVips } from "./program/new-vip.js";
 export { DEFAULT_POLICY } from "./program/policy.js";
 export { expectPorts, findPortCells } from "./program/port-cells.js";
 export { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
+export { findRunbookOnly } from "./program/runbook-only.js";
 export type {
   ApplyRequest,
   ContinueRequest,

@@ -39,7 +39,7 @@ export interface PreparedRun {
 export async function prepareRun(request: ApplyRequest): Promise<Result<PreparedRun, Failure>> {
   const checks = checkSkipped(request.skippedChecks);
   if (!checks.ok) return checks;
-  const ready = readReadyPlan(request.planPath);
+  const ready = readReadyPlan(request.planPath, request.digest);
   if (!ready.ok) return ready;
   const fleet = readFleet(request.fleetPath);
   if (!fleet.ok) return fleet;

@@ -25,10 +25,11 @@ export {
   openNetwork,
   openWholeNetwork,
 } from "./open-network.js";
+export { readPlannedTexts } from "./planned-texts.js";
 export { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
 export { ARP_FILE, readArpAnswers } from "./read-arp-answers.js";
 export { MEASURED_FILE } from "./read-measured.js";
 export { type NixUse, readConfigurations } from "./read-nixos-file.js";
 export { decodePaste, MAX_PASTE, readPastes } from "./read-paste.js";
 export { readSavedFile } from "./read-saved-file.js";
-export { placeOfTree } from "./tree-reference.js";
+export { findCommit, placeOfTree } from "./tree-reference.js";

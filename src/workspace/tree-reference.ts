@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
-import type { ConfigurationTree, Failure, Result } from "#model/index.js";
+import { attempt, type ConfigurationTree, type Failure, ok, type Result } from "#model/index.js";
 import { openFolderTree } from "./folder-tree.js";
+import { askGit } from "./git-command.js";
 import { openGitTree } from "./git-tree.js";
 
 const GIT = "git:";
@@ -15,6 +16,15 @@ export function openTree(fleetFile: string, reference: string | null): Result<Co
   if (reference === null) return openFolderTree(home);
   if (reference.startsWith(GIT)) return openGitTree(home, reference.slice(GIT.length));
   return openFolderTree(placeOfTree(fleetFile, reference));
+}
+
+/** The commit that `git:REVISION` names now, in the repository of a fleet file; null for a folder, and where git knows none. */
+export function findCommit(fleetFile: string | undefined, reference: string | undefined): string | null {
+  if (fleetFile === undefined || reference?.startsWith(GIT) !== true) return null;
+  const wanted = `${reference.slice(GIT.length)}^{commit}`;
+  const words = ["rev-parse", "--verify", "--quiet", "--end-of-options", wanted];
+  const named = attempt(() => ok(askGit(dirname(fleetFile), words)));
+  return named.ok && named.value.isDone ? named.value.output.toString("utf8").trim() : null;
 }
 
 /** The folder that a name means: from here, else beside the fleet file; from here again where neither is there. */

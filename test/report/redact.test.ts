@@ -42,7 +42,8 @@ describe("A redacted report", () => {
     expect(new Set(redacted.markdown.match(ADDRESSES)).size).toBe(
       new Set(whole.markdown.match(ADDRESSES)).size,
     );
-    expect(redacted.markdown.split("\n")).toHaveLength(whole.markdown.split("\n").length + 1);
+    const withoutDiffs = whole.markdown.replace(/^```\n--- a\/.*?^```\n\n/gms, "");
+    expect(redacted.markdown.split("\n")).toHaveLength(withoutDiffs.split("\n").length + 1);
   });
 
   it.each([

@@ -5,6 +5,7 @@ import { readCommand, readReach, usageFailure, type WatchOptions } from "#termin
 
 /** What the command line says of how a plan is carried out. */
 export interface ApplyOptions extends WatchOptions {
+  readonly digest?: string;
   readonly configuration?: string;
   readonly system?: readonly string[];
   readonly buildWith?: string;
@@ -24,6 +25,7 @@ export interface ApplyOptions extends WatchOptions {
 /** Adds them to a command. */
 export function addApplyOptions(command: Command): Command {
   return command
+    .option("--digest <sha256>", "refuse any plan but the one with this digest, as `prove` prints it")
     .option(
       "--configuration <dir|git:rev>",
       "the location of the new configuration files (default: the plan's own target)",
@@ -68,6 +70,7 @@ export type OwnRequest = Omit<ApplyRequest, keyof RunSurroundings | "mayBegin" |
 export function readRequest(planPath: string, options: ApplyOptions): OwnRequest {
   return {
     planPath,
+    ...(options.digest === undefined ? {} : { digest: readDigest(options.digest) }),
     fleetPath: options.fleet ?? null,
     reach: readReach(options) ?? { kind: "ssh", configFile: null },
     policy: readPolicy(options),
@@ -77,6 +80,16 @@ export function readRequest(planPath: string, options: ApplyOptions): OwnRequest
     skippedChecks: options.skipCheck ?? [],
     window: options.window ?? null,
   };
+}
+
+/** All of it: a plan that shares the first characters with another one is quickly made. */
+function readDigest(text: string): string {
+  const hex = /^(?:sha256:)?([0-9a-f]{64})$/.exec(text.toLowerCase())?.[1];
+  if (hex !== undefined) return `sha256:${hex}`;
+  throw usageFailure(
+    `Expected a whole digest of 64 hexadecimal digits after \`--digest\`, found \`${text}\`.`,
+    "Copy it from the approval; `pointsman prove` prints it.",
+  );
 }
 
 function readPolicy(options: ApplyOptions): Partial<RunPolicy> {

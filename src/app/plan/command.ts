@@ -1,7 +1,9 @@
 import { resolve } from "node:path";
 import { type Command, Option } from "commander";
+import type { Finding } from "#checks/index.js";
 import { type PlanFile, renderPlanFile } from "#plan-file/index.js";
 import {
+  describeFinding,
   isClusterJudged,
   type NoPlanView,
   renderGuideRunbook,
@@ -22,6 +24,7 @@ import {
   usageFailure,
   withProgress,
 } from "#terminal/index.js";
+import { findCommit } from "#workspace/index.js";
 import { buildRunbook } from "./build-runbook.js";
 import { type ChangeOptions, printChange, readChange } from "./change-option.js";
 import { type PlanRequest, type PlanResult, plan } from "./plan.js";
@@ -122,7 +125,10 @@ async function runPlan(given: PlanOptions, context: CommandContext): Promise<voi
   else {
     const style = context.styleFor(null);
     const last = context.isWatched ? [`\n${renderPlanVerdict(result.file, style)}\n`] : [];
-    await context.print([renderFindings(result), renderPlanText(result.file, style), ...last], null);
+    await context.print(
+      [renderFindings(result), renderPlanText({ ...result.file, findings: [] }, style), ...last],
+      null,
+    );
   }
   chooseExitCode(result.file, options, context);
 }
@@ -146,9 +152,13 @@ async function printNoPlan(options: PlanOptions, result: PlanResult, context: Co
   const hasFindings = none.findings.length === 0 && ofTarget.length + measured.length > 0;
   const findings = hasFindings ? [`\n${renderFindings(result).trimEnd()}\n`] : [];
   const last = context.isWatched ? [`\n${renderNoPlanVerdict(none, style)}\n`] : [];
-  await context.print([renderNoPlanText(none, style), ...findings, ...last], null);
+  const hasOthers = options.strategy !== "auto" && none.result === "gave-up";
+  const next = hasOthers ? [`\n${ONE_STRATEGY}\n`] : [];
+  await context.print([renderNoPlanText(none, style), ...findings, ...next, ...last], null);
   seeEntries([topicOfNoPlan(none)], options, context);
 }
+
+const ONE_STRATEGY = "Next: only this strategy was tried. Leave `--strategy` out to try all of them.";
 
 /** The script of what stands in the way; a plan, or a refusal without a walk, has none, and that is said. */
 async function writeWitnessScript(
@@ -166,8 +176,11 @@ async function writeWitnessScript(
 function readChoices(
   options: PlanOptions,
   context: CommandContext,
-): Pick<PlanRequest, "strategy" | "helpers" | "version" | "overridesChecks"> {
+): Pick<PlanRequest, "strategy" | "helpers" | "version" | "overridesChecks" | "commits"> {
+  const from = findCommit(options.fleet, options.from);
+  const to = findCommit(options.toFleet ?? options.fleet, options.to);
   return {
+    commits: { ...(from === null ? {} : { from }), ...(to === null ? {} : { to }) },
     strategy: options.strategy,
     ...(options.helpers === "none" ? { helpers: [] } : {}),
     version: context.version,
@@ -217,20 +230,24 @@ function noPlan(options: PlanOptions, { outcome, caveats, wayOut }: PlanResult):
 }
 
 /** One line for each finding of the target, and for what was measured otherwise than modelled; `check` has the whole of it. */
-function renderFindings({ checked: { findings, measured } }: PlanResult): string {
+function renderFindings({ checked: { findings, newFindings, measured } }: PlanResult): string {
+  const brought = new Set(newFindings);
   const now = measured.length === 0 ? "" : listFindings("Measured now, and not as modelled", measured);
   const target =
     findings.length === 0
       ? "Findings in the target: none.\n\n"
-      : listFindings("Findings in the target", findings);
+      : listFindings("Findings in the target", findings, (each) =>
+          brought.has(each) ? "" : " (already there today)",
+        );
   return `${now}${target}`;
 }
 
-function listFindings(title: string, findings: PlanResult["checked"]["findings"]): string {
-  const lines = findings.map(
-    ({ severity, rule, host, message }) =>
-      `  ${severity}: ${rule}${host === null ? "" : ` on ${host}`}: ${message}`,
-  );
+function listFindings(
+  title: string,
+  findings: readonly Finding[],
+  markOf: (finding: Finding) => string = () => "",
+): string {
+  const lines = findings.map((finding) => `  ${describeFinding(finding)}${markOf(finding)}`);
   return `${title} (${lines.length}); \`pointsman check\` has their evidence and way out:\n${lines.join("\n")}\n\n`;
 }
 

@@ -39,6 +39,7 @@ import {
   withTriedAdvice,
 } from "#review/index.js";
 import { judgeRules } from "#rule-changes/index.js";
+import { findRunbookOnly } from "#run/index.js";
 import { type ChangeEnds, type NetworkSource, openLooks, openWholeNetwork } from "#workspace/index.js";
 import { readPackageVersion } from "../package-version.js";
 
@@ -52,6 +53,8 @@ export interface PlanRequest extends PlanChoices {
 export interface PlanChoices {
   /** How the operator wrote the two ends, for the plan file; missing: their folders. */
   readonly names?: { readonly from: string; readonly to: string };
+  /** The commits that those two name, where they are revisions of git. */
+  readonly commits?: PlanFile["commits"];
   /** `auto`, or missing: the least disruptive that is proved. */
   readonly strategy?: Strategy | "auto";
   /** The kinds of helper stages that may be used where no order is safe; missing: all of them. */
@@ -112,7 +115,7 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
     ...ofRules,
     ...findPinCaveats({ before, after, outcome, files }, openLooks),
     ...(outcome.kind === "proved" ? findMeasuredCaveats(measured, before, intent) : []),
-    ...stepCaveats(outcome, intent),
+    ...stepCaveats(outcome, intent, files),
   ];
   const result = {
     ...{ outcome, checked, assumptions, caveats, badState },
@@ -151,8 +154,13 @@ function isAbout({ kind }: PlanOutcome): (caveat: Caveat) => boolean {
     (kind !== "refused" || caveat.kind === "unmodelled");
 }
 
-function stepCaveats(outcome: PlanOutcome, intent: PlanIntent): readonly Caveat[] {
-  return outcome.kind === "proved" ? findStepCaveats(outcome, intent) : [];
+function stepCaveats(
+  outcome: PlanOutcome,
+  intent: PlanIntent,
+  files: readonly ChangedFile[],
+): readonly Caveat[] {
+  if (outcome.kind !== "proved") return [];
+  return [...findStepCaveats(outcome, intent), ...findRunbookOnly({ ...outcome, ...outcome.change, files })];
 }
 
 const UNFORWARDED = {
@@ -223,7 +231,7 @@ function hasFile(outcome: PlanOutcome): outcome is Parameters<typeof buildPlanFi
 
 function fileOf(
   request: PlanRequest,
-  { outcome, before, after, assumptions, caveats }: Omit<PlanResult, "file">,
+  { outcome, before, after, assumptions, caveats, checked }: Omit<PlanResult, "file">,
   files: readonly ChangedFile[],
 ): PlanFile | null {
   if (!hasFile(outcome)) return null;
@@ -236,6 +244,8 @@ function fileOf(
     after: after.snapshot,
     assumptions,
     caveats,
+    findings: checked.newFindings,
+    commits: request.commits,
     files,
     ipv6: findHostIpv6(before, after),
   });

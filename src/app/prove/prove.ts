@@ -1,6 +1,15 @@
 import { type Failure, ok, type Result } from "#model/index.js";
-import { type PlanFile, type Reproof, reprovePlan, reproveWayBack } from "#plan-file/index.js";
-import { loadPlan } from "#workspace/index.js";
+import {
+  type Caveat,
+  type PlanFile,
+  type PlannedText,
+  type ReadPlan,
+  type Reproof,
+  reprovePlan,
+  reproveWayBack,
+} from "#plan-file/index.js";
+import { loadFleet, loadPlan, readPlannedTexts } from "#workspace/index.js";
+import { deriveCaveats, findOmitted } from "../show/derive-caveats.js";
 
 /** A plan file with what became of its proof. */
 export interface ProveResult {
@@ -8,13 +17,36 @@ export interface ProveResult {
   readonly reproof: Reproof;
   /** What is not proved of the way back of a proved plan, in words. */
   readonly wayBack: readonly string[];
+  /** What the proof does not cover, as far as that follows from the networks and steps of a proved plan. */
+  readonly caveats: readonly Caveat[];
+  /** Those of them of which the file's own list says nothing. */
+  readonly omitted: readonly Caveat[];
+  /** The files that a proved plan writes, as the checkout has them; null: none was looked at. */
+  readonly checkout: readonly PlannedText[] | null;
 }
 
-/** Judges a plan file again from nothing but its own text: it need not come from this program. */
-export function prove(path: string): Result<ProveResult, Failure> {
+/**
+ * Judges a plan file again from nothing but its own text: it need not come from this program. With a fleet file, the digests of the files that
+ * it writes are compared with that checkout.
+ */
+export function prove(path: string, fleetFile?: string): Result<ProveResult, Failure> {
   const read = loadPlan(path);
   if (!read.ok) return read;
+  const { plan } = read.value;
   const reproof = reprovePlan(read.value);
-  const wayBack = reproof.kind === "proved" ? reproveWayBack(read.value) : [];
-  return ok({ plan: read.value.plan, reproof, wayBack });
+  if (reproof.kind !== "proved")
+    return ok({ plan, reproof, wayBack: [], caveats: [], omitted: [], checkout: null });
+  const checkout = fleetFile === undefined ? ok(null) : readCheckout(read.value, fleetFile);
+  if (!checkout.ok) return checkout;
+  const caveats = deriveCaveats(read.value);
+  const [wayBack, omitted] = [reproveWayBack(read.value), findOmitted(plan, caveats)];
+  return ok({ plan, reproof, wayBack, caveats, omitted, checkout: checkout.value });
+}
+
+function readCheckout(
+  { plan, before }: ReadPlan,
+  fleetFile: string,
+): Result<readonly PlannedText[], Failure> {
+  const fleet = loadFleet(fleetFile);
+  return fleet.ok ? readPlannedTexts(plan, fleetFile, before) : fleet;
 }

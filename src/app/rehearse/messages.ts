@@ -14,6 +14,12 @@ export const say = {
       `Expected a twin with services, since \`${path}\` restarts nodes of a cluster; found one of namespaces alone.`,
       { hint: "Add `--systemd --fleet FILE`." },
     ),
+  notApplied: (why: string): Failure =>
+    failure(
+      "refused",
+      "Expected a plan that `apply` carries out, since a rehearsal runs it; found one for the runbook.",
+      { hint: why },
+    ),
   noSender: (): Failure =>
     failure(
       "refused",

@@ -21,6 +21,7 @@ import {
   deadlineBudget,
   expectCells,
   findIpv6Misfits,
+  findRunbookOnly,
   isOfPerson,
   type Misfit,
   type ReadyPlan,
@@ -64,10 +65,8 @@ const MAX_FLOWS = 60;
 export async function rehearse(request: RehearseRequest): Promise<Result<Rehearsal, Failure>> {
   const ready = readReadyPlan(request.planPath);
   if (!ready.ok) return ready;
-  if (ready.value.phases.length === 0) return err(say.nothingToRehearse(request.planPath));
-  const wiring = [...ready.value.states[0].hosts.keys()].find(isWiringHost);
-  if (wiring !== undefined) return err(say.noTwin(`the wiring changes at \`${wiring}\``));
-  if (request.fleetFile === null && touchesNodes(ready.value)) return err(say.noNodes(request.planPath));
+  const refusal = findRefusal(ready.value, request);
+  if (refusal !== null) return err(refusal);
   if (!canSendEchoes()) return err(say.noSender());
   const folder = mkdtempSync(join(tmpdir(), "pointsman-rehearsal-"));
   try {
@@ -77,6 +76,17 @@ export async function rehearse(request: RehearseRequest): Promise<Result<Rehears
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+function findRefusal(ready: ReadyPlan, { planPath, fleetFile }: RehearseRequest): Failure | null {
+  const { plan, phases, changes, states } = ready;
+  if (phases.length === 0) return say.nothingToRehearse(planPath);
+  const wiring = [...states[0].hosts.keys()].find(isWiringHost);
+  if (wiring !== undefined) return say.noTwin(`the wiring changes at \`${wiring}\``);
+  const way = { before: states[0], changes: [...changes.values()], phases, files: plan.files };
+  const [refused] = findRunbookOnly({ ...way, strategy: plan.strategy ?? "live" });
+  if (refused !== undefined) return say.notApplied(refused.message);
+  return fleetFile === null && touchesNodes(ready) ? say.noNodes(planPath) : null;
 }
 
 async function runAll(request: RehearseRequest, ready: ReadyPlan, stage: Stage): Promise<Rehearsal> {

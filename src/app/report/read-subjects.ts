@@ -17,8 +17,10 @@ import {
   type NetworkSource,
   openFolderTree,
   openWholeNetwork,
+  readPlannedTexts,
   readSavedFile,
 } from "#workspace/index.js";
+import { completeCaveats } from "../show/derive-caveats.js";
 import { say } from "./messages.js";
 
 /** What a report is about: one or more of these. */
@@ -66,11 +68,14 @@ export function readSubjects(named: ReportSubjects): Result<Subjects, Failure> {
       diagnosis,
       watch: named.watch,
       plan: named.plan,
+      "commit before": plan?.plan.commits?.from,
+      "commit after": plan?.plan.commits?.to,
       run: run?.folder.path,
       notes,
     });
     return ok({
       ...{ ...texts, network, plan },
+      ...(run === null ? readCheckout(plan, named.network) : {}),
       run:
         run === null
           ? null
@@ -122,7 +127,13 @@ function readPlan(named: string | undefined, run: RecordedRun | null): Subjects[
   if (!read.isIntact) throw new InputError(say.alteredPlan(path));
   if (run !== null && run.program.planDigest !== read.plan.digest)
     throw new InputError(say.otherPlan(path, run.program.runId));
-  return read;
+  return { ...read, plan: completeCaveats(read) };
+}
+
+function readCheckout(read: Subjects["plan"], source: NetworkSource | undefined): Pick<Subjects, "checkout"> {
+  const fleet = source?.kind === "live" ? source.fleet : source;
+  if (read === null || fleet?.kind !== "fleet") return {};
+  return { checkout: readPlannedTexts(read.plan, fleet.file, read.before) };
 }
 
 /** The journal is what counts: without the events beside it, a gate that failed has only its words. */

@@ -21,7 +21,7 @@ export interface Report {
 export function report(request: ReportRequest): Result<Report, Failure> {
   const subjects = readSubjects(request);
   if (!subjects.ok) return subjects;
-  const whole = buildPage(subjects.value);
+  const whole = buildPage({ ...subjects.value, hidesTexts: request.redacts === true });
   const page = request.redacts === true ? redactPage(whole, subjects.value, request.hides ?? []) : whole;
   return ok({ markdown: renderMarkdown(page), html: renderHtml(page) });
 }

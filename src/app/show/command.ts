@@ -2,8 +2,9 @@ import type { Command } from "commander";
 import { renderPlanFile } from "#plan-file/index.js";
 import { renderPlanText, renderPlanVerdict } from "#report/index.js";
 import { type CommandContext, EXIT, orFail, seeEntries } from "#terminal/index.js";
-import { buildRunbook } from "../plan/build-runbook.js";
-import { show } from "./show.js";
+import { loadPlan } from "#workspace/index.js";
+import { buildWarnedRunbook } from "../plan/build-runbook.js";
+import { completeCaveats } from "./derive-caveats.js";
 
 interface ShowOptions {
   readonly json?: true;
@@ -28,16 +29,19 @@ export function registerShow(program: Command, context: CommandContext): void {
 }
 
 async function runShow(path: string, options: ShowOptions, context: CommandContext): Promise<void> {
-  const { plan, isIntact } = orFail(show(path));
+  const read = orFail(loadPlan(path));
+  const plan = options.json === true ? read.plan : completeCaveats(read);
   if (options.runbook === true) {
-    await context.print([buildRunbook(plan, options.fleet)], null);
+    const { text, warning } = buildWarnedRunbook(plan, options.fleet);
+    await context.print([text], null);
+    if (warning !== null) context.note(`Warning: ${warning}\n`);
   } else if (options.json === true) await context.print([renderPlanFile(plan)], null);
   else {
     const style = context.styleFor(null);
     const last = context.isWatched ? [`\n${renderPlanVerdict(plan, style)}\n`] : [];
     await context.print([renderPlanText(plan, style), ...last], null);
   }
-  if (isIntact) return;
+  if (read.isIntact) return;
   context.note(`Altered: the digest of \`${path}\` does not fit its text. Do not rely on what is shown.\n`);
   seeEntries(["a-plan-file-does-not-hold"], options, context);
   context.exitWith(EXIT.altered);

@@ -1,5 +1,5 @@
 import { type Member, topologyOf } from "#dataplane/index.js";
-import { formatSource, type Group, grouped } from "#model/index.js";
+import { formatSource, type Group, grouped, type HostId } from "#model/index.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -13,22 +13,29 @@ export const mtuDiffers = defineRule({
 });
 
 function check(input: CheckInput): readonly Found[] {
-  const differing = topologyOf(input.snapshot).domains.flatMap(checkDomain);
+  const stated = new Set(
+    input.fleet?.hosts.flatMap(({ id, device }) => (device?.isStatedByChange ? [id] : [])),
+  );
+  const differing = topologyOf(input.snapshot).domains.flatMap((members) => checkDomain(members, stated));
   return [...differing, ...checkSegments(input)];
 }
 
-function checkDomain(members: readonly Member[]): readonly Found[] {
+/** `stated`: routers of a change file, which says nothing of their MTU. */
+function checkDomain(members: readonly Member[], stated: ReadonlySet<HostId>): readonly Found[] {
   const byMtu = grouped(members, ({ link }) => link.mtu);
   const [usual, ...others] = [...byMtu].sort((a, b) => b.length - a.length || a[0].link.mtu - b[0].link.mtu);
-  return usual === undefined ? [] : others.flat().map((odd) => describeOdd(odd, usual));
+  return usual === undefined
+    ? []
+    : others.flat().map((odd) => describeOdd(odd, usual, stated.has(odd.host.id)));
 }
 
-function describeOdd(odd: Member, usual: Group<Member>): Found {
+function describeOdd(odd: Member, usual: Group<Member>, isGuessed: boolean): Found {
   const { host, link } = odd;
+  const has = isGuessed ? `is taken to have MTU ${link.mtu}, since nothing states it` : `has MTU ${link.mtu}`;
   const count = usual.length === 1 ? "one neighbour has" : `${usual.length} neighbours have`;
   return {
     severity: "warning",
-    message: `\`${link.name}\` of \`${host.id}\` has MTU ${link.mtu}, while ${count} ${usual[0].link.mtu} on the same segment.`,
+    message: `\`${link.name}\` of \`${host.id}\` ${has}, while ${count} ${usual[0].link.mtu} on the same segment.`,
     host: host.id,
     source: link.source,
     evidence: fewLines(

@@ -29,15 +29,7 @@ export function buildMatrix(set: FlowSet, hosts: Hosts): readonly Block[] {
   const cells = groups.map((_, row) =>
     groups.map((__, column) => worstOf(byCell.get(`${row} ${column}`) ?? [])),
   );
-  const rows = bad
-    .toSorted((a, b) => (places.get(a.from) ?? 0) - (places.get(b.from) ?? 0))
-    .slice(0, MAX_ROWS)
-    .map(({ from, to, address, probe, count, fates }) => [
-      `${value(from)}${count > 1 ? ` (${many(count, "flow")} alike)` : ""}`,
-      to === address ? value(address) : `${value(address)} of ${value(to)}`,
-      probe,
-      ...fates.map((fate) => fate.replace("-", " ")),
-    ]);
+  const plain = set.flows.filter(({ tone }) => tone === "plain");
   return [
     {
       kind: "matrix",
@@ -50,11 +42,26 @@ export function buildMatrix(set: FlowSet, hosts: Hosts): readonly Block[] {
       kind: "aside",
       text: `A cell shows the worst of its flows${set.flows.some(({ tone }) => tone === "plain") ? " that should work" : ""}. ${set.basis}`,
     },
-    ...folded(`The ${many(countFlows(bad), "flow")} in the framed cells`, [
-      ...table(["from", "to", "probe", ...set.label], rows),
-      ...leftOut(bad.length - rows.length, "row"),
-    ]),
+    ...folded(`The ${many(countFlows(bad), "flow")} in the framed cells`, listFlows(bad, set, places)),
+    ...folded(`Lost as expected: ${many(countFlows(plain), "flow")}`, listFlows(plain, set, places)),
   ];
+}
+
+function listFlows(
+  flows: readonly ShownFlow[],
+  { label }: FlowSet,
+  places: ReadonlyMap<string, number>,
+): readonly Block[] {
+  const rows = flows
+    .toSorted((a, b) => (places.get(a.from) ?? 0) - (places.get(b.from) ?? 0))
+    .slice(0, MAX_ROWS)
+    .map(({ from, to, address, probe, count, fates }) => [
+      `${value(from)}${count > 1 ? ` (${many(count, "flow")} alike)` : ""}`,
+      to === address ? value(address) : `${value(address)} of ${value(to)}`,
+      probe,
+      ...fates.map((fate) => fate.replace("-", " ")),
+    ]);
+  return [...table(["from", "to", "probe", ...label], rows), ...leftOut(flows.length - rows.length, "row")];
 }
 
 function worstOf(flows: readonly ShownFlow[]): MatrixCell | null {

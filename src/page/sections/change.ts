@@ -3,6 +3,8 @@ import {
   CAVEATS_ARE,
   caveatLines,
   describeHelper,
+  FINDINGS_ARE,
+  findingLines,
   listPersonSteps,
   nameMover,
   renderPlanVerdict,
@@ -23,6 +25,7 @@ import {
   value,
 } from "../document/words.js";
 import { buildMatrix } from "../flows/build-matrix.js";
+import { showFiles, warnOfCheckout } from "./files.js";
 import { listEffects } from "./plan-effects.js";
 import type { Story } from "./story.js";
 
@@ -30,18 +33,19 @@ const MAX_PHASES = 8;
 const MAX_STEPS = 4;
 
 /** What a plan changes and promises, with its commands. */
-export function describePlan(read: ReadPlan): readonly Block[] {
+export function describePlan(read: ReadPlan, story: Story): readonly Block[] {
   const { plan } = read;
   const effects = listEffects(read).map(({ text, hosts }) => [sentence(text).slice(0, -1), someOf(hosts)]);
-  const files = plan.files.map(({ host, at, path }) => [value(host), value(at ?? path)]);
   return [
     paragraph(renderPlanVerdict(plan)),
+    ...warnOfCheckout(story).map(paragraph),
     ...table(["what changes", "on"], effects),
     ...headed(CAVEATS_ARE, list(caveatLines(plan))),
+    ...headed(FINDINGS_ARE, list(findingLines(plan))),
     ...headed("Steps of a person", list(listPersonSteps(plan))),
     ...listCommands(plan),
     ...folded("Helper stages, which are taken back at the end", list(plan.helpers.map(describeHelper))),
-    ...folded(`${many(files.length, "file")} to write`, table(["host", "file"], files)),
+    ...showFiles(plan, story),
     ...folded("What the proof assumes", list(plan.assumptions)),
   ];
 }

@@ -6,6 +6,7 @@ import { describeFlows, describeShape } from "../flows/build-matrix.js";
 import { badFlows, fails, fateOf } from "../flows/flow-set.js";
 import type { Way } from "../flows/follow-flow.js";
 import { standOut } from "../flows/hosts.js";
+import { warnOfCheckout } from "./files.js";
 import { listEffects } from "./plan-effects.js";
 import { describeOutcome } from "./run-outcome.js";
 import { isOutage, type Story } from "./story.js";
@@ -208,6 +209,15 @@ function howItRan(story: Story): Answer {
   };
 }
 
+function tellFindings({ plan: { findings = [] } }: ReadPlan): readonly string[] {
+  const count = many(findings.length, "finding");
+  return findings
+    .slice(0, 1)
+    .map(
+      ({ message }) => `The change brings ${count}${findings.length === 1 ? "" : ", the first"}: ${message}`,
+    );
+}
+
 function ofPlan(read: ReadPlan, story: Story): readonly Answer[] {
   const { plan } = read;
   const [caveats, byHand] = [caveatLines(plan), listPersonSteps(plan)];
@@ -218,14 +228,16 @@ function ofPlan(read: ReadPlan, story: Story): readonly Answer[] {
     ...(plan.phases.length === 0 ? [] : [size]),
     ...(cure === null ? [] : [cure.text]),
   ];
+  const warnings = [...warnOfCheckout(story), ...tellFindings(read)];
   const proof = [
-    renderPlanVerdict(plan),
+    ...renderPlanVerdict(plan).split("\n"),
+    ...warnings,
     ...caveats.slice(0, 2).map((line) => `Not covered: ${line}`),
     ...(caveats.length > 2 ? [`${many(caveats.length - 2, "more point")} below.`] : []),
     ...(byHand.length === 0 ? [] : [`A person has ${many(byHand.length, "step")} to do.`]),
   ];
   return [
     { label: "What changes", tone: "plain", lines: change },
-    { label: "What is proved", tone: caveats.length === 0 ? "good" : "open", lines: proof },
+    { label: "What is proved", tone: caveats.length + warnings.length === 0 ? "good" : "open", lines: proof },
   ];
 }

@@ -1,5 +1,6 @@
 import type { Network } from "#derive/index.js";
-import type { ReadPlan } from "#plan-file/index.js";
+import type { Failure, Result } from "#model/index.js";
+import type { PlannedText, ReadPlan } from "#plan-file/index.js";
 import type { JournalEntry, RunOutcome, RunProgram } from "#rollout/index.js";
 import type { StoredDiagnosis } from "./parse-diagnosis.js";
 import type { GateReadings } from "./parse-gates.js";
@@ -10,6 +11,10 @@ import type { WatchEvent } from "./parse-watch.js";
 export interface Subjects {
   readonly network: Network | null;
   readonly plan: ReadPlan | null;
+  /** The files of the plan as the checkout has them, or why they cannot be read; missing: nobody has looked. */
+  readonly checkout?: Result<readonly PlannedText[], Failure>;
+  /** Whether the texts of those files stay out of the report; missing: they are shown, without secrets. */
+  readonly hidesTexts?: boolean;
   readonly run: ToldRun | null;
   readonly diagnosis: StoredDiagnosis | null;
   readonly watch: readonly WatchEvent[] | null;

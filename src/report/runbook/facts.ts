@@ -10,6 +10,8 @@ export type NewText =
 /** What a runbook needs beside what a plan says of itself. */
 export interface RunbookFacts {
   readonly textOf: (file: ChangedFile) => NewText;
+  /** What the reader has to know first of the files at hand; missing: nothing. */
+  readonly warning?: string;
   /** The network at both ends; null: not known. */
   readonly before: Snapshot | null;
   readonly after: Snapshot | null;

@@ -1,6 +1,13 @@
 import { withIpv6 } from "../ipv6-steps.js";
 import { reachableHosts } from "../person-steps.js";
-import { CAVEATS_ARE, caveatLines, describeStrategy, isClusterJudged } from "../plan-headline.js";
+import {
+  CAVEATS_ARE,
+  caveatLines,
+  describeStrategy,
+  FINDINGS_ARE,
+  findingLines,
+  isClusterJudged,
+} from "../plan-headline.js";
 import type { PlanView } from "../plan-view.js";
 import { isByHand } from "../wiring-text.js";
 import { applyChange } from "./apply-change.js";
@@ -36,6 +43,7 @@ export function renderRunbook(given: PlanView, facts: RunbookFacts = NO_FACTS): 
   const page: Page = { plan, facts, logins: new Logins(plan, facts) };
   const sections = [
     `# Runbook: ${plan.fleet || "fleet"}, ${plan.from} to ${plan.to}`,
+    ...(facts.warning === undefined ? [] : [`> **Warning:** ${facts.warning}`]),
     introduction(plan),
     ...listPins(plan),
     preflight(page),
@@ -53,11 +61,13 @@ export function renderRunbook(given: PlanView, facts: RunbookFacts = NO_FACTS): 
 
 function introduction(plan: PlanView): string {
   const states = plan.phases.map((phase) => phase.proof.states).join(" + ");
-  const caveats = caveatLines(plan);
+  const [caveats, findings] = [caveatLines(plan), findingLines(plan)];
   return [
     `Strategy \`${plan.strategy ?? "none"}\`: ${describeStrategy(plan)}`,
     ...(caveats.length > 0 ? ["", `${CAVEATS_ARE}:`, ""] : []),
     ...caveats.map((caveat) => `- ${caveat}`),
+    ...(findings.length > 0 ? ["", `${FINDINGS_ARE}:`, ""] : []),
+    ...findings.map((finding) => `- ${finding}`),
     "",
     `Proved for every state on the way (${states} states in ${plan.phases.length} phase${plan.phases.length === 1 ? "" : "s"}). Plan digest: \`${plan.digest}\`.`,
     ...(plan.assumptions.length > 0 ? ["", "It holds as long as these assumptions do:", ""] : []),

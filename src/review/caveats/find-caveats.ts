@@ -1,7 +1,15 @@
 import { type Finding, isOfUnknownRule } from "#checks/index.js";
 import type { Network } from "#derive/index.js";
-import { hostId } from "#model/index.js";
-import { type Caveat, changesIpv6, findHostIpv6 } from "#plan-file/index.js";
+import { hostId, type Snapshot } from "#model/index.js";
+import type { HostChange } from "#plan/index.js";
+import {
+  type Caveat,
+  changesIpv6,
+  clustersOf,
+  findHostIpv6,
+  invariantsOf,
+  type PlanFile,
+} from "#plan-file/index.js";
 import {
   describeBackProblem,
   findTriedHosts,
@@ -49,7 +57,7 @@ function findIpv6Caveats(before: Network, after: Network): readonly Caveat[] {
   return changed.length === 0 ? [] : [caveat.ipv6(changed.map(({ host }) => hostId(host)))];
 }
 
-function findFilterCaveats({ snapshot }: Network): readonly Caveat[] {
+function findFilterCaveats({ snapshot }: Pick<Network, "snapshot">): readonly Caveat[] {
   const hosts = [...snapshot.hosts.values()].flatMap(({ id, filter }) => (filter === undefined ? [] : [id]));
   const ruled = [...snapshot.hosts.values()].flatMap(({ id, firewall }) =>
     firewall?.tables.length ? [id] : [],
@@ -90,6 +98,20 @@ export function findStepCaveats(
     ...findFreedFlows(outcome, given),
     ...(first === undefined ? [] : [caveat.byHand(byHand.length, first)]),
     ...findBackProblems(outcome, given).map((problem) => caveat.wayBack(describeBackProblem(problem))),
+  ];
+}
+
+/** The caveats that follow from the start and the replayed steps of a plan file, whatever it lists; but for those of its way back, which need a proof. */
+export function findReplayedCaveats(
+  plan: PlanFile,
+  change: { readonly before: Snapshot; readonly changes: readonly HostChange[] },
+): readonly Caveat[] {
+  const [clusters, strategy] = [clustersOf(plan), plan.strategy ?? "live"];
+  return [
+    ...findFilterCaveats({ snapshot: change.before }),
+    ...findAwayCaveats({ ...change, clusters, strategy }),
+    ...findRestartStepCaveats(change.changes, strategy),
+    ...findFreedFlows({ change, phases: plan.phases }, { clusters, invariants: invariantsOf(plan) }),
   ];
 }
 

@@ -1,18 +1,18 @@
 import { buildSnapshotWorld, judgeFlow, type Verdict } from "#dataplane/index.js";
 import { type IPv4, parseIPv4 } from "#ip/index.js";
-import type { Cluster, HostId, Invariant } from "#model/index.js";
+import { type Cluster, type HostId, hostId, type Invariant, type Snapshot } from "#model/index.js";
+import type { HostChange } from "#plan/index.js";
 import type { Caveat } from "#plan-file/index.js";
-import {
-  type ExpectedFlow,
-  findInvariant,
-  indexOwners,
-  isDelivered,
-  type PlanOutcome,
-  stageHosts,
-} from "#planning/index.js";
+import { type ExpectedFlow, findInvariant, indexOwners, isDelivered, stageHosts } from "#planning/index.js";
 import { caveat } from "./messages.js";
 
-type Proved = Extract<PlanOutcome, { readonly kind: "proved" }>;
+/** As a plan file has it, too. */
+type Expected = Pick<ExpectedFlow, "to" | "during" | "after"> & { readonly from: string };
+
+interface FlowsOfPlan {
+  readonly change: { readonly before: Snapshot; readonly changes: readonly HostChange[] };
+  readonly phases: readonly { readonly expected: readonly Expected[] }[];
+}
 
 /** A flow that works now and that an invariant lets go, with what becomes of it. */
 interface FreedFlow {
@@ -27,7 +27,7 @@ interface FreedFlow {
 
 /** Flows that work now, fail at some time of the change, and may do so by an invariant: nobody is promised them. */
 export function findFreedFlows(
-  { change, phases }: Proved,
+  { change, phases }: FlowsOfPlan,
   {
     invariants,
     clusters,
@@ -70,12 +70,17 @@ interface FollowedFlow extends Pick<ExpectedFlow, "from" | "to" | "after"> {
   readonly meanwhile: readonly Verdict[];
 }
 
-function followFlows(expected: readonly ExpectedFlow[]): readonly FollowedFlow[] {
+function followFlows(expected: readonly Expected[]): readonly FollowedFlow[] {
   const flows = new Map<string, FollowedFlow>();
   for (const { from, to, during, after } of expected) {
     const known = flows.get(`${from} ${to}`)?.meanwhile ?? [];
     const failing = during.filter((verdict) => verdict !== "delivered");
-    flows.set(`${from} ${to}`, { from, to, after, meanwhile: [...new Set([...known, ...failing])] });
+    flows.set(`${from} ${to}`, {
+      from: hostId(from),
+      to,
+      after,
+      meanwhile: [...new Set([...known, ...failing])],
+    });
   }
   return [...flows.values()];
 }

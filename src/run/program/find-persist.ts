@@ -119,7 +119,7 @@ function restartsByItself({ changes }: ReadyPlan, host: HostId): boolean {
 }
 
 /** A restart for another address or MTU finds its reason in the kernel; any other one in the flags of its unit. */
-function needsNewFlags(change: HostChange): boolean {
+export function needsNewFlags(change: HostChange): boolean {
   const isForMtu = change.operations.some(({ kind }) => kind === "link-mtu");
   return lastRestartOf(change) > 0 && moveOf(change) === null && !isForMtu;
 }

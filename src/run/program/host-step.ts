@@ -36,10 +36,7 @@ export function buildHostStep(ready: ReadyPlan, placed: PlacedStep): Result<Host
   if (change === undefined) throw new RangeError(`a step of \`${host}\`, which does not change`);
   const there = change.operations.slice(fromStage, toStage);
   const back = revertOperations(change.stages.slice(fromStage, toStage + 1));
-  const [first, last] = [change.stages[fromStage], change.stages[toStage]];
-  const isLost = first !== undefined && last !== undefined && describeDifference(last, first).length > 0;
-  const hasCommands = there.some((each) => isRestart(each) || kernelCommands(each).length > 0);
-  if (back.length === 0 && hasCommands && isLost) return err(say.noWayBack(host, placed.index + 1));
+  if (lacksWayBack(placed.step, change)) return err(say.noWayBack(host, placed.index + 1));
   const restart = lastRestartOf(change);
   const early = fromStage < restart && restart <= toStage ? placed.persist.filter(isEarly) : [];
   const commandsOf = (operations: readonly Operation[], way: "there" | "back"): readonly CommandWords[] => {
@@ -58,6 +55,15 @@ export function buildHostStep(ready: ReadyPlan, placed: PlacedStep): Result<Host
     persist: early,
     ...releasedIn(change, placed.step),
   });
+}
+
+/** Whether a step changes its host by commands, and no commands take that back. */
+export function lacksWayBack({ fromStage, toStage }: Step, { stages, operations }: HostChange): boolean {
+  if (revertOperations(stages.slice(fromStage, toStage + 1)).length > 0) return false;
+  const [first, last] = [stages[fromStage], stages[toStage]];
+  const isLost = first !== undefined && last !== undefined && describeDifference(last, first).length > 0;
+  const there = operations.slice(fromStage, toStage);
+  return isLost && there.some((each) => isRestart(each) || kernelCommands(each).length > 0);
 }
 
 /** A member that may be cut off in the midst of its step restarts when its network is whole again: else it would never be ready. */

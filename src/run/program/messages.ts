@@ -16,6 +16,22 @@ export function list(hosts: readonly string[]): string {
   return `${named.join(", ")}${left > 0 ? ` and ${left} more` : ""}`;
 }
 
+const REFUSES = "`pointsman apply` refuses this plan";
+
+const BY_RUNBOOK = "Follow the runbook: `pointsman show PLAN --runbook`.";
+
+/** What a plan says under its verdict where `apply` will refuse it. */
+export const sayAhead = {
+  handwork: (count: number, first: string): string =>
+    `${REFUSES}: only a person can do ${count === 1 ? "this step" : `${count} of its steps, the first`} on ${first}. ${BY_RUNBOOK}`,
+  flagsInSystem: (host: HostId): string =>
+    `${REFUSES}: k3s on \`${host}\` restarts with other flags, which are part of its NixOS system. ${BY_RUNBOOK}`,
+  noWayBack: (host: HostId, phase: number): string =>
+    `${REFUSES}: no commands take back the step of \`${host}\` in phase ${phase}. ${BY_RUNBOOK}`,
+  tunnelMtu: (host: HostId, phase: number, mayRoll: boolean): string =>
+    `${REFUSES}: no commands take back the restart of \`${host}\` in phase ${phase}, which gives flannel another MTU. ${BY_RUNBOOK} ${mayRoll ? "Or try `--strategy rolling-stop`, whose steps have a way back." : "Plan other changes apart from the MTU to have them applied."}`,
+} as const;
+
 /** Why a plan cannot become the program of a run. */
 export const say = {
   deadlineTooShort: (given: number, least: number): Failure =>
@@ -117,6 +133,12 @@ export const say = {
       "altered",
       `Expected the plan file as it was written, found one whose digest does not fit its text. ${NOTHING_CHANGED}`,
       { where: path, topic: "a-plan-file-does-not-hold", hint: PLAN_AGAIN },
+    ),
+  otherDigest: (path: string, expected: string, found: string): Failure =>
+    failure(
+      "altered",
+      `Expected the plan with the digest \`${expected}\`, found one with \`${found}\`. ${NOTHING_CHANGED}`,
+      { where: path, hint: "Take the plan file that was approved, or have this one approved." },
     ),
   handwork: (path: string, steps: readonly string[]): Failure =>
     failure(

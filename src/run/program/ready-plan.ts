@@ -1,6 +1,6 @@
 import { err, type Failure, type HostId, ok, type Result, type Snapshot } from "#model/index.js";
 import { type HostChange, joinWiring, type Phase } from "#plan/index.js";
-import { type PlanFile, parsePlanFile, replayPlan, reprovePlan } from "#plan-file/index.js";
+import { type PlanFile, parsePlanFile, type ReadPlan, replayPlan, reprovePlan } from "#plan-file/index.js";
 import { MAX_SNAPSHOT_BYTES, readNamedFile } from "#workspace/index.js";
 import { say } from "./messages.js";
 import { findOwnedCommands } from "./owned-commands.js";
@@ -20,10 +20,10 @@ export interface ReadyPlan {
 }
 
 /** Reads a plan file and proves it again from nothing but its own text. What is not proved, or needs a person's hands in the midst of a host's commands, does not run. */
-export function readReadyPlan(path: string): Result<ReadyPlan, Failure> {
+export function readReadyPlan(path: string, digest?: string): Result<ReadyPlan, Failure> {
   const text = readNamedFile(path, "plan file", MAX_SNAPSHOT_BYTES);
   if (!text.ok) return text;
-  const read = parsePlanFile(text.value, path);
+  const read = parseExpected(text.value, path, digest);
   if (!read.ok) return read;
   const reproof = reprovePlan(read.value);
   if (reproof.kind === "altered") return err(say.alteredPlan(path));
@@ -46,6 +46,14 @@ export function readReadyPlan(path: string): Result<ReadyPlan, Failure> {
   const states = statesOf(wiring.before, replay.phases, changes);
   const { plan, before, after } = read.value;
   return ok({ text: text.value, plan, ends: { before, after }, changes, phases: replay.phases, states });
+}
+
+function parseExpected(text: string, path: string, digest: string | undefined): Result<ReadPlan, Failure> {
+  const read = parsePlanFile(text, path);
+  if (!read.ok || digest === undefined) return read;
+  const { plan, isIntact } = read.value;
+  if (!isIntact) return err(say.alteredPlan(path));
+  return plan.digest === digest ? read : err(say.otherDigest(path, digest, plan.digest));
 }
 
 function statesOf(

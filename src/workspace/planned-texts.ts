@@ -1,0 +1,58 @@
+import {
+  attempt,
+  type ConfigurationTree,
+  type Failure,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
+import { type ChangedFile, type PlanFile, type PlannedText, sha256Of } from "#plan-file/index.js";
+import { isChangeFile, openPlannedTree } from "./planned-tree.js";
+import { openTree } from "./tree-reference.js";
+
+/** Looks in the checkout of a fleet file for the texts that a plan knows by their digests. `start`: the hosts as the plan has them at first. */
+export function readPlannedTexts(
+  plan: PlanFile,
+  fleetFile: string,
+  start: Snapshot | undefined,
+): Result<readonly PlannedText[], Failure> {
+  if (plan.files.length === 0) return ok([]);
+  const planned = { fleetFile, from: plan.from, to: plan.to, start };
+  const target = openPlannedTree(planned);
+  if (!target.ok) return target;
+  const open = (reference: string | null): readonly ConfigurationTree[] => {
+    const tree = openTree(fleetFile, reference);
+    return tree.ok ? [tree.value] : [];
+  };
+  const starts = open(plan.commits?.from === undefined ? plan.from : `git:${plan.commits.from}`);
+  // A change file edits a revision, so that the working tree plays no part in the target: what was edited there would be overwritten.
+  const working = plan.from.startsWith("git:") && isChangeFile(planned) ? open(null) : [];
+  return attempt(() =>
+    ok(
+      plan.files.map((file) => {
+        const after = findText([target.value], file, "after");
+        const isEdited = [...starts, ...working].some((tree) => isNeitherEnd(tree, file));
+        const before = findText([...starts, ...working], file, "before");
+        return { file, before, after, isStale: after === null || isEdited };
+      }),
+    ),
+  );
+}
+
+function findText(
+  trees: readonly ConfigurationTree[],
+  file: ChangedFile,
+  end: "before" | "after",
+): string | null {
+  if (file[end] === null) return "";
+  const texts = trees.flatMap((tree) => tree.read(file.path) ?? []);
+  return texts.find((text) => sha256Of(text) === file[end]) ?? null;
+}
+
+/** A file that has got its new text meanwhile is as the plan wants it. */
+function isNeitherEnd(tree: ConfigurationTree, { path, before, after }: ChangedFile): boolean {
+  const text = tree.read(path);
+  // The plan has no digest of a file that the host does not read at one end, though it may lie in the tree.
+  if (before === null) return false;
+  return ![before, after].includes(text === null ? null : sha256Of(text));
+}

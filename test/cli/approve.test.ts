@@ -1,0 +1,238 @@
+import { execFileSync } from "node:child_process";
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { digestOf } from "#plan-file/index.js";
+import { ROOT } from "../repository/root.js";
+import { type Answer, runHere } from "./in-process.js";
+import { writeFiles } from "./snapshot-files.js";
+
+const NODES = ["n1", "n2"];
+const SECRET = "K10madeupsecret";
+const REFUSED =
+  "`pointsman apply` refuses this plan: no commands take back the restart of `n1` in phase 2, which gives flannel another MTU. Follow the runbook";
+const MTU_DIFFERS = "`lan` of `router-10.30.0.254` is taken to have MTU 1500, since nothing states it";
+const STALE = "The checkout does not fit the plan: it has another text of `n2/50-lan.yaml`.";
+const FLEET = ["--fleet", "pointsman.yaml"];
+/** A lab that is not there: no test reaches a host. */
+const NO_HOSTS = ["--yes", "--lab", "not-there"];
+
+const FILES = {
+  "pointsman.yaml": `version: 1
+name: shop
+hosts:
+${NODES.map((n) => `  ${n}: { role: node, os: ubuntu, configuration: [{ netplan: ${n}/50-lan.yaml }, { k3s: ${n}/config.yaml }] }`).join("\n")}
+segments:
+  lan: { mtu: 9000, ports: [{ host: n1, link: eno1 }, { host: n2, link: eno1 }] }
+clusters:
+  shop: { servers: [n1], agents: [n2] }
+`,
+  ...Object.fromEntries(
+    NODES.flatMap((name, index) => [
+      [`${name}/config.yaml`, `node-ip: 10.30.0.1${index}\n`],
+      [
+        `${name}/50-lan.yaml`,
+        `network:\n  version: 2\n  ethernets:\n    eno1:\n      addresses: [10.30.0.1${index}/24]\n      auth: { password: ${SECRET} }\n      mtu: 1500\n      routes: [{ to: default, via: 10.30.0.1 }]\n`,
+      ],
+    ]),
+  ),
+  "change.yaml": change("gateway: 10.30.0.254, mtu: 9000"),
+  "mtu.yaml": "version: 1\nchanges:\n  - { hosts: role=node, mtu: 9000 }\n",
+  "gateway.yaml": change("gateway: 10.30.0.254"),
+};
+
+let folder: string;
+let commit: string;
+let planned: Answer;
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), "pointsman-approve-"));
+  writeFiles(folder, FILES);
+  git("init", "-q");
+  git("add", ".");
+  git("commit", "-qm", "base");
+  commit = git("rev-parse", "HEAD");
+  planned = await plan("change.yaml", "-o", "plan.json");
+});
+
+afterEach(() => git("reset", "-q", "--hard", commit));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+function change(wishes: string): string {
+  return `version: 1\nchanges:\n  - { hosts: role=node, ${wishes} }\nrouters:\n  10.30.0.254: { forwards: [default] }\n`;
+}
+
+function git(...words: readonly string[]): string {
+  const who = ["-c", "user.name=test", "-c", "user.email=test@example.invalid"];
+  return execFileSync("git", [...who, ...words], { cwd: folder, encoding: "utf8" }).trim();
+}
+
+function run(...words: readonly string[]): Promise<Answer> {
+  return runHere(folder, words);
+}
+
+function plan(file: string, ...options: readonly string[]): Promise<Answer> {
+  return run("plan", ...FLEET, "--from", "git:HEAD", "--change", file, ...options);
+}
+
+function stored(): string {
+  return readFileSync(join(folder, "plan.json"), "utf8");
+}
+
+/** Writes `edited.json` with a digest that fits. */
+function reseal(text: string, keys: object = {}): void {
+  const json = { ...JSON.parse(text), ...keys };
+  writeFileSync(join(folder, "edited.json"), JSON.stringify({ ...json, digest: digestOf(json) }));
+}
+
+describe("A plan that `apply` refuses", () => {
+  it("says so right under its verdict in plan, show and report", async () => {
+    for (const { stdout } of [planned, await run("show", "plan.json")])
+      expect(stdout.split(/^Proved, strategy live.*\n/m)[1]?.slice(0, REFUSED.length)).toBe(REFUSED);
+    expect((await run("report", "--plan", "plan.json")).stdout.split("## Network")[0]).toContain(REFUSED);
+  });
+
+  it("is refused indeed, and by `rehearse` before a lab is built", async () => {
+    const applied = await run("apply", "plan.json", ...NO_HOSTS);
+    expect([applied.code, applied.stderr]).toEqual([3, expect.stringContaining("Expected a way back")]);
+    const rehearsed = await run("rehearse", "plan.json");
+    expect([rehearsed.code, rehearsed.stderr]).toEqual([3, expect.stringContaining(REFUSED)]);
+  });
+
+  it("names the steps of a person under `full-stop`", async () => {
+    expect((await plan("change.yaml", "--strategy", "full-stop")).stdout).toContain(
+      "refuses this plan: only a person can do 2 of its steps, the first on `n1`: k3s has to start again",
+    );
+  });
+
+  it("has a next step where the one strategy that was named gives up", async () => {
+    const words = ["--from", ".", "--change", join(folder, "mtu.yaml"), "--strategy", "rolling-stop"];
+    const { code, stdout } = await runHere(join(ROOT, "examples/control-plane"), [
+      "plan",
+      ...FLEET,
+      ...words,
+    ]);
+    expect([code, stdout]).toEqual([3, expect.stringContaining("Leave `--strategy` out")]);
+  });
+
+  it("points two nodes to `rolling-stop`, which is not refused", async () => {
+    expect(planned.stdout).toContain("Or try `--strategy rolling-stop`");
+    const { code, stdout } = await plan("change.yaml", "--strategy", "rolling-stop");
+    expect([code, stdout]).toEqual([0, expect.not.stringContaining("refuses")]);
+  });
+
+  it("is not refused without the MTU", async () => {
+    const { code, stdout } = await plan("gateway.yaml");
+    expect([code, stdout]).toEqual([0, expect.not.stringContaining("refuses")]);
+  });
+});
+
+describe("The approver of a plan", () => {
+  it("gets the findings that the change brings", async () => {
+    expect(JSON.parse(stored()).findings).toMatchObject([{ rule: "mtu-differs" }]);
+    for (const words of [["show"], ["show", "--runbook"], ["report", "--plan"]])
+      expect((await run(...words, "plan.json")).stdout).toContain(MTU_DIFFERS);
+  });
+
+  it("is not told the findings of today as those of the change", async () => {
+    const file = join(folder, "n2/50-lan.yaml");
+    writeFileSync(file, readFileSync(file, "utf8").replace("mtu: 1500", "mtu: 1504"));
+    git("commit", "-qam", "another MTU");
+    expect((await plan("gateway.yaml")).stdout).toMatch(/mtu-differs on n2: .* \(already there today\)\n/);
+    expect(JSON.parse((await plan("gateway.yaml", "--json")).stdout).findings).toBeUndefined();
+    expect(planned.stdout).toContain("on the same segment.\n");
+  });
+
+  it("reads the digest, the commit and what is not checked in the text of `prove`", async () => {
+    const { code, stdout } = await run("prove", "plan.json");
+    expect(code).toBe(0);
+    expect(stdout).toContain(`Commit ${commit} (git:HEAD)\nDigest ${JSON.parse(stored()).digest}\n`);
+    expect(stdout).toContain("the 2 files that it writes: `--fleet FILE` compares them with a checkout");
+    expect(stdout).not.toContain("omits");
+  });
+
+  it("gets the same file by planning again", async () => {
+    expect((await plan("change.yaml", "--json")).stdout).toBe(stored());
+  });
+
+  it("is told the caveats that were taken out of the file", async () => {
+    reseal(stored(), { caveats: [], assumptions: [] });
+    expect((await run("prove", "edited.json")).stdout).toMatch(/Pod traffic of .* \(The file omits this.\)/);
+    const { omitted } = JSON.parse((await run("prove", "edited.json", "--json")).stdout);
+    expect(omitted).toEqual(["runbook-only", "api-away", "pod-gap"]);
+    for (const words of [["show"], ["report", "--plan"]]) {
+      const { stdout } = await run(...words, "edited.json");
+      expect(stdout).toContain(REFUSED);
+      expect(stdout).toContain("Pod traffic of");
+    }
+  });
+
+  it("is warned of a file whose addresses were replaced throughout", async () => {
+    writeFileSync(join(folder, "edited.json"), stored().replaceAll(".254", ".253"));
+    const { code, stdout } = await run("prove", "edited.json");
+    expect([code, stdout]).toEqual([7, expect.stringContaining("It may describe another change")]);
+  });
+
+  it("sees the diff without secrets, and none in a redacted report", async () => {
+    const { stdout } = await run("report", "--plan", "plan.json", ...FLEET);
+    expect(stdout).toMatch(/auth: .*\n- {6}mtu: 1500\n(.*\n)?\+ {6}mtu: 9000\n/);
+    expect(stdout).toContain(commit);
+    expect(stdout).not.toContain(SECRET);
+    const redacted = await run("report", "--plan", "plan.json", ...FLEET, "--redact");
+    expect(redacted.stdout).toContain("2 files to write");
+    expect(redacted.stdout).not.toMatch(new RegExp(`mtu: 9000|${commit}`));
+  });
+
+  it("sees which flows are lost as expected", async () => {
+    expect((await run("report", "--plan", "plan.json")).stdout).toMatch(
+      /Lost as expected: 4 flows.*\| `router-10.30.0.254` \| `10.42.0.1` of `n1` \|/s,
+    );
+  });
+});
+
+describe("A checkout", () => {
+  it("fits the plan that was made from it, also once the edits are committed", async () => {
+    const fits = { code: 0, stdout: expect.stringContaining("The checkout fits the 2 files") };
+    expect(await run("prove", "plan.json", ...FLEET)).toMatchObject(fits);
+    for (const file of NODES.map((name) => join(folder, name, "50-lan.yaml")))
+      writeFileSync(file, readFileSync(file, "utf8").replace("1500", "9000").replace("0.1 }", "0.254 }"));
+    git("commit", "-qam", "edited");
+    expect(await run("prove", "plan.json", ...FLEET)).toMatchObject(fits);
+  });
+
+  it.each(["before", "after"])("does not fit a plan with another digest of a file %s", async (end) => {
+    reseal(stored().replace(JSON.parse(stored()).files[1][end], "0".repeat(64)));
+    const { code, stdout } = await run("prove", "edited.json", ...FLEET, "--json");
+    expect([code, JSON.parse(stdout).staleFiles]).toEqual([7, [{ host: "n2", path: "n2/50-lan.yaml" }]]);
+  });
+
+  it.each([true, false])("is stale after an edit (committed: %s), and each verb says so", async (commits) => {
+    appendFileSync(join(folder, "n2/50-lan.yaml"), "# later\n");
+    if (commits) git("commit", "-qam", "later");
+    const stale = expect.stringContaining(STALE);
+    expect(await run("prove", "plan.json", ...FLEET)).toMatchObject({ code: 7, stdout: stale });
+    expect(await run("show", "plan.json", "--runbook")).toMatchObject({ stdout: stale, stderr: stale });
+    expect(await run("report", "--plan", "plan.json", ...FLEET)).toMatchObject({ stdout: stale });
+  });
+});
+
+describe("`apply --digest`", () => {
+  const apply = (file: string, digest: string): Promise<Answer> =>
+    run("apply", file, "--digest", digest, ...NO_HOSTS);
+
+  it("refuses another plan, and one that only claims the digest", async () => {
+    const { digest } = JSON.parse(stored());
+    reseal(stored(), { assumptions: [] });
+    const other = await apply("edited.json", digest);
+    expect([other.code, other.stderr]).toEqual([7, expect.stringContaining(`with the digest \`${digest}\``)]);
+    writeFileSync(join(folder, "edited.json"), stored().replace("mtu 9000", "mtu 9001"));
+    expect((await apply("edited.json", digest)).code).toBe(7);
+  });
+
+  it("goes on with the whole digest of the plan, and takes no part of one", async () => {
+    const hex = JSON.parse(stored()).digest.slice("sha256:".length);
+    expect((await apply("plan.json", hex)).stderr).toContain("Expected a way back");
+    expect((await apply("plan.json", hex.slice(0, 8))).code).toBe(64);
+  });
+});
