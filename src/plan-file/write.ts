@@ -43,7 +43,7 @@ export interface PlanContext {
   readonly after: Snapshot;
   readonly assumptions: readonly string[];
   readonly caveats?: readonly Caveat[];
-  readonly findings?: PlanFile["findings"];
+  readonly findings?: Readonly<NonNullable<PlanFile["findings"]>>;
   readonly commits?: PlanFile["commits"];
   /** The changed configuration files; missing: none is known, as between snapshots. */
   readonly files?: readonly ChangedFile[];
