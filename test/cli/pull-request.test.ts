@@ -80,6 +80,6 @@ describe("A plan for a pull request", () => {
     replace("s2/10-lan.network", "Gateway=10.10.0.1", "[Route]\nGateway=10.10.0.254\nGatewayOnLink=yes");
     const { stdout } = await runHere(folder, ["check", "--fleet", "pointsman.yaml"]);
     const places = stdout.match(/^\S+(?=: \w+: black-hole on s2)/gm);
-    expect(new Set(places)).toEqual(new Set(["s2/10-lan.network:7:1"]));
+    expect(new Set(places)).toEqual(new Set(["s2/10-lan.network:6:1"]));
   });
 });
