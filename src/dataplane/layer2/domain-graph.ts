@@ -124,7 +124,7 @@ export class DomainGraph {
   /** Whether a frame with a tag can come to a bridge: not to one between VLAN links and guests that have no VLAN links themselves. */
   #seesTags(host: Host, bridge: Link): boolean {
     const isEnd = ({ name, type }: Link): boolean =>
-      type.kind === "vlan" || (type.kind === "ethernet" && !this.#wires.has(`${host.id} ${name}`));
+      (type.kind === "vlan" || type.kind === "ethernet") && !this.#wires.has(`${host.id} ${name}`);
     const ports = portsOfLink(host, bridge.name);
     const isPlain = bridge.type.kind === "bridge" && !bridge.type.isVlanAware && bridge.master === null;
     return (

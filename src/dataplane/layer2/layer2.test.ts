@@ -155,6 +155,13 @@ describe("VLANs", () => {
     ).toEqual(["a v10", "b v10"]);
   });
 
+  it("carries tags through a bridge between VLAN links that segments name", () => {
+    const trunk = (on: string): SnapshotSketch[string] => ({ links: { e0: { on }, v10: on10 } });
+    const outer = (on: string, id: number): LinkSketch => ({ on, type: { ...on10.type, id } });
+    const h = { links: { e0: {}, ...bridge({ v5: outer("s", 5), v6: outer("t", 6) }).links } };
+    expect(heardBy({ a: trunk("s"), b: trunk("t"), h }, "v10")).toEqual(["a v10", "b v10"]);
+  });
+
   it("gives frames of a port's own VLAN link to that link and not to the port's bridge", () => {
     const host = {
       links: {
