@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { saved, withRules } from "../../../test/firewall-builder.js";
 import {
   buildSnapshot,
   flannelType,
@@ -69,6 +70,25 @@ describe("classifyHosts", () => {
       routes: ["10.0.0.2/31 via 10.7.0.9"],
     };
     expect(alike({ ...SAME, other })).toBe(1);
+  });
+
+  it.each([
+    ["the same network outside the fleet", "203.0.113.0/24", true],
+    ["another network outside the fleet", "198.51.100.0/24", false],
+    ["a network of the fleet", "10.0.0.0/24", false],
+  ])("compares long lists of blocked networks that end in %s", (_, last, isAlike) => {
+    const blocking = (network: string): Readonly<Record<string, string>> => {
+      const networks = [...Array.from({ length: 256 }, (_, index) => `100.${index}.0.0/24`), network];
+      return {
+        "iptables-nft.txt": saved(["-A OUTPUT -m set --match-set bad dst -j DROP"]),
+        "ipset.txt": `create bad hash:net\n${networks.map((each) => `add bad ${each}\n`).join("")}`,
+      };
+    };
+    const usual = blocking("203.0.113.0/24");
+    const { hosts, segments } = withRules(SAME, { a: usual, b: usual, c: blocking(last) });
+    const staged = [...hosts.values()].map((host) => ({ id: host.id, stages: [host] }));
+    const { names } = classifyHosts(staged, segments);
+    expect([names[0] === names[1], names[0] === names[2]]).toEqual([true, isAlike]);
   });
 
   it("compares every stage of a host", () => {

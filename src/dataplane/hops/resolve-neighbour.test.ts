@@ -130,6 +130,25 @@ describe("resolveNeighbour", () => {
     );
   });
 
+  it.each<[string, string, Readonly<Record<string, number>>, string]>([
+    ["a bystander", "10.0.0.3/24", {}, "02:00:00:00:00:01"],
+    [
+      "a proxy that keeps silent",
+      "10.0.0.3/24",
+      { ip_forward: 1, "conf.e0.proxy_arp": 1 },
+      "02:00:00:00:00:01",
+    ],
+    ["no owner that withholds its answer", "10.0.0.2/24", { "conf.e0.arp_ignore": 8 }, "02:00:00:00:00:99"],
+  ])("corrects the old entry for the asker at %s", (_, address, sysctls, mac) => {
+    const neighbours = ["10.0.0.1 lladdr 02:00:00:00:00:99 dev e0 nud stale"];
+    const c = { links: { e0: { on: "s", addresses: [address] } }, sysctls, neighbours };
+    const entries = ask({ a: A, b: B, c }).map(({ walk }) => {
+      const link = stateOf(walk, 2).linkByName.get(linkName("e0"));
+      return link && cachedMac(walk, 2, link, ip("10.0.0.1"));
+    });
+    expect(entries).toEqual([mac]);
+  });
+
   it("fails on a link without carrier", () => {
     expect(
       resolved({ a: { links: { e0: { on: "s", addresses: ["10.0.0.1/24"], hasCarrier: false } } }, b: B }),

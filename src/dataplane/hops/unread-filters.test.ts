@@ -1,7 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { type HostId, hostId, type Snapshot } from "#model/index.js";
+import { twoRouters, withRules } from "../../../test/firewall-builder.js";
 import { buildSnapshot, ip, type SnapshotSketch } from "../../../test/fleet-builder.js";
+import { walkFlow } from "../flows/flow.js";
 import { judgeOne } from "../flows/matrix.js";
+import { buildChooser } from "../walk/chooser.js";
+import { startWalk } from "../walk/walk.js";
+import { buildSnapshotWorld } from "../walk/world.js";
 
 const ISSUE = { code: "test", severity: "unmodelled", message: "rules", source: null, hint: "" } as const;
 
@@ -52,6 +57,25 @@ describe("Packet filters that nobody knows", () => {
     expect(near.verdict).toBe("delivered");
     expect(near).not.toHaveProperty("routing");
     expect(judgeOne(filtered(ROW, ["b", "r"]), hostId("b"), ip("10.1.0.1")).verdict).toBe("lost");
+  });
+
+  it.each([
+    ["from where the request went", "10.0.2.2", "delivered"],
+    ["from no other address", "10.9.0.1", "lost-reply"],
+  ])("that masquerade a request hand back a reply %s", (_, to, verdict) => {
+    const routers = twoRouters();
+    const snapshot = withRules(
+      { ...routers, r: { ...routers["r"], routes: ["10.9.0.1/32 via 10.0.2.3"] } },
+      { r: { "nft.json": null }, s: ["-t nat -A PREROUTING -d 10.9.0.1 -j DNAT --to 10.0.2.2"] },
+    );
+    const [world, chooser] = [buildSnapshotWorld(snapshot), buildChooser()];
+    const masqueraded = new Set<string>();
+    do {
+      const key = { host: 0, to: ip(to), followsFilters: true } as const;
+      const outcome = walkFlow(startWalk(world, chooser, false), key);
+      if (outcome.questions.some(({ isTranslated }) => isTranslated)) masqueraded.add(outcome.verdict);
+    } while (chooser.advance());
+    expect([...masqueraded]).toEqual([verdict]);
   });
 
   it("see frames that a bridge of their host hands on", () => {

@@ -9,6 +9,8 @@ interface Tunnel {
   readonly b?: string | null;
   readonly keepalive?: string;
   readonly rules?: RulesSketch;
+  /** The kind of `wg0`. */
+  readonly kind?: string;
 }
 
 function read(files: ReadonlyMap<string, string>): Snapshot {
@@ -23,15 +25,17 @@ function tunnel({
   b = "10.0.0.1:51820\t10.8.0.1/32,fd00::/64",
   rules = [],
   keepalive = "off",
+  kind = "wireguard",
 }: Tunnel): Snapshot {
   const end = (own: number) => ({
     links: {
       e0: { on: "s", addresses: [`10.0.0.${own}/24`] },
       wg0: {
-        type: { kind: "other", name: "wireguard" } as const,
+        type: { kind: "other", name: kind } as const,
         mac: null,
         addresses: [`10.8.0.${own}/24`],
       },
+      tun0: { type: { kind: "other", name: "tun" } as const, mac: null, addresses: [`10.9.0.${own}/24`] },
     },
   });
   const files = new Map(renderSnapshot(withRules({ a: end(1), b: end(2) }, { b: rules })));
@@ -53,6 +57,7 @@ const ANSWERS = ["-A INPUT -i e0 -m conntrack --ctstate NEW -j DROP"];
 describe("A link of WireGuard", () => {
   it.each<[string, Tunnel, string]>([
     ["peers that allow each other", {}, "delivered"],
+    ["a program in user space behind it", { kind: "tun" }, "delivered"],
     ["a destination that no peer is allowed", { a: "10.0.0.2:51820\t10.8.0.3/32" }, "lost"],
     ["a source that its peer is not allowed", { b: "10.0.0.1:51820\t10.8.0.3/32" }, "lost"],
     ["another port", { a: "10.0.0.2:51821\t10.8.0.0/24" }, "lost"],
@@ -66,6 +71,10 @@ describe("A link of WireGuard", () => {
     ["peers that were not read there", { b: null }, "unknown"],
   ])("with %s", (_, given, verdict) => {
     expect(ask(tunnel(given), "a 10.8.0.2").verdicts).toEqual([verdict]);
+  });
+
+  it("does not make WireGuard of another tunnel of its host", () => {
+    expect(ask(tunnel({}), "a 10.9.0.2").reasons).toEqual(["a: link `tun0` is not modelled"]);
   });
 
   it("is written and read again, without the secrets of a file that had them", () => {

@@ -114,6 +114,17 @@ describe("Switch ports that move", () => {
     }
   });
 
+  it("bring nobody into a segment where the link behind them is down", () => {
+    const { staged, segments } = fleet();
+    const down = buildHost("h2", { links: { e0: { isUp: false } } }, 2);
+    const world = buildWorld(
+      staged.map((host) => (host.id === down.id ? { id: down.id, stages: [down] } : host)),
+      segments,
+    );
+    const legs = world.layer2(() => 0).domainOf(0, linkName("e0"))?.legs ?? [];
+    expect(legs.flatMap(({ host }) => (host < COUNT ? [host] : [])).sort()).toEqual([0, 1, 3, 4, 5]);
+  });
+
   it("are asked in every walk where a bridge has an entry for what is plugged in: it may draw frames astray", () => {
     const { staged, segments } = fleet();
     const [first] = staged;

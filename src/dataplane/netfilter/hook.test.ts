@@ -37,6 +37,12 @@ describe("Rules", () => {
     expect([through(rules), through(rules, "b 10.0.1.2")]).toEqual(["delivered", "lost"]);
   });
 
+  it("are followed to their end, however many a packet passes that do not match", () => {
+    const times = (rule: string): readonly string[] => Array.from({ length: 400 }, () => rule);
+    const rules = [...times("-A FORWARD -j mine"), ...times("-A mine -p udp -j DROP"), "-A FORWARD -j DROP"];
+    expect(through(rules)).toBe("lost");
+  });
+
   it("of one back end that accept do not end those of the other", () => {
     expect(
       through({
@@ -111,6 +117,26 @@ describe("Rules", () => {
     expect(
       judgeFlow(buildSnapshotWorld(snapshot), { host: 0, to: ip("10.0.2.2"), size: "full" }, false).verdict,
     ).toBe(verdict);
+  });
+});
+
+describe("Fragments of a reply", () => {
+  it.each([
+    ["are not made where it fits", 1400, ["-A FORWARD -p udp -j DROP"], "delivered"],
+    ["are unknown to rules that see each alone", 1404, ["-A FORWARD -p udp -j DROP"], "unknown"],
+    [
+      "are put together for rules that track connections",
+      1404,
+      [...STATEFUL, "-A FORWARD -i e0 -j ACCEPT"],
+      "delivered",
+    ],
+  ])("%s", (_, size, r, verdict) => {
+    const b = {
+      links: { e0: { on: "right", mtu: 1400, addresses: ["10.0.2.2/24"] } },
+      routes: ["default via 10.0.2.1"],
+    };
+    const world = buildSnapshotWorld(withRules({ ...twoRouters(), b }, { r }));
+    expect(judgeFlow(world, { host: 0, to: ip("10.0.2.2"), size }, false).verdict).toBe(verdict);
   });
 });
 
@@ -194,6 +220,7 @@ describe("A match that is not understood", () => {
       { "iptables-nft.txt": saved(["-A FORWARD -m set --match-set s src -j DROP"]), "ipset.txt": null },
       "`ipset.txt` is missing",
     ],
+    [["-A FORWARD -m set --match-set s src -j DROP"], "`ipset.txt` has no set `s`"],
     [{ "nft.json": null }, "Expected `nft.json`, found no such file"],
     [{ "bpf.txt": "e1 tc\n" }, "eBPF on `e1`"],
   ])("is named where the fate hangs on it: %j", (rules, reason) => {
@@ -321,6 +348,16 @@ describe("A Service", () => {
         verdicts: ["delivered"],
         endpoints: ["10.0.0.1:6443"],
       });
+    });
+
+    it("is lost before any rule of OUTPUT is asked where no route leads to its server", () => {
+      const n1 = { ...nodes["n1"], routes: ["unreachable 10.42.2.0/24"] };
+      const files = {
+        "iptables-nft.txt": saved(["-A OUTPUT -j NFQUEUE --queue-num 1"]),
+        "ipvs.txt": table.replace(/.*0A2A0107.*\n/, ""),
+      };
+      const { verdicts } = ask(withRules({ ...nodes, n1 }, { n1: files }), "10.42.1.5@n1 10.43.0.9 tcp 80");
+      expect(verdicts).toEqual(["lost"]);
     });
 
     it("is lost without a server, and unknown without the table", () => {

@@ -70,6 +70,26 @@ describe("answerArp", () => {
     expect(answer(sketch, "10.0.0.5", "10.1.0.8")).toBe("silent");
   });
 
+  it.each<[string, HostSketch, string]>([
+    ["proxy_arp", { sysctls: { ip_forward: 1, "conf.e0.proxy_arp": 1 } }, "unknown"],
+    ["proxy_arp_pvlan", { sysctls: { ip_forward: 1, "conf.e0.proxy_arp_pvlan": 1 } }, "unknown"],
+    ["an entry of kind proxy", { neighbours: ["proxy 10.9.0.1 dev e0"] }, "unknown"],
+    ["no proxy", {}, "silent"],
+  ])("with %s, where a hash chooses the link to the target", (_, sketch, expected) => {
+    const { host, link } = compiled({
+      sysctls: { ip_forward: 1 },
+      routes: ["10.9.0.0/16 via 10.0.0.7"],
+      ...sketch,
+    });
+    const nextHops = [
+      { gateway: ip("10.0.0.7"), link: linkName("e0"), isOnlink: false },
+      { gateway: ip("10.1.0.7"), link: linkName("e1"), isOnlink: false },
+    ];
+    const routes = host.host.routes.map((route) => (route.gateway === null ? route : { ...route, nextHops }));
+    const request = { link, sender: ip("10.0.0.5"), target: ip("10.9.0.1") };
+    expect(answerArp(compileHost({ ...host.host, routes }), request)).toBe(expected);
+  });
+
   it("is no proxy between links of one medium", () => {
     const sysctls = { ip_forward: 1, "conf.e0.proxy_arp": 1, "conf.e0.medium_id": 7, "conf.e1.medium_id": 7 };
     expect(answer({ sysctls }, "10.0.0.5", "10.1.0.9")).toBe("silent");

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { linkName, operation } from "#model/index.js";
+import { DEFAULT_RULES, linkName, operation, type Rule } from "#model/index.js";
 import { buildHost, type HostSketch, ip, net } from "../../../test/fleet-builder.js";
 import { compileHost } from "./compiled-host.js";
 import { routeInput } from "./input-route.js";
@@ -94,6 +94,16 @@ describe("routeInput", () => {
     });
     expect(compileHost({ ...host, routes: [...host.routes, local] }).needsFullSourceCheck).toBe(true);
     expect(compileHost(host).needsFullSourceCheck).toBe(false);
+  });
+
+  it.each<[string, Partial<Rule>, string]>([
+    ["every packet", {}, "martian source"],
+    ["some destinations", { to: net("10.1.0.0/24") }, "local"],
+    ["some sources", { from: net("10.0.0.0/24") }, "local"],
+    ["one link", { incoming: linkName("e0") }, "local"],
+  ])("judges an own address as the source by the rules, where table local is for %s", (_, only, expected) => {
+    const rules = DEFAULT_RULES.map((rule) => (rule.priority === 0 ? { ...rule, ...only } : rule));
+    expect(input({ rules }, "10.0.0.1", "10.1.0.1")).toBe(expected);
   });
 
   it("refuses an ARP request for a target behind the link on which it was asked, unless that is a private VLAN", () => {
