@@ -261,8 +261,8 @@ export class DomainGraph {
       return;
     }
     this.#parents.set(from, to);
-    push(this.#edges, inside, { to: outside, port });
-    push(this.#edges, outside, { to: inside, port: null });
+    cached(this.#edges, inside, (): Edge[] => []).push({ to: outside, port });
+    cached(this.#edges, outside, (): Edge[] => []).push({ to: inside, port: null });
   }
 
   /** The tags that somebody sends with; a trunk may carry all 4094. */
@@ -296,10 +296,4 @@ function unknownVlans(bridge: LinkName): string {
 
 function oneWayVlan(port: LinkName, vlan: number): string {
   return `\`${port}\` takes and gives VLAN ${vlan} in different ways`;
-}
-
-function push(edges: Map<string, Edge[]>, node: string, edge: Edge): void {
-  const list = edges.get(node);
-  if (list === undefined) edges.set(node, [edge]);
-  else list.push(edge);
 }
