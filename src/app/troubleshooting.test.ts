@@ -43,7 +43,7 @@ function scratch(): string {
 }
 
 function pair(prefix: number, routes: readonly string[] = []): Snapshot {
-  const links = (address: string): object => ({ eth0: { on: "lan", addresses: [`${address}/${prefix}`] } });
+  const links = (address: string) => ({ eth0: { on: "lan", addresses: [`${address}/${prefix}`] } });
   return buildSnapshot({ h1: { links: links("10.0.0.1"), routes }, h2: { links: links("10.0.0.2") } });
 }
 

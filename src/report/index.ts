@@ -57,3 +57,4 @@ export { describeStaleFiles } from "./stale-files.js";
 export { COLOURED, counted, PLAIN, type TextStyle } from "./style-text.js";
 export { nameMover } from "./wiring-text.js";
 export { renderWitnessScript } from "./witness-script/render-script.js";
+export type { VerifyView } from "./verify-view.js";
