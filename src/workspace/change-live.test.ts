@@ -154,7 +154,8 @@ describe("changeLive", () => {
     expect(
       commandsLive(directory, "  - { hosts: n2, routes: { add: [10.9.0.0/16 via 10.0.0.2] } }\n"),
     ).toEqual({
-      n2: ["ip route add 10.9.0.0/16 via 10.0.0.2 dev e0 proto static"],
+      // networkd takes each gateway of a link without a static address for one on the link.
+      n2: ["ip route add 10.9.0.0/16 via 10.0.0.2 dev e0 proto static onlink"],
     });
   });
 

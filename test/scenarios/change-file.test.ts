@@ -46,7 +46,7 @@ describe("A change file of the incident", () => {
       "Edits for changes/fixed.yaml on before\n\nNothing to do: the configuration says all of this already.\n",
     );
     const left = await run("plan --fleet pointsman.yaml --from before --to fixed");
-    expect(left.stdout).toContain("Nothing to do: both sides are the same.");
+    expect(left.stdout).toContain("Nothing to do: both sides hold the same network.");
   });
 
   it("touches only the lines that say something else, and leaves comments", async () => {
