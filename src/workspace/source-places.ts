@@ -9,7 +9,7 @@ export function placesBelow(folder: string, fleetFile: string | null): PlaceSour
 }
 
 /** Places in a tree that `--tree`, `--from` or `--to` names; those of a revision are written as `git show` takes them. */
-export function placesInTree(fleetFile: string, reference: string | null): PlaceSource {
+export function placesInTree(fleetFile: string, reference: string | null = null): PlaceSource {
   if (reference === null) return placesBelow(dirname(fleetFile), fleetFile);
   if (!reference.startsWith("git:")) return placesBelow(placeOfTree(fleetFile, reference), fleetFile);
   const revision = reference.slice("git:".length);

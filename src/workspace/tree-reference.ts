@@ -11,7 +11,10 @@ const GIT = "git:";
  * Opens what `--tree`, `--from` and `--to` name: a folder, `git:REVISION` (the folder of the fleet file at that revision of
  * the repository it is in), or without a name the folder of the fleet file. A folder that is not there is looked for beside the fleet file.
  */
-export function openTree(fleetFile: string, reference: string | null): Result<ConfigurationTree, Failure> {
+export function openTree(
+  fleetFile: string,
+  reference: string | null = null,
+): Result<ConfigurationTree, Failure> {
   const home = dirname(fleetFile);
   if (reference === null) return openFolderTree(home);
   if (reference.startsWith(GIT)) return openGitTree(home, reference.slice(GIT.length));

@@ -29,6 +29,31 @@ function tellServers(line: string): void {
   for (const server of ["s1", "s2", "s3"]) appendFileSync(join(folder, server, "config.yaml"), `${line}\n`);
 }
 
+describe("A fleet of files", () => {
+  it("does not know who holds its virtual address, and knows that nobody has another one", async () => {
+    replace("pointsman.yaml", "agents: [a1]", "agents: [a1], vip: 10.10.0.100");
+    const verdictTo = async (to: string): Promise<unknown> =>
+      JSON.parse((await runHere(folder, ["trace", "a1", to, "--json"])).stdout).verdict;
+    expect([await verdictTo("10.10.0.100"), await verdictTo("10.10.0.101")]).toEqual(["unknown", "lost"]);
+    const { stdout } = await runHere(folder, ["matrix", "--to", "10.10.0.100"]);
+    expect(stdout).toContain("only live state says who holds it");
+  });
+
+  it("does not blame a device for what the fleet file says of a node", async () => {
+    replace("a1/10-lan.network", "Gateway=10.10.0.1", "");
+    const { stdout } = await runHere(folder, ["check"]);
+    expect(stdout).toContain("Expected a default route on `a1`");
+    expect(stdout).not.toContain("unreadable-input on gw");
+  });
+
+  it("is the start of a change where only its fleet file is named", async () => {
+    const change = "version: 1\nchanges:\n  - { hosts: a1, routes: { add: [10.9.0.0/16 via 10.10.0.1] } }\n";
+    writeFileSync(join(folder, "route.yaml"), change);
+    const words = ["plan", "--fleet", "../pointsman.yaml", "--change", "../route.yaml"];
+    expect(await runHere(join(folder, "s1"), words)).toMatchObject({ code: 0 });
+  });
+});
+
 describe("A plan for a pull request", () => {
   it("names the files that differ in nothing but what is not judged", async () => {
     appendFileSync(join(folder, "s2", "10-lan.network"), "DNS=10.10.0.99\n");

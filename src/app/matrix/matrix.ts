@@ -7,9 +7,10 @@ import {
 } from "#dataplane/index.js";
 import type { Network } from "#derive/index.js";
 import { formatIPv4, type IPv4, parseIPv4 } from "#ip/index.js";
-import { err, type Failure, type HostId, ok, ownersOf, type Result, type Snapshot } from "#model/index.js";
+import { err, type Failure, type HostId, ok, ownersOf, type Result } from "#model/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
 import { type AskedPackets, parsePackets } from "../trace/asked-packets.js";
+import { doubtVip } from "../trace/doubt-vip.js";
 import { say } from "../trace/messages.js";
 
 /** Every host to every address, judged while it is read: a large fleet's matrix fits in no memory. */
@@ -50,22 +51,22 @@ export function matrix(request: MatrixRequest): Result<Matrix, Failure> {
     network: network.value,
     hosts: [...snapshot.hosts.keys()],
     targets: targets.map((target) => ({ address: formatIPv4(target), owners: owners.get(target) ?? [] })),
-    flows: { [Symbol.iterator]: () => judgeAll(snapshot, targets, packets.value, request) },
+    flows: { [Symbol.iterator]: () => judgeAll(network.value, targets, packets.value, request) },
   });
 }
 
 function* judgeAll(
-  snapshot: Snapshot,
+  network: Network,
   targets: readonly IPv4[],
   packets: Pick<FlowKey, "size" | "port">,
   { isBrief = false }: MatrixRequest,
 ): Generator<FlowResult, void> {
-  const world = buildSnapshotWorld(snapshot);
+  const world = buildSnapshotWorld(network.snapshot);
   for (let host = 0; host < world.hosts.length; host++) {
     for (const to of targets) {
       const key = { host, to, ...packets };
       const brief = isBrief ? judgeFlow(world, key, false) : null;
-      yield brief?.verdict === "delivered" ? brief : judgeFlow(world, key, true);
+      yield brief?.verdict === "delivered" ? brief : doubtVip(network, judgeFlow(world, key, true));
     }
   }
 }

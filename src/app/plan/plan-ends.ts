@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import type { Network } from "#derive/index.js";
 import { type CommandContext, openState, orFail, usageFailure } from "#terminal/index.js";
 import {
@@ -19,6 +20,8 @@ export type PlanEnds = Pick<PlanRequest, "from" | "to" | "names">;
  */
 export function findStart<Options extends ChangeOptions>(options: Options, context: CommandContext): Options {
   const { fleet, snapshot, toSnapshot, to, change, from } = options;
+  const hasNoStart = from === undefined && snapshot === undefined;
+  if (fleet !== undefined && change !== undefined && hasNoStart) return { ...options, from: dirname(fleet) };
   const isNamed = [fleet, snapshot, toSnapshot].some((given) => given !== undefined);
   if (isNamed || (to === undefined && change === undefined)) return options;
   const { source, taken } = orFail(findSource(".", { tree: from ?? null, nowMs: Date.now() }));

@@ -35,6 +35,8 @@ export const say = {
       `Expected a host or the address of a pod as the sender, found \`${address}\`, which is behind ${isOfSeveral ? "several hosts" : "no host's links to pods"}.`,
       { hint: "Write the name of a host, or `pod@HOST` for a pod of it." },
     ),
+  vipOfFiles: (address: string, cluster: string): string =>
+    `\`${address}\` is the virtual address of \`${cluster}\`, and only live state says who holds it`,
   noPod: (host: string): Failure =>
     failure(
       "usage",

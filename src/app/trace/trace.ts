@@ -23,6 +23,7 @@ import {
 } from "#model/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
 import { type AskedPackets, parsePackets } from "./asked-packets.js";
+import { doubtVip } from "./doubt-vip.js";
 import { say, unknownHost } from "./messages.js";
 
 /** One packet to follow, as the operator wrote it. */
@@ -64,7 +65,7 @@ export function trace(request: TraceRequest): Result<Trace, Failure> {
   if (!to.ok) return to;
   const { address, target } = to.value;
   const key = { ...from.value, host: world.indexOf.get(from.value.host) ?? 0, to: address, ...packets.value };
-  const flow = judgeFlow(world, key, true);
+  const flow = doubtVip(network.value, judgeFlow(world, key, true));
   return ok({ network: network.value, flow, target, exit: findExit(snapshot, address, flow) });
 }
 

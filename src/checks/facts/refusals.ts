@@ -87,10 +87,14 @@ export function hostOfRefusal(input: CheckInput, refusal: BootRefusal): HostId |
 /** The host whose configuration has this place, or null where it is none's or several hosts share the file. */
 export function hostOf(input: CheckInput, issue: Issue): HostId | null {
   const file = issue.source?.file;
+  // A device stands in the fleet file, of which only its own lines are about it.
+  const devices = new Set(input.fleet?.hosts.flatMap(({ id, device }) => (device ? id : [])));
+  const isOwn = (id: HostId, { source }: BootStep): boolean =>
+    source.file === file && (!devices.has(id) || source.line === issue.source?.line);
   const hosts = [...input.configurations].filter(
-    ([, configuration]) =>
+    ([id, configuration]) =>
       configuration.issues.includes(issue) ||
-      configuration.steps.some((step) => step.source.file === file) ||
+      configuration.steps.some((step) => isOwn(id, step)) ||
       configuration.k3s?.source.file === file,
   );
   const [only, ...more] = hosts;
