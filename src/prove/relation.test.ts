@@ -83,4 +83,24 @@ describe("Flows that meet packet filters which nobody knows", () => {
       "unknown",
     ]);
   });
+
+  describe("and are lost now, whatever address a router gives them,", () => {
+    const answering = (route: string): SnapshotSketch => ({
+      a: node(1, 24, ["10.9.0.0/24 via 10.0.0.3"]),
+      r: router(3),
+      s: { links: { e0: { on: "far", addresses: ["10.9.0.4/24"] } } },
+      b: { links: { e0: { on: "far", addresses: ["10.9.0.9/24"] } }, routes: [route] },
+    });
+    const before = answering("unreachable 10.9.0.3/32");
+
+    it("stay lost where the reply to that address is lost at another host", () => {
+      const after = answering("10.9.0.3/32 via 10.9.0.4");
+      expect(verdictOf(change(before, after), "a", "10.9.0.9")).toEqual(["lost-reply"]);
+    });
+
+    it("are unknown where they would arrive with that address", () => {
+      const after = answering("unreachable 10.7.0.0/16");
+      expect(verdictOf(change(before, after), "a", "10.9.0.9")).toEqual(["unknown", "lost-reply"]);
+    });
+  });
 });

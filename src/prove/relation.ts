@@ -145,8 +145,10 @@ function compareWithWorking(outcome: FlowOutcome, fresh: readonly Question[]): F
 }
 
 function compareWithLost(outcome: FlowOutcome, fresh: readonly Question[]): FlowOutcome | null {
+  // Also with a router's address: that nothing arrives now does not show that the router gives none.
+  if (outcome.verdict === "delivered") return unknown(outcome);
   if (outcome.questions.some(({ isTranslated }) => isTranslated)) return null;
-  if (fresh.length > 0 || outcome.verdict === "delivered") return unknown(outcome);
+  if (fresh.length > 0) return unknown(outcome);
   return isAltered(outcome) && outcome.isFiltered ? null : outcome;
 }
 
