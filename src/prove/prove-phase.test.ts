@@ -106,6 +106,49 @@ describe("provePhase", () => {
   });
 });
 
+describe("provePhase, with a sender of two gateways", () => {
+  const flow = { from: hostId("a"), to: ip("10.9.0.9") };
+  const via = (gateway: number): HostSketch => leaf(24, { routes: [`default via 10.0.0.${gateway}`] });
+  const gateway = (number: number, routes: readonly string[]): HostSketch => ({
+    links: { e0: { on: "main", addresses: [`10.0.0.${number}/24`] } },
+    routes,
+  });
+  const LOCAL = ["local 10.9.0.0/24 dev lo table local"];
+
+  /** One flow of several hosts: no graphs are drawn. */
+  function proveFlow(network: ReturnType<typeof stage>, demand: Demand): PhaseProof {
+    return provePhase({
+      ...network,
+      outside: [flow.to],
+      demandOf: ({ from, to }) => (from === flow.from && to === flow.to ? demand : null),
+      labels: new Map(),
+      maxWalks: 1e6,
+    });
+  }
+
+  it("gives the hazard of the fewest hosts, not the first that it meets", () => {
+    const network = stage({ a: [via(2), leaf(24)], b: [gateway(2, []), gateway(2, LOCAL)] });
+    expect(proveFlow(network, "delivered")).toMatchObject({
+      kind: "hazard",
+      witness: { stages: [{ host: "a", stage: 1 }] },
+    });
+  });
+
+  it("finds a wrong exit of a flow that always arrives behind a thousand good states, and stops there", () => {
+    const times = (count: number, sketch: HostSketch): readonly HostSketch[] =>
+      Array.from({ length: count }, () => sketch);
+    const network = stage({
+      a: [...times(33, via(2)), via(3), ...times(33, via(2))],
+      b: times(33, gateway(2, LOCAL)),
+      c: [gateway(3, LOCAL)],
+    });
+    const proof = proveFlow(network, { exits: [hostId("b")] });
+    expect(proof).toMatchObject({ kind: "hazard", witness: { stages: [{ host: "a", stage: 33 }] } });
+    // The first 1,024 walks are made twice.
+    expect(proof.effort.walks).toBeLessThan(1024 + 40 * 33);
+  });
+});
+
 describe("findConditions", () => {
   const whole = stage({
     a: [leaf(16), leaf(24)],

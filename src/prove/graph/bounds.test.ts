@@ -1,0 +1,98 @@
+import { describe, expect, it } from "vitest";
+import { buildWorld, judgeFlow } from "#dataplane/index.js";
+import { hostId } from "#model/index.js";
+import { buildHost, type HostSketch, ip } from "../../../test/fleet-builder.js";
+import { buildStaged, type StagedNetwork } from "../../../test/random-network.js";
+import { type PhaseProblem, type PhaseProof, provePhase } from "../index.js";
+import { buildStraightJudge } from "./straight-flows.js";
+
+const SENDER: HostSketch = {
+  links: { e0: { on: "near", addresses: ["10.0.0.1/24"] } },
+  routes: ["default via 10.0.0.3"],
+};
+const TARGET: HostSketch = {
+  links: { e0: { on: "far", addresses: ["10.9.0.9/24"] } },
+  routes: ["default via 10.9.0.3"],
+};
+const FLOW = { from: hostId("h0"), to: ip("10.9.0.9") };
+
+function router(addresses: readonly string[] = ["10.0.0.3/24"]): HostSketch {
+  return {
+    links: { e0: { on: "near", addresses }, e1: { on: "far", addresses: ["10.9.0.3/24"] } },
+    sysctls: { ip_forward: 1 },
+  };
+}
+
+/** All other flows are looked at too, so that graphs are drawn. */
+function prove(network: StagedNetwork, more: Partial<PhaseProblem> = {}): PhaseProof {
+  return provePhase({
+    ...network,
+    demandOf: ({ from, to }) => (from === FLOW.from && to === FLOW.to ? "delivered" : "any"),
+    labels: new Map(),
+    maxWalks: 1e6,
+    ...more,
+  });
+}
+
+describe("A proof by graphs", () => {
+  it("tells stages of a gateway apart that route alike, where only one has the next hop's address", () => {
+    const gateway = [router(["10.0.0.2/24", "10.0.0.3/24"]), router(["10.0.0.2/24"])];
+    expect(prove(buildStaged([[SENDER], gateway, [TARGET]]))).toMatchObject({
+      kind: "hazard",
+      witness: { flow: FLOW, verdict: "lost", stages: [{ host: "h1", stage: 1 }] },
+    });
+  });
+
+  it("lists no verdict for which request and reply would have to meet one host in two stages", () => {
+    const closed = { ...router(), routes: ["blackhole 10.9.0.9/32", "blackhole 10.0.0.1/32"] };
+    const network = buildStaged([[SENDER], [router(), closed], [TARGET]]);
+    const proof = prove(network, { demandOf: () => "free" });
+    expect(proof.kind === "proved" && proof.lookup(FLOW)?.verdicts).toEqual(["delivered", "lost"]);
+  });
+
+  it("does not take a connection for an echo", () => {
+    const network = buildStaged([
+      [SENDER],
+      [router()],
+      [{ ...TARGET, sysctls: { icmp_echo_ignore_all: 1 } }],
+    ]);
+    const proof = prove(network, { demandOf: () => "free", connectionsOf: () => [{ port: 6443 }] });
+    const flows = [FLOW, { ...FLOW, port: { protocol: "tcp", number: 6443 } } as const];
+    expect(flows.map((flow) => proof.kind === "proved" && proof.lookup(flow)?.verdicts)).toEqual([
+      ["lost-reply"],
+      ["delivered"],
+    ]);
+  });
+
+  it.each(["rp_filter", "arp_filter"])(
+    "sees that a route of the next phase makes a host with `%s` deaf to its gateway's ARP",
+    (name) => {
+      const sketch: HostSketch = {
+        links: {
+          ...TARGET.links,
+          e1: { on: "side", addresses: ["10.8.0.9/24"] },
+        },
+        routes: ["default via 10.9.0.3"],
+        sysctls: { [`conf.e0.${name}`]: 1 },
+      };
+      const network = buildStaged([[SENDER], [router()], [sketch]]);
+      const stray = buildHost("h2", { ...sketch, routes: ["10.9.0.3/32 dev e1"] }).routes.slice(-1);
+      const hosts = network.hosts.map(({ id, stages }) => ({
+        id,
+        stages:
+          id === "h2" ? stages.map((host) => ({ ...host, routes: [...host.routes, ...stray] })) : stages,
+      }));
+      expect([prove(network).kind, prove({ ...network, hosts }).kind]).toEqual(["proved", "hazard"]);
+    },
+  );
+});
+
+describe("A flow of one state that is read from graphs", () => {
+  it("is unknown, as in its walk, where only a link that it comes in by is too narrow for a small packet", () => {
+    const narrow = { links: { e0: { on: "near", addresses: ["10.0.0.3/24"], mtu: 68 } } };
+    const { hosts, segments } = buildStaged([[SENDER], [narrow], [TARGET]]);
+    const [world, key] = [buildWorld(hosts, segments), { host: 0, to: FLOW.to }];
+    const flows = [buildStraightJudge(world, segments)(key), judgeFlow(world, key, true)];
+    expect(flows.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown"]);
+  });
+});
