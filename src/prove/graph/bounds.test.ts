@@ -50,6 +50,29 @@ describe("A proof by graphs", () => {
     expect(proof.kind === "proved" && proof.lookup(FLOW)?.verdicts).toEqual(["delivered", "lost"]);
   });
 
+  it("finds full-size packets lost where the router before a narrow link has no route to tell their sender", () => {
+    const narrow = (end: number) => ({ on: "narrow", addresses: [`10.5.0.${end}/24`], mtu: 1400 });
+    const sysctls = { ip_forward: 1 };
+    const first = {
+      links: { e0: { on: "near", addresses: ["10.0.0.4/24"] }, e1: narrow(1) },
+      routes: ["10.9.0.0/24 via 10.5.0.2", "blackhole 10.0.0.1/32"],
+      sysctls,
+    };
+    const second = { links: { e0: narrow(2), e1: { on: "far", addresses: ["10.9.0.4/24"] } }, sysctls };
+    // Replies go by `router`, so only the ICMP error needs the route.
+    const network = buildStaged([
+      [{ ...SENDER, routes: ["default via 10.0.0.4"] }],
+      [first],
+      [second],
+      [router()],
+      [TARGET],
+    ]);
+    expect(prove(network, { isSized: true })).toMatchObject({
+      kind: "hazard",
+      witness: { flow: { ...FLOW, size: "full" }, verdict: "lost" },
+    });
+  });
+
   it("does not take a connection for an echo", () => {
     const network = buildStaged([
       [SENDER],
