@@ -66,6 +66,29 @@ describe("Two that take back at once what a killed switch has left", () => {
   });
 });
 
+describe("Who kills a switch that hangs", () => {
+  it("leaves a setting alone that the switch had given back, and somebody has changed since", async () => {
+    const host = await openHost(DASH);
+    try {
+      const setting = "/proc/sys/net/ipv4/conf/e0/promote_secondaries";
+      const real = (await host.sh("command -v ip")).trim();
+      const hanging = `case "$*" in "rule add pref 80 "*) touch ${host.dir}/hung; sleep 600 ;; esac`;
+      await host.sh(`ip addr add 10.10.0.100/16 dev e0; echo 0 >${setting}`);
+      writeFileSync(join(host.dir, "bin/ip"), `#!/bin/sh\n${hanging}\nexec ${real} "$@"\n`, { mode: 0o755 });
+      await host.stage("hang-p1", { ...WIDEN, keep: ["10.10.0.100"] });
+      expect(await host.run(["arm", "hang-p1", "600"])).toMatchObject({ code: 0 });
+      const hung = host.start(["switch", "hang-p1"]);
+      await until(() => existsSync(join(host.dir, "hung")));
+      await host.sh(`echo 1 >${setting}`);
+      expect(await host.run(["revert", "hang-p1"])).toMatchObject({ code: 0 });
+      await hung.answer;
+      expect(await host.sh(`cat ${setting}`)).toBe("1\n");
+    } finally {
+      host.close();
+    }
+  });
+});
+
 describe.each(SHELLS_OF_LONG_TESTS)("Under $name", (shell) => {
   it("a revert wins over a switch that hangs, at once, and what hangs is gone", async () => {
     const { host, before, arm } = await openWithFile(shell);

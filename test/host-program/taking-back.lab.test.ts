@@ -66,6 +66,10 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name, the host program takes back", 
     ["flushes all routes of the leg", [...WIDEN.revert, ["ip", "route", "flush", "dev", "e0"]]],
     ["takes the leg down", [...WIDEN.revert, ["ip", "link", "set", "dev", "e0", "down"]]],
     ["changes the MTU", [...WIDEN.revert, ["ip", "link", "set", "dev", "e0", "mtu", "1400"]]],
+    [
+      "changes the MAC",
+      [...WIDEN.revert, ["ip", "link", "set", "dev", "e0", "address", "02:00:00:00:00:77"]],
+    ],
     ["adds a link", [...WIDEN.revert, ["ip", "link", "add", "name", "br9", "type", "bridge"]]],
   ] as const)("at the second level where the way back %s", async (_, revert) => {
     const host = await armed({ ...WIDEN, revert: revert as Change["revert"] });

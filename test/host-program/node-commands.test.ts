@@ -1,0 +1,82 @@
+import { writeFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { StandInHost } from "./stand-in-host.js";
+
+const HAND_OVER = "etcd-hand-over k3s 10.10.0.3";
+const RESTART = "node-restart k3s";
+
+/** A short field of protobuf that has a length. */
+function field(number: number, bytes: readonly number[]): readonly number[] {
+  return [number * 8 + 2, bytes.length, ...bytes];
+}
+
+/** The first of three etcd members, which does not lead. `peerCode` is how `curl` ends at the port of another one. */
+function openMember(metrics: { leader: number; peers: number }, peerCode: number): StandInHost {
+  const host = new StandInHost();
+  const members = [1, 2, 3].flatMap((id) =>
+    field(2, [8, id, ...field(3, [...Buffer.from(`https://10.10.0.${id + 1}:2380`)])]),
+  );
+  const message = [...field(1, [16, 1]), ...members];
+  writeFileSync(host.at("members"), Buffer.from([0, 0, 0, 0, message.length, ...message]));
+  host.write(
+    "metrics",
+    `etcd_server_has_leader ${metrics.leader}\netcd_network_active_peers ${metrics.peers}\n`,
+  );
+  host.standIn(
+    "curl",
+    `case $* in */metrics) cat metrics ;; */MemberList) cat members ;; *) exit ${peerCode} ;; esac`,
+  );
+  return host;
+}
+
+const [NO_CONNECTION, NO_HANDSHAKE] = [7, 35];
+
+describe("A server of three", () => {
+  it.each([
+    ["hears both others", { leader: 1, peers: 2 }, NO_CONNECTION],
+    ["hears one, and the ports of both answer", { leader: 1, peers: 1 }, NO_HANDSHAKE],
+    ["has no leader", { leader: 0, peers: 0 }, NO_CONNECTION],
+  ])("is restarted where it %s", (_, metrics, peerCode) => {
+    const host = openMember(metrics, peerCode);
+    host.bring({ forward: [HAND_OVER, RESTART] }, "switch");
+    expect(host.log()).toEqual(["restart k3s"]);
+  });
+
+  it("is not restarted while the quorum needs it, and its way back does not wait for the others", () => {
+    const host = openMember({ leader: 1, peers: 1 }, NO_CONNECTION);
+    host.bring({ forward: [HAND_OVER, RESTART], revert: [HAND_OVER, RESTART] });
+    expect(host.run("switch run-p1")).toBe(
+      `4 why line 1: ${HAND_OVER}: the other etcd members are no majority, so this one is not restarted; mend them first; taken back`,
+    );
+    expect(host.log()).toEqual([]);
+  });
+});
+
+describe("A node that a change has restarted", () => {
+  it("is restarted once on the way back, though that takes two levels", () => {
+    const host = new StandInHost();
+    host.bring({ forward: [RESTART], revert: [RESTART, "ip route del 10.20.0.0/16"] }, "switch");
+    host.precede("ip", '[ "$2" != del ] || exit 2');
+    expect(host.run("revert run-p1")).toBe("0 reverted run-p1 level 2");
+    expect(host.log()).toEqual(["restart k3s", "restart k3s"]);
+  });
+});
+
+describe("A cordon", () => {
+  it("and the mark of its run are one request", () => {
+    const host = new StandInHost();
+    host.standIn("k3s", `printf '%s\\n' "$@" >>log`);
+    expect(host.run("kube run k3s cordon one.example")).toBe("0 cordoned");
+    expect(host.log().join(" ")).toMatch(/^kubectl \S+ patch node one\.example --type=merge -p \S+$/);
+    expect(JSON.parse(host.log().at(-1) ?? "")).toEqual({
+      metadata: { annotations: { "pointsman/cordoned-by": "run" } },
+      spec: { unschedulable: true },
+    });
+  });
+
+  it("that the API refuses is a failure, in its last words", () => {
+    const host = new StandInHost();
+    host.standIn("k3s", "echo 'Warning: old'; echo 'Error from server (Forbidden)' >&2; exit 1");
+    expect(host.run("kube run k3s cordon one.example")).toBe("4 why kubectl: Error from server (Forbidden)");
+  });
+});
