@@ -153,3 +153,42 @@ describe("Live state that does not fit", () => {
     ]);
   });
 });
+
+describe("A setting that the plan does not state, and that a host has changed,", () => {
+  const DECIDING = [
+    ...["forwarding", "rp_filter", "accept_local", "route_localnet"],
+    ...["arp_ignore", "arp_announce", "arp_filter", "proxy_arp", "proxy_arp_pvlan"],
+  ];
+
+  /** The settings that are held against a host which has this one set, and is as planned otherwise. */
+  function differing(key: string, links = BASE.links): readonly (readonly [string, number])[] {
+    const planned = buildHost("n1", { links });
+    const live = { ...planned, sysctls: new Map([...planned.sysctls, [key, 1]]) };
+    return findMisfits(snapshot(live), snapshot(planned), new Set()).flatMap(({ settings }) => [...settings]);
+  }
+
+  it.each(["ip_forward", ...DECIDING.flatMap((name) => [`conf.e0.${name}`, `conf.all.${name}`])])(
+    "does not fit where it decides the way of a packet: %s",
+    (key) => {
+      expect(differing(key)).toContainEqual([`net.ipv4.${key}`, 1]);
+    },
+  );
+
+  it("does not fit on a link with a dot in its name either", () => {
+    expect(differing("conf.e0/7.arp_ignore", { "e0.7": { on: "main" } })).toEqual([
+      ["net.ipv4.conf.e0/7.arp_ignore", 1],
+    ]);
+  });
+
+  it("fits on a link that comes and goes, though the plan knows it", () => {
+    expect(differing("conf.veth1.arp_ignore", { ...BASE.links, veth1: { on: "x" } })).toEqual([]);
+  });
+
+  it("fits where it is about promoting addresses, unless the link has several", () => {
+    const key = "conf.e0.promote_secondaries";
+    expect([differing(key), differing("conf.all.promote_secondaries")]).toEqual([[], []]);
+    expect(differing(key, { e0: { on: "main", addresses: ["10.0.0.1/16", "10.0.0.2/16"] } })).toEqual([
+      [`net.ipv4.${key}`, 1],
+    ]);
+  });
+});

@@ -14,6 +14,7 @@ export interface FakeNode {
   unschedulable: string;
   mark: string;
   args: string;
+  backend?: string;
   renewed: string;
 }
 
@@ -124,7 +125,7 @@ export class FakeCluster {
 function nodeRows(node: FakeNode): string {
   const { name, ready, internal, external, annotated, announced, member, controlPlane, unschedulable } = node;
   const fields = [name, ready, internal, external, annotated, announced, member, controlPlane, unschedulable];
-  return `node\t${[...fields, node.mark, node.args].join("\t")}\nlease\t${name}\t${node.renewed}\n`;
+  return `node\t${[...fields, node.mark, node.args, node.backend].join("\t")}\nlease\t${name}\t${node.renewed}\n`;
 }
 
 function podRow(pod: FakePod): string {

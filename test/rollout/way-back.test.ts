@@ -100,6 +100,39 @@ describe("A way back over several phases", () => {
     expect(early).toEqual([]);
   });
 
+  it("empties no cache for a phase in which nobody has switched", async () => {
+    const program = buildProgram();
+    const fleet = new FakeFleet(program);
+    fleet.host("h2").files.set("/etc/test/net.test.p2", "edited\n");
+    const outcome = await new Controller(fleet).run((ports) => runProgram(program, ports));
+    expect(outcome).toMatchObject({ kind: "rolled-back", why: expect.stringContaining("was not armed") });
+    expect(steps(fleet.disk).filter((step) => !step.startsWith("matrix"))).toEqual([
+      "revert run-p2",
+      "revert run-p1",
+      "flush run",
+    ]);
+  });
+
+  it("gives the network the time of a gate to be as it was", async () => {
+    const program = buildProgram();
+    const fleet = new FakeFleet(program);
+    fleet.brokenPhases.add(2);
+    let settledMs = 0;
+    fleet.host("h1").onVerb = (verb) => {
+      if (verb === "revert") settledMs = fleet.clock.monotonicMs() + 6000;
+    };
+    const outcome = await new Controller(fleet).run((ports) =>
+      runProgram(program, {
+        ...ports,
+        measure: async (cells) =>
+          (await ports.measure(cells)).map((reading) =>
+            fleet.clock.monotonicMs() < settledMs ? { ...reading, observed: "delivered" } : reading,
+          ),
+      }),
+    );
+    expect(outcome).toMatchObject({ kind: "rolled-back" });
+  });
+
   it("asks a host that does not empty its caches once", async () => {
     const program = buildProgram({ phases: 3 });
     const fleet = new FakeFleet(program);

@@ -65,6 +65,18 @@ it.each([
   });
 });
 
+it.each([
+  [0, "done"],
+  [3, "refused"],
+  [64, "refused"],
+  [4, "failed"],
+  [1, "unknown"],
+  [137, "unknown"],
+])("takes the exit code %i of the host program for `%s`", async (code, kind) => {
+  const client = clientOf({ kind: "ended", code, stdout: "why its words\n", stderr: "" });
+  expect(await client.tell(["version"])).toMatchObject({ kind });
+});
+
 describe("install, where another text of the host program answers,", () => {
   function clientOfClaimed(run: string | null): {
     readonly client: HostClient;

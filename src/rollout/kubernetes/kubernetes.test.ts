@@ -3,6 +3,7 @@ import { hostId } from "#model/index.js";
 import { FakeCluster, type FakeNode } from "../../../test/kubernetes/fake-cluster.js";
 import { Controller, type ControllerOptions, FakeFleet } from "../../../test/rollout/fake-fleet.js";
 import { programWith } from "../../../test/run-examples.js";
+import { renewAfterPhase } from "../cluster/around-phase.js";
 import { sealEntry } from "../journal/chain.js";
 import type { RunEvent } from "../ports/run-event.js";
 import { openRun, type RunContext } from "../rounds/context.js";
@@ -148,6 +149,14 @@ describe("A look at restarted nodes", () => {
     const restarts = [{ ...RESTART, host: hostId("a1"), unit: "rke2-agent", after }];
     expect(await world.look({ ...TURN, restarts })).toEqual([
       "Node `one`: expected `10.1.0.1` as `rke2.io/internal-ip`, found `10.0.0.1`",
+    ]);
+  });
+
+  it("wants the back end of flannel that the run gives the node", async () => {
+    const turn = { ...TURN, restarts: [{ ...RESTART, after: { ...RESTART.after, backend: "host-gw" } }] };
+    expect(await new World({ backend: "host-gw" }).look(turn)).toEqual([]);
+    expect(await new World({ backend: "vxlan" }).look(turn)).toEqual([
+      "Node `one`: expected `host-gw` as `flannel.alpha.coreos.com/backend-type`, found `vxlan`",
     ]);
   });
 
@@ -301,6 +310,37 @@ describe("Renewing pods", () => {
     expect([await world.work(story), await world.work(story)]).toEqual([null, null]);
     expect(world.evicted).toEqual(["one", "two"]);
     expect(Math.min(...gapsOf(world))).toBeGreaterThanOrEqual(world.cluster.readyAfterMs);
+  });
+
+  it("takes the agents of Cilium once more on the way back, in spite of an abort", async () => {
+    const world = new World();
+    world.cluster.pods = [{ name: "agent", node: "two", owner: "DaemonSet/ci", app: "cilium" }];
+    expect(await world.work((run) => renewCilium(run, TURN, "after"))).toBeNull();
+    expect(await world.work((run) => renewCilium(run, TURN, "before"), ABORT)).toBeNull();
+    expect(world.evicted).toEqual(["agent", "agent+"]);
+  });
+
+  it.each([
+    ["after", [0, 0, 1, 0]],
+    ["before", [0, 1, 0, 0]],
+  ] as const)("takes the agents of Cilium with the last move of a way alone: %s", async (side, expected) => {
+    const gate = { consecutive: 1, settleSeconds: 0, timeoutSeconds: 10 };
+    const staying = { ...TURN, restarts: [{ ...RESTART, before: RESTART.after }] };
+    const phases = [staying, TURN, TURN, staying].map((turn, index) => ({
+      number: index + 1,
+      steps: [],
+      gate,
+      expected: [],
+      turns: [turn],
+    }));
+    const evictions: number[] = [];
+    for (const phase of phases) {
+      const world = new World();
+      world.cluster.pods = [{ name: "agent", node: "two", owner: "DaemonSet/ci", app: "cilium" }];
+      await world.work((run) => renewAfterPhase({ ...run, program: { ...PROGRAM, phases } }, phase, side));
+      evictions.push(world.evicted.length);
+    }
+    expect(evictions).toEqual(expected);
   });
 });
 

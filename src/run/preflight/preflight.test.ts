@@ -170,6 +170,13 @@ describe("Before a run", () => {
     expect(said[0]?.split(":")[0]).toBe(outcome);
   });
 
+  it.each([0, 1])("a host that is silent at look %i is not blamed for its boot id", async (silentAt) => {
+    let at = 0;
+    const statusOf: PreflightContext["statusOf"] = async () =>
+      at++ === silentAt ? err("silent") : ok(STATUS);
+    expect(await look("boot-id", { statusOf })).toEqual([expect.stringMatching(/^ok: /)]);
+  });
+
   const record: HostRecord = {
     id: "run-0-p1",
     state: "armed",
@@ -383,6 +390,11 @@ describe("Before a run", () => {
     expect(await look("interfaces-new", { fleet: fleetOf("{ os: proxmox }"), sessionOf })).toEqual([
       "warning: /etc/network of `h1` could not be read: no session: Expected a login, found none.",
     ]);
+  });
+
+  it("the platform of a host that does not change is not looked at", async () => {
+    const given = { program: program({ phases: [] }), fleet: fleetOf("{ os: nixos }") };
+    expect(await look("old-system", given)).toEqual(["skipped: No host that changes is a NixOS host."]);
   });
 
   it("what only the fleet file says is passed over without one", async () => {

@@ -90,6 +90,10 @@ describe("The program of a run", () => {
     );
   });
 
+  it("asks nothing of the members of a cluster whose nodes it does not restart", () => {
+    expect(built().phases.flatMap(({ turns = [] }) => turns)).toEqual([]);
+  });
+
   it("writes nothing where the run is a trial", () => {
     const program = built({ policy: { persist: "never" }, systems: new Map() });
     expect(program.phases.flatMap(({ steps }) => steps.flatMap(({ persist }) => persist))).toEqual([]);
