@@ -6,11 +6,10 @@
  * Law: only what `prove` has proved is called a plan.
  */
 
-export { LOSES_ROUTE } from "./broken-flows.js";
 export { buildStraightJudge } from "#prove/index.js";
 export { avoidFailedStarts } from "./avoid-failed-starts.js";
 export { type BadState, findBadState } from "./bad-state.js";
-export { findBrokenFlows, findUnknownFlows, GETS_FILTERED } from "./broken-flows.js";
+export { findBrokenFlows, findUnknownFlows, GETS_FILTERED, LOSES_ROUTE } from "./broken-flows.js";
 export { expectFlows } from "./expected-flows.js";
 export { type DifferingFlow, findMeasuredFlows } from "./find-measured-flows.js";
 export { findPlan, findToldPlan } from "./find-plan.js";

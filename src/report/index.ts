@@ -55,6 +55,6 @@ export { renderStatus } from "./run/render-status-text.js";
 export { renderRunbook } from "./runbook/render-runbook.js";
 export { describeStaleFiles } from "./stale-files.js";
 export { COLOURED, counted, PLAIN, type TextStyle } from "./style-text.js";
+export type { VerifyView } from "./verify-view.js";
 export { nameMover } from "./wiring-text.js";
 export { renderWitnessScript } from "./witness-script/render-script.js";
-export type { VerifyView } from "./verify-view.js";

@@ -161,7 +161,7 @@ describe("A setting that the plan does not state, and that a host has changed,",
   ];
 
   /** The settings that are held against a host which has this one set, and is as planned otherwise. */
-  function differing(key: string, links = BASE.links): readonly (readonly [string, number])[] {
+  function differing(key: string, links = BASE.links ?? {}): readonly (readonly [string, number])[] {
     const planned = buildHost("n1", { links });
     const live = { ...planned, sysctls: new Map([...planned.sysctls, [key, 1]]) };
     return findMisfits(snapshot(live), snapshot(planned), new Set()).flatMap(({ settings }) => [...settings]);
