@@ -5,8 +5,7 @@ import { addressText } from "./drift.js";
 /**
  * Addresses that hosts hold by a lease for which their new files no longer ask. No command stops a client, and one that its daemon stops takes its
  * address away, also where the files state the same: networkd-dhcp4.c, dhcp4_remove_address_and_routes.
- * `before` and `after` are cold boots
- * with the leases of now.
+ * `before` and `after` are cold boots with the leases of now.
  */
 export function findEndedLeases(live: Snapshot, before: Snapshot, after: Snapshot): readonly Conflict[] {
   return [...live.hosts.values()].flatMap(({ id, addresses }) => {
