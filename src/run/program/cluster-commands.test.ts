@@ -109,6 +109,17 @@ describe("The run of a renumbering", () => {
     });
   });
 
+  it("expects of a member the peer URLs that it was last told, before each phase and after it", () => {
+    let told: readonly string[] = ["10.10.0.2"];
+    for (const { steps, turns } of program.phases) {
+      const before = told;
+      const forward = steps.find(({ host }) => host === "s2")?.forward;
+      told = forward?.findLast(([verb]) => verb === "etcd-urls")?.slice(2) ?? before;
+      expect(turns?.[0]?.peers).toContainEqual({ host: "s2", before, after: told });
+    }
+    expect(told).toEqual(["10.20.0.2"]);
+  });
+
   it("offers the leadership first to the server whose restart is furthest away", () => {
     expect(stepsOf(program, "s1")[0]?.forward[0]).toBe("etcd-hand-over k3s 10.10.0.3 10.10.0.2");
     expect(stepsOf(program, "s3")[0]?.forward[0]).toBe("etcd-hand-over k3s 10.10.0.2 10.10.0.1");
