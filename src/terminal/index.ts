@@ -11,6 +11,7 @@ export type { CommandContext } from "./context.js";
 export { EXIT, EXIT_OF_FAILURE, EXIT_OF_RUN, type ExitCode } from "./exit-code.js";
 export { addFormatOptions, type FormatOptions, type Formats, readPrinter } from "./format-options.js";
 export { addHostOptions, type HostOptions, readHostOptions } from "./host-options.js";
+export { noteTaken } from "./note-taken.js";
 export { writeOutputFile } from "./output-file.js";
 export { addOutputFiles, writeOutputTree } from "./output-tree.js";
 export { printTo, type Sink, streamSink } from "./print.js";

@@ -8,6 +8,7 @@ import {
 } from "#workspace/index.js";
 import { orFail, usageFailure } from "./command-failure.js";
 import type { CommandContext } from "./context.js";
+import { noteTaken } from "./note-taken.js";
 
 /** The options that say where the network is described. */
 export interface SourceOptions {
@@ -61,7 +62,7 @@ export function readSource(options: SourceOptions, context: CommandContext): Net
 function findSourceHere(options: SourceOptions, context: CommandContext): NetworkSource {
   const { tree = null, nix } = options;
   const found = orFail(findSource(".", { tree, nix: nix ? "auto" : "never", nowMs: Date.now() }));
-  context.note(`${found.taken}\n`);
+  noteTaken(found, context);
   return found.source.kind === "live" ? openState(found.source, context) : found.source;
 }
 

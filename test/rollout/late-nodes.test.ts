@@ -53,6 +53,6 @@ describe("A cluster that stays well", () => {
 
   it("is not waited for where logs were watched for longer", async () => {
     const { outcome, waits } = await run({ logWatchSeconds: 120 }, false);
-    expect([outcome, waits]).toEqual([{ kind: "done" }, ["what services say"]]);
+    expect([outcome, waits]).toEqual([{ kind: "done" }, ["what services say in their logs (`--log-watch`)"]]);
   });
 });

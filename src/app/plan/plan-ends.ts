@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import type { Network } from "#derive/index.js";
-import { type CommandContext, openState, orFail, usageFailure } from "#terminal/index.js";
+import { type CommandContext, noteTaken, openState, orFail, usageFailure } from "#terminal/index.js";
 import {
   changeLive,
   findSource,
@@ -24,8 +24,9 @@ export function findStart<Options extends ChangeOptions>(options: Options, conte
   if (fleet !== undefined && change !== undefined && hasNoStart) return { ...options, from: dirname(fleet) };
   const isNamed = [fleet, snapshot, toSnapshot].some((given) => given !== undefined);
   if (isNamed || (to === undefined && change === undefined)) return options;
-  const { source, taken } = orFail(findSource(".", { tree: from ?? null, nowMs: Date.now() }));
-  context.note(`${taken}\n`);
+  const found = orFail(findSource(".", { tree: from ?? null, nowMs: Date.now() }));
+  noteTaken(found, context);
+  const { source } = found;
   if (source.kind === "live") return { ...options, fleet: source.fleet.file, snapshot: source.directory };
   return { ...options, fleet: source.file, from: from ?? "." };
 }

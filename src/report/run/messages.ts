@@ -1,4 +1,4 @@
-import type { RunOutcome, RunProgram } from "#rollout/index.js";
+import { ROLLBACK_ASKED, type RunOutcome, type RunProgram } from "#rollout/index.js";
 
 /** The first sentence of a report: how it ended, and the state that the hosts are left in. */
 export function outcomeSentence(outcome: RunOutcome, { policy, phases }: RunProgram): string {
@@ -41,6 +41,8 @@ export function nextLines(outcome: RunOutcome, runId: string): readonly string[]
     case "done":
       return [`\`pointsman rollback ${runId}\` takes it back.`];
     case "rolled-back":
+      if (outcome.why === ROLLBACK_ASKED)
+        return ["`pointsman init` asks the hosts for their state as it is now."];
       return [
         "Fix the cause, then apply the same plan again. If the plan is the cause, make a new one with `pointsman plan`.",
       ];

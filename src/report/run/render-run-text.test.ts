@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import type { NewJournalEntry, PreflightCheck, RunOutcome, RunPolicy } from "#rollout/index.js";
+import { ROLLBACK_ASKED } from "#rollout/index.js";
 import { announced, begun, did, exampleProgram, journal, RUN } from "../../../test/run-examples.js";
+import { nextLines } from "./messages.js";
 import { renderRunText } from "./render-run-text.js";
 
 const P1 = `${RUN}-p1`;
@@ -90,6 +92,12 @@ describe("The report of a run", () => {
       "Journal: /state/home/runs/R",
       "Next: Fix the cause, then apply the same plan again. If the plan is the cause, make a new one with `pointsman plan`.",
       "",
+    ]);
+  });
+
+  it("has no cause to fix where the operator took it back", () => {
+    expect(nextLines({ kind: "rolled-back", why: ROLLBACK_ASKED }, RUN)).toEqual([
+      "`pointsman init` asks the hosts for their state as it is now.",
     ]);
   });
 

@@ -7,6 +7,9 @@ import type { RunOutcome } from "../terms/outcome.js";
 
 type Failure = Exclude<HostReply<unknown>, { kind: "done" }>;
 
+/** Why a run was taken back in which nothing has failed. */
+export const ROLLBACK_ASKED = "Taken back as the operator asked";
+
 /** What a run says; see also `journal/messages.ts`. */
 export const messages = {
   answerLost: (why: string): string => `its answer was lost: ${why}`,
@@ -94,7 +97,7 @@ export const messages = {
     `The first dead-man fires in ${Math.round(left)} s; nobody is confirmed later than ${margin} s before that`,
   deadMen: (hosts: readonly string[]): string => `the dead-men of ${list(hosts)}`,
   work: (host: string): string => `\`${host}\`, which is still working on the last request`,
-  watchingLogs: (): string => "what services say",
+  watchingLogs: (): string => "what services say in their logs (`--log-watch`)",
   outlastingLag: (): string =>
     "whether the cluster still calls all its nodes ready: it does so for most of a minute after one is cut off",
   unhealthy: (what: readonly string[]): string => `The cluster is not healthy: ${what.join("; ")}`,
@@ -138,7 +141,7 @@ export const messages = {
   backButIll: (why: string, ill: string, kept: number): string =>
     `${why}. ${kept === 0 ? "The network is as before" : `${kept === 1 ? "1 confirmed phase stays" : `${kept} confirmed phases stay`}, as the policy says`}. ${ill}`,
   leftUndecided: (phase: number): string => `The controller ended before phase ${phase} was decided`,
-  rollbackAsked: (): string => "Taken back as the operator asked",
+  rollbackAsked: (): string => ROLLBACK_ASKED,
   noRun: (): string => "Expected the journal of a run, found none that has begun.",
   noRunHint: (): string => "Nothing was done. Name another run.",
   claimGone: (host: string, other: string | null): string =>

@@ -234,7 +234,9 @@ describe("Before a run", () => {
         stdio: "ignore",
       });
     };
-    expect(await look("configuration-committed")).toEqual(["skipped: No folder of configuration is used."]);
+    expect(await look("configuration-committed")).toEqual([
+      "skipped: The plan names no folder of new files.",
+    ]);
     expect((await look("configuration-committed", given))[0]).toMatch(
       /^warning: .* found no git repository\./,
     );

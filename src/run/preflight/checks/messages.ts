@@ -34,7 +34,7 @@ export const say = {
   noRepository: (folder: string): string =>
     `Expected the configuration in \`${folder}\` to be under version control, found no git repository.`,
   committed: "The configuration is committed.",
-  noFolder: "No folder of configuration is used.",
+  noFolder: "The plan names no folder of new files.",
   onlyOthers: (what: string): string => `No host that changes is ${what}.`,
   notRead: (host: string, what: string, why: string): string =>
     `${what} of \`${host}\` could not be read: ${clause(why)}.`,
