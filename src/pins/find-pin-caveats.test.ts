@@ -59,6 +59,25 @@ const placesOf = ({ caveats }: PlanResult) => caveats.flatMap(({ pins }) => pins
 const namedBy = (result: PlanResult): readonly string[] =>
   placesOf(result).flatMap(({ names }) => names.map(({ old }) => old));
 
+describe("A name server in the network files of a host", () => {
+  const netplan = (servers: string): Files => ({
+    "pointsman.yaml": FLEET["pointsman.yaml"]?.replace("ifupdown: b/interfaces", "netplan: b/lan.yaml") ?? "",
+    "b/lan.yaml": `network:\n  ethernets:\n    e0:\n      nameservers:${servers}\n      addresses:\n        - 10.0.0.2/24\n`,
+  });
+
+  it.each([
+    [
+      "in interfaces",
+      { "b/interfaces": `${link("e0", "10.0.0.2/24")}\tdns-nameservers 9.9.9.9 10.0.0.1\n` },
+      4,
+    ],
+    ["in a list of netplan", netplan("\n        addresses:\n        - 9.9.9.9\n        - 10.0.0.1"), 7],
+    ["on one line of netplan", netplan(" { addresses: [10.0.0.1] } # not 10.0.0.2"), 4],
+  ])("is a pin where its address goes: %s", (_, files, line) => {
+    expect(placesOf(planLive({ a: NOTHING }, files))).toMatchObject([{ line, names: [{ old: "10.0.0.1" }] }]);
+  });
+});
+
 describe("A plan from a snapshot", () => {
   const WORDS = [
     "10.0.0.1",

@@ -6,6 +6,7 @@ import type { PlanOutcome } from "#planning/index.js";
 import { findPins } from "./find-pins.js";
 import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, say } from "./messages.js";
+import { findNameServers } from "./name-servers.js";
 
 /** Where somebody looked. */
 export interface Looks {
@@ -37,7 +38,11 @@ export function findPinCaveats(
     ...[...looks.hosts].map(([host, look]) => ({ host, ...look })),
     ...(looks.tree === null ? [] : [{ host: null, ...looks.tree }]),
   ];
-  const pins = findPins(searched, { losses, files, tree: after.tree });
+  const pins = findPins([...searched, { host: null, found: findNameServers(after) }], {
+    losses,
+    files,
+    tree: after.tree,
+  });
   const placed = (pin: Pin): Pin =>
     pin.hosts.length === 0 && pin.line !== undefined
       ? { ...pin, place: before.placeOf({ file: pin.place, line: pin.line, column: 1 }).file }
