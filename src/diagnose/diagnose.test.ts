@@ -55,7 +55,7 @@ describe("A diagnosis", () => {
   });
 
   it("misses the deciding command, unless it is certain", () => {
-    expect(diagnose(caseOf("bridge-nf-call-off")).missing).toEqual([
+    expect(diagnose("n1$ sysctl net\nnet.bridge.bridge-nf-call-iptables = 0").missing).toEqual([
       "the output of `sysctl net.bridge.bridge-nf-call-iptables` on `n1`",
     ]);
     expect(diagnose(caseOf("vtep-mac-mismatch")).missing).toEqual([]);
@@ -67,6 +67,27 @@ describe("A diagnosis", () => {
     expect(missing[0]).toBe(
       "the output of `ip address`, `ip rule` and `ip neigh` on both ends of what fails",
     );
+  });
+
+  it("does not ask for the deciding command again", () => {
+    const paste = "n1$ ip addr\ninet 10.1.0.1/25 scope global eth0\n# told: the rack is 10.1.0.0/24";
+    const { causes, missing } = diagnose(paste);
+    expect(causes[0]?.decide.command).toBe("ip -br address");
+    expect(missing.join()).not.toContain("address");
+  });
+
+  it("asks for the route to the very address that a route shadows", () => {
+    const [paste = ""] = caseOf("route-shadows").split("n2$ ip route get");
+    expect(diagnose(paste).missing).toEqual(["the output of `ip route get 10.1.0.140` on `n2`"]);
+  });
+
+  it("lists lost pings by the names of hosts, and asks for their routes and not for pings", () => {
+    const { symptoms, missing } = diagnose(
+      "n2$ ip -br a\neth0 UP 10.1.0.2/24\nn1$ ping 10.1.0.2\n2 packets transmitted, 0 received, 100% packet loss",
+    );
+    expect(symptoms).toMatchObject([{ from: "n1", to: "n2", address: "10.1.0.2", probe: "ping" }]);
+    expect(missing).toContain("the output of `ip route get 10.1.0.2` on `n1`");
+    expect(missing.join()).not.toContain("`ping`");
   });
 
   it("tells a host's own address from those that it answers for", () => {

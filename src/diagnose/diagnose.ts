@@ -1,12 +1,15 @@
 import { maskSecrets, SECRET_MARK } from "#discover/index.js";
+import { parseIPv4 } from "#ip/index.js";
 import { grouped } from "#model/index.js";
 import { type Cause, type Diagnosis, type Quote, SURE } from "./diagnosis.js";
 import { resemble } from "./likeness/resemble.js";
-import { buildEvidence, type Evidence } from "./paste/evidence.js";
+import { findMissing } from "./missing.js";
+import { buildEvidence } from "./paste/evidence.js";
+import { findLostPings } from "./paste/lost-pings.js";
+import { ownerOf } from "./paste/owners.js";
 import { type Line, type PastedText, parsePieces } from "./paste/pieces.js";
 import { inOrder, rank, type Weighed, weigh } from "./rank.js";
 import { RULES } from "./rules/all.js";
-import { namedAll } from "./rules/naming.js";
 import { distinct } from "./rules/rule.js";
 
 const MAX_OF_CLASS = 3;
@@ -20,7 +23,11 @@ export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
       hosts.join(),
     ).slice(0, MAX_OF_CLASS),
   );
-  const ordered = rank(causes, resemble(evidence)).map(causeOf);
+  const ordered = rank(causes, resemble(evidence)).map((each) => ({
+    ...each,
+    hosts: distinct(each.hosts.map((host) => ownerOf(evidence, parseIPv4(host)) ?? host)),
+  }));
+  const symptoms = findLostPings(evidence);
   const { lines, addresses, routes, policy, neighbours } = evidence;
   const read = {
     lines: lines.length,
@@ -29,7 +36,12 @@ export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
     rules: policy.length,
     neighbours: neighbours.length,
   };
-  return { causes: ordered, missing: findMissing(ordered, evidence), read };
+  return {
+    causes: ordered.map(causeOf),
+    missing: findMissing(ordered[0], evidence, symptoms),
+    read,
+    ...(symptoms.length === 0 ? {} : { symptoms }),
+  };
 }
 
 function causeOf({ rule, suspicion, hosts, doubt }: Weighed): Cause {
@@ -41,7 +53,7 @@ function causeOf({ rule, suspicion, hosts, doubt }: Weighed): Cause {
     summary: `${suspicion.basis === "sign" ? "A guess: " : ""}${suspicion.summary}`,
     evidence: chooseLines(suspicion.lines).map(quote),
     rival: { summary: rule.rival, against: suspicion.against ?? null },
-    decide: { command, shows },
+    decide: { command: suspicion.command ?? command, shows },
   };
 }
 
@@ -66,25 +78,4 @@ function quote({ file, number, text, piece }: Line): Quote {
     host: piece.host,
     text: maskSecrets("", text.replace(UNNAMED_SECRETS, `$1${SECRET_MARK}`)),
   };
-}
-
-function findMissing([first]: readonly Cause[], evidence: Evidence): readonly string[] {
-  if (first?.sure === "certain") return [];
-  if (first !== undefined)
-    return [
-      `the output of \`${first.decide.command}\`${first.hosts.length === 0 ? "" : ` on ${namedAll(first.hosts)}`}`,
-    ];
-  const { addresses, routes, policy, neighbours } = evidence;
-  const looks = { "ip address": addresses, "ip route": routes, "ip rule": policy, "ip neigh": neighbours };
-  const absent = Object.entries(looks).flatMap(([command, facts]) => (facts.length === 0 ? [command] : []));
-  const isJson = evidence.pieces.some(
-    ({ command, lines }) =>
-      /^ip\b.* -j/.test(command) && lines.some(({ text }) => /^[[{]/.test(text) && text !== "[]"),
-  );
-  return [
-    ...(isJson ? ["the output of `ip` without `-j`: its JSON is cut, or of a kind that is not read"] : []),
-    ...(absent.length === 0 ? [] : [`the output of ${namedAll(absent)} on both ends of what fails`]),
-    "the output of `ping` and `tcpdump -ni any` while it fails, on both ends",
-    "the output of `journalctl -k` and of the journal of k3s from when it began",
-  ];
 }

@@ -4,11 +4,11 @@ export interface Diagnosis {
   readonly causes: readonly Cause[];
   /** What is needed to conclude, or to explain all symptoms. */
   readonly missing: readonly string[];
-  /** How many of each were read. */
+  /** How many of each were read; only a paste has `lines`. */
   readonly read: Readonly<Record<"lines" | "addresses" | "routes" | "rules" | "neighbours", number>>;
   /** Of a fleet: when it was measured; missing where it was not. */
   readonly at?: string;
-  /** Of a fleet: flows that should work and do not. */
+  /** Of a fleet: flows that should work and do not. Of a paste: its lost pings; missing where it has none. */
   readonly symptoms?: readonly Symptom[];
 }
 

@@ -6,13 +6,14 @@ import { PLAIN, type TextStyle } from "./style-text.js";
 export function renderDiagnosisText(diagnosis: Diagnosis, style: TextStyle = PLAIN): string {
   const { causes, missing, symptoms = [] } = diagnosis;
   const [first, ...others] = causes;
+  const isPaste = isOfPaste(diagnosis);
   const list = (title: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [] : [[style.bold(title), ...lines.map((line) => `  - ${line}`)].join("\n")];
   const blocks = [
     first === undefined ? renderNoCause(diagnosis) : renderCause(first, style),
-    ...list("Should work, and is lost:", groupSymptoms(symptoms)),
+    ...list(isPaste ? "Lost in this output:" : "Should work, and is lost:", groupSymptoms(symptoms)),
     ...list(
-      diagnosis.symptoms === undefined ? "Also fits:" : "Also wrong:",
+      isPaste ? "Also fits:" : "Also wrong:",
       others.map((each) => [headOf(each, style), `  ${each.summary}`, ...renderWayOut(each)].join("\n  ")),
     ),
     ...list(
@@ -23,9 +24,14 @@ export function renderDiagnosisText(diagnosis: Diagnosis, style: TextStyle = PLA
   return `${blocks.join("\n\n")}\n`;
 }
 
-function renderNoCause({ read, symptoms, at }: Diagnosis): string {
+function isOfPaste({ read, symptoms }: Diagnosis): boolean {
+  return symptoms === undefined || read.lines > 0;
+}
+
+function renderNoCause(diagnosis: Diagnosis): string {
+  const { read, symptoms, at } = diagnosis;
   const counts = Object.entries(read).flatMap(([what, count]) =>
-    symptoms && what === "lines" ? [] : `${what} ${count}`,
+    !isOfPaste(diagnosis) && what === "lines" ? [] : `${what} ${count}`,
   );
   const works =
     symptoms?.length === 0

@@ -53,6 +53,14 @@ describe("A paste", () => {
     ]);
   });
 
+  it.each([
+    ["n1$ ip neigh", "n2", "n2"],
+    ["n1$ journalctl", "ubuntu", "n1"],
+    ["n1$ journalctl\nDec 3 10:00:00 n1.lan kernel: a", "n2", "n2"],
+  ])("below %j gives a line of the journal of %s to %s", (above, name, host) => {
+    expect(outline(`${above}\nDec 3 10:00:01 ${name} k3s[7]: b`).at(-1)?.split("|")[0]).toBe(host);
+  });
+
   it("gives a line of the journal to the host that it names, unless the host is known", () => {
     const text = "Dec  3 10:00:01 n1 kernel: a\n2026-12-03T10:00:02+0000 n2 k3s[7]: b";
     expect(outline(text).map((piece) => piece.split("|")[0])).toEqual(["n1", "n2"]);

@@ -28,7 +28,7 @@ export interface Line {
 }
 
 /** The host of output that has no prompt with a name. */
-const UNNAMED = "this host";
+export const UNNAMED = "this host";
 
 /** So much of a line is read: patterns may take the square of it. */
 const MAX_COLUMNS = 1000;
@@ -47,6 +47,9 @@ const SSH = new RegExp(
   `^(?:sudo )?ssh${OPTIONS} (?:ssh://)?(?:[^ @]+@)?(\\w[\\w.-]*)(?::\\d+)?${OPTIONS} ['"]?([^-].*?)['"]?$`,
 );
 const SYSLOG = /^(?:[A-Z][a-z]{2} +\d+ [\d:.]{8,}|\d{4}-\d\d-\d\dT\S+) ([\w.-]+) (?:kernel|[\w.-]+\[\d+\]): /;
+/** Commands that print no journal: such lines below them were pasted without a prompt. */
+const NO_LOG =
+  /^(?:ip|ifconfig|route|arp(?:ing)?|bridge|ping6?|traceroute|ss|netstat|sysctl|ip6?tables|nft)\b[^;&]*$/;
 const TOLD = /^# +(?:([^,:]{1,80}), .*: |told: )/;
 /** The flags of these commands are evidence themselves. */
 const SETS_UP = /\b(?:kubeadm init|k3s (?:server|agent)|INSTALL_K3S_EXEC)\b/;
@@ -57,8 +60,8 @@ const GOOD =
 type Open = Piece & { readonly lines: Line[] };
 
 /**
- * Splits a text at its prompts. A line behind `#` is what a person tells, except in a file that is shown. Without a prompt, a line of the
- * journal belongs to the host that it names.
+ * Splits a text at its prompts. A line behind `#` is what a person tells, except in a file that is shown. A line of the
+ * journal belongs to the host that it names, unless that may be another name of the host that printed it.
  */
 export function parsePieces({ file, text, host }: PastedText): readonly Piece[] {
   const pieces: Open[] = [];
@@ -69,6 +72,7 @@ export function parsePieces({ file, text, host }: PastedText): readonly Piece[] 
   };
   let label = host ?? UNNAMED;
   let current = open(label, "");
+  let trustsJournal = label === UNNAMED;
   const tell = (line: string): Open => open(TOLD.exec(line)?.[1] ?? label, "", true);
   /** Whether the line says more than where the next ones belong. */
   const follow = (line: string): boolean => {
@@ -76,13 +80,16 @@ export function parsePieces({ file, text, host }: PastedText): readonly Piece[] 
     if (prompt === null) return !isLeftOut(line, current);
     label = prompt.label ?? label;
     current = open(prompt.target ?? label, prompt.command);
+    trustsJournal = current.host === UNNAMED || NO_LOG.test(prompt.command);
     return SETS_UP.test(prompt.command);
   };
   for (const { number, text: raw } of expandJson(text.split(/\r\n?|\n/).map(clean))) {
     const line = raw.slice(0, MAX_COLUMNS);
     if (!follow(line)) continue;
-    const logged = (label === UNNAMED && SYSLOG.exec(line)?.[1]) || current.host;
-    if (logged !== current.host) current = open(logged, current.command);
+    const logged = SYSLOG.exec(line)?.[1];
+    if (logged !== undefined && isSameHost(logged, current.host)) trustsJournal = true;
+    else if (logged !== undefined && trustsJournal && logged !== "localhost")
+      current = open(logged, NO_LOG.test(current.command) ? "" : current.command);
     const piece = line.startsWith("#") ? tell(line) : current;
     piece.lines.push({ file, number, text: line, piece });
   }
@@ -111,6 +118,11 @@ const WHOLE = {
     /^(?:ip (?:-[^6 ]+ )*r(?:o\w*)?(?: (?:s\w*|l\w*)(?: table (?:all|main))?)?|route(?: -n)?|netstat -[rn]+)$/,
   rule: /^ip (?:-[^6 ]+ )*ru\w*(?: (?:s\w*|l\w*))?$/,
 };
+
+/** With or without a domain. */
+function isSameHost(one: string, other: string): boolean {
+  return one === other || one.startsWith(`${other}.`) || other.startsWith(`${one}.`);
+}
 
 /** Without a remark in brackets. */
 function nameOf(label: string): string {

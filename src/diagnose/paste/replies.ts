@@ -50,7 +50,7 @@ const DIALLED = [
 
 /** Reads the errors of programs, by their own words or else by their command, and the sentences of a person that say so. */
 export function parseFailures({ command, lines, isTold }: Piece): readonly FailureFact[] {
-  return lines.flatMap((line): readonly FailureFact[] => {
+  return lines.flatMap((line, index): readonly FailureFact[] => {
     if (isTold)
       return line.text
         .split(/[.;] /)
@@ -60,8 +60,13 @@ export function parseFailures({ command, lines, isTold }: Piece): readonly Failu
         )
         .map((ip) => ({ line, ip, port: null }));
     if (!FAILED.test(line.text) || /^unreachable |\bREJECT\b|reject with/.test(line.text)) return [];
-    const [, address = targetOf(line) ?? "", port = /\d[: ](\d{2,5})(?:\/|$)/.exec(command)?.[1] ?? null] =
-      DIALLED.map((each) => each.exec(line.text)).find((found) => found !== null) ?? [];
+    // One piece may hold several pings.
+    const pinged = /^--- ([\d.]+) ping statistics/.exec(lines[index - 1]?.text ?? "")?.[1];
+    const [
+      ,
+      address = pinged ?? targetOf(line) ?? "",
+      port = /\d[: ](\d{2,5})(?:\/|$)/.exec(command)?.[1] ?? null,
+    ] = DIALLED.map((each) => each.exec(line.text)).find((found) => found !== null) ?? [];
     const ip = parseIPv4(address);
     return ip === null || ip >>> 24 === 127 ? [] : [{ line, ip, port }];
   });

@@ -9,6 +9,7 @@ import { forwardDrop } from "./forwarding.js";
 import { advertisementsIgnored, gatewayNotOnLink } from "./gateways.js";
 import { deadGateway } from "./host-gw.js";
 import { duplicateMachineId, duplicateNodeIdentity } from "./identity.js";
+import { routeShadows } from "./longer-routes.js";
 import { nodeAddressChanged } from "./moved-nodes.js";
 import { mtuMismatch } from "./mtu.js";
 import { backendMix, bridgeCallOff } from "./netfilter.js";
@@ -59,6 +60,7 @@ export const RULES: readonly Rule[] = [
   bringing(defaultRouteTie, sourceValidation),
   advertisementsIgnored,
   dhcpRoute,
+  bringing(routeShadows, sourceValidation),
   bringing(policyShadowsMain, sourceValidation),
   bringing(deadGateway, cniRoutesMissing),
   cniRoutesMissing,

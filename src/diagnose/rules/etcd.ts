@@ -2,6 +2,7 @@ import { contains, formatIPv4, type IPv4, ipv4, prefix } from "#ip/index.js";
 import { groupBy } from "#model/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
+import { ownerOf } from "../paste/owners.js";
 import type { Line } from "../paste/pieces.js";
 import { addressesIn, hostAddressesIn } from "../paste/words.js";
 import { findMoves } from "./moved-nodes.js";
@@ -167,17 +168,35 @@ export const memberDown: Rule = {
     "on the server that is dialled, that nothing listens",
   ],
   find: (evidence) => {
-    const { dials, dialled } = findDials(evidence);
+    const all = findDials(evidence);
+    const sockets = logged(evidence, /\bLISTEN\b/, /:2380 /);
+    const dialled = all.dialled.slice(0, MAX_DIALLED).filter((ip) => !listensAt(ip, sockets, evidence));
+    const dials = all.dials.filter(({ text }) =>
+      dialled.some((ip) => text.includes(`dial tcp ${formatIPv4(ip)}:`)),
+    );
+    const owners = dialled.map((ip) => ownerOf(evidence, ip));
     const isRefused = dials.some(({ text }) => text.includes("connection refused"));
     return given(dials, () => ({
       basis: isRefused ? "fault" : "sign",
-      summary: `The etcd member at ${namedAll(dialled)} does not answer on port 2380.`,
+      summary: `The etcd member at ${namedAll(dialled)}${naming(" of", owners)} does not answer on port 2380.`,
       lines: dials,
       hosts: dialled.map(formatIPv4),
       ...(isRefused ? { against: "Its host answers, and refuses the connection." } : {}),
     }));
   },
 };
+
+const MAX_DIALLED = 20;
+
+/** Whether `ss` or `netstat` shows the port open at that address, or at all addresses of its host. */
+function listensAt(ip: IPv4, sockets: readonly Line[], evidence: Evidence): boolean {
+  const owner = ownerOf(evidence, ip);
+  return sockets.some(
+    ({ text, piece }) =>
+      text.includes(` ${formatIPv4(ip)}:2380 `) ||
+      (piece.host === owner && / (?:\*|0\.0\.0\.0|\[?::\]?):2380 /.test(text)),
+  );
+}
 
 function findDials(evidence: Evidence): {
   readonly dials: readonly Line[];

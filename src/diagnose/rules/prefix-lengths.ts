@@ -11,7 +11,7 @@ import {
 } from "#ip/index.js";
 import { groupBy } from "#model/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
-import type { NetworkFact } from "../paste/links.js";
+import { kindOfLink, type NetworkFact } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
 import { prefixesIn } from "../paste/words.js";
 import { named, namedAll, naming } from "./naming.js";
@@ -92,6 +92,9 @@ function findStated(evidence: Evidence): readonly Stated[] {
   const cluster = new Set(
     evidence.ranges.filter(({ use }) => use !== "site").map((each) => named(each.prefix)),
   );
+  const routed = new Set(
+    evidence.routes.filter(({ link }) => kindOfLink(link) !== "wire").map(({ to }) => named(to)),
+  );
   return [
     ...said(
       evidence,
@@ -101,9 +104,21 @@ function findStated(evidence: Evidence): readonly Stated[] {
     ...logged(evidence, /^#.*\d\/\d/),
   ]
     .filter((line) => !known.has(line))
-    .flatMap((line) => prefixesIn(line.text).map((each) => ({ line, prefix: each })))
+    .flatMap((line) => segmentsIn(line).map((each) => ({ line, prefix: each })))
     .filter((each) => each.prefix.length < 32 && !cluster.has(named(each.prefix)))
+    .filter((each) => !each.line.piece.isTold || !routed.has(named(each.prefix)))
     .slice(0, MAX_PAIRS);
+}
+
+const NO_SEGMENT = /\b(?:routes?|routed|allowed.?ips|vpn|wireguard|wg\d+|tun\d+|tailscale|docker\d*|pool)\b/i;
+
+/** Without the networks that a person calls something else, such as a route. */
+function segmentsIn({ text, piece }: Line): readonly Prefix[] {
+  if (!piece.isTold) return prefixesIn(text);
+  return text
+    .replace(/^#[^:]*: /, "")
+    .split(/[.,;] | (?:and|but|while) /)
+    .flatMap((clause) => (NO_SEGMENT.test(clause) ? [] : prefixesIn(clause)));
 }
 
 /** A person may also name a site that has many segments, and a cloud gives out addresses of such a site with /32. */

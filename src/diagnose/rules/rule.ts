@@ -26,6 +26,8 @@ export interface Suspicion {
   readonly hosts?: readonly string[];
   /** The fact that speaks against the rival. */
   readonly against?: string;
+  /** The rule's deciding command with the values of this paste. */
+  readonly command?: string;
 }
 
 /**

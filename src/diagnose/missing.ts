@@ -1,0 +1,84 @@
+import type { Symptom } from "./diagnosis.js";
+import type { Evidence } from "./paste/evidence.js";
+import { isWhole, type Piece } from "./paste/pieces.js";
+import type { Weighed } from "./rank.js";
+import { namedAll } from "./rules/naming.js";
+
+const MAX_LOOKUPS = 2;
+
+/** What would tell more, and is not in the paste yet; nothing where the first cause is certain. */
+export function findMissing(
+  first: Weighed | undefined,
+  evidence: Evidence,
+  lost: readonly Symptom[],
+): readonly string[] {
+  if (first?.doubt === 0) return [];
+  const deciding = first === undefined ? [] : askToDecide(first, evidence);
+  if (deciding.length > 0) return deciding;
+  const others = [...askForState(evidence), ...askForTraffic(evidence, lost)];
+  return others.length > 0
+    ? others
+    : ["a look at the hosts themselves, by `pointsman diagnose` with a fleet"];
+}
+
+function askToDecide({ rule, hosts, suspicion }: Weighed, { pieces }: Evidence): readonly string[] {
+  const quoted = new Set(suspicion.lines.map(({ piece }) => piece));
+  const commands = (suspicion.command ?? rule.decide[0]).split("; ");
+  const lacks = (host: string, command: string): boolean =>
+    !pieces.some((piece) => piece.host === host && answers(piece, command, quoted.has(piece)));
+  const open = commands.filter((each) => hosts.length === 0 || hosts.some((host) => lacks(host, each)));
+  if (open.length === 0) return [];
+  const asked = hosts.filter((host) => open.some((each) => lacks(host, each)));
+  return [`the output of \`${open.join("; ")}\`${asked.length === 0 ? "" : ` on ${namedAll(asked)}`}`];
+}
+
+/** A word in capitals stands for a value; that it was the right one is known only of output that the cause quotes. */
+function answers(piece: Piece, command: string, isQuoted: boolean): boolean {
+  if (/^ip (?:-br )?address$/.test(command)) return isWhole(piece, "address");
+  if (command === "ip route") return isWhole(piece, "route");
+  if (command === "ip rule") return isWhole(piece, "rule");
+  const wanted = command.split(" ");
+  const fits = (word: string, at: number): boolean =>
+    word === wanted[at] || (isQuoted && /^[A-Z][A-Z-]+$/.test(wanted[at] ?? ""));
+  return piece.command
+    .split(/ ?; ?/)
+    .map((each) => each.split(" "))
+    .some((words) => words.length === wanted.length && words.every(fits));
+}
+
+function askForState({ addresses, routes, policy, neighbours, pieces }: Evidence): readonly string[] {
+  const looks = { "ip address": addresses, "ip route": routes, "ip rule": policy, "ip neigh": neighbours };
+  const absent = Object.entries(looks).flatMap(([command, facts]) => (facts.length === 0 ? [command] : []));
+  const isJson = pieces.some(
+    ({ command, lines }) =>
+      /^ip\b.* -j/.test(command) && lines.some(({ text }) => /^[[{]/.test(text) && text !== "[]"),
+  );
+  return [
+    ...(isJson ? ["the output of `ip` without `-j`: its JSON is cut, or of a kind that is not read"] : []),
+    ...(absent.length === 0 ? [] : [`the output of ${namedAll(absent)} on both ends of what fails`]),
+  ];
+}
+
+function askForTraffic({ pieces }: Evidence, lost: readonly Symptom[]): readonly string[] {
+  const isAbsent = (pattern: RegExp): boolean => !pieces.some(({ command }) => pattern.test(command));
+  const lookups = lost
+    .filter(
+      ({ from, address }) =>
+        !pieces.some(({ host, command }) => host === from && command.endsWith(` get ${address}`)),
+    )
+    .slice(0, MAX_LOOKUPS)
+    .map(({ from, address }) => `the output of \`ip route get ${address}\` on ${namedAll([from])}`);
+  const probes = [
+    ...(lost.length === 0 && isAbsent(/^ping/) ? ["ping"] : []),
+    ...(isAbsent(/\btcpdump\b/) ? ["tcpdump -ni any"] : []),
+  ];
+  const logs = [
+    ...(isAbsent(/\bdmesg\b|\bjournalctl\b.* -\w*k\b/) ? ["`journalctl -k`"] : []),
+    ...(isAbsent(/\bjournalctl\b.*k3s/) ? ["the journal of k3s"] : []),
+  ];
+  return [
+    ...lookups,
+    ...(probes.length === 0 ? [] : [`the output of ${namedAll(probes)} while it fails, on both ends`]),
+    ...(logs.length === 0 ? [] : [`the output of ${logs.join(" and of ")} from when it began`]),
+  ];
+}
