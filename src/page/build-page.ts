@@ -52,10 +52,7 @@ function tellOutage(story: Story): readonly Section[] {
       label: "Timeline",
       blocks: hasTimes ? timeline : [blank("When did it begin, who noticed, what was tried?"), ...timeline],
     },
-    {
-      label: "Cause",
-      blocks: diagnosis === null ? [blank("What caused it? No diagnosis was given.")] : describeCause(story),
-    },
+    { label: "Cause", blocks: tellCause(story) },
     {
       label: "Evidence",
       blocks: [
@@ -68,6 +65,14 @@ function tellOutage(story: Story): readonly Section[] {
       blocks: done.length > 0 ? done : [blank("What ended it, and what keeps it from coming back?")],
     },
   ];
+}
+
+/** What a person has found stands before what the diagnosis says. */
+function tellCause(story: Story): readonly Block[] {
+  const [own, found] = [noted(story, "Cause"), describeCause(story)];
+  if (own.length > 0) return [...own, ...headed("What the diagnosis says", found)];
+  if (story.diagnosis === null) return [blank("What caused it? No diagnosis was given.")];
+  return story.cause === null ? [blank("What caused it?"), ...found] : found;
 }
 
 function tellChange(story: Story): readonly Section[] {

@@ -82,7 +82,11 @@ describe("pointsman report", () => {
     ],
     ["--watch events --notes latin", 9, "Expected text in UTF-8, found a character of another encoding."],
     ["--watch events --notes zoneless", 9, "Where: zoneless:2"],
-    ["--watch events --notes unheaded", 9, "Expected a known heading of notes above this text, found none."],
+    [
+      "--watch events --notes unheaded",
+      9,
+      "Expected a known heading of notes above this text, found `Thoughts`.",
+    ],
     [
       "--watch events --notes notes -o ./notes",
       64,

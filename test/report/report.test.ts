@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { openNetwork, type ReportRequest } from "#app/index.js";
@@ -196,6 +196,25 @@ describe("The report on a diagnosis", () => {
       "| `a2` | `ip addr del` |",
     ])
       expect(text).toContain(words);
+  });
+
+  const ofPaste = { schemaVersion: 1, causes: [], missing: ["the routes"], read: { lines: 9 } };
+
+  it("is on an outage where a paste shows no cause", () => {
+    const text = textOf({ diagnosis: save(folder, "paste.json", [ofPaste]) });
+    expect(text).toContain("Outage report");
+    expect(sectionsOf(text)).toContain("Impact");
+  });
+
+  it("puts a person's cause first, and names a heading that it does not know", () => {
+    const diagnosis = save(folder, "guess.json", [diagnosisOf("a2", ["line"])]);
+    const notes = join(folder, "cause.md");
+    writeFileSync(notes, "## Root cause\n\nA route of the VPN.\n");
+    const text = textOf({ diagnosis, notes });
+    expect(text).toContain("### Where\n\nA route of the VPN.");
+    expect(text).toContain("## Cause\n\nA route of the VPN.\n\n### What the diagnosis says");
+    writeFileSync(notes, "## Blame\n\nNobody.\n");
+    expect(() => textOf({ diagnosis, notes })).toThrow("found `Blame`");
   });
 
   it("says what is missing where there is no cause", () => {

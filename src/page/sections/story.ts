@@ -78,9 +78,11 @@ function findWay({ trouble, phases, hosts, cause, diagnosis, plan }: Omit<Story,
   return followFlow(flow, (gate?.first === 0 ? plan?.before : end) ?? null);
 }
 
-/** Whether the report looks back on something that went wrong. */
-export function isOutage({ diagnosis, alarms }: Story): boolean {
+/** Whether the report looks back on something that went wrong. Nobody pastes output for a diagnosis without that. */
+export function isOutage({ diagnosis, alarms, notes }: Story): boolean {
   return (
+    (diagnosis?.read?.lines ?? 0) > 0 ||
+    (notes?.items.get("Cause")?.length ?? 0) > 0 ||
     (diagnosis?.causes.length ?? 0) + (diagnosis?.symptoms.length ?? 0) > 0 ||
     alarms.some(({ raised }) => !raised.silenced)
   );

@@ -24,7 +24,7 @@ export function answerQuestions(story: Story): readonly Answer[] {
   return answers.filter(({ lines }) => lines.length > 0);
 }
 
-function notesOn({ notes }: Story, heading: "Summary" | "Resolution"): readonly string[] {
+function notesOn({ notes }: Story, heading: "Summary" | "Cause" | "Resolution"): readonly string[] {
   return (notes?.items.get(heading) ?? []).slice(0, 3);
 }
 
@@ -35,7 +35,8 @@ function whatHappened(story: Story): Answer {
     ...tellFlows(story),
     ...(story.way === null ? [] : [story.way.text]),
   ];
-  const seen = `The diagnosis found ${value(story.cause?.class ?? "")}. Nothing that was given says which flows fail.`;
+  const found = story.cause === null ? "" : `The diagnosis found ${value(story.cause.class)}. `;
+  const seen = `${found}Nothing that was given says which flows fail.`;
   return { label: "What happened", tone: "bad", lines: lines.length === 0 ? [seen] : lines };
 }
 
@@ -79,6 +80,16 @@ function locate({ text, failsAt, flow }: Way, story: Story): string {
 
 function where(story: Story): Answer {
   const { cause } = story;
+  const own = notesOn(story, "Cause");
+  if (own.length > 0) {
+    const found =
+      cause === null
+        ? []
+        : [
+            `The diagnosis names ${value(cause.class)}${cause.hosts.length === 0 ? "" : ` on ${someOf(cause.hosts)}`} as ${cause.sure}.`,
+          ];
+    return { label: "Where", tone: "bad", lines: [...own, ...found] };
+  }
   if (cause === null) return { label: "Where", tone: "open", lines: narrowDown(story) };
   const isCertain = cause.sure === "certain";
   const place = cause.hosts.length === 0 ? "no known host" : someOf(cause.hosts);
@@ -115,17 +126,29 @@ function whatIsDone(story: Story): Answer {
           `Is the plan safe for what works now? ${renderPlanVerdict(plan.plan)}${countCaveats(plan)}`,
         ]),
   ];
-  const next =
-    cause === null
-      ? "`pointsman diagnose` looks for the cause."
-      : `This decides the cause: ${value(cause.decide.command)}`;
   if (lines.length === 0)
-    return { label: "What is done about it", tone: "open", lines: ["No plan or run was given.", next] };
+    return {
+      label: "What is done about it",
+      tone: "open",
+      lines: ["No plan or run was given.", ...tellNext(story)],
+    };
   return {
     label: "What is done about it",
     tone: remains?.isCured === false ? "open" : (ending?.tone ?? "plain"),
     lines,
   };
+}
+
+/** How to find the cause, unless it is known. */
+function tellNext(story: Story): readonly string[] {
+  const { cause, diagnosis } = story;
+  if (cause?.sure === "certain" || notesOn(story, "Cause").length > 0) return [];
+  if (diagnosis === null) return ["`pointsman diagnose` looks for the cause."];
+  const { missing, read } = diagnosis;
+  // Of a paste, `missing` is the deciding command less what was pasted already.
+  if (cause === null || (read?.lines ?? 0) > 0)
+    return missing.slice(0, 1).map((each) => sentence(`Missing to know more: ${each}`));
+  return [`This decides the cause: ${value(cause.decide.command)}`];
 }
 
 /** Whether the plan expects the flows that fail to work after it. It says so only of flows that fail in its own start. */

@@ -1,5 +1,11 @@
 import type { z } from "zod";
 import { type Failure, failure } from "#model/index.js";
+import { value } from "../document/words.js";
+
+interface Headings {
+  readonly written: string | undefined;
+  readonly known: readonly string[];
+}
 
 /** The first thing that a schema has against a document. */
 export function describeMisfit({ issues: [issue] }: z.ZodError): string {
@@ -20,11 +26,15 @@ export const say = {
       where: `${path}:${line}`,
       hint: "Name the file with the events of `pointsman watch`, one JSON object on each line.",
     }),
-  unknownHeading: (path: string, line: number, known: readonly string[]): Failure =>
-    failure("unreadable", "Expected a known heading of notes above this text, found none.", {
-      where: `${path}:${line}`,
-      hint: `Put it below one of ${known.map((heading) => `\`## ${heading}\``).join(", ")}.`,
-    }),
+  unknownHeading: (path: string, line: number, { written, known }: Headings): Failure =>
+    failure(
+      "unreadable",
+      `Expected a known heading of notes above this text, found ${written === undefined ? "none" : value(written)}.`,
+      {
+        where: `${path}:${line}`,
+        hint: `Put it below one of ${known.map((heading) => `\`## ${heading}\``).join(", ")}.`,
+      },
+    ),
   notUnicode: (path: string, line: number): Failure =>
     failure("unreadable", "Expected text in UTF-8, found a character of another encoding.", {
       where: `${path}:${line}`,

@@ -28,6 +28,7 @@ const diagnosis = z.object({
   schemaVersion: z.literal(1),
   causes: z.array(cause),
   missing: z.array(z.string()),
+  read: z.object({ lines: z.number().optional() }).optional(),
   at: z.iso.datetime({ offset: true }).optional(),
   symptoms: z
     .array(

@@ -6,6 +6,7 @@ const HEADINGS = [
   "Summary",
   "Impact",
   "Timeline",
+  "Cause",
   "Resolution",
   "What went well",
   "What went wrong",
@@ -14,6 +15,12 @@ const HEADINGS = [
 
 /** What a person can write about. */
 export type NoteHeading = (typeof HEADINGS)[number];
+
+/** What people also call them, in small letters. */
+const OTHER_NAMES: ReadonlyMap<string, NoteHeading> = new Map([
+  ["root cause", "Cause"],
+  ["root causes", "Cause"],
+]);
 
 /** What only people know. */
 export interface Notes {
@@ -54,12 +61,14 @@ export function parseNotes(text: string, path: string): Result<Notes, Failure> {
 function readItems(lines: readonly string[], start: number, path: string): Result<readonly Item[], Failure> {
   const items: Item[] = [];
   let heading: NoteHeading | undefined;
+  let written: string | undefined;
   let open: Item | null = null;
   for (const [index, line] of [...lines.entries()].slice(start)) {
-    const named = /^#+\s+(.+)/.exec(line)?.[1]?.toLowerCase();
-    if (named !== undefined) heading = HEADINGS.find((each) => each.toLowerCase() === named);
+    const named = /^#+\s+(.+)/.exec(line)?.[1];
+    if (named !== undefined) [heading, written] = [findHeading(named), named];
     if (named !== undefined || line === "") open = null;
-    else if (heading === undefined) return err(say.unknownHeading(path, index + 1, HEADINGS));
+    else if (heading === undefined)
+      return err(say.unknownHeading(path, index + 1, { written, known: HEADINGS }));
     else if (continues(open, line)) open.text += ` ${line}`;
     else {
       open = { heading, line: index + 1, text: line.replace(ITEM, "") };
@@ -67,6 +76,11 @@ function readItems(lines: readonly string[], start: number, path: string): Resul
     }
   }
   return ok(items);
+}
+
+function findHeading(written: string): NoteHeading | undefined {
+  const name = written.toLowerCase().replace(/:$/, "");
+  return HEADINGS.find((each) => each.toLowerCase() === name) ?? OTHER_NAMES.get(name);
 }
 
 function continues(open: Item | null, line: string): open is Item {
