@@ -4,7 +4,6 @@ import {
   addItem,
   addLines,
   addPair,
-  dropItem,
   pairOf,
   type Splice,
   setScalar,
@@ -21,6 +20,7 @@ import {
 } from "./described.js";
 import { followNames } from "./follow-names.js";
 import { mergeComments } from "./merge-comments.js";
+import type { Removal } from "./remove-entries.js";
 import { renderInline, renderMap } from "./render-tree.js";
 
 /** One difference between the file and what was found. */
@@ -46,6 +46,8 @@ export interface FleetFindings {
 /** How a text is to be edited, and what that means. */
 export interface MergedFindings {
   readonly splices: readonly Splice[];
+  /** To be carried out after the splices. */
+  readonly removals: readonly Removal[];
   readonly changes: readonly FleetChange[];
 }
 
@@ -58,7 +60,7 @@ export function mergeFindings(file: YamlFile, { last, now }: FleetFindings): Mer
   const merging = new Merging(file, now);
   if (isMap(file.root)) merging.mergeMap(file.root, [], { last: before?.tree, now: now.tree });
   const comments = before === null ? [] : mergeComments(file, before.comments, now);
-  return { splices: [...comments, ...merging.splices], changes: merging.changes };
+  return { splices: [...comments, ...merging.splices], removals: merging.removals, changes: merging.changes };
 }
 
 interface Both<T extends Tree> {
@@ -70,6 +72,7 @@ interface Both<T extends Tree> {
 class Merging {
   readonly changes: FleetChange[] = [];
   readonly splices: Splice[] = [];
+  readonly removals: Removal[] = [];
   readonly #file: YamlFile;
   readonly #tree: YamlTree | null;
   readonly #comments: readonly TreeComment[];
@@ -97,13 +100,15 @@ class Merging {
       this.#replace(map, path, now);
       return;
     }
-    this.#add(map, path, Object.fromEntries(added));
+    const additions = this.#add(map, path, Object.fromEntries(added));
     for (const [key, value] of Object.entries(now)) {
       if (map.has(key)) this.#mergeKey(map, [...path, key], { last: last[key], now: value });
     }
     for (const [key, value] of Object.entries(last)) {
       if (now[key] === undefined && map.has(key)) this.#mergeGone(map, [...path, key], value);
     }
+    // A mapping ends where its last value does: what that value gains has to stand first.
+    this.splices.push(...additions);
   }
 
   /** A key that `<<` brings is a person's too. */
@@ -111,21 +116,19 @@ class Merging {
     return this.#tree !== null && nodeAt(this.#tree, path) !== null;
   }
 
-  #add(map: YAMLMap, path: readonly string[], added: TreeMap): void {
+  #add(map: YAMLMap, path: readonly string[], added: TreeMap): readonly Splice[] {
     const comments = this.#comments;
     const entries = Object.entries(added);
     const [first] = entries;
-    if (first === undefined) return;
+    if (first === undefined) return [];
     // The first key has a sign of its own; the others follow it as text.
     const inLine = renderInline(added)
       .slice("{ ".length, -" }".length)
       .slice(`${renderInline(first[0])}: `.length);
-    const splices =
-      map.flow === true
-        ? addPair(this.#file, map, first[0], inLine)
-        : addLines(this.#file, map, (indent) => renderMap(added, { path, indent, comments }));
-    this.splices.push(...splices);
     for (const [key, value] of entries) this.#note("added", [...path, key], { from: "", to: short(value) });
+    return map.flow === true
+      ? addPair(this.#file, map, first[0], inLine)
+      : addLines(this.#file, map, (indent) => renderMap(added, { path, indent, comments }));
   }
 
   /** Writes all of a mapping or list between brackets anew. */
@@ -150,7 +153,8 @@ class Merging {
     const words = { from: short(current), to: short(now) };
     const isOurs = last !== undefined && isSame(current, last);
     if (isOurs && isScalar(node) && !isTreeMap(now) && !isTreeList(now)) {
-      this.splices.push(...setScalar(this.#file, node, String(now)));
+      const text = node.type === "PLAIN" ? renderInline(now) : String(now);
+      this.splices.push(...setScalar(this.#file, node, text));
       this.#note("changed", path, words);
     } else if (isOurs || last === undefined || !isSame(last, now)) this.#note("kept", path, words);
   }
@@ -172,7 +176,7 @@ class Merging {
 
   #drop(map: YAMLMap, path: readonly string[], last: Tree): void {
     const pair = pairOf(map, path.at(-1) ?? "");
-    if (pair !== null) this.splices.push(...dropItem(this.#file, map, pair));
+    if (pair !== null) this.removals.push({ path: path.slice(0, -1), index: map.items.indexOf(pair) });
     this.#note("removed", path, { from: short(last), to: "" });
   }
 
@@ -197,7 +201,7 @@ class Merging {
     for (const item of last ?? []) {
       const index = current.findIndex((one) => keyOf(one) === keyOf(item));
       if (index === -1 || after.has(keyOf(item)) || !this.#isKnownNow(item)) continue;
-      this.splices.push(...dropItem(this.#file, list, list.items[index]));
+      this.removals.push({ path, index });
       this.#note("removed", path, { from: short(item), to: "" });
     }
   }

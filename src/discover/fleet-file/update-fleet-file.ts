@@ -6,6 +6,7 @@ import { err, ok, type Result } from "#model/index.js";
 import type { DescribedFleet } from "./described.js";
 import { type KnownFleet, readKnownFleet } from "./known-fleet.js";
 import { type FleetChange, mergeFindings, readMerged } from "./merge-fleet-file.js";
+import { removeEntries } from "./remove-entries.js";
 import { renderComment, renderMap } from "./render-tree.js";
 
 /** A fleet file that is to be written, and what is different in it. */
@@ -41,8 +42,8 @@ export function openFleetFile(text: string | null): Result<OpenFleetFile, string
     known: readKnownFleet(value),
     name: typeof name === "string" ? name : null,
     update: (now, last) => {
-      const { splices, changes } = mergeFindings(file, { last, now });
-      return { text: applySplices(text, splices) ?? text, changes };
+      const { splices, removals, changes } = mergeFindings(file, { last, now });
+      return { text: removeEntries(applySplices(text, splices) ?? text, removals), changes };
     },
   });
 }
