@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Failure, Result } from "#model/index.js";
 import { compareCopies, digestOf } from "./compare-copies.js";
+import { isSpoilt } from "./fleet-problems.js";
 import { type InitResult, initFleet } from "./init.js";
 
 let folder: string;
@@ -42,6 +43,21 @@ describe("initFleet", () => {
     expect(await init(["127.0.0.1:1"])).toMatchObject({
       error: { kind: "unreadable", where: expect.any(String) },
     });
+  });
+});
+
+describe("An update of the fleet file", () => {
+  const GOOD = "version: 1\nname: home\nhosts:\n  a: { role: other }\n";
+  const WRONG = GOOD.replace("other", "boss");
+
+  it.each([
+    ["that can be read", GOOD, GOOD, false],
+    ["that makes a fleet none", GOOD, WRONG, true],
+    ["that leaves a person's mistake", WRONG, WRONG, false],
+    ["that is no YAML any more", WRONG, "hosts: [\n", true],
+    ["that is the first", null, WRONG, false],
+  ])("%s is refused or not", (_, before, after, expected) => {
+    expect(isSpoilt(before, after)).toBe(expected);
   });
 });
 

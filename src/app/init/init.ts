@@ -15,13 +15,13 @@ import {
   renderExampleChange,
   renderSummary,
 } from "#discover/index.js";
-import { parseFleet } from "#formats/fleet/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
 import { FLEET_FILE, readNamedFile } from "#workspace/index.js";
 import { type CopiedFile, compareCopies, digestOf } from "./compare-copies.js";
 import { buildIsExported } from "./exported-routers.js";
 import { findFleet, type SearchResult } from "./find-fleet.js";
 import { readLastFindings, renderFindings } from "./findings.js";
+import { isSpoilt, problemsOf } from "./fleet-problems.js";
 import { openLogins } from "./logins.js";
 import { say } from "./messages.js";
 import { renderState } from "./render-state.js";
@@ -71,16 +71,21 @@ export async function initFleet(request: InitRequest): Promise<Result<InitResult
     const found = await findFleet({ logins, seeds: seeds.value, known: file.known, isExported, note });
     return found.fleet.hosts.length === 0
       ? err(say.nobodyAnswered(found.silent))
-      : ok(write(request, file, found));
+      : write(request, file, found);
   });
 }
 
-function openFile(folder: string): Result<OpenFleetFile, Failure> {
+interface FleetFile extends OpenFleetFile {
+  /** null: there is none yet. */
+  readonly text: string | null;
+}
+
+function openFile(folder: string): Result<FleetFile, Failure> {
   const path = join(folder, FLEET_FILE);
   const text = existsSync(path) ? readNamedFile(path, "fleet file") : ok(null);
   if (!text.ok) return text;
   const file = openFleetFile(text.value);
-  return file.ok ? file : err(say.badFleetFile(path, file.error));
+  return file.ok ? ok({ ...file.value, text: text.value }) : err(say.badFleetFile(path, file.error));
 }
 
 /** What the user named, once each, and then what the fleet file knows already. */
@@ -103,15 +108,21 @@ function findSeeds(
   return seeds.size === 0 ? err(say.noHosts()) : ok([...seeds.values()]);
 }
 
-function write({ folder, now }: InitRequest, file: OpenFleetFile, found: SearchResult): InitResult {
+function write(
+  { folder, now }: InitRequest,
+  file: FleetFile,
+  found: SearchResult,
+): Result<InitResult, Failure> {
   const last = readLastFindings(folder);
   const described = describeFleet(found.fleet, file.known, file.name ?? nameOf(folder));
   const { text, changes } = file.update(described, last?.fleet ?? null);
+  const problems = problemsOf(text);
+  if (isSpoilt(file.text, text)) return err(say.wouldSpoil(join(folder, FLEET_FILE), problems));
   const copies = copyFiles(found);
   const known = last?.digests ?? {};
   const { written, removed, notes } = compareCopies(folder, copies, known);
   const example = { path: EXAMPLE, text: exampleOf(found, described) };
-  const time = now.toISOString().replaceAll(/[-:]|\.\d+/g, "");
+  const snapshot = `snapshots/${now.toISOString().replaceAll(/[-:]|\.\d+/g, "")}`;
   const state = renderState(found, text);
   const digests = Object.fromEntries([...copies, example].map((one) => [one.path, digestOf(one.text)]));
   const states = Object.fromEntries(found.fleet.hosts.map((host) => [host.id, describeState(host)]));
@@ -120,10 +131,9 @@ function write({ folder, now }: InitRequest, file: OpenFleetFile, found: SearchR
     ...[...written, ...compareCopies(folder, [example], known).written].map(
       (copy) => [copy.path, copy.text] as const,
     ),
-    ...[...state].map(([path, content]) => [`snapshots/${time}/${path}`, content] as const),
-    [`snapshots/${time}/found.json`, renderFindings({ fleet: described, digests, states })],
+    ...[...state].map(([path, content]) => [`${snapshot}/${path}`, content] as const),
+    [`${snapshot}/found.json`, renderFindings({ fleet: described, digests, states })],
   ]);
-  const parsed = parseFleet(text, FLEET_FILE);
   const summary = renderSummary({
     found: found.fleet,
     described,
@@ -132,11 +142,11 @@ function write({ folder, now }: InitRequest, file: OpenFleetFile, found: SearchR
     copies: notes,
     states: compareStates(last?.states ?? {}, states),
     isFirst: last === null,
-    problems: parsed.ok ? [] : parsed.error.map(({ message, source }) => `${source?.line ?? 1}: ${message}`),
-    snapshot: `snapshots/${time}`,
+    problems,
+    snapshot,
   });
   const silences = found.silent.map(({ why }) => why);
-  return { files, removed, summary, snapshot: `snapshots/${time}`, isWhole: silences.length === 0, silences };
+  return ok({ files, removed, summary, snapshot, isWhole: silences.length === 0, silences });
 }
 
 function exampleOf({ fleet }: SearchResult, { tree }: DescribedFleet): string {

@@ -32,6 +32,16 @@ export const say = {
       where: path,
       hint: "Correct it, or put it aside: `init` then writes a new one. Nothing was written.",
     }),
+  wouldSpoil: (path: string, problems: readonly string[]): Failure =>
+    failure(
+      "unreadable",
+      "Expected a fleet file that can still be read with what was found, found that it could not. Nothing was written.",
+      {
+        where: path,
+        hint: "Run `pointsman init HOST` in an empty folder, and copy what is new from the file that it writes there.",
+        more: problems.map((problem) => `the updated file, line ${problem}`),
+      },
+    ),
 } as const;
 
 function loginHint(why: string): string {
