@@ -1,5 +1,5 @@
 import { formatIPv4, formatPrefix } from "#ip/index.js";
-import type { HostId } from "#model/index.js";
+import type { HostId, HostRole } from "#model/index.js";
 import { cablesOf } from "./cables.js";
 import { chooseConfiguration } from "./choose-configuration.js";
 import { describeDevice, noteOfDevice } from "./describe-device.js";
@@ -15,6 +15,7 @@ import {
 } from "./fleet-file/described.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundFleet, FoundHost } from "./found.js";
+import { findMissedNodes, type MissedNode } from "./missed-nodes.js";
 import { nameGroups } from "./name-groups.js";
 import { platformOf, roleOf } from "./platform.js";
 
@@ -33,7 +34,10 @@ export function describeFleet(found: FoundFleet, known: KnownFleet, name: string
     known: known.clusters,
     names: ({ distribution }) => nameOfCluster(distribution),
   });
-  const hosts = found.hosts.map((host) => [host.id, describeHost(host, members.has(host.id))] as const);
+  const hosts = found.hosts.map(
+    (host) => [host.id, describeHost(host, roleOf(host, members.has(host.id), found.hosts))] as const,
+  );
+  const missed = findMissedNodes(found.hosts, clusters);
   return {
     tree: compact({
       version: 1,
@@ -50,7 +54,7 @@ export function describeFleet(found: FoundFleet, known: KnownFleet, name: string
       clusters: unlessEmpty(mapTrees(named, describeCluster)),
     }),
     comments: [
-      ...found.hosts.flatMap(notesOfHost),
+      ...found.hosts.flatMap((host) => notesOfHost(host, missed)),
       ...found.devices.map((one) => ({ path: ["hosts", one.id], text: noteOfDevice(one) })),
       ...(wiring.notes.length > 0 ? [{ path: ["segments"], text: wiring.notes.join("\n") }] : []),
       ...[...named].flatMap(([key, cluster]) => notesOfCluster(key, cluster)),
@@ -71,10 +75,10 @@ export function copyOf(host: HostId, path: string): string {
   return `hosts/${host}${path}`;
 }
 
-function describeHost(host: FoundHost, isMember: boolean): TreeMap {
+function describeHost(host: FoundHost, role: HostRole): TreeMap {
   const { files } = chooseConfiguration(host.survey);
   return compact({
-    role: roleOf(host, isMember),
+    role,
     os: platformOf(host.survey),
     ssh: host.ssh ?? undefined,
     configuration:
@@ -102,12 +106,16 @@ function sysctlsOf({ state, survey }: FoundHost): TreeMap {
   );
 }
 
-function notesOfHost({ id, survey, state }: FoundHost): readonly TreeComment[] {
+function notesOfHost(
+  { id, survey, state }: FoundHost,
+  missed: readonly MissedNode[],
+): readonly TreeComment[] {
   const { notes } = chooseConfiguration(survey);
   const unplugged = cablesOf(state, survey).filter(({ hasCarrier }) => !hasCarrier);
   const words =
     unplugged.length === 0 ? [] : [`Without a cable now: ${unplugged.map(({ name }) => name).join(", ")}.`];
-  const text = [...notes, ...words].join("\n");
+  const cluster = missed.flatMap((one) => (one.id === id ? [one.text] : []));
+  const text = [...notes, ...words, ...cluster].join("\n");
   return text === "" ? [] : [{ path: ["hosts", id], text }];
 }
 

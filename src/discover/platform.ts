@@ -19,15 +19,18 @@ export function platformOf({ os, isProxmox }: HostSurvey): OperatingSystem {
 }
 
 /** What a host is for: a member of a cluster, a hypervisor, a router, or something else. */
-export function roleOf(host: FoundHost, isMember: boolean): HostRole {
+export function roleOf(host: FoundHost, isMember: boolean, hosts: readonly FoundHost[]): HostRole {
   if (isMember) return "node";
   if (host.survey.isProxmox) return "hypervisor";
-  return isRouter(host) ? "router" : "other";
+  return isRouter(host, hosts) ? "router" : "other";
 }
 
-/** It forwards between networks of two links, and is no hypervisor or node, which forward for their guests. */
-function isRouter({ survey, state }: FoundHost): boolean {
+/** It forwards for hosts that have it as their gateway, or between two links with a way out, and is no hypervisor or node, which forward for their guests. */
+function isRouter({ survey, state }: FoundHost, hosts: readonly FoundHost[]): boolean {
   if (survey.os === "openwrt") return true;
   const links = new Set(state.addresses.filter(({ scope }) => scope === "global").map(({ link }) => link));
-  return state.sysctls.get("ip_forward") === 1 && links.size > 1 && state.routes.some(isDefaultRoute);
+  if (state.sysctls.get("ip_forward") !== 1) return false;
+  const ways = hosts.flatMap((host) => host.state.routes.filter(isDefaultRoute));
+  const isGateway = ways.some(({ gateway }) => state.addresses.some(({ ip }) => ip === gateway));
+  return isGateway || (links.size > 1 && state.routes.some(isDefaultRoute));
 }

@@ -4,6 +4,7 @@ import { type FoundCluster, findClusters } from "./find-clusters.js";
 import type { DescribedFleet } from "./fleet-file/described.js";
 import type { FleetChange } from "./fleet-file/merge-fleet-file.js";
 import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
+import { findMissedNodes } from "./missed-nodes.js";
 import { platformOf } from "./platform.js";
 import { shortReason } from "./short-reason.js";
 
@@ -30,9 +31,14 @@ export function renderSummary(summary: Summary): string {
   const copies = summary.copies.filter(({ kind }) => !isFirst || kind === "kept");
   const isSame = !isFirst && changes.length + copies.length + states.length === 0;
   const guesses = described.comments.length;
+  const clusters = findClusters(found);
   const lines = [
     ...table([...found.hosts.map(hostRow), ...found.devices.map(deviceRow)]),
-    ...findClusters(found).map(clusterLine),
+    ...clusters.map(clusterLine),
+    ...section(
+      "In no cluster",
+      findMissedNodes(found.hosts, clusters).map(({ id, text }) => `${id}: ${text}`),
+    ),
     ...section(
       "Not reached",
       silent.map(({ name, why }) => `${name}: ${why}`),

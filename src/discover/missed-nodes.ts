@@ -1,0 +1,35 @@
+import type { HostId } from "#model/index.js";
+import type { FoundCluster } from "./find-clusters.js";
+import type { FoundHost } from "./found.js";
+
+/** A host with the files of k3s or RKE2 that is in no cluster that was found. */
+export interface MissedNode {
+  readonly id: HostId;
+  /** What is the matter and what to do, in words. */
+  readonly text: string;
+}
+
+/** Finds them: a server that is still starting lists no nodes, and an agent never does. */
+export function findMissedNodes(
+  hosts: readonly FoundHost[],
+  clusters: readonly FoundCluster[],
+): readonly MissedNode[] {
+  const members = new Set(
+    clusters.flatMap(({ servers, agents }) => [...servers, ...agents].map(({ host }) => host)),
+  );
+  return hosts.flatMap(({ id, survey }) => {
+    const paths = [...survey.files.keys(), ...survey.unread];
+    const product = PRODUCTS.find(([, pattern]) => paths.some((path) => pattern.test(path)))?.[0];
+    return product === undefined || members.has(id) ? [] : [{ id, text: say.noNodes(product) }];
+  });
+}
+
+const PRODUCTS: readonly (readonly [string, RegExp])[] = [
+  ["RKE2", /^\/etc\/rancher\/rke2\//],
+  ["k3s", /^\/etc\/(?:rancher\/k3s\/|systemd\/system\/k3s)/],
+];
+
+const say = {
+  noNodes: (product: string): string =>
+    `${product} is installed but gave no nodes. Run \`pointsman init\` again when it has started, or name a server that runs.`,
+} as const;
