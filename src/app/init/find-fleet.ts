@@ -93,7 +93,7 @@ export async function findFleet(request: SearchRequest): Promise<SearchResult> {
       await withPins(logins, search.machines),
       strangers().map((one) => ({
         ...one,
-        why: isTalos(one, search.machines) ? say.talos : (why.get(one.mac) ?? say.notAsked),
+        why: isTalos(one, search.machines) ? say.talos : (why.get(one.mac) ?? say.notAsked(one.mayBeAsked)),
       })),
     ),
     silent: namesOf(seeds, silent),

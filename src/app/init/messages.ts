@@ -7,7 +7,10 @@ export const say = {
     `${count === 1 ? "1 host pings" : `${count} hosts ping`} the neighbours in ${count === 1 ? "its" : "their"} own tables ...`,
   noSurvey: "its answer was cut off",
   noWay: "there is no way to it",
-  notAsked: "it was not asked: its address is not in a private network.",
+  notAsked: (isLate: boolean): string =>
+    isLate
+      ? "it was not asked: only a neighbour knew of it. The next `init` asks it."
+      : "it was not asked: its address is not in a private network.",
   talos: "it runs Talos, which has no SSH; a person changes its network with `talosctl`.",
   noHosts: (): Failure =>
     failure("usage", "Expected hosts to ask, found none, and no `pointsman.yaml` here that names some.", {
