@@ -39,6 +39,8 @@ export interface SystemdHost extends AnyHost {
   readonly init: string | null;
   /** Where its SSH server is reached from the operator's namespace, or null where nobody shall. */
   readonly address: string | null;
+  /** All addresses at which ssh knows its key; missing: `address` alone. */
+  readonly keyAddresses?: readonly string[];
   /** Further names of it in the SSH configuration, such as `nl-k8s-01.lan`. */
   readonly sshNames: readonly string[];
 }

@@ -27,7 +27,9 @@ export async function makeKeys(specification: LabSpecification, folder: string):
   for (const [index, host] of hosts.entries()) {
     const key = await makeKey(join(folder, `host-${index}`), "");
     filesOf.set(host.id, [...hostFiles(key, operator.public), ...authorities]);
-    known.push(`${aliasOf(host, index)} ${key.public}`);
+    // `init` asks the neighbours that it finds by address.
+    const addresses = host.keyAddresses ?? (host.address === null ? [] : [host.address]);
+    known.push(`${[aliasOf(host, index), ...addresses].join(",")} ${key.public}`);
   }
   writeFileSync(join(folder, "known_hosts"), known.join(""), { mode: 0o600 });
   const configuration = join(folder, "config");

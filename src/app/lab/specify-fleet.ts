@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { formatIPv4 } from "#ip/index.js";
 import { ensureRoot, type LabHost, type LabSpecification, platformFiles, rootKindOf } from "#lab/index.js";
 import {
   err,
@@ -59,6 +60,7 @@ async function bootedHost(given: FleetNetwork, fleetHost: FleetHost, state: Host
     init: null,
     files: platformFiles(platformHostOf(given, fleetHost)),
     address: reachAddress(state),
+    keyAddresses: state.addresses.flatMap(({ ip, scope }) => (scope === "global" ? [formatIPv4(ip)] : [])),
     sshNames: sshName(fleetHost),
   };
 }
