@@ -11,7 +11,6 @@ import { configurationFiles, fleetText } from "./fleet.js";
 import { LEASED, leaseServer } from "./lease.js";
 import { liveRules } from "./live-rules.js";
 import { NODES } from "./nodes.js";
-import { LISTENER } from "./stand-ins.js";
 
 type Words = readonly [string, ...string[]];
 
@@ -44,17 +43,13 @@ export class HomeLab {
     await this.on("node-2", "ping -c 1 10.7.0.50");
   }
 
-  /** Gives a node the packet filters of a live one, and a port that its kubelet would have. */
+  /** Gives a node the packet filters of a live one. */
   async #furnish(name: string): Promise<void> {
     const unit = NODES[name]?.isServer === true ? "k3s" : "k3s-agent";
     const script = `
-cat > /usr/local/lib/listen.py <<'END OF FILE'
-${LISTENER}
-END OF FILE
 iptables-nft-restore <<'END OF FILE' || exit 1
 ${liveRules(name)}
 END OF FILE
-systemd-run --quiet --unit=kubelet-port python3 /usr/local/lib/listen.py 10250
 # Ends when etcd has a leader and the pod network is there.
 timeout 300 systemctl start ${unit} || {
   journalctl --quiet --lines 20 --unit ${unit} >&2
