@@ -110,7 +110,8 @@ function findStated(evidence: Evidence): readonly Stated[] {
     .slice(0, MAX_PAIRS);
 }
 
-const NO_SEGMENT = /\b(?:routes?|routed|allowed.?ips|vpn|wireguard|wg\d+|tun\d+|tailscale|docker\d*|pool)\b/i;
+const NO_SEGMENT =
+  /\b(?:routes?|routed(?! (?:vlan|segment|subnet))|allowed.?ips|vpn|wireguard|wg\d+|tun\d+|tailscale|docker\d*|pool)\b/i;
 
 /** Without the networks that a person calls something else, such as a route. */
 function segmentsIn({ text, piece }: Line): readonly Prefix[] {
