@@ -12,7 +12,7 @@ export const keepalived: Check = {
       ),
       script: "! grep -qsx keepalived /proc/[0-9]*/comm || echo runs",
       what: "Whether keepalived runs",
-      kind: "one whose addresses change",
+      kind: "one that loses an address",
       well: say.keepalivedWell,
       judge: (host, { stdout }) =>
         stdout.trim() === "runs" ? [warning(say.keepalived(host), say.keepalivedHint)] : [],

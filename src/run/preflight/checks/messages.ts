@@ -73,7 +73,7 @@ export const say = {
   sshAddress: (host: string, addresses: readonly string[]): string =>
     `The SSH server of \`${host}\` listens only on \`${addresses.join("`, `")}\`, which the change takes away: nobody could log in after it.`,
   sshAddressHint: "Take `ListenAddress` out of its sshd_config, and start it again.",
-  keepalivedWell: "keepalived runs on no host whose addresses change.",
+  keepalivedWell: "keepalived runs on no host that loses an address.",
   keepalived: (host: string): string =>
     `keepalived on \`${host}\` gives its virtual addresses up when its source address changes, even if only the prefix length changes.`,
   keepalivedHint: "Expect them to be silent for one election: 4 s with `advert_int 1`.",
