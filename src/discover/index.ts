@@ -15,6 +15,7 @@ export { renderExampleChange } from "./example-change.js";
 export { isNode } from "./find-clusters.js";
 export { addressesToAsk, findStrangers, isSameMachine, type Seen, type Stranger } from "./find-neighbours.js";
 export type { DescribedFleet, TreeMap } from "./fleet-file/described.js";
+export { keepAbsent } from "./fleet-file/keep-absent.js";
 export type { FleetChange } from "./fleet-file/merge-fleet-file.js";
 export { type OpenFleetFile, openFleetFile } from "./fleet-file/update-fleet-file.js";
 export type { FoundDevice, FoundFleet, FoundHost } from "./found.js";

@@ -15,6 +15,8 @@ export interface Summary {
   /** In the fleet file; empty where it is new. */
   readonly changes: readonly FleetChange[];
   readonly silent: readonly { readonly name: string; readonly why: string }[];
+  /** What to do about hosts of the fleet file that gave no login. */
+  readonly hints?: readonly string[];
   readonly copies: readonly { readonly kind: FleetChange["kind"]; readonly path: string }[];
   /** Addresses and routes that are new or gone since the last run. */
   readonly states: readonly string[];
@@ -43,7 +45,9 @@ export function renderSummary(summary: Summary): string {
       "Not reached",
       silent.map(({ name, why }) => `${name}: ${why}`),
     ),
+    ...section("Without a login this time", summary.hints ?? []),
     ...section("In pointsman.yaml", changes.map(changeLine)),
+    ...section("Still named as devices", found.hosts.filter(hasDeviceName).map(renameLine)),
     ...section(
       "Files of hosts",
       copies.map(
@@ -73,6 +77,14 @@ function hasUnknownKey({ why }: FoundDevice): boolean {
 function keyLine({ id, addresses }: FoundDevice): string {
   const [first] = addresses;
   return `${id}${first === undefined ? "" : ` (${formatIPv4(first.ip)})`}: connect once by hand, or run this again with --accept-new-host-keys`;
+}
+
+function hasDeviceName({ id }: FoundHost): boolean {
+  return /^device(?:-\d+){4}$/.test(id);
+}
+
+function renameLine({ id }: FoundHost): string {
+  return `${id}: to rename it, replace the name everywhere in pointsman.yaml, run this again, and delete hosts/${id}/`;
 }
 
 type Row = readonly [name: string, what: string, how: string];

@@ -8,6 +8,8 @@ import {
   type Destination,
   describeFleet,
   describeState,
+  type FleetChange,
+  keepAbsent,
   maskSecrets,
   type OpenFleetFile,
   openFleetFile,
@@ -25,6 +27,7 @@ import { isSpoilt, problemsOf } from "./fleet-problems.js";
 import { openLogins } from "./logins.js";
 import { say } from "./messages.js";
 import { renderState } from "./render-state.js";
+import { setSilentHostsAside } from "./silent-hosts.js";
 
 /** What `init` is asked to do. */
 export interface InitRequest {
@@ -80,7 +83,8 @@ interface FleetFile extends OpenFleetFile {
   readonly text: string | null;
 }
 
-function openFile(folder: string): Result<FleetFile, Failure> {
+/** Opens the fleet file of a folder, which need not have one yet. */
+export function openFile(folder: string): Result<FleetFile, Failure> {
   const path = join(folder, FLEET_FILE);
   const text = existsSync(path) ? readNamedFile(path, "fleet file") : ok(null);
   if (!text.ok) return text;
@@ -108,24 +112,32 @@ function findSeeds(
   return seeds.size === 0 ? err(say.noHosts()) : ok([...seeds.values()]);
 }
 
-function write(
-  { folder, now }: InitRequest,
+/** What is to be written and said of a search. */
+export function write(
+  { folder, now }: Pick<InitRequest, "folder" | "now">,
   file: FleetFile,
   found: SearchResult,
 ): Result<InitResult, Failure> {
   const last = readLastFindings(folder);
-  const described = describeFleet(found.fleet, file.known, file.name ?? nameOf(folder));
+  const { fleet, hints } = setSilentHostsAside(found.fleet, file.known);
+  const fresh = describeFleet(fleet, file.known, file.name ?? nameOf(folder));
+  const { described, absent } = keepAbsent(fresh, last?.fleet ?? null, file.known);
   const { text, changes } = file.update(described, last?.fleet ?? null);
   const problems = problemsOf(text);
   if (isSpoilt(file.text, text)) return err(say.wouldSpoil(join(folder, FLEET_FILE), problems));
   const copies = copyFiles(found);
   const known = last?.digests ?? {};
   const { written, removed, notes } = compareCopies(folder, copies, known);
-  const example = { path: EXAMPLE, text: exampleOf(found, described) };
+  const example = { path: EXAMPLE, text: exampleOf(found, fresh) };
   const snapshot = `snapshots/${now.toISOString().replaceAll(/[-:]|\.\d+/g, "")}`;
   const state = renderState(found, text);
-  const digests = Object.fromEntries([...copies, example].map((one) => [one.path, digestOf(one.text)]));
-  const states = Object.fromEntries(found.fleet.hosts.map((host) => [host.id, describeState(host)]));
+  // What is known of a host outlives a run in which it is silent.
+  const digests = Object.fromEntries([
+    ...Object.entries(known).filter(([path]) => !removed.includes(path)),
+    ...[...copies, example].map((one) => [one.path, digestOf(one.text)] as const),
+  ]);
+  const seen = Object.fromEntries(fleet.hosts.map((host) => [host.id, describeState(host)]));
+  const states = { ...last?.states, ...seen };
   const files = new Map([
     [FLEET_FILE, text],
     ...[...written, ...compareCopies(folder, [example], known).written].map(
@@ -135,10 +147,11 @@ function write(
     [`${snapshot}/found.json`, renderFindings({ fleet: described, digests, states })],
   ]);
   const summary = renderSummary({
-    found: found.fleet,
+    found: fleet,
     described,
-    changes: file.known.hosts.length === 0 ? [] : changes,
+    changes: file.known.hosts.length === 0 ? [] : [...changes, ...absent.map(asMissing)],
     silent: found.silent,
+    hints,
     copies: notes,
     states: compareStates(last?.states ?? {}, states),
     isFirst: last === null,
@@ -147,6 +160,10 @@ function write(
   });
   const silences = found.silent.map(({ why }) => why);
   return ok({ files, removed, summary, snapshot, isWhole: silences.length === 0, silences });
+}
+
+function asMissing(host: string): FleetChange {
+  return { kind: "missing", path: ["hosts", host], from: "", to: "" };
 }
 
 function exampleOf({ fleet }: SearchResult, { tree }: DescribedFleet): string {

@@ -12,6 +12,10 @@ export const say = {
       ? "it was not asked: only a neighbour knew of it. The next `init` asks it."
       : "it was not asked: its address is not in a private network.",
   talos: "it runs Talos, which has no SSH; a person changes its network with `talosctl`.",
+  stays: (name: string, ssh: string, seenAt: readonly string[]): string =>
+    `${name} stays as it is. \`${ssh}\` may still lead to its old address${seenAt.length === 0 ? "" : `; its neighbours see it at ${seenAt.join(", ")}`}.`,
+  updateNames:
+    "If so, update DNS, /etc/hosts, your SSH configuration or `ssh:` in pointsman.yaml, and run `pointsman init` again.",
   noHosts: (): Failure =>
     failure("usage", "Expected hosts to ask, found none, and no `pointsman.yaml` here that names some.", {
       hint: "Name one that you can log in to, such as `pointsman init root@node-1`. The cluster's other nodes are found from there.",
@@ -53,5 +57,5 @@ function loginHint(why: string): string {
     return "Compare the key with the one on the host's console. `--accept-new-host-keys` accepts unknown keys, on a network that you trust; a changed one has to be removed first: `ssh-keygen -R HOST`.";
   if (topic === "the-login-is-refused")
     return "Put your key on the host (`ssh-copy-id USER@HOST`) or into your agent (`ssh-add`), or name another user.";
-  return "Try `ssh -o BatchMode=yes HOST` by hand. Talos has no SSH: name another host, and its nodes become devices.";
+  return "Try `ssh -o BatchMode=yes HOST` by hand. After a renumbering, its name may still lead to its old address. Talos has no SSH: name another host, and its nodes become devices.";
 }

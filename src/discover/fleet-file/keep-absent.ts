@@ -1,0 +1,83 @@
+import { type DescribedFleet, isTreeList, isTreeMap, type Tree, type TreeMap } from "./described.js";
+import { followNames } from "./follow-names.js";
+import type { KnownFleet } from "./known-fleet.js";
+
+/** Findings that still have the hosts which were not found this time. */
+export interface KeptFindings {
+  readonly described: DescribedFleet;
+  /** The hosts of the fleet file whose earlier findings stand in for new ones. */
+  readonly absent: readonly string[];
+}
+
+/**
+ * Adds what was found last time of the hosts of the fleet file that are absent now: their entries, ports and clusters. Silence says nothing new
+ * of a host, and the next run must still tell what `init` wrote from what a person did.
+ */
+export function keepAbsent(
+  now: DescribedFleet,
+  before: DescribedFleet | null,
+  known: KnownFleet,
+): KeptFindings {
+  if (before === null) return { described: now, absent: [] };
+  const named = known.hosts.map(({ name, macs }) => [name, { macs: Object.fromEntries(macs.entries()) }]);
+  const last = followNames(before, { hosts: Object.fromEntries(named) });
+  const [had, has] = [mapOf(last.tree["hosts"]), mapOf(now.tree["hosts"])];
+  const absent = known.hosts.map(({ name }) => name).filter((name) => name in had && !(name in has));
+  if (absent.length === 0) return { described: now, absent };
+  const isAbsent = (item: Tree): boolean => absent.includes(hostOf(item));
+  const groups = (key: string): TreeMap => keepGroups(mapOf(now.tree[key]), mapOf(last.tree[key]), isAbsent);
+  const [segments, clusters] = [groups("segments"), groups("clusters")];
+  const members = new Set(Object.values(clusters).flatMap(itemsOf).map(hostOf));
+  // An agent is known as a node only by its servers.
+  const present = Object.entries(has).map(([name, host]) => [
+    name,
+    members.has(name) ? { ...mapOf(host), role: "node" } : host,
+  ]);
+  const hosts = Object.fromEntries([...present, ...absent.map((name) => [name, mapOf(had[name])])]);
+  const tree: Record<string, Tree> = { ...now.tree, hosts };
+  for (const [key, kept] of Object.entries({ segments, clusters }))
+    if (Object.keys(kept).length > 0) tree[key] = { ...mapOf(tree[key]), ...kept };
+  const isKept = ({ path: [top, name = ""] }: DescribedFleet["comments"][number]): boolean =>
+    top === "hosts" ? absent.includes(name) : top === "clusters" && name in clusters;
+  const comments = [...now.comments.filter((one) => !isKept(one)), ...last.comments.filter(isKept)];
+  return { described: { tree, comments }, absent };
+}
+
+/** The segments or clusters that had an absent host, each with it in its old place. */
+function keepGroups(now: TreeMap, last: TreeMap, isAbsent: (item: Tree) => boolean): TreeMap {
+  const groups = Object.entries(last).filter(([, group]) => itemsOf(group).some(isAbsent));
+  return Object.fromEntries(
+    groups.map(([name, group]) => {
+      const found = mapOf(now[name]);
+      const lists = Object.entries(mapOf(group)).flatMap(([key, list]) => {
+        if (!isTreeList(list)) return [];
+        const fresh = found[key];
+        const isUntold = key !== "ports" && now[name] === undefined;
+        return [[key, isUntold ? list : keepItems(isTreeList(fresh) ? fresh : [], list, isAbsent)] as const];
+      });
+      return [name, { ...mapOf(group), ...found, ...Object.fromEntries(lists) }];
+    }),
+  );
+}
+
+function keepItems(
+  now: readonly Tree[],
+  last: readonly Tree[],
+  isAbsent: (item: Tree) => boolean,
+): readonly Tree[] {
+  const items = [...now];
+  for (const [index, item] of last.entries()) if (isAbsent(item)) items.splice(index, 0, item);
+  return items;
+}
+
+function itemsOf(group: Tree): readonly Tree[] {
+  return Object.values(mapOf(group)).flatMap((list) => (isTreeList(list) ? list : []));
+}
+
+function hostOf(item: Tree): string {
+  return String(isTreeMap(item) ? item["host"] : item);
+}
+
+function mapOf(tree: Tree | undefined): TreeMap {
+  return isTreeMap(tree) ? tree : {};
+}
