@@ -89,6 +89,22 @@ describe("a change file that states what a second router forwards", () => {
   });
 });
 
+describe("a change to a gateway that nobody has", () => {
+  it("is told to give somebody that address, and not to let flows end", () => {
+    const { outcome, wayOut } = planned(planChangeFile(home("")));
+    expect(outcome).toMatchObject({
+      kind: "refused",
+      findings: [
+        {
+          rule: "next-hop-unowned",
+          wayOut: expect.stringMatching(/^Give the router that address first.*`routers:`/),
+        },
+      ],
+    });
+    expect(wayOut).toBeNull();
+  });
+});
+
 describe("what the second router is not stated to forward", () => {
   const kindOf = (files: Files): string => planned(planChangeFile(files)).outcome.kind;
 

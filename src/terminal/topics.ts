@@ -61,7 +61,7 @@ function topicOfIssue({ code, concerns, hint }: Issue): Topic {
 export function topicOfNoPlan({ result, findings, flows }: NoPlanView): Topic {
   switch (result) {
     case "refused":
-      if (findings.length > 0) return "a-check-refuses-the-target";
+      if (findings.some(({ rule }) => rule !== "next-hop-unowned")) return "a-check-refuses-the-target";
       return flows.length > 0 ? "the-target-breaks-flows" : "the-change-is-refused";
     case "impossible":
       return "no-order-is-safe";

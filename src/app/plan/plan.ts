@@ -35,6 +35,7 @@ import {
   findRewiredSwitch,
   findStepCaveats,
   findUnknownRules,
+  findUnownedHops,
   isOpen,
   withTriedAdvice,
 } from "#review/index.js";
@@ -117,10 +118,11 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
     ...(outcome.kind === "proved" ? findMeasuredCaveats(measured, before, intent) : []),
     ...stepCaveats(outcome, intent, files),
   ];
+  const hops = findUnownedHops(outcome, checked);
   const result = {
-    ...{ outcome, checked, assumptions, caveats, badState },
-    wayOut: freeBroken(outcome, before, after, search),
-    ...{ before, after },
+    outcome: outcome.kind === "refused" ? { ...outcome, findings: [...outcome.findings, ...hops] } : outcome,
+    ...{ checked, assumptions, caveats, badState, before, after },
+    wayOut: hops.length > 0 ? null : freeBroken(outcome, before, after, search),
   };
   return ok({ ...result, file: fileOf(request, result, files) });
 }

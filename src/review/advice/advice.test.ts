@@ -90,20 +90,27 @@ describe("a plan that ends flows", () => {
     ...change({}, tree("forgotten-leg")),
   };
 
+  const fleet = readFileSync(join(folder, "pointsman.yaml"), "utf8");
+
+  it("names the next hop that nobody has, where that is new, and frees nothing", () => {
+    const { outcome, wayOut } = planFiles({ ...files, "pointsman.yaml": fleet });
+    expect(outcome).toMatchObject({ kind: "refused", findings: [{ rule: "next-hop-unowned" }] });
+    expect(wayOut).toBeNull();
+  });
+
   it("comes with the invariants that let them end, and with these in the fleet file it is proved", () => {
-    const { "pointsman.yaml": _, ...sides } = files;
-    const fleet = readFileSync(join(folder, "pointsman.yaml"), "utf8");
+    // The operator keeps its way out, and cannot send to the old subnet any more.
+    const before = tree("before");
+    const interfaces = `${before["operator/interfaces"]?.trimEnd()}\n    up ip route add blackhole 10.10.0.0/29\n`;
+    const sides = change(before, { ...before, "operator/interfaces": interfaces });
     const refused = planFiles({ ...sides, "pointsman.yaml": fleet });
     expect(refused.outcome.kind).toBe("refused");
-    expect(refused.wayOut?.split("\n")).toEqual([
-      "invariants:",
-      ...["s1", "s2", "s3", "a1", "a2"].flatMap((host) =>
-        ["10.10.0.254", "10.30.0.254", "10.30.0.90"].map(
-          (to) =>
-            `  - { flow: { from: ${host}, to: ${to}/32 }, expect: free, why: may end with this change }`,
-        ),
-      ),
-    ]);
+    expect(refused.wayOut?.split("\n")).toEqual(
+      expect.arrayContaining([
+        "invariants:",
+        "  - { flow: { from: operator, to: 10.10.0.1/32 }, expect: free, why: may end with this change }",
+      ]),
+    );
     const freed = planFiles({ ...sides, "pointsman.yaml": `${fleet}\n${refused.wayOut}\n` });
     expect(freed.outcome.kind).toBe("proved");
     expect(freed.caveats.map(({ kind }) => kind)).toContain("freed");
