@@ -27,7 +27,12 @@ for (const command of COMMANDS) {
   if (code !== 0) process.exit(code);
 }
 process.stdout.write(`
-The page of the incident says what happened, where, and what the plan does. Open it in a browser:
+That was a real outage: a half-done change of prefix from /16 to /8 left packets in a loop. The findings above are its
+traces, and the plan takes the nodes back to /16, proved for every state on the way. No host was asked or changed.
+
+For your own cluster, \`bin/pointsman init root@NODE\` writes the fleet file; it changes no host either.
+
+The page of the incident says what happened, where, and what the plan mends and leaves. Open it in a browser:
 
   ${join(ROOT, EXAMPLE, OUT, "incident.html")}
 

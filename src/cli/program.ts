@@ -41,6 +41,7 @@ export function buildProgram(
     })
     .exitOverride()
     .addHelpText("after", EXIT_CODES);
+  registerInit(program, context);
   registerCollect(program, context);
   registerCheck(program, context);
   registerTrace(program, context);
@@ -61,7 +62,6 @@ export function buildProgram(
   registerResume(program, context);
   registerRollback(program, context);
   registerUninstall(program, context);
-  registerInit(program, context);
   registerLab(program, context);
   registerCompletion(program, context);
   return program;
