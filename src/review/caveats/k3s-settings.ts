@@ -35,7 +35,7 @@ export function findSettingCaveats(
       (restarted.has(host) && followsAddresses({ host, flag, value: young.get(flag) }, after));
     for (const flag of new Set([...old.keys(), ...young.keys()])) {
       const change = describeChange(flag, old.get(flag), young.get(flag));
-      if (change === null || isCovered(flag)) continue;
+      if (change === null || (isCovered(flag) && !hasOtherPort(flag, old, young))) continue;
       const unit = after.snapshot.hosts.get(host)?.owners?.service ?? unitOf(after.fleet, host, k3s);
       const known = found.get(`${change} ${unit}`);
       if (known !== undefined) known.hosts.push(host);
@@ -55,6 +55,12 @@ export function findSettingCaveats(
       ? caveat.harmless(hosts, change, restart, what.text)
       : caveat.setting(hosts, change, restart, what.text);
   });
+}
+
+/** Whether `--server` gets a port that is neither its old one nor that of k3s: nobody has said that something listens there. */
+function hasOtherPort(flag: string, ...sides: readonly ReadonlyMap<string, string>[]): boolean {
+  const [old, young] = sides.map((flags) => /:(\d+)\/?$/.exec(flags.get(flag) ?? "")?.[1]);
+  return flag === "server" && young !== undefined && young !== old && !["6443", "9345"].includes(young);
 }
 
 /** The plan has the restarts for it. Where the name in a URL leads nobody has looked. */
