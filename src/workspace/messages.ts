@@ -156,6 +156,10 @@ export const say = {
       where: folder,
       hint: "List the revisions with `git log --oneline` and `git branch --all`.",
     }),
+  noPlannedChange: (path: string): Failure =>
+    failure("usage", `Expected the change file \`${path}\` that the plan was made from, found none.`, {
+      hint: "Get it from the plan's author, and put it at that path.",
+    }),
   noOwnFleet: (name: string, tree: string): Failure =>
     failure("usage", `Expected the fleet file \`${name}\` in \`${tree}\`, found none.`, {
       hint: "Leave out `--own-fleets` until both sides have one.",

@@ -9,6 +9,7 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
+import { say } from "./messages.js";
 import { edit } from "./open-change.js";
 import { openTree, placeOfTree } from "./tree-reference.js";
 
@@ -30,7 +31,10 @@ export function isChangeFile({ fleetFile, to }: Pick<PlannedTree, "fleetFile" | 
 /** The files that a plan leads to: a tree, or the edits of a change file, made anew. */
 export function openPlannedTree(planned: PlannedTree): Result<ConfigurationTree, Failure> {
   const { fleetFile, from, to, start } = planned;
-  if (!isChangeFile(planned)) return openTree(fleetFile, to);
+  if (!isChangeFile(planned)) {
+    const tree = openTree(fleetFile, to);
+    return tree.ok || !/\.ya?ml$/.test(to) ? tree : err(say.noPlannedChange(to));
+  }
   const change = placeOfTree(fleetFile, to);
   const live = start === undefined ? {} : { live: start };
   const edited = edit({ from: { kind: "fleet", file: fleetFile, tree: from }, change, ...live });

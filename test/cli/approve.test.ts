@@ -147,7 +147,9 @@ describe("The approver of a plan", () => {
   it("reads the digest, the commit and what is not checked in the text of `prove`", async () => {
     const { code, stdout } = await run("prove", "plan.json");
     expect(code).toBe(0);
-    expect(stdout).toContain(`Commit ${commit} (git:HEAD)\nDigest ${JSON.parse(stored()).digest}\n`);
+    expect(stdout).toContain(
+      `Planned at commit ${commit} (git:HEAD)\nDigest ${JSON.parse(stored()).digest}\n`,
+    );
     expect(stdout).toContain("the 2 files that it writes: `--fleet FILE` compares them with a checkout");
     expect(stdout).not.toContain("omits");
   });
@@ -205,6 +207,14 @@ describe("A checkout", () => {
     reseal(stored().replace(JSON.parse(stored()).files[1][end], "0".repeat(64)));
     const { code, stdout } = await run("prove", "edited.json", ...FLEET, "--json");
     expect([code, JSON.parse(stdout).staleFiles]).toEqual([7, [{ host: "n2", path: "n2/50-lan.yaml" }]]);
+  });
+
+  it("is asked for the change file that it lacks", async () => {
+    rmSync(join(folder, "change.yaml"));
+    const { code, stderr } = await run("prove", "plan.json", ...FLEET);
+    writeFileSync(join(folder, "change.yaml"), FILES["change.yaml"]);
+    expect(code).toBe(64);
+    expect(stderr).toContain("Expected the change file `change.yaml` that the plan was made from");
   });
 
   it.each([true, false])("is stale after an edit (committed: %s), and each verb says so", async (commits) => {

@@ -77,7 +77,7 @@ describe("A plan for a pull request", () => {
     expect((await plan()).stdout).not.toContain("Refused");
   });
 
-  it("ends with 3 under `--strict` only where the effect on the cluster is unknown", async () => {
+  it("ends with 3 under `--strict` where the effect on the cluster is unknown", async () => {
     appendFileSync(
       join(folder, "s1", "10-lan.network"),
       "[Route]\nDestination=10.7.0.0/16\nGateway=10.10.0.1\n",
@@ -88,6 +88,22 @@ describe("A plan for a pull request", () => {
     const { code, stderr } = await plan("--strict", "--detailed-exitcode");
     expect(code).toBe(3);
     expect(stderr).toContain("Refused by `--strict`");
+  });
+
+  it("is refused by `--strict` for a gateway that nobody has", async () => {
+    replace("a1/10-lan.network", "Gateway=10.10.0.1", "Gateway=10.10.0.254");
+    expect((await plan()).code).toBe(0);
+    const { code, stderr } = await plan("--strict");
+    expect(code).toBe(3);
+    expect(stderr).toContain("Refused by `--strict`: the change brings the warning `next-hop-unowned`.");
+  });
+
+  it("does not vouch for the cluster where a node is to join at another port", async () => {
+    replace("a1/config.yaml", ":6443", ":6433");
+    const { code, stdout } = await plan("--strict");
+    expect(code).toBe(3);
+    expect(stdout).toContain(":6433");
+    expect(stdout).not.toContain("the cluster keeps running");
   });
 
   it("reads each side with its own fleet file under `--own-fleets`", async () => {

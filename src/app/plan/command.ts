@@ -83,7 +83,7 @@ export function registerPlan(program: Command, context: CommandContext): void {
       "if there is no plan, write a script that shows why in network namespaces",
     )
     .option("--override-check", "plan although a check refuses the target")
-    .option("--strict", "exit with 3 also if the plan's effect on the cluster is unknown")
+    .option("--strict", "exit with 3 also for a new warning, or an unknown effect on the cluster")
     .option("--detailed-exitcode", "exit with 2 when the plan has changes")
     .addHelpText("after", EXAMPLES)
     .action((options: PlanOptions) => runPlan(options, context));
@@ -115,6 +115,7 @@ async function runPlan(given: PlanOptions, context: CommandContext): Promise<voi
     context.exitWith(EXIT.refused);
     return;
   }
+  chooseExitCode(result.file, options, context);
   await writeWitnessScript(options, result, context);
   const file = options.output === undefined && options.json !== true ? "" : renderPlanFile(result.file);
   if (options.output !== undefined) await context.print([file], options.output);
@@ -130,14 +131,20 @@ async function runPlan(given: PlanOptions, context: CommandContext): Promise<voi
       null,
     );
   }
-  chooseExitCode(result.file, options, context);
 }
 
 function chooseExitCode(file: PlanFile, options: PlanOptions, context: CommandContext): void {
-  if (options.strict === true && !isClusterJudged(file)) {
-    context.note("Refused by `--strict`: what becomes of the cluster is unknown.\n");
+  const doubt = options.strict === true ? findDoubt(file) : null;
+  if (doubt !== null) {
+    context.note(`Refused by \`--strict\`: ${doubt}.\n\n`);
     context.exitWith(EXIT.refused);
   } else if (options.detailedExitcode === true && file.result === "proved") context.exitWith(EXIT.hasChanges);
+}
+
+function findDoubt(file: PlanFile): string | null {
+  if (!isClusterJudged(file)) return "what becomes of the cluster is unknown";
+  const warning = file.findings?.find(({ severity }) => severity !== "note");
+  return warning === undefined ? null : `the change brings the ${warning.severity} \`${warning.rule}\``;
 }
 
 /** Why there is no plan. What else the checks have to say of the target stands below: it may be the reason. */

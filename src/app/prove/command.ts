@@ -44,7 +44,8 @@ export function registerProve(program: Command, context: CommandContext): void {
 async function runProve(path: string, options: ProveOptions, context: CommandContext): Promise<void> {
   const result = orFail(withProgress(context, "Proving each phase again", () => prove(path, options.fleet)));
   const text = options.json === true ? proofJson(result) : proofText(path, result, context);
-  await context.print([text], null);
+  const stale = options.json === true ? null : describeStaleFiles(result.checkout ?? []);
+  await context.print([stale === null ? "" : `${context.styleFor(null).red(stale)}\n\n`, text], null);
   if (result.reproof.kind !== "proved") seeEntries(["a-plan-file-does-not-hold"], options, context);
   context.exitWith(exitCode(result));
 }
@@ -87,7 +88,7 @@ function proofText(path: string, result: ProveResult, context: CommandContext): 
   }
 }
 
-/** What an approver has to know beside the proof; the digest is last, or the warning that the checkout has other files. */
+/** What an approver has to know beside the proof; the digest is last. */
 function besideProof({ plan, caveats, omitted, checkout }: ProveResult, style: TextStyle): readonly string[] {
   const lines = caveats.map(
     (each) => `  - ${each.message}${omitted.includes(each) ? " (The file omits this.)" : ""}`,
@@ -101,14 +102,17 @@ function besideProof({ plan, caveats, omitted, checkout }: ProveResult, style: T
       ? [`the ${files} that it writes: \`--fleet FILE\` compares them with a checkout`]
       : []),
   ];
+  const findings = (plan.findings ?? []).map(({ severity, message }) => `  - ${severity}: ${message}`);
   return [
+    ...(findings.length === 0 ? [] : [[style.bold("The change brings:"), ...findings].join("\n")]),
     ...(lines.length === 0 ? [] : [[style.bold(`${CAVEATS_ARE}:`), ...lines].join("\n")]),
     [style.bold("Taken from the file, and not checked:"), ...unchecked.map((line) => `  - ${line}`)].join(
       "\n",
     ),
-    ...(checkout === null || stale !== null ? [] : [`The checkout fits the ${files} that the plan writes.`]),
+    ...(checkout === null || stale !== null
+      ? []
+      : [`The checkout fits the ${files} that the plan writes; its other files are not compared.`]),
     [...commitLines(plan), `Digest ${plan.digest}`].join("\n"),
-    ...(stale === null ? [] : [style.red(stale)]),
   ];
 }
 
