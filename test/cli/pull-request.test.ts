@@ -106,6 +106,11 @@ describe("A plan for a pull request", () => {
     expect(stdout).not.toContain("the cluster keeps running");
   });
 
+  it("names the mistyped key beside the error that follows from it", async () => {
+    replace("a1/10-lan.network", "Gateway=", "Gatway=");
+    expect(await plan()).toMatchObject({ code: 3, stdout: expect.stringContaining("Gatway") });
+  });
+
   it("reads each side with its own fleet file under `--own-fleets`", async () => {
     cpSync(join(folder, "s2"), join(folder, "moved"), { recursive: true });
     replace("pointsman.yaml", "s2/", "moved/");

@@ -157,7 +157,8 @@ async function printNoPlan(options: PlanOptions, result: PlanResult, context: Co
   const style = context.styleFor(null);
   const { findings: ofTarget, measured } = result.checked;
   const hasFindings = none.findings.length === 0 && ofTarget.length + measured.length > 0;
-  const findings = hasFindings ? [`\n${renderFindings(result).trimEnd()}\n`] : [];
+  const listed = hasFindings ? renderFindings(result) : renderNewWarnings(result, none);
+  const findings = listed === "" ? [] : [`\n${listed.trimEnd()}\n`];
   const last = context.isWatched ? [`\n${renderNoPlanVerdict(none, style)}\n`] : [];
   const hasOthers = options.strategy !== "auto" && none.result === "gave-up";
   const next = hasOthers ? [`\n${ONE_STRATEGY}\n`] : [];
@@ -247,6 +248,15 @@ function renderFindings({ checked: { findings, newFindings, measured } }: PlanRe
           brought.has(each) ? "" : " (already there today)",
         );
   return `${now}${target}`;
+}
+
+/** A mistyped key is only a warning, and the error that follows from it stands in another file. */
+function renderNewWarnings({ checked }: PlanResult, none: NoPlanView): string {
+  const told = new Set(none.findings.map(({ message }) => message));
+  const warnings = checked.newFindings.filter(
+    ({ severity, message }) => severity === "warning" && !told.has(message),
+  );
+  return warnings.length === 0 ? "" : listFindings("Warnings that the change brings too", warnings);
 }
 
 function listFindings(
