@@ -150,3 +150,8 @@ function smallestCover(networks: readonly Prefix[]): Prefix | null {
   }
   return cover;
 }
+
+/** The host part of `--server https://10.10.0.2:6443`. */
+export function endpointOf({ k3s }: MemberView): string | null {
+  return /^(?:https?:\/\/)?([^:/]+)/.exec(k3s?.server ?? "")?.[1] ?? null;
+}

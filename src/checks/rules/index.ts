@@ -23,6 +23,7 @@ export { flannelLinkAmbiguous } from "./flannel-link-ambiguous.js";
 export { flannelLinkMissing } from "./flannel-link-missing.js";
 export { forwardDropsPods } from "./forward-drops-pods.js";
 export { hostGwAcrossSegments } from "./host-gw-across-segments.js";
+export { joinAddressUnowned } from "./join-address-unowned.js";
 export { loop } from "./loop.js";
 export { measuredDiffers } from "./measured-differs.js";
 export { mtuDiffers } from "./mtu-differs.js";

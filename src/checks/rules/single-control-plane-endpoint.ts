@@ -1,6 +1,6 @@
 import { broadcastOf, contains, formatIPv4, type IPv4, ipv4, parseIPv4, prefix } from "#ip/index.js";
 import { grouped, nodeAddressOf } from "#model/index.js";
-import { type ClusterView, clustersOf, type MemberView } from "../facts/cluster-view.js";
+import { type ClusterView, clustersOf, endpointOf, type MemberView } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { type Advice, type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -25,11 +25,6 @@ function check(input: CheckInput): readonly Found[] {
       })),
     );
   });
-}
-
-/** The host part of `--server https://10.10.0.2:6443`. */
-function endpointOf({ k3s }: MemberView): string | null {
-  return /^(?:https?:\/\/)?([^:/]+)/.exec(k3s?.server ?? "")?.[1] ?? null;
 }
 
 function checkEndpoint(
