@@ -52,7 +52,9 @@ function quickRounds(mutant, traced) {
     .flatMap((tests) => {
       const file = tests[0]?.file;
       const hits = tests.filter(({ reached }) => reached.includes(mutant.id)).length;
-      if (file === undefined || isLab(file) || (hits === 0 && !isConstant)) return [];
+      // A host that stands in a folder has no /etc in which probes are found.
+      const mayReach = isConstant || (mutant.area === "host" && file?.startsWith("test/host-program/"));
+      if (file === undefined || isLab(file) || (hits === 0 && !mayReach)) return [];
       const seconds = secondsOf(tests.slice(1)) + 0.2;
       return { file, seconds, worth: (Math.sqrt(hits + 0.1) * nearness(file, mutant.file)) / (seconds + 1) };
     })
