@@ -35,7 +35,6 @@ export {
   type ReachOptions,
   readReach,
   readSelection,
-  stateFolder,
 } from "./run/run-options.js";
 export { addWatchOptions, readCommand, readWebhook, type WatchOptions } from "./run/watch-options.js";
 export { printReport, Watch } from "./run/watch-run.js";
@@ -49,6 +48,7 @@ export {
   readSource,
   type SourceOptions,
 } from "./source-options.js";
+export { stateFolder } from "./state-folder.js";
 export { terminalOf } from "./terminal.js";
 export { terminalText } from "./terminal-text.js";
 export {

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { JOURNAL, listRuns } from "#run/index.js";
 import { type FoundSource, findWorkingState, type LiveSource, loadFleet } from "#workspace/index.js";
 import type { CommandContext } from "./context.js";
-import { stateFolder } from "./run/run-options.js";
+import { stateFolder } from "./state-folder.js";
 
 /** Says what a verb has taken by itself, and warns where a run has worked on the hosts since that state was collected. */
 export function noteTaken({ source, taken }: FoundSource, context: CommandContext): void {

@@ -1,8 +1,7 @@
-import { homedir } from "node:os";
-import { join } from "node:path";
 import { type Command, Option } from "commander";
 import type { NamedReach, RunSelection } from "#run/index.js";
 import { usageFailure } from "../command-failure.js";
+import { stateFolder } from "../state-folder.js";
 
 /** What says which runs are meant and how hosts are reached; the same for all verbs of a run. */
 export interface ReachOptions {
@@ -41,13 +40,6 @@ export function readReach({ sshConfig, lab }: ReachOptions): NamedReach | null {
   }
   if (lab !== undefined) return { kind: "lab", name: lab };
   return sshConfig === undefined ? null : { kind: "ssh", configFile: sshConfig };
-}
-
-/** Where runs are kept: the base directory specification's place for what outlives a program and is no configuration. */
-export function stateFolder({ state }: ReachOptions): string {
-  if (state !== undefined) return state;
-  const base = process.env["XDG_STATE_HOME"] ?? "";
-  return join(base === "" ? join(homedir(), ".local", "state") : base, "pointsman");
 }
 
 /** Which run is meant. */

@@ -6,11 +6,11 @@ import type { RunSurroundings } from "#run/index.js";
 import type { CommandContext } from "../context.js";
 import { EXIT } from "../exit-code.js";
 import { seeEntries } from "../see-entries.js";
+import { stateFolder } from "../state-folder.js";
 import type { Terminal } from "../terminal.js";
 import { topicsOfRun } from "../topics.js";
 import { type EventStream, openEventStream } from "./event-stream.js";
 import { openProgress, type Progress } from "./progress.js";
-import { stateFolder } from "./run-options.js";
 import { readHooks, readWebhook, refuseTwoOutputs, type WatchOptions } from "./watch-options.js";
 import { TerminalWishes } from "./wishes.js";
 

@@ -1,8 +1,8 @@
 import { formatIPv4 } from "#ip/index.js";
 import { grouped } from "#model/index.js";
-import type { Symptom } from "../diagnosis.js";
-import type { Evidence } from "./evidence.js";
-import { ownerOf } from "./owners.js";
+import type { Symptom } from "./diagnosis.js";
+import type { Evidence } from "./paste/evidence.js";
+import { ownerOf } from "./paste/owners.js";
 
 const MAX_SYMPTOMS = 400;
 

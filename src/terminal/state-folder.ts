@@ -1,0 +1,9 @@
+import { homedir } from "node:os";
+import { join } from "node:path";
+
+/** Where runs are kept: the base directory specification's place for what outlives a program and is no configuration. */
+export function stateFolder({ state }: { readonly state?: string }): string {
+  if (state !== undefined) return state;
+  const base = process.env["XDG_STATE_HOME"] ?? "";
+  return join(base === "" ? join(homedir(), ".local", "state") : base, "pointsman");
+}
