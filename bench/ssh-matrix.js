@@ -2,11 +2,12 @@ import { spawnSync } from "node:child_process";
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
+import { PEERS, runPeer } from "./parts/peers.js";
 import "./typescript/register.js";
 
 /**
  * B5 and B6: the pairs of a fleet over SSH as `verify` measures them, each host a network namespace with an OpenSSH server of its own. `cold`
- * opens all sessions and measures, `warm` measures over those that are open; `pssh` does the same with `parallel-ssh` and `fping`, warm over
+ * opens all sessions and measures, `warm` measures over those that are open; `pssh`, `ansible` and a shell `loop` do the same with `fping`, warm over
  * connections that OpenSSH keeps open. They take turns, so that all have the same share of a busy machine. `all` is every way of asking: small
  * and full-size packets, and the TCP ports between the nodes of a cluster of three servers. `oneDead` is the first matrix after a host lost its cable. Needs root; servers and clients share
  * this machine.
@@ -73,23 +74,6 @@ async function measureAll(reach, pairs) {
 }
 
 /**
- * One `fping` on each host by `parallel-ssh`, with the configuration of ssh and what stands in a file beside it.
- *
- * @param {Fleet} fleet
- * @param {string} hosts
- * @param {string} config
- */
-function runPssh(fleet, hosts, config) {
-  const addresses = [...new Set(fleet.cells.map(({ to }) => to))];
-  const [program, ...words] = [...fleet.prefix, "parallel-ssh"];
-  const ping = `fping -C 1 -q -i 1 ${addresses.join(" ")}`;
-  const options = ["-h", hosts, "-p", String(fleet.size), "-t", "60", "-x", `-F ${config}`, "-i", ping];
-  const done = spawnSync(program, [...words, ...options], { encoding: "utf8", maxBuffer: 2 ** 26 });
-  const answers = done.stdout.match(/ : [\d.]+$/gm)?.length ?? 0;
-  if (answers !== fleet.size ** 2) throw new Error(`pssh: ${answers} answers\n${done.stderr.slice(0, 500)}`);
-}
-
-/**
  * Has every host listen on the ports of a cluster. What this gives ends them.
  *
  * @param {Fleet} fleet
@@ -117,32 +101,38 @@ async function measure(size) {
   const folder = mkdtempSync(join(tmpdir(), "pointsman-pssh-"));
   const hosts = join(folder, "hosts");
   const warmConfig = join(folder, "config");
-  writeFileSync(hosts, [...new Set(fleet.cells.map(({ to }) => `${to}\n`))].join(""));
+  const addresses = [...new Set(fleet.cells.map(({ to }) => to))];
+  writeFileSync(hosts, addresses.map((address) => `${address}\n`).join(""));
   const keep = `Host *\n  ControlMaster auto\n  ControlPath ${folder}/%h\n  ControlPersist 120\n`;
   writeFileSync(warmConfig, `${keep}Include ${fleet.configFile}\n`);
-  const hasPssh = spawnSync("parallel-ssh", ["--version"]).status === 0;
+  const task = { prefix: fleet.prefix, addresses, hosts };
   const small = pairsOf(fleet, [{ kind: "echo" }]);
   /** @type {Record<string, number[]>} */
-  const times = { coldMs: [], psshColdMs: [], warmMs: [], psshWarmMs: [] };
+  const times = {};
+  const note = async (/** @type {string} */ name, /** @type {() => unknown} */ work) => {
+    times[name] = [...(times[name] ?? []), await timed(work)];
+  };
   const warm = fleet.reach();
   let endListeners = () => {};
   try {
     await measureAll(warm, small);
-    if (hasPssh) runPssh(fleet, hosts, warmConfig);
+    runPeer("loop", { ...task, config: warmConfig });
     for (let round = 0; round < ROUNDS; round++) {
-      times["warmMs"]?.push(await timed(() => measureAll(warm, small)));
-      if (hasPssh) times["psshWarmMs"]?.push(await timed(() => runPssh(fleet, hosts, warmConfig)));
+      await note("warmMs", () => measureAll(warm, small));
+      for (const peer of PEERS)
+        await note(`${peer}WarmMs`, () => runPeer(peer, { ...task, config: warmConfig }));
       const cold = fleet.reach();
-      times["coldMs"]?.push(await timed(() => measureAll(cold, small)));
+      await note("coldMs", () => measureAll(cold, small));
       await cold.close();
-      if (hasPssh) times["psshColdMs"]?.push(await timed(() => runPssh(fleet, hosts, fleet.configFile)));
+      for (const peer of PEERS)
+        await note(`${peer}ColdMs`, () => runPeer(peer, { ...task, config: fleet.configFile }));
     }
     const hasEveryWay = size <= EVERY_WAY_UP_TO;
     if (hasEveryWay) endListeners = await listen(fleet, warm);
     const all = hasEveryWay ? await measureEveryWay(fleet, warm) : null;
     await fleet.cut(size);
     const oneDeadMs = await timed(() => measurePairs(sessionsOf(warm), small));
-    const spreads = Object.entries(times).filter(([, own]) => own.length > 0);
+    const spreads = Object.entries(times);
     return {
       hosts: size,
       cells: small.length,
@@ -152,8 +142,7 @@ async function measure(size) {
     };
   } finally {
     endListeners();
-    for (const to of new Set(fleet.cells.map((cell) => cell.to)))
-      if (hasPssh) spawnSync("ssh", ["-F", warmConfig, "-O", "exit", to]);
+    for (const to of addresses) spawnSync("ssh", ["-F", warmConfig, "-O", "exit", to]);
     await warm.close();
     await fleet.remove();
     rmSync(folder, { recursive: true, force: true });
