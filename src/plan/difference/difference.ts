@@ -28,7 +28,7 @@ import {
   ruleIdentity,
   staticFdb,
 } from "./sameness.js";
-import { sysctlKeys, sysctlValue } from "./sysctl-value.js";
+import { changeSysctls } from "./sysctl-operations.js";
 import { changesOfVrfs } from "./vrf-changes.js";
 
 /** The operations that turn one host into another, with every state on the way. */
@@ -275,23 +275,6 @@ function removeLinks(state: Host, after: Host): readonly Operation[] {
     if (wanted === null || isOtherType(link, wanted)) return [{ kind: "link-delete", link: link.name }];
     return link.isUp && !wanted.isUp ? [{ kind: "link-down", link: link.name }] : [];
   });
-}
-
-/** Sysctls whose larger value drops or refuses more: they are raised last and lowered first. */
-const RESTRICTIVE = /\.(?:rp_filter|arp_ignore|arp_announce|arp_filter)$/;
-
-function changeSysctls(state: Host, after: Host, when: "loosen" | "tighten"): readonly Operation[] {
-  return sysctlKeys(state, after).flatMap((key): readonly Operation[] => {
-    const [old, value] = [sysctlValue(state, key), sysctlValue(after, key)];
-    if (old === value) return [];
-    const isLoosening = RESTRICTIVE.test(key) ? strictness(key, value) < strictness(key, old) : value > old;
-    return isLoosening === (when === "loosen") ? [{ kind: "sysctl", key, value }] : [];
-  });
-}
-
-/** Of the values of `rp_filter` 1 is the strict one and 2 the loose one; Documentation/networking/ip-sysctl.rst. */
-function strictness(key: string, value: number): number {
-  return key.endsWith(".rp_filter") && value > 0 ? 3 - value : value;
 }
 
 function missing<T>(have: readonly T[], want: readonly T[], identity: (item: T) => string): readonly T[] {
