@@ -6,8 +6,7 @@ import { say } from "./messages.js";
 /** No file says which host holds a cluster's virtual address: where a packet comes as far as to ask for it, its fate is unknown. */
 export function doubtVip({ fleet, booted }: Network, flow: FlowResult): FlowResult {
   const last = flow.hops.at(-1);
-  const isAsked = last?.rule === "no neighbour" && last.why.includes(`asking for \`${flow.to}\``);
-  if (!isAsked || booted !== undefined || flow.verdicts.join() !== "lost") return flow;
+  if (last?.unanswered !== flow.to || booted !== undefined || flow.verdicts.join() !== "lost") return flow;
   const cluster = fleet?.clusters.find(({ vip }) => vip !== null && formatIPv4(vip) === flow.to);
   if (cluster === undefined) return flow;
   const why = say.vipOfFiles(flow.to, cluster.name);

@@ -59,7 +59,7 @@ function describe(input: CheckInput, failed: Group<FailedFlow>): Found {
 /** The route whose next hop does not answer. For a packet in a tunnel, or a reply, it is not the route to the flow's address. */
 function routeToSilent(input: CheckInput, { drop, to }: FailedFlow): Route | undefined {
   const leadsThere = ({ link, gateway }: Route): boolean =>
-    link === drop.link && gateway !== null && drop.why.includes(`asking for \`${formatIPv4(gateway)}\``);
+    link === drop.link && gateway !== null && formatIPv4(gateway) === drop.unanswered;
   const routes = [
     unicastRoute(input, drop.host, to) ?? [],
     input.snapshot.hosts.get(drop.host)?.routes ?? [],

@@ -75,6 +75,7 @@ describe("resolveNeighbour", () => {
     expect(asked?.walk.hops?.at(-1)).toMatchObject({
       rule: "no neighbour",
       why: "nobody answered `10.0.0.1` asking for `10.0.0.9`",
+      unanswered: "10.0.0.9",
     });
   });
 

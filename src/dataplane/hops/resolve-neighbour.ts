@@ -3,6 +3,7 @@ import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import { type ArpAnswer, answerArp, arpSender } from "../routing/arp-answer.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
+import type { Hop } from "../walk/explanation.js";
 import type { Held } from "../walk/held.js";
 import {
   cachedMac,
@@ -68,7 +69,7 @@ function askArp(walk: Walk, egress: Egress): Resolution {
   const domain = domainOf(walk, host, link.name);
   const own = domain === null ? null : ownLeg(domain, host, link);
   if (domain === null || own === null)
-    return failed(walk, egress, `\`${link.name}\` is down or has no carrier`);
+    return failed(walk, egress, { why: `\`${link.name}\` is down or has no carrier` });
   if (domain.unknown !== null) return { kind: "unknown", why: domain.unknown };
   const sender = arpSender(stateOf(walk, host), link, nextHop, egress.packetSource);
   sendBroadcast(walk, domain, own);
@@ -109,7 +110,8 @@ function chooseAnswer(walk: Walk, egress: Egress, { answers, domain, sender }: H
     const tenant = walk.world.owners.has(nextHop) ? undefined : findTenant(walk, domain, host);
     if (tenant !== undefined)
       return { kind: "unknown", why: `\`${tenant}\` may have \`${asked}\` by a lease` };
-    return failed(walk, egress, `nobody answered \`${formatIPv4(sender)}\` asking for \`${asked}\``);
+    const why = `nobody answered \`${formatIPv4(sender)}\` asking for \`${asked}\``;
+    return failed(walk, egress, { why, unanswered: asked });
   }
   describeAnswer(walk, egress, chosen, macs.length);
   learn(walk, host, link.name, { ip: nextHop, mac });
@@ -200,12 +202,12 @@ function candidates(walk: Walk, target: IPv4): Iterable<number> {
   return walk.world.proxies.length === 0 ? owners : new Set([...owners, ...walk.world.proxies]);
 }
 
-function failed(walk: Walk, egress: Egress, why: string): Resolution {
+function failed(walk: Walk, egress: Egress, cause: Pick<Hop, "why" | "unanswered">): Resolution {
   note(walk, egress.host, {
     link: egress.link.name,
     decision: "drop",
     rule: "no neighbour",
-    why,
+    ...cause,
   });
   return { kind: "failed" };
 }

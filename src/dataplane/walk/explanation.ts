@@ -8,6 +8,8 @@ export interface Hop {
   readonly decision: "send" | "resolve" | "receive" | "forward" | "translate" | "accept" | "drop" | "unknown";
   readonly rule: string;
   readonly why: string;
+  /** The address that the host asked for on its link, where nobody answered. */
+  readonly unanswered?: string;
   /** Where a rule or policy of a packet filter decided: its place, and the packet as it saw it. */
   readonly filter?: FilterHop;
 }
