@@ -2,6 +2,8 @@ import { join } from "node:path";
 import { type PlanFile, plan } from "#app/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import type { Snapshot } from "#model/index.js";
+import { buildPlanFile, type ChangedFile, renderPlanFile } from "#plan-file/index.js";
+import { findPlan } from "#planning/index.js";
 import { withFiles } from "./plan-files.js";
 
 /** The plan file of a change between two networks of no fleet file, as `plan` makes it; null where there is no plan. */
@@ -22,4 +24,15 @@ export function planBetween(before: Snapshot, after: Snapshot): PlanFile | null 
     if (!made.ok) throw new Error(made.error.message);
     return made.value.file;
   });
+}
+
+/** The text of a live plan between two networks in memory, which writes `files` of the folder `to`. */
+export function renderLivePlan(
+  ends: { readonly before: Snapshot; readonly after: Snapshot },
+  target: { readonly to: string; readonly files: readonly ChangedFile[] },
+): string {
+  const outcome = findPlan({ ...ends, clusters: [], operator: null, invariants: [], strategies: ["live"] });
+  if (outcome.kind !== "proved") throw new Error(outcome.kind);
+  const context = { version: "0.0.0", fleet: null, from: "before", assumptions: [] };
+  return renderPlanFile(buildPlanFile(outcome, { ...context, ...ends, ...target }));
 }

@@ -3,8 +3,6 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { err, hostId, ok, type Snapshot, TOPICS, type Topic } from "#model/index.js";
-import { buildPlanFile, renderPlanFile } from "#plan-file/index.js";
-import { findPlan } from "#planning/index.js";
 import { PLAIN, renderRunText, renderVerifyText } from "#report/index.js";
 import { type RunOutcome, rollbackRun, runProgram } from "#rollout/index.js";
 import { type OpenedHosts, PREFLIGHT_CHECKS } from "#run/index.js";
@@ -20,6 +18,7 @@ import { openLocalReach } from "#transport/index.js";
 import { expectPairs, judgePairs } from "#verify/index.js";
 import { runHere } from "../../test/cli/in-process.js";
 import { buildSnapshot } from "../../test/fleet-builder.js";
+import { renderLivePlan } from "../../test/proved-plan.js";
 import { anchors, fences } from "../../test/repository/markdown.js";
 import { ROOT } from "../../test/repository/root.js";
 import {
@@ -48,18 +47,7 @@ function pair(prefix: number, routes: readonly string[] = []): Snapshot {
 }
 
 function writePlan(path: string): void {
-  const [before, after] = [pair(24), pair(23)];
-  const outcome = findPlan({
-    before,
-    after,
-    clusters: [],
-    operator: null,
-    invariants: [],
-    strategies: ["live"],
-  });
-  if (outcome.kind !== "proved") throw new Error(outcome.kind);
-  const context = { version: "0.0.0", fleet: null, from: "now", to: "next", assumptions: [], files: [] };
-  writeFileSync(path, renderPlanFile(buildPlanFile(outcome, { ...context, before, after })));
+  writeFileSync(path, renderLivePlan({ before: pair(24), after: pair(23) }, { to: "next", files: [] }));
 }
 
 /** What `apply` says of hosts in memory that are in this state, with one pre-flight check. */

@@ -11,8 +11,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { err, type Failure, ok, type Result, type Snapshot } from "#model/index.js";
-import { buildPlanFile, type ChangedFile, renderPlanFile, sha256Of } from "#plan-file/index.js";
-import { findPlan } from "#planning/index.js";
+import { type ChangedFile, sha256Of } from "#plan-file/index.js";
 import type { RunEvent, RunReport } from "#rollout/index.js";
 import {
   type ApplyRequest,
@@ -22,6 +21,7 @@ import {
   PREFLIGHT_CHECKS,
 } from "#run/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { renderLivePlan } from "../../../test/proved-plan.js";
 import {
   buildProgram,
   Controller,
@@ -66,32 +66,12 @@ class Stage {
   }
 
   #plan(): string {
-    const [before, after] = [network(0), network(1)];
-    const outcome = findPlan({
-      before,
-      after,
-      clusters: [],
-      operator: null,
-      invariants: [],
-      strategies: ["live"],
-    });
-    if (outcome.kind !== "proved") throw new Error(outcome.kind);
     const files = [...this.fleet.hosts.keys()].map((host): ChangedFile => {
       const [was, is] = [sha256Of(OLD), sha256Of(NEW)];
       return { host, dialect: "k3s", path: `${host}.yaml`, at: PLACE, before: was, after: is };
     });
     const to = join(this.folder, "tree");
-    const context = {
-      version: "0.0.0",
-      fleet: null,
-      from: "before",
-      to,
-      before,
-      after,
-      assumptions: [],
-      files,
-    };
-    return renderPlanFile(buildPlanFile(outcome, context));
+    return renderLivePlan({ before: network(0), after: network(1) }, { to, files });
   }
 
   /** Works in virtual time; null: the controller was killed. */
