@@ -43,7 +43,8 @@ describe("A fleet of files", () => {
     replace("a1/10-lan.network", "Gateway=10.10.0.1", "");
     const { stdout } = await runHere(folder, ["check"]);
     expect(stdout).toContain("Expected a default route on `a1`");
-    expect(stdout).not.toContain("unreadable-input on gw");
+    expect(stdout).toContain("flannel-link-missing on a1");
+    expect(stdout).not.toMatch(/unreadable-input|flannel-link-missing on gw/);
   });
 
   it("is the start of a change where only its fleet file is named", async () => {

@@ -6,6 +6,7 @@ import {
   type Host,
   type HostConfiguration,
   type HostId,
+  type Issue,
   isClusterLink,
   type K3sConfiguration,
   type Link,
@@ -154,4 +155,9 @@ function smallestCover(networks: readonly Prefix[]): Prefix | null {
 /** The host part of `--server https://10.10.0.2:6443`. */
 export function endpointOf({ k3s }: MemberView): string | null {
   return /^(?:https?:\/\/)?([^:/]+)/.exec(k3s?.server ?? "")?.[1] ?? null;
+}
+
+/** Whether a cold boot gives a node no link or address by which flannel reaches the others. */
+export function isOfNodeLink({ code }: Issue): boolean {
+  return code === "overlay/no-node-link" || code === "overlay/no-node-address";
 }

@@ -1,16 +1,26 @@
 import { contains, formatIPv4, type IPv4, prefix } from "#ip/index.js";
 import { addTo, type FdbEntry, type Host, type Link } from "#model/index.js";
-import { clustersOf, isFlannelVxlan } from "../facts/cluster-view.js";
+import { clustersOf, isFlannelVxlan, isOfNodeLink } from "../facts/cluster-view.js";
+import { hostOf } from "../facts/refusals.js";
 import { fewLines } from "../findings/evidence.js";
-import { type CheckInput, defineRule, type FindingSeverity, type Found } from "../findings/rule.js";
+import {
+  type CheckInput,
+  defineRule,
+  type FindingSeverity,
+  type Found,
+  foundOfIssue,
+} from "../findings/rule.js";
 
-/** Live nodes that lack what flannel's VXLAN needs, while others send to them. */
+/** Nodes whose files give flannel no link to use, and live nodes that lack what its VXLAN needs while others send to them. */
 export const flannelLinkMissing = defineRule({
   name: "flannel-link-missing",
   title: "A node lacks what flannel needs",
   explanation:
-    "With VXLAN each node has a link `flannel.1` with the first address of its pod network, and its peers send the packets of its pods to the tunnel's end. A node whose k3s could not finish its start has no such link: its pods are cut off from all other nodes, while the node itself answers and Kubernetes may call it ready.",
-  check,
+    "flannel needs a link with an address: that of `flannel-iface`, else that of the default route. With VXLAN each node has a link `flannel.1` with the first address of its pod network, and its peers send the packets of its pods to the tunnel's end. A node whose k3s could not finish its start has no such link: its pods are cut off from all other nodes, while the node itself answers and Kubernetes may call it ready.",
+  check: (input) => [
+    ...input.issues.filter(isOfNodeLink).map((issue) => foundOfIssue(issue, "error", hostOf(input, issue))),
+    ...checkLive(input),
+  ],
 });
 
 /** What the other nodes hold of one node. */
@@ -19,7 +29,7 @@ interface TunnelEnd {
   readonly peers: readonly Host[];
 }
 
-function check(input: CheckInput): readonly Found[] {
+function checkLive(input: CheckInput): readonly Found[] {
   // A cold boot from files has this link wherever flannel can make it, and the reason beside it where not.
   if (input.booted === null && input.configurations.size > 0) return [];
   const hosts = [...input.snapshot.hosts.values()].filter(({ addresses }) => addresses.length > 0);

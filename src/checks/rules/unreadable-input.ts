@@ -1,3 +1,4 @@
+import { isOfNodeLink } from "../facts/cluster-view.js";
 import { hostOf } from "../facts/refusals.js";
 import { defineRule, type Found, foundOfIssue } from "../findings/rule.js";
 
@@ -9,7 +10,7 @@ export const unreadableInput = defineRule({
     "A part of the input could not be read, or was read and is most likely not what was meant. All other findings hold only for the part that could be read.",
   check: (input) =>
     input.issues.flatMap((issue): readonly Found[] => {
-      if (issue.severity === "unmodelled" || issue.code.startsWith("boot/")) return [];
+      if (issue.severity === "unmodelled" || issue.code.startsWith("boot/") || isOfNodeLink(issue)) return [];
       return [foundOfIssue(issue, issue.severity, hostOf(input, issue))];
     }),
 });
