@@ -131,6 +131,7 @@ const caveat = z.strictObject({
     "api-away",
     "datastore",
     "unsupported",
+    "hosts",
   ]),
   message: z.string().min(1),
   /** Of kind `pins`: all places, of which the message names the first. */

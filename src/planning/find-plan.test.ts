@@ -131,7 +131,7 @@ describe("findPlan, strategy live", () => {
     const { a = {} } = FLAT;
     expect(plan(FLAT, { a })).toMatchObject({
       kind: "refused",
-      why: "Expected the same hosts on both sides: host `b` is in the current network but not in the target.",
+      why: "Expected the same hosts on both sides: host `b` is in the current network but not in the target. Hosts that come or go are judged between two trees of files, with `--own-fleets` or `--to-fleet`.",
     });
   });
 

@@ -83,7 +83,10 @@ export function findPlan(task: PlanTask): PlanOutcome {
 export function findToldPlan(task: PlanTask): PlanOutcome {
   const { before, after } = joinWiring(task.before, task.after);
   const found = findChanges(before, after);
-  if (found.kind === "mismatch") return refused(`Expected the same hosts on both sides: ${found.message}.`);
+  if (found.kind === "mismatch")
+    return refused(
+      `Expected the same hosts on both sides: ${found.message}. Hosts that come or go are judged between two trees of files, with \`--own-fleets\` or \`--to-fleet\`.`,
+    );
   if (found.kind === "not-found") {
     const refusal = found.refusal === null ? "" : `; the kernel says \`${found.refusal}\``;
     return refused(

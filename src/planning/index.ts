@@ -25,7 +25,7 @@ export { noteSettings } from "./note-endpoints.js";
 export { type PlanIntent, planIntent } from "./plan-intent.js";
 export type { BrokenFlow, ExpectedFlow, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
 export { buildProve, type PlanWitness } from "./proof.js";
-export { isDelivered, isLost, type RatedChange, stageHosts } from "./rate-flows.js";
+export { isDelivered, isLost, type RatedChange, rateFlows, stageHosts } from "./rate-flows.js";
 export { isExplained, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
 export { renderStep, renderSteps } from "./render-step.js";
 export { findOtherTreatment } from "./same-treatment.js";

@@ -12,6 +12,15 @@ export function isClusterJudged({ caveats }: Pick<PlanView, "caveats">): boolean
   return !(caveats ?? []).some(({ kind }) => OF_CLUSTER.has(kind));
 }
 
+/** Whether a plan is about hosts that come or go, and so has no step. */
+export function hasOtherHosts({ caveats = [] }: Pick<PlanView, "caveats">): boolean {
+  return caveats.some(({ kind }) => kind === "hosts");
+}
+
+/** The verdict of such a plan. */
+export const ONLY_OTHER_HOSTS =
+  "Nothing to do on the hosts that stay: each flow between them that works now, and that no invariant frees, works afterwards.";
+
 /** What a strategy means for flows and for the cluster: no more than was judged. */
 export function describeStrategy(plan: Headed): string {
   const has: Has = (wanted) => (plan.caveats ?? []).some(({ kind }) => kind === wanted);

@@ -12,6 +12,8 @@ import {
   describeStrategy,
   FINDINGS_ARE,
   findingLines,
+  hasOtherHosts,
+  ONLY_OTHER_HOSTS,
 } from "./plan-headline.js";
 import type { NoPlanView, PhaseView, PlanView, StepView } from "./plan-view.js";
 import { renderGuideText } from "./render-guide.js";
@@ -41,6 +43,7 @@ export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): strin
 
 /** The verdict of a plan in one line, and in a second one that `apply` refuses it, where it does. */
 export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): string {
+  if (hasOtherHosts(plan) && plan.result === "nothing-to-do") return ONLY_OTHER_HOSTS;
   if (plan.result === "nothing-to-do")
     return nothingToDo({ ...plan, caveats: [] }, style).split("\n")[0] ?? "";
   return [
@@ -56,11 +59,18 @@ function nothingToDo(
   style: TextStyle,
 ): string {
   if (caveats.length === 0 && files.length === 0) return "Nothing to do: both sides are the same.";
-  if (caveats.length === 0) {
-    const names = files.map(({ host, path }) => `${path} of ${host}`);
-    const unjudged = "These files differ in what is not judged, such as name servers; no plan writes them";
-    return ["Nothing to do: both sides hold the same network.", ...list(unjudged, names, style)].join("\n\n");
-  }
+  const names = files.map(({ host, path }) => `${path} of ${host}`);
+  const unjudged = list(
+    "These files differ in what is not judged, such as name servers; no plan writes them",
+    names,
+    style,
+  );
+  if (caveats.length === 0)
+    return ["Nothing to do: both sides hold the same network.", ...unjudged].join("\n\n");
+  if (hasOtherHosts({ caveats }))
+    return [ONLY_OTHER_HOSTS, ...list(CAVEATS_ARE, caveatLines({ caveats }), style), ...unjudged].join(
+      "\n\n",
+    );
   const title = "No network command is needed, but the two sides differ";
   return list(
     title,

@@ -25,3 +25,4 @@ export { assumeMeasured, findMeasuredCaveats } from "./caveats/measured-caveats.
 export { few } from "./caveats/messages.js";
 export { guideToCilium } from "./cilium/guide.js";
 export type { Guide } from "./cilium/messages.js";
+export { judgeHosts } from "./hosts/judge-hosts.js";

@@ -1,4 +1,4 @@
-import { forgetLeaving, type Network, noteMoves } from "#derive/index.js";
+import { findOtherHosts, forgetLeaving, type Network, noteMoves, type OtherHosts } from "#derive/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import { findPinCaveats } from "#pins/index.js";
 import type { HelperKind, Strategy } from "#plan/index.js";
@@ -37,6 +37,7 @@ import {
   findUnknownRules,
   findUnownedHops,
   isOpen,
+  judgeHosts,
   withTriedAdvice,
 } from "#review/index.js";
 import { judgeRules } from "#rule-changes/index.js";
@@ -93,7 +94,31 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
   if (!from.ok) return from;
   const to = openWholeNetwork(request.to);
   if (!to.ok) return to;
-  const given = noteMoves(forgetLeaving({ before: from.value, after: to.value }));
+  const others = findOtherHosts(from.value, to.value);
+  if (others !== null) return ok(planOtherHosts(request, others));
+  return ok(planSameHosts(request, { before: from.value, after: to.value }));
+}
+
+/** Such a plan has no step. Its file has the target on both sides, as the network is once a person has done the rest. */
+function planOtherHosts(request: PlanRequest, change: OtherHosts): PlanResult {
+  const { before, after } = change;
+  const staying = planSameHosts(request, change.staying);
+  const judged = judgeHosts(change, staying.outcome, request.overridesChecks === true);
+  const caveats = judged.caveats.length === 0 ? [] : [...judged.caveats, ...staying.caveats];
+  const result = {
+    ...judged,
+    caveats,
+    before,
+    after,
+    assumptions: after.assumptions,
+    wayOut: null,
+    badState: null,
+  };
+  return { ...result, file: fileOf(request, { ...result, before: after }, staying.file?.files ?? []) };
+}
+
+function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
+  const given = noteMoves(forgetLeaving(opened));
   const checked = checkChange(given.before, given.after);
   const { before, after } = noteSettings(given);
   const refusal = (request.overridesChecks ? null : findRefusal(checked, given)) ?? findUnwritable(given);
@@ -124,7 +149,7 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
     ...{ checked, assumptions, caveats, badState, before, after },
     wayOut: hops.length > 0 ? null : freeBroken(outcome, before, after, search),
   };
-  return ok({ ...result, file: fileOf(request, result, files) });
+  return { ...result, file: fileOf(request, result, files) };
 }
 
 function findRefusal({ newErrors }: CheckedChange, { before, after }: ChangeEnds): PlanOutcome | null {

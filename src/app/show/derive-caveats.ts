@@ -3,10 +3,10 @@ import { type Caveat, type PlanFile, type ReadPlan, replayPlan } from "#plan-fil
 import { findReplayedCaveats } from "#review/index.js";
 import { findRunbookOnly } from "#run/index.js";
 
-/** The caveats that follow from the networks and steps of a plan file. Its own list plays no part. */
+/** The caveats that follow from the networks and steps of a plan file. Its own list plays no part, but for hosts that come or go, which the networks do not show. */
 export function deriveCaveats(read: ReadPlan): readonly Caveat[] {
   const { plan } = read;
-  if (plan.result === "nothing-to-do") return [];
+  if (plan.result === "nothing-to-do") return (plan.caveats ?? []).filter(({ kind }) => kind === "hosts");
   const joined = joinWiring(read.before, read.after);
   const replay = replayPlan({ ...read, ...joined });
   if (replay.kind === "stuck") return [];

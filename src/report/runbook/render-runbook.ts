@@ -6,7 +6,9 @@ import {
   describeStrategy,
   FINDINGS_ARE,
   findingLines,
+  hasOtherHosts,
   isClusterJudged,
+  ONLY_OTHER_HOSTS,
 } from "../plan-headline.js";
 import type { PlanView } from "../plan-view.js";
 import { isByHand } from "../wiring-text.js";
@@ -41,8 +43,13 @@ interface Page {
 export function renderRunbook(given: PlanView, facts: RunbookFacts = NO_FACTS): string {
   const plan = withServices(withIpv6(given), facts.before);
   const page: Page = { plan, facts, logins: new Logins(plan, facts) };
+  const title = `# Runbook: ${plan.fleet || "fleet"}, ${plan.from} to ${plan.to}`;
+  if (hasOtherHosts(plan) && plan.result === "nothing-to-do") {
+    const items = caveatLines(plan).map((line) => `- [ ] ${line}`);
+    return `${title}\n\n${ONLY_OTHER_HOSTS}\n\n${items.join("\n")}\n`;
+  }
   const sections = [
-    `# Runbook: ${plan.fleet || "fleet"}, ${plan.from} to ${plan.to}`,
+    title,
     ...(facts.warning === undefined ? [] : [`> **Warning:** ${facts.warning}`]),
     introduction(plan),
     ...listPins(plan),

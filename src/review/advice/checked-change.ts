@@ -14,7 +14,7 @@ export interface CheckedChange {
 }
 
 /** Checks the network to come, and the one that is there where that matters. An error that is there today does not forbid a change that leaves it as it is. */
-export function checkChange(before: Network, after: Network): CheckedChange {
+export function checkChange(before: Network, after: Network, identity = byWords): CheckedChange {
   const findings = judgeNetwork(after);
   const isTodayAsked = before.measurement !== undefined || findings.length > 0;
   const now = isTodayAsked ? judgeNetwork(before) : [];
@@ -28,6 +28,6 @@ export function checkChange(before: Network, after: Network): CheckedChange {
   };
 }
 
-function identity({ rule, host, message }: Finding): string {
+function byWords({ rule, host, message }: Finding): string {
   return `${rule} ${host} ${message}`;
 }

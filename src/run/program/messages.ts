@@ -150,6 +150,16 @@ export const say = {
         hint: "Carry this plan out by its runbook: `pointsman plan --runbook FILE` writes it.",
       },
     ),
+  otherHosts: (path: string): Failure =>
+    failure(
+      "refused",
+      `Expected a plan with steps, found one that only judges hosts that come or go: no plan installs a host or switches it off. ${NOTHING_CHANGED}`,
+      {
+        where: path,
+        topic: "the-plan-needs-its-runbook",
+        hint: `Do what \`pointsman show ${path}\` lists; \`pointsman verify\` then measures the network.`,
+      },
+    ),
   notProved: (path: string, kind: string, problem: string): Failure =>
     failure(
       "refused",

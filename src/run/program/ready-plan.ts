@@ -29,6 +29,7 @@ export function readReadyPlan(path: string, digest?: string): Result<ReadyPlan, 
   if (reproof.kind === "altered") return err(say.alteredPlan(path));
   if (reproof.kind !== "proved") return err(say.notProved(path, reproof.kind, reproof.problem));
   if (!read.value.isIntact) return err(say.alteredPlan(path));
+  if (read.value.plan.caveats?.some(({ kind }) => kind === "hosts")) return err(say.otherHosts(path));
   const wiring = joinWiring(read.value.before, read.value.after);
   const replay = replayPlan({ ...read.value, ...wiring });
   if (replay.kind === "stuck")

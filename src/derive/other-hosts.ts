@@ -1,0 +1,72 @@
+import type { Cluster, ClusterMember, Fleet, HostId, Snapshot } from "#model/index.js";
+import type { Network } from "./network.js";
+import { podNetworkOf } from "./overlay.js";
+import { assignLeases } from "./pod-leases.js";
+import { deriveSnapshot } from "./snapshot.js";
+
+/** A network that follows from files alone. */
+type OfFiles = Network & { readonly fleet: Fleet };
+
+/** A change of files whose two sides have other hosts. */
+export interface OtherHosts {
+  readonly before: OfFiles;
+  readonly after: OfFiles;
+  readonly added: ReadonlySet<HostId>;
+  readonly removed: ReadonlySet<HostId>;
+  /** Both sides as if they had only the hosts that stay. */
+  readonly staying: Readonly<Record<"before" | "after", Network>>;
+}
+
+/** The hosts that only one side has; null where there are none, or where a side is live state, in which a missing host may be just silent. */
+export function findOtherHosts(before: Network, after: Network): OtherHosts | null {
+  if (!isOfFiles(before) || !isOfFiles(after)) return null;
+  const [added, removed] = [onlyIn(after, before), onlyIn(before, after)];
+  if (added.size + removed.size === 0) return null;
+  const staying = { before: without(before, removed), after: without(after, added) };
+  return { before, after, added, removed, staying };
+}
+
+function isOfFiles(network: Network): network is OfFiles {
+  return network.fleet !== null && network.booted === undefined && network.directory === undefined;
+}
+
+function onlyIn({ snapshot }: Network, other: Network): ReadonlySet<HostId> {
+  return new Set([...snapshot.hosts.keys()].filter((id) => !other.snapshot.hosts.has(id)));
+}
+
+function without(network: OfFiles, gone: ReadonlySet<HostId>): Network {
+  const stays = ({ host }: { readonly host: HostId }): boolean => !gone.has(host);
+  const { hosts, segments, clusters, operator } = network.fleet;
+  const fleet = {
+    ...network.fleet,
+    hosts: hosts.filter(({ id }) => !gone.has(id)),
+    segments: segments
+      .map((segment) => ({ ...segment, ports: segment.ports.filter(stays) }))
+      .filter(({ ports }) => ports.length > 0),
+    clusters: clusters
+      .map((each) => ({ ...each, servers: each.servers.filter(stays), agents: each.agents.filter(stays) }))
+      .filter(({ servers, agents }) => servers.length + agents.length > 0),
+    operator: operator !== null && gone.has(operator) ? null : operator,
+  };
+  const configurations = new Map([...network.configurations].filter(([id]) => !gone.has(id)));
+  return { ...network, ...deriveSnapshot(fleet, configurations), fleet };
+}
+
+/** The target in which each node that stays keeps its slice of the pod network. Slices that nobody states are dealt in the order of the members. */
+export function keepPodSlices({ before, after }: OtherHosts): Snapshot {
+  const leases = before.fleet.clusters.flatMap(
+    (cluster) =>
+      assignLeases(cluster, podNetworkOf({ cluster, configurations: before.configurations })).leases,
+  );
+  const slices = new Map(leases.map(({ host, subnet }) => [host, subnet]));
+  const keepIn = (cluster: Cluster): Cluster => {
+    const stated = new Set([...cluster.servers, ...cluster.agents].map(({ podCidr }) => podCidr?.address));
+    const keep = (member: ClusterMember): ClusterMember => {
+      const slice = member.podCidr ?? slices.get(member.host);
+      return slice === undefined || stated.has(slice.address) ? member : { ...member, podCidr: slice };
+    };
+    return { ...cluster, servers: cluster.servers.map(keep), agents: cluster.agents.map(keep) };
+  };
+  const fleet = { ...after.fleet, clusters: after.fleet.clusters.map(keepIn) };
+  return deriveSnapshot(fleet, after.configurations).snapshot;
+}

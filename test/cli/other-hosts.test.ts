@@ -1,0 +1,152 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { ROOT } from "../repository/root.js";
+import { type Answer, runHere } from "./in-process.js";
+
+const FLEET = "pointsman.yaml";
+
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "pointsman-hosts-"));
+  for (const side of ["now", "next"])
+    cpSync(join(ROOT, "examples", "control-plane"), join(folder, side), { recursive: true });
+});
+
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+function plan(...options: readonly string[]): Promise<Answer> {
+  const ends = `--fleet now/${FLEET} --from now --to-fleet next/${FLEET} --to next`;
+  return runHere(folder, ["plan", ...ends.split(" "), ...options]);
+}
+
+function edit(path: string, old: string | RegExp, young: string, sides = ["next"]): void {
+  for (const file of sides.map((side) => join(folder, side, path)))
+    writeFileSync(file, readFileSync(file, "utf8").replaceAll(old, young));
+}
+
+/** A copy of a member, with the address 10.10.0.15. */
+function copy(old: string, young: string): void {
+  cpSync(join(folder, "next", old), join(folder, "next", young), { recursive: true });
+  edit(`${young}/10-lan.network`, /Address=[\d.]+/g, "Address=10.10.0.15");
+  edit(`${young}/config.yaml`, /node-ip: .*/g, "node-ip: 10.10.0.15");
+  const text = readFileSync(join(folder, "next", FLEET), "utf8")
+    .replace(new RegExp(`.*${old}(?::|, link).*\n`, "g"), (line) => line + line.replaceAll(old, young))
+    .replace(new RegExp(`(?<=s: \\[[^\\]{]*)${old}`), `${old}, ${young}`);
+  writeFileSync(join(folder, "next", FLEET), text);
+}
+
+function remove(host: string, sides = ["next"]): void {
+  edit(FLEET, new RegExp(`.*${host}(?::|, link).*\n|, ${host}\\b|\\b${host}(?:, |(?=\\]))`, "g"), "", sides);
+}
+
+function addDevice(address: string, sides = ["next"]): void {
+  edit(
+    FLEET,
+    "segments:",
+    `  nas: { role: other, device: { links: { lan: [${address}] } } }\nsegments:`,
+    sides,
+  );
+  edit(FLEET, "clusters:", "      - { host: nas, link: lan }\nclusters:", sides);
+}
+
+async function expectNoPlan(words: string): Promise<void> {
+  expect(await plan()).toMatchObject({ code: 3, stdout: expect.stringContaining(words) });
+}
+
+describe("A change that adds a host", () => {
+  it("passes for a good agent, with a plan file that says what is left to a person and is not applied", async () => {
+    copy("a1", "a2");
+    const said = { code: 0, stdout: expect.stringContaining("Installing `a2` is no step of this plan") };
+    expect(await plan("--strict", "-o", "plan.json", "--runbook", "runbook.md")).toMatchObject(said);
+    for (const verb of ["show", "prove"])
+      expect(await runHere(folder, [verb, "plan.json"])).toMatchObject(said);
+    expect(readFileSync(join(folder, "runbook.md"), "utf8")).toContain("- [ ] Installing `a2`");
+    expect(await runHere(folder, ["apply", "plan.json", "--yes"])).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining("no plan installs a host"),
+    });
+  });
+
+  it("is not blamed for a gateway that the fleet file has never named", async () => {
+    remove("gw", ["now", "next"]);
+    copy("a1", "a2");
+    expect((await plan("--strict")).code).toBe(0);
+  });
+
+  it.each([
+    ["an address that is taken", "10-lan.network", "0.15/", "0.12/", "duplicate-address"],
+    ["a wrong gateway", "10-lan.network", "=10.10.0.1\n", "=10.10.0.254\n", "next-hop-unowned on a2"],
+    ["a wrong prefix", "10-lan.network", "/24", "/16", "prefix-length-differs on a2"],
+    ["a `server` that nobody has", "config.yaml", "0.11:", "0.99:", "join-address-unowned on a2"],
+    ["a `server` that is none", "config.yaml", "0.11:", "0.14:", "The `server` of `a2` is no server"],
+  ])("has no plan with %s", async (...[, file, old, young, words]) => {
+    copy("a1", "a2");
+    edit(`a2/${file}`, old, young);
+    await expectNoPlan(words);
+  });
+
+  it("is refused for a member without a cable", async () => {
+    copy("a1", "a2");
+    edit(FLEET, /.*host: a2.*\n/g, "");
+    await expectNoPlan("Refused");
+  });
+
+  it("is refused for a server that would begin a cluster of its own", async () => {
+    copy("s1", "s4");
+    await expectNoPlan("`s4` has `cluster-init` and no `server`");
+  });
+
+  it("is refused where an invariant does not hold for the new host", async () => {
+    addDevice("10.10.0.50/24");
+    edit(
+      FLEET,
+      "clusters:",
+      "invariants: [{ flow: { from: nas, to: s1 }, expect: lost, why: apart }]\nclusters:",
+    );
+    await expectNoPlan("nas to 10.10.0.11");
+  });
+
+  it("is to be split where another host changes too", async () => {
+    copy("a1", "a2");
+    edit("s2/config.yaml", "0.11:", "0.13:");
+    await expectNoPlan("adds or removes `a2`, and also changes `s2`. Split it");
+  });
+});
+
+describe("A change that removes a host", () => {
+  it("passes where nobody needs it, though the pod networks of others are guessed by their order", async () => {
+    addDevice("10.10.0.50/24", ["now"]);
+    remove("s2");
+    expect(await plan()).toMatchObject({ code: 0, stdout: expect.stringContaining("Drain `s2`") });
+  });
+
+  it.each([
+    [["gw"], "its address `10.10.0.1` is a next hop of `s1`, `s2`, `s3`, `a1`"],
+    [["s1"], "`s1` goes, and is the `server` of `s2`, `s3`, `a1`"],
+    [["s2", "s3"], "1 of the 3 etcd members of cluster `home` would be left"],
+  ])("is refused for %j", async (hosts, words) => {
+    for (const host of hosts) remove(host);
+    await expectNoPlan(words);
+  });
+
+  it("is refused for a bridge between hosts that stay", async () => {
+    const bridge = "auto br0\niface br0 inet manual\n  bridge_ports eth0 eth1\n";
+    writeFileSync(join(folder, "now", "sw"), bridge);
+    const far = "  far:\n    ports:\n      - { host: sw, link: eth1 }\n      - { host: a1, link: eth0 }";
+    edit(FLEET, "      - { host: a1, link: eth0 }", `      - { host: sw, link: eth0 }\n${far}`, [
+      "now",
+      "next",
+    ]);
+    edit(FLEET, "  gw:", "  sw: { role: other, os: debian, configuration: [{ ifupdown: sw }] }\n  gw:", [
+      "now",
+    ]);
+    remove("sw");
+    expect(await plan("--override-check")).toMatchObject({
+      code: 3,
+      stdout: expect.stringContaining("a1 to 10.10.0.11: delivered now, lost after"),
+    });
+  });
+});
