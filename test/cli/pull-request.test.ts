@@ -41,7 +41,9 @@ describe("A fleet of files", () => {
 
   it("does not blame a device for what the fleet file says of a node", async () => {
     replace("a1/10-lan.network", "Gateway=10.10.0.1", "");
+    replace("s2/config.yaml", "node-ip: 10.10.0.12", "node-ip: 10.10.0.22");
     const { stdout } = await runHere(folder, ["check"]);
+    expect(stdout).toContain("warning: flannel-link-missing on s2");
     expect(stdout).toContain("Expected a default route on `a1`");
     expect(stdout).toContain("flannel-link-missing on a1");
     expect(stdout).not.toMatch(/unreadable-input|flannel-link-missing on gw/);

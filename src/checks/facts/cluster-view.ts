@@ -157,7 +157,7 @@ export function endpointOf({ k3s }: MemberView): string | null {
   return /^(?:https?:\/\/)?([^:/]+)/.exec(k3s?.server ?? "")?.[1] ?? null;
 }
 
-/** Whether a cold boot gives a node no link or address by which flannel reaches the others. */
+/** Whether a cold boot gives a node no link or address by which flannel reaches the others, or another one than its `node-ip`. */
 export function isOfNodeLink({ code }: Issue): boolean {
-  return code === "overlay/no-node-link" || code === "overlay/no-node-address";
+  return ["overlay/no-node-link", "overlay/no-node-address", "overlay/node-ip-elsewhere"].includes(code);
 }

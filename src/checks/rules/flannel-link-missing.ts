@@ -18,7 +18,11 @@ export const flannelLinkMissing = defineRule({
   explanation:
     "flannel needs a link with an address: that of `flannel-iface`, else that of the default route. With VXLAN each node has a link `flannel.1` with the first address of its pod network, and its peers send the packets of its pods to the tunnel's end. A node whose k3s could not finish its start has no such link: its pods are cut off from all other nodes, while the node itself answers and Kubernetes may call it ready.",
   check: (input) => [
-    ...input.issues.filter(isOfNodeLink).map((issue) => foundOfIssue(issue, "error", hostOf(input, issue))),
+    ...input.issues
+      .filter(isOfNodeLink)
+      .map((issue) =>
+        foundOfIssue(issue, issue.severity === "error" ? "error" : "warning", hostOf(input, issue)),
+      ),
     ...checkLive(input),
   ],
 });
