@@ -16,7 +16,7 @@ export const say = {
       {
         where: formatSource(file.source),
         topic: "a-file-is-missing",
-        hint: "Correct the path in the fleet file, or name the tree that holds the file (`--tree`, `--from`, `--to`).",
+        hint: "Correct the path in the fleet file, or name the tree that holds the file (`--tree`, `--from`, `--to`). If the two sides of a plan have other hosts, add `--own-fleets`.",
       },
     ),
   tooManyLinks: (host: FleetHost, limit: number): Failure =>

@@ -2,6 +2,10 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { findOtherHosts, keepPodSlices } from "#derive/index.js";
+import { formatIPv4 } from "#ip/index.js";
+import { hostId } from "#model/index.js";
+import { openNetwork } from "#workspace/index.js";
 import { ROOT } from "../repository/root.js";
 import { type Answer, runHere } from "./in-process.js";
 
@@ -117,7 +121,7 @@ describe("A change that adds a host", () => {
 });
 
 describe("A change that removes a host", () => {
-  it("passes where nobody needs it, though the pod networks of others are guessed by their order", async () => {
+  it("passes where nobody needs it", async () => {
     addDevice("10.10.0.50/24", ["now"]);
     remove("s2");
     expect(await plan()).toMatchObject({ code: 0, stdout: expect.stringContaining("Drain `s2`") });
@@ -130,6 +134,16 @@ describe("A change that removes a host", () => {
   ])("is refused for %j", async (hosts, words) => {
     for (const host of hosts) remove(host);
     await expectNoPlan(words);
+  });
+
+  it("leaves the others the pod networks that were guessed for them", () => {
+    remove("s2");
+    const [now, next] = ["now", "next"].map((side) =>
+      openNetwork({ kind: "fleet", file: join(folder, side, FLEET), tree: null }),
+    );
+    const change = now?.ok && next?.ok ? findOtherHosts(now.value, next.value) : null;
+    const { addresses = [] } = (change && keepPodSlices(change).hosts.get(hostId("a1"))) ?? {};
+    expect(addresses.map(({ ip }) => formatIPv4(ip))).toContain("10.42.3.1");
   });
 
   it("is refused for a bridge between hosts that stay", async () => {

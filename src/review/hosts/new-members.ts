@@ -74,9 +74,11 @@ function judgeReach(
     flow,
     verdicts: rated.verdicts(flow)?.after ?? ["unknown" as const],
   }));
-  const lost = judged.find(({ verdicts }) => !isDelivered(verdicts) && !verdicts.includes("unknown"));
+  const known = judged.filter(({ verdicts }) => !verdicts.includes("unknown"));
+  // A firewall may drop echoes alone; `cluster-port-closed` judges the ports.
+  const lost = known.find(({ flow, verdicts }) => !isDelivered(verdicts) && rated.ruleOf(flow) === null);
   if (lost !== undefined) return [refuse(say.apart(cluster.name, lost.flow.from, lost.flow.to))];
-  const isKnown = flows.length === pairs.length && judged.every(({ verdicts }) => isDelivered(verdicts));
+  const isKnown = flows.length === pairs.length && known.length === judged.length;
   return isKnown ? [] : [doubt(say.mayBeApart(cluster.name, host))];
 }
 
