@@ -103,6 +103,25 @@ describe("A change that adds a host", () => {
     await expectNoPlan("`s4` has `cluster-init` and no `server`");
   });
 
+  it("is refused for a server that joins one without etcd", async () => {
+    copy("s2", "s4");
+    for (const host of ["s2", "s3"]) remove(host, ["now", "next"]);
+    edit("s1/config.yaml", "cluster-init: true\n", "", ["now", "next"]);
+    await expectNoPlan("`s4` is to be a server of cluster `home`, which has no etcd to join");
+  });
+
+  it("is refused for a server with another back end", async () => {
+    copy("s2", "s4");
+    edit("s4/config.yaml", "node-ip:", "flannel-backend: host-gw\nnode-ip:");
+    await expectNoPlan("`flannel-backend`");
+  });
+
+  it("is refused for a member that has the cluster's virtual address", async () => {
+    copy("a1", "a2");
+    edit(FLEET, "home: {", "home: { vip: 10.10.0.15,", ["now", "next"]);
+    await expectNoPlan("`a2` has `10.10.0.15`, the virtual address");
+  });
+
   it("is refused where an invariant does not hold for the new host", async () => {
     addDevice("10.10.0.50/24");
     edit(
@@ -134,6 +153,31 @@ describe("A change that removes a host", () => {
   ])("is refused for %j", async (hosts, words) => {
     for (const host of hosts) remove(host);
     await expectNoPlan(words);
+  });
+
+  it("is refused for the last of the old servers", async () => {
+    copy("s1", "s4");
+    for (const host of ["s1", "s2", "s3"]) remove(host);
+    await expectNoPlan("No server of cluster `home` stays");
+  });
+
+  it("is unknown where another host takes its place as next hop", async () => {
+    edit(FLEET, /\bgw\b/g, "gw2");
+    await expectNoPlan("Another host takes the next hop `10.10.0.1` over from `gw`");
+  });
+
+  it("is refused for the only DHCP server of a host that stays", async () => {
+    const addHost = (name: string, files: string, sides: readonly string[]): void => {
+      edit(FLEET, "  gw:", `  ${name}: { role: other, os: debian, configuration: [${files}] }\n  gw:`, sides);
+      edit(FLEET, "clusters:", `      - { host: ${name}, link: eth0 }\nclusters:`, sides);
+    };
+    for (const side of ["now", "next"])
+      writeFileSync(join(folder, side, "pc"), "auto eth0\niface eth0 inet dhcp\n");
+    writeFileSync(join(folder, "now", "pi"), "auto eth0\niface eth0 inet static\n  address 10.10.0.2/24\n");
+    writeFileSync(join(folder, "now", "dnsmasq.conf"), "dhcp-range=10.10.0.100,10.10.0.150\n");
+    addHost("pc", "{ ifupdown: pc }", ["now", "next"]);
+    addHost("pi", "{ ifupdown: pi }, { dnsmasq: dnsmasq.conf }", ["now"]);
+    await expectNoPlan("`pi` goes, and is the only DHCP server that hears `pc`");
   });
 
   it("leaves the others the pod networks that were guessed for them", () => {
