@@ -83,7 +83,6 @@ export {
   type ChangeEnds,
   changeLive,
   type EditRequest,
-  edit,
   FLEET_FILE,
   type FleetSource,
   type FolderTreeOptions,
@@ -103,10 +102,22 @@ export {
 } from "#workspace/index.js";
 export { apply } from "./apply/apply.js";
 export { findFleetOfPlan } from "./apply/fleet-of-plan.js";
-export { type Check, check, checkNetwork } from "./check/check.js";
-export { type CollectRequest, type CollectResult, collect } from "./collect/collect.js";
-export { type DiagnoseRequest, diagnose, diagnoseSnapshot, type StateSource } from "./diagnose/diagnose.js";
+export { type Check, checkNetwork } from "./check/check.js";
+export type { CollectRequest, CollectResult } from "./collect/collect.js";
+export { type DiagnoseRequest, diagnoseSnapshot, type StateSource } from "./diagnose/diagnose.js";
 export { type ExamineRequest, examine } from "./diagnose/examine.js";
+export {
+  check,
+  collect,
+  diagnose,
+  edit,
+  matrix,
+  plan,
+  planChange,
+  prove,
+  trace,
+  verify,
+} from "./guarded-verbs.js";
 export { type InitRequest, type InitResult, initFleet } from "./init/init.js";
 export { execInLab } from "./lab/exec.js";
 export { doToHost, type HostDeed, type LabPlace, loseFrames, slowHost } from "./lab/faults.js";
@@ -120,12 +131,12 @@ export {
   removeLab,
   specifyLab,
 } from "./lab/lab.js";
-export { type Matrix, type MatrixRequest, matrix } from "./matrix/matrix.js";
+export type { Matrix, MatrixRequest } from "./matrix/matrix.js";
 export { readPackageVersion } from "./package-version.js";
 export { buildRunbook } from "./plan/build-runbook.js";
-export { type PlanChoices, type PlanRequest, type PlanResult, plan } from "./plan/plan.js";
-export { type PlanChangeRequest, type PlannedChange, planChange } from "./plan/plan-change.js";
-export { type ProveResult, prove } from "./prove/prove.js";
+export type { PlanChoices, PlanRequest, PlanResult } from "./plan/plan.js";
+export type { PlanChangeRequest, PlannedChange } from "./plan/plan-change.js";
+export type { ProveResult } from "./prove/prove.js";
 export { describeFault } from "./rehearse/fault.js";
 export { type FlowWatch, type WatchedFlow, type WatchedGaps, watchFlows } from "./rehearse/flow-watch.js";
 export type { Rehearsal, RehearsedRun } from "./rehearse/rehearsal.js";
@@ -135,9 +146,9 @@ export { resume } from "./resume/resume.js";
 export { rollback } from "./rollback/rollback.js";
 export { show } from "./show/show.js";
 export { runStatus } from "./status/status.js";
-export { type Trace, type TraceRequest, trace } from "./trace/trace.js";
+export type { Trace, TraceRequest } from "./trace/trace.js";
 export { type UninstalledHost, type UninstallRequest, uninstall } from "./uninstall/uninstall.js";
-export { type VerifyRequest, type VerifyResult, verify, verifyNetwork } from "./verify/verify.js";
+export { type VerifyRequest, type VerifyResult, verifyNetwork } from "./verify/verify.js";
 export { type Accepted, type AcceptRequest, acceptState } from "./watch/accept.js";
 export {
   type SilenceRequest,

@@ -5,18 +5,15 @@ import { say } from "./messages.js";
 /** Which packets are asked about, as the operator wrote it; without any of it, a small echo. */
 export interface AskedPackets {
   /** How large the echo is; null or missing: small. */
-  readonly size?: string | null;
+  readonly size?: string | number | null;
   /** The port of a connection, or of a datagram and its answer. */
-  readonly tcp?: string | undefined;
-  readonly udp?: string | undefined;
+  readonly tcp?: string | number | undefined;
+  readonly udp?: string | number | undefined;
 }
 
 /** Reads them; one of the three may be given. */
-export function parsePackets({
-  size: bytes = null,
-  tcp,
-  udp,
-}: AskedPackets): Result<Pick<FlowKey, "size" | "port">, Failure> {
+export function parsePackets(asked: AskedPackets): Result<Pick<FlowKey, "size" | "port">, Failure> {
+  const [bytes, tcp, udp] = [asked.size, asked.tcp, asked.udp].map((given) => given?.toString());
   if ([bytes, tcp, udp].filter((text) => typeof text === "string").length > 1)
     return err(say.severalPackets());
   if (typeof bytes === "string") {
