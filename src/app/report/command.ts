@@ -9,7 +9,7 @@ import {
   stateFolder,
   usageFailure,
 } from "#terminal/index.js";
-import { type Report, type ReportRequest, report } from "./report.js";
+import { type ReportRequest, report } from "./report.js";
 
 interface ReportOptions
   extends SourceOptions,
@@ -17,7 +17,7 @@ interface ReportOptions
   readonly run?: string | true;
   readonly state?: string;
   readonly redact?: string | true;
-  readonly format?: keyof Report;
+  readonly format?: "markdown" | "html";
   readonly output?: readonly string[];
 }
 
@@ -88,6 +88,7 @@ async function runReport(options: ReportOptions, context: CommandContext): Promi
   if (output.length === 0) await context.print([made[format ?? "markdown"]], null);
   for (const file of output)
     await context.print([made[format ?? (/\.html?$/i.test(file) ? "html" : "markdown")]], file);
+  context.note(made.warnings.map((warning) => `Warning: ${warning}\n`).join(""));
 }
 
 const EXAMPLES = `

@@ -1,4 +1,7 @@
 import { type Failure, failure } from "#model/index.js";
+import type { PlanFile } from "#plan-file/index.js";
+
+type Ends = Pick<PlanFile, "from" | "to">;
 
 export const say = {
   noSubject: (): Failure =>
@@ -29,4 +32,18 @@ export const say = {
       where: path,
       hint: "Widen `--since` and `--until`, and mind their zone.",
     }),
+  noCheckout: ({ message }: Failure, plan: Ends): string =>
+    `The report has no diffs: the files of the plan were not found. ${message} ${whereTextsAre(plan)}`,
+  noDiffs: (paths: readonly string[], plan: Ends): string =>
+    `The report has no diff of ${named(paths)}: the checkout does not have both texts of the plan. ${whereTextsAre(plan)}`,
+  otherTree: (paths: readonly string[], { from, to }: Ends): string =>
+    `The network in the report is at neither end of the plan: its tree has another text of ${named(paths)}. Name \`${from}\` with \`--tree\`, or make the plan to \`${to}\` again.`,
 };
+
+function whereTextsAre({ from, to }: Ends): string {
+  return `Diffs come from \`${from}\` and \`${to}\`, not from \`--tree\`: run \`report\` in the checkout that the plan was made from, or make the plan again.`;
+}
+
+function named([first, ...others]: readonly string[]): string {
+  return `\`${first}\`${others.length === 0 ? "" : ` and ${others.length} more`}`;
+}
