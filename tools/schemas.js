@@ -4,6 +4,7 @@ import { changeJsonSchema } from "#formats/change/index.js";
 import { fleetJsonSchema } from "#formats/fleet/index.js";
 import { measurementJsonSchema } from "#formats/measured/index.js";
 import { lookJsonSchema } from "#formats/pins/index.js";
+import { editJsonSchema, noPlanJsonSchema, planJsonSchema, proofJsonSchema } from "#report/index.js";
 import { watchEventJsonSchema } from "#watch/index.js";
 import { ROOT } from "./spawn.js";
 
@@ -14,6 +15,10 @@ const SCHEMAS = new Map([
   ["measured.schema.json", measurementJsonSchema],
   ["pins.schema.json", lookJsonSchema],
   ["watch-event.schema.json", watchEventJsonSchema],
+  ["plan.schema.json", planJsonSchema],
+  ["no-plan.schema.json", noPlanJsonSchema],
+  ["edit.schema.json", editJsonSchema],
+  ["prove.schema.json", proofJsonSchema],
 ]);
 
 mkdirSync(join(ROOT, "schemas"), { recursive: true });

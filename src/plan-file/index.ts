@@ -15,5 +15,11 @@ export { clustersOf, invariantsOf, measuredOf, operatorOf, parsePlanFile, type R
 export { replayPlan } from "./replay.js";
 export { type Reproof, reprovePlan } from "./reprove.js";
 export { reproveWayBack } from "./reprove-way-back.js";
-export type { Caveat, ChangedFile, PlanFile, PlanFilePhase } from "./schema.js";
+export {
+  type Caveat,
+  type ChangedFile,
+  type PlanFile,
+  type PlanFilePhase,
+  planFileSchema,
+} from "./schema.js";
 export { buildPlanFile, digestOf, renderPlanFile } from "./write.js";

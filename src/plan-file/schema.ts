@@ -159,6 +159,8 @@ const finding = z.strictObject({
   rule: z.string(),
   host: z.string().nullable(),
   message: z.string(),
+  /** In the files of the target, from the top of their tree; null where no such file says so. Older plans do not have the key. */
+  source: z.strictObject({ file: z.string(), line: count, column: count }).nullable().exactOptional(),
 });
 
 const commit = z.string().regex(/^[0-9a-f]{40,64}$/);

@@ -105,16 +105,21 @@ export function buildPlanFile(
     ...storeRules(before, after),
     unmodelled: { before: encodeUnmodelled(before), after: encodeUnmodelled(after) },
   };
-  return seal(encodeModel(body));
+  return seal(encodePlan(body));
 }
 
 function encodeRemarks({ caveats, findings = [], commits = {} }: PlanContext): object {
-  const brief = findings.map(({ severity, rule, host, message }) => ({ severity, rule, host, message }));
   return {
     ...(caveats === undefined ? {} : { caveats }),
-    ...(brief.length === 0 ? {} : { findings: brief }),
+    ...(findings.length === 0 ? {} : { findings }),
     ...(Object.keys(commits).length === 0 ? {} : { commits }),
   };
+}
+
+/** Of all places in files, those of findings stay. */
+function encodePlan(plan: object): Json {
+  const kept = "findings" in plan ? { findings: plan.findings } : {};
+  return { ...(encodeModel(plan) as object), ...kept } as Json;
 }
 
 /** Scripts have always had the whole matrices of `rolling-stop`. */
@@ -131,7 +136,7 @@ function seal(json: Json): PlanFile {
 
 /** The text of a plan file. */
 export function renderPlanFile(plan: PlanFile): string {
-  return `${JSON.stringify(encodeModel({ ...plan, phases: shortenMatrices(plan.phases) }), null, 1)}\n`;
+  return `${JSON.stringify(encodePlan({ ...plan, phases: shortenMatrices(plan.phases) }), null, 1)}\n`;
 }
 
 /** SHA-256 over the canonical JSON, its own field left out. */

@@ -9,6 +9,7 @@ export { type CheckResult, countFindings } from "./check-result.js";
 export { escapeXml } from "./escape-xml.js";
 export { describeHelper } from "./helper-stage-text.js";
 export { withIpv6 } from "./ipv6-steps.js";
+export { editJsonSchema, noPlanJsonSchema, planJsonSchema, proofJsonSchema } from "./json-schemas.js";
 export { listPersonSteps } from "./person-steps.js";
 export {
   CAVEATS_ARE,
@@ -28,7 +29,7 @@ export { renderCheckText } from "./render-check-text.js";
 export { renderDiagnosisText } from "./render-diagnosis-text.js";
 export { renderDiff } from "./render-diff.js";
 export { type EditView, renderEditJson, renderEditText, renderRefusal } from "./render-edit.js";
-export { renderMatrixJson, renderTraceJson } from "./render-flow-json.js";
+export { type Destination, renderMatrixJson, renderTraceJson } from "./render-flow-json.js";
 export { renderGuideRunbook } from "./render-guide.js";
 export { renderJson } from "./render-json.js";
 export { renderMatrixText } from "./render-matrix-text.js";

@@ -5,6 +5,7 @@ import { changeJsonSchema } from "#formats/change/index.js";
 import { fleetJsonSchema } from "#formats/fleet/index.js";
 import { measurementJsonSchema } from "#formats/measured/index.js";
 import { lookJsonSchema } from "#formats/pins/index.js";
+import { editJsonSchema, noPlanJsonSchema, planJsonSchema, proofJsonSchema } from "#report/index.js";
 import { watchEventJsonSchema } from "#watch/index.js";
 import { ROOT } from "./root.js";
 
@@ -15,6 +16,10 @@ describe("The published schemas", () => {
     ["measured.schema.json", measurementJsonSchema],
     ["pins.schema.json", lookJsonSchema],
     ["watch-event.schema.json", watchEventJsonSchema],
+    ["plan.schema.json", planJsonSchema],
+    ["no-plan.schema.json", noPlanJsonSchema],
+    ["edit.schema.json", editJsonSchema],
+    ["prove.schema.json", proofJsonSchema],
   ])("are those of the code: if `%s` is not, run `npm run schemas`", (file, schema) => {
     const published: unknown = JSON.parse(readFileSync(join(ROOT, "schemas", file), "utf8"));
     expect(published).toEqual(schema());

@@ -17,7 +17,7 @@ import {
 import { addPacketOptions, type PacketOptions, readPackets } from "../trace/packet-options.js";
 import { type Matrix, matrix } from "./matrix.js";
 
-const FORMATS: Formats<Matrix> = { text: renderMatrixText, json: ({ flows }) => renderMatrixJson(flows) };
+const FORMATS: Formats<Matrix> = { text: renderMatrixText, json: renderMatrixJson };
 
 interface MatrixOptions extends SourceOptions, FormatOptions, PacketOptions {
   readonly to: readonly string[];

@@ -44,6 +44,7 @@ import { judgeRules } from "#rule-changes/index.js";
 import { findRunbookOnly } from "#run/index.js";
 import { type ChangeEnds, type NetworkSource, openLooks, openWholeNetwork } from "#workspace/index.js";
 import { readPackageVersion } from "../package-version.js";
+import { storeFinding } from "./store-finding.js";
 
 /** What to plan: both ends, as the operator names them. */
 export interface PlanRequest extends PlanChoices {
@@ -271,7 +272,7 @@ function fileOf(
     after: after.snapshot,
     assumptions,
     caveats,
-    findings: checked.newFindings,
+    findings: checked.newFindings.map((finding) => storeFinding(finding, after)),
     commits: request.commits,
     files,
     ipv6: findHostIpv6(before, after),

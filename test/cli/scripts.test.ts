@@ -1,0 +1,157 @@
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { z } from "zod";
+import { ROOT } from "../repository/root.js";
+import { type Answer, runHere } from "./in-process.js";
+import { writeFiles } from "./snapshot-files.js";
+
+const FLEET = `version: 1
+name: shop
+hosts:
+  n1: { role: node, os: ubuntu, configuration: [{ networkd: n1/lan.network }] }
+  n2: { role: node, os: ubuntu, configuration: [{ networkd: n2/lan.network }] }
+segments:
+  lan: { ports: [{ host: n1, link: eno1 }, { host: n2, link: eno1 }] }
+`;
+const PLAN = ["plan", "--fleet", "pointsman.yaml", "--from", "now"];
+
+let folder: string;
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), "pointsman-scripts-"));
+  writeFiles(folder, {
+    "pointsman.yaml": FLEET,
+    ...tree("now", "Address=10.30.0.1/24\n"),
+    ...tree("added", "Address=10.30.0.1/24\nGatway=10.30.0.2\nAddress=10.30.0.3/24\n"),
+    ...tree("twice", "Address=10.30.0.2/24\n"),
+    ...tree("apart", "Address=10.31.0.1/24\n"),
+    ...tree("swapped", "Address=10.30.0.2/24\n", "10.30.0.1"),
+    ...tree("leased", "DHCP=ipv4\n"),
+    "prefix.yaml": "version: 1\nchanges:\n  - { hosts: n1, prefix: 23 }\n",
+    "route.yaml": "version: 1\nchanges:\n  - { hosts: n1, routes: { add: [10.9.0.0/16 via 10.30.0.2] } }\n",
+  });
+  await run(...PLAN, "--to", "added", "-o", "plan.json");
+});
+
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+function tree(name: string, linesOfFirst: string, second = "10.30.0.2"): Readonly<Record<string, string>> {
+  const head = "[Match]\nName=eno1\n[Network]\n";
+  return {
+    [`${name}/n1/lan.network`]: `${head}${linesOfFirst}`,
+    [`${name}/n2/lan.network`]: `${head}Address=${second}/24\n`,
+  };
+}
+
+function run(...words: readonly string[]): Promise<Answer> {
+  return runHere(folder, words);
+}
+
+function schema(name: string): z.ZodType {
+  return z.fromJSONSchema(JSON.parse(readFileSync(join(ROOT, "schemas", `${name}.schema.json`), "utf8")));
+}
+
+describe("The JSON of plans", () => {
+  it.each([
+    ["plan", "proved", [...PLAN, "--to", "added"]],
+    ["plan", "nothing-to-do", [...PLAN, "--to", "now"]],
+    ["plan", "proved", ["show", "plan.json"]],
+    ["no-plan", "refused", [...PLAN, "--to", "twice"]],
+    ["no-plan", "refused", [...PLAN, "--to", "apart"]],
+    ["no-plan", "impossible", [...PLAN, "--to", "swapped", "--helpers", "none"]],
+    ["edit", "proved", ["edit", ...PLAN.slice(1), "--change", "route.yaml"]],
+    ["edit", "refused", ["edit", "--fleet", "pointsman.yaml", "--from", "leased", "--change", "prefix.yaml"]],
+    ["prove", "proved", ["prove", "plan.json", "--fleet", "pointsman.yaml"]],
+  ])("fits the schema `%s` where it says `%s`: %j", async (name, result, words) => {
+    const printed = JSON.parse((await run(...words, "--json")).stdout);
+    const published = schema(name);
+    expect(published.parse({ ...printed, later: true })).toMatchObject({ result });
+    expect(published.safeParse({ ...printed, result: "fine" }).success).toBe(false);
+  });
+
+  it.each([
+    ["altered", '"fleet": "shop"', '"fleet": "other"'],
+    ["refuted", '"ip": "10.30.0.3"', '"ip": "10.30.0.2"'],
+  ])("fits the schema `prove` where it says `%s`", async (result, old, young) => {
+    writeFileSync(
+      join(folder, "edited.json"),
+      readFileSync(join(folder, "plan.json"), "utf8").replace(old, young),
+    );
+    const { stdout } = await run("prove", "edited.json", "--json");
+    expect(schema("prove").parse(JSON.parse(stdout))).toMatchObject({ result });
+  });
+
+  it("places a finding in the tree of the target, wherever that lies", async () => {
+    const findings = [{ source: { file: "n1/lan.network", line: 5, column: 1 } }];
+    const words = [
+      "plan",
+      "--fleet",
+      join(folder, "pointsman.yaml"),
+      "--from",
+      "now",
+      "--to",
+      "added",
+      "--json",
+    ];
+    const elsewhere = JSON.parse((await runHere(join(folder, "twice"), words)).stdout);
+    expect(elsewhere).toMatchObject({ findings });
+    expect(JSON.parse((await run("show", "plan.json", "--json")).stdout)).toMatchObject({
+      findings,
+      digest: elsewhere.digest,
+    });
+  });
+});
+
+describe("A report on a plan", () => {
+  const report = (name: string): Promise<Answer> =>
+    run("report", "--plan", "plan.json", "--fleet", "pointsman.yaml", "--tree", name);
+
+  it("warns of a tree that is at neither end of the plan", async () => {
+    expect(await report("added")).toMatchObject({ code: 0, stderr: "" });
+    expect(await report("apart")).toMatchObject({
+      code: 0,
+      stderr:
+        "Warning: The network in the report is at neither end of the plan: its tree has another text of `n1/lan.network`. Name `now` with `--tree`, or make the plan to `added` again.\n",
+    });
+  });
+
+  it("says why it has no diff", async () => {
+    const advice =
+      "Diffs come from `now` and `added`, not from `--tree`: run `report` in the checkout that the plan was made from, or make the plan again.\n";
+    cpSync(join(folder, "added"), join(folder, "kept"), { recursive: true });
+    appendFileSync(join(folder, "added/n1/lan.network"), "# later\n");
+    const edited = await report("now");
+    rmSync(join(folder, "added"), { recursive: true });
+    const gone = await report("now");
+    cpSync(join(folder, "kept"), join(folder, "added"), { recursive: true });
+    expect(edited.stderr).toBe(
+      `Warning: The report has no diff of \`n1/lan.network\`: the checkout does not have both texts of the plan. ${advice}`,
+    );
+    expect(gone.stderr).toContain("Warning: The report has no diffs: the files of the plan were not found.");
+    expect([gone.code, gone.stderr]).toEqual([0, expect.stringContaining(advice)]);
+  });
+});
+
+describe("The JSON of a matrix", () => {
+  it("says what each destination is, and who has it", async () => {
+    const cluster = "clusters:\n  shop: { servers: [n1], vip: 10.30.0.100 }\n";
+    writeFileSync(join(folder, "cluster.yaml"), `${FLEET}${cluster}`);
+    const further = ["10.30.0.100", "10.42.0.7", "10.43.0.10", "192.0.2.1"].flatMap((address) => [
+      "--to",
+      address,
+    ]);
+    const { stdout } = await run("matrix", "--fleet", "cluster.yaml", "--tree", "now", ...further, "--json");
+    const flows: readonly { to: string; target: object }[] = JSON.parse(stdout).flows;
+    schema("matrix").parse(JSON.parse(stdout));
+    expect(Object.fromEntries(flows.map(({ to, target }) => [to, target]))).toMatchObject({
+      "10.30.0.1": { kind: "node", owners: ["n1"] },
+      "10.30.0.2": { kind: "host", owners: ["n2"] },
+      "10.42.0.7": { kind: "pod-network", owners: [] },
+      "10.30.0.100": { kind: "vip", owners: [] },
+      "10.43.0.10": { kind: "service", owners: [] },
+      "192.0.2.1": { kind: "other", owners: [] },
+    });
+  });
+});
