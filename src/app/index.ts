@@ -106,18 +106,6 @@ export { type Check, checkNetwork } from "./check/check.js";
 export type { CollectRequest, CollectResult } from "./collect/collect.js";
 export { type DiagnoseRequest, diagnoseSnapshot, type StateSource } from "./diagnose/diagnose.js";
 export { type ExamineRequest, examine } from "./diagnose/examine.js";
-export {
-  check,
-  collect,
-  diagnose,
-  edit,
-  matrix,
-  plan,
-  planChange,
-  prove,
-  trace,
-  verify,
-} from "./guarded-verbs.js";
 export { type InitRequest, type InitResult, initFleet } from "./init/init.js";
 export { execInLab } from "./lab/exec.js";
 export { doToHost, type HostDeed, type LabPlace, loseFrames, slowHost } from "./lab/faults.js";
@@ -131,6 +119,18 @@ export {
   removeLab,
   specifyLab,
 } from "./lab/lab.js";
+export {
+  check,
+  collect,
+  diagnose,
+  edit,
+  matrix,
+  plan,
+  planChange,
+  prove,
+  trace,
+  verify,
+} from "./library/guarded-verbs.js";
 export type { Matrix, MatrixRequest } from "./matrix/matrix.js";
 export { readPackageVersion } from "./package-version.js";
 export { buildRunbook } from "./plan/build-runbook.js";

@@ -1,9 +1,15 @@
 import { err, type Failure, failure, type Result } from "#model/index.js";
 import { HELPER_KINDS } from "#plan/index.js";
 import { type EditRequest, edit as editFiles, type FleetSource } from "#workspace/index.js";
-import { check as checkSource } from "./check/check.js";
-import { type CollectRequest, collect as collectHosts } from "./collect/collect.js";
-import { type DiagnoseRequest, diagnose as diagnosePastes } from "./diagnose/diagnose.js";
+import { check as checkSource } from "../check/check.js";
+import { type CollectRequest, collect as collectHosts } from "../collect/collect.js";
+import { type DiagnoseRequest, diagnose as diagnosePastes } from "../diagnose/diagnose.js";
+import { matrix as judgeMatrix, type MatrixRequest } from "../matrix/matrix.js";
+import { type PlanRequest, plan as planEnds } from "../plan/plan.js";
+import { type PlanChangeRequest, planChange as planChangeFile } from "../plan/plan-change.js";
+import { prove as proveFile } from "../prove/prove.js";
+import { type TraceRequest, trace as traceFlow } from "../trace/trace.js";
+import { type VerifyRequest, verify as verifyHosts } from "../verify/verify.js";
 import {
   byKind,
   type Expectation,
@@ -14,12 +20,6 @@ import {
   optional,
   withKeys,
 } from "./expectations.js";
-import { matrix as judgeMatrix, type MatrixRequest } from "./matrix/matrix.js";
-import { type PlanRequest, plan as planEnds } from "./plan/plan.js";
-import { type PlanChangeRequest, planChange as planChangeFile } from "./plan/plan-change.js";
-import { prove as proveFile } from "./prove/prove.js";
-import { type TraceRequest, trace as traceFlow } from "./trace/trace.js";
-import { type VerifyRequest, verify as verifyHosts } from "./verify/verify.js";
 
 const text = ofType("string");
 const flag = optional(nullable(ofType("boolean")));

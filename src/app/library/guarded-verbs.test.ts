@@ -1,8 +1,19 @@
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { check, collect, diagnose, edit, matrix, plan, planChange, prove, trace, verify } from "./index.js";
+import {
+  check,
+  collect,
+  diagnose,
+  edit,
+  matrix,
+  plan,
+  planChange,
+  prove,
+  trace,
+  verify,
+} from "#app/index.js";
 
-const file = fileURLToPath(new URL("../../examples/control-plane/pointsman.yaml", import.meta.url));
+const file = fileURLToPath(new URL("../../../examples/control-plane/pointsman.yaml", import.meta.url));
 const source = { kind: "fleet", file, tree: null } as const;
 const ends = { from: source, to: source };
 
