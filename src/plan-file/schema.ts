@@ -169,11 +169,22 @@ const commit = z.string().regex(/^[0-9a-f]{40,64}$/);
 export const planFileSchema = z.strictObject({
   schemaVersion: z.literal(1),
   tool: z.strictObject({ name: z.literal("pointsman"), version: z.string() }),
-  /** SHA-256 over the canonical JSON of all the rest. */
+  /** SHA-256 over the canonical JSON of all the rest but `fleetFile`. */
   digest: z.string().regex(/^sha256:[0-9a-f]{64}$/),
   fleet: z.string(),
+  /** A path from the folder of the fleet file, or `git:` and the start of a commit; older plans have both ends as they were typed. */
   from: z.string(),
   to: z.string(),
+  /** The fleet file as the author named it, where it was not in the working folder: the ends are looked for beside it if none is given. */
+  fleetFile: z.string().min(1).exactOptional(),
+  /** Missing where one fleet file describes both ends, and in older plans. `snapshots`: both ends are snapshot directories. */
+  readWith: z
+    .strictObject({
+      toFleet: z.string().min(1).exactOptional(),
+      ownFleets: z.literal(true).exactOptional(),
+      snapshots: z.literal(true).exactOptional(),
+    })
+    .exactOptional(),
   /** The commits that `from` and `to` named when the plan was made; missing where neither is a revision of git. */
   commits: z.strictObject({ from: commit.exactOptional(), to: commit.exactOptional() }).exactOptional(),
   result: z.enum(["proved", "nothing-to-do"]),

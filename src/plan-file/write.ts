@@ -45,6 +45,8 @@ export interface PlanContext {
   readonly caveats?: readonly Caveat[];
   readonly findings?: Readonly<NonNullable<PlanFile["findings"]>>;
   readonly commits?: PlanFile["commits"];
+  readonly readWith?: PlanFile["readWith"];
+  readonly fleetFile?: PlanFile["fleetFile"];
   /** The changed configuration files; missing: none is known, as between snapshots. */
   readonly files?: readonly ChangedFile[];
   /** What files set of IPv6; missing: none is known, as between snapshots. */
@@ -108,11 +110,13 @@ export function buildPlanFile(
   return seal(encodePlan(body));
 }
 
-function encodeRemarks({ caveats, findings = [], commits = {} }: PlanContext): object {
+function encodeRemarks({ caveats, findings = [], commits = {}, readWith, fleetFile }: PlanContext): object {
   return {
     ...(caveats === undefined ? {} : { caveats }),
     ...(findings.length === 0 ? {} : { findings }),
     ...(Object.keys(commits).length === 0 ? {} : { commits }),
+    ...(readWith === undefined ? {} : { readWith }),
+    ...(fleetFile === undefined ? {} : { fleetFile }),
   };
 }
 
@@ -139,9 +143,9 @@ export function renderPlanFile(plan: PlanFile): string {
   return `${JSON.stringify(encodePlan({ ...plan, phases: shortenMatrices(plan.phases) }), null, 1)}\n`;
 }
 
-/** SHA-256 over the canonical JSON, its own field left out. */
+/** SHA-256 over the canonical JSON, without its own field and without the place where the author had the fleet file. */
 export function digestOf(json: Json): string {
-  const { digest: _, ...rest } = json as { readonly [key: string]: Json };
+  const { digest: _, fleetFile: __, ...rest } = json as { readonly [key: string]: Json };
   const hash = createHash("sha256");
   writeCanonicalJson(rest, (piece) => hash.update(piece));
   return `sha256:${hash.digest("hex")}`;

@@ -89,6 +89,6 @@ export const FINDINGS_ARE = "Findings that the change brings";
 export function commitLines(plan: Pick<PlanView, "from" | "to" | "commits">): readonly string[] {
   return (["from", "to"] as const).flatMap((end) => {
     const commit = plan.commits?.[end];
-    return commit === undefined ? [] : [`Planned at commit ${commit} (${plan[end]})`];
+    return commit === undefined ? [] : [`Planned at commit ${commit} (--${end})`];
   });
 }

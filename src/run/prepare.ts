@@ -11,7 +11,15 @@ import {
 } from "#model/index.js";
 import { changedIpv6Addresses, clustersOf } from "#plan-file/index.js";
 import type { RunProgram } from "#rollout/index.js";
-import { isChangeFile, loadFleet, openPlannedTree, type PlannedTree, placeOfTree } from "#workspace/index.js";
+import {
+  findCommit,
+  isChangeFile,
+  loadFleet,
+  locateEnds,
+  openPlannedTree,
+  type PlannedTree,
+  placeOfTree,
+} from "#workspace/index.js";
 import { checkWindow } from "./check-window.js";
 import { say } from "./messages.js";
 import { type HostsRequest, reachableAddresses } from "./open-hosts.js";
@@ -23,6 +31,7 @@ import type { ApplyRequest } from "./request.js";
 import { newRunId } from "./run-id.js";
 import { stateFoldersOf } from "./state-folders.js";
 import { buildSystems, STORE_PATH } from "./systems/build-systems.js";
+import { say as sayOfSystems } from "./systems/messages.js";
 
 /** A run that is ready but for its hosts. */
 export interface PreparedRun {
@@ -48,10 +57,9 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
   const named = checkSystems(ready.value, request.systems);
   if (!named.ok) return named;
   const { plan } = ready.value;
-  const to = request.configuration ?? plan.to;
-  // Without a fleet file the tree is looked for from here.
-  const home = request.fleetPath ?? "pointsman.yaml";
-  const planned = { fleetFile: home, from: plan.from, to, start: ready.value.states[0] };
+  const located = locateEnds(plan, request.fleetPath);
+  const to = request.configuration ?? located.to;
+  const planned = { ...located, to, start: ready.value.states[0] };
   const systems = await findSystems(request, ready.value, planned);
   if (!systems.ok) return systems;
   const program = buildRunProgram(ready.value, {
@@ -72,7 +80,9 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
     program: program.value,
     hosts: hostsRequest(request, ready.value, { fleet: fleet.value, program: program.value }),
     configurationFolder:
-      writes && !to.startsWith("git:") && !isChangeFile(planned) ? resolve(placeOfTree(home, to)) : null,
+      writes && !to.startsWith("git:") && !isChangeFile(planned)
+        ? resolve(placeOfTree(located.fleetFile, to))
+        : null,
   });
 }
 
@@ -104,6 +114,9 @@ async function findSystems(
   const files = ready.plan.files.filter(
     ({ host, dialect }) => dialect === "nixos" && hosts.some((id) => id === host),
   );
+  const base = isChangeFile(planned) ? planned.from : planned.to;
+  const [commit, head] = [base, "git:HEAD"].map((name) => findCommit(planned.fleetFile, name));
+  if (commit && commit !== head) tell(sayOfSystems.otherCommit(commit));
   const built = await buildSystems({ hosts, planned, files, buildWith: buildWith ?? null, tell });
   return built.ok ? ok(new Map<string, string>([...systems, ...built.value])) : built;
 }

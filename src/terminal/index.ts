@@ -8,6 +8,7 @@
 
 export { CommandFailure, orFail, renderFailure, usageFailure } from "./command-failure.js";
 export type { CommandContext } from "./context.js";
+export { readDigest } from "./digest-option.js";
 export { EXIT, EXIT_OF_FAILURE, EXIT_OF_RUN, type ExitCode } from "./exit-code.js";
 export { addFormatOptions, type FormatOptions, type Formats, readPrinter } from "./format-options.js";
 export { addHostOptions, type HostOptions, readHostOptions } from "./host-options.js";

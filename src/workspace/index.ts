@@ -15,7 +15,9 @@ export { openGitTree } from "./git-tree.js";
 export { loadFleet } from "./load-fleet.js";
 export { loadPlan } from "./load-plan.js";
 export { loadSnapshot } from "./load-snapshot.js";
+export { locateEnds, placeBeside } from "./locate-ends.js";
 export { say } from "./messages.js";
+export { namePlace, nameTree, realPlace } from "./name-places.js";
 export { type EditRequest, edit } from "./open-change.js";
 export { openLooks } from "./open-looks.js";
 export {
@@ -32,4 +34,4 @@ export { MEASURED_FILE } from "./read-measured.js";
 export { type NixUse, readConfigurations } from "./read-nixos-file.js";
 export { decodePaste, MAX_PASTE, readPastes } from "./read-paste.js";
 export { readSavedFile } from "./read-saved-file.js";
-export { findCommit, placeOfTree } from "./tree-reference.js";
+export { findCommit, openTree, placeOfTree } from "./tree-reference.js";

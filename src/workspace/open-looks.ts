@@ -47,7 +47,7 @@ function listFiles(tree: ConfigurationTree, unread: UnreadPlace[]): readonly str
   const [folders, files] = [["."], [] as string[]];
   for (const folder of folders) {
     if (folders.length + files.length > MAX_ENTRIES) {
-      unread.push({ place: tree.root, why: "large" });
+      unread.push({ place: ".", why: "large" });
       break;
     }
     const entries = entriesOf(join(tree.root, folder));

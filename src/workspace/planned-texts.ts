@@ -7,24 +7,27 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { type ChangedFile, type PlanFile, type PlannedText, sha256Of } from "#plan-file/index.js";
+import { locateEnds } from "./locate-ends.js";
 import { isChangeFile, openPlannedTree } from "./planned-tree.js";
 import { openTree } from "./tree-reference.js";
 
 /** Looks in the checkout of a fleet file for the texts that a plan knows by their digests. `start`: the hosts as the plan has them at first. */
 export function readPlannedTexts(
   plan: PlanFile,
-  fleetFile: string,
+  fleet: string,
   start: Snapshot | undefined,
 ): Result<readonly PlannedText[], Failure> {
   if (plan.files.length === 0) return ok([]);
-  const planned = { fleetFile, from: plan.from, to: plan.to, start };
+  const planned = { ...locateEnds(plan, fleet), start };
+  const { fleetFile } = planned;
   const target = openPlannedTree(planned);
   if (!target.ok) return target;
   const open = (reference: string | null): readonly ConfigurationTree[] => {
     const tree = openTree(fleetFile, reference);
     return tree.ok ? [tree.value] : [];
   };
-  const starts = open(plan.commits?.from === undefined ? plan.from : `git:${plan.commits.from}`);
+  const atCommit = plan.commits?.from === undefined ? [] : open(`git:${plan.commits.from}`);
+  const starts = atCommit.length > 0 ? atCommit : open(planned.from);
   // A change file edits a revision, so that the working tree plays no part in the target: what was edited there would be overwritten.
   const working = plan.from.startsWith("git:") && isChangeFile(planned) ? open(null) : [];
   return attempt(() =>

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
@@ -147,15 +147,33 @@ describe("The approver of a plan", () => {
   it("reads the digest, the commit and what is not checked in the text of `prove`", async () => {
     const { code, stdout } = await run("prove", "plan.json");
     expect(code).toBe(0);
-    expect(stdout).toContain(
-      `Planned at commit ${commit} (git:HEAD)\nDigest ${JSON.parse(stored()).digest}\n`,
-    );
+    expect(stdout).toContain(`Planned at commit ${commit} (--from)\nDigest ${JSON.parse(stored()).digest}\n`);
     expect(stdout).toContain("the 2 files that it writes: `--fleet FILE` compares them with a checkout");
     expect(stdout).not.toContain("omits");
   });
 
   it("gets the same file by planning again", async () => {
     expect((await plan("change.yaml", "--json")).stdout).toBe(stored());
+  });
+
+  it("gets the same digest in another checkout, from another folder and with other words", async () => {
+    const copy = join(folder, "deep/er");
+    git("clone", "-q", ".", copy);
+    const words = ["--fleet", join(copy, "pointsman.yaml"), "--from", `git:${commit}`];
+    const { stdout } = await run("plan", ...words, "--change", "./deep/er/change.yaml", "--json");
+    expect(JSON.parse(stdout).digest).toBe(JSON.parse(stored()).digest);
+    rmSync(join(folder, "deep"), { recursive: true });
+  });
+
+  it("has the file held against the digest that was quoted", async () => {
+    const { digest } = JSON.parse(stored());
+    const prove = (file: string): Promise<Answer> => run("prove", file, "--digest", digest);
+    expect((await prove("plan.json")).code).toBe(0);
+    reseal(stored(), { assumptions: [] });
+    const other = { code: 7, stdout: "", stderr: expect.stringContaining(`\`${digest}\`, found one with`) };
+    expect(await prove("edited.json")).toEqual(other);
+    writeFileSync(join(folder, "edited.json"), stored().replace("mtu 9000", "mtu 9001"));
+    expect(await prove("edited.json")).toMatchObject({ code: 7, stderr: expect.stringContaining("changed") });
   });
 
   it("is told the caveats that were taken out of the file", async () => {
@@ -207,6 +225,45 @@ describe("A checkout", () => {
     reseal(stored().replace(JSON.parse(stored()).files[1][end], "0".repeat(64)));
     const { code, stdout } = await run("prove", "edited.json", ...FLEET, "--json");
     expect([code, JSON.parse(stdout).staleFiles]).toEqual([7, [{ host: "n2", path: "n2/50-lan.yaml" }]]);
+  });
+
+  const INVARIANT = "invariants: [{ flow: { from: any, to: n2 }, expect: free, why: spare }]\nclusters:";
+  it.each([
+    ["name: shop", "name: other", ["fleet"]],
+    ["n2: { role: node,", "n2: { ssh: elsewhere, role: node,", ["fleet"]],
+    ["clusters:", INVARIANT, ["invariants"]],
+    ["lan: {", "wan: {", ["start", "target"]],
+  ])("does not fit where its fleet file differs at `%s`", async (old, young, parts) => {
+    writeFileSync(join(folder, "pointsman.yaml"), FILES["pointsman.yaml"].replace(old, young));
+    const { code, stdout } = await run("prove", "plan.json", ...FLEET, "--json");
+    expect([code, JSON.parse(stdout).fit.differences]).toMatchObject([7, parts.map((part) => ({ part }))]);
+  });
+
+  it("does not fit a plan that leaves a file out", async () => {
+    reseal(stored(), { files: JSON.parse(stored()).files.slice(1) });
+    const stdout = expect.stringContaining("it gives other files to write: `n1/50-lan.yaml`");
+    expect(await run("prove", "edited.json", ...FLEET)).toMatchObject({ code: 7, stdout });
+  });
+
+  it("is said to be at another commit, and fits even where the plan's commit is gone", async () => {
+    git("commit", "-qm", "later", "--allow-empty");
+    reseal(stored().replaceAll(commit.slice(0, 12), "0".repeat(12)));
+    const { code, stdout } = await run("prove", "edited.json", ...FLEET);
+    expect([code, stdout]).toEqual([0, expect.stringContaining("its starting network and its target.")]);
+    expect(stdout).toContain(`The checkout is at another commit: ${git("rev-parse", "HEAD")}\n`);
+  });
+
+  it("is found for a plan that was made elsewhere, also where the plan has its paths as typed", async () => {
+    cpSync(join(ROOT, "examples/inc-0004"), join(folder, "sub"), { recursive: true });
+    const fleet = ["--fleet", "sub/pointsman.yaml"];
+    const { stdout } = await run("plan", ...fleet, "--from", "sub/wide/", "--to", "./sub/fixed", "--json");
+    const { fleetFile, ...json } = JSON.parse(stdout);
+    expect([fleetFile, json.from, json.to]).toEqual(["sub/pointsman.yaml", "wide", "fixed"]);
+    const old = { ...json, from: "sub/wide/", to: "./sub/fixed" };
+    for (const text of [stdout, JSON.stringify(old)]) {
+      reseal(text);
+      expect(await run("show", "edited.json", "--runbook")).toMatchObject({ code: 0, stderr: "" });
+    }
   });
 
   it("is asked for the change file that it lacks", async () => {

@@ -1,7 +1,7 @@
 import { type Command, Option } from "commander";
 import type { RunPolicy } from "#rollout/index.js";
 import type { ApplyRequest, RunSurroundings } from "#run/index.js";
-import { readCommand, readReach, usageFailure, type WatchOptions } from "#terminal/index.js";
+import { readCommand, readDigest, readReach, usageFailure, type WatchOptions } from "#terminal/index.js";
 
 /** What the command line says of how a plan is carried out. */
 export interface ApplyOptions extends WatchOptions {
@@ -80,16 +80,6 @@ export function readRequest(planPath: string, options: ApplyOptions): OwnRequest
     skippedChecks: options.skipCheck ?? [],
     window: options.window ?? null,
   };
-}
-
-/** All of it: a plan that shares the first characters with another one is quickly made. */
-function readDigest(text: string): string {
-  const hex = /^(?:sha256:)?([0-9a-f]{64})$/.exec(text.toLowerCase())?.[1];
-  if (hex !== undefined) return `sha256:${hex}`;
-  throw usageFailure(
-    `Expected a whole digest of 64 hexadecimal digits after \`--digest\`, found \`${text}\`.`,
-    "Copy it from the approval; `pointsman prove` prints it.",
-  );
 }
 
 function readPolicy(options: ApplyOptions): Partial<RunPolicy> {

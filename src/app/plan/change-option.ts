@@ -3,6 +3,7 @@ import { type EditView, renderEditJson, renderEditText } from "#report/index.js"
 import { type CommandContext, EXIT, orFail, seeEntries, usageFailure } from "#terminal/index.js";
 import { edit, loadSnapshot } from "#workspace/index.js";
 import { editView } from "../edit/edit-view.js";
+import type { GivenInputs } from "./name-inputs.js";
 import type { PlanRequest } from "./plan.js";
 
 /** What the command line says of the two ends of a plan. */
@@ -22,6 +23,7 @@ export interface ChangeOptions {
 export interface EditedChange {
   readonly result: EditResult;
   readonly view: EditView;
+  readonly inputs: GivenInputs;
 }
 
 /** Finds the edits that a change file needs; null where there is no `--change`. */
@@ -41,7 +43,8 @@ export function readChange(options: ChangeOptions): EditedChange | null {
   }
   const live = snapshot === undefined ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot };
   const result = orFail(edit({ from: { kind: "fleet", file: fleet, tree: from ?? null }, change, ...live }));
-  return { result, view: editView(result, { from: from ?? ".", change }) };
+  const inputs = { kind: "files", fleet, from: from ?? null, to: change } as const;
+  return { result, view: editView(result, { from: from ?? ".", change }), inputs };
 }
 
 /** Shows the edits before their plan; gives false where one is refused, so that there is nothing to plan. JSON is left to the plan. */
@@ -61,10 +64,10 @@ export async function printChange(
 }
 
 /** The two ends of the plan: the files as they are, and as they are edited. */
-export function endsOf({ result, view }: EditedChange): Pick<PlanRequest, "from" | "to" | "names"> {
+export function endsOf({ result, inputs }: EditedChange): Pick<PlanRequest, "from" | "to" | "inputs"> {
   return {
     from: { kind: "open", network: result.before },
     to: { kind: "open", network: result.after ?? result.before },
-    names: { from: view.from, to: view.change },
+    inputs,
   };
 }

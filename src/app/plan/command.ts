@@ -24,7 +24,6 @@ import {
   usageFailure,
   withProgress,
 } from "#terminal/index.js";
-import { findCommit } from "#workspace/index.js";
 import { buildRunbook } from "./build-runbook.js";
 import { type ChangeOptions, printChange, readChange } from "./change-option.js";
 import { type PlanRequest, type PlanResult, plan } from "./plan.js";
@@ -184,11 +183,8 @@ async function writeWitnessScript(
 function readChoices(
   options: PlanOptions,
   context: CommandContext,
-): Pick<PlanRequest, "strategy" | "helpers" | "version" | "overridesChecks" | "commits"> {
-  const from = findCommit(options.fleet, options.from);
-  const to = findCommit(options.toFleet ?? options.fleet, options.to);
+): Pick<PlanRequest, "strategy" | "helpers" | "version" | "overridesChecks"> {
   return {
-    commits: { ...(from === null ? {} : { from }), ...(to === null ? {} : { to }) },
     strategy: options.strategy,
     ...(options.helpers === "none" ? { helpers: [] } : {}),
     version: context.version,

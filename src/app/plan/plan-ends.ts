@@ -12,7 +12,7 @@ import { type ChangeOptions, type EditedChange, endsOf } from "./change-option.j
 import type { PlanRequest } from "./plan.js";
 
 /** Both ends of a plan, and how the operator wrote them. */
-export type PlanEnds = Pick<PlanRequest, "from" | "to" | "names">;
+export type PlanEnds = Pick<PlanRequest, "from" | "to" | "inputs">;
 
 /**
  * Adds what the command line leaves open: without `--fleet` and `--snapshot` the fleet file of the working folder and its newest
@@ -80,7 +80,7 @@ function readNamedEnds(options: ChangeOptions, context: CommandContext): PlanEnd
     return {
       from: tree(fleet, from ?? null),
       to: tree(toFleet ?? fleet, to),
-      names: { from: from ?? ".", to },
+      inputs: { kind: "files", fleet, from: from ?? null, to, toFleet, ownFleets: isInTree },
     };
   }
   const trees = [...(fleet === undefined ? [from] : []), to, toFleet];
@@ -97,7 +97,8 @@ function readNamedEnds(options: ChangeOptions, context: CommandContext): PlanEnd
     const files = { kind: "fleet", file: fleet, tree: from ?? null } as const;
     return openState({ kind: "live", directory, fleet: files }, context);
   };
-  return { from: state(snapshot), to: state(toSnapshot), names: { from: snapshot, to: toSnapshot } };
+  const inputs = { kind: "snapshots", fleet: fleet ?? null, from: snapshot, to: toSnapshot } as const;
+  return { from: state(snapshot), to: state(toSnapshot), inputs };
 }
 
 function describe(options: Readonly<Record<string, string | undefined>>): string {

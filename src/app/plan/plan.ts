@@ -44,17 +44,20 @@ import { judgeRules } from "#rule-changes/index.js";
 import { findRunbookOnly } from "#run/index.js";
 import { type ChangeEnds, type NetworkSource, openLooks, openWholeNetwork } from "#workspace/index.js";
 import { readPackageVersion } from "../package-version.js";
+import { buildNaming, type GivenInputs, inputsOf, type Naming } from "./name-inputs.js";
 import { storeFinding } from "./store-finding.js";
 
 /** What to plan: both ends, as the operator names them. */
 export interface PlanRequest extends PlanChoices {
   readonly from: NetworkSource;
   readonly to: NetworkSource;
+  /** What two open networks were read from. */
+  readonly inputs?: GivenInputs;
 }
 
 /** How much a plan may disturb, and what its file says of its making. */
 export interface PlanChoices {
-  /** How the operator wrote the two ends, for the plan file; missing: their folders. */
+  /** What the plan file calls the two ends; missing: their paths from the fleet file, or their commits. */
   readonly names?: { readonly from: string; readonly to: string };
   /** The commits that those two name, where they are revisions of git. */
   readonly commits?: PlanFile["commits"];
@@ -115,7 +118,8 @@ function planOtherHosts(request: PlanRequest, change: OtherHosts): PlanResult {
     wayOut: null,
     badState: null,
   };
-  return { ...result, file: fileOf(request, { ...result, before: after }, staying.file?.files ?? []) };
+  const written = { files: staying.file?.files ?? [], naming: namingOf(request, before) };
+  return { ...result, file: fileOf(request, { ...result, before: after }, written) };
 }
 
 function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
@@ -129,8 +133,10 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
   const searched = refusal ?? search();
   const ends = compareEnds(before, after, searched);
   const found = admitDifferences(searched, ends);
+  const naming = namingOf(request, before);
+  const placed = { before: naming.place(before), after: naming.place(after) };
   const { outcome, caveats: ofRules } = judgeRules({
-    ...{ before, after, outcome: found, overridesChecks: request.overridesChecks === true },
+    ...{ ...placed, outcome: found, overridesChecks: request.overridesChecks === true },
     hasPlan: (start, end) => hasPlan({ request, measured, before: start, after: end }),
   });
   const assumptions = [...new Set([...before.assumptions, ...assumeMeasured(before), ...after.assumptions])];
@@ -140,7 +146,7 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
   const caveats = [
     ...[...ends, ...findUnknownRules(checked.findings)].filter(isAbout(outcome)),
     ...ofRules,
-    ...findPinCaveats({ before, after, outcome, files }, openLooks),
+    ...findPinCaveats({ ...placed, outcome, files }, openLooks),
     ...(outcome.kind === "proved" ? findMeasuredCaveats(measured, before, intent) : []),
     ...stepCaveats(outcome, intent, files),
   ];
@@ -150,7 +156,7 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
     ...{ checked, assumptions, caveats, badState, before, after },
     wayOut: hops.length > 0 ? null : freeBroken(outcome, before, after, search),
   };
-  return { ...result, file: fileOf(request, result, files) };
+  return { ...result, file: fileOf(request, result, { files, naming }) };
 }
 
 function findRefusal({ newErrors }: CheckedChange, { before, after }: ChangeEnds): PlanOutcome | null {
@@ -260,23 +266,38 @@ function hasFile(outcome: PlanOutcome): outcome is Parameters<typeof buildPlanFi
 function fileOf(
   request: PlanRequest,
   { outcome, before, after, assumptions, caveats, checked }: Omit<PlanResult, "file">,
-  files: readonly ChangedFile[],
+  { files, naming }: { readonly files: readonly ChangedFile[]; readonly naming: Naming },
 ): PlanFile | null {
   if (!hasFile(outcome)) return null;
-  const fleet = after.fleet ?? before.fleet;
   return buildPlanFile(outcome, {
+    ...describeEnds(before, after),
     version: request.version ?? readPackageVersion(),
-    fleet: fleet === null ? null : { ...fleet, ...planIntent(before, after) },
-    ...(request.names ?? { from: nameOf(request.from), to: nameOf(request.to) }),
-    before: before.snapshot,
-    after: after.snapshot,
-    assumptions,
+    ...naming.names,
+    ...request.names,
+    ...(request.commits === undefined ? {} : { commits: request.commits }),
+    assumptions: assumptions.map(naming.reword),
     caveats,
-    findings: checked.newFindings.map((finding) => storeFinding(finding, after)),
-    commits: request.commits,
+    findings: checked.newFindings.map((each) => storeFinding({ ...each, message: naming.reword(each.message) }, after)),
     files,
-    ipv6: findHostIpv6(before, after),
   });
+}
+
+/** What a plan file has of its two networks, whatever way it finds between them. */
+export function describeEnds(
+  before: Network,
+  after: Network,
+): Pick<Parameters<typeof buildPlanFile>[1], "fleet" | "before" | "after" | "ipv6"> {
+  const fleet = after.fleet ?? before.fleet;
+  return {
+    fleet: fleet === null ? null : { ...fleet, ...planIntent(before, after) },
+    ...{ before: before.snapshot, after: after.snapshot, ipv6: findHostIpv6(before, after) },
+  };
+}
+
+function namingOf({ from, to, inputs }: PlanRequest, { directory }: Network): Naming {
+  const given = inputs ?? inputsOf(from, to);
+  if (given !== null) return buildNaming(given, directory);
+  return { names: { from: nameOf(from), to: nameOf(to) }, place: (same) => same, reword: (same) => same };
 }
 
 function nameOf(source: NetworkSource): string {

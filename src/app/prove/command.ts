@@ -1,27 +1,29 @@
 import type { Command } from "commander";
+import { err, type Failure, ok, type Result } from "#model/index.js";
 import {
   CAVEATS_ARE,
   commitLines,
-  counted,
   describeStaleFiles,
   renderJson,
   renderWitness,
   type TextStyle,
   witnessJson,
 } from "#report/index.js";
+import { type CommandContext, EXIT, orFail, readDigest, seeEntries, withProgress } from "#terminal/index.js";
+import { loadPlan } from "#workspace/index.js";
 import {
-  type CommandContext,
-  EXIT,
-  type ExitCode,
-  orFail,
-  seeEntries,
-  withProgress,
-} from "#terminal/index.js";
+  describeDifferences,
+  describeFit,
+  describeOtherCommit,
+  describeOtherDigest,
+  listUnchecked,
+} from "./messages.js";
 import { type ProveResult, prove } from "./prove.js";
 
 interface ProveOptions {
   readonly json?: true;
   readonly fleet?: string;
+  readonly digest?: string;
 }
 
 /** Adds the verb `prove`. */
@@ -31,37 +33,60 @@ export function registerProve(program: Command, context: CommandContext): void {
     .argument("<plan>", "a plan file")
     .summary("prove a plan file again, using only that file")
     .description(
-      "Runs the steps of a plan file on the kernel model and proves every state again. Exits with 0 if the proof holds, 3 if it fails, and 7 if the file is damaged or the checkout does not fit it.",
+      "Runs the steps of a plan file on the kernel model and proves every state again. Exits with 0 if the proof holds, 3 if it fails, and 7 if the file is damaged, has another digest, or the checkout does not fit it.",
     )
     .option(
       "--fleet <file>",
-      "also compare the files that the plan writes with the checkout of this fleet file",
+      "also compare its networks, invariants and files with the checkout of this fleet file",
     )
+    .option("--digest <sha256>", "refuse any plan but the one with this digest")
     .option("--json", "print the result as JSON")
     .action((path: string, options: ProveOptions) => runProve(path, options, context));
 }
 
 async function runProve(path: string, options: ProveOptions, context: CommandContext): Promise<void> {
+  const expected = options.digest === undefined ? null : readDigest(options.digest);
+  if (expected !== null) orFail(checkDigest(path, expected));
   const result = orFail(withProgress(context, "Proving each phase again", () => prove(path, options.fleet)));
-  const text = options.json === true ? proofJson(result) : proofText(path, result, context);
-  const stale = options.json === true ? null : describeStaleFiles(result.checkout ?? []);
-  await context.print([stale === null ? "" : `${context.styleFor(null).red(stale)}\n\n`, text], null);
-  if (result.reproof.kind !== "proved") seeEntries(["a-plan-file-does-not-hold"], options, context);
-  context.exitWith(exitCode(result));
+  const warnings = warningsOf(result);
+  const red = warnings.map((warning) => `${context.styleFor(null).red(warning)}\n\n`);
+  const texts = options.json === true ? [proofJson(result)] : [...red, proofText(path, result, context)];
+  await context.print(texts, null);
+  const { kind } = result.reproof;
+  if (kind !== "proved") seeEntries(["a-plan-file-does-not-hold"], options, context);
+  if (kind === "altered" || warnings.length > 0) context.exitWith(EXIT.altered);
+  else context.exitWith(kind === "proved" ? EXIT.done : EXIT.refused);
 }
 
-function exitCode({ reproof, checkout }: ProveResult): ExitCode {
-  if (reproof.kind === "proved") return checkout?.some(({ isStale }) => isStale) ? EXIT.altered : EXIT.done;
-  return reproof.kind === "altered" ? EXIT.altered : EXIT.refused;
+/** Before the proof, which may take long. A file that only claims the digest is not the plan either, whatever its steps are. */
+function checkDigest(path: string, expected: string): Result<null, Failure> {
+  const read = loadPlan(path);
+  if (!read.ok) return read;
+  const { plan, isIntact } = read.value;
+  if (isIntact && plan.digest === expected) return ok(null);
+  return err(describeOtherDigest(path, expected, isIntact ? plan.digest : null));
 }
 
-function proofJson({ plan, reproof, wayBack, caveats, omitted, checkout }: ProveResult): string {
+/** Why the checkout does not fit. */
+function warningsOf({ checkout, fit }: ProveResult): readonly string[] {
+  return [describeStaleFiles(checkout ?? []) ?? [], describeDifferences(fit?.differences ?? []) ?? []].flat();
+}
+
+function proofJson({ plan, reproof, wayBack, caveats, omitted, checkout, fit }: ProveResult): string {
   const witness = "witness" in reproof && reproof.witness !== null ? witnessJson(reproof.witness) : null;
   const { kind: result, ...rest } = reproof;
   const back = result === "proved" ? { wayBack, caveats, omitted: omitted.map(({ kind }) => kind) } : {};
   const stale = checkout?.flatMap(({ file: { host, path }, isStale }) => (isStale ? [{ host, path }] : []));
   const files = stale === undefined ? {} : { staleFiles: stale };
-  return renderJson({ digest: plan.digest, result, ...rest, ...back, ...files, witness });
+  return renderJson({
+    digest: plan.digest,
+    result,
+    ...rest,
+    ...back,
+    ...files,
+    ...(fit && { fit }),
+    witness,
+  });
 }
 
 function proofText(path: string, result: ProveResult, context: CommandContext): string {
@@ -89,19 +114,12 @@ function proofText(path: string, result: ProveResult, context: CommandContext): 
 }
 
 /** What an approver has to know beside the proof; the digest is last. */
-function besideProof({ plan, caveats, omitted, checkout }: ProveResult, style: TextStyle): readonly string[] {
+function besideProof(result: ProveResult, style: TextStyle): readonly string[] {
+  const { plan, caveats, omitted, fit } = result;
   const lines = caveats.map(
     (each) => `  - ${each.message}${omitted.includes(each) ? " (The file omits this.)" : ""}`,
   );
-  const stale = describeStaleFiles(checkout ?? []);
-  const files = counted(plan.files.length, "file");
-  const unchecked = [
-    "that its networks and invariants are those of the hosts and of their files",
-    "that its assumptions, findings and other caveats are true and complete",
-    ...(checkout === null && plan.files.length > 0
-      ? [`the ${files} that it writes: \`--fleet FILE\` compares them with a checkout`]
-      : []),
-  ];
+  const unchecked = listUnchecked(plan, fit);
   const findings = (plan.findings ?? []).map(({ severity, message }) => `  - ${severity}: ${message}`);
   return [
     ...(findings.length === 0 ? [] : [[style.bold("The change brings:"), ...findings].join("\n")]),
@@ -109,10 +127,12 @@ function besideProof({ plan, caveats, omitted, checkout }: ProveResult, style: T
     [style.bold("Taken from the file, and not checked:"), ...unchecked.map((line) => `  - ${line}`)].join(
       "\n",
     ),
-    ...(checkout === null || stale !== null
-      ? []
-      : [`The checkout fits the ${files} that the plan writes; its other files are not compared.`]),
-    [...commitLines(plan), `Digest ${plan.digest}`].join("\n"),
+    ...(fit === null || warningsOf(result).length > 0 ? [] : describeFit(plan, fit)),
+    [
+      ...commitLines(plan),
+      ...(fit === null ? [] : describeOtherCommit(plan, fit)),
+      `Digest ${plan.digest}`,
+    ].join("\n"),
   ];
 }
 

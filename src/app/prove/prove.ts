@@ -3,13 +3,13 @@ import {
   type Caveat,
   type PlanFile,
   type PlannedText,
-  type ReadPlan,
   type Reproof,
   reprovePlan,
   reproveWayBack,
 } from "#plan-file/index.js";
-import { loadFleet, loadPlan, readPlannedTexts } from "#workspace/index.js";
+import { loadPlan } from "#workspace/index.js";
 import { deriveCaveats, findOmitted } from "../show/derive-caveats.js";
+import { compareCheckout, type FleetFit } from "./compare-checkout.js";
 
 /** A plan file with what became of its proof. */
 export interface ProveResult {
@@ -23,11 +23,13 @@ export interface ProveResult {
   readonly omitted: readonly Caveat[];
   /** The files that a proved plan writes, as the checkout has them; null: none was looked at. */
   readonly checkout: readonly PlannedText[] | null;
+  /** Whether a proved plan is about the fleet of the checkout; null: none was looked at. */
+  readonly fit: FleetFit | null;
 }
 
 /**
- * Judges a plan file again from nothing but its own text: it need not come from this program. With a fleet file, the digests of the files that
- * it writes are compared with that checkout.
+ * Judges a plan file again from nothing but its own text: it need not come from this program. With a fleet file, its networks, its invariants
+ * and the files that it writes are compared with that checkout.
  */
 export function prove(path: string, fleetFile?: string): Result<ProveResult, Failure> {
   const read = loadPlan(path);
@@ -35,18 +37,11 @@ export function prove(path: string, fleetFile?: string): Result<ProveResult, Fai
   const { plan } = read.value;
   const reproof = reprovePlan(read.value);
   if (reproof.kind !== "proved")
-    return ok({ plan, reproof, wayBack: [], caveats: [], omitted: [], checkout: null });
-  const checkout = fleetFile === undefined ? ok(null) : readCheckout(read.value, fleetFile);
+    return ok({ plan, reproof, wayBack: [], caveats: [], omitted: [], checkout: null, fit: null });
+  const checkout = fleetFile === undefined ? ok(null) : compareCheckout(read.value, fleetFile);
   if (!checkout.ok) return checkout;
   const caveats = deriveCaveats(read.value);
   const [wayBack, omitted] = [reproveWayBack(read.value), findOmitted(plan, caveats)];
-  return ok({ plan, reproof, wayBack, caveats, omitted, checkout: checkout.value });
-}
-
-function readCheckout(
-  { plan, before }: ReadPlan,
-  fleetFile: string,
-): Result<readonly PlannedText[], Failure> {
-  const fleet = loadFleet(fleetFile);
-  return fleet.ok ? readPlannedTexts(plan, fleetFile, before) : fleet;
+  const { texts = null, fit = null } = checkout.value ?? {};
+  return ok({ plan, reproof, wayBack, caveats, omitted, checkout: texts, fit });
 }

@@ -13,7 +13,7 @@ import {
 import { type HostIpv6, ipv6Commands, type PlanFile } from "#plan-file/index.js";
 import { inParallel } from "#probe/index.js";
 import { askMember, type ReadyPlan, say as sayOfRuns } from "#run/index.js";
-import { type FleetSource, loadFleet } from "#workspace/index.js";
+import { type FleetSource, loadFleet, locateEnds } from "#workspace/index.js";
 import { installSystems } from "../lab/install-systems.js";
 import { specifyLab } from "../lab/lab.js";
 import { specifyNamespaces } from "../lab/specify.js";
@@ -72,6 +72,7 @@ export async function twinOfBootedHosts(
   if (!loaded.ok) return loaded;
   const { fleet } = loaded.value;
   if (fleet.name !== plan.fleet) return err(sayOfRuns.otherFleet(plan.fleet, fleet.name, fleetFile));
+  const trees = locateEnds(plan, fleetFile);
   const treeOf = (tree: PlanFile["from"]): FleetSource => ({
     kind: "fleet",
     file: fleetFile,
@@ -80,7 +81,7 @@ export async function twinOfBootedHosts(
   });
   const specification = await specifyLab({
     name: place.name,
-    source: treeOf(plan.from),
+    source: treeOf(trees.from),
     kind: "systemd",
     operator: null,
   });
@@ -91,7 +92,7 @@ export async function twinOfBootedHosts(
     specification: whole.value,
     makeReady: async (signal) => {
       await membersAreHealthy(fleet.clusters, place, signal);
-      const systems = await systemsOf(fleet, treeOf(plan.to), place);
+      const systems = await systemsOf(fleet, treeOf(trees.to), place);
       return ["--fleet", fleetFile, "--log-watch", "0", ...systems];
     },
   });

@@ -2,14 +2,14 @@ import type { Command } from "commander";
 import { renderPlanFile } from "#plan-file/index.js";
 import { renderPlanText, renderPlanVerdict } from "#report/index.js";
 import { type CommandContext, EXIT, orFail, seeEntries } from "#terminal/index.js";
-import { loadPlan } from "#workspace/index.js";
+import { loadPlan, locateEnds } from "#workspace/index.js";
 import { buildWarnedRunbook } from "../plan/build-runbook.js";
 import { completeCaveats } from "./derive-caveats.js";
 
 interface ShowOptions {
   readonly json?: true;
   readonly runbook?: true;
-  readonly fleet: string;
+  readonly fleet?: string;
 }
 
 /** Adds the verb `show`. */
@@ -22,8 +22,7 @@ export function registerShow(program: Command, context: CommandContext): void {
     .option("--runbook", "print it as Markdown that a person can follow by hand")
     .option(
       "--fleet <file>",
-      "for the runbook: where the new configuration files are found",
-      "pointsman.yaml",
+      "for the runbook: where the new configuration files are found (default: the plan's, else `pointsman.yaml`)",
     )
     .action((path: string, options: ShowOptions) => runShow(path, options, context));
 }
@@ -32,7 +31,7 @@ async function runShow(path: string, options: ShowOptions, context: CommandConte
   const read = orFail(loadPlan(path));
   const plan = options.json === true ? read.plan : completeCaveats(read);
   if (options.runbook === true) {
-    const { text, warning } = buildWarnedRunbook(plan, options.fleet);
+    const { text, warning } = buildWarnedRunbook(plan, options.fleet ?? locateEnds(plan, null).fleetFile);
     await context.print([text], null);
     if (warning !== null) context.note(`Warning: ${warning}\n`);
   } else if (options.json === true) await context.print([renderPlanFile(plan)], null);

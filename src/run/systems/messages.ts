@@ -21,6 +21,8 @@ function list(hosts: readonly string[]): string {
 
 /** The texts of building and copying NixOS systems. */
 export const say = {
+  otherCommit: (commit: string): string =>
+    `The systems are built from commit ${commit}, which is not the one that is checked out. \`--configuration git:HEAD\` builds that one, if it has the new files.`,
   builds: (host: string): string => `Building the new NixOS system of \`${host}\`.`,
   copies: (host: string, paths: number, bytes: number): string =>
     `Copying the new NixOS system to \`${host}\`: ${paths} ${paths === 1 ? "path" : "paths"}, ${mebibytes(bytes)}.`,

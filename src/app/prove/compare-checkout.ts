@@ -1,0 +1,122 @@
+import { dirname } from "node:path";
+import { forgetLeaving, type Network, noteMoves } from "#derive/index.js";
+import { attempt, err, type Failure, type Fleet, ok, type Result, type Snapshot } from "#model/index.js";
+import {
+  buildPlanFile,
+  comparePlanParts,
+  findChangedFiles,
+  type PartDifference,
+  type PlanFile,
+  type PlannedText,
+  type PlanPart,
+  type ReadPlan,
+  sha256Of,
+} from "#plan-file/index.js";
+import { noteSettings } from "#planning/index.js";
+import {
+  type ChangeEnds,
+  findCommit,
+  isChangeFile,
+  loadFleet,
+  locateEnds,
+  openNetwork,
+  openTree,
+  type PlannedTree,
+  placeBeside,
+  readPlannedTexts,
+} from "#workspace/index.js";
+import { describeEnds } from "../plan/plan.js";
+import { openEnds } from "./open-ends.js";
+
+/** Whether a plan is about the fleet of a checkout. */
+export interface FleetFit {
+  readonly compared: readonly PlanPart[];
+  /** Empty where all that was compared fits. */
+  readonly differences: readonly PartDifference[];
+  /** Why the networks were not compared; null where they were. */
+  readonly notCompared: string | null;
+  /** The commit that is checked out; null outside a repository. */
+  readonly commit: string | null;
+}
+
+/** Holds a plan against the checkout of a fleet file. `texts`: the files that it writes; null for a plan of another fleet, where none is looked for. */
+export function compareCheckout(
+  read: ReadPlan,
+  fleetFile: string,
+): Result<{ readonly texts: readonly PlannedText[] | null; readonly fit: FleetFit }, Failure> {
+  const { plan } = read;
+  const planned = locateEnds(plan, fleetFile);
+  const loaded = loadFleet(fleetFile);
+  if (!loaded.ok) return loaded;
+  const commit = findCommit(fleetFile, "git:HEAD");
+  const { toFleet } = plan.readWith ?? {};
+  const target = toFleet === undefined ? loaded : loadFleet(placeBeside(fleetFile, toFleet));
+  if (!target.ok) return target;
+  const { fleet } = target.value;
+  if (plan.fleet === "") {
+    const notCompared = "it was made without a fleet file";
+    return ok({ texts: [], fit: { compared: [], differences: [], notCompared, commit } });
+  }
+  if (fleet.name !== plan.fleet) {
+    const differences = [{ part: "fleet", names: [plan.fleet, fleet.name] }] as const;
+    const notCompared = "it is for another fleet";
+    return ok({ texts: null, fit: { compared: ["fleet"], differences, notCompared, commit } });
+  }
+  const texts = readPlannedTexts(plan, fleetFile, read.before);
+  if (!texts.ok) return texts;
+  const ends = openCompared(plan, planned);
+  const compared = ends.ok ? ALL_PARTS : OF_FLEET_FILE;
+  const again = ends.ok ? storeEnds(ends.value) : storeFleet(read, fleet, planned);
+  const differences = comparePlanParts(plan, again, compared);
+  const notCompared = ends.ok ? null : ends.error;
+  return ok({ texts: texts.value, fit: { compared, differences, notCompared, commit } });
+}
+
+const OF_FLEET_FILE: readonly PlanPart[] = ["fleet", "invariants"];
+const ALL_PARTS: readonly PlanPart[] = [...OF_FLEET_FILE, "start", "target", "files"];
+
+/**
+ * A change file that edits a revision is held against the working files, since the revision says nothing of what has become of the fleet.
+ * Where those have the edits already, only the revision can give the start.
+ */
+function openCompared(plan: PlanFile, planned: PlannedTree): Result<ChangeEnds, string> {
+  const isRevision = planned.from.startsWith("git:");
+  const working = isRevision && isChangeFile(planned) ? dirname(planned.fleetFile) : planned.from;
+  const start = [working, planned.from].find((from) => !hasNewTexts(plan, { ...planned, from }));
+  if (start === undefined) return err("the checkout has the new files already, and not the old ones");
+  return openEnds(plan, { ...planned, from: start });
+}
+
+function hasNewTexts({ files }: PlanFile, { fleetFile, from }: PlannedTree): boolean {
+  const tree = openTree(fleetFile, from);
+  const isNew = ({ path, before, after }: PlanFile["files"][number]): boolean => {
+    const text = tree.ok && before !== null ? tree.value.read(path) : null;
+    return text !== null && sha256Of(text) === after;
+  };
+  const found = attempt(() => ok(files.some(isNew)));
+  return found.ok && found.value;
+}
+
+function storeEnds(ends: ChangeEnds): PlanFile {
+  const { before, after } = noteSettings(noteMoves(forgetLeaving(ends)));
+  return store({ ...describeEnds(before, after), files: findChangedFiles(before, after) });
+}
+
+/** The fleet file with the plan's own networks, from which the invariants follow that nobody has to state. */
+function storeFleet(read: ReadPlan, fleet: Fleet, { fleetFile, from }: PlannedTree): PlanFile {
+  const files = openNetwork({ kind: "fleet", file: fleetFile, tree: from });
+  const configurations = files.ok ? files.value.configurations : new Map();
+  const rest = { tree: null, issues: [], damage: [], assumptions: [] };
+  const networkOf = (snapshot: Snapshot): Network => ({
+    ...{ snapshot, fleet, configurations, ...rest },
+    placeOf: (source) => source,
+  });
+  return store(describeEnds(networkOf(read.before), networkOf(read.after)));
+}
+
+function store(
+  context: ReturnType<typeof describeEnds> & Pick<Parameters<typeof buildPlanFile>[1], "files">,
+): PlanFile {
+  const unnamed = { version: "", from: "", to: "", assumptions: [] };
+  return buildPlanFile({ kind: "nothing-to-do" }, { ...context, ...unnamed });
+}

@@ -1,0 +1,72 @@
+import { encodeModel } from "./encode.js";
+import type { PlanFile } from "./schema.js";
+import { restoreRules } from "./stored-rules.js";
+import { digestOf } from "./write.js";
+
+/** What a plan takes from the files of its fleet: hosts, clusters and operator; invariants; both networks; the list of files to write. */
+export type PlanPart = "fleet" | "invariants" | "start" | "target" | "files";
+
+/** One part in which two plans differ, and in which hosts, keys or paths. */
+export interface PartDifference {
+  readonly part: PlanPart;
+  readonly names: readonly string[];
+}
+
+/** Compares what two plan files take from their inputs; steps, proofs and the wording of messages play no part. */
+export function comparePlanParts(
+  one: PlanFile,
+  other: PlanFile,
+  parts: readonly PlanPart[],
+): readonly PartDifference[] {
+  return parts.flatMap((part) => {
+    const [own, theirs] = [sealFacts(one, part), sealFacts(other, part)];
+    const lacking = (facts: Sealed, among: Sealed): readonly string[] =>
+      [...facts].flatMap(([digest, name]) => (among.has(digest) ? [] : [name]));
+    const names = [...new Set([...lacking(own, theirs), ...lacking(theirs, own)])];
+    return names.length === 0 ? [] : [{ part, names }];
+  });
+}
+
+/** Whose each fact is, by the digest of both. */
+type Sealed = ReadonlyMap<string, string>;
+type Fact = readonly [name: string, ...values: unknown[]];
+
+function sealFacts(plan: PlanFile, part: PlanPart): Sealed {
+  return new Map(factsOf(plan, part).map((fact) => [digestOf({ fact: encodeModel(fact) }), fact[0]]));
+}
+
+function factsOf(plan: PlanFile, part: PlanPart): readonly Fact[] {
+  switch (part) {
+    case "fleet":
+      return [
+        ["operator", plan.operator],
+        ...plan.hosts.map((host): Fact => [host.name, host]),
+        ...plan.clusters.map(({ name, servers, agents }): Fact => [name, servers, agents]),
+      ];
+    case "invariants":
+      // Where two speak of one flow, their order decides.
+      return plan.invariants.map((invariant, place) => [invariant.why, place, invariant]);
+    case "start":
+      return factsOfNetwork(plan, "before");
+    case "target":
+      return factsOfNetwork(plan, "after");
+    case "files":
+      return plan.files.map((file) => [file.path, file]);
+  }
+}
+
+function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[] {
+  const { network, rules, overlays, unmodelled, ipv6 = [] } = plan;
+  const files = Object.entries({ ...network[end], ...restoreRules(rules, end) });
+  const tables = (overlays?.tables ?? []).map((table) => digestOf({ table }));
+  return [
+    ...files.map(([path, content]): Fact => [path.split("/")[1] ?? path, path, content]),
+    ...Object.entries(overlays?.[end] ?? {}).map(
+      ([host, { table, ...rest }]): Fact => [host, tables[table] ?? null, rest],
+    ),
+    ...Object.entries(unmodelled[end]).flatMap(([host, notes]) =>
+      notes.map(({ message: _, ...note }): Fact => [host, note]),
+    ),
+    ...(end === "after" ? ipv6.map((each): Fact => [each.host, each]) : []),
+  ];
+}

@@ -1,0 +1,56 @@
+import { existsSync, statSync } from "node:fs";
+import { dirname, isAbsolute, join } from "node:path";
+import { attempt, ok } from "#model/index.js";
+import { type PlanFile, sha256Of } from "#plan-file/index.js";
+import { FLEET_FILE } from "./find-working-state.js";
+import { openFolderTree } from "./folder-tree.js";
+import { realPlace } from "./name-places.js";
+import type { PlannedTree } from "./planned-tree.js";
+import { findCommit } from "./tree-reference.js";
+
+type NamedEnds = Pick<PlanFile, "from" | "to" | "commits" | "files" | "fleetFile">;
+
+/**
+ * Where the two ends of a plan are on this machine. Their names start from the fleet file: the given one, else the one that the author had.
+ * Those of older plans start from the working folder; where both have such a folder, the one with the plan's texts is meant.
+ */
+export function locateEnds(plan: NamedEnds, given: string | null): PlannedTree {
+  const fleets = [given ?? [], plan.fleetFile ?? []].flat();
+  const fleetFile = fleets.find((file) => existsSync(file)) ?? given ?? FLEET_FILE;
+  const locate = (end: "from" | "to"): string => {
+    const name = plan[end];
+    if (name.startsWith("git:")) return locateRevision(fleetFile, name, plan.commits?.[end]);
+    const places = [placeBeside(fleetFile, name), name].filter((place) => existsSync(place));
+    return places.find((place) => hasTexts(place, plan, end)) ?? places[0] ?? name;
+  };
+  return { fleetFile, from: locate("from"), to: locate("to") };
+}
+
+/** The path that a name in a plan file means. */
+export function placeBeside(fleetFile: string, name: string): string {
+  if (isAbsolute(name)) return name;
+  // The parent of a link is not that of the folder which it leads to.
+  return join(name.startsWith("..") ? realPlace(dirname(fleetFile)) : dirname(fleetFile), name);
+}
+
+/** A commit is gone after a rebase, and a shallow clone never had it. What stands in for it is held against the plan's digests, as any tree is. */
+function locateRevision(fleetFile: string, name: string, commit: string | undefined): string {
+  if (commit === undefined || !`git:${commit}`.startsWith(name)) return name;
+  const known = [`git:${commit}`, "git:HEAD"].find((each) => findCommit(fleetFile, each) !== null);
+  return known ?? dirname(fleetFile);
+}
+
+function hasTexts(place: string, { files }: NamedEnds, end: "from" | "to"): boolean {
+  if (!statSync(place).isDirectory()) return true;
+  const tree = openFolderTree(place);
+  const fits = attempt(() =>
+    ok(
+      files.every(({ path, before, after }) => {
+        const text = tree.ok ? tree.value.read(path) : null;
+        const wanted = end === "to" ? [after] : [before, after];
+        return wanted.includes(null) || (text !== null && wanted.includes(sha256Of(text)));
+      }),
+    ),
+  );
+  return fits.ok && fits.value;
+}
