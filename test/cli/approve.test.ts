@@ -176,6 +176,15 @@ describe("The approver of a plan", () => {
     expect(await prove("edited.json")).toMatchObject({ code: 7, stderr: expect.stringContaining("changed") });
   });
 
+  it("finds no secret in the text of `plan` and `edit`, and all of them in a patch", async () => {
+    const edit = ["edit", "--change", "change.yaml"];
+    for (const { stdout } of [planned, await run(...edit)]) {
+      expect(stdout).not.toContain(SECRET);
+      expect(stdout).toMatch(/\+ {6}mtu: 9000\n.*Secrets are masked in this diff/s);
+    }
+    for (const form of ["--diff", "--json"]) expect((await run(...edit, form)).stdout).toContain(SECRET);
+  });
+
   it("is told the caveats that were taken out of the file", async () => {
     reseal(stored(), { caveats: [], assumptions: [] });
     expect((await run("prove", "edited.json")).stdout).toMatch(/Pod traffic of .* \(The file omits this.\)/);
