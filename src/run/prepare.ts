@@ -57,7 +57,7 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
   const named = checkSystems(ready.value, request.systems);
   if (!named.ok) return named;
   const { plan } = ready.value;
-  const located = locateEnds(plan, request.fleetPath);
+  const located = locateEnds(plan, request.fleetPath, { isAnywhere: true });
   const to = request.configuration ?? located.to;
   const planned = { ...located, to, start: ready.value.states[0] };
   const systems = await findSystems(request, ready.value, planned);

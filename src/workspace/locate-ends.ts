@@ -1,9 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
-import { attempt, ok } from "#model/index.js";
-import { type PlanFile, sha256Of } from "#plan-file/index.js";
+import type { PlanFile } from "#plan-file/index.js";
 import { FLEET_FILE } from "./find-working-state.js";
-import { openFolderTree } from "./folder-tree.js";
 import { realPlace } from "./name-places.js";
 import type { PlannedTree } from "./planned-tree.js";
 import { findCommit } from "./tree-reference.js";
@@ -12,16 +10,18 @@ type NamedEnds = Pick<PlanFile, "from" | "to" | "commits" | "files" | "fleetFile
 
 /**
  * Where the two ends of a plan are on this machine. Their names start from the fleet file: the given one, else the one that the author had.
- * Those of older plans start from the working folder; where both have such a folder, the one with the plan's texts is meant.
+ * Those of older plans start from the working folder; where both have such a folder, the one with the plan's files is meant.
+ * `isAnywhere`: what is not beside the given fleet file may be beside the author's; not for a verb that judges a checkout.
  */
-export function locateEnds(plan: NamedEnds, given: string | null): PlannedTree {
+export function locateEnds(plan: NamedEnds, given: string | null, { isAnywhere = false } = {}): PlannedTree {
   const fleets = [given ?? [], plan.fleetFile ?? []].flat();
   const fleetFile = fleets.find((file) => existsSync(file)) ?? given ?? FLEET_FILE;
   const locate = (end: "from" | "to"): string => {
     const name = plan[end];
     if (name.startsWith("git:")) return locateRevision(fleetFile, name, plan.commits?.[end]);
-    const places = [placeBeside(fleetFile, name), name].filter((place) => existsSync(place));
-    return places.find((place) => hasTexts(place, plan, end)) ?? places[0] ?? name;
+    const beside = (isAnywhere ? [fleetFile, ...fleets] : [fleetFile]).map((file) => placeBeside(file, name));
+    const places = [...beside, name].filter((place) => existsSync(place));
+    return places.find((place) => hasFiles(place, plan)) ?? places[0] ?? name;
   };
   return { fleetFile, from: locate("from"), to: locate("to") };
 }
@@ -40,17 +40,7 @@ function locateRevision(fleetFile: string, name: string, commit: string | undefi
   return known ?? dirname(fleetFile);
 }
 
-function hasTexts(place: string, { files }: NamedEnds, end: "from" | "to"): boolean {
-  if (!statSync(place).isDirectory()) return true;
-  const tree = openFolderTree(place);
-  const fits = attempt(() =>
-    ok(
-      files.every(({ path, before, after }) => {
-        const text = tree.ok ? tree.value.read(path) : null;
-        const wanted = end === "to" ? [after] : [before, after];
-        return wanted.includes(null) || (text !== null && wanted.includes(sha256Of(text)));
-      }),
-    ),
-  );
-  return fits.ok && fits.value;
+/** Whatever their texts are: a stale checkout must not be passed over for one that fits. */
+function hasFiles(place: string, { files }: NamedEnds): boolean {
+  return !statSync(place).isDirectory() || files.some(({ path }) => existsSync(join(place, path)));
 }

@@ -72,7 +72,7 @@ export async function twinOfBootedHosts(
   if (!loaded.ok) return loaded;
   const { fleet } = loaded.value;
   if (fleet.name !== plan.fleet) return err(sayOfRuns.otherFleet(plan.fleet, fleet.name, fleetFile));
-  const trees = locateEnds(plan, fleetFile);
+  const trees = locateEnds(plan, fleetFile, { isAnywhere: true });
   const treeOf = (tree: PlanFile["from"]): FleetSource => ({
     kind: "fleet",
     file: fleetFile,
