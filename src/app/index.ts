@@ -134,8 +134,8 @@ export {
 export type { Matrix, MatrixRequest } from "./matrix/matrix.js";
 export { readPackageVersion } from "./package-version.js";
 export { buildRunbook } from "./plan/build-runbook.js";
-export type { PlanChoices, PlanRequest, PlanResult } from "./plan/plan.js";
 export type { PlanChangeRequest, PlannedChange } from "./plan/plan-change.js";
+export type { PlanChoices, PlanRequest, PlanResult } from "./plan/plan-request.js";
 export type { ProveResult } from "./prove/prove.js";
 export { describeFault } from "./rehearse/fault.js";
 export { type FlowWatch, type WatchedFlow, type WatchedGaps, watchFlows } from "./rehearse/flow-watch.js";

@@ -95,12 +95,25 @@ export function proofJsonSchema(): JsonSchema {
         .array(z.object({ host: z.string(), path: z.string() }))
         .optional()
         .describe("With `--fleet`: the files of which the checkout has another text."),
+      fit: fleetFit().optional().describe("With `--fleet`: whether the plan is about that checkout."),
     }),
     always.extend({ result: z.enum(["refuted", "unknown"]), problem: z.string(), phase: z.int().nullable() }),
     always.extend({ result: z.literal("gave-up"), problem: z.string() }),
     always.extend({ result: z.literal("altered") }),
   ]);
   return publish(document, "prove", "What `prove --json` prints.");
+}
+
+function fleetFit(): z.ZodObject {
+  const part = z.enum(["fleet", "invariants", "start", "target", "files"]);
+  return z.object({
+    compared: z.array(part),
+    differences: z
+      .array(z.object({ part, names: texts() }))
+      .describe("Empty where all that was compared fits."),
+    notCompared: z.string().nullable().describe("Why the networks were not compared."),
+    commit: z.string().nullable().describe("The commit that is checked out."),
+  });
 }
 
 /** Later releases may add keys, so no object refuses any. */

@@ -67,6 +67,10 @@ describe("A change that adds a host", () => {
     expect(await plan("--strict", "-o", "plan.json", "--runbook", "runbook.md")).toMatchObject(said);
     for (const verb of ["show", "prove"])
       expect(await runHere(folder, [verb, "plan.json"])).toMatchObject(said);
+    expect(await runHere(folder, ["prove", "plan.json", "--fleet", `now/${FLEET}`])).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("its starting network and its target"),
+    });
     expect(readFileSync(join(folder, "runbook.md"), "utf8")).toContain("- [ ] Installing `a2`");
     expect(await runHere(folder, ["apply", "plan.json", "--yes"])).toMatchObject({
       code: 3,
@@ -167,7 +171,7 @@ describe("A change that removes a host", () => {
   });
 
   it("is refused for the only DHCP server of a host that stays", async () => {
-    const addHost = (name: string, files: string, sides: readonly string[]): void => {
+    const addHost = (name: string, files: string, sides: string[]): void => {
       edit(FLEET, "  gw:", `  ${name}: { role: other, os: debian, configuration: [${files}] }\n  gw:`, sides);
       edit(FLEET, "clusters:", `      - { host: ${name}, link: eth0 }\nclusters:`, sides);
     };

@@ -5,8 +5,9 @@ import { check as checkSource } from "../check/check.js";
 import { type CollectRequest, collect as collectHosts } from "../collect/collect.js";
 import { type DiagnoseRequest, diagnose as diagnosePastes } from "../diagnose/diagnose.js";
 import { matrix as judgeMatrix, type MatrixRequest } from "../matrix/matrix.js";
-import { type PlanRequest, plan as planEnds } from "../plan/plan.js";
+import { plan as planEnds } from "../plan/plan.js";
 import { type PlanChangeRequest, planChange as planChangeFile } from "../plan/plan-change.js";
+import type { PlanRequest } from "../plan/plan-request.js";
 import { prove as proveFile } from "../prove/prove.js";
 import { type TraceRequest, trace as traceFlow } from "../trace/trace.js";
 import { type VerifyRequest, verify as verifyHosts } from "../verify/verify.js";
@@ -75,7 +76,10 @@ export const edit = guard(
 );
 
 /** Reads both networks, checks the target, finds the way with its proof, and makes the plan file. */
-export const plan = guard(planEnds, withKeys<PlanRequest>({ from: source, to: source, ...choices }));
+export const plan = guard(
+  planEnds,
+  withKeys<PlanRequest>({ from: source, to: source, inputs: optional(object), ...choices }),
+);
 
 /** Finds the edits of a change file, and the way to them from the files or from live state; nothing is written. */
 export const planChange = guard(

@@ -4,7 +4,7 @@ import { type CommandContext, EXIT, orFail, seeEntries, usageFailure } from "#te
 import { edit, loadSnapshot } from "#workspace/index.js";
 import { editView, maskView } from "../edit/edit-view.js";
 import type { GivenInputs } from "./name-inputs.js";
-import type { PlanRequest } from "./plan.js";
+import type { PlanRequest } from "./plan-request.js";
 
 /** What the command line says of the two ends of a plan. */
 export interface ChangeOptions {

@@ -26,8 +26,9 @@ import {
 } from "#terminal/index.js";
 import { buildRunbook } from "./build-runbook.js";
 import { type ChangeOptions, printChange, readChange } from "./change-option.js";
-import { type PlanRequest, type PlanResult, plan } from "./plan.js";
+import { plan } from "./plan.js";
 import { findStart, readEnds } from "./plan-ends.js";
+import type { PlanRequest, PlanResult } from "./plan-request.js";
 
 interface PlanOptions extends ChangeOptions {
   readonly strategy: NonNullable<PlanRequest["strategy"]>;

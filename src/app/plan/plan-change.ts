@@ -1,7 +1,8 @@
 import type { EditResult } from "#change/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import { changeLive, edit, type FleetSource, type LiveSource, openNetwork } from "#workspace/index.js";
-import { type PlanChoices, type PlanResult, plan } from "./plan.js";
+import { plan } from "./plan.js";
+import type { PlanChoices, PlanResult } from "./plan-request.js";
 
 /** A change file, and what it is to change. */
 export interface PlanChangeRequest extends PlanChoices {

@@ -9,7 +9,7 @@ import {
   openWholeNetwork,
 } from "#workspace/index.js";
 import { type ChangeOptions, type EditedChange, endsOf } from "./change-option.js";
-import type { PlanRequest } from "./plan.js";
+import type { PlanRequest } from "./plan-request.js";
 
 /** Both ends of a plan, and how the operator wrote them. */
 export type PlanEnds = Pick<PlanRequest, "from" | "to" | "inputs">;

@@ -1,19 +1,16 @@
 import { findOtherHosts, forgetLeaving, type Network, noteMoves, type OtherHosts } from "#derive/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import { findPinCaveats } from "#pins/index.js";
-import type { HelperKind, Strategy } from "#plan/index.js";
+import type { Strategy } from "#plan/index.js";
 import {
-  buildPlanFile,
   type Caveat,
   type ChangedFile,
   changesIpv6,
   findChangedFiles,
   findHostIpv6,
-  type PlanFile,
 } from "#plan-file/index.js";
 import {
   avoidFailedStarts,
-  type BadState,
   type DifferingFlow,
   findBadState,
   findMeasuredFlows,
@@ -42,53 +39,9 @@ import {
 } from "#review/index.js";
 import { judgeRules } from "#rule-changes/index.js";
 import { findRunbookOnly } from "#run/index.js";
-import { type ChangeEnds, type NetworkSource, openLooks, openWholeNetwork } from "#workspace/index.js";
-import { readPackageVersion } from "../package-version.js";
-import { buildNaming, type GivenInputs, inputsOf, type Naming } from "./name-inputs.js";
-import { storeFinding } from "./store-finding.js";
-
-/** What to plan: both ends, as the operator names them. */
-export interface PlanRequest extends PlanChoices {
-  readonly from: NetworkSource;
-  readonly to: NetworkSource;
-  /** What two open networks were read from. */
-  readonly inputs?: GivenInputs;
-}
-
-/** How much a plan may disturb, and what its file says of its making. */
-export interface PlanChoices {
-  /** What the plan file calls the two ends; missing: their paths from the fleet file, or their commits. */
-  readonly names?: { readonly from: string; readonly to: string };
-  /** The commits that those two name, where they are revisions of git. */
-  readonly commits?: PlanFile["commits"];
-  /** `auto`, or missing: the least disruptive that is proved. */
-  readonly strategy?: Strategy | "auto";
-  /** The kinds of helper stages that may be used where no order is safe; missing: all of them. */
-  readonly helpers?: readonly HelperKind[];
-  /** Of the program; it stands in the plan file. Missing: that of this package. */
-  readonly version?: string;
-  /** Plan although the checks refuse the target; the findings stay in the result. */
-  readonly overridesChecks?: boolean;
-  /** Hears what the search is at, as a short text for a person; missing: nobody listens. */
-  readonly observe?: (what: string) => void;
-}
-
-/** A plan or the reason why there is none, with all that was found on the way. */
-export interface PlanResult {
-  readonly outcome: PlanOutcome;
-  readonly checked: CheckedChange;
-  readonly assumptions: readonly string[];
-  /** What the outcome does not cover. */
-  readonly caveats: readonly Caveat[];
-  /** Lines for the fleet file with which there is a plan, or null. */
-  readonly wayOut: string | null;
-  readonly before: Network;
-  readonly after: Network;
-  /** null unless there is a plan. */
-  readonly file: PlanFile | null;
-  /** What stands in the way, as a state that a script can build; null where nothing does. */
-  readonly badState: BadState | null;
-}
+import { type ChangeEnds, openLooks, openWholeNetwork } from "#workspace/index.js";
+import type { PlanRequest, PlanResult } from "./plan-request.js";
+import { fileOf, hasFile, namingOf } from "./store-plan.js";
 
 const STRATEGIES: readonly Strategy[] = ["live", "rolling-stop", "full-stop"];
 
@@ -258,49 +211,3 @@ function freeBroken(
 
 /** Each try plans the whole change again. */
 const MAX_ADVISED_HOSTS = 64;
-
-function hasFile(outcome: PlanOutcome): outcome is Parameters<typeof buildPlanFile>[0] {
-  return outcome.kind === "proved" || outcome.kind === "nothing-to-do";
-}
-
-function fileOf(
-  request: PlanRequest,
-  { outcome, before, after, assumptions, caveats, checked }: Omit<PlanResult, "file">,
-  { files, naming }: { readonly files: readonly ChangedFile[]; readonly naming: Naming },
-): PlanFile | null {
-  if (!hasFile(outcome)) return null;
-  return buildPlanFile(outcome, {
-    ...describeEnds(before, after),
-    version: request.version ?? readPackageVersion(),
-    ...naming.names,
-    ...request.names,
-    ...(request.commits === undefined ? {} : { commits: request.commits }),
-    assumptions: assumptions.map(naming.reword),
-    caveats,
-    findings: checked.newFindings.map((each) => storeFinding({ ...each, message: naming.reword(each.message) }, after)),
-    files,
-  });
-}
-
-/** What a plan file has of its two networks, whatever way it finds between them. */
-export function describeEnds(
-  before: Network,
-  after: Network,
-): Pick<Parameters<typeof buildPlanFile>[1], "fleet" | "before" | "after" | "ipv6"> {
-  const fleet = after.fleet ?? before.fleet;
-  return {
-    fleet: fleet === null ? null : { ...fleet, ...planIntent(before, after) },
-    ...{ before: before.snapshot, after: after.snapshot, ipv6: findHostIpv6(before, after) },
-  };
-}
-
-function namingOf({ from, to, inputs }: PlanRequest, { directory }: Network): Naming {
-  const given = inputs ?? inputsOf(from, to);
-  if (given !== null) return buildNaming(given, directory);
-  return { names: { from: nameOf(from), to: nameOf(to) }, place: (same) => same, reword: (same) => same };
-}
-
-function nameOf(source: NetworkSource): string {
-  if (source.kind === "open") return "a network in memory";
-  return source.kind === "fleet" ? (source.tree ?? ".") : source.directory;
-}

@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { forgetLeaving, type Network, noteMoves } from "#derive/index.js";
+import { findOtherHosts, forgetLeaving, type Network, noteMoves } from "#derive/index.js";
 import { attempt, err, type Failure, type Fleet, ok, type Result, type Snapshot } from "#model/index.js";
 import {
   buildPlanFile,
@@ -25,7 +25,7 @@ import {
   placeBeside,
   readPlannedTexts,
 } from "#workspace/index.js";
-import { describeEnds } from "../plan/plan.js";
+import { describeEnds } from "../plan/store-plan.js";
 import { openEnds } from "./open-ends.js";
 
 /** Whether a plan is about the fleet of a checkout. */
@@ -97,9 +97,12 @@ function hasNewTexts({ files }: PlanFile, { fleetFile, from }: PlannedTree): boo
   return found.ok && found.value;
 }
 
+/** Where hosts come or go, a plan has the target on both sides, and the files of the hosts that stay. */
 function storeEnds(ends: ChangeEnds): PlanFile {
-  const { before, after } = noteSettings(noteMoves(forgetLeaving(ends)));
-  return store({ ...describeEnds(before, after), files: findChangedFiles(before, after) });
+  const others = findOtherHosts(ends.before, ends.after);
+  const { before, after } = noteSettings(noteMoves(forgetLeaving(others?.staying ?? ends)));
+  const described = others === null ? describeEnds(before, after) : describeEnds(others.after, others.after);
+  return store({ ...described, files: findChangedFiles(before, after) });
 }
 
 /** The fleet file with the plan's own networks, from which the invariants follow that nobody has to state. */
