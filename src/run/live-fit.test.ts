@@ -191,4 +191,32 @@ describe("A setting that the plan does not state, and that a host has changed,",
       [`net.ipv4.${key}`, 1],
     ]);
   });
+
+  const [OWN, ALL] = ["conf.e0.promote_secondaries", "conf.all.promote_secondaries"];
+  const INHERITED = { "conf.default.promote_secondaries": 1 };
+
+  it.each([
+    { plan: "would end with 0 on a link that has 1", stated: {}, key: OWN, value: 1 },
+    { plan: "takes the old address to go alone", stated: INHERITED, key: OWN, value: 0 },
+    { plan: "takes `all` to be 0", stated: {}, key: ALL, value: 1 },
+  ])(
+    "does not fit where the next address is a secondary one, and the plan $plan",
+    ({ stated, key, value }) => {
+      const hostWith = (address: string, sysctls: Readonly<Record<string, number>>): Snapshot =>
+        snapshot({
+          ...buildHost("n1", { links: { e0: { on: "main", addresses: [address] } } }),
+          sysctls: new Map(Object.entries(sysctls)),
+        });
+      const [planned, live] = [
+        hostWith("10.0.0.1/16", stated),
+        hostWith("10.0.0.1/16", { ...stated, [key]: value }),
+      ];
+      const settingsTo = (address: string) =>
+        findMisfits(live, planned, new Set(), [planned, hostWith(address, stated)]).flatMap(
+          ({ settings }) => [...settings],
+        );
+      expect(settingsTo("10.0.0.2/16")).toEqual([[`net.ipv4.${key}`, value]]);
+      expect([settingsTo("10.0.0.1/8"), settingsTo("10.1.0.1/16")]).toEqual([[], []]);
+    },
+  );
 });

@@ -15,6 +15,7 @@ import {
 } from "#model/index.js";
 import { describeDifference, findDifference, routeKey } from "#plan/index.js";
 import { withoutMadeUp } from "#planning/index.js";
+import { findPromotionKeys } from "./promotion-keys.js";
 
 /** A host whose live state is not the one that the plan starts from. */
 export interface Misfit {
@@ -34,20 +35,30 @@ export const COMING_AND_GOING =
  * them: those of redirects follow forwarding by themselves (net/ipv4/devinet.c, inet_forward_change).
  */
 const DECIDING =
-  /^(?:ip_forward|conf\..+\.(?:forwarding|rp_filter|arp_ignore|arp_announce|arp_filter|proxy_arp|proxy_arp_pvlan|accept_local|route_localnet|promote_secondaries))$/;
+  /^(?:ip_forward|conf\..+\.(?:forwarding|rp_filter|arp_ignore|arp_announce|arp_filter|proxy_arp|proxy_arp_pvlan|accept_local|route_localnet))$/;
 
 /**
  * Compares what hosts have now with what the plan starts from: links, addresses, routes, rules, sysctls and neighbours that were set. Left out
  * is what comes and goes by itself: learnt neighbours, links of containers and machines, virtual addresses. Ethernet addresses
  * are left out too, as those of the plan may be made up. A host that the plan knows nothing of is not compared.
+ *
+ * @param way the states that the plan goes through: they say where `promote_secondaries` counts.
  */
-export function findMisfits(live: Snapshot, planned: Snapshot, moving: ReadonlySet<IPv4>): readonly Misfit[] {
+export function findMisfits(
+  live: Snapshot,
+  planned: Snapshot,
+  moving: ReadonlySet<IPv4>,
+  way: readonly Snapshot[] = [],
+): readonly Misfit[] {
   return [...planned.hosts.values()].flatMap((wanted) => {
     const found = live.hosts.get(wanted.id);
     if (found === undefined || wanted.links.length === 0) return [];
     const own = ownPart(wanted, wanted.owners);
     const rest = ownPart(found, wanted.owners, own.routes);
-    const { lines, settings } = compareHost(comparable(rest, own, moving), plain(own, moving));
+    const later = way.flatMap(({ hosts }) => hosts.get(wanted.id) ?? []);
+    const lasting = own.links.map(({ name }) => name).filter(isLasting);
+    const promotion = new Set(lasting.flatMap((link) => findPromotionKeys(link, own, later, moving)));
+    const { lines, settings } = compareHost(comparable(rest, own, moving, promotion), plain(own, moving));
     return lines.length === 0 ? [] : [{ host: wanted.id, lines, settings }];
   });
 }
@@ -103,7 +114,12 @@ function settingsOf(operations: readonly Operation[], { sysctls }: Host): Readon
 }
 
 /** What of a live host can be held against the plan. */
-function comparable(found: Host, wanted: Host, moving: ReadonlySet<IPv4>): Host {
+function comparable(
+  found: Host,
+  wanted: Host,
+  moving: ReadonlySet<IPv4>,
+  promotion: ReadonlySet<string>,
+): Host {
   const kept = keptLinks(found, wanted);
   const known = new Map(wanted.links.map((link) => [link.name, link]));
   const host = plain(found, moving);
@@ -121,7 +137,11 @@ function comparable(found: Host, wanted: Host, moving: ReadonlySet<IPv4>): Host 
     routes: host.routes.filter(({ link }) => link === null || kept.has(link)),
     neighbours: host.neighbours.filter(({ link }) => kept.has(link)).map((entry) => withMacOf(entry, wanted)),
     fdb: host.fdb.filter(({ link }) => known.has(link)).map((entry) => withFdbMacOf(entry, wanted)),
-    sysctls: new Map([...host.sysctls].filter(([key]) => wanted.sysctls.has(key) || decides(key, wanted))),
+    sysctls: new Map(
+      [...host.sysctls].filter(
+        ([key]) => wanted.sysctls.has(key) || promotion.has(key) || decides(key, wanted),
+      ),
+    ),
   };
 }
 
@@ -149,17 +169,16 @@ function keptLinks(found: Host, wanted: Host): ReadonlySet<LinkName> {
   );
 }
 
-/** Of the links that the plan knows and nobody makes and removes meanwhile; which address is promoted matters where there are several. */
-function decides(key: string, { links, addresses }: Host): boolean {
+/** Of the links that the plan knows and nobody makes and removes meanwhile. */
+function decides(key: string, { links }: Host): boolean {
   if (!DECIDING.test(key)) return false;
-  const [, owner, name] = /^conf\.(.+)\.([a-z0-9_]+)$/.exec(key) ?? [];
-  if (owner === undefined) return true;
-  if (owner === "all") return name !== "promote_secondaries";
-  return links.some((link) => {
-    if (link.name.replaceAll(".", "/") !== owner || link.name === "lo") return false;
-    if (COMING_AND_GOING.test(link.name)) return false;
-    return name !== "promote_secondaries" || addresses.filter((each) => each.link === link.name).length > 1;
-  });
+  const [, owner] = /^conf\.(.+)\.[a-z0-9_]+$/.exec(key) ?? [];
+  if (owner === undefined || owner === "all") return true;
+  return links.some(({ name }) => name.replaceAll(".", "/") === owner && isLasting(name));
+}
+
+function isLasting(name: LinkName): boolean {
+  return name !== "lo" && !COMING_AND_GOING.test(name);
 }
 
 /** Tunnels get an Ethernet address by chance when they are made: that of the plan's is as good. */

@@ -25,15 +25,20 @@ export interface LookRequest {
 /**
  * Whether the hosts are still what the plan was made for; what differs is told per host, as commands. Changes nothing.
  *
- * @param states what the plan starts from, and what it leads to, in IPv6 too.
+ * @param states what the plan starts from, all its states up to the last one, and its IPv6.
  * @returns the hosts as they are
  */
 export async function checkLiveState(
   program: RunProgram,
-  states: { readonly planned: Snapshot; readonly wanted: Snapshot; readonly ipv6: readonly HostIpv6[] },
+  states: {
+    readonly planned: Snapshot;
+    readonly way: readonly Snapshot[];
+    readonly ipv6: readonly HostIpv6[];
+  },
   hosts: OpenedHosts,
 ): Promise<Result<Snapshot, Failure>> {
-  const { planned, wanted, ipv6 } = states;
+  const { planned, way, ipv6 } = states;
+  const wanted = way.at(-1) ?? planned;
   const collected = await hosts.collect(program.hosts, planned.segments);
   const missed = collected.hosts.filter(({ outcome }) => outcome !== "whole");
   if (missed.length > 0) return err(say.notCollected(missed));
@@ -41,7 +46,7 @@ export async function checkLiveState(
   if (!reading.ok) return reading;
   const moving = new Set(program.movingAddresses.flatMap((text) => parseIPv4(text) ?? []));
   const misfitsAt = (end: "before" | "after"): readonly Misfit[] => [
-    ...findMisfits(reading.value.snapshot, end === "before" ? planned : wanted, moving),
+    ...findMisfits(reading.value.snapshot, end === "before" ? planned : wanted, moving, way),
     ...findIpv6Misfits(collected, ipv6, end),
   ];
   const misfits = misfitsAt("before");

@@ -138,8 +138,7 @@ async function look(
 ): Promise<Result<Looked, Failure>> {
   const { program, ready } = given;
   request.tell?.(say.looksAtHosts(program.hosts.length));
-  const wanted = ready.states.at(-1) ?? ready.states[0];
-  const states = { planned: ready.states[0], wanted, ipv6: ready.plan.ipv6 ?? [] };
+  const states = { planned: ready.states[0], way: ready.states, ipv6: ready.plan.ipv6 ?? [] };
   const fits = await checkLiveState(program, states, hosts);
   if (!fits.ok) return fits;
   const judged = judgeLiveFilters(given, fits.value);
