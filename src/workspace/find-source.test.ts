@@ -62,9 +62,23 @@ describe("findSource", () => {
     expect(issues.find(({ code }) => code === "live/no-files")?.message).toContain("`r1/network`");
   });
 
+  it("names the trees and snapshots that are there, where the files are not beside the fleet file", () => {
+    const fleet = FLEET.replace("os: openwrt", "os: openwrt, configuration: [{ uci: r1/network }]");
+    const hint = (): string => {
+      const checked = check(find().source);
+      return checked.ok ? "" : checked.error.hint.replaceAll(`${folder}/`, "");
+    };
+    writeFiles(folder, { "pointsman.yaml": fleet, "notes/r2/network": "" });
+    expect(hint()).toContain("Correct the path");
+    writeFiles(folder, { "now/r1/network": "", "next/r1/network": "" });
+    expect(hint()).toBe("Name a folder that has the files with `--tree`: `next`, `now`.");
+    writeFiles(join(folder, "snapshots/outage"), snapshotFiles());
+    expect(hint()).toContain("`now`. Or name live state with `--snapshot`: `snapshots/outage`.");
+  });
+
   it("judges files where there is no snapshot, or where a tree is named", () => {
     writeFiles(folder, { "pointsman.yaml": FLEET });
-    expect(find().taken).toContain("there is no snapshot beside it");
+    expect(find().taken).toContain("`init` has left no snapshot beside it");
     writeFiles(join(folder, "snapshots/20261219T115700Z"), snapshotFiles());
     expect(find("after").source).toMatchObject({ kind: "fleet", tree: "after" });
   });

@@ -27,7 +27,10 @@ export function findSource(folder: string, search: SourceSearch): Result<FoundSo
   const fleet: FleetSource = { kind: "fleet", file, tree, ...(nix === undefined ? {} : { nix }) };
   if (tree !== null) return ok({ source: fleet, taken: `Taken: \`${file}\`, with \`${tree}\`.` });
   if (snapshot === null)
-    return ok({ source: fleet, taken: `Taken: \`${file}\` and its files; there is no snapshot beside it.` });
+    return ok({
+      source: fleet,
+      taken: `Taken: \`${file}\` and its files; \`init\` has left no snapshot beside it.`,
+    });
   const { directory, timeMs } = snapshot;
   return ok({
     source: { kind: "live", directory, fleet },

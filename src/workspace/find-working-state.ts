@@ -5,7 +5,7 @@ import { parseSnapshotTime, renderSnapshotTime } from "./snapshot-time.js";
 /** The name of the fleet file that verbs look for. */
 export const FLEET_FILE = "pointsman.yaml";
 /** The folder beside it in which each snapshot has one named by its time. */
-const SNAPSHOTS_FOLDER = "snapshots";
+export const SNAPSHOTS_FOLDER = "snapshots";
 
 /** What a working folder has for verbs that are not told where the network is described. */
 export interface WorkingState {
@@ -37,7 +37,8 @@ function snapshotsOf(path: string): { readonly directory: string; readonly timeM
   });
 }
 
-function entriesOf(path: string): readonly string[] {
+/** The names in a folder; none where it cannot be read. */
+export function entriesOf(path: string): readonly string[] {
   try {
     return readdirSync(path);
   } catch {

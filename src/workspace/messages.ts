@@ -98,6 +98,11 @@ export const say = {
         hint: "Say where the network is described: a collected snapshot, or a fleet file with its configuration; `pointsman init HOST` asks hosts and writes both.",
       },
     ),
+  otherSources: (trees: readonly string[], snapshots: readonly string[]): string => {
+    const states =
+      snapshots.length === 0 ? "" : ` Or name live state with \`--snapshot\`: ${lastOf(snapshots)}.`;
+    return `Name a folder that has the files with \`--tree\`: ${lastOf(trees)}.${states}`;
+  },
   notAsItsFiles: (conflicts: readonly Conflict[]): Failure =>
     conflicting(
       "Expected the hosts to match their files in the parts that change.",
@@ -198,6 +203,14 @@ function conflicting(expected: string, conflicts: readonly Conflict[], hint: str
     hint,
     more: firstProblems(lines.slice(1)),
   });
+}
+
+const MAX_FOLDERS = 8;
+
+/** Where folders are named by their time, the last ones are the newest. */
+function lastOf(folders: readonly string[]): string {
+  const named = folders.slice(-MAX_FOLDERS).map((folder) => `\`${folder}\``);
+  return `${named.join(", ")}${folders.length > MAX_FOLDERS ? ` and ${folders.length - MAX_FOLDERS} more` : ""}`;
 }
 
 function mebibytes(bytes: number): string {

@@ -3,6 +3,7 @@ import { err, type Failure, ok, type Result, type Snapshot } from "#model/index.
 import { loadFleet, loadFleetOfTree } from "./load-fleet.js";
 import { loadSnapshot } from "./load-snapshot.js";
 import { say } from "./messages.js";
+import { nameTrees } from "./name-trees.js";
 import { readMeasured } from "./read-measured.js";
 import { buildFileReader, type NixUse } from "./read-nixos-file.js";
 import { placesBelow, placesInTree } from "./source-places.js";
@@ -105,8 +106,9 @@ function openFleet({ file, tree: reference, nix, state, isInTree }: FleetSource)
   if (!loaded.ok) return loaded;
   const tree = openTree(file, reference);
   if (!tree.ok) return tree;
-  return networkOf(withStatePorts(loaded.value, state), tree.value, {
+  const network = networkOf(withStatePorts(loaded.value, state), tree.value, {
     read: buildFileReader(nix),
     placeOf: placesInTree(file, reference),
   });
+  return network.ok || reference !== null ? network : err(nameTrees(network.error, file, loaded.value.fleet));
 }
