@@ -10,7 +10,7 @@ import {
   topicOfSilence,
 } from "#model/index.js";
 import type { NoPlanView, VerifyView } from "#report/index.js";
-import type { RunOutcome } from "#rollout/index.js";
+import { ROLLBACK_ASKED, type RunOutcome } from "#rollout/index.js";
 
 /** The entries for a failure; a login that failed goes before what it has led to. */
 export function topicsOfFailure({ topic, message, more }: Failure): readonly Topic[] {
@@ -83,6 +83,7 @@ export function topicsOfRun(outcome: RunOutcome): readonly Topic[] {
     case "taken-over":
       return ["another-run-holds-the-fleet"];
     case "rolled-back":
+      return outcome.why === ROLLBACK_ASKED ? [] : ["the-run-was-taken-back"];
     case "kept":
       return ["the-run-was-taken-back"];
     case "rollback-incomplete":

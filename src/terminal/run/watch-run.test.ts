@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { RunEvent, RunReport } from "#app/index.js";
 import { hostId } from "#model/index.js";
 import { PLAIN } from "#report/index.js";
+import { ROLLBACK_ASKED } from "#rollout/index.js";
 import { TestTerminal } from "../../../test/cli/test-terminal.js";
 import { begun, did, exampleProgram, journal, RUN } from "../../../test/run-examples.js";
 import type { CommandContext } from "../context.js";
@@ -112,6 +113,14 @@ describe("The report of a run", () => {
     await printReport(REPORT, {}, context());
     expect(printed).toMatch(new RegExp(`^Done: run ${RUN} of home\n`));
     expect(noted).toBe("");
+  });
+
+  it.each([
+    { why: "A gate failed", isNamed: true },
+    { why: ROLLBACK_ASKED, isNamed: false },
+  ])("names the entry on failed runs ($isNamed) after: $why", async ({ why, isNamed }) => {
+    await printReport({ ...REPORT, outcome: { kind: "rolled-back", why } }, {}, context());
+    expect(noted.includes("#the-run-was-taken-back")).toBe(isNamed);
   });
 
   it("is one JSON document where that is wanted", async () => {
