@@ -55,7 +55,7 @@ describe("A diagnosis", () => {
   });
 
   it("misses the deciding command, unless it is certain", () => {
-    expect(diagnose("n1$ sysctl net\nnet.bridge.bridge-nf-call-iptables = 0").missing).toEqual([
+    expect(diagnose("n1$ cat /etc/sysctl.conf\nnet.bridge.bridge-nf-call-iptables = 0").missing).toEqual([
       "the output of `sysctl net.bridge.bridge-nf-call-iptables` on `n1`",
     ]);
     expect(diagnose(caseOf("vtep-mac-mismatch")).missing).toEqual([]);
@@ -74,6 +74,12 @@ describe("A diagnosis", () => {
     const { causes, missing } = diagnose(paste);
     expect(causes[0]?.decide.command).toBe("ip -br address");
     expect(missing.join()).not.toContain("address");
+  });
+
+  it.each(["sysctl net", "sysctl -a | grep bridge"])("finds the deciding setting in `%s`", (command) => {
+    const { causes, missing } = diagnose(`n1$ ${command}\nnet.bridge.bridge-nf-call-iptables = 0`);
+    expect(causes[0]?.decide.pasted).toEqual(["sysctl net.bridge.bridge-nf-call-iptables"]);
+    expect(missing.join()).not.toContain("sysctl");
   });
 
   it("asks for the route to the very address that a route shadows", () => {

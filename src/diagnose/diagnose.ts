@@ -4,7 +4,7 @@ import { grouped } from "#model/index.js";
 import { type Cause, type Diagnosis, type Quote, SURE } from "./diagnosis.js";
 import { resemble } from "./likeness/resemble.js";
 import { findLostPings } from "./lost-pings.js";
-import { findMissing } from "./missing.js";
+import { findMissing, findPasted } from "./missing.js";
 import { buildEvidence } from "./paste/evidence.js";
 import { ownerOf } from "./paste/owners.js";
 import { type Line, type PastedText, parsePieces } from "./paste/pieces.js";
@@ -37,14 +37,14 @@ export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
     neighbours: neighbours.length,
   };
   return {
-    causes: ordered.map(causeOf),
+    causes: ordered.map((each) => causeOf(each, findPasted(each, evidence))),
     missing: findMissing(ordered[0], evidence, symptoms),
     read,
     ...(symptoms.length === 0 ? {} : { symptoms }),
   };
 }
 
-function causeOf({ rule, suspicion, hosts, doubt }: Weighed): Cause {
+function causeOf({ rule, suspicion, hosts, doubt }: Weighed, pasted: readonly string[]): Cause {
   const [command, shows] = rule.decide;
   return {
     class: rule.class,
@@ -53,7 +53,7 @@ function causeOf({ rule, suspicion, hosts, doubt }: Weighed): Cause {
     summary: `${suspicion.basis === "sign" ? "A guess: " : ""}${suspicion.summary}`,
     evidence: chooseLines(suspicion.lines).map(quote),
     rival: { summary: rule.rival, against: suspicion.against ?? null },
-    decide: { command: suspicion.command ?? command, shows },
+    decide: { command: suspicion.command ?? command, shows, ...(pasted.length === 0 ? {} : { pasted }) },
   };
 }
 

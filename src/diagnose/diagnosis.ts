@@ -21,7 +21,8 @@ export interface Cause {
   readonly evidence: readonly Quote[];
   /** `against` is null where nothing speaks against it. */
   readonly rival: { readonly summary: string; readonly against: string | null };
-  readonly decide: { readonly command: string; readonly shows: string };
+  /** `pasted` has those of the commands whose output is in the paste already; missing where there are none. */
+  readonly decide: { readonly command: string; readonly shows: string; readonly pasted?: readonly string[] };
   /** Of a fleet: how many of the symptoms follow from it. */
   readonly explains?: { readonly symptoms: number; readonly of: number };
   /** Of a fleet: null where none has passed check and plan. */

@@ -21,15 +21,33 @@ export function findMissing(
     : ["a look at the hosts themselves, by `pointsman diagnose` with a fleet"];
 }
 
-function askToDecide({ rule, hosts, suspicion }: Weighed, { pieces }: Evidence): readonly string[] {
-  const quoted = new Set(suspicion.lines.map(({ piece }) => piece));
-  const commands = (suspicion.command ?? rule.decide[0]).split("; ");
-  const lacks = (host: string, command: string): boolean =>
-    !pieces.some((piece) => piece.host === host && answers(piece, command, quoted.has(piece)));
-  const open = commands.filter((each) => hosts.length === 0 || hosts.some((host) => lacks(host, each)));
+function askToDecide(first: Weighed, evidence: Evidence): readonly string[] {
+  const open = lookForAnswers(first, evidence).filter(({ isPasted }) => !isPasted);
   if (open.length === 0) return [];
-  const asked = hosts.filter((host) => open.some((each) => lacks(host, each)));
-  return [`the output of \`${open.join("; ")}\`${asked.length === 0 ? "" : ` on ${namedAll(asked)}`}`];
+  const asked = first.hosts.filter((host) => open.some(({ lacking }) => lacking.includes(host)));
+  const commands = open.map(({ command }) => command).join("; ");
+  return [`the output of \`${commands}\`${asked.length === 0 ? "" : ` on ${namedAll(asked)}`}`];
+}
+
+/** The deciding commands of a cause whose output the paste has, from each of its hosts. */
+export function findPasted(cause: Weighed, evidence: Evidence): readonly string[] {
+  return lookForAnswers(cause, evidence).flatMap(({ command, isPasted }) => (isPasted ? [command] : []));
+}
+
+interface Deciding {
+  readonly command: string;
+  readonly isPasted: boolean;
+  /** The hosts of the cause from which the paste does not have its output. */
+  readonly lacking: readonly string[];
+}
+
+function lookForAnswers({ rule, hosts, suspicion }: Weighed, { pieces }: Evidence): readonly Deciding[] {
+  const quoted = new Set(suspicion.lines.map(({ piece }) => piece));
+  return (suspicion.command ?? rule.decide[0]).split("; ").map((command) => {
+    const having = pieces.filter((piece) => answers(piece, command, quoted.has(piece)));
+    const lacking = hosts.filter((host) => !having.some((piece) => piece.host === host));
+    return { command, lacking, isPasted: having.length > 0 && lacking.length === 0 };
+  });
 }
 
 /** A word in capitals stands for a value; that it was the right one is known only of output that the cause quotes. */
@@ -37,13 +55,20 @@ function answers(piece: Piece, command: string, isQuoted: boolean): boolean {
   if (/^ip (?:-br )?address$/.test(command)) return isWhole(piece, "address");
   if (command === "ip route") return isWhole(piece, "route");
   if (command === "ip rule") return isWhole(piece, "rule");
+  if (command === "ip neigh") return isWhole(piece, "neighbour");
+  if (command.startsWith("sysctl ") && isWhole(piece, "sysctl")) return true;
   const wanted = command.split(" ");
+  if (wanted[0] === "sysctl" && wanted.slice(1).every((key) => showsKey(piece, key))) return true;
   const fits = (word: string, at: number): boolean =>
     word === wanted[at] || (isQuoted && /^[A-Z][A-Z-]+$/.test(wanted[at] ?? ""));
   return piece.command
     .split(/ ?; ?/)
     .map((each) => each.split(" "))
     .some((words) => words.length === wanted.length && words.every(fits));
+}
+
+function showsKey({ command, lines }: Piece, key: string): boolean {
+  return command.startsWith("sysctl ") && lines.some(({ text }) => text.startsWith(`${key} = `));
 }
 
 function askForState({ addresses, routes, policy, neighbours, pieces }: Evidence): readonly string[] {

@@ -81,10 +81,18 @@ function renderCause(cause: Cause, style: TextStyle): string {
     ...evidence.map((quote) => `    ${style.faint(placeOf(quote))} ${quote.host}: ${quote.text}`),
     `  Rival: ${rival.summary}`,
     `    Against it: ${rival.against ?? (explains === undefined ? "nothing in this output." : "nothing that was seen.")}`,
-    `  To decide: ${decide.command}`,
+    ...renderDecide(decide),
     `    If this is the cause, it shows ${decide.shows}.`,
     ...renderWayOut(cause),
   ].join("\n");
+}
+
+/** Nobody is sent to run what they have pasted. */
+function renderDecide({ command, pasted = [] }: Cause["decide"]): readonly string[] {
+  const open = command.split("; ").filter((each) => !pasted.includes(each));
+  if (open.length === 0) return [`  Nothing more to run: your paste has the output of \`${command}\`.`];
+  const known = pasted.length === 0 ? [] : [`    Your paste has the rest: \`${pasted.join("; ")}\`.`];
+  return [`  To decide: ${open.join("; ")}`, ...known];
 }
 
 function headOf({ sure, class: name, hosts }: Cause, style: TextStyle): string {

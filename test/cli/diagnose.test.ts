@@ -36,6 +36,17 @@ describe("pointsman diagnose", () => {
     expect(z.fromJSONSchema(schema).parse(JSON.parse(stdout))).toHaveProperty("causes.0.hosts", ["node-4"]);
   });
 
+  it("sends nobody to run a command whose output is in the paste", async () => {
+    const partly = await diagnoseFile(
+      `${PASTE}\nnode-4$ sysctl net\nnet.ipv4.ip_forward = 1\nnode-4$ ss -0p\n`,
+    );
+    expect(partly.stdout).toContain("  To decide: ip neigh show proxy; kubectl get svc -A\n");
+    const whole = await diagnoseFile(
+      "n1$ ip addr\ninet 10.1.0.1/25 scope global eth0\n# told: the rack is 10.1.0.0/24",
+    );
+    expect(whole.stdout).toContain("  Nothing more to run: your paste has the output of `ip -br address`.\n");
+  });
+
   it("takes the name of a folder for the host of the files in it", async () => {
     const line = "eth0 UP 10.1.0.100/32\n";
     writeFiles(folder, {

@@ -104,8 +104,8 @@ export function isInWords({ text, piece }: Line): boolean {
   );
 }
 
-/** Whether a piece is all that `ip` has of a kind, such as `route`: nothing filters it. A remark may follow the command. */
-export function isWhole({ command, lines }: Piece, kind: "address" | "route" | "rule"): boolean {
+/** Whether a piece is all that a host has of a kind, such as `route`: nothing filters it. A remark may follow the command. */
+export function isWhole({ command, lines }: Piece, kind: keyof typeof WHOLE): boolean {
   return WHOLE[kind].test(command.replace(/ \(.*\)$/, "")) && !lines.some(({ text }) => LEFT_OUT.test(text));
 }
 
@@ -116,6 +116,8 @@ const WHOLE = {
   address: /^(?:ip (?:-[^6 ]+ )*a\w*(?: (?:s\w*|list))?|ifconfig(?: -a)?)$/,
   route:
     /^(?:ip (?:-[^6 ]+ )*r(?:o\w*)?(?: (?:s\w*|l\w*)(?: table (?:all|main))?)?|route(?: -n)?|netstat -[rn]+)$/,
+  neighbour: /^ip (?:-[^6 ]+ )*n(?:ei\w*)?(?: (?:s\w*|l\w*))?$/,
+  sysctl: /^sysctl (?:-a|net)$/,
   rule: /^ip (?:-[^6 ]+ )*ru\w*(?: (?:s\w*|l\w*))?$/,
 };
 
