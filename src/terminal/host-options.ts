@@ -1,6 +1,8 @@
 import type { Command } from "commander";
 import type { CollectReach } from "#collect/index.js";
 import { usageFailure } from "./command-failure.js";
+import type { CommandContext } from "./context.js";
+import { withKeptSshConfig } from "./kept-ssh-config.js";
 
 /** How hosts are reached that are only looked at. */
 export interface HostOptions {
@@ -17,8 +19,12 @@ export function addHostOptions(command: Command): Command {
     .option("--lab <name>", "ask the hosts of a lab of this machine instead of real ones");
 }
 
-/** Reads those options. */
-export function readHostOptions({ lab, sshConfig, acceptNewHostKeys }: HostOptions): CollectReach {
+/** Reads those options; what they leave open is as `init` was told for the fleet file. */
+export function readHostOptions(
+  options: HostOptions & { readonly fleet?: string },
+  context: CommandContext,
+): CollectReach {
+  const { lab, sshConfig, acceptNewHostKeys } = withKeptSshConfig(options, context);
   if (lab === undefined)
     return { kind: "ssh", configFile: sshConfig ?? null, acceptsNewHostKeys: acceptNewHostKeys === true };
   if (sshConfig === undefined && acceptNewHostKeys === undefined) return { kind: "lab", name: lab };

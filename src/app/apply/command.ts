@@ -9,6 +9,7 @@ import {
   printReport,
   usageFailure,
   Watch,
+  withKeptSshConfig,
 } from "#terminal/index.js";
 import { apply } from "./apply.js";
 import { type ApplyOptions, addApplyOptions, readRequest } from "./apply-options.js";
@@ -45,7 +46,11 @@ async function runApply(path: string, options: ApplyOptions, context: CommandCon
   }
   const found = options.fleet === undefined ? findFleetOfPlan(".", path) : null;
   if (found !== null) context.note(`Taken: \`${found}\`.\n`);
-  const request = readRequest(path, found === null ? options : { ...options, fleet: found });
+  const fleet = options.fleet ?? found;
+  const request = readRequest(
+    path,
+    fleet === null ? options : withKeptSshConfig({ ...options, fleet }, context),
+  );
   const watch = new Watch(options, context);
   const mayBegin = consent({ path, isGiven: options.yes === true, watch, style: context.terminal.style });
   const report = orFail(

@@ -46,7 +46,7 @@ export function registerCollect(program: Command, context: CommandContext): void
 }
 
 async function runCollect(options: CollectOptions, context: CommandContext): Promise<void> {
-  const reach = readHostOptions(options);
+  const reach = readHostOptions(options, context);
   const { file: fleetPath, taken } = findFleet(options.fleet);
   if (taken !== null) context.note(`Taken: \`${fleetPath}\`.\n`);
   const out = options.out ?? newSnapshotFolder(fleetPath, Date.now());

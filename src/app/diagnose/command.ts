@@ -118,7 +118,7 @@ async function ask(
   options: DiagnoseOptions,
   context: CommandContext,
 ): Promise<StateSource> {
-  const reach = readHostOptions(options);
+  const reach = readHostOptions(options, context);
   orFail(loadFleet(fleet.file));
   const directory = options.out ?? newSnapshotFolder(fleet.file, Date.now());
   // Before hosts are asked: a folder that cannot be written to is told at once.

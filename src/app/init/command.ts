@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Command } from "commander";
 import { topicOfSilence } from "#model/index.js";
@@ -8,6 +8,7 @@ import {
   type CommandContext,
   EXIT,
   type HostOptions,
+  keepSshConfig,
   orFail,
   readHostOptions,
   seeEntries,
@@ -74,9 +75,12 @@ async function findFleet(
       "Expected `--output` with `--sudoers` or `--host-program`, found it alone.",
       "Leave it out: `init HOST...` writes several files into the working folder.",
     );
-  const reach = readHostOptions(options);
+  const reach = readHostOptions(options, context);
   const note = (text: string): void => context.note(`${text}\n`);
   const result = orFail(await initFleet({ hosts, folder: ".", reach, now: new Date(), note }));
+  // What is kept for a fleet file that was deleted is not for the next one.
+  if (options.sshConfig !== undefined || !existsSync(FLEET_FILE))
+    keepSshConfig(options.sshConfig ?? null, context);
   for (const [path, text] of result.files) {
     mkdirSync(dirname(path), { recursive: true });
     await writeOutputFile(path, [text]);

@@ -6,6 +6,7 @@ import {
   orFail,
   type ReachOptions,
   readReach,
+  withKeptSshConfig,
 } from "#terminal/index.js";
 import { type UninstalledHost, uninstall } from "./uninstall.js";
 
@@ -24,7 +25,8 @@ export function registerUninstall(program: Command, context: CommandContext): vo
 }
 
 async function runUninstall(options: ReachOptions, context: CommandContext): Promise<void> {
-  const reach = readReach(options) ?? ({ kind: "ssh", configFile: null } as const);
+  const reach =
+    readReach(withKeptSshConfig(options, context)) ?? ({ kind: "ssh", configFile: null } as const);
   const { file: fleetPath, taken } = findFleet(options.fleet);
   if (taken !== null) context.note(`Taken: \`${fleetPath}\`.\n`);
   const hosts = orFail(await uninstall({ fleetPath, reach }));

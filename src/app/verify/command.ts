@@ -61,7 +61,7 @@ export function registerVerify(program: Command, context: CommandContext): void 
 
 async function runVerify(options: VerifyOptions, context: CommandContext): Promise<void> {
   const print = readPrinter(options, FORMATS, context);
-  const reach = readHostOptions(options);
+  const reach = readHostOptions(options, context);
   const keptIn = options.out === undefined ? null : readFolder(options.out);
   const hosts = options.hosts === undefined ? null : readNames(options.hosts);
   const result = orFail(

@@ -142,7 +142,7 @@ async function runWatch(options: DaemonOptions, context: CommandContext): Promis
   const request = {
     ...(options.listen === false ? {} : { listen: readListen(options.listen) }),
     ...(webhook === null ? {} : { webhook }),
-    ...{ reach: readHostOptions(options), pace, version: context.version },
+    ...{ reach: readHostOptions(options, context), pace, version: context.version },
     ...readPlace(options),
   };
   const stop = new AbortController();
@@ -166,7 +166,7 @@ async function runWatch(options: DaemonOptions, context: CommandContext): Promis
 
 async function runAccept(options: PartOptions, context: CommandContext): Promise<void> {
   const hosts = options.hosts === undefined ? null : readList("--hosts", options.hosts);
-  const part = { reach: readHostOptions(options), snapshot: options.snapshot ?? null, hosts };
+  const part = { reach: readHostOptions(options, context), snapshot: options.snapshot ?? null, hosts };
   const accepted = orFail(await acceptState({ ...readPlace(options), ...part }));
   if (accepted.missing.length > 0) context.exitWith(EXIT.unknown);
   await context.print([renderAccepted(accepted)], null);
