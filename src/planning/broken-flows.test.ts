@@ -29,7 +29,10 @@ describe("Flows to the world outside", () => {
     expect(outcome.kind).toBe("refused");
     if (outcome.kind !== "refused") return;
     expect(outcome.broken.map(({ from, why }) => [from, why])).toEqual([
-      ["a", "this address stands for the networks outside, to which the host has no route any more"],
+      [
+        "a",
+        "the host loses its route to networks outside the fleet; the address is a made-up sample of them",
+      ],
     ]);
   });
 

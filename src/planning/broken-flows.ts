@@ -5,7 +5,7 @@ import { type EndVerdicts, isDelivered, isLost, type RatedChange } from "./rate-
 
 /** Why a flow to an address of no host is broken, which nobody has asked for by name. */
 export const LOSES_ROUTE =
-  "this address stands for the networks outside, to which the host has no route any more";
+  "the host loses its route to networks outside the fleet; the address is a made-up sample of them";
 
 /** Why a change with flows of `findUnknownFlows` is not proved. */
 export const UNKNOWN_FLOWS = "Some flows depend on what is not modelled.";

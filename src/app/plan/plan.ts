@@ -206,7 +206,7 @@ function freeBroken(
   if (before.snapshot.hosts.size > MAX_ADVISED_HOSTS) return null;
   const isMeasured = outcome.kind === "unknown" && before.measurement !== undefined;
   const broken = outcome.kind === "refused" ? outcome.broken : isMeasured ? outcome.flows : [];
-  return findFreeingInvariants(broken, planIntent(before, after), planAgain);
+  return findFreeingInvariants(broken, planIntent(before, after), planAgain, before.snapshot);
 }
 
 /** Each try plans the whole change again. */

@@ -98,6 +98,21 @@ describe("a plan that ends flows", () => {
     expect(wayOut).toBeNull();
   });
 
+  it("says which route a made-up address stands for", () => {
+    const pair =
+      "version: 1\nname: pair\nhosts: { a: { configuration: [{ ifupdown: a }] }, r: { configuration: [{ ifupdown: r }] } }\nsegments: { lan: { ports: [{ host: a, link: e0 }, { host: r, link: e0 }] } }";
+    const link = (address: string): string => `auto e0\niface e0 inet static\n  address ${address}/24\n`;
+    const bare = { a: link("10.0.0.2"), r: link("10.0.0.1") };
+    const routes = "  gateway 10.0.0.1\n  up ip route add 172.16.0.0/24 via 10.0.0.1\n";
+    const sides = change({ ...bare, a: bare.a + routes }, bare);
+    const { wayOut } = planFiles({ ...sides, "pointsman.yaml": pair });
+    expect(wayOut?.match(/why: .*(?= })/g)?.toSorted()).toEqual([
+      "why: a may lose all behind its default route; 197.30.184.81 is a made-up sample of that",
+      "why: a may lose all behind its route to 172.16.0.0/24; 172.16.0.239 is a made-up sample of that",
+    ]);
+    expect(planFiles({ ...sides, "pointsman.yaml": `${pair}\n${wayOut}\n` }).outcome.kind).toBe("proved");
+  });
+
   it("comes with the invariants that let them end, and with these in the fleet file it is proved", () => {
     // The operator keeps its way out, and cannot send to the old subnet any more.
     const before = tree("before");

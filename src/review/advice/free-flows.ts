@@ -1,6 +1,8 @@
 import { stringify } from "yaml";
+import { compileHost } from "#dataplane/index.js";
 import {
   DEFAULT_PREFIX,
+  formatIPv4,
   formatPrefix,
   hostPrefix,
   type IPv4,
@@ -10,8 +12,15 @@ import {
   parseIPv4,
   prefix,
 } from "#ip/index.js";
-import type { HostId, Invariant } from "#model/index.js";
-import type { BrokenFlow, PlanIntent, PlanOutcome } from "#planning/index.js";
+import type { HostId, Invariant, Snapshot } from "#model/index.js";
+import {
+  type BrokenFlow,
+  GETS_FILTERED,
+  LOSES_ROUTE,
+  type PlanIntent,
+  type PlanOutcome,
+  routeTo,
+} from "#planning/index.js";
 
 /** Plans the same change with another intent. */
 export type PlanAgain = (invariants: readonly Invariant[]) => PlanOutcome;
@@ -29,13 +38,16 @@ export function findFreeingInvariants(
   broken: readonly BrokenFlow[],
   { invariants }: Pick<PlanIntent, "invariants">,
   planAgain: PlanAgain,
+  before: Snapshot,
 ): string | null {
   const stated = new Set(invariants.map(({ why }) => why));
   let lost: readonly BrokenFlow[] = broken;
   for (let round = 1; round <= MAX_ROUNDS; round++) {
     const isWanted = lost.some(({ to, why }) => to === INTERNET || (why !== null && stated.has(why)));
     if (lost.length === 0 || isWanted) return null;
-    const freeing = invariantsFor(lost, round > EXACT_ROUNDS);
+    const freeing = invariantsFor(lost, round > EXACT_ROUNDS).map((each) =>
+      explainSample(each, lost, before),
+    );
     const outcome = planAgain([...freeing, ...invariants]);
     if (outcome.kind === "proved") return asLines(freeing);
     if (outcome.kind !== "refused" || outcome.broken.length === 0) return null;
@@ -73,6 +85,23 @@ function invariantsFor(lost: readonly BrokenFlow[], isWide: boolean): readonly I
 }
 
 const WHY = "may end with this change";
+
+/** Nobody knows an address that Pointsman has picked behind a route, and the line stays in the fleet file: its reason says what it is. */
+function explainSample(freeing: Invariant, lost: readonly BrokenFlow[], { hosts }: Snapshot): Invariant {
+  const { from, to } = freeing;
+  if (from.kind !== "host" || to.kind !== "prefix" || to.prefix.length !== 32) return freeing;
+  const sample = formatIPv4(to.prefix.address);
+  const { why } = lost.find((flow) => flow.from === from.host && flow.to === sample) ?? {};
+  const host = why === LOSES_ROUTE || why === GETS_FILTERED ? hosts.get(from.host) : undefined;
+  const route = host === undefined ? null : routeTo(compileHost(host), to.prefix.address);
+  if (route === null) return freeing;
+  const way =
+    route.destination.length === 0 ? "default route" : `route to ${formatPrefix(route.destination)}`;
+  return {
+    ...freeing,
+    why: `${from.host} may lose all behind its ${way}; ${sample} is a made-up sample of that`,
+  };
+}
 
 function smallestCover(addresses: readonly IPv4[]): Prefix {
   const [first = ipv4(0)] = addresses;
