@@ -1,42 +1,96 @@
+import { spawnSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "./build.js";
 import { installNodePackages } from "./install.js";
-import { ROOT, run } from "./spawn.js";
+import { ROOT } from "./spawn.js";
 
 const EXAMPLE = join("examples", "inc-0004");
 /** Git ignores it. */
 const OUT = "out";
-
-/** The bundled incident as its operators saw it: its cause, the plan back to /16, and the page on both. */
-const COMMANDS = [
-  `diagnose evidence.txt --json -o ${OUT}/diagnosis.json`,
-  `plan --fleet pointsman.yaml --snapshot snapshots/stale-loop --from wide --to fixed -o ${OUT}/plan.json`,
-  `report --fleet pointsman.yaml --snapshot snapshots/stale-loop --tree wide --diagnosis ${OUT}/diagnosis.json --plan ${OUT}/plan.json --notes notes.md -o ${OUT}/incident.html`,
-];
+const FLEET = "--fleet pointsman.yaml";
+const OUTAGE = "--snapshot snapshots/stale-loop";
 
 installNodePackages();
 build();
 mkdirSync(join(ROOT, EXAMPLE, OUT), { recursive: true });
-process.stdout.write(`\n$ cd ${EXAMPLE}\n`);
-for (const command of COMMANDS) {
-  process.stdout.write(`\n$ pointsman ${command}\n`);
-  const code = run(process.execPath, [join(ROOT, "bin", "pointsman"), ...command.split(" ")], {
-    cwd: join(ROOT, EXAMPLE),
-  });
-  if (code !== 0) process.exit(code);
-}
-process.stdout.write(`
-That was a real outage: a half-done change of prefix from /16 to /8 left packets in a loop. The findings above are its
-traces, and the plan takes the nodes back to /16, proved for every state on the way. No host was asked or changed.
 
-For your own cluster, \`bin/pointsman init root@NODE\` writes the fleet file; it changes no host either.
+say(
+  `A real outage, replayed in ${EXAMPLE} without any host. Each command's output is cut to its main lines.`,
+);
+say("\n1. The nodes of a k3s cluster were changed from /16 to /8. Pointsman would have refused that:");
+show(`plan ${FLEET} --from before --to wide`, [/^Refused/, /covers the pod CIDR/], 3);
+say(
+  "\n2. A node was lost. Wrong neighbour entries sent its packets astray, because another node answered ARP for it:",
+);
+show(`trace r5c 10.10.0.2 ${OUTAGE}`, [/^r5c to/]);
+show("diagnose evidence.txt", [/^likely/]);
+say("\n3. The way back to /16, without stopping the cluster:");
+show(`plan ${FLEET} ${OUTAGE} --from wide --to fixed -o ${OUT}/plan.json`, [
+  /^Proved/,
+  /^Not mended/,
+  /Proof:/,
+]);
+say(
+  "\n4. The rest is a person's work: stop the program that answers, and flush the neighbour caches. With empty caches:",
+);
+show(`trace r5c 10.10.0.2 ${FLEET} --tree fixed`, [/^r5c to/]);
 
-The page of the incident says what happened, where, and what the plan mends and leaves. Open it in a browser:
-
+pointsman(`diagnose evidence.txt --json -o ${OUT}/diagnosis.json`);
+pointsman(
+  `report ${FLEET} ${OUTAGE} --tree wide --diagnosis ${OUT}/diagnosis.json --plan ${OUT}/plan.json --notes notes.md -o ${OUT}/incident.html`,
+);
+say(`
+Open the page of the incident in a browser:
   ${join(ROOT, EXAMPLE, OUT, "incident.html")}
+Next, read the whole plan, command by command:
+  bin/pointsman show ${join(EXAMPLE, OUT, "plan.json")}`);
 
-Next, follow the packet that went in a circle:
+/** @param {string} text */
+function say(text) {
+  process.stdout.write(`${text}\n`);
+}
 
-  bin/pointsman trace r5c 10.10.0.2 --snapshot ${join(EXAMPLE, "snapshots", "stale-loop")}
-`);
+/**
+ * Runs a command, and prints the first line of its output that fits each pattern.
+ *
+ * @param {string} command
+ * @param {readonly RegExp[]} patterns
+ * @param {number} [exitCode]
+ */
+function show(command, patterns, exitCode = 0) {
+  say(`   $ pointsman ${command}`);
+  const output = pointsman(command, exitCode);
+  for (const pattern of patterns) {
+    const line = output.split("\n").find((each) => pattern.test(each));
+    if (line === undefined) fail(`Expected a line like ${pattern}, found none in:\n${output}`);
+    say(`   ${line.trim()}`);
+  }
+}
+
+/**
+ * @param {string} command
+ * @param {number} [exitCode]
+ * @returns {string} The standard output.
+ */
+function pointsman(command, exitCode = 0) {
+  const words = [join(ROOT, "bin", "pointsman"), ...command.split(" ")];
+  const env = { ...process.env, NO_COLOR: "1", FORCE_COLOR: undefined };
+  const { status, stdout, stderr } = spawnSync(process.execPath, words, {
+    cwd: join(ROOT, EXAMPLE),
+    env,
+    encoding: "utf8",
+  });
+  if (status !== exitCode)
+    fail(`Expected \`pointsman ${command}\` to end with ${exitCode}, found ${status}:\n${stdout}${stderr}`);
+  return stdout;
+}
+
+/**
+ * @param {string} message
+ * @returns {never}
+ */
+function fail(message) {
+  process.stderr.write(`${message}\n`);
+  process.exit(1);
+}

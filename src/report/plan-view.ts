@@ -53,6 +53,8 @@ export interface NoPlanView {
   readonly tried: readonly TriedStrategy[];
   /** What the two sides have differently and nobody can judge; missing: nothing. */
   readonly caveats?: readonly Caveat[];
+  /** The check of each error that both ends have. A plan file does not hold them. */
+  readonly unmended?: readonly string[];
   /** Lines for the fleet file with which there is a plan; missing: none are known. */
   readonly wayOut?: string;
   /** What a person can do instead; missing: nothing is known. */

@@ -41,7 +41,7 @@ export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): strin
   return `${blocks.join("\n\n")}\n`;
 }
 
-/** The verdict of a plan in one line, and in a second one that `apply` refuses it, where it does. */
+/** The verdict of a plan in one line, and in further ones that `apply` refuses it, and which errors it leaves. */
 export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): string {
   if (hasOtherHosts(plan) && plan.result === "nothing-to-do") return ONLY_OTHER_HOSTS;
   if (plan.result === "nothing-to-do")
@@ -51,7 +51,16 @@ export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): str
     ...(plan.caveats ?? []).flatMap(({ kind, message }) =>
       kind === "runbook-only" ? [style.yellow(message)] : [],
     ),
+    ...describeUnmended(plan.unmended ?? []).map((line) => style.yellow(line)),
   ].join("\n");
+}
+
+/** "Proved" is easily read as "mended". */
+function describeUnmended(rules: readonly string[]): readonly string[] {
+  if (rules.length === 0) return [];
+  return [
+    `Not mended: the plan leaves ${counted(rules.length, "error")} of today (${[...new Set(rules)].join(", ")}); what fails by that still fails.`,
+  ];
 }
 
 function nothingToDo(
