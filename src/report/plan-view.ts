@@ -11,6 +11,8 @@ export interface PlanView
     PlanFile,
     "schemaVersion" | "tool" | "invariants" | "network" | "unmodelled" | "phases" | "hosts"
   > {
+  /** The check of each error that both ends have. A plan file does not hold them. */
+  readonly unmended?: readonly string[];
   /** `service`: what runs its node of a cluster; missing: not known. */
   readonly hosts: readonly (PlanFile["hosts"][number] & { readonly service?: string })[];
   readonly phases: readonly PhaseView[];
@@ -53,8 +55,6 @@ export interface NoPlanView {
   readonly tried: readonly TriedStrategy[];
   /** What the two sides have differently and nobody can judge; missing: nothing. */
   readonly caveats?: readonly Caveat[];
-  /** The check of each error that both ends have. A plan file does not hold them. */
-  readonly unmended?: readonly string[];
   /** Lines for the fleet file with which there is a plan; missing: none are known. */
   readonly wayOut?: string;
   /** What a person can do instead; missing: nothing is known. */
