@@ -42,7 +42,7 @@ async function leasedState(): Promise<string> {
 }
 
 async function apply(): Promise<string> {
-  return printed(await lab.run("apply", "plan.json", "--yes", "--log-watch", "0", ...lab.ssh));
+  return printed(await lab.run("apply", "plan.json", "--yes", "--log-watch", "0"));
 }
 
 describe("the first day with a network that nobody made for Pointsman", () => {
@@ -67,7 +67,7 @@ describe("the first day with a network that nobody made for Pointsman", () => {
     const checked = printed(await lab.run("check"));
     expect(checked).toContain("warning: single-control-plane-endpoint on node-1");
     expect(checked).toMatch(/^8 hosts: 0 errors, 1 warning, /m);
-    expect(printed(await lab.run("verify", ...lab.ssh))).toMatch(/^As expected: /);
+    expect(printed(await lab.run("verify"))).toMatch(/^As expected: /);
   });
 
   it("names the node whose gateway comes with a lease, and the others to go on with: `plan`", async () => {
@@ -102,7 +102,7 @@ describe("the first day with a network that nobody made for Pointsman", () => {
   });
 
   it("goes on from there with another prefix length and a static route", async () => {
-    expect(printed(await lab.run("init", ...lab.ssh))).toContain("+ node-1: default via 10.7.0.2 on eth0");
+    expect(printed(await lab.run("init"))).toContain("+ node-1: default via 10.7.0.2 on eth0");
     expect(readFileSync(join(lab.desk, "change.example.yaml"), "utf8")).toContain("gateway: 10.7.0.2\n");
     const what = "prefix: 16\n    routes: { add: [10.20.0.0/16 via 10.7.0.1] }";
     wish(BY_NAME, what, "{ 10.7.0.1: { forwards: [10.20.0.0/16] } }");
@@ -115,7 +115,7 @@ describe("the first day with a network that nobody made for Pointsman", () => {
   });
 
   it("ends with a network that is as the hosts say: `init`, `verify`", async () => {
-    printed(await lab.run("init", ...lab.ssh));
-    expect(printed(await lab.run("verify", ...lab.ssh))).toMatch(/^As expected: /);
+    printed(await lab.run("init"));
+    expect(printed(await lab.run("verify"))).toMatch(/^As expected: /);
   });
 });
