@@ -201,7 +201,7 @@ describe("A plan beside an uplink", () => {
 
   it("is refused where a host loses its way to it", async () => {
     const [planned] = await plan(files, { b: stanza("eth0", "static", "address 10.0.0.2/24") });
-    expect(planned.stdout + planned.stderr).toContain("no route");
+    expect(planned.stdout + planned.stderr).toContain("loses its route");
     expect(planned.code).not.toBe(0);
   });
 });
