@@ -32,6 +32,7 @@ export {
   platformFiles,
   rootKindOf,
 } from "./platforms/index.js";
+export { findStandIn } from "./platforms/k3s-files.js";
 export type { RootKind } from "./platforms/platform-files.js";
 export { labFreeze, labKill, labReboot, labStart, labThaw } from "./power.js";
 export { ensureRoot } from "./root/index.js";

@@ -38,8 +38,7 @@ class Etcd:
         if not os.path.exists(f"{self._folder}/name"):
             process.keep(f"{self._folder}/name", node.fact("name"))
         self._name = process.read(f"{self._folder}/name")
-        self._etcdctl = ["etcdctl", "--endpoints=https://127.0.0.1:2379", f"--cacert={tls}/server-ca.crt"]
-        self._etcdctl += [f"--cert={tls}/client.crt", f"--key={tls}/client.key"]
+        self._etcdctl = etcdctl(tls)
         words = ["etcd", *(f"--{key}={value}" for key, value in self._options(node).items())]
         if node.product == "rke2":
             import static_pod
@@ -119,6 +118,27 @@ class Etcd:
 
 class NotMember(process.Fatal):
     """The one failure that is found without any waiting."""
+
+
+def etcdctl(tls):
+    words = ["etcdctl", "--endpoints=https://127.0.0.1:2379", f"--cacert={tls}/server-ca.crt"]
+    return [*words, f"--cert={tls}/client.crt", f"--key={tls}/client.key"]
+
+
+def save_snapshot(data):
+    """Of this host's member, in k3s's folder and under its name. Gives the exit code."""
+    folder = f"{data}/server/db/snapshots"
+    name = f"on-demand-{os.uname().nodename}-{int(time.time())}"
+    try:
+        if not os.path.exists(f"{data}/server/db/etcd/name"):
+            raise process.Fatal("etcd datastore disabled")
+        os.makedirs(folder, mode=0o700, exist_ok=True)
+        process.output(*etcdctl(f"{data}/server/tls/etcd"), "--command-timeout=20s", "snapshot", "save", f"{folder}/{name}")
+    except process.Fatal as error:
+        process.log("fatal", error)
+        return 1
+    process.log("info", f"Snapshot {name} saved.")
+    return 0
 
 
 def until_done(what, work):

@@ -1,4 +1,4 @@
-import { type LabPlaces, labWords } from "#lab/index.js";
+import { findStandIn, type LabPlaces, labWords } from "#lab/index.js";
 import type { Failure, Result } from "#model/index.js";
 import { shellCodeOf, startProcess } from "#process/index.js";
 import { asResult } from "./lab.js";
@@ -18,7 +18,7 @@ export function execInLab(
   words: readonly [string, ...string[]],
 ): Promise<Result<number, Failure>> {
   return asResult(async () => {
-    const entering = labWords(place.lab, place.host, words, place.places);
+    const entering = labWords(place.lab, place.host, findStandIn(words), place.places);
     const { child, ended } = startProcess(entering, { stdio: "inherit" });
     place.signal.addEventListener("abort", () => child.kill(), { once: true });
     const end = await ended;

@@ -48,6 +48,12 @@ export function k3sFiles(
   ];
 }
 
+/** A command that finds the stand-in under the name `k3s` or `rke2`, though the host's path does not have it; any other one as it is. */
+export function findStandIn(words: readonly [string, ...string[]]): readonly [string, ...string[]] {
+  if (!["k3s", "rke2"].includes(words[0])) return words;
+  return ["sh", "-c", `PATH=$PATH:${FOLDER} && exec "$@"`, "sh", ...words];
+}
+
 /** Where a unit expects k3s or RKE2; null where it starts something else. */
 function programOfUnit(file: LabFile | undefined): string | null {
   if (file === undefined || "symlink" in file) return null;
