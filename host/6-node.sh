@@ -71,21 +71,35 @@ node_files() {
 early_item() { [ -z "$early" ] || case $way in new) put ;; *) put_back ;; esac; }
 # node-restart UNIT: ends when the unit is ready again, which a server is when it is a member of a cluster with a quorum. On the way back it is
 # left alone where nothing of the change has reached it.
+# With LINK MTU LINK MTU...: the first link has that MTU until flannel has read it. The others are set behind that, however it ends.
 node_restart() {
-  [ "$state" != reverting ] || [ -e "$R/unsettled" ] || return 0
+  restarted=0
+  [ "$state" = reverting ] && [ ! -e "$R/unsettled" ] || restart_unit "$@" || restarted=1
+  while [ $# -gt 2 ]; do shift 2 && ip link set dev "$1" mtu "$2" || return; done
+  return "$restarted"
+}
+restart_unit() {
   unsettle || return
+  stale=''
+  [ $# = 0 ] || { ip link set dev "$1" mtu "$2" && stale=$(subnet_file); } || return
   first=$(systemctl show -p InvocationID --value "$unit") main=$(systemctl show -p MainPID --value "$unit") starts=''
   systemctl reset-failed "$unit" 2>/dev/null
   systemctl restart --no-block "$unit" || return
   # etcd may hang when it has handed over, and loses nothing by a kill.
   patiently 40 has_begun || [ "$main" = 0 ] || kill -9 "$main"
-  patiently 180 has_ended_start && [ "$active" = active ] || {
+  patiently 180 has_come_up && [ "$active" = active ] || {
     complaint=$(complaints 60 | tail -n 1)
     say "$unit is not ready after its restart, but $active${complaint:+: $complaint}; see \`journalctl -u $unit\`"
     return 1
   }
   [ "$state" != reverting ] || rm -f "$R/unsettled"
 }
+# k3s may be ready before its flannel has looked at the link, which then writes its subnet file anew (k3s, pkg/agent/flannel/flannel.go).
+has_come_up() {
+  has_ended_start || return
+  [ "$active" != active ] || [ -z "$stale" ] || [ "$(subnet_file)" != "$stale" ] || { active='without flannel' && return 1; }
+}
+subnet_file() { stat -c '%i %y' /run/flannel/subnet.env 2>/dev/null || say none; }
 has_begun() { start=$(systemctl show -p InvocationID --value "$unit") && [ "$start" != "$first" ]; }
 has_ended_start() { # well, or for the fourth time badly
   active=$(systemctl is-active "$unit")
@@ -106,7 +120,7 @@ node_line() {
   shift 2
   case $deed in
     node-settings) node_settings "$@" ;;
-    node-restart) node_restart ;;
+    node-restart) node_restart "$@" ;;
     etcd-urls) etcd_urls "$@" ;;
     etcd-hand-over) etcd_hand_over "$@" ;;
     etcd-certified) etcd_certified "$@" ;;
@@ -117,14 +131,14 @@ checked_node_line() {
   empty "$R/node"
   case $1:$#:${2:-} in
     node-files:2:new | node-files:2:old) return 0 ;;
-    node-restart:2:* | node-settings:*:?* | etcd-urls:[34]:* | etcd-hand-over:*:?* | etcd-certified:*:?*) ;;
+    node-restart:[268]:* | node-restart:?[02468]:* | node-settings:*:?* | etcd-urls:[34]:* | etcd-hand-over:*:?* | etcd-certified:*:?*) ;;
     *) trouble="line $n: \`$*\` is no command for a node"; return 1 ;;
   esac
   [ "$2" != kubelet ] && open_node "$2" || { trouble="line $n: expected a unit of k3s or RKE2, found \`$2\`"; return 1; }
   [ "$(systemctl show -p LoadState --value "$2" 2>/dev/null)" = loaded ] || { trouble="line $n: systemd has no unit \`$2\`"; return 1; }
-  shift 2
+  deed=$1 && shift 2
   for word; do
-    case $word in *[!A-Za-z0-9.-]* | -*) trouble="line $n: \`$word\` is neither an address nor a name"; return 1 ;; esac
+    case $deed:$word in node-restart:[!-]*) ;; *:*[!A-Za-z0-9.-]* | *:-*) trouble="line $n: \`$word\` is neither an address nor a name"; return 1 ;; esac
   done
 }
 

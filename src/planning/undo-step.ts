@@ -1,6 +1,16 @@
-import { type Address, applyOperation, cached, type Host, isDevice, type Operation } from "#model/index.js";
+import {
+  type Address,
+  applyOperation,
+  cached,
+  type Host,
+  isDevice,
+  isRestart,
+  linkOf,
+  type Operation,
+} from "#model/index.js";
 import { findWayBetween, keepSecondaries } from "#plan/index.js";
 import { renderSteps, type Wording } from "./render-step.js";
+import { findStartMtu } from "./start-mtu.js";
 
 /** The way back of a step as commands; empty where the model of the kernel finds none. */
 export function revertCommands(stages: readonly Host[], wording: Wording = "apply"): readonly string[] {
@@ -10,13 +20,18 @@ export function revertCommands(stages: readonly Host[], wording: Wording = "appl
 
 /**
  * Whether these commands are the way back of a step. Older versions wrote none where a host could not go back stage by stage: that is no untrue
- * claim.
+ * claim. Under `host-gw` they took a restart for enough to bring an MTU back; `apply` goes the way of today.
  */
 export function isWayBack(commands: readonly string[], stages: readonly Host[]): boolean {
   if (commands.length === 0 && findStageByStage(stages) === null) return true;
-  return (["apply", "older"] as const).some(
-    (wording) => String(commands) === String(revertCommands(stages, wording)),
-  );
+  const last = stages.at(-1);
+  if (last === undefined) return false;
+  return [WAYS, PLAIN_WAYS].some((ways) => {
+    const operations = revertBy(ways, stages);
+    return (["apply", "older"] as const).some(
+      (wording) => String(commands) === String(renderSteps(last, operations, wording)),
+    );
+  });
 }
 
 function findStageByStage(stages: readonly Host[]): readonly Operation[] | null {
@@ -29,12 +44,28 @@ function findStageByStage(stages: readonly Host[]): readonly Operation[] | null 
  * phase has seen; over several at once where one cannot be reached.
  */
 export function revertOperations(stages: readonly Host[]): readonly Operation[] {
+  return revertBy(WAYS, stages);
+}
+
+type Way = (from: Host | undefined, to: Host | undefined) => readonly Operation[] | null;
+
+const PLAIN_WAYS: readonly Way[] = [findStep, findStepByPrimaries];
+
+/** The first that leads to an earlier stage is taken. */
+const WAYS: readonly Way[] = [...PLAIN_WAYS.map(unlessForMtu), findStepByLinkBelow];
+
+function unlessForMtu(way: Way): Way {
+  return (from, to) =>
+    from === undefined || to === undefined || findStartMtu(from, to) !== null ? null : way(from, to);
+}
+
+function revertBy(ways: readonly Way[], stages: readonly Host[]): readonly Operation[] {
   const [first, last] = [stages[0], stages.at(-1)];
   // A person gives a device its old settings again, whichever address was the first of its link: that order is the kernel's alone.
   if (first !== undefined && last !== undefined && isDevice(first)) return findStep(last, first) ?? [];
   const operations: Operation[] = [];
   for (let place = stages.length - 1; place > 0; ) {
-    const step = leave(stages, place);
+    const step = leave(ways, stages, place);
     if (step === null) return [];
     operations.push(...step.operations);
     place = step.to;
@@ -51,9 +82,9 @@ interface Leaving {
  * To the nearest earlier stage that can be reached. Some cannot: flannel takes its MTU from the link below, so that this link is first on both ways;
  * and of two addresses of one network the first to come is the primary one, which an address that comes back is not.
  */
-function leave(stages: readonly Host[], place: number): Leaving | null {
+function leave(ways: readonly Way[], stages: readonly Host[], place: number): Leaving | null {
   const from = stages[place];
-  for (const find of [findStep, findStepByPrimaries])
+  for (const find of ways)
     for (let to = place - 1; to >= 0; to -= 1) {
       const operations = find(from, stages[to]);
       if (operations !== null) return { operations, to };
@@ -99,6 +130,21 @@ function findStepByPrimaries(from: Host | undefined, to: Host | undefined): read
   }
   const rest = findStep(state, to);
   return rest === null ? null : [...operations, ...rest];
+}
+
+/**
+ * Where flannel's link got its MTU in an earlier step, it has the old one again for the restart alone. To set the MTU of the tunnel would not do:
+ * new pods would go on getting the new one.
+ */
+function findStepByLinkBelow(from: Host | undefined, to: Host | undefined): readonly Operation[] | null {
+  if (from === undefined || to === undefined) return null;
+  const aside = findStartMtu(from, to);
+  if (aside === null || linkOf(from, aside.link)?.mtu !== linkOf(to, aside.link)?.mtu) return null;
+  const [start, end] = [applyOperation(from, aside), applyOperation(to, aside)];
+  if (!start.ok || !end.ok) return null;
+  const [way, again] = [findStep(start.value, end.value), findStep(end.value, to)];
+  if (way === null || again === null) return null;
+  return way.flatMap((operation) => (isRestart(operation) ? [aside, operation, ...again] : [operation]));
 }
 
 /** Another address may have become the primary one when the one before it went. */

@@ -206,13 +206,18 @@ describe("changeLive", () => {
     expect([file.result, file.strategy]).toEqual(["proved", "live"]);
   });
 
-  it("raises the MTU of all links before flannel follows, and says that a restart alone does not lower it again", () => {
+  it("raises the MTU of all links before flannel follows, and lowers the link for the restart on the way back", () => {
     const { phases, caveats } = planFile(collect(withDocker), "  - { hosts: role=node, mtu: 9000 }\n");
     const kinds = phases.map(({ steps }) =>
       steps.flatMap(({ operations }) => operations.map(({ operation }) => operation.kind)),
     );
     expect(kinds).toEqual([["link-mtu", "link-mtu"], ["owner-acts"], ["owner-acts"]]);
-    expect(caveats?.filter(({ kind }) => kind === "way-back")).toHaveLength(2);
+    expect(phases[1]?.steps[0]?.revert).toEqual([
+      "ip link set dev e0 mtu 1500",
+      expect.stringMatching(/^# k3s: restarts with the configuration of this state/),
+      "ip link set dev e0 mtu 9000",
+    ]);
+    expect(caveats?.find(({ kind }) => kind === "way-back")?.message).toMatch(/may interrupt flows/);
   });
 
   it("lets flannel follow a lower MTU of the link below, on the way back too", () => {

@@ -11,7 +11,7 @@ import { writeFiles } from "./snapshot-files.js";
 const NODES = ["n1", "n2"];
 const SECRET = "K10madeupsecret";
 const REFUSED =
-  "`pointsman apply` refuses this plan: no commands take back the restart of `n1` in phase 2, which gives flannel another MTU. Follow the runbook";
+  "`pointsman apply` refuses this plan: only a person can do 2 of its steps, the first on `n1`: k3s has to start again";
 const MTU_DIFFERS = "`lan` of `router-10.30.0.254` is taken to have MTU 1500, since nothing states it";
 const STALE = "The checkout does not fit the plan: it has another text of `n2/50-lan.yaml`.";
 const FLEET = ["--fleet", "pointsman.yaml"];
@@ -87,23 +87,30 @@ function reseal(text: string, keys: object = {}): void {
 }
 
 describe("A plan that `apply` refuses", () => {
+  let stopped: Answer;
+  beforeAll(async () => {
+    stopped = await plan("change.yaml", "--strategy", "full-stop", "-o", "stop.json");
+  });
+
   it("says so right under its verdict in plan, show and report", async () => {
-    for (const { stdout } of [planned, await run("show", "plan.json")])
-      expect(stdout.split(/^Proved, strategy live.*\n/m)[1]?.slice(0, REFUSED.length)).toBe(REFUSED);
-    expect((await run("report", "--plan", "plan.json")).stdout.split("## Network")[0]).toContain(REFUSED);
+    for (const { stdout } of [stopped, await run("show", "stop.json")])
+      expect(stdout.split(/^Proved, strategy full-stop.*\n/m)[1]?.slice(0, REFUSED.length)).toBe(REFUSED);
+    expect((await run("report", "--plan", "stop.json")).stdout.split("## Network")[0]).toContain(REFUSED);
   });
 
   it("is refused indeed, and by `rehearse` before a lab is built", async () => {
-    const applied = await run("apply", "plan.json", ...NO_HOSTS);
-    expect([applied.code, applied.stderr]).toEqual([3, expect.stringContaining("Expected a way back")]);
-    const rehearsed = await run("rehearse", "plan.json");
-    expect([rehearsed.code, rehearsed.stderr]).toEqual([3, expect.stringContaining(REFUSED)]);
+    const applied = await run("apply", "stop.json", ...NO_HOSTS);
+    expect([applied.code, applied.stderr]).toEqual([3, expect.stringContaining("only a person can do")]);
+    const rehearsed = await run("rehearse", "stop.json");
+    expect([rehearsed.code, rehearsed.stderr]).toEqual([3, expect.stringContaining("only a person can do")]);
   });
 
-  it("names the steps of a person under `full-stop`", async () => {
-    expect((await plan("change.yaml", "--strategy", "full-stop")).stdout).toContain(
-      "refuses this plan: only a person can do 2 of its steps, the first on `n1`: k3s has to start again",
+  it("says so though that was taken out of the file", async () => {
+    reseal(readFileSync(join(folder, "stop.json"), "utf8"), { caveats: [] });
+    expect(JSON.parse((await run("prove", "edited.json", "--json")).stdout).omitted).toContain(
+      "runbook-only",
     );
+    expect((await run("show", "edited.json")).stdout).toContain(REFUSED);
   });
 
   it("has a next step where the one strategy that was named gives up", async () => {
@@ -116,15 +123,8 @@ describe("A plan that `apply` refuses", () => {
     expect([code, stdout]).toEqual([3, expect.stringContaining("Leave `--strategy` out")]);
   });
 
-  it("points two nodes to `rolling-stop`, which is not refused", async () => {
-    expect(planned.stdout).toContain("Or try `--strategy rolling-stop`");
-    const { code, stdout } = await plan("change.yaml", "--strategy", "rolling-stop");
-    expect([code, stdout]).toEqual([0, expect.not.stringContaining("refuses")]);
-  });
-
-  it("is not refused without the MTU", async () => {
-    const { code, stdout } = await plan("gateway.yaml");
-    expect([code, stdout]).toEqual([0, expect.not.stringContaining("refuses")]);
+  it("is not refused while the cluster runs", () => {
+    expect([planned.code, planned.stdout]).toEqual([0, expect.not.stringContaining("refuses")]);
   });
 });
 
@@ -189,10 +189,9 @@ describe("The approver of a plan", () => {
     reseal(stored(), { caveats: [], assumptions: [] });
     expect((await run("prove", "edited.json")).stdout).toMatch(/Pod traffic of .* \(The file omits this.\)/);
     const { omitted } = JSON.parse((await run("prove", "edited.json", "--json")).stdout);
-    expect(omitted).toEqual(["runbook-only", "api-away", "pod-gap"]);
+    expect(omitted).toEqual(["api-away", "pod-gap"]);
     for (const words of [["show"], ["report", "--plan"]]) {
       const { stdout } = await run(...words, "edited.json");
-      expect(stdout).toContain(REFUSED);
       expect(stdout).toContain("Pod traffic of");
     }
   });
@@ -308,7 +307,7 @@ describe("`apply --digest`", () => {
 
   it("goes on with the whole digest of the plan, and takes no part of one", async () => {
     const hex = JSON.parse(stored()).digest.slice("sha256:".length);
-    expect((await apply("plan.json", hex)).stderr).toContain("Expected a way back");
+    expect((await apply("plan.json", hex)).stderr).toContain("not-there");
     expect((await apply("plan.json", hex.slice(0, 8))).code).toBe(64);
   });
 });

@@ -62,6 +62,33 @@ describe("A node that a change has restarted", () => {
   });
 });
 
+describe("A restart at another MTU", () => {
+  const texts = { forward: [RESTART], revert: [`${RESTART} e0 1500 e0 9000 e0.5 9000`] };
+  const LOWERED = ["ip link set dev e0 mtu 1500", "restart k3s"];
+  const RAISED = ["ip link set dev e0 mtu 9000", "ip link set dev e0.5 mtu 9000"];
+
+  it("keeps it until flannel has written its file, though the unit is ready before", () => {
+    const host = new StandInHost();
+    host.write("run/flannel/subnet.env", "FLANNEL_MTU=8950\n");
+    host.bring(texts, "switch");
+    host.precede("sleep", "echo flannel >>log; : >new; mv new run/flannel/subnet.env");
+    expect(host.run("revert run-p1")).toBe("0 reverted run-p1 level 1");
+    expect(host.log().slice(1)).toEqual([...LOWERED, "flannel", "flannel", ...RAISED]);
+  });
+
+  it("sets the links again where flannel never starts, and fails", () => {
+    const host = new StandInHost();
+    host.bring(texts, "switch");
+    host.standIn("sleep", 'IFS=. read -r up _ <proc/uptime; echo "$((up + 100)).00 0" >proc/uptime');
+    expect(host.run("revert run-p1")).toMatch(/^4 .*k3s is not ready after its restart, but without flannel/);
+    expect(host.log().slice(-4)).toEqual([...LOWERED, ...RAISED]);
+  });
+
+  it("is not armed without the MTU to end with", () => {
+    expect(new StandInHost().arm({ revert: [`${RESTART} e0 1500`] })).toContain("is no command for a node");
+  });
+});
+
 describe("A cordon", () => {
   it("and the mark of its run are one request", () => {
     const host = new StandInHost();

@@ -14,6 +14,29 @@ export interface NodeStep {
   readonly writesFiles: boolean;
   /** Members by their addresses, in the order in which they are offered etcd's leadership; none where the host has no member, or the only one. */
   readonly heirs: readonly string[];
+  /** Links and their MTUs: the first pair for the time of the restart, the others behind it; none where the restart takes the link as it is. */
+  readonly mtus: readonly string[];
+}
+
+/**
+ * Takes out the MTU that flannel's link has for a restart alone, and those that are set again behind it. They go into the command of the
+ * restart, which sets them also when it fails, and when a way back was cut off and runs again.
+ */
+export function splitStartMtus(all: readonly Operation[]): {
+  readonly operations: readonly Operation[];
+  readonly mtus: readonly string[];
+} {
+  const at = all.findLastIndex(isRestart);
+  const end = all.findIndex(({ kind }, index) => index > at && kind !== "link-mtu");
+  const around = [all[at - 1], ...all.slice(at + 1, end < 0 ? undefined : end)];
+  const sets = around.flatMap((each) => (each?.kind === "link-mtu" ? [each] : []));
+  const [aside, ...again] = sets;
+  if (aside !== all[at - 1] || !again.some(({ link }) => link === aside?.link))
+    return { operations: all, mtus: [] };
+  return {
+    operations: all.toSpliced(at + 1, again.length).toSpliced(at - 1, 1),
+    mtus: sets.flatMap(({ link, mtu }) => [link, String(mtu)]),
+  };
 }
 
 /**
@@ -51,12 +74,12 @@ function namesBoth(words: CommandWords): boolean {
   return words.length === 4;
 }
 
-function restartCommands({ change, unit, target, writesFiles }: NodeStep): readonly CommandWords[] {
+function restartCommands({ change, unit, target, writesFiles, mtus }: NodeStep): readonly CommandWords[] {
   const names = certifiedAt(change, target);
   return [
     ...(writesFiles ? [["node-files", target >= lastRestartOf(change) ? "new" : "old"] as const] : []),
     ...settingsCommands(change, unit, target),
-    ["node-restart", unit],
+    ["node-restart", unit, ...mtus],
     ...(names.length === 0 ? [] : [["etcd-certified", unit, ...names] as const]),
   ];
 }

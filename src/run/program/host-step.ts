@@ -11,7 +11,7 @@ import {
 import { describeDifference, type HostChange, type Step } from "#plan/index.js";
 import { revertOperations } from "#planning/index.js";
 import type { HostStep, PersistItem } from "#rollout/index.js";
-import { nodeCommands, settingsCommands } from "./cluster-commands.js";
+import { nodeCommands, settingsCommands, splitStartMtus } from "./cluster-commands.js";
 import { findHeirs } from "./cluster-turns.js";
 import { say } from "./messages.js";
 import { drivenUnitOf, lastRestartOf, moveOf } from "./node-moves.js";
@@ -45,7 +45,8 @@ export function buildHostStep(ready: ReadyPlan, placed: PlacedStep): Result<Host
     const target = way === "there" ? toStage : fromStage;
     const heirs = operations.some(isRestart) ? findHeirs(ready, { host, index: placed.index, way }) : [];
     const writesFiles = early.length > 0;
-    return nodeCommands(inOrderOfRun(operations, ready), { change, unit, target, writesFiles, heirs });
+    const { operations: rest, mtus } = splitStartMtus(operations);
+    return nodeCommands(inOrderOfRun(rest, ready), { change, unit, target, writesFiles, heirs, mtus });
   };
   const closing = closingOf(change, placed);
   return ok({

@@ -28,8 +28,6 @@ export const sayAhead = {
     `${REFUSES}: k3s on \`${host}\` restarts with other flags, which are part of its NixOS system. ${BY_RUNBOOK}`,
   noWayBack: (host: HostId, phase: number): string =>
     `${REFUSES}: no commands take back the step of \`${host}\` in phase ${phase}. ${BY_RUNBOOK}`,
-  tunnelMtu: (host: HostId, phase: number, mayRoll: boolean): string =>
-    `${REFUSES}: no commands take back the restart of \`${host}\` in phase ${phase}, which gives flannel another MTU. ${BY_RUNBOOK} ${mayRoll ? "Or try `--strategy rolling-stop`, whose steps have a way back." : "Plan other changes apart from the MTU to have them applied."}`,
 } as const;
 
 /** Why a plan cannot become the program of a run. */

@@ -1,4 +1,4 @@
-import type { Host, Snapshot } from "#model/index.js";
+import type { Snapshot } from "#model/index.js";
 import type { HostChange, Phase, Step, Strategy } from "#plan/index.js";
 import type { Caveat, ChangedFile } from "#plan-file/index.js";
 import { needsNewFlags } from "./find-persist.js";
@@ -49,20 +49,10 @@ function findNewFlags({ changes, files }: PlannedWay): string | null {
   return found === undefined ? null : sayAhead.flagsInSystem(found.host);
 }
 
-function findOneWayStep(steps: readonly StepOfChange[], { before, strategy }: PlannedWay): string | null {
+function findOneWayStep(steps: readonly StepOfChange[], { before }: PlannedWay): string | null {
   const found = steps.find(
     ({ step, change }) =>
       !isOfPerson(before, step.host) && !isLeftToPerson(step, change) && lacksWayBack(step, change),
   );
-  if (found === undefined) return null;
-  const { step, change, phase } = found;
-  const isForMtu = tunnelMtus(change.stages[step.fromStage]) !== tunnelMtus(change.stages[step.toStage]);
-  if (!isForMtu) return sayAhead.noWayBack(step.host, phase);
-  // A third node would run on with the old MTU, and drop what the first one sends it.
-  const ends = [...before.hosts.values()].filter((host) => tunnelMtus(host) !== "");
-  return sayAhead.tunnelMtu(step.host, phase, strategy === "live" && ends.length <= 2);
-}
-
-function tunnelMtus(host: Host | undefined): string {
-  return (host?.links ?? []).flatMap(({ type, mtu }) => (type.kind === "vxlan" ? [mtu] : [])).join();
+  return found === undefined ? null : sayAhead.noWayBack(found.step.host, found.phase);
 }
