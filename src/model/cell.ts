@@ -1,9 +1,13 @@
 import type { HostId } from "./identifiers.js";
+import type { Probe } from "./measurement.js";
 
 /** One directed pair of the connectivity matrix, and what is expected of it. */
 export interface Cell {
   readonly from: HostId;
-  /** An address of IPv4 or IPv6 that a host of the fleet owns; with a port, as in `10.0.0.1:6443`, it is a TCP connection. */
+  /**
+   * An address of IPv4 or IPv6 that a host of the fleet owns. With a port, as in `10.0.0.1:6443`, it is a TCP connection; as in
+   * `10.0.0.1 with 9000 bytes`, an echo that must not be cut.
+   */
   readonly to: string;
   /** `any`: the kernel is free to choose, or something on the way is not modelled; it is measured and never disagrees. */
   readonly expected: "delivered" | "lost" | "any";
@@ -15,4 +19,19 @@ export interface CellReading {
   readonly observed: "delivered" | "lost" | "not-measured";
   /** Why it was not measured; empty otherwise. */
   readonly why: string;
+}
+
+/** The cell of an address, for an IP packet of that length. */
+export function sizedCell(cell: Cell, bytes: number): Cell {
+  return { ...cell, to: `${cell.to} with ${bytes} bytes` };
+}
+
+/** The address of a cell's `to`, and how it is asked. */
+export function readCellTarget(to: string): { readonly address: string; readonly probe: Probe } {
+  const [, address = to, port, bytes] = /^([\d.]+)(?::(\d+)| with (\d+) bytes)$/.exec(to) ?? [];
+  if (port !== undefined) return { address, probe: { kind: "tcp", port: Number(port) } };
+  return {
+    address,
+    probe: bytes === undefined ? { kind: "echo" } : { kind: "full-size", bytes: Number(bytes) },
+  };
 }

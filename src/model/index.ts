@@ -9,7 +9,7 @@
 
 export { ownersOf } from "./address-owners.js";
 export { attempt } from "./attempt.js";
-export type { Cell, CellReading } from "./cell.js";
+export { type Cell, type CellReading, readCellTarget, sizedCell } from "./cell.js";
 export {
   API_PORT,
   CLUSTER_PORTS,

@@ -45,6 +45,18 @@ describe("Measuring cells", () => {
     ]);
   });
 
+  it("sends an echo of its size where a cell has one, apart from the small one", async () => {
+    const { sessionOf, asked } = sessions((_, addresses, round) =>
+      fping(round === 0 ? addresses : [], addresses),
+    );
+    const readings = await measureCells(sessionOf, [
+      cell(A, "10.0.0.2"),
+      cell(A, "10.0.0.2 with 9000 bytes"),
+    ]);
+    expect(readings.map(({ observed }) => observed)).toEqual(["delivered", "lost"]);
+    expect(asked.map(({ command }) => command.words.includes("8972"))).toEqual([false, true, true]);
+  });
+
   it("opens a connection where a cell has a port", async () => {
     const open: HostAnswer = {
       kind: "ended",

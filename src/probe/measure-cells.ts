@@ -1,5 +1,5 @@
 import { parseIPv4, parseIPv6 } from "#ip/index.js";
-import type { Cell, CellReading, HostId } from "#model/index.js";
+import { type Cell, type CellReading, type HostId, readCellTarget } from "#model/index.js";
 import { askConnects } from "./ask-connects.js";
 import { askPings, type PingManner } from "./ask-pings.js";
 import { inParallel } from "./in-parallel.js";
@@ -13,9 +13,6 @@ export interface MeasureOptions {
   /** How many hosts send at the same time. */
   readonly parallel?: number;
 }
-
-/** Behind an address of IPv4: a connection instead of an echo. */
-const PORT = /(?<=^[\d.]+):\d+$/;
 
 const DEFAULT_REPLY_MS = 500;
 const DEFAULT_PARALLEL = 32;
@@ -45,7 +42,7 @@ export async function measureCells(
 function targetsOf(cells: readonly Cell[]): ReadonlyMap<HostId, ReadonlySet<string>> {
   const targets = new Map<HostId, Set<string>>();
   for (const { from, to } of cells) {
-    if (parseIPv4(to.replace(PORT, "")) === null && parseIPv6(to) === null) continue;
+    if (parseIPv4(readCellTarget(to).address) === null && parseIPv6(to) === null) continue;
     const known = targets.get(from);
     if (known === undefined) targets.set(from, new Set([to]));
     else known.add(to);
@@ -69,12 +66,22 @@ async function askOnce(
   host: HostId,
   { addresses, manner }: { readonly addresses: readonly string[]; readonly manner: PingManner },
 ): Promise<ReadonlyMap<string, PairReading>> {
-  const [pairs, plain] = [addresses.filter((to) => PORT.test(to)), addresses.filter((to) => !PORT.test(to))];
-  const echoes = plain.length === 0 ? [] : await askPings(sessionOf, host, { addresses: plain, manner });
-  return new Map([
-    ...echoes,
-    ...(await askConnects(sessionOf, host, { pairs, seconds: Math.ceil(manner.replyTimeoutMs / 1000) })),
-  ]);
+  const pairs: string[] = [];
+  const echoes = new Map<number | null, Map<string, string>>();
+  for (const to of addresses) {
+    const { address, probe } = readCellTarget(to);
+    const bytes = probe.kind === "full-size" ? probe.bytes : null;
+    if (probe.kind === "tcp") pairs.push(to);
+    else echoes.set(bytes, (echoes.get(bytes) ?? new Map()).set(address, to));
+  }
+  const readings = new Map<string, PairReading>();
+  for (const [bytes, names] of echoes) {
+    const asked = { addresses: [...names.keys()], manner: { ...manner, bytes } };
+    for (const [address, reading] of await askPings(sessionOf, host, asked))
+      readings.set(names.get(address) ?? address, reading);
+  }
+  const seconds = Math.ceil(manner.replyTimeoutMs / 1000);
+  return new Map([...readings, ...(await askConnects(sessionOf, host, { pairs, seconds }))]);
 }
 
 function readingOf(cell: Cell, reading: PairReading | undefined): CellReading {

@@ -38,6 +38,7 @@ export { DEFAULT_POLICY } from "./program/policy.js";
 export { expectPorts, findPortCells } from "./program/port-cells.js";
 export { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
 export { findRunbookOnly } from "./program/runbook-only.js";
+export { expectSizes, findSizeCells } from "./program/size-cells.js";
 export type {
   ApplyRequest,
   ContinueRequest,

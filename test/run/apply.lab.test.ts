@@ -20,9 +20,10 @@ import {
   runStatus,
 } from "#app/index.js";
 import { labExec } from "#lab/index.js";
+import { writeFiles } from "../cli/snapshot-files.js";
 import { buildPointsman } from "../repository/built.js";
 import { startController } from "../rollout-lab/kill-controller.js";
-import { makeScratch, planIncident, planSnapshots, writePlan } from "./incident-plan.js";
+import { makeScratch, planIncident, planSnapshots, planTrees, writePlan } from "./incident-plan.js";
 
 /** A label and a folder that no other lab of this machine has. */
 const LABEL = "aprun";
@@ -248,5 +249,60 @@ describe("Seven hosts in namespaces", () => {
     );
     expect(report.outcome.kind).toBe("rolled-back");
     expect(await routes()).toEqual(["", "", "", ""]);
+  });
+});
+
+describe("A run that gives two hosts jumbo frames", () => {
+  const NAME = "jumbo";
+  const folder = join(scratch.path, NAME);
+  const SEGMENTS = ["small", "large"];
+
+  /** Each host has a link to each switch; `grown` names the one that is to carry more. */
+  function tree(name: string, grown: string | null): readonly (readonly [string, string])[] {
+    const stanza = (host: number, link: string, index: number): string =>
+      `auto ${link}\niface ${link} inet static\n  address 10.0.${index}.${host}/24\n  mtu ${link === grown ? 9000 : 1500}\n`;
+    return [1, 2].map((host) => [
+      `${name}/h${host}`,
+      SEGMENTS.map((link, index) => stanza(host, link, index)).join(""),
+    ]);
+  }
+
+  function fleet(ofSmall: string): string {
+    const host = (name: string): string =>
+      `${name}: { role: other, os: debian, configuration: [{ ifupdown: ${name} }] }`;
+    const ports = (link: string): string =>
+      `ports: [{ host: h1, link: ${link} }, { host: h2, link: ${link} }]`;
+    return `version: 1\nname: jumbo\nhosts: { ${host("h1")}, ${host("h2")} }\nsegments: { small: { ${ofSmall}${ports("small")} }, large: { ${ports("large")} } }\n`;
+  }
+
+  async function grow(link: string, policy: ApplyRequest["policy"]): Promise<RunReport> {
+    const planned = planTrees(folder, "before", link);
+    const given = { planPath: writePlan(folder, planned), reach: { kind: "lab", name: NAME } as const };
+    return reportOf(await apply(request({ ...given, policy })));
+  }
+
+  beforeAll(async () => {
+    const trees = [...tree("before", null), ...SEGMENTS.flatMap((link) => tree(link, link))];
+    writeFiles(folder, {
+      ...Object.fromEntries(trees),
+      "pointsman.yaml": fleet(""),
+      "lab.yaml": fleet("mtu: 1500, "),
+    });
+    const source = { kind: "fleet", file: join(folder, "lab.yaml"), tree: join(folder, "before") } as const;
+    const lab = await buildLab({ name: NAME, source, kind: "netns", operator: null });
+    if (!lab.ok) throw new Error(describeFailure(lab.error));
+  });
+
+  afterAll(() => removeLab(NAME));
+
+  it("takes them back where the switch drops them, though small packets pass", async () => {
+    const { outcome } = await grow("small", { ...QUICK, deadlineSeconds: 40 });
+    expect(outcome.kind).toBe("rolled-back");
+    expect(JSON.stringify(outcome)).toContain("10.0.0.2 with 9000 bytes");
+    expect((await labExec(NAME, "h1", ["ip", "link", "show", "small"])).stdout).toContain("mtu 1500");
+  });
+
+  it("is done where the switch carries them", async () => {
+    expect((await grow("large", TRIAL)).outcome.kind).toBe("done");
   });
 });

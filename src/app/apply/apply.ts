@@ -15,11 +15,13 @@ import {
   expectKept,
   expectNewVips,
   expectPorts,
+  expectSizes,
   findIpv6Cells,
   findKeptFlows,
   findOpenCells,
   findPortCells,
   findRunAtWork,
+  findSizeCells,
   HEALTH_NOTE,
   judgeLiveFilters,
   keepText,
@@ -163,10 +165,11 @@ async function begin(
     ...open,
     ...findIpv6Cells(ready, prepared.program),
     ...findPortCells(ready, prepared.program),
+    ...findSizeCells(ready, prepared.program),
   ];
   const readings = asked.length === 0 ? [] : await hosts.measure(asked);
   const echoes = expectIpv6(expectKept(prepared.program, ready.states, readings, kept), ready, readings);
-  const program = expectNewVips(expectPorts(echoes, ready, readings), ready);
+  const program = expectNewVips(expectPorts(expectSizes(echoes, ready, readings), ready, readings), ready);
   const health = watchHealth({ clusters, sessionOf, services: program.services, baseline: null });
   const baseline = await health.takeBaseline();
   const folder = createRunFolder(

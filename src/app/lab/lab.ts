@@ -64,7 +64,7 @@ export async function specifyLab(request: LabRequest): Promise<Result<LabSpecifi
   const { snapshot, fleet } = network.value;
   const operator = chooseOperator(request.operator, { fleet: fleet?.operator ?? null, snapshot });
   if (!operator.ok) return operator;
-  return asFailure(specifyNamespaces(snapshot, { name, operator: operator.value }));
+  return asFailure(specifyNamespaces(snapshot, { name, operator: operator.value }, fleet?.segments));
 }
 
 async function specifyBooted(

@@ -38,8 +38,12 @@ export async function specifyFleet(
     if (!made.ok) return made;
     hosts.push(made.value);
   }
-  const mtus = new Map(fleet.segments.flatMap(({ id, mtu }) => (mtu === null ? [] : [[id, mtu] as const])));
-  return ok({ name, hosts, segments: specifySegments(network.snapshot, mtus), operator: fleet.operator });
+  return ok({
+    name,
+    hosts,
+    segments: specifySegments(network.snapshot, fleet.segments),
+    operator: fleet.operator,
+  });
 }
 
 /** Without the driver a booted host would come up with other routes than its files give. */

@@ -3,12 +3,21 @@ import { isHardware, operationsToReach } from "#derive/index.js";
 import { operationWords } from "#formats/iproute2/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import type { LabLink, LabSegment, LabSpecification, NamespaceHost } from "#lab/index.js";
-import { err, type Host, type HostId, ok, type Result, type Segment, type Snapshot } from "#model/index.js";
+import {
+  err,
+  type FleetSegment,
+  type Host,
+  type HostId,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
 
 /** A fleet's state as namespaces, one for each host; why there can be none, in words. */
 export function specifyNamespaces(
   snapshot: Snapshot,
   { name, operator }: { readonly name: string; readonly operator: HostId | null },
+  stated: readonly FleetSegment[] = [],
 ): Result<LabSpecification, string> {
   const hosts: NamespaceHost[] = [];
   for (const host of snapshot.hosts.values()) {
@@ -16,7 +25,7 @@ export function specifyNamespaces(
     if (!made.ok) return made;
     hosts.push(made.value);
   }
-  return ok({ name, hosts, segments: specifySegments(snapshot, new Map()), operator });
+  return ok({ name, hosts, segments: specifySegments(snapshot, stated), operator });
 }
 
 /** One host as a namespace: its cables, and the commands of a boot that ends in this state. */
@@ -46,11 +55,12 @@ function unknownMac(host: HostId, link: string): string {
   return `02:70:6d:${digest.slice(0, 2)}:${digest.slice(2, 4)}:${digest.slice(4, 6)}`;
 }
 
-/** The switches, with the ports that have a cable; `mtus` for those of which the fleet states one. */
+/** The switches, with the ports that have a cable; each with the MTU that the fleet file has `stated`. */
 export function specifySegments(
   { hosts, segments }: Snapshot,
-  mtus: ReadonlyMap<Segment["id"], number>,
+  stated: readonly FleetSegment[] = [],
 ): readonly LabSegment[] {
+  const mtus = new Map(stated.map(({ id, mtu }) => [id, mtu]));
   return segments.map(({ id, ports }) => ({
     id,
     ports: ports.filter(

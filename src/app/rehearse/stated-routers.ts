@@ -12,7 +12,7 @@ export function withStatedRouters(lab: LabSpecification, start: Snapshot): Resul
     if (!made.ok) return made;
     hosts.push(made.value);
   }
-  const planned = specifySegments(start, new Map());
+  const planned = specifySegments(start);
   const portsAt = ({ id }: LabSegment): LabSegment["ports"] =>
     (planned.find((segment) => segment.id === id)?.ports ?? []).filter(({ host }) =>
       routers.some((router) => router.id === host),

@@ -1,12 +1,13 @@
 import { buildSnapshotWorld, judgeFlow } from "#dataplane/index.js";
 import { parseIPv4 } from "#ip/index.js";
-import { type Cell, hostId, ownersOf } from "#model/index.js";
+import { type Cell, hostId, ownersOf, readCellTarget } from "#model/index.js";
 import type { ReadPlan } from "#plan-file/index.js";
 import type { JournalEntry } from "#rollout/index.js";
 
 import type { ToldRun } from "../subjects/subjects.js";
 import { compare, type FlowSet, fails, fateOf, MEASURED, type ShownFlow, toneOf } from "./flow-set.js";
 import type { Hosts } from "./hosts.js";
+import { nameProbe } from "./network-flows.js";
 
 /** Phases in a row of which the same is to be shown. The flows are made when they are asked for: a long plan has millions. */
 export interface PhaseFlows {
@@ -110,8 +111,8 @@ function observe(cells: readonly Cell[], gate: Gate, { gates }: ToldRun): readon
     const expected = wanted === "any" ? "unknown" : wanted;
     const isKept = readings !== undefined && wanted !== "any";
     const observed = isKept ? (seen.get(`${from} ${to}`) ?? expected) : "not-measured";
-    const [, address = to, port] = /^([\d.]+):(\d+)$/.exec(to) ?? [];
-    const probe = port === undefined ? "ping" : `TCP ${port}`;
+    const { address, probe: way } = readCellTarget(to);
+    const probe = nameProbe(way);
     return { from, address, probe, count: 1, fates: [expected, observed], tone: compare(expected, observed) };
   });
 }

@@ -106,7 +106,8 @@ function packetsOf(probe: Probe): Pick<FlowKey, "size" | "port"> {
   return probe.kind === "full-size" ? { size: "full" } : {};
 }
 
-function nameProbe(probe: Probe): string {
+/** How a flow is asked, in the words of a table. */
+export function nameProbe(probe: Probe): string {
   if (probe.kind === "tcp") return `TCP ${probe.port}`;
   return probe.kind === "full-size" ? "full-size ping" : "ping";
 }

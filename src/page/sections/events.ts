@@ -1,3 +1,4 @@
+import { readCellTarget } from "#model/index.js";
 import { describeEntry, nameMover } from "#report/index.js";
 import type { JournalEntry } from "#rollout/index.js";
 import type { Lane, Tone } from "../document/page.js";
@@ -94,7 +95,7 @@ function ofRun({ entries, gates }: ToldRun, { hosts: { ownerOf } }: Story): read
     const at = Date.parse(entry.time);
     const ends = (gates.get(entry.seq) ?? []).flatMap(({ cell }) => [
       cell.from,
-      ownerOf(cell.to.replace(/^([\d.]+):\d+$/, "$1")),
+      ownerOf(readCellTarget(cell.to).address),
     ]);
     return Number.isNaN(at)
       ? []
