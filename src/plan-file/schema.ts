@@ -132,6 +132,7 @@ const caveat = z.strictObject({
     "datastore",
     "unsupported",
     "hosts",
+    "mtu",
   ]),
   message: z.string().min(1),
   /** Of kind `pins`: all places, of which the message names the first. */
@@ -194,6 +195,8 @@ export const planFileSchema = z.strictObject({
   caveats: z.array(caveat).exactOptional(),
   /** Missing where the change brings none, and in older plans. */
   findings: z.array(finding).exactOptional(),
+  /** The check of each error that both ends have; missing where there is none, and in older plans. */
+  unmended: z.array(z.string()).exactOptional(),
   /** The host that the operator works from, where it is one of the fleet. */
   operator: z.string().min(1).nullable(),
   clusters: z.array(member),

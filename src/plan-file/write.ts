@@ -44,6 +44,7 @@ export interface PlanContext {
   readonly assumptions: readonly string[];
   readonly caveats?: readonly Caveat[];
   readonly findings?: Readonly<NonNullable<PlanFile["findings"]>>;
+  readonly unmended?: readonly string[];
   readonly commits?: PlanFile["commits"];
   readonly readWith?: PlanFile["readWith"];
   readonly fleetFile?: PlanFile["fleetFile"];
@@ -110,10 +111,12 @@ export function buildPlanFile(
   return seal(encodePlan(body));
 }
 
-function encodeRemarks({ caveats, findings = [], commits = {}, readWith, fleetFile }: PlanContext): object {
+function encodeRemarks(context: PlanContext): object {
+  const { caveats, findings = [], unmended = [], commits = {}, readWith, fleetFile } = context;
   return {
     ...(caveats === undefined ? {} : { caveats }),
     ...(findings.length === 0 ? {} : { findings }),
+    ...(unmended.length === 0 ? {} : { unmended }),
     ...(Object.keys(commits).length === 0 ? {} : { commits }),
     ...(readWith === undefined ? {} : { readWith }),
     ...(fleetFile === undefined ? {} : { fleetFile }),

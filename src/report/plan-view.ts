@@ -11,8 +11,6 @@ export interface PlanView
     PlanFile,
     "schemaVersion" | "tool" | "invariants" | "network" | "unmodelled" | "phases" | "hosts"
   > {
-  /** The check of each error that both ends have. A plan file does not hold them. */
-  readonly unmended?: readonly string[];
   /** `service`: what runs its node of a cluster; missing: not known. */
   readonly hosts: readonly (PlanFile["hosts"][number] & { readonly service?: string })[];
   readonly phases: readonly PhaseView[];

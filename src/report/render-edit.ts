@@ -19,6 +19,8 @@ export interface EditView {
   readonly files: readonly ChangedFile[];
   readonly refusals: readonly HostRefusal[];
   readonly notes: readonly string[];
+  /** The verdict of a plan follows, and that of the edits must not be taken for it. */
+  readonly isPlanned?: boolean;
 }
 
 /** What each host is to say differently, the diff of its files, what was refused, and what else there is to do. */
@@ -59,8 +61,9 @@ function notes(view: EditView): readonly string[] {
   return view.notes.length === 0 ? [] : [["Also:", ...view.notes.map((note) => `  - ${note}`)].join("\n")];
 }
 
-function verdict({ files, refusals, hosts }: EditView, style: TextStyle): string {
+function verdict({ files, refusals, hosts, isPlanned }: EditView, style: TextStyle): string {
   const count = `${counted(files.length, "file")} of ${counted(hosts.length, "host")}`;
+  if (isPlanned) return `The edited files (${count}) mean this change and nothing else. Whether it is safe:`;
   if (refusals.length === 0)
     return `${style.green("Proved")}: the edited files (${count}) mean this change and nothing else.`;
   const refused = counted(new Set(refusals.map(({ host }) => host)).size, "host");

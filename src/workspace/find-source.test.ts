@@ -71,7 +71,9 @@ describe("findSource", () => {
     writeFiles(folder, { "pointsman.yaml": fleet, "notes/r2/network": "" });
     expect(hint()).toContain("Correct the path");
     writeFiles(folder, { "now/r1/network": "", "next/r1/network": "" });
-    expect(hint()).toBe("Name a folder that has the files with `--tree`: `next`, `now`.");
+    expect(hint()).toBe(
+      "Name a folder that has the files with `--tree`, or `--from` for a change: `next`, `now`.",
+    );
     writeFiles(join(folder, "snapshots/outage"), snapshotFiles());
     expect(hint()).toContain("`now`. Or name live state with `--snapshot`: `snapshots/outage`.");
   });

@@ -8,15 +8,19 @@ import { say } from "./messages.js";
  * The same failure, where the files of a fleet are not beside its fleet file: its hint names the folders there that have them all, and the
  * snapshots. Without such a folder the path is likelier to be wrong, and the hint stays.
  */
-export function nameTrees(missing: Failure, fleetFile: string, { hosts }: Fleet): Failure {
-  if (missing.topic !== "a-file-is-missing") return missing;
+export function nameTrees(
+  missing: Failure,
+  { file, tree }: { readonly file: string; readonly tree: string | null },
+  { hosts }: Fleet,
+): Failure {
+  if (missing.topic !== "a-file-is-missing" || (tree ?? ".") !== ".") return missing;
   const paths = hosts.flatMap(({ configuration }) => configuration.map(({ path }) => path));
   const foldersWith = (folder: string, wanted: readonly string[]): readonly string[] =>
     entriesOf(folder)
       .toSorted()
       .map((name) => join(folder, name))
       .filter((each) => wanted.every((path) => existsSync(join(each, path))));
-  const home = dirname(fleetFile);
+  const home = dirname(file);
   const trees = foldersWith(home, paths);
   if (trees.length === 0) return missing;
   return { ...missing, hint: say.otherSources(trees, foldersWith(join(home, SNAPSHOTS_FOLDER), ["hosts"])) };

@@ -3,6 +3,7 @@ import { parseChange } from "#formats/change/index.js";
 import { attempt, err, type Failure, failureOfIssues, ok, type Result, type Snapshot } from "#model/index.js";
 import { readingOnce, readNamedFile } from "./folder-tree.js";
 import { loadFleet } from "./load-fleet.js";
+import { nameTrees } from "./name-trees.js";
 import type { FleetSource } from "./open-network.js";
 import { buildFileReader } from "./read-nixos-file.js";
 import { placesInTree } from "./source-places.js";
@@ -34,7 +35,7 @@ export function edit(request: EditRequest): Result<EditResult, Failure> {
   const tree = openTree(from.file, from.tree);
   if (!tree.ok) return tree;
   const placeInTree = placesInTree(from.file, from.tree);
-  return attempt(() =>
+  const edited = attempt(() =>
     editFleet({
       isRulesOnly,
       change: parsed.value,
@@ -45,4 +46,5 @@ export function edit(request: EditRequest): Result<EditResult, Failure> {
       live,
     }),
   );
+  return edited.ok ? edited : err(nameTrees(edited.error, from, loaded.value.fleet));
 }

@@ -110,5 +110,5 @@ function openFleet({ file, tree: reference, nix, state, isInTree }: FleetSource)
     read: buildFileReader(nix),
     placeOf: placesInTree(file, reference),
   });
-  return network.ok || reference !== null ? network : err(nameTrees(network.error, file, loaded.value.fleet));
+  return network.ok ? network : err(nameTrees(network.error, { file, tree: reference }, loaded.value.fleet));
 }

@@ -54,7 +54,7 @@ export async function printChange(
   context: CommandContext,
 ): Promise<boolean> {
   const isPlanned = result.after !== null;
-  const text = renderEditText(view, context.styleFor(null));
+  const text = renderEditText({ ...view, isPlanned }, context.styleFor(null));
   if (options.json !== true) await context.print([isPlanned ? `${text}\n` : text], null);
   else if (!isPlanned) await context.print([renderEditJson(view)], null);
   if (isPlanned) return true;

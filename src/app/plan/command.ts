@@ -125,15 +125,10 @@ async function runPlan(given: PlanOptions, context: CommandContext): Promise<voi
   if (options.json === true) await context.print([file], null);
   else {
     const style = context.styleFor(null);
-    const view = { ...result.file, findings: [], unmended: findUnmended(result) };
+    const view = { ...result.file, findings: [] };
     const last = context.isWatched ? [`\n${renderPlanVerdict(view, style)}\n`] : [];
     await context.print([renderFindings(result), renderPlanText(view, style), ...last], null);
   }
-}
-
-function findUnmended({ checked: { findings, newFindings } }: PlanResult): readonly string[] {
-  const brought = new Set(newFindings);
-  return findings.flatMap((each) => (each.severity === "error" && !brought.has(each) ? [each.rule] : []));
 }
 
 function chooseExitCode(file: PlanFile, options: PlanOptions, context: CommandContext): void {

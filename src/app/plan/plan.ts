@@ -1,3 +1,4 @@
+import type { Finding } from "#checks/index.js";
 import { findOtherHosts, forgetLeaving, type Network, noteMoves, type OtherHosts } from "#derive/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import { findPinCaveats } from "#pins/index.js";
@@ -115,8 +116,15 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
 function findRefusal({ newErrors }: CheckedChange, { before, after }: ChangeEnds): PlanOutcome | null {
   const why = newErrors.length > 0 ? "A check refuses the target." : findLostPodNetwork(before, after);
   if (why === null) return null;
-  const findings = withTriedAdvice(newErrors, { now: before, target: after });
+  const findings = withTriedAdvice(causesFirst(newErrors), { now: before, target: after });
   return { kind: "refused", why, findings, broken: [] };
+}
+
+/** These checks tell what becomes of packets; the others tell why. */
+const SYMPTOMS: ReadonlySet<string> = new Set(["black-hole", "loop", "rp-filter-drop", "asymmetric-path"]);
+
+function causesFirst(findings: readonly Finding[]): readonly Finding[] {
+  return findings.toSorted((a, b) => Number(SYMPTOMS.has(a.rule)) - Number(SYMPTOMS.has(b.rule)));
 }
 
 function findUnwritable({ before, after }: ChangeEnds): PlanOutcome | null {

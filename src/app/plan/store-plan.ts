@@ -30,8 +30,14 @@ export function fileOf(
     findings: checked.newFindings.map((each) =>
       storeFinding({ ...each, message: naming.reword(each.message) }, after),
     ),
+    unmended: findUnmended(checked),
     files,
   });
+}
+
+function findUnmended({ findings, newFindings }: PlanResult["checked"]): readonly string[] {
+  const brought = new Set(newFindings);
+  return findings.flatMap((each) => (each.severity === "error" && !brought.has(each) ? [each.rule] : []));
 }
 
 /** What a plan file has of its two networks, whatever way it finds between them. */

@@ -164,3 +164,29 @@ describe("a proved plan", () => {
     );
   });
 });
+
+describe("a larger MTU", () => {
+  const sized = (mtu: number) => ({
+    "n1.network": `${network("10.0.0.1/24")}[Link]\nMTUBytes=${mtu}\n`,
+    "n2.network": `${network("10.0.0.2/24")}[Link]\nMTUBytes=${mtu}\n`,
+  });
+  const ofSwitches = (result: ReturnType<typeof change>) =>
+    messages(result).filter((line) => line.startsWith("mtu: The proof"));
+
+  it("names the switches of which nobody has said that they carry it", () => {
+    expect(ofSwitches(change({}, sized(9000)))).toEqual([
+      "mtu: The proof assumes that the switches of `lan`, and the bridges of hypervisors that the fleet file leaves out, carry an MTU of 9000. If you know that, state `mtu: 9000` for the segment.",
+    ]);
+  });
+
+  it("says that running pods keep theirs", () => {
+    expect(messages(change({}, sized(9000)))).toContain(
+      "mtu: Pods that run on `n1`, `n2` keep their old MTU: make them anew afterwards (`kubectl rollout restart`).",
+    );
+  });
+
+  it("names none up to the size that every Ethernet carries", () => {
+    const result = change(sized(1400), sized(1500));
+    expect([result.outcome.kind, ...ofSwitches(result)]).toEqual(["proved"]);
+  });
+});

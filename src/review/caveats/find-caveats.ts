@@ -23,6 +23,7 @@ import { findBackendCaveats } from "./backend.js";
 import { findFreedFlows } from "./freed-flows.js";
 import { findSettingCaveats } from "./k3s-settings.js";
 import { caveat } from "./messages.js";
+import { findMtuCaveats } from "./mtus.js";
 import { findRestartCaveats } from "./node-address.js";
 import { findOnLinkCaveats } from "./on-link.js";
 import { findOutsideCaveats } from "./outside.js";
@@ -47,6 +48,7 @@ export function compareEnds(before: Network, after: Network, outcome: PlanOutcom
     ...findOutsideCaveats(before, after),
     ...findOnLinkCaveats(before, after),
     ...findUnusedRoutes(before, after),
+    ...(outcome.kind === "proved" ? findMtuCaveats(before, after) : []),
     ...findIpv6Caveats(before, after),
     ...findUnmodelledCaveats(before, after),
   ];

@@ -61,6 +61,14 @@ export const caveat = {
     kind: "unused-route",
     message: `\`${route}\` changes nothing on ${names(hosts)}: the kernel goes on using \`${first}\`, which is there before it. Remove that one in the same change, or give the better one the smaller metric.`,
   }),
+  switchMtu: (segment: string, mtu: number): Caveat => ({
+    kind: "mtu",
+    message: `The proof assumes that the switches of \`${segment}\`, and the bridges of hypervisors that the fleet file leaves out, carry an MTU of ${mtu}. If you know that, state \`mtu: ${mtu}\` for the segment.`,
+  }),
+  podMtu: (hosts: readonly HostId[]): Caveat => ({
+    kind: "mtu",
+    message: `Pods that run on ${names(hosts)} keep their old MTU: make them anew afterwards (\`kubectl rollout restart\`).`,
+  }),
   freed: (why: string, flows: readonly string[]): Caveat => ({
     kind: "freed",
     message: `The invariant "${why}" promises these flows nothing, and they fail at times: ${flows.slice(0, MAX_LISTED).join("; ")}${more(flows)}.`,
