@@ -2,8 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { hostId } from "#model/index.js";
-import { openHosts } from "./open-hosts.js";
+import { hostId, type Snapshot } from "#model/index.js";
+import { planFiles } from "../../test/plan-files.js";
+import { findOtherAddresses, openHosts } from "./open-hosts.js";
 
 const [HERE, ELSEWHERE] = [hostId("here"), hostId("elsewhere")];
 
@@ -66,5 +67,27 @@ describe("openHosts", () => {
     expect(await opened.value.statusOf(ELSEWHERE)).toMatchObject({ ok: false });
     expect(readFileSync(join(folder, "log"), "utf8")).toBe(asked);
     await opened.value.close();
+  });
+});
+
+describe("Beside its destination, a host is dialled", () => {
+  const stateWith = (...addresses: readonly string[]): Snapshot =>
+    planFiles({
+      "pointsman.yaml":
+        "version: 1\nname: t\nhosts:\n  here: { role: node, configuration: [{ networkd: a.network }] }\n",
+      ...Object.fromEntries(
+        ["before", "after"].map((tree) => [
+          `${tree}/a.network`,
+          `[Match]\nName=eth0\n[Network]\n${addresses.map((each) => `Address=${each}\n`).join("")}`,
+        ]),
+      ),
+    }).before.snapshot;
+
+  it.each([
+    ["nowhere if only its prefix changes", ["10.0.0.1/16"], []],
+    ["at both addresses if it moves", ["10.0.0.2/24"], ["10.0.0.1", "10.0.0.2"]],
+    ["at both addresses if it gains one", ["10.0.0.1/24", "10.0.0.2/24"], ["10.0.0.1", "10.0.0.2"]],
+  ])("%s", (_, after, expected) => {
+    expect(findOtherAddresses({}, [stateWith("10.0.0.1/24"), stateWith(...after)], HERE)).toEqual(expected);
   });
 });

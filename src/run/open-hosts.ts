@@ -1,7 +1,17 @@
 import { collectSnapshot, reachFromHere, stateFolderHere } from "#collect/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import { LabError, labReach, labStateFolder, labWords, openLab } from "#lab/index.js";
-import { err, type Failure, failure, type Host, type HostId, ok, type Result } from "#model/index.js";
+import {
+  err,
+  type Failure,
+  failure,
+  type Host,
+  type HostId,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
+import { changedIpv6Addresses, type PlanFile } from "#plan-file/index.js";
 import { measureCells, type SessionOf } from "#probe/index.js";
 import { HostClient, type HostProgram, type HostStatus, STATE_FOLDER } from "#rollout/index.js";
 import { openSshReach, type Reach } from "#transport/index.js";
@@ -18,7 +28,7 @@ export interface HostsRequest {
   readonly destinations: ReadonlyMap<string, string>;
   /** The host that this program runs on, where it is one of the fleet and has no destination of its own. */
   readonly thisMachine: HostId | null;
-  /** Addresses that a host has before or after the change, for when the one it was found at is gone. */
+  /** Where else to dial a host whose addresses change, for when the one it was found at is gone. */
   readonly addressesOf: (host: HostId) => readonly string[];
   readonly requestTimeoutMs: number;
   /** Where the host program lies, by host; on those that are not named in `/var/lib/pointsman`. */
@@ -116,6 +126,17 @@ function reachLab(name: string): Result<OpenedReach, Failure> {
     if (error instanceof LabError) return err(failure("usage", error.message, { hint: error.hint }));
     throw error;
   }
+}
+
+/** Where a host is dialled if its destination does not answer: at its addresses in the states of a plan, and nowhere if the plan changes none. */
+export function findOtherAddresses(
+  plan: Pick<PlanFile, "ipv6">,
+  states: readonly Snapshot[],
+  host: HostId,
+): readonly string[] {
+  const stages = states.flatMap((state) => state.hosts.get(host) ?? []);
+  const all = [...reachableAddresses(stages), ...changedIpv6Addresses(plan, host)];
+  return stages.some((stage) => reachableAddresses([stage]).length < all.length) ? all : [];
 }
 
 /** The addresses by which a host may be reached from elsewhere, those of containers and machines left out. */

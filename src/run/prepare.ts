@@ -5,11 +5,10 @@ import {
   err,
   type Failure,
   type Fleet,
-  type Host,
   ok,
   type Result,
 } from "#model/index.js";
-import { changedIpv6Addresses, clustersOf } from "#plan-file/index.js";
+import { clustersOf } from "#plan-file/index.js";
 import type { RunProgram } from "#rollout/index.js";
 import {
   findCommit,
@@ -22,7 +21,7 @@ import {
 } from "#workspace/index.js";
 import { checkWindow } from "./check-window.js";
 import { say } from "./messages.js";
-import { type HostsRequest, reachableAddresses } from "./open-hosts.js";
+import { findOtherAddresses, type HostsRequest } from "./open-hosts.js";
 import { PREFLIGHT_CHECKS } from "./preflight/preflight.js";
 import { buildRunProgram, fleetHosts } from "./program/build-run-program.js";
 import { findUnbuilt } from "./program/find-persist.js";
@@ -136,13 +135,11 @@ function hostsRequest(
   { fleet, program }: { readonly fleet: Fleet | null; readonly program: RunProgram },
 ): HostsRequest {
   const named = fleet === null ? plan.hosts : fleet.hosts.map(({ id, os, ssh }) => ({ name: id, os, ssh }));
-  const statesOf = (host: Host["id"]): readonly Host[] =>
-    states.flatMap((state) => state.hosts.get(host) ?? []);
   return {
     reach,
     destinations: new Map(named.flatMap(({ name, ssh }) => (ssh === null ? [] : [[name, ssh] as const]))),
     thisMachine: program.hosts.find((host) => host === (fleet?.operator ?? plan.operator)) ?? null,
-    addressesOf: (host) => [...reachableAddresses(statesOf(host)), ...changedIpv6Addresses(plan, host)],
+    addressesOf: (host) => findOtherAddresses(plan, states, host),
     requestTimeoutMs: program.policy.requestTimeoutMs,
     stateFolders: stateFoldersOf(named),
   };

@@ -1,17 +1,8 @@
-import {
-  type Cluster,
-  err,
-  type Failure,
-  type Fleet,
-  type HostId,
-  hostId,
-  ok,
-  type Result,
-} from "#model/index.js";
-import { changedIpv6Addresses, clustersOf, parsePlanFile, type ReadPlan } from "#plan-file/index.js";
+import { type Cluster, err, type Failure, type Fleet, hostId, ok, type Result } from "#model/index.js";
+import { clustersOf, parsePlanFile, type ReadPlan } from "#plan-file/index.js";
 import { loadFleet } from "#workspace/index.js";
 import { say } from "./messages.js";
-import { type HostsRequest, reachableAddresses } from "./open-hosts.js";
+import { findOtherAddresses, type HostsRequest } from "./open-hosts.js";
 import type { RunReach } from "./request.js";
 import type { RecordedRun } from "./select-run.js";
 import { readStartNote, type StartNote } from "./start-note.js";
@@ -38,7 +29,8 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
       reach,
       destinations: destinationsOf(given.fleetPath === null ? null : fleet.value, note),
       thisMachine: here === null ? null : hostId(here),
-      addressesOf: (host) => addressesOf(plan, host),
+      addressesOf: (host) =>
+        plan === null ? [] : findOtherAddresses(plan.plan, [plan.before, plan.after], host),
       requestTimeoutMs: program.policy.requestTimeoutMs,
       stateFolders: new Map((program.stateFolders ?? []).map(({ host, folder: own }) => [host, own])),
     },
@@ -68,10 +60,4 @@ function destinationsOf(fleet: Fleet | null, note: StartNote | null): ReadonlyMa
 function readPlan(text: string | null): ReadPlan | null {
   const read = text === null ? null : parsePlanFile(text, "plan.json");
   return read?.ok === true ? read.value : null;
-}
-
-function addressesOf(plan: ReadPlan | null, host: HostId): readonly string[] {
-  if (plan === null) return [];
-  const states = [plan.before, plan.after].flatMap((state) => state.hosts.get(host) ?? []);
-  return [...reachableAddresses(states), ...changedIpv6Addresses(plan.plan, host)];
 }

@@ -253,6 +253,19 @@ describe("sessions over SSH", { timeout: 120_000 }, () => {
       });
     });
 
+    it("names the configured address first, though another one tells more", async () => {
+      network.know({ "alpha.example": "server" });
+      const lookUp = async (): Promise<readonly string[]> => [ADDRESS.nobody];
+      expect(
+        await refusalOf(reachOf("alpha.example", { lookUp, addressesOf: () => [ADDRESS.jump] })),
+      ).toMatchObject({
+        kind: "host-key",
+        why: expect.stringMatching(
+          /^Expected a (?:connection|way) to .*10\.99\.0\.99.* At `.*another one\.$/,
+        ),
+      });
+    });
+
     it("is a connection of its own for each session, whatever the user's configuration shares", async () => {
       network.configure(["ControlMaster auto", `ControlPath ${network.path("master")}`, "ControlPersist 60"]);
       const reach = reachOf(ADDRESS.server);

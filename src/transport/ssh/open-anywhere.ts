@@ -25,10 +25,9 @@ const TELLING: readonly Unreachable["kind"][] = ["host-key", "refused", "timed-o
  * section 5). Never rejects.
  */
 export async function openAnywhere(opening: Opening): Promise<OpenedAt> {
-  const { addresses, settings } = opening.way;
-  const waiting = [...addresses];
+  const waiting = [...opening.way.addresses];
   const running = new Map<string | null, Promise<Tried>>();
-  const failures: (readonly [string, SshFailure])[] = [];
+  const failures: Failures = new Map();
   const over = new AbortController();
   while (waiting.length + running.size > 0) {
     const next = waiting.shift();
@@ -42,11 +41,13 @@ export async function openAnywhere(opening: Opening): Promise<OpenedAt> {
       for (const late of running.values()) void late.then(closeLate);
       return { opened: { ok: true, value: found }, address };
     }
-    failures.push([address ?? settings.hostname, found]);
+    failures.set(address, found);
   }
-  const keptOut = failures.find(([, failure]) => failure.keptOut !== null)?.[1].keptOut ?? null;
-  return { opened: { ok: false, error: mostTelling(failures) }, keptOut };
+  const keptOut = [...failures.values()].find((failure) => failure.keptOut !== null)?.keptOut ?? null;
+  return { opened: { ok: false, error: joinFailures(opening.way, failures) }, keptOut };
 }
+
+type Failures = Map<string | null, SshFailure>;
 
 interface Tried {
   readonly address: string | null;
@@ -65,11 +66,14 @@ async function closeLate({ found }: Tried): Promise<void> {
   if (found instanceof Connection) await found.session.close();
 }
 
-function mostTelling(failures: readonly (readonly [string, SshFailure])[]): Unreachable {
-  const all = failures.map(([address, { unreachable }]) => [address, unreachable] as const);
-  const [first, ...others] = all.toSorted(
-    ([, a], [, b]) => TELLING.indexOf(a.kind) - TELLING.indexOf(b.kind),
-  );
-  if (first === undefined) throw new TypeError("A way has an address.");
-  return others.length === 0 ? first[1] : say.nowhere(first[1], others);
+/** The words are in the order of the addresses, so that the configured one is first; kind and hint are those of the failure that tells most. */
+function joinFailures({ addresses, settings }: Opening["way"], failures: Failures): Unreachable {
+  const all = addresses.flatMap((address) => {
+    const failure = failures.get(address);
+    return failure === undefined ? [] : [[address ?? settings.hostname, failure.unreachable] as const];
+  });
+  const [first, ...others] = all;
+  const [most] = all.toSorted(([, a], [, b]) => TELLING.indexOf(a.kind) - TELLING.indexOf(b.kind));
+  if (first === undefined || most === undefined) throw new TypeError("A way has an address.");
+  return say.nowhere({ ...most[1], why: first[1].why }, others);
 }
