@@ -1,6 +1,17 @@
-import { buildSnapshotWorld, judgeFlow, type Verdict } from "#dataplane/index.js";
+import { buildSnapshotWorld, judgeFlow, ownedAddresses, type Verdict } from "#dataplane/index.js";
+import { findUnstatedFlows } from "#derive/index.js";
 import { type IPv4, parseIPv4 } from "#ip/index.js";
-import { type Cluster, type HostId, hostId, type Invariant, type Snapshot } from "#model/index.js";
+import {
+  type Cluster,
+  type Flow,
+  type HostId,
+  hostId,
+  type Invariant,
+  isDescribedByFacts,
+  type Segment,
+  type Snapshot,
+  type StagedHost,
+} from "#model/index.js";
 import type { HostChange } from "#plan/index.js";
 import type { Caveat } from "#plan-file/index.js";
 import { type ExpectedFlow, findInvariant, indexOwners, isDelivered, stageHosts } from "#planning/index.js";
@@ -14,18 +25,19 @@ interface FlowsOfPlan {
   readonly phases: readonly { readonly expected: readonly Expected[] }[];
 }
 
-/** A flow that works now and that an invariant lets go, with what becomes of it. */
+/** A flow that works now and that nothing holds the change to, with what becomes of it. */
 interface FreedFlow {
   readonly from: HostId;
   readonly owner: HostId | undefined;
-  readonly why: string;
+  /** Of the invariant that lets it go; null where it is left out of the proof, since it hangs on what is beyond a router. */
+  readonly why: string | null;
   /** Its destination, with the host that owns it. */
   readonly to: string;
   /** What it is now, meanwhile and after. */
   readonly fate: string;
 }
 
-/** Flows that work now, fail at some time of the change, and may do so by an invariant: nobody is promised them. */
+/** Flows that work now, fail at some time of the change, and may do so by an invariant, or because the proof leaves them out: nobody is promised them. */
 export function findFreedFlows(
   { change, phases }: FlowsOfPlan,
   {
@@ -33,8 +45,11 @@ export function findFreedFlows(
     clusters,
   }: { readonly invariants: readonly Invariant[]; readonly clusters: readonly Cluster[] },
 ): readonly Caveat[] {
-  if (!invariants.some(({ expect }) => expect === "free")) return [];
-  const ownerOf = indexOwners(stageHosts(change.before, change.changes));
+  const staged = stageHosts(change.before, change.changes);
+  const hasDevice = staged.some(({ stages }) => stages.some(isDescribedByFacts));
+  if (!hasDevice && !invariants.some(({ expect }) => expect === "free")) return [];
+  const ownerOf = indexOwners(staged);
+  const isLeftOut = findLeftOut(staged, change.before.segments);
   const world = buildSnapshotWorld(change.before);
   const worksNow = (from: HostId, to: IPv4): boolean => {
     const host = world.indexOf.get(from);
@@ -49,20 +64,28 @@ export function findFreedFlows(
     const to = parseIPv4(flow.to);
     if (to === null || flow.meanwhile.length === 0) return [];
     const invariant = findInvariant(invariants, { from: flow.from, to }, ownerOf);
-    if (invariant?.expect !== "free" || !worksNow(flow.from, to)) return [];
+    const isFree = invariant === null ? isLeftOut({ from: flow.from, to }) : invariant.expect === "free";
+    if (!isFree || !worksNow(flow.from, to)) return [];
     const owner = ownerOf.get(to);
     const fate = `delivered now, ${flow.meanwhile.join("/")} meanwhile, ${flow.after.join("/")} after`;
     return [
       {
         from: flow.from,
         owner,
-        why: invariant.why,
+        why: invariant?.why ?? null,
         to: `\`${flow.to}\`${owner === undefined ? "" : ` (\`${owner}\`)`}`,
         fate,
       },
     ];
   });
   return [...clusters.flatMap((cluster) => partedMembers(cluster, freed)), ...byInvariant(freed)];
+}
+
+/** An address that the change takes away is not missed. */
+function findLeftOut(staged: readonly StagedHost[], segments: readonly Segment[]): (flow: Flow) => boolean {
+  const isUnstated = findUnstatedFlows(staged, segments);
+  const staying = new Set(ownedAddresses(staged.flatMap(({ stages }) => stages.slice(-1))));
+  return (flow) => staying.has(flow.to) && isUnstated(flow);
 }
 
 interface FollowedFlow extends Pick<ExpectedFlow, "from" | "to" | "after"> {
@@ -88,7 +111,8 @@ function followFlows(expected: readonly Expected[]): readonly FollowedFlow[] {
 function partedMembers({ name, servers, agents }: Cluster, freed: readonly FreedFlow[]): readonly Caveat[] {
   const members = new Set([...servers, ...agents].map(({ host }) => host));
   const parted = freed.filter(
-    ({ from, owner }) => members.has(from) && owner !== undefined && owner !== from && members.has(owner),
+    ({ from, owner, why }) =>
+      why !== null && members.has(from) && owner !== undefined && owner !== from && members.has(owner),
   );
   const pairs = [...new Set(parted.map(({ from, owner }) => `\`${from}\` to \`${owner}\``))];
   return pairs.length === 0 ? [] : [caveat.quorum(name, pairs)];
@@ -97,7 +121,7 @@ function partedMembers({ name, servers, agents }: Cluster, freed: readonly Freed
 function byInvariant(freed: readonly FreedFlow[]): readonly Caveat[] {
   return [...new Set(freed.map(({ why }) => why))].map((reason) => {
     const own = freed.filter(({ why }) => why === reason);
-    return caveat.freed(reason, foldFlows(own));
+    return reason === null ? caveat.farSide(foldFlows(own)) : caveat.freed(reason, foldFlows(own));
   });
 }
 

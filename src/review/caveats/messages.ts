@@ -53,6 +53,10 @@ export const caveat = {
     kind: "outside",
     message: `What ${names(hosts)} sends out of the fleet goes by \`${gateway}\` after the change: where that router leads is not judged. See before that it forwards for them, and that answers come back.`,
   }),
+  farSide: (flows: readonly string[]): Caveat => ({
+    kind: "outside",
+    message: `Flows to the outer side of a router are not held to the proof, and these stop working unless the world outside carries them: ${flows.slice(0, MAX_LISTED).join("; ")}${more(flows)}. An invariant with \`expect: delivered\` makes \`plan\` keep one, or refuse.`,
+  }),
   onLink: (hosts: readonly HostId[], network: string, by: { owner: HostId; gateway: string }): Caveat => ({
     kind: "outside",
     message: `${names(hosts)} will look for \`${network}\` on ${hosts.length === 1 ? "its" : "their"} own link, and \`${by.owner}\` has it on another one: who is there and not in the fleet is lost. Keep the way by \`routes: { add: [${network} via ${by.gateway}] }\`.`,
