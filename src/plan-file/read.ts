@@ -40,6 +40,7 @@ export interface ReadPlan {
 /** Reads a plan file. Anything that is no plan file in form is `altered`: nothing can be said about it. */
 export function parsePlanFile(text: string, path: string): Result<ReadPlan, Failure> {
   const json = parseJson(withoutMark(text));
+  if (json === undefined && /^\s*[^\s{]/.test(text)) return err(say.noPlan(path));
   if (json === undefined) return err(say.damagedPlan(path, "its JSON is incomplete or broken"));
   const parsed = planFileSchema.safeParse(json);
   if (!parsed.success) return err(say.damagedPlan(path, describeIssue(parsed.error.issues[0])));

@@ -371,6 +371,18 @@ describe("parsePlanFile", () => {
     });
   });
 
+  it.each(["<!doctype html>", "# Planned change", "\nversion: 1"])(
+    "says of `%s` that it is no plan",
+    (text) => {
+      expect(parsePlanFile(text, "change")).toMatchObject({
+        error: {
+          kind: "altered",
+          message: "Expected a plan file, found another kind of file: it is not JSON.",
+        },
+      });
+    },
+  );
+
   it("says which network is damaged", () => {
     const broken = JSON.parse(incident) as Edited;
     broken.network = { ...broken.network, after: {} };
