@@ -241,6 +241,13 @@ function tellFindings({ plan: { findings = [] } }: ReadPlan): readonly string[] 
     );
 }
 
+function tellWholeFiles({ plan: { files } }: ReadPlan): readonly string[] {
+  if (files.length === 0) return [];
+  return [
+    `It replaces ${many(files.length, "file")} whole, and only the network in ${files.length === 1 ? "it" : "them"} is judged: the diffs show the rest, such as name servers.`,
+  ];
+}
+
 function ofPlan(read: ReadPlan, story: Story): readonly Answer[] {
   const { plan } = read;
   const [caveats, byHand] = [caveatLines(plan), listPersonSteps(plan)];
@@ -249,6 +256,7 @@ function ofPlan(read: ReadPlan, story: Story): readonly Answer[] {
   const change = [
     ...tellEffects(read),
     ...(plan.phases.length === 0 ? [] : [size]),
+    ...tellWholeFiles(read),
     ...(cure === null ? [] : [cure.text]),
   ];
   const warnings = [...warnOfCheckout(story), ...tellFindings(read)];
