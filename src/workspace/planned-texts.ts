@@ -28,8 +28,9 @@ export function readPlannedTexts(
   };
   const atCommit = plan.commits?.from === undefined ? [] : open(`git:${plan.commits.from}`);
   const starts = atCommit.length > 0 ? atCommit : open(planned.from);
-  // A change file edits a revision, so that the working tree plays no part in the target: what was edited there would be overwritten.
-  const working = plan.from.startsWith("git:") && isChangeFile(planned) ? open(null) : [];
+  // The working tree plays no part in a target that is a revision, or the edits of one: what was edited there would be overwritten.
+  const isApart = plan.to.startsWith("git:") || isChangeFile(planned);
+  const working = plan.from.startsWith("git:") && isApart ? open(null) : [];
   return attempt(() =>
     ok(
       plan.files.map((file) => {

@@ -274,6 +274,15 @@ describe("A checkout", () => {
     }
   });
 
+  it("is told that its change file is another one", async () => {
+    writeFileSync(join(folder, "change.yaml"), FILES["gateway.yaml"]);
+    const { code, stdout } = await run("prove", "plan.json", ...FLEET);
+    expect([code, stdout]).toEqual([
+      7,
+      expect.stringContaining("the change file `change.yaml`, and yours gives"),
+    ]);
+  });
+
   it("is asked for the change file that it lacks", async () => {
     rmSync(join(folder, "change.yaml"));
     const { code, stderr } = await run("prove", "plan.json", ...FLEET);
@@ -289,6 +298,58 @@ describe("A checkout", () => {
     expect(await run("prove", "plan.json", ...FLEET)).toMatchObject({ code: 7, stdout: stale });
     expect(await run("show", "plan.json", "--runbook")).toMatchObject({ stdout: stale, stderr: stale });
     expect(await run("report", "--plan", "plan.json", ...FLEET)).toMatchObject({ stdout: stale });
+  });
+});
+
+describe("A plan of a branch", () => {
+  const edit = (file: string, old: string, young: string): void => {
+    writeFileSync(join(folder, file), readFileSync(join(folder, file), "utf8").replace(old, young));
+    git("commit", "-qam", "edited");
+  };
+  const proveAt = (file: string): Promise<Answer> => run("prove", file, ...FLEET);
+  const misfit = (cause: string): object => ({
+    code: 7,
+    stdout: expect.stringMatching(new RegExp(`^Does not fit: .*\n  ${cause}`)),
+  });
+  let branch: string;
+  beforeAll(async () => {
+    edit("n2/50-lan.yaml", "0.1 }", "0.254 }");
+    branch = git("rev-parse", "HEAD");
+    await run("plan", ...FLEET, "--from", `git:${commit}`, "--to", "git:HEAD", "-o", "pr.json");
+    await run("plan", ...FLEET, "--from", `git:${commit}`, "--to", ".", "-o", "dot.json");
+    git("reset", "-q", "--hard", commit);
+  });
+
+  it("fits the working files of either end", async () => {
+    expect((await proveAt("pr.json")).code).toBe(0);
+    git("reset", "-q", "--hard", branch);
+    expect((await proveAt("pr.json")).code).toBe(0);
+  });
+
+  it.each([
+    ["the network in a file that it reads", "n1/50-lan.yaml", "mtu: 1400"],
+    ["a comment in a file that it writes", "n2/50-lan.yaml", "mtu: 1500 # later"],
+  ])("does not fit once %s has changed", async (_, file, young) => {
+    edit(file, "mtu: 1500", young);
+    expect(await proveAt("pr.json")).toMatchObject(misfit("The working files are at neither end"));
+  });
+
+  it("names the commit that was not fetched", async () => {
+    reseal(readFileSync(join(folder, "pr.json"), "utf8").replaceAll(branch.slice(0, 12), "0".repeat(12)));
+    expect(await proveAt("edited.json")).toMatchObject(
+      misfit("This repository lacks .*`0{12}`.*\n.*git fetch"),
+    );
+  });
+
+  it("leads from its starting commit to the branch, where its target is a folder", async () => {
+    expect(await proveAt("dot.json")).toMatchObject(misfit("The plan's target is the folder `.`"));
+  });
+
+  it("says in its report that whole files are written", async () => {
+    const { stdout } = await run("report", "--plan", "pr.json");
+    expect(stdout.split("## Network")[0]).toContain(
+      "It replaces 1 file whole, and only the network in it is judged",
+    );
   });
 });
 

@@ -11,6 +11,7 @@ import {
 } from "#report/index.js";
 import { type CommandContext, EXIT, orFail, readDigest, seeEntries, withProgress } from "#terminal/index.js";
 import { loadPlan } from "#workspace/index.js";
+import { explainMisfit } from "./explain-misfit.js";
 import {
   describeDifferences,
   describeFit,
@@ -49,9 +50,11 @@ async function runProve(path: string, options: ProveOptions, context: CommandCon
   if (expected !== null) orFail(checkDigest(path, expected));
   const result = orFail(withProgress(context, "Proving each phase again", () => prove(path, options.fleet)));
   const warnings = warningsOf(result);
-  const red = warnings.map((warning) => `${context.styleFor(null).red(warning)}\n\n`);
-  const texts = options.json === true ? [proofJson(result)] : [...red, proofText(path, result, context)];
-  await context.print(texts, null);
+  const text =
+    options.json === true
+      ? proofJson(result)
+      : proofText(path, result, context.styleFor(null), options.fleet);
+  await context.print([text], null);
   const { kind } = result.reproof;
   if (kind !== "proved") seeEntries(["a-plan-file-does-not-hold"], options, context);
   if (kind === "altered" || warnings.length > 0) context.exitWith(EXIT.altered);
@@ -69,7 +72,10 @@ function checkDigest(path: string, expected: string): Result<null, Failure> {
 
 /** Why the checkout does not fit. */
 function warningsOf({ checkout, fit }: ProveResult): readonly string[] {
-  return [describeStaleFiles(checkout ?? []) ?? [], describeDifferences(fit?.differences ?? []) ?? []].flat();
+  return [
+    describeStaleFiles(checkout ?? [], "") ?? [],
+    describeDifferences(fit?.differences ?? []) ?? [],
+  ].flat();
 }
 
 function proofJson({ plan, reproof, wayBack, caveats, omitted, checkout, fit }: ProveResult): string {
@@ -89,16 +95,20 @@ function proofJson({ plan, reproof, wayBack, caveats, omitted, checkout, fit }: 
   });
 }
 
-function proofText(path: string, result: ProveResult, context: CommandContext): string {
-  const { plan, reproof, wayBack } = result;
-  const style = context.styleFor(null);
+function proofText(
+  path: string,
+  result: ProveResult,
+  style: TextStyle,
+  fleetFile: string | undefined,
+): string {
+  const { reproof, wayBack } = result;
   switch (reproof.kind) {
     case "proved": {
       const phases = reproof.phases.map(
         ({ states, flows, walks }, index) =>
           `  Phase ${index + 1}: all ${states} states, ${flows} flows, ${walks} walks`,
       );
-      return `${style.green("Proved")}: ${path}, ${plan.from} -> ${plan.to}, strategy ${plan.strategy ?? "none"}\n${[...phases, ...backLines(wayBack)].join("\n")}\n\n${besideProof(result, style).join("\n\n")}\n`;
+      return `${headline(path, result, style, fleetFile)}\n${[...phases, ...backLines(wayBack)].join("\n")}\n\n${besideProof(result, style).join("\n\n")}\n`;
     }
     case "refuted":
     case "unknown": {
@@ -111,6 +121,25 @@ function proofText(path: string, result: ProveResult, context: CommandContext): 
     case "altered":
       return `${style.red("Altered")}: ${path}\n  The file was changed after it was made: its digest does not fit its text. It may describe another change than the one that was approved.\n  Next: do not use it. Get the original, or make the plan again with \`pointsman plan\`.\n`;
   }
+}
+
+/** A proof is no answer to who asks whether the plan is about this checkout: a misfit and its cause come first. */
+function headline(
+  path: string,
+  result: ProveResult,
+  style: TextStyle,
+  fleetFile: string | undefined,
+): string {
+  const { plan, fit } = result;
+  const name = `${path}, ${plan.from} -> ${plan.to}, strategy ${plan.strategy ?? "none"}`;
+  const warnings = warningsOf(result);
+  if (fit === null || fleetFile === undefined || warnings.length === 0)
+    return `${style.green("Proved")}: ${name}`;
+  return [
+    `${style.red("Does not fit")}: ${name}\n  ${explainMisfit(plan, fleetFile, fit)}`,
+    ...warnings,
+    "The steps hold only for the networks in the plan file:",
+  ].join("\n\n");
 }
 
 /** What an approver has to know beside the proof; the digest is last. */

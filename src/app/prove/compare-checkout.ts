@@ -67,7 +67,8 @@ export function compareCheckout(
   const ends = openCompared(plan, planned);
   const compared = ends.ok ? ALL_PARTS : OF_FLEET_FILE;
   const again = ends.ok ? storeEnds(ends.value) : storeFleet(read, fleet, planned);
-  const differences = comparePlanParts(plan, again, compared);
+  const found = comparePlanParts(plan, again, compared);
+  const differences = found.length === 0 && ends.ok ? compareWorkingFiles(plan, planned) : found;
   const notCompared = ends.ok ? null : ends.error;
   return ok({ texts: texts.value, fit: { compared, differences, notCompared, commit } });
 }
@@ -85,6 +86,20 @@ function openCompared(plan: PlanFile, planned: PlannedTree): Result<ChangeEnds, 
   const start = [working, planned.from].find((from) => !hasNewTexts(plan, { ...planned, from }));
   if (start === undefined) return err("the checkout has the new files already, and not the old ones");
   return openEnds(plan, { ...planned, from: start });
+}
+
+/** Two revisions fit their plan for ever. The working files, which say what has become of the fleet, have to give the network of one of them. */
+function compareWorkingFiles(plan: PlanFile, planned: PlannedTree): readonly PartDifference[] {
+  if (![planned.from, planned.to].every((end) => end.startsWith("git:"))) return [];
+  const working = dirname(planned.fleetFile);
+  const compare = (part: PlanPart, tree: PlannedTree): readonly PartDifference[] => {
+    const ends = openEnds(plan, tree);
+    return ends.ok ? comparePlanParts(plan, storeEnds(ends.value), [part]) : [{ part, names: [working] }];
+  };
+  const target = compare("target", { ...planned, to: working });
+  if (target.length === 0) return [];
+  const start = compare("start", { ...planned, from: working });
+  return start.length === 0 ? [] : [...start, ...target];
 }
 
 function hasNewTexts({ files }: PlanFile, { fleetFile, from }: PlannedTree): boolean {

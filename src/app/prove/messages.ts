@@ -20,9 +20,23 @@ export function describeDifferences(differences: readonly PartDifference[]): str
     ...differences.map(
       ({ part, names }) => `  - ${DIFFERS[part]}: ${few(names.map((name) => `\`${name}\``))}`,
     ),
-    "  Next: check out what it was made from, and use the author's version of Pointsman. Or have the plan made again.",
   ].join("\n");
 }
+
+const SAME_VERSION = "and use the author's version of Pointsman. Or have the plan made again.";
+
+/** Why a checkout does not fit, each with what to do. */
+export const misfit = {
+  missingCommits: (commits: readonly string[]): string =>
+    `This repository lacks the plan's commit ${commits.map((each) => `\`${each.slice(0, 12)}\``).join(" and ")}, so \`HEAD\` stood in.\n  Next: run \`git fetch\`, and prove again. If the commit is gone, have the plan made again.`,
+  atNeitherEnd:
+    "The working files are at neither end of the plan, and `apply` would write the files of its commit.\n  Next: if the fleet has changed since, have the branch rebased and the plan made again. Else check out one of its commits.",
+  otherChange: (file: string): string =>
+    `The plan's target comes from the change file \`${file}\`, and yours gives another one.\n  Next: get the \`${file}\` that this plan was made from, ${SAME_VERSION}`,
+  otherFolder: (folder: string): string =>
+    `The plan's target is the folder \`${folder}\` as its author had it, not a commit.\n  Next: check out the branch with the author's new files, ${SAME_VERSION}`,
+  otherInputs: `The plan was made from other files, or by another version.\n  Next: check out what it was made from, ${SAME_VERSION}`,
+} as const;
 
 /** What the approver has to take from the file. `fit`: null without a checkout. */
 export function listUnchecked(plan: PlanFile, fit: FleetFit | null): readonly string[] {
@@ -34,6 +48,11 @@ export function listUnchecked(plan: PlanFile, fit: FleetFit | null): readonly st
       ? [`its networks and invariants${files}: \`--fleet FILE\` compares them with a checkout`]
       : []),
     ...(fit?.notCompared ? [`that its ${networks} are those of the checkout: ${fit.notCompared}`] : []),
+    ...(plan.files.length === 0
+      ? []
+      : [
+          "what its files say beside the network, such as name servers: each is written whole, so read the diffs",
+        ]),
     "that the hosts hold its starting network: `apply` compares them",
     "that its assumptions, findings and other caveats are true and complete",
   ];
