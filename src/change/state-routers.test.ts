@@ -53,13 +53,14 @@ const lostFlows = ({ outcome }: PlanResult): readonly string[] =>
   outcome.kind === "refused" ? outcome.broken.map(({ from, to, why }) => `${from} ${to}: ${why}`) : [];
 
 const STATED = "10.7.0.2: { forwards: default }";
+const OLD_UPLINK = { kind: "outside", message: expect.stringContaining("`n2` to `203.0.113.2` (`gw`)") };
 const ROUTE = ["ip route replace default via 10.7.0.2 dev eth0 proto static"];
 
 describe("a change file that states what a second router forwards", () => {
   it.each([
-    ["its files", {}],
-    ["its address alone", { old: DESCRIBED }],
-  ])("has a proved plan without a caveat where %s say what the first one is", (_, given) => {
+    ["its files", {}, [OLD_UPLINK]],
+    ["its address alone", { old: DESCRIBED }, []],
+  ])("has a proved plan with no caveat on it where %s say what the first one is", (_, given, caveats) => {
     const result = planned(planChangeFile(home(STATED, given)));
     if (result.file === null) throw new Error(JSON.stringify(result.outcome));
     const [phase, ...others] = result.file.phases;
@@ -68,7 +69,7 @@ describe("a change file that states what a second router forwards", () => {
       ROUTE,
       ROUTE,
     ]);
-    expect(result.caveats).toEqual([]);
+    expect(result.caveats).toEqual(caveats);
     expect(result.assumptions).toContainEqual(
       expect.stringMatching(
         /^`10\.7\.0\.2` forwards `default`, and answers come back: stated in `.*change\.yaml:4:3`/,
@@ -155,7 +156,7 @@ describe("a router that is stated", () => {
     });
     for (const facts of ["", ", routes: { default: wan }"]) {
       const result = planned(planChangeFile(home(STATED, second(facts))));
-      expect([result.outcome.kind, result.caveats]).toEqual(["proved", []]);
+      expect([result.outcome.kind, result.caveats]).toEqual(["proved", [OLD_UPLINK]]);
       expect([...result.before.snapshot.hosts.keys()]).toEqual(["n1", "n2", "gw", "gw2"]);
     }
     const route = "[{ hosts: role=node, routes: { add: [10.20.0.0/16 via 10.7.0.2] } }]";
