@@ -84,7 +84,7 @@ describe("Beside its destination, a host is dialled", () => {
     }).before.snapshot;
 
   it.each([
-    ["nowhere if only its prefix changes", ["10.0.0.1/16"], []],
+    ["at the address that it keeps", ["10.0.0.1/16"], ["10.0.0.1"]],
     ["at both addresses if it moves", ["10.0.0.2/24"], ["10.0.0.1", "10.0.0.2"]],
     ["at both addresses if it gains one", ["10.0.0.1/24", "10.0.0.2/24"], ["10.0.0.1", "10.0.0.2"]],
   ])("%s", (_, after, expected) => {

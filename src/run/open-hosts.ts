@@ -28,7 +28,7 @@ export interface HostsRequest {
   readonly destinations: ReadonlyMap<string, string>;
   /** The host that this program runs on, where it is one of the fleet and has no destination of its own. */
   readonly thisMachine: HostId | null;
-  /** Where else to dial a host whose addresses change, for when the one it was found at is gone. */
+  /** Where else to dial a host, for when the one it was found at is gone. */
   readonly addressesOf: (host: HostId) => readonly string[];
   readonly requestTimeoutMs: number;
   /** Where the host program lies, by host; on those that are not named in `/var/lib/pointsman`. */
@@ -128,15 +128,14 @@ function reachLab(name: string): Result<OpenedReach, Failure> {
   }
 }
 
-/** Where a host is dialled if its destination does not answer: at its addresses in the states of a plan, and nowhere if the plan changes none. */
+/** Where a host is dialled if its destination does not answer: at its addresses in the states of a plan. The name server may be what the change has broken. */
 export function findOtherAddresses(
   plan: Pick<PlanFile, "ipv6">,
   states: readonly Snapshot[],
   host: HostId,
 ): readonly string[] {
   const stages = states.flatMap((state) => state.hosts.get(host) ?? []);
-  const all = [...reachableAddresses(stages), ...changedIpv6Addresses(plan, host)];
-  return stages.some((stage) => reachableAddresses([stage]).length < all.length) ? all : [];
+  return [...reachableAddresses(stages), ...changedIpv6Addresses(plan, host)];
 }
 
 /** The addresses by which a host may be reached from elsewhere, those of containers and machines left out. */
