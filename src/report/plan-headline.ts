@@ -26,7 +26,7 @@ export function describeStrategy(plan: Headed): string {
   const has: Has = (wanted) => (plan.caveats ?? []).some(({ kind }) => kind === wanted);
   const working = has("freed") ? "that works now and that no invariant frees" : "that works now";
   const gap = has("pod-gap") ? ", apart from a moment at each restart" : "";
-  const flows = `every ${has("ipv6") ? "IPv4 " : ""}flow ${working} keeps working in every state on the way${gap}`;
+  const flows = `every ${has("ipv6") ? "IPv4 " : ""}flow ${has("outside") ? "inside the fleet " : ""}${working} keeps working in every state on the way${gap}`;
   if (plan.clusters.length === 0) return `${flows}.`;
   const isJudged = isClusterJudged(plan);
   const rest = isJudged ? "" : " What becomes of the cluster is unknown.";
