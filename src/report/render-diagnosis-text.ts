@@ -10,7 +10,7 @@ export function renderDiagnosisText(diagnosis: Diagnosis, style: TextStyle = PLA
   const list = (title: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [] : [[style.bold(title), ...lines.map((line) => `  - ${line}`)].join("\n")];
   const blocks = [
-    first === undefined ? renderNoCause(diagnosis) : renderCause(first, style),
+    first === undefined ? renderNoCause(diagnosis) : renderCause(first, missing, style),
     ...list(isPaste ? "Lost in this output:" : "Should work, and is lost:", groupSymptoms(symptoms)),
     ...list(
       isPaste ? "Also fits:" : "Also wrong:",
@@ -29,12 +29,12 @@ function isOfPaste({ read, symptoms }: Diagnosis): boolean {
 }
 
 function renderNoCause(diagnosis: Diagnosis): string {
-  const { read, symptoms, at } = diagnosis;
+  const { read, symptoms, at, missing } = diagnosis;
   const counts = Object.entries(read).flatMap(([what, count]) =>
     !isOfPaste(diagnosis) && what === "lines" ? [] : `${what} ${count}`,
   );
   const works =
-    symptoms?.length === 0
+    symptoms?.length === 0 && (at === undefined || missing.length === 0)
       ? `, and nothing that should work ${at === undefined ? "is lost in the model" : "was lost"}`
       : "";
   return `No known fault shows${works}. Read: ${counts.join(", ")}.`;
@@ -69,7 +69,7 @@ function placeOf({ file, line }: Cause["evidence"][number]): string {
   return `${file === "-" ? "line " : `${file}:`}${line}`;
 }
 
-function renderCause(cause: Cause, style: TextStyle): string {
+function renderCause(cause: Cause, missing: readonly string[], style: TextStyle): string {
   const { summary, evidence, rival, decide, explains } = cause;
   return [
     headOf(cause, style),
@@ -81,16 +81,22 @@ function renderCause(cause: Cause, style: TextStyle): string {
     ...evidence.map((quote) => `    ${style.faint(placeOf(quote))} ${quote.host}: ${quote.text}`),
     `  Rival: ${rival.summary}`,
     `    Against it: ${rival.against ?? (explains === undefined ? "nothing in this output." : "nothing that was seen.")}`,
-    ...renderDecide(decide),
+    ...renderDecide(decide, missing),
     `    If this is the cause, it shows ${decide.shows}.`,
     ...renderWayOut(cause),
   ].join("\n");
 }
 
 /** Nobody is sent to run what they have pasted. */
-function renderDecide({ command, pasted = [] }: Cause["decide"]): readonly string[] {
+function renderDecide(
+  { command, pasted = [] }: Cause["decide"],
+  missing: readonly string[],
+): readonly string[] {
   const open = command.split("; ").filter((each) => !pasted.includes(each));
-  if (open.length === 0) return [`  Nothing more to run: your paste has the output of \`${command}\`.`];
+  if (open.length === 0)
+    return [
+      `  ${missing.length === 0 ? "Nothing more to run" : "To decide"}: your paste has the output of \`${command}\`.`,
+    ];
   const known = pasted.length === 0 ? [] : [`    Your paste has the rest: \`${pasted.join("; ")}\`.`];
   return [`  To decide: ${open.join("; ")}`, ...known];
 }

@@ -32,6 +32,6 @@ export { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.
 export { ARP_FILE, readArpAnswers } from "./read-arp-answers.js";
 export { MEASURED_FILE } from "./read-measured.js";
 export { type NixUse, readConfigurations } from "./read-nixos-file.js";
-export { decodePaste, MAX_PASTE, readPastes } from "./read-paste.js";
+export { decodePaste, isSnapshotFolder, MAX_PASTE, readPastes } from "./read-paste.js";
 export { readSavedFile } from "./read-saved-file.js";
 export { findCommit, openTree, placeOfTree } from "./tree-reference.js";

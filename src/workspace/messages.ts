@@ -69,6 +69,11 @@ export const say = {
         hint: "Keep the time of the fault, as with `journalctl --since`.",
       },
     ),
+  snapshotAmongPastes: (path: string): Failure =>
+    failure("usage", "Expected a snapshot alone or pasted output alone, found a snapshot among others.", {
+      where: path,
+      hint: "Run `diagnose` once for each.",
+    }),
   pasteIsNoFile: (path: string): Failure =>
     failure("usage", "Expected a file or a folder, found a pipe, a socket or a device.", {
       where: path,

@@ -1,9 +1,10 @@
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { PastedText } from "#diagnose/index.js";
 import { withoutMark } from "#formats/reading/index.js";
 import { attempt, err, type Failure, InputError, ok, type Result } from "#model/index.js";
 import { decodeText } from "./decode-text.js";
+import { entriesOf } from "./find-working-state.js";
 import { broken, openFolderTree } from "./folder-tree.js";
 import { say } from "./messages.js";
 
@@ -36,6 +37,11 @@ export function readPastes(paths: readonly string[], text?: string): Result<read
       spend(each.file, "lines", each.text.split(/\r\n?|\n/, MAX_PASTE.lines + 2).length - 1);
     return ok(texts);
   });
+}
+
+/** Whether a path is a snapshot directory (docs/snapshot.md), and not a folder of pasted output. */
+export function isSnapshotFolder(path: string): boolean {
+  return entriesOf(join(path, "hosts")).some((host) => existsSync(join(path, "hosts", host, "addr.json")));
 }
 
 /** UTF-8, or UTF-16 as PowerShell's `>` writes it. */

@@ -44,7 +44,7 @@ describe("pointsman diagnose", () => {
     const whole = await diagnoseFile(
       "n1$ ip addr\ninet 10.1.0.1/25 scope global eth0\n# told: the rack is 10.1.0.0/24",
     );
-    expect(whole.stdout).toContain("  Nothing more to run: your paste has the output of `ip -br address`.\n");
+    expect(whole.stdout).toContain("  To decide: your paste has the output of `ip -br address`.\n");
   });
 
   it("takes the name of a folder for the host of the files in it", async () => {
@@ -124,6 +124,26 @@ describe("pointsman diagnose, of a snapshot", () => {
     });
     const planned = await runHere(folder, ["plan", ...SOURCE, "--change", "way.yaml"]);
     expect(planned.stdout).toMatch(/Proved, strategy live.*ip route del unicast 10\.0\.0\.3/s);
+  });
+
+  it.each(["--snapshot state", "state"])("takes the fleet file of the folder for `%s`", async (words) => {
+    writeFleet();
+    const { stdout } = await runHere(folder, ["diagnose", ...SOURCE]);
+    expect(await runHere(folder, ["diagnose", ...words.split(" ")])).toMatchObject({
+      stdout,
+      stderr: "Taken: `pointsman.yaml` and the live state in `state`.\n",
+    });
+  });
+
+  it("leaves out the file of another fleet, and refuses a snapshot among pastes", async () => {
+    writeFleet();
+    writeFiles(folder, { "state/hosts/x/addr.json": "[]", "state/hosts/x/route.json": "[]" });
+    expect((await runHere(folder, ["diagnose", "state"])).stderr).toContain(
+      "Not taken: `pointsman.yaml`. It lacks the host `x` of the snapshot.",
+    );
+    expect((await runHere(folder, ["diagnose", "state", "s2.network"])).stderr).toContain(
+      "a snapshot among others",
+    );
   });
 
   it.each([

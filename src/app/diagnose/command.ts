@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import type { Diagnosis } from "#diagnose/index.js";
+import type { Failure, Result } from "#model/index.js";
 import { renderDiagnosisText, renderJson } from "#report/index.js";
 import {
   addFormatOptions,
@@ -26,9 +27,11 @@ import {
   decodePaste,
   FLEET_FILE,
   type FleetSource,
+  isSnapshotFolder,
   loadFleet,
   MAX_PASTE,
   newSnapshotFolder,
+  openNetwork,
   say,
 } from "#workspace/index.js";
 import { diagnose, diagnoseSnapshot, type StateSource } from "./diagnose.js";
@@ -66,11 +69,23 @@ async function runDiagnose(
   context: CommandContext,
 ): Promise<void> {
   const print = readPrinter(options, FORMATS, context);
-  const result = await (pastes.length > 0 ? ofPastes(pastes, options, context) : ofFleet(options, context));
+  const result = await explain(pastes, options, context);
   await print(result);
   if (result.causes.length > 0) return;
   seeEntries(["no-cause-is-found"], options, context);
   context.exitWith(EXIT.unknown);
+}
+
+function explain(
+  pastes: readonly string[],
+  options: DiagnoseOptions,
+  context: CommandContext,
+): Promise<Diagnosis> {
+  const [first, ...more] = pastes;
+  if (first === undefined) return ofFleet(options, context);
+  return more.length === 0 && options.snapshot === undefined && isSnapshotFolder(first)
+    ? ofFleet({ ...options, snapshot: first }, context)
+    : ofPastes(pastes, options, context);
 }
 
 async function ofPastes(
@@ -90,18 +105,43 @@ async function ofPastes(
 async function ofFleet(options: DiagnoseOptions, context: CommandContext): Promise<Diagnosis> {
   const { snapshot, fleet, tree = null, nix, wayOut } = options;
   const filesOf = (file: string): FleetSource => ({ kind: "fleet", file, tree, nix: nix ? "auto" : "never" });
-  const given = (directory: string): StateSource =>
+  const given = (directory: string): Result<Diagnosis, Failure> =>
     fleet === undefined
-      ? { kind: "snapshot", directory }
-      : { kind: "live", directory, fleet: filesOf(fleet) };
-  const source =
-    snapshot === undefined ? await ask(filesOf(nameFleet(fleet)), options, context) : given(snapshot);
-  const result = orFail(diagnoseSnapshot(source));
+      ? withOwnFleet(directory, filesOf(FLEET_FILE), context)
+      : diagnoseSnapshot({ kind: "live", directory, fleet: filesOf(fleet) });
+  const result = orFail(
+    snapshot === undefined
+      ? diagnoseSnapshot(await ask(filesOf(nameFleet(fleet)), options, context))
+      : given(snapshot),
+  );
   if (wayOut === undefined) return result;
   const [change] = result.causes.flatMap((cause) => cause.wayOut?.change ?? []);
   if (change === undefined)
     context.note(`No cause has a change file as its way out, so \`${wayOut}\` was not written.\n`);
   else await writeOutputFile(wayOut, [change]);
+  return result;
+}
+
+/** A snapshot may be anybody's: the fleet file of this folder counts only if it has all of its hosts, and can be read. */
+function withOwnFleet(
+  directory: string,
+  fleet: FleetSource,
+  { note }: CommandContext,
+): Result<Diagnosis, Failure> {
+  const alone = (why?: string): Result<Diagnosis, Failure> => {
+    if (why !== undefined) note(`Not taken: \`${fleet.file}\`. ${why}\n`);
+    return diagnoseSnapshot({ kind: "snapshot", directory });
+  };
+  if (!existsSync(fleet.file)) return alone();
+  const loaded = loadFleet(fleet.file);
+  if (!loaded.ok) return alone(loaded.error.message);
+  const known = new Set(loaded.value.fleet.hosts.map(({ id }) => id));
+  const { snapshot } = orFail(openNetwork({ kind: "snapshot", directory }));
+  const stranger = [...snapshot.hosts.keys()].find((id) => !known.has(id));
+  if (stranger !== undefined) return alone(`It lacks the host \`${stranger}\` of the snapshot.`);
+  const result = diagnoseSnapshot({ kind: "live", directory, fleet });
+  if (!result.ok) return fleet.tree === null ? alone(result.error.message) : result;
+  note(`Taken: \`${fleet.file}\` and the live state in \`${directory}\`.\n`);
   return result;
 }
 

@@ -1,6 +1,13 @@
 import { type Diagnosis, diagnoseNetwork, diagnosePaste } from "#diagnose/index.js";
-import { type Failure, ok, type Result } from "#model/index.js";
-import { type LiveSource, openNetwork, readArpAnswers, readPastes } from "#workspace/index.js";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import {
+  isSnapshotFolder,
+  type LiveSource,
+  openNetwork,
+  readArpAnswers,
+  readPastes,
+  say,
+} from "#workspace/index.js";
 import { planChange } from "../plan/plan-change.js";
 
 /** Output and log lines: in files and folders, as text, or both. */
@@ -9,8 +16,13 @@ export interface DiagnoseRequest {
   readonly text?: string;
 }
 
-/** Says what the output shows to be wrong. It reaches no host. */
+/** Says what the output shows to be wrong; a snapshot directory is explained as one. It reaches no host. */
 export function diagnose({ paths = [], text }: DiagnoseRequest): Result<Diagnosis, Failure> {
+  const directory = paths.find(isSnapshotFolder);
+  if (directory !== undefined)
+    return paths.length === 1 && text === undefined
+      ? diagnoseSnapshot({ kind: "snapshot", directory })
+      : err(say.snapshotAmongPastes(directory));
   const read = readPastes(paths, text);
   return read.ok ? ok(diagnosePaste(read.value)) : read;
 }

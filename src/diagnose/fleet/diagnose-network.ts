@@ -51,6 +51,7 @@ export function diagnoseNetwork({ network, answers, tryChange }: Findings): Diag
     causes,
     missing: [
       ...findUnasked(scene, network),
+      ...(symptoms.length === 0 ? findUnjudged(scene, network) : []),
       ...findUnexplained(scene, chosen, symptoms),
       ...findUntried(scene, chosen[0], causes[0]),
     ],
@@ -113,6 +114,16 @@ function findUnasked({ silent }: Scene, { measurement }: Network): readonly stri
     ...(measurement === undefined ? ["a measurement: without `--snapshot` the hosts are probed"] : []),
     ...mute.slice(0, 1).map(({ why }) => `the probes of ${some(mute.map(({ from }) => from))}: ${why}`),
   ];
+}
+
+/** Without any files, a loss that is no symptom is not known to be meant. */
+function findUnjudged({ files }: Scene, { measurement }: Network): readonly string[] {
+  const lost = files.size > 0 ? [] : (measurement?.pairs ?? []).filter(({ observed }) => observed === "lost");
+  return lost.slice(0, 1).map((pair) => {
+    const first = flowText({ ...pair, owners: [], isMeasured: true });
+    const more = lost.length > 1 ? ` and ${lost.length - 1} more` : "";
+    return `the hosts' files (\`--fleet\`, \`--tree\`), to tell whether what was lost should work: the ${first}${more}`;
+  });
 }
 
 function findUnexplained(

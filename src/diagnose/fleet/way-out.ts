@@ -47,8 +47,10 @@ function tryCommands(found: Network, { mend }: Hypothesis): WayOut | null {
     ...{ before: now.snapshot, after: after.snapshot, strategies: ["live"], helpers: [] },
   });
   if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do") return null;
+  // One setting is one step. A plan also writes out all that the kernel changes with it.
+  const [only, ...more] = mend.flatMap(({ operations }) => operations);
   const planned =
-    outcome.kind === "proved"
+    outcome.kind === "proved" && (only?.kind !== "sysctl" || more.length > 0)
       ? outcome.phases
           .flatMap(({ steps }) => steps)
           .flatMap(({ host, fromStage, toStage }) => {

@@ -88,10 +88,11 @@ function findDead({ snapshot, files }: Scene, host: Host): readonly Hypothesis[]
     });
 }
 
-function findSettings({ nodes, files }: Scene, host: Host): readonly Hypothesis[] {
+function findSettings({ nodes, files, gateways }: Scene, host: Host): readonly Hypothesis[] {
   const { id, sysctls } = host;
   const stated = files.get(id)?.sysctls;
-  const isRouter = nodes.has(id) || (stated !== undefined && readSysctl(stated, "ip_forward") === 1);
+  const isRouter =
+    nodes.has(id) || (stated === undefined ? gateways.has(id) : readSysctl(stated, "ip_forward") === 1);
   const strict = [...sysctls].flatMap(([key, value]) =>
     key.endsWith(".rp_filter") && value === 1 ? key : [],
   );

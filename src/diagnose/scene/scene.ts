@@ -28,6 +28,8 @@ export interface Scene extends Topology {
   readonly silent: readonly Host[];
   /** What a cold boot gives the hosts whose files are understood whole. */
   readonly files: ReadonlyMap<HostId, Host>;
+  /** The hosts that a route of another one leads to. */
+  readonly gateways: ReadonlySet<HostId>;
   /** The host that the operator works from. */
   readonly operator: HostId | null;
   readonly clusters: readonly Cluster[];
@@ -54,6 +56,7 @@ export function buildScene(network: Network, answers: ArpAnswers = { heard: [], 
     hosts: all.filter(isRead),
     silent: all.filter((host) => !isRead(host)),
     files: network.booted?.hosts ?? new Map(),
+    gateways: findGateways(all, topology),
     operator: network.fleet?.operator ?? null,
     clusters,
     nodes: findNodes(snapshot.hosts, clusters),
@@ -62,6 +65,12 @@ export function buildScene(network: Network, answers: ArpAnswers = { heard: [], 
     answers,
     unusedPorts: isOpen(API_PORT) && !isOpen(KUBELET_PORT) ? [KUBELET_PORT] : [],
   };
+}
+
+function findGateways(hosts: readonly Host[], { ownersOf }: Topology): ReadonlySet<HostId> {
+  const nextHops = (host: Host): readonly Host[] =>
+    host.routes.flatMap(({ gateway }) => (gateway === null ? [] : ownersOf(gateway)));
+  return new Set(hosts.flatMap((host) => nextHops(host).flatMap(({ id }) => (id === host.id ? [] : id))));
 }
 
 /** Whether what is known of a host is its own word. */

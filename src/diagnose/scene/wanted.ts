@@ -7,6 +7,7 @@ import {
   nodeAddressOf,
   readSysctl,
 } from "#model/index.js";
+import { asMeant } from "./as-meant.js";
 import { type Flow, fateOf, lastDrop } from "./flows.js";
 import { isRead, type Scene } from "./scene.js";
 
@@ -15,15 +16,19 @@ const REFUSING = new Set(["unreachable", "blackhole", "prohibit"]);
 /** Tells the lost flows that should work from those that nobody has asked for, or that are kept out on purpose. */
 export function buildIsWanted(scene: Scene, working: readonly Flow[]): (flow: Flow) => boolean {
   const { snapshot, files } = scene;
-  const asFiles = {
-    ...snapshot,
-    hosts: new Map([...snapshot.hosts].map(([id, host]) => [id, files.get(id) ?? host])),
-  };
+  const meant = asMeant(scene);
+  const pinged = new Set(
+    working.flatMap(({ from, to, probe }) => (probe.kind === "echo" ? `${from} ${to}` : [])),
+  );
+  // Only files can say that a way is meant to be narrow.
+  const isTooNarrow = ({ from, to, probe }: Flow): boolean =>
+    probe.kind === "full-size" && !files.has(from) && pinged.has(`${from} ${to}`);
   const usual = new Set(working.flatMap((flow) => kindOf(scene, flow) ?? []));
   const isExpected = (flow: Flow): boolean =>
     isNeighbour(scene, flow) ||
+    isTooNarrow(flow) ||
     usual.has(kindOf(scene, flow) ?? "") ||
-    [snapshot, asFiles].some((state) => ["delivered", "either"].includes(fateOf(state, flow)));
+    [snapshot, meant].some((state) => ["delivered", "either"].includes(fateOf(state, flow)));
   return (flow) => {
     const isNeeded = isOfCluster(scene, flow);
     if (flow.probe.kind === "tcp") return isNeeded && !scene.unusedPorts.includes(flow.probe.port);
