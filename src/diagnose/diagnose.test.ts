@@ -104,6 +104,30 @@ describe("A diagnosis", () => {
     );
   });
 
+  it("blames the narrow end of a network once, and no host for a sentence above the prompts", () => {
+    const link = (host: string, mtu: number, last: number): string =>
+      `${host}$ ip a\n2: eth0: <UP> mtu ${mtu}\ninet 10.1.0.${last}/24 scope global eth0\n`;
+    const prose = "small queries work, big ones hang since noon\n";
+    const ping = (size: number, loss: number): string =>
+      `db$ ping -s ${size} 10.2.0.7\n2 sent, ${loss}% packet loss\n`;
+    const both = `${prose}${link("db", 1500, 2)}${link("gw", 1400, 1)}`;
+    expect(diagnose(`${both}${ping(1472, 100)}${ping(56, 0)}`)).toMatchObject({
+      causes: [{ class: "mtu-mismatch", hosts: ["gw"] }],
+      missing: [],
+    });
+    expect(diagnose(both.replace("1400", "9000")).causes).toMatchObject([{ hosts: ["gw", "db"] }]);
+  });
+
+  it("asks for the route to the address that Docker's bridge holds, until it is pasted", () => {
+    const paste = caseOf("docker-bridge-overlaps-route");
+    expect(diagnose(paste).missing).toEqual(["the output of `ip route get 172.17.4.9` on `n1`"]);
+    const answered = diagnose(`${paste}n1$ ip r get 172.17.4.9\n172.17.4.9 dev docker0 src 172.17.0.1 uid 0`);
+    expect([answered.missing, answered.causes[0]?.rival.against]).toEqual([
+      [],
+      expect.stringContaining("docker0"),
+    ]);
+  });
+
   it("names JSON that it cannot read", () => {
     expect(diagnose('n1$ ip -j route\n[{"dst":"default","gatew').missing[0]).toContain("JSON is cut");
   });

@@ -20,7 +20,7 @@ export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
   const evidence = buildEvidence(texts.flatMap(parsePieces));
   const causes = RULES.flatMap((rule) =>
     distinct(inOrder(rule.find(evidence).map((each) => weigh(rule, each))), ({ hosts }) =>
-      hosts.join(),
+      hosts.toSorted().join(),
     ).slice(0, MAX_OF_CLASS),
   );
   const ordered = rank(causes, resemble(evidence)).map((each) => ({

@@ -14,7 +14,8 @@ export function findMissing(
 ): readonly string[] {
   if (first?.doubt === 0) return [];
   const deciding = first === undefined ? [] : askToDecide(first, evidence);
-  if (deciding.length > 0) return deciding;
+  // With the deciding output at hand and the rival refuted, more output would change nothing.
+  if (deciding.length > 0 || (first?.doubt === 1 && first.suspicion.against !== undefined)) return deciding;
   const others = [...askForState(evidence), ...askForTraffic(evidence, lost)];
   return others.length > 0
     ? others
@@ -53,6 +54,8 @@ function lookForAnswers({ rule, hosts, suspicion }: Weighed, { pieces }: Evidenc
 /** A word in capitals stands for a value; that it was the right one is known only of output that the cause quotes. */
 function answers(piece: Piece, command: string, isQuoted: boolean): boolean {
   if (/^ip (?:-br )?address$/.test(command)) return isWhole(piece, "address");
+  if (command === "ip link" && isWhole(piece, "address"))
+    return piece.lines.some(({ text }) => text.includes(" mtu "));
   if (command === "ip route") return isWhole(piece, "route");
   if (command === "ip rule") return isWhole(piece, "rule");
   if (command === "ip neigh") return isWhole(piece, "neighbour");

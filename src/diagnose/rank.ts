@@ -1,5 +1,6 @@
 import { guessFrom, located, supported } from "./likeness/guess.js";
 import type { Likeness } from "./likeness/resemble.js";
+import { isOfNobody } from "./paste/pieces.js";
 import { RULES } from "./rules/all.js";
 import { distinct, type Rule, type Suspicion } from "./rules/rule.js";
 
@@ -21,7 +22,9 @@ export interface Weighed {
 /** What was only told is one step less sure. */
 export function weigh(rule: Rule, suspicion: Suspicion): Weighed {
   const pieces = distinct(suspicion.lines.map(({ piece }) => piece));
-  const hosts = suspicion.hosts ?? pieces.filter(({ isGood }) => !isGood).map(({ host }) => host);
+  const blamed = suspicion.lines.filter(({ piece }) => !piece.isGood);
+  const placed = blamed.filter((line) => !isOfNobody(line));
+  const hosts = suspicion.hosts ?? (placed.length > 0 ? placed : blamed).map(({ piece }) => piece.host);
   const hearsay = pieces.every(({ isTold }) => isTold) ? 1 : 0;
   const doubt = { proof: 0, fault: 1, sign: 2 }[suspicion.basis] + hearsay;
   return { rule, suspicion, hosts: distinct(hosts), doubt, pieces: pieces.length };

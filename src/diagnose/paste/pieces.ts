@@ -104,6 +104,11 @@ export function isInWords({ text, piece }: Line): boolean {
   );
 }
 
+/** Whether a line is a person's sentence that stands below no prompt, and so is of no host. */
+export function isOfNobody({ text, piece: { host, command, isTold } }: Line): boolean {
+  return host === UNNAMED && (isTold || (command === "" && /^(?:[a-z',]+ ){5}/i.test(text)));
+}
+
 /** Whether a piece is all that a host has of a kind, such as `route`: nothing filters it. A remark may follow the command. */
 export function isWhole({ command, lines }: Piece, kind: keyof typeof WHOLE): boolean {
   return WHOLE[kind].test(command.replace(/ \(.*\)$/, "")) && !lines.some(({ text }) => LEFT_OUT.test(text));

@@ -1,9 +1,10 @@
+import { contains } from "#ip/index.js";
 import { type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
 import { nameFirewall } from "./filters.js";
 import { named, naming } from "./naming.js";
-import { by, distinct, given, hostOf, linesOf, type Rule, type Suspicion } from "./rule.js";
+import { by, byHost, distinct, given, hostOf, linesOf, type Rule, type Suspicion } from "./rule.js";
 
 /** Docker and ufw set the policy of FORWARD to DROP. */
 export const forwardDrop: Rule = {
@@ -11,7 +12,7 @@ export const forwardDrop: Rule = {
   rival: "The host has nothing to forward, or a rule accepts the packets before the chain ends.",
   decide: [
     "iptables -nvL FORWARD; sysctl net.ipv4.ip_forward",
-    "a counter of the policy or of a rejecting rule that grows, or 0",
+    "`ip_forward = 0`, or a growing counter of the policy or of a rejecting rule",
   ],
   find: (evidence) => {
     const hostsOf = (lines: readonly Line[]): ReadonlySet<string> =>
@@ -46,20 +47,7 @@ export const forwardDrop: Rule = {
             ...(COUNTED.test(line.text) ? { against: "Its counter is not 0." } : {}),
           }),
         ),
-      ...[
-        ...settingsOf(evidence, /(?:ip_forward|ipv4\.conf\.all\.forwarding)$/, /^0$/),
-        ...logged(evidence, /IPv4 forwarding is disabled|ip_forward contents are not set/).map((line) => ({
-          line,
-        })),
-      ]
-        .slice(0, 20)
-        .map(
-          ({ line }): Suspicion => ({
-            basis: mayHavePods(evidence, line) ? "fault" : "sign",
-            summary: "`net.ipv4.ip_forward` is 0, so the host drops all that it would have to forward.",
-            lines: [line],
-          }),
-        ),
+      ...findSwitchedOff(evidence),
     ];
   },
 };
@@ -83,6 +71,42 @@ function findListedRejects({ pieces }: Evidence): readonly Line[] {
       });
     })
     .slice(0, 20);
+}
+
+function findSwitchedOff(evidence: Evidence): readonly Suspicion[] {
+  const lines = [
+    ...linesOf(settingsOf(evidence, /(?:ip_forward|ipv4\.conf\.all\.forwarding)$/, /^0$/)),
+    ...logged(evidence, /IPv4 forwarding is disabled|ip_forward contents are not set/),
+  ];
+  const summary = "`net.ipv4.ip_forward` is 0, so the host drops all that it would have to forward.";
+  const tables = byHost(evidence.routes.filter(({ table }) => table === "main"));
+  const lost = evidence.failures.flatMap((failure) => {
+    const fitting = (tables.get(hostOf(failure)) ?? []).filter(({ to }) => contains(to, failure.ip));
+    const [route] = fitting.sort(
+      (one, other) => other.to.length - one.to.length || one.metric - other.metric,
+    );
+    return route?.via == null ? [] : [{ failure, route }];
+  });
+  return lines.slice(0, 20).map((line): Suspicion => {
+    const { host, command } = line.piece;
+    const own = new Set(evidence.networks.flatMap((each) => (hostOf(each) === host ? (each.own ?? []) : [])));
+    const sent = lost.find(
+      ({ failure, route }) =>
+        hostOf(route) !== host && route.via !== null && own.has(route.via) && !own.has(failure.ip),
+    );
+    if (sent === undefined)
+      return { basis: mayHavePods(evidence, line) ? "fault" : "sign", summary, lines: [line] };
+    const { failure, route } = sent;
+    return {
+      // A file says what is to be, and the kernel may have another value.
+      basis: /^sysctl (?!-p|--system)|\/proc\/sys\//.test(command) ? "proof" : "fault",
+      hosts: [host],
+      summary: `${summary} It is the gateway ${named(route.via)} by which ${named(hostOf(route))} does not reach ${named(failure.ip)}.`,
+      lines: [line, route.line, failure.line],
+      against: `A route of ${named(hostOf(route))} leads to it.`,
+      command: "sysctl net.ipv4.ip_forward",
+    };
+  });
 }
 
 /** Not where the paste has the links of a host, and none of them is of a pod network. */

@@ -1,9 +1,20 @@
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
+import { targetOf } from "../paste/replies.js";
 import { behind } from "../paste/words.js";
-import { naming } from "./naming.js";
-import { by, byHost, distinct, given, hostOf, linesOf, type Rule, type Suspicion } from "./rule.js";
+import { named, naming } from "./naming.js";
+import {
+  by,
+  byHost,
+  conflicts,
+  distinct,
+  given,
+  hostOf,
+  linesOf,
+  type Rule,
+  type Suspicion,
+} from "./rule.js";
 
 /** Small packets pass and full ones do not. */
 export const mtuMismatch: Rule = {
@@ -14,16 +25,7 @@ export const mtuMismatch: Rule = {
     "different MTUs on the way, or no answer while a plain `ping` gets one",
   ],
   find: (evidence) => {
-    const stalls = [
-      ...logged(evidence, STALLS),
-      ...described(
-        evidence,
-        /\b(?:hangs?|stalls?|stuck|freezes?)\b/i,
-        /TLS|SSL|https|hello|download|transfer|\bssh\b|\bscp\b|apt|pull/i,
-      ),
-      ...described(evidence, /\b\d{4} bytes\b.{0,60}(?:hang|stall|time.?out|fail|lost|drop)/i),
-      ...said(evidence, /^ping .*-s ?\d{4}/, /100% packet loss/),
-    ];
+    const stalls = findStalls(evidence);
     const isStalled = stalls.length > 0;
     const sizes = distinct(
       evidence.links.flatMap(({ line, link, mtu }) =>
@@ -46,11 +48,15 @@ export const mtuMismatch: Rule = {
       summary: `The MTUs do not fit each other: ${all.slice(0, 4).map(describeSize).join(", ")}. Small packets pass and full ones are lost, so connections open and then hang.`,
       lines: [...linesOf(all), ...stalls.slice(0, 2)],
     });
-    return [
+    const narrow = isStalled ? findNarrowEnds(evidence, wires, stalls) : [];
+    const found = [
       ...findTight(evidence, sizes).map((pair) => describe(pair, "fault")),
       ...findStacked(evidence, sizes, isStalled).map((pair) => describe(pair, isStalled ? "fault" : "sign")),
-      ...uneven.map((all) => describe(all, isStalled ? "fault" : "sign")),
-      ...given(stalls, () => ({
+      ...(narrow.length > 0 ? narrow : uneven.map((all) => describe(all, isStalled ? "fault" : "sign"))),
+    ];
+    return [
+      ...found,
+      ...given(found.length > 0 ? [] : stalls, () => ({
         basis: "sign",
         summary: `Small packets pass and full ones do not, as where a link on the way has a smaller MTU${naming(":", told.map(describeSize))}.`,
         lines: stalls,
@@ -65,10 +71,54 @@ const MAX_CHOSEN = 4;
 const STALLS =
   /TLS handshake time|SSL connection time|frag(?:mentation)? needed|need to frag|message too long|packet too big|dropped over-mtu|\b(?:large|big)\w* .{0,40}(?:hang|stall|time|fail|lost|drop)/i;
 
+function findStalls(evidence: Evidence): readonly Line[] {
+  return [
+    ...logged(evidence, STALLS),
+    ...described(
+      evidence,
+      /\b(?:hangs?|stalls?|stuck|freezes?)\b/i,
+      /TLS|SSL|https|hello|download|transfer|\bssh\b|\bscp\b|apt|pull/i,
+    ),
+    ...described(evidence, /\b\d{4} bytes\b.{0,60}(?:hang|stall|time.?out|fail|lost|drop)/i),
+    ...said(evidence, /^ping .*-s ?\d{4}/, /100% packet loss/),
+  ];
+}
+
 interface Size {
   readonly line: Line;
   readonly link: string;
   readonly mtu: number;
+}
+
+const ETHERNET_MTU = 1500;
+
+/** Wires below Ethernet's MTU in a network in which another host has more. Of jumbo frames nobody can tell which end is meant. */
+function findNarrowEnds(
+  evidence: Evidence,
+  wires: readonly Size[],
+  stalls: readonly Line[],
+): readonly Suspicion[] {
+  const sizes = new Map(wires.map((each) => [`${hostOf(each)} ${each.link}`, each]));
+  const way = (line: Line): string => `${line.piece.host} ${targetOf(line)}`;
+  const answered = new Set(logged(evidence, / 0% packet loss/).map(way));
+  const isPinged = stalls.some((line) => line.piece.command.startsWith("ping ") && answered.has(way(line)));
+  const ends = evidence.networks.flatMap((network) => {
+    const size = sizes.get(`${hostOf(network)} ${network.link}`);
+    return size === undefined ? [] : [{ ...size, network: named(network.prefix) }];
+  });
+  return conflicts(ends, by("network"), by("mtu")).flatMap((all) => {
+    const narrow = all.reduce((one, other) => (other.mtu < one.mtu ? other : one));
+    const wide = all.find((each) => hostOf(each) !== hostOf(narrow));
+    if (wide === undefined || narrow.mtu >= ETHERNET_MTU || narrow.line.piece.isGood) return [];
+    const place = (end: Size): string => `${describeSize(end)} of ${named(hostOf(end))}`;
+    return {
+      basis: "fault",
+      hosts: [hostOf(narrow)],
+      summary: `The MTUs in ${narrow.network} do not fit each other: ${place(narrow)}, ${place(wide)}. Small packets pass and full ones are lost, so connections open and then hang.`,
+      lines: [narrow.line, wide.line, ...stalls.slice(-2)],
+      ...(isPinged ? { command: "ip link", against: "It answers a small `ping`, and not a full one." } : {}),
+    };
+  });
 }
 
 /** Links of pods whose packets do not fit the wire that they leave by. */

@@ -5,8 +5,19 @@ import { kindOfLink, type NetworkFact } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
 import { hostAddressesIn, prefixesIn } from "../paste/words.js";
 import { findIpv6Overlap } from "./ipv6-ranges.js";
+import { withLookup } from "./lookups.js";
 import { named, namedAll, naming } from "./naming.js";
-import { by, captured, gathered, given, hostOf, linesOf, type Rule, suspect } from "./rule.js";
+import {
+  by,
+  captured,
+  gathered,
+  given,
+  hostOf,
+  linesOf,
+  type Rule,
+  type Suspicion,
+  suspect,
+} from "./rule.js";
 
 interface Range {
   readonly line: Line;
@@ -223,11 +234,15 @@ export const dockerOverlapsRoute: Rule = {
       const isForeign = others.some(
         (each) => surely.has(each) || each.prefix.address - bridge.prefix.address > 255,
       );
-      return {
+      const finding: Suspicion = {
         basis: isForeign && shown.length > 0 ? "fault" : "sign",
         summary: `Docker's bridge${naming("", [bridge.link])} has ${named(bridge.prefix)}, and ${namedAll(others.map(by("prefix")))} is needed elsewhere${naming(", via", captured(linesOf(others), /via (\S+)/))}${naming(" on", others.map(by("link")))}. Packets for it can end at the bridge.`,
         lines: linesOf([bridge, ...others]),
       };
+      const ip = others.find((each) => each.prefix.length === 32)?.prefix.address;
+      return ip === undefined
+        ? finding
+        : withLookup(finding, evidence, { host: hostOf(bridge), link: bridge.link, ip });
     });
   },
 };
