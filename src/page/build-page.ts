@@ -126,7 +126,10 @@ function askLessons(story: Story): readonly Block[] {
     ["What went wrong", "What made it worse, or slower to see?"],
     ["Action items", "Who does what, and by when?"],
   ] as const;
-  return questions.flatMap(([heading, question]) => headed(heading, written(story, heading, question)));
+  const asked = questions.flatMap(([heading, question]) =>
+    headed(heading, written(story, heading, question)),
+  );
+  return [...noted(story, "Lessons"), ...asked];
 }
 
 function nameReport(story: Story): Pick<Page, "subject" | "title"> {

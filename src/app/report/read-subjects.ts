@@ -53,10 +53,6 @@ export function readSubjects(named: ReportSubjects): Result<Subjects, Failure> {
         diagnosis === undefined
           ? null
           : need(parseDiagnosis(need(readSavedFile(diagnosis, "diagnosis", 16 * MIB)), diagnosis)),
-      notes:
-        notes === undefined
-          ? null
-          : need(parseNotes(need(readSavedFile(notes, "file of notes", MIB)), notes)),
       watch: readWatch(named),
     };
     const run = named.run === undefined ? null : openRun(named.run);
@@ -75,6 +71,7 @@ export function readSubjects(named: ReportSubjects): Result<Subjects, Failure> {
     });
     return ok({
       ...{ ...texts, network, plan },
+      notes: readNotes(notes, texts.diagnosis?.at ?? network?.measurement?.at),
       ...(run === null ? readCheckout(plan, named.network) : {}),
       run:
         run === null
@@ -88,6 +85,11 @@ export function readSubjects(named: ReportSubjects): Result<Subjects, Failure> {
 function need<T>(result: Result<T, Failure>): T {
   if (!result.ok) throw new InputError(result.error);
   return result.value;
+}
+
+function readNotes(path: string | undefined, at: string | undefined): Subjects["notes"] {
+  if (path === undefined) return null;
+  return need(parseNotes(need(readSavedFile(path, "file of notes", MIB)), path, at));
 }
 
 function readWatch({ watch, since, until }: ReportSubjects): Subjects["watch"] {

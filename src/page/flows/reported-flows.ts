@@ -1,5 +1,7 @@
+import { number } from "../document/words.js";
+import type { StoredDiagnosis } from "../subjects/parse-diagnosis.js";
 import type { Subjects } from "../subjects/subjects.js";
-import { compare, type FlowSet, MEASURED, type ShownFlow } from "./flow-set.js";
+import { badFlows, compare, type FlowSet, MEASURED, type ShownFlow } from "./flow-set.js";
 
 /** The flows that a diagnosis and the alarms of a watch name; neither keeps those that worked. */
 export function findReportedFlows({ diagnosis, watch }: Subjects): readonly FlowSet[] {
@@ -36,4 +38,19 @@ export function findReportedFlows({ diagnosis, watch }: Subjects): readonly Flow
       basis: "The flows that alarms name, whenever they were raised.",
     },
   ].flatMap((set) => (set.flows.length === 0 ? [] : [{ ...set, label: MEASURED }]));
+}
+
+/** The model foresees the losses of a broken state. Beside a diagnosis, its symptoms are expected to work here as they are there. */
+export function withSymptoms(set: FlowSet, listed: StoredDiagnosis["symptoms"] = []): FlowSet {
+  const keyOf = ({ from, address, probe }: Pick<ShownFlow, "from" | "address" | "probe">): string =>
+    `${from} ${address} ${probe}`;
+  const symptoms = new Set(listed.map(keyOf));
+  const isSymptom = (flow: ShownFlow): boolean => flow.fates[1] === "lost" && symptoms.has(keyOf(flow));
+  if (!set.flows.some(isSymptom)) return set;
+  const flows = set.flows.map(
+    (flow): ShownFlow => (isSymptom(flow) ? { ...flow, fates: ["delivered", "lost"], tone: "bad" } : flow),
+  );
+  const others = badFlows({ flows }).filter((flow) => !isSymptom(flow)).length;
+  const rest = others === 0 ? "" : ` It does not list ${number(others)} of the flows in the framed cells.`;
+  return { ...set, flows, basis: `${set.basis} The symptoms of the diagnosis are expected to work.${rest}` };
 }

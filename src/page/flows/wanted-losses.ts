@@ -5,7 +5,7 @@ import { type HostId, type Invariant, isDescribedByFacts, ownersOf, type Snapsho
 
 /** Whether a link is one of a pod network, by the names that its programs give it. */
 export function isPodLink(link: string): boolean {
-  return /^(?:flannel|cni|cilium|docker|kube)/.test(link);
+  return /^(?:flannel|cni|cilium|docker|br-[\da-f]{12}$|kube)/.test(link);
 }
 
 /** Tells the flows that nobody misses: an invariant lets them be lost, a host without pods asks for an address of the pod network, or they leave the fleet. */

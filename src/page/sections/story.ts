@@ -7,7 +7,7 @@ import { badFlows, type FlowSet, fails, type ShownFlow } from "../flows/flow-set
 import { followFlow, type Way } from "../flows/follow-flow.js";
 import { findHosts, type Hosts } from "../flows/hosts.js";
 import { findNetworkFlows } from "../flows/network-flows.js";
-import { findReportedFlows } from "../flows/reported-flows.js";
+import { findReportedFlows, withSymptoms } from "../flows/reported-flows.js";
 import type { StoredCause } from "../subjects/parse-diagnosis.js";
 import { type Alarm, listAlarms } from "../subjects/parse-watch.js";
 import type { Subjects } from "../subjects/subjects.js";
@@ -34,7 +34,8 @@ export interface Story extends Subjects {
 export function buildStory(subjects: Subjects): Story {
   const { network, plan, run, diagnosis, watch } = subjects;
   const hosts = findHosts(subjects);
-  const ofNetwork = network === null ? [] : [findNetworkFlows(network, hosts)];
+  const ofNetwork =
+    network === null ? [] : [withSymptoms(findNetworkFlows(network, hosts), diagnosis?.symptoms)];
   const reported = findReportedFlows(subjects);
   // What was seen goes before what is computed, and symptoms before other losses, which may be meant.
   const isReported = network?.measurement === undefined || (diagnosis?.symptoms.length ?? 0) > 0;

@@ -7,6 +7,8 @@ interface Headings {
   readonly known: readonly string[];
 }
 
+const MAX_SLIPS = 50;
+
 /** The first thing that a schema has against a document. */
 export function describeMisfit({ issues: [issue] }: z.ZodError): string {
   const what = (issue?.message ?? "").replace(/^Invalid input: /, "");
@@ -32,9 +34,14 @@ export const say = {
       `Expected a known heading of notes above this text, found ${written === undefined ? "none" : value(written)}.`,
       {
         where: `${path}:${line}`,
-        hint: `Put it below one of ${known.map((heading) => `\`## ${heading}\``).join(", ")}.`,
+        hint: `Put text below one of ${known.map((heading) => `\`## ${heading}\``).join(", ")}.`,
       },
     ),
+  slips: (first: Failure, others: readonly Failure[]): Failure => ({
+    ...first,
+    hint: [...new Set([first, ...others].map(({ hint }) => hint))].join(" "),
+    more: others.slice(0, MAX_SLIPS).map(({ where, message }) => `${where}: ${message}`),
+  }),
   notUnicode: (path: string, line: number): Failure =>
     failure("unreadable", "Expected text in UTF-8, found a character of another encoding.", {
       where: `${path}:${line}`,
@@ -43,6 +50,6 @@ export const say = {
   noTime: (path: string, line: number): Failure =>
     failure("unreadable", "Expected a day, a time and its zone at the start of the line, found none.", {
       where: `${path}:${line}`,
-      hint: "Write it as `- 2026-11-23 03:15 +01:00 what happened`, or with `UTC` for the zone.",
+      hint: "Write a time as `- 2026-11-23 03:15 +01:00 what happened`, or with `UTC` for the zone.",
     }),
 };

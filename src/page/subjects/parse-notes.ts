@@ -8,6 +8,7 @@ const HEADINGS = [
   "Timeline",
   "Cause",
   "Resolution",
+  "Lessons",
   "What went well",
   "What went wrong",
   "Action items",
@@ -20,6 +21,11 @@ export type NoteHeading = (typeof HEADINGS)[number];
 const OTHER_NAMES: ReadonlyMap<string, NoteHeading> = new Map([
   ["root cause", "Cause"],
   ["root causes", "Cause"],
+  ["lessons learned", "Lessons"],
+  ["lessons learnt", "Lessons"],
+  ["actions", "Action items"],
+  ["follow-ups", "Action items"],
+  ["next steps", "Action items"],
 ]);
 
 /** What only people know. */
@@ -38,44 +44,91 @@ interface Item {
 
 const ITEM = /^(?:[-*+]|\d{1,3}[.)])\s+/;
 
-/** Reads notes: Markdown with a title and the known headings. Text below any other heading is refused, not dropped. */
-export function parseNotes(text: string, path: string): Result<Notes, Failure> {
+/**
+ * Reads notes: Markdown with a title and the known headings. Text below any other heading is refused, not dropped. `at` is a time of the
+ * outage, which gives its day to a timeline that names none.
+ */
+export function parseNotes(text: string, path: string, at?: string): Result<Notes, Failure> {
   const lines = text.split(/\r\n?|\n/).map((line) => line.trim());
   const broken = lines.findIndex((line) => line.includes("\ufffd"));
   if (broken >= 0) return err(say.notUnicode(path, broken + 1));
   const first = lines.findIndex((line) => line !== "");
   const title = /^#\s+(.+)/.exec(lines[first] ?? "")?.[1] ?? null;
   const read = readItems(lines, title === null ? 0 : first + 1, path);
-  if (!read.ok) return read;
-  const events: Notes["events"][number][] = [];
-  for (const item of read.value.filter(({ heading }) => heading === "Timeline")) {
-    const time = parseTime(item.text);
-    if (time === null) return err(say.noTime(path, item.line));
-    events.push({ atMs: time.atMs, text: time.rest.replace(/^[\s:–-]+/, "") });
-  }
-  const below = (wanted: NoteHeading): readonly string[] =>
-    read.value.flatMap((item) => (item.heading === wanted ? [item.text] : []));
-  return ok({ title, events, items: new Map(HEADINGS.map((heading) => [heading, below(heading)])) });
+  const below = (wanted: NoteHeading): readonly Item[] =>
+    read.items.filter(({ heading }) => heading === wanted);
+  const { events, slips } = readEvents(below("Timeline"), path, Date.parse(at ?? ""));
+  const [slip, ...more] = [...read.slips, ...slips];
+  if (slip !== undefined) return err(say.slips(slip, more));
+  const items = HEADINGS.map(
+    (heading) => [heading, below(heading).map((item) => quoteLinks(item.text))] as const,
+  );
+  return ok({ title, events, items: new Map(items) });
 }
 
-function readItems(lines: readonly string[], start: number, path: string): Result<readonly Item[], Failure> {
+function readItems(
+  lines: readonly string[],
+  start: number,
+  path: string,
+): { readonly items: readonly Item[]; readonly slips: readonly Failure[] } {
   const items: Item[] = [];
+  const slips = new Map<string | undefined, Failure>();
   let heading: NoteHeading | undefined;
   let written: string | undefined;
   let open: Item | null = null;
+  const refuse = (line: number): Failure =>
+    slips.get(written) ?? say.unknownHeading(path, line, { written, known: HEADINGS });
   for (const [index, line] of [...lines.entries()].slice(start)) {
     const named = /^#+\s+(.+)/.exec(line)?.[1];
     if (named !== undefined) [heading, written] = [findHeading(named), named];
     if (named !== undefined || line === "") open = null;
-    else if (heading === undefined)
-      return err(say.unknownHeading(path, index + 1, { written, known: HEADINGS }));
+    else if (heading === undefined) slips.set(written, refuse(index + 1));
     else if (continues(open, line)) open.text += ` ${line}`;
     else {
       open = { heading, line: index + 1, text: line.replace(ITEM, "") };
       items.push(open);
     }
   }
-  return ok(items);
+  return { items, slips: [...slips.values()] };
+}
+
+const HOUR_MS = 3_600_000;
+
+/** A time without a day is the nearest one to the outage; below another line it lies up to 6 hours before that, or after it. */
+function readEvents(
+  items: readonly Item[],
+  path: string,
+  outageMs: number,
+): Pick<Notes, "events"> & { readonly slips: readonly Failure[] } {
+  const events: Notes["events"][number][] = [];
+  const slips: Failure[] = [];
+  for (const { text, line } of items) {
+    const above = events.at(-1)?.atMs;
+    const time =
+      parseTime(text) ??
+      parseClock(text, above === undefined ? outageMs - 12 * HOUR_MS : above - 6 * HOUR_MS);
+    if (time === null) slips.push(say.noTime(path, line));
+    else events.push({ atMs: time.atMs, text: quoteLinks(time.rest.replace(/^[\s:–-]+/, "")) });
+  }
+  return { events, slips };
+}
+
+/** The first moment from `fromMs` on at which clocks show the time that a text begins with; null where `fromMs` is no number. */
+function parseClock(text: string, fromMs: number): ReturnType<typeof parseTime> {
+  const time = parseTime(`1970-01-01 ${text}`);
+  if (time === null || Number.isNaN(fromMs)) return null;
+  const dayMs = 24 * HOUR_MS;
+  return { ...time, atMs: time.atMs + Math.ceil((fromMs - time.atMs) / dayMs) * dayMs };
+}
+
+const LINK = /`[^`]*`|\[([^[\]`]*)\]\((https?:\/\/[^\s`()[\]]+)\)|https?:\/\/[^\s`<>()[\]]*[\w/=]/g;
+
+/** A report has no links. As a value, an address needs no escapes and can be copied whole. */
+function quoteLinks(text: string): string {
+  return text.replace(LINK, (all, label?: string, address?: string) => {
+    if (address !== undefined) return `${label} (\`${address}\`)`;
+    return all.startsWith("`") ? all : `\`${all}\``;
+  });
 }
 
 function findHeading(written: string): NoteHeading | undefined {
@@ -84,5 +137,9 @@ function findHeading(written: string): NoteHeading | undefined {
 }
 
 function continues(open: Item | null, line: string): open is Item {
-  return open !== null && !ITEM.test(line) && (open.heading !== "Timeline" || parseTime(line) === null);
+  return (
+    open !== null &&
+    !ITEM.test(line) &&
+    (open.heading !== "Timeline" || (parseTime(line) ?? parseClock(line, 0)) === null)
+  );
 }

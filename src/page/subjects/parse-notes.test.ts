@@ -1,0 +1,36 @@
+import { describe, expect, it } from "vitest";
+import { type Notes, parseNotes } from "./parse-notes.js";
+
+function read(text: string, at?: string): Notes {
+  const notes = parseNotes(text, "notes", at);
+  if (!notes.ok) throw new Error(notes.error.message);
+  return notes.value;
+}
+
+describe("Notes", () => {
+  it("give a time the day of the outage or of the line above, also over midnight", () => {
+    const text =
+      "## Timeline\n- 23:50 UTC a\n01:10 +01:00 b\n- 2026-03-05 09:00 UTC c\n- 08:55 UTC d\n- 22:00 UTC e";
+    const times = read(text, "2026-03-02T00:05:00Z").events.map(({ atMs }) =>
+      new Date(atMs).toISOString().slice(8, 16),
+    );
+    expect(times).toEqual(["01T23:50", "02T00:10", "05T09:00", "05T08:55", "05T22:00"]);
+  });
+
+  it("keep the address of a link as a value", () => {
+    const text =
+      "## Lessons learned\nSee [OPS-1](https://t.test/a_b), https://t.test/c?d=1. Not `https://t.test`.";
+    expect(read(text).items.get("Lessons")).toEqual([
+      "See OPS-1 (`https://t.test/a_b`), `https://t.test/c?d=1`. Not `https://t.test`.",
+    ]);
+  });
+
+  it("are refused with all slips at once, a time of no known day among them", () => {
+    expect(parseNotes("## A\nx\ny\n## Timeline\n- 09:00 UTC a\n## B\nz", "notes")).toMatchObject({
+      error: {
+        where: "notes:2",
+        more: [expect.stringMatching(/^notes:7: .*`B`/), expect.stringMatching(/^notes:5: Expected a day/)],
+      },
+    });
+  });
+});
