@@ -105,6 +105,8 @@ room() {
   cd "$here" || exit 125
   # Copies of this machine's namespaces would keep those alive that are deleted.
   umount -l /run/netns 2>/dev/null
+  # The bare files that are left would make ip(8) complain of each: "Peer netns reference is invalid".
+  mount -t tmpfs -o size=64k tmpfs /run/netns 2>/dev/null
   mount -t overlay overlay -o lowerdir=/etc,upperdir=upper,workdir=work /etc &&
     mount --bind boot-id /proc/sys/kernel/random/boot_id || die 'expected to mount its files'
 }
