@@ -23,7 +23,7 @@ export interface SourceSearch extends Pick<FleetSource, "tree" | "nix"> {
 export function findSource(folder: string, search: SourceSearch): Result<FoundSource, Failure> {
   const { fleet: file, snapshot } = findWorkingState(folder);
   if (file === null) return err(say.noSource(FLEET_FILE));
-  const { tree, nix, nowMs } = search;
+  const { tree = null, nix, nowMs } = search;
   const fleet: FleetSource = { kind: "fleet", file, tree, ...(nix === undefined ? {} : { nix }) };
   if (tree !== null) return ok({ source: fleet, taken: `Taken: \`${file}\`, with \`${tree}\`.` });
   if (snapshot === null)

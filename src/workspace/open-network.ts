@@ -22,8 +22,8 @@ export type NetworkSource =
 export interface FleetSource {
   readonly kind: "fleet";
   readonly file: string;
-  /** A folder, `git:REVISION`, or null for the folder of the fleet file. */
-  readonly tree: string | null;
+  /** A folder, `git:REVISION`, or null or missing for the folder of the fleet file. */
+  readonly tree?: string | null;
   /** The fleet file of this name at the top of the tree is read, as it is there. */
   readonly isInTree?: boolean;
   /** Whether an installed `nix-instantiate` may be asked; it is where this is missing. */
@@ -81,7 +81,7 @@ export function openSnapshot(directory: string): Result<Network, Failure> {
 }
 
 /** Live state needs no files: where nobody said where they lie, and they are not there, the fleet file goes without them. */
-function openFleetAlone({ file, tree, nix }: FleetSource, failure: Failure): Result<Network, Failure> {
+function openFleetAlone({ file, tree = null, nix }: FleetSource, failure: Failure): Result<Network, Failure> {
   const loaded = loadFleet(file);
   if (!loaded.ok || tree !== null || failure.kind !== "usage") return err(failure);
   const { fleet, issues } = loaded.value;
@@ -101,7 +101,8 @@ function openLive({ directory, fleet }: LiveSource): Result<Network, Failure> {
   return live.ok ? ok(joinLive(live.value, known.value)) : live;
 }
 
-function openFleet({ file, tree: reference, nix, state, isInTree }: FleetSource): Result<Network, Failure> {
+function openFleet(source: FleetSource): Result<Network, Failure> {
+  const { file, tree: reference = null, nix, state, isInTree } = source;
   const loaded = isInTree === true ? loadFleetOfTree(file, reference) : loadFleet(file);
   if (!loaded.ok) return loaded;
   const tree = openTree(file, reference);

@@ -36,8 +36,14 @@ export function listOf(expected: Expectation): Expectation {
       : misfit("an array", value, place);
 }
 
-/** An object with these keys. Programs have always been free to pass others, so only one that resembles a missing key is a slip. */
-export function withKeys<T>(expected: Readonly<Record<keyof T & string, Expectation>>): Expectation {
+/**
+ * An object with these keys. Programs have always been free to pass others, so only one that resembles a missing key is a slip, and one of
+ * `options`: who sets what the command line takes believes that it has an effect.
+ */
+export function withKeys<T>(
+  expected: Readonly<Record<keyof T & string, Expectation>>,
+  options: readonly string[] = [],
+): Expectation {
   const keys = Object.keys(expected);
   return (value, place) => {
     if (typeof value !== "object" || value === null) return misfit("an object", value, place);
@@ -48,7 +54,10 @@ export function withKeys<T>(expected: Readonly<Record<keyof T & string, Expectat
     const values = Object.entries<Expectation>(expected).map(([key, each]) =>
       each(Reflect.get(value, key), `${place}.${key}`),
     );
-    return first([...slips, ...values]);
+    const idle = options
+      .filter((key) => !keys.includes(key) && (Reflect.get(value, key) ?? null) !== null)
+      .map((key) => `Expected no key \`${key}\` in \`${place}\`, found one: it would have no effect.`);
+    return first([...slips, ...values, ...idle]);
   };
 }
 

@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import {
@@ -5,6 +6,7 @@ import {
   collect,
   diagnose,
   edit,
+  findSource,
   matrix,
   plan,
   planChange,
@@ -43,6 +45,35 @@ describe("A slip in a call from plain JavaScript", () => {
   ])("is a failure that names the key: %s", async (message, verb, request) => {
     const result: unknown = await Reflect.apply(verb, undefined, [request]);
     expect(result).toMatchObject({ ok: false, error: { kind: "usage", message } });
+  });
+});
+
+describe("An option of the command line that the function does not take", () => {
+  it.each([
+    ["strict", "request", planChange, { from: source, change: "change.yaml", strict: true }],
+    ["port", "request", matrix, { source, port: 6443 }],
+    ["tree", "request", matrix, { source, tree: "before" }],
+    ["snapshot", "source", check, { ...source, snapshot: "state" }],
+  ])("is refused: %s", (key, place, verb, request) => {
+    const message = `Expected no key \`${key}\` in \`${place}\`, found one: it would have no effect.`;
+    expect(Reflect.apply(verb, undefined, [request])).toMatchObject({ error: { kind: "usage", message } });
+  });
+});
+
+describe("A source without `tree`", () => {
+  const short = { kind: "fleet", file } as const;
+
+  it("gives the plan file that `null` gives", () => {
+    const change = { change: "change.yaml", text: "version: 1\nchanges:\n  - { hosts: a1, mtu: 1500 }\n" };
+    const [without, withNull] = [short, source].map((from) => planChange({ from, ...change }));
+    const digest = withNull?.ok ? withNull.value.plan?.file?.digest : null;
+    expect(digest).toEqual(expect.any(String));
+    expect(without).toMatchObject({ value: { plan: { file: { digest } } } });
+    expect(plan({ from: short, to: short })).toMatchObject({ value: { file: { from: ".", to: "." } } });
+  });
+
+  it("is found", () => {
+    expect(findSource(dirname(file), { nowMs: 0 })).toMatchObject({ value: { source } });
   });
 });
 

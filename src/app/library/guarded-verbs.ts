@@ -21,25 +21,29 @@ import {
   optional,
   withKeys,
 } from "./expectations.js";
+import { OPTIONS } from "./option-names.js";
 
 const text = ofType("string");
 const flag = optional(nullable(ofType("boolean")));
 const object = ofType("object");
 const textOrNumber = optional(nullable(ofType("string", "number")));
 
-const fleet = withKeys<Omit<FleetSource, "kind">>({
-  file: text,
-  tree: optional(nullable(text)),
-  isInTree: flag,
-  nix: optional(oneOf("auto", "never")),
-  state: optional(object),
-});
-const live = withKeys({ directory: text, fleet });
+const fleet = withKeys<Omit<FleetSource, "kind">>(
+  {
+    file: text,
+    tree: optional(nullable(text)),
+    isInTree: flag,
+    nix: optional(oneOf("auto", "never")),
+    state: optional(object),
+  },
+  OPTIONS.check,
+);
+const live = withKeys({ directory: text, fleet }, OPTIONS.check);
 const source = byKind({
   fleet,
   live,
-  snapshot: withKeys({ directory: text }),
-  open: withKeys({ network: object }),
+  snapshot: withKeys({ directory: text }, OPTIONS.check),
+  open: withKeys({ network: object }, OPTIONS.check),
 });
 const reach = byKind({
   ssh: withKeys({ configFile: nullable(text), acceptsNewHostKeys: flag }),
@@ -61,30 +65,33 @@ const choices = {
 export const check = guard(checkSource, source, "source");
 
 /** Follows one packet there and back, hop by hop, with the kernel rule that decided each hop. */
-export const trace = guard(traceFlow, withKeys<TraceRequest>({ source, from: text, to: text, ...packets }));
+export const trace = guard(
+  traceFlow,
+  withKeys<TraceRequest>({ source, from: text, to: text, ...packets }, OPTIONS.trace),
+);
 
 /** Judges every host of the network to every address owned in it, and to each one asked for. */
 export const matrix = guard(
   judgeMatrix,
-  withKeys<MatrixRequest>({ source, to: optional(listOf(text)), isBrief: flag, ...packets }),
+  withKeys<MatrixRequest>({ source, to: optional(listOf(text)), isBrief: flag, ...packets }, OPTIONS.matrix),
 );
 
 /** Reads a change file and finds the edits of the configuration that it needs; nothing is written. */
 export const edit = guard(
   editFiles,
-  withKeys<EditRequest>({ from: fleet, ...change, live: optional(object), isRulesOnly: flag }),
+  withKeys<EditRequest>({ from: fleet, ...change, live: optional(object), isRulesOnly: flag }, OPTIONS.edit),
 );
 
 /** Reads both networks, checks the target, finds the way with its proof, and makes the plan file. */
 export const plan = guard(
   planEnds,
-  withKeys<PlanRequest>({ from: source, to: source, inputs: optional(object), ...choices }),
+  withKeys<PlanRequest>({ from: source, to: source, inputs: optional(object), ...choices }, OPTIONS.plan),
 );
 
 /** Finds the edits of a change file, and the way to them from the files or from live state; nothing is written. */
 export const planChange = guard(
   planChangeFile,
-  withKeys<PlanChangeRequest>({ from: byKind({ fleet, live }), ...change, ...choices }),
+  withKeys<PlanChangeRequest>({ from: byKind({ fleet, live }), ...change, ...choices }, OPTIONS.plan),
 );
 
 /** Judges a plan file again from nothing but its own text. With a fleet file, its files are compared with that checkout. */
@@ -93,20 +100,19 @@ export const prove = guard(proveFile, text, "path");
 /** Says what output and log lines show to be wrong. It reaches no host. */
 export const diagnose = guard(
   diagnosePastes,
-  withKeys<DiagnoseRequest>({ paths: optional(listOf(text)), text: optional(text) }),
+  withKeys<DiagnoseRequest>({ paths: optional(listOf(text)), text: optional(text) }, OPTIONS.diagnose),
 );
 
 /** Collects the live state of all hosts of a fleet but its devices. Nothing is written, here or on the hosts. */
 export async function collect(request: CollectRequest): ReturnType<typeof collectHosts> {
-  return (
-    findSlip(request, withKeys<CollectRequest>({ fleetPath: text, reach })) ?? (await collectHosts(request))
-  );
+  const expected = withKeys<CollectRequest>({ fleetPath: text, reach }, OPTIONS.collect);
+  return findSlip(request, expected) ?? (await collectHosts(request));
 }
 
 /** Measures the pairs of a network on its hosts, and compares them with the model. */
 export async function verify(request: VerifyRequest): ReturnType<typeof verifyHosts> {
   const keys = { source, reach, hosts: nullable(listOf(text)), hasPorts: flag, hasFullSize: flag };
-  return findSlip(request, withKeys<VerifyRequest>(keys)) ?? (await verifyHosts(request));
+  return findSlip(request, withKeys<VerifyRequest>(keys, OPTIONS.verify)) ?? (await verifyHosts(request));
 }
 
 /** No compiler looks at a call from plain JavaScript, so the first argument is looked at here. */

@@ -32,7 +32,7 @@ export interface Naming {
 export function inputsOf(from: NetworkSource, to: NetworkSource): GivenInputs | null {
   if (from.kind === "fleet" && to.kind === "fleet") {
     const fleets = { fleet: from.file, toFleet: to.file, ownFleets: from.isInTree };
-    return { kind: "files", ...fleets, from: from.tree, to: to.tree };
+    return { kind: "files", ...fleets, from: from.tree ?? null, to: to.tree ?? null };
   }
   if (!("directory" in from && "directory" in to)) return null;
   const fleet = from.kind === "live" ? from.fleet.file : null;

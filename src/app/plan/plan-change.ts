@@ -40,7 +40,7 @@ export function planChange(request: PlanChangeRequest): Result<PlannedChange, Fa
       : ok({ before, after });
   if (!ends.ok) return ends;
   const planned = plan({
-    inputs: { kind: "files", fleet: fleet.file, from: fleet.tree, to: change },
+    inputs: { kind: "files", fleet: fleet.file, from: fleet.tree ?? null, to: change },
     ...choices,
     from: { kind: "open", network: ends.value.before },
     to: { kind: "open", network: ends.value.after },

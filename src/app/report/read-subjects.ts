@@ -146,5 +146,5 @@ function readGates({ folder }: RecordedRun): NonNullable<Subjects["run"]>["gates
 
 function placesOf(source: NetworkSource | undefined): Readonly<Record<string, string | null>> {
   if (source?.kind === "live") return placesOf(source.fleet);
-  return source?.kind === "fleet" ? { fleet: source.file, configuration: source.tree } : {};
+  return source?.kind === "fleet" ? { fleet: source.file, configuration: source.tree ?? null } : {};
 }

@@ -1,0 +1,20 @@
+const NIX = ["nix", "noNix"];
+const SOURCE = ["snapshot", "fleet", "tree", ...NIX];
+const OUTPUT = ["json", "format", "output"];
+const REACH = ["sshConfig", "acceptNewHostKeys", "lab", "out"];
+/** `port` is no option, but what results call the one of `tcp` or `udp`. */
+const PACKETS = ["tcp", "udp", "size", "port"];
+const ENDS = ["fleet", "from", "to", "toFleet", "ownFleets", "change", "snapshot", "toSnapshot"];
+const CHOICES = ["strategy", "helpers", "overrideCheck", "strict", "detailedExitcode"];
+
+/** The options of each verb's command line, as a program would spell them. */
+export const OPTIONS = {
+  check: [...SOURCE, ...OUTPUT],
+  trace: [...SOURCE, ...PACKETS, ...OUTPUT],
+  matrix: [...SOURCE, "to", ...PACKETS, ...OUTPUT],
+  edit: ["fleet", "from", "change", "diff", "rulesOnly", "json", "output", ...NIX],
+  plan: [...ENDS, ...CHOICES, "json", "output", "runbook", "witnessScript"],
+  diagnose: [...SOURCE, ...REACH, "wayOut", ...OUTPUT],
+  collect: ["fleet", ...REACH, "measure", "json"],
+  verify: [...SOURCE, "hosts", "tcp", "noTcp", ...REACH, ...OUTPUT],
+} as const;

@@ -1,0 +1,18 @@
+import { describe, expect, it } from "vitest";
+import { OPTIONS } from "../../src/app/library/option-names.js";
+import { runHere } from "../cli/in-process.js";
+import { ROOT } from "./root.js";
+
+describe("The library", () => {
+  it.each(Object.entries(OPTIONS))(
+    "knows each option of `%s`, so that none is ignored",
+    async (verb, known) => {
+      const { stdout } = await runHere(ROOT, [verb, "--help"]);
+      const keys = [...stdout.matchAll(/(?<=^ {2}(?:-\w, )?--)(?!help)[a-z-]+/gm)].map(([option]) =>
+        option.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase()),
+      );
+      expect(keys).toContain("json");
+      expect(known).toEqual(expect.arrayContaining(keys));
+    },
+  );
+});
