@@ -10,7 +10,21 @@ export interface Destination {
   readonly owners: readonly HostId[];
 }
 
-interface MatrixFlows {
+/** Who is in a matrix, and to whom its flows do not go. */
+export interface MatrixHosts {
+  readonly hosts: readonly HostId[];
+  readonly clusters: readonly {
+    readonly name: string;
+    readonly servers: readonly HostId[];
+    readonly agents: readonly HostId[];
+  }[];
+  /** The hosts of which no address is known, but for those that a cluster gives: no flow says whether they can be reached. */
+  readonly withoutAddress: readonly HostId[];
+  /** The links that get an address which the files do not tell. */
+  readonly leases: readonly { readonly host: HostId; readonly link: string }[];
+}
+
+interface MatrixFlows extends MatrixHosts {
   readonly targets: readonly Destination[];
   readonly flows: Iterable<FlowResult>;
 }
@@ -21,10 +35,12 @@ export function renderTraceJson(flow: FlowResult): string {
 }
 
 /** The matrix as `matrix --json` prints it, one flow a line, in pieces: it may be too long for one string. */
-export function* renderMatrixJson({ targets, flows }: MatrixFlows): Generator<string, void> {
+export function* renderMatrixJson(matrix: MatrixFlows): Generator<string, void> {
+  const { hosts, clusters, withoutAddress, leases, targets, flows } = matrix;
   // Written once for each address: a copy of each flow would take a third longer.
   const written = new Map(targets.map(({ address, ...target }) => [address, JSON.stringify(target)]));
-  yield '{"schemaVersion": 1, "flows": [';
+  const head = JSON.stringify({ hosts, clusters, withoutAddress, leases }).slice(1, -1);
+  yield `{"schemaVersion": 1, ${head}, "flows": [`;
   let separator = "\n";
   for (const flow of flows) {
     yield `${separator}${JSON.stringify(flow).slice(0, -1)},"target":${written.get(flow.to)}}`;

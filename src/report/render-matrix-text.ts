@@ -6,6 +6,7 @@ import { describeVerdict, paintVerdict, verdictSymbol } from "./verdict-text.js"
 /** What there is to show of a matrix. Flows come host by host, each to all targets in their order. */
 export interface MatrixResult {
   readonly hosts: readonly HostId[];
+  readonly withoutAddress: readonly HostId[];
   readonly targets: readonly MatrixTarget[];
   readonly flows: Iterable<FlowResult>;
 }
@@ -34,6 +35,7 @@ export function* renderMatrixText(result: MatrixResult, style: TextStyle = PLAIN
   if (isGrid) yield `\n${renderLegend(style)}`;
   yield renderFailures(tally);
   yield renderFiltered(tally);
+  yield renderWithoutAddress(result);
   yield `\n${renderTotals(tally)}\n`;
 }
 
@@ -144,14 +146,23 @@ function renderFailures({ failures, failed }: Tally): string {
 /** One paragraph for all of them: where rules were not read it is nearly every flow. */
 function renderFiltered({ filtered, filters, reasons }: Tally): string {
   if (filtered.size === 0) return "";
-  const named = [...filters].slice(0, MAX_NAMED).map((host) => `\`${host}\``);
-  const left = filters.size - named.length;
-  const hosts = [...named, ...(left > 0 ? [`${left} more`] : [])].join(", ");
+  const hosts = nameHosts([...filters]);
   const all = [...filtered.values()].reduce((sum, one) => sum + one, 0);
   const parts = VERDICTS.flatMap((verdict) =>
     filtered.has(verdict) ? [`${filtered.get(verdict)} ${verdict}`] : [],
   );
   return `\nNot known: ${all} flows meet packet filters that are not judged (${hosts}). By routing alone: ${parts.join(", ")}.\n${[...reasons].map((reason) => `  ${reason}\n`).join("")}`;
+}
+
+function renderWithoutAddress({ withoutAddress }: MatrixResult): string {
+  if (withoutAddress.length === 0) return "";
+  return `\nNot judged: flows to ${nameHosts(withoutAddress)}, of which no address is known.\n`;
+}
+
+function nameHosts(hosts: readonly HostId[]): string {
+  const named = hosts.slice(0, MAX_NAMED).map((host) => `\`${host}\``);
+  const left = hosts.length - named.length;
+  return [...named, ...(left > 0 ? [`${left} more`] : [])].join(", ");
 }
 
 function renderTotals({ totals }: Tally): string {

@@ -7,18 +7,18 @@ import {
 } from "#dataplane/index.js";
 import type { Network } from "#derive/index.js";
 import { type IPv4, parseIPv4 } from "#ip/index.js";
-import { err, type Failure, type HostId, ok, type Result } from "#model/index.js";
-import type { Destination } from "#report/index.js";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import type { Destination, MatrixHosts } from "#report/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
 import { type AskedPackets, parsePackets } from "../trace/asked-packets.js";
 import { doubtVip } from "../trace/doubt-vip.js";
 import { say } from "../trace/messages.js";
+import { describeHosts } from "./describe-hosts.js";
 import { describeTargets } from "./describe-targets.js";
 
 /** Every host to every address, judged while it is read: a large fleet's matrix fits in no memory. */
-export interface Matrix {
+export interface Matrix extends MatrixHosts {
   readonly network: Network;
-  readonly hosts: readonly HostId[];
   /** Destinations with what they are, and the hosts that own them. */
   readonly targets: readonly Destination[];
   /** Host by host, each to all targets in order, with their hops. */
@@ -48,10 +48,11 @@ export function matrix(request: MatrixRequest): Result<Matrix, Failure> {
   if (!network.ok) return network;
   const { snapshot } = network.value;
   const targets = [...new Set([...ownedAddresses(snapshot.hosts.values()), ...extra])];
+  const described = describeTargets(network.value, targets);
   return ok({
     network: network.value,
-    hosts: [...snapshot.hosts.keys()],
-    targets: describeTargets(network.value, targets),
+    ...describeHosts(network.value, described),
+    targets: described,
     flows: { [Symbol.iterator]: () => judgeAll(network.value, targets, packets.value, request) },
   });
 }
