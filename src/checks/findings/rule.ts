@@ -52,6 +52,8 @@ export interface CheckInput {
   readonly issues: readonly Issue[];
   /** What a cold boot of the configuration gives, where the snapshot is live and the configuration is known. */
   readonly booted: Snapshot | null;
+  /** The network of today, where `snapshot` is the target of a change. */
+  readonly today?: Snapshot;
   /** What worked between the hosts in this state; missing: nothing was measured. */
   readonly measurement?: Measurement;
   /** Every host to every address owned in the snapshot, in large fleets one pair of each kind; computed on first use and then shared. */

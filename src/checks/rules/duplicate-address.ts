@@ -1,6 +1,6 @@
 import { topologyOf } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
-import { type Group, grouped } from "#model/index.js";
+import { type Group, grouped, type Snapshot } from "#model/index.js";
 import { addressesOf, type Placed } from "../facts/topology.js";
 import { listed } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -23,24 +23,25 @@ function check(input: CheckInput): readonly Found[] {
     const isShared = new Set(members.map((member) => member.host.id)).size > 1;
     return isShared ? addressesOf(members).map((placed) => ({ ...placed, domain })) : [];
   });
-  return grouped(heard, ({ address }) => address.ip).flatMap(checkAddress);
+  return grouped(heard, ({ address }) => address.ip).flatMap((placed) => checkAddress(placed, input.today));
 }
 
-function checkAddress(placed: Group<Heard>): readonly Found[] {
+function checkAddress(placed: Group<Heard>, today: Snapshot | undefined): readonly Found[] {
   const [first, ...rest] = placed;
   const other = rest.find((one) => one.host.id !== first.host.id);
   if (other === undefined) return [];
   const isOnOneSegment = grouped(placed, ({ domain }) => domain).some(
     (group) => new Set(group.map((one) => one.host.id)).size > 1,
   );
+  const blamed = [other, ...placed].find((one) => isNew(one, today)) ?? other;
   const ip = formatIPv4(other.address.ip);
   const owners = [...new Set(placed.map((one) => one.host.id))];
   return [
     {
       severity: isOnOneSegment ? "error" : "warning",
       message: `\`${ip}\` is an address of ${listed(owners)}${isOnOneSegment ? " on one segment" : ", on different segments"}.`,
-      host: other.host.id,
-      source: other.address.source,
+      host: blamed.host.id,
+      source: blamed.address.source,
       evidence: placed.map(
         (one) =>
           `\`${one.host.id}\`: \`${ip}/${one.address.length}\` on \`${one.link.name}\`${one.link.mac === null ? "" : `, ${one.link.mac}`}`,
@@ -48,4 +49,8 @@ function checkAddress(placed: Group<Heard>): readonly Found[] {
       wayOut: `Leave \`${ip}\` on one host and give the others an address that is free; then flush the neighbour caches of the segment.`,
     },
   ];
+}
+
+function isNew({ host, address }: Placed, today: Snapshot | undefined): boolean {
+  return today?.hosts.get(host.id)?.addresses.some(({ ip }) => ip === address.ip) !== true;
 }

@@ -15,7 +15,7 @@ export interface CheckedChange {
 
 /** Checks the network to come, and the one that is there where that matters. An error that is there today does not forbid a change that leaves it as it is. */
 export function checkChange(before: Network, after: Network, identity = byWords): CheckedChange {
-  const findings = judgeNetwork(after);
+  const findings = judgeNetwork(after, before);
   const isTodayAsked = before.measurement !== undefined || findings.length > 0;
   const now = isTodayAsked ? judgeNetwork(before) : [];
   const known = new Set(now.map(identity));

@@ -3,11 +3,12 @@ import type { Network } from "#derive/index.js";
 import { buildStraightJudge } from "#planning/index.js";
 
 /** What the rules say of a network, with places that can be opened from here, and with advice that nobody has tried yet. */
-export function judgeNetwork(network: Network): readonly Finding[] {
+export function judgeNetwork(network: Network, before?: Network): readonly Finding[] {
   const { snapshot, fleet, configurations, issues, placeOf, measurement, booted = null } = network;
   const measured = measurement === undefined ? {} : { measurement };
+  const today = before === undefined ? {} : { today: before.snapshot };
   const input = buildCheckInput(
-    { snapshot, fleet, configurations, issues, booted, ...measured },
+    { snapshot, fleet, configurations, issues, booted, ...measured, ...today },
     buildStraightJudge,
   );
   return runChecks(input).map((finding) => ({
