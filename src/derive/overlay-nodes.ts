@@ -66,7 +66,9 @@ export function findOverlayNodes(
     if ("node" in found) nodes.push(found.node);
     if (found.issues.some((issue) => issue.lease !== undefined))
       leased.push({ ...host, unmodelled: [...host.unmodelled, ...found.issues] });
-    issues.push(...found.issues);
+    // What a host seems to lack may stand in the file that could not be read.
+    const isDamaged = configuration?.issues.some(({ severity }) => severity === "error") === true;
+    issues.push(...found.issues.filter(({ severity }) => !isDamaged || severity !== "error"));
   }
   return { nodes, issues, leased };
 }
