@@ -14,15 +14,6 @@ export function planJsonSchema(): JsonSchema {
 
 /** That of `renderNoPlanJson`, as published in schemas/no-plan.schema.json. */
 export function noPlanJsonSchema(): JsonSchema {
-  const finding = z.object({
-    rule: z.string(),
-    severity: z.enum(["error", "warning", "note"]),
-    message: z.string(),
-    host: z.string().nullable(),
-    source: source(),
-    evidence: texts(),
-    wayOut: z.string(),
-  });
   const broken = flow().extend({
     before: z.array(verdict()),
     after: z.array(verdict()),
@@ -49,7 +40,11 @@ export function noPlanJsonSchema(): JsonSchema {
     from: z.string(),
     to: z.string(),
     why: z.string(),
-    findings: z.array(finding).describe("What refuses the target, as `check` has it."),
+    findings: z.array(finding()).describe("What refuses the target, as `check` has it."),
+    otherFindings: z
+      .array(finding().extend({ isNew: z.boolean().describe("The change brings it.") }))
+      .describe("What else `check` says of the target: a new warning may be the cause."),
+    measured: z.array(finding()).describe("Where the network of today was measured, and is not as modelled."),
     flows: z.array(broken).describe("The flows that the target breaks, or of which that is unknown."),
     tried: z.array(tried),
     caveats: planFileSchema.shape.caveats,
@@ -69,7 +64,7 @@ export function editJsonSchema(): JsonSchema {
     hosts: z.array(z.object({ host: z.string(), edits: texts().describe("In words.") })),
     files: z.array(z.object({ path: z.string(), diff: z.string().describe("For `git apply`.") })),
     refusals: z.array(
-      z.object({ host: z.string(), message: z.string(), hint: z.string(), source: source() }),
+      z.object({ host: z.string(), message: z.string(), hint: z.string(), source: source().nullable() }),
     ),
     notes: texts(),
   });
@@ -128,6 +123,22 @@ function publish(schema: z.ZodType, name: string, description: string): JsonSche
   });
 }
 
+function finding(): z.ZodObject {
+  const place = source().extend({
+    path: z.string().describe("`file` without the mark ` (edited)`."),
+    isEdited: z.boolean().describe("Line and column are those of the text with the change."),
+  });
+  return z.object({
+    rule: z.string(),
+    severity: z.enum(["error", "warning", "note"]),
+    message: z.string(),
+    host: z.string().nullable(),
+    source: place.nullable(),
+    evidence: texts(),
+    wayOut: z.string(),
+  });
+}
+
 function witness(): z.ZodObject {
   const hop = z.object({
     host: z.string(),
@@ -162,8 +173,8 @@ function verdict(): z.ZodType {
   return planFileSchema.shape.phases.element.shape.expected.element.shape.after.element;
 }
 
-function source(): z.ZodType {
-  return z.object({ file: z.string(), line: z.int(), column: z.int() }).nullable();
+function source(): z.ZodObject {
+  return z.object({ file: z.string(), line: z.int(), column: z.int() });
 }
 
 function texts(): z.ZodType {

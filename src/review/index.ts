@@ -7,7 +7,7 @@
  */
 
 export { type CheckedChange, checkChange } from "./advice/checked-change.js";
-export { findFreeingInvariants } from "./advice/free-flows.js";
+export { type Freeing, findFreeingInvariants } from "./advice/free-flows.js";
 export { judgeNetwork } from "./advice/judge-network.js";
 export { findRewiredSwitch } from "./advice/open-vswitch.js";
 export { findLostPodNetwork } from "./advice/pod-network.js";

@@ -104,6 +104,68 @@ describe("The JSON of plans", () => {
   });
 });
 
+describe("The JSON of a refusal", () => {
+  async function refusal(change: string): Promise<unknown> {
+    writeFileSync(join(folder, "refused.yaml"), `version: 1\nchanges:\n  - ${change}\n`);
+    const { stdout } = await run(...PLAN, "--change", "refused.yaml", "--json");
+    return schema("no-plan").parse(JSON.parse(stdout));
+  }
+
+  it.each([
+    ["n1", "10.30.0.2"],
+    ["n2", "10.30.0.1"],
+  ])("places a duplicate address at %s, which newly has it, by a path", async (host, address) => {
+    const path = `now/${host}/lan.network`;
+    const source = { file: `${path} (edited)`, path, isEdited: true, line: 4, column: expect.any(Number) };
+    expect(await refusal(`{ renumber: { ${host}: ${address} } }`)).toMatchObject({
+      findings: expect.arrayContaining([
+        expect.objectContaining({ rule: "duplicate-address", host, source }),
+      ]),
+    });
+  });
+
+  it("has the warning that is the cause, and each flow that its way out frees", async () => {
+    const nodes = ["n1", "n2", "n3"];
+    const hosts = nodes.map(
+      (id) => `${id}: { role: node, os: ubuntu, configuration: [{ networkd: ${id}.network }] }`,
+    );
+    const ports = nodes.map((id) => `{ host: ${id}, link: eno1 }`);
+    const network = (last: number): string =>
+      `[Match]\nName=eno1\n[Network]\nAddress=10.30.0.${last}/24\nGateway=10.30.0.254\n`;
+    writeFiles(join(folder, "three"), {
+      "pointsman.yaml": `version: 1\nname: shop\nhosts: { ${hosts.join(", ")} }\nsegments: { lan: { ports: [${ports.join(", ")}] } }\nclusters: { shop: { servers: [n1, n2, n3] } }\n`,
+      ...Object.fromEntries(nodes.map((id, index) => [`${id}.network`, network(index + 1)])),
+      "mtu.yaml": "version: 1\nchanges:\n  - { hosts: n1, mtu: 1400 }\n",
+    });
+    const { stdout } = await run(
+      "plan",
+      "--fleet",
+      "three/pointsman.yaml",
+      "--change",
+      "three/mtu.yaml",
+      "--json",
+    );
+    const { flows, wayOut, otherFindings } = JSON.parse(stdout);
+    expect(otherFindings).toContainEqual(expect.objectContaining({ rule: "mtu-differs", isNew: true }));
+    expect(otherFindings).toContainEqual(expect.objectContaining({ rule: "next-hop-unowned", isNew: false }));
+    expect(flows).toMatchObject([{ from: "n2" }, { from: "n2" }, { from: "n3" }, { from: "n3" }]);
+    expect(wayOut.match(/expect: free/g)).toHaveLength(4);
+  });
+});
+
+describe("A check of a node with a damaged file", () => {
+  it("does not say that the node lacks what that file may give", async () => {
+    writeFiles(folder, {
+      "damaged/pointsman.yaml": `${FLEET.replace("networkd: n1/lan.network", "netplan: n1.yaml")}clusters:\n  shop: { servers: [n1, n2] }\n`,
+      "damaged/n1.yaml": "network: [\n",
+      ...tree("damaged", ""),
+    });
+    const { stdout } = await run("check", "--fleet", "damaged/pointsman.yaml");
+    expect(stdout).toContain("unreadable-input on n1");
+    expect(stdout.match(/Expected a default route on `n\d`/g)).toEqual(["Expected a default route on `n2`"]);
+  });
+});
+
 describe("A report on a plan", () => {
   const report = (name: string): Promise<Answer> =>
     run("report", "--plan", "plan.json", "--fleet", "pointsman.yaml", "--tree", name);
@@ -135,6 +197,23 @@ describe("A report on a plan", () => {
 });
 
 describe("The JSON of a matrix", () => {
+  it("names the hosts, and like the text those to which no flow goes", async () => {
+    writeFileSync(
+      join(folder, "members.yaml"),
+      `${FLEET}clusters:\n  shop: { servers: [n2], agents: [n1] }\n`,
+    );
+    const words = ["matrix", "--fleet", "members.yaml", "--tree", "leased"];
+    expect(schema("matrix").parse(JSON.parse((await run(...words, "--json")).stdout))).toMatchObject({
+      hosts: ["n1", "n2"],
+      clusters: [{ name: "shop", servers: ["n2"], agents: ["n1"] }],
+      withoutAddress: ["n1"],
+      leases: [{ host: "n1", link: "eno1" }],
+    });
+    expect((await run(...words)).stdout).toContain(
+      "Not judged: flows to `n1`, of which no address is known.",
+    );
+  });
+
   it("says what each destination is, and who has it", async () => {
     const cluster = "clusters:\n  shop: { servers: [n1], vip: 10.30.0.100 }\n";
     writeFileSync(join(folder, "cluster.yaml"), `${FLEET}${cluster}`);

@@ -151,7 +151,7 @@ async function printNoPlan(options: PlanOptions, result: PlanResult, context: Co
   const none = { ...noPlan(options, result), ...(guide === null ? {} : { guide }) };
   if (guide !== null && options.runbook !== undefined)
     await context.print([renderGuideRunbook(guide)], options.runbook);
-  if (options.json === true) return await context.print([renderNoPlanJson(none)], null);
+  if (options.json === true) return await context.print([renderNoPlanJson(none, result.checked)], null);
   const style = context.styleFor(null);
   const { findings: ofTarget, measured } = result.checked;
   const hasFindings = none.findings.length === 0 && ofTarget.length + measured.length > 0;

@@ -27,6 +27,7 @@ import {
   type CheckedChange,
   checkChange,
   compareEnds,
+  type Freeing,
   findFreeingInvariants,
   findLostPodNetwork,
   findMeasuredCaveats,
@@ -105,10 +106,14 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
     ...stepCaveats(outcome, intent, files),
   ];
   const hops = findUnownedHops(outcome, checked);
+  const freeing = hops.length > 0 ? null : freeBroken(outcome, before, after, search);
   const result = {
-    outcome: outcome.kind === "refused" ? { ...outcome, findings: [...outcome.findings, ...hops] } : outcome,
+    outcome:
+      outcome.kind === "refused"
+        ? { ...outcome, findings: [...outcome.findings, ...hops], broken: freeing?.flows ?? outcome.broken }
+        : outcome,
     ...{ checked, assumptions, caveats, badState, before, after },
-    wayOut: hops.length > 0 ? null : freeBroken(outcome, before, after, search),
+    wayOut: freeing?.lines ?? null,
   };
   return { ...result, file: fileOf(request, result, { files, naming }) };
 }
@@ -210,7 +215,7 @@ function freeBroken(
   before: Network,
   after: Network,
   planAgain: (invariants: PlanIntent["invariants"]) => PlanOutcome,
-): string | null {
+): Freeing | null {
   if (before.snapshot.hosts.size > MAX_ADVISED_HOSTS) return null;
   const isMeasured = outcome.kind === "unknown" && before.measurement !== undefined;
   const broken = outcome.kind === "refused" ? outcome.broken : isMeasured ? outcome.flows : [];

@@ -25,6 +25,12 @@ import {
 /** Plans the same change with another intent. */
 export type PlanAgain = (invariants: readonly Invariant[]) => PlanOutcome;
 
+/** Lines for the fleet file with which there is a plan, and all broken flows for which they were written. */
+export interface Freeing {
+  readonly lines: string;
+  readonly flows: readonly BrokenFlow[];
+}
+
 /** Flows are judged by kinds: one that is freed may bring forth the next one of its kind. */
 const MAX_ROUNDS = 8;
 /** From here on the networks of the lost addresses are freed and no longer one address after the other. */
@@ -39,7 +45,7 @@ export function findFreeingInvariants(
   { invariants }: Pick<PlanIntent, "invariants">,
   planAgain: PlanAgain,
   before: Snapshot,
-): string | null {
+): Freeing | null {
   const stated = new Set(invariants.map(({ why }) => why));
   let lost: readonly BrokenFlow[] = broken;
   for (let round = 1; round <= MAX_ROUNDS; round++) {
@@ -49,7 +55,7 @@ export function findFreeingInvariants(
       explainSample(each, lost, before),
     );
     const outcome = planAgain([...freeing, ...invariants]);
-    if (outcome.kind === "proved") return asLines(freeing);
+    if (outcome.kind === "proved") return { lines: asLines(freeing), flows: lost };
     if (outcome.kind !== "refused" || outcome.broken.length === 0) return null;
     lost = [...lost, ...outcome.broken];
   }
