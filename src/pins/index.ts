@@ -6,4 +6,5 @@
  * Law: a pin is named and never changed; where nobody looked, the plan says so.
  */
 export { findPinCaveats, type Looks } from "./find-pin-caveats.js";
+export { findStalePins } from "./find-stale-pins.js";
 export { lookInTree } from "./look-in-tree.js";

@@ -12,6 +12,8 @@ export interface RuleDifference {
   readonly count: number;
   /** The files differ; else what two states hold. */
   readonly isOfFiles: boolean;
+  /** A rule that gave packets another source, and that goes without one in its place. */
+  readonly lostTranslation: Pick<Entry, "text" | "source"> | null;
 }
 
 interface Entry {
@@ -77,5 +79,11 @@ function compare(
     added[0] ?? gone[0] ?? young.find(({ key }, index) => key !== old[index]?.key) ?? old[young.length];
   if (first === undefined) return null;
   const kind = added.length > 0 ? "new" : gone.length > 0 ? "gone" : "moved";
-  return { kind, text: first.text, source: first.source, count: Math.max(1, added.length, gone.length) };
+  const lostTranslation = added.some(translatesSource) ? null : (gone.find(translatesSource) ?? null);
+  const count = Math.max(1, added.length, gone.length);
+  return { kind, text: first.text, source: first.source, count, lostTranslation };
+}
+
+function translatesSource({ text }: Entry): boolean {
+  return /-j (?:MASQUERADE|SNAT)\b| (?:masquerade|snat)(?: |$)/.test(text);
 }

@@ -7,7 +7,7 @@
  */
 
 export { editRules, nameUnedited } from "./edit-rules.js";
-export { judgeRules } from "./judge-rules.js";
+export { findRuleFaults, judgeRules } from "./judge-rules.js";
 export { findRenumbering, type Move } from "./moves.js";
 export { type RuleFiles, readersOf } from "./rule-files.js";
 export { findRuledHosts } from "./with-rules.js";

@@ -95,9 +95,20 @@ describe("A plan that needs other rules", () => {
 describe("Rules that differ", () => {
   const closing = withIfupdown(["iptables -A FORWARD -s 10.0.0.3 -j DROP"]);
 
-  it("are not nothing to do", async () => {
+  it("are not put in force where masquerading ends", async () => {
+    const { stdout } = await between(
+      withOpenwrt(ZONES),
+      withOpenwrt(ZONES.replace("masq '1'", "masq '0'")),
+      TREES,
+    );
+    expect(stdout).toContain("masquerading ends on `r`: `srcnat_wan -j MASQUERADE` is gone");
+    expect(stdout).not.toContain("fw4 reload");
+  });
+
+  it("are refused for what they drop, although nothing else differs", async () => {
     const { code, stdout } = await between(withIfupdown([]), closing, TREES);
     expect(code).toBe(3);
+    expect(stdout).toMatch(/^Refused: /);
     expect(stdout).toContain(
       "new/etc/network/interfaces:4: the rules of `r` differ in the target: `FORWARD -s 10.0.0.3 -j DROP` is new.",
     );
@@ -133,8 +144,32 @@ describe("Rules that differ", () => {
     const { code, stdout } = await between(before, after, `${TREES} --override-check`);
     expect(code).toBe(0);
     expect(stdout).toContain("and does not try them: they come into force with the next boot");
-    expect(stdout).toContain("these flows are dropped or unknown: `b` to `10.9.0.2`");
+    expect(stdout).toContain("these flows are dropped: `b` to `10.9.0.2`");
   });
+});
+
+describe("`--strict`", () => {
+  const forwarding = (to: string): Files =>
+    withIfupdown([`iptables -t nat -A PREROUTING -p tcp --dport 443 -j DNAT --to-destination ${to}`]);
+  const exporting = (...clients: readonly string[]): Files => ({
+    ...withIfupdown([]),
+    "etc/exports": `/srv ${clients.map((client) => `${client}(rw)`).join(" ")}\n`,
+  });
+
+  it.each([
+    ["rule", forwarding("10.0.0.2"), forwarding("10.0.0.7"), "new/etc/network/interfaces:4: "],
+    ["pin", exporting("10.0.0.2"), exporting("10.0.0.2", "10.0.0.7"), "new/etc/exports:1` has `10.0.0.2`"],
+  ])(
+    "refuses a %s that names an address which goes, until the target mends it",
+    async (_, old, mended, place) => {
+      const line = `${TREES} --strict`;
+      expect(await between(old, { ...old, ...MOVED }, line)).toMatchObject({
+        code: 3,
+        stderr: expect.stringContaining(place),
+      });
+      expect((await between(old, { ...mended, ...MOVED }, line)).code).toBe(0);
+    },
+  );
 });
 
 describe("Between snapshots", () => {

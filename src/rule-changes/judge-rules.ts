@@ -7,7 +7,7 @@ import { findRuleDifferences, type RuleDifference } from "./differences.js";
 import { findLostEchoes, findLostFlows, MAX_COMPARED_HOSTS } from "./lost-flows.js";
 import { say } from "./messages.js";
 import { findRenumbering } from "./moves.js";
-import { findFollowers, findPins } from "./pins.js";
+import { findFollowers, findPins, namesNobody } from "./pins.js";
 import { findRuledHosts, withRulesOf } from "./with-rules.js";
 
 /** A change, with what came of planning it under the rules of today. */
@@ -38,18 +38,42 @@ export function judgeRules(change: PlannedChange): {
   };
 }
 
+/** What the rules of the target are known to get wrong although no judged flow shows it, a sentence for each. */
+export function findRuleFaults(before: Network, after: Network): readonly string[] {
+  const differences = findRuleDifferences(before, after);
+  const target = buildLoad({ before, after }, differences)(after, after);
+  const renumbering = findRenumbering(before.snapshot, after.snapshot);
+  const stale = [...target.snapshot.hosts.values()].flatMap((host) =>
+    findPins(host, renumbering)
+      .filter((pin) => namesNobody(pin, renumbering))
+      .map((pin) => ({ ...pin, host: host.id })),
+  );
+  return [
+    ...byHosts(stale, ({ rule }) => `${rule.within} ${rule.text}`).map(([ids, pin]) =>
+      say.stale(ids, pin, after.placeOf(pin.rule.source)),
+    ),
+    ...nameUntranslated(differences),
+  ];
+}
+
 /** The checks of a live target see the rules of today, and so nothing of what the new files will close. */
-function reconsider({ before, after, outcome, overridesChecks }: PlannedChange, load: Load): PlanOutcome {
-  if (outcome.kind === "nothing-to-do") return { kind: "unknown", why: say.onlyRules, flows: [], tried: [] };
-  if (outcome.kind !== "proved" || overridesChecks) return outcome;
+function reconsider(change: PlannedChange, load: Load): PlanOutcome {
+  const { outcome, overridesChecks } = change;
+  if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do") return outcome;
+  const refusal = overridesChecks ? null : findRefusal(change, load);
+  if (refusal !== null) return refusal;
+  return outcome.kind === "proved" ? outcome : { kind: "unknown", why: say.onlyRules, flows: [], tried: [] };
+}
+
+function findRefusal({ before, after }: PlannedChange, load: Load): PlanOutcome | null {
   const loaded = ({ configurations }: Network): Network =>
     withRulesOf(after, configurations, findRuledHosts(before, after));
   const closes = findNewlyClosed(loaded(before), loaded(after)).length > 0;
   if (closes) return { kind: "refused", why: say.closesPort, findings: [], broken: [] };
-  if (before.snapshot.hosts.size > MAX_COMPARED_HOSTS) return outcome;
+  if (before.snapshot.hosts.size > MAX_COMPARED_HOSTS) return null;
   const lost = findLostEchoes(load(after, before), load(after, after), planIntent(before, after).invariants);
   const broken = lost.filter((flow) => !flow.after.includes("unknown"));
-  return broken.length === 0 ? outcome : { kind: "refused", why: say.dropsFlows, findings: [], broken };
+  return broken.length === 0 ? null : { kind: "refused", why: say.dropsFlows, findings: [], broken };
 }
 
 const MAX_PINS = 40;
@@ -73,7 +97,10 @@ function namePins(before: Network, after: Network): readonly string[] {
 /** Gives a network the rules of one end; `files` in the place of that end's own. */
 type Load = (network: Network, end: Network, files?: Network["configurations"]) => Network;
 
-function buildLoad({ before, after }: PlannedChange, differences: readonly RuleDifference[]): Load {
+function buildLoad(
+  { before, after }: Pick<PlannedChange, "before" | "after">,
+  differences: readonly RuleDifference[],
+): Load {
   const isOfFiles = differences.some((each) => each.isOfFiles);
   return (network, end, files = end.configurations) =>
     isOfFiles
@@ -90,16 +117,24 @@ function advise(change: PlannedChange, differences: readonly RuleDifference[]): 
   if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do")
     return [isSmall ? tryFirst(change, load, how) : say.notInForce];
   const lost = isSmall ? findLostFlows(load(after, before), load(after, after)) : null;
-  const effect = lost === null ? [say.notCompared] : lost.length > 0 ? [say.lost(lost)] : [];
+  const effect = [...(lost === null ? [say.notCompared] : say.lost(lost)), ...nameUntranslated(differences)];
   if (outcome.kind === "nothing-to-do") return effect.length > 0 ? effect : [say.byHand(how)];
   const first = after.rulesFirst === undefined ? [] : [say.betterFirst];
   return [[say.notInForce, ...(isOfFiles ? [say.written(how)] : []), ...first].join(" "), ...effect];
 }
 
+function nameUntranslated(differences: readonly RuleDifference[]): readonly string[] {
+  const lost = differences.flatMap(({ host, lostTranslation: rule }) =>
+    rule === null ? [] : [{ host, ...rule }],
+  );
+  return byHosts(lost, ({ text }) => text).map((group) => say.untranslated(...group));
+}
+
 /** Live rules cannot be edited here, so those of the files stand in; that says something only where the old files stand in the way too. */
 function tryFirst({ before, after, hasPlan }: PlannedChange, load: Load, how: string): string {
   const [old, start] = [load(before, before), load(before, after, after.rulesFirst)];
-  const lost = findLostFlows(old, start);
+  const { dropped, unknown } = findLostFlows(old, start);
+  const lost = [...dropped, ...unknown];
   if (lost.length > 0) return say.notFirst(lost);
   const helps =
     hasPlan(start, load(after, after)) && (before.booted === undefined || !hasPlan(old, load(after, before)));

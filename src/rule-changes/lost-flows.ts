@@ -8,13 +8,23 @@ import { findNewlyClosed } from "./closed-ports.js";
 /** Every pair is walked. */
 export const MAX_COMPARED_HOSTS = 128;
 
-/** The echoes and ports of clusters that pass in one network and are not known to in the same with other rules, in words. */
-export function findLostFlows(own: Network, other: Network): readonly string[] {
-  const echoes = findLostEchoes(own, other, []).map(({ from, to }) => `\`${from}\` to \`${to}\``);
+/** Flows in words: those that rules are known to drop, and those of which nobody knows. */
+export interface LostFlows {
+  readonly dropped: readonly string[];
+  readonly unknown: readonly string[];
+}
+
+/** The echoes and ports of clusters that pass in one network and are not known to in the same with other rules. */
+export function findLostFlows(own: Network, other: Network): LostFlows {
+  const lost = findLostEchoes(own, other, []);
+  const echoes = (isUnknown: boolean): readonly string[] =>
+    lost
+      .filter(({ after }) => after.includes("unknown") === isUnknown)
+      .map(({ from, to }) => `\`${from}\` to \`${to}\``);
   const ports = findNewlyClosed(own, other).map(
     ({ from, to, port }) => `\`${from}\` to ${port.protocol.toUpperCase()} ${port.number} of \`${to}\``,
   );
-  return [...ports, ...echoes];
+  return { dropped: [...ports, ...echoes(false)], unknown: echoes(true) };
 }
 
 /** The echoes among them that no invariant lets end, each with its rule. */

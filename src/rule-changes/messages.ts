@@ -3,6 +3,7 @@ import type { HostId, OperatingSystem, Source } from "#model/index.js";
 import { few } from "#review/index.js";
 import type { ClosedPort } from "./closed-ports.js";
 import type { RuleDifference } from "./differences.js";
+import type { LostFlows } from "./lost-flows.js";
 import type { Move } from "./moves.js";
 import type { Pin } from "./pins.js";
 
@@ -26,8 +27,19 @@ export const say = {
   notInForce: "No step puts other rules in force: the proof is for the rules of today.",
   written: (how: string): string =>
     `\`apply\` writes the files with the new rules, except those of Proxmox VE's firewall, and does not try them: they come into force with the next boot, or by ${how}.`,
-  lost: (flows: readonly string[]): string =>
-    `Once the new rules are in force, these flows are dropped or unknown: ${few(flows)}.`,
+  lost: ({ dropped, unknown }: LostFlows): readonly string[] => [
+    ...(dropped.length === 0
+      ? []
+      : [`Once the new rules are in force, these flows are dropped: ${few(dropped)}.`]),
+    ...(unknown.length === 0 ? [] : [`What the new rules do to these flows is unknown: ${few(unknown)}.`]),
+  ],
+  untranslated: (
+    hosts: readonly HostId[],
+    { text, source }: Pick<RuleDifference, "text" | "source">,
+  ): string =>
+    `${place(source)}: masquerading ends on ${names(hosts)}: \`${text}\` is gone, and no rule takes its place. Packets keep their own source there, so the internet answers none from a private address, unless the next router translates it and has a route back.`,
+  stale: (hosts: readonly HostId[], { rule, open }: Pin, source: Source): string =>
+    `${place(source)}: \`${rule.text}\` on ${names(hosts)} still names ${few([...new Set(open)].map(moved))}, which the change takes away. Correct or remove the rule.`,
   notCompared: "What the new rules do to flows is not judged in a fleet of this size.",
   betterFirst: `What the edited rules admit for the new addresses may be shut out until then. To have it from the start, put them in force first (${FIRST}), ${AGAIN}.`,
   onlyRules:
@@ -37,7 +49,8 @@ export const say = {
   closesPort:
     "The rules of the new files close a port that the cluster needs, from their next reload or boot on.",
   noneFirst: "No rule has to be edited before this change; its other edits are left out here.",
-  byHand: (how: string): string => `Put them in force by ${how}.`,
+  byHand: (how: string): string =>
+    `The new rules drop no echo and no connection of a cluster that works today; other ports and the way out of the fleet are not judged. If they are right, put them in force by ${how}.`,
   first: (how: string, isEdited: boolean): string =>
     `The new rules have to be in force first, and no step of a plan does that. Bring them to the hosts without the rest of the change${isEdited ? ` (${FIRST})` : ""}, put them in force by ${how}, ${AGAIN}. Pointsman tried the new rules and found a plan with them.`,
   notEnough: "Pointsman also tried loading the new rules first, and found no plan.",

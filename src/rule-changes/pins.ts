@@ -28,6 +28,13 @@ export function findPins(host: Host, renumbering: Renumbering): readonly Pin[] {
   });
 }
 
+/** Whether no host is left in what a rule names. A network that one host leaves may be meant for the others. */
+export function namesNobody({ rule, open }: Pin, { held }: Renumbering): boolean {
+  return rule.named
+    .flat()
+    .some((span) => open.some(({ from }) => holds([span], from)) && !held.some((ip) => holds([span], ip)));
+}
+
 /** The software on these hosts whose own rules name such an address. */
 export function findFollowers(hosts: readonly Host[], renumbering: Renumbering): readonly string[] {
   const names = (host: Host, owner: string): boolean => {

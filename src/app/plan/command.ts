@@ -1,10 +1,9 @@
 import { resolve } from "node:path";
 import { type Command, Option } from "commander";
 import type { Finding } from "#checks/index.js";
-import { type PlanFile, renderPlanFile } from "#plan-file/index.js";
+import { renderPlanFile } from "#plan-file/index.js";
 import {
   describeFinding,
-  isClusterJudged,
   type NoPlanView,
   renderGuideRunbook,
   renderNoPlanJson,
@@ -26,6 +25,7 @@ import {
 } from "#terminal/index.js";
 import { buildRunbook } from "./build-runbook.js";
 import { type ChangeOptions, printChange, readChange } from "./change-option.js";
+import { findDoubts } from "./find-doubts.js";
 import { plan } from "./plan.js";
 import { findStart, readEnds } from "./plan-ends.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
@@ -83,7 +83,10 @@ export function registerPlan(program: Command, context: CommandContext): void {
       "if there is no plan, write a script that shows why in network namespaces",
     )
     .option("--override-check", "plan although a check refuses the target")
-    .option("--strict", "exit with 3 also for a new warning, or an unknown effect on the cluster")
+    .option(
+      "--strict",
+      "exit with 3 also for a new warning, a stale address, or an unknown effect on the cluster",
+    )
     .option("--detailed-exitcode", "exit with 2 when the plan has changes")
     .addHelpText("after", EXAMPLES)
     .action((options: PlanOptions) => runPlan(options, context));
@@ -115,7 +118,7 @@ async function runPlan(given: PlanOptions, context: CommandContext): Promise<voi
     context.exitWith(EXIT.refused);
     return;
   }
-  chooseExitCode(result.file, options, context);
+  chooseExitCode(result, options, context);
   await writeWitnessScript(options, result, context);
   const file = options.output === undefined && options.json !== true ? "" : renderPlanFile(result.file);
   if (options.output !== undefined) await context.print([file], options.output);
@@ -131,18 +134,13 @@ async function runPlan(given: PlanOptions, context: CommandContext): Promise<voi
   }
 }
 
-function chooseExitCode(file: PlanFile, options: PlanOptions, context: CommandContext): void {
-  const doubt = options.strict === true ? findDoubt(file) : null;
-  if (doubt !== null) {
-    context.note(`Refused by \`--strict\`: ${doubt}.\n\n`);
+function chooseExitCode(result: PlanResult, options: PlanOptions, context: CommandContext): void {
+  const doubts = options.strict === true ? findDoubts(result) : [];
+  if (doubts.length > 0) {
+    context.note(`${doubts.map((doubt) => `Refused by \`--strict\`: ${doubt}\n`).join("")}\n`);
     context.exitWith(EXIT.refused);
-  } else if (options.detailedExitcode === true && file.result === "proved") context.exitWith(EXIT.hasChanges);
-}
-
-function findDoubt(file: PlanFile): string | null {
-  if (!isClusterJudged(file)) return "what becomes of the cluster is unknown";
-  const warning = file.findings?.find(({ severity }) => severity !== "note");
-  return warning === undefined ? null : `the change brings the ${warning.severity} \`${warning.rule}\``;
+  } else if (options.detailedExitcode === true && result.outcome.kind === "proved")
+    context.exitWith(EXIT.hasChanges);
 }
 
 /** Why there is no plan. What else the checks have to say of the target stands below: it may be the reason. */
