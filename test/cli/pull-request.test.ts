@@ -124,6 +124,17 @@ describe("A plan for a pull request", () => {
     });
   });
 
+  it.each([
+    ["a link that the host does not have", /Name=.*/, "Name=eth9", "black-hole"],
+    ["an MTU", /$/, "[Link]\nMTUBytes=9000\n", "mtu-differs"],
+  ])("points at the file with %s", async (_, old, young, rule) => {
+    const path = join(folder, "s2", "10-lan.network");
+    writeFileSync(path, readFileSync(path, "utf8").replace(old, young));
+    const { stdout } = await runHere(folder, ["check"]);
+    const files = stdout.match(new RegExp(`^[^:\\s]+(?=:\\S+ \\w+: ${rule} )`, "gm"));
+    expect(new Set(files)).toEqual(new Set(["s2/10-lan.network"]));
+  });
+
   it("points at the line of a gateway that nobody has, also for packets in a tunnel", async () => {
     replace("s2/10-lan.network", "10.10.0.12/24", "10.10.0.12/32");
     replace("s2/10-lan.network", "Gateway=10.10.0.1", "[Route]\nGateway=10.10.0.254\nGatewayOnLink=yes");

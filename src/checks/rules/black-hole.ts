@@ -1,6 +1,15 @@
-import { describeRoute } from "#dataplane/index.js";
-import { formatIPv4 } from "#ip/index.js";
-import { type Group, grouped, type Route } from "#model/index.js";
+import { describeRoute, topologyOf } from "#dataplane/index.js";
+import { formatIPv4, parseIPv4 } from "#ip/index.js";
+import {
+  type Address,
+  type Group,
+  grouped,
+  type Host,
+  type HostId,
+  type LinkName,
+  type Route,
+  type Source,
+} from "#model/index.js";
 import { type FailedFlow, failedFlows, flowLine, severityOfLoss, unicastRoute } from "../facts/flow-cause.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -43,17 +52,41 @@ function describe(input: CheckInput, failed: Group<FailedFlow>): Found {
   const place = drop.link === null ? `on \`${drop.host}\`` : `on \`${drop.link}\` of \`${drop.host}\``;
   const count = failed.length === 1 ? "" : `; this affects ${failed.length} flows`;
   const may = flow.verdicts.includes("delivered") ? "may end" : "ends";
+  const dead = findDeadLink(input, worst);
+  const source = dead?.source ?? routeToSilent(input, worst)?.source ?? here?.source ?? route.source;
   return {
     severity: drop.filter === undefined ? severityOfLoss(failed) : "warning",
     message: `The ${isReply ? "reply to a packet" : "packet"} from \`${flow.from}\` to \`${flow.to}\` ${may} ${place}: ${drop.why}${count}.`,
     host: drop.host,
-    source: drop.filter?.source ?? routeToSilent(input, worst)?.source ?? here?.source ?? route.source,
+    source: drop.filter?.source ?? source,
     evidence: [
       `\`${flow.from}\` sends by \`${describeRoute(route)}\``,
       ...fewLines(failed.map((one) => flowLine(input, one.flow))),
     ],
-    wayOut: wayOut(worst, isReply),
+    wayOut: wayOut(worst, isReply, dead),
   };
+}
+
+/** A link that is down or has no carrier, with the line that gives it an address. */
+interface DeadLink {
+  readonly host: HostId;
+  readonly link: LinkName;
+  readonly source: Source;
+}
+
+/** The link by which the packet should leave, or the one that has the address which nobody answers for, if it is dead. */
+function findDeadLink({ snapshot }: CheckInput, { drop }: FailedFlow): DeadLink | undefined {
+  const deadOn = ({ id, links, addresses }: Host, isMeant: (address: Address) => boolean): DeadLink[] =>
+    addresses.filter(isMeant).flatMap(({ link, source }) => {
+      const isDead = links.some(({ name, isUp, hasCarrier }) => name === link && !(isUp && hasCarrier));
+      return isDead && source !== null ? [{ host: id, link, source }] : [];
+    });
+  const [own, asked] = [snapshot.hosts.get(drop.host), parseIPv4(drop.unanswered ?? "")];
+  const owners = asked === null ? [] : topologyOf(snapshot).ownersOf(asked);
+  return [
+    ...(own === undefined ? [] : deadOn(own, ({ link }) => link === drop.link)),
+    ...owners.flatMap((owner) => deadOn(owner, ({ ip }) => ip === asked)),
+  ][0];
 }
 
 /** The route whose next hop does not answer. For a packet in a tunnel, or a reply, it is not the route to the flow's address. */
@@ -68,10 +101,12 @@ function routeToSilent(input: CheckInput, { drop, to }: FailedFlow): Route | und
 }
 
 /** None of these names a change: which one is right hangs on what was meant, and it is tried by `plan`. */
-function wayOut({ flow, drop }: FailedFlow, isReply: boolean): string {
+function wayOut({ flow, drop }: FailedFlow, isReply: boolean, dead: DeadLink | undefined): string {
   const trace = `\`pointsman trace ${flow.from} ${flow.to}\` shows each hop, and \`pointsman plan\` tries what you want to change`;
   if (drop.filter !== undefined)
     return `Check whether ${drop.rule} should drop it, or whether the route should use another host; ${trace}.`;
+  if (dead !== undefined)
+    return `Check whether \`${dead.link}\` is the right link of \`${dead.host}\`: it is down or has no cable; ${trace}.`;
   if (drop.rule === "no route")
     return `Check whether \`${drop.host}\` should have a route ${isReply ? "back" : "there"}, or whether the packet should take another path; ${trace}.`;
   if (drop.rule === "no neighbour")

@@ -1,5 +1,6 @@
 import { type Member, topologyOf } from "#dataplane/index.js";
 import { formatSource, type Group, grouped, type HostId } from "#model/index.js";
+import { sourceOfMtu } from "../facts/mtu-source.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -16,20 +17,26 @@ function check(input: CheckInput): readonly Found[] {
   const stated = new Set(
     input.fleet?.hosts.flatMap(({ id, device }) => (device?.isStatedByChange ? [id] : [])),
   );
-  const differing = topologyOf(input.snapshot).domains.flatMap((members) => checkDomain(members, stated));
+  const differing = topologyOf(input.snapshot).domains.flatMap((members) =>
+    checkDomain(input, members, stated),
+  );
   return [...differing, ...checkSegments(input)];
 }
 
 /** `stated`: routers of a change file, which says nothing of their MTU. */
-function checkDomain(members: readonly Member[], stated: ReadonlySet<HostId>): readonly Found[] {
+function checkDomain(
+  input: CheckInput,
+  members: readonly Member[],
+  stated: ReadonlySet<HostId>,
+): readonly Found[] {
   const byMtu = grouped(members, ({ link }) => link.mtu);
   const [usual, ...others] = [...byMtu].sort((a, b) => b.length - a.length || a[0].link.mtu - b[0].link.mtu);
   return usual === undefined
     ? []
-    : others.flat().map((odd) => describeOdd(odd, usual, stated.has(odd.host.id)));
+    : others.flat().map((odd) => describeOdd(input, odd, usual, stated.has(odd.host.id)));
 }
 
-function describeOdd(odd: Member, usual: Group<Member>, isGuessed: boolean): Found {
+function describeOdd(input: CheckInput, odd: Member, usual: Group<Member>, isGuessed: boolean): Found {
   const { host, link } = odd;
   const has = isGuessed ? `is taken to have MTU ${link.mtu}, since nothing states it` : `has MTU ${link.mtu}`;
   const count = usual.length === 1 ? "one neighbour has" : `${usual.length} neighbours have`;
@@ -37,7 +44,7 @@ function describeOdd(odd: Member, usual: Group<Member>, isGuessed: boolean): Fou
     severity: "warning",
     message: `\`${link.name}\` of \`${host.id}\` ${has}, while ${count} ${usual[0].link.mtu} on the same segment.`,
     host: host.id,
-    source: link.source,
+    source: sourceOfMtu(input, host.id, link),
     evidence: fewLines(
       [odd, ...usual].map((one) => `\`${one.host.id}\`: MTU ${one.link.mtu} on \`${one.link.name}\``),
     ),
@@ -64,7 +71,7 @@ function checkSegments(input: CheckInput): readonly Found[] {
           severity: "error",
           message: `\`${port}\` of \`${host}\` has MTU ${link.mtu}, but segment \`${segment.id}\` carries ${segment.mtu}.`,
           host,
-          source: link.source,
+          source: sourceOfMtu(input, host, link),
           evidence: [`segment \`${segment.id}\` at ${formatSource(segment.source)}: MTU ${segment.mtu}`],
           wayOut: `Set MTU ${segment.mtu} on \`${port}\`, or raise the switches and correct \`mtu\` in the fleet file.`,
         },

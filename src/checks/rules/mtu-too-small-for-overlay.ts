@@ -1,5 +1,6 @@
 import { VXLAN_BYTES } from "#dataplane/index.js";
 import type { Host, Link } from "#model/index.js";
+import { sourceOfMtu } from "../facts/mtu-source.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** VXLAN links whose packets, once wrapped, do not fit the link below. */
@@ -19,7 +20,7 @@ function checkHost(input: CheckInput, host: Host): readonly Found[] {
       one.ports.some((port) => port.host === host.id && port.link === lower.name),
     );
     const room = Math.min(lower.mtu, segment?.mtu ?? lower.mtu);
-    return link.mtu + VXLAN_BYTES <= room ? [] : [describe(host, { link, lower, room })];
+    return link.mtu + VXLAN_BYTES <= room ? [] : [describe(input, host, { link, lower, room })];
   });
 }
 
@@ -37,16 +38,22 @@ interface Tunnel {
   readonly room: number;
 }
 
-function describe(host: Host, { link, lower, room }: Tunnel): Found {
+function describe(input: CheckInput, host: Host, { link, lower, room }: Tunnel): Found {
+  const isOfSegment = room < lower.mtu;
+  const narrow = `${isOfSegment ? "the segment of " : ""}\`${lower.name}\``;
+  const other = isOfSegment
+    ? `raise the switches to ${link.mtu + VXLAN_BYTES} and correct \`mtu\` in the fleet file`
+    : `raise \`${lower.name}\` to ${link.mtu + VXLAN_BYTES}`;
+  const fit = isOfSegment ? `${room} on \`${lower.name}\` and ` : "";
   return {
     severity: "error",
-    message: `\`${link.name}\` of \`${host.id}\` has MTU ${link.mtu}: with ${VXLAN_BYTES} bytes of VXLAN that is ${link.mtu + VXLAN_BYTES}, but \`${lower.name}\` carries ${room}.`,
+    message: `\`${link.name}\` of \`${host.id}\` has MTU ${link.mtu}: with ${VXLAN_BYTES} bytes of VXLAN that is ${link.mtu + VXLAN_BYTES}, but ${narrow} carries ${room}.`,
     host: host.id,
-    source: lower.source ?? link.source,
+    source: sourceOfMtu(input, host.id, lower) ?? link.source,
     evidence: [
       `\`${link.name}\`: MTU ${link.mtu}`,
       `\`${lower.name}\`: MTU ${lower.mtu}, its segment carries ${room}`,
     ],
-    wayOut: `Set MTU ${room - VXLAN_BYTES} or less on \`${link.name}\` (flannel takes it from the link below when it starts), or raise \`${lower.name}\` to ${link.mtu + VXLAN_BYTES}.`,
+    wayOut: `Set MTU ${fit}${room - VXLAN_BYTES} or less on \`${link.name}\` (flannel takes it from the link below when it starts), or ${other}.`,
   };
 }

@@ -1,0 +1,13 @@
+import type { HostId, Link, Source } from "#model/index.js";
+import type { CheckInput } from "../findings/rule.js";
+
+/** The line that gives a link the MTU that it has; where none does, the place of the link itself. */
+export function sourceOfMtu({ configurations }: CheckInput, host: HostId, link: Link): Source | null {
+  const step = configurations
+    .get(host)
+    ?.steps.findLast(
+      ({ operation }) =>
+        operation.kind === "link-mtu" && operation.link === link.name && operation.mtu === link.mtu,
+    );
+  return step?.source ?? link.source;
+}
