@@ -40,6 +40,14 @@ export function missingFileIssue(file: string): Issue {
   ]);
 }
 
+export function folderIssue(path: string): Issue {
+  const folder = path.replace(/\/$/, "");
+  return issue("error", "no-such-file", startOf(path), [
+    `Expected a UCI file, found the folder \`${path}\`.`,
+    `Give each of its files \`network\`, \`dhcp\` and \`firewall\` an entry in the fleet file: \`{ uci: ${folder}/network }\`.`,
+  ]);
+}
+
 export function unknownFileIssue(file: string): Issue {
   return issue("unmodelled", "unknown-file", startOf(file), [
     `Expected the sections of \`network\`, \`dhcp\` or \`firewall\`, found none in \`${file}\`.`,

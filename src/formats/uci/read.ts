@@ -6,7 +6,7 @@ import { convertDhcp } from "./dhcp.js";
 import type { ServerAddress } from "./dhcp-pools.js";
 import type { UciDocument } from "./document.js";
 import { convertFirewall } from "./firewall.js";
-import { missingFileIssue, unknownFileIssue } from "./messages.js";
+import { folderIssue, missingFileIssue, unknownFileIssue } from "./messages.js";
 import { asNetifdReads } from "./network-file.js";
 import { parseUci } from "./parse.js";
 
@@ -16,7 +16,11 @@ import { parseUci } from "./parse.js";
  */
 export function readUci(tree: ConfigurationTree, path: string): HostConfiguration {
   const text = tree.read(path);
-  if (text === null) return { ...emptyConfiguration(), issues: [missingFileIssue(path)] };
+  if (text === null)
+    return {
+      ...emptyConfiguration(),
+      issues: [(tree.list(path).length > 0 ? folderIssue : missingFileIssue)(path)],
+    };
   const document = parseUci(text, path);
   switch (kindOf(document)) {
     case "network":

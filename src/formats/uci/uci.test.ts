@@ -365,6 +365,12 @@ config route
     });
   });
 
+  it("says of a folder that its files are to be named", () => {
+    const [issue] = readUci(treeOf({ "r/network": "" }), "r").issues;
+    expect(issue?.message).toBe("Expected a UCI file, found the folder `r`.");
+    expect(issue?.hint).toContain("`{ uci: r/network }`");
+  });
+
   it("reports a missing file and a file of another kind", () => {
     expect(codes(readUci(treeOf({}), "etc/config/network"))).toEqual(["uci/no-such-file"]);
     expect(codes(readUci(treeOf({ x: "config led\n" }), "x"))).toEqual(["uci/unknown-file"]);
