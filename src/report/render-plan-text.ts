@@ -45,7 +45,7 @@ export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): strin
 export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): string {
   if (hasOtherHosts(plan) && plan.result === "nothing-to-do") return ONLY_OTHER_HOSTS;
   if (plan.result === "nothing-to-do")
-    return nothingToDo({ ...plan, caveats: [] }, style).split("\n")[0] ?? "";
+    return plan.caveats?.length ? `${ONLY_SETTINGS}.` : (nothingToDo(plan, style).split("\n")[0] ?? "");
   return [
     `${style.green("Proved")}, strategy ${style.bold(plan.strategy ?? "")}: ${describeStrategy(plan)}`,
     ...(plan.caveats ?? []).flatMap(({ kind, message }) =>
@@ -62,6 +62,8 @@ function describeUnmended(rules: readonly string[]): readonly string[] {
     `Not mended: the plan leaves ${counted(rules.length, "error")} of today (${[...new Set(rules)].join(", ")}); what fails by that still fails.`,
   ];
 }
+
+const ONLY_SETTINGS = "No network command is needed, but the two sides differ";
 
 function nothingToDo(
   { caveats = [], files = [] }: Pick<PlanView, "caveats" | "files">,
@@ -80,9 +82,8 @@ function nothingToDo(
     return [ONLY_OTHER_HOSTS, ...list(CAVEATS_ARE, caveatLines({ caveats }), style), ...unjudged].join(
       "\n\n",
     );
-  const title = "No network command is needed, but the two sides differ";
   return list(
-    title,
+    ONLY_SETTINGS,
     caveats.map(({ message }) => message),
     style,
   ).join("");

@@ -11,11 +11,16 @@ const MAX_LINES = 200;
 type Checkout = Pick<Subjects, "checkout" | "hidesTexts">;
 
 /** The files that a plan writes, with their diffs where a checkout has the texts. */
-export function showFiles({ files }: PlanFile, { checkout, hidesTexts = false }: Checkout): readonly Block[] {
+export function showFiles(
+  { files, result }: PlanFile,
+  { checkout, hidesTexts = false }: Checkout,
+): readonly Block[] {
   if (files.length === 0) return [];
   const rows = files.map(({ host, at, path }) => [value(host), value(at ?? path)]);
   const texts = checkout?.ok === true && !hidesTexts ? checkout.value : [];
-  return folded(`${many(files.length, "file")} to write`, [
+  const fate =
+    result === "proved" ? "to write" : "with differences that are not judged, and that no plan writes";
+  return folded(`${many(files.length, "file")} ${fate}`, [
     ...table(["host", "file"], rows),
     ...texts.slice(0, MAX_DIFFS).flatMap(showDiff),
     ...leftOut(texts.length - MAX_DIFFS, "diff"),

@@ -26,6 +26,9 @@ const OF_KIND: readonly (readonly [string, string])[] = [
   ["owner-acts", "what other programs keep"],
 ];
 
+/** In a plan of more hosts than these, addresses are told by their networks, so that one sentence fits many. */
+const MAX_NAMED = 2;
+
 /** What a plan changes for good, without its helper stages. */
 export function listEffects({ plan, before, after }: ReadPlan): readonly Effect[] {
   const steps = groupBy(
@@ -40,7 +43,7 @@ export function listEffects({ plan, before, after }: ReadPlan): readonly Effect[
     );
     const others = kinds.flatMap((kind) => OF_KIND.find(([start]) => kind.startsWith(start))?.[1] ?? []);
     const texts = [
-      ...compareAddresses(old, next),
+      ...compareAddresses(old, next, steps.size <= MAX_NAMED),
       ...compareLinks(old, next),
       ...compareRoutes(old, next),
       ...others,
@@ -65,11 +68,11 @@ function onlyIn<T>(some: readonly T[], others: readonly T[], keyOf: (thing: T) =
   return some.filter((thing) => !known.has(keyOf(thing)));
 }
 
-function compareAddresses(old: Host, next: Host): readonly string[] {
-  const keyOf = ({ ip, length }: Address): string => `${ip}/${length}`;
+function compareAddresses(old: Host, next: Host, isNamed: boolean): readonly string[] {
+  const nameOf = ({ ip, length }: Address): string => `${formatIPv4(ip)}/${length}`;
   const [gone, come] = [
-    onlyIn(old.addresses, next.addresses, keyOf),
-    onlyIn(next.addresses, old.addresses, keyOf),
+    onlyIn(old.addresses, next.addresses, nameOf),
+    onlyIn(next.addresses, old.addresses, nameOf),
   ];
   const networkOf = ({ ip, length }: Address): string => value(formatPrefix(prefix(ip, length)));
   const added = come.map((address) => {
@@ -77,6 +80,10 @@ function compareAddresses(old: Host, next: Host): readonly string[] {
     if (same !== undefined)
       return `prefix length ${value(`/${address.length}`)} instead of ${value(`/${same.length}`)}`;
     const replaced = gone.find(({ link }) => link === address.link);
+    if (replaced !== undefined && isNamed)
+      return `address ${value(nameOf(address))} instead of ${value(nameOf(replaced))}`;
+    if (replaced !== undefined && networkOf(replaced) === networkOf(address))
+      return `another address in ${networkOf(address)}`;
     return `a new address in ${networkOf(address)}${replaced === undefined ? "" : ` instead of the one in ${networkOf(replaced)}`}`;
   });
   const removed = gone.filter(

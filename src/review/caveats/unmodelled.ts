@@ -12,7 +12,7 @@ export function findUnmodelledCaveats(before: Network, after: Network): readonly
     const [old, young] = [factsOf(before, host), factsOf(after, host)];
     const differing = [
       ...young.filter((fact) => !old.includes(fact)),
-      ...old.filter((fact) => !young.includes(fact)).map((fact) => `no longer ${fact}`),
+      ...old.filter((fact) => !young.includes(fact)).map(describeGone),
     ];
     const [first] = differing;
     if (first === undefined) continue;
@@ -21,6 +21,13 @@ export function findUnmodelledCaveats(before: Network, after: Network): readonly
     hostsOf.set(text, [...(hostsOf.get(text) ?? []), host]);
   }
   return [...hostsOf].map(([text, hosts]) => caveat.unmodelled(hosts, text));
+}
+
+/** A fact is a thing, or the whole sentence of a note. */
+function describeGone(fact: string): string {
+  return /^(?:a |IPv6 )/.test(fact)
+    ? `no longer ${fact}`
+    : `this holds today, and not in the target: ${fact}`;
 }
 
 function factsOf(network: Network, id: HostId): readonly string[] {
