@@ -1,6 +1,7 @@
 #!/bin/sh
 # review.sh BASE: judges the working tree against the commit BASE, and writes review.md for the reviewers.
 set -u
+base=$1
 
 # Lines at the margin become paragraphs, a finding gets a list, and all else that is indented stays as it is.
 as_markdown() {
@@ -10,19 +11,60 @@ as_markdown() {
   '
 }
 
+# The changed files of which the fleet file names neither the path nor a folder above it.
+list_unnamed() {
+  { git -c core.quotePath=false diff --relative --name-only --diff-filter=d "$base" -- &&
+    git -c core.quotePath=false ls-files --others --exclude-standard; } 2>/dev/null |
+    awk '
+      BEGIN {
+        while ((getline line <"pointsman.yaml") > 0) {
+          sub(/(^|[ \t])#.*/, "", line)
+          gsub(/[][{},"\047\r]/, " ", line)
+          for (n = split(line, words); n > 0; n--) { gsub(/^\.\/|\/$/, "", words[n]); named[words[n]] = 1 }
+        }
+      }
+      /^(pointsman\.yaml|plan\.(json|txt)|review\.(md|html))$/ { next }
+      {
+        path = $0
+        do if (path in named) next; while (sub(/\/[^\/]*$/, "", path))
+        if (!count++) print "\nChanged, and not named in `pointsman.yaml`; not judged, unless a named file includes them:\n"
+        if (count <= 20) print "- `" $0 "`"
+      }
+      END { if (count > 20) print "- and " count - 20 " more" }
+    '
+}
+
+# A commit that is not there is a mistake of the job, and no fault of the base.
+is_base_unreadable() {
+  git rev-parse -q --verify "$base^{commit}" >/dev/null || return 1
+  pointsman plan --from "git:$base" --to "git:$base" --own-fleets >/dev/null 2>&1
+  case $? in 9 | 64) return 0 ;; *) return 1 ;; esac
+}
+
 rm -f plan.json review.html
-pointsman plan --from "git:$1" --to . --own-fleets --strict -o plan.json >plan.txt 2>&1
+pointsman plan --from "git:$base" --to . --own-fleets --strict -o plan.json >plan.txt 2>&1
 code=$?
+if { [ "$code" = 9 ] || [ "$code" = 64 ]; } && is_base_unreadable; then
+  fault=$(grep -Ev '^Taken|^ *(Next|See):' plan.txt)
+  echo "The base \`$base\` cannot be read, so no change is planned or proved. The new side is checked alone:" >plan.txt
+  pointsman check --fleet pointsman.yaml >>plan.txt 2>&1
+  code=$?
+  printf '\nWhat is wrong with the base:\n%s\n' "$fault" >>plan.txt
+fi
+unnamed=$(list_unnamed)
 {
   [ "$code" = 0 ] || echo "# This change does not pass"
+  # What only `--strict` refuses has a plan, and so a report.
+  [ ! -f plan.json ] || grep '^Refused' plan.txt | as_markdown
+  [ -z "$unnamed" ] || printf '%s\n\n' "$unnamed"
   if [ -f plan.json ]; then
-    # What only `--strict` refuses has a plan, and so a report.
-    grep '^Refused' plan.txt | as_markdown
     pointsman report --plan plan.json -o review.html
-    pointsman report --plan plan.json
+    pointsman report --plan plan.json | awk '/^## / { long = /^## (Network|Timeline|Flows, phase by phase)$/ } !long'
+    printf '\n%s\n' 'The whole report, with the network and every flow, is `review.html`.'
   else
     grep -v '^Taken' plan.txt | as_markdown
   fi
 } >review.md
 cat plan.txt
+[ -z "$unnamed" ] || printf '%s\n' "$unnamed"
 exit "$code"
