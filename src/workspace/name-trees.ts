@@ -10,7 +10,7 @@ import { say } from "./messages.js";
  */
 export function nameTrees(
   missing: Failure,
-  { file, tree }: { readonly file: string; readonly tree: string | null },
+  { file, tree }: { readonly file: string; readonly tree?: string | null },
   { hosts }: Fleet,
 ): Failure {
   if (missing.topic !== "a-file-is-missing" || (tree ?? ".") !== ".") return missing;
