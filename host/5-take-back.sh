@@ -216,7 +216,7 @@ second_level() {
 first() { say "${1:-nothing}" | head -n 1; }
 # From state $1 (the record is `reverting`) to `reverted` or `failed`. Only a change that was whole is taken back by its own lines.
 take_back() {
-  level=1 problem='' bare='' stay='' lost='' present=''
+  level=1 problem='' on_disk='' bare='' stay='' lost='' present=''
   [ ! -e "$R/ipv6" ] || bare=$(say "$touched" | while IFS= read -r link; do has_ipv6 "$link" || say "$link"; done)
   persisted_of
   # A host that came up from its old files has nothing of the change.
@@ -233,8 +233,9 @@ take_back() {
   esac
   [ "$level" = 1 ] || { second_level && { each_line "$R/revert" node_again || problem=$out; }; }
   [ "$1" = armed ] || wake_keepalived
-  [ "$persisted" = no ] || { unpersist && persisted_is no; } || problem="${problem:+$problem; }${trouble:-what was written is not put back}"
+  [ "$persisted" = no ] || { unpersist && persisted_is no; } || on_disk=${trouble:-what was written is not put back}
   [ "$1" = armed ] || daemon_back || problem="${problem:+$problem; }$trouble"
+  [ -z "$on_disk" ] || problem="${problem:-the kernel is as before, but a boot may bring the change back}; $on_disk"
   [ -z "$unwritable" ] || problem="${problem:+$problem; }the state directory cannot be written"
   # Where no processes can be started, nothing could be put back: the dead-man comes again until it is.
   [ -z "$problem" ] || [ "$verb" != expire ] || [ "$(say yes | cat | cat | cat | cat | cat | cat | cat | cat)" = yes ] || fail "$problem"

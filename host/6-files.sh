@@ -102,7 +102,7 @@ check_files() {
     *) { find_daemon && [ "$daemon" = "$1" ]; } || unchecked="$unchecked $1" ;;
   esac
 }
-unpersist() { # all that can be put back, and says of the first that cannot
+unpersist() { # all that can be put back, and says of each that cannot
   stuck=''
   each_item try_put_back
   trouble=$stuck
@@ -110,16 +110,13 @@ unpersist() { # all that can be put back, and says of the first that cannot
 }
 try_put_back() {
   trouble=''
-  put_back || stuck=${stuck:-${trouble:-"\`$target\` is not put back"}}
+  put_back || stuck=${stuck:+$stuck; }${trouble:-"\`$target\` is not put back"}
 }
 put_back() {
   case $kind in
     file | file-delete)
-      want=-
-      [ "$kind" = file-delete ] || { sum_of "$text" && want=$s; }
-      sum_of "$target"
+      unedited || return
       [ "$s" != "$was" ] || return 0
-      [ "$s" = "$want" ] || { trouble="\`$target\` was changed by somebody else after it was written; it is left as it is"; return 1; }
       if [ "$was" = - ]; then
         trouble=$(rm -f "$target" 2>&1) || return
       else
@@ -131,6 +128,18 @@ put_back() {
   esac
   return 0
 }
+# Whether a file has its old text or the one that was written. Sets s. The controller knows the failure by its words.
+unedited() {
+  want=-
+  case $kind in file) sum_of "$text" && want=$s ;; file-delete) ;; *) return 0 ;; esac
+  sum_of "$target"
+  [ "$s" != "$was" ] && [ "$s" != "$want" ] || return 0
+  mend="put the old text back with \`cp -p $R/old-$item $target\`"
+  [ "$was" != - ] || mend='remove it, as it was not there before'
+  trouble="\`$target\` was changed by somebody else after it was written, and is left as it is: keep a copy elsewhere, then $mend"
+  return 1
+}
+note_edit() { unedited || edits="${edits:+$edits; }$trouble"; }
 # Writes what is to be written, all or nothing; every part of it may have been done before.
 persist() {
   [ -s "$R/persist" ] || return 0

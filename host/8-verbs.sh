@@ -67,9 +67,14 @@ revert() {
   [ ! -e "$R/level.2" ] || level=2
   say "reverted $ID level $level"
 }
-# A change that was confirmed and released can still be taken back while nothing has been changed since.
+# A change that was confirmed and released can still be taken back while nothing has been changed since. Whoever takes a whole run back
+# asks this of every host first, and so hears of an edited file before anything has changed.
 recall() {
   [ -d "$R" ] || recall_it
+  persisted_of
+  edits=''
+  [ "$persisted" = no ] || each_item note_edit
+  [ -z "$edits" ] || refuse "$edits"
   say "recalled $ID"
 }
 recall_it() {

@@ -1,6 +1,6 @@
 import type { HostId } from "#model/index.js";
 import { conduct } from "./conduct.js";
-import { recall, revert } from "./host-client/verbs.js";
+import { findEdits, isOfEdit, recall, revert } from "./host-client/verbs.js";
 import type { JournalEntry } from "./journal/entry.js";
 import { type HostWords, type Standing, whereItStood } from "./journal/where-it-stood.js";
 import type { RunPorts } from "./ports/ports.js";
@@ -40,23 +40,27 @@ async function takeAllBack(run: RunContext, standing: Standing): Promise<RunOutc
 
 /**
  * Has each host fetch the last record of a whole run where a run after it has put that away: where one cannot take its part back, as after a
- * later change, nobody begins. The records before it follow by themselves, each when the one behind it is taken back.
+ * later change, nobody begins. The records before it follow by themselves, each when the one behind it is taken back. Nor does anybody
+ * begin where a file was edited since: the host would leave it, and the fleet would stay half way.
  */
 async function recallAll(run: RunContext, { ended, records }: Standing): Promise<RunOutcome | null> {
   if (ended?.kind !== "done" && ended?.kind !== "kept") return null;
+  const edits: string[] = [];
   for (const host of run.program.hosts) {
-    const last = records.findLast(({ hosts }) => isKept(hosts.get(host)));
+    const kept = records.filter(({ hosts }) => isKept(hosts.get(host))).map(({ id }) => id);
+    const last = kept.at(-1);
     if (last === undefined) continue;
-    const reply = await recall(speakTo(run, host), last.id);
-    if (reply.kind === "done") continue;
-    await giveBack(run);
-    return {
-      kind: "refused",
-      why: messages.notRecalled(host, last.id, reply),
-      hint: messages.notRecalledHint(),
-    };
+    const reply = await recall(speakTo(run, host), last);
+    if (reply.kind !== "done" && !isOfEdit(reply.why))
+      return refuse(run, messages.notRecalled(host, last, reply), messages.notRecalledHint());
+    for (const edit of await findEdits(speakTo(run, host), kept)) edits.push(messages.edited(host, edit));
   }
-  return null;
+  return edits.length === 0 ? null : refuse(run, edits.join(" "), messages.editedHint(run.program.runId));
+}
+
+async function refuse(run: RunContext, why: string, hint: string): Promise<RunOutcome> {
+  await giveBack(run);
+  return { kind: "refused", why, hint };
 }
 
 function isKept(words: HostWords | undefined): boolean {

@@ -116,13 +116,18 @@ describe.each(SHELLS_OF_LONG_TESTS)("Files under $name", (shell) => {
     await host.run(["switch", "run-p1"]);
     expect(await host.run(["confirm", "run-p1"])).toMatchObject({ code: 0 });
     writeFileSync(path, "theirs\n");
+    const asked = await host.run(["recall", "run-p1"]);
+    const [, copy = ""] = /`cp -p (\S+) /.exec(asked.stdout) ?? [];
+    const why = `\`${path}\` was changed by somebody else after it was written, and is left as it is: keep a copy elsewhere, then put the old text back with \`cp -p ${copy} ${path}\``;
+    expect([asked.code, whyOf(asked.stdout)]).toEqual([3, why]);
     const answer = await host.run(["revert", "run-p1"]);
     expect(answer.code).toBe(4);
     expect(whyOf(answer.stdout)).toBe(
-      `\`${path}\` was changed by somebody else after it was written; it is left as it is`,
+      `the kernel is as before, but a boot may bring the change back; ${why}`,
     );
     expect(readFileSync(path, "utf8")).toBe("theirs\n");
-    writeFileSync(path, "new\n");
+    writeFileSync(path, readFileSync(copy));
+    expect(await host.run(["recall", "run-p1"])).toMatchObject({ code: 0 });
     expect(await host.run(["revert", "run-p1"])).toMatchObject({ code: 0 });
     expect(readFileSync(path, "utf8")).toBe("old\n");
   });

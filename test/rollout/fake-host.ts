@@ -160,7 +160,7 @@ export class FakeHost {
       case "revert":
         return this.#revert(record);
       case "recall":
-        return done(`recalled ${id}`);
+        return this.#recall(record);
       default:
         if (record.state !== "confirmed" && record.state !== "reverted")
           return refused(`record ${id} is ${record.state}`);
@@ -168,6 +168,15 @@ export class FakeHost {
         if (record.state === "confirmed") this.history.push(record);
         return done(`released ${id}`);
     }
+  }
+
+  #recall({ id, texts, filesBefore, persisted }: FakeRecord): FakeAnswer {
+    const edited = filesIn(texts).find(
+      ({ path, text }) => persisted !== "no" && ![text, filesBefore.get(path)].includes(this.files.get(path)),
+    );
+    return edited === undefined
+      ? done(`recalled ${id}`)
+      : refused(`\`${edited.path}\` was changed by somebody else after it was written`);
   }
 
   #status(): readonly string[] {

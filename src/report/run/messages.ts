@@ -54,8 +54,8 @@ export function nextLines(outcome: RunOutcome, runId: string): readonly string[]
       if (outcome.hosts.length === 0)
         return [`Repair the cluster; then \`pointsman resume ${runId}\` looks again and ends the run.`];
       return [
-        "Go to the console of each host that is named, and take it back by hand as shown above.",
-        `Then \`pointsman rollback ${runId}\` looks at all hosts again and finishes.`,
+        "On each host that is named, mend what is said of it above; use its console if SSH fails.",
+        `Then \`pointsman rollback ${runId}\` looks at all hosts again and finishes. Until then they stay claimed.`,
       ];
     case "unknown":
       return [
@@ -90,7 +90,14 @@ export function nextWhereHostsDiffer(strange: string, runId: string): readonly s
 export function byHandCommands(
   record: string,
   folder: string,
+  hasDeadMan: boolean,
 ): readonly { readonly command: string; readonly does: string }[] {
+  if (!hasDeadMan) {
+    return [
+      { command: `sh ${folder}/pointsman-host status`, does: "shows its state, and what stands in the way" },
+      { command: `sh ${folder}/pointsman-host revert ${record}`, does: "takes it back, once that is mended" },
+    ];
+  }
   return [
     {
       command: `sh ${folder}/pointsman-host status`,

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import type { NewJournalEntry, PreflightCheck, RunOutcome, RunPolicy } from "#rollout/index.js";
 import { ROLLBACK_ASKED } from "#rollout/index.js";
-import { announced, begun, did, exampleProgram, journal, RUN } from "../../../test/run-examples.js";
+import { announced, answered, begun, did, exampleProgram, journal, RUN } from "../../../test/run-examples.js";
 import { nextLines } from "./messages.js";
 import { renderRunText } from "./render-run-text.js";
 
@@ -140,11 +140,31 @@ describe("The report of a run", () => {
     ]);
   });
 
+  it("promises no timer, and offers no confirm, where a confirmed host has not gone back", () => {
+    const back = [
+      announced("revert", P1, "n1", "n2"),
+      answered("revert", P1, ["n1", "failed"], ["n2", "unknown"]),
+    ];
+    const lines = text({
+      outcome: { kind: "rollback-incomplete", why: "a file was edited", hosts: [N1] },
+      entries: [...WHOLE, ...back],
+    });
+    expect(lines).toContain("Phase 1 of 2: not all back n1; not known n2");
+    expect(lines.slice(lines.indexOf("Open on 2 hosts:") + 1, -5)).toEqual([
+      `  n1  failed, and no timer takes it back (${P1})`,
+      `  n2  confirmed, and no timer takes it back (${P1})`,
+      "By hand, as root on the console of each of them, without Pointsman:",
+      "  on n1, n2:",
+      "    sh /var/lib/pointsman/pointsman-host status  # shows its state, and what stands in the way",
+      `    sh /var/lib/pointsman/pointsman-host revert ${P1}  # takes it back, once that is mended`,
+    ]);
+  });
+
   it.each<[RunOutcome, string, string]>([
     [
       { kind: "rollback-incomplete", why: "a file is read-only", hosts: [N1] },
       "A file is read-only. Not every host could be brought back: a person is needed on `n1`.",
-      "Next: Go to the console of each host that is named, and take it back by hand as shown above.",
+      "Next: On each host that is named, mend what is said of it above; use its console if SSH fails.",
     ],
     [
       { kind: "rollback-incomplete", why: "The network is as before. The cluster is not healthy", hosts: [] },

@@ -3,7 +3,7 @@ import { counted, PLAIN, type TextStyle } from "../style-text.js";
 import { nextLines, outcomeSentence } from "./messages.js";
 import { outcomeWord } from "./outcome-word.js";
 import { type OpenRecord, openRecords, renderByHand } from "./render-by-hand.js";
-import { type HostStory, type PhaseStory, tellPhases } from "./run-story.js";
+import { type HostStory, hasFailedBack, type PhaseStory, tellPhases } from "./run-story.js";
 
 /** How a run ended, what happened in each phase, and what to do next. */
 export function renderRunText(run: RunReport, style: TextStyle = PLAIN): string {
@@ -53,11 +53,11 @@ const STATES: Readonly<Record<HostStory["state"], string>> = {
 };
 
 function describeStates(hosts: readonly HostStory[]): string {
-  const states = [...new Set(hosts.map(({ state }) => state))];
-  return states
+  const wordsOf = (story: HostStory): string => (hasFailedBack(story) ? "not all back" : STATES[story.state]);
+  return [...new Set(hosts.map(wordsOf))]
     .map((state) => {
-      const names = hosts.filter((host) => host.state === state).map(({ host }) => host);
-      return `${STATES[state]} ${names.join(", ")}`;
+      const names = hosts.filter((host) => wordsOf(host) === state).map(({ host }) => host);
+      return `${state} ${names.join(", ")}`;
     })
     .join("; ");
 }

@@ -45,6 +45,11 @@ export function phaseOfRecord(record: string): number | null {
   return found === undefined ? null : Number(found);
 }
 
+/** Whether the host said itself that it could not take everything back: its record is `failed`, which no dead-man touches. */
+export function hasFailedBack({ state, note }: HostStory): boolean {
+  return state === "unclear" && note.startsWith("`revert` failed");
+}
+
 function phaseOf(entry: JournalEntry): number | null {
   if (entry.kind === "gate" || entry.kind === "decision") return entry.phase;
   return entry.kind === "intent" || entry.kind === "result" ? phaseOfRecord(entry.record) : null;

@@ -148,6 +148,26 @@ export async function recall(to: Speaking, record: string): Promise<HostReply<un
   return ask(to, ["recall", record], (seen) => effectOfRecall(recordOf(seen, record)));
 }
 
+/**
+ * What the host says of files that somebody has edited since these records wrote them, with the way out. Only records that it has at hand are
+ * asked for, and any other refusal counts as no edit: an old rule of `sudo` may lack the verb, and `revert` looks at the files again.
+ */
+export async function findEdits(to: Speaking, records: readonly string[]): Promise<readonly string[]> {
+  const status = await to.client.observe();
+  const edits: string[] = [];
+  for (const { id, persisted } of status.kind === "done" ? status.value.records : []) {
+    if (persisted === "no" || !records.includes(id)) continue;
+    const reply = await to.client.tell(["recall", id]);
+    if (reply.kind === "refused" && isOfEdit(reply.why)) edits.push(reply.why);
+  }
+  return edits;
+}
+
+/** Whether the host program's reason is a file that was edited after the record wrote it. */
+export function isOfEdit(why: string): boolean {
+  return why.includes("was changed by somebody else after it was written");
+}
+
 /** Puts a finished record away. */
 export function release(to: Speaking, record: string): Promise<HostReply<Carried>> {
   return ask(to, ["release", record], (status) => effectOfRelease(recordOf(status, record)), {

@@ -42,6 +42,9 @@ export const messages = {
     `\`${host}\` has put the record \`${id}\` away and cannot take it back: ${said(reply)}. No host was changed.`,
   notRecalledHint: (): string =>
     "First take back the later changes of that host with `pointsman rollback`. If that is not possible, `pointsman-host revert` on each other host takes this run back by hand.",
+  edited: (host: string, why: string): string => `On \`${host}\`, ${why}.`,
+  editedHint: (run: string): string =>
+    `Do that as root on the host, run \`pointsman rollback ${run}\` again, then repeat the edit that is in your copy.`,
   attemptEnded: (outcome: RunOutcome): string => `It was not carried out: ${whyNot(outcome)}`,
   foreignHint: (): string =>
     "Finish that run with `pointsman resume`, or take it back with `pointsman rollback`, then apply again.",
@@ -130,8 +133,7 @@ export const messages = {
   gaveUp: (why: string, seconds: number): string => `${why}; gave up after ${seconds} s`,
   notAllBack: (phase: number): string => `not every host of phase ${phase} is back`,
   clusterAsBefore: (phase: number): string => `etcd and the nodes are as before phase ${phase}`,
-  backIncomplete: (why: string, what: string): string =>
-    `${why}. Not everything was taken back: ${what}. Look at these hosts; you can run \`pointsman rollback\` again.`,
+  backIncomplete: (why: string, what: string): string => `${why}. Not everything was taken back: ${what}.`,
   backUnknown: (why: string, hosts: readonly string[]): string =>
     `${why}. All others are taken back, but ${list(hosts)} did not answer, even after their deadlines. \`pointsman resume\` finishes when they do.`,
   backUnmeasured: (why: string, what: readonly string[]): string =>
