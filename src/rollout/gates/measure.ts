@@ -12,6 +12,8 @@ export interface GateAsk {
   readonly settleSeconds: number;
   /** In the controller's monotonic milliseconds. */
   readonly untilMs: number;
+  /** Whether an agreement counts that has come in after `untilMs`; missing: not, since a dead-man runs. */
+  readonly mayBeLate?: true;
   /** Whether etcd must have its quorum each time. */
   readonly withQuorum: boolean;
   /** Whether a wish to take everything back ends it; on the way back that wish is being granted, and the network needs its time. */
@@ -31,14 +33,14 @@ export interface GateAnswer {
 }
 
 /** A measurement for which agreeing once is enough. */
-export interface SingleAsk extends Omit<GateAsk, "consecutive" | "settleSeconds" | "untilMs"> {
+export interface SingleAsk extends Omit<GateAsk, "consecutive" | "settleSeconds" | "untilMs" | "mayBeLate"> {
   readonly withinSeconds: number;
 }
 
-/** Measures until all cells agree once, or the time is over. */
+/** Measures until all cells agree once, or the time is over. The last measurement counts, however long it takes. */
 export function agreeOnce(run: RunContext, { withinSeconds, ...ask }: SingleAsk): Promise<GateAnswer> {
   const untilMs = run.ports.clock.monotonicMs() + withinSeconds * 1000;
-  return passGate(run, { ...ask, consecutive: 1, settleSeconds: 0, untilMs });
+  return passGate(run, { ...ask, consecutive: 1, settleSeconds: 0, untilMs, mayBeLate: true });
 }
 
 /** For a measurement where no phase says how long. */
@@ -73,7 +75,7 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
     const { phase, consecutive: wanted } = ask;
     emit({ kind: "gate", phase, agreements, wanted, disagreements, secondsLeft });
     const isEnough = agreements >= wanted && nowMs - firstMs >= ask.settleSeconds * 1000;
-    if (isEnough && nowMs <= ask.untilMs) {
+    if (isEnough && isInTime(ask, nowMs)) {
       return { passed: true, what: [messages.agreed(agreements)], disagreements };
     }
     const pauseMs = pauseOf(ask);
@@ -82,6 +84,10 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
     }
     await clock.sleep(pauseMs);
   }
+}
+
+function isInTime({ untilMs, mayBeLate }: GateAsk, nowMs: number): boolean {
+  return mayBeLate === true || nowMs <= untilMs;
 }
 
 function isAborted(run: RunContext, { endsOnAbort }: GateAsk): boolean {
