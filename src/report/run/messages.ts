@@ -35,6 +35,11 @@ export function outcomeSentence(outcome: RunOutcome, { policy, phases }: RunProg
   }
 }
 
+/** What a way back leaves on purpose: without them, the next restart of networkd would take the pod network's routes away. */
+export function dropInsLeft(hosts: readonly string[]): string {
+  return `Left on purpose where systemd-networkd runs (${quoted(hosts)}): drop-ins \`zz-pointsman.conf\` under \`/run/systemd\`, which make it keep the routes and addresses of other software. The next boot or \`pointsman uninstall\` removes them.`;
+}
+
 /** What to do next, one line each. */
 export function nextLines(outcome: RunOutcome, runId: string): readonly string[] {
   switch (outcome.kind) {

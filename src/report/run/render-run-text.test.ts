@@ -140,6 +140,25 @@ describe("The report of a run", () => {
     ]);
   });
 
+  it("names what stays after a way back on hosts with networkd that were touched", () => {
+    const { phases, ...rest } = exampleProgram();
+    const persist = [{ kind: "check", platform: "netplan" }] as const;
+    const program = {
+      ...rest,
+      phases: phases.map((phase) => ({
+        ...phase,
+        steps: phase.steps.map((step) => (step.host === N1 ? step : { ...step, persist })),
+      })),
+    };
+    const entries = journal(begun(), ...WHOLE, ...did("revert", P1, "n1", "n2"));
+    const outcome = { kind: "rolled-back", why: ROLLBACK_ASKED } as const;
+    expect(
+      renderRunText({ runId: RUN, folder: "", program, outcome, checks: [], notes: [], entries }),
+    ).toContain(
+      "that was measured.\n\nLeft on purpose where systemd-networkd runs (`n2`): drop-ins `zz-pointsman.conf` under `/run/systemd`, which make it keep the routes and addresses of other software. The next boot or `pointsman uninstall` removes them.\n",
+    );
+  });
+
   it("promises no timer, and offers no confirm, where a confirmed host has not gone back", () => {
     const back = [
       announced("revert", P1, "n1", "n2"),

@@ -1,9 +1,9 @@
-import type { PreflightCheck, RunOutcome, RunReport } from "#rollout/index.js";
+import type { PersistItem, PreflightCheck, RunOutcome, RunReport } from "#rollout/index.js";
 import { counted, PLAIN, type TextStyle } from "../style-text.js";
-import { nextLines, outcomeSentence } from "./messages.js";
+import { dropInsLeft, nextLines, outcomeSentence } from "./messages.js";
 import { outcomeWord } from "./outcome-word.js";
 import { type OpenRecord, openRecords, renderByHand } from "./render-by-hand.js";
-import { type HostStory, hasFailedBack, type PhaseStory, tellPhases } from "./run-story.js";
+import { type HostStory, hasFailedBack, type PhaseStory, tellPhases, tellRecords } from "./run-story.js";
 
 /** How a run ended, what happened in each phase, and what to do next. */
 export function renderRunText(run: RunReport, style: TextStyle = PLAIN): string {
@@ -11,6 +11,7 @@ export function renderRunText(run: RunReport, style: TextStyle = PLAIN): string 
   const blocks = [
     headline(outcome, `run ${runId} of ${program.fleet || "the fleet"}`, style),
     outcomeSentence(outcome, program),
+    ...describeDropIns(run),
     ...block(run.checks.flatMap((check) => describeCheck(check, style))),
     ...(entries.length === 0 ? [] : block(describePhases(tellPhases(program, entries), style))),
     ...block(describeNotes(run)),
@@ -29,6 +30,23 @@ function headline(outcome: RunOutcome, what: string, style: TextStyle): string {
   const isGood = outcome.kind === "done";
   const isBad = outcome.kind === "rollback-incomplete" || outcome.kind === "unknown";
   return `${isGood ? style.green(word) : isBad ? style.red(word) : style.yellow(word)} ${what}`;
+}
+
+/** Said where the report calls the hosts as they were, of those that had a step with files for networkd. */
+function describeDropIns({ outcome, program, entries }: RunReport): readonly string[] {
+  if (outcome.kind !== "rolled-back") return [];
+  const touched = new Set(tellRecords(entries).map(({ host }) => host));
+  const hosts = program.phases
+    .flatMap(({ steps }) => steps)
+    .filter(({ host, persist }) => touched.has(host) && persist.some(isForNetworkd))
+    .map(({ host }) => host);
+  return hosts.length === 0 ? [] : [dropInsLeft([...new Set(hosts)].sort())];
+}
+
+function isForNetworkd(item: PersistItem): boolean {
+  return item.kind === "check"
+    ? ["netplan", "networkd"].includes(item.platform)
+    : item.kind === "nixos-system";
 }
 
 /** Each phase with its hosts, where they stand and why. */
