@@ -49,4 +49,4 @@ export type {
   RunProgram,
 } from "./terms/run-program.js";
 export { STATE_FOLDER, stateFolderOf } from "./terms/state-folder.js";
-export { ROLLBACK_ASKED } from "./wording/messages.js";
+export { ROLLBACK_ASKED, WATCHING_LOGS } from "./wording/messages.js";

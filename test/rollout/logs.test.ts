@@ -30,6 +30,21 @@ describe("What services say at the end of a run", () => {
     expect(await watch(logs)).toEqual([noted, true]);
   });
 
+  it("is watched no longer once the operator wants to stop, and the run is done", async () => {
+    const program = buildProgram({ phases: 1, policy: { logWatchSeconds: WATCH_MS / 1000 } });
+    const fleet = new FakeFleet(program);
+    const waits = (): number => controller.events.filter(({ kind }) => kind === "waiting").length;
+    const controller: Controller = new Controller(fleet, {
+      control: { wish: () => (waits() < 3 ? "go-on" : "after-gate") },
+    });
+    expect(await controller.run((ports) => runProgram(program, ports))).toEqual({ kind: "done" });
+    expect(fleet.disk.filter((entry) => entry.kind === "note").slice(-3)).toMatchObject([
+      { what: "log-watch", detail: "ended by the operator after 6 of 120 s" },
+      { what: "logs-healthy" },
+      { what: "final-matrix" },
+    ]);
+  });
+
   it("is not waited for where nobody could ever hear it", async () => {
     expect(await watch({ kind: "not-measured", why: "no journal", isHopeless: true })).toEqual([
       "logs-not-measured: no journal",

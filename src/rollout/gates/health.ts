@@ -1,5 +1,6 @@
+import type { RunControl } from "../ports/ports.js";
 import { append, leaveIfWished, type RunContext, standingOf } from "../rounds/context.js";
-import { messages } from "../wording/messages.js";
+import { messages, WATCHING_LOGS } from "../wording/messages.js";
 
 const LOOK_MS = 2000;
 
@@ -60,10 +61,15 @@ export async function watchLogs(run: RunContext): Promise<void> {
   await append(run, { kind: "note", what: `logs-${logs.kind}`, detail });
 }
 
-/** False: the operator wants everything taken back. */
-function waitForLogs(run: RunContext): Promise<boolean> {
-  const untilMs = run.ports.clock.monotonicMs() + run.program.policy.logWatchSeconds * 1000;
-  return waitUntil(run, untilMs, messages.watchingLogs());
+/** False: the operator wants everything taken back. A wish to stop ends the watch early: no gate is left to stop after. */
+async function waitForLogs(run: RunContext): Promise<boolean> {
+  const { clock, control } = run.ports;
+  const [startedMs, seconds] = [clock.monotonicMs(), run.program.policy.logWatchSeconds];
+  if (await waitUntil(run, startedMs + seconds * 1000, WATCHING_LOGS, ["abort", "after-gate"])) return true;
+  if (control.wish() === "abort") return false;
+  const detail = messages.watchCut(Math.round((clock.monotonicMs() - startedMs) / 1000), seconds);
+  await append(run, { kind: "note", what: "log-watch", detail });
+  return true;
 }
 
 /**
@@ -82,12 +88,17 @@ export async function confirmHealth(run: RunContext, sinceMs: number): Promise<s
   return (await waitUntil(run, untilMs, messages.outlastingLag())) ? awaitHealth(run, "forward") : null;
 }
 
-/** False: the operator wants everything taken back. */
-async function waitUntil(run: RunContext, untilMs: number, what: string): Promise<boolean> {
+/** False: the operator has one of the wishes that end it. */
+async function waitUntil(
+  run: RunContext,
+  untilMs: number,
+  what: string,
+  endedBy: readonly ReturnType<RunControl["wish"]>[] = ["abort"],
+): Promise<boolean> {
   const { clock, emit, control } = run.ports;
   for (let leftMs = untilMs - clock.monotonicMs(); leftMs > 0; leftMs = untilMs - clock.monotonicMs()) {
     leaveIfWished(run);
-    if (control.wish() === "abort") return false;
+    if (endedBy.includes(control.wish())) return false;
     emit({ kind: "waiting", for: what, secondsLeft: Math.round(leftMs / 1000) });
     await clock.sleep(Math.min(LOOK_MS, leftMs));
   }

@@ -10,6 +10,9 @@ type Failure = Exclude<HostReply<unknown>, { kind: "done" }>;
 /** Why a run was taken back in which nothing has failed. */
 export const ROLLBACK_ASKED = "Taken back as the operator asked";
 
+/** What a run waits for after its last phase. */
+export const WATCHING_LOGS = "what services say in their logs (`--log-watch`)";
+
 /** What a run says; see also `journal/messages.ts`. */
 export const messages = {
   answerLost: (why: string): string => `its answer was lost: ${why}`,
@@ -100,7 +103,8 @@ export const messages = {
     `The first dead-man fires in ${Math.round(left)} s; nobody is confirmed later than ${margin} s before that`,
   deadMen: (hosts: readonly string[]): string => `the dead-men of ${list(hosts)}`,
   work: (host: string): string => `\`${host}\`, which is still working on the last request`,
-  watchingLogs: (): string => "what services say in their logs (`--log-watch`)",
+  watchCut: (watched: number, wanted: number): string =>
+    `ended by the operator after ${watched} of ${wanted} s`,
   outlastingLag: (): string =>
     "whether the cluster still calls all its nodes ready: it does so for most of a minute after one is cut off",
   unhealthy: (what: readonly string[]): string => `The cluster is not healthy: ${what.join("; ")}`,

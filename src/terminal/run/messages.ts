@@ -1,5 +1,5 @@
 export function interruptedOnce(): string {
-  return "Interrupted: the run stops after this gate. It first confirms or takes back the current phase. Press Ctrl-C again to leave at once: what is armed then stays armed, and its hosts take it back by themselves.";
+  return "Interrupted: the run stops after this gate. It first confirms or takes back the current phase; after the last one, it only finishes its checks. Press Ctrl-C again to leave at once: what is armed then stays armed, and its hosts take it back by themselves.";
 }
 
 export function interruptedBefore(): string {
@@ -12,6 +12,10 @@ export function interruptedTwice(): string {
 
 export function hangUp(): string {
   return "The terminal is gone: the run stops after this gate. It first confirms or takes back the current phase.";
+}
+
+export function watchingLogs(seconds: number): string {
+  return `Every phase is confirmed, and no host takes the change back by itself any more. The run now watches the logs for ${seconds} s, then checks the cluster and the network once more. One Ctrl-C ends the watch early and goes on to that check; \`--log-watch SECONDS\` sets its length.`;
 }
 
 export function mayGoOnQuestion(host: string): string {

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { RunEvent } from "#app/index.js";
 import { hostId } from "#model/index.js";
+import { WATCHING_LOGS } from "#rollout/index.js";
 import { TestTerminal } from "../../../test/cli/test-terminal.js";
 import { begun, did, journal, LOST_CELL, RUN } from "../../../test/run-examples.js";
 import { openProgress, type Progress } from "./progress.js";
@@ -23,6 +24,21 @@ beforeEach(() => {
   now = 0;
 });
 afterEach(() => progress.close());
+
+describe("The watch of the logs", () => {
+  it.each([
+    ["plain lines", false, 120],
+    ["a terminal that counts down", true, 118],
+  ])("is explained once on %s", (_, canRedraw, last) => {
+    open(canRedraw);
+    for (const secondsLeft of [120, 118]) progress.show({ kind: "waiting", for: WATCHING_LOGS, secondsLeft });
+    const lines = terminal.text().trimEnd().split("\n");
+    expect(lines.filter((line) => line.includes("confirmed"))).toEqual([
+      "Every phase is confirmed, and no host takes the change back by itself any more. The run now watches the logs for 120 s, then checks the cluster and the network once more. One Ctrl-C ends the watch early and goes on to that check; `--log-watch SECONDS` sets its length.",
+    ]);
+    expect(lines.at(-1)).toContain(`(\`--log-watch\`), ${last} s at most`);
+  });
+});
 
 describe("Progress on plain lines", () => {
   beforeEach(() => open(false));

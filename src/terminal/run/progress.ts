@@ -1,6 +1,7 @@
 import { describeGate, type HostProgress, renderEventText, renderHostLines } from "#report/index.js";
-import type { RunEvent } from "#rollout/index.js";
+import { type RunEvent, WATCHING_LOGS } from "#rollout/index.js";
 import type { Terminal } from "../terminal.js";
+import { watchingLogs } from "./messages.js";
 
 /** What a person sees of a run while it goes on. */
 export interface Progress {
@@ -77,6 +78,13 @@ function isWorthALine(event: RunEvent): boolean {
   return event.kind === "journal" && event.entry.kind !== "intent";
 }
 
+/** The longest wait of most runs, and the only one in which nothing is at stake: it is explained when it begins. */
+function isLogWatch(
+  event: RunEvent | null,
+): event is RunEvent & { kind: "waiting"; for: typeof WATCHING_LOGS } {
+  return event?.kind === "waiting" && event.for === WATCHING_LOGS;
+}
+
 class PlainProgress implements Progress {
   readonly #terminal: Terminal;
   readonly #memory: HostMemory;
@@ -97,6 +105,7 @@ class PlainProgress implements Progress {
       const key = essence(event);
       if (key === this.#last) return;
       this.#last = key;
+      if (isLogWatch(event)) this.say(watchingLogs(event.secondsLeft));
     } else if (!isNews && !isWorthALine(event)) return;
     this.say(text);
   };
@@ -132,6 +141,8 @@ class DrawnProgress implements Progress {
 
   readonly show = (event: RunEvent): void => {
     this.#memory.learn(event);
+    const wasWatching = isLogWatch(this.#fleeting);
+    if (isLogWatch(event) && !wasWatching) this.say(watchingLogs(event.secondsLeft));
     if (event.kind === "gate" || event.kind === "waiting") this.#fleeting = event;
     else if (isWorthALine(event)) this.#fleeting = null;
     const text = isWorthALine(event) ? renderEventText(event) : null;

@@ -39,7 +39,7 @@ describe("Ctrl-C", () => {
     terminal.send("SIGINT");
     expect(given.wish()).toBe("after-gate");
     expect(terminal.text()).toBe(
-      "Interrupted: the run stops after this gate. It first confirms or takes back the current phase. Press Ctrl-C again to leave at once: what is armed then stays armed, and its hosts take it back by themselves.\n",
+      "Interrupted: the run stops after this gate. It first confirms or takes back the current phase; after the last one, it only finishes its checks. Press Ctrl-C again to leave at once: what is armed then stays armed, and its hosts take it back by themselves.\n",
     );
     expect({ left, quit }).toEqual({ left: 0, quit: 0 });
   });
