@@ -428,7 +428,18 @@ describe("readIfupdown: sourced files", () => {
   });
 
   it("warns where the tree has nothing that matches, and where the file itself is missing", () => {
-    expect(codes(read("source /etc/network/interfaces.d/*\n"))).toEqual(["ifupdown/source-not-found"]);
+    const alone = treeOf({ "pve/interfaces": "source /etc/network/interfaces.d/*\n" });
+    expect(codes(readIfupdown(alone, "pve/interfaces"))).toEqual(["ifupdown/source-not-found"]);
+    for (const line of ["source /etc/network/interfaces.d/eth0", "source /etc/more/*"])
+      expect(codes(read(`${line}\n`))).toEqual(["ifupdown/source-not-found"]);
     expect(codes(readIfupdown(treeOf({}), PATH))).toEqual(["ifupdown/no-such-file"]);
+  });
+
+  it.each([
+    "source /etc/network/interfaces.d/*",
+    "source interfaces.d/*.cfg",
+    "source-directory interfaces.d",
+  ])("takes `interfaces.d` as empty in a copy of /etc/network: %s", (line) => {
+    expect(codes(read(`${line}\nauto lo\niface lo inet loopback\n`))).toEqual([]);
   });
 });

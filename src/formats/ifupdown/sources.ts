@@ -93,8 +93,9 @@ function noteDocument(joiner: Joiner, { issues, templates }: InterfacesDocument)
 
 function sourcedDocuments(joiner: Joiner, pattern: Word, isDirectory: boolean): InterfacesDocument[] {
   const paths = matchingPaths(joiner, placeInTree(joiner, pattern.text), isDirectory);
-  if (paths.length === 0) joiner.issues.push(sourceNotFoundIssue(pattern));
-  else if ((isDirectory || !pattern.text.startsWith("/")) && isOldIfupdown2(joiner.tree.host)) {
+  if (paths.length === 0) {
+    if (!isOfEmptyParts(joiner, pattern, isDirectory)) joiner.issues.push(sourceNotFoundIssue(pattern));
+  } else if ((isDirectory || !pattern.text.startsWith("/")) && isOldIfupdown2(joiner.tree.host)) {
     joiner.issues.push(say("ignored-source", pattern.source, pattern.text));
     return [];
   }
@@ -110,6 +111,12 @@ function sourcedDocuments(joiner: Joiner, pattern: Word, isDirectory: boolean): 
     noteDocument(joiner, document);
     return [document];
   });
+}
+
+/** A copy of /etc/network, as `init` makes it, has all of `interfaces.d`: mostly nothing, and git keeps no empty folder. */
+function isOfEmptyParts(joiner: Joiner, { text }: Word, isDirectory: boolean): boolean {
+  const place = placeInTree(joiner, text) + (isDirectory ? "/*" : "");
+  return `/${joiner.folder}`.endsWith(HOME) && place.startsWith(`${joiner.folder}interfaces.d/*`);
 }
 
 /** Debian 12's has no `source-directory`, and looks for a relative path in `/` (3.0.0). */
