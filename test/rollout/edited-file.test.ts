@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { rollbackRun, runProgram, statusOf } from "#rollout/index.js";
-import { buildProgram, Controller, FakeFleet, isAllOld } from "./fake-fleet.js";
+import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 describe("A rollback after somebody has edited a file of the run", () => {
   it.each([
@@ -29,6 +29,6 @@ describe("A rollback after somebody has edited a file of the run", () => {
     expect(statusOf(fleet.disk)).toMatchObject({ ended: { kind: "done" } });
     for (const host of hosts) host.files.set(path, written);
     expect(await rollback()).toMatchObject({ kind: "rolled-back" });
-    expect(isAllOld(fleet, program)).toBe(true);
+    expect(hosts.map(({ files }) => files.get(path))).toEqual(["old\n", "old\n"]);
   });
 });

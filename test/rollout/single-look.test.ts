@@ -16,7 +16,7 @@ describe("The one look at the network after a way back that failed", () => {
         ...ports,
         measure: async (cells) => {
           await ports.clock.sleep(500);
-          return cells.map((cell) => ({ cell, observed: "delivered", why: "" }));
+          return cells.map((cell) => ({ cell, observed: "lost", why: "" }));
         },
       }),
     );
