@@ -32,6 +32,19 @@ describe("black-hole", () => {
     expect(findings[0]?.wayOut).toContain("Check whether `b` should have a route back");
   });
 
+  it("says first that a next hop is not of the fleet, and how to add it", () => {
+    const snapshot = {
+      a: {
+        links: { eth0: { on: "main", addresses: ["10.0.0.2/24"] } },
+        routes: ["10.7.0.0/24 via 10.0.0.5"],
+      },
+      b: { links: { eth0: { on: "other", addresses: ["10.7.0.5/24"] } } },
+    };
+    expect(runRule(blackHole, { snapshot })[0]?.wayOut).toContain(
+      "No host of the fleet has `10.0.0.5`, so nobody answers in the simulation; the real network was not asked. If it exists, add it with `pointsman init root@10.0.0.5`, or without a login as a `device` in the fleet file. Check whether the next hop is the right one",
+    );
+  });
+
   it("is a warning where only a default route says that the destination might be reached", () => {
     const snapshot = {
       a: { links: { eth0: { on: "main", addresses: ["10.0.0.5/24"] } }, routes: ["default via 10.0.0.1"] },

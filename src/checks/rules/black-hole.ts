@@ -11,6 +11,7 @@ import {
   type Source,
 } from "#model/index.js";
 import { type FailedFlow, failedFlows, flowLine, severityOfLoss, unicastRoute } from "../facts/flow-cause.js";
+import { adviseOnStranger } from "../facts/stranger.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -29,7 +30,11 @@ function check(input: CheckInput): readonly Found[] {
     dropped,
     ({ flow, drop }) => `${drop.host} ${drop.link ?? ""} ${drop.rule} ${flow.verdict}`,
   );
-  return places.map((failed) => describe(input, failed));
+  return places.map((failed) => {
+    const found = describe(input, failed);
+    const advice = adviseOnStranger(input.snapshot, failed);
+    return advice === null ? found : { ...found, wayOut: `${advice} ${found.wayOut}` };
+  });
 }
 
 /** What a firewall drops somebody wants dropped, unless a route of its own leads through it. */

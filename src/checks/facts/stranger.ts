@@ -1,0 +1,16 @@
+import { topologyOf } from "#dataplane/index.js";
+import { parseIPv4 } from "#ip/index.js";
+import type { Snapshot } from "#model/index.js";
+import type { FailedFlow } from "./flow-cause.js";
+
+/** What to say first where flows end at a next hop that no host has: its silence is the model's, and it may well be up. Else null. */
+export function adviseOnStranger(snapshot: Snapshot, failed: readonly FailedFlow[]): string | null {
+  const address = failed
+    .map(({ drop }) => drop.unanswered ?? "")
+    .find((asked) => {
+      const ip = parseIPv4(asked);
+      return ip !== null && topologyOf(snapshot).ownersOf(ip).length === 0;
+    });
+  if (address === undefined) return null;
+  return `No host of the fleet has \`${address}\`, so nobody answers in the simulation; the real network was not asked. If it exists, add it with \`pointsman init root@${address}\`, or without a login as a \`device\` in the fleet file.`;
+}
