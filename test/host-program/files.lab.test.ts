@@ -147,7 +147,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Files under $name", (shell) => {
     writeFileSync(paths[1] ?? "", "theirs\n");
     const answer = await host.run(["revert", "run-p1"]);
     expect(answer.code).toBe(4);
-    expect(whyOf(answer.stdout)).toMatch(/^`\S+\/b` was changed by somebody else/);
+    expect(whyOf(answer.stdout)).toMatch(/^[^`]+; `\S+\/b` was changed by somebody else/);
     expect(paths.map((path) => readFileSync(path, "utf8"))).toEqual(["old\n", "theirs\n", "old\n"]);
   });
 
