@@ -192,7 +192,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Files under $name", (shell) => {
     expect(await host.dump()).toBe(before);
     expect(await host.run(["release", "run-p1"])).toMatchObject({ code: 0 });
     // More than a record that was put away may have given back.
-    const long = "ip\tlink\tset\tdev\te0\tup\n".repeat(5000);
+    const long = "ip\tlink\tset\tdev\te0\tup\n".repeat(15_000);
     const staged = await host.run(["stage", "run-p2", "forward"], long);
     expect(staged.code).toBe(3);
     expect(whyOf(staged.stdout)).toMatch(/No space left/);
