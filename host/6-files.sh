@@ -26,6 +26,18 @@ beside_up() {
       fi
   } 2>&1) && { [ "$kind" = file-delete ] || same_text "$text" "$new"; } || { trouble="\`$target\` cannot be prepared: $trouble"; return 1; }
 }
+# Secrets are not sent: `secret-not-copied:OFFSET:LENGTH:` in a new text stands for those bytes of the file that it replaces.
+with_secrets() {
+  [ "$kind" = file ] && [ -f "$target" ] && grep -q 'secret-not-copied:[0-9]' "$text" || return 0
+  { cat "$text" && echo; } | OWN=$target awk '
+    BEGIN { while ((getline line <ENVIRON["OWN"]) > 0) own = own line "\n" }
+    NR > 1 { printf "\n" }
+    { for (rest = $0; match(rest, /secret-not-copied:[0-9]+:[0-9]+:/); rest = substr(rest, RSTART + RLENGTH)) {
+        split(substr(rest, RSTART, RLENGTH), at, ":")
+        printf "%s%s", substr(rest, 1, RSTART - 1), substr(own, at[2] + 1, at[3] + 0)
+      }
+      printf "%s", rest }' >"$text.own" && mv -f "$text.own" "$text"
+}
 same_text() { sum_of "$1" && want=$s && sum_of "$2" && [ "$s" = "$want" ]; }
 beside_down() { each_item drop_beside; }
 drop_beside() { [ -z "$new" ] || rm -f "$new" "$old" 2>/dev/null || :; }

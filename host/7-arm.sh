@@ -45,7 +45,7 @@ checked_item() {
       [ "$(plain "$target")" = "$target" ] || { trouble="\`$target\` is not the path of a file"; return 1; }
       case $kind:$was in file:- | file-delete:[0-9a-f]* | file:[0-9a-f]*) ;; *) trouble="persist line $n is not an item"; return 1 ;; esac
       [ "$kind" = file-delete ] || [ -f "$text" ] || { trouble="the text of \`$target\` is not staged"; return 1; }
-      is_not_hidden && beside_up ;;
+      with_secrets && is_not_hidden && beside_up ;;
     nixos-system)
       name=${target#/nix/store/}
       case $name in "$target" | '' | .* | */* | *[!A-Za-z0-9+._?=-]*) trouble="\`$target\` is not a system in the Nix store"; return 1 ;; esac

@@ -9,6 +9,7 @@
 export { attemptRun } from "./attempt-run.js";
 export { carryOut } from "./carry-out.js";
 export { checkWindow } from "./check-window.js";
+export { fitFiles } from "./fit-files.js";
 export type { HealthBaseline } from "./health/baseline.js";
 export { type ClusterHealth, type HealthRequest, watchHealth } from "./health/cluster-health.js";
 export { askMember } from "./health/member.js";

@@ -9,6 +9,21 @@ type TakenLock = Extract<LockAnswer, { readonly kind: "taken" }>;
 
 const MAX_RUNS = 3;
 
+interface HostFile {
+  readonly host: HostId;
+  readonly path: string;
+}
+
+const FILE_MISFITS = {
+  changed: "differs from the copy that the plan was made from",
+  missing: "is not there",
+  unread: "has secrets to keep, and could not be read; log in as a user who may",
+  unplaced: "gets a `secret-not-copied` for which the host's file has no secret; write the value there",
+} as const;
+
+/** Why a file of a host cannot get its new text. */
+export type FileMisfit = keyof typeof FILE_MISFITS;
+
 /** How the fleet file says a setting that no configuration file does, by the first one that differs. */
 function settingHint(misfits: readonly Misfit[]): string {
   const [first] = misfits.flatMap(({ settings }) => [...settings]);
@@ -122,6 +137,22 @@ export const say = {
         hint: `These commands would restore the expected state. If the current state is right, make the plan again from it: \`pointsman init\` or \`pointsman collect\`, or configuration files that say it.${settingHint(misfits)}`,
       },
     ),
+  otherFiles: (files: readonly (HostFile & { readonly why: FileMisfit })[]): Failure =>
+    failure(
+      "altered",
+      `Expected the hosts' files as the plan knows them, found ${files.length} that cannot be written. ${NOTHING_CHANGED}`,
+      {
+        more: files.map(({ host, path, why }) => `${host}: ${path} ${FILE_MISFITS[why]}`),
+        topic: "hosts-have-changed-since-the-plan",
+        hint: "Bring the copies up to date, as `pointsman init` does, and make the plan again.",
+      },
+    ),
+  filesUnread: (files: readonly HostFile[]): PreflightCheck => ({
+    name: "files",
+    outcome: "warning",
+    detail: `Not read, so compared only in the phase that writes them: ${files.map(({ host, path }) => `\`${path}\` of \`${host}\``).join(", ")}.`,
+    hint: "To have them compared before anything changes, log in as a user who may read them.",
+  }),
   checksFailed: (checks: readonly PreflightCheck[]): Failure => {
     const [first, ...rest] = checks;
     const hints = [...new Set(checks.map(({ hint }) => hint))].filter((hint) => hint !== "");

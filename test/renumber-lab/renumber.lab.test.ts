@@ -1,3 +1,4 @@
+import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { testPlaces } from "../lab-hosts/places.js";
 import { RenumberLab } from "./renumber-lab.js";
@@ -19,9 +20,18 @@ afterAll(async () => {
   await remove();
 });
 
+/** In the operator's copies, where `init` leaves a mark; the hosts keep theirs. */
+function writeTokens(token: string): void {
+  for (const tree of [lab.tree("before"), lab.tree("after")])
+    for (const path of lab.nodes.map(({ name }) => `${tree}/${name}/config.yaml`))
+      writeFileSync(path, readFileSync(path, "utf8").replace(/^token: .*/m, `token: ${token}`));
+}
+
 describe("Three servers and two agents", () => {
-  it("move to another subnet by `plan` and `apply`, and lose no write", async () => {
+  it("move to another subnet by `plan` and `apply`, keep their token, and lose no write", async () => {
+    writeTokens("secret-not-copied");
     const applied = await lab.apply(await quickPlan(lab), "--log-watch", "0").ended;
+    writeTokens("of-this-lab");
 
     expectSuccess(applied);
     expect(applied.stderr).toContain("No second member may fail meanwhile");

@@ -22,6 +22,7 @@ import {
   findPortCells,
   findRunAtWork,
   findSizeCells,
+  fitFiles,
   HEALTH_NOTE,
   judgeLiveFilters,
   keepText,
@@ -145,11 +146,13 @@ async function look(
   if (!fits.ok) return fits;
   const judged = judgeLiveFilters(given, fits.value);
   if (!judged.ok) return judged;
-  const prepared = { ...given, ...judged.value };
+  const files = await fitFiles(judged.value.program, hosts.sessionOf);
+  if (!files.ok) return files;
+  const prepared = { ...given, ...judged.value, program: files.value.program };
   request.tell?.(say.looksBefore());
   const { skippedChecks: skipped, clock } = request;
   const checks = await lookBefore({ ...prepared, skipped, now: clock.now }, hosts);
-  return checks.ok ? ok({ prepared, checks: checks.value }) : checks;
+  return checks.ok ? ok({ prepared, checks: [...checks.value, ...files.value.checks] }) : checks;
 }
 
 async function begin(

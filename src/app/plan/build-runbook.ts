@@ -23,17 +23,17 @@ export function buildWarnedRunbook(plan: PlanFile, fleetFile: string): Runbook {
   const read = parsePlanFile(renderPlanFile(plan), "");
   const [before, after] = read.ok ? [read.value.before, read.value.after] : [null, null];
   const found = readPlannedTexts(plan, fleetFile, before ?? undefined);
-  const texts = new Map(found.ok ? found.value.map(({ file, after: text }) => [`${file.after}`, text]) : []);
+  const texts = new Map(found.ok ? found.value.map((one) => [`${one.file.host} ${one.file.path}`, one]) : []);
   const warning = found.ok ? describeStaleFiles(found.value) : `${NO_TEXTS} ${found.error.message}`;
   const text = renderRunbook(read.ok ? wordForPerson(read.value) : plan, {
     before,
     after,
     ...(warning === null ? {} : { warning }),
-    textOf: ({ after: digest }) => {
-      const whole = texts.get(`${digest}`) ?? null;
+    textOf: ({ host, path }) => {
+      const { before: old = null, after: whole = null } = texts.get(`${host} ${path}`) ?? {};
       if (whole === null || isFromUtf16(whole)) return { kind: "missing" };
       return whole.includes(SECRET_MARK)
-        ? { kind: "marked", mark: SECRET_MARK }
+        ? { kind: "marked", mark: SECRET_MARK, before: old ?? "", text: whole }
         : { kind: "whole", text: whole };
     },
   });

@@ -5,7 +5,7 @@ import type { ChangedFile } from "#plan-file/index.js";
 export type NewText =
   | { readonly kind: "whole"; readonly text: string }
   | { readonly kind: "missing" }
-  | { readonly kind: "marked"; readonly mark: string };
+  | { readonly kind: "marked"; readonly mark: string; readonly before: string; readonly text: string };
 
 /** What a runbook needs beside what a plan says of itself. */
 export interface RunbookFacts {

@@ -1,3 +1,4 @@
+import { structuredPatch } from "diff";
 import type { ChangedFile } from "#plan-file/index.js";
 import type { PlanView } from "../plan-view.js";
 import type { NewText, RunbookFacts } from "./facts.js";
@@ -18,9 +19,11 @@ export function writeFiles(
 ): readonly string[] {
   const parts = filesOf(plan, host).map((file) => {
     const found: NewText = file.after === null ? { kind: "whole", text: "" } : facts.textOf(file);
-    if (file.at === null || found.kind !== "whole") return toCopy(plan, file, found);
+    if (file.at === null || found.kind === "missing") return toCopy(plan, file, found);
     const at = quote(file.at);
     const keep = file.before === null ? [] : [logins.runAsRoot(host, `cp -p ${at} ${keptAt(file.at)}`)];
+    if (found.kind === "marked")
+      return [...keep.map((line) => block([line])), toEdit(file, found)].join("\n\n");
     if (file.after === null) return block([...keep, logins.runAsRoot(host, `rm ${at}`)]);
     // A file that is there keeps its owner and mode.
     const make =
@@ -124,6 +127,22 @@ const TO_COPY = "- [ ] Bring `";
 
 function isToCopy(part: string): boolean {
   return part.startsWith(TO_COPY);
+}
+
+/** The lines that change, for an editor on the host: the whole text would put marks in the place of its secrets. */
+function toEdit(
+  { host, at }: ChangedFile,
+  { mark, before, text }: Extract<NewText, { kind: "marked" }>,
+): string {
+  const lines = structuredPatch("", "", before, text, "", "", { context: 1 }).hunks.flatMap((hunk) => [
+    `@@ line ${hunk.oldStart}`,
+    ...hunk.lines,
+  ]);
+  return [
+    `- [ ] Edit \`${at}\` on \`${host}\` as follows. Where \`${mark}\` stands, the secret has to stay.`,
+    "",
+    ...["```diff", ...lines, "```"].map((line) => `  ${line}`),
+  ].join("\n");
 }
 
 function toCopy({ to }: PlanView, { host, path, at }: ChangedFile, text: NewText): string {

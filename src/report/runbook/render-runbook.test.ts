@@ -127,9 +127,15 @@ describe("A runbook for a user who is not root", () => {
   });
 
   it("has a secret that is marked kept by the reader", () => {
-    const textOf = () => ({ kind: "marked", mark: "no-secret" }) as const;
+    const textOf = () =>
+      ({
+        kind: "marked",
+        mark: "no-secret",
+        before: "k: no-secret\nip: 1\n",
+        text: "k: no-secret\nip: 2\n",
+      }) as const;
     expect(renderRunbook(plan, { before: null, after: null, textOf })).toContain(
-      "- [ ] Bring `a.yaml` of `new` to `n1`, as `/etc/netplan/a.yaml`. Keep the old one. Where `no-secret` stands, the secret of the old one has to stay.",
+      "/root/before-etc-netplan-a.yaml'\n```\n\n- [ ] Edit `/etc/netplan/a.yaml` on `n1` as follows. Where `no-secret` stands, the secret has to stay.\n\n  ```diff\n  @@ line 1\n   k: no-secret\n  -ip: 1\n  +ip: 2\n  ```",
     );
   });
 

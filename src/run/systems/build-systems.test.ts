@@ -108,6 +108,14 @@ describe("The new NixOS systems", () => {
     expect(await build({ to: join(folder, "net") })).toEqual([folder, NEW.trim(), "h1"]);
   });
 
+  it("are not built from copies whose secrets are marked", async () => {
+    write("net/hosts/h1.nix", NEW);
+    write("net/hosts/k3s.nix", '{ services.k3s.token = "secret-not-copied"; }\n');
+    expect(await build({ to: join(folder, "net") })).toContain(
+      "found `secret-not-copied` in `hosts/k3s.nix`.",
+    );
+  });
+
   it("are built from a revision, whatever the folder has by now", async () => {
     write("net/hosts/h1.nix", NEW);
     git("init", "--quiet");

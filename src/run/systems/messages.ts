@@ -26,6 +26,11 @@ export const say = {
   builds: (host: string): string => `Building the new NixOS system of \`${host}\`.`,
   copies: (host: string, paths: number, bytes: number): string =>
     `Copying the new NixOS system to \`${host}\`: ${paths} ${paths === 1 ? "path" : "paths"}, ${mebibytes(bytes)}.`,
+  marked: (path: string): Failure =>
+    refused(
+      `Expected modules that a system can be built from, found \`secret-not-copied\` in \`${path}\`.`,
+      "Plan from your own modules, or name a system that is on its host already with `--system HOST=/nix/store/...`.",
+    ),
   otherText: (host: string, path: string): Failure =>
     refused(
       `Expected \`${path}\` of \`${host}\` as the plan knows it, found another text.`,

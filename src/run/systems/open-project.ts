@@ -1,6 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { SECRET_MARK } from "#discover/index.js";
 import {
   attempt,
   type ConfigurationTree,
@@ -21,6 +22,8 @@ import {
 } from "#workspace/index.js";
 import { findProject } from "./find-builder.js";
 import { say } from "./messages.js";
+
+const MARK_IN_CODE = new RegExp(`(?<!# |/\\* )${SECRET_MARK}`);
 
 /** The new configuration as a folder that can be built. */
 export interface OpenedProject {
@@ -43,6 +46,8 @@ export function openProject(
   return attempt(() => {
     const other = files.find(({ path, after }) => digestOf(tree.value, path) !== after);
     if (other !== undefined) return err(say.otherText(other.host, other.path));
+    const marked = findMarked(tree.value, files);
+    if (marked !== undefined) return err(say.marked(marked));
     const { fleetFile, from, to } = planned;
     const isChange = isChangeFile(planned);
     const base = isChange ? from : to;
@@ -61,6 +66,13 @@ export function openProject(
       throw error;
     }
   });
+}
+
+/** A module beside the changed ones whose secrets were not copied: a system would be built with the mark in their place. */
+function findMarked(tree: ConfigurationTree, files: readonly ChangedFile[]): string | undefined {
+  return files
+    .flatMap(({ path }) => tree.list(dirname(path)))
+    .find((path) => path.endsWith(".nix") && MARK_IN_CODE.test(tree.read(path) ?? ""));
 }
 
 function digestOf(tree: ConfigurationTree, path: string): string | null {
