@@ -15,6 +15,21 @@ export function cablesOf(host: Host, survey: Pick<HostSurvey, "hardware">): read
   return hard.length > 0 ? hard : plain.filter(({ name }) => !GUEST.test(name));
 }
 
+/**
+ * Busybox prints no kinds of links, so a port outside of a bridge is of an unknown one. It is a port where the kernel names hardware for it;
+ * in a container, which has none, where no earlier link has its Ethernet address, as that below a VLAN link does.
+ */
+export function withPorts(host: Host, { hardware }: Pick<HostSurvey, "hardware">): Host {
+  const isPort = ({ name, type, mac, isNoArp }: Link): boolean => {
+    if (type.kind !== "other" || type.name !== "unknown" || mac === null || isNoArp) return false;
+    return hardware.size > 0 ? hardware.has(name) : host.links.find((one) => one.mac === mac)?.name === name;
+  };
+  return {
+    ...host,
+    links: host.links.map((link) => (isPort(link) ? { ...link, type: { kind: "ethernet" } } : link)),
+  };
+}
+
 /** The cables that frames of a link leave by; none for tunnels and for bridges of guests alone. */
 export function cablesBelow(host: Host, name: LinkName, cables: ReadonlySet<LinkName>): readonly LinkName[] {
   const link = linkOf(host, name);

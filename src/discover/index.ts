@@ -6,7 +6,7 @@
  * Not for: reaching hosts or writing files (`app` and `cli`), or reading a dialect (`formats`).
  * Law: no secret leaves `maskSecrets`; what was guessed has a comment; what a person wrote stays.
  */
-export { realMacs } from "./cables.js";
+export { realMacs, withPorts } from "./cables.js";
 export { chooseNames } from "./choose-name.js";
 export { copyOf, describeFleet } from "./describe-fleet.js";
 export { compareStates, describeState } from "./describe-state.js";

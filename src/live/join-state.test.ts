@@ -13,6 +13,19 @@ describe("joinState", () => {
     expect(joined.snapshot.hosts).toEqual(live.hosts);
   });
 
+  it("takes a link of an unknown kind for a port where the fleet file plugs it in", () => {
+    const live = buildSnapshot({ "nl-k8s-01": { links: { ...node.links, spare: {} } } });
+    const type = { kind: "other", name: "unknown" } as const;
+    const hosts = new Map(
+      [...live.hosts].map(([id, host]) => [
+        id,
+        { ...host, links: host.links.map((link) => ({ ...link, type })) },
+      ]),
+    );
+    const [joined] = joinState({ ...live, hosts }, buildIncidentFleet()).snapshot.hosts.values();
+    expect(joined?.links.filter((link) => link.type.kind === "ethernet")).toMatchObject([{ name: "enp1s0" }]);
+  });
+
   it("keeps a host whose state was not collected as one of which nothing is known", () => {
     const live = buildIncident();
     const hosts = new Map([...live.hosts].filter(([id]) => id !== "nl-pve-01"));

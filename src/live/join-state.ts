@@ -28,7 +28,7 @@ export function joinState(live: Snapshot, fleet: Fleet): JoinedState {
   const strangers = [...live.hosts.keys()].filter((id) => !known.has(id));
   const missing = unread.map((host) => ({ host: host.id, issue: say.noState(host) }));
   const hosts = new Map<HostId, Host>([
-    ...live.hosts,
+    ...[...live.hosts].map(([id, host]) => [id, withWiredPorts(host, fleet)] as const),
     ...missing.map(({ host, issue }) => [host, unknownHost(fleet, host, issue)] as const),
   ]);
   const wired = wireAsFleet(live, fleet, hosts);
@@ -41,6 +41,20 @@ export function joinState(live: Snapshot, fleet: Fleet): JoinedState {
 /** Whether the fleet file alone knows the host: every host that was read has at least the address of its loopback. */
 export function isUnread({ unmodelled }: Host): boolean {
   return unmodelled.some(({ code }) => code === NO_STATE);
+}
+
+/** Busybox prints no kinds of links: one that the fleet file plugs in is a port, as it is where `wiring.json` does. */
+function withWiredPorts(host: Host, { segments }: Fleet): Host {
+  const isPort = ({ name, type, mac }: Link): boolean =>
+    type.kind === "other" &&
+    type.name === "unknown" &&
+    mac !== null &&
+    segments.some(({ ports }) => ports.some((port) => port.host === host.id && port.link === name));
+  if (!host.links.some(isPort)) return host;
+  return {
+    ...host,
+    links: host.links.map((link) => (isPort(link) ? { ...link, type: { kind: "ethernet" } } : link)),
+  };
 }
 
 function unknownHost(fleet: Fleet, id: HostId, issue: Issue): Host {

@@ -1,5 +1,12 @@
 import { collectSnapshot, lookForPins, readCollected } from "#collect/index.js";
-import { type Destination, type HostSurvey, isNode, parseSurvey, SURVEY_SCRIPT } from "#discover/index.js";
+import {
+  type Destination,
+  type HostSurvey,
+  isNode,
+  parseSurvey,
+  SURVEY_SCRIPT,
+  withPorts,
+} from "#discover/index.js";
 import { PINS_FILE } from "#formats/pins/index.js";
 import { cached, err, type Host, type HostId, ok, type Result } from "#model/index.js";
 import { askHost, type SessionOf, TOOL_PATH } from "#probe/index.js";
@@ -50,7 +57,9 @@ export async function lookAt(
     const named = own.flatMap(([path, text]): readonly (readonly [string, string])[] =>
       path.startsWith(folder) ? [[path.slice(folder.length), text]] : [],
     );
-    return state === undefined ? [] : [{ ...machine, state, files: new Map(named) }];
+    return state === undefined
+      ? []
+      : [{ ...machine, state: withPorts(state, machine.survey), files: new Map(named) }];
   });
 }
 
