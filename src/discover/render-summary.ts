@@ -51,7 +51,8 @@ export function renderSummary(summary: Summary): string {
     ...section(
       "Files of hosts",
       copies.map(
-        ({ kind, path }) => `${SIGNS[kind]} ${path}${kind === "kept" ? " (edited here, and kept)" : ""}`,
+        ({ kind, path }) =>
+          `${SIGNS[kind]} ${path}${kind === "kept" ? " (edited here, and kept; the host has another text: to get that, delete the copy and run this again)" : ""}`,
       ),
     ),
     ...section("On the hosts", states),

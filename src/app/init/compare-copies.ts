@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { maskSecrets } from "#discover/index.js";
 
 /** The copy of one configuration file, relative to the working folder. */
 export interface CopiedFile {
@@ -23,7 +24,7 @@ export interface CopyNote {
 
 /**
  * Compares copies with those that are there. `digests` are those of the last run: a copy that has another one was edited by a person, and
- * stays as it is unless it says what the host has by now.
+ * stays as it is unless it says what the host has by now. A secret that was put in the place of its mark is no edit.
  */
 export function compareCopies(
   folder: string,
@@ -34,8 +35,9 @@ export function compareCopies(
   const notes: CopyNote[] = [];
   for (const copy of copies) {
     const current = readHere(folder, copy.path);
-    if (current === copy.text) continue;
-    const isEdited = current !== null && digestOf(current) !== digests[copy.path];
+    const forms = current === null ? [] : [current, maskSecrets(copy.path, current)];
+    if (forms.includes(copy.text)) continue;
+    const isEdited = current !== null && !forms.some((text) => digestOf(text) === digests[copy.path]);
     notes.push({ kind: current === null ? "added" : isEdited ? "kept" : "changed", path: copy.path });
     if (!isEdited) written.push(copy);
   }

@@ -84,3 +84,17 @@ describe("Copies of hosts' files", () => {
     });
   });
 });
+
+describe("A copy with a secret in the place of its mark", () => {
+  it("stays while the host has the same, and follows the host when that changes", () => {
+    const copyAt = (ip: string) => ({
+      path: "config.yaml",
+      text: `token: secret-not-copied\nnode-ip: ${ip}\n`,
+    });
+    const [old, moved] = [copyAt("10.0.0.1"), copyAt("10.1.0.1")];
+    writeFileSync(join(folder, old.path), old.text.replace("secret-not-copied", "hush"));
+    const digests = { [old.path]: digestOf(old.text) };
+    expect(compareCopies(folder, [old], digests).notes).toEqual([]);
+    expect(compareCopies(folder, [moved], digests).written).toEqual([moved]);
+  });
+});
