@@ -59,7 +59,10 @@ export function findUnknownFlows(rated: RatedChange): readonly BrokenFlow[] {
     const isCutOff = exits !== null && unread.length > 0;
     const isBroken = !isDelivered(before) && !before.includes("unknown") && !isCutOff;
     if (!isUnknown || isBroken) return [];
-    const why = touchedBy === undefined ? sayUnread(unread, rated) : sayUnexplained(touchedBy);
+    const cause = touchedBy === undefined ? sayUnread(unread, rated) : sayUnexplained(touchedBy);
+    const why = isCutOff
+      ? `${cause}; the address is a made-up sample of the networks outside the fleet`
+      : cause;
     return [{ ...nameFlow(flow, rated), before, after, why }];
   });
 }

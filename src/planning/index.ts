@@ -9,7 +9,13 @@
 export { buildStraightJudge } from "#prove/index.js";
 export { avoidFailedStarts } from "./avoid-failed-starts.js";
 export { type BadState, findBadState } from "./bad-state.js";
-export { findBrokenFlows, findUnknownFlows, GETS_FILTERED, LOSES_ROUTE } from "./broken-flows.js";
+export {
+  findBrokenFlows,
+  findUnknownFlows,
+  GETS_FILTERED,
+  LOSES_ROUTE,
+  UNKNOWN_FLOWS,
+} from "./broken-flows.js";
 export { expectFlows } from "./expected-flows.js";
 export { type DifferingFlow, findMeasuredFlows } from "./find-measured-flows.js";
 export { findPlan, findToldPlan } from "./find-plan.js";

@@ -1,6 +1,6 @@
 import { describePackets } from "#dataplane/index.js";
 import { formatSource } from "#model/index.js";
-import { LOSES_ROUTE } from "#planning/index.js";
+import { LOSES_ROUTE, UNKNOWN_FLOWS } from "#planning/index.js";
 import { commentHelper, describeHelped, describeHelper, HELPERS_ARE } from "./helper-stage-text.js";
 import { listHolderFiles } from "./holder-files.js";
 import { withIpv6 } from "./ipv6-steps.js";
@@ -95,7 +95,7 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
     (none.caveats ?? []).flatMap(({ kind, message }) => ((kind === "rules") === isOfRules ? [message] : []));
   const blocks = [
     renderNoPlanVerdict(none, style),
-    ...list("The two sides differ in ways that cannot be judged", caveats(false), style),
+    ...list(none.why === UNKNOWN_FLOWS ? BESIDE_FLOWS : NOT_JUDGED, caveats(false), style),
     ...list("Firewall rules", caveats(true), style),
     ...none.findings.map((finding) =>
       [
@@ -124,6 +124,9 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
   ];
   return `${blocks.join("\n\n")}\n`;
 }
+
+const NOT_JUDGED = "The two sides differ in ways that cannot be judged";
+const BESIDE_FLOWS = "Also changed, and not the reason for this verdict";
 
 const WAY_OUT =
   "Way out: if every flow that these lines name may end, write them into the fleet file. Pointsman tried them and found a plan:";

@@ -26,7 +26,7 @@ export const say = {
     severity: "unmodelled",
     source,
     message: `Expected ${files.map((file) => `\`${file}\``).join(", ")}, found no such file: ${UNKNOWN}.`,
-    hint: "Collect this host again, as root; an empty file says that there are no rules.",
+    hint: "Collect this host again, as root and with `nft` installed there; an empty file says that there are no rules.",
   }),
   notSaved: (source: Source, line: string): Issue =>
     unreadable(

@@ -24,3 +24,18 @@ it("The collecting script gives the peers of WireGuard without a secret key, and
   );
   expect(files.get("bpf.txt")).toBe("eth0 xdp\neth1 tc\neth3 tcx\n");
 });
+
+it.each([
+  ["has no nf_tables holds no rules", "netif_receive_skb", true],
+  ["has nf_tables is not read", "nft_do_chain netif_receive_skb", false],
+  ["hides its symbols is not read", "", false],
+])("A host without tools whose kernel %s", (_, symbols, isRead) => {
+  const tools = `command() { return 1; }\ngrep() { case $* in *kallsyms*) printf '%s\\n' ${symbols} ;; *) return 1 ;; esac; }`;
+  const { files } = parseHost(
+    execFileSync("sh", { input: STAND_INS + tools + COLLECT_SCRIPT, encoding: "utf8" }),
+  );
+  expect(["nft.json", "iptables-nft.txt"].map((name) => files.get(name)?.trim() === "")).toEqual([
+    isRead,
+    isRead,
+  ]);
+});

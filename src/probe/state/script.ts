@@ -7,6 +7,7 @@ import { TOOL_PATH } from "../ping-script.js";
  * `brforward` is the forwarding table of a bridge where there is no bridge(8): struct __fdb_entry of linux/if_bridge.h.
  * Rules of packet filters only root may read; `lacks FILE REASON` says why a file of theirs is missing. A table of iptables-legacy that is not named in
  * `ip_tables_names` is not there, and without that file the back end was never loaded (net/ipv4/netfilter/ip_tables.c, ip_tables_net_init).
+ * No file lists the tables of nf_tables. But a kernel that shows its symbols, and none of nf_tables, has it neither built in nor loaded.
  * k3s brings the tools that a host lacks (k3s-root#66).
  * etcd serves its metrics on port 2381 (094D) of the loopback, under k3s, RKE2 and kubeadm alike.
  * Without its sysctls br_netfilter is not loaded. The secret keys of WireGuard do not leave the host.
@@ -72,9 +73,14 @@ if has iptables-legacy-save; then older=iptables-legacy-save; fi
 names=/proc/net/ip_tables_names
 if [ ! -e $names ] || { [ -r $names ] && [ -z "$(cat $names)" ]; }; then show '' 'file iptables-legacy.txt'
 else rules iptables-legacy.txt $older; fi
-rules iptables-nft.txt $newer
+has_no_nf_tables() {
+  ! grep -qs '^nf_tables ' /proc/modules &&
+    [ "$(grep -owE 'netif_receive_skb|nft_do_chain' /proc/kallsyms 2>/dev/null | sort -u)" = netif_receive_skb ]
+}
+nf_rules() { if ! has "$2" && has_no_nf_tables; then show '' "file $1"; else rules "$@"; fi; }
+nf_rules iptables-nft.txt $newer
 PATH=$PATH:$k3s/aux:$k3s
-rules nft.json nft -j list ruleset
+nf_rules nft.json nft -j list ruleset
 rules ipset.txt ipset save
 settings() {
   file=$1 folder=$2 out=; shift 2
