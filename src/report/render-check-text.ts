@@ -18,7 +18,17 @@ export function summarise(result: CheckResult): string {
   const counts = countFindings(result.findings);
   const hosts = counted(result.hosts.length, "host");
   if (result.findings.length === 0) return `${hosts}: no findings.`;
-  return `${hosts}: ${counted(counts.error, "error")}, ${counted(counts.warning, "warning")}, ${counted(counts.note, "note")}.`;
+  return `${hosts}: ${counted(counts.error, "error")}, ${counted(counts.warning, "warning")}, ${counted(counts.note, "note")}.${admitGaps(result)}`;
+}
+
+/** No rule finds an error in what was not read. */
+function admitGaps({ findings }: CheckResult): string {
+  const gaps = findings.filter(({ rule }) => rule === "unmodelled");
+  const silent = gaps.flatMap(({ host, evidence }) =>
+    evidence.includes("`live/no-state`") ? [`\`${host}\``] : [],
+  );
+  if (silent.length > 0) return ` No all-clear: nothing is known of ${silent.join(", ")}.`;
+  return gaps.length === 0 ? "" : " No all-clear: what is `unmodelled` was not checked.";
 }
 
 function renderFinding(finding: Finding, style: TextStyle): string {
