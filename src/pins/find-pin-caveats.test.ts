@@ -76,6 +76,13 @@ describe("A name server in the network files of a host", () => {
   ])("is a pin where its address goes: %s", (_, files, line) => {
     expect(placesOf(planLive({ a: NOTHING }, files))).toMatchObject([{ line, names: [{ old: "10.0.0.1" }] }]);
   });
+
+  it("is named where it stays in the subnet that the host leaves", () => {
+    const files = { "b/interfaces": `${link("e0", "10.0.0.2/24")}\tdns-nameservers 9.9.9.9 10.0.0.254\n` };
+    expect(messagesOf(planLive({ a: NOTHING }, files))).toContain(
+      "Name servers stay in the subnet that is left: `10.0.0.254`, in `b/interfaces`. The plan does not change them: name others before that subnet goes.",
+    );
+  });
 });
 
 describe("A plan from a snapshot", () => {

@@ -3,7 +3,7 @@ import { type Look, PIN_KINDS } from "#formats/pins/index.js";
 import { type HostId, hasNoLogin } from "#model/index.js";
 import type { Caveat, ChangedFile, Pin } from "#plan-file/index.js";
 import type { PlanOutcome } from "#planning/index.js";
-import { findPins } from "./find-pins.js";
+import { findPins, type Searched } from "./find-pins.js";
 import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, say } from "./messages.js";
 import { findNameServers } from "./name-servers.js";
@@ -38,11 +38,8 @@ export function findPinCaveats(
     ...[...looks.hosts].map(([host, look]) => ({ host, ...look })),
     ...(looks.tree === null ? [] : [{ host: null, ...looks.tree }]),
   ];
-  const pins = findPins([...searched, { host: null, found: findNameServers(after) }], {
-    losses,
-    files,
-    tree: after.tree,
-  });
+  const named = [...searched, { host: null, found: findNameServers(after) }];
+  const pins = findPins(named, { losses, files, tree: after.tree });
   const placed = (pin: Pin): Pin =>
     pin.hosts.length === 0 && pin.line !== undefined
       ? { ...pin, place: before.placeOf({ file: pin.place, line: pin.line, column: 1 }).file }
@@ -56,6 +53,7 @@ export function findPinCaveats(
   const unread = searched.flatMap(({ host, unread }) => unread.map((place) => ({ ...place, host })));
   const notes = [
     ...(ofKinds.some((caveat) => caveat.pins?.when === "both-held") ? [tellWhen(outcome, losses)] : []),
+    ...nameServersLeftBehind(named, losses),
     ...(unread.length === 0 ? [] : [say.unread(unread)]),
     ...nameUnlooked(before, looks),
   ];
@@ -80,6 +78,19 @@ function tellWhen(
   );
   if (added === -1) return say.nothingAdded;
   return added < deleted ? say.bothHeld(added + 1, deleted + 1) : say.neverBoth;
+}
+
+/** Name servers that keep their address in a subnet which their users leave: they answer only while that subnet is routed. */
+function nameServersLeftBehind(searched: readonly Searched[], { isLeft, isLost }: Losses): readonly string[] {
+  const uses = searched.flatMap(({ host, found }) =>
+    found.flatMap(({ place, lines }) =>
+      lines
+        .flatMap(({ kind, addresses }) => (kind === "resolver" ? addresses : []))
+        .filter((word) => isLeft(word, host) && !isLost(word))
+        .map((address) => ({ place, address })),
+    ),
+  );
+  return uses.length === 0 ? [] : [say.nameServersLeftBehind(uses)];
 }
 
 function nameUnlooked({ snapshot, fleet }: Network, { hosts, tree }: Looks): readonly string[] {

@@ -126,6 +126,8 @@ export const say = {
   neverBoth:
     "This plan has no pause in which all hosts hold both addresses. To get one, make two changes: add the new addresses, and remove the old ones later.",
   nothingAdded: "This plan adds no address in their place: change these settings before it.",
+  nameServersLeftBehind: (uses: readonly { readonly place: string; readonly address: string }[]): string =>
+    `Name servers stay in the subnet that is left: ${names(uses.map(({ address }) => address))}, in ${names(uses.map(({ place }) => place))}. The plan does not change them: name others before that subnet goes.`,
   unread: (places: readonly (UnreadPlace & { readonly host: HostId | null })[]): string => {
     const byWhy = new Map<UnreadPlace["why"], (typeof places)[number][]>();
     for (const place of places) cached(byWhy, place.why, () => []).push(place);
