@@ -13,6 +13,7 @@ import { fitFiles } from "./fit-files.js";
 
 const HERE: SessionOf = async () =>
   ok({
+    close: async () => undefined,
     run: async ({ words: [program, ...words] }) => {
       const { status, stdout, stderr } = spawnSync(program, words, { encoding: "utf8" });
       return { kind: "ended", code: status ?? 1, stdout, stderr };
