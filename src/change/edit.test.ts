@@ -6,6 +6,10 @@ import { type EditResult, edit, openNetwork } from "#app/index.js";
 import { type Snapshot, writeOutSnapshot } from "#model/index.js";
 
 const INCIDENT = "examples/inc-0004";
+const KEPT_GATEWAYS = ["a", "b"].map(
+  (host) =>
+    `${host}: keeps the gateway \`10.0.0.1\` of the network that it leaves. Add a \`gateway:\` in the new one.`,
+);
 let folder: string;
 
 beforeEach(() => {
@@ -207,7 +211,7 @@ describe("edit, of who and what is meant", () => {
         '{ services.k3s = { enable = true; serverAddr = "https://10.7.0.2:6443"; extraFlags = [ "--node-ip=10.7.0.4" ]; }; }',
       ],
     });
-    expect(result.notes).toEqual([]);
+    expect(result.notes).toEqual(KEPT_GATEWAYS);
   });
 
   it("renumbers the further flags of k3s that name a moved address", () => {
@@ -216,7 +220,7 @@ describe("edit, of who and what is meant", () => {
     write({ "k3s.nix": `${flags("10.0.0")}\n` });
     const result = edited("  - { hosts: all, renumber: { from: 10.0.0.0/24, to: 10.7.0.0/24 } }");
     expect(added(result)).toMatchObject({ "k3s.nix": [flags("10.7.0")] });
-    expect(result.notes).toEqual([]);
+    expect(result.notes).toEqual(KEPT_GATEWAYS);
   });
 
   it("renumbers one node, and tells whose gateway and server it was", () => {
@@ -442,5 +446,20 @@ hosts:
     const { tree } = edited("  - { hosts: all, prefix: 16 }");
     expect([...tree.keys()]).toEqual(["a.nix", "b.nix", "c", "site.nix", "values.nix"]);
     expect(tree.get("values.nix")).toBe("{ bits = 16; }\n");
+  });
+});
+
+describe("A renumbering that does not move the router", () => {
+  const move = "  - hosts: nl-k8s-01\n    renumber: { from: 10.10.0.0/16, to: 10.20.0.0/16 }";
+  const ofGateways = (entries: string): readonly string[] => {
+    cpSync(INCIDENT, folder, { recursive: true });
+    return edited(entries, join(folder, "before")).notes.filter((note) => note.includes("gateway"));
+  };
+
+  it("says that the old gateway stays, unless the change names another", () => {
+    expect(ofGateways(move)).toEqual([
+      "nl-k8s-01: keeps the gateway `10.10.0.1` of the network that it leaves. Add a `gateway:` in the new one.",
+    ]);
+    expect(ofGateways(`${move}\n    gateway: 10.20.0.1`)).toEqual([]);
   });
 });

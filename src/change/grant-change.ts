@@ -1,6 +1,6 @@
 import type { Network } from "#derive/index.js";
 import type { Change, ChangeEntry, ChangeScope } from "#formats/change/index.js";
-import { formatIPv4 } from "#ip/index.js";
+import { contains, formatIPv4, type IPv4, prefix } from "#ip/index.js";
 import type { Cluster, Fleet, FleetHost, HostId, Issue, Source } from "#model/index.js";
 import { applyWish } from "./apply-wishes.js";
 import type { HostRefusal } from "./edit-hosts.js";
@@ -157,6 +157,18 @@ function leftBehind(aims: readonly HostAim[]): readonly string[] {
       ...(gone.has(node) ? [note.oldNodeIp(id, node)] : []),
       ...(names.length > 0 ? [note.oldNames(id, names)] : []),
       ...[...new Set(gateways)].map((gateway) => note.oldGateway(id, gateway)),
+      ...findLeftGateways(aim).flatMap((gateway) => (gone.has(gateway) ? [] : note.leftGateway(id, gateway))),
     ];
   });
+}
+
+/** Default gateways that stay in a network which the host leaves. On-link they go on working, until the router gives that address up. */
+function findLeftGateways({ defaults, addresses, facts }: HostAim): readonly string[] {
+  const covers = (some: readonly { ip: IPv4; length: number }[], gateway: IPv4): boolean =>
+    some.some(({ ip, length }) => contains(prefix(ip, length), gateway));
+  return defaults.flatMap(({ gateway }) =>
+    gateway !== null && covers(facts.addresses, gateway) && !covers(addresses, gateway)
+      ? formatIPv4(gateway)
+      : [],
+  );
 }

@@ -193,6 +193,8 @@ export const note = {
     `${host}: the certificates of k3s name ${listed(names)} (\`--tls-san\`), which this change gives up. Add the new address by hand.`,
   oldGateway: (host: HostId, gateway: string): string =>
     `${host}: uses the next hop \`${gateway}\`, which this change gives up. Add a \`gateway:\` or \`routes:\` for it.`,
+  leftGateway: (host: HostId, gateway: string): string =>
+    `${host}: keeps the gateway \`${gateway}\` of the network that it leaves. Add a \`gateway:\` in the new one.`,
   newFacts: (host: HostId, device: string): string =>
     `${host}: a person changes it. Once that is done, write into the fleet file: \`device: ${device}\`.`,
   deviceMtu: (host: HostId, link: string, mtu: number): string =>
