@@ -15,9 +15,8 @@ installNodePackages();
 build();
 mkdirSync(join(ROOT, EXAMPLE, OUT), { recursive: true });
 
-say(
-  `A real outage, replayed in ${EXAMPLE} without any host. Each command's output is cut to its main lines.`,
-);
+say("A real outage, replayed without any host. Each command's output is cut to its main lines.");
+say(`   $ cd ${EXAMPLE}`);
 say("\n1. The nodes of a k3s cluster were changed from /16 to /8. Pointsman would have refused that:");
 show(`plan ${FLEET} --from before --to wide`, [/^Refused/, /covers the pod CIDR/], 3);
 say(
@@ -43,7 +42,7 @@ pointsman(
 say(`
 Open the page of the incident in a browser:
   ${join(ROOT, EXAMPLE, OUT, "incident.html")}
-Next, read the whole plan, command by command:
+Next, from the top of the checkout, read the whole plan:
   bin/pointsman show ${join(EXAMPLE, OUT, "plan.json")}`);
 
 /** @param {string} text */
