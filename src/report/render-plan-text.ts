@@ -105,7 +105,7 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
       ].join("\n"),
     ),
     ...list(
-      "Flows",
+      "Flows; one may stand for others between hosts that are alike",
       none.flows.map(
         ({ from, to, before, after, why, rule, ...packets }) =>
           `${from} to ${to}${describePackets(packets)}: ${describeFate(before, after, why)}${rule === undefined ? "" : `\n      ${rule}`}`,
@@ -129,7 +129,7 @@ const NOT_JUDGED = "The two sides differ in ways that cannot be judged";
 const BESIDE_FLOWS = "Also changed, and not the reason for this verdict";
 
 const WAY_OUT =
-  "Way out: if every flow that these lines name may end, write them into the fleet file. Pointsman tried them and found a plan:";
+  "Way out: correct the target. Or, if every flow that these lines name may end, write them into the fleet file. Pointsman tried them and found a plan:";
 
 /** The verdict in one line, where there is no plan. */
 export function renderNoPlanVerdict(none: NoPlanView, style: TextStyle = PLAIN): string {

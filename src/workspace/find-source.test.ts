@@ -72,7 +72,7 @@ describe("findSource", () => {
     expect(hint()).toContain("Correct the path");
     writeFiles(folder, { "now/r1/network": "", "next/r1/network": "" });
     expect(hint()).toBe(
-      "Name a folder that has the files with `--tree`, or `--from` for a change: `next`, `now`.",
+      "Name a folder that has the files with `--tree` (`plan` and `edit`: `--from`): `next`, `now`.",
     );
     writeFiles(join(folder, "snapshots/outage"), snapshotFiles());
     expect(hint()).toContain("`now`. Or name live state with `--snapshot`: `snapshots/outage`.");

@@ -106,7 +106,7 @@ export const say = {
   otherSources: (trees: readonly string[], snapshots: readonly string[]): string => {
     const states =
       snapshots.length === 0 ? "" : ` Or name live state with \`--snapshot\`: ${lastOf(snapshots)}.`;
-    return `Name a folder that has the files with \`--tree\`, or \`--from\` for a change: ${lastOf(trees)}.${states}`;
+    return `Name a folder that has the files with \`--tree\` (\`plan\` and \`edit\`: \`--from\`): ${lastOf(trees)}.${states}`;
   },
   notAsItsFiles: (conflicts: readonly Conflict[]): Failure =>
     conflicting(

@@ -108,7 +108,7 @@ describe("pointsman prove", () => {
 
   it.each([
     ["half of it", (path: string) => writeFileSync(path, text.slice(0, text.length / 2))],
-    ["binary", (path: string) => writeFileSync(path, Buffer.from([0, 255, 1, 254, 0]))],
+    ["binary behind its start", (path: string) => writeFileSync(path, Buffer.from([123, 255, 1, 254, 0]))],
     ["empty", (path: string) => writeFileSync(path, "")],
     ["another document", (path: string) => writeFileSync(path, '{"schemaVersion": 1}')],
   ])("ends with 7 and one message for a file that is %s", async (_, damage) => {

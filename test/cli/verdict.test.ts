@@ -36,8 +36,6 @@ describe("The verdict of a plan", () => {
   });
 
   it("gives way to the folders that have the files, where none is named", async () => {
-    expect((await run("plan --change changes/fixed.yaml")).stderr).toContain(
-      "`--from` for a change: `before`",
-    );
+    expect((await run("plan --change changes/fixed.yaml")).stderr).toContain("`--from`): `before`");
   });
 });

@@ -237,8 +237,10 @@ function renderFindings({ checked: { findings, newFindings, measured } }: PlanRe
   const target =
     findings.length === 0
       ? "Findings in the target: none.\n\n"
-      : listFindings("Findings in the target", findings, (each) =>
-          brought.has(each) ? "" : " (already there today)",
+      : listFindings(
+          "Findings in the target",
+          [...newFindings, ...findings.filter((each) => !brought.has(each))],
+          (each) => (brought.has(each) ? "" : " (already there today)"),
         );
   return `${now}${target}`;
 }
