@@ -70,6 +70,17 @@ describe("A device of the fleet file", () => {
     expect(verdictsFrom(snapshot, "n2")).toMatchObject({ "10.0.0.9": "unknown", "10.0.0.5": "delivered" });
   });
 
+  it("says which route it lacks, and shows no link or route that nobody wrote", () => {
+    const flow = judgeMatrix(snapshot).find(({ from, to }) => from === "nas" && to === "10.1.0.5");
+    expect(flow?.reasons).toEqual([
+      "nas: this device states no route to `10.1.0.5`: add one to its `routes:` in the fleet file",
+    ]);
+    expect(flow?.hops.map(({ link, rule }) => [link, rule])).toEqual([
+      [null, "no stated route"],
+      [null, "not modelled"],
+    ]);
+  });
+
   it("forwards nothing where it is no router, and a router that does not forward is none", () => {
     const off = derive(parse(FLEET.replace("routes: { default: 198.51.100.1 }", "forwards: false")));
     expect(verdictsFrom(off, "n1")).toMatchObject({ "10.0.0.1": "delivered", "10.1.0.5": "lost" });

@@ -1,5 +1,5 @@
 import { BROADCAST_MAC, formatIPv4, type IPv4, type Mac } from "#ip/index.js";
-import { findPeer, type Host, type OverlayNode, peersOf } from "#model/index.js";
+import { findPeer, type Host, isUnstatedWay, type OverlayNode, peersOf } from "#model/index.js";
 import { VXLAN_BYTES } from "../layer2/domain-graph.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
@@ -24,11 +24,7 @@ export function carry(walk: Walk, egress: Egress, packet: Packet, sendUnderlay: 
   if (kind === "other" && isWireguard(walk, egress))
     return carryWireguard(walk, egress, sendUnderlay, packet);
   if (isOpenIpip(egress.link.link)) return carryIpip(walk, egress, sendUnderlay);
-  if (kind === "other" || kind === "vrf")
-    return {
-      kind: "unknown",
-      why: `${kind === "vrf" ? "a route into the VRF" : "link"} \`${egress.link.name}\` is not modelled`,
-    };
+  if (kind === "other" || kind === "vrf") return { kind: "unknown", why: sayUnmodelled(egress) };
   if (!egress.link.link.isUp || kind === "dummy" || kind === "loopback") {
     return dropped(walk, egress, "no carrier", `nothing leaves by \`${egress.link.name}\``);
   }
@@ -40,6 +36,12 @@ export function carry(walk: Walk, egress: Egress, packet: Packet, sendUnderlay: 
   if (resolution.kind === "failed") return { kind: "lost" };
   if (resolution.kind === "unknown") return resolution;
   return deliverFrame(walk, egress, resolution.mac);
+}
+
+function sayUnmodelled({ link: { name, link }, nextHop }: Egress): string {
+  if (isUnstatedWay(link))
+    return `this device states no route to \`${formatIPv4(nextHop)}\`: add one to its \`routes:\` in the fleet file`;
+  return `${link.type.kind === "vrf" ? "a route into the VRF" : "link"} \`${name}\` is not modelled`;
 }
 
 /** One in user space is a `tun` that wg(8) lists. */

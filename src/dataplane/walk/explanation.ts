@@ -24,3 +24,9 @@ interface FilterHop {
   /** On its way to this decision the packet failed a test of its reverse path. */
   readonly failedReversePath?: true;
 }
+
+/** A hop on the way of a device that nobody has stated, without the link and the route that only the model has. */
+export function asUnstated(hop: Omit<Hop, "host">): Omit<Hop, "host"> {
+  const isRouted = hop.decision === "send" || hop.decision === "forward";
+  return { ...hop, link: null, rule: isRouted ? "no stated route" : hop.rule };
+}

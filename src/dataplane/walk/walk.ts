@@ -1,5 +1,5 @@
 import type { IPv4, Mac } from "#ip/index.js";
-import type { LinkName, Recollection, WireguardPeer } from "#model/index.js";
+import { isUnstatedWay, type LinkName, type Recollection, type WireguardPeer } from "#model/index.js";
 import { ECHO_BYTES } from "../layer2/domain-graph.js";
 import type { Domain, Layer2 } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
@@ -7,7 +7,7 @@ import type { Recalled } from "../memory/recollection.js";
 import { type CompiledHost, type CompiledLink, neighbourKey } from "../routing/compiled-host.js";
 import type { Carrying, Question, Translation } from "./asked.js";
 import type { Chooser } from "./chooser.js";
-import type { Hop } from "./explanation.js";
+import { asUnstated, type Hop } from "./explanation.js";
 import type { Connection } from "./held.js";
 import type { Packet, Sending, Way } from "./packet.js";
 import type { World } from "./world.js";
@@ -251,8 +251,10 @@ export function learn(
 
 /** Adds a line to the explanation. */
 export function note(walk: Walk, host: number, hop: Omit<Hop, "host">): void {
-  const id = walk.world.hosts[host]?.id;
-  if (walk.hops !== null && id !== undefined) walk.hops.push({ host: id, ...hop });
+  const at = walk.world.hosts[host];
+  if (walk.hops === null || at === undefined) return;
+  const link = hop.link === null ? undefined : at.stages[0]?.linkByName.get(hop.link)?.link;
+  walk.hops.push({ host: at.id, ...(link !== undefined && isUnstatedWay(link) ? asUnstated(hop) : hop) });
 }
 
 /** Whether the host may also be heard in domains of which not everything is known. */
