@@ -33,6 +33,11 @@ describe("A slip in a call from plain JavaScript", () => {
     ["Expected `request.change` to be of type string, found `null`.", edit, { from: source, change: null }],
     ["Expected `path` to be of type string, found `[Object]`.", prove, { path: "plan.json" }],
     [
+      "Expected the source itself, found it under the key `source`: call `check(source)`, not `check({ source })`.",
+      check,
+      { source },
+    ],
+    [
       "Expected `request.from.kind` to be one of `fleet`, `live`, found nothing.",
       planChange,
       { from: { file } },

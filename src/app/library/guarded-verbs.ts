@@ -61,8 +61,14 @@ const choices = {
   observe: optional(ofType("function")),
 };
 
+/** The other functions take their source under a key. */
+const bareSource: Expectation = (value, place) =>
+  "source" in Object(value) && !("kind" in Object(value))
+    ? "Expected the source itself, found it under the key `source`: call `check(source)`, not `check({ source })`."
+    : source(value, place);
+
 /** Runs every rule on the network. */
-export const check = guard(checkSource, source, "source");
+export const check = guard(checkSource, bareSource, "source");
 
 /** Follows one packet there and back, hop by hop, with the kernel rule that decided each hop. */
 export const trace = guard(
