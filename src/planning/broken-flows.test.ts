@@ -47,3 +47,22 @@ describe("Flows to the world outside", () => {
     expect(outcome.kind).toBe("proved");
   });
 });
+
+describe("An unknown flow of a plan", () => {
+  const sketch = (routes: readonly string[]): HostSketch => ({
+    links: { e0: { on: "s", addresses: ["10.1.1.3/16"] }, tun0: { type: { kind: "other", name: "tun" } } },
+    routes,
+  });
+  const [plain, tunnelled] = [sketch([]), sketch(["10.1.0.254/32 dev tun0"])];
+
+  it.each([
+    ["after", plain, tunnelled],
+    ["before", tunnelled, plain],
+  ])("has the reason of its walk %s the change", (_, before, after) => {
+    const flow = { from: "a", to: "10.1.0.254", why: "a: link `tun0` is not modelled" };
+    expect(planOf(before, after)).toMatchObject({
+      kind: "unknown",
+      flows: expect.arrayContaining([expect.objectContaining(flow)]),
+    });
+  });
+});

@@ -63,8 +63,15 @@ export function findUnknownFlows(rated: RatedChange): readonly BrokenFlow[] {
     const why = isCutOff
       ? `${cause}; the address is a made-up sample of the networks outside the fleet`
       : cause;
-    return [{ ...nameFlow(flow, rated), before, after, why }];
+    const named = nameFlow(flow, rated);
+    return [{ ...named, before, after, why: why ?? sayDoubt(flow, named.rule, rated) }];
   });
+}
+
+/** The reason of the walk, unless the flow's `rule` has it already. */
+function sayDoubt(flow: Flow, rule: string | undefined, { doubtOf }: RatedChange): string | null {
+  const doubt = doubtOf(flow);
+  return doubt === null || rule?.includes(doubt) === true ? null : doubt;
 }
 
 function sayUnexplained(host: HostId): string {

@@ -1,6 +1,7 @@
 import {
   type FlowKey,
   type FlowKind,
+  type FlowResult,
   judgeFlow,
   packetsOf,
   sortVerdicts,
@@ -109,11 +110,25 @@ function findUnread(relation: Relation | null, worlds: readonly World[], key: Fl
 /** The host and rule that drop a flow in one of these worlds, or what is not known of rules on its way; null where it is no matter of rules. */
 export function findRule(worlds: readonly World[], flow: Flow): string | null {
   for (const world of worlds.filter(({ hasRules }) => hasRules)) {
-    const key = { host: world.indexOf.get(flow.from) ?? 0, to: flow.to, ...packetsOf(flow) };
-    const { hops, reasons } = judgeFlow(world, key, true);
+    const { hops, reasons } = traceFlow(world, flow);
     const drop = hops.findLast(({ decision, filter }) => decision === "drop" && filter !== undefined);
     if (reasons?.[0] !== undefined) return reasons.join("; ");
     if (drop !== undefined) return `${drop.host}: ${drop.rule}: ${drop.why}`;
   }
   return null;
+}
+
+/** The host and what is not known there, in the first of these worlds in which the walk of a flow meets such a thing; else null. */
+export function findDoubt(worlds: readonly World[], flow: Flow): string | null {
+  for (const world of worlds) {
+    const { hops, reasons } = traceFlow(world, flow);
+    const open = hops.find(({ rule }) => rule === "not modelled");
+    if (open !== undefined) return `${open.host}: ${open.why}`;
+    if (reasons?.[0] !== undefined) return reasons.join("; ");
+  }
+  return null;
+}
+
+function traceFlow(world: World, flow: Flow): FlowResult {
+  return judgeFlow(world, { host: world.indexOf.get(flow.from) ?? 0, to: flow.to, ...packetsOf(flow) }, true);
 }

@@ -58,7 +58,7 @@ export interface BrokenFlow {
   readonly rule?: string;
   readonly before: readonly Verdict[];
   readonly after: readonly Verdict[];
-  /** The reason of the invariant that speaks of it, or null where it is the default one. */
+  /** The reason of the invariant that speaks of it, or null where it is the default one; of an unknown flow, what `rule` does not say of the cause. */
   readonly why: string | null;
 }
 

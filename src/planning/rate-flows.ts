@@ -36,7 +36,7 @@ import {
 } from "#plan/index.js";
 import { buildRelation } from "#prove/index.js";
 import { findInvariant, indexOwners, namedBy } from "./invariants.js";
-import { type Ends, findRule, judgeEnds } from "./judge-at-end.js";
+import { type Ends, findDoubt, findRule, judgeEnds } from "./judge-at-end.js";
 import { keepFilters } from "./keep-filters.js";
 import { findNeededConnections } from "./needed-connections.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
@@ -64,6 +64,8 @@ export interface RatedChange {
   readonly connectionsOf: ConnectionsOf | null;
   /** The rule that stops a flow after the change, or of which it is not known whether it does. */
   readonly ruleOf: (flow: Flow) => string | null;
+  /** What the walk of a flow meets that is not known, after the change or else before it. */
+  readonly doubtOf: (flow: Flow) => string | null;
 }
 
 /** Every host with all stages of the change, and which of them are alike. */
@@ -146,6 +148,7 @@ export function rateFlows(given: ChangeToRate): RatedChange {
     labels: new Map(staged.map(({ id }, index) => [id, classes.names[index] ?? ""])),
     connectionsOf,
     ruleOf: (flow) => findRule(ends.after, flow),
+    doubtOf: (flow) => findDoubt([...ends.after, ends.before], flow),
     rate: (flow) => rateEnds(verdicts(flow), statedOf(flow, invariantOf(flow))),
   };
 }

@@ -18,7 +18,12 @@ export function noPlanJsonSchema(): JsonSchema {
     before: z.array(verdict()),
     after: z.array(verdict()),
     rule: z.string().optional().describe("What drops it after the change, or what is not known there."),
-    why: z.string().nullable().describe("The reason of its invariant; null for the default one."),
+    why: z
+      .string()
+      .nullable()
+      .describe(
+        "The reason of its invariant; null for the default one. Of an unknown flow: the cause, unless `rule` has it.",
+      ),
   });
   const tried = z.object({
     strategy: planFileSchema.shape.strategy.unwrap(),
@@ -59,6 +64,7 @@ export function editJsonSchema(): JsonSchema {
   const document = z.object({
     schemaVersion: z.literal(1),
     result: z.enum(["proved", "nothing-to-do", "refused"]),
+    why: z.string().optional().describe("With `refused`: the first of `refusals`, in one line."),
     from: z.string(),
     change: z.string(),
     hosts: z.array(z.object({ host: z.string(), edits: texts().describe("In words.") })),

@@ -94,4 +94,13 @@ describe("renderEditJson", () => {
       notes: ["Correct the DNS."],
     });
   });
+
+  it("says why where it is refused, and only there", () => {
+    const whyOf = (refusals: EditView["refusals"]): unknown =>
+      JSON.parse(renderEditJson({ ...view, refusals })).why;
+    const one = { host: hostId("b"), message: "It is a script.", hint: "Edit it.", source: null };
+    expect(whyOf([])).toBeUndefined();
+    expect(whyOf([one])).toBe("The edit is refused for `b`: It is a script.");
+    expect(whyOf([one, one])).toBe("The edit is refused for `b`: It is a script. See `refusals` for 1 more.");
+  });
 });

@@ -77,6 +77,7 @@ export function renderEditJson(view: EditView): string {
   const result = refusals.length > 0 ? "refused" : hosts.length === 0 ? "nothing-to-do" : "proved";
   return renderJson({
     result,
+    ...(result === "refused" ? { why: describeRefusals(refusals) } : {}),
     from,
     change,
     hosts: hosts.map(({ host, ...own }) => ({ host, edits: describeAll(own) })),
@@ -84,6 +85,12 @@ export function renderEditJson(view: EditView): string {
     refusals,
     notes: also,
   });
+}
+
+function describeRefusals(refusals: readonly HostRefusal[]): string {
+  const [first = ""] = refusals.map(({ host, message }) => `\`${host}\`: ${message}`);
+  const more = refusals.length > 1 ? ` See \`refusals\` for ${refusals.length - 1} more.` : "";
+  return `The edit is refused for ${first}${more}`;
 }
 
 function describeAll({ edits, hasRuleEdits }: Omit<EditView["hosts"][number], "host">): readonly string[] {
