@@ -2,6 +2,7 @@ import { mapTexts, tidyText } from "./document/map-texts.js";
 import type { Block, Fact, Page, Section } from "./document/page.js";
 import { duration, folded, headed, list, many, moment, paragraph, table, value } from "./document/words.js";
 import { buildMatrix } from "./flows/build-matrix.js";
+import { withoutRepeats } from "./flows/reported-flows.js";
 import { describeCause, showEvidence, showFindings, showWayOut } from "./sections/cause.js";
 import { describePlan, showPhases } from "./sections/change.js";
 import { listEvents } from "./sections/events.js";
@@ -93,7 +94,7 @@ function tellChange(story: Story): readonly Section[] {
 }
 
 function showStates({ states, hosts }: Story): readonly Block[] {
-  return states.flatMap((set) => buildMatrix(set, hosts));
+  return withoutRepeats(states).flatMap((set) => buildMatrix(set, hosts));
 }
 
 function showPlan(story: Story): readonly Block[] {

@@ -192,6 +192,7 @@ describe("The report on a diagnosis", () => {
       "Measured: 1 flow fails, from `a1` to `a2`.",
       "It explains 1 of 1 symptom.",
       "Way out: Take the address away.",
+      'The change file stands below, under "The way out".',
       "```\nversion: 1\nchanges: []\n```",
       "| `a2` | `ip addr del` |",
     ])

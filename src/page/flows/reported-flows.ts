@@ -42,8 +42,6 @@ export function findReportedFlows({ diagnosis, watch }: Subjects): readonly Flow
 
 /** The model foresees the losses of a broken state. Beside a diagnosis, its symptoms are expected to work here as they are there. */
 export function withSymptoms(set: FlowSet, listed: StoredDiagnosis["symptoms"] = []): FlowSet {
-  const keyOf = ({ from, address, probe }: Pick<ShownFlow, "from" | "address" | "probe">): string =>
-    `${from} ${address} ${probe}`;
   const symptoms = new Set(listed.map(keyOf));
   const isSymptom = (flow: ShownFlow): boolean => flow.fates[1] === "lost" && symptoms.has(keyOf(flow));
   if (!set.flows.some(isSymptom)) return set;
@@ -52,5 +50,23 @@ export function withSymptoms(set: FlowSet, listed: StoredDiagnosis["symptoms"] =
   );
   const others = badFlows({ flows }).filter((flow) => !isSymptom(flow)).length;
   const rest = others === 0 ? "" : ` It does not list ${number(others)} of the flows in the framed cells.`;
-  return { ...set, flows, basis: `${set.basis} The symptoms of the diagnosis are expected to work.${rest}` };
+  const ofOthers = set.basis.replace(/^./, (letter) => letter.toLowerCase());
+  const basis = `The symptoms of the diagnosis are expected to work, whatever the model says of them.${rest} For other flows, ${ofOthers}`;
+  return { ...set, flows, basis };
+}
+
+/** Without the sets whose flows all stand, with the same fates, in a larger one. */
+export function withoutRepeats(sets: readonly FlowSet[]): readonly FlowSet[] {
+  const rowOf = (flow: ShownFlow): string => `${keyOf(flow)} ${flow.fates}`;
+  const isPartOf = (set: FlowSet, other: FlowSet): boolean => {
+    const rows = new Set(badFlows(other).map(rowOf));
+    return set.flows.every((flow) => rows.has(rowOf(flow)));
+  };
+  return sets.filter(
+    (set) => !sets.some((other) => other.flows.length > set.flows.length && isPartOf(set, other)),
+  );
+}
+
+function keyOf({ from, address, probe }: Pick<ShownFlow, "from" | "address" | "probe">): string {
+  return `${from} ${address} ${probe}`;
 }

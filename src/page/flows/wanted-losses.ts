@@ -20,7 +20,7 @@ export function findWantedLosses({ snapshot, fleet }: Network): (from: HostId, t
     end.kind === "any" ||
     (end.kind === "host" ? owners.get(to)?.includes(end.host) === true : contains(end.prefix, to));
   return (from, to) => {
-    const rule = fleet?.invariants.findLast(
+    const rule = fleet?.invariants.find(
       (each) => (each.from.kind === "any" || each.from.host === from) && leadsTo(each, to),
     );
     if (rule !== undefined) return rule.expect !== "delivered";

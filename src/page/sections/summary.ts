@@ -109,6 +109,22 @@ function narrowDown(story: Story): readonly string[] {
   ];
 }
 
+const MAX_COMMANDS = 5;
+
+function tellWayOut(cause: Story["cause"]): readonly string[] {
+  if (cause?.wayOut == null) return [];
+  const { summary, change, commands } = cause.wayOut;
+  // Half of an order is no way out.
+  const isShort = change === null && commands.length <= MAX_COMMANDS;
+  const below = change === null ? `The ${many(commands.length, "command")} stand` : "The change file stands";
+  return [
+    `Way out: ${sentence(summary)}`,
+    ...(isShort
+      ? commands.map(({ host, command }) => `On ${value(host)}: ${value(command)}`)
+      : [`${below} below, under "The way out".`]),
+  ];
+}
+
 function whatIsDone(story: Story): Answer {
   const { run, plan, cause } = story;
   const ending = run === null ? null : describeOutcome(run.outcome);
@@ -117,7 +133,7 @@ function whatIsDone(story: Story): Answer {
   const lines = [
     ...(ending === null ? [] : [`${ending.text} ${ending.why}`.trim()]),
     ...(effect === undefined ? [] : [`${effect} ${remains?.text ?? ""}`.trim()]),
-    ...(cause?.wayOut == null ? [] : [`Way out: ${sentence(cause.wayOut.summary)}`]),
+    ...tellWayOut(cause),
     ...notesOn(story, "Resolution"),
     ...(plan === null
       ? []
