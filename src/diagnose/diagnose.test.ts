@@ -160,3 +160,49 @@ describe("A diagnosis", () => {
     expect(diagnose(text).causes).toMatchObject([{ class: "forward-drop", hosts: ["n1"] }]);
   });
 });
+
+describe("In a chat about a host with too short a prefix", () => {
+  const chat = `app$ ip -br a
+eth0 UP 10.50.1.11/24
+app$ ip r
+default via 10.50.1.1 dev eth0
+[16:43] Tom: the gateway pings, but not the db
+db$ ip -br a
+eth0 UP 10.50.2.21/16
+db$ ip n
+10.50.1.11 dev eth0 FAILED
+10.50.1.1 dev eth0 lladdr 02:00:00:00:00:01 STALE
+`;
+
+  it("no fault of a cluster is guessed, and no message is a host's output", () => {
+    const { causes } = diagnose(chat);
+    expect(causes.map((cause) => cause.class)).toEqual(["wrong-prefix-length"]);
+    expect(causes[0]?.summary).toContain("that takes in the segment `10.50.1.0/24` on `app`");
+    expect(causes[0]?.evidence.filter(({ host, text }) => host === "app" && text.includes("Tom"))).toEqual(
+      [],
+    );
+  });
+
+  it("what the state shows goes before what only shares words", () => {
+    const { causes } = diagnose(`${chat}# told: they are nodes with host-gw`);
+    expect(causes.map((cause) => cause.class)).toEqual(["wrong-prefix-length", "hostgw-dead-gateway"]);
+  });
+
+  it("the host is compared with the segment that has its address", () => {
+    expect(diagnose(`${chat}gw$ ip -br a\neth0 UP 10.50.1.1/24\neth1 UP 10.50.2.1/24`).causes).toMatchObject([
+      {
+        sure: "likely",
+        hosts: ["db"],
+        summary: expect.stringContaining("same segment is `10.50.2.0/24` on `gw`"),
+      },
+    ]);
+  });
+});
+
+it("The `arping` that shows two owners is not asked for again, whatever its options", () => {
+  const replies = ["02:00:00:00:00:01", "02:00:00:00:77:01"].map(
+    (mac) => `Unicast reply from 10.1.0.1 [${mac}] 0.5ms`,
+  );
+  const { causes, missing } = diagnose(`a$ arping -b -c2 -I eth0 10.1.0.1\n${replies.join("\n")}`);
+  expect([causes[0]?.decide.pasted, missing]).toEqual([["arping -b -c2 -I eth0 10.1.0.1"], []]);
+});

@@ -10,7 +10,7 @@ import { ownerOf } from "./paste/owners.js";
 import { type Line, type PastedText, parsePieces } from "./paste/pieces.js";
 import { inOrder, rank, type Weighed, weigh } from "./rank.js";
 import { RULES } from "./rules/all.js";
-import { distinct } from "./rules/rule.js";
+import { distinct, linesOf } from "./rules/rule.js";
 
 const MAX_OF_CLASS = 3;
 const MAX_QUOTES = 8;
@@ -23,12 +23,13 @@ export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
       hosts.toSorted().join(),
     ).slice(0, MAX_OF_CLASS),
   );
-  const ordered = rank(causes, resemble(evidence)).map((each) => ({
+  const { lines, addresses, routes, policy, neighbours } = evidence;
+  const state = new Set(linesOf([...addresses, ...routes, ...policy, ...neighbours]));
+  const ordered = rank(causes, resemble(evidence), state).map((each) => ({
     ...each,
     hosts: distinct(each.hosts.map((host) => ownerOf(evidence, parseIPv4(host)) ?? host)),
   }));
   const symptoms = findLostPings(evidence);
-  const { lines, addresses, routes, policy, neighbours } = evidence;
   const read = {
     lines: lines.length,
     addresses: addresses.length,

@@ -1,6 +1,6 @@
 import { guessFrom, located, supported } from "./likeness/guess.js";
 import type { Likeness } from "./likeness/resemble.js";
-import { isOfNobody } from "./paste/pieces.js";
+import { isOfNobody, type Line } from "./paste/pieces.js";
 import { RULES } from "./rules/all.js";
 import { distinct, type Rule, type Suspicion } from "./rules/rule.js";
 
@@ -35,10 +35,14 @@ export function inOrder(all: readonly Weighed[]): readonly Weighed[] {
   return all.toSorted((one, other) => one.doubt - other.doubt || other.pieces - one.pieces);
 }
 
-/** The same where it also counts how much the paste reads like each class. Where nothing is likely, the most alike is a guess, rule or not. */
+/**
+ * The same where it also counts how much the paste reads like each class. Where nothing is likely, the most alike is a guess, rule or not;
+ * but words alone do not go before what a rule has found in the lines of `state`.
+ */
 export function rank(
   causes: readonly Weighed[],
   likenesses: ReadonlyMap<string, Likeness>,
+  state: ReadonlySet<Line>,
 ): readonly Weighed[] {
   const found = new Set(causes.map(({ rule }) => rule));
   const pointsOf = ({ rule, doubt, pieces }: Weighed): number =>
@@ -53,7 +57,11 @@ export function rank(
     const likeness = likenesses.get(rule.class);
     return isOpen && likeness?.isEnough === true && !found.has(rule) ? weigh(rule, guessFrom(likeness)) : [];
   });
-  return [...inOrder(causes), ...alike.sort(byPoints).slice(0, 1)].sort(byPoints).map((each) => ({
+  const isOfState = ({ rule, suspicion }: Weighed): boolean =>
+    found.has(rule) && suspicion.lines.every((line) => state.has(line));
+  const ordered = [...inOrder(causes), ...alike.sort(byPoints).slice(0, 1)].sort(byPoints);
+  const leading = ordered.slice(0, 1).some(({ rule }) => found.has(rule)) ? [] : ordered.filter(isOfState);
+  return distinct([...leading, ...ordered]).map((each) => ({
     ...each,
     suspicion: (each.doubt < GUESS ? located : supported)(each.suspicion, likenesses.get(each.rule.class)),
   }));

@@ -23,6 +23,7 @@ export const OF_CLUSTERS: Profiles = {
     hints: [etcd, near(both, /nodes|servers|masters|members|control.planes?/)],
   },
   "wrong-node-ip": {
+    needs: IDEA.cluster,
     says: "The kubelet has no `node-ip`, and has taken the address of the wrong link for the node's InternalIP.",
     words:
       "internal-ip internalip kubelet logs exec 10250 node-ip wrong metrics-server interface public private",
@@ -122,6 +123,7 @@ export const OF_CLUSTERS: Profiles = {
     hints: [/docker/i, /\bVMs?\b|guests?|lxd\w*|libvirt|NodePort/i, apart],
   },
   "host-firewall-drops-pod-cidr": {
+    needs: IDEA.cluster,
     unless: /Status: inactive|(?:firewall\w*|ufw) is (?:disabled|off)/i,
     says: "The host's firewall does not let the pod network in, so pods reach neither the API nor Services.",
     words: "firewalld firewall-cmd ufw firewall pods pod trusted zone dns coredns unreachable",
@@ -132,6 +134,7 @@ export const OF_CLUSTERS: Profiles = {
     hints: [pod, CURED, /no route to host/i],
   },
   "host-firewall-drops-cluster-ports": {
+    needs: IDEA.cluster,
     unless:
       /6443.*(?:ALLOW|ACCEPT)|connection refused|Status: inactive|(?:firewall\w*|ufw) is (?:disabled|off)/i,
     says: "A host's firewall refuses the cluster's ports, such as 6443, 10250 or 2380.",

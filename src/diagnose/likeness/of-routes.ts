@@ -102,6 +102,7 @@ export const OF_ROUTES: Profiles = {
     hints: [RULES, links, vpn, restart],
   },
   "cni-routes-missing": {
+    needs: IDEA.cluster,
     says: "The CNI's routes to the pods of other nodes are missing. flannel does not put them back after its link has gone.",
     words: "route routes missing flannel.1 flannel calico bird restart disappear deleted cross tunl0 nodes",
     marks: [
@@ -112,6 +113,7 @@ export const OF_ROUTES: Profiles = {
     hints: [/flannel\w*|calico|cilium|kube-router|pod.?CIDR/i, apart, restart],
   },
   "hostgw-dead-gateway": {
+    needs: IDEA.cluster,
     says: "With `host-gw`, the route to another node's pods has a gateway that is not there, or not on this segment.",
     words: "host-gw gateway via route subnet l2 layer nexthop stale flannel",
     marks: [
@@ -143,6 +145,7 @@ export const OF_ROUTES: Profiles = {
     hints: [CNI_LINK, near(gone, /routes?|address/), pod],
   },
   "pod-cidr-overlaps-lan": {
+    needs: IDEA.cluster,
     says: "The pod network overlaps a network that the hosts need. Packets for it stay in the pod network.",
     words: "pod cidr overlap conflict lan range subnet pool external database dns resolver office vpc host",
     marks: [
@@ -152,6 +155,7 @@ export const OF_ROUTES: Profiles = {
     hints: [POD_RANGE, /\bLAN\b|\bVPC\b|\bVPN\b|on-prem\w*|corporate/i, /as soon as|ssh/i],
   },
   "service-cidr-overlaps-pod-cidr": {
+    needs: IDEA.cluster,
     says: "The service range overlaps the pod range, so one address can be a Service's and a pod's.",
     words: "service cidr cluster clusterip range overlap pod kube-dns lease subnet",
     marks: [

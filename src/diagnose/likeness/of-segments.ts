@@ -8,6 +8,7 @@ const ANSWERS = /answer\w*|repl(?:y|ies|ied)|respon\w+/i;
 /** Faults of who has which address on one segment. */
 export const OF_SEGMENTS: Profiles = {
   "arp-answered-by-all-nodes": {
+    needs: IDEA.cluster,
     says: "Every node has the address on a link of its own, and answers ARP for it unless `arp_ignore` (`strictARP`) is set.",
     words:
       "arp arping answer respon repl every all nodes ipvs dummy metallb loadbalancer external mac noarp duplicate",
@@ -40,6 +41,7 @@ export const OF_SEGMENTS: Profiles = {
     hints: [clone, dhcp, /networkd|netplan|cloud-init/i],
   },
   "duplicate-node-identity": {
+    needs: IDEA.cluster,
     says: "Two nodes have the same hostname, node name or UUID, so the cluster takes them for one.",
     words:
       "hostname name uuid unique duplicate ourself myself identity clone join register nodes peer weave localhost identical password rejected",
@@ -149,6 +151,7 @@ export const OF_SEGMENTS: Profiles = {
     ],
   },
   "node-ip-changed": {
+    needs: IDEA.cluster,
     unless: /(?:not|never|n't) (?:been )?changed?|unchanged/i,
     says: "The node's address has changed, and the cluster's certificates, members or files still name the old one.",
     words:

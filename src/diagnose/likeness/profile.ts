@@ -34,6 +34,8 @@ export const IDEA = {
   both: /\b(?:both|two|2|all|each|every|several|multiple|duplicat\w+|more than one)\b/i,
   changed: /\b(?:chang\w+|moved?|new|old\w*|former|previous\w*|different|another|renumber\w*|migrat\w+)\b/i,
   clone: /\bclon\w+|template|golden|\bbox\b|same image|cop(?:y|ied)\b|\bVMs\b|snapshot/i,
+  cluster:
+    /kube|\bk[038]s|\brke|rancher|openshift|talos|cluster|\b(?:nodes?|pods?|workers?|masters?)\b|control.?plane|\bcni|flannel|calico|cilium|canal|weave|coredns|host-?gw|:(?:6443|10250)\b/i,
   dhcp: /DHCP\w*|dhclient|\bleases?\b/i,
   etcd: /\betcd\w*|:2380\b|\braft\w*/i,
   failover: /fail-?\s?over|switch-?over|take-?over|took (?:over|the)|\bleader\w*|\bmoved? to\b/i,

@@ -51,6 +51,8 @@ const SYSLOG = /^(?:[A-Z][a-z]{2} +\d+ [\d:.]{8,}|\d{4}-\d\d-\d\dT\S+) ([\w.-]+)
 const NO_LOG =
   /^(?:ip|ifconfig|route|arp(?:ing)?|bridge|ping6?|traceroute|ss|netstat|sysctl|ip6?tables|nft)\b[^;&]*$/;
 const TOLD = /^# +(?:([^,:]{1,80}), .*: |told: )/;
+/** A message of a chat, with its minute and its writer. Logs have seconds, and their levels capitals. */
+const CHAT = /^\[\d\d?:\d\d(?: ?[AP]M)?\] (?![A-Z]+:)[\p{L}@][\p{L}\d .@_-]{0,39}: /u;
 /** The flags of these commands are evidence themselves. */
 const SETS_UP = /\b(?:kubeadm init|k3s (?:server|agent)|INSTALL_K3S_EXEC)\b/;
 const FILE = /\bcat\b|^\/|\.(?:conf|ya?ml|network|nix|service)\b/;
@@ -73,7 +75,8 @@ export function parsePieces({ file, text, host }: PastedText): readonly Piece[] 
   let label = host ?? UNNAMED;
   let current = open(label, "");
   let trustsJournal = label === UNNAMED;
-  const tell = (line: string): Open => open(TOLD.exec(line)?.[1] ?? label, "", true);
+  const tell = (line: string): Open =>
+    open(CHAT.test(line) ? UNNAMED : (TOLD.exec(line)?.[1] ?? label), "", true);
   /** Whether the line says more than where the next ones belong. */
   const follow = (line: string): boolean => {
     const prompt = parsePrompt(line);
@@ -90,7 +93,7 @@ export function parsePieces({ file, text, host }: PastedText): readonly Piece[] 
     if (logged !== undefined && isSameHost(logged, current.host)) trustsJournal = true;
     else if (logged !== undefined && trustsJournal && logged !== "localhost")
       current = open(logged, NO_LOG.test(current.command) ? "" : current.command);
-    const piece = line.startsWith("#") ? tell(line) : current;
+    const piece = isTelling(line) ? tell(line) : current;
     piece.lines.push({ file, number, text: line, piece });
   }
   return pieces.filter(({ command, lines }) => command !== "" || lines.length > 0);
@@ -126,6 +129,10 @@ const WHOLE = {
   rule: /^ip (?:-[^6 ]+ )*ru\w*(?: (?:s\w*|l\w*))?$/,
 };
 
+function isTelling(line: string): boolean {
+  return line.startsWith("#") || CHAT.test(line);
+}
+
 /** With or without a domain. */
 function isSameHost(one: string, other: string): boolean {
   return one === other || one.startsWith(`${other}.`) || other.startsWith(`${one}.`);
@@ -157,7 +164,7 @@ interface Prompt {
 }
 
 function parsePrompt(line: string): Prompt | null {
-  if (SYSLOG.test(line)) return null;
+  if (SYSLOG.test(line) || CHAT.test(line)) return null;
   const root = ROOT_PROMPT.exec(line);
   const found = LOGIN.exec(line) ?? (PROGRAM.test(root?.[2] ?? "") ? root : NAMED_PROMPT.exec(line));
   if (found === null) return null;

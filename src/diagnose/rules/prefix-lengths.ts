@@ -192,21 +192,36 @@ function findOddLengths(evidence: Evidence): readonly Suspicion[] {
         ),
       ),
   );
-  return pairs
-    .slice(0, MAX_PAIRS)
-    .flatMap(([outer, inner]) =>
-      outer.length <= inner.length ? describeLengths(outer, inner) : describeLengths(inner, outer),
-    );
+  const some = pairs.slice(0, MAX_PAIRS);
+  return some.flatMap(([outer, inner]) => {
+    if (outer.length > inner.length) return describeLengths(inner, outer, outer.length);
+    // A wide network takes in several segments. The one with its address is the one to compare it with.
+    const inside = some.flatMap(([each, facts]) => (each === outer ? [facts] : []));
+    if (!isAround(inner, outer) && inside.some((facts) => isAround(facts, outer))) return [];
+    return describeLengths(outer, inner, distinct(inside.flat(), hostOf).length);
+  });
 }
 
-function describeLengths(few: readonly NetworkFact[], many: readonly NetworkFact[]): readonly Suspicion[] {
+function isAround(network: readonly NetworkFact[], holders: readonly NetworkFact[]): boolean {
+  return network
+    .slice(0, 1)
+    .some((each) => holders.some(({ own }) => own !== null && contains(each.prefix, own)));
+}
+
+/** `against` is the number of hosts that disagree with the few. */
+function describeLengths(
+  few: readonly NetworkFact[],
+  many: readonly NetworkFact[],
+  against: number,
+): readonly Suspicion[] {
   const hosts = new Set(few.map(hostOf));
   const others = many.filter((each) => !hosts.has(hostOf(each)));
-  const isFewer = few.length < many.length;
+  const isFewer = few.length < against;
+  const relation = isAround(many, few) ? "the same segment is" : "that takes in the segment";
   return few.slice(0, 1).flatMap((odd) =>
     given(others, (usual) => ({
       basis: isFewer ? "fault" : "sign",
-      summary: `On ${namedAll([...hosts])}, ${describeLength(odd)}, but the same segment is ${named(usual.prefix)} on ${namedAll(others.map(hostOf))}. They disagree about who is a neighbour.`,
+      summary: `On ${namedAll([...hosts])}, ${describeLength(odd)}, but ${relation} ${named(usual.prefix)} on ${namedAll(others.map(hostOf))}. They disagree about who is a neighbour.`,
       lines: linesOf([...few, ...others]),
       hosts: [...hosts, ...(isFewer ? [] : others.map(hostOf))],
     })),

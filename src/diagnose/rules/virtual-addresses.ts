@@ -1,3 +1,4 @@
+import { formatIPv4 } from "#ip/index.js";
 import { grouped } from "#model/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { isWhole } from "../paste/pieces.js";
@@ -111,6 +112,10 @@ export const duplicateAddress: Rule = {
           lines: linesOf(answers),
           hosts: [],
           against: "One host hears all the answers.",
+          // These answers are what the deciding command would show, whatever its options were.
+          command:
+            /^arping [\w .:-]+$/.exec(answers[0].line.piece.command)?.[0] ??
+            `arping -c 3 -I LINK ${formatIPv4(answers[0].ip)}`,
         }),
       ),
   ],
