@@ -10,6 +10,13 @@ export interface Diagnosis {
   readonly at?: string;
   /** Of a fleet: flows that should work and do not. Of a paste: its lost pings; missing where it has none. */
   readonly symptoms?: readonly Symptom[];
+  /** Of a fleet: lost flows that a rule, route or setting keeps out, and that nothing asks for; missing where there are none. */
+  readonly intended?: readonly IntendedLoss[];
+}
+
+/** A lost flow that is no symptom, with what keeps it out. */
+interface IntendedLoss extends Pick<Symptom, "from" | "to" | "address" | "probe"> {
+  readonly rule: Quote;
 }
 
 /** One explanation. */
@@ -27,6 +34,8 @@ export interface Cause {
   readonly explains?: { readonly symptoms: number; readonly of: number };
   /** Of a fleet: null where none has passed check and plan. */
   readonly wayOut?: WayOut | null;
+  /** Why `wayOut` is null; missing where none was looked for. */
+  readonly whyNoWayOut?: string;
 }
 
 /** A line of the paste, without secrets; or a fact of a host, with the command that shows it as `file` and the line 0. */

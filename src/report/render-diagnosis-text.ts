@@ -4,7 +4,7 @@ import { PLAIN, type TextStyle } from "./style-text.js";
 
 /** The likeliest cause with all that speaks for it, the others in short, and what is missing. */
 export function renderDiagnosisText(diagnosis: Diagnosis, style: TextStyle = PLAIN): string {
-  const { causes, missing, symptoms = [] } = diagnosis;
+  const { causes, missing, symptoms = [], intended = [] } = diagnosis;
   const [first, ...others] = causes;
   const isPaste = isOfPaste(diagnosis);
   const list = (title: string, lines: readonly string[]): readonly string[] =>
@@ -12,6 +12,7 @@ export function renderDiagnosisText(diagnosis: Diagnosis, style: TextStyle = PLA
   const blocks = [
     first === undefined ? renderNoCause(diagnosis) : renderCause(first, missing, style),
     ...list(isPaste ? "Lost in this output:" : "Should work, and is lost:", groupSymptoms(symptoms)),
+    ...list("Lost, and taken as intended:", listIntended(intended)),
     ...list(
       isPaste ? "Also fits:" : "Also wrong:",
       others.map((each) => [headOf(each, style), `  ${each.summary}`, ...renderWayOut(each)].join("\n  ")),
@@ -33,6 +34,9 @@ function renderNoCause(diagnosis: Diagnosis): string {
   const counts = Object.entries(read).flatMap(([what, count]) =>
     !isOfPaste(diagnosis) && what === "lines" ? [] : `${what} ${count}`,
   );
+  const barred = diagnosis.intended?.length ?? 0;
+  if (barred > 0)
+    return `No known fault shows, but rules keep out ${barred} ${barred === 1 ? "flow" : "flows"}. Read: ${counts.join(", ")}.`;
   const works =
     symptoms?.length === 0 && (at === undefined || missing.length === 0)
       ? `, and nothing that should work ${at === undefined ? "is lost in the model" : "was lost"}`
@@ -42,8 +46,24 @@ function renderNoCause(diagnosis: Diagnosis): string {
 
 const MAX_LINES = 8;
 
+/** The flows of each rule, the rule with the fewest first: that is the likeliest to be a slip. */
+function listIntended(intended: NonNullable<Diagnosis["intended"]>): readonly string[] {
+  const rules = grouped(intended, ({ rule }) => `${placeOf(rule)} ${rule.host} ${rule.text}`)
+    .toSorted((one, other) => one.length - other.length)
+    .map((same) => {
+      const [{ rule }] = same;
+      return `${groupSymptoms(same).join("\n    ")}\n      by ${placeOf(rule)} ${rule.host}: ${rule.text}`;
+    });
+  if (rules.length === 0) return [];
+  return [
+    ...rules.slice(0, MAX_LINES),
+    ...(rules.length > MAX_LINES ? [`and by ${rules.length - MAX_LINES} more rules`] : []),
+    "If one should work, its rule is the cause. An invariant of the fleet file says which: `expect: delivered` or `lost`.",
+  ];
+}
+
 /** One line for those who lose the same probes to one host. */
-function groupSymptoms(symptoms: readonly Symptom[]): readonly string[] {
+function groupSymptoms(symptoms: readonly Omit<Symptom, "expected" | "observed">[]): readonly string[] {
   const each = (values: readonly string[]): string => {
     const all = [...new Set(values)];
     return all.length > 6 ? `${all.slice(0, 5).join(", ")} and ${all.length - 5} more` : all.join(", ");
@@ -84,6 +104,7 @@ function renderCause(cause: Cause, missing: readonly string[], style: TextStyle)
     ...renderDecide(decide, missing),
     `    If this is the cause, it shows ${decide.shows}.`,
     ...renderWayOut(cause),
+    ...(cause.whyNoWayOut === undefined ? [] : [`  No way out: ${cause.whyNoWayOut}`]),
   ].join("\n");
 }
 

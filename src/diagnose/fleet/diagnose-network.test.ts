@@ -9,11 +9,13 @@ import {
   applyOperation,
   type Host,
   hostId,
+  type Invariant,
   type MeasuredPair,
   nodeAddressOf,
   type Snapshot,
   writeOutSnapshot,
 } from "#model/index.js";
+import { renderDiagnosisText } from "#report/index.js";
 import { expectPairs } from "#verify/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { filtersOf } from "../../../test/firewall-builder.js";
@@ -112,12 +114,19 @@ interface Trial {
   /** What they do not. */
   readonly hidden?: Fault;
   readonly answers?: ArpAnswers;
+  /** What an invariant says of the flows from `a1` to `s2`. */
+  readonly stated?: Invariant["expect"];
 }
 
-function diagnose({ seen = [], hidden = (same) => same, answers }: Trial): Diagnosis {
+function diagnose({ seen = [], hidden = (same) => same, answers, stated = "free" }: Trial): Diagnosis {
   const snapshot = seen.reduce((state, fault) => fault(state), HEALTHY);
   const measurement = { at: "2026-12-01T03:00:00Z", pairs: measure(snapshot, hidden(snapshot)) };
-  const network = { ...FILES, snapshot, booted: FILES.snapshot, measurement };
+  const invariant: Invariant = {
+    ...{ from: { kind: "host", host: hostId("a1") }, to: { kind: "host", host: hostId("s2") } },
+    ...{ expect: stated, why: "", source: { file: "pointsman.yaml", line: 1, column: 1 } },
+  };
+  const fleet = FILES.fleet && { ...FILES.fleet, ...(stated === "free" ? {} : { invariants: [invariant] }) };
+  const network = { ...FILES, fleet, snapshot, booted: FILES.snapshot, measurement };
   return diagnoseNetwork({ network, answers, tryChange: () => false });
 }
 
@@ -216,6 +225,41 @@ describe("On a fleet, `diagnose`", () => {
     ["likely host-cut-off a1", run("a1", "link set eth0 down")],
   ])("finds what no host shows by putting it into the state: %s", (head, hidden) => {
     expect(heads(diagnose({ hidden }))).toEqual([head]);
+  });
+
+  describe("where a rule drops the echoes of one host,", () => {
+    const seen = [rules("s2", "-A INPUT -s 10.0.0.4 -d 10.0.0.2 -p icmp --icmp-type 8 -j DROP")];
+
+    it("lists them with the rule, and gives no all-clear", () => {
+      const found = diagnose({ seen });
+      expect(found).toMatchObject({ causes: [], intended: [{ from: "a1", to: "s2", rule: { host: "s2" } }] });
+      expect(renderDiagnosisText(found)).toMatch(
+        /^No known fault shows, but rules keep out 1 flow\..*taken as intended:\n {2}- a1 to s2 .*DROP/s,
+      );
+    });
+
+    it("names the rule as the cause if an invariant wants them delivered", () => {
+      const found = diagnose({ seen, stated: "delivered" });
+      expect(heads(found)).toEqual(["certain host-firewall-drops-cluster-ports s2"]);
+      expect(renderDiagnosisText(found)).toContain("No way out: Pointsman knows no command");
+    });
+
+    it("is silent if an invariant wants them lost", () => {
+      expect(renderDiagnosisText(diagnose({ seen, stated: "lost" }))).toContain(
+        "nothing that should work was lost",
+      );
+    });
+  });
+
+  it("lets the neighbours forget an intruder once it has let the address go", () => {
+    const seen = [
+      run("a1", "address add 10.0.0.3/32 dev eth0"),
+      run("s1", `neigh replace 10.0.0.3 lladdr ${macOf("a1")} dev eth0 nud stale`),
+    ];
+    expect(diagnose({ seen }).causes[0]?.wayOut?.commands).toMatchObject([
+      { host: "a1", command: "ip addr del 10.0.0.3/32 dev eth0" },
+      { host: "s1", command: "ip neigh del 10.0.0.3 dev eth0" },
+    ]);
   });
 
   it("gives a rival with the flow that speaks against it", () => {

@@ -1,9 +1,10 @@
 import type { Network } from "#derive/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import type { ArpAnswers, Host } from "#model/index.js";
-import type { Cause, Diagnosis, Symptom } from "../diagnosis.js";
+import type { Cause, Diagnosis, Quote, Symptom } from "../diagnosis.js";
 import { SUSPECTS } from "../hypotheses/all.js";
 import { some } from "../hypotheses/hypothesis.js";
+import type { Fact } from "../scene/fact.js";
 import { type Flow, flowText, probeText } from "../scene/flows.js";
 import { buildScene, type Scene } from "../scene/scene.js";
 import { observe } from "../scene/symptoms.js";
@@ -27,7 +28,8 @@ export function diagnoseNetwork({ network, answers, tryChange }: Findings): Diag
   const scene = buildScene(network, answers);
   const { measurement } = network;
   const observed = observe(scene, measurement);
-  const { symptoms } = observed;
+  const { symptoms, barred } = observed;
+  const intended = barred.map(([flow, rule]) => ({ ...nameFlow(flow), rule: quoteOf(rule) }));
   const hypotheses = SUSPECTS.flatMap((suspect) => suspect(scene, observed));
   const chosen = choose(weigh(scene.snapshot, hypotheses, observed), symptoms);
   const causes = chosen.map(
@@ -36,13 +38,11 @@ export function diagnoseNetwork({ network, answers, tryChange }: Findings): Diag
       hosts: hypothesis.hosts,
       sure,
       summary: printable(hypothesis.summary),
-      evidence: hypothesis.evidence
-        .slice(0, MAX_EVIDENCE)
-        .map(([host, file, text]) => ({ file, line: 0, host, text: printable(text) })),
+      evidence: hypothesis.evidence.slice(0, MAX_EVIDENCE).map(quoteOf),
       rival: { ...rival, summary: printable(rival.summary) },
       decide: { command: hypothesis.decide[0], shows: hypothesis.decide[1] },
       explains: { symptoms: explained.length, of: symptoms.length },
-      wayOut: place < MAX_WAYS_OUT ? findWayOut(network, hypothesis, tryChange) : null,
+      ...(place < MAX_WAYS_OUT ? findWayOut(network, hypothesis, tryChange) : { wayOut: null }),
     }),
   );
   const count = (list: (host: Host) => readonly unknown[]): number =>
@@ -63,8 +63,13 @@ export function diagnoseNetwork({ network, answers, tryChange }: Findings): Diag
       neighbours: count((host) => host.neighbours),
     },
     ...(measurement === undefined ? {} : { at: measurement.at }),
-    symptoms: symptoms.map(symptomOf),
+    symptoms: symptoms.map((flow) => ({ ...nameFlow(flow), expected: "delivered", observed: "lost" })),
+    ...(intended.length === 0 ? {} : { intended }),
   };
+}
+
+function quoteOf([host, file, text]: Fact): Quote {
+  return { file, line: 0, host, text: printable(text) };
 }
 
 /** Comments of rules and names of links may hold what a terminal would obey. */
@@ -89,17 +94,9 @@ function findUntried(
   ];
 }
 
-function symptomOf(flow: Flow): Symptom {
+function nameFlow(flow: Flow): Omit<Symptom, "expected" | "observed"> {
   const address = formatIPv4(flow.to);
-  const { from, owners } = flow;
-  return {
-    from,
-    to: owners[0] ?? address,
-    address,
-    probe: probeText(flow),
-    expected: "delivered",
-    observed: "lost",
-  };
+  return { from: flow.from, to: flow.owners[0] ?? address, address, probe: probeText(flow) };
 }
 
 function findUnasked({ silent }: Scene, { measurement }: Network): readonly string[] {

@@ -10,9 +10,10 @@ import {
   isClusterLink,
   type Operation,
 } from "#model/index.js";
+import type { Fact } from "../scene/fact.js";
 import { dependsOn } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Fact, type Hypothesis, majority, type Suspect, some, word } from "./hypothesis.js";
+import { type Hypothesis, majority, type Step, type Suspect, some, word } from "./hypothesis.js";
 
 /** Another prefix length, an address that is gone, and one that two hosts have. */
 export const suspectAddresses: Suspect = (scene) => [
@@ -126,10 +127,23 @@ function double(scene: Scene, holders: Group<Placed>): Hypothesis {
       ? "Both answered one ARP request."
       : undefined,
     mayLose: (flow) => holders.some((holder) => dependsOn(flow, holder)),
-    ...(isTold
-      ? { mend: intruders.map(({ host, address }) => ({ host: host.id, operations: [remove(address)] })) }
-      : {}),
+    ...(isTold ? { mend: intruders.flatMap((intruder) => giveBack(scene, intruder)), disputed: ip } : {}),
   };
+}
+
+/** Those who have learnt the intruder's Ethernet address go on sending there after it has let the address go. */
+function giveBack({ neighboursOf }: Scene, { host, link, address }: Placed): readonly Step[] {
+  const forgetting = neighboursOf(host, link.name).flatMap((other) =>
+    other.host.neighbours
+      .filter((entry) => entry.ip === address.ip && entry.mac === link.mac && entry.link === other.link.name)
+      .map(
+        (entry): Step => ({
+          host: other.host.id,
+          operations: [{ kind: "neighbour-delete", link: entry.link, ip: entry.ip }],
+        }),
+      ),
+  );
+  return [{ host: host.id, operations: [remove(address)] }, ...forgetting];
 }
 
 function findGone(scene: Scene, host: Host): readonly Hypothesis[] {

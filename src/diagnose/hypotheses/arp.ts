@@ -13,9 +13,10 @@ import {
   type Operation,
   readSysctl,
 } from "#model/index.js";
+import type { Fact } from "../scene/fact.js";
 import { dependsOn, touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Fact, type Hypothesis, mended, type Step, type Suspect, some, word } from "./hypothesis.js";
+import { type Hypothesis, mended, type Step, type Suspect, some, word } from "./hypothesis.js";
 
 /** Who else answers for an address, and entries of neighbour tables that lead elsewhere. */
 export const suspectArp: Suspect = (scene) =>

@@ -1,6 +1,6 @@
 import type { Hop } from "#dataplane/index.js";
-import { maskSecrets } from "#discover/index.js";
 import { formatSource, type Group, grouped, type Host } from "#model/index.js";
+import { quoteRule } from "../scene/fact.js";
 import { type Flow, lastDrop, touches, walk } from "../scene/flows.js";
 import type { Scene } from "../scene/scene.js";
 import type { Hypothesis, Suspect } from "./hypothesis.js";
@@ -43,16 +43,14 @@ function packetsOf({ flow, port, carrying }: Drop): string {
 
 function describeRule(same: Group<Drop>): Hypothesis {
   const [{ host, source, hook, hop }] = same;
-  const name = source.file.slice(source.file.lastIndexOf("/") + 1);
-  const isNft = name.endsWith(".json");
-  const line = isNft ? undefined : host.firewall?.files.get(name)?.split("\n")[source.line - 1];
+  const isNft = source.file.endsWith(".json");
   const lost = new Set(same.map(({ flow }) => flow));
   return {
     class: classOf(same[0]),
     hosts: [host.id],
     standing: "oddity",
     summary: `The firewall of \`${host.id}\` drops ${[...new Set(same.map(packetsOf))].slice(0, 4).join(", ")} at \`${hook}\`.`,
-    evidence: [[host.id, isNft ? name : `${name}:${source.line}`, maskSecrets("", line ?? hop.rule)]],
+    evidence: [quoteRule(host, source, hop.rule)],
     rival: "The packets are lost before they reach the rule.",
     decide: isNft
       ? ["nft monitor trace", "that they end at this rule, once a rule has `meta nftrace set 1` for them"]

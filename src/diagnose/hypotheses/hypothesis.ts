@@ -1,5 +1,6 @@
 import { listed } from "#checks/index.js";
 import { shellCommand } from "#formats/iproute2/index.js";
+import type { IPv4 } from "#ip/index.js";
 import {
   applyOperation,
   grouped,
@@ -8,6 +9,7 @@ import {
   type Operation,
   type Snapshot,
 } from "#model/index.js";
+import type { Fact } from "../scene/fact.js";
 import type { Flow } from "../scene/flows.js";
 import type { Scene } from "../scene/scene.js";
 import type { Observed } from "../scene/symptoms.js";
@@ -30,7 +32,9 @@ export interface Hypothesis {
   readonly shown?: string | undefined;
   /** Of what is in the state: what takes it out. */
   readonly mend?: readonly Step[];
-  /** The same where no kernel operation does. */
+  /** An address whose traffic goes to the wrong host: it cannot be given back without a moment of loss. */
+  readonly disputed?: IPv4;
+  /** What takes it out where no kernel operation does. */
   readonly takeOut?: (snapshot: Snapshot) => Snapshot;
   /** Of what is not in the state: the state with it. */
   readonly putIn?: (snapshot: Snapshot) => Snapshot;
@@ -40,9 +44,6 @@ export interface Hypothesis {
   /** The entry of a change file that takes it out of the configuration, where it stands there. */
   readonly change?: Readonly<Record<string, unknown>>;
 }
-
-/** What a command shows on a host. */
-export type Fact = readonly [host: HostId, command: string, text: string];
 
 /** What one host does. */
 export interface Step {

@@ -1,8 +1,9 @@
 import type { Placed } from "#checks/index.js";
 import { grouped, type Host, isClusterLink, type Link, linkOf, readSysctl } from "#model/index.js";
+import type { Fact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Fact, type Hypothesis, majority, type Suspect, withHost, word } from "./hypothesis.js";
+import { type Hypothesis, majority, type Suspect, withHost, word } from "./hypothesis.js";
 
 /** Links that are down, do no ARP or have another MTU, and settings that drop packets. */
 export const suspectLinks: Suspect = (scene, { symptoms }) => {

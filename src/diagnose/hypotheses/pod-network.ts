@@ -10,9 +10,10 @@ import {
   operation,
   routeText,
 } from "#model/index.js";
+import type { Fact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Fact, type Hypothesis, mended, type Suspect, some, word } from "./hypothesis.js";
+import { type Hypothesis, mended, type Suspect, some, word } from "./hypothesis.js";
 
 /** What flannel should have laid on each node for each other one, and has not. */
 export const suspectPodNetwork: Suspect = (scene) =>

@@ -1,7 +1,8 @@
 import { API_PORT, type ClusterNode, grouped, type Host } from "#model/index.js";
+import type { Fact } from "../scene/fact.js";
 import type { Flow } from "../scene/flows.js";
 import { isRead, KUBELET_PORT, type Scene } from "../scene/scene.js";
-import { type Fact, type Hypothesis, type Suspect, some } from "./hypothesis.js";
+import { type Hypothesis, type Suspect, some } from "./hypothesis.js";
 
 const ETCD_PEERS = 2380;
 

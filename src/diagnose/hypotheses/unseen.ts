@@ -1,8 +1,9 @@
 import { formatIPv4 } from "#ip/index.js";
 import { grouped, type Host, type HostId, type Link, nodeAddressOf, type Snapshot } from "#model/index.js";
+import type { Fact } from "../scene/fact.js";
 import { type Flow, flowText, touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Fact, type Hypothesis, type Suspect, withHost, word } from "./hypothesis.js";
+import { type Hypothesis, type Suspect, withHost, word } from "./hypothesis.js";
 import { endOf } from "./pod-network.js";
 
 /** Silent hosts, and then those that are an end of most symptoms, get a guess of each kind. */

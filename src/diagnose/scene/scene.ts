@@ -11,6 +11,7 @@ import {
   findNodes,
   type Host,
   type HostId,
+  type Invariant,
   isClusterLink,
   isDevice,
   type Snapshot,
@@ -32,6 +33,7 @@ export interface Scene extends Topology {
   readonly gateways: ReadonlySet<HostId>;
   /** The host that the operator works from. */
   readonly operator: HostId | null;
+  readonly invariants: readonly Invariant[];
   readonly clusters: readonly Cluster[];
   readonly nodes: ReadonlyMap<HostId, ClusterNode>;
   readonly virtualAddresses: ReadonlySet<IPv4>;
@@ -58,6 +60,7 @@ export function buildScene(network: Network, answers: ArpAnswers = { heard: [], 
     files: network.booted?.hosts ?? new Map(),
     gateways: findGateways(all, topology),
     operator: network.fleet?.operator ?? null,
+    invariants: network.fleet?.invariants ?? [],
     clusters,
     nodes: findNodes(snapshot.hosts, clusters),
     virtualAddresses: new Set(clusters.flatMap(({ vip }) => vip ?? [])),

@@ -1,14 +1,17 @@
 import { compileHost, somePodOf } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
 import { type ClusterNode, type Host, type Measurement, nodeAddressOf, pairNodes } from "#model/index.js";
+import type { Fact } from "./fact.js";
 import { type Flow, fateOf, sample } from "./flows.js";
 import { isRead, type Scene } from "./scene.js";
-import { buildIsWanted } from "./wanted.js";
+import { buildIsWanted, findBarrier } from "./wanted.js";
 
 /** What is to be explained, and what an explanation must leave working. */
 export interface Observed {
   readonly symptoms: readonly Flow[];
   readonly working: readonly Flow[];
+  /** Lost flows that are no symptoms, with what keeps each out. */
+  readonly barred: readonly (readonly [Flow, Fact])[];
 }
 
 /** Each lost flow costs a few walks, and each symptom two for every hypothesis. */
@@ -35,10 +38,12 @@ export function observe(scene: Scene, measurement: Measurement | undefined): Obs
     ...sample(telling, MAX_LOST),
     ...sample(simulated, MAX_LOST).filter((flow) => fateOf(scene.snapshot, flow) === "lost"),
   ];
-  return {
-    symptoms: sample(candidates.filter(buildIsWanted(scene, working)), MAX_SYMPTOMS),
-    working,
-  };
+  const wanted = new Set(candidates.filter(buildIsWanted(scene, working)));
+  const barred = candidates.flatMap((flow) => {
+    const barrier = wanted.has(flow) ? null : findBarrier(scene, flow);
+    return barrier === null ? [] : [[flow, barrier] as const];
+  });
+  return { symptoms: sample([...wanted], MAX_SYMPTOMS), working, barred: sample(barred, MAX_SYMPTOMS) };
 }
 
 const SIMULATED = { probe: { kind: "echo" }, isMeasured: false, why: "" } as const;

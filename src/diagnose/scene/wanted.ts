@@ -3,11 +3,14 @@ import {
   addressesOfLink,
   type Host,
   type HostId,
+  type Invariant,
   isDevice,
   nodeAddressOf,
   readSysctl,
 } from "#model/index.js";
+import { findInvariant } from "#planning/index.js";
 import { asMeant } from "./as-meant.js";
+import { type Fact, quoteRule } from "./fact.js";
 import { type Flow, fateOf, lastDrop } from "./flows.js";
 import { isRead, type Scene } from "./scene.js";
 
@@ -29,7 +32,7 @@ export function buildIsWanted(scene: Scene, working: readonly Flow[]): (flow: Fl
     isTooNarrow(flow) ||
     usual.has(kindOf(scene, flow) ?? "") ||
     [snapshot, meant].some((state) => ["delivered", "either"].includes(fateOf(state, flow)));
-  return (flow) => {
+  const isPresumed = (flow: Flow): boolean => {
     const isNeeded = isOfCluster(scene, flow);
     if (flow.probe.kind === "tcp") return isNeeded && !scene.unusedPorts.includes(flow.probe.port);
     if (flow.pod === undefined && scene.ownersOf(flow.to).some(ignoresEcho)) return false;
@@ -37,6 +40,28 @@ export function buildIsWanted(scene: Scene, working: readonly Flow[]): (flow: Fl
       isLockedOut(scene, flow) || (isDroppedWrongly(scene, flow, isNeeded) ?? (isNeeded || isExpected(flow)))
     );
   };
+  return (flow) => {
+    const stated = statedOf(scene, flow);
+    return stated === "free" ? isPresumed(flow) : stated === "delivered";
+  };
+}
+
+/** What the fleet file expects of a flow. Invariants speak of the echoes of hosts. */
+function statedOf({ invariants }: Scene, flow: Flow): Invariant["expect"] {
+  if (flow.probe.kind !== "echo" || flow.pod !== undefined) return "free";
+  const owners = new Map(flow.owners.slice(0, 1).map((id) => [flow.to, id]));
+  return findInvariant(invariants, flow, owners)?.expect ?? "free";
+}
+
+/** The rule, route or setting that keeps a flow out, unless an invariant says that it is lost; null where there is none. */
+export function findBarrier(scene: Scene, flow: Flow): Fact | null {
+  if (statedOf(scene, flow) === "lost") return null;
+  const drop = lastDrop(scene.snapshot, flow);
+  const host = drop && scene.snapshot.hosts.get(drop.host);
+  if (drop?.filter !== undefined && host !== undefined) return quoteRule(host, drop.filter.source, drop.rule);
+  if (drop !== undefined && REFUSING.has(drop.rule)) return [drop.host, "ip route", drop.rule];
+  const deaf = flow.probe.kind === "tcp" ? undefined : scene.ownersOf(flow.to).find(ignoresEcho);
+  return deaf === undefined ? null : [deaf.id, "sysctl", "net.ipv4.icmp_echo_ignore_all = 1"];
 }
 
 /** null where no rule or route refuses it. */
