@@ -53,6 +53,7 @@ export { describeGate, type HostProgress, renderEventText, renderHostLines } fro
 export { renderEventLine, renderRunJson, renderStatusJson } from "./run/render-run-json.js";
 export { describeCheck, renderRunText } from "./run/render-run-text.js";
 export { renderStatus } from "./run/render-status-text.js";
+export type { NewText } from "./runbook/facts.js";
 export { renderRunbook } from "./runbook/render-runbook.js";
 export { describeStaleFiles } from "./stale-files.js";
 export { COLOURED, counted, PLAIN, type TextStyle } from "./style-text.js";

@@ -18,7 +18,7 @@ export function maskView(view: EditView, { before }: Pick<EditResult, "before">)
   const entries = (before.fleet?.hosts ?? []).flatMap(({ configuration }) => configuration);
   const files = view.files.map(({ path, ...texts }) => {
     const entry = entries.find((each) => `${posix.normalize(path)}/`.startsWith(posix.join(each.path, "/")));
-    const name = NAME_OF_DIALECT[entry?.dialect ?? ""] ?? path;
+    const name = nameToMask(entry?.dialect, path);
     return { path, before: maskSecrets(name, texts.before), after: maskSecrets(name, texts.after) };
   });
   if (renderDiff(files) === renderDiff(view.files)) return view;
@@ -29,6 +29,10 @@ export function maskView(view: EditView, { before }: Pick<EditResult, "before">)
 }
 
 /** The mask goes by the name that a file has on its host; in a tree it may have any. */
+export function nameToMask(dialect: string | undefined, path: string): string {
+  return NAME_OF_DIALECT[dialect ?? ""] ?? path;
+}
+
 const NAME_OF_DIALECT: Readonly<Record<string, string>> = {
   networkmanager: "/etc/NetworkManager/system-connections/connection",
   netplan: "netplan.yaml",

@@ -1,8 +1,15 @@
-import { SECRET_MARK } from "#discover/index.js";
+import { maskSecrets, placeSecrets, SECRET_MARK } from "#discover/index.js";
 import { isFromUtf16 } from "#model/index.js";
-import { type PlanFile, parsePlanFile, renderPlanFile, wordForPerson } from "#plan-file/index.js";
-import { describeStaleFiles, renderRunbook } from "#report/index.js";
+import {
+  type PlanFile,
+  type PlannedText,
+  parsePlanFile,
+  renderPlanFile,
+  wordForPerson,
+} from "#plan-file/index.js";
+import { describeStaleFiles, type NewText, renderRunbook } from "#report/index.js";
 import { readPlannedTexts } from "#workspace/index.js";
+import { nameToMask } from "../edit/edit-view.js";
 
 /** A runbook, and what it warns of at its top. */
 export interface Runbook {
@@ -29,15 +36,23 @@ export function buildWarnedRunbook(plan: PlanFile, fleetFile: string): Runbook {
     before,
     after,
     ...(warning === null ? {} : { warning }),
-    textOf: ({ host, path }) => {
-      const { before: old = null, after: whole = null } = texts.get(`${host} ${path}`) ?? {};
-      if (whole === null || isFromUtf16(whole)) return { kind: "missing" };
-      return whole.includes(SECRET_MARK)
-        ? { kind: "marked", mark: SECRET_MARK, before: old ?? "", text: whole }
-        : { kind: "whole", text: whole };
-    },
+    textOf: ({ host, path }) => hideSecrets(texts.get(`${host} ${path}`)),
   });
   return { text, warning };
+}
+
+/** A runbook is sent around, so it has no secret: of a file with one it has the lines to edit, where those say all. */
+function hideSecrets(found: PlannedText | undefined): NewText {
+  if (found === undefined || found.after === null || isFromUtf16(found.after)) return { kind: "missing" };
+  const { file, before, after } = found;
+  const name = nameToMask(file.dialect, file.at ?? file.path);
+  const text = maskSecrets(name, after);
+  if (!text.includes(SECRET_MARK)) return { kind: "whole", text: after };
+  const old = before ?? "";
+  const parts = placeSecrets(name, old, text);
+  const edited = parts?.map((part) => (typeof part === "string" ? part : old.slice(...part))).join("");
+  if (edited !== after && !after.includes(SECRET_MARK)) return { kind: "secret" };
+  return { kind: "marked", mark: SECRET_MARK, before: maskSecrets(name, old), text };
 }
 
 const NO_TEXTS =

@@ -28,6 +28,7 @@ export function writeFiles(
     // A file that is there keeps its owner and mode.
     const make =
       file.before === null ? [logins.runAsRoot(host, `install -m ${modeOf(file)} /dev/null ${at}`)] : [];
+    if (found.kind === "secret") return `${toCopy(plan, file, found)}\n\n${block([...keep, ...make])}`;
     const lines = found.text.replace(/\n$/, "").split("\n");
     return block([...keep, ...make, ...hereDocument(logins.feedAsRoot(host, `tee ${at} >/dev/null`), lines)]);
   });
@@ -148,5 +149,8 @@ function toEdit(
 function toCopy({ to }: PlanView, { host, path, at }: ChangedFile, text: NewText): string {
   const secrets =
     text.kind === "marked" ? ` Where \`${text.mark}\` stands, the secret of the old one has to stay.` : "";
-  return `${TO_COPY}${path}\` of \`${to}\` to \`${host}\`${at === null ? "" : `, as \`${at}\``}. Keep the old one.${secrets}`;
+  const first = text.kind === "secret" && at !== null ? BY_HAND : "";
+  return `${TO_COPY}${path}\` of \`${to}\` to \`${host}\`${at === null ? "" : `, as \`${at}\``}. Keep the old one.${secrets}${first}`;
 }
+
+const BY_HAND = " Its secrets may differ from those on the host, and are not printed here. Run this first:";
