@@ -20,6 +20,7 @@ import { renderGuideText } from "./render-guide.js";
 import { renderWitness } from "./render-witness-text.js";
 import { counted, PLAIN, type TextStyle } from "./style-text.js";
 import { isByHand, nameMover } from "./wiring-text.js";
+import { listWrittenFiles } from "./written-files.js";
 
 /** A plan with its phases, commands, proofs and gates. */
 export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): string {
@@ -35,6 +36,7 @@ export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): strin
     ...listHolderFiles(plan).map(({ title, text }) => `${style.bold(title)}\n${text}`),
     ...list(`Helper stages, ${HELPERS_ARE}`, plan.helpers.map(describeHelper), style),
     ...plan.phases.map((phase, index) => renderPhase(phase, { index, plan, style })),
+    ...listWrittenFiles(plan, style),
     ...list("Assumed", plan.assumptions, style),
     [...commitLines(plan), `Digest ${plan.digest}`].join("\n"),
   ];
