@@ -45,7 +45,7 @@ export function openGitTree(folder: string, revision: string): Result<Configurat
     if (!prefix.isDone) return err(say.noRepository(folder));
     const wanted = `${revision}^{commit}`;
     const named = askGit(folder, ["rev-parse", "--verify", "--quiet", "--end-of-options", wanted]);
-    if (!named.isDone) return err(say.noRevision(folder, revision));
+    if (!named.isDone) return err(say.noRevision(folder, revision, findFetched(folder, revision)));
     const commit = openCommit(folder, {
       id: named.output.toString("utf8").trim(),
       prefix: prefix.output.toString("utf8").replace(/\n$/, ""),
@@ -53,6 +53,13 @@ export function openGitTree(folder: string, revision: string): Result<Configurat
     });
     return ok({ read: (path) => readPath(commit, path), list: (path) => listPaths(commit, path) });
   });
+}
+
+/** `git fetch` brings a branch only under the name of its remote. */
+function findFetched(folder: string, branch: string): string | null {
+  const listed = askGit(folder, ["for-each-ref", "--format=%(refname:short)", "refs/remotes"]);
+  const names = listed.output.toString("utf8").split("\n");
+  return names.find((name) => name !== "" && name.slice(name.indexOf("/") + 1) === branch) ?? null;
 }
 
 function openCommit(

@@ -34,4 +34,4 @@ export { MEASURED_FILE } from "./read-measured.js";
 export { type NixUse, readConfigurations } from "./read-nixos-file.js";
 export { decodePaste, isSnapshotFolder, MAX_PASTE, readPastes } from "./read-paste.js";
 export { readSavedFile } from "./read-saved-file.js";
-export { findCommit, openTree, placeOfTree } from "./tree-reference.js";
+export { findCommit, isAheadOf, openTree, placeOfTree } from "./tree-reference.js";

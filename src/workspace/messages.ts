@@ -161,10 +161,13 @@ export const say = {
       where: folder,
       hint: "Name folders instead of `git:REVISION`, or keep the fleet in git.",
     }),
-  noRevision: (folder: string, revision: string): Failure =>
+  noRevision: (folder: string, revision: string, fetched: string | null): Failure =>
     failure("usage", `Expected a commit of the repository, found \`${revision}\`, which git does not know.`, {
       where: folder,
-      hint: "List the revisions with `git log --oneline` and `git branch --all`.",
+      hint:
+        fetched === null
+          ? "List the revisions with `git log --oneline` and `git branch --all`."
+          : `A fetched branch has the name of its remote: write \`git:${fetched}\`.`,
     }),
   noPlannedChange: (path: string): Failure =>
     failure("usage", `Expected the change file \`${path}\` that the plan was made from, found none.`, {

@@ -30,6 +30,14 @@ export function findCommit(fleetFile: string | undefined, reference: string | un
   return named.ok && named.value.isDone ? named.value.output.toString("utf8").trim() : null;
 }
 
+/** Whether the revision `from` has commits that `to` lacks; false for folders, and where a shallow clone cannot tell. */
+export function isAheadOf(fleetFile: string, from: string | undefined, to: string): boolean {
+  const [start, target] = [findCommit(fleetFile, from), findCommit(fleetFile, to)];
+  if (start === null || target === null) return false;
+  const base = attempt(() => ok(askGit(dirname(fleetFile), ["merge-base", start, target])));
+  return base.ok && base.value.isDone && base.value.output.toString("utf8").trim() !== start;
+}
+
 /** The folder that a name means: from here, else beside the fleet file; from here again where neither is there. */
 export function placeOfTree(fleetFile: string, reference: string): string {
   const beside = join(dirname(fleetFile), reference);

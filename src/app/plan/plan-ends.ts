@@ -4,6 +4,7 @@ import { type CommandContext, noteTaken, openState, orFail, usageFailure } from 
 import {
   changeLive,
   findSource,
+  isAheadOf,
   type NetworkSource,
   openNetwork,
   openWholeNetwork,
@@ -70,6 +71,7 @@ function readNamedEnds(options: ChangeOptions, context: CommandContext): PlanEnd
         NEXT,
       );
     }
+    if (isAheadOf(fleet, from, to)) context.note(describeUnrebased(`${from}`, to));
     const isInTree = options.ownFleets === true;
     const tree = (file: string, name: string | null): NetworkSource => ({
       kind: "fleet",
@@ -99,6 +101,10 @@ function readNamedEnds(options: ChangeOptions, context: CommandContext): PlanEnd
   };
   const inputs = { kind: "snapshots", fleet: fleet ?? null, from: snapshot, to: toSnapshot } as const;
   return { from: state(snapshot), to: state(toSnapshot), inputs };
+}
+
+function describeUnrebased(from: string, to: string): string {
+  return `Warning: \`${from}\` has commits that \`${to}\` lacks, and the plan undoes what they changed in the hosts' files. Unless you want that, rebase the branch and plan again.\n`;
 }
 
 function describe(options: Readonly<Record<string, string | undefined>>): string {
