@@ -48,7 +48,7 @@ export type OpenJournal = (folder: string, use: "fresh" | "continue") => Promise
 /** What `apply` is asked to do. */
 export interface ApplyRequest extends RunSurroundings {
   readonly planPath: string;
-  /** The digest that the plan must have, as `sha256:HEX`; missing: any. */
+  /** The digest that the plan must have, as `sha256:HEX`; the plan must then fit the checkout too. Missing: any plan. */
   readonly digest?: string;
   /** `pointsman.yaml`, for ssh destinations and the clusters' details; null: what the plan file says of its hosts. */
   readonly fleetPath: string | null;

@@ -185,6 +185,27 @@ describe("The approver of a plan", () => {
     for (const form of ["--diff", "--json"]) expect((await run(...edit, form)).stdout).toContain(SECRET);
   });
 
+  it("finds no secret in the runbook, but the lines to edit", async () => {
+    const { stdout } = await run("show", "plan.json", "--runbook");
+    expect(stdout).not.toContain(SECRET);
+    expect(stdout).toMatch(/Edit `.*50-lan.yaml` on `n1` as follows.*\+ {6}mtu: 9000\n/s);
+  });
+
+  it("is told in the runbook to bring a file whose secret changes", async () => {
+    const file = join(folder, "n2/50-lan.yaml");
+    writeFileSync(file, readFileSync(file, "utf8").replace(SECRET, `${SECRET}2`).replace("0.1 }", "0.254 }"));
+    await run("plan", ...FLEET, "--from", "git:HEAD", "--to", ".", "--runbook", "book.md");
+    const book = readFileSync(join(folder, "book.md"), "utf8");
+    expect(book).not.toContain(SECRET);
+    expect(book).toMatch(/Bring `n2\/50-lan.yaml` .* not printed here. Run this first:\n\n.*\n.*cp -p/);
+  });
+
+  it("sees in the text which files are written", async () => {
+    const digest = JSON.parse(stored()).files[0].after.slice(0, 12);
+    for (const { stdout } of [planned, await run("show", "plan.json")])
+      expect(stdout).toContain(`Files to write (2):\n  - n1: /etc/netplan/50-lan.yaml (sha256:${digest})\n`);
+  });
+
   it("is told the caveats that were taken out of the file", async () => {
     reseal(stored(), { caveats: [], assumptions: [] });
     expect((await run("prove", "edited.json")).stdout).toMatch(/Pod traffic of .* \(The file omits this.\)/);
@@ -227,6 +248,14 @@ describe("A checkout", () => {
       writeFileSync(file, readFileSync(file, "utf8").replace("1500", "9000").replace("0.1 }", "0.254 }"));
     git("commit", "-qam", "edited");
     expect(await run("prove", "plan.json", ...FLEET)).toMatchObject(fits);
+  });
+
+  it("fits a plan of its working files once they are edited, though the change file adds a router", async () => {
+    await run("plan", ...FLEET, "--change", "gateway.yaml", "-o", "here.json");
+    for (const file of NODES.map((name) => join(folder, name, "50-lan.yaml")))
+      writeFileSync(file, readFileSync(file, "utf8").replace("0.1 }", "0.254 }"));
+    const stdout = expect.stringContaining("has the new files already");
+    expect(await run("prove", "here.json", ...FLEET)).toMatchObject({ code: 0, stdout });
   });
 
   it.each(["before", "after"])("does not fit a plan with another digest of a file %s", async (end) => {
@@ -283,6 +312,16 @@ describe("A checkout", () => {
     ]);
   });
 
+  it("does not fit once a host has joined", async () => {
+    const host = "  n3: { role: other, os: ubuntu, configuration: [{ netplan: n3.yaml }] }\nsegments:";
+    writeFiles(folder, {
+      "pointsman.yaml": FILES["pointsman.yaml"].replace("segments:", host),
+      "n3.yaml": "network: { version: 2 }\n",
+    });
+    const stdout = expect.stringMatching(/The fleet file is not the one.*operator: `n3`/s);
+    expect(await run("prove", "plan.json", ...FLEET)).toMatchObject({ code: 7, stdout });
+  });
+
   it("is asked for the change file that it lacks", async () => {
     rmSync(join(folder, "change.yaml"));
     const { code, stderr } = await run("prove", "plan.json", ...FLEET);
@@ -296,6 +335,7 @@ describe("A checkout", () => {
     if (commits) git("commit", "-qam", "later");
     const stale = expect.stringContaining(STALE);
     expect(await run("prove", "plan.json", ...FLEET)).toMatchObject({ code: 7, stdout: stale });
+    expect((await run("prove", "plan.json", ...FLEET)).stdout).toContain("have been edited since");
     expect(await run("show", "plan.json", "--runbook")).toMatchObject({ stdout: stale, stderr: stale });
     expect(await run("report", "--plan", "plan.json", ...FLEET)).toMatchObject({ stdout: stale });
   });
@@ -334,6 +374,19 @@ describe("A plan of a branch", () => {
     expect(await proveAt("pr.json")).toMatchObject(misfit("The working files are at neither end"));
   });
 
+  it("warns where the branch lacks a commit of the start", async () => {
+    const words = ["plan", ...FLEET, "--from", "git:HEAD", "--to", `git:${branch}`];
+    expect((await run(...words)).stderr).not.toContain("rebase");
+    edit("n1/50-lan.yaml", "mtu: 1500", "mtu: 1500 # later");
+    expect((await run(...words)).stderr).toContain(`\`git:HEAD\` has commits that \`git:${branch}\` lacks`);
+  });
+
+  it("suggests the remote's name of a branch that was only fetched", async () => {
+    git("update-ref", "refs/remotes/origin/new-gw", branch);
+    const { stderr } = await run("plan", ...FLEET, "--from", "git:HEAD", "--to", "git:new-gw");
+    expect(stderr).toContain("write `git:origin/new-gw`");
+  });
+
   it("names the commit that was not fetched", async () => {
     reseal(readFileSync(join(folder, "pr.json"), "utf8").replaceAll(branch.slice(0, 12), "0".repeat(12)));
     expect(await proveAt("edited.json")).toMatchObject(
@@ -364,6 +417,22 @@ describe("`apply --digest`", () => {
     expect([other.code, other.stderr]).toEqual([7, expect.stringContaining(`with the digest \`${digest}\``)]);
     writeFileSync(join(folder, "edited.json"), stored().replace("mtu 9000", "mtu 9001"));
     expect((await apply("edited.json", digest)).code).toBe(7);
+  });
+
+  const applyWith = (old: string, young: string): Promise<Answer> => {
+    writeFileSync(join(folder, "pointsman.yaml"), FILES["pointsman.yaml"].replace(old, young));
+    return apply("plan.json", JSON.parse(stored()).digest);
+  };
+
+  it("refuses a checkout that does not fit, where `apply` alone goes on", async () => {
+    const stderr = expect.stringMatching(/fits the approved plan.*another starting network/s);
+    expect(await applyWith("lan: {", "wan: {")).toMatchObject({ code: 7, stderr });
+    expect((await run("apply", "plan.json", ...NO_HOSTS)).stderr).toContain("not-there");
+  });
+
+  it("names another `ssh:`, and goes on", async () => {
+    const { stdout, stderr } = await applyWith("n2: { role: node,", "n2: { ssh: elsewhere, role: node,");
+    expect(stdout + stderr).toMatch(/`n2` at `elsewhere` \(was `n2`\).*not-there/s);
   });
 
   it("goes on with the whole digest of the plan, and takes no part of one", async () => {

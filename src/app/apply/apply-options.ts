@@ -25,7 +25,10 @@ export interface ApplyOptions extends WatchOptions {
 /** Adds them to a command. */
 export function addApplyOptions(command: Command): Command {
   return command
-    .option("--digest <sha256>", "refuse any plan but the one with this digest, as `prove` prints it")
+    .option(
+      "--digest <sha256>",
+      "refuse any plan but the one with this digest, and one that the checkout does not fit",
+    )
     .option(
       "--configuration <dir|git:rev>",
       "the location of the new configuration files (default: the plan's own target)",

@@ -42,6 +42,7 @@ import {
   withNotes,
   withStateFolders,
 } from "#run/index.js";
+import { checkApproved } from "./check-approved.js";
 
 /**
  * Carries a plan out on its hosts, whole or not at all: proves it again, takes the fleet's lock, holds the live state against the plan, looks
@@ -50,6 +51,8 @@ import {
  */
 export function apply(request: ApplyRequest): Promise<Result<RunReport, Failure>> {
   return attemptRun(async () => {
+    const fits = checkApproved(request);
+    if (!fits.ok) return fits;
     const prepared = await prepareRun(request);
     if (!prepared.ok) return prepared;
     const { program } = prepared.value;

@@ -130,13 +130,13 @@ function headline(
   style: TextStyle,
   fleetFile: string | undefined,
 ): string {
-  const { plan, fit } = result;
+  const { plan, fit, checkout: texts } = result;
   const name = `${path}, ${plan.from} -> ${plan.to}, strategy ${plan.strategy ?? "none"}`;
   const warnings = warningsOf(result);
   if (fit === null || fleetFile === undefined || warnings.length === 0)
     return `${style.green("Proved")}: ${name}`;
   return [
-    `${style.red("Does not fit")}: ${name}\n  ${explainMisfit(plan, fleetFile, fit)}`,
+    `${style.red("Does not fit")}: ${name}\n  ${explainMisfit(plan, fleetFile, { texts, fit })}`,
     ...warnings,
     "The steps hold only for the networks in the plan file:",
   ].join("\n\n");

@@ -39,11 +39,18 @@ export interface FleetFit {
   readonly commit: string | null;
 }
 
-/** Holds a plan against the checkout of a fleet file. `texts`: the files that it writes; null for a plan of another fleet, where none is looked for. */
+/** `texts`: the files that the plan writes; null where the checkout differs so much that they cannot be looked for. */
+export interface Comparison {
+  readonly texts: readonly PlannedText[] | null;
+  readonly fit: FleetFit;
+}
+
+/** Holds a plan against the checkout of a fleet file. `ignoresSsh`: other SSH destinations are no difference. */
 export function compareCheckout(
   read: ReadPlan,
   fleetFile: string,
-): Result<{ readonly texts: readonly PlannedText[] | null; readonly fit: FleetFit }, Failure> {
+  { ignoresSsh = false } = {},
+): Result<Comparison, Failure> {
   const { plan } = read;
   const planned = locateEnds(plan, fleetFile);
   const loaded = loadFleet(fleetFile);
@@ -62,18 +69,36 @@ export function compareCheckout(
     const notCompared = "it is for another fleet";
     return ok({ texts: null, fit: { compared: ["fleet"], differences, notCompared, commit } });
   }
+  const fit = { ...compareInputs(read, fleet, planned, ignoresSsh), commit };
   const texts = readPlannedTexts(plan, fleetFile, read.before);
-  if (!texts.ok) return texts;
+  if (texts.ok) return ok({ texts: texts.value, fit });
+  // The plan's commit lacks the files of a host that has joined since.
+  return fit.notCompared === null && fit.differences.length > 0 ? ok({ texts: null, fit }) : texts;
+}
+
+function compareInputs(
+  read: ReadPlan,
+  fleet: Fleet,
+  planned: PlannedTree,
+  ignoresSsh: boolean,
+): Omit<FleetFit, "commit"> {
+  const { plan } = read;
   const ends = openCompared(plan, planned);
   const compared = ends.ok ? ALL_PARTS : OF_FLEET_FILE;
   const again = ends.ok ? storeEnds(ends.value) : storeFleet(read, fleet, planned);
-  const found = comparePlanParts(plan, again, compared);
+  const found = ignoresSsh
+    ? comparePlanParts(withoutSsh(plan), withoutSsh(again), compared)
+    : comparePlanParts(plan, again, compared);
   const differences = found.length === 0 && ends.ok ? compareWorkingFiles(plan, planned) : found;
-  const notCompared = ends.ok ? null : ends.error;
-  return ok({ texts: texts.value, fit: { compared, differences, notCompared, commit } });
+  return { compared, differences, notCompared: ends.ok ? null : ends.error };
+}
+
+function withoutSsh(plan: PlanFile): PlanFile {
+  return { ...plan, hosts: plan.hosts.map((host) => ({ ...host, ssh: null })) };
 }
 
 const OF_FLEET_FILE: readonly PlanPart[] = ["fleet", "invariants"];
+const STATED_ROUTER = /^router-\d+(?:\.\d+){3}/;
 const ALL_PARTS: readonly PlanPart[] = [...OF_FLEET_FILE, "start", "target", "files"];
 
 /**
@@ -129,7 +154,13 @@ function storeFleet(read: ReadPlan, fleet: Fleet, { fleetFile, from }: PlannedTr
     ...{ snapshot, fleet, configurations, ...rest },
     placeOf: (source) => source,
   });
-  return store(describeEnds(networkOf(read.before), networkOf(read.after)));
+  const stored = store(describeEnds(networkOf(read.before), networkOf(read.after)));
+  // No fleet file has the routers that a change file adds.
+  const stated = read.plan.hosts.filter(
+    ({ name, device }) =>
+      device === true && STATED_ROUTER.test(name) && !fleet.hosts.some(({ id }) => id === name),
+  );
+  return { ...stored, hosts: [...stored.hosts, ...stated] };
 }
 
 function store(

@@ -17,20 +17,27 @@ export function describeDifferences(differences: readonly PartDifference[]): str
   if (differences.length === 0) return null;
   return [
     "The plan is not about the fleet of this checkout:",
-    ...differences.map(
-      ({ part, names }) => `  - ${DIFFERS[part]}: ${few(names.map((name) => `\`${name}\``))}`,
-    ),
+    ...differences.map((each) => `  - ${describeDifference(each)}`),
   ].join("\n");
 }
 
+/** One part in which a checkout differs from a plan. */
+export function describeDifference({ part, names }: PartDifference): string {
+  return `${DIFFERS[part]}: ${few(names.map((name) => `\`${name}\``))}`;
+}
+
 const SAME_VERSION = "and use the author's version of Pointsman. Or have the plan made again.";
+const IF_CHANGED =
+  "if the fleet has changed since, have the plan made again. Else check out what it was made from.";
 
 /** Why a checkout does not fit, each with what to do. */
 export const misfit = {
   missingCommits: (commits: readonly string[]): string =>
     `This repository lacks the plan's commit ${commits.map((each) => `\`${each.slice(0, 12)}\``).join(" and ")}, so \`HEAD\` stood in.\n  Next: run \`git fetch\`, and prove again. If the commit is gone, have the plan made again.`,
   atNeitherEnd:
-    "The working files are at neither end of the plan, and `apply` would write the files of its commit.\n  Next: if the fleet has changed since, have the branch rebased and the plan made again. Else check out one of its commits.",
+    "The working files are at neither end of the plan, and `apply` would write the files of its commit.\n  Next: if the fleet has changed since, have the branch rebased and the plan made again. Else bring the checkout up to date.",
+  otherFleetFile: `The fleet file is not the one that the plan was made with.\n  Next: ${IF_CHANGED}`,
+  editedSince: `Files that the plan writes have been edited since, and \`apply\` would undo that.\n  Next: ${IF_CHANGED}`,
   otherChange: (file: string): string =>
     `The plan's target comes from the change file \`${file}\`, and yours gives another one.\n  Next: get the \`${file}\` that this plan was made from, ${SAME_VERSION}`,
   otherFolder: (folder: string): string =>

@@ -27,7 +27,7 @@ export function openEnds(plan: PlanFile, planned: PlannedTree): Result<ChangeEnd
 }
 
 /** The snapshot directory that a plan starts from, as its assumptions name it; null for a plan from files. */
-function findSnapshotName({ assumptions }: PlanFile): string | null {
+export function findSnapshotName({ assumptions }: PlanFile): string | null {
   const names = assumptions.map((text) => /`(.+?)`/.exec(text)?.[1] ?? "");
   return names.find((name, place) => assumptions[place] === assume.liveState(name)) ?? null;
 }
