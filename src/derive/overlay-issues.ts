@@ -4,7 +4,6 @@ import type {
   ClusterMember,
   HostId,
   Issue,
-  K3sConfiguration,
   LinkName,
   Refusal,
   Severity,
@@ -24,11 +23,6 @@ export const overlayIssue = {
     issue("error", "pod-subnet-outside", member.source, [
       `Expected the pod network of \`${member.host}\` inside \`${formatPrefix(podCidr)}\`, found \`${formatPrefix(subnet)}\`.`,
       "Correct `podCidr` of the member or of the cluster.",
-    ]),
-  backendsDiffer: (cluster: Cluster, k3s: K3sConfiguration, first: K3sConfiguration): Issue =>
-    issue("error", "backends-differ", k3s.source, [
-      `Expected flannel backend \`${first.flannelBackend}\` on each server of \`${cluster.name}\`, found \`${k3s.flannelBackend}\`.`,
-      "Set `flannel-backend` to the same on each server; k3s does not join a server that differs.",
     ]),
   noNodeLink: (host: HostId, source: Source): Issue =>
     issue("error", "no-node-link", source, [

@@ -88,6 +88,7 @@ function findNode(
   },
 ): Found {
   const { lease, k3s, source } = given;
+  const placeOf = (flag: string): Source => k3s?.flagSources?.[flag] ?? source;
   const name = k3s?.flannelLink ?? defaultLink(host);
   const leased = findLeasedLink(host, k3s, given.isLive);
   if (leased !== null) return { issues: [overlayIssue.leasedNodeLink(host.id, leased, given)] };
@@ -96,14 +97,15 @@ function findNode(
   if (link === undefined)
     return { issues: (k3s?.flannelLink ?? null) === null ? [overlayIssue.noNodeLink(host.id, source)] : [] };
   const address = host.addresses.find((each) => each.link === link.name && each.scope === "global")?.ip;
-  if (address === undefined) return { issues: [overlayIssue.noNodeAddress(host.id, link.name, source)] };
+  if (address === undefined)
+    return { issues: [overlayIssue.noNodeAddress(host.id, link.name, placeOf("flannel-iface"))] };
   const nodeIp = k3s?.nodeIp ?? null;
   return {
     node: { ...lease, link: link.name, address, mtu: link.mtu, source },
     issues:
       nodeIp === null || nodeIp === address
         ? []
-        : [overlayIssue.nodeIpElsewhere(host.id, nodeIp, address, source)],
+        : [overlayIssue.nodeIpElsewhere(host.id, nodeIp, address, placeOf("node-ip"))],
   };
 }
 

@@ -35,13 +35,10 @@ export function deriveOverlay(members: Members, macOf: MacSource): Overlay {
     assumptions: [assume.noOverlay(cluster.name, why)],
   });
   if (cluster.distribution !== "k3s") return none("it is not k3s");
-  const { backend, podCidr, issues } = readSettings(members);
-  if (backend === "none") return none("its flannel backend is `none`", issues);
+  const [backend, podCidr] = [backendOf(members), podNetworkOf(members)];
+  if (backend === "none") return none("its flannel backend is `none`");
   if (backend === "wireguard-native") {
-    return none("its flannel backend is `wireguard-native`", [
-      ...issues,
-      overlayIssue.notModelled(cluster, backend),
-    ]);
+    return none("its flannel backend is `wireguard-native`", [overlayIssue.notModelled(cluster, backend)]);
   }
   const leases = assignLeases(cluster, podCidr);
   const found = findOverlayNodes(members, leases.leases, podCidr);
@@ -53,7 +50,7 @@ export function deriveOverlay(members: Members, macOf: MacSource): Overlay {
     hosts: new Map(
       [...found.leased, ...laid.map(({ host }) => withDoubt(host))].map((host) => [host.id, host]),
     ),
-    issues: [...issues, ...leases.issues, ...found.issues, ...laid.flatMap((each) => each.issues)],
+    issues: [...leases.issues, ...found.issues, ...laid.flatMap((each) => each.issues)],
     assumptions: [
       ...(leases.isGuessed ? [assume.podLeases(cluster.name, leases.leases)] : []),
       assume.podBridge(cluster.name),
@@ -85,28 +82,10 @@ export function podNetworkOf({ cluster, configurations }: Omit<Members, "hosts">
   return firstPodCidr(servers) ?? cluster.podCidr;
 }
 
-interface Settings {
-  readonly backend: FlannelBackend;
-  readonly podCidr: Prefix;
-  readonly issues: readonly Issue[];
-}
-
-/** The servers' configuration goes before the fleet file; k3s agents take both from the servers. */
-function readSettings(members: Members): Settings {
-  const { cluster, configurations } = members;
-  const servers = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s ?? []);
-  const speaking = servers.filter((k3s) => k3s.flannelBackend !== null);
-  const [first] = speaking;
-  return {
-    backend: first?.flannelBackend ?? cluster.backend,
-    podCidr: podNetworkOf(members),
-    issues:
-      first === undefined
-        ? []
-        : speaking
-            .filter((k3s) => k3s.flannelBackend !== first.flannelBackend)
-            .map((k3s) => overlayIssue.backendsDiffer(cluster, k3s, first)),
-  };
+/** The same of flannel's back end, which agents take from the servers. Servers that differ are a finding of the checks. */
+export function backendOf({ cluster, configurations }: Omit<Members, "hosts">): FlannelBackend {
+  const [first] = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s?.flannelBackend ?? []);
+  return first ?? cluster.backend;
 }
 
 function firstPodCidr(servers: readonly K3sConfiguration[]): Prefix | null {

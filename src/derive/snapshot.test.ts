@@ -161,16 +161,6 @@ describe("The pod network of a derived snapshot", () => {
     expect(host(network, "n3").links.map((link) => link.name)).not.toContain("flannel.1");
   });
 
-  it("has an issue where servers differ in their backend", () => {
-    const network = derive({
-      backend: "vxlan",
-      k3s: { n1: "flannel-backend: vxlan\n", n2: "flannel-backend: host-gw\n" },
-    });
-    expect(network.issues.map(({ code, source }) => `${code} ${source?.file}`)).toEqual([
-      "overlay/backends-differ n2/config.yaml",
-    ]);
-  });
-
   it("leaves a node out that has no default route, with an issue", () => {
     const network = derive({ backend: "vxlan", files: { n2: interfaces("10.0.0.2/24", null) } });
     expect(network.issues.map(({ code }) => code)).toEqual(["overlay/no-node-link"]);

@@ -113,7 +113,14 @@ export interface K3sConfiguration {
   readonly isClusterInit: boolean;
   /** Network settings that the model has no field for, as written (`node-external-ip`, `advertise-address`, `cluster-dns`, ...); missing where there are none. */
   readonly otherSettings?: readonly K3sSetting[];
+  /** Where the value of each flag stands, by the flag's name; a flag whose value is not known is missing. */
+  readonly flagSources?: Readonly<Record<string, Source>>;
   readonly source: Source;
+}
+
+/** Where the value of a flag stands, else where the settings of k3s begin. */
+export function sourceOfFlag(k3s: K3sConfiguration, flag: string): Source {
+  return k3s.flagSources?.[flag] ?? k3s.source;
 }
 
 /** One k3s setting by the name of its flag. */
@@ -169,6 +176,7 @@ function mergeK3s(first: K3sConfiguration | null, next: K3sConfiguration | null)
     tlsSans: [...first.tlsSans, ...next.tlsSans],
     isClusterInit: first.isClusterInit || next.isClusterInit,
     ...joinSettings(first, next),
+    flagSources: { ...next.flagSources, ...first.flagSources },
     source: first.source,
   };
 }

@@ -39,6 +39,7 @@ export {
   type K3sConfiguration,
   type K3sSetting,
   mergeConfigurations,
+  sourceOfFlag,
 } from "./configuration.js";
 export { type ConfigurationTree, isFromUtf16, UTF_16_MARK, withOwnMark } from "./configuration-tree.js";
 export {

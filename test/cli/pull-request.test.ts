@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -73,6 +73,21 @@ describe("A plan for a pull request", () => {
     expect(code).toBe(3);
     expect(stdout).toContain("The pod network of `home` goes from `10.42.0.0/16` to `10.52.0.0/16`");
     expect((await plan("--override-check")).stdout).toContain("Proved");
+  });
+
+  it("refuses a back end for one server alone", async () => {
+    appendFileSync(join(folder, "s2", "config.yaml"), "flannel-backend: host-gw\n");
+    const { code, stdout } = await plan();
+    expect(code).toBe(3);
+    expect(stdout).toMatch(/s2\/config.yaml:\d+:18: error: servers-disagree on s2/);
+  });
+
+  it("names the drop-in that has a wrong value", async () => {
+    mkdirSync(join(folder, "a1", "config.yaml.d"));
+    writeFileSync(join(folder, "a1", "config.yaml.d", "ip.yaml"), "# own\nnode-ip: 10.10.0.99\n");
+    const { stdout } = await plan();
+    expect(stdout).toContain("a1/config.yaml.d/ip.yaml:2:10: error: node-ip-ambiguous on a1");
+    expect(stdout).toContain("warning: flannel-link-missing on a1");
   });
 
   it("does not refuse the pod network that the cluster has", async () => {

@@ -11,6 +11,7 @@ import {
   type K3sConfiguration,
   type Link,
   type Source,
+  sourceOfFlag,
 } from "#model/index.js";
 import type { CheckInput } from "../findings/rule.js";
 
@@ -39,8 +40,9 @@ export interface MemberView {
 }
 
 /** What k3s takes where nothing is said; https://docs.k3s.io/cli/server. */
-const DEFAULT_POD_CIDR = "10.42.0.0/16";
-const DEFAULT_SERVICE_CIDR = "10.43.0.0/16";
+export const DEFAULT_POD_CIDR = "10.42.0.0/16";
+/** The same for services. */
+export const DEFAULT_SERVICE_CIDR = "10.43.0.0/16";
 
 /**
  * The clusters of the fleet file; without any, the hosts whose configuration speaks of k3s are one cluster; without
@@ -150,6 +152,11 @@ function smallestCover(networks: readonly Prefix[]): Prefix | null {
     while (cover !== null && !covers(cover, network)) cover = prefix(cover.address, cover.length - 1);
   }
   return cover;
+}
+
+/** Where a member has the value of a flag, else its k3s configuration or its line of the fleet file. */
+export function placeOfFlag({ k3s, source }: MemberView, flag: string): Source | null {
+  return k3s === null ? source : sourceOfFlag(k3s, flag);
 }
 
 /** The host part of `--server https://10.10.0.2:6443`. */

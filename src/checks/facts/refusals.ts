@@ -95,7 +95,8 @@ export function hostOf(input: CheckInput, issue: Issue): HostId | null {
     ([id, configuration]) =>
       configuration.issues.includes(issue) ||
       configuration.steps.some((step) => isOwn(id, step)) ||
-      configuration.k3s?.source.file === file,
+      configuration.k3s?.source.file === file ||
+      Object.values(configuration.k3s?.flagSources ?? {}).some((source) => source.file === file),
   );
   const [only, ...more] = hosts;
   return only === undefined || more.length > 0 ? null : only[0];

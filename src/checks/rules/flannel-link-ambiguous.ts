@@ -1,6 +1,6 @@
 import type { IPv4 } from "#ip/index.js";
 import { distributionOfService, type LinkName } from "#model/index.js";
-import { clustersOf, type MemberView } from "../facts/cluster-view.js";
+import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { whyK3sDoesNotStart } from "../facts/k3s-start.js";
 import {
   candidateLines,
@@ -50,12 +50,13 @@ function linksOf({ placed, leased }: NodeCandidates): readonly LinkName[] {
   return [...new Set([...placed.map(({ link }) => link.name), ...leased.map(({ link }) => link)])];
 }
 
-function unable({ host, source }: MemberView, why: string, candidates: NodeCandidates): Found {
+function unable(member: MemberView, why: string, candidates: NodeCandidates): Found {
+  const { host } = member;
   return {
     severity: "error",
     message: `k3s does not start on \`${host.id}\`: ${why}.`,
     host: host.id,
-    source,
+    source: placeOfFlag(member, "flannel-iface"),
     evidence: fewLines(candidateLines(candidates)),
     wayOut:
       "Set `--node-ip` to the address by which the other nodes know this one; `--flannel-iface` alone is enough only for a link with one address.",
@@ -73,12 +74,13 @@ function ambiguous({ host, source }: MemberView, links: readonly LinkName[]): Fo
   };
 }
 
-function missing({ host, source }: MemberView, wanted: string, links: readonly LinkName[]): Found {
+function missing(member: MemberView, wanted: string, links: readonly LinkName[]): Found {
+  const { host } = member;
   return {
     severity: "error",
     message: `\`${host.id}\` is set to run flannel on \`${wanted}\`, but it has no such link.`,
     host: host.id,
-    source,
+    source: placeOfFlag(member, "flannel-iface"),
     evidence: [`links with addresses: ${listed(links)}`],
     wayOut: "Correct `--flannel-iface`, or give the link that name.",
   };

@@ -21,7 +21,7 @@ function checkCluster(input: CheckInput, cluster: ClusterView): readonly Found[]
       severity: "error",
       message: `Cluster \`${cluster.name}\` uses flannel's \`host-gw\`, but its ${cluster.members.length} nodes are not on one segment.`,
       host: null,
-      source: first?.k3s?.source ?? cluster.source,
+      source: first?.k3s?.flagSources?.["flannel-backend"] ?? first?.k3s?.source ?? cluster.source,
       evidence: fewLines(cluster.members.map(({ host }) => `\`${host.id}\`: ${segmentsOf(input, host.id)}`)),
       wayOut:
         "Join the nodes' links in one segment, or use the backend `vxlan`, which only needs the nodes to reach each other.",

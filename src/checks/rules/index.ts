@@ -45,6 +45,7 @@ export { routeNotFromColdBoot } from "./route-not-from-cold-boot.js";
 export { routeRefusesHost } from "./route-refuses-host.js";
 export { rpFilterDrop } from "./rp-filter-drop.js";
 export { ruleNotUnderstood } from "./rule-not-understood.js";
+export { serversDisagree } from "./servers-disagree.js";
 export { singleControlPlaneEndpoint } from "./single-control-plane-endpoint.js";
 export { twoDefaultRoutes } from "./two-default-routes.js";
 export { twoDhcpServers } from "./two-dhcp-servers.js";

@@ -1,5 +1,5 @@
 import { formatIPv4, type IPv4 } from "#ip/index.js";
-import { clustersOf, type MemberView } from "../facts/cluster-view.js";
+import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import {
   candidateLines,
   countCandidates,
@@ -56,12 +56,12 @@ function ambiguous(member: MemberView, candidates: NodeCandidates): Found {
 }
 
 function notOwn(member: MemberView, wanted: string, candidates: NodeCandidates): Found {
-  const { host, source } = member;
+  const { host } = member;
   return {
     severity: "error",
     message: `\`${host.id}\` is set to run k3s with \`--node-ip=${wanted}\`, but it has no such address.`,
     host: host.id,
-    source,
+    source: placeOfFlag(member, "node-ip"),
     evidence: fewLines(candidateLines(candidates)),
     wayOut: `Set \`--node-ip\` to an address of the host, such as \`${first(candidates)}\`, or give the host \`${wanted}\`.`,
   };

@@ -75,6 +75,7 @@ export function readK3sFlags(words: readonly K3sFlagWord[]): K3sFlags {
     tlsSans: values(known, "tls-san").flatMap((setting) => commaList(setting.value)),
     isClusterInit: (last(known, "cluster-init")?.value ?? "false") !== "false",
     ...keepOthers(settings),
+    ...placeFlags(known),
     source: words[0]?.source ?? { file: "", line: 1, column: 1 },
   };
   return { k3s, ipv6: known.flatMap(ipv6Facts), issues };
@@ -105,6 +106,14 @@ function keepOthers(settings: readonly Setting[]): Pick<K3sConfiguration, "other
   const kept = settings.filter(({ flag }) => KEPT_K3S_FLAGS.has(flag));
   if (kept.length === 0) return {};
   return { otherSettings: kept.map(({ flag, value, source }) => ({ key: flag, value, source })) };
+}
+
+/** Of a repeated flag the last counts, but of a list of addresses the first. */
+function placeFlags(known: readonly Setting[]): Pick<K3sConfiguration, "flagSources"> {
+  const lists = known.filter(({ flag, value }) => IPV6_KINDS.has(flag) && value.includes("."));
+  const placed = [...known.filter(({ flag }) => K3S_NETWORK_FLAGS.has(flag)), ...lists.toReversed()];
+  if (placed.length === 0) return {};
+  return { flagSources: Object.fromEntries(placed.map(({ flag, source }) => [flag, source])) };
 }
 
 function readRole(words: readonly K3sFlagWord[]): "server" | "agent" | null {

@@ -153,6 +153,7 @@ function k3sTexts(k3s: K3sConfiguration | null): readonly string[] {
     source: _source,
     otherSettings,
     serverSource: _serverSource,
+    flagSources: _flagSources,
     ...rest
   } = k3s;
   return [

@@ -50,7 +50,7 @@ describe("readK3s: config.yaml", () => {
     const { k3s, issues: found } = yaml(
       "node-ip: 10.10.0.2\nflannel-backend: host-gw\nflannel-iface: eth0\ncluster-cidr: 10.42.0.0/16\nservice-cidr: 10.43.0.0/16\ncluster-init: true\ntls-san:\n  - a.example\n  - 10.10.0.9\n",
     );
-    expect(k3s === null ? null : { ...k3s, source: k3s.source.line }).toEqual({
+    expect(k3s === null ? null : { ...k3s, source: k3s.source.line, flagSources: undefined }).toEqual({
       role: "server",
       nodeIp: 0x0a0a0002,
       flannelBackend: "host-gw",

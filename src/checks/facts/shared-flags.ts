@@ -1,0 +1,65 @@
+import { formatIPv4, formatPrefix, ipv4, type Prefix } from "#ip/index.js";
+import type { Cluster, K3sConfiguration } from "#model/index.js";
+import { DEFAULT_POD_CIDR, DEFAULT_SERVICE_CIDR } from "./cluster-view.js";
+
+/** A flag that all servers of a cluster must have alike. */
+export interface SharedFlag {
+  readonly name: string;
+  /** null where the files do not set it. */
+  readonly read: (k3s: K3sConfiguration) => string | null;
+  /** What k3s takes then. */
+  readonly byDefault: (k3s: K3sConfiguration) => string;
+  /** What the fleet file says, where it has a key for it. */
+  readonly stated?: (cluster: Cluster) => string;
+}
+
+/** Those of `CriticalControlArgs` (k3s, pkg/daemons/config/types.go) that the readers keep; of two families, the IPv4 half. */
+export const SHARED_FLAGS: readonly SharedFlag[] = [
+  {
+    name: "flannel-backend",
+    read: (k3s) => k3s.flannelBackend,
+    byDefault: () => "vxlan",
+    stated: (cluster) => cluster.backend,
+  },
+  network("cluster-cidr", "podCidr", DEFAULT_POD_CIDR),
+  network("service-cidr", "serviceCidr", DEFAULT_SERVICE_CIDR),
+  {
+    name: "cluster-dns",
+    read: (k3s) => valuesOf(k3s, "cluster-dns").find((value) => !value.includes(":")) ?? null,
+    byDefault: ({ serviceCidr }) => (serviceCidr === null ? "10.43.0.10" : tenthOf(serviceCidr)),
+  },
+  kept("cluster-domain", "cluster.local"),
+  kept("egress-selector-mode", "agent"),
+  kept("disable-cloud-controller", "false"),
+  kept("disable-network-policy", "false"),
+  kept("flannel-external-ip", "false"),
+  kept("flannel-ipv6-masq", "false"),
+  {
+    name: "disable",
+    read: (k3s) => (valuesOf(k3s, "disable").includes("servicelb") ? "servicelb" : null),
+    byDefault: () => "no servicelb",
+  },
+];
+
+function network(name: string, key: "podCidr" | "serviceCidr", byDefault: string): SharedFlag {
+  return {
+    name,
+    read: ({ [key]: value }) => (value === null ? null : formatPrefix(value)),
+    byDefault: () => byDefault,
+    stated: (cluster) => formatPrefix(cluster[key]),
+  };
+}
+
+function kept(name: string, byDefault: string): SharedFlag {
+  return { name, read: (k3s) => valuesOf(k3s, name).at(-1) ?? null, byDefault: () => byDefault };
+}
+
+function valuesOf({ otherSettings = [] }: K3sConfiguration, flag: string): readonly string[] {
+  return otherSettings
+    .filter(({ key }) => key === flag)
+    .flatMap(({ value }) => value.split(",").map((part) => part.trim()));
+}
+
+function tenthOf({ address, length }: Prefix): string {
+  return formatIPv4(length > 28 ? address : ipv4(address + 10));
+}

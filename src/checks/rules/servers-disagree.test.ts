@@ -1,0 +1,68 @@
+import { describe, expect, it } from "vitest";
+import type { Finding } from "#checks/index.js";
+import { readK3s } from "#formats/k3s/index.js";
+import { type Cluster, formatSource } from "#model/index.js";
+import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
+import { lines, runRule } from "../../../test/rule-case.js";
+import { serversDisagree } from "./servers-disagree.js";
+
+/** What the rule says of three servers with these texts of `config.yaml`; null: no file is named. */
+function judge(texts: readonly (string | null)[], stated: Partial<Cluster> = {}): readonly Finding[] {
+  const fleet = buildIncidentFleet();
+  const clusters = fleet.clusters.map((cluster) => ({ ...cluster, ...stated }));
+  const configurations = new Map(
+    (clusters[0]?.servers ?? []).flatMap(({ host }, index) => {
+      const [path, text = null] = [`${host}.yaml`, texts[index]];
+      const tree = { read: (file: string) => (file === path ? `token: t\n${text}\n` : null), list: () => [] };
+      return text === null ? [] : [[host, readK3s(tree, path)] as const];
+    }),
+  );
+  return runRule(serversDisagree, {
+    snapshot: buildIncident(),
+    fleet: { ...fleet, clusters },
+    configurations,
+  });
+}
+
+const HOST_GW = "flannel-backend: host-gw";
+
+describe("servers-disagree", () => {
+  it("names the server that differs from most, at the line of its value", () => {
+    const found = judge([HOST_GW, "", ""]);
+    expect(lines(found)).toEqual([
+      "error nl-k8s-01: The servers of `nl` differ in `flannel-backend`: `nl-k8s-01` has `host-gw`, `nl-k8s-04` has `vxlan` by default.",
+    ]);
+    expect(found.map(({ source }) => source && formatSource(source))).toEqual(["nl-k8s-01.yaml:2:18"]);
+  });
+
+  it.each([
+    "cluster-cidr: 10.52.0.0/16",
+    "service-cidr: 10.53.0.0/16",
+    "cluster-dns: 10.43.0.53",
+    "cluster-domain: example.internal",
+    "disable-network-policy: true",
+    "disable: [traefik, servicelb]",
+  ])("finds the one server that has, or lacks, %s", (line) => {
+    expect(judge(["", line, ""])).toMatchObject([{ severity: "error", host: "nl-k8s-04" }]);
+    expect(judge([line, line, ""])).toMatchObject([{ severity: "error", host: "nl-k8s-03" }]);
+    expect(judge([line, line, line])).toEqual([]);
+  });
+
+  it.each([
+    "flannel-backend: vxlan",
+    "cluster-cidr: 10.42.0.0/16",
+    "cluster-dns: 10.43.0.10",
+    "disable-network-policy: false",
+    "disable: traefik",
+  ])("says nothing where only one server has %s", (line) => {
+    expect(judge([line, "", ""])).toEqual([]);
+  });
+
+  it("does not take the default for a server whose flags are not known", () => {
+    expect(judge([HOST_GW, null, "flannel-backend: { a: b }"])).toEqual([]);
+  });
+
+  it("only warns where the fleet file has the value that a server's files leave out", () => {
+    expect(judge([HOST_GW, HOST_GW, ""], { backend: "host-gw" })).toMatchObject([{ severity: "warning" }]);
+  });
+});

@@ -1,0 +1,68 @@
+import { type Cluster, type HostId, type Issue, type K3sConfiguration, sourceOfFlag } from "#model/index.js";
+import { type ClusterView, clustersOf } from "../facts/cluster-view.js";
+import { SHARED_FLAGS, type SharedFlag } from "../facts/shared-flags.js";
+import { fewLines } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
+
+/** Servers whose files differ in a flag that k3s wants alike. Live state is not asked: it differs while a plan runs. */
+export const serversDisagree = defineRule({
+  name: "servers-disagree",
+  title: "The servers of a cluster differ in a shared flag",
+  explanation:
+    "No server takes the cluster's network from another one: each has its own flags, or the defaults. One that joins etcd with other values ends with `critical configuration value mismatch`. One that is a member already starts with its own values, and hands them to the agents that ask it.",
+  check: (input) =>
+    clustersOf(input).flatMap((cluster) => SHARED_FLAGS.flatMap((flag) => checkFlag(input, cluster, flag))),
+});
+
+/** What one server has of one flag. */
+interface Held {
+  readonly host: HostId;
+  readonly k3s: K3sConfiguration;
+  readonly value: string;
+  readonly isSet: boolean;
+}
+
+function checkFlag(input: CheckInput, cluster: ClusterView, flag: SharedFlag): readonly Found[] {
+  const all = cluster.members.flatMap(({ host, isServer, k3s }) =>
+    isServer === true && k3s !== null ? readHeld(input, { host: host.id, k3s }, flag) : [],
+  );
+  if (!all.some(({ isSet }) => isSet)) return [];
+  const countOf = ({ value }: Held): number => all.filter((other) => other.value === value).length;
+  const usual = all.reduce((best, held) => (countOf(held) > countOf(best) ? held : best));
+  const stated = input.fleet?.clusters.find(({ name }) => name === cluster.name);
+  return all
+    .filter(({ value }) => value !== usual.value)
+    .map((held) => ({
+      severity: mayAgree([held, usual], flag, stated) ? "warning" : "error",
+      message: `The servers of \`${cluster.name}\` differ in \`${flag.name}\`: ${describe(held)}, ${describe(usual)}.`,
+      host: held.host,
+      source: sourceOfFlag(held.k3s, flag.name),
+      evidence: fewLines(all.map(describe)),
+      wayOut: `Give \`${flag.name}\` the same value on every server, in one change. If a file that the fleet file does not name sets it, such as the unit of k3s, name that file.`,
+    }));
+}
+
+/** Nothing where the flag may stand in what was not understood. */
+function readHeld(input: CheckInput, server: Pick<Held, "host" | "k3s">, flag: SharedFlag): readonly Held[] {
+  const { host, k3s } = server;
+  const value = flag.read(k3s);
+  const isRead = value !== null && k3s.flagSources?.[flag.name] !== undefined;
+  if (!isRead && input.configurations.get(host)?.issues.some((issue) => hidesFlags(issue, k3s))) return [];
+  return [{ ...server, value: value ?? flag.byDefault(k3s), isSet: value !== null }];
+}
+
+function hidesFlags({ code, severity, source, message }: Issue, k3s: K3sConfiguration): boolean {
+  if (severity === "warning" || code === "k3s/unmodelled-flag") return false;
+  const isOfFile = severity === "error" && source?.file === k3s.source.file;
+  return isOfFile || code.startsWith("k3s/") || message.includes("services.k3s");
+}
+
+/** The fleet file speaks for a server whose files are silent: its command line may have the flag. */
+function mayAgree(pair: readonly Held[], flag: SharedFlag, cluster: Cluster | undefined): boolean {
+  const stated = cluster === undefined ? undefined : flag.stated?.(cluster);
+  return stated !== undefined && pair.every(({ isSet, value }) => !isSet || value === stated);
+}
+
+function describe({ host, value, isSet }: Held): string {
+  return `\`${host}\` has \`${value}\`${isSet ? "" : " by default"}`;
+}
