@@ -24,6 +24,7 @@ function judge(texts: readonly (string | null)[], stated: Partial<Cluster> = {})
   });
 }
 
+const THIRD = buildIncidentFleet().clusters[0]?.servers[2]?.host;
 const HOST_GW = "flannel-backend: host-gw";
 
 describe("servers-disagree", () => {
@@ -44,7 +45,7 @@ describe("servers-disagree", () => {
     "disable: [traefik, servicelb]",
   ])("finds the one server that has, or lacks, %s", (line) => {
     expect(judge(["", line, ""])).toMatchObject([{ severity: "error", host: "nl-k8s-04" }]);
-    expect(judge([line, line, ""])).toMatchObject([{ severity: "error", host: "nl-k8s-03" }]);
+    expect(judge([line, line, ""])).toMatchObject([{ severity: "error", host: THIRD }]);
     expect(judge([line, line, line])).toEqual([]);
   });
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { readIfupdown } from "#formats/ifupdown/index.js";
 import type { Issue } from "#model/index.js";
 import { at } from "../../../test/fleet-builder.js";
 import { configure, lines, refusal, routeStep, runRule } from "../../../test/rule-case.js";
@@ -24,6 +25,16 @@ describe("unreadable-input", () => {
     });
     expect(lines(findings)).toEqual(["error a: Half a line.", "warning a: Half a line."]);
     expect(findings[0]?.source).toEqual(at("a/network", 3));
+  });
+
+  it.each([
+    ["/etc/network/interfaces.d/*", "note"],
+    ["/etc/network/interfaces.d/eth0", "warning"],
+    ["/etc/more/*", "warning"],
+  ])("takes `source %s` without such files as a %s", (pattern, severity) => {
+    const tree = { read: (file: string) => (file === "a" ? `source ${pattern}\n` : null), list: () => [] };
+    const { issues } = readIfupdown(tree, "a");
+    expect(runRule(unreadableInput, { snapshot: { a: {} }, issues })).toMatchObject([{ severity }]);
   });
 
   it("leaves refusals at boot and what is not modelled to their rules", () => {

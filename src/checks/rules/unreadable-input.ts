@@ -1,3 +1,4 @@
+import type { Issue } from "#model/index.js";
 import { isOfNodeLink } from "../facts/cluster-view.js";
 import { hostOf } from "../facts/refusals.js";
 import { defineRule, type Found, foundOfIssue } from "../findings/rule.js";
@@ -11,6 +12,11 @@ export const unreadableInput = defineRule({
   check: (input) =>
     input.issues.flatMap((issue): readonly Found[] => {
       if (issue.severity === "unmodelled" || issue.code.startsWith("boot/") || isOfNodeLink(issue)) return [];
-      return [foundOfIssue(issue, issue.severity, hostOf(input, issue))];
+      return [foundOfIssue(issue, isOfStockLine(issue) ? "note" : issue.severity, hostOf(input, issue))];
     }),
 });
+
+/** Debian's own file sources this folder, which is mostly empty, and git keeps no empty folder. */
+function isOfStockLine({ code, message }: Issue): boolean {
+  return code === "ifupdown/source-not-found" && /interfaces\.d(?:\/\*(?:\.cfg)?)?`/.test(message);
+}
