@@ -105,6 +105,18 @@ describe("Rules that differ", () => {
     expect(stdout).not.toContain("fw4 reload");
   });
 
+  it("are not put in force where they close the way to the internet, behind a leased address", async () => {
+    const path = "etc/network/interfaces";
+    const withUplink = (commands: readonly string[]): Files =>
+      withIfupdown([], { [path]: `${withIfupdown(commands)[path]}auto eth2\niface eth2 inet dhcp\n` });
+    const shut = withUplink(["iptables -A FORWARD -i eth0 -o eth2 -j DROP"]);
+    const { stdout } = await between(withUplink([]), shut, TREES);
+    expect(stdout).toContain(
+      "close the way out of the fleet: they drop an echo from `a`, `b` to `203.0.113.77`",
+    );
+    expect(stdout).not.toContain("put them in force");
+  });
+
   it("are refused for what they drop, although nothing else differs", async () => {
     const { code, stdout } = await between(withIfupdown([]), closing, TREES);
     expect(code).toBe(3);

@@ -8,6 +8,7 @@ import { findLostEchoes, findLostFlows, MAX_COMPARED_HOSTS } from "./lost-flows.
 import { say } from "./messages.js";
 import { findRenumbering } from "./moves.js";
 import { findFollowers, findPins, namesNobody } from "./pins.js";
+import { findShutIn, OUTSIDE } from "./shut-in.js";
 import { findRuledHosts, withRulesOf } from "./with-rules.js";
 
 /** A change, with what came of planning it under the rules of today. */
@@ -116,11 +117,19 @@ function advise(change: PlannedChange, differences: readonly RuleDifference[]): 
   const isSmall = before.snapshot.hosts.size <= MAX_COMPARED_HOSTS;
   if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do")
     return [isSmall ? tryFirst(change, load, how) : say.notInForce];
-  const lost = isSmall ? findLostFlows(load(after, before), load(after, after)) : null;
-  const effect = [...(lost === null ? [say.notCompared] : say.lost(lost)), ...nameUntranslated(differences)];
+  const lost = isSmall ? nameLost(load(after, before), load(after, after)) : [say.notCompared];
+  const effect = [...lost, ...nameUntranslated(differences)];
   if (outcome.kind === "nothing-to-do") return effect.length > 0 ? effect : [say.byHand(how)];
   const first = after.rulesFirst === undefined ? [] : [say.betterFirst];
   return [[say.notInForce, ...(isOfFiles ? [say.written(how)] : []), ...first].join(" "), ...effect];
+}
+
+function nameLost(own: Network, other: Network): readonly string[] {
+  const shutIn = findShutIn(own, other);
+  return [
+    ...say.lost(findLostFlows(own, other)),
+    ...(shutIn.length === 0 ? [] : [say.shutIn(shutIn, OUTSIDE)]),
+  ];
 }
 
 function nameUntranslated(differences: readonly RuleDifference[]): readonly string[] {

@@ -1,4 +1,4 @@
-import { formatIPv4 } from "#ip/index.js";
+import { formatIPv4, type IPv4 } from "#ip/index.js";
 import type { HostId, OperatingSystem, Source } from "#model/index.js";
 import { few } from "#review/index.js";
 import type { ClosedPort } from "./closed-ports.js";
@@ -33,6 +33,8 @@ export const say = {
       : [`Once the new rules are in force, these flows are dropped: ${few(dropped)}.`]),
     ...(unknown.length === 0 ? [] : [`What the new rules do to these flows is unknown: ${few(unknown)}.`]),
   ],
+  shutIn: (hosts: readonly HostId[], ip: IPv4): string =>
+    `The new rules close the way out of the fleet: they drop an echo from ${names(hosts)} to \`${formatIPv4(ip)}\`, a sample of the internet, which today's rules do not.`,
   untranslated: (
     hosts: readonly HostId[],
     { text, source }: Pick<RuleDifference, "text" | "source">,
@@ -50,7 +52,7 @@ export const say = {
     "The rules of the new files close a port that the cluster needs, from their next reload or boot on.",
   noneFirst: "No rule has to be edited before this change; its other edits are left out here.",
   byHand: (how: string): string =>
-    `The new rules drop no echo and no connection of a cluster that works today; other ports and the way out of the fleet are not judged. If they are right, put them in force by ${how}.`,
+    `Only echoes and the connections of clusters were tried, and the new rules drop none that works today. They may still close any other port, also towards the internet: read them. If they are right, put them in force by ${how}.`,
   first: (how: string, isEdited: boolean): string =>
     `The new rules have to be in force first, and no step of a plan does that. Bring them to the hosts without the rest of the change${isEdited ? ` (${FIRST})` : ""}, put them in force by ${how}, ${AGAIN}. Pointsman tried the new rules and found a plan with them.`,
   notEnough: "Pointsman also tried loading the new rules first, and found no plan.",
