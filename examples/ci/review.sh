@@ -27,6 +27,10 @@ list_unnamed() {
       {
         path = $0
         do if (path in named) next; while (sub(/\/[^\/]*$/, "", path))
+        # k3s and systemd read the drop-ins of a file with it.
+        path = $0
+        if ((sub(/\.d\/[^\/]*\.ya?ml$/, "", path) && path ~ /\.ya?ml$/ && path in named) ||
+          (sub(/\.service\.d\/[^\/]*\.conf$/, ".service", path) && path in named)) next
         if (!count++) print "\nChanged, and not named in `pointsman.yaml`; not judged, unless a named file includes them:\n"
         if (count <= 20) print "- `" $0 "`"
       }
