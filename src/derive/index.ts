@@ -26,7 +26,7 @@ export { noteMoves } from "./note-moves.js";
 export { isHardware, operationsToReach } from "./operations-to-reach.js";
 export { findOtherHosts, keepPodSlices, type OtherHosts } from "./other-hosts.js";
 export { findFarAddresses } from "./outside-addresses.js";
-export { podNetworkOf } from "./overlay.js";
+export { backendOf, podNetworkOf } from "./overlay.js";
 export { type FileReader, readDialect, readHost, readHosts } from "./read-configurations.js";
 export { overlayTree, recordingTree } from "./recording-tree.js";
 export { type DerivedNetwork, deriveSnapshot } from "./snapshot.js";

@@ -10,7 +10,7 @@ export { type CheckedChange, checkChange } from "./advice/checked-change.js";
 export { type Freeing, findFreeingInvariants } from "./advice/free-flows.js";
 export { judgeNetwork } from "./advice/judge-network.js";
 export { findRewiredSwitch } from "./advice/open-vswitch.js";
-export { findLostPodNetwork } from "./advice/pod-network.js";
+export { findLostPodNetwork, findUnmodelledBackend } from "./advice/pod-network.js";
 export { withTriedAdvice } from "./advice/print-advice.js";
 export type { Trial } from "./advice/try-advice.js";
 export { findUnownedHops } from "./advice/unowned-hops.js";

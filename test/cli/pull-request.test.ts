@@ -82,6 +82,31 @@ describe("A plan for a pull request", () => {
     expect(stdout).toMatch(/s2\/config.yaml:\d+:18: error: servers-disagree on s2/);
   });
 
+  it("refuses WireGuard as a back end that is not modelled, not as another CNI", async () => {
+    tellServers("flannel-backend: wireguard-native");
+    const { code, stdout } = await plan();
+    expect(code).toBe(3);
+    expect(stdout).toContain("goes from `vxlan` to `wireguard-native`. `wireguard-native` is not modelled");
+  });
+
+  it("blames the stanza that no boot brings up for what k3s then lacks", async () => {
+    writeFileSync(join(folder, "a1", "interfaces"), "iface eth0 inet static\n address 10.10.0.14/24\n");
+    appendFileSync(join(folder, "a1", "config.yaml"), "flannel-iface: eth0\n");
+    replace("pointsman.yaml", "networkd: a1/10-lan.network", "ifupdown: a1/interfaces");
+    const { stdout } = await runHere(folder, ["check"]);
+    expect(stdout).toContain("a1/interfaces:1:7: error: node-ip-ambiguous on a1");
+    expect(stdout).toContain("a1/interfaces:1:7: error: flannel-link-missing on a1");
+  });
+
+  it.each([
+    ["config.yaml", "flannel-backend: host-gw", "flannel's back end `host-gw` instead of `vxlan`."],
+    ["10-lan.network", "DNS=10.10.0.99", "It writes no file. What differs in 3 files"],
+  ])("has a report that says what another %s does", async (file, line, words) => {
+    for (const server of ["s1", "s2", "s3"]) appendFileSync(join(folder, server, file), `${line}\n`);
+    await plan("-o", "plan.json");
+    expect((await runHere(folder, ["report", "--plan", "plan.json"])).stdout).toContain(words);
+  });
+
   it("names the drop-in that has a wrong value", async () => {
     mkdirSync(join(folder, "a1", "config.yaml.d"));
     writeFileSync(join(folder, "a1", "config.yaml.d", "ip.yaml"), "# own\nnode-ip: 10.10.0.99\n");

@@ -251,7 +251,9 @@ function renderNewWarnings({ checked }: PlanResult, none: NoPlanView): string {
   const warnings = checked.newFindings.filter(
     ({ severity, message }) => severity === "warning" && !told.has(message),
   );
-  return warnings.length === 0 ? "" : listFindings("Warnings that the change brings too", warnings);
+  const placeOf = ({ source }: Finding): string =>
+    source === null ? "" : ` (${source.file}:${source.line})`;
+  return warnings.length === 0 ? "" : listFindings("Warnings that the change brings too", warnings, placeOf);
 }
 
 function listFindings(

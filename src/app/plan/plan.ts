@@ -34,6 +34,7 @@ import {
   findRewiredSwitch,
   findStepCaveats,
   findUnknownRules,
+  findUnmodelledBackend,
   findUnownedHops,
   isOpen,
   judgeHosts,
@@ -133,7 +134,7 @@ function causesFirst(findings: readonly Finding[]): readonly Finding[] {
 }
 
 function findUnwritable({ before, after }: ChangeEnds): PlanOutcome | null {
-  const why = findRewiredSwitch(before, after);
+  const why = findRewiredSwitch(before, after) ?? findUnmodelledBackend(before, after);
   return why === null ? null : { kind: "refused", why, findings: [], broken: [] };
 }
 

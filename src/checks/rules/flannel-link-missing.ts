@@ -1,6 +1,7 @@
 import { contains, formatIPv4, type IPv4, prefix } from "#ip/index.js";
-import { addTo, type FdbEntry, type Host, type Link } from "#model/index.js";
+import { addTo, type FdbEntry, type Host, type Issue, type Link } from "#model/index.js";
 import { clustersOf, isFlannelVxlan, isOfNodeLink } from "../facts/cluster-view.js";
+import { atLinkLeftDown } from "../facts/link-left-down.js";
 import { hostOf } from "../facts/refusals.js";
 import { fewLines } from "../findings/evidence.js";
 import {
@@ -18,14 +19,17 @@ export const flannelLinkMissing = defineRule({
   explanation:
     "flannel needs a link with an address: that of `flannel-iface`, else that of the default route. With VXLAN each node has a link `flannel.1` with the first address of its pod network, and its peers send the packets of its pods to the tunnel's end. A node whose k3s could not finish its start has no such link: its pods are cut off from all other nodes, while the node itself answers and Kubernetes may call it ready.",
   check: (input) => [
-    ...input.issues
-      .filter(isOfNodeLink)
-      .map((issue) =>
-        foundOfIssue(issue, issue.severity === "error" ? "error" : "warning", hostOf(input, issue)),
-      ),
+    ...input.issues.filter(isOfNodeLink).map((issue) => foundOfFiles(input, issue)),
     ...checkLive(input),
   ],
 });
+
+function foundOfFiles(input: CheckInput, issue: Issue): Found {
+  const host = hostOf(input, issue);
+  const found = foundOfIssue(issue, issue.severity === "error" ? "error" : "warning", host);
+  const link = host === null ? null : input.configurations.get(host)?.k3s?.flannelLink;
+  return link ? atLinkLeftDown(input, found, link) : found;
+}
 
 /** What the other nodes hold of one node. */
 interface TunnelEnd {

@@ -1,5 +1,6 @@
 import { formatIPv4, type IPv4 } from "#ip/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
+import { atLinkLeftDown } from "../facts/link-left-down.js";
 import {
   candidateLines,
   countCandidates,
@@ -36,7 +37,10 @@ function checkMember(
   const candidates = nodeCandidates(input, member);
   if (k3s.nodeIp !== null) {
     const isOwn = candidates.placed.some(({ address }) => address.ip === k3s.nodeIp);
-    return isOwn || host.unmodelled.length > 0 ? [] : [notOwn(member, formatIPv4(k3s.nodeIp), candidates)];
+    if (isOwn || host.unmodelled.length > 0) return [];
+    const wanted = formatIPv4(k3s.nodeIp);
+    const found = notOwn(member, wanted, candidates);
+    return [atLinkLeftDown(input, found, `address ${wanted}`)];
   }
   // The address of a link that is named for flannel is the node's; what is wrong with it `flannel-link-ambiguous` says.
   const own = withoutSpecial(candidates, isSpecial);
@@ -63,7 +67,10 @@ function notOwn(member: MemberView, wanted: string, candidates: NodeCandidates):
     host: host.id,
     source: placeOfFlag(member, "node-ip"),
     evidence: fewLines(candidateLines(candidates)),
-    wayOut: `Set \`--node-ip\` to an address of the host, such as \`${first(candidates)}\`, or give the host \`${wanted}\`.`,
+    wayOut:
+      candidates.placed.length === 0
+        ? `Give the host \`${wanted}\`: it has no address at all.`
+        : `Set \`--node-ip\` to an address of the host, such as \`${first(candidates)}\`, or give the host \`${wanted}\`.`,
   };
 }
 

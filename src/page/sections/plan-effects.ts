@@ -23,7 +23,7 @@ const OF_KIND: readonly (readonly [string, string])[] = [
   ["link-down", "a link down"],
   ["restart", "a restart of the node's service"],
   ["etcd-", "other addresses or certificates of the etcd member"],
-  ["owner-acts", "what other programs keep"],
+  ["owner-acts", "other links or routes of flannel, or of another program"],
 ];
 
 /** In a plan of more hosts than these, addresses are told by their networks, so that one sentence fits many. */
@@ -41,8 +41,12 @@ export function listEffects({ plan, before, after }: ReadPlan): readonly Effect[
     const kinds = own.flatMap(({ operations }) =>
       operations.flatMap(({ operation, helper }) => (helper === undefined ? [kindOf(operation)] : [])),
     );
-    const others = kinds.flatMap((kind) => OF_KIND.find(([start]) => kind.startsWith(start))?.[1] ?? []);
+    const backends = compareBackends(old, next);
+    const others = kinds
+      .filter((kind) => backends.length === 0 || kind !== "owner-acts")
+      .flatMap((kind) => OF_KIND.find(([start]) => kind.startsWith(start))?.[1] ?? []);
     const texts = [
+      ...backends,
       ...compareAddresses(old, next, steps.size <= MAX_NAMED),
       ...compareLinks(old, next),
       ...compareRoutes(old, next),
@@ -66,6 +70,12 @@ export function kindOf(operation: { readonly kind: string; readonly isRestart?: 
 function onlyIn<T>(some: readonly T[], others: readonly T[], keyOf: (thing: T) => string): readonly T[] {
   const known = new Set(others.map(keyOf));
   return some.filter((thing) => !known.has(keyOf(thing)));
+}
+
+function compareBackends(old: Host, next: Host): readonly string[] {
+  const [was, is] = [old, next].map(({ overlay }) => overlay?.table.backend);
+  if (was === undefined || is === undefined || was === is) return [];
+  return [`flannel's back end ${value(is)} instead of ${value(was)}`];
 }
 
 function compareAddresses(old: Host, next: Host, isNamed: boolean): readonly string[] {

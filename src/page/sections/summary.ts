@@ -202,12 +202,20 @@ function tellEffects(read: ReadPlan): readonly string[] {
     .map(({ text, hosts: some }) =>
       some.length === hosts.length ? text : `${text} (${many(some.length, "host")})`,
     );
-  if (first === undefined) return ["The plan changes nothing for good on any host."];
+  if (first === undefined) return tellOtherHosts(read) ?? ["The plan changes nothing for good on any host."];
   const more = effects.length > rest.length + 1 ? `; and ${effects.length - rest.length - 1} more` : "";
   return [
     `The plan changes ${hosts.length <= 2 ? someOf(hosts) : many(hosts.length, "host")}: ${first}.`,
     ...(rest.length === 0 ? [] : [`Also in the plan: ${rest.join("; ")}${more}.`]),
   ];
+}
+
+/** The first sentence of each such caveat names the hosts. */
+function tellOtherHosts({ plan: { caveats = [] } }: ReadPlan): readonly string[] | null {
+  const told = caveats.flatMap(({ kind, message }) =>
+    kind === "hosts" ? message.replace(/\. .*/, ".") : [],
+  );
+  return told.length === 0 ? null : [`Hosts come or go; the others stay as they are. ${told.join(" ")}`];
 }
 
 function countCaveats({ plan }: ReadPlan): string {
@@ -257,8 +265,12 @@ function tellFindings({ plan: { findings = [] } }: ReadPlan): readonly string[] 
     );
 }
 
-function tellWholeFiles({ plan: { files } }: ReadPlan): readonly string[] {
+function tellWholeFiles({ plan: { files, result } }: ReadPlan): readonly string[] {
   if (files.length === 0) return [];
+  if (result !== "proved")
+    return [
+      `It writes no file. What differs in ${many(files.length, "file")}, such as name servers, is not judged.`,
+    ];
   return [
     `It replaces ${many(files.length, "file")} whole, and only the network in ${files.length === 1 ? "it" : "them"} is judged: the diffs show the rest, such as name servers.`,
   ];

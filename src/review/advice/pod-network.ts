@@ -1,4 +1,4 @@
-import type { Network } from "#derive/index.js";
+import { backendOf, type Network } from "#derive/index.js";
 import { covers, formatPrefix, type Prefix } from "#ip/index.js";
 import type { Cluster } from "#model/index.js";
 
@@ -15,6 +15,23 @@ export function findLostPodNetwork(before: Network, after: Network): string | nu
       return `The pod network of \`${old.name}\` goes from \`${formatPrefix(was)}\` to \`${formatPrefix(is)}\`: nodes keep their slices of the old one, and k3s then ends at its start. Keep it, or build the cluster anew; \`--override-check\` plans the network for that.`;
   }
   return null;
+}
+
+/** Why no plan leads to or from flannel's WireGuard, or null: the model has no pod network on that side. */
+export function findUnmodelledBackend(before: Network, after: Network): string | null {
+  for (const old of before.fleet?.clusters ?? []) {
+    const young = after.fleet?.clusters.find(({ name }) => name === old.name);
+    if (young === undefined || hasPodBridge(old, before) === hasPodBridge(young, after)) continue;
+    const was = backendOf({ cluster: old, configurations: before.configurations });
+    const is = backendOf({ cluster: young, configurations: after.configurations });
+    if (was !== is && [was, is].includes("wireguard-native") && ![was, is].includes("none"))
+      return `The \`flannel-backend\` of \`${old.name}\` goes from \`${was}\` to \`${is}\`. \`wireguard-native\` is not modelled, so nothing is proved of the way or of the pods' traffic. Change it by hand, as the documentation of k3s describes; plan the rest of the change without this.`;
+  }
+  return null;
+}
+
+function hasPodBridge({ servers }: Cluster, { snapshot }: Network): boolean {
+  return servers.some(({ host }) => snapshot.hosts.get(host)?.links.some(({ name }) => name === "cni0"));
 }
 
 function podNetworkOf({ servers, podCidr }: Cluster, { configurations }: Network): Prefix {
