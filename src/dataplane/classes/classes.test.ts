@@ -91,6 +91,24 @@ describe("classifyHosts", () => {
     expect([names[0] === names[1], names[0] === names[2]]).toEqual([true, isAlike]);
   });
 
+  it.each([
+    ["the source address", { payload: { protocol: "ip", field: "saddr" } }, 3],
+    ["the destination address", { payload: { protocol: "ip", field: "daddr" } }, 3],
+    ["the mark", { meta: { key: "mark" } }, 1],
+  ])("takes no hosts as alike if rules compute with addresses: a mark made of %s", (_, field, classes) => {
+    const place = { family: "ip", table: "t" };
+    const mangle = { key: { meta: { key: "mark" } }, value: { "&": [field, 1] } };
+    const nftables = [
+      { table: { family: "ip", name: "t" } },
+      { chain: { ...place, name: "c", type: "filter", hook: "input", prio: 0, policy: "accept" } },
+      { rule: { ...place, chain: "c", handle: 2, expr: [{ mangle }] } },
+    ];
+    const rules = { "nft.json": JSON.stringify({ nftables }) };
+    const { hosts, segments } = withRules(SAME, { a: rules, b: rules, c: rules });
+    const staged = [...hosts.values()].map((host) => ({ id: host.id, stages: [host] }));
+    expect(new Set(classifyHosts(staged, segments).names).size).toBe(classes);
+  });
+
   it("compares every stage of a host", () => {
     const [one, two] = [
       buildSnapshot(SAME),

@@ -8,12 +8,12 @@ import { buildChooser } from "../walk/chooser.js";
 import { startWalk } from "../walk/walk.js";
 import { buildSnapshotWorld } from "../walk/world.js";
 
-function redirecting(sysctls: HostSketch["sysctls"], source: string, gateway: string): boolean {
+function redirecting(sysctls: HostSketch["sysctls"], source: string, gateway: string | null): boolean {
   const links = { e0: { addresses: ["10.0.0.1/24", "10.5.0.1/24"] }, e1: {} };
   const host = compileHost(buildHost("r", { links, sysctls: sysctls ?? {} }));
   const link = host.linkByName.get(linkName("e0"));
   if (link === undefined) throw new RangeError("expected link e0");
-  return isRedirecting(link, link, ip(source), ip(gateway));
+  return isRedirecting(link, link, ip(source), gateway === null ? null : ip(gateway));
 }
 
 describe("isRedirecting", () => {
@@ -28,6 +28,14 @@ describe("isRedirecting", () => {
       true,
     ]);
   });
+
+  it.each([null, "0.0.0.0"])(
+    "wants only the source in a prefix of the link where the gateway is %s",
+    (none) => {
+      const own = { "conf.all.shared_media": 0, "conf.e0.shared_media": 0 };
+      expect([redirecting(own, "10.0.0.5", none), redirecting(own, "10.7.0.5", none)]).toEqual([true, false]);
+    },
+  );
 
   it("is not where send_redirects is off for all and the link", () => {
     expect(

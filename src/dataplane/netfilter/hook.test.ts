@@ -175,6 +175,7 @@ describe("Translation", () => {
 
 describe("A match that is not understood", () => {
   const ODD = "-m string --string x";
+  const HALF = "-m statistic --mode random --probability 0.5";
   it.each([
     ["only logs", [`-A FORWARD ${ODD} -j LOG`], "delivered"],
     ["stands beside one that is false", [`-A FORWARD ${ODD} -p tcp -j DROP`], "delivered"],
@@ -214,6 +215,8 @@ describe("A match that is not understood", () => {
       [`-A FORWARD ${ODD} -j ACCEPT`, "-A FORWARD -j DROP"],
       "`-A FORWARD -m string --string x -j ACCEPT` (table filter, r/iptables-nft.txt:2): `-m string --string x` is not modelled",
     ],
+    [[`-A FORWARD ${HALF} -j mine`, `-A mine ${ODD} -j DROP`], `\`${ODD}\` is not modelled`],
+    [[`-A FORWARD ${HALF} -j ACCEPT`, `-A FORWARD ${ODD} -j DROP`], `\`${ODD}\` is not modelled`],
     [["-A FORWARD -j NFQUEUE --queue-num 1"], "`-j NFQUEUE --queue-num 1` is not modelled"],
     [["-A FORWARD -j x", "-A x -j x"], "the rules have more ways than are followed"],
     [

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ipv4 } from "#ip/index.js";
-import { DEFAULT_RULES, linkName, type Rule } from "#model/index.js";
+import { DEFAULT_RULES, hostId, linkName, type Overlay, type Rule } from "#model/index.js";
 import { buildHost, type HostSketch, ip, net } from "../../../test/fleet-builder.js";
 import { compileHost } from "./compiled-host.js";
 import { describeRoute } from "./describe-route.js";
@@ -158,6 +158,27 @@ describe("lookupRoute", () => {
 
   it("finds nothing without a route", () => {
     expect(found({}, "9.9.9.9")).toBe("none");
+  });
+});
+
+describe("The route to the pods of a peer", () => {
+  const peer = { host: hostId("b"), subnet: net("10.42.2.0/24"), mac: null, address: ip("10.0.0.2") };
+  const overlay: Overlay = {
+    table: { backend: "host-gw", nodes: [peer] },
+    link: linkName("e0"),
+    apart: [],
+    source: null,
+  };
+
+  it.each([
+    ["goes before a shorter prefix", "10.42.0.0/16 via 10.1.0.7", "10.0.0.2"],
+    ["goes before its own prefix with a higher metric", "10.42.2.0/24 via 10.1.0.7 metric 5", "10.0.0.2"],
+    ["yields to a longer prefix", "10.42.2.0/25 via 10.1.0.7", "10.1.0.7"],
+    ["yields to a longer prefix with a higher metric", "10.42.2.0/25 via 10.1.0.7 metric 5", "10.1.0.7"],
+  ])("%s", (_, route, gateway) => {
+    const host = compileHost({ ...buildHost("a", { links: LINKS, routes: [route] }), overlay });
+    const key = { source: ipv4(0), destination: ip("10.42.2.9"), incoming: null, outgoing: null };
+    expect(lookupRoute(host, key)).toMatchObject({ kind: "found", route: { gateway: ip(gateway) } });
   });
 });
 
