@@ -192,6 +192,16 @@ describe("A match that is not understood", () => {
       "unknown",
     ],
     [
+      "leads to another that drops, and else to one that accepts",
+      [`-A FORWARD ${ODD} -j mine`, `-A FORWARD ${ODD} -j ACCEPT`, `-A mine ${ODD} -j DROP`],
+      "unknown",
+    ],
+    [
+      "stands in a chain of two callers, one of which drops afterwards",
+      [`-A FORWARD ${ODD} -j x`, "-A FORWARD -j y", "-A x -j y", "-A x -j DROP", `-A y ${ODD} -j ACCEPT`],
+      "unknown",
+    ],
+    [
       "is one of five hundred",
       Array.from({ length: 500 }, () => `-A FORWARD ${ODD} -j mine`).concat("-A mine -p udp -j DROP"),
       "delivered",
