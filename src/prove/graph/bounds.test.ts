@@ -1,9 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { buildWorld, judgeFlow } from "#dataplane/index.js";
-import { hostId } from "#model/index.js";
-import { buildHost, type HostSketch, ip } from "../../../test/fleet-builder.js";
+import { buildSnapshotWorld, buildWorld, judgeFlow } from "#dataplane/index.js";
+import { hostId, linkName } from "#model/index.js";
+import { withRules } from "../../../test/firewall-builder.js";
+import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../test/fleet-builder.js";
 import { buildStaged, type StagedNetwork } from "../../../test/random-network.js";
 import { type PhaseProblem, type PhaseProof, provePhase } from "../index.js";
+import { openBounds } from "./bounds.js";
+import { cross } from "./crossing.js";
 import { buildStraightJudge } from "./straight-flows.js";
 
 const SENDER: HostSketch = {
@@ -41,6 +44,22 @@ describe("A proof by graphs", () => {
       kind: "hazard",
       witness: { flow: FLOW, verdict: "lost", stages: [{ host: "h1", stage: 1 }] },
     });
+  });
+
+  it("finds the state in which both gateways have given up the address that they shared", () => {
+    const gateway = (last: number): readonly HostSketch[] =>
+      [["10.0.0.3/24"], []].map((shared) => ({
+        links: {
+          e0: { on: "near", addresses: [`10.0.0.${last}/24`, ...shared] },
+          e1: { on: "far", addresses: [`10.9.0.${last}/24`] },
+        },
+        sysctls: { ip_forward: 1 },
+      }));
+    const target = { ...TARGET, routes: ["default via 10.9.0.4"] };
+    const proof = prove(buildStaged([[SENDER], gateway(4), gateway(5), [target]]));
+    expect(proof).toMatchObject({ kind: "hazard", witness: { flow: FLOW, verdict: "lost" } });
+    const stages = proof.kind === "hazard" ? proof.witness.stages : [];
+    expect(stages.map(({ host, stage }) => `${host} ${stage}`).sort()).toEqual(["h1 1", "h2 1"]);
   });
 
   it("lists no verdict for which request and reply would have to meet one host in two stages", () => {
@@ -108,6 +127,46 @@ describe("A proof by graphs", () => {
       expect([prove(network).kind, prove({ ...network, hosts }).kind]).toEqual(["proved", "hazard"]);
     },
   );
+});
+
+describe("The bound of a full-size flow into a link of 1500 bytes", () => {
+  it.each([
+    [1504, "delivered"],
+    [1505, "lost"],
+  ])("has the one verdict of its walk where all other links take %i: %s", (mtu, verdict) => {
+    const wide = (on: string, address: string) => ({ on, addresses: [address], mtu });
+    const { hosts, segments } = buildStaged([
+      [{ ...SENDER, links: { e0: wide("near", "10.0.0.1/24") } }],
+      [{ ...router(), links: { ...router().links, e1: wide("far", "10.9.0.3/24") } }],
+      [{ ...TARGET, links: { e0: wide("far", "10.9.0.9/24") } }],
+    ]);
+    const [world, key] = [buildWorld(hosts, segments), { host: 0, to: FLOW.to, size: "full" } as const];
+    expect(judgeFlow(world, key, false).verdicts).toEqual([verdict]);
+    expect(openBounds({ world, hosts }, segments)?.of(key)?.verdicts).toEqual([verdict]);
+  });
+});
+
+describe("A hop over a bridge to a host that answers no ARP, but may have been heard", () => {
+  it("is followed by graphs only where no rules can see the frame", () => {
+    const mac = "02:00:00:00:09:01";
+    const sketch = {
+      a: SENDER,
+      b: { links: { e0: { on: "far", addresses: ["10.0.0.3/24"] } }, sysctls: { "conf.e0.arp_ignore": 8 } },
+      s: {
+        links: {
+          br0: { type: { kind: "bridge", isVlanAware: false } as const, mac },
+          e0: { on: "near", master: "br0", mac },
+          e1: { on: "far", master: "br0", mac },
+        },
+      },
+    };
+    const handing = { host: 0, link: linkName("e0"), nextHop: ip("10.0.0.3"), source: ip("10.0.0.1") };
+    const [open, filtered] = [buildSnapshot(sketch), withRules(sketch, { s: ["-P FORWARD DROP"] })].map(
+      (snapshot) => cross(buildSnapshotWorld(snapshot), handing),
+    );
+    expect(open).toMatchObject({ isOdd: false, mayBeLost: true, landings: [{ host: 1, link: "e0" }] });
+    expect(filtered?.isOdd).toBe(true);
+  });
 });
 
 describe("A flow of one state that is read from graphs", () => {
