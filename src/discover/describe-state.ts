@@ -3,8 +3,10 @@ import { MAIN_TABLE, type Route } from "#model/index.js";
 import { cablesBelow, cablesOf } from "./cables.js";
 import type { FoundHost } from "./found.js";
 
+const ETHERNET_MTU = 1500;
+
 /**
- * The addresses and routes of a host's own network, one a line as `ip` shows them: what a person asks when something has changed. What pods,
+ * The addresses, routes and unusual MTUs of a host's own network, one a line as `ip` shows them: what a person asks when something has changed. What pods,
  * tunnels and the kernel bring is left out, for it comes and goes.
  */
 export function describeState({ state, survey }: FoundHost): readonly string[] {
@@ -22,7 +24,10 @@ export function describeState({ state, survey }: FoundHost): readonly string[] {
       const to = destination.length === 0 ? "default" : formatPrefix(destination);
       return `${to} ${gateway === null ? "" : `via ${formatIPv4(gateway)} `}on ${link}`;
     });
-  return [...new Set([...addresses, ...routes])].sort();
+  const mtus = state.links
+    .filter(({ name, mtu }) => mtu !== ETHERNET_MTU && isWired(name))
+    .map(({ name, mtu }) => `mtu ${mtu} on ${name}`);
+  return [...new Set([...addresses, ...routes, ...mtus])].sort();
 }
 
 /** What is new and what is gone since the last run, for each host of both. */
