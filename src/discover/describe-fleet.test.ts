@@ -52,3 +52,9 @@ describe("A host without a default route", () => {
     expect(summarise(host("a", NODE), gw).described.tree).toMatchObject({ hosts: { gw: { role } } });
   });
 });
+
+it("The summary ends with `init` where another one would ask more, and else with `check`", () => {
+  const summary = summarise(host("a", NODE));
+  expect(renderSummary(summary)).toMatch(/\nNext: +pointsman check\n$/);
+  expect(renderSummary({ ...summary, hasUnasked: true })).toMatch(/\nNext: +pointsman init, .*check\n$/);
+});

@@ -17,8 +17,10 @@ export interface Summary {
   readonly silent: readonly { readonly name: string; readonly why: string }[];
   /** What to do about hosts of the fleet file that gave no login. */
   readonly hints?: readonly string[];
+  /** Whether another run would ask neighbours that this one has learnt of too late. */
+  readonly hasUnasked?: boolean;
   readonly copies: readonly { readonly kind: FleetChange["kind"]; readonly path: string }[];
-  /** Addresses and routes that are new or gone since the last run. */
+  /** Addresses, routes and MTUs that are new or gone since the last run. */
   readonly states: readonly string[];
   /** Nobody knows what was found before. */
   readonly isFirst: boolean;
@@ -61,10 +63,12 @@ export function renderSummary(summary: Summary): string {
     ...section("pointsman.yaml has to be corrected before it is read", problems),
     "",
     `Written: pointsman.yaml${guesses > 0 ? " (see its comments: they say what was guessed)" : ""}, hosts/, ${snapshot}/.`,
-    "Next:    pointsman check",
+    `Next:    ${summary.hasUnasked === true ? ASK_AGAIN : ""}pointsman check`,
   ];
   return `${lines.join("\n").trimStart()}\n`;
 }
+
+const ASK_AGAIN = "pointsman init, which asks the devices that were not asked yet; then ";
 
 function section(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : ["", title, ...lines.map((line) => `  ${line}`)];

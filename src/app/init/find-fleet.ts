@@ -50,7 +50,7 @@ const AT_ONCE = 16;
 
 /**
  * Asks the named hosts; then the nodes of their clusters; then each host pings once what its own tables name, and neighbours that answer are
- * asked for a login. Nothing else is asked, and no host twice where it can be told apart.
+ * asked for a login. Of their neighbours only this machine is. Nothing else is asked, and no host twice where it can be told apart.
  */
 export async function findFleet(request: SearchRequest): Promise<SearchResult> {
   const { logins, seeds, note } = request;
@@ -63,39 +63,23 @@ export async function findFleet(request: SearchRequest): Promise<SearchResult> {
   if (nodes.length > 0) note(say.asking(nodes.map(({ ways }) => ways[0]?.ssh ?? "")));
   await search.enter(nodes);
   note(say.pinging(search.machines.length));
-  const answered = await search.ping(search.machines);
-  const strangers = (): readonly Stranger[] =>
-    findStrangers(search.machines, answered).filter((one) => !request.isExported(one));
-  const askable = strangers().filter((one) => one.mayBeAsked && !isTalos(one, search.machines));
-  if (askable.length > 0)
-    note(
-      say.asking(askable.flatMap(({ addresses }) => addresses.slice(0, 1).map(({ ip }) => formatIPv4(ip)))),
-    );
-  const like = search.machines[0]?.destination ?? seeds[0];
-  const before = search.machines.length;
-  const candidates = await inParallel(askable, AT_ONCE, async ({ addresses }) => ({
-    ways:
-      like === undefined
-        ? []
-        : await logins.waysTo(
-            [],
-            addresses.map(({ ip }) => ip),
-            like,
-          ),
-  }));
-  const reasons = await search.enter(candidates);
-  if (search.machines.length > before)
-    for (const ip of await search.ping(search.machines.slice(before))) answered.add(ip);
-  const why = new Map(askable.map(({ mac }, index) => [mac, reasons[index] ?? null]));
+  await search.ping(search.machines);
+  const why = await search.askNeighbours(() => true);
+  // This machine may be known to a router alone, which is a neighbour itself. As a device it would have no routes.
+  const isHere = ({ mac, addresses }: Stranger): boolean =>
+    !why.has(mac) && addresses.some(({ ip }) => logins.isHere(ip));
+  for (const [mac, reason] of await search.askNeighbours(isHere)) why.set(mac, reason);
+  // The next search begins with the hosts that have a login, which this machine need not have.
+  const withLogin = search.machines.filter(({ destination }) => destination.ssh !== "");
+  const seenNext = new Set(search.strangers(withLogin).map(({ mac }) => mac));
+  const reasonOf = (one: Stranger): string => {
+    if (isTalos(one, search.machines)) return say.talos;
+    if (!one.mayBeAsked) return say.notPrivate;
+    return why.get(one.mac) ?? (seenNext.has(one.mac) ? say.askedNext : say.onlyKnownHere);
+  };
+  const strangers = search.strangers().map((one) => ({ ...one, why: reasonOf(one) }));
   return {
-    ...nameAll(
-      request,
-      await withPins(logins, search.machines),
-      strangers().map((one) => ({
-        ...one,
-        why: isTalos(one, search.machines) ? say.talos : (why.get(one.mac) ?? say.notAsked(one.mayBeAsked)),
-      })),
-    ),
+    ...nameAll(request, await withPins(logins, search.machines), strangers),
     silent: namesOf(seeds, silent),
   };
 }
@@ -120,6 +104,8 @@ function namesOf(seeds: readonly Destination[], reasons: readonly (string | null
 class Search {
   readonly machines: Machine[] = [];
   readonly #request: SearchRequest;
+  /** The addresses that have answered a ping. */
+  readonly #answered = new Set<string>();
 
   constructor(request: SearchRequest) {
     this.#request = request;
@@ -167,8 +153,31 @@ class Search {
     return Promise.all(missing.values());
   }
 
-  /** Lets these hosts ping once what their tables name, looks at all of them again, and gives the addresses that answered. */
-  async ping(machines: readonly Machine[]): Promise<Set<string>> {
+  /** The neighbours of these hosts that are none of them. */
+  strangers(machines: readonly Machine[] = this.machines): readonly Stranger[] {
+    return findStrangers(machines, this.#answered).filter((one) => !this.#request.isExported(one));
+  }
+
+  /** Tries to log in to these neighbours, where that is allowed, and lets those ping that gave one; gives the reason of each that did not. */
+  async askNeighbours(isMeant: (one: Stranger) => boolean): Promise<Map<Stranger["mac"], string | null>> {
+    const { logins, note } = this.#request;
+    const asked = this.strangers().filter(
+      (one) => one.mayBeAsked && !isTalos(one, this.machines) && isMeant(one),
+    );
+    const like = this.machines[0]?.destination;
+    if (asked.length === 0 || like === undefined) return new Map();
+    const addresses = asked.map((one) => one.addresses.map(({ ip }) => ip));
+    note(say.asking(addresses.flatMap((ips) => ips.slice(0, 1).map(formatIPv4))));
+    const before = this.machines.length;
+    const reasons = await this.enter(
+      await inParallel(addresses, AT_ONCE, async (ips) => ({ ways: await logins.waysTo([], ips, like) })),
+    );
+    if (this.machines.length > before) await this.ping(this.machines.slice(before));
+    return new Map(asked.map(({ mac }, index) => [mac, reasons[index] ?? null]));
+  }
+
+  /** Lets these hosts ping once what their tables name, and looks at all hosts again. */
+  async ping(machines: readonly Machine[]): Promise<void> {
     const known = this.machines.flatMap(({ state, survey }) => [
       ...state.addresses.map(({ ip }) => ip),
       ...survey.kubernetes.nodes.flatMap(({ addresses }) => addresses),
@@ -183,7 +192,7 @@ class Search {
     const readings = await measureCells(this.#request.logins.sessionOf, cells);
     const fresh = await lookAt(this.#request.logins, this.machines);
     this.machines.splice(0, this.machines.length, ...fresh);
-    return new Set(readings.flatMap(({ cell, observed }) => (observed === "delivered" ? [cell.to] : [])));
+    for (const { cell, observed } of readings) if (observed === "delivered") this.#answered.add(cell.to);
   }
 }
 

@@ -152,6 +152,7 @@ export function write(
     changes: file.known.hosts.length === 0 ? [] : [...changes, ...absent.map(asMissing)],
     silent: found.silent,
     hints,
+    hasUnasked: fleet.devices.some(({ why }) => why === say.askedNext),
     copies: notes,
     states: compareStates(last?.states ?? {}, states),
     isFirst: last === null,

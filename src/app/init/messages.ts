@@ -7,10 +7,9 @@ export const say = {
     `${count === 1 ? "1 host pings" : `${count} hosts ping`} the neighbours in ${count === 1 ? "its" : "their"} own tables ...`,
   noSurvey: "its answer was cut off",
   noWay: "there is no way to it",
-  notAsked: (isLate: boolean): string =>
-    isLate
-      ? "it was not asked: only a neighbour knew of it. The next `init` asks it."
-      : "it was not asked: its address is not in a private network.",
+  askedNext: "it was not asked: only a neighbour knew of it. The next `init` asks it.",
+  onlyKnownHere: "it was not asked: only this machine knew of it. `init` asks it if you name it.",
+  notPrivate: "it was not asked: its address is not in a private network.",
   talos: "it runs Talos, which has no SSH; a person changes its network with `talosctl`.",
   stays: (name: string, ssh: string, seenAt: readonly string[]): string =>
     `${name} stays as it is. \`${ssh}\` may still lead to its old address${seenAt.length === 0 ? "" : `; its neighbours see it at ${seenAt.join(", ")}`}.`,
