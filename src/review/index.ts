@@ -13,7 +13,7 @@ export { findRewiredSwitch } from "./advice/open-vswitch.js";
 export { findLostPodNetwork, findUnmodelledBackend } from "./advice/pod-network.js";
 export { withTriedAdvice } from "./advice/print-advice.js";
 export type { Trial } from "./advice/try-advice.js";
-export { findUnownedHops } from "./advice/unowned-hops.js";
+export { findUnownedHops, refuseUnownedHops } from "./advice/unowned-hops.js";
 export { isOpen } from "./caveats/caveat.js";
 export {
   compareEnds,

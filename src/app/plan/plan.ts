@@ -38,6 +38,7 @@ import {
   findUnownedHops,
   isOpen,
   judgeHosts,
+  refuseUnownedHops,
   withTriedAdvice,
 } from "#review/index.js";
 import { judgeRules } from "#rule-changes/index.js";
@@ -86,7 +87,7 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
   const measured = findMeasuredFlows(before);
   const search = (invariants?: PlanIntent["invariants"]): PlanOutcome =>
     find({ request, measured, before, after }, invariants);
-  const searched = refusal ?? search();
+  const searched = refusal ?? refuseUnownedHops(search(), checked);
   const ends = compareEnds(before, after, searched);
   const found = admitDifferences(searched, ends);
   const naming = namingOf(request, before);

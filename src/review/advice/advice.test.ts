@@ -98,6 +98,28 @@ describe("a plan that ends flows", () => {
     expect(wayOut).toBeNull();
   });
 
+  it.each([
+    ["nobody has", "10.0.0.253", { kind: "refused", findings: [{ rule: "next-hop-unowned" }] }],
+    ["the router has", "10.0.0.254", { kind: "unknown" }],
+  ])("is told apart from unknown flows, by a new gateway that %s", (_, gateway, outcome) => {
+    const behindRouter = `version: 1
+name: office
+hosts:
+  a: { configuration: [{ ifupdown: a }] }
+  r: { configuration: [{ ifupdown: r }], sysctls: { net.ipv4.ip_forward: 1 } }
+  desk: { device: { links: { e0: [10.1.0.50/24] }, forwards: false, answers: true } }
+segments:
+  lan: { ports: [{ host: a, link: e0 }, { host: r, link: e0 }] }
+  office: { ports: [{ host: desk, link: e0 }, { host: r, link: e1 }] }
+`;
+    const link = (name: string, address: string): string =>
+      `auto ${name}\niface ${name} inet static\n  address ${address}/24\n`;
+    const a = (via: string): string => `${link("e0", "10.0.0.2")}  gateway ${via}\n`;
+    const r = `${link("e0", "10.0.0.1")}  up ip addr add 10.0.0.254/24 dev e0\n${link("e1", "10.1.0.1")}`;
+    const sides = change({ "pointsman.yaml": behindRouter, a: a("10.0.0.1"), r }, { a: a(gateway) });
+    expect(planFiles(sides).outcome).toMatchObject(outcome);
+  });
+
   it("says which route a made-up address stands for", () => {
     const pair =
       "version: 1\nname: pair\nhosts: { a: { configuration: [{ ifupdown: a }] }, r: { configuration: [{ ifupdown: r }] } }\nsegments: { lan: { ports: [{ host: a, link: e0 }, { host: r, link: e0 }] } }";
