@@ -51,7 +51,7 @@ export { renderAudit } from "./run/render-audit.js";
 export { openRecords, renderByHand } from "./run/render-by-hand.js";
 export { describeGate, type HostProgress, renderEventText, renderHostLines } from "./run/render-progress.js";
 export { renderEventLine, renderRunJson, renderStatusJson } from "./run/render-run-json.js";
-export { describeCheck, renderRunText } from "./run/render-run-text.js";
+export { describeChecks, renderRunText } from "./run/render-run-text.js";
 export { renderStatus } from "./run/render-status-text.js";
 export type { NewText } from "./runbook/facts.js";
 export { renderRunbook } from "./runbook/render-runbook.js";

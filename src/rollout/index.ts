@@ -15,7 +15,14 @@ export { renderEntry, sealEntry } from "./journal/chain.js";
 export type { HostVerb, JournalEntry, NewJournalEntry } from "./journal/entry.js";
 export { type HandworkQuestion, readQuestion } from "./journal/handwork.js";
 export { openPause, openQuestion } from "./journal/open-question.js";
-export type { HostNow, PreflightCheck, RunReport, RunStatus } from "./journal/run-report.js";
+export {
+  CONCERNS_NO_HOST,
+  type HostNow,
+  type PreflightCheck,
+  type RunReport,
+  type RunStatus,
+  type WorkLeft,
+} from "./journal/run-report.js";
 export { type JournalProblem, verifyJournal } from "./journal/verify.js";
 export type {
   Clock,

@@ -16,9 +16,11 @@ import { commandHooks, HOOK_TIMEOUT_MS } from "./hooks/command-hooks.js";
 import { openWebhook } from "./hooks/webhook.js";
 import type { OpenedHosts } from "./opened-hosts.js";
 import type { RunSurroundings } from "./request.js";
+import { readPlanOfRun } from "./run-hosts.js";
 import { eventWriter } from "./store/event-file.js";
 import { forgetTexts, keptText, type RunFolder } from "./store/run-folder.js";
 import { newController, whoRunsThis } from "./who.js";
+import { findWorkLeft } from "./work-left.js";
 
 /** A run that has all it needs. */
 export interface ReadyRun {
@@ -58,6 +60,7 @@ export async function carryOut(
   const outcome = await work(portsOf(run, surroundings, emit));
   if (endsWhole(statusOf(journal.entries())?.ended ?? null)) forgetTexts(folder);
   await webhook?.settle();
+  const workLeft = outcome.kind === "done" ? findWorkLeft(readPlanOfRun(folder)?.plan.caveats ?? []) : [];
   return {
     runId: program.runId,
     folder: folder.path,
@@ -66,6 +69,7 @@ export async function carryOut(
     checks: run.checks,
     entries: journal.entries(),
     notes,
+    ...(workLeft.length === 0 ? {} : { workLeft }),
   };
 }
 

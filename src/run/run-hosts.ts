@@ -6,7 +6,7 @@ import { findOtherAddresses, type HostsRequest } from "./open-hosts.js";
 import type { RunReach } from "./request.js";
 import type { RecordedRun } from "./select-run.js";
 import { readStartNote, type StartNote } from "./start-note.js";
-import { readRunFile } from "./store/run-folder.js";
+import { type RunFolder, readRunFile } from "./store/run-folder.js";
 
 /** How the hosts of a run that began are reached, and what runs on them. */
 export interface RunHosts {
@@ -22,7 +22,7 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
   if (reach === null) return err(say.noStart(program.runId));
   const fleet = readFleet(given.fleetPath, note);
   if (!fleet.ok) return fleet;
-  const plan = readPlan(readRunFile(folder, "plan.json"));
+  const plan = readPlanOfRun(folder);
   const here = note?.thisMachine ?? null;
   return ok({
     request: {
@@ -57,7 +57,9 @@ function destinationsOf(fleet: Fleet | null, note: StartNote | null): ReadonlyMa
   return new Map(fleet.hosts.flatMap(({ id, ssh }) => (ssh === null ? [] : [[id, ssh] as const])));
 }
 
-function readPlan(text: string | null): ReadPlan | null {
+/** The copy of the plan that a run keeps; null where it is lost or damaged. */
+export function readPlanOfRun(folder: RunFolder): ReadPlan | null {
+  const text = readRunFile(folder, "plan.json");
   const read = text === null ? null : parsePlanFile(text, "plan.json");
   return read?.ok === true ? read.value : null;
 }

@@ -1,4 +1,4 @@
-import { describeBlastRadius, describeCheck, shortDigest, type TextStyle } from "#report/index.js";
+import { describeBlastRadius, describeChecks, shortDigest, type TextStyle } from "#report/index.js";
 import type { PreflightCheck, RunProgram } from "#rollout/index.js";
 import {
   blastRadius,
@@ -36,7 +36,7 @@ export function consent({
 }: ConsentOptions): (program: RunProgram, checks: readonly PreflightCheck[]) => Promise<boolean> {
   return async (program, checks) => {
     const { progress } = watch;
-    for (const line of checks.flatMap((check) => describeCheck(check, style))) progress.say(line);
+    for (const line of describeChecks(checks, style)) progress.say(line);
     if (watch.isInterrupted()) return false;
     const shown = show(path);
     sayCaveats(shown, watch);

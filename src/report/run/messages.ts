@@ -1,4 +1,10 @@
-import { ROLLBACK_ASKED, type RunOutcome, type RunProgram } from "#rollout/index.js";
+import {
+  ROLLBACK_ASKED,
+  type RunOutcome,
+  type RunProgram,
+  type RunReport,
+  type WorkLeft,
+} from "#rollout/index.js";
 
 /** The first sentence of a report: how it ended, and the state that the hosts are left in. */
 export function outcomeSentence(outcome: RunOutcome, { policy, phases }: RunProgram): string {
@@ -38,6 +44,20 @@ export function outcomeSentence(outcome: RunOutcome, { policy, phases }: RunProg
 /** What a way back leaves on purpose: without them, the next restart of networkd would take the pod network's routes away. */
 export function dropInsLeft(hosts: readonly string[]): string {
   return `Left on purpose where systemd-networkd runs (${quoted(hosts)}): drop-ins \`zz-pointsman.conf\` under \`/run/systemd\`, which make it keep the routes and addresses of other software. The next boot or \`pointsman uninstall\` removes them.`;
+}
+
+const WORK: Readonly<Record<WorkLeft, string>> = {
+  mtu: "running pods with their old MTU",
+  backend: "what stays of flannel's old back end",
+  pins: "places that may name an old address",
+  rules: "firewall rules",
+};
+
+/** Points at the work that the plan leaves for afterwards, in the copy of the plan that the run keeps. */
+export function workLeftLines({ workLeft = [], folder }: RunReport): readonly string[] {
+  if (workLeft.length === 0) return [];
+  const work = workLeft.map((kind) => WORK[kind]).join("; ");
+  return [`The plan leaves work to you (${work}): \`pointsman show ${folder}/plan.json\` lists it.`];
 }
 
 /** What to do next, one line each. */

@@ -3,8 +3,9 @@ import { hostId } from "#model/index.js";
 import type { NewJournalEntry, PreflightCheck, RunOutcome, RunPolicy } from "#rollout/index.js";
 import { ROLLBACK_ASKED } from "#rollout/index.js";
 import { announced, answered, begun, did, exampleProgram, journal, RUN } from "../../../test/run-examples.js";
+import { PLAIN } from "../style-text.js";
 import { nextLines } from "./messages.js";
-import { renderRunText } from "./render-run-text.js";
+import { describeChecks, renderRunText } from "./render-run-text.js";
 
 const P1 = `${RUN}-p1`;
 const P2 = `${RUN}-p2`;
@@ -243,6 +244,7 @@ describe("The report of a run", () => {
           hint: "Note one in the fleet file.",
         },
         { name: "git", outcome: "skipped", detail: "as --skip-check asks", hint: "" },
+        { name: "old-system", outcome: "skipped", detail: "No host that changes is a NixOS host.", hint: "" },
       ],
       entries: [{ kind: "note", what: "hook-before", detail: "ended with 0" }],
       notes: ["The webhook was not told."],
@@ -251,13 +253,32 @@ describe("The report of a run", () => {
       expect.arrayContaining([
         "warning: console: none is noted for n1",
         "  Next: Note one in the fleet file.",
-        "skipped: git: as --skip-check asks",
+        "Not checked: git",
         "2 notes:",
         "  hook-before: ended with 0",
         "  The webhook was not told.",
       ]),
     );
     expect(lines.join("\n")).not.toContain("sessions");
+  });
+
+  it("is preceded by the checks that were missed, and then the warnings", () => {
+    const checks = [
+      { name: "console", outcome: "warning", detail: "None for n1.", hint: "" },
+      { name: "old-system", outcome: "skipped", detail: "No host that changes is a NixOS host.", hint: "" },
+      { name: "etcd-members", outcome: "skipped", detail: "No member listens.", hint: "" },
+    ] as const;
+    expect(describeChecks(checks, PLAIN)).toEqual([
+      "skipped: etcd-members: No member listens.",
+      "warning: console: None for n1.",
+    ]);
+  });
+
+  it("points at the work that the plan leaves for afterwards", () => {
+    const run = { runId: RUN, folder: "/R", program: exampleProgram({}), checks: [], notes: [], entries: [] };
+    expect(renderRunText({ ...run, outcome: { kind: "done" }, workLeft: ["mtu", "rules"] })).toContain(
+      "Next: The plan leaves work to you (running pods with their old MTU; firewall rules): `pointsman show /R/plan.json` lists it.\n",
+    );
   });
 
   it("of a run that never began names neither phases nor a journal", () => {

@@ -1,6 +1,12 @@
-import type { PersistItem, PreflightCheck, RunOutcome, RunReport } from "#rollout/index.js";
+import {
+  CONCERNS_NO_HOST,
+  type PersistItem,
+  type PreflightCheck,
+  type RunOutcome,
+  type RunReport,
+} from "#rollout/index.js";
 import { counted, PLAIN, type TextStyle } from "../style-text.js";
-import { dropInsLeft, nextLines, outcomeSentence } from "./messages.js";
+import { dropInsLeft, nextLines, outcomeSentence, workLeftLines } from "./messages.js";
 import { outcomeWord } from "./outcome-word.js";
 import { type OpenRecord, openRecords, renderByHand } from "./render-by-hand.js";
 import { type HostStory, hasFailedBack, type PhaseStory, tellPhases, tellRecords } from "./run-story.js";
@@ -12,13 +18,13 @@ export function renderRunText(run: RunReport, style: TextStyle = PLAIN): string 
     headline(outcome, `run ${runId} of ${program.fleet || "the fleet"}`, style),
     outcomeSentence(outcome, program),
     ...describeDropIns(run),
-    ...block(run.checks.flatMap((check) => describeCheck(check, style))),
+    ...block(recallChecks(run.checks, style)),
     ...(entries.length === 0 ? [] : block(describePhases(tellPhases(program, entries), style))),
     ...block(describeNotes(run)),
     ...(isOpenEnded(outcome) ? block([renderByHand(openOf(run), style).trimEnd()]) : []),
     ...block([
       ...(run.folder === "" ? [] : [`Journal: ${run.folder}`]),
-      ...nextLines(outcome, runId).map((line) => `Next: ${line}`),
+      ...[...workLeftLines(run), ...nextLines(outcome, runId)].map((line) => `Next: ${line}`),
     ]),
   ];
   return `${blocks.join("\n\n")}\n`;
@@ -80,11 +86,27 @@ function describeStates(hosts: readonly HostStory[]): string {
     .join("; ");
 }
 
-/** What was not fine of the checks, with what to do; the rest as numbers. */
-export function describeCheck(
-  { name, outcome, detail, hint }: PreflightCheck,
-  style: TextStyle,
-): readonly string[] {
+/** What was not fine of the checks, with what to do. Warnings come last, next to the question; a check that concerns no host is left out. */
+export function describeChecks(checks: readonly PreflightCheck[], style: TextStyle): readonly string[] {
+  const amiss = checks.filter(({ outcome }) => outcome !== "skipped");
+  return [...checks.filter(isMissed), ...amiss].flatMap((check) => describeCheck(check, style));
+}
+
+/** Why a check was skipped was said before the run. */
+function recallChecks(checks: readonly PreflightCheck[], style: TextStyle): readonly string[] {
+  const names = [...new Set(checks.filter(isMissed).map(({ name }) => name))];
+  const amiss = checks.filter(({ outcome }) => outcome !== "skipped");
+  return [
+    ...describeChecks(amiss, style),
+    ...(names.length === 0 ? [] : [`Not checked: ${names.join(", ")}`]),
+  ];
+}
+
+function isMissed({ outcome, detail }: PreflightCheck): boolean {
+  return outcome === "skipped" && !detail.startsWith(CONCERNS_NO_HOST);
+}
+
+function describeCheck({ name, outcome, detail, hint }: PreflightCheck, style: TextStyle): readonly string[] {
   if (outcome === "ok") return [];
   const word = outcome === "failed" ? style.red(outcome) : style.yellow(outcome);
   return [`${word}: ${name}: ${detail}`, ...(hint === "" ? [] : [`  Next: ${hint}`])];

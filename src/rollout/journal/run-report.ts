@@ -15,6 +15,12 @@ export interface PreflightCheck {
   readonly hint: string;
 }
 
+/** How the detail of a check begins that was skipped because it is about hosts of a kind that the plan does not change. */
+export const CONCERNS_NO_HOST = "No host that changes";
+
+/** Work that a plan names and no run does, by the kind of its caveat. */
+export type WorkLeft = "mtu" | "backend" | "pins" | "rules";
+
 /** What became of a run that has ended or was left. */
 export interface RunReport {
   readonly runId: string;
@@ -28,6 +34,8 @@ export interface RunReport {
   readonly entries: readonly JournalEntry[];
   /** What went otherwise than wanted and stopped nothing, such as a webhook that did not answer. */
   readonly notes: readonly string[];
+  /** What the plan leaves to a person after a run that is done; missing: nothing. */
+  readonly workLeft?: readonly WorkLeft[];
 }
 
 /** How a run stands. */

@@ -24,7 +24,7 @@ export const networkManager: Check = {
       hosts: context.program.policy.persist === "on-confirm" ? changedHosts(context) : [],
       script: SCRIPT,
       what: "What NetworkManager does",
-      kind: "one whose files are written",
+      kind: "has files that are written",
       well: say.networkManagerWell,
       judge: (host, { stdout }) => {
         const changed = changedLinks(context, host);

@@ -23,7 +23,7 @@ export const cloudInit: Check = {
       hosts: hostsWithItsFiles(context),
       script: SCRIPT,
       what: "What cloud-init does",
-      kind: "one whose changed files are written by cloud-init",
+      kind: "gets a file that cloud-init writes",
       well: say.cloudInitWell,
       judge: (host, { stdout }) => {
         const source = stdout.trim();

@@ -53,7 +53,7 @@ export interface HostQuestion {
   readonly script: string;
   /** What is read, to begin a sentence with where it could not be. */
   readonly what: string;
-  /** What the hosts are, where there is none of them. */
+  /** What the hosts are or do, with its verb, for where there is none of them. */
   readonly kind: string;
   readonly judge: (host: HostId, answer: ScriptAnswer) => readonly Finding[];
   /** Said where no host has anything to say. */

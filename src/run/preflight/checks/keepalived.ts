@@ -12,7 +12,7 @@ export const keepalived: Check = {
       ),
       script: "! grep -qsx keepalived /proc/[0-9]*/comm || echo runs",
       what: "Whether keepalived runs",
-      kind: "one that loses an address",
+      kind: "loses an address",
       well: say.keepalivedWell,
       judge: (host, { stdout }) =>
         stdout.trim() === "runs" ? [warning(say.keepalived(host), say.keepalivedHint)] : [],

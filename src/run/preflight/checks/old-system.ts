@@ -12,7 +12,7 @@ export const oldSystem: Check = {
       hosts: changedHostsThat(context, ({ os }) => os === "nixos"),
       script: SCRIPT,
       what: "The NixOS profile",
-      kind: "a NixOS host",
+      kind: "is a NixOS host",
       well: say.oldSystem,
       judge: (host, { stdout }) => {
         const [profile = "", current = ""] = stdout.trim().split("\n");

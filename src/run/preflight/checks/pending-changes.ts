@@ -10,7 +10,7 @@ export const interfacesNew: Check = {
       hosts: changedHostsThat(context, ({ os }) => os === "proxmox"),
       script: "if [ -e /etc/network/interfaces.new ]; then echo staged; else echo none; fi",
       what: "/etc/network",
-      kind: "a Proxmox host",
+      kind: "is a Proxmox host",
       well: say.noStaged,
       judge: (host, { stdout }) =>
         stdout.trim() === "staged" ? [failed(say.staged(host), say.stagedHint)] : [],
@@ -25,7 +25,7 @@ export const uciChanges: Check = {
       hosts: changedHostsThat(context, ({ os }) => os === "openwrt"),
       script: "command -v uci >/dev/null 2>&1 || { echo 'no uci'; exit 0; }; echo uci; uci changes",
       what: "The pending settings",
-      kind: "an OpenWrt host",
+      kind: "is an OpenWrt host",
       well: say.uci,
       judge: (host, { stdout }) => {
         const [head, ...changes] = stdout.trim().split("\n");
@@ -47,7 +47,7 @@ export const ifupdown2: Check = {
       hosts: isAsked || hosts === null ? hosts : [],
       script: "command -v ifup || ls /sbin/ifup /usr/sbin/ifup 2>/dev/null || echo none",
       what: "The version of ifupdown",
-      kind: "an ifupdown host whose files are written",
+      kind: "is an ifupdown host whose files are written",
       well: say.ifupdown,
       judge: (host, { stdout }) =>
         stdout.trim() === "none" ? [failed(say.noIfupdown(host), say.ifupdownHint)] : [],

@@ -16,7 +16,7 @@ export const sshAddress: Check = {
       hosts: changedHosts(context).filter((host) => addressesThatGo(context, host).length > 0),
       script: SCRIPT,
       what: "Where the SSH server listens",
-      kind: "one that gives an address up",
+      kind: "loses an address",
       well: say.sshAddressWell,
       judge: (host, { stdout }) => {
         const going = addressesThatGo(context, host);
