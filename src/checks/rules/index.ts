@@ -26,6 +26,7 @@ export { hostGwAcrossSegments } from "./host-gw-across-segments.js";
 export { joinAddressUnowned } from "./join-address-unowned.js";
 export { loop } from "./loop.js";
 export { measuredDiffers } from "./measured-differs.js";
+export { memberNotRunning } from "./member-not-running.js";
 export { mtuDiffers } from "./mtu-differs.js";
 export { mtuTooSmallForOverlay } from "./mtu-too-small-for-overlay.js";
 export { neighbourNotOwner } from "./neighbour-not-owner.js";

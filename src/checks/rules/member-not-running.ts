@@ -1,0 +1,39 @@
+import { isDevice } from "#model/index.js";
+import { type ClusterView, clustersOf, type MemberView } from "../facts/cluster-view.js";
+import { fewLines } from "../findings/evidence.js";
+import { defineRule, type Found } from "../findings/rule.js";
+
+/** Members that listen on no port of the cluster, while others of their kind do. */
+export const memberNotRunning = defineRule({
+  name: "member-not-running",
+  title: "A member of a cluster does not run",
+  explanation:
+    "A node whose service has stopped still answers pings, so its network looks healthy. A server that is down is missing from etcd's majority, and the next failure or restart may stop the cluster.",
+  check: (input) => (input.today === undefined ? clustersOf(input).flatMap(checkCluster) : []),
+});
+
+function checkCluster(cluster: ClusterView): readonly Found[] {
+  return [true, false].flatMap((isServer) => {
+    const members = cluster.members.filter((member) => member.isServer === isServer);
+    const running = members.filter(({ host }) => host.listening !== undefined);
+    // Files and older snapshots name no ports: only a member that listens shows that somebody looked.
+    if (running.length === 0) return [];
+    const evidence = fewLines(
+      running.map(({ host }) => `\`${host.id}\` listens on ${host.listening?.join(", ")}`),
+    );
+    return members.filter(isDown).map(({ host, source }) => ({
+      severity: isServer ? "error" : "warning",
+      message: `${isServer ? "Server" : "Agent"} \`${host.id}\` of cluster \`${cluster.name}\` listens on no port of the cluster: its service does not run.`,
+      host: host.id,
+      source,
+      evidence,
+      wayOut:
+        "See why with `systemctl status` on the host, and run `pointsman init` again when it has started. If it has left the cluster, take it out of `clusters` in the fleet file.",
+    }));
+  });
+}
+
+/** A host that was not read has no address, and nobody logs in to a device. */
+function isDown({ host }: MemberView): boolean {
+  return host.listening === undefined && host.addresses.length > 0 && !isDevice(host);
+}
