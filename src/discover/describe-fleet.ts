@@ -18,10 +18,11 @@ import type { FoundFleet, FoundHost } from "./found.js";
 import { findMissedNodes, type MissedNode } from "./missed-nodes.js";
 import { nameGroups } from "./name-groups.js";
 import { platformOf, roleOf } from "./platform.js";
+import { stoppedUnitOf } from "./stopped-nodes.js";
 
 /** Says what was found in the words of the fleet file, with a comment wherever it had to guess. `name`: of the fleet, where it has none. */
 export function describeFleet(found: FoundFleet, known: KnownFleet, name: string): DescribedFleet {
-  const clusters = findClusters(found);
+  const clusters = findClusters(found, known.clusters);
   const members = new Set(
     clusters.flatMap(({ servers, agents }) => [...servers, ...agents].map(({ host }) => host)),
   );
@@ -35,7 +36,7 @@ export function describeFleet(found: FoundFleet, known: KnownFleet, name: string
     names: ({ distribution }) => nameOfCluster(distribution),
   });
   const hosts = found.hosts.map(
-    (host) => [host.id, describeHost(host, roleOf(host, members.has(host.id), found.hosts))] as const,
+    (host) => [host.id, describeHost(host, roleOf(host, members.has(host.id), found.hosts), known)] as const,
   );
   const missed = findMissedNodes(found.hosts, clusters);
   return {
@@ -75,7 +76,7 @@ export function copyOf(host: HostId, path: string): string {
   return `hosts/${host}${path}`;
 }
 
-function describeHost(host: FoundHost, role: HostRole): TreeMap {
+function describeHost(host: FoundHost, role: HostRole, known: KnownFleet): TreeMap {
   const { files } = chooseConfiguration(host.survey);
   return compact({
     role,
@@ -86,16 +87,17 @@ function describeHost(host: FoundHost, role: HostRole): TreeMap {
     macs: unlessEmpty(Object.fromEntries(host.macs)),
     drivers: unlessEmpty(describeDrivers(host)),
     versions: unlessEmpty(describeVersions(host, files)),
-    sysctls: unlessEmpty(sysctlsOf(host)),
+    sysctls: unlessEmpty(sysctlsOf(host, stoppedUnitOf(host, known.clusters))),
   });
 }
 
 /** What packages and installers set without a line of network configuration; the kernel's own default is 0. */
 const PACKAGED = ["conf.all.rp_filter", "conf.default.rp_filter"];
 
-function sysctlsOf({ state, survey }: FoundHost): TreeMap {
+function sysctlsOf({ state, survey }: FoundHost, stopped: string | null): TreeMap {
   // OpenWrt and nodes of k3s forward without a line.
-  const isExpected = survey.os === "openwrt" || [...survey.active].some((unit) => unit.startsWith("k3s"));
+  const isExpected =
+    survey.os === "openwrt" || [...survey.active, stopped ?? ""].some((unit) => unit.startsWith("k3s"));
   const isForwarding = state.sysctls.get("ip_forward") === 1 && !isExpected;
   const keys = isForwarding ? ["ip_forward", ...PACKAGED] : PACKAGED;
   return Object.fromEntries(

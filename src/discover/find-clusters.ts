@@ -1,7 +1,9 @@
 import { readK3s } from "#formats/k3s/index.js";
 import { covers, type IPv4, type Prefix, parseIPv4, parsePrefix, prefix } from "#ip/index.js";
 import type { ConfigurationTree, FlannelBackend, HostId, K3sConfiguration } from "#model/index.js";
+import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
+import { stoppedUnitOf } from "./stopped-nodes.js";
 import type { HostSurvey, KubernetesNode } from "./survey/host-survey.js";
 
 /** How a cluster was installed. */
@@ -32,9 +34,12 @@ export interface FoundMember {
 
 /**
  * Finds the clusters by what their API servers told the hosts; a list of nodes counts where the host that told it is one of them. Hosts
- * that run k3s and know no API server make a cluster by their services.
+ * that run k3s and know no API server make a cluster by their services, also by those that have stopped. `known`: of the fleet file.
  */
-export function findClusters(fleet: Pick<FoundFleet, "hosts" | "devices">): readonly FoundCluster[] {
+export function findClusters(
+  fleet: Pick<FoundFleet, "hosts" | "devices">,
+  known: KnownFleet["clusters"] = new Map(),
+): readonly FoundCluster[] {
   const lists = new Map<string, readonly KubernetesNode[]>();
   for (const host of fleet.hosts) {
     const { nodes } = host.survey.kubernetes;
@@ -45,10 +50,15 @@ export function findClusters(fleet: Pick<FoundFleet, "hosts" | "devices">): read
     lists.set(namesOf(nodes), hasServer ? nodes : nodes.map((node) => ({ ...node, isServer: node === own })));
   }
   const told = [...lists.values()].map((nodes) => describe(fleet, nodes));
-  const members = new Set(
+  const members = new Set<string>(
     told.flatMap(({ servers, agents }) => [...servers, ...agents].map(({ host }) => host)),
   );
-  return [...told, ...clusterOfServices(fleet.hosts.filter(({ id }) => !members.has(id)))];
+  // A stopped host that an API server does not list has left that cluster; it counts only as a member of another one.
+  const untold = [...known.values()].filter((hosts) => !hosts.some((id) => members.has(id))).flat();
+  const stoppedOf = (host: FoundHost): string | null =>
+    told.length === 0 || untold.includes(host.id) ? stoppedUnitOf(host, known) : null;
+  const others = fleet.hosts.filter(({ id }) => !members.has(id));
+  return [...told, ...clusterOfServices(others, stoppedOf)];
 }
 
 function namesOf(nodes: readonly KubernetesNode[]): string {
@@ -245,9 +255,12 @@ function vipOf(
   return { ip: sure ?? extra[0] ?? null, isGuess: sure === undefined && extra.length > 0 };
 }
 
-function clusterOfServices(hosts: readonly FoundHost[]): readonly FoundCluster[] {
+function clusterOfServices(
+  hosts: readonly FoundHost[],
+  stoppedOf: (host: FoundHost) => string | null,
+): readonly FoundCluster[] {
   const running = (unit: string): readonly FoundHost[] =>
-    hosts.filter(({ survey }) => survey.active.has(unit));
+    hosts.filter((host) => host.survey.active.has(unit) || stoppedOf(host) === unit);
   const members = (list: readonly FoundHost[]): readonly FoundMember[] =>
     list.map(({ id }) => ({ host: id, podCidr: null }));
   const servers = running("k3s").filter(({ survey }) => readSettings(survey)?.role !== "agent");

@@ -25,6 +25,7 @@ export { renderSummary } from "./render-summary.js";
 export { maskSecrets } from "./secrets/mask-secrets.js";
 export { SECRET_MARK } from "./secrets/names.js";
 export { placeSecrets } from "./secrets/place-secrets.js";
+export { stoppedUnitOf } from "./stopped-nodes.js";
 export { ASK_KUBECTL } from "./survey/ask-kubectl.js";
 export type { HostSurvey } from "./survey/host-survey.js";
 export { parseSurvey } from "./survey/parse-survey.js";

@@ -32,5 +32,5 @@ function isRouter({ survey, state }: FoundHost, hosts: readonly FoundHost[]): bo
   if (state.sysctls.get("ip_forward") !== 1) return false;
   const ways = hosts.flatMap((host) => host.state.routes.filter(isDefaultRoute));
   const isGateway = ways.some(({ gateway }) => state.addresses.some(({ ip }) => ip === gateway));
-  return isGateway || (links.size > 1 && state.routes.some(isDefaultRoute));
+  return isGateway || (survey.enabled.size === 0 && links.size > 1 && state.routes.some(isDefaultRoute));
 }

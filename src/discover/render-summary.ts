@@ -2,16 +2,20 @@ import { formatIPv4 } from "#ip/index.js";
 import { chooseConfiguration } from "./choose-configuration.js";
 import { type FoundCluster, findClusters } from "./find-clusters.js";
 import type { DescribedFleet } from "./fleet-file/described.js";
+import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FleetChange } from "./fleet-file/merge-fleet-file.js";
 import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
 import { findMissedNodes } from "./missed-nodes.js";
 import { platformOf } from "./platform.js";
 import { shortReason } from "./short-reason.js";
+import { stoppedUnitOf } from "./stopped-nodes.js";
 
 /** All that there is to say of one run. */
 export interface Summary {
   readonly found: FoundFleet;
   readonly described: DescribedFleet;
+  /** The clusters that the fleet file had before. */
+  readonly known?: KnownFleet["clusters"];
   /** In the fleet file; empty where it is new. */
   readonly changes: readonly FleetChange[];
   readonly silent: readonly { readonly name: string; readonly why: string }[];
@@ -31,14 +35,28 @@ export interface Summary {
 
 /** Says in a page what was found, what has changed, and what to do next. */
 export function renderSummary(summary: Summary): string {
-  const { found, described, changes, silent, states, isFirst, problems, snapshot } = summary;
+  const {
+    found,
+    described,
+    changes,
+    silent,
+    states,
+    isFirst,
+    problems,
+    snapshot,
+    known = new Map(),
+  } = summary;
   const copies = summary.copies.filter(({ kind }) => !isFirst || kind === "kept");
   const isSame = !isFirst && changes.length + copies.length + states.length === 0;
   const guesses = described.comments.length;
-  const clusters = findClusters(found);
+  const clusters = findClusters(found, known);
   const lines = [
     ...table([...found.hosts.map(hostRow), ...found.devices.map(deviceRow)]),
     ...clusters.map(clusterLine),
+    ...section(
+      "Not running",
+      found.hosts.flatMap((host) => stoppedLines(host, known)),
+    ),
     ...section(
       "In no cluster",
       findMissedNodes(found.hosts, clusters).map(({ id, text }) => `${id}: ${text}`),
@@ -72,6 +90,14 @@ const ASK_AGAIN = "pointsman init, which asks the devices that were not asked ye
 
 function section(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : ["", title, ...lines.map((line) => `  ${line}`)];
+}
+
+function stoppedLines(host: FoundHost, known: KnownFleet["clusters"]): readonly string[] {
+  const unit = stoppedUnitOf(host, known);
+  if (unit === null) return [];
+  return [
+    `${host.id}: ${unit} is installed but not running. See \`systemctl status ${unit}\` there, and run this again when it has started.`,
+  ];
 }
 
 /** In the words of OpenSSH's client, as `transport` passes them on. */

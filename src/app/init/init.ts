@@ -16,6 +16,7 @@ import {
   parseDestination,
   renderExampleChange,
   renderSummary,
+  stoppedUnitOf,
 } from "#discover/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
 import { FLEET_FILE, readNamedFile } from "#workspace/index.js";
@@ -119,9 +120,11 @@ export function write(
   found: SearchResult,
 ): Result<InitResult, Failure> {
   const last = readLastFindings(folder);
-  const { fleet, hints } = setSilentHostsAside(found.fleet, file.known);
+  const { fleet, hints } = setSilentHostsAside(found, file.known);
   const fresh = describeFleet(fleet, file.known, file.name ?? nameOf(folder));
-  const { described, absent } = keepAbsent(fresh, last?.fleet ?? null, file.known);
+  const { clusters } = file.known;
+  const stopped = fleet.hosts.flatMap((host) => (stoppedUnitOf(host, clusters) === null ? [] : [host.id]));
+  const { described, absent } = keepAbsent(fresh, last?.fleet ?? null, file.known, stopped);
   const { text, changes } = file.update(described, last?.fleet ?? null);
   const problems = problemsOf(text);
   if (isSpoilt(file.text, text)) return err(say.wouldSpoil(join(folder, FLEET_FILE), problems));
@@ -149,6 +152,7 @@ export function write(
   const summary = renderSummary({
     found: fleet,
     described,
+    known: clusters,
     changes: file.known.hosts.length === 0 ? [] : [...changes, ...absent.map(asMissing)],
     silent: found.silent,
     hints,

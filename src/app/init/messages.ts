@@ -15,6 +15,10 @@ export const say = {
     `${name} stays as it is. \`${ssh}\` may still lead to its old address${seenAt.length === 0 ? "" : `; its neighbours see it at ${seenAt.join(", ")}`}.`,
   updateNames:
     "If so, update DNS, /etc/hosts, your SSH configuration or `ssh:` in pointsman.yaml, and run `pointsman init` again.",
+  staysFor: (name: string): string => `${name} stays as it is. Why it gave no login stands above.`,
+  staysForKey: (name: string, ssh: string): string =>
+    `${name} stays as it is. \`${ssh}\` answers, but no host key is known under that name or address.`,
+  carryKeys: `A host that has moved keeps its key. To trust at its NEW address only the key that you know for its OLD one: ssh-keygen -F OLD | sed -n 's/^[^#@][^ ]* /NEW /p' >> ~/.ssh/known_hosts`,
   noHosts: (): Failure =>
     failure("usage", "Expected hosts to ask, found none, and no `pointsman.yaml` here that names some.", {
       hint: "Name one that you can log in to, such as `pointsman init root@node-1`. The cluster's other nodes are found from there.",

@@ -38,12 +38,13 @@ function asNeighbour({ id, macs }: FoundHost): FoundDevice {
 }
 
 /** One run, in which the silent hosts are only seen by their neighbours; gives its summary. */
-function run(all: readonly FoundHost[], silent: readonly string[] = []): string {
+function run(all: readonly FoundHost[], silent: readonly string[] = [], why = ""): string {
   const file = openFile(folder);
   if (!file.ok) throw new Error(file.error.message);
   const hosts = all.filter(({ id }) => !silent.includes(id));
   const devices = all.filter(({ id }) => silent.includes(id)).map(asNeighbour);
-  const found = { fleet: { hosts, devices, operator: null }, states: new Map(), silent: [] };
+  const reasons = all.flatMap(({ id, ssh }) => (silent.includes(id) ? [{ name: ssh ?? id, why }] : []));
+  const found = { fleet: { hosts, devices, operator: null }, states: new Map(), silent: reasons };
   runs += 1;
   const result = write({ folder, now: new Date(runs * 1000) }, file.value, found);
   if (!result.ok) throw new Error(result.error.message);
@@ -71,6 +72,17 @@ describe("A host that had a login and gives none", () => {
     expect(fleetFile()).toBe(before);
   });
 
+  it.each([
+    ["Expected a host key of `s1` in `known_hosts`, found none.", "ssh-keygen -F OLD"],
+    ["Connection refused", "s1 stays as it is. Why it gave no login stands above."],
+  ])("is not said to be at an old address where its new one was dialled: %s", (why, hint) => {
+    const hosts = hostsIn("10.1.0").map((host, index) => ({ ...host, ssh: `root@10.1.0.1${index}` }));
+    run(hosts);
+    const summary = run(hosts, ["s1"], why);
+    expect(summary).toContain(hint);
+    expect(summary).not.toContain("may still lead");
+  });
+
   it("is compared with what it last said when it answers again", () => {
     run(hostsIn("10.0.0"));
     run(hostsIn("10.1.0"), ["s1"]);
@@ -78,6 +90,43 @@ describe("A host that had a login and gives none", () => {
     expect(summary).toContain(`~ hosts/s1${NETPLAN}\n`);
     expect(summary).toContain("~ hosts.s1.ssh: root@s1 -> ops@s1");
     expect(summary).toContain("- s1: 10.0.0.10/24 on eth0");
+  });
+});
+
+describe("A member whose k3s does not run", () => {
+  /** The hosts, of which those that are named say this in the place of an active unit. */
+  function saying(names: string, said: string): readonly FoundHost[] {
+    const { active, enabled, files } = parseSurvey(`${said}\nend\n`) ?? expect.unreachable();
+    return hostsIn("10.0.0").map((host) => {
+      const survey = { ...host.survey, active, enabled, files: new Map([...host.survey.files, ...files]) };
+      return names.includes(host.id) ? { ...host, survey } : host;
+    });
+  }
+  const clusters = (): string => fleetFile().slice(fleetFile().indexOf("clusters:"));
+
+  it.each([
+    ["s2", "enabled k3s"],
+    ["s2", "file /etc/systemd/system/k3s.service"],
+    ["s1 s2", "enabled k3s"],
+    ["s1 s2", "enabled rke2-server"],
+    ["a1", "enabled k3s-agent"],
+  ])("stays a member and is named: %s, %s", (names, said) => {
+    run(hostsIn("10.0.0"));
+    const before = clusters();
+    expect(run(saying(names, said))).toMatch(/Not running\n {2}\w+: \S+ is installed but not running\./);
+    expect(clusters()).toBe(before);
+    expect(fleetFile().match(/role: node/g)).toHaveLength(3);
+  });
+
+  it("is a member at the first run where its unit is enabled", () => {
+    expect(run(saying("s2", "enabled k3s"))).toContain("s2: k3s is installed but not running.");
+    expect(clusters()).toContain("servers: [s1, s2]");
+  });
+
+  it("leaves when k3s is uninstalled", () => {
+    run(hostsIn("10.0.0"));
+    expect(run(saying("s2", "os debian"))).not.toContain("Not running");
+    expect(clusters()).toContain("servers: [s1]");
   });
 });
 

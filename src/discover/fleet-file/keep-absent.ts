@@ -11,22 +11,29 @@ export interface KeptFindings {
 
 /**
  * Adds what was found last time of the hosts of the fleet file that are absent now: their entries, ports and clusters. Silence says nothing new
- * of a host, and the next run must still tell what `init` wrote from what a person did.
+ * of a host, and the next run must still tell what `init` wrote from what a person did. A cluster whose servers are all absent or
+ * `stopped` stays as it was, too: nobody can tell of it.
  */
 export function keepAbsent(
   now: DescribedFleet,
   before: DescribedFleet | null,
   known: KnownFleet,
+  stopped: readonly string[] = [],
 ): KeptFindings {
   if (before === null) return { described: now, absent: [] };
   const named = known.hosts.map(({ name, macs }) => [name, { macs: Object.fromEntries(macs.entries()) }]);
   const last = followNames(before, { hosts: Object.fromEntries(named) });
   const [had, has] = [mapOf(last.tree["hosts"]), mapOf(now.tree["hosts"])];
   const absent = known.hosts.map(({ name }) => name).filter((name) => name in had && !(name in has));
-  if (absent.length === 0) return { described: now, absent };
+  if (absent.length + stopped.length === 0) return { described: now, absent };
   const isAbsent = (item: Tree): boolean => absent.includes(hostOf(item));
   const groups = (key: string): TreeMap => keepGroups(mapOf(now.tree[key]), mapOf(last.tree[key]), isAbsent);
-  const [segments, clusters] = [groups("segments"), groups("clusters")];
+  const down = Object.entries(mapOf(last.tree["clusters"])).filter(([, cluster]) => {
+    const servers = itemsOf({ servers: mapOf(cluster)["servers"] ?? [] }).map(hostOf);
+    const awake = servers.filter((name) => !absent.includes(name));
+    return awake.length > 0 && awake.every((name) => stopped.includes(name));
+  });
+  const [segments, clusters] = [groups("segments"), { ...groups("clusters"), ...Object.fromEntries(down) }];
   const members = new Set(Object.values(clusters).flatMap(itemsOf).map(hostOf));
   // An agent is known as a node only by its servers.
   const present = Object.entries(has).map(([name, host]) => [

@@ -12,6 +12,8 @@ export interface HostSurvey {
   readonly isProxmox: boolean;
   /** Units of systemd that run, of those that were asked for. */
   readonly active: ReadonlySet<string>;
+  /** Units of k3s and RKE2 that start at boot. */
+  readonly enabled: ReadonlySet<string>;
   /** Links with hardware behind them. */
   readonly hardware: ReadonlySet<string>;
   /** By link, its driver. */

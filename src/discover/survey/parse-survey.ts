@@ -29,6 +29,7 @@ export function parseSurvey(stdout: string): HostSurvey | null {
     versions: readVersions([...all("version").map(splitOnce), [id, osVersion]]),
     isProxmox: parts.some(({ key }) => key === "proxmox"),
     active: new Set(all("active")),
+    enabled: new Set(all("enabled")),
     hardware: new Set(all("hardware")),
     drivers: new Map(all("driver").map(splitOnce)),
     networkd: new Map(all("networkd").map(splitOnce)),

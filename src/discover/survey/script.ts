@@ -45,6 +45,9 @@ dpkg-query -W -f '\${Status} \${Package} \${Version}\\n' netplan.io netplan-gene
 for unit in systemd-networkd NetworkManager networking k3s k3s-agent rke2-server rke2-agent snap.microk8s.daemon-kubelite kubelet keepalived; do
   [ "$(systemctl is-active "$unit" 2>/dev/null)" != active ] || fact active "$unit"
 done
+for unit in k3s k3s-agent rke2-server rke2-agent; do
+  [ "$(systemctl is-enabled "$unit" 2>/dev/null)" != enabled ] || fact enabled "$unit"
+done
 [ "$(systemctl is-active NetworkManager 2>/dev/null)" != active ] || (
   export LC_ALL=C
   connected=$(nmcli -t -e no -f STATE,DEVICE device | sed -n 's/^connected://p')
