@@ -32,7 +32,7 @@ export function renderLivePlan(
   target: { readonly to: string; readonly files: readonly ChangedFile[] },
 ): string {
   const outcome = findPlan({ ...ends, clusters: [], operator: null, invariants: [], strategies: ["live"] });
-  if (outcome.kind !== "proved") throw new Error(outcome.kind);
+  if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do") throw new Error(outcome.kind);
   const context = { version: "0.0.0", fleet: null, from: "before", assumptions: [] };
   return renderPlanFile(buildPlanFile(outcome, { ...context, ...ends, ...target }));
 }

@@ -12,6 +12,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { err, type Failure, ok, type Result, type Snapshot } from "#model/index.js";
 import { type ChangedFile, sha256Of } from "#plan-file/index.js";
+import { renderRunText } from "#report/index.js";
 import type { RunEvent, RunReport } from "#rollout/index.js";
 import {
   type ApplyRequest,
@@ -52,7 +53,8 @@ class Stage {
   readonly events: RunEvent[] = [];
   live: Snapshot = network(0);
 
-  constructor() {
+  /** `wanted`: the value of the sysctl after the plan. */
+  constructor(wanted = 1) {
     const scratch = makeScratch();
     onTestFinished(scratch.remove);
     this.folder = scratch.path;
@@ -62,16 +64,16 @@ class Stage {
       host.files.set(PLACE, OLD);
       writeFileSync(join(this.folder, "tree", `${name}.yaml`), NEW);
     }
-    writeFileSync(join(this.folder, "plan.json"), this.#plan());
+    writeFileSync(join(this.folder, "plan.json"), this.#plan(wanted));
   }
 
-  #plan(): string {
+  #plan(wanted: number): string {
     const files = [...this.fleet.hosts.keys()].map((host): ChangedFile => {
       const [was, is] = [sha256Of(OLD), sha256Of(NEW)];
       return { host, dialect: "k3s", path: `${host}.yaml`, at: PLACE, before: was, after: is };
     });
     const to = join(this.folder, "tree");
-    return renderLivePlan({ before: network(0), after: network(1) }, { to, files });
+    return renderLivePlan({ before: network(0), after: network(wanted) }, { to, files });
   }
 
   /** Works in virtual time; null: the controller was killed. */
@@ -481,6 +483,21 @@ describe("resume and rollback", () => {
     reportOf(await stage.apply());
     expect(messageOf(await stage.carryOn(rollback, { reach: null }))).toMatch(
       /^Expected to know how the hosts of run `.*` are reached, found no note of it\.$/,
+    );
+  });
+});
+
+describe("A plan without steps", () => {
+  it("is done, and says that nothing was applied and which files stay as they are", async () => {
+    const stage = new Stage(0);
+    const report = reportOf(await stage.apply());
+    expect(report.outcome.kind).toBe("done");
+    expect(stage.now()).toEqual(ALL_OLD);
+    expect(renderRunText(report)).toContain(
+      "The plan has no steps: nothing was applied, and no file was written.",
+    );
+    expect(renderRunText(report)).toContain(
+      `files-not-written: \`${PLACE}\` of \`h1\`, \`${PLACE}\` of \`h2\`.`,
     );
   });
 });

@@ -196,10 +196,10 @@ async function begin(
     clusters,
     baseline,
     checks,
-    journal: withNotes(
-      journal,
-      checks.flatMap((check) => noteOf(check, request.skippedChecks)),
-    ),
+    journal: withNotes(journal, [
+      ...checks.flatMap((check) => noteOf(check, request.skippedChecks)),
+      ...noteOfUnwritten(prepared),
+    ]),
   };
   return carryOut(run, request, (ports) => runProgram(program, ports));
 }
@@ -234,6 +234,14 @@ function noteOf(
 ): readonly { what: string; detail: string }[] {
   const isTold = outcome === "warning" || outcome === "failed" || skipped.includes(name);
   return isTold ? [{ what: `check ${name}: ${outcome}`, detail }] : [];
+}
+
+/** Files are written with the steps of their hosts, so a plan without steps leaves them as they are. */
+function noteOfUnwritten({ program, ready }: PreparedRun): readonly { what: string; detail: string }[] {
+  const names = ready.plan.files.map(({ host, at, path }) => `\`${at ?? path}\` of \`${host}\``);
+  if (program.phases.length > 0 || names.length === 0) return [];
+  const detail = `${names.join(", ")}. Change them on the hosts by hand, then run \`pointsman init\`.`;
+  return [{ what: "files-not-written", detail }];
 }
 
 function notBegun({ program }: PreparedRun, checks: readonly PreflightCheck[]): RunReport {

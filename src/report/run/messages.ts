@@ -10,6 +10,7 @@ import {
 export function outcomeSentence(outcome: RunOutcome, { policy, phases }: RunProgram): string {
   switch (outcome.kind) {
     case "done":
+      if (phases.length === 0) return "The plan has no steps: nothing was applied, and no file was written.";
       return policy.persist === "never"
         ? "Every host is as the plan wants it, in its kernel alone: a reboot brings the old network back, as `--persist never` asks."
         : "Every host is as the plan wants it, also after a reboot.";
