@@ -59,7 +59,7 @@ function ofCondition(node) {
   if (!isCondition(node)) return [];
   return [true, false].map((value) => ({
     replacement: `${value}`,
-    probe: `(((value) => (Boolean(value) === ${value} || ${REACH}, value))(${node.getText()}))`,
+    probe: `(((value) => (value === ${value} || ${REACH}, value))(${node.getText()}))`,
   }));
 }
 
