@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { OPTIONS } from "../../src/app/library/option-names.js";
-import { runHere } from "../cli/in-process.js";
-import { ROOT } from "./root.js";
+import { runHere } from "../../../test/cli/in-process.js";
+import { ROOT } from "../../../test/repository/root.js";
+import { OPTIONS } from "./option-names.js";
 
 describe("The library", () => {
   it.each(Object.entries(OPTIONS))(
