@@ -3,7 +3,7 @@ import { parseIPv4 } from "#ip/index.js";
 import type { Cell, CellReading, Snapshot, StagedHost } from "#model/index.js";
 import { buildRelation, type Relation } from "#prove/index.js";
 import type { RunProgram } from "#rollout/index.js";
-import { nameOfCell } from "./measured-cells.js";
+import { nameDelivered, nameOfCell } from "./measured-cells.js";
 
 const NONE: ReadonlySet<string> = new Set();
 
@@ -32,9 +32,7 @@ export function expectKept(
   readings: readonly CellReading[],
   kept: ReadonlySet<string> = NONE,
 ): RunProgram {
-  const works = new Set(
-    readings.filter(({ observed }) => observed === "delivered").map(({ cell }) => nameOfCell(cell)),
-  );
+  const works = nameDelivered(readings);
   const [now] = states;
   const relation = buildRelation(hostsOf(now, now), now.segments);
   if (works.size === 0) return program;

@@ -1,5 +1,5 @@
 import { formatIPv4 } from "#ip/index.js";
-import type { Cell } from "#model/index.js";
+import type { Cell, CellReading } from "#model/index.js";
 import { measuredOf } from "#plan-file/index.js";
 import { findOtherTreatment, stageHosts } from "#planning/index.js";
 import type { RunProgram } from "#rollout/index.js";
@@ -41,4 +41,11 @@ export function findKeptFlows({
 /** A cell as both call it. */
 export function nameOfCell({ from, to }: Cell): string {
   return `${from} ${to}`;
+}
+
+/** The names of the cells that were seen to work. */
+export function nameDelivered(readings: readonly CellReading[]): ReadonlySet<string> {
+  return new Set(
+    readings.flatMap(({ cell, observed }) => (observed === "delivered" ? nameOfCell(cell) : [])),
+  );
 }

@@ -13,7 +13,7 @@ import {
 import { clustersOf } from "#plan-file/index.js";
 import { isLost } from "#planning/index.js";
 import type { RunProgram } from "#rollout/index.js";
-import { nameOfCell } from "./measured-cells.js";
+import { nameDelivered, nameOfCell } from "./measured-cells.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 type PortsPlan = Pick<ReadyPlan, "plan" | "states">;
@@ -35,9 +35,7 @@ export function expectPorts(
   ready: PortsPlan,
   readings: readonly CellReading[],
 ): RunProgram {
-  const worked = new Set(
-    readings.flatMap(({ cell, observed }) => (observed === "delivered" ? [nameOfCell(cell)] : [])),
-  );
+  const worked = nameDelivered(readings);
   const kept = chooseConnections(ready, program).filter((connection) =>
     worked.has(nameOfCell(cellOf(connection, "any"))),
   );

@@ -11,7 +11,7 @@ import {
   sizedCell,
 } from "#model/index.js";
 import type { RunProgram } from "#rollout/index.js";
-import { nameOfCell } from "./measured-cells.js";
+import { nameDelivered, nameOfCell } from "./measured-cells.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 type SizesPlan = Pick<ReadyPlan, "states">;
@@ -40,9 +40,7 @@ export function expectSizes(
   ready: SizesPlan,
   readings: readonly CellReading[],
 ): RunProgram {
-  const worked = new Set(
-    readings.flatMap(({ cell, observed }) => (observed === "delivered" ? [nameOfCell(cell)] : [])),
-  );
+  const worked = nameDelivered(readings);
   const kept = findGrowths(ready, program).filter(({ cell }) =>
     worked.has(nameOfCell(sizedCell(cell, TRIAL_BYTES))),
   );
