@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { HELPER_KINDS } from "#plan/index.js";
+import { gapSchema } from "./gaps.js";
 import { hostIpv6Schema } from "./ipv6-schema.js";
 import { leaseSchema, operationSchema } from "./operation-schema.js";
 import { pinGroup } from "./pins.js";
@@ -193,6 +194,8 @@ export const planFileSchema = z.strictObject({
   assumptions: z.array(z.string()),
   /** Plans of before there was any do not have the key, and nobody knows what they left out. */
   caveats: z.array(caveat).exactOptional(),
+  /** Missing where the plan has none, and in older plans. */
+  gaps: z.array(gapSchema).exactOptional(),
   /** Missing where the change brings none, and in older plans. */
   findings: z.array(finding).exactOptional(),
   /** The check of each error that both ends have; missing where there is none, and in older plans. */

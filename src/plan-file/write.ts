@@ -20,6 +20,7 @@ import {
   settleEnds,
 } from "#planning/index.js";
 import { encodeModel, type Json, writeCanonicalJson } from "./encode.js";
+import type { Gap } from "./gaps.js";
 import { markOf } from "./helper-stage-marks.js";
 import type { HostIpv6 } from "./ipv6-schema.js";
 import {
@@ -43,6 +44,7 @@ export interface PlanContext {
   readonly after: Snapshot;
   readonly assumptions: readonly string[];
   readonly caveats?: readonly Caveat[];
+  readonly gaps?: readonly Gap[];
   readonly findings?: Readonly<NonNullable<PlanFile["findings"]>>;
   readonly unmended?: readonly string[];
   readonly commits?: PlanFile["commits"];
@@ -112,9 +114,10 @@ export function buildPlanFile(
 }
 
 function encodeRemarks(context: PlanContext): object {
-  const { caveats, findings = [], unmended = [], commits = {}, readWith, fleetFile } = context;
+  const { caveats, gaps = [], findings = [], unmended = [], commits = {}, readWith, fleetFile } = context;
   return {
     ...(caveats === undefined ? {} : { caveats }),
+    ...(gaps.length === 0 ? {} : { gaps }),
     ...(findings.length === 0 ? {} : { findings }),
     ...(unmended.length === 0 ? {} : { unmended }),
     ...(Object.keys(commits).length === 0 ? {} : { commits }),

@@ -7,6 +7,7 @@
  */
 export { type CheckResult, countFindings } from "./check-result.js";
 export { escapeXml } from "./escape-xml.js";
+export { gapLines } from "./gap-text.js";
 export { describeHelper } from "./helper-stage-text.js";
 export { withIpv6 } from "./ipv6-steps.js";
 export { editJsonSchema, noPlanJsonSchema, planJsonSchema, proofJsonSchema } from "./json-schemas.js";

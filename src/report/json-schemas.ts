@@ -83,7 +83,7 @@ export function editJsonSchema(): JsonSchema {
 
 /** That of `prove --json`, as published in schemas/prove.schema.json. */
 export function proofJsonSchema(): JsonSchema {
-  const { digest, phases, caveats } = planFileSchema.shape;
+  const { digest, phases, caveats, gaps } = planFileSchema.shape;
   const always = z.object({ schemaVersion: z.literal(1), digest, witness: witness().nullable() });
   const document = z.union([
     always.extend({
@@ -92,6 +92,7 @@ export function proofJsonSchema(): JsonSchema {
       wayBack: texts().describe("What is not proved of the way back."),
       caveats: caveats.unwrap(),
       omitted: texts().describe("The kinds of those caveats that the file does not list."),
+      gaps,
       staleFiles: z
         .array(z.object({ host: z.string(), path: z.string() }))
         .optional()

@@ -2,7 +2,7 @@ import { agentsAtOnce } from "#plan/index.js";
 import type { Caveat } from "#plan-file/index.js";
 import type { PlanView } from "./plan-view.js";
 
-type Headed = Pick<PlanView, "strategy" | "clusters" | "caveats">;
+type Headed = Pick<PlanView, "strategy" | "clusters" | "caveats" | "gaps">;
 
 /** What leaves open how a cluster fares, however well its flows do. */
 const OF_CLUSTER: ReadonlySet<Caveat["kind"]> = new Set(["distribution", "restart", "setting", "quorum"]);
@@ -23,10 +23,11 @@ export const ONLY_OTHER_HOSTS =
 
 /** What a strategy means for flows and for the cluster: no more than was judged. */
 export function describeStrategy(plan: Headed): string {
+  const except = exceptGaps(plan);
   const has: Has = (wanted) => (plan.caveats ?? []).some(({ kind }) => kind === wanted);
   const working = has("freed") ? "that works now and that no invariant frees" : "that works now";
   const gap = has("pod-gap") ? ", apart from a moment at each restart" : "";
-  const flows = `every ${has("ipv6") ? "IPv4 " : ""}flow ${has("outside") ? "inside the fleet " : ""}${working} keeps working in every state on the way${gap}`;
+  const flows = `every ${has("ipv6") ? "IPv4 " : ""}flow ${has("outside") ? "inside the fleet " : ""}${working} keeps working in every state on the way${gap}${except}`;
   if (plan.clusters.length === 0) return `${flows}.`;
   const isJudged = isClusterJudged(plan);
   const rest = isJudged ? "" : " What becomes of the cluster is unknown.";
@@ -34,10 +35,15 @@ export function describeStrategy(plan: Headed): string {
     case "live":
       return `${isJudged ? `${describeRunning(has)}; ` : ""}${flows}.${rest}`;
     case "rolling-stop":
-      return `the services of ${describeTurn(plan)} stand still at a time; all other flows keep working in every state.${rest}`;
+      return `the services of ${describeTurn(plan)} stand still at a time; all other flows keep working in every state${except}.${rest}`;
     default:
-      return `the cluster stands still while the network changes; flows between other hosts keep working in every state.${rest}`;
+      return `the cluster stands still while the network changes; flows between other hosts keep working in every state${except}.${rest}`;
   }
+}
+
+function exceptGaps({ gaps = [] }: Headed): string {
+  if (gaps.length === 0) return "";
+  return `, except for ${gaps.length === 1 ? "the gap" : `the ${gaps.length} gaps`} below`;
 }
 
 function describeTurn({ clusters }: Headed): string {

@@ -1,6 +1,7 @@
 import { describePackets } from "#dataplane/index.js";
 import { formatSource } from "#model/index.js";
 import { LOSES_ROUTE, UNKNOWN_FLOWS } from "#planning/index.js";
+import { gapLines } from "./gap-text.js";
 import { commentHelper, describeHelped, describeHelper, HELPERS_ARE } from "./helper-stage-text.js";
 import { listHolderFiles } from "./holder-files.js";
 import { withIpv6 } from "./ipv6-steps.js";
@@ -43,13 +44,14 @@ export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): strin
   return `${blocks.join("\n\n")}\n`;
 }
 
-/** The verdict of a plan in one line, and in further ones that `apply` refuses it, and which errors it leaves. */
+/** The verdict of a plan in one line, and in further ones its gaps, that `apply` refuses it, and which errors it leaves. */
 export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): string {
   if (hasOtherHosts(plan) && plan.result === "nothing-to-do") return ONLY_OTHER_HOSTS;
   if (plan.result === "nothing-to-do")
     return plan.caveats?.length ? `${ONLY_SETTINGS}.` : (nothingToDo(plan, style).split("\n")[0] ?? "");
   return [
     `${style.green("Proved")}, strategy ${style.bold(plan.strategy ?? "")}: ${describeStrategy(plan)}`,
+    ...gapLines(plan).map((line) => style.yellow(line)),
     ...(plan.caveats ?? []).flatMap(({ kind, message }) =>
       kind === "runbook-only" ? [style.yellow(message)] : [],
     ),

@@ -25,4 +25,6 @@ export { assumeMeasured, findMeasuredCaveats } from "./caveats/measured-caveats.
 export { few } from "./caveats/messages.js";
 export { guideToCilium } from "./cilium/guide.js";
 export type { Guide } from "./cilium/messages.js";
+export { findGaps, joinGaps } from "./gaps/find-gaps.js";
+export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { judgeHosts } from "./hosts/judge-hosts.js";

@@ -1,4 +1,4 @@
-import { describeBlastRadius, describeChecks, shortDigest, type TextStyle } from "#report/index.js";
+import { describeBlastRadius, describeChecks, gapLines, shortDigest, type TextStyle } from "#report/index.js";
 import type { PreflightCheck, RunProgram } from "#rollout/index.js";
 import {
   blastRadius,
@@ -11,7 +11,8 @@ import {
   type Watch,
   wrongDigest,
 } from "#terminal/index.js";
-import { show } from "../show/show.js";
+import { loadPlan } from "#workspace/index.js";
+import { deriveGaps } from "../show/derive-caveats.js";
 
 /** Which plan somebody agrees to, and where. */
 export interface ConsentOptions {
@@ -38,7 +39,7 @@ export function consent({
     const { progress } = watch;
     for (const line of describeChecks(checks, style)) progress.say(line);
     if (watch.isInterrupted()) return false;
-    const shown = show(path);
+    const shown = loadPlan(path);
     sayCaveats(shown, watch);
     sayRisks(program, watch);
     if (isGiven) return true;
@@ -64,8 +65,10 @@ async function askDigest(digest: string, watch: ConsentOptions["watch"]): Promis
 /** What whoever agrees has to know, and has perhaps not read in the plan. */
 const TOLD: readonly string[] = ["rules", "pins", "unsupported"];
 
-function sayCaveats(shown: ReturnType<typeof show>, { progress }: ConsentOptions["watch"]): void {
-  const caveats = shown.ok ? (shown.value.plan.caveats ?? []) : [];
+function sayCaveats(shown: ReturnType<typeof loadPlan>, { progress }: ConsentOptions["watch"]): void {
+  if (!shown.ok) return;
+  const { caveats = [] } = shown.value.plan;
+  for (const line of gapLines({ gaps: deriveGaps(shown.value) })) progress.say(line);
   for (const { kind, message } of caveats) if (TOLD.includes(kind)) progress.say(message);
 }
 

@@ -1,6 +1,7 @@
 import type { Network } from "#derive/index.js";
 import { buildPlanFile, type ChangedFile, findHostIpv6, type PlanFile } from "#plan-file/index.js";
 import { type PlanOutcome, planIntent } from "#planning/index.js";
+import { findGaps } from "#review/index.js";
 import type { NetworkSource } from "#workspace/index.js";
 import { readPackageVersion } from "../package-version.js";
 import { buildNaming, inputsOf, type Naming } from "./name-inputs.js";
@@ -19,14 +20,17 @@ export function fileOf(
   { files, naming }: { readonly files: readonly ChangedFile[]; readonly naming: Naming },
 ): PlanFile | null {
   if (!hasFile(outcome)) return null;
+  const ends = describeEnds(before, after);
+  const clusters = ends.fleet?.clusters ?? [];
   return buildPlanFile(outcome, {
-    ...describeEnds(before, after),
+    ...ends,
     version: request.version ?? readPackageVersion(),
     ...naming.names,
     ...request.names,
     ...(request.commits === undefined ? {} : { commits: request.commits }),
     assumptions: assumptions.map(naming.reword),
     caveats,
+    gaps: outcome.kind === "proved" ? findGaps({ ...outcome, ...outcome.change, clusters, files }) : [],
     findings: checked.newFindings.map((each) =>
       storeFinding({ ...each, message: naming.reword(each.message) }, after),
     ),

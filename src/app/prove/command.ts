@@ -4,6 +4,7 @@ import {
   CAVEATS_ARE,
   commitLines,
   describeStaleFiles,
+  gapLines,
   renderJson,
   renderWitness,
   type TextStyle,
@@ -78,7 +79,7 @@ function warningsOf({ checkout, fit }: ProveResult): readonly string[] {
   ].flat();
 }
 
-function proofJson({ plan, reproof, wayBack, caveats, omitted, checkout, fit }: ProveResult): string {
+function proofJson({ plan, reproof, wayBack, caveats, omitted, gaps, checkout, fit }: ProveResult): string {
   const witness = "witness" in reproof && reproof.witness !== null ? witnessJson(reproof.witness) : null;
   const { kind: result, ...rest } = reproof;
   const back = result === "proved" ? { wayBack, caveats, omitted: omitted.map(({ kind }) => kind) } : {};
@@ -89,6 +90,7 @@ function proofJson({ plan, reproof, wayBack, caveats, omitted, checkout, fit }: 
     result,
     ...rest,
     ...back,
+    ...(gaps.length === 0 ? {} : { gaps }),
     ...files,
     ...(fit && { fit }),
     witness,
@@ -108,7 +110,8 @@ function proofText(
         ({ states, flows, walks }, index) =>
           `  Phase ${index + 1}: all ${states} states, ${flows} flows, ${walks} walks`,
       );
-      return `${headline(path, result, style, fleetFile)}\n${[...phases, ...backLines(wayBack)].join("\n")}\n\n${besideProof(result, style).join("\n\n")}\n`;
+      const gaps = gapLines(result).map((line) => style.yellow(line));
+      return `${headline(path, result, style, fleetFile)}\n${[...gaps, ...phases, ...backLines(wayBack)].join("\n")}\n\n${besideProof(result, style).join("\n\n")}\n`;
     }
     case "refuted":
     case "unknown": {

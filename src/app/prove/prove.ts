@@ -1,6 +1,7 @@
 import { type Failure, ok, type Result } from "#model/index.js";
 import {
   type Caveat,
+  type Gap,
   type PlanFile,
   type PlannedText,
   type Reproof,
@@ -8,7 +9,7 @@ import {
   reproveWayBack,
 } from "#plan-file/index.js";
 import { loadPlan } from "#workspace/index.js";
-import { deriveCaveats, findOmitted } from "../show/derive-caveats.js";
+import { deriveCaveats, deriveGaps, findOmitted } from "../show/derive-caveats.js";
 import { compareCheckout, type FleetFit } from "./compare-checkout.js";
 
 /** A plan file with what became of its proof. */
@@ -21,6 +22,8 @@ export interface ProveResult {
   readonly caveats: readonly Caveat[];
   /** Those of them of which the file's own list says nothing. */
   readonly omitted: readonly Caveat[];
+  /** The losses that the steps of a proved plan bring, whether or not its file lists them. */
+  readonly gaps: readonly Gap[];
   /** The files that a proved plan writes, as the checkout has them; null: none was looked at. */
   readonly checkout: readonly PlannedText[] | null;
   /** Whether a proved plan is about the fleet of the checkout; null: none was looked at. */
@@ -37,11 +40,11 @@ export function prove(path: string, fleetFile?: string): Result<ProveResult, Fai
   const { plan } = read.value;
   const reproof = reprovePlan(read.value);
   if (reproof.kind !== "proved")
-    return ok({ plan, reproof, wayBack: [], caveats: [], omitted: [], checkout: null, fit: null });
+    return ok({ plan, reproof, wayBack: [], caveats: [], omitted: [], gaps: [], checkout: null, fit: null });
   const checkout = fleetFile === undefined ? ok(null) : compareCheckout(read.value, fleetFile);
   if (!checkout.ok) return checkout;
   const caveats = deriveCaveats(read.value);
   const [wayBack, omitted] = [reproveWayBack(read.value), findOmitted(plan, caveats)];
   const { texts = null, fit = null } = checkout.value ?? {};
-  return ok({ plan, reproof, wayBack, caveats, omitted, checkout: texts, fit });
+  return ok({ plan, reproof, wayBack, caveats, omitted, gaps: deriveGaps(read.value), checkout: texts, fit });
 }

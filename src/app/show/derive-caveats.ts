@@ -1,17 +1,36 @@
 import { joinWiring } from "#plan/index.js";
-import { type Caveat, type PlanFile, type ReadPlan, replayPlan } from "#plan-file/index.js";
-import { findReplayedCaveats } from "#review/index.js";
+import {
+  type Caveat,
+  clustersOf,
+  type Gap,
+  type PlanFile,
+  type ReadPlan,
+  replayPlan,
+} from "#plan-file/index.js";
+import { findGaps, findReplayedCaveats, joinGaps, type PlannedSteps } from "#review/index.js";
 import { findRunbookOnly } from "#run/index.js";
 
 /** The caveats that follow from the networks and steps of a plan file. Its own list plays no part, but for hosts that come or go, which the networks do not show. */
 export function deriveCaveats(read: ReadPlan): readonly Caveat[] {
   const { plan } = read;
   if (plan.result === "nothing-to-do") return (plan.caveats ?? []).filter(({ kind }) => kind === "hosts");
+  const steps = replaySteps(read);
+  return steps === null ? [] : [...findRunbookOnly(steps), ...findReplayedCaveats(plan, steps)];
+}
+
+/** The gaps that follow from the steps of a plan file, whatever it lists, and those that only its list has. */
+export function deriveGaps(read: ReadPlan): readonly Gap[] {
+  const steps = replaySteps(read);
+  return joinGaps(read.plan.gaps ?? [], steps === null ? [] : findGaps(steps));
+}
+
+function replaySteps(read: ReadPlan): PlannedSteps | null {
+  const { strategy, files } = read.plan;
   const joined = joinWiring(read.before, read.after);
   const replay = replayPlan({ ...read, ...joined });
-  if (replay.kind === "stuck") return [];
-  const way = { ...replay, before: joined.before, strategy: plan.strategy ?? "live", files: plan.files };
-  return [...findRunbookOnly(way), ...findReplayedCaveats(plan, way)];
+  if (replay.kind === "stuck") return null;
+  const clusters = clustersOf(read.plan);
+  return { ...replay, before: joined.before, strategy: strategy ?? "live", clusters, files };
 }
 
 /** Those of them of whose kind the file says nothing. Their words differ between versions, so that only kinds are compared. */
@@ -19,9 +38,10 @@ export function findOmitted({ caveats = [] }: PlanFile, derived: readonly Caveat
   return derived.filter(({ kind }) => !caveats.some((stated) => stated.kind === kind));
 }
 
-/** A plan as people are shown it: with the caveats that it omits, and with what this version of `apply` refuses. */
+/** A plan as people are shown it: with the caveats and gaps that it omits, and with what this version of `apply` refuses. */
 export function completeCaveats(read: ReadPlan): PlanFile {
-  const { plan } = read;
+  const gaps = deriveGaps(read);
+  const plan = gaps.length === 0 ? read.plan : { ...read.plan, gaps: [...gaps] };
   const stated = plan.caveats?.filter(({ kind }) => kind !== "runbook-only");
   // A file without the list has a warning of its own in its place.
   if (stated === undefined) return plan;

@@ -27,9 +27,10 @@ export function ofPlan(read: ReadPlan, story: Story): readonly Answer[] {
     ...(caveats.length > 2 ? [`${many(caveats.length - 2, "more point")} below.`] : []),
     ...(byHand.length === 0 ? [] : [`A person has ${many(byHand.length, "step")} to do.`]),
   ];
+  const isClear = caveats.length + warnings.length === 0 && plan.gaps === undefined;
   return [
     { label: "What changes", tone: "plain", lines: change },
-    { label: "What is proved", tone: caveats.length + warnings.length === 0 ? "good" : "open", lines: proof },
+    { label: "What is proved", tone: isClear ? "good" : "open", lines: proof },
   ];
 }
 

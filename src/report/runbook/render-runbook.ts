@@ -1,3 +1,4 @@
+import { gapLines } from "../gap-text.js";
 import { withIpv6 } from "../ipv6-steps.js";
 import { reachableHosts } from "../person-steps.js";
 import {
@@ -71,6 +72,7 @@ function introduction(plan: PlanView): string {
   const [caveats, findings] = [caveatLines(plan), findingLines(plan)];
   return [
     `Strategy \`${plan.strategy ?? "none"}\`: ${describeStrategy(plan)}`,
+    ...gapLines(plan).flatMap((line) => ["", `> ${line}`]),
     ...(caveats.length > 0 ? ["", `${CAVEATS_ARE}:`, ""] : []),
     ...caveats.map((caveat) => `- ${caveat}`),
     ...(findings.length > 0 ? ["", `${FINDINGS_ARE}:`, ""] : []),
@@ -129,7 +131,8 @@ function stopServices({ plan, logins }: Page): string {
   if (plan.strategy === "live" && !isClusterJudged(plan))
     return `${head}\n\nThe proved flows do not need a stop. What becomes of the cluster is unknown: look at the points under the strategy first.`;
   if (plan.strategy === "live") {
-    return `${head}\n\nNot needed: every flow between the members keeps working in each of the proved states, and etcd keeps its quorum.`;
+    const except = plan.gaps === undefined ? "" : " (except for the gaps at the top of this page)";
+    return `${head}\n\nNot needed: every flow between the members keeps working in each of the proved states${except}, and etcd keeps its quorum.`;
   }
   const all = membersOf(plan);
   const pods = all.some((host) => distributionOf(host) !== "k3s") ? `\n\n${STATIC_PODS}` : "";
