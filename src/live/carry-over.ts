@@ -1,5 +1,6 @@
 import {
   type Address,
+  addressText,
   applyOperation,
   areOverlaysSame,
   cached,
@@ -16,7 +17,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { findDifference } from "#plan/index.js";
-import { addressText, findDrift, isSameAddress, isSameRoute, isSet } from "./drift.js";
+import { findDrift, isSameAddress, isSameRoute, isSet } from "./drift.js";
 import { followOwners } from "./follow-owners.js";
 import { isUnread } from "./join-state.js";
 

@@ -1,10 +1,15 @@
-import { formatIPv4, formatPrefix, samePrefix } from "#ip/index.js";
-import type { Address, Host, Route } from "#model/index.js";
-
-/** An address as a command has it, with its link. */
-export function addressText({ ip, length, link }: Address): string {
-  return `${formatIPv4(ip)}/${length} dev ${link}`;
-}
+import { samePrefix } from "#ip/index.js";
+import {
+  type Address,
+  addressText,
+  diffLists,
+  type Host,
+  type HostLists,
+  type Ignored,
+  type Route,
+  routeSlot,
+  routeText,
+} from "#model/index.js";
 
 /** Whether two addresses are one on a link; flags and scope make no difference. */
 export function isSameAddress(a: Address, b: Address): boolean {
@@ -34,53 +39,52 @@ export function isOneWay(a: Route, b: Route): boolean {
 
 /** What a live host has otherwise than its files, of all that the files are about to change; each in words. */
 export function findDrift(live: Host, was: Host, is: Host): readonly string[] {
-  return [...driftOfAddresses(live, was, is), ...driftOfRoutes(live, was, is)];
-}
-
-function driftOfAddresses(live: Host, was: Host, is: Host): readonly string[] {
-  const has = (host: Host, address: Address): boolean =>
-    host.addresses.some((one) => isSameAddress(one, address));
-  const coming = is.addresses.filter((address) => !has(was, address));
-  return was.addresses
-    .filter((address) => !has(is, address) && !has(live, address))
-    .filter(({ link }) => coming.some((one) => one.link === link && !has(live, one)))
-    .map((address) => {
-      const held = live.addresses.filter(({ link, scope }) => link === address.link && scope === "global");
-      const found = held.length === 0 ? "no address there" : `\`${held.map(addressText).join("`, `")}\``;
-      return `its files say \`${addressText(address)}\`, and it has ${found}`;
-    });
-}
-
-function driftOfRoutes(live: Host, was: Host, is: Host): readonly string[] {
-  return was.routes
-    .filter((route) => isSet(route) && !is.routes.some((one) => isSameRoute(one, route)))
-    .filter((route) => !live.routes.some((one) => isSameRoute(one, route)))
-    .flatMap((route) => {
-      const instead = live.routes.find(
-        (one) =>
-          !is.routes.some((wanted) => isSameRoute(wanted, one)) &&
-          (isInPlaceOf(one, route) || isOneWay(one, route)),
-      );
-      return instead === undefined
-        ? []
-        : [`its files say \`${routeText(route)}\`, and it has \`${routeText(instead)}\``];
-    });
-}
-
-/** Both cannot be there: one destination, table and metric. */
-function isInPlaceOf(one: Route, other: Route): boolean {
-  return (
-    one.table === other.table && one.metric === other.metric && samePrefix(one.destination, other.destination)
+  const gone = findLacking(live, findLacking(is, was));
+  const awaited = new Set(
+    findLacking(live, { addresses: findLacking(was, is).addresses }).addresses.map(({ link }) => link),
   );
+  return [
+    ...gone.addresses
+      .filter(({ link }) => awaited.has(link))
+      .map((address) => describeAddress(address, live)),
+    ...gone.routes.filter(isSet).flatMap((route) => describeRoute(route, live, is)),
+  ];
 }
 
-/** A route as a command has it. */
-export function routeText({ type, destination, gateway, link, metric }: Route): string {
-  return [
-    ...(type === "unicast" ? [] : [type]),
-    destination.length === 0 ? "default" : formatPrefix(destination),
-    ...(gateway === null ? [] : ["via", formatIPv4(gateway)]),
-    ...(link === null ? [] : ["dev", link]),
-    ...(metric === 0 ? [] : ["metric", metric]),
-  ].join(" ");
+/** Flags, scope and preferred source make no other address or route: the tools of a host add them without a line that says so. */
+const DETAILS: Ignored = {
+  kinds: ["order", "route-order"],
+  fields: {
+    address: ["scope", "broadcast", "isSecondary", "hasNoPrefixRoute"],
+    route: ["scope", "preferredSource", "isOnlink", "isDead", "nextHops"],
+  },
+};
+
+/** The addresses and routes of `wanted` that a host lacks. */
+function findLacking(host: Host, wanted: HostLists): Pick<Host, "addresses" | "routes"> {
+  const held = { addresses: host.addresses, routes: wanted.routes?.length ? host.routes : [] };
+  const found = diffLists(held, { addresses: wanted.addresses ?? [], routes: wanted.routes ?? [] }, DETAILS);
+  return {
+    addresses: found.flatMap((each) => (each.kind === "address" && each.after !== null ? [each.after] : [])),
+    routes: found.flatMap((each) => (each.kind === "route" && each.after !== null ? [each.after] : [])),
+  };
+}
+
+function describeAddress(address: Address, live: Host): string {
+  const held = live.addresses.filter(({ link, scope }) => link === address.link && scope === "global");
+  const found = held.length === 0 ? "no address there" : `\`${held.map(addressText).join("`, `")}\``;
+  return `its files say \`${addressText(address)}\`, and it has ${found}`;
+}
+
+/** A route that is missing is drift only where another one stands in its place, which the new files do not have either. */
+function describeRoute(route: Route, live: Host, is: Host): readonly string[] {
+  const instead = live.routes.find(
+    (one) =>
+      samePrefix(one.destination, route.destination) &&
+      (routeSlot(one) === routeSlot(route) || isOneWay(one, route)) &&
+      !is.routes.some((wanted) => isSameRoute(wanted, one)),
+  );
+  return instead === undefined
+    ? []
+    : [`its files say \`${routeText(route)}\`, and it has \`${routeText(instead)}\``];
 }

@@ -1,6 +1,5 @@
-import { leasesOf, type Snapshot } from "#model/index.js";
+import { addressText, leasesOf, type Snapshot } from "#model/index.js";
 import type { Conflict } from "./carry-over.js";
-import { addressText } from "./drift.js";
 
 /**
  * Addresses that hosts hold by a lease for which their new files no longer ask. No command stops a client, and one that its daemon stops takes its

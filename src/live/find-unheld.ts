@@ -1,7 +1,15 @@
 import { formatIPv4 } from "#ip/index.js";
-import { type Host, MAIN_TABLE, type OwnedPart, type Snapshot, withOwnedPart } from "#model/index.js";
+import {
+  addressText,
+  type Host,
+  MAIN_TABLE,
+  type OwnedPart,
+  routeText,
+  type Snapshot,
+  withOwnedPart,
+} from "#model/index.js";
 import type { Conflict } from "./carry-over.js";
-import { addressText, isOneWay, isSet, routeText } from "./drift.js";
+import { isOneWay, isSet } from "./drift.js";
 import { isUnread } from "./join-state.js";
 
 /**

@@ -1,4 +1,5 @@
 import {
+  addressText,
   areOverlaysSame,
   compareRoutes,
   type FdbEntry,
@@ -12,7 +13,6 @@ import {
   type Rule,
   writeOutPart,
 } from "#model/index.js";
-import { addressText } from "./drift.js";
 
 /**
  * A live host once other software has followed the change of the files: what a boot of the new files has otherwise in the part that it owns

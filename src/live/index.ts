@@ -7,7 +7,7 @@
  */
 export { type CarriedChange, type Conflict, carryOver, type FileChange } from "./carry-over.js";
 export { type ClaimedState, claimStated } from "./claim-stated.js";
-export { addressText, isSameRoute, isSet } from "./drift.js";
+export { isSameRoute, isSet } from "./drift.js";
 export { fillUnread } from "./fill-unread.js";
 export { findEndedLeases } from "./find-ended-leases.js";
 export { findUnheld } from "./find-unheld.js";

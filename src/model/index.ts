@@ -26,6 +26,13 @@ export {
   WORKLOAD_PORT,
 } from "./cluster-ports.js";
 export { roleOf } from "./cluster-role.js";
+export { addressText, describeHostDifference } from "./compare/describe-difference.js";
+export { areHostsSame, diffHosts, diffLists, type HostLists, isSameNode } from "./compare/diff-hosts.js";
+export { differingRoutes, misplacedRoutes } from "./compare/differing-routes.js";
+export type { HostDifference, Ignored } from "./compare/host-difference.js";
+export { addressKey, routeKey, routeSlot } from "./compare/keys.js";
+export { isSameValue } from "./compare/same-value.js";
+export { sysctlKeys, sysctlValue } from "./compare/sysctl-value.js";
 export {
   type BootStep,
   type DhcpRange,
@@ -185,6 +192,7 @@ export { compareRoutes } from "./route-order.js";
 export { isDefaultRoute, routeText } from "./route-text.js";
 export { joinRouterosNames, type RouterosNames } from "./routeros-names.js";
 export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
+export { ruleText } from "./rule-text.js";
 export type { Port, Segment, Snapshot } from "./snapshot.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
 export {

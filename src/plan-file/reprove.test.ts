@@ -116,7 +116,7 @@ describe("An edited plan file is refuted, whether its digest was made to fit or 
     for (const reproof of [raw, signed]) {
       expect(reproof.kind).toBe("refuted");
       expect(problem(reproof)).toMatch(
-        /^Host `nl-k8s-02`: its steps do not end in the target: missing address ens18 10\.10\.0\.4\/16/,
+        /^Host `nl-k8s-02`: its steps do not end in the target: missing address 10\.10\.0\.4\/16 dev ens18/,
       );
     }
   });

@@ -95,7 +95,7 @@ describe("A plan that moves a switch port", () => {
     expect(reproof(text.replaceAll('"master": "segment new"', '"master": "segment old"'))).toMatchObject({
       kind: "refuted",
       problem:
-        'Host `port:n1/e0`: its steps do not end in the target: missing link ["plug",{"kind":"ethernet"},null,65535,true,"segment new"]; left-over link ["plug",{"kind":"ethernet"},null,65535,true,"segment old"].',
+        "Host `port:n1/e0`: its steps do not end in the target: link plug has master segment old instead of segment new.",
     });
   });
 

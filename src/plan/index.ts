@@ -9,8 +9,8 @@
 export { type Difference, findDifference } from "./difference/difference.js";
 export { findWayBetween } from "./difference/etcd-operations.js";
 export { findIpv6Difference, type Ipv6Side } from "./difference/ipv6-difference.js";
-export { describeDifference, routeKey, routeSlot } from "./difference/sameness.js";
-export { keepSecondaries } from "./difference/sysctl-value.js";
+export { describeDifference, holdsTarget } from "./difference/sameness.js";
+export { keepSecondaries } from "./difference/sysctl-operations.js";
 export type {
   AskFlow,
   FlowWalk,

@@ -5,8 +5,8 @@ import {
   allowedStages,
   buildDemands,
   collectMembers,
-  describeDifference,
   type HostChange,
+  holdsTarget,
   type Phase,
   type PhaseQuestion,
   type Strategy,
@@ -162,7 +162,7 @@ function goBack(host: HostId, forward: readonly Host[]): HostChange | null {
     stages.push(seen !== undefined && isSame(next.value, seen) ? seen : next.value);
   }
   const [first, last] = [forward[0], stages.at(-1)];
-  const isBack = first !== undefined && last !== undefined && describeDifference(last, first).length === 0;
+  const isBack = first !== undefined && last !== undefined && holdsTarget(last, first);
   return isBack ? { host, operations, stages } : null;
 }
 
@@ -170,5 +170,5 @@ function goBack(host: HostId, forward: readonly Host[]): HostChange | null {
 function isSame(host: Host, other: Host): boolean {
   const order = ({ addresses }: Host): string =>
     addresses.map(({ link, ip, isSecondary }) => `${link} ${ip} ${isSecondary}`).join();
-  return order(host) === order(other) && describeDifference(host, other).length === 0;
+  return order(host) === order(other) && holdsTarget(host, other);
 }

@@ -135,7 +135,7 @@ describe("Live state that does not fit", () => {
 
   it("is told in words where a link has an address that the plan does not know", () => {
     const live = sketched({ links: { ...BASE.links, e1: { on: "other", addresses: ["10.9.0.1/24"] } } });
-    expect(misfits(live)[0]).toBe("# left-over address e1 10.9.0.1/24 global");
+    expect(misfits(live)[0]).toBe("# left-over address 10.9.0.1/24 dev e1");
   });
 
   it("is told in words where no command helps", () => {

@@ -10,10 +10,11 @@ import {
   type OwnedPart,
   ownedPart,
   type Route,
+  routeKey,
   type Snapshot,
   withOwnedPart,
 } from "#model/index.js";
-import { describeDifference, findDifference, routeKey } from "#plan/index.js";
+import { findDifference, holdsTarget } from "#plan/index.js";
 import { withoutMadeUp } from "#planning/index.js";
 import { findPromotionKeys } from "./promotion-keys.js";
 
@@ -86,7 +87,7 @@ function compareHost(found: Host, wanted: Host): Omit<Misfit, "host"> {
       found.links.some((link) => link.name === name && !link.hasCarrier),
   );
   const carriers = dark.map(({ name }) => `# \`${name}\` has no carrier`);
-  if (describeDifference(found, wanted).length === 0) return { lines: carriers, settings: new Map() };
+  if (holdsTarget(found, wanted)) return { lines: carriers, settings: new Map() };
   const difference = findDifference(found, wanted);
   if (difference.kind === "not-found")
     return { lines: [...carriers, ...difference.remaining.map((line) => `# ${line}`)], settings: new Map() };

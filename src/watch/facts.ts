@@ -9,9 +9,9 @@ import {
   type Neighbour,
   type OwnedPart,
   type Route,
-  type Rule,
   readSysctl,
   routeText,
+  ruleText,
 } from "#model/index.js";
 import { type Lens, steadyPart } from "./steady-part.js";
 
@@ -97,21 +97,6 @@ function routeFacts(route: Route, { uplinks }: Lens): readonly Fact[] {
     .slice(1)
     .map((hop) => ` nexthop${hop.gateway === null ? "" : ` via ${formatIPv4(hop.gateway)}`} dev ${hop.link}`);
   return [[subject, `${routeText(route)}${more.join("")}`]];
-}
-
-function ruleText({ isInverted, from, to, incoming, outgoing, mark, action }: Rule): string {
-  return [
-    isInverted && "not",
-    `from ${from === null ? "all" : formatPrefix(from)}`,
-    to !== null && `to ${formatPrefix(to)}`,
-    incoming !== null && `iif ${incoming}`,
-    outgoing !== null && `oif ${outgoing}`,
-    mark !== null && `fwmark 0x${mark.value.toString(16)}/0x${mark.mask.toString(16)}`,
-    action.kind === "lookup" ? `lookup ${action.table}` : action.kind,
-    action.kind === "unmodelled" && action.text,
-  ]
-    .filter(Boolean)
-    .join(" ");
 }
 
 /** flannel may give its link another Ethernet address at each boot, and tells all nodes: wanted is only where the tunnel ends. */

@@ -1,9 +1,10 @@
 import type { Placed } from "#checks/index.js";
 import { broadcastOf, contains, formatIPv4, type IPv4, prefix } from "#ip/index.js";
-import { addressText, isSet } from "#live/index.js";
+import { isSet } from "#live/index.js";
 import {
   type Address,
   addressesOfLink,
+  addressText,
   type Group,
   grouped,
   type Host,

@@ -100,7 +100,7 @@ describe("compareEdited", () => {
   it("does not take another order of addresses for the same: the first of a network is the primary one", () => {
     const before = boot(has("10.0.0.2/24"), has("10.0.0.3/24"));
     expect(differences(before, [], boot(has("10.0.0.3/24"), has("10.0.0.2/24")))).toEqual([
-      "unasked another place in the order for 10.0.0.2/24 dev eth0",
+      "unasked another order of its address list",
     ]);
   });
 

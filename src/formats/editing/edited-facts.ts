@@ -1,7 +1,10 @@
 import { formatIPv4 } from "#ip/index.js";
 import {
   type Address,
+  describeHostDifference,
+  diffLists,
   type HostConfiguration,
+  type HostDifference,
   isDefaultRoute,
   type LinkName,
   type Route,
@@ -9,7 +12,12 @@ import {
 } from "#model/index.js";
 import { formatRoute } from "./change.js";
 import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
-import { addressText, type ConfigurationFacts, configurationFacts } from "./configuration-facts.js";
+import {
+  addressText,
+  type ConfigurationFacts,
+  configurationFacts,
+  isUsualBroadcast,
+} from "./configuration-facts.js";
 import { isAddress, isRouteToGateway, matchesRoute } from "./facts.js";
 import { FLAGS, type Flags, flagsOf, withFlag } from "./flags.js";
 
@@ -58,12 +66,42 @@ export function compareEdited(
   const flags = flagsOf(after.k3s);
   return [
     ...comparison.differences,
-    ...differ(comparison.addresses.map(addressText), comparison.foundAddresses.map(addressText)),
-    ...differ(comparison.routes.map(routeText), comparison.foundRoutes.map(routeText)),
+    ...compareLists(comparison),
     ...differ(mtuTexts(comparison.mtus), mtuTexts(found.mtus)),
     ...FLAGS.flatMap((flag) => differ(flagText(comparison.flags, flag), flagText(flags, flag))),
     ...differ(old.others, found.others),
   ];
+}
+
+/** A tool gives an address the usual broadcast address or none, and the kernel decides which one is secondary. */
+function compareLists({
+  addresses,
+  routes,
+  foundAddresses,
+  foundRoutes,
+}: Comparison): readonly FactDifference[] {
+  const plain = (address: Address): Address =>
+    isUsualBroadcast(address) ? { ...address, broadcast: null } : address;
+  return diffLists(
+    { addresses: addresses.map(plain), routes },
+    { addresses: foundAddresses.map(plain), routes: foundRoutes },
+    { kinds: ["route-order"], fields: { address: ["isSecondary"] } },
+  )
+    .flatMap(toFactDifferences)
+    .toSorted((a, b) => Number(a.kind === "unasked") - Number(b.kind === "unasked"));
+}
+
+function toFactDifferences(difference: HostDifference): readonly FactDifference[] {
+  const both = <T>(
+    sides: { before: T | null; after: T | null },
+    textOf: (item: T) => string,
+  ): readonly FactDifference[] => [
+    ...(sides.before === null ? [] : [{ kind: "missing", text: textOf(sides.before) } as const]),
+    ...(sides.after === null ? [] : [{ kind: "unasked", text: textOf(sides.after) } as const]),
+  ];
+  if (difference.kind === "address") return both(difference, addressText);
+  if (difference.kind === "route") return both(difference, routeText);
+  return [{ kind: "unasked", text: describeHostDifference(difference) }];
 }
 
 /** What the edits remove no longer has to stay. */

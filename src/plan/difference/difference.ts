@@ -1,33 +1,21 @@
-import { formatPrefix, prefix } from "#ip/index.js";
 import {
   applyOperation,
+  diffLists,
   type Host,
+  type HostDifference,
+  isSameValue,
   type Link,
-  LOCAL_TABLE,
   linkOf,
   type Operation,
   ownedPart,
-  type Route,
   withOwnedPart,
 } from "#model/index.js";
-import { type Routed, withDifferingRoutes } from "./differing-routes.js";
 import { withMacsOf } from "./known-macs.js";
 import { changeMtus } from "./link-mtus.js";
 import { areOwnersTold, ownerOperations } from "./owner-operations.js";
 import { addPortVlans, removePortVlans } from "./port-vlans.js";
-import {
-  addressIdentity,
-  describeDifference,
-  fdbIdentity,
-  isConfigured,
-  linkIdentity,
-  misplacedRoutes,
-  neighbourIdentity,
-  routeKey,
-  routeSlot,
-  ruleIdentity,
-  staticFdb,
-} from "./sameness.js";
+import { addRoutes, removeRoutes } from "./route-operations.js";
+import { describeDifference, holdsTarget, NOT_PLANNED } from "./sameness.js";
 import { changeSysctls } from "./sysctl-operations.js";
 import { changesOfVrfs } from "./vrf-changes.js";
 
@@ -54,7 +42,7 @@ export function findDifference(before: Host, after: Host): Difference {
   let refusal: string | null = null;
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
     const state = stages.at(-1) ?? before;
-    if (describeDifference(state, after).length === 0) return { kind: "found", operations, stages };
+    if (holdsTarget(state, after)) return { kind: "found", operations, stages };
     const made = goTowards(state, after);
     refusal = made.refusal;
     if (made.operations.length === 0) break;
@@ -130,122 +118,88 @@ function applyInAnyOrder(start: Host, wanted: readonly Operation[]): Made {
   return { operations, stages, refusal: null, waiting: [] };
 }
 
+/** What differs in the lists of two states; routes are compared apart, since the kernel makes some of them. */
+function differences(state: Host, after: Host): readonly HostDifference[] {
+  return diffLists(state, after, { ...NOT_PLANNED, kinds: [...NOT_PLANNED.kinds, "route"] });
+}
+
 function makeOperations(state: Host, after: Host): readonly Operation[] {
+  const coming = differences(state, after);
+  const add = (kind: HostDifference["kind"]): readonly Operation[] =>
+    coming.filter((each) => each.kind === kind).flatMap(addItem);
   return [
     ...changeSysctls(state, after, "loosen"),
     ...changeLinks(state, after),
     ...changeMtus(state, after),
     ...addPortVlans(state, after),
-    ...missing(state.addresses, after.addresses, addressIdentity).map(
-      (address): Operation => ({ kind: "address-add", address }),
-    ),
-    ...missing(staticFdb(state), staticFdb(after), fdbIdentity).map(
-      (entry): Operation => ({ kind: "fdb-append", entry }),
-    ),
-    ...missing(
-      state.neighbours.filter(isConfigured),
-      after.neighbours.filter(isConfigured),
-      neighbourIdentity,
-    ).map((neighbour): Operation => ({ kind: "neighbour-replace", neighbour })),
-    ...addRoutes(...withDifferingRoutes(state, after)),
-    ...missing(state.rules, after.rules, ruleIdentity).map((rule): Operation => ({ kind: "rule-add", rule })),
+    ...add("address"),
+    ...add("fdb"),
+    ...add("neighbour"),
+    ...addRoutes(state, after),
+    ...add("rule"),
     ...(after.etcdPeer === undefined || after.etcdPeer === state.etcdPeer
       ? []
       : [{ kind: "etcd-peer", ip: after.etcdPeer } as const]),
   ];
 }
 
+function addItem(difference: HostDifference): readonly Operation[] {
+  if (!("fields" in difference) || difference.after === null) return [];
+  switch (difference.kind) {
+    case "address":
+      return [{ kind: "address-add", address: difference.after }];
+    case "fdb":
+      return [{ kind: "fdb-append", entry: difference.after }];
+    case "neighbour":
+      return [{ kind: "neighbour-replace", neighbour: difference.after }];
+    case "rule":
+      return [{ kind: "rule-add", rule: difference.after }];
+    default:
+      return [];
+  }
+}
+
+function removeItem(difference: HostDifference): readonly Operation[] {
+  if (!("fields" in difference) || difference.before === null) return [];
+  switch (difference.kind) {
+    case "address": {
+      const { link, ip, length, peer } = difference.before;
+      return [{ kind: "address-delete", link, ip, length, peer }];
+    }
+    case "fdb":
+      return [{ kind: "fdb-delete", entry: difference.before }];
+    case "neighbour": {
+      const { link, ip, isProxy } = difference.before;
+      return difference.after === null ? [{ kind: "neighbour-delete", link, ip, isProxy }] : [];
+    }
+    case "rule":
+      return [{ kind: "rule-delete", rule: difference.before }];
+    default:
+      return [];
+  }
+}
+
 function breakOperations(state: Host, after: Host, making: readonly Operation[]): readonly Operation[] {
-  const [held, wanted] = withDifferingRoutes(state, after);
-  const replaced = new Set(
-    making.flatMap((made) => (made.kind === "route-replace" ? [routeSlot(made.route)] : [])),
-  );
+  const going = differences(state, after);
+  const remove = (kind: HostDifference["kind"]): readonly Operation[] =>
+    going.filter((each) => each.kind === kind).flatMap(removeItem);
   return [
-    ...missing(after.rules, state.rules, ruleIdentity).map(
-      (rule): Operation => ({ kind: "rule-delete", rule }),
-    ),
-    ...missing(wanted.routes, settableRoutes(held, wanted), routeKey)
-      .filter((route) => !replaced.has(routeSlot(route)) && hasOneHop(route))
-      .map(deleteRoute),
-    ...misplacedRoutes(state, after).flatMap((route) => [
-      deleteRoute(route),
-      { kind: "route-append", route } as const,
-    ]),
-    ...missing(after.addresses, state.addresses, addressIdentity).map(
-      ({ link, ip, length, peer }): Operation => ({ kind: "address-delete", link, ip, length, peer }),
-    ),
-    ...removeNeighbours(state, after),
-    ...missing(staticFdb(after), staticFdb(state), fdbIdentity).map(
-      (entry): Operation => ({ kind: "fdb-delete", entry }),
-    ),
+    ...remove("rule"),
+    ...removeRoutes(state, after, making),
+    ...remove("address"),
+    ...remove("neighbour"),
+    ...remove("fdb"),
     ...removePortVlans(state, after),
     ...removeLinks(state, after),
     ...changeSysctls(state, after, "tighten"),
   ];
 }
 
-/**
- * Routes that only a command of their own can bring or take: also the connected ones of addresses that are on both sides or have
- * `noprefixroute`, and those with a gateway. The kernel never makes the latter two, whoever wrote its name on them (NetworkManager and ifupdown2 do).
- */
-function settableRoutes(host: Routed, other: Routed): readonly Route[] {
-  if (host.routes.length === 0) return [];
-  const others = new Set(other.addresses.map(addressIdentity));
-  const networks = new Set(
-    host.addresses
-      .filter((address) => address.hasNoPrefixRoute || others.has(addressIdentity(address)))
-      .map(({ link, ip, peer, length }) => `${link} ${formatPrefix(prefix(peer ?? ip, length))}`),
-  );
-  return host.routes.filter(
-    (route) =>
-      route.protocol !== "kernel" ||
-      route.gateway !== null ||
-      (route.table !== LOCAL_TABLE && networks.has(`${route.link} ${formatPrefix(route.destination)}`)),
-  );
-}
-
-/** Device routes first, so that a gateway behind one is on-link when its own route comes. */
-function addRoutes(state: Routed, after: Routed): readonly Operation[] {
-  const wanted = missing(state.routes, settableRoutes(after, state), routeKey).filter(hasOneHop);
-  const keep = new Set(after.routes.map(routeKey));
-  const taken = new Set(
-    state.routes.filter((route) => !keep.has(routeKey(route))).map((route) => routeSlot(route)),
-  );
-  const held = new Set(state.routes.filter((route) => keep.has(routeKey(route))).map(routeSlot));
-  const direct = wanted.filter((route) => route.gateway === null);
-  const others = wanted.filter((route) => route.gateway !== null);
-  return [...direct, ...others].map((route): Operation => {
-    const slot = routeSlot(route);
-    const isBehind = held.has(slot);
-    held.add(slot);
-    if (isBehind) return { kind: "route-append", route };
-    return taken.has(slot) ? { kind: "route-replace", route } : { kind: "route-add", route };
-  });
-}
-
-/** No command is written for a route with several next hops: where it is to change, there is no plan. */
-function hasOneHop({ nextHops }: Route): boolean {
-  return nextHops === undefined;
-}
-
-function deleteRoute(route: Route): Operation {
-  const { table, destination, type, gateway, link, metric, scope } = route;
-  return { kind: "route-delete", route: { table, destination, type, gateway, link, metric, scope } };
-}
-
-function removeNeighbours(state: Host, after: Host): readonly Operation[] {
-  const place = ({ link, ip, isProxy }: Host["neighbours"][number]): string => `${link} ${ip} ${isProxy}`;
-  const kept = new Set(after.neighbours.filter(isConfigured).map(place));
-  return state.neighbours
-    .filter((entry) => isConfigured(entry) && !kept.has(place(entry)))
-    .map(({ link, ip, isProxy }): Operation => ({ kind: "neighbour-delete", link, ip, isProxy }));
-}
-
 function changeLinks(state: Host, after: Host): readonly Operation[] {
   return after.links.flatMap((link): readonly Operation[] => {
     const old = linkOf(state, link.name);
     if (old === null) return addLink(link);
-    if (old === link || linkIdentity(old) === linkIdentity(link) || isOtherType(old, link)) return [];
+    if (old === link || isOtherType(old, link)) return [];
     return [
       ...(old.mac !== link.mac && link.mac !== null
         ? [{ kind: "link-mac", link: link.name, mac: link.mac } as const]
@@ -266,7 +220,7 @@ function addLink(link: Link): readonly Operation[] {
 
 /** A VLAN's tag and a tunnel's ends are given when the link is made: it has to go, and comes back in the next round. */
 function isOtherType(old: Link, link: Link): boolean {
-  return old.type !== link.type && JSON.stringify(old.type) !== JSON.stringify(link.type);
+  return !isSameValue(old.type, link.type);
 }
 
 function removeLinks(state: Host, after: Host): readonly Operation[] {
@@ -275,10 +229,4 @@ function removeLinks(state: Host, after: Host): readonly Operation[] {
     if (wanted === null || isOtherType(link, wanted)) return [{ kind: "link-delete", link: link.name }];
     return link.isUp && !wanted.isUp ? [{ kind: "link-down", link: link.name }] : [];
   });
-}
-
-function missing<T>(have: readonly T[], want: readonly T[], identity: (item: T) => string): readonly T[] {
-  if (have === want || want.length === 0) return [];
-  const known = new Set(have.map(identity));
-  return want.filter((item) => !known.has(identity(item)));
 }

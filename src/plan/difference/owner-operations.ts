@@ -2,15 +2,17 @@ import {
   type Address,
   applyOperation,
   type Host,
+  isSameNode,
   type NodeMove,
   type Operation,
   type OwnedPart,
   ownedPart,
   type Route,
+  routeKey,
 } from "#model/index.js";
-import { describePart, isSameNode, routeKey } from "./sameness.js";
+import { isSamePart } from "./sameness.js";
 import { settingsOperations } from "./settings-operations.js";
-import { keepSecondaries } from "./sysctl-value.js";
+import { keepSecondaries } from "./sysctl-operations.js";
 
 type Announced = NonNullable<NonNullable<Host["owners"]>["announced"]>;
 
@@ -29,7 +31,7 @@ export function ownerOperations(host: Host, after: Host): readonly Operation[] {
   if (restarts !== null) return restarts;
   const [held, expected] = [ownedPart(host), ownedPart(after)];
   const have = { ...held, routes: withLeaseOf(held.routes, expected.routes) };
-  const lease = describePart(host.id, held, have).length === 0 ? [] : [renewLease(host, have)];
+  const lease = isSamePart(host, held, have) ? [] : [renewLease(host, have)];
   return [...lease, ...podNetworkOperations(host, after, { have, expected })];
 }
 
@@ -51,7 +53,7 @@ function podNetworkOperations(
 ): readonly Operation[] {
   const announced = after.owners?.announced ?? null;
   const isTold = isSameAnnounced(host, after) && isSameNode(host, after);
-  if (isTold && describePart(host.id, have, expected).length === 0) return [];
+  if (isTold && isSamePart(host, have, expected)) return [];
   const ends = ({ links, addresses }: OwnedPart): OwnedPart => ({
     links,
     addresses,
@@ -60,7 +62,7 @@ function podNetworkOperations(
     neighbours: [],
     fdb: [],
   });
-  const isRestart = !isTold || describePart(host.id, ends(have), ends(expected)).length > 0;
+  const isRestart = !isTold || !isSamePart(host, ends(have), ends(expected));
   const acts = {
     kind: "owner-acts",
     service: after.owners?.service ?? null,

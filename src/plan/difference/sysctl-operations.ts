@@ -1,5 +1,12 @@
-import type { Host, Operation } from "#model/index.js";
-import { sysctlKeys, sysctlValue } from "./sysctl-value.js";
+import {
+  type Host,
+  type LinkName,
+  linkSysctl,
+  type Operation,
+  readSysctl,
+  sysctlKeys,
+  sysctlValue,
+} from "#model/index.js";
 
 /** Sysctls whose larger value drops or refuses more: they are raised last and lowered first. */
 const RESTRICTIVE = /\.(?:rp_filter|arp_ignore|arp_announce|arp_filter)$/;
@@ -17,4 +24,11 @@ export function changeSysctls(state: Host, after: Host, when: "loosen" | "tighte
 /** Of the values of `rp_filter` 1 is the strict one and 2 the loose one; Documentation/networking/ip-sysctl.rst. */
 function strictness(key: string, value: number): number {
   return key.endsWith(".rp_filter") && value > 0 ? 3 - value : value;
+}
+
+/** What has the secondary addresses of a link outlive its primary one; nothing where they do already. */
+export function keepSecondaries({ sysctls }: Host, link: LinkName): readonly Operation[] {
+  const name = "promote_secondaries";
+  if (readSysctl(sysctls, `conf.all.${name}`) !== 0 || linkSysctl(sysctls, link, name) !== 0) return [];
+  return [{ kind: "sysctl", key: `conf.${link.replaceAll(".", "/")}.${name}`, value: 1 }];
 }

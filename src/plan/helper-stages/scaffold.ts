@@ -1,7 +1,7 @@
 import { applyOperation, type Host, type HostId, type Operation } from "#model/index.js";
 import { findDifference } from "../difference/difference.js";
 import { findWay } from "../difference/etcd-operations.js";
-import { describeDifference } from "../difference/sameness.js";
+import { holdsTarget } from "../difference/sameness.js";
 import type { HelperProposal, PlacedHelper } from "../phases/helper-stage.js";
 import type { HostChange } from "../phases/plan.js";
 
@@ -76,7 +76,7 @@ function holdAll(after: Host, helpers: readonly HelperProposal[]): readonly Host
   for (const { make } of helpers) {
     const last = held.at(-1) ?? after;
     const next = applyAll(last, make)?.at(-1);
-    if (next === undefined || describeDifference(last, next).length === 0) return null;
+    if (next === undefined || holdsTarget(last, next)) return null;
     held.push(next);
   }
   return held;
@@ -93,7 +93,7 @@ function differenceInOrder(
   const operations = sortBy(difference.operations, order);
   if (operations === null) return difference;
   const stages = applyAll(from, operations);
-  if (stages === null || describeDifference(stages.at(-1) ?? from, to).length > 0) return null;
+  if (stages === null || !holdsTarget(stages.at(-1) ?? from, to)) return null;
   return { operations, stages: [from, ...stages] };
 }
 

@@ -1,5 +1,5 @@
 import { applyOperation, cached, isRestart, type Operation } from "#model/index.js";
-import { describeDifference } from "../difference/sameness.js";
+import { holdsTarget } from "../difference/sameness.js";
 import type { HostChange } from "../phases/plan.js";
 
 const ARRANGED = new WeakMap<HostChange, HostChange>();
@@ -54,6 +54,6 @@ function carryOut(change: HostChange, operations: readonly Operation[]): HostCha
   const last = stages.at(-1) ?? first;
   const order = ({ addresses }: typeof last): string =>
     addresses.map(({ link, ip }) => `${link} ${ip}`).join();
-  const isSame = order(last) === order(end) && describeDifference(last, end).length === 0;
+  const isSame = order(last) === order(end) && holdsTarget(last, end);
   return isSame ? { ...change, operations, stages } : null;
 }

@@ -1,6 +1,5 @@
 import type { Network } from "#derive/index.js";
-import { type HostId, type Route, routeText } from "#model/index.js";
-import { routeKey, routeSlot } from "#plan/index.js";
+import { type HostId, type Route, routeKey, routeSlot, routeText } from "#model/index.js";
 import type { Caveat } from "#plan-file/index.js";
 import { caveat } from "./messages.js";
 

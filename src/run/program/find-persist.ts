@@ -9,7 +9,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
-import { describeDifference, type HostChange } from "#plan/index.js";
+import { type HostChange, holdsTarget } from "#plan/index.js";
 import type { PersistItem, RunPolicy } from "#rollout/index.js";
 import { touchesNodes } from "./cluster-turns.js";
 import { isOfPerson } from "./handwork.js";
@@ -103,7 +103,7 @@ export function findUnbuilt(ready: ReadyPlan, systems: ReadonlyMap<string, strin
 
 function changesForGood(stages: readonly Host[]): boolean {
   const [first, last] = [stages[0], stages.at(-1)];
-  return first !== undefined && last !== undefined && describeDifference(first, last).length > 0;
+  return first !== undefined && last !== undefined && !holdsTarget(first, last);
 }
 
 /** An agent has flannel's back end from the servers, and a person writes the files of a holder. */

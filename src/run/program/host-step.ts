@@ -8,7 +8,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
-import { describeDifference, type HostChange, type Step } from "#plan/index.js";
+import { type HostChange, holdsTarget, type Step } from "#plan/index.js";
 import { revertOperations } from "#planning/index.js";
 import type { HostStep, PersistItem } from "#rollout/index.js";
 import { nodeCommands, settingsCommands, splitStartMtus } from "./cluster-commands.js";
@@ -62,7 +62,7 @@ export function buildHostStep(ready: ReadyPlan, placed: PlacedStep): Result<Host
 export function lacksWayBack({ fromStage, toStage }: Step, { stages, operations }: HostChange): boolean {
   if (revertOperations(stages.slice(fromStage, toStage + 1)).length > 0) return false;
   const [first, last] = [stages[fromStage], stages[toStage]];
-  const isLost = first !== undefined && last !== undefined && describeDifference(last, first).length > 0;
+  const isLost = first !== undefined && last !== undefined && !holdsTarget(last, first);
   const there = operations.slice(fromStage, toStage);
   return isLost && there.some((each) => isRestart(each) || kernelCommands(each).length > 0);
 }

@@ -1,12 +1,7 @@
-import {
-  type Host,
-  type LinkName,
-  linkName,
-  linkSysctl,
-  type Operation,
-  ownedPart,
-  readSysctl,
-} from "#model/index.js";
+import type { Host } from "../host.js";
+import { type LinkName, linkName } from "../identifiers.js";
+import { ownedPart } from "../owners/owned-part.js";
+import { linkSysctl, readSysctl } from "../sysctl.js";
 
 /** Keys of one link: `conf.LINK.KEY`, dots of the link's name as slashes. */
 const LINK_KEY = /^conf\.(.+)\.([a-z0-9_]+)$/;
@@ -41,11 +36,4 @@ export function sysctlKeys(host: Host, after: Host): readonly string[] {
     const link = linkOfSysctl(key);
     return link === null || links.has(link);
   });
-}
-
-/** What has the secondary addresses of a link outlive its primary one; nothing where they do already. */
-export function keepSecondaries({ sysctls }: Host, link: LinkName): readonly Operation[] {
-  const name = "promote_secondaries";
-  if (readSysctl(sysctls, `conf.all.${name}`) !== 0 || linkSysctl(sysctls, link, name) !== 0) return [];
-  return [{ kind: "sysctl", key: `conf.${link.replaceAll(".", "/")}.${name}`, value: 1 }];
 }

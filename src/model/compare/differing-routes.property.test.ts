@@ -1,10 +1,13 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { ipv4, prefix } from "#ip/index.js";
-import { compareRoutes, linkName, operation, type Route } from "#model/index.js";
 import { runs } from "../../../test/property-runs.js";
+import type { Route } from "../host.js";
+import { linkName } from "../identifiers.js";
+import { operation } from "../operation.js";
+import { compareRoutes } from "../route-order.js";
 import { differingRoutes } from "./differing-routes.js";
-import { routeKey, routeSlot } from "./sameness.js";
+import { routeKey, routeSlot } from "./keys.js";
 
 const few = fc.integer({ min: 0, max: 1 });
 const route = fc.tuple(few, few, few, few, few).map(([network, metric, gateway, link, hop]): Route => {

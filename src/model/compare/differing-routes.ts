@@ -1,4 +1,8 @@
-import { compareRoutes, type Host, type NextHop, type Route } from "#model/index.js";
+import { LOCAL_TABLE, type Route } from "../host.js";
+import { groupBy } from "../maps.js";
+import { compareRoutes } from "../route-order.js";
+import { routeKey, routeSlot } from "./keys.js";
+import { hasSameFields } from "./same-value.js";
 
 /**
  * Two lists of routes without the slots (table, prefix and metric) in which both hold the same routes in the same order: what is said of
@@ -7,6 +11,7 @@ import { compareRoutes, type Host, type NextHop, type Route } from "#model/index
 export function differingRoutes(
   have: readonly Route[],
   want: readonly Route[],
+  ignored?: ReadonlySet<string>,
 ): readonly [readonly Route[], readonly Route[]] {
   if (have === want) return [[], []];
   if (!isOrdered(have) || !isOrdered(want)) return [have, want];
@@ -17,23 +22,41 @@ export function differingRoutes(
     const other = slotAt(want, to, slot);
     from += own.length;
     to += other.length;
-    if (own.length === other.length && own.every((route, place) => isAlike(route, other[place]))) continue;
+    if (
+      own.length === other.length &&
+      own.every((route, place) => hasSameFields(route, other[place] ?? {}, ignored))
+    )
+      continue;
     for (const route of own) left.push(route);
     for (const route of other) right.push(route);
   }
   return [left, right];
 }
 
-/** What decides which routes a command has to bring or take. */
-export type Routed = Pick<Host, "addresses" | "routes">;
-
-/** The same of two hosts. */
-export function withDifferingRoutes(state: Routed, after: Routed): readonly [Routed, Routed] {
-  const [held, wanted] = differingRoutes(state.routes, after.routes);
-  return [
-    { addresses: state.addresses, routes: held },
-    { addresses: after.addresses, routes: wanted },
-  ];
+/**
+ * Routes that stand behind others of their prefix, table and metric in `want` and before them in `have`: of several the kernel takes the
+ * first. Moved to the end one after the other they are in the order of `want`. The table `local` is the kernel's own business.
+ */
+export function misplacedRoutes(have: readonly Route[], want: readonly Route[]): readonly Route[] {
+  const shared = [
+    ...groupBy(
+      want.filter(({ table }) => table !== LOCAL_TABLE),
+      routeSlot,
+    ),
+  ].filter(([, routes]) => routes.length > 1);
+  if (shared.length === 0) return [];
+  const held = groupBy(have, routeSlot);
+  return shared.flatMap(([slot, routes]) => {
+    const present = (held.get(slot) ?? []).map(routeKey);
+    if (present.length < 2) return [];
+    const wanted = routes.filter((route) => present.includes(routeKey(route)));
+    let inPlace = 0;
+    for (const key of present) {
+      const next = wanted[inPlace];
+      if (next !== undefined && routeKey(next) === key) inPlace += 1;
+    }
+    return wanted.slice(inPlace);
+  });
 }
 
 function isOrdered(routes: readonly Route[]): boolean {
@@ -48,21 +71,4 @@ function slotAt(routes: readonly Route[], start: number, slot: Route): readonly 
   let end = start;
   while (end < routes.length && compareRoutes(routes[end] ?? slot, slot) === 0) end += 1;
   return routes.slice(start, end);
-}
-
-/** Of two routes in one slot: whether `routeKey` is the same. */
-function isAlike(a: Route, b: Route | undefined): boolean {
-  return (
-    a === b ||
-    (a.type === b?.type &&
-      isSameHop(a, b) &&
-      a.scope === b.scope &&
-      a.preferredSource === b.preferredSource &&
-      a.nextHops?.length === b.nextHops?.length &&
-      (a.nextHops?.every((hop, place) => isSameHop(hop, b.nextHops?.[place])) ?? true))
-  );
-}
-
-function isSameHop(a: NextHop, b: NextHop | undefined): boolean {
-  return a.gateway === b?.gateway && a.link === b.link && a.isOnlink === b.isOnlink;
 }

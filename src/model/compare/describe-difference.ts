@@ -1,0 +1,74 @@
+import { formatIPv4, ipv4 } from "#ip/index.js";
+import type { Address, FdbEntry, Neighbour, Rule } from "../host.js";
+import { routeText } from "../route-text.js";
+import { ruleText } from "../rule-text.js";
+import type { ClusterFact, HostDifference, ItemDifference, Listed } from "./host-difference.js";
+
+/** A difference as half a sentence, said of the first state: what it lacks of the second, or has besides. */
+export function describeHostDifference(difference: HostDifference): string {
+  switch (difference.kind) {
+    case "order":
+      return `another order of its ${difference.of} list`;
+    case "route-order":
+      return `out of order route ${routeText(difference.route)}`;
+    case "overlay":
+      return "other entries for the pods of other nodes";
+    case "sysctl":
+      return `missing sysctl ${difference.key}=${difference.after}`;
+    case "cluster":
+      return CLUSTER_FACTS[difference.fact];
+    default:
+      return describeItem(difference);
+  }
+}
+
+/** An address as a command has it, with its link. */
+export function addressText({ ip, length, peer, link }: Address): string {
+  return `${formatIPv4(ip)}/${length} dev ${link}${peer === null ? "" : ` peer ${formatIPv4(peer)}`}`;
+}
+
+const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
+  "etcd-peer": "missing etcd peer address",
+  "etcd-move": "missing step of its etcd member",
+  announced: "flannel announces another address",
+  "node-ip": "missing restart with its other node address",
+  settings: "other settings of its service",
+};
+
+const NAMES: { readonly [Kind in keyof Listed]: (item: Listed[Kind]) => string } = {
+  link: ({ name }) => `link ${name}`,
+  address: (address) => `address ${addressText(address)}`,
+  route: (route) =>
+    `route ${routeText(route)}${route.nextHops === undefined ? "" : ` with ${route.nextHops.length} next hops`}`,
+  rule: (rule: Rule) => `rule ${rule.priority} ${ruleText(rule)}`,
+  neighbour: ({ ip, link, isProxy }: Neighbour) =>
+    `neighbour ${isProxy ? "proxy " : ""}${formatIPv4(ip)} dev ${link}`,
+  fdb: ({ mac, link, remote }: FdbEntry) =>
+    `fdb entry ${mac} dev ${link}${remote === null ? "" : ` dst ${formatIPv4(remote)}`}`,
+};
+
+function describeItem<Kind extends keyof Listed>({
+  kind,
+  before,
+  after,
+  fields,
+}: ItemDifference<Kind>): string {
+  const name = NAMES[kind];
+  if (before === null || after === null)
+    return [
+      ...(after === null ? [] : [`missing ${name(after)}`]),
+      ...(before === null ? [] : [`left-over ${name(before)}`]),
+    ].join();
+  const values = fields.map((field) => `${field} ${show(before, field)} instead of ${show(after, field)}`);
+  return `${name(before)} has ${values.join(", ")}`;
+}
+
+/** Addresses are numbers in the model. */
+const ADDRESS_FIELDS: ReadonlySet<string> = new Set(["broadcast", "local"]);
+
+function show(item: object, field: string): string {
+  const readable = (name: string, value: unknown): unknown =>
+    ADDRESS_FIELDS.has(name) && typeof value === "number" ? formatIPv4(ipv4(value)) : value;
+  const value = readable(field, Reflect.get(item, field) ?? "none");
+  return typeof value === "object" ? JSON.stringify(value, readable) : String(value);
+}

@@ -1,0 +1,153 @@
+import { areOverlaysAlike } from "../flannel/alike.js";
+import { writeOutPart } from "../flannel/write-out.js";
+import type { FdbEntry, Host, Neighbour, OwnedPart } from "../host.js";
+import { areSettingsSame } from "../start-settings.js";
+import { diffList, type Sides } from "./diff-list.js";
+import { differingRoutes, misplacedRoutes } from "./differing-routes.js";
+import {
+  type ClusterFact,
+  counts,
+  type HostDifference,
+  type Ignored,
+  type Listed,
+} from "./host-difference.js";
+import { isSameValue } from "./same-value.js";
+import { sysctlKeys, sysctlValue } from "./sysctl-value.js";
+
+/** The lists of a host, or some of them; a list that is left out is empty. */
+export type HostLists = Partial<OwnedPart>;
+
+/**
+ * The one comparison of two states of a host. Every field of every link, address, route, rule and entry counts, except where it was written
+ * and what the caller ignores. What its peers announce a host follows by itself: that is no difference.
+ */
+export function diffHosts(before: Host, after: Host, ignored: Ignored = {}): readonly HostDifference[] {
+  return [...eachDifference(before, after, ignored)];
+}
+
+/** Whether `diffHosts` is empty. It stops at the first difference. */
+export function areHostsSame(before: Host, after: Host, ignored: Ignored = {}): boolean {
+  return before === after || eachDifference(before, after, ignored).next().done === true;
+}
+
+/** `diffHosts` for the lists alone, without flannel's table. */
+export function diffLists(
+  before: HostLists,
+  after: HostLists,
+  ignored: Ignored = {},
+): readonly HostDifference[] {
+  return [...eachOfLists(before, after, ignored)];
+}
+
+/** Entries that stay until they are removed. */
+function isConfigured(entry: Neighbour): boolean {
+  return entry.isProxy || entry.state === "permanent" || entry.state === "noarp";
+}
+
+/** Entries that were set, not learnt. */
+function staticFdb({ fdb = [] }: Pick<HostLists, "fdb">): readonly FdbEntry[] {
+  return fdb.filter((entry) => entry.remote !== null);
+}
+
+/** Whether both were started with the same node address, as far as it is noted. */
+export function isSameNode({ owners: one }: Host, { owners: other }: Host): boolean {
+  return one?.nodeIp === undefined || other?.nodeIp === undefined || one.nodeIp === other.nodeIp;
+}
+
+function* eachDifference(before: Host, after: Host, ignored: Ignored): Generator<HostDifference> {
+  if (areOverlaysAlike(before.overlay, after.overlay)) yield* eachOfLists(before, after, ignored);
+  else if (mayWriteOutAlike(before, after))
+    yield* eachOfLists(writeOutPart(before.id, before), writeOutPart(before.id, after), ignored);
+  else {
+    yield* eachOfLists(before, after, ignored);
+    if (counts("overlay", ignored)) yield { kind: "overlay" };
+  }
+  if (counts("sysctl", ignored)) yield* eachSysctl(before, after, ignored);
+  if (counts("cluster", ignored))
+    for (const fact of differingClusterFacts(before, after)) yield { kind: "cluster", fact };
+}
+
+/** Writing a table out costs an entry for each node, so it is done only where the result can be the same. */
+function mayWriteOutAlike(one: OwnedPart, other: OwnedPart): boolean {
+  const count = ({ routes, overlay }: OwnedPart): number =>
+    routes.length + (overlay === undefined ? 0 : overlay.table.nodes.length - 1 - overlay.apart.length);
+  const areApart =
+    one.overlay !== undefined && other.overlay !== undefined && one.overlay.link !== other.overlay.link;
+  return !areApart && count(one) === count(other);
+}
+
+function* eachOfLists(before: HostLists, after: HostLists, ignored: Ignored): Generator<HostDifference> {
+  const both = <T>(listOf: (host: HostLists) => readonly T[] | undefined): Sides<T> => [
+    listOf(before) ?? [],
+    listOf(after) ?? [],
+  ];
+  const { learnt = false } = ignored;
+  yield* diffList(
+    "link",
+    both(({ links }) => links),
+    ignored,
+  );
+  yield* diffList(
+    "address",
+    both(({ addresses }) => addresses),
+    ignored,
+  );
+  yield* diffRoutes(
+    both(({ routes }) => routes),
+    ignored,
+  );
+  yield* diffList(
+    "rule",
+    both(({ rules }) => rules),
+    ignored,
+  );
+  yield* diffList(
+    "neighbour",
+    both(({ neighbours }) => (learnt ? neighbours?.filter(isConfigured) : neighbours)),
+    ignored,
+  );
+  yield* diffList(
+    "fdb",
+    both((host) => (learnt ? staticFdb(host) : host.fdb)),
+    ignored,
+  );
+}
+
+function diffRoutes([before, after]: Sides<Listed["route"]>, ignored: Ignored): readonly HostDifference[] {
+  if (!counts("route", ignored)) return [];
+  const sides = differingRoutes(before, after, new Set(ignored.fields?.route));
+  const misplaced = counts("route-order", ignored) ? misplacedRoutes(...sides) : [];
+  return [
+    ...diffList("route", sides, ignored).filter(({ kind }) => kind !== "order" || misplaced.length === 0),
+    ...misplaced.map((route) => ({ kind: "route-order", route }) as const),
+  ];
+}
+
+function* eachSysctl(old: Host, next: Host, { foreignSysctls }: Ignored): Generator<HostDifference> {
+  if (old.sysctls === next.sysctls) return;
+  const keys = foreignSysctls
+    ? sysctlKeys(old, next)
+    : new Set([...next.sysctls.keys(), ...old.sysctls.keys()]);
+  for (const key of keys) {
+    const [before, after] = [sysctlValue(old, key), sysctlValue(next, key)];
+    if (before !== after) yield { kind: "sysctl", key, before, after };
+  }
+}
+
+/** Live state says nothing of some of them: those count only where both sides have them. */
+function differingClusterFacts(before: Host, after: Host): readonly ClusterFact[] {
+  const [old, next] = [before.owners, after.owners];
+  const facts: readonly (readonly [ClusterFact, boolean])[] = [
+    ["etcd-peer", after.etcdPeer === undefined || after.etcdPeer === before.etcdPeer],
+    ["etcd-move", before.etcdMove?.isListed === after.etcdMove?.isListed],
+    ["announced", old === undefined || next === undefined || isSameValue(old.announced, next.announced)],
+    ["node-ip", isSameNode(before, after)],
+    [
+      "settings",
+      old?.settings === undefined ||
+        next?.settings === undefined ||
+        areSettingsSame(old.settings, next.settings),
+    ],
+  ];
+  return facts.flatMap(([fact, isSame]) => (isSame ? [] : [fact]));
+}

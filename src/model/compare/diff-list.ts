@@ -1,0 +1,79 @@
+import type { Link } from "../host.js";
+import { groupBy } from "../maps.js";
+import { counts, type Ignored, type ItemDifference, type Listed } from "./host-difference.js";
+import { addressKey, routeSlot } from "./keys.js";
+import { differingFields, hasSameFields, isSameValue } from "./same-value.js";
+
+/** One list of a host in two states. */
+export type Sides<T> = readonly [before: readonly T[], after: readonly T[]];
+
+/** What comes or differs, in the order of `after`, then what goes. The order counts only where nothing else differs. */
+export function diffList<Kind extends keyof Listed>(
+  kind: Kind,
+  [before, after]: Sides<Listed[Kind]>,
+  ignored: Ignored,
+): readonly (ItemDifference<Kind> | { readonly kind: "order"; readonly of: Kind })[] {
+  if (before === after || !counts(kind, ignored)) return [];
+  const skipped = new Set<string>(ignored.fields?.[kind]);
+  const isInPlace = (item: object, index: number): boolean =>
+    hasSameFields(item, after[index] ?? {}, skipped);
+  if (before.length === after.length && before.every(isInPlace)) return [];
+  const found = diffItems(kind, [before, after], skipped);
+  if (found.length > 0 || !counts("order", ignored)) return found;
+  return isSameValue(before.map(KEYS[kind]), after.map(KEYS[kind])) ? [] : [{ kind: "order", of: kind }];
+}
+
+/** Two items with one key are one thing in two states. */
+const KEYS: { readonly [Kind in keyof Listed]: (item: Listed[Kind]) => string } = {
+  link: ({ name }) => name,
+  address: addressKey,
+  route: (route) => `${routeSlot(route)} ${route.type} ${route.gateway} ${route.link}`,
+  rule: (rule) => JSON.stringify(rule),
+  neighbour: ({ link, ip, isProxy }) => `${link} ${ip} ${isProxy}`,
+  fdb: ({ link, mac, remote, master, vlan }) => `${link} ${mac} ${remote} ${master} ${vlan}`,
+};
+
+/** The lists are sets: an item that stands twice counts once. */
+function diffItems<Kind extends keyof Listed>(
+  kind: Kind,
+  [before, after]: Sides<Listed[Kind]>,
+  skipped: ReadonlySet<string>,
+): readonly ItemDifference<Kind>[] {
+  const keyOf = KEYS[kind];
+  const unmatched = (
+    items: readonly Listed[Kind][],
+    others: readonly Listed[Kind][],
+  ): readonly Listed[Kind][] => {
+    const byKey = groupBy(others, keyOf);
+    return items.filter(
+      (item) => !byKey.get(keyOf(item))?.some((one) => fieldsOf(item, one, skipped).length === 0),
+    );
+  };
+  const going = new Set(unmatched(before, after));
+  const candidates = groupBy([...going], keyOf);
+  const coming = unmatched(after, before).map((item): ItemDifference<Kind> => {
+    const old = candidates.get(keyOf(item))?.find((one) => going.has(one));
+    if (old === undefined) return { kind, before: null, after: item, fields: [] };
+    going.delete(old);
+    return { kind, before: old, after: item, fields: fieldsOf(old, item, skipped) };
+  });
+  return [...coming, ...[...going].map((item) => ({ kind, before: item, after: null, fields: [] }))];
+}
+
+function fieldsOf(
+  before: Listed[keyof Listed],
+  after: Listed[keyof Listed],
+  skipped: ReadonlySet<string>,
+): readonly string[] {
+  if (hasSameFields(before, after, skipped)) return [];
+  if (!("bridgeVlans" in before && "bridgeVlans" in after)) return differingFields(before, after, skipped);
+  return differingFields(withSortedVlans(before), withSortedVlans(after), skipped);
+}
+
+/** The VLANs of a port are a set. */
+function withSortedVlans(link: Link): Link {
+  if (link.bridgeVlans === undefined) return link;
+  const sorted = (ids: readonly number[]): readonly number[] => ids.toSorted((a, b) => a - b);
+  const { pvid, untagged, tagged } = link.bridgeVlans;
+  return { ...link, bridgeVlans: { pvid, untagged: sorted(untagged), tagged: sorted(tagged) } };
+}
