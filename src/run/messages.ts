@@ -4,6 +4,7 @@ import type { JournalProblem, PreflightCheck, RunOutcome } from "#rollout/index.
 import type { Misfit } from "./live-fit.js";
 import { list, MAX_LINES, MAX_NAMED, NOTHING_CHANGED } from "./program/messages.js";
 import type { LockAnswer } from "./store/file-lock.js";
+import type { RunFolder } from "./store/run-folder.js";
 
 type TakenLock = Extract<LockAnswer, { readonly kind: "taken" }>;
 
@@ -179,6 +180,15 @@ export const say = {
       where: stateFolder,
       hint: "Begin one with `pointsman apply PLAN`, or name the folder where runs are kept with `--state DIR`.",
     }),
+  noRunOfFleet: (fleet: string, file: string, others: readonly RunFolder[]): Failure =>
+    failure("usage", `Fleet \`${fleet}\` has no run. Nothing was changed.`, {
+      where: file,
+      hint: `To use a run of another fleet, name it. ${lastRuns(others)}`,
+    }),
+  unreadFleet: (cause: Failure, runs: readonly RunFolder[]): Failure => ({
+    ...cause,
+    hint: `The fleet file tells which run is meant, so fix it or name the run.${runs.length === 0 ? "" : ` ${lastRuns(runs)}`}`,
+  }),
   unknownRun: (run: string, known: readonly string[]): Failure =>
     failure("usage", `Expected a run of the state folder, found \`${run}\`.`, {
       hint: `The last ones are ${list(known.slice(-MAX_RUNS).reverse())}.`,
@@ -213,3 +223,10 @@ export const say = {
       { hint: `\`pointsman status ${run}\` shows its progress, \`pointsman abort ${run}\` takes it back.` },
     ),
 };
+
+function lastRuns(runs: readonly RunFolder[]): string {
+  const named = runs
+    .slice(-MAX_RUNS)
+    .map(({ runId, fleet }) => `\`${runId}\`${fleet === "" ? "" : ` (${fleet})`}`);
+  return `The last runs are ${named.reverse().join(", ")}.`;
+}

@@ -77,6 +77,8 @@ export interface RunSelection {
   readonly fleetPath: string | null;
   /** null: the last one that began. */
   readonly run: string | null;
+  /** The fleet file at hand. If neither a fleet nor a run is named, the last run of this fleet is meant. */
+  readonly defaultFleetPath?: string;
 }
 
 /** What `resume` and `rollback` are asked to do. */

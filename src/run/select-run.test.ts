@@ -6,6 +6,7 @@ import type { NewJournalEntry } from "#rollout/index.js";
 import { BEGIN, note } from "../../test/contract/journal-contract.js";
 import { makeScratch } from "../../test/run/incident-plan.js";
 import { readRun, selectRun } from "./select-run.js";
+import { renderStartNote, START_NOTE } from "./start-note.js";
 import { createFileJournal } from "./store/file-journal.js";
 import { takeLock } from "./store/file-lock.js";
 import { isRequested } from "./store/requests.js";
@@ -76,6 +77,76 @@ describe("A run", () => {
     const bare = createRunFolder(stateFolder, { fleet: "home", runId: "bare" }, new Map());
     const read = readRun(bare);
     expect(read.ok ? "" : read.error.message).toBe("Expected the journal of the run, found none.");
+  });
+});
+
+describe("The last run, in a directory with a fleet file,", () => {
+  const LATER = "20261124T031500Z-0001";
+
+  function writeFleet(folder: string, name: string, ssh: string): string {
+    const file = join(folder, `${name}-${ssh}.yaml`);
+    writeFileSync(file, `version: 1\nname: ${name}\nhosts: { a: { role: node, ssh: ${ssh} } }\n`);
+    return file;
+  }
+
+  function begin(stateFolder: string, fleet: string, fleetPath: string, ssh: string): RunFolder {
+    const start = {
+      schemaVersion: 1,
+      fleetPath,
+      reach: null,
+      destinations: { a: ssh },
+      thisMachine: null,
+    } as const;
+    return createRunFolder(
+      stateFolder,
+      { fleet, runId: LATER },
+      new Map([[START_NOTE, renderStartNote(start)]]),
+    );
+  }
+
+  function lastOf(stateFolder: string, defaultFleetPath: string, run: string | null = null): string {
+    const found = selectRun({ stateFolder, fleetPath: null, run, defaultFleetPath });
+    return found.ok ? found.value.runId : `${found.error.kind}: ${found.error.hint}`;
+  }
+
+  it("is that fleet's, though another fleet has a later one", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    begin(stateFolder, "work", writeFleet(stateFolder, "work", "w"), "w");
+    const home = writeFleet(stateFolder, "home", "h");
+    expect(lastOf(stateFolder, home)).toBe(RUN);
+    expect(lastOf(stateFolder, home, LATER)).toBe(LATER);
+  });
+
+  it("is never that of another fleet", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    expect(lastOf(stateFolder, writeFleet(stateFolder, "work", "w"))).toMatch(
+      new RegExp(`^usage: .*${RUN}\` \\(home\\)`),
+    );
+  });
+
+  it("is not that of another fleet with the same name", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    const staging = writeFleet(stateFolder, "home", "staging");
+    begin(stateFolder, "home", staging, "staging");
+    expect(lastOf(stateFolder, writeFleet(stateFolder, "home", "prod"))).toBe(RUN);
+    expect(lastOf(stateFolder, staging)).toBe(LATER);
+  });
+
+  it("is found from another checkout, and after the hosts have moved", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    const moved = writeFleet(stateFolder, "home", "new");
+    begin(stateFolder, "home", moved, "old");
+    expect(lastOf(stateFolder, moved)).toBe(LATER);
+    expect(lastOf(stateFolder, writeFleet(stateFolder, "home", "old"))).toBe(LATER);
+  });
+
+  it("is not guessed if the fleet file is broken; a run that is named is found all the same", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    const broken = join(stateFolder, "pointsman.yaml");
+    writeFileSync(broken, "hosts: [");
+    expect(selectRun({ stateFolder, fleetPath: null, run: null, defaultFleetPath: broken }).ok).toBe(false);
+    expect(lastOf(stateFolder, broken)).toContain(RUN);
+    expect(lastOf(stateFolder, broken, RUN)).toBe(RUN);
   });
 });
 

@@ -1,30 +1,56 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { err, type Failure, ok, type Result } from "#model/index.js";
+import { err, type Failure, type Fleet, ok, type Result } from "#model/index.js";
 import { type JournalEntry, type RunProgram, type RunSummary, statusOf } from "#rollout/index.js";
-import { loadFleet } from "#workspace/index.js";
+import { loadFleet, realPlace } from "#workspace/index.js";
 import { say } from "./messages.js";
 import { JOURNAL } from "./open-journal.js";
 import type { RunSelection } from "./request.js";
+import { readStartNote } from "./start-note.js";
 import { isCode } from "./store/durable-files.js";
 import { readFileJournal } from "./store/file-journal.js";
 import { listRuns, type RunFolder } from "./store/run-folder.js";
 
-/** Finds the run that is meant: by its name, or the last one that began. */
+/** Finds the run that is meant: by its name, or the last one that began for the fleet. */
 export function selectRun(selection: RunSelection): Result<RunFolder, Failure> {
-  const fleet = selection.fleetPath === null ? null : loadFleet(selection.fleetPath);
-  if (fleet !== null && !fleet.ok) return fleet;
-  const runs = listRuns(selection.stateFolder, fleet === null ? null : fleet.value.fleet.name);
+  const { stateFolder, run } = selection;
+  const all = listRuns(stateFolder, null);
+  const file = selection.fleetPath ?? (run === null ? selection.defaultFleetPath : undefined);
+  if (file === undefined) return pickRun(all, selection);
+  const loaded = loadFleet(file);
+  if (!loaded.ok) return selection.fleetPath === null ? err(say.unreadFleet(loaded.error, all)) : loaded;
+  const { fleet } = loaded.value;
+  const named = all.filter((folder) => folder.fleet === fleet.name);
+  if (run !== null || all.length === 0) return pickRun(named, selection);
+  const last = named.findLast((folder) => !isOfNamesake(folder, fleet, file));
+  return last === undefined ? err(say.noRunOfFleet(fleet.name, file, all)) : ok(last);
+}
+
+function pickRun(runs: readonly RunFolder[], { stateFolder, run }: RunSelection): Result<RunFolder, Failure> {
   const last = runs.at(-1);
-  if (last === undefined) return err(say.noRuns(selection.stateFolder));
-  if (selection.run === null) return ok(last);
-  const found = runs.find(({ runId }) => runId === selection.run);
+  if (last === undefined) return err(say.noRuns(stateFolder));
+  if (run === null) return ok(last);
+  const found = runs.find(({ runId }) => runId === run);
   if (found !== undefined) return ok(found);
   return err(
     say.unknownRun(
-      selection.run,
+      run,
       runs.map(({ runId }) => runId),
     ),
   );
+}
+
+/**
+ * `init` names a fleet after its directory, so `prod/k8s` and `staging/k8s` share a name. A run is that of the other one if it began with
+ * another fleet file that is still there, and connected to none of this fleet's hosts.
+ */
+function isOfNamesake(folder: RunFolder, fleet: Fleet, file: string): boolean {
+  const note = readStartNote(folder);
+  const other = note?.fleetPath ?? null;
+  if (note === null || other === null || !existsSync(other) || realPlace(other) === realPlace(file))
+    return false;
+  const destinations = new Map(Object.entries(note.destinations));
+  return !fleet.hosts.some(({ id, ssh }) => (destinations.get(id) ?? null) === ssh);
 }
 
 /** A run by its journal. */

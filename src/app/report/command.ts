@@ -9,6 +9,7 @@ import {
   stateFolder,
   usageFailure,
 } from "#terminal/index.js";
+import { findWorkingState } from "#workspace/index.js";
 import { type ReportRequest, report } from "./report.js";
 
 interface ReportOptions
@@ -31,7 +32,7 @@ export function registerReport(program: Command, context: CommandContext): void 
     );
   addSourceOptions(command)
     .option("--plan <file>", "a plan file")
-    .option("--run [run]", "a run, by its name or its folder (default: the last one)")
+    .option("--run [run]", "a run, by its name or its folder (default: the fleet's last one)")
     .option("--state <dir>", "where runs are kept (default: as for `apply`)")
     .option("--diagnosis <file>", "what `diagnose --json` printed")
     .option("--watch <file>", "the events of a watch")
@@ -58,7 +59,18 @@ export function registerReport(program: Command, context: CommandContext): void 
 }
 
 async function runReport(options: ReportOptions, context: CommandContext): Promise<void> {
-  const { snapshot, fleet, tree, run, state, redact, format, output = [], nix: _, ...files } = options;
+  const {
+    snapshot,
+    fleet,
+    tree,
+    run,
+    state: _state,
+    redact,
+    format,
+    output = [],
+    nix: _,
+    ...files
+  } = options;
   const inputs = [fleet, files.plan, files.diagnosis, files.watch, files.notes].flatMap((path) =>
     path === undefined ? [] : [resolve(path)],
   );
@@ -75,12 +87,7 @@ async function runReport(options: ReportOptions, context: CommandContext): Promi
     report({
       ...files,
       ...(hasNetwork && { network: readSource(options, context) }),
-      ...(run !== undefined && {
-        run: {
-          name: run === true ? null : run,
-          stateFolder: stateFolder(state === undefined ? {} : { state }),
-        },
-      }),
+      ...(run !== undefined && { run: nameRun(run, options) }),
       redacts: redact !== undefined,
       hides: typeof redact === "string" ? redact.split(",").map((word) => word.trim()) : [],
     }),
@@ -98,3 +105,12 @@ Examples:
   pointsman report --run -o change.html
   pointsman report --diagnosis diagnosis.json --watch events.ndjson --run --notes notes.md -o outage.html
   pointsman report --diagnosis diagnosis.json --redact`;
+
+function nameRun(run: string | true, options: ReportOptions): NonNullable<ReportRequest["run"]> {
+  const fleet = options.fleet ?? findWorkingState(".").fleet;
+  return {
+    name: run === true ? null : run,
+    stateFolder: stateFolder(options),
+    ...(fleet !== null && { defaultFleetPath: fleet }),
+  };
+}

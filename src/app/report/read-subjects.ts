@@ -28,8 +28,12 @@ export interface ReportSubjects {
   readonly network?: NetworkSource;
   /** A plan file. A run brings its own. */
   readonly plan?: string;
-  /** `name`: of a run in the state folder, its folder or its journal; null: the last one. */
-  readonly run?: { readonly name: string | null; readonly stateFolder: string };
+  /** `name`: of a run in the state folder, its folder or its journal; null: the last one, of the fleet of `defaultFleetPath` if that is given. */
+  readonly run?: {
+    readonly name: string | null;
+    readonly stateFolder: string;
+    readonly defaultFleetPath?: string;
+  };
   /** A file with what `diagnose --json` printed. */
   readonly diagnosis?: string;
   /** A file with the events of a watch, and the time of them that is meant, as `2026-11-23T03:15Z`. */
@@ -112,9 +116,9 @@ function readTime(option: string, text: string | undefined): number | null {
   return time.atMs;
 }
 
-function openRun({ name, stateFolder }: NonNullable<ReportSubjects["run"]>): RecordedRun {
+function openRun({ name, ...where }: NonNullable<ReportSubjects["run"]>): RecordedRun {
   if (name === null || !(name.includes("/") || existsSync(name)))
-    return need(readRun(need(selectRun({ stateFolder, fleetPath: null, run: name }))));
+    return need(readRun(need(selectRun({ ...where, fleetPath: null, run: name }))));
   const path = basename(name) === JOURNAL ? dirname(name) : name;
   need(openFolderTree(path, { wanted: "folder of a run" }));
   need(readSavedFile(join(path, JOURNAL), "journal", MAX_SNAPSHOT_BYTES));

@@ -28,7 +28,7 @@ export interface ContinueOptions extends WatchOptions {
 export function registerResume(program: Command, context: CommandContext): void {
   const command = program
     .command("resume")
-    .argument("[run]", "a run (default: the last one)")
+    .argument("[run]", "a run (default: the fleet's last one)")
     .summary("finish an interrupted run")
     .description(
       "Reads the journal, asks every host for its state, and continues. It finishes a decided phase; it takes an undecided phase back and starts it again. It also works on another machine that has the folder of the run.",
@@ -63,6 +63,7 @@ export async function continueRun(
   const selection = readSelection(run, options);
   const reach = readReach(options);
   const found = await runStatus({ ...selection, reach: null, asksHosts: false });
+  if (!found.ok && found.error.kind === "usage") orFail(found);
   const known = found.ok ? found.value : null;
   if (verb === resume && known !== null && !context.terminal.isInteractive) refusePauses(known);
   const watch = new Watch(

@@ -11,7 +11,7 @@ interface RollbackOptions extends ContinueOptions {
 export function registerRollback(program: Command, context: CommandContext): void {
   const command = program
     .command("rollback")
-    .argument("[run]", "a run (default: the last one)")
+    .argument("[run]", "a run (default: the fleet's last one)")
     .summary("take a run back entirely, whether it ended or was left")
     .description(
       "Takes every phase of the run back, the last one first, with the files that it wrote, and measures that all is as before. Exits with 4 on success, never with 0.",

@@ -23,7 +23,7 @@ interface StatusOptions extends ReachOptions {
 export function registerStatus(program: Command, context: CommandContext): void {
   const command = program
     .command("status")
-    .argument("[run]", "a run (default: the last one)")
+    .argument("[run]", "a run (default: the fleet's last one)")
     .summary("show the state of a run and of its hosts")
     .description(
       "Reads the journal of a run and asks its hosts what they have armed and until when. Changes nothing; a run that goes on is not disturbed.",

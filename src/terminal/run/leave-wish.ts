@@ -20,7 +20,7 @@ export interface Wish {
 
 /** Adds the run, its options and the work of a verb that leaves a wish. Ends with 3 where nobody is there to hear it. */
 export function addWish(command: Command, wish: Wish, context: CommandContext): void {
-  addSelectionOptions(command.argument("[run]", "a run (default: the last one)"))
+  addSelectionOptions(command.argument("[run]", "a run (default: the fleet's last one)"))
     .option("--json", "print one JSON document")
     .action((run: string | undefined, options: WishOptions) => leaveWish(wish, { run, options }, context));
 }

@@ -1,5 +1,6 @@
 import { type Command, Option } from "commander";
 import type { NamedReach, RunSelection } from "#run/index.js";
+import { findWorkingState } from "#workspace/index.js";
 import { usageFailure } from "../command-failure.js";
 import { stateFolder } from "../state-folder.js";
 
@@ -42,7 +43,13 @@ export function readReach({ sshConfig, lab }: ReachOptions): NamedReach | null {
   return sshConfig === undefined ? null : { kind: "ssh", configFile: sshConfig };
 }
 
-/** Which run is meant. */
+/** Which run is meant. Like every command, these take the fleet file of the working directory. */
 export function readSelection(run: string | undefined, options: ReachOptions): RunSelection {
-  return { stateFolder: stateFolder(options), fleetPath: options.fleet ?? null, run: run ?? null };
+  const { fleet: found } = findWorkingState(".");
+  return {
+    stateFolder: stateFolder(options),
+    fleetPath: options.fleet ?? null,
+    run: run ?? null,
+    ...(found !== null && { defaultFleetPath: found }),
+  };
 }
