@@ -31,6 +31,8 @@ const PACKAGE_OF_COMMAND = new Map([
   ["curl", "curl"],
   ["jq", "jq"],
   ["chromium", "chromium"],
+  ["cpio", "cpio"],
+  ["depmod", "kmod"],
 ]);
 
 /**
