@@ -1,5 +1,5 @@
 import type { Mac } from "#ip/index.js";
-import { type Host, type Link, type LinkName, linkOf } from "#model/index.js";
+import { type Host, type Link, type LinkName, linkOf, portsOfLink } from "#model/index.js";
 import type { HostSurvey } from "./survey/host-survey.js";
 
 /** Names that container networks and hypervisors give to the host's end of a guest's link. */
@@ -48,10 +48,11 @@ export function cablesBelow(host: Host, name: LinkName, cables: ReadonlySet<Link
   }
 }
 
-/** The VLAN whose tag a link's frames carry on the cable; 0: none. */
+/** The VLAN whose tag a link's frames carry on the cable, also from a bridge above a VLAN link; 0: none. */
 export function tagOf(host: Host, name: LinkName): number {
   const type = linkOf(host, name)?.type;
-  return type?.kind === "vlan" ? type.id : 0;
+  const types = type?.kind === "bridge" ? portsOfLink(host, name).map((port) => port.type) : [type];
+  return types.find((each) => each?.kind === "vlan")?.id ?? 0;
 }
 
 /** The card's own Ethernet address of each cable, and of each other plain link whose address a copied file names. */

@@ -1,8 +1,9 @@
 import { formatIPv4 } from "#ip/index.js";
-import { DEVICE_LINK } from "./find-segments.js";
+import { groupBy } from "#model/index.js";
 import { compact, type TreeMap } from "./fleet-file/described.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundDevice } from "./found.js";
+import { deviceLinkOf, type GuestTags } from "./guest-tags.js";
 import { shortReason } from "./short-reason.js";
 
 /** The link by which a gateway reaches what is behind it; nothing of it is known. */
@@ -13,19 +14,26 @@ const WAY_OUT = "wan";
  * The length of its network is guessed from its neighbours', once: that theirs has changed says nothing of the device.
  */
 export function describeDevice(
-  { id, mac, addresses, answers, isGateway }: FoundDevice,
-  { known, isMember }: { readonly known: KnownFleet; readonly isMember: boolean },
+  device: FoundDevice,
+  {
+    known,
+    isMember,
+    guests,
+  }: { readonly known: KnownFleet; readonly isMember: boolean; readonly guests: GuestTags },
 ): TreeMap {
+  const { id, mac, addresses, answers, isGateway } = device;
   const stated = known.hosts.find(({ name }) => name === id)?.addresses ?? [];
-  const own = addresses.map(({ ip, length }) => {
+  const textOf = ({ ip, length }: FoundDevice["addresses"][number]): string => {
     const text = formatIPv4(ip);
     return stated.find((address) => address.startsWith(`${text}/`)) ?? `${text}/${length}`;
-  });
+  };
+  const links = [...groupBy(addresses, ({ ip }) => deviceLinkOf(device, ip, guests))];
+  const own = Object.fromEntries(links.map(([link, held]) => [link, held.map(textOf)]));
   return compact({
     role: isMember ? "node" : isGateway ? "router" : "other",
-    macs: mac === null ? undefined : { [DEVICE_LINK]: mac },
+    macs: mac === null ? undefined : Object.fromEntries(links.map(([link]) => [link, mac])),
     device: compact({
-      links: isGateway ? { [DEVICE_LINK]: own, [WAY_OUT]: [] } : { [DEVICE_LINK]: own },
+      links: isGateway ? { ...own, [WAY_OUT]: [] } : own,
       routes: isGateway ? { default: WAY_OUT } : undefined,
       forwards: isGateway,
       answers,

@@ -15,6 +15,7 @@ import {
 } from "./fleet-file/described.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundFleet, FoundHost } from "./found.js";
+import { findGuestTags } from "./guest-tags.js";
 import { findMissedNodes, type MissedNode } from "./missed-nodes.js";
 import { nameGroups } from "./name-groups.js";
 import { platformOf, roleOf } from "./platform.js";
@@ -38,6 +39,7 @@ export function describeFleet(found: FoundFleet, known: KnownFleet, name: string
   const hosts = found.hosts.map(
     (host) => [host.id, describeHost(host, roleOf(host, members.has(host.id), found.hosts), known)] as const,
   );
+  const guests = findGuestTags(found.hosts);
   const missed = findMissedNodes(found.hosts, clusters);
   return {
     tree: compact({
@@ -48,7 +50,7 @@ export function describeFleet(found: FoundFleet, known: KnownFleet, name: string
         ...hosts,
         ...found.devices.map((one) => {
           const isMember = members.has(one.id);
-          return [one.id, describeDevice(one, { known, isMember })] as const;
+          return [one.id, describeDevice(one, { known, isMember, guests })] as const;
         }),
       ]),
       segments: unlessEmpty(mapTrees(segments, describeSegment)),

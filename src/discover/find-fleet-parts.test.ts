@@ -144,6 +144,62 @@ describe("Who hears whom", () => {
   });
 });
 
+describe("A guest whose frames its hypervisor tags", () => {
+  const ROUTER = "02:00:00:00:09:01";
+  const GUEST = "02:00:00:00:01:01";
+  const heard = (address: string, link: string): string =>
+    `${address} lladdr ${ROUTER} dev ${link} nud reachable`;
+  const guest = {
+    links: { eth0: { addresses: ["10.20.0.11/24"] } },
+    neighbours: [heard("10.20.0.1", "eth0")],
+  };
+  const vlan20 = (lower: string) => ({ kind: "vlan", id: 20, lower: linkName(lower) }) as const;
+  const aware: HostSketch = {
+    links: {
+      eno1: { master: "vmbr0", bridgeVlans: { pvid: 1, untagged: [1], tagged: [20] } },
+      tap1: { master: "vmbr0", bridgeVlans: { pvid: 20, untagged: [20], tagged: [] } },
+      vmbr0: { type: { kind: "bridge", isVlanAware: true }, addresses: ["10.0.0.5/24"] },
+    },
+    neighbours: [heard("10.0.0.1", "vmbr0")],
+    fdb: [{ ...learnt(GUEST, "tap1", "vmbr0"), vlan: 20 }],
+  };
+  const apart: HostSketch = {
+    links: {
+      eno1: { addresses: ["10.0.0.5/24"] },
+      "eno1.20": { type: vlan20("eno1"), master: "vmbr0v20" },
+      tap1: { master: "vmbr0v20" },
+      vmbr0v20: { type: { kind: "bridge", isVlanAware: false } },
+    },
+    neighbours: [heard("10.0.0.1", "eno1")],
+    fdb: [learnt(GUEST, "tap1", "vmbr0v20")],
+  };
+
+  it.each([
+    ["a VLAN-aware bridge", aware],
+    ["a bridge for the VLAN", apart],
+  ])("gets a segment and a link of the router apart from the LAN, behind %s", (_, hv) => {
+    const addresses = ["10.0.0.1", "10.20.0.1"].map((one) => ({ ip: ip(one), length: 24 }));
+    const router = { ...device("gw", ROUTER, "10.0.0.1"), addresses };
+    const fleet = { hosts: found({ hv, guest }), devices: [router], operator: null };
+    expect(wiring(fleet.hosts, fleet.devices)).toEqual(["hv eno1, gw lan", "guest eth0, gw vlan20"]);
+    expect(describeFleet(fleet, readKnownFleet({}), "f").tree).toMatchObject({
+      hosts: { gw: { device: { links: { lan: ["10.0.0.1/24"], vlan20: ["10.20.0.1/24"] } } } },
+    });
+  });
+
+  it("is not put on the untagged wire of a router whose VLAN link has the same MAC address", () => {
+    const gw = {
+      links: {
+        eth0: { mac: ROUTER, addresses: ["10.0.0.1/24"] },
+        "eth0.20": { mac: ROUTER, type: vlan20("eth0"), addresses: ["10.20.0.1/24"] },
+      },
+    };
+    const hosts = found({ hv: aware, guest, gw });
+    expect(wiring(hosts)).toEqual(["hv eno1, gw eth0", "guest eth0"]);
+    expect(findSegments({ hosts, devices: [] }).notes).toEqual([]);
+  });
+});
+
 describe("Neighbours", () => {
   const hosts = found({
     a: {

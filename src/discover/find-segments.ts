@@ -1,10 +1,8 @@
-import type { Mac } from "#ip/index.js";
-import { type HostId, type LinkName, linkName, linkOf } from "#model/index.js";
+import type { IPv4, Mac } from "#ip/index.js";
+import { addressesOfLink, type HostId, type LinkName, linkOf } from "#model/index.js";
 import { cablesBelow, cablesOf, tagOf } from "./cables.js";
 import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
-
-/** The name that a device's link gets; nobody knows its own. */
-export const DEVICE_LINK = linkName("lan");
+import { deviceLinkOf, findGuestTags, type GuestTags } from "./guest-tags.js";
 
 /** Ports that hear each other. */
 export interface FoundSegment {
@@ -29,6 +27,8 @@ interface Speaker {
   readonly mac: Mac;
   /** The VLAN whose tag its frames carry, 0 without one; null where that is not known. */
   readonly tag: number | null;
+  /** Several links of a host may share the MAC address: these tell which one is meant. */
+  readonly ips: readonly IPv4[];
   /** The cable behind which a MAC address is, as far as the forwarding table says; else all that it may be. */
   readonly portsTo: (mac: Mac) => readonly LinkName[];
 }
@@ -38,15 +38,18 @@ interface Speaker {
  * cables, its forwarding table says behind which of them each host is. Links of tunnels and guests have no wire.
  */
 export function findSegments({ hosts, devices }: Pick<FoundFleet, "hosts" | "devices">): FoundWiring {
-  const speakers = indexSpeakers(hosts, devices);
+  const guests = findGuestTags(hosts);
+  const speakers = indexSpeakers(hosts, devices, guests);
   const isApart = buildApart(hosts);
   const groups = new Groups();
   const notes = new Set<string>();
   for (const host of hosts) {
     for (const port of usedCables(host)) groups.add(port);
     for (const { own, other } of hearings(host, speakers)) {
-      if ((other.tag ?? 0) !== own.tag) notes.add(say.otherTag(own, other));
-      else if (!isApart(own, other))
+      const isSameTag = (other.tag ?? 0) === own.tag;
+      if (!isSameTag && tagOnCable(own, guests) !== tagOnCable(other, guests))
+        notes.add(say.otherTag(own, other));
+      if (isSameTag && !isApart(own, other))
         groups.join([
           ...own.portsTo(other.mac).map((link) => ({ host: own.host, link })),
           ...other.portsTo(own.mac).map((link) => ({ host: other.host, link })),
@@ -59,6 +62,12 @@ export function findSegments({ hosts, devices }: Pick<FoundFleet, "hosts" | "dev
     ports: [...ports].sort((a, b) => placeOf(a) - placeOf(b)),
   }));
   return { segments: segments.sort((a, b) => b.ports.length - a.ports.length), notes: [...notes] };
+}
+
+/** A hypervisor that tags the frames of its guest explains why two neighbours disagree. Live state tells the model of that. */
+function tagOnCable({ tag, mac, ips }: Speaker, { ofMac, ofNeighbour }: GuestTags): number {
+  if (tag === null) return ips.flatMap((ip) => ofNeighbour.get(ip) ?? [])[0] ?? 0;
+  return tag === 0 ? (ofMac.get(mac) ?? 0) : tag;
 }
 
 const say = {
@@ -75,16 +84,27 @@ function tagWords({ tag }: Speaker): string {
 function indexSpeakers(
   hosts: readonly FoundHost[],
   devices: readonly FoundDevice[],
+  guests: GuestTags,
 ): ReadonlyMap<Mac, readonly Speaker[]> {
   const all = [
     ...hosts.flatMap((host) => host.state.links.flatMap((link) => speakerOf(host, link.name) ?? [])),
-    ...devices.flatMap(({ id, mac }): readonly Speaker[] =>
-      mac === null ? [] : [{ host: id, mac, tag: null, portsTo: () => [DEVICE_LINK] }],
-    ),
+    ...devices.flatMap((device) => speakersOfDevice(device, guests)),
   ];
   const byMac = new Map<Mac, Speaker[]>();
   for (const speaker of all) byMac.set(speaker.mac, [...(byMac.get(speaker.mac) ?? []), speaker]);
   return new Map([...byMac].filter(([, speakers]) => new Set(speakers.map(({ host }) => host)).size === 1));
+}
+
+function speakersOfDevice(device: FoundDevice, guests: GuestTags): readonly Speaker[] {
+  const { id, mac, addresses } = device;
+  if (mac === null) return [];
+  return addresses.map(({ ip }) => ({
+    host: id,
+    mac,
+    tag: null,
+    ips: [ip],
+    portsTo: () => [deviceLinkOf(device, ip, guests)],
+  }));
 }
 
 function speakerOf(host: FoundHost, name: LinkName): Speaker | null {
@@ -101,7 +121,8 @@ function speakerOf(host: FoundHost, name: LinkName): Speaker | null {
     if (learnt.length > 0) return learnt;
     return isBonded(host, below) ? below : below.slice(0, 1);
   };
-  return { host: id, mac, tag: tagOf(state, name), portsTo };
+  const ips = addressesOfLink(state, name).map(({ ip }) => ip);
+  return { host: id, mac, tag: tagOf(state, name), ips, portsTo };
 }
 
 /** All slaves of a bond are on the wire of the bond; of a bridge's ports each has its own. */
@@ -118,10 +139,12 @@ interface Hearing {
 
 function* hearings(host: FoundHost, speakers: ReadonlyMap<Mac, readonly Speaker[]>): Iterable<Hearing> {
   const own = new Map(host.state.links.map(({ name }) => [name, speakerOf(host, name)]));
-  for (const { link, mac, isProxy, state } of host.state.neighbours) {
+  for (const { link, ip, mac, isProxy, state } of host.state.neighbours) {
     const speaker = own.get(link) ?? null;
     const others = mac === null ? [] : (speakers.get(mac) ?? []);
-    const other = others.find(({ tag }) => tag === speaker?.tag) ?? others[0];
+    const holders = others.filter(({ ips }) => ips.includes(ip));
+    const meant = holders.length > 0 ? holders : others;
+    const other = meant.find(({ tag }) => tag === speaker?.tag) ?? meant[0];
     if (speaker === null || other === undefined || other.host === host.id) continue;
     if (isProxy || state === "failed" || state === "incomplete") continue;
     yield { own: speaker, other };

@@ -1,16 +1,17 @@
 import {
   cached,
   type Host,
+  type HostId,
   type Link,
   type LinkName,
   linksBelow,
-  type PortVlans,
   portsOfLink,
   type Segment,
   standsOnPorts,
   vlansOfLink,
 } from "#model/index.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
+import { oneWayVlan, tagOf, unknownVlans } from "./port-tag.js";
 
 /** The hosts in their order of index, each in one state. */
 export type HostStates = readonly CompiledHost[];
@@ -73,6 +74,8 @@ export class DomainGraph {
     return root;
   }
 
+  readonly isWired = (host: HostId, link: LinkName): boolean => this.#wires.has(`${host} ${link}`);
+
   readonly edgesOf = (node: string): readonly Edge[] => this.#edges.get(node) ?? [];
 
   marks(): Marks {
@@ -124,7 +127,7 @@ export class DomainGraph {
   /** Whether a frame with a tag can come to a bridge: not to one between VLAN links and guests that have no VLAN links themselves. */
   #seesTags(host: Host, bridge: Link): boolean {
     const isEnd = ({ name, type }: Link): boolean =>
-      (type.kind === "vlan" || type.kind === "ethernet") && !this.#wires.has(`${host.id} ${name}`);
+      (type.kind === "vlan" || type.kind === "ethernet") && !this.isWired(host.id, name);
     const ports = portsOfLink(host, bridge.name);
     const isPlain = bridge.type.kind === "bridge" && !bridge.type.isVlanAware && bridge.master === null;
     return (
@@ -189,7 +192,7 @@ export class DomainGraph {
         this.#unknown.set(inside, `\`${port.name}\` has a VLAN link of its own for tag ${tag}`);
         continue;
       }
-      this.#join(inside, this.plugOf(host, port.name, tag), port.name);
+      this.join(inside, this.plugOf(host, port.name, tag), port.name);
     }
   }
 
@@ -228,7 +231,7 @@ export class DomainGraph {
         this.#unknown.set(inside, oneWayVlan(port.name, vlan));
         this.#cloud(this.plugOf(host, port.name), oneWayVlan(port.name, vlan));
       } else {
-        this.#join(inside, this.plugOf(host, port.name, tag), port.name);
+        this.join(inside, this.plugOf(host, port.name, tag), port.name);
       }
       if (port.mtu < TUNNEL_BYTES)
         this.#unknown.set(inside, `port \`${port.name}\` has an MTU of ${port.mtu}`);
@@ -245,7 +248,7 @@ export class DomainGraph {
       const [inside, outside] = [this.plugOf(host, bond.name, tag), this.plugOf(host, port.name, tag)];
       if (inside === null || outside === null) continue;
       const joined = this.#edges.get(inside)?.find((edge) => edge.port !== null)?.to;
-      if (joined === undefined) this.#join(inside, outside, port.name);
+      if (joined === undefined) this.join(inside, outside, port.name);
       else if (joined !== outside) {
         const why = `\`${bond.name}\` has slaves on several segments`;
         for (const node of [inside, outside]) this.#unknown.set(node, why);
@@ -253,7 +256,7 @@ export class DomainGraph {
     }
   }
 
-  #join(inside: string, outside: string | null, port: LinkName): void {
+  join(inside: string, outside: string | null, port: LinkName): void {
     if (outside === null) return;
     const [from, to] = [this.find(inside), this.find(outside)];
     if (from === to) {
@@ -280,20 +283,4 @@ export class DomainGraph {
 interface Joining {
   readonly port: Link;
   readonly tags: readonly number[];
-}
-
-/** The tag that frames of this VLAN have outside the port (0: none), if it is the same both ways. */
-function tagOf({ pvid, untagged, tagged }: PortVlans, vlan: number): number | "one-way" | "none" {
-  const isUntagged = untagged.includes(vlan);
-  if (!isUntagged && !tagged.includes(vlan)) return "none";
-  if ((vlan === pvid) !== isUntagged) return "one-way";
-  return isUntagged ? 0 : vlan;
-}
-
-function unknownVlans(bridge: LinkName): string {
-  return `which VLANs the ports of \`${bridge}\` carry is not known`;
-}
-
-function oneWayVlan(port: LinkName, vlan: number): string {
-  return `\`${port}\` takes and gives VLAN ${vlan} in different ways`;
 }

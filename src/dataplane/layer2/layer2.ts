@@ -2,6 +2,7 @@ import type { Mac } from "#ip/index.js";
 import type { LinkName, LinkType, Segment } from "#model/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { DomainGraph, type HostStates, TUNNEL_BYTES } from "./domain-graph.js";
+import { joinGuests } from "./guests.js";
 import type { Leg } from "./leg.js";
 import { buildPortPaths, type PortOnWay } from "./port-paths.js";
 import { buildWiring, type Wiring } from "./wiring.js";
@@ -67,7 +68,7 @@ export function variesInLayer2(stages: readonly CompiledHost[]): boolean {
 export function buildLayer2(hosts: HostStates, segments: readonly Segment[]): Layer2 {
   const graph = new DomainGraph(hosts, segments);
   graph.joinPorts();
-  const domains = collect(hosts, graph);
+  const domains = collect(hosts, graph, joinGuests(hosts, graph));
   const known = new Map<number, Map<LinkName, Domain | null>>();
   const fogged = new Set(
     [...domains.values()].flatMap(({ fog, legs }) => (fog === null ? [] : legs.map(({ host }) => host))),
@@ -107,7 +108,11 @@ function haveSameLinks(some: HostStates, others: HostStates): boolean {
   return some.length === others.length && some.every(isSame);
 }
 
-function collect(hosts: HostStates, graph: DomainGraph): ReadonlyMap<string, Domain> {
+function collect(
+  hosts: HostStates,
+  graph: DomainGraph,
+  guessed: ReadonlySet<string>,
+): ReadonlyMap<string, Domain> {
   const members = new Map<string, { readonly legs: Leg[]; readonly plugs: Map<Leg, string> }>();
   hosts.forEach((host, index) => {
     for (const link of host.links) {
@@ -126,7 +131,8 @@ function collect(hosts: HostStates, graph: DomainGraph): ReadonlyMap<string, Dom
     [...members].map(([root, { legs, plugs }]) => {
       const unknown = marks.unknown.get(root) ?? null;
       const domain = { ...indexLegs(legs), unknown, fog: marks.fog.get(root) ?? null };
-      const wiring = unknown === null ? buildWiring({ domain, plugs, hosts, edgesOf: graph.edgesOf }) : null;
+      const given = { domain, plugs, hosts, edgesOf: graph.edgesOf, isGuessed: guessed.has(root) };
+      const wiring = unknown === null ? buildWiring(given) : null;
       return [root, { ...domain, wiring, portsBetween: buildPortPaths(plugs, graph.edgesOf) }];
     }),
   );

@@ -2,6 +2,7 @@ import type { Mac } from "#ip/index.js";
 import { cached, groupBy, type HostId, type Link, type LinkName, type Segment } from "#model/index.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
 import type { HostStates } from "./domain-graph.js";
+import { findGuests } from "./guests.js";
 import { buildLayer2, type Domain, type Layer2, type LegIndex, shareLayer2 } from "./layer2.js";
 import type { Leg } from "./leg.js";
 
@@ -30,8 +31,15 @@ export function findLeaves(
 ): readonly Leaf[] {
   const ports = segments.flatMap((segment) => segment.ports.map((port) => ({ segment, port })));
   const wired = groupBy(ports, ({ port }) => port.host);
+  const isWired = (host: HostId, link: LinkName): boolean =>
+    wired.get(host)?.some(({ port }) => port.link === link) === true;
+  const guests = findGuests(
+    hosts.flatMap(({ stages }) => stages.slice(0, 1)),
+    isWired,
+  );
+  const joining = new Set(guests.flatMap(({ host, hypervisor }) => [host, hypervisor]));
   return varying.flatMap((host) => {
-    const own = hosts[host];
+    const own = joining.has(host) ? undefined : hosts[host];
     const [only, more] = (own && wired.get(own.id)) ?? [];
     if (own === undefined || only === undefined || more !== undefined) return [];
     const { link } = only.port;

@@ -38,15 +38,18 @@ interface Given {
   readonly plugs: ReadonlyMap<Leg, string>;
   readonly hosts: HostStates;
   readonly edgesOf: (place: string) => readonly Edge[];
+  /** A guest's tap has joined the domain: its tree is not the real one, so what bridges have learnt does not fit it. */
+  readonly isGuessed: boolean;
 }
 
 /** The wiring of a domain, or null where no bridge has an entry that leads away from the owner of its address. */
-export function buildWiring({ domain, plugs, hosts, edgesOf }: Given): Wiring | null {
+export function buildWiring(given: Given): Wiring | null {
+  const { domain, plugs, edgesOf } = given;
   const start = plugs.values().next().value;
   if (start === undefined) return null;
   const tree = walkTree(start, edgesOf);
   if (![...tree.keys()].some((name) => name.startsWith("bridge "))) return null;
-  const places = new Map([...tree.keys()].map((name) => [name, placeOf(name, hosts, edgesOf)]));
+  const places = new Map([...tree.keys()].map((name) => [name, placeOf(name, given)]));
   for (const [leg, plug] of plugs) places.get(plug)?.legs.push(leg);
   const stepTowards = (from: string, to: string): string | null => step(tree, edgesOf, { from, to });
   const isAstray = (place: SwitchPlace, mac: Mac, entry: PortEntry): boolean => {
@@ -70,7 +73,7 @@ function straysAt(
 
 type DraftPlace = SwitchPlace & { readonly legs: Leg[] };
 
-function placeOf(name: string, hosts: HostStates, edgesOf: Given["edgesOf"]): DraftPlace {
+function placeOf(name: string, { hosts, edgesOf, isGuessed }: Given): DraftPlace {
   const [kind = "", host = "", bridge = "", vlan = "0"] = name.split(" ");
   const edges = edgesOf(name);
   if (kind !== "bridge") {
@@ -81,11 +84,15 @@ function placeOf(name: string, hosts: HostStates, edgesOf: Given["edgesOf"]): Dr
   const isAware = link?.type.kind === "bridge" && link.type.isVlanAware;
   const ports = compiled === undefined ? [] : portsOfLink(compiled.host, linkName(bridge));
   const own = new Set([link?.mac, ...ports.map(({ mac }) => mac)]);
+  // What was learnt on a port that no segment names is a guest there, which the segments put beside its hypervisor.
+  const taps = new Set(edges.flatMap(({ port, to }) => (to.startsWith("unwired ") ? [port] : [])));
+  const isFollowed = ({ isPermanent, link }: FdbEntry): boolean =>
+    isPermanent || !(isGuessed || taps.has(link));
   const entries = (compiled?.host.fdb ?? []).filter(
     (entry) =>
       entry.master === bridge && entry.vlan === (isAware ? Number(vlan) : null) && !own.has(entry.mac),
   );
-  return { name, kind: "bridge", edges, legs: [], entries: readEntries(entries, edges) };
+  return { name, kind: "bridge", edges, legs: [], entries: readEntries(entries.filter(isFollowed), edges) };
 }
 
 function readEntries(entries: readonly FdbEntry[], edges: readonly Edge[]): ReadonlyMap<Mac, PortEntry> {
