@@ -9,6 +9,7 @@ import {
   type Host,
   type HostId,
   type Issue,
+  isUnread,
   type Operation,
   ok,
   type Refusal,
@@ -19,7 +20,6 @@ import {
 import { findDifference } from "#plan/index.js";
 import { findDrift, isSameAddress, isSameRoute, isSet } from "./drift.js";
 import { followOwners } from "./follow-owners.js";
-import { isUnread } from "./join-state.js";
 
 /** Live state with what a change of files does to it. */
 export interface CarriedChange {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { hostId, type Snapshot } from "#model/index.js";
+import { ipv4, type Mac, parseMac } from "#ip/index.js";
+import { type HostId, hostId, isMadeUp, linkName, makeUpMac, type Snapshot } from "#model/index.js";
 import { buildSnapshot } from "../../test/fleet-builder.js";
 import { buildIncident, buildIncidentFleet } from "../../test/incident-fleet.js";
 import { fillUnread } from "./fill-unread.js";
@@ -39,7 +40,6 @@ describe("fillUnread", () => {
     const { snapshot, issues } = fillUnread(read, files, booted);
     const router = snapshot.hosts.get(ROUTER);
     expect(router?.addresses).toEqual(booted.hosts.get(ROUTER)?.addresses);
-    expect(router?.links.find(({ name }) => name === "br-lan")?.mac).toBe(LEARNT);
     expect(router?.unmodelled).toEqual(issues);
     expect(issues).toHaveLength(1);
   });
@@ -47,6 +47,79 @@ describe("fillUnread", () => {
   it("takes a host that the fleet file alone describes as it is described", () => {
     const { snapshot, issues } = fillUnread(joinState(withoutRouter(), fleet), fleet, booted);
     expect(snapshot.hosts.get(ROUTER)?.unmodelled).toEqual([]);
+    expect(snapshot.hosts.get(ROUTER)?.links.find(({ name }) => name === "br-lan")?.mac).toBe(LEARNT);
     expect(issues).toEqual([]);
+  });
+});
+
+describe("The MAC address of a host that was not reached", () => {
+  const [ONE, OTHER, READ] = ["nl-k8s-01", "nl-k8s-02", "nl-k8s-03"].map(hostId) as [HostId, HostId, HostId];
+  const files = {
+    ...fleet,
+    hosts: fleet.hosts.map((host) => ({
+      ...host,
+      configuration: [{ dialect: "uci", path: "x", source: host.source } as const],
+    })),
+  };
+  const linkAt = ({ hosts }: Snapshot, id: HostId) => {
+    const host = hosts.get(id);
+    const address = host?.addresses.find(({ scope }) => scope === "global");
+    return {
+      ip: address?.ip ?? ipv4(0),
+      mac: host?.links.find(({ name }) => name === address?.link)?.mac ?? null,
+    };
+  };
+  const unstated: Snapshot = {
+    ...booted,
+    hosts: new Map(
+      [...booted.hosts].map(([id, host], index) => [
+        id,
+        { ...host, links: host.links.map((link) => ({ ...link, mac: makeUpMac(index) })) },
+      ]),
+    ),
+  };
+
+  /** What becomes of the first of two hosts that were not reached, if a third has these MAC addresses for them. */
+  function macOfOne(expected: Snapshot, heard: readonly (readonly [HostId, Mac | null])[]): Mac | null {
+    const neighbours = heard.map(([id, mac]) => ({
+      link: linkName("e"),
+      ip: linkAt(booted, id).ip,
+      mac,
+      state: "reachable",
+      isProxy: false,
+    }));
+    const live = [...booted.hosts].filter(([id]) => id !== ONE && id !== OTHER);
+    const hosts = new Map(
+      live.map(([id, host]) => [id, { ...host, neighbours: id === READ ? neighbours : [] }]),
+    );
+    return linkAt(fillUnread(joinState({ ...booted, hosts }, files), files, expected).snapshot, ONE).mac;
+  }
+
+  it("is the one that others have learnt, if nothing speaks against it", () => {
+    expect(macOfOne(unstated, [[ONE, parseMac(LEARNT)]])).toBe(LEARNT);
+  });
+
+  it("is the stated one, whatever others have learnt", () => {
+    expect(macOfOne(booted, [[ONE, parseMac(LEARNT)]])).toBe(linkAt(booted, ONE).mac);
+  });
+
+  it.each([
+    ["is that of another host", [[ONE, linkAt(booted, READ).mac]]],
+    [
+      "stands for two hosts",
+      [
+        [ONE, parseMac(LEARNT)],
+        [OTHER, parseMac(LEARNT)],
+      ],
+    ],
+    [
+      "is not the only one",
+      [
+        [ONE, parseMac(LEARNT)],
+        [ONE, parseMac("0a:00:00:00:00:98")],
+      ],
+    ],
+  ] as const)("stays unknown if the learnt one %s", (_, heard) => {
+    expect(isMadeUp(macOfOne(unstated, heard))).toBe(true);
   });
 });

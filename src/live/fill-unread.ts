@@ -1,16 +1,30 @@
 import type { IPv4, Mac } from "#ip/index.js";
-import { type Fleet, type Host, type HostId, hasNoLogin, type Snapshot, writeOut } from "#model/index.js";
-import { isUnread, type JoinedState } from "./join-state.js";
+import {
+  type Fleet,
+  groupBy,
+  type Host,
+  type HostId,
+  hasNoLogin,
+  isMadeUp,
+  isUnread,
+  type Link,
+  type Snapshot,
+  writeOut,
+} from "#model/index.js";
+import type { JoinedState } from "./join-state.js";
 
 /**
  * Gives hosts of which nothing was read what the fleet has of them. A host that the fleet file describes by itself, without any files or by an
  * export, is as it is described. For others their files are a hint: somebody is there and may answer for these addresses, and what meets them stays
- * `unknown`. Ethernet addresses are those that others have learnt.
+ * `unknown`. A MAC address is taken from the neighbour caches of others only where nothing speaks against it: a wrong entry may be why the host was not reached.
  */
 export function fillUnread({ snapshot, issues }: JoinedState, fleet: Fleet, booted: Snapshot): JoinedState {
   const unread = [...snapshot.hosts.values()].filter(isUnread);
   if (unread.length === 0) return { snapshot, issues };
-  const learnt = learntMacs(snapshot);
+  const learnt = learntMacs(
+    snapshot,
+    unread.flatMap(({ id }) => booted.hosts.get(id) ?? []),
+  );
   const withoutFiles = new Set(
     fleet.hosts.flatMap(({ id, configuration }) => (configuration.length === 0 ? [id] : [])),
   );
@@ -25,19 +39,40 @@ export function fillUnread({ snapshot, issues }: JoinedState, fleet: Fleet, boot
     const isDescribed = isExported || (withoutFiles.has(host.id) && expected.unmodelled.length === 0);
     if (isDescribed) described.add(host.id);
     const unmodelled = [...(isDescribed ? [] : host.unmodelled), ...expected.unmodelled];
-    hosts.set(host.id, { ...withMacs(writeOut(expected), learnt), unmodelled });
+    hosts.set(host.id, { ...withMacs(writeOut(expected), learnt, isDescribed), unmodelled });
   }
   const settled = new Set(unread.filter(({ id }) => described.has(id)).flatMap((host) => host.unmodelled));
   return { snapshot: { ...snapshot, hosts }, issues: issues.filter((issue) => !settled.has(issue)) };
 }
 
-function learntMacs({ hosts }: Snapshot): ReadonlyMap<IPv4, Mac> {
-  const entries = [...hosts.values()].flatMap(({ neighbours }) => neighbours);
-  return new Map(entries.flatMap(({ ip, mac, isProxy }) => (mac === null || isProxy ? [] : [[ip, mac]])));
+/** What all caches say of an address of these hosts, unless that MAC address is another host's or stands for several of them. */
+function learntMacs({ hosts }: Snapshot, unread: readonly Host[]): ReadonlyMap<IPv4, Mac> {
+  const entries = [...hosts.values()]
+    .flatMap(({ neighbours }) => neighbours)
+    .filter(({ mac, isProxy }) => mac !== null && !isProxy);
+  const byIp = groupBy(entries, ({ ip }) => ip);
+  const learnt = unread.flatMap(({ id, addresses }) =>
+    addresses.flatMap(({ ip }) => {
+      const [mac = null, other] = new Set(byIp.get(ip)?.map((entry) => entry.mac));
+      return mac === null || other !== undefined ? [] : [{ id, ip, mac }];
+    }),
+  );
+  const held = [...hosts.values(), ...unread].flatMap(({ id, links }) =>
+    links.map(({ mac }) => ({ id, mac })),
+  );
+  const claims = groupBy([...held, ...learnt], ({ mac }) => mac);
+  return new Map(
+    learnt
+      .filter(({ id, mac }) => claims.get(mac)?.every((claim) => claim.id === id))
+      .map(({ ip, mac }) => [ip, mac]),
+  );
 }
 
-function withMacs(host: Host, learnt: ReadonlyMap<IPv4, Mac>): Host {
-  const macOf = ({ name, mac }: Host["links"][number]): Mac | null =>
+/** A device may have been replaced since the fleet file was written. A host that should answer and does not keeps the address that is stated. */
+function withMacs(host: Host, learnt: ReadonlyMap<IPv4, Mac>, isDescribed: boolean): Host {
+  const isOpen = ({ mac, type }: Link): boolean =>
+    isDescribed || mac === null || isMadeUp(mac) || type.kind !== "ethernet";
+  const macOf = ({ name, mac }: Link): Mac | null =>
     host.addresses.filter(({ link }) => link === name).flatMap(({ ip }) => learnt.get(ip) ?? [])[0] ?? mac;
-  return { ...host, links: host.links.map((link) => ({ ...link, mac: macOf(link) })) };
+  return { ...host, links: host.links.map((link) => (isOpen(link) ? { ...link, mac: macOf(link) } : link)) };
 }

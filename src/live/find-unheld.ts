@@ -2,6 +2,7 @@ import { formatIPv4 } from "#ip/index.js";
 import {
   addressText,
   type Host,
+  isUnread,
   MAIN_TABLE,
   type OwnedPart,
   routeText,
@@ -10,7 +11,6 @@ import {
 } from "#model/index.js";
 import type { Conflict } from "./carry-over.js";
 import { isOneWay, isSet } from "./drift.js";
-import { isUnread } from "./join-state.js";
 
 /**
  * What hosts hold otherwise than a boot of their files gives: addresses, static routes, MTUs, and a default route that no file has. What

@@ -11,7 +11,7 @@ export { isSameRoute, isSet } from "./drift.js";
 export { fillUnread } from "./fill-unread.js";
 export { findEndedLeases } from "./find-ended-leases.js";
 export { findUnheld } from "./find-unheld.js";
-export { isUnread, type JoinedState, joinState } from "./join-state.js";
+export { type JoinedState, joinState } from "./join-state.js";
 export { hasLeaseSteps, seedConfigurations, withLeaseSteps } from "./seed-configuration.js";
 export { seedFleet } from "./seed-fleet.js";
 export { useLiveMacs } from "./use-live-macs.js";

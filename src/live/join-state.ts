@@ -9,7 +9,7 @@ import {
   type Segment,
   type Snapshot,
 } from "#model/index.js";
-import { NO_STATE, say } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Live state as that of a fleet. */
 export interface JoinedState {
@@ -36,11 +36,6 @@ export function joinState(live: Snapshot, fleet: Fleet): JoinedState {
     snapshot: { hosts, segments: wired.segments },
     issues: [...missing.map(({ issue }) => issue), ...strangers.map(say.notOfFleet), ...wired.issues],
   };
-}
-
-/** Whether the fleet file alone knows the host: every host that was read has at least the address of its loopback. */
-export function isUnread({ unmodelled }: Host): boolean {
-  return unmodelled.some(({ code }) => code === NO_STATE);
 }
 
 /** Busybox prints no kinds of links: one that the fleet file plugs in is a port, as it is where `wiring.json` does. */

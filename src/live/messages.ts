@@ -9,9 +9,6 @@ function issue(
   return { code: `live/${code}`, severity, message, source, hint };
 }
 
-/** The code of a host that was not read. */
-export const NO_STATE = "live/no-state";
-
 /** What there is to say where live state and fleet file do not have the same hosts and links; each gives one issue. */
 export const say = {
   noState: ({ id, source }: FleetHost): Issue =>

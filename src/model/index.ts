@@ -210,5 +210,6 @@ export {
 } from "./start-settings.js";
 export { linkSysctl, readSysctl, type Sysctls } from "./sysctl.js";
 export { findLoginTopic, TOPICS, type Topic, topicOfSilence } from "./topic.js";
+export { isUnread } from "./unread.js";
 export { isVrf, VRF_MTU, vrfOf, vrfTableOf } from "./vrf.js";
 export type { WireguardLink, WireguardPeer } from "./wireguard.js";

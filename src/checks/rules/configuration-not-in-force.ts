@@ -1,6 +1,14 @@
 import { describeRoute } from "#dataplane/index.js";
 import { formatIPv4, samePrefix } from "#ip/index.js";
-import { type Address, type Host, isClusterLink, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
+import {
+  type Address,
+  type Host,
+  isClusterLink,
+  isUnread,
+  linkOf,
+  MAIN_TABLE,
+  type Route,
+} from "#model/index.js";
 import { listed } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -18,7 +26,7 @@ function check({ snapshot, booted }: CheckInput): readonly Found[] {
   return [...snapshot.hosts.values()].flatMap((host) => {
     const expected = booted.hosts.get(host.id);
     // A host that was not read holds what nobody knows.
-    if (expected === undefined || host.unmodelled.some(({ code }) => code === "live/no-state")) return [];
+    if (expected === undefined || isUnread(host)) return [];
     return [...missingAddresses(host, expected), ...missingRoutes(host, expected)];
   });
 }

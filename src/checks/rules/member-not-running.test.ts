@@ -23,6 +23,13 @@ describe("member-not-running", () => {
     ]);
   });
 
+  it("says nothing of a server that was not reached", () => {
+    const unmodelled = [
+      { code: "live/no-state", severity: "unmodelled", message: "", source: null, hint: "" },
+    ] as const;
+    expect(runRule(memberNotRunning, buildCluster(RUNS, { unmodelled }))).toEqual([]);
+  });
+
   it("only warns of an agent", () => {
     const given = buildCluster({ listening: [10250] }, {}, "agent");
     expect(runRule(memberNotRunning, given)).toMatchObject([{ severity: "warning", host: "s2" }]);

@@ -1,4 +1,4 @@
-import { isDevice } from "#model/index.js";
+import { isDevice, isUnread } from "#model/index.js";
 import { type ClusterView, clustersOf, type MemberView } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { defineRule, type Found } from "../findings/rule.js";
@@ -33,7 +33,7 @@ function checkCluster(cluster: ClusterView): readonly Found[] {
   });
 }
 
-/** A host that was not read has no address, and nobody logs in to a device. */
+/** Only of a host that was read is it known on which ports it listens. */
 function isDown({ host }: MemberView): boolean {
-  return host.listening === undefined && host.addresses.length > 0 && !isDevice(host);
+  return host.listening === undefined && host.addresses.length > 0 && !isDevice(host) && !isUnread(host);
 }

@@ -1,6 +1,6 @@
 import { type Member, topologyOf } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
-import type { Host, Neighbour } from "#model/index.js";
+import { type Host, isMadeUp, isUnread, type Neighbour } from "#model/index.js";
 import { isInUse } from "../facts/neighbour-state.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -25,9 +25,15 @@ function check(input: CheckInput): readonly Found[] {
           .map((link) => ({ host: owner, link })),
       );
       const isRight = legs.length === 0 || legs.some((leg) => leg.link.mac === entry.mac);
-      return isRight ? [] : [describe(host, entry, { legs, members })];
+      // The MAC address of a host that was not reached may be any that no other host has.
+      const mayBeRight = legs.some(isUnknownMac) && !members.some((member) => member.link.mac === entry.mac);
+      return isRight || mayBeRight ? [] : [describe(host, entry, { legs, members })];
     }),
   );
+}
+
+function isUnknownMac({ host, link }: Member): boolean {
+  return isUnread(host) && isMadeUp(link.mac);
 }
 
 interface Segment {
@@ -50,7 +56,10 @@ function describe(host: Host, entry: Neighbour, { legs, members }: Segment): Fou
     source: null,
     evidence: [
       `the entry is \`${entry.state}\``,
-      ...legs.map((leg) => `\`${leg.host.id}\`: ${leg.link.mac} on \`${leg.link.name}\``),
+      ...legs.map(
+        (leg) =>
+          `\`${leg.host.id}\`: ${isUnknownMac(leg) ? "an unknown MAC address" : leg.link.mac} on \`${leg.link.name}\``,
+      ),
     ],
     wayOut: `Run \`${command}\` on \`${host.id}\`; if the entry comes back, somebody else answers ARP for \`${ip}\`.`,
   };

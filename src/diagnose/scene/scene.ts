@@ -2,7 +2,6 @@ import { addressesOf, type Placed } from "#checks/index.js";
 import { type Member, type Topology, topologyOf } from "#dataplane/index.js";
 import type { Network } from "#derive/index.js";
 import type { IPv4 } from "#ip/index.js";
-import { isUnread } from "#live/index.js";
 import {
   API_PORT,
   type ArpAnswers,
@@ -14,6 +13,7 @@ import {
   type Invariant,
   isClusterLink,
   isDevice,
+  isUnread,
   type Snapshot,
   writeOutSnapshot,
 } from "#model/index.js";
