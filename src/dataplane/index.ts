@@ -7,6 +7,7 @@
  */
 
 export { classifyHosts, type FleetClasses } from "./classes/classes.js";
+export { addClusterFlows, type ClusterFlows } from "./classes/cluster-flows.js";
 export {
   addConnections,
   type ConnectionsOf,
@@ -31,6 +32,7 @@ export { judgeMatrix, judgeOne, type MatrixOptions, ownedAddresses } from "./flo
 export { dependsOnMark, describeQuestion } from "./flows/question-facts.js";
 export { type FlowSize, parseFlowSize } from "./flows/sized-flow.js";
 export { departPacket } from "./hops/depart.js";
+export { TAG_BYTES } from "./hops/mtu.js";
 export { podAt, somePodOf } from "./hops/pods.js";
 export { receivePacket } from "./hops/receive.js";
 export { carryPacket } from "./hops/walk-packet.js";

@@ -15,4 +15,4 @@ export { type JoinedState, joinState } from "./join-state.js";
 export { hasLeaseSteps, seedConfigurations, withLeaseSteps } from "./seed-configuration.js";
 export { seedFleet } from "./seed-fleet.js";
 export { useLiveMacs } from "./use-live-macs.js";
-export { withoutPods } from "./without-pods.js";
+export { notePodMtus, withoutPods } from "./without-pods.js";

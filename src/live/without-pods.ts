@@ -1,4 +1,4 @@
-import { type Host, type LinkName, linkName, type Snapshot } from "#model/index.js";
+import { findPodLinkMtu, type Host, type LinkName, linkName, type Snapshot } from "#model/index.js";
 
 /** The ends of pods' links on their host, as bridge, Calico and Cilium name them. */
 const POD_LINK = /^(?:veth|cali|lxc)/;
@@ -10,6 +10,17 @@ export function withoutPods({ hosts, segments }: Snapshot): Snapshot {
     segments,
     hosts: new Map([...hosts].map(([id, host]) => [id, prune(host, (link) => plugged.has(`${id} ${link}`))])),
   };
+}
+
+/** Notes on each host of a snapshot without pods the MTU that they have in the whole one. */
+export function notePodMtus(bare: Snapshot, whole: Snapshot): Snapshot {
+  const note = (host: Host): Host => {
+    const podMtu = findPodLinkMtu(whole.hosts.get(host.id) ?? host);
+    return podMtu === null || host.owners === undefined
+      ? host
+      : { ...host, owners: { ...host.owners, podMtu } };
+  };
+  return { ...bare, hosts: new Map([...bare.hosts].map(([id, host]) => [id, note(host)])) };
 }
 
 function prune(host: Host, isPlugged: (link: LinkName) => boolean): Host {

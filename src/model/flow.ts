@@ -12,6 +12,16 @@ export interface Flow {
   readonly port?: ServicePort;
   /** The pod of that host which opens it; missing: the host itself. */
   readonly pod?: IPv4;
+  /** With `size`: the ends size their packets by these MTUs, as running pods do; missing: by those of their links. */
+  readonly keptMtus?: KeptMtus;
+  /** With `port`: the address is that of a Service, and the flow counts as delivered if the sender has a route to it. */
+  readonly isService?: true;
+}
+
+/** The MTUs that the two ends of a flow keep while links change; null: that end follows its link. */
+export interface KeptMtus {
+  readonly from: number | null;
+  readonly to: number | null;
 }
 
 /**

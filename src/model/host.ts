@@ -84,6 +84,8 @@ export interface HostOwners {
   readonly nodeIp?: IPv4;
   /** Of a node of kubeadm that a change moves: its own addresses, and those of all servers that move, which its kubeconfigs may name. */
   readonly moves?: { readonly own: NodeMove; readonly servers: readonly NodeMove[] };
+  /** The largest MTU of the pods that ran when the host was read, where their links are left out. */
+  readonly podMtu?: number;
   /** Only in a plan that restarts the service for them. */
   readonly settings?: StartSettings;
 }

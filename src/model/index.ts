@@ -118,7 +118,7 @@ export type {
   Invariant,
   Zone,
 } from "./fleet.js";
-export type { Demand, Exits, Flow } from "./flow.js";
+export type { Demand, Exits, Flow, KeptMtus } from "./flow.js";
 export {
   type Address,
   DEFAULT_RULES,
@@ -184,8 +184,10 @@ export { nearestNames } from "./nearest-names.js";
 export { type EtcdOperation, type Operation, operation, type RouteKey } from "./operation.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
 export { ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
+export { ownerOfLink } from "./owners/owner.js";
 export { type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
+export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu, POD_BRIDGE } from "./pod-mtu.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";
 export { err, ok, type Result } from "./result.js";
 export { compareRoutes } from "./route-order.js";

@@ -88,7 +88,7 @@ export function operatorOf({ operator }: PlanFile): HostId | null {
 /** The clusters as far as a plan file knows them. */
 export function clustersOf(plan: PlanFile): readonly Cluster[] {
   const nowhere = { file: "", line: 1, column: 1 };
-  return plan.clusters.map(({ name, servers, agents, etcd }): Cluster => {
+  return plan.clusters.map(({ name, servers, agents, serviceCidr = "", etcd }): Cluster => {
     const members = (names: readonly string[]): Cluster["servers"] =>
       names.map((host) => ({ host: hostId(host), podCidr: null, source: nowhere }));
     return {
@@ -99,7 +99,7 @@ export function clustersOf(plan: PlanFile): readonly Cluster[] {
       ...(etcd && { etcd: etcd.map(readEtcdMember) }),
       backend: "none",
       podCidr: { address: NO_ADDRESS, length: 32 },
-      serviceCidr: { address: NO_ADDRESS, length: 32 },
+      serviceCidr: parsePrefix(serviceCidr) ?? { address: NO_ADDRESS, length: 32 },
       vip: null,
       source: nowhere,
     };

@@ -1,5 +1,5 @@
 import { joinWiring } from "#plan/index.js";
-import { describeBackProblem, judgeWayBack, rateMeasured } from "#planning/index.js";
+import { describeBackProblem, judgeWayBack, podLifeUnder, rateMeasured } from "#planning/index.js";
 import { clustersOf, invariantsOf, measuredOf, operatorOf, type ReadPlan } from "./read.js";
 import { replayPlan } from "./replay.js";
 
@@ -12,7 +12,7 @@ export function reproveWayBack(read: ReadPlan): readonly string[] {
   const { changes, phases } = replay;
   const own = { clusters: clustersOf(plan), operator: operatorOf(plan), changes };
   const ends = { ...joined, target: read.after, invariants: invariantsOf(plan), measured: measuredOf(plan) };
-  const rated = rateMeasured({ ...own, ...ends });
   const strategy = plan.strategy ?? "live";
+  const rated = rateMeasured({ ...own, ...ends, pods: podLifeUnder([strategy]) });
   return judgeWayBack({ ...own, before: joined.before, phases, strategy, rated }).map(describeBackProblem);
 }

@@ -61,6 +61,8 @@ const member = z.strictObject({
   name: z.string(),
   servers: z.array(z.string()),
   agents: z.array(z.string()),
+  /** Missing in older plans, whose routes to Services were not judged. */
+  serviceCidr: z.cidrv4().exactOptional(),
   /** The servers that have an etcd member, with further addresses in their certificates; missing where no configuration says. */
   etcd: z.array(z.strictObject({ host: z.string(), certified: z.array(z.ipv4()) })).exactOptional(),
 });

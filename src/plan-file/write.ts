@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { renderSnapshot } from "#formats/iproute2/index.js";
-import { formatIPv4 } from "#ip/index.js";
+import { formatIPv4, formatPrefix } from "#ip/index.js";
 import {
   type Fleet,
   foldOverlays,
@@ -80,10 +80,11 @@ export function buildPlanFile(
     assumptions: context.assumptions,
     ...encodeRemarks(context),
     operator: context.fleet?.operator ?? null,
-    clusters: (context.fleet?.clusters ?? []).map(({ name, servers, agents, etcd }) => ({
+    clusters: (context.fleet?.clusters ?? []).map(({ name, servers, agents, serviceCidr, etcd }) => ({
       name,
       servers: servers.map((member) => member.host),
       agents: agents.map((member) => member.host),
+      serviceCidr: formatPrefix(serviceCidr),
       ...(etcd && {
         etcd: etcd.map(({ host, certified }) => ({ host, certified: certified.map(formatIPv4) })),
       }),

@@ -22,8 +22,8 @@ export function findBrokenFlows(rated: RatedChange, target: Snapshot): readonly 
   const owned = new Set(
     [...target.hosts.values()].flatMap((host) => host.addresses.map((address) => address.ip)),
   );
-  const isThere = ({ to, pod }: Flow): boolean =>
-    owned.has(to) || (pod !== undefined && rated.outside.includes(to));
+  const isThere = ({ to, pod, isService }: Flow): boolean =>
+    isService === true || owned.has(to) || (pod !== undefined && rated.outside.includes(to));
   return rated.kinds.flatMap(({ flow }) => {
     const { worksBefore, stated } = rated.rate(flow);
     const ends = rated.verdicts(flow);

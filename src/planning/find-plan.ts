@@ -41,6 +41,8 @@ import {
 } from "./proof.js";
 import type { RatedChange } from "./rate-flows.js";
 import { type MeasuredChange, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
+import { describeClusterLosses, needsFullStop } from "./refuse-for-cluster.js";
+import { podLifeUnder } from "./running-pods.js";
 import { settleEnds } from "./settle-ends.js";
 import { findTouchedLease } from "./settle-leases.js";
 import { tryLeases } from "./try-leases.js";
@@ -99,10 +101,12 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
   const others = findOtherCni(found.changes);
   if (others.length > 0) return refused(describeOtherCni(others));
   const change: Change = { before, after, changes: found.changes, measured: task.measured ?? [] };
-  const asked = { ...task, before, after, target: task.after, changes: found.changes };
+  const pods = podLifeUnder(task.strategies);
+  const asked = { ...task, before, after, target: task.after, changes: found.changes, pods };
   const rated = rateMeasured(asked);
   const atEnds = refuseEnds(asked, rated);
-  if (atEnds !== null) return atEnds;
+  if (atEnds !== null)
+    return needsFullStop(atEnds, asked) ? findToldPlan({ ...task, strategies: ["full-stop"] }) : atEnds;
   const budget = newWalkBudget();
   const all = budget.left;
   let proofs = 0;
@@ -138,7 +142,8 @@ function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | nu
   const unknown = findUnknownFlows(rated);
   if (unknown.length > 0) return unproved(UNKNOWN_FLOWS, unknown);
   const broken = findBrokenFlows(rated, asked.after);
-  if (broken.length > 0) return { ...refused(describeBroken(broken)), broken };
+  if (broken.length > 0)
+    return { ...refused(describeClusterLosses(broken, asked) ?? describeBroken(broken)), broken };
   const risk = tryLeases(asked, null);
   return risk === null ? null : unproved(risk.why, risk.flows);
 }

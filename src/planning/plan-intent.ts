@@ -13,8 +13,15 @@ export interface PlanIntent {
 export function planIntent(before: Network, after: Network): PlanIntent {
   const fleet = after.fleet ?? before.fleet;
   return {
-    clusters: fleet?.clusters.map((cluster) => tellEtcdMembers(cluster, before)) ?? [],
+    clusters:
+      fleet?.clusters.map((cluster) => tellServiceNetwork(tellEtcdMembers(cluster, before), before)) ?? [],
     operator: fleet?.operator ?? null,
     invariants: [...(fleet?.invariants ?? []), ...findIdleAnswers(before, after)],
   };
+}
+
+/** What the servers of k3s run with goes before what the fleet file says. */
+function tellServiceNetwork(cluster: Cluster, { configurations }: Network): Cluster {
+  const [stated] = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s?.serviceCidr ?? []);
+  return stated === undefined ? cluster : { ...cluster, serviceCidr: stated };
 }

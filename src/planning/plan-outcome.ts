@@ -1,6 +1,6 @@
 import type { Finding } from "#checks/index.js";
 import type { Verdict } from "#dataplane/index.js";
-import type { HostId, ServicePort, Snapshot } from "#model/index.js";
+import type { Flow, HostId, ServicePort, Snapshot } from "#model/index.js";
 import type { HelperEffort, HostChange, PlacedHelper, ProvedPhase, Strategy } from "#plan/index.js";
 import type { Effort } from "#prove/index.js";
 import type { PlanWitness, ProvedPhaseProof } from "./proof.js";
@@ -44,7 +44,7 @@ export interface PlannedPhase extends ProvedPhase<ProvedPhaseProof> {
 }
 
 /** A flow that works before the change and not after it, though nobody said that it may end. */
-export interface BrokenFlow {
+export interface BrokenFlow extends Pick<Flow, "keptMtus" | "isService"> {
   readonly from: HostId;
   /** An address, or a network outside the fleet. */
   readonly to: string;

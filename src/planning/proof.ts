@@ -55,7 +55,10 @@ export function newWalkBudget(): WalkBudget {
 }
 
 /** What the proof needs of a rated change, and whether its verdicts will be read. */
-type Proving = Pick<RatedChange, "labels" | "outside" | "isSized" | "connectionsOf" | "alike"> &
+type Proving = Pick<
+  RatedChange,
+  "labels" | "outside" | "isSized" | "connectionsOf" | "clusterFlows" | "alike"
+> &
   Pick<PhaseProblem, "mayOverstate">;
 
 /** The proof in the form in which `plan` asks for it. */
@@ -73,7 +76,7 @@ const TOO_MANY = "the proofs of its phases took too many walks";
 
 function answer(
   { hosts, segments, demandOf, moving, whole }: PhaseQuestion,
-  { labels, outside, isSized, connectionsOf, alike, mayOverstate = false }: Proving,
+  { labels, outside, isSized, connectionsOf, clusterFlows, alike, mayOverstate = false }: Proving,
   budget: WalkBudget,
 ): PhaseAnswer<ProvedPhaseProof, PlanWitness> {
   const moved = new Map(
@@ -88,6 +91,7 @@ function answer(
     outside,
     isSized,
     connectionsOf,
+    clusterFlows,
     mayOverstate,
     labels: moved,
     ...(classes === null ? {} : { classes }),

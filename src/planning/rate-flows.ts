@@ -1,8 +1,10 @@
 import {
+  addClusterFlows,
   addConnections,
   addFullSize,
   buildSnapshotWorld,
   buildWorld,
+  type ClusterFlows,
   type ConnectionsOf,
   classifyHosts,
   type FleetClasses,
@@ -35,13 +37,16 @@ import {
   type RateFlow,
 } from "#plan/index.js";
 import { buildRelation } from "#prove/index.js";
+import { findClusterNeeds } from "./cluster-needs.js";
 import { findInvariant, indexOwners, namedBy } from "./invariants.js";
 import { type Ends, findDoubt, findRule, judgeEnds } from "./judge-at-end.js";
 import { keepFilters } from "./keep-filters.js";
 import { findNeededConnections } from "./needed-connections.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import type { OutsideEnds } from "./outside-ends.js";
+import type { PodLife } from "./running-pods.js";
 import { holdsTheSame } from "./same-host.js";
+import { serviceInvariants } from "./service-routes.js";
 
 /** Both ends of a change, and what every flow of it is worth. */
 export interface RatedChange {
@@ -62,6 +67,8 @@ export interface RatedChange {
   readonly isSized: boolean;
   /** The ports that are judged beside the echo; null where no rule could tell them from it. */
   readonly connectionsOf: ConnectionsOf | null;
+  /** The flows of running pods and to Services that are judged beside those of hosts. */
+  readonly clusterFlows: ClusterFlows;
   /** The rule that stops a flow after the change, or of which it is not known whether it does. */
   readonly ruleOf: (flow: Flow) => string | null;
   /** What the walk of a flow meets that is not known, after the change or else before it. */
@@ -98,6 +105,8 @@ export interface ChangeToRate {
   readonly invariants: readonly Invariant[];
   /** Hosts of whose flows more is known than the model has: no other host is like them. */
   readonly unlike?: ReadonlySet<HostId>;
+  /** Missing: `running`. */
+  readonly pods?: PodLife;
 }
 
 /**
@@ -112,10 +121,12 @@ export function rateFlows(given: ChangeToRate): RatedChange {
   const world = buildWorld(staged, before.segments);
   const nodes = world.hasRules ? findNodes(before.hosts, change.clusters) : null;
   const connectionsOf = nodes && findNeededConnections(world, nodes, change.operator ?? null);
-  const classes = classify(change, staged, reaches, nodes);
+  const clusterFlows = findClusterNeeds(change, staged);
+  const classes = clusterFlows.tellApart(classify(change, staged, reaches, nodes));
   const outside = findOutsideAddresses(staged, prefixesOf(invariants));
   const ownerOf = indexOwners(staged);
-  const invariantOf = (flow: Flow): Invariant | null => findInvariant(invariants, flow, ownerOf);
+  const invariantOf = (flow: Flow): Invariant | null =>
+    findInvariant(flow.isService ? serviceInvariants(change) : invariants, flow, ownerOf);
   const isUnstated = findUnstatedFlows(staged, before.segments);
   const isLeftOut = (flow: Flow): boolean => isUnstated(flow) && invariantOf(flow) === null;
   const small = foldFlows({
@@ -127,15 +138,15 @@ export function rateFlows(given: ChangeToRate): RatedChange {
   const isSized = hasMixedMtus([...staged, ...targetHosts(change.after)], before.segments);
   const isOutside = new Set(outside);
   const echoes = isSized ? addFullSize<true>(small, ({ to }) => (isOutside.has(to) ? null : true)) : small;
-  const { kinds, kindOf } =
-    connectionsOf === null ? echoes : addConnections<true>(echoes, connectionsOf, () => true);
+  const ofHosts = connectionsOf === null ? echoes : addConnections<true>(echoes, connectionsOf, () => true);
+  const { kinds, kindOf } = addClusterFlows<true>(ofHosts, { ...clusterFlows, world, classes }, () => true);
   const ends = buildEnds(staged, change, reaches);
   const { verdictsOf, exitsOf } = judgeEnds(ends, { kinds, isOutside, segments: before.segments });
   const verdicts = (flow: Flow): EndVerdicts | null => {
     const kind = kindOf(flow);
     if (kind === null) return null;
     const { before: now, after, unread } = verdictsOf(kind);
-    const exits = isOutside.has(flow.to) && flow.pod === undefined ? exitsOf(flow) : null;
+    const exits = isOutside.has(flow.to) && (flow.pod ?? flow.isService) === undefined ? exitsOf(flow) : null;
     return { before: now, after, unread, exits };
   };
   return {
@@ -147,6 +158,7 @@ export function rateFlows(given: ChangeToRate): RatedChange {
     alike: { staged, classes },
     labels: new Map(staged.map(({ id }, index) => [id, classes.names[index] ?? ""])),
     connectionsOf,
+    clusterFlows,
     ruleOf: (flow) => findRule(ends.after, flow),
     doubtOf: (flow) => findDoubt([...ends.after, ends.before], flow),
     rate: (flow) => rateEnds(verdicts(flow), statedOf(flow, invariantOf(flow))),

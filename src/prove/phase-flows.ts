@@ -1,4 +1,5 @@
 import {
+  addClusterFlows,
   addConnections,
   addFullSize,
   type FleetClasses,
@@ -26,16 +27,20 @@ export interface PhaseFlows {
 
 /** Folds the flows of a phase; the same value again where the last phase of these demands had the same hosts, classes and addresses. */
 export function foldPhase(problem: PhaseProblem, world: World, classes: FleetClasses): PhaseFlows {
-  const { demandOf, outside, isSized, connectionsOf = null } = problem;
+  const { demandOf, outside, isSized, connectionsOf = null, clusterFlows } = problem;
   const made = [
-    ...[outside, isSized, connectionsOf, problem.mayOverstate, classes.homes],
+    ...[outside, isSized, connectionsOf, clusterFlows, problem.mayOverstate, classes.homes],
     ...[classes.names, world.hosts.map(({ id }) => id), [...world.owners.keys()]].flat(),
   ];
   const last = lastFolded.get(demandOf);
   if (last !== undefined && isSameList(last.made, made)) return last.flows;
   const small = foldFlows({ world, classes, outside: outside ?? [], demandOf });
   const echoes = isSized === true ? addFullSize(small, demandOf) : small;
-  const { kinds, kindOf } = connectionsOf === null ? echoes : addConnections(echoes, connectionsOf, demandOf);
+  const ofHosts = connectionsOf === null ? echoes : addConnections(echoes, connectionsOf, demandOf);
+  const { kinds, kindOf } =
+    clusterFlows === undefined
+      ? ofHosts
+      : addClusterFlows(ofHosts, { ...clusterFlows, world, classes }, demandOf);
   let places: ReadonlyMap<FlowKind<Demand> | null, number> | null = null;
   const flows = {
     kinds,

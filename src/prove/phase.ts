@@ -1,4 +1,4 @@
-import type { ConnectionsOf, FleetClasses, Hop, Verdict } from "#dataplane/index.js";
+import type { ClusterFlows, ConnectionsOf, FleetClasses, Hop, Verdict } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
 import type { Demand, Flow, HostId, Recollection, Segment, StagedHost } from "#model/index.js";
 
@@ -15,6 +15,8 @@ export interface PhaseProblem {
   readonly isSized?: boolean;
   /** Asks for connections to these ports too: needed where hosts have rules. */
   readonly connectionsOf?: ConnectionsOf | null;
+  /** Asks for the flows of running pods and to Services too. */
+  readonly clusterFlows?: ClusterFlows;
   /** What the demands tell apart beyond the hosts' own states: hosts of different labels are never taken for alike. */
   readonly labels: ReadonlyMap<HostId, string>;
   /**

@@ -5,6 +5,7 @@ import {
   type FlowOutcome,
   type Hop,
   narrow,
+  packetsOf,
   startWalk,
   type Verdict,
   type World,
@@ -45,6 +46,7 @@ export function reduceWitness(
     if (!isAlwaysBad(fixWorld(problem, fixed, memories), raw)) fixed.set(host, stage);
   }
   const walk = explain(fixWorld(problem, raw.shown ?? raw.stages, memories), raw);
+  const { size, ...packets } = raw.key;
   const name = (host: number): HostId => problem.hosts[host]?.id ?? ("" as HostId);
   return {
     stages: [...fixed].map(([host, stage]) => ({ host: name(host), stage })),
@@ -52,9 +54,8 @@ export function reduceWitness(
     flow: {
       from: name(raw.key.host),
       to: raw.key.to,
-      ...(raw.key.size === undefined ? {} : { size: "full" as const }),
-      ...(raw.key.port === undefined ? {} : { port: raw.key.port }),
-      ...(raw.key.pod === undefined ? {} : { pod: raw.key.pod }),
+      ...packetsOf(packets),
+      ...(size === undefined ? {} : { size: "full" as const }),
     },
     demand: raw.demand,
     verdict: raw.verdict,

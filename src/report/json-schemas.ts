@@ -173,6 +173,11 @@ function flow(): z.ZodObject {
     size: z.literal("full").optional(),
     port: z.object({ protocol: z.enum(["tcp", "udp"]), number: z.int() }).optional(),
     pod: z.string().optional().describe("The pod of that host which sends."),
+    keptMtus: z
+      .object({ from: z.int().nullable(), to: z.int().nullable() })
+      .optional()
+      .describe("The MTUs of the running pods at its ends; null for an end that is a host."),
+    isService: z.literal(true).optional().describe("The sender needs a route to this Service address."),
   });
 }
 

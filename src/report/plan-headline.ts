@@ -43,7 +43,7 @@ export function describeStrategy(plan: Headed): string {
 
 function exceptGaps({ gaps = [] }: Headed): string {
   if (gaps.length === 0) return "";
-  return `, except for ${gaps.length === 1 ? "the gap" : `the ${gaps.length} gaps`} below`;
+  return `, except for the ${gaps.length === 1 ? "gap" : "gaps"} below`;
 }
 
 function describeTurn({ clusters }: Headed): string {

@@ -1,6 +1,13 @@
 import { assume, deriveSeeded, joinLive, type Network, type SeededNetwork } from "#derive/index.js";
 import { renderOperation } from "#formats/iproute2/index.js";
-import { carryOver, claimStated, findEndedLeases, findUnheld, withoutPods } from "#live/index.js";
+import {
+  carryOver,
+  claimStated,
+  findEndedLeases,
+  findUnheld,
+  notePodMtus,
+  withoutPods,
+} from "#live/index.js";
 import { err, type Failure, type Issue, ok, type Result, type Snapshot } from "#model/index.js";
 import { findChangedFiles } from "#plan-file/index.js";
 import { say } from "./messages.js";
@@ -28,7 +35,10 @@ export function changeLive(
   const ended = findEndedLeases(joined.snapshot, booted.snapshot, target.snapshot);
   if (ended.length > 0) return err(say.endsLease(ended));
   const lost = newlyFailed(booted, target);
-  const { snapshot, signedByOthers } = claimStated(joined.snapshot, booted.snapshot);
+  const { snapshot, signedByOthers } = claimStated(
+    notePodMtus(joined.snapshot, collected.value.snapshot),
+    booted.snapshot,
+  );
   const { hosts, conflicts } = carryOver(snapshot, {
     before: booted.snapshot,
     after: target.snapshot,

@@ -31,14 +31,16 @@ export function addConnections<D>(
   };
 }
 
-type Packets = Pick<Flow, "size" | "port" | "pod">;
+type Packets = Pick<Flow, "size" | "port" | "pod" | "keptMtus" | "isService">;
 
 /** What the packets of a flow are, without its hosts. */
-export function packetsOf({ size, port, pod }: Packets): Packets {
+export function packetsOf({ size, port, pod, keptMtus, isService }: Packets): Packets {
   return {
     ...(size === undefined ? {} : { size }),
     ...(port === undefined ? {} : { port }),
     ...(pod === undefined ? {} : { pod }),
+    ...(keptMtus === undefined ? {} : { keptMtus }),
+    ...(isService === undefined ? {} : { isService }),
   };
 }
 
@@ -60,7 +62,11 @@ export function describePackets({
   size,
   port,
   pod,
+  keptMtus,
+  isService,
 }: Omit<Packets, "pod"> & { readonly pod?: IPv4 | string }): string {
+  if (isService) return " (a Service address)";
+  if (keptMtus !== undefined) return ` with full-size packets of running pods (MTU ${keptMtus.from})`;
   if (port !== undefined)
     return ` on ${port.protocol.toUpperCase()} port ${port.number}${pod === undefined ? "" : " from a pod"}`;
   return size === undefined ? "" : " with full-size packets";

@@ -1,5 +1,5 @@
 import { formatIPv4 } from "#ip/index.js";
-import { type HostId, hostId, type ServicePort } from "#model/index.js";
+import { type HostId, hostId, type KeptMtus, type ServicePort } from "#model/index.js";
 import { isOpen, type Question } from "../walk/asked.js";
 import { buildChooser } from "../walk/chooser.js";
 import type { Hop } from "../walk/explanation.js";
@@ -7,6 +7,7 @@ import type { Packet } from "../walk/packet.js";
 import { startWalk, type Walk } from "../walk/walk.js";
 import type { World } from "../walk/world.js";
 import { type Asking, type Verdict, walkEcho } from "./echo.js";
+import { walkToService } from "./service-route.js";
 import { type FlowSize, walkSized } from "./sized-flow.js";
 
 export type { Verdict };
@@ -61,6 +62,8 @@ export interface FlowResult {
 /** A flow from a host, by index, to an address, with small packets where no size is given. */
 export interface FlowKey extends Asking {
   readonly size?: FlowSize;
+  readonly keptMtus?: KeptMtus;
+  readonly isService?: true;
   /** What packet filters that nobody knows may do to the packets is followed too, as a choice. */
   readonly followsFilters?: true;
 }
@@ -70,7 +73,8 @@ export function walkFlow(walk: Walk, key: FlowKey): FlowOutcome {
   const { size, followsFilters } = key;
   walk.followsFilters = followsFilters === true;
   const sized = size === undefined ? null : walkSized(walk, { ...key, size });
-  const { verdict, path, back, accepted } = sized?.echo ?? walkEcho(walk, key);
+  const { verdict, path, back, accepted } =
+    sized?.echo ?? (key.isService ? walkToService : walkEcho)(walk, key);
   const { questions } = walk;
   return {
     verdict,

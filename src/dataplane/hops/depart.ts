@@ -34,10 +34,7 @@ export function departPacket(walk: Walk, sending: Sending): Departure {
   const { host, destination, header = ECHO_REQUEST, mark = 0 } = sending;
   const sender = stateOf(walk, host);
   if (sender.isUncertain) return stop(walk, host, { kind: "unknown", why: sender.doubt });
-  let route = findRoute(walk, sending);
-  // A socket that connects looks again, with the source that it was given; include/net/route.h, ip_route_connect.
-  if ("source" in route && sending.source === null && header.protocol !== PROTOCOL.icmp)
-    route = findRoute(walk, { ...sending, source: route.source });
+  const route = routeOwnPacket(walk, sending);
   if (!("source" in route)) return stop(walk, host, route);
   const packet = { source: route.source, destination, isError: sending.isError ?? false, header };
   const held = hold(walk, host, packet, mark);
@@ -45,6 +42,14 @@ export function departPacket(walk: Walk, sending: Sending): Departure {
   held.hasOwner = header.type !== "echo-reply" && !packet.isError;
   held.tunnel = sending.tunnel ?? null;
   return passOutput(walk, held, route);
+}
+
+/** A socket that connects looks a second time, with the source that it was given; include/net/route.h, ip_route_connect. */
+export function routeOwnPacket(walk: Walk, sending: Sending): OutputRoute {
+  const { source, header = ECHO_REQUEST } = sending;
+  const route = findRoute(walk, sending);
+  const connects = source === null && header.protocol !== PROTOCOL.icmp;
+  return connects && "source" in route ? findRoute(walk, { ...sending, source: route.source }) : route;
 }
 
 /** What IPVS took out of INPUT goes on like a packet of the host; net/netfilter/ipvs/ip_vs_xmit.c, ip_vs_nat_xmit. */

@@ -10,7 +10,7 @@ import { note, type Send, stateOf, type Walk } from "../walk/walk.js";
 import type { Egress } from "./resolve-neighbour.js";
 
 /** Frames may be this much longer than MTU and Ethernet header: room for a VLAN tag, used or not; include/linux/netdevice.h, is_skb_forwardable. */
-const TAG_BYTES = 4;
+export const TAG_BYTES = 4;
 const IP_HEADER_BYTES = 20;
 
 /**
@@ -140,6 +140,6 @@ export function aside<T>(walk: Walk, send: () => T): T {
 export function beginPacket(walk: Walk, kind: "request" | "reply"): void {
   walk.carrying = kind;
   walk.isCut = false;
-  walk.packetBytes = walk.measured?.bytes ?? ECHO_BYTES;
+  walk.packetBytes = (kind === "reply" ? walk.measured?.replyBytes : walk.measured?.bytes) ?? ECHO_BYTES;
   walk.mayFragment = kind === "reply" || walk.measured?.mayFragment !== false;
 }

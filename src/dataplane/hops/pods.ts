@@ -1,4 +1,5 @@
 import { broadcastOf, contains, type IPv4, ipv4, type Prefix, prefix } from "#ip/index.js";
+import { POD_BRIDGE } from "#model/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { lookupRoute } from "../routing/route-lookup.js";
 import type { World } from "../walk/world.js";
@@ -12,9 +13,7 @@ export interface Pod {
   readonly port: CompiledLink | null;
 }
 
-/** The bridges of flannel and CNI's `bridge`, kubenet and kube-router. */
-const POD_BRIDGE = /^(?:cni\d+|cbr0|kube-bridge)$/;
-/** Those of Docker, Podman, libvirt, LXC and Incus. */
+/** The bridges of Docker, Podman, libvirt, LXC and Incus. */
 const CONTAINERS = /^(?:docker0|br-[\da-f]{12}|(?:(?:cni-)?podman|(?:vir|lx[cd]|incus)br)\d+)$/;
 /** The links of Calico, Cilium, CNI's `ptp` and the CNIs of clouds, each with a route to its pod. */
 const POD_LINK = /^(?:cali|lxc|veth|eni|azv|gke)/;

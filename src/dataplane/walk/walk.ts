@@ -87,6 +87,7 @@ export interface Measured {
   readonly sender: number;
   /** Length of the IP packet. */
   readonly bytes: number;
+  readonly replyBytes: number;
   /** Whether routers may cut the request. */
   readonly mayFragment: boolean;
 }

@@ -83,6 +83,7 @@ function rawOwners({
   virtualAddresses,
   announced,
   nodeIp,
+  podMtu,
   moves,
   settings,
 }: HostOwners): unknown {
@@ -92,6 +93,7 @@ function rawOwners({
     virtualAddresses: virtualAddresses.map(formatIPv4),
     announced: announced === null ? null : { link: announced.link, ip: formatIPv4(announced.ip) },
     nodeIp: nodeIp === undefined ? undefined : formatIPv4(nodeIp),
+    podMtu,
     moves: moves && { own: rawMove(moves.own), servers: moves.servers.map(rawMove) },
     settings,
   };

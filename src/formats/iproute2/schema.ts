@@ -172,6 +172,7 @@ export const ownersSchema = z.object({
   virtualAddresses: z.array(addressText),
   announced: z.object({ link: z.string(), ip: addressText }).nullable(),
   nodeIp: addressText.exactOptional(),
+  podMtu: z.number().int().positive().exactOptional(),
   moves: z.object({ own: nodeMove, servers: z.array(nodeMove) }).exactOptional(),
   settings: startSettingsSchema.exactOptional(),
 });

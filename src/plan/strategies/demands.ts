@@ -43,8 +43,7 @@ export function buildDemands(
   const demandsOf = (moving: ReadonlySet<HostId>): DemandOf => {
     const isStopped = findStopped(strategy, members, moving);
     return (flow) => {
-      // Where nodes stand still, so do pods.
-      if (wiringPartOf(flow.from) !== null || (flow.pod !== undefined && strategy !== "live")) return null;
+      if (wiringPartOf(flow.from) !== null || isOfStoppedPods(flow, strategy)) return null;
       const wanted = wantedOf(rate(flow));
       const isDemanded = wanted === "delivered" || typeof wanted === "object";
       const isHit =
@@ -66,6 +65,11 @@ export function buildEndDemands(rate: RateFlow): DemandOf {
     const demand = wantedOf({ ...rating, worksBefore: true });
     return isAsked(flow, demand) ? demand : null;
   };
+}
+
+/** Where nodes stand still, so do pods. Under `rolling-stop` those of the other nodes go on sending full-size packets. */
+function isOfStoppedPods({ pod, keptMtus }: Flow, strategy: Strategy): boolean {
+  return pod === undefined ? keptMtus !== undefined && strategy === "full-stop" : strategy !== "live";
 }
 
 function isAsked({ size, port }: Flow, demand: Demand): boolean {

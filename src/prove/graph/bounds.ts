@@ -6,7 +6,7 @@ import { Graphs, type View } from "./graphs.js";
 
 /** What graphs say of the flows of one world. */
 export interface Bounds {
-  /** The same object for as long as no host on its way treats the flow otherwise; null for ports and pods. */
+  /** The same object for as long as no host on its way treats the flow otherwise; null for ports, pods and kept MTUs. */
   readonly of: (key: FlowKey) => Bound | null;
   /** The graphs, in this world until another one is asked. */
   readonly enter: () => Graphs;
@@ -26,7 +26,10 @@ export function openBounds(view: View, segments: readonly Segment[]): Bounds | n
     kept.graphs.enter(view);
     return kept.graphs;
   };
-  return { enter, of: (key) => ((key.port ?? key.pod) === undefined ? recall(enter(), kept, key) : null) };
+  return {
+    enter,
+    of: (key) => ((key.port ?? key.pod ?? key.keptMtus) === undefined ? recall(enter(), kept, key) : null),
+  };
 }
 
 interface Kept {

@@ -16,6 +16,7 @@ import type { HostId, Invariant, Snapshot } from "#model/index.js";
 import {
   type BrokenFlow,
   GETS_FILTERED,
+  isOfCluster,
   LOSES_ROUTE,
   type PlanIntent,
   type PlanOutcome,
@@ -50,7 +51,7 @@ export function findFreeingInvariants(
   let lost: readonly BrokenFlow[] = broken;
   for (let round = 1; round <= MAX_ROUNDS; round++) {
     const isWanted = lost.some(({ to, why }) => to === INTERNET || (why !== null && stated.has(why)));
-    if (lost.length === 0 || isWanted) return null;
+    if (lost.length === 0 || isWanted || lost.some(isOfCluster)) return null;
     const freeing = invariantsFor(lost, round > EXACT_ROUNDS).map((each) =>
       explainSample(each, lost, before),
     );

@@ -16,6 +16,7 @@ import {
   judgeWayBack,
   type PlanIntent,
   type PlanOutcome,
+  podLifeUnder,
   rateMeasured,
   renderSteps,
 } from "#planning/index.js";
@@ -121,7 +122,7 @@ function findBackProblems(
   { change, phases, strategy }: Extract<PlanOutcome, { readonly kind: "proved" }>,
   { clusters, operator, invariants }: PlanIntent,
 ): ReturnType<typeof judgeWayBack> {
-  const rated = rateMeasured({ ...change, clusters, operator, invariants });
+  const rated = rateMeasured({ ...change, clusters, operator, invariants, pods: podLifeUnder([strategy]) });
   return judgeWayBack({ ...change, phases, strategy, clusters, operator, rated });
 }
 

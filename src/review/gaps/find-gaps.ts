@@ -1,9 +1,15 @@
 import type { Gap } from "#plan-file/index.js";
-import { findMtuGaps } from "./mtu-gaps.js";
+import { findMasqueradeGaps, findRemovedAddressGaps } from "./address-gaps.js";
+import { findMtuGaps, findPodMtuGaps } from "./mtu-gaps.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** One function for each cause. */
-const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [findMtuGaps];
+const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
+  findMtuGaps,
+  findPodMtuGaps,
+  findRemovedAddressGaps,
+  findMasqueradeGaps,
+];
 
 /** The losses that the steps of a plan bring, in the order of their phases. */
 export function findGaps(steps: PlannedSteps): readonly Gap[] {

@@ -12,7 +12,7 @@ import {
 } from "#model/index.js";
 import { allowedStages, buildDemands, collectMembers, wholeStages } from "#plan/index.js";
 import { clustersOf, invariantsOf, measuredOf, operatorOf } from "#plan-file/index.js";
-import { buildProve, findBrokenFlows, GETS_FILTERED, rateMeasured } from "#planning/index.js";
+import { buildProve, findBrokenFlows, GETS_FILTERED, podLifeUnder, rateMeasured } from "#planning/index.js";
 import type { RunProgram } from "#rollout/index.js";
 import { expectCells } from "./expected-cells.js";
 import { afterHandwork } from "./handwork.js";
@@ -90,6 +90,7 @@ function findProblems({ plan, states, phases, changes: byHost }: ReadyPlan): rea
     operator,
     invariants: invariantsOf(plan),
     measured: measuredOf(plan),
+    pods: podLifeUnder([plan.strategy ?? "live"]),
   });
   const broken = findBrokenFlows(rated, after).filter(
     (flow) =>

@@ -61,8 +61,8 @@ describe("The way back of a restart that has given flannel another MTU", () => {
   });
 
   it("gives the link its old MTU under `host-gw` too, where older plans name the restart alone", () => {
-    const plan = planMtu("host-gw", 1400);
-    expect(lastWayBack(plan)).toEqual(["node-restart k3s-agent eth0 1500 eth0 1400"]);
+    const plan = planMtu("host-gw", 9000);
+    expect(lastWayBack(plan)).toEqual(["node-restart k3s-agent eth0 1500 eth0 9000"]);
     expect(verdictWith(plan, (line) => line.startsWith("#"))).toBe("proved");
   });
 });
