@@ -18,8 +18,12 @@ export function comparePlanParts(
   other: PlanFile,
   parts: readonly PlanPart[],
 ): readonly PartDifference[] {
+  // Older plans do not have the Service network.
+  const hasServices = [one, other].every(({ clusters }) => clusters.every((each) => "serviceCidr" in each));
+  const comparable = (plan: PlanFile): PlanFile =>
+    hasServices ? plan : { ...plan, clusters: plan.clusters.map(({ serviceCidr: _, ...rest }) => rest) };
   return parts.flatMap((part) => {
-    const [own, theirs] = [sealFacts(one, part), sealFacts(other, part)];
+    const [own, theirs] = [sealFacts(comparable(one), part), sealFacts(comparable(other), part)];
     const lacking = (facts: Sealed, among: Sealed): readonly string[] =>
       [...facts].flatMap(([digest, name]) => (among.has(digest) ? [] : [name]));
     const names = [...new Set([...lacking(own, theirs), ...lacking(theirs, own)])];
@@ -41,7 +45,9 @@ function factsOf(plan: PlanFile, part: PlanPart): readonly Fact[] {
       return [
         ["operator", plan.operator],
         ...plan.hosts.map((host): Fact => [host.name, host]),
-        ...plan.clusters.map(({ name, servers, agents }): Fact => [name, servers, agents]),
+        ...plan.clusters.map(
+          ({ name, servers, agents, serviceCidr = null }): Fact => [name, servers, agents, serviceCidr],
+        ),
       ];
     case "invariants":
       // Where two speak of one flow, their order decides.

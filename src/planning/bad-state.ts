@@ -1,6 +1,6 @@
-import { judgeOne, type Verdict } from "#dataplane/index.js";
-import { type IPv4, parseIPv4 } from "#ip/index.js";
-import type { Demand, Host, HostId, Segment, Snapshot } from "#model/index.js";
+import { buildSnapshotWorld, judgeFlow, packetsOf, type Verdict } from "#dataplane/index.js";
+import { parseIPv4 } from "#ip/index.js";
+import type { Demand, Flow, Host, HostId, Segment, Snapshot } from "#model/index.js";
 import { resolveWiring } from "#plan/index.js";
 import type { BrokenFlow, PlanOutcome } from "./plan-outcome.js";
 import type { PlanWitness } from "./proof.js";
@@ -10,7 +10,7 @@ export interface BadState {
   /** Each host's states from the first to the one that it is in: at least one. */
   readonly histories: ReadonlyMap<HostId, readonly Host[]>;
   readonly segments: readonly Segment[];
-  readonly flow: { readonly from: HostId; readonly to: IPv4; readonly size?: "full" };
+  readonly flow: Pick<Flow, "from" | "to" | "size" | "keptMtus">;
   readonly verdict: Verdict;
   /** Hosts at which the request arrives, as the witness has them. */
   readonly path: readonly HostId[];
@@ -28,25 +28,41 @@ export interface BadState {
 export function findBadState(outcome: PlanOutcome, target: Snapshot): BadState | null {
   if (outcome.kind === "refused") {
     const broken = outcome.broken.find(
-      ({ after, rule, port }) => !after.includes("delivered") && (rule ?? port) === undefined,
+      ({ after, rule, port, keptMtus }) =>
+        !after.includes("delivered") && (rule ?? port) === undefined && canPing(keptMtus, after.at(-1)),
     );
     return broken === undefined ? null : targetState(broken, target);
   }
   if (!("tried" in outcome) || outcome.kind === "proved") return null;
   const witness = outcome.tried
     .flatMap((tried) => tried.witnesses)
-    .find(({ flow, hops }) => flow.port === undefined && hops.every(({ filter }) => filter === undefined));
+    .find(
+      ({ flow, hops, verdict }) =>
+        flow.port === undefined &&
+        canPing(flow.keptMtus, verdict) &&
+        hops.every(({ filter }) => filter === undefined),
+    );
   return witness === undefined ? null : stateOf(witness);
 }
 
-function targetState({ from, to, size }: BrokenFlow, { hosts, segments }: Snapshot): BadState | null {
+/** A ping cannot ask for a reply that is larger than itself. */
+function canPing(keptMtus: Flow["keptMtus"], verdict: Verdict | undefined): boolean {
+  return keptMtus === undefined || verdict !== "lost-reply";
+}
+
+function targetState(
+  { from, to, pod: _, ...packets }: BrokenFlow,
+  { hosts, segments }: Snapshot,
+): BadState | null {
   const address = parseIPv4(to);
   if (address === null) return null;
-  const { verdict, path } = judgeOne({ hosts, segments }, from, address, size);
+  const world = buildSnapshotWorld({ hosts, segments });
+  const flow = { from, to: address, ...packetsOf(packets) };
+  const { verdict, path } = judgeFlow(world, { ...flow, host: world.indexOf.get(from) ?? 0 }, false);
   return {
     histories: new Map([...hosts].map(([id, host]) => [id, [host]])),
     segments,
-    flow: { from, to: address, ...(size === undefined ? {} : { size }) },
+    flow,
     verdict,
     path,
     demand: "delivered",

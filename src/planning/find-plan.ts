@@ -41,7 +41,7 @@ import {
 } from "./proof.js";
 import type { RatedChange } from "./rate-flows.js";
 import { type MeasuredChange, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
-import { describeClusterLosses, needsFullStop } from "./refuse-for-cluster.js";
+import { describeClusterLosses, isOfCluster, needsFullStop } from "./refuse-for-cluster.js";
 import { podLifeUnder } from "./running-pods.js";
 import { settleEnds } from "./settle-ends.js";
 import { findTouchedLease } from "./settle-leases.js";
@@ -142,8 +142,7 @@ function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | nu
   const unknown = findUnknownFlows(rated);
   if (unknown.length > 0) return unproved(UNKNOWN_FLOWS, unknown);
   const broken = findBrokenFlows(rated, asked.after);
-  if (broken.length > 0)
-    return { ...refused(describeClusterLosses(broken, asked) ?? describeBroken(broken)), broken };
+  if (broken.length > 0) return { ...refused(describeAll(broken, asked)), broken };
   const risk = tryLeases(asked, null);
   return risk === null ? null : unproved(risk.why, risk.flows);
 }
@@ -165,6 +164,12 @@ function unproved(why: string, flows: readonly BrokenFlow[] = []): PlanOutcome {
 function admitRefusedPeer(outcome: PlanOutcome, clusters: readonly Cluster[]): PlanOutcome {
   const why = outcome.kind === "proved" ? findRefusedPeer({ ...outcome, ...outcome.change, clusters }) : null;
   return why === null ? outcome : refused(`${why}.`);
+}
+
+function describeAll(broken: readonly BrokenFlow[], asked: MeasuredChange): string {
+  const ofHosts = broken.filter((flow) => !isOfCluster(flow));
+  const first = ofHosts.length === 0 ? [] : [describeBroken(ofHosts)];
+  return [...first, ...describeClusterLosses(broken, asked)].join(" ");
 }
 
 function describeBroken(broken: readonly BrokenFlow[]): string {

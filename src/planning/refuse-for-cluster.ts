@@ -11,15 +11,23 @@ export function isOfCluster({ keptMtus, isService }: BrokenFlow): boolean {
   return (keptMtus ?? isService) !== undefined;
 }
 
-/** What broken flows mean for pods and Services, each with what works instead; null where they are only flows of hosts. */
-export function describeClusterLosses(broken: readonly BrokenFlow[], change: MeasuredChange): string | null {
+/** What broken flows mean for pods and Services, each with what works instead. */
+export function describeClusterLosses(
+  broken: readonly BrokenFlow[],
+  change: MeasuredChange,
+): readonly string[] {
   const service = parseIPv4(broken.find(({ isService }) => isService)?.to ?? "");
-  const ofPods = broken.filter(({ keptMtus }) => keptMtus !== undefined);
-  const losses = [
+  // Where small packets are lost too, the size is not the cause.
+  const cut = new Set(
+    broken.flatMap(({ from, to, size, port }) => ((size ?? port) === undefined ? `${from} ${to}` : [])),
+  );
+  const ofPods = broken.filter(
+    ({ from, to, keptMtus }) => keptMtus !== undefined && !cut.has(`${from} ${to}`),
+  );
+  return [
     ...(ofPods.length === 0 ? [] : [describeDroppedPods(ofPods, change)]),
     ...(service === null ? [] : [describeLostServices(change.clusters, service)]),
   ];
-  return losses.length === 0 ? null : losses.join(" ");
 }
 
 /**

@@ -1,4 +1,4 @@
-import { judgeOne, type Verdict } from "#dataplane/index.js";
+import { buildSnapshotWorld, describePackets, judgeFlow, type Verdict } from "#dataplane/index.js";
 import { isHardware, operationsToReach } from "#derive/index.js";
 import { renderOperation, shellCommand } from "#formats/iproute2/index.js";
 import { formatIPv4, type IPv4 } from "#ip/index.js";
@@ -50,7 +50,7 @@ function headerLines({ flow, verdict, stages }: BadState): readonly string[] {
   return [
     "#!/bin/sh",
     "# A state in which a flow fails, rebuilt in network namespaces of this machine.",
-    `# Flow: ${comment(flow.from)} to ${formatIPv4(flow.to)}${flow.size === undefined ? "" : " with full-size packets"}. Expected: ${VERDICTS[verdict]}.`,
+    `# Flow: ${comment(flow.from)} to ${formatIPv4(flow.to)}${describePackets(flow)}. Expected: ${VERDICTS[verdict]}.`,
     ...whereLines(stages),
     "# Run it as root. It ends with 0 when the kernel shows it, 1 when it does not, 2 when the state could not be built.",
   ];
@@ -156,7 +156,8 @@ function sizeOptions({ flow, histories, segments }: BadState): string {
   const hosts = [...histories].flatMap(([id, history]) =>
     history.slice(-1).map((last) => [id, last] as const),
   );
-  const { bytes } = judgeOne({ hosts: new Map(hosts), segments }, flow.from, flow.to, flow.size);
+  const world = buildSnapshotWorld({ hosts: new Map(hosts), segments });
+  const { bytes } = judgeFlow(world, { ...flow, host: world.indexOf.get(flow.from) ?? 0 }, false);
   return bytes === undefined ? "" : `-M do -s ${bytes - HEADER_BYTES}`;
 }
 
