@@ -73,6 +73,12 @@ export function isHostName(name: string): boolean {
   return /^[A-Za-z0-9]([A-Za-z0-9.-]{0,62}[A-Za-z0-9])?$/.test(name);
 }
 
+/**
+ * Turns TSO and GSO off without ethtool: the kernel cuts every burst into packets before the cable (net/core/dev.c, gso_features_check).
+ * A veth hands on a burst whatever the MTU of its peer, which would hide every fault of MTUs from TCP.
+ */
+const NO_OFFLOAD = ["gso_max_segs", "1"];
+
 /** A cable has its Ethernet address from the start: peers remember it, also when the host boots again. */
 function cableScript({ host, record, paths, ports }: HostPreparation): string {
   const namespace = paths.namespaceOf(record.number);
@@ -100,6 +106,7 @@ function cableScript({ host, record, paths, ports }: HostPreparation): string {
       mac,
       "mtu",
       String(mtu),
+      ...NO_OFFLOAD,
       "netns",
       namespace,
     ];

@@ -99,6 +99,24 @@ describe("A lab of namespaces", () => {
     await expect.poll(() => answers("one-h2", "h1", 2)).toBe(1);
   });
 
+  it.each([
+    { mtu: 1500, seconds: 60, arrives: "some" },
+    { mtu: 1400, seconds: 1, arrives: "none" },
+  ])("lets $arrives of a burst of TCP through a segment of MTU $mtu", async ({ mtu, seconds, arrives }) => {
+    const lab = flatLab("one", 2);
+    await labUp({ ...lab, segments: lab.segments.map((segment) => ({ ...segment, mtu })) }, places);
+    const send = `import socket
+client, _ = socket.create_server(("", 9)).accept()
+client.sendall(bytes(4 * client.getsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG)))`;
+    const receive = `import select, socket, time
+while (server := socket.socket()).connect_ex(("10.9.0.2", 9)): time.sleep(0.05)
+print("some" if select.select([server], [], [], ${seconds})[0] else "none")`;
+    const python = (host: string, script: string) =>
+      labExec("one", host, ["python3", "-c", script], { places });
+    const [, received] = await Promise.all([python("h2", send), python("h1", receive)]);
+    expect(received.stdout.trim()).toBe(arrives);
+  });
+
   it("weighs as much as its hosts where processors are shared, not as one process", async () => {
     await labUp(flatLab("one", 3), places);
     await labUp(flatLab("two", 2), places);
