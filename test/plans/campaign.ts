@@ -1,0 +1,122 @@
+import { rmSync } from "node:fs";
+import { randomSource } from "../lab/random-source.js";
+import { type Case, hasBondsOrVlans } from "./case.js";
+import type { BenchOf, Jobs } from "./jobs.js";
+import { type Files, openSite, readFiles, type Verdict, writeFiles } from "./judge.js";
+import { randomChanges } from "./random-changes.js";
+import { randomSite } from "./random-site.js";
+import { shrinkCase } from "./shrink.js";
+
+/** A case and what became of it. */
+interface Tried extends Verdict {
+  readonly change: Case;
+  /** Where it has a violation: what the planner was given, and its answer. */
+  readonly files: Files;
+}
+
+/** The same with its name: the seed, the site's number and its own. */
+export interface Judged extends Tried {
+  readonly name: string;
+}
+
+export interface CampaignSettings {
+  readonly seed: number;
+  /** Plans to execute under this machine's kernel, and under the full one. */
+  readonly plans: { readonly own: number; readonly full: number };
+  readonly only: readonly string[];
+  readonly hear: (judged: Judged) => void;
+}
+
+/** A cold start and a snapshot take as long as several plans, and under the full kernel as a dozen. */
+const PLANS_OF_SITE = { own: 8, full: 16 };
+/** Sites that fall short of their plans are made up for in further rounds; a planner that refuses everything still ends. */
+const ROUNDS = 6;
+const SHRINK_TRIES = 16;
+
+/** Judges random cases until enough plans were executed. The seed and the counts decide which: neither jobs nor time do. */
+export async function runCampaign(
+  jobs: Jobs,
+  { seed, plans, only, hear }: CampaignSettings,
+): Promise<readonly Judged[]> {
+  const all: Judged[] = [];
+  const executed = { own: 0, full: 0 };
+  const sites = { own: 0, full: 0 };
+  const task = (kernel: "own" | "full", quota: number) => {
+    const number = 2 * sites[kernel]++ + (kernel === "full" ? 1 : 0);
+    return async (benchOf: BenchOf): Promise<void> => {
+      const random = randomSource(Math.imul(seed, 1_000_003) + number * 7919);
+      const site = randomSite(random, kernel === "full");
+      const judge = judgeOn(site, benchOf);
+      let [place, left] = [0, quota];
+      for (const change of randomChanges(site, random, only)) {
+        const judged = { name: `${seed}-${number}-${place++}`, ...(await judge(change)) };
+        all.push(judged);
+        hear(judged);
+        if (judged.isExecuted) executed[kernel]++;
+        if (judged.answer === "error" || (judged.isExecuted && --left === 0)) return;
+      }
+    };
+  };
+  const tasksFor = (kernel: "own" | "full") => {
+    const [missing, size] = [plans[kernel] - executed[kernel], PLANS_OF_SITE[kernel]];
+    return Array.from({ length: Math.ceil(missing / size) }, (_, index) =>
+      task(kernel, Math.min(size, missing - index * size)),
+    );
+  };
+  for (let round = 0; round < ROUNDS; round++) await jobs.run([...tasksFor("full"), ...tasksFor("own")]);
+  return all.sort((left, right) => left.name.localeCompare(right.name, "en", { numeric: true }));
+}
+
+/** Judges one case on a site of its own. */
+export function judgeAlone(change: Case, benchOf: BenchOf): Promise<Tried> {
+  return judgeOn(change.before, () => benchOf(needsFullKernel(change)))(change);
+}
+
+/** The smallest case that still shows the first violation of this one. */
+export async function shrink(start: Tried, benchOf: BenchOf): Promise<Tried> {
+  let smallest = start;
+  const stillShows = async (smaller: Case): Promise<boolean> => {
+    const tried = await judgeAlone(smaller, benchOf);
+    if (tried.violations.some(({ kind }) => kind === start.violations[0]?.kind)) smallest = tried;
+    return smallest === tried;
+  };
+  await shrinkCase(start.change, stillShows, SHRINK_TRIES);
+  return smallest;
+}
+
+export function saveCase({ change, violations, files }: Tried, folder: string): void {
+  const lines = violations.map(({ kind, message }) => `- ${kind}: ${message}\n`);
+  rmSync(folder, { recursive: true, force: true });
+  writeFiles(folder, {
+    ...files,
+    "case.json": `${JSON.stringify(change)}\n`,
+    "case.md": `# ${change.kind}\n\n${lines.join("")}`,
+  });
+}
+
+export function needsFullKernel({ before, after }: Case): boolean {
+  return hasBondsOrVlans(before) || hasBondsOrVlans(after);
+}
+
+/** A failure of the judge itself is a violation too: it must not pass in silence. */
+function judgeOn(site: Case["before"], benchOf: BenchOf): (change: Case) => Promise<Tried> {
+  let opened: ReturnType<typeof openSite> | undefined;
+  return async (change) => {
+    try {
+      const bench = benchOf(hasBondsOrVlans(site));
+      opened ??= openSite(site, bench);
+      const verdict = await (await opened)(change);
+      return { ...verdict, change, files: verdict.violations.length === 0 ? {} : readFiles(bench.folder) };
+    } catch (error) {
+      const message = error instanceof Error ? error.message : String(error);
+      return {
+        change,
+        files: {},
+        answer: "error",
+        why: message,
+        isExecuted: false,
+        violations: [{ kind: "the judge fails", message, spoilsSite: true }],
+      };
+    }
+  };
+}

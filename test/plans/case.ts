@@ -1,0 +1,122 @@
+import { z } from "zod";
+
+const route = z.strictObject({ to: z.string(), via: z.string(), metric: z.number().exactOptional() });
+
+const link = z.strictObject({
+  name: z.string(),
+  kind: z.enum(["ethernet", "bridge", "bond", "vlan"]),
+  /** The ports of a bridge or bond; the link below a VLAN. */
+  lower: z.array(z.string()),
+  /** The network whose addresses it holds. */
+  network: z.string().exactOptional(),
+  addresses: z.array(z.string()),
+  routes: z.array(route),
+  mtu: z.number().exactOptional(),
+  mac: z.string().exactOptional(),
+  vlan: z.number().exactOptional(),
+  /** By the names of ifupdown2, without `bond-` or `bridge-`. */
+  options: z.record(z.string(), z.string()).exactOptional(),
+});
+
+const host = z.strictObject({
+  name: z.string(),
+  role: z.enum(["node", "hypervisor", "router", "other"]),
+  /** What reads its files; a device has none. */
+  tool: z.enum(["ifupdown", "ifupdown2", "networkd", "netplan", "device"]),
+  hasBusybox: z.boolean().exactOptional(),
+  ports: z.array(z.strictObject({ name: z.string(), segment: z.string(), mac: z.string() })),
+  links: z.array(link),
+  /** No file names them. Each talks to the other guests of its VLAN, and to a neighbour at the switch. */
+  guests: z.array(
+    z.strictObject({
+      port: z.string(),
+      bridge: z.string(),
+      number: z.number(),
+      vlan: z.number().exactOptional(),
+    }),
+  ),
+});
+
+const site = z.strictObject({
+  hosts: z.array(host),
+  operator: z.string().exactOptional(),
+  /** Of the hosts with the role `node`; the first is the server. */
+  cluster: z
+    .strictObject({ distribution: z.enum(["k3s", "kubeadm"]), backend: z.enum(["vxlan", "host-gw"]) })
+    .exactOptional(),
+});
+
+/** A site and one change of it: all that is needed to judge it again. */
+export const caseSchema = z.strictObject({
+  kind: z.string(),
+  /**
+   * Known by construction. `safe`: some order keeps every flow, but for open connections of an address that goes. `disruptive`: the target
+   * works, and the way there may need a gap. `unsafe`: the target itself breaks a flow.
+   */
+  safety: z.enum(["safe", "disruptive", "unsafe"]),
+  before: site,
+  after: site,
+  /** The entries of a change file that says the same; without them the files are edited. */
+  entries: z.array(z.record(z.string(), z.unknown())).exactOptional(),
+  /** Invariants with `expect: free`. */
+  freed: z.array(z.strictObject({ from: z.string(), to: z.string() })),
+  /** After a refusal the operator adds the invariants that it offers, but none for the Service network. */
+  takesOffer: z.boolean().exactOptional(),
+  strategy: z.enum(["live", "rolling-stop"]).exactOptional(),
+  /** Seed of the order in which the hosts of a phase take their turns. */
+  order: z.number(),
+  /** Of a regression case: the planner's right answer. Without it, a refusal would pass for a fix. */
+  answer: z.string().exactOptional(),
+});
+
+export type Case = z.infer<typeof caseSchema>;
+export type Site = Case["before"];
+export type Host = Site["hosts"][number];
+export type Link = Host["links"][number];
+export type Route = Link["routes"][number];
+
+/** Whether the site needs the full kernel. */
+export function hasBondsOrVlans({ hosts }: Site): boolean {
+  return hosts.some(({ links }) =>
+    links.some(
+      ({ kind, options }) => kind === "bond" || kind === "vlan" || options?.["vlan-aware"] === "yes",
+    ),
+  );
+}
+
+export function nodesOf(site: Site): readonly Host[] {
+  return site.cluster === undefined ? [] : site.hosts.filter(({ role }) => role === "node");
+}
+
+/** Those with files and a login. */
+export function managedHosts(site: Site): readonly Host[] {
+  return site.hosts.filter(({ tool }) => tool !== "device");
+}
+
+export function linkOn(host: Host, network: string): Link | undefined {
+  return host.links.find((each) => each.network === network);
+}
+
+export function newLink(name: string, rest: Partial<Link> = {}): Link {
+  return { name, kind: "ethernet", lower: [], addresses: [], routes: [], ...rest };
+}
+
+export function isIPv6(address: string): boolean {
+  return address.includes(":");
+}
+
+export function withoutLength(address: string): string {
+  return address.replace(/\/\d+$/, "");
+}
+
+/** Of IPv4; a prefix without a length is one address. */
+export function isInside(address: string, prefix: string): boolean {
+  const size = 2 ** (32 - Number(prefix.split("/")[1] ?? 32));
+  const block = (text: string): number =>
+    Math.floor(
+      withoutLength(text)
+        .split(".")
+        .reduce((sum, byte) => sum * 256 + Number(byte), 0) / size,
+    );
+  return block(address) === block(prefix);
+}

@@ -1,0 +1,64 @@
+import type { RandomSource } from "../lab/random-source.js";
+import { type Case, type Host, isIPv6, type Link, withoutLength } from "./case.js";
+
+/** What a kind of change works on: a copy of the site, which it edits in place. */
+export interface Draft {
+  readonly random: RandomSource;
+  readonly site: Case["after"];
+  /** The hosts that changes are about, in random order; `host` is the first. */
+  readonly servers: readonly Host[];
+  readonly host: Host;
+  /** The link with its LAN address. */
+  readonly lan: Link;
+  /** One or more of the servers, beginning with `host`. */
+  readonly some: readonly Host[];
+  readonly named: (name: string) => Host | undefined;
+}
+
+export type Made = Pick<Case, "safety"> &
+  Partial<Pick<Case, "entries" | "freed" | "takesOffer" | "strategy">>;
+
+/** Edits the draft, and says what is known of the change; null where the site has nothing to change in this way. */
+export type ChangeKind = (draft: Draft) => Made | null;
+
+export function namesOf(hosts: readonly Host[]): string[] {
+  return hosts.map(({ name }) => name);
+}
+
+/** The last byte of a link's first address. */
+export function numberOf({ addresses }: Link): number {
+  return Number(withoutLength(addresses[0] ?? "").split(".")[3]);
+}
+
+export function setPrefix(link: Link, length: number): void {
+  link.addresses = link.addresses.map((each) => (isIPv6(each) ? each : `${withoutLength(each)}/${length}`));
+}
+
+/** Replaces the start of addresses and next hops. */
+export function renumber({ links }: Host, from: string, to: string): void {
+  const moved = (address: string): string =>
+    address.startsWith(from) ? to + address.slice(from.length) : address;
+  for (const link of links) {
+    link.addresses = link.addresses.map(moved);
+    link.routes = link.routes.map((route) => ({ ...route, via: moved(route.via) }));
+  }
+}
+
+export function setGateway(link: Link, via: string | null): void {
+  const others = link.routes.filter((route) => route.to !== "default" || isIPv6(route.via));
+  link.routes = via === null ? others : [{ to: "default", via }, ...others];
+}
+
+/** Of a link and all below it. */
+export function setMtu(host: Host, link: Link, mtu: number): void {
+  link.mtu = mtu;
+  for (const lower of host.links.filter(({ name }) => link.lower.includes(name))) setMtu(host, lower, mtu);
+}
+
+/** The invariants with which an operator accepts that a host is away for a moment. */
+export function freeing({ name }: Host): Case["freed"] {
+  return [
+    { from: "any", to: name },
+    { from: name, to: "any" },
+  ];
+}

@@ -1,0 +1,166 @@
+import { type Case, type Host, isInside, isIPv6, nodesOf, type Site, withoutLength } from "./case.js";
+import { guestAddress, INTERNET, neighbourName, podAddress, SERVICE } from "./machines.js";
+import type { Plan } from "./plan-file.js";
+
+/** One question to the kernel. An endpoint is a machine, or `HOST/pod`; a guest's name also begins with that of its host. */
+export interface Flow {
+  readonly from: string;
+  readonly to: string;
+  /** null: whichever address it has at the time. */
+  readonly address: string | null;
+  readonly version: 4 | 6;
+  /** An echo; a new TCP connection with full-size packets; the same over one that stays open; whether there is a route. */
+  readonly probe: "small" | "full" | "open" | "route";
+  /** Where an `open` flow comes from. */
+  readonly source?: string;
+}
+
+/** What the judge asks of a site at its start. What works then has to keep working. */
+export function candidateFlows(site: Site): readonly Flow[] {
+  const between = (from: string, to: string, address: string, hasTransfer: boolean): readonly Flow[] => {
+    const version = isIPv6(address) ? 6 : 4;
+    const probes = hasTransfer && version === 4 ? (["small", "full", "open"] as const) : (["small"] as const);
+    return probes.map((probe) => ({ from, to, address, version, probe }));
+  };
+  // A transfer goes both ways, so one for each pair is enough.
+  const ofHosts = site.hosts.flatMap((from, place) =>
+    site.hosts
+      .filter((to) => to !== from)
+      .flatMap((to) =>
+        addressesOf(to).flatMap((address) =>
+          between(from.name, to.name, address, site.hosts.indexOf(to) > place),
+        ),
+      )
+      .filter(
+        ({ address, to }) => sharesNetwork(from, address ?? "") || firstAddressOf(site, to) === address,
+      ),
+  );
+  const hasInternet = site.hosts.some(({ ports }) => ports.some(({ segment }) => segment === "wan"));
+  const outward = hasInternet
+    ? site.hosts.flatMap(({ name }) => between(name, "internet", INTERNET, false))
+    : [];
+  const guests = site.hosts.flatMap((host) =>
+    host.guests.map((guest) => ({ ...guest, name: `${host.name}/${guest.port}` })),
+  );
+  const ofGuests = guests.flatMap(({ name, vlan }, place) => [
+    ...between(name, neighbourName(vlan), guestAddress(1, vlan), true),
+    ...guests
+      .filter((other, later) => later > place && other.vlan === vlan)
+      .flatMap((other) => between(name, other.name, guestAddress(other.number, vlan), true)),
+  ]);
+  const nodes = nodesOf(site).map(({ name }) => name);
+  const ofPods = nodes.flatMap((from, own): readonly Flow[] => [
+    { from, to: "services", address: SERVICE, version: 4, probe: "route" },
+    ...nodes.flatMap((to, place) =>
+      place === own
+        ? []
+        : [
+            ...between(from, `${to}/pod`, podAddress(place), false),
+            ...between(`${from}/pod`, `${to}/pod`, podAddress(place), place > own),
+          ],
+    ),
+  ]);
+  return [...ofHosts, ...outward, ...ofGuests, ...ofPods];
+}
+
+/**
+ * Of the flows that work at the start, those that the change has to keep. Where a host gives up the address, the flow goes on to whichever
+ * it has; an open connection cannot follow.
+ */
+export function protectedFlows(
+  working: readonly Flow[],
+  { freed }: Pick<Case, "freed">,
+  targetAddresses: ReadonlyMap<string, readonly string[]>,
+): readonly Flow[] {
+  const demanded = working.filter((flow) => !freed.some((invariant) => isFreedBy(invariant, flow)));
+  const following = demanded.flatMap((flow) => {
+    const kept = targetAddresses.get(flow.to);
+    if (kept === undefined || flow.probe === "open" || kept.includes(flow.address ?? "")) return [flow];
+    return kept.some((address) => isIPv6(address) === (flow.version === 6))
+      ? [{ ...flow, address: null }]
+      : [];
+  });
+  return [...new Map(following.map((flow) => [JSON.stringify(flow), flow])).values()];
+}
+
+/** Whether the plan declares that the flow may fail in this phase, counted from 1: by its strategy, or as a gap. */
+export function isExcused(flow: Flow, plan: Plan, phase: number): boolean {
+  const isStopped = (number: number): boolean => {
+    const members = plan.clusters.flatMap(({ servers, agents }) => [...servers, ...agents]);
+    const moving = plan.phases[number - 1]?.steps.map(({ host }) => host) ?? [];
+    const stopped = {
+      live: [],
+      "rolling-stop": members.filter((host) => moving.includes(host)),
+      "full-stop": members,
+    };
+    const touches = stopped[plan.strategy ?? "live"].some((host) => endsAt(flow, host));
+    return touches && (flow.probe === "open" || flow.from !== plan.operator);
+  };
+  // The services of a stopped member have closed their connections.
+  const phases = flow.probe === "open" ? Array.from({ length: phase }, (_, index) => index + 1) : [phase];
+  return phases.some(isStopped) || plan.gaps.some((gap) => isInGap(flow, gap, phase));
+}
+
+export function describeFlow({ from, to, address, version, probe }: Flow): string {
+  const what = { small: "ping", full: "full-size packets", open: "the open connection", route: "the route" }[
+    probe
+  ];
+  return `${what} from ${from} to ${to} (${address ?? `any IPv${version} address`})`;
+}
+
+/** What kind of flow it is, for counting. */
+export function subjectOf({ from, to, address, version, probe }: Flow): string {
+  if (probe === "route") return "service-route";
+  const ends = to.endsWith("/pod")
+    ? "pod"
+    : from.includes("/")
+      ? "guest"
+      : to === "internet"
+        ? "outward"
+        : "host";
+  return `${ends}${address === null ? "-by-name" : ""}-${version === 6 ? "ipv6" : probe}`;
+}
+
+function isInGap(flow: Flow, gap: Plan["gaps"][number], phase: number): boolean {
+  if (gap.phase === null || gap.phase > phase || !gap.hosts.some((host) => endsAt(flow, host))) return false;
+  const isNamed =
+    gap.addresses.length === 0 || gap.addresses.some((each) => [flow.address, flow.source].includes(each));
+  if (gap.kind === "open-connections") return flow.probe === "open" && isNamed;
+  // A flow by name may use any address of its host, and any flow may come from one.
+  const mayUse = isNamed || flow.address === null || gap.hosts.includes(flow.from);
+  return mayUse && (gap.phase === phase || gap.seconds === null);
+}
+
+function endsAt({ from, to }: Flow, host: string): boolean {
+  return [from, to].some((end) => end.split("/")[0] === host);
+}
+
+/** An invariant on a node covers its pods. One on a hypervisor does not cover its guests, and none that names a host covers Services. */
+function isFreedBy({ from, to }: Case["freed"][number], flow: Flow): boolean {
+  const covers = (end: string, name: string): boolean => end === "any" || name.replace(/\/pod$/, "") === end;
+  const isAddress = /^[\d./]+$/.test(to);
+  // The planner stands for the world outside by an address of its own choice.
+  const names = (address: string | null | undefined): boolean =>
+    isAddress && (flow.to === "internet" ? !to.startsWith("10.") : isInside(address ?? "", to));
+  const isForward = covers(from, flow.from) && (covers(to, flow.to) || names(flow.address));
+  const isBackward =
+    flow.probe !== "small" && covers(from, flow.to) && (covers(to, flow.from) || names(flow.source));
+  return isForward || isBackward;
+}
+
+function addressesOf({ links }: Host): readonly string[] {
+  return links.filter(({ name }) => name !== "wan").flatMap(({ addresses }) => addresses.map(withoutLength));
+}
+
+function firstAddressOf({ hosts }: Site, name: string): string | undefined {
+  return hosts
+    .find((host) => host.name === name)
+    ?.links.find(({ network }) => network !== undefined && ["lan", "office"].includes(network))
+    ?.addresses.map(withoutLength)[0];
+}
+
+function sharesNetwork({ links }: Host, address: string): boolean {
+  return links.some(({ addresses }) =>
+    addresses.some((own) => (isIPv6(own) ? isIPv6(address) : !isIPv6(address) && isInside(address, own))),
+  );
+}

@@ -1,0 +1,31 @@
+import { expect, it } from "vitest";
+import { compareStates, type HostState } from "./host-state.js";
+
+function withBond(attributes: object, rest: object = {}): HostState {
+  const link = {
+    ifname: "bond0",
+    addr_info: [],
+    linkinfo: { info_kind: "bond", info_data: attributes },
+    ...rest,
+  };
+  return { links: [link], routes: [], rules: [], vlans: [], sysctls: {} };
+}
+
+it("An attribute that the judge has never heard of counts.", () => {
+  expect(compareStates(withBond({ new_option: 0 }), withBond({ new_option: 1 }))).toEqual([
+    { fact: "link bond0 info_data.new_option", found: "0", wanted: "1" },
+  ]);
+});
+
+it("What the kernel numbers or elects by itself does not count.", () => {
+  const found = withBond({ active_slave: "eth0" }, { ifindex: 7, flags: ["UP", "LOWER_UP"] });
+  const wanted = withBond({ active_slave: "eth1" }, { ifindex: 9, flags: ["NO-CARRIER", "UP"] });
+  expect(compareStates(found, wanted)).toEqual([]);
+});
+
+it("A missing link is one difference.", () => {
+  const wanted = withBond({ miimon: 100 });
+  expect(compareStates({ ...wanted, links: [] }, wanted)).toEqual([
+    { fact: "link bond0", found: undefined, wanted: "there" },
+  ]);
+});

@@ -1,0 +1,198 @@
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { parse, stringify } from "yaml";
+import { z } from "zod";
+import type { collectSnapshot } from "#collect/index.js";
+import { randomSource } from "../lab/random-source.js";
+import { type Case, isInside, managedHosts, type Site } from "./case.js";
+import { candidateFlows, type Flow, protectedFlows } from "./flows.js";
+import { addressesOf, type HostState } from "./host-state.js";
+import type { Kernel } from "./kernel.js";
+import { machinesOf, type Roots, SERVICE, withGuests } from "./machines.js";
+import { type Plan, planSchema } from "./plan-file.js";
+import type { Planner } from "./planner.js";
+import { buildScript } from "./script.js";
+import { renderFleet, renderTree } from "./site-files.js";
+import { findViolations, type Violation } from "./violations.js";
+
+/** What one job judges with. `folder` holds the files of its present case. */
+export interface Bench {
+  readonly kernel: Kernel;
+  readonly planner: Planner;
+  readonly collect: typeof collectSnapshot;
+  readonly roots: Roots;
+  readonly folder: string;
+}
+
+/** What became of a case: `answer` is the planner's `result`, or `out-of-time`. */
+export interface Verdict {
+  readonly answer: string;
+  readonly why: string;
+  readonly isExecuted: boolean;
+  readonly violations: readonly Violation[];
+}
+
+export type Files = Readonly<Record<string, string>>;
+type Planned = { plan: Plan; freed: Case["freed"] } | Verdict;
+
+const noPlanSchema = z.object({
+  result: z.string(),
+  why: z.string().default(""),
+  wayOut: z.string().nullish(),
+});
+const offerSchema = z.object({
+  invariants: z.array(z.object({ flow: z.object({ from: z.string(), to: z.string() }) })),
+});
+
+/**
+ * Starts a site and collects its snapshot; the result judges changes of it. They share the running site as long as each rollback restores it,
+ * because a cold start takes longer than a plan.
+ */
+export async function openSite(site: Site, bench: Bench): Promise<(change: Case) => Promise<Verdict>> {
+  const { kernel, folder, roots } = bench;
+  const tree = renderTree(site);
+  const boot = (): Promise<Readonly<Record<string, HostState>>> => kernel.boot(machinesOf(site, tree, roots));
+  let before = await boot();
+  let isRestored = true;
+  const working = await findWorking(site, kernel);
+  rmSync(folder, { recursive: true, force: true });
+  writeFiles(join(folder, "before"), tree);
+  writeFiles(join(folder, "snapshot"), await collect(site, bench));
+  const coldStarts = new Map<string, HostState | undefined>();
+
+  return async (change) => {
+    const planned = await findPlan(change, bench);
+    if (!("plan" in planned)) return planned;
+    const target = readFiles(join(folder, "after"));
+    const after = { ...before };
+    for (const host of managedHosts(change.after)) {
+      const filesOf = (files: Files): string =>
+        JSON.stringify(
+          Object.entries(files)
+            .filter(([path]) => path.startsWith(`${host.name}/`))
+            .sort(),
+        );
+      const key = filesOf(target);
+      if (key === filesOf(tree)) continue;
+      const machines = withGuests(host, { site: change.after, tree: target, roots });
+      if (!coldStarts.has(key)) coldStarts.set(key, (await kernel.coldStart(machines))[host.name]);
+      Object.assign(after, { [host.name]: coldStarts.get(key) });
+    }
+    if (!isRestored) before = await boot();
+    const addresses = new Map(Object.entries(after).map(([name, state]) => [name, addressesOf(state)]));
+    const flows = { kept: protectedFlows(working, planned, addresses), working, hosts: Object.keys(before) };
+    const script = buildScript(planned.plan, flows, randomSource(change.order));
+    isRestored = false;
+    const played = await kernel.play(script.flows, script.actions);
+    const violations = findViolations(script, played, { before, after, target });
+    isRestored = !violations.some(({ spoilsSite }) => spoilsSite);
+    return { answer: planned.plan.result, why: "", isExecuted: true, violations };
+  };
+}
+
+/** Also fills the neighbour caches, as on hosts that have been running. The generator makes healthy sites: every flow must work. */
+async function findWorking(site: Site, kernel: Kernel): Promise<readonly Flow[]> {
+  const flows = candidateFlows(site);
+  const { outcomes, sources } = await kernel.play(flows, [
+    { kind: "probe", flows: [...flows.keys()], when: "" },
+  ]);
+  const lost = outcomes.flatMap((outcome) => outcome.lost.map((place) => flows[place]));
+  if (lost.length > 0) throw new Error(`The site does not work at its start: ${JSON.stringify(lost)}`);
+  return flows.map((flow, place) =>
+    sources[place] === undefined ? flow : { ...flow, source: sources[place] },
+  );
+}
+
+/** With the product's script and parser; only SSH is left out. */
+async function collect(site: Site, { collect: collectSnapshot, kernel }: Bench): Promise<Files> {
+  const ports = site.hosts.flatMap(({ name, ports }) =>
+    ports.map((port) => ({ ...port, host: name, link: port.name })),
+  );
+  const names = [...new Set(ports.map(({ segment }) => segment))].filter((name) => name !== "wan");
+  const request = {
+    hosts: managedHosts(site).map(({ name }) => name),
+    segments: names.map((id) => ({ id, ports: ports.filter(({ segment }) => segment === id) })),
+    parallel: 1,
+    sessionOf: async (host: string) => ({
+      ok: true,
+      value: {
+        run: async ({ words }: { words: string[] }) => ({
+          kind: "ended",
+          ...(await kernel.run(host, words)),
+        }),
+      },
+    }),
+  };
+  const { files, hosts } = await Reflect.apply(collectSnapshot, null, [request]);
+  const partial = hosts.filter(({ outcome }: { outcome: string }) => outcome !== "whole");
+  if (partial.length > 0) throw new Error(`The snapshot is not whole: ${JSON.stringify(partial)}`);
+  return Object.fromEntries(files);
+}
+
+/** Leaves the fleet file, the target's files and the planner's answer in the folder. */
+async function findPlan(change: Case, bench: Bench): Promise<Planned> {
+  const { folder, planner } = bench;
+  const at = (name: string): string => join(folder, name);
+  for (const name of ["after", "change.yaml", "plan.json"])
+    rmSync(at(name), { recursive: true, force: true });
+  writeFiles(folder, { "pointsman.yaml": renderFleet(change) });
+  if (change.entries === undefined) writeFiles(at("after"), renderTree(change.after));
+  else writeFiles(folder, { "change.yaml": stringify({ version: 1, changes: change.entries }) });
+  const start = ["--fleet", at("pointsman.yaml"), "--from", at("before")];
+  const target = change.entries === undefined ? ["--to", at("after")] : ["--change", at("change.yaml")];
+  const strategy = ["--strategy", change.strategy ?? "auto"];
+  const printed = await planner.run([
+    "plan",
+    ...start,
+    ...target,
+    ...strategy,
+    "--snapshot",
+    at("snapshot"),
+    "--json",
+  ]);
+  if (printed === null) return withoutPlan("out-of-time", "");
+  writeFileSync(at("plan.json"), printed.stdout);
+  if (printed.code === 0) {
+    const edited =
+      change.entries === undefined
+        ? printed
+        : await planner.run(["edit", ...start, ...target, "-o", at("after")]);
+    if (edited?.code !== 0) return failed(`\`edit\` fails where \`plan\` does not: ${edited?.stderr}`);
+    return { plan: planSchema.parse(JSON.parse(printed.stdout)), freed: change.freed };
+  }
+  if (printed.code !== 3) return failed(`\`plan\` exits with ${printed.code}: ${printed.stderr}`);
+  const {
+    result = "refused",
+    why = printed.stdout,
+    wayOut,
+  } = noPlanSchema.safeParse(JSON.parse(printed.stdout)).data ?? {};
+  if (change.takesOffer !== true || !wayOut) return withoutPlan(result, why);
+  const offered = offerSchema.parse(parse(wayOut)).invariants.map(({ flow }) => flow);
+  const freed = [...change.freed, ...offered.filter(({ to }) => to !== "any" && !isInside(SERVICE, to))];
+  return findPlan({ ...change, freed, takesOffer: false }, bench);
+}
+
+function withoutPlan(answer: string, why: string): Verdict {
+  return { answer, why, isExecuted: false, violations: [] };
+}
+
+function failed(message: string): Verdict {
+  return {
+    ...withoutPlan("failed", message),
+    violations: [{ kind: "planner-fails", message, spoilsSite: false }],
+  };
+}
+
+export function writeFiles(folder: string, files: Files): void {
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  }
+}
+
+export function readFiles(folder: string): Files {
+  const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name));
+  return Object.fromEntries(paths.map((path) => [relative(folder, path), readFileSync(path, "utf8")]));
+}

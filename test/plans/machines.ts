@@ -1,0 +1,165 @@
+import { readFileSync } from "node:fs";
+import { type Host, nodesOf, type Site } from "./case.js";
+import { PLATFORMS } from "./site-files.js";
+
+/** The lab's Debian root, and a layer with ifupdown, which that root lacks because it has ifupdown2. */
+export interface Roots {
+  readonly debian: string;
+  readonly ifupdown: string;
+}
+
+/** What the worker makes a network namespace for: a host, a device, a guest, or somebody outside the fleet. */
+export interface Machine {
+  readonly name: string;
+  readonly forwards: boolean;
+  readonly ports: readonly ({ name: string; mac: string } & (
+    | { segment: string }
+    | { host: string; link: string }
+  ))[];
+  /** Run after the cold start. */
+  readonly commands: readonly string[];
+  readonly hasBusybox?: boolean;
+  readonly tool?: {
+    readonly layers: readonly string[];
+    readonly files: Readonly<Record<string, string>>;
+    readonly start: string;
+    /** It does not end: it has started when these links are configured. */
+    readonly isDaemon: boolean;
+    readonly links: readonly string[];
+  };
+  /** The orders of the stand-in's script. */
+  readonly flannel?: Readonly<Record<string, string>>;
+}
+
+/** An address behind the outer side of the router. */
+export const INTERNET = "203.0.113.9";
+export const SERVICE = "10.43.0.1";
+
+const NETWORKD = "chown systemd-network: /run/systemd/netif && exec /lib/systemd/systemd-networkd";
+const STARTS = {
+  ifupdown: "exec ifup -a",
+  ifupdown2: "exec ifup -a",
+  networkd: NETWORKD,
+  netplan: `/usr/libexec/netplan/generate && ${NETWORKD}`,
+};
+const FLANNEL = readFileSync(new URL("../../standin/k3s/flannel", import.meta.url), "utf8");
+
+/** All of a site; `tree` has the files of its hosts. */
+export function machinesOf(
+  site: Site,
+  tree: Readonly<Record<string, string>>,
+  roots: Roots,
+): readonly Machine[] {
+  const hasWan = site.hosts.some(({ ports }) => ports.some(({ segment }) => segment === "wan"));
+  const vlans = new Set(site.hosts.flatMap(({ guests }) => guests.map(({ vlan }) => vlan)));
+  return [
+    ...site.hosts.flatMap((host) => withGuests(host, { site, tree, roots })),
+    ...(hasWan ? [internet()] : []),
+    ...[...vlans].map(neighbour),
+  ];
+}
+
+/** A host, followed by its guests. */
+export function withGuests(
+  host: Host,
+  { site, tree, roots }: { site: Site; tree: Readonly<Record<string, string>>; roots: Roots },
+): readonly Machine[] {
+  const { name, ports, tool, links, guests } = host;
+  const own = { name, ports, forwards: host.role === "router" || host.role === "node" };
+  if (tool === "device") return [{ ...own, commands: links.flatMap(commandsOfDevice) }];
+  const files = Object.entries(tree)
+    .filter(([path]) => path.startsWith(`${name}/`))
+    .map(([path, text]) => [PLATFORMS[tool].folder + path.slice(name.length), text]);
+  const place = nodesOf(site).indexOf(host);
+  const machine: Machine = {
+    ...own,
+    hasBusybox: host.hasBusybox ?? false,
+    commands: guests.flatMap(plugIn),
+    tool: {
+      layers: tool === "ifupdown" ? [roots.ifupdown, roots.debian] : [roots.debian],
+      files: { ...Object.fromEntries(files), "opt/flannel": FLANNEL },
+      start: STARTS[tool],
+      isDaemon: !tool.startsWith("ifupdown"),
+      links: links.map((link) => link.name),
+    },
+    ...(site.cluster === undefined || place < 0 ? {} : { flannel: ordersOf(place, site.cluster.backend) }),
+  };
+  const ofGuests = guests.map(({ port, number, vlan }) => ({
+    name: `${name}/${port}`,
+    forwards: false,
+    ports: [{ name: "eth0", mac: `52:54:01:00:00:${number}`, host: name, link: port }],
+    commands: ["ip link set dev eth0 up", `ip addr add ${guestAddress(number, vlan)}/24 dev eth0`],
+  }));
+  return [machine, ...ofGuests];
+}
+
+/** Guests have networks of their own, so that only layer 2 matters to them. Number 1 is the neighbour at the switch. */
+export function guestAddress(number: number, vlan: number | undefined): string {
+  return `192.168.${vlan ?? 1}.${number}`;
+}
+
+export function neighbourName(vlan: number | undefined): string {
+  return `neighbour-${vlan ?? 1}`;
+}
+
+export function podAddress(place: number): string {
+  return `10.42.${place}.2`;
+}
+
+function commandsOfDevice({ name, addresses, routes }: Host["links"][number]): readonly string[] {
+  return [
+    `ip link set dev ${name} up`,
+    ...addresses.map((address) => `ip addr add ${address} dev ${name}`),
+    ...routes.map(({ to, via }) => `ip route add ${to} via ${via}`),
+  ];
+}
+
+/** As a hypervisor does it: the high MAC address of the port never becomes that of the bridge. */
+function plugIn({ port, bridge, number, vlan }: Host["guests"][number]): readonly string[] {
+  const tagging = [
+    `bridge vlan del dev ${port} vid 1`,
+    `bridge vlan add dev ${port} vid ${vlan} pvid untagged`,
+  ];
+  return [
+    `ip link set dev ${port} address fe:54:01:00:00:${number} master ${bridge} up`,
+    ...(vlan === undefined ? [] : tagging),
+  ];
+}
+
+function ordersOf(place: number, backend: string): Readonly<Record<string, string>> {
+  return {
+    backend,
+    subnet: `10.42.${place}.0/24`,
+    vtep: `02:42:00:00:00:0${place}`,
+    bridge: `10.42.${place}.1/24 02:42:00:00:01:0${place}`,
+    pod: `${podAddress(place)}/24`,
+  };
+}
+
+function internet(): Machine {
+  return {
+    name: "internet",
+    forwards: false,
+    ports: [{ name: "eth0", mac: "52:54:02:00:00:00", segment: "wan" }],
+    commands: [
+      "ip link set dev eth0 up",
+      "ip addr add 198.51.100.1/30 dev eth0",
+      `ip addr add ${INTERNET}/32 dev lo`,
+      "ip route add default via 198.51.100.2",
+    ],
+  };
+}
+
+function neighbour(vlan: number | undefined): Machine {
+  const link = vlan === undefined ? "eth0" : "tagged";
+  return {
+    name: neighbourName(vlan),
+    forwards: false,
+    ports: [{ name: "eth0", mac: `52:54:02:00:01:${vlan ?? "01"}`, segment: "lan" }],
+    commands: [
+      "ip link set dev eth0 up",
+      ...(vlan === undefined ? [] : [`ip link add link eth0 name ${link} up type vlan id ${vlan}`]),
+      `ip addr add ${guestAddress(1, vlan)}/24 dev ${link}`,
+    ],
+  };
+}

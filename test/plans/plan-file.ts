@@ -1,0 +1,47 @@
+import { z } from "zod";
+
+const commands = z.array(z.string());
+
+/** What the judge reads of a plan file. It has a schema of its own because it judges other checkouts too. */
+export const planSchema = z.object({
+  result: z.enum(["proved", "nothing-to-do"]),
+  strategy: z.enum(["live", "rolling-stop", "full-stop"]).nullable(),
+  operator: z.string().nullable(),
+  clusters: z.array(z.object({ servers: z.array(z.string()), agents: z.array(z.string()) })),
+  caveats: z.array(z.object({ kind: z.string() })).default([]),
+  gaps: z
+    .array(
+      z.object({
+        kind: z.enum(["open-connections", "interruption"]),
+        hosts: z.array(z.string()),
+        addresses: z.array(z.string()),
+        phase: z.number().nullable(),
+        seconds: z.number().nullable(),
+      }),
+    )
+    .default([]),
+  phases: z.array(
+    z.object({
+      steps: z.array(
+        z.object({
+          host: z.string(),
+          operations: z.array(z.object({ command: z.string() })),
+          revert: commands,
+        }),
+      ),
+      expected: z.array(z.object({ from: z.string(), to: z.string(), after: z.array(z.string()) })),
+    }),
+  ),
+  ipv6: z
+    .array(
+      z.object({
+        host: z.string(),
+        commands,
+        revert: commands,
+        steps: z.array(z.object({ phase: z.number(), commands, revert: commands })).optional(),
+      }),
+    )
+    .default([]),
+});
+
+export type Plan = z.infer<typeof planSchema>;

@@ -1,0 +1,63 @@
+import type { RandomSource } from "../lab/random-source.js";
+import { ADDRESS_CHANGES } from "./address-changes.js";
+import { type Case, hasBondsOrVlans, linkOn, type Site } from "./case.js";
+import type { ChangeKind } from "./change-kind.js";
+import { BOND_AND_VLAN_CHANGES, BRIDGE_CHANGES } from "./link-changes.js";
+
+/**
+ * Changes of a site, each kind once in a round and in random order; one in five also has a second, safe part. It ends after a few rounds.
+ *
+ * @param only the kinds to make; empty for all.
+ */
+export function* randomChanges(site: Site, random: RandomSource, only: readonly string[]): Generator<Case> {
+  const kinds = Object.entries({
+    ...ADDRESS_CHANGES,
+    ...BRIDGE_CHANGES,
+    ...(hasBondsOrVlans(site) ? BOND_AND_VLAN_CHANGES : {}),
+  });
+  const harmless = kinds.filter(([kind]) =>
+    ["add-address", "add-route", "add-ipv6", "new-bridge"].includes(kind),
+  );
+  const seen = new Set<string>();
+  for (let round = 0; round < 3; round++) {
+    for (const [kind, make] of random.shuffled(
+      kinds.filter(([name]) => only.length === 0 || only.includes(name)),
+    )) {
+      const after = structuredClone(site);
+      const [second, makeSecond] = random.pick(harmless);
+      const extra = random.chance(0.2) && second !== kind ? apply(makeSecond, after, random) : null;
+      const made = apply(make, after, random);
+      if (made === null || seen.has(JSON.stringify(after))) continue;
+      seen.add(JSON.stringify(after));
+      const { entries, ...known } = made;
+      const form = entries !== undefined && extra === null && random.chance(0.5) ? { entries } : {};
+      const name = extra === null ? kind : `${kind}+${second}`;
+      yield {
+        kind: name,
+        before: site,
+        after,
+        freed: [],
+        ...known,
+        ...form,
+        order: random.between(1, 1_000_000),
+      };
+    }
+  }
+}
+
+function apply(make: ChangeKind, site: Site, random: RandomSource): ReturnType<ChangeKind> {
+  const servers = random.shuffled(site.hosts.filter(({ name }) => /^h\d$/.test(name)));
+  const [host] = servers;
+  const lan = host && linkOn(host, "lan");
+  if (host === undefined || lan === undefined) return null;
+  const some = servers.slice(0, random.between(1, servers.length));
+  return make({
+    random,
+    site,
+    servers,
+    host,
+    lan,
+    some,
+    named: (name) => site.hosts.find((each) => each.name === name),
+  });
+}

@@ -1,0 +1,195 @@
+import type { RandomSource } from "../lab/random-source.js";
+import { type Host, type Link, linkOn, newLink, type Site } from "./case.js";
+
+/** The first three bytes of each network. */
+export const NETWORKS = { lan: "10.10.0", office: "10.20.0", storage: "10.30.0" } as const;
+export const LAN_IPV6 = "fd00:10:";
+
+interface Shape {
+  readonly random: RandomSource;
+  readonly isFull: boolean;
+  readonly hasRouter: boolean;
+  readonly hasIPv6: boolean;
+  /** null: no storage network. */
+  readonly storageMtu: number | null;
+}
+
+/**
+ * A healthy site: a LAN of two to four hosts, and perhaps routers, an office with the operator, a storage network, a NAS and a cluster.
+ *
+ * @param isFull whether it has bonds or VLANs. Such sites are smaller: the full kernel is slow.
+ */
+export function randomSite(random: RandomSource, isFull: boolean): Site {
+  const theme = random.pick(
+    isFull ? ["plain", "hypervisor", "hypervisor"] : ["plain", "hypervisor", "node", "node"],
+  );
+  const shape: Shape = {
+    random,
+    isFull,
+    hasRouter: theme === "node" || random.chance(0.75),
+    hasIPv6: random.chance(0.4),
+    storageMtu: random.pick([null, 1500, 9000]),
+  };
+  const count = isFull ? 2 : random.between(2, 3);
+  const role = theme === "node" || theme === "hypervisor" ? theme : "other";
+  const servers = Array.from({ length: count }, (_, index) => server(index + 1, role, shape));
+  const hasOffice = shape.hasRouter && random.chance(0.6);
+  const hasDesk = hasOffice || random.chance(0.5);
+  const hosts = [
+    ...servers,
+    ...(!isFull && random.chance(0.4) ? [server(count + 1, "other", shape)] : []),
+    ...(shape.hasRouter ? routers(hasOffice, shape) : []),
+    ...(shape.hasRouter && random.chance(0.4) ? [nas()] : []),
+    ...(hasDesk ? [desk(hasOffice ? "office" : "lan", shape)] : []),
+  ];
+  const cluster = {
+    distribution: random.pick(["k3s", "k3s", "kubeadm"] as const),
+    backend: random.pick(["vxlan", "host-gw"] as const),
+  };
+  return { hosts, ...(hasDesk ? { operator: "desk" } : {}), ...(theme === "node" ? { cluster } : {}) };
+}
+
+/** Puts a bridge or bond on top of a link, and moves the link's addresses and routes there. */
+export function stack(host: Host, link: Link, upper: Pick<Link, "name" | "kind"> & Partial<Link>): Link {
+  const made = { ...link, lower: [link.name], options: {}, ...upper };
+  if (upper.mac === undefined) delete made.mac;
+  Object.assign(link, { addresses: [], routes: [] });
+  delete link.network;
+  host.links.push(made);
+  return made;
+}
+
+export function bondOptions(random: RandomSource): Record<string, string> {
+  return {
+    mode: "active-backup",
+    miimon: random.pick(["100", "200"]),
+    ...(random.chance(0.3) ? { downdelay: "400" } : {}),
+  };
+}
+
+/** Without spanning tree, as hypervisors have them: ports forward at once. */
+export const BRIDGE_OPTIONS = { stp: "off", fd: "0" } as const;
+
+function server(index: number, role: Host["role"], shape: Shape): Host {
+  const { random, isFull, storageMtu } = shape;
+  const number = 10 + index;
+  const tools = isFull ? (["networkd", "netplan", "ifupdown2"] as const) : ALL_TOOLS;
+  const tool = role === "hypervisor" && random.chance(0.5) ? "ifupdown2" : random.pick(tools);
+  const host = hostOn("lan", { name: `h${index}`, number, role, tool }, shape);
+  const lan = linkOn(host, "lan") ?? newLink("eth0");
+  host.ports.push(port("eth1", "lan", number), port("eth2", "spare", number), port("eth3", "spare", number));
+  if (role !== "node" && random.chance(0.3)) lan.addresses.push(`${NETWORKS.lan}.${number + 50}/24`);
+  if (shape.hasRouter && random.chance(0.3))
+    lan.routes.push({ to: "10.90.0.0/16", via: `${NETWORKS.lan}.1` });
+  if (storageMtu !== null) {
+    host.ports.push(port("eth4", "storage", number));
+    const mtu = storageMtu === 1500 ? {} : { mtu: storageMtu };
+    host.links.push(
+      newLink("eth4", { network: "storage", addresses: [`${NETWORKS.storage}.${number}/24`], ...mtu }),
+    );
+  }
+  if (role === "other" && tool === "ifupdown" && !shape.hasIPv6 && random.chance(0.7)) host.hasBusybox = true;
+  let top = lan;
+  const hasBond = isFull && random.chance(0.5);
+  if (hasBond) {
+    host.links.push(newLink("eth1"));
+    top = stack(host, lan, {
+      name: "bond0",
+      kind: "bond",
+      lower: ["eth0", "eth1"],
+      options: bondOptions(random),
+    });
+  }
+  if (isFull && (!hasBond || random.chance(0.3))) host.links.push(vlanOf(top, index, role));
+  if (role === "hypervisor") addGuests(host, top, index, shape);
+  return host;
+}
+
+const ALL_TOOLS = [
+  "ifupdown",
+  "ifupdown",
+  "ifupdown2",
+  "networkd",
+  "networkd",
+  "netplan",
+  "netplan",
+] as const;
+
+/** A hypervisor's VLAN lies on a spare port: below a bridge it would take the frames of tagged guests. */
+function vlanOf(link: Link, index: number, role: Host["role"]): Link {
+  const lower = role === "hypervisor" ? "eth3" : link.name;
+  return newLink(`${lower}.40`, {
+    kind: "vlan",
+    lower: [lower],
+    vlan: 40,
+    network: "vlan",
+    addresses: [`10.40.0.${10 + index}/24`],
+  });
+}
+
+function addGuests(host: Host, link: Link, index: number, { random, isFull }: Shape): void {
+  if (host.links.some(({ lower }) => lower.includes("eth3"))) host.links.unshift(newLink("eth3"));
+  const isAware = isFull && host.tool === "ifupdown2" && random.chance(0.6);
+  const options = { ...BRIDGE_OPTIONS, ...(isAware ? { "vlan-aware": "yes", vids: "2-100" } : {}) };
+  stack(host, link, { name: "vmbr0", kind: "bridge", options });
+  host.guests = Array.from({ length: random.between(1, 2) }, (_, place) => ({
+    port: `${random.pick(["tap", "veth"])}${100 + index * 10 + place}i0`,
+    bridge: "vmbr0",
+    number: index * 10 + place,
+    ...(isAware && place === 0 ? { vlan: 30 } : {}),
+  }));
+}
+
+/** `gw` has the way out and a second address on the LAN; `gw2` is another way to the office. */
+function routers(hasOffice: boolean, shape: Shape): readonly Host[] {
+  const { random, isFull } = shape;
+  const router = (name: string, number: number): Host => {
+    const tool = isFull || random.chance(0.4) ? "device" : random.pick(ALL_TOOLS);
+    const host = hostOn("lan", { name, number, role: "router", tool }, { ...shape, hasRouter: number > 1 });
+    if (!hasOffice) return host;
+    host.ports.push(port("eth1", "office", number));
+    host.links.push(newLink("eth1", { network: "office", addresses: [`${NETWORKS.office}.${number}/24`] }));
+    return host;
+  };
+  const main = router("gw", 1);
+  linkOn(main, "lan")?.addresses.push(`${NETWORKS.lan}.2/24`);
+  main.ports.push(port("wan", "wan", 1));
+  main.links.push(
+    newLink("wan", { addresses: ["198.51.100.2/30"], routes: [{ to: "default", via: "198.51.100.1" }] }),
+  );
+  return hasOffice && random.chance(0.5) ? [main, router("gw2", 3)] : [main];
+}
+
+function nas(): Host {
+  return hostOn(
+    "lan",
+    { name: "nas", number: 9, role: "other", tool: "device" },
+    { hasRouter: true, hasIPv6: false },
+  );
+}
+
+function desk(network: "lan" | "office", shape: Shape): Host {
+  const tool = shape.isFull ? "networkd" : shape.random.pick(ALL_TOOLS);
+  return hostOn(network, { name: "desk", number: 20, role: "other", tool }, shape);
+}
+
+function hostOn(
+  network: "lan" | "office",
+  { number, ...own }: Pick<Host, "name" | "role" | "tool"> & { number: number },
+  { hasRouter, hasIPv6 }: Pick<Shape, "hasRouter" | "hasIPv6">,
+): Host {
+  const ipv6 = hasIPv6 && network === "lan" && own.tool !== "device" ? [`${LAN_IPV6}:${number}/64`] : [];
+  const addresses = [`${NETWORKS[network]}.${number}/24`, ...ipv6];
+  const routes = hasRouter ? [{ to: "default", via: `${NETWORKS[network]}.1` }] : [];
+  return {
+    ...own,
+    ports: [port("eth0", network, number)],
+    links: [newLink("eth0", { network, addresses, routes })],
+    guests: [],
+  };
+}
+
+function port(name: string, segment: string, number: number): Host["ports"][number] {
+  const place = name === "wan" ? 9 : name.slice(-1);
+  return { name, segment, mac: `52:54:00:00:0${place}:${String(number).padStart(2, "0")}` };
+}

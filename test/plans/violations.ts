@@ -1,0 +1,90 @@
+import { describeFlow, subjectOf } from "./flows.js";
+import { compareStates, type Difference, type HostState } from "./host-state.js";
+import type { Played } from "./kernel.js";
+import { type Action, EXPECTED, type Script } from "./script.js";
+
+/** A promise of a plan that the kernel did not keep. Those of one `kind` are counted together. */
+export interface Violation {
+  readonly kind: string;
+  readonly message: string;
+  /** The site may not be as it was, so the next change needs a cold start. */
+  readonly spoilsSite: boolean;
+}
+
+/** The states of all hosts after cold starts, and the files of the target. */
+interface Ends {
+  readonly before: Readonly<Record<string, HostState>>;
+  readonly after: Readonly<Record<string, HostState>>;
+  readonly target: Readonly<Record<string, string>>;
+}
+
+/** The first violation of each kind, in the order of time. */
+export function findViolations(script: Script, { outcomes }: Played, ends: Ends): readonly Violation[] {
+  const all = outcomes.flatMap((outcome, place) => {
+    const action = script.actions[place];
+    if (action === undefined) return [];
+    const isRollback = place >= script.rollbackAt;
+    return [
+      ...ofCommand(action, outcome),
+      ...ofFlows(action, outcome, script),
+      ...ofStates(outcome, isRollback, ends),
+    ].map(({ kind, message }) => ({
+      kind: isRollback ? `rollback: ${kind}` : kind,
+      message: `${action.when}: ${message}`,
+      spoilsSite: Boolean(outcome.refusal) || place >= script.actions.length - 2,
+    }));
+  });
+  const spoilsSite = all.some((each) => each.spoilsSite);
+  return all
+    .filter((each) => all.find(({ kind }) => kind === each.kind) === each)
+    .map((each) => ({ ...each, spoilsSite }));
+}
+
+type Outcome = Played["outcomes"][number];
+type Found = readonly Pick<Violation, "kind" | "message">[];
+
+function ofCommand(action: Action, { refusal }: Outcome): Found {
+  if (!refusal || !("text" in action)) return [];
+  const verb = action.kind === "restart" ? "restart" : action.text.split(" ").slice(0, 3).join(" ");
+  return [
+    { kind: `command fails: ${verb}`, message: `\`${action.text}\` fails on ${action.host}: ${refusal}` },
+  ];
+}
+
+function ofFlows(action: Action, { lost, answering }: Outcome, { flows }: Script): Found {
+  const named = (places: readonly number[]) => places.flatMap((place) => flows[place] ?? []);
+  return [
+    ...named(lost).map((flow) => ({
+      kind:
+        flow.to === EXPECTED
+          ? "gate fails"
+          : `lost${action.kind === "gate" ? " at a gate" : ""}: ${subjectOf(flow)}`,
+      message: `no answer for ${describeFlow(flow)}`,
+    })),
+    ...named(answering).map((flow) => ({
+      kind: "gate fails",
+      message: `an answer for ${describeFlow(flow)}, which it expects to be lost`,
+    })),
+  ];
+}
+
+function ofStates({ states }: Outcome, isRollback: boolean, ends: Ends): Found {
+  return Object.entries(states).flatMap(([host, state]) => {
+    const wanted = (isRollback ? ends.before : ends.after)[host] ?? state;
+    return compareStates(state, wanted)
+      .filter((difference) => isRollback || !isChanceOfColdStart(difference, ends.target))
+      .map(({ fact, found = "missing", wanted = "missing" }) => {
+        const words = fact.split(" ");
+        const attribute = [found, wanted].includes("there") ? "" : ` ${words.at(-1)}`;
+        return {
+          kind: `differs: ${words[0]}${attribute}`,
+          message: `${host}: ${fact} is ${found}, and ${isRollback ? "was" : "after a cold start"} ${wanted}`,
+        };
+      });
+  });
+}
+
+/** A MAC address that no file states is chosen by the kernel or the tool. */
+function isChanceOfColdStart({ fact, wanted = "" }: Difference, target: Ends["target"]): boolean {
+  return /^link \S+ address$/.test(fact) && !Object.values(target).some((text) => text.includes(wanted));
+}
