@@ -12,6 +12,7 @@ export {
   addConnections,
   type ConnectionsOf,
   describePackets,
+  type FormattedFlow,
   formatFlow,
   packetsOf,
 } from "./classes/flow-ports.js";

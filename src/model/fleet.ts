@@ -153,7 +153,7 @@ export interface Zone {
 
 /** What must hold of some flows, whatever they did before. */
 export interface Invariant {
-  readonly from: FlowSource;
+  readonly from: FlowSource | GuestSource;
   readonly to: FlowTarget;
   /** `free`: these flows may change, the default invariant does not hold for them. */
   readonly expect: "delivered" | "lost" | "free";
@@ -164,6 +164,13 @@ export interface Invariant {
 
 /** Who sends: one host, or each host of the fleet. */
 export type FlowSource = { readonly kind: "any" } | { readonly kind: "host"; readonly host: HostId };
+
+/** The guests of a host that the fleet file does not list: the one behind a port, or all on a bridge. They can only be freed. */
+export interface GuestSource {
+  readonly kind: "guests";
+  readonly of: HostId;
+  readonly link: LinkName;
+}
 
 /** To which addresses: all that a host owns, those of a prefix (one address is a /32), or all that the fleet owns. */
 export type FlowTarget = FlowSource | { readonly kind: "prefix"; readonly prefix: Prefix };

@@ -16,6 +16,14 @@ export interface Flow {
   readonly keptMtus?: KeptMtus;
   /** With `port`: the address is that of a Service, and the flow counts as delivered if the sender has a route to it. */
   readonly isService?: true;
+  /** The host that gives up `to`: the flow is for that host, whichever address it has. Missing: it is for the address. */
+  readonly follows?: MovingHost;
+}
+
+/** A host whose address changes, with the old one and then the new ones at which a flow may reach it. */
+export interface MovingHost {
+  readonly host: HostId;
+  readonly addresses: readonly IPv4[];
 }
 
 /** The MTUs that the two ends of a flow keep while links change; null: that end follows its link. */

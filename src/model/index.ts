@@ -118,7 +118,7 @@ export type {
   Invariant,
   Zone,
 } from "./fleet.js";
-export type { Demand, Exits, Flow, KeptMtus } from "./flow.js";
+export type { Demand, Exits, Flow, KeptMtus, MovingHost } from "./flow.js";
 export {
   type Address,
   DEFAULT_RULES,
@@ -184,7 +184,7 @@ export { nearestNames } from "./nearest-names.js";
 export { type EtcdOperation, type Operation, operation, type RouteKey } from "./operation.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
 export { ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
-export { ownerOfLink } from "./owners/owner.js";
+export { ownerOfAddress, ownerOfLink } from "./owners/owner.js";
 export { type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu, POD_BRIDGE } from "./pod-mtu.js";
@@ -196,6 +196,7 @@ export { joinRouterosNames, type RouterosNames } from "./routeros-names.js";
 export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
 export { ruleText } from "./rule-text.js";
 export type { Port, Segment, Snapshot } from "./snapshot.js";
+export { findSshPorts, type SshPorts } from "./ssh-ports.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
 export {
   type AddressHolder,

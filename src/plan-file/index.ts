@@ -13,7 +13,15 @@ export type { Gap } from "./gaps.js";
 export { changedIpv6Addresses, changesIpv6, findHostIpv6, ipv6Commands } from "./host-ipv6.js";
 export type { HostIpv6 } from "./ipv6-schema.js";
 export { describePin, PIN_TIMES, type Pin, type PinGroup } from "./pins.js";
-export { clustersOf, invariantsOf, measuredOf, operatorOf, parsePlanFile, type ReadPlan } from "./read.js";
+export {
+  clustersOf,
+  invariantsOf,
+  measuredOf,
+  operatorOf,
+  parsePlanFile,
+  type ReadPlan,
+  sshPortsOf,
+} from "./read.js";
 export { replayPlan } from "./replay.js";
 export { type Reproof, reprovePlan } from "./reprove.js";
 export { reproveWayBack } from "./reprove-way-back.js";

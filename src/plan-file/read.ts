@@ -9,14 +9,17 @@ import {
   err,
   type Failure,
   type Fleet,
+  findSshPorts,
   type Host,
   type HostId,
   hostId,
   type Invariant,
   type Issue,
+  linkName,
   ok,
   type Result,
   type Snapshot,
+  type SshPorts,
 } from "#model/index.js";
 import type { MeasuredFlow } from "#planning/index.js";
 import type { Json } from "./encode.js";
@@ -85,6 +88,11 @@ export function operatorOf({ operator }: PlanFile): HostId | null {
   return operator === null ? null : hostId(operator);
 }
 
+/** The hosts whose SSH port is not 22. */
+export function sshPortsOf({ hosts }: PlanFile): SshPorts {
+  return findSshPorts(hosts.map(({ name, ssh }) => ({ id: hostId(name), ssh })));
+}
+
 /** The clusters as far as a plan file knows them. */
 export function clustersOf(plan: PlanFile): readonly Cluster[] {
   const nowhere = { file: "", line: 1, column: 1 };
@@ -118,8 +126,7 @@ const NO_ADDRESS = 0 as Cluster["podCidr"]["address"];
 /** The invariants of the fleet that the plan was made for. */
 export function invariantsOf(plan: PlanFile): Fleet["invariants"] {
   return plan.invariants.flatMap(({ from, to, expect, why }): readonly Invariant[] => {
-    const source =
-      from.kind === "host" ? { kind: from.kind, host: hostId(from.host) } : ({ kind: "any" } as const);
+    const source = readSource(from);
     const target = readTarget(to);
     return target === null
       ? []
@@ -133,6 +140,11 @@ export function measuredOf({ measured = [] }: PlanFile): readonly MeasuredFlow[]
     const to = parseIPv4(text);
     return to === null ? [] : [{ ...rest, from: hostId(from), to }];
   });
+}
+
+function readSource(from: PlanFile["invariants"][number]["from"]): Invariant["from"] {
+  if (from.kind === "guests") return { kind: from.kind, of: hostId(from.of), link: linkName(from.link) };
+  return from.kind === "host" ? { kind: from.kind, host: hostId(from.host) } : { kind: "any" };
 }
 
 function readTarget(to: PlanFile["invariants"][number]["to"]): Invariant["to"] | null {

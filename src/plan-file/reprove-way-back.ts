@@ -1,6 +1,6 @@
 import { joinWiring } from "#plan/index.js";
 import { describeBackProblem, judgeWayBack, podLifeUnder, rateMeasured } from "#planning/index.js";
-import { clustersOf, invariantsOf, measuredOf, operatorOf, type ReadPlan } from "./read.js";
+import { clustersOf, invariantsOf, measuredOf, operatorOf, type ReadPlan, sshPortsOf } from "./read.js";
 import { replayPlan } from "./replay.js";
 
 /** What is not proved of the way back of a plan file whose way there is, a sentence for each phase. Nothing that the file claims of it counts. */
@@ -10,7 +10,7 @@ export function reproveWayBack(read: ReadPlan): readonly string[] {
   const replay = replayPlan({ ...read, ...joined });
   if (replay.kind === "stuck") return [];
   const { changes, phases } = replay;
-  const own = { clusters: clustersOf(plan), operator: operatorOf(plan), changes };
+  const own = { clusters: clustersOf(plan), operator: operatorOf(plan), sshPorts: sshPortsOf(plan), changes };
   const ends = { ...joined, target: read.after, invariants: invariantsOf(plan), measured: measuredOf(plan) };
   const strategy = plan.strategy ?? "live";
   const rated = rateMeasured({ ...own, ...ends, pods: podLifeUnder([strategy]) });

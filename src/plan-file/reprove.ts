@@ -18,6 +18,7 @@ import {
   buildProve,
   expectFlows,
   findBrokenFlows,
+  findCutGuests,
   findRefusedPeer,
   findToldPlan,
   findUnknownFlows,
@@ -32,7 +33,15 @@ import type { Effort, Witness } from "#prove/index.js";
 import { buildCompareExpected } from "./compare-expected.js";
 import { findUntrueMark } from "./helper-stage-marks.js";
 import { findUntrueIpv6 } from "./host-ipv6.js";
-import { clustersOf, invariantsOf, inWrittenOrder, measuredOf, operatorOf, type ReadPlan } from "./read.js";
+import {
+  clustersOf,
+  invariantsOf,
+  inWrittenOrder,
+  measuredOf,
+  operatorOf,
+  type ReadPlan,
+  sshPortsOf,
+} from "./read.js";
 import { replayPlan } from "./replay.js";
 import type { PlanFilePhase } from "./schema.js";
 
@@ -97,6 +106,7 @@ function provePhases(read: JoinedPlan, changes: readonly HostChange[], phases: r
     changes,
     clusters,
     operator,
+    sshPorts: sshPortsOf(read.plan),
     invariants: invariantsOf(read.plan),
     measured: measuredOf(read.plan),
     pods: podLifeUnder([read.plan.strategy ?? "live"]),
@@ -106,6 +116,9 @@ function provePhases(read: JoinedPlan, changes: readonly HostChange[], phases: r
   const claimed = { clusters, strategy, changes, phases, before };
   const quorum = checkTurns(claimed) ?? findRefusedPeer(claimed);
   if (quorum !== null) return refuted(`${quorum}.`);
+  const [cut] = findCutGuests(asked, asked.invariants);
+  if (cut !== undefined)
+    return refuted(`The guest at \`${cut.guest}\` on \`${cut.from}\` loses ${cut.to}: ${cut.why}.`);
   const ends = judgeEnds(read, rated);
   if (ends !== null) return ends;
   const judge = buildJudge({ read, changes, phases, rated });
@@ -190,6 +203,7 @@ function describeWitness(witness: Witness, phase: number): string {
   return `Phase ${phase + 1}: ${state}, the flow from \`${witness.flow.from}\` to \`${formatIPv4(witness.flow.to)}\`${describePackets(witness.flow)} is ${witness.verdict}.`;
 }
 
+/** An older plan may have been proved for fewer flows than are protected today. */
 function compareEffort(phase: PlanFilePhase | undefined, { states, flows }: Effort): string | null {
   const said = phase?.proof;
   if (said?.states === states && said.flows <= flows) return null;
@@ -241,6 +255,7 @@ function findMovedStep({ plan, before, after }: ReadPlan): string | null {
     after,
     clusters: clustersOf(plan),
     operator: operatorOf(plan),
+    sshPorts: sshPortsOf(plan),
     invariants: invariantsOf(plan),
     measured: measuredOf(plan),
     strategies: [plan.strategy ?? "live"],

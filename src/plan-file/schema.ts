@@ -74,7 +74,10 @@ const end = z.union([
 ]);
 
 const invariant = z.strictObject({
-  from: end,
+  from: z.union([
+    ...end.options,
+    z.strictObject({ kind: z.literal("guests"), of: z.string(), link: z.string() }),
+  ]),
   to: end,
   expect: z.enum(["delivered", "lost", "free"]),
   why: z.string(),

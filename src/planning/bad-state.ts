@@ -51,10 +51,10 @@ function canPing(keptMtus: Flow["keptMtus"], verdict: Verdict | undefined): bool
 }
 
 function targetState(
-  { from, to, pod: _, ...packets }: BrokenFlow,
+  { from, to, pod: _, follows, ...packets }: BrokenFlow,
   { hosts, segments }: Snapshot,
 ): BadState | null {
-  const address = parseIPv4(to);
+  const address = parseIPv4(follows?.addresses.at(-1) ?? to);
   if (address === null) return null;
   const world = buildSnapshotWorld({ hosts, segments });
   const flow = { from, to: address, ...packetsOf(packets) };

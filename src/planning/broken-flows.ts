@@ -1,5 +1,6 @@
 import { formatFlow } from "#dataplane/index.js";
 import type { Flow, HostId, Snapshot } from "#model/index.js";
+import { followHost } from "./moving-hosts.js";
 import type { BrokenFlow } from "./plan-outcome.js";
 import { type EndVerdicts, isDelivered, isLost, type RatedChange } from "./rate-flows.js";
 
@@ -16,7 +17,7 @@ export const GETS_FILTERED = "this address stands for its network, and a rule dr
 /**
  * Flows that work before and not after, to addresses that are still owned, where no invariant frees them; those whose end is
  * not what an invariant wants; those that go in a circle after and not before; and those to the world outside that lose
- * their route or come to be dropped by a rule.
+ * their route or come to be dropped by a rule; and those to a host that is reached at none of the addresses that it has afterwards.
  */
 export function findBrokenFlows(rated: RatedChange, target: Snapshot): readonly BrokenFlow[] {
   const owned = new Set(
@@ -24,16 +25,39 @@ export function findBrokenFlows(rated: RatedChange, target: Snapshot): readonly 
   );
   const isThere = ({ to, pod, isService }: Flow): boolean =>
     isService === true || owned.has(to) || (pod !== undefined && rated.outside.includes(to));
-  return rated.kinds.flatMap(({ flow }) => {
-    const { worksBefore, stated } = rated.rate(flow);
+  const toAddresses = rated.kinds.flatMap(({ flow }) => {
+    const { stated } = rated.rate(flow);
     const ends = rated.verdicts(flow);
-    const wanted = stated ?? (worksBefore && isThere(flow) ? "delivered" : "free");
+    const wanted = wantedAtEnd(rated, flow, isThere(flow));
     if (ends === null || isKept(ends, wanted, stated !== null)) return [];
     const filtered = ends.exits?.getsFiltered === true ? GETS_FILTERED : null;
     const loss = ends.exits?.losesRoute === true ? LOSES_ROUTE : filtered;
     const why = stated === null ? loss : (rated.invariantOf(flow)?.why ?? null);
     const { before, after } = ends;
     return [{ ...nameFlow(flow, rated), before, after, why }];
+  });
+  return [...toAddresses, ...findUnreachedHosts(rated).filter(({ after }) => !after.includes("unknown"))];
+}
+
+function wantedAtEnd(rated: RatedChange, flow: Flow, isThere: boolean): "delivered" | "lost" | "free" {
+  const { worksBefore, stated } = rated.rate(flow);
+  if (stated === null) return worksBefore && isThere ? "delivered" : "free";
+  // An invariant about a host asks nothing of an address that the host gives up.
+  const isGone = !isThere && rated.moves.byOldIp.has(flow.to);
+  return stated === "delivered" && isGone && rated.invariantOf(flow)?.to.kind !== "prefix" ? "free" : stated;
+}
+
+function findUnreachedHosts(rated: RatedChange): readonly BrokenFlow[] {
+  if (rated.moves.byOldIp.size === 0) return [];
+  return rated.kinds.flatMap((kind) => {
+    const found = followHost(rated, kind.flow);
+    if (found === null || isDelivered(found.after)) return [];
+    const { flow, after, successor } = found;
+    const { rule } = nameFlow(successor, rated);
+    const why = after.includes("unknown") ? sayDoubt(successor, rule, rated) : null;
+    return [
+      { ...formatFlow(flow), ...(rule === undefined ? {} : { rule }), before: ["delivered"], after, why },
+    ];
   });
 }
 
@@ -50,6 +74,14 @@ function isKept(
 
 /** Flows whose fate at one end is not known: a plan that rests on them is not proved. */
 export function findUnknownFlows(rated: RatedChange): readonly BrokenFlow[] {
+  const toAddresses = findUnknownAddresses(rated);
+  // Where flows to addresses are unknown too, they say more of the cause.
+  return toAddresses.length > 0
+    ? toAddresses
+    : findUnreachedHosts(rated).filter(({ after }) => after.includes("unknown"));
+}
+
+function findUnknownAddresses(rated: RatedChange): readonly BrokenFlow[] {
   return rated.kinds.flatMap(({ flow }) => {
     const ends = rated.verdicts(flow);
     if (ends === null || rated.rate(flow).stated === "free") return [];

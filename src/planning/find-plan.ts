@@ -4,6 +4,7 @@ import {
   type HostId,
   type Invariant,
   type Snapshot,
+  type SshPorts,
   tellOwners,
 } from "#model/index.js";
 import {
@@ -29,6 +30,7 @@ import {
 import { expectFlows } from "./expected-flows.js";
 import { findRefusedPeer } from "./find-refused-peer.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
+import { CUTS_GUESTS, findCutGuests } from "./guests/cut-guests.js";
 import { noteBackends } from "./note-backends.js";
 import type { BrokenFlow, Change, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
 import {
@@ -54,6 +56,8 @@ export interface PlanTask {
   readonly clusters: readonly Cluster[];
   /** The host that the operator works from, where it is one of the fleet. */
   readonly operator?: HostId | null;
+  /** The hosts whose SSH port is not 22. */
+  readonly sshPorts?: SshPorts;
   readonly invariants: readonly Invariant[];
   readonly strategies: readonly Strategy[];
   /** The kinds of helper stages that may be used where no order is safe; missing: all of them. */
@@ -139,6 +143,9 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
 
 /** What the two ends alone say against a change, or null. */
 function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | null {
+  const guests = findCutGuests(asked, asked.invariants);
+  if (guests.length > 0)
+    return { ...refused(CUTS_GUESTS), broken: [...guests, ...findBrokenFlows(rated, asked.after)] };
   const unknown = findUnknownFlows(rated);
   if (unknown.length > 0) return unproved(UNKNOWN_FLOWS, unknown);
   const broken = findBrokenFlows(rated, asked.after);

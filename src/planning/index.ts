@@ -21,12 +21,15 @@ export { type DifferingFlow, findMeasuredFlows } from "./find-measured-flows.js"
 export { findPlan, findToldPlan } from "./find-plan.js";
 export { findRefusedPeer } from "./find-refused-peer.js";
 export { findUnforwarded } from "./find-unforwarded.js";
+export { findCutGuests, findLastingLosses } from "./guests/cut-guests.js";
+export { buildWire, type FindLosses, type GuestLoss, watchGuests } from "./guests/guest-losses.js";
 export { findInvariant, indexOwners } from "./invariants.js";
 export { findRule } from "./judge-at-end.js";
 export { keepFilters } from "./keep-filters.js";
 export { findTriedHosts } from "./lease-trials.js";
 export { findUnknownValue, withoutMadeUp } from "./made-up-values.js";
 export { routeTo } from "./moved-ways.js";
+export { ownAddresses } from "./moving-hosts.js";
 export { noteSettings } from "./note-endpoints.js";
 export { type PlanIntent, planIntent } from "./plan-intent.js";
 export type { BrokenFlow, ExpectedFlow, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";

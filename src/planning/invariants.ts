@@ -38,7 +38,7 @@ export function namedBy(invariants: readonly Invariant[], host: StagedHost | und
 }
 
 function isFrom(from: Invariant["from"], host: HostId): boolean {
-  return from.kind === "any" || from.host === host;
+  return from.kind === "any" || (from.kind === "host" && from.host === host);
 }
 
 function isTo(to: Invariant["to"], address: IPv4, owner: HostId | undefined): boolean {

@@ -8,6 +8,7 @@ import {
   linkOf,
   portsBetween,
   SSH_PORT,
+  type SshPorts,
   WORKLOAD_PORT,
 } from "#model/index.js";
 
@@ -18,7 +19,7 @@ import {
 export function findNeededConnections(
   world: World,
   nodes: ReadonlyMap<HostId, ClusterNode>,
-  operator: HostId | null,
+  { operator, sshPorts }: { readonly operator?: HostId | null; readonly sshPorts?: SshPorts },
 ): ConnectionsOf {
   const owners = indexOuterAddresses(world);
   const endsOf = (id: HostId) =>
@@ -48,7 +49,9 @@ export function findNeededConnections(
     if (owner === undefined) return pod !== undefined && isPod(to) ? [{ port: WORKLOAD_PORT, pod }] : [];
     const ports = portsBetween(nodes.get(from), nodes.get(owner)).map(({ number }) => number);
     return [
-      ...[...ports, ...(from === operator ? [SSH_PORT] : [])].map((port) => ({ port })),
+      ...[...ports, ...(from === operator ? [sshPorts?.get(owner) ?? SSH_PORT] : [])].map((port) => ({
+        port,
+      })),
       ...(pod !== undefined && ports.includes(API_PORT) ? [{ port: API_PORT, pod }] : []),
     ];
   };

@@ -1,11 +1,12 @@
 import { type Network, tellEtcdMembers } from "#derive/index.js";
-import type { Cluster, HostId, Invariant } from "#model/index.js";
+import { type Cluster, findSshPorts, type HostId, type Invariant, type SshPorts } from "#model/index.js";
 import { findIdleAnswers } from "./idle-answers.js";
 
 /** What is wanted of a change besides its target: whose services run where, and what may be said of flows. */
 export interface PlanIntent {
   readonly clusters: readonly Cluster[];
   readonly operator: HostId | null;
+  readonly sshPorts: SshPorts;
   readonly invariants: readonly Invariant[];
 }
 
@@ -16,6 +17,7 @@ export function planIntent(before: Network, after: Network): PlanIntent {
     clusters:
       fleet?.clusters.map((cluster) => tellServiceNetwork(tellEtcdMembers(cluster, before), before)) ?? [],
     operator: fleet?.operator ?? null,
+    sshPorts: findSshPorts(fleet?.hosts ?? []),
     invariants: [...(fleet?.invariants ?? []), ...findIdleAnswers(before, after)],
   };
 }

@@ -1,6 +1,6 @@
 import type { Finding } from "#checks/index.js";
-import type { Verdict } from "#dataplane/index.js";
-import type { Flow, HostId, ServicePort, Snapshot } from "#model/index.js";
+import type { FormattedFlow, Verdict } from "#dataplane/index.js";
+import type { Flow, HostId, LinkName, ServicePort, Snapshot } from "#model/index.js";
 import type { HelperEffort, HostChange, PlacedHelper, ProvedPhase, Strategy } from "#plan/index.js";
 import type { Effort } from "#prove/index.js";
 import type { PlanWitness, ProvedPhaseProof } from "./proof.js";
@@ -46,7 +46,9 @@ export interface PlannedPhase extends ProvedPhase<ProvedPhaseProof> {
 /** A flow that works before the change and not after it, though nobody said that it may end. */
 export interface BrokenFlow extends Pick<Flow, "keptMtus" | "isService"> {
   readonly from: HostId;
-  /** An address, or a network outside the fleet. */
+  /** The port on that host of a guest that the fleet file does not list; missing: the host itself sends. */
+  readonly guest?: LinkName;
+  /** An address, or a network outside the fleet; of a guest, what it reaches, in words. */
   readonly to: string;
   /** With full-size packets; missing: with small ones. */
   readonly size?: "full";
@@ -54,6 +56,8 @@ export interface BrokenFlow extends Pick<Flow, "keptMtus" | "isService"> {
   readonly port?: ServicePort;
   /** The pod of that host which opens it; missing: the host itself. */
   readonly pod?: string;
+  /** The host that gives up the address, with that and those of its new ones at which it was tried; missing: the flow is for the address. */
+  readonly follows?: NonNullable<FormattedFlow["follows"]>;
   /** The host and rule that drop it after the change, or what is not known there. */
   readonly rule?: string;
   readonly before: readonly Verdict[];

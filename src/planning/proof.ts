@@ -14,6 +14,8 @@ import {
   provePhase,
   type Witness,
 } from "#prove/index.js";
+import { foreseeMoves } from "./foresee-moves.js";
+import { findHostFlows } from "./moving-hosts.js";
 import { classesOfPhase } from "./phase-classes.js";
 import type { RatedChange } from "./rate-flows.js";
 import { renderSteps } from "./render-step.js";
@@ -55,11 +57,7 @@ export function newWalkBudget(): WalkBudget {
 }
 
 /** What the proof needs of a rated change, and whether its verdicts will be read. */
-type Proving = Pick<
-  RatedChange,
-  "labels" | "outside" | "isSized" | "connectionsOf" | "clusterFlows" | "alike"
-> &
-  Pick<PhaseProblem, "mayOverstate">;
+type Proving = RatedChange & Pick<PhaseProblem, "mayOverstate">;
 
 /** The proof in the form in which `plan` asks for it. */
 export function buildProve(rated: Proving, budget = newWalkBudget()): Prove<ProvedPhaseProof, PlanWitness> {
@@ -67,18 +65,23 @@ export function buildProve(rated: Proving, budget = newWalkBudget()): Prove<Prov
 }
 
 /** What graphs show of the hazards of a change, where so few hosts are alike that the proof draws them too. */
-export function buildForesee({ kinds, alike }: Pick<RatedChange, "kinds" | "alike">): Foresee {
-  return ({ whole, segments, demandOf }) =>
-    kinds.length < alike.staged.length ? [] : foreseeHazards({ hosts: whole, segments, kinds, demandOf });
+export function buildForesee(rated: RatedChange): Foresee {
+  const { kinds, alike } = rated;
+  return (question) => {
+    if (kinds.length < alike.staged.length) return [];
+    const { whole, segments, demandOf } = question;
+    return [...foreseeHazards({ hosts: whole, segments, kinds, demandOf }), ...foreseeMoves(rated, question)];
+  };
 }
 
 const TOO_MANY = "the proofs of its phases took too many walks";
 
 function answer(
   { hosts, segments, demandOf, moving, whole }: PhaseQuestion,
-  { labels, outside, isSized, connectionsOf, clusterFlows, alike, mayOverstate = false }: Proving,
+  rated: Proving,
   budget: WalkBudget,
 ): PhaseAnswer<ProvedPhaseProof, PlanWitness> {
+  const { labels, outside, isSized, connectionsOf, clusterFlows, alike, mayOverstate = false } = rated;
   const moved = new Map(
     [...labels].map(([host, label]) => [host, `${label} ${moving.has(host) ? "moves" : "stays"}`]),
   );
@@ -94,6 +97,7 @@ function answer(
     clusterFlows,
     mayOverstate,
     labels: moved,
+    ...(rated.moves.byOldIp.size === 0 ? {} : { hostFlowsOf: (flow) => findHostFlows(rated, flow) }),
     ...(classes === null ? {} : { classes }),
     maxWalks: Math.min(budget.perPhase, budget.left),
   });

@@ -26,6 +26,7 @@ import {
   type HostId,
   type Invariant,
   type Snapshot,
+  type SshPorts,
   type StagedHost,
 } from "#model/index.js";
 import {
@@ -41,6 +42,7 @@ import { findClusterNeeds } from "./cluster-needs.js";
 import { findInvariant, indexOwners, namedBy } from "./invariants.js";
 import { type Ends, findDoubt, findRule, judgeEnds } from "./judge-at-end.js";
 import { keepFilters } from "./keep-filters.js";
+import { type AddressMoves, findAddressMoves } from "./moving-hosts.js";
 import { findNeededConnections } from "./needed-connections.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import type { OutsideEnds } from "./outside-ends.js";
@@ -59,6 +61,8 @@ export interface RatedChange {
   readonly kinds: readonly FlowKind<true>[];
   /** Destinations of no host that stand for the world outside. */
   readonly outside: readonly IPv4[];
+  /** The addresses that hosts give up: `followHost` says what is owed to flows to them. */
+  readonly moves: AddressMoves;
   /** Hosts of different labels differ somewhere on the whole way of the change. */
   readonly labels: ReadonlyMap<HostId, string>;
   /** The same with the hosts that they are about. */
@@ -101,6 +105,8 @@ export interface ChangeToRate {
   readonly target?: Snapshot;
   readonly clusters: readonly Cluster[];
   readonly operator?: HostId | null;
+  /** The hosts whose SSH port is not 22. */
+  readonly sshPorts?: SshPorts;
   readonly changes: readonly HostChange[];
   readonly invariants: readonly Invariant[];
   /** Hosts of whose flows more is known than the model has: no other host is like them. */
@@ -120,7 +126,7 @@ export function rateFlows(given: ChangeToRate): RatedChange {
   const reaches = findReached(staged, change.after);
   const world = buildWorld(staged, before.segments);
   const nodes = world.hasRules ? findNodes(before.hosts, change.clusters) : null;
-  const connectionsOf = nodes && findNeededConnections(world, nodes, change.operator ?? null);
+  const connectionsOf = nodes && findNeededConnections(world, nodes, change);
   const clusterFlows = findClusterNeeds(change, staged);
   const classes = clusterFlows.tellApart(classify(change, staged, reaches, nodes));
   const outside = findOutsideAddresses(staged, prefixesOf(invariants));
@@ -155,6 +161,7 @@ export function rateFlows(given: ChangeToRate): RatedChange {
     invariantOf,
     outside,
     isSized,
+    moves: findAddressMoves(staged),
     alike: { staged, classes },
     labels: new Map(staged.map(({ id }, index) => [id, classes.names[index] ?? ""])),
     connectionsOf,
@@ -201,7 +208,7 @@ function statedOf(flow: Flow, invariant: Invariant | null): "delivered" | "lost"
 
 /** The classes of the change; the target's own state of a host counts as one more stage where it is not the last one. */
 function classify(
-  { before, after, clusters, invariants, operator, changes, unlike }: ChangeToRate,
+  { before, after, clusters, invariants, operator, sshPorts = new Map(), changes, unlike }: ChangeToRate,
   staged: readonly StagedHost[],
   reaches: ReadonlySet<HostId>,
   nodes: ReadonlyMap<HostId, ClusterNode> | null,
@@ -220,9 +227,13 @@ function classify(
       " ",
     );
     const node = nodes?.get(host.id);
-    return [host.id, `${namedBy(invariants, host)} ${part} ${node?.cluster} ${node?.isServer}`];
+    return [
+      host.id,
+      `${namedBy(invariants, host)} ${part} ${node?.cluster} ${node?.isServer} ${sshPorts.get(host.id)}`,
+    ];
   });
-  return labelClasses(classifyHosts(withTarget, before.segments), staged, new Map(parts));
+  const classes = classifyHosts(withTarget, before.segments, [...new Set(sshPorts.values())]);
+  return labelClasses(classes, staged, new Map(parts));
 }
 
 /** Every host with all its stages. */

@@ -11,7 +11,8 @@ export function rateOnce(change: ChangeToRate): RatedChange {
   const { before, after, target, clusters, operator = null, invariants, unlike, pods = "running" } = change;
   // A target says more than `after` only where it has a wiring of its own.
   const rewired = target?.segments === after.segments ? undefined : target;
-  const made = [before, after, rewired, operator, unlike, pods, ...clusters, null, ...invariants];
+  const ports = String([...(change.sshPorts ?? [])]);
+  const made = [before, after, rewired, operator, ports, unlike, pods, ...clusters, null, ...invariants];
   const last = lastRated.get(change.changes);
   if (last !== undefined && isSameList(last.made, made)) return last.rated;
   const rated = rateFlows(change);

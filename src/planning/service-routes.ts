@@ -34,7 +34,7 @@ export function sampleServices(network: Prefix, stages: readonly Host[]): readon
 export function serviceInvariants({
   clusters,
   invariants,
-}: Omit<PlanIntent, "operator">): readonly Invariant[] {
+}: Pick<PlanIntent, "clusters" | "invariants">): readonly Invariant[] {
   return invariants.filter(
     ({ to }) => to.kind === "prefix" && clusters.some(({ serviceCidr }) => covers(serviceCidr, to.prefix)),
   );

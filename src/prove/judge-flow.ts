@@ -114,7 +114,7 @@ function judgeByWalks(
   budget.left -= small - first.left;
   if (first.hazard === null && known !== null) return { ...first, hazard: known };
   if (first.isComplete || first.hazard !== null || small < SMALL_SUPPORT_WALKS) return first;
-  const isSmall = kind.key.size === undefined && kind.key.port === undefined;
+  const isSmall = (kind.key.size ?? kind.key.port ?? kind.key.follows) === undefined;
   const mayArrive = typeof kind.demand === "string" && kind.demand !== "lost";
   if (isSmall && mayArrive && isDeliveredByUnion(given.world, kind.key, budget)) return DELIVERED;
   return enumerateVerdicts(given, kind, budget);

@@ -9,6 +9,7 @@ import {
 } from "#dataplane/index.js";
 import { type Demand, type Flow, isSameList } from "#model/index.js";
 import { Watch } from "./graph/watch.js";
+import { foldHostFlows, type HostFlowKind } from "./host-flows.js";
 import type { PhaseProblem, ProvedFlow } from "./phase.js";
 
 /** The kinds of flows of a phase, each with its demand. */
@@ -18,6 +19,8 @@ export interface PhaseFlows {
   readonly count: number;
   /** The place among them of the kind of any flow, or -1. */
   readonly placeOf: (flow: Flow) => number;
+  /** Flows to hosts that change their address; they are in no matrix, and not counted. */
+  readonly toHosts: readonly HostFlowKind[];
   readonly watch: Watch;
   /** By that place: what was last proved of each. */
   readonly proved: ProvedFlow[];
@@ -42,13 +45,15 @@ export function foldPhase(problem: PhaseProblem, world: World, classes: FleetCla
       ? ofHosts
       : addClusterFlows(ofHosts, { ...clusterFlows, world, classes }, demandOf);
   let places: ReadonlyMap<FlowKind<Demand> | null, number> | null = null;
+  const placeOf = (flow: Flow): number => {
+    places ??= new Map(kinds.map((kind, place) => [kind, place]));
+    return places.get(kindOf(flow)) ?? -1;
+  };
   const flows = {
     kinds,
     count: kinds.reduce((sum, kind) => sum + kind.count, 0),
-    placeOf: (flow: Flow): number => {
-      places ??= new Map(kinds.map((kind, place) => [kind, place]));
-      return places.get(kindOf(flow)) ?? -1;
-    },
+    placeOf,
+    toHosts: foldHostFlows(problem, world, { kinds, placeOf }),
     watch: new Watch(kinds.map(({ key }) => key)),
     proved: kinds.map(({ flow, count }): ProvedFlow => ({ flow, verdicts: [], count })),
     open: new Set<number>(),

@@ -17,6 +17,8 @@ export interface PhaseProblem {
   readonly connectionsOf?: ConnectionsOf | null;
   /** Asks for the flows of running pods and to Services too. */
   readonly clusterFlows?: ClusterFlows;
+  /** For an echo to an address: the flows of its sender to the host of that address, where that host gives up one. */
+  readonly hostFlowsOf?: (flow: Flow) => readonly Flow[];
   /** What the demands tell apart beyond the hosts' own states: hosts of different labels are never taken for alike. */
   readonly labels: ReadonlyMap<HostId, string>;
   /**

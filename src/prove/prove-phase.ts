@@ -9,8 +9,10 @@ import {
 } from "#dataplane/index.js";
 import type { Demand, Flow, HostId, StagedHost } from "#model/index.js";
 import type { Budget } from "./enumerate.js";
+import type { Bound } from "./graph/bound.js";
 import { type Bounds, openBounds } from "./graph/bounds.js";
-import { isGoodBound, judgeFlowOverStates, type Related } from "./judge-flow.js";
+import { isShown } from "./host-flows.js";
+import { isGoodBound, type JudgedFlow, judgeFlowOverStates, type Related } from "./judge-flow.js";
 import type { Effort, PhaseProblem, PhaseProof, ProvedFlow } from "./phase.js";
 import { foldPhase, type PhaseFlows } from "./phase-flows.js";
 import { buildRelation } from "./relation.js";
@@ -69,19 +71,28 @@ interface Judged {
   readonly unfinished: FlowKind<Demand> | null;
 }
 
-/** Flows that their bounds do not settle are walked, in the order of their kinds. */
-function judgeAll(given: Related, { kinds, watch, proved, open }: PhaseFlows, budget: Budget): Judged {
+/** Flows that their bounds do not settle are walked, in the order of their kinds; then those to hosts that no single address settles. */
+function judgeAll(given: Related, folded: PhaseFlows, budget: Budget): Judged {
+  const { kinds, watch, proved, open, toHosts } = folded;
   let unknown: RawWitness | null = null;
   let unfinished: FlowKind<Demand> | null = null;
   const flows = [...proved];
+  const judge = (kind: FlowKind<Demand>, bound: Bound | null): JudgedFlow => {
+    const judged = judgeFlowOverStates(given, { ...kind, bound }, budget);
+    unknown ??= judged.unknown;
+    if (!judged.isComplete) unfinished ??= kind;
+    return judged;
+  };
   for (const place of [...open].sort((a, b) => a - b)) {
     const kind = kinds[place];
     if (kind === undefined) continue;
-    const judged = judgeFlowOverStates(given, { ...kind, bound: watch.at(place) }, budget);
-    if (judged.hazard !== null) return { flows, hazard: judged.hazard, unknown, unfinished };
-    unknown ??= judged.unknown;
-    if (!judged.isComplete) unfinished ??= kind;
-    flows[place] = { flow: kind.flow, verdicts: sortVerdicts(judged.verdicts), count: kind.count };
+    const { hazard, verdicts } = judge(kind, watch.at(place));
+    if (hazard !== null) return { flows, hazard, unknown, unfinished };
+    flows[place] = { flow: kind.flow, verdicts: sortVerdicts(verdicts), count: kind.count };
+  }
+  for (const kind of toHosts) {
+    const hazard = isShown(kind, flows) ? null : judge(kind, null).hazard;
+    if (hazard !== null) return { flows, hazard, unknown, unfinished };
   }
   return { flows, hazard: null, unknown, unfinished };
 }

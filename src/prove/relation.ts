@@ -59,7 +59,7 @@ function isLike(hosts: readonly StagedHost[]): (host: StagedHost, index: number)
 function compareWith(now: World): Relation {
   const known = new Map<string, readonly Answered[]>();
   const waysOf = (key: FlowKey): readonly Answered[] => {
-    const name = `${key.host} ${key.to} ${key.size} ${key.port?.protocol} ${key.port?.number} ${key.pod} ${key.keptMtus?.from} ${key.keptMtus?.to}`;
+    const name = `${key.host} ${key.to} ${key.size} ${key.port?.protocol} ${key.port?.number} ${key.pod} ${key.keptMtus?.from} ${key.keptMtus?.to} ${key.follows?.addresses}`;
     const found = known.get(name) ?? walkAll(now, key).map(answer);
     known.set(name, found);
     return found;

@@ -53,7 +53,7 @@ export function reduceWitness(
     memories,
     flow: {
       from: name(raw.key.host),
-      to: raw.key.to,
+      to: walk.outcome.to ?? raw.key.to,
       ...packetsOf(packets),
       ...(size === undefined ? {} : { size: "full" as const }),
     },

@@ -15,6 +15,10 @@ export function planJsonSchema(): JsonSchema {
 /** That of `renderNoPlanJson`, as published in schemas/no-plan.schema.json. */
 export function noPlanJsonSchema(): JsonSchema {
   const broken = flow().extend({
+    guest: z
+      .string()
+      .optional()
+      .describe("The port of the unlisted guest that sends; `to` is in words then."),
     before: z.array(verdict()),
     after: z.array(verdict()),
     rule: z.string().optional().describe("What drops it after the change, or what is not known there."),
@@ -178,6 +182,10 @@ function flow(): z.ZodObject {
       .optional()
       .describe("The MTUs of the running pods at its ends; null for an end that is a host."),
     isService: z.literal(true).optional().describe("The sender needs a route to this Service address."),
+    follows: z
+      .object({ host: z.string(), addresses: texts() })
+      .optional()
+      .describe("The flow is for this host at any of these addresses, the old one first."),
   });
 }
 

@@ -111,8 +111,8 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
     ...list(
       "Flows; one may stand for others between hosts that are alike",
       none.flows.map(
-        ({ from, to, before, after, why, rule, ...packets }) =>
-          `${from} to ${to}${describePackets(packets)}: ${describeFate(before, after, why)}${rule === undefined ? "" : `\n      ${rule}`}`,
+        ({ from, guest, to, before, after, why, rule, ...packets }) =>
+          `${guest === undefined ? from : `guest ${from}/${guest}`} to ${to}${describePackets(packets)}: ${describeFate(before, after, why)}${rule === undefined ? "" : `\n      ${rule}`}`,
       ),
       style,
     ),

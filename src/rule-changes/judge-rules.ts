@@ -4,7 +4,9 @@ import { keepFilters, type PlanOutcome, planIntent } from "#planning/index.js";
 import { byHosts } from "./by-hosts.js";
 import { findNewlyClosed } from "./closed-ports.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
+import { judgeLogins } from "./judge-logins.js";
 import { findLostEchoes, findLostFlows, MAX_COMPARED_HOSTS } from "./lost-flows.js";
+import { findLostLogins } from "./lost-logins.js";
 import { say } from "./messages.js";
 import { findRenumbering } from "./moves.js";
 import { findFollowers, findPins, namesNobody } from "./pins.js";
@@ -26,15 +28,19 @@ export function judgeRules(change: PlannedChange): {
   readonly outcome: PlanOutcome;
   readonly caveats: readonly Caveat[];
 } {
-  const { before, after, outcome } = change;
+  const { before, after } = change;
   const differences = findRuleDifferences(before, after);
+  const outcome =
+    differences.length === 0 ? change.outcome : reconsider(change, buildLoad(change, differences));
+  const logins = judgeLogins({ ...change, outcome }, differences.length > 0);
   const messages = [
+    ...logins.messages,
     ...namePins(before, after),
     ...byHosts(differences, ({ kind, text }) => `${kind} ${text}`).map((group) => say.differs(...group)),
     ...(differences.length === 0 ? [] : advise(change, differences)),
   ];
   return {
-    outcome: differences.length === 0 ? outcome : reconsider(change, buildLoad(change, differences)),
+    outcome: logins.refusal ?? outcome,
     caveats: messages.map((message) => ({ kind: "rules", message })),
   };
 }
@@ -143,7 +149,8 @@ function nameUntranslated(differences: readonly RuleDifference[]): readonly stri
 function tryFirst({ before, after, hasPlan }: PlannedChange, load: Load, how: string): string {
   const [old, start] = [load(before, before), load(before, after, after.rulesFirst)];
   const { dropped, unknown } = findLostFlows(old, start);
-  const lost = [...dropped, ...unknown];
+  const { needed } = findLostLogins(old.snapshot, start.snapshot, planIntent(before, after));
+  const lost = [...needed.map(({ from, to }) => `SSH from \`${from}\` to \`${to}\``), ...dropped, ...unknown];
   if (lost.length > 0) return say.notFirst(lost);
   const helps =
     hasPlan(start, load(after, after)) && (before.booted === undefined || !hasPlan(old, load(after, before)));

@@ -48,6 +48,11 @@ export const say = {
     "Both sides hold the same network and differ in firewall rules, which no step of a plan changes.",
   dropsFlows:
     "The rules of the target drop flows that today's rules allow, and no invariant says that they may end.",
+  endsSsh: (hasOperator: boolean): string => `After the change a firewall drops ${whoseSsh(hasOperator)}`,
+  endsSshLater: (hasOperator: boolean): string =>
+    `From its next reload or boot on, a firewall of the target drops ${whoseSsh(hasOperator)}`,
+  lostSsh: (flows: readonly string[], hasOperator: boolean): string =>
+    `A firewall drops SSH that works now, after the change or its next reload: ${few(flows)}.${hasOperator ? "" : " Name your own host as `operator` in the fleet file to protect its SSH."}`,
   closesPort:
     "The rules of the new files close a port that the cluster needs, from their next reload or boot on.",
   noneFirst: "No rule has to be edited before this change; its other edits are left out here.",
@@ -81,4 +86,10 @@ function place({ file, line }: Source): string {
 
 function names(all: readonly string[]): string {
   return few([...new Set(all)].map((name) => `\`${name}\``));
+}
+
+function whoseSsh(hasOperator: boolean): string {
+  return hasOperator
+    ? "the operator's SSH. Allow it in the firewall first."
+    : "SSH to a host from all other hosts. Allow it in the firewall first, or name your own host as `operator` in the fleet file.";
 }

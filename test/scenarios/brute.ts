@@ -90,7 +90,7 @@ function freedBy(scenario: Scenario, { outcome, moving }: JudgedChange): IsFree 
   return (from, to) => {
     const stated = invariants.find(
       (each) =>
-        (each.from.kind === "any" || each.from.host === from) &&
+        (each.from.kind === "any" || (each.from.kind === "host" && each.from.host === from)) &&
         (each.to.kind === "any" ||
           (each.to.kind === "host" ? each.to.host === ownerOf.get(to) : contains(each.to.prefix, to))),
     );

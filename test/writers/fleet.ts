@@ -142,8 +142,10 @@ function renderInvariant(invariant: Invariant): ReadonlyMap<string, unknown> {
   ]);
 }
 
-function renderFlowTarget(target: FlowTarget): string {
+function renderFlowTarget(target: FlowTarget | Invariant["from"]): string {
   switch (target.kind) {
+    case "guests":
+      return `${target.of}/${target.link}`;
     case "any":
       return "any";
     case "host":

@@ -18,11 +18,16 @@ export interface FleetClasses {
 /**
  * Groups hosts that are interchangeable: exchanging two of a group, with the names that have their home there, maps the fleet onto
  * itself, so a flow's verdicts depend on the groups of its ends alone. All hosts of a group say the same of themselves, and what one host
- * says of another it says of all hosts of that one's group: of each node of a full mesh, or of none.
+ * says of another it says of all hosts of that one's group: of each node of a full mesh, or of none. `ports`: those that flows have
+ * besides the ports of clusters and 22.
  */
-export function classifyHosts(hosts: readonly StagedHost[], segments: readonly Segment[]): FleetClasses {
+export function classifyHosts(
+  hosts: readonly StagedHost[],
+  segments: readonly Segment[],
+  ports: readonly number[] = [],
+): FleetClasses {
   const homes = findHomes(hosts);
-  const rules = findRuleFacts(hosts.flatMap(everyStage));
+  const rules = findRuleFacts(hosts.flatMap(everyStage), ports);
   if (rules === null) return { names: hosts.map((_, host) => `c${host}`), homes };
   const named = [...rules.values()].flatMap(({ names }) => names);
   const overlays = findOverlayTables(hosts);

@@ -1,5 +1,5 @@
 import { formatIPv4, type IPv4 } from "#ip/index.js";
-import type { Flow } from "#model/index.js";
+import type { Flow, HostId } from "#model/index.js";
 import type { FlowKind, FoldedFlows } from "./fold.js";
 
 /** The TCP ports that are asked about between the two ends of a flow, by its host or by a pod of it. Must not tell hosts of one class apart. */
@@ -31,29 +31,38 @@ export function addConnections<D>(
   };
 }
 
-type Packets = Pick<Flow, "size" | "port" | "pod" | "keptMtus" | "isService">;
+type Packets = Pick<Flow, "size" | "port" | "pod" | "keptMtus" | "isService" | "follows">;
 
-/** What the packets of a flow are, without its hosts. */
-export function packetsOf({ size, port, pod, keptMtus, isService }: Packets): Packets {
+/** All of a flow but its sender and its address. */
+export function packetsOf({ size, port, pod, keptMtus, isService, follows }: Packets): Packets {
   return {
     ...(size === undefined ? {} : { size }),
     ...(port === undefined ? {} : { port }),
     ...(pod === undefined ? {} : { pod }),
     ...(keptMtus === undefined ? {} : { keptMtus }),
     ...(isService === undefined ? {} : { isService }),
+    ...(follows === undefined ? {} : { follows }),
   };
 }
 
 /** A flow with its addresses as text. */
-export function formatFlow(
-  flow: Flow,
-): Omit<Flow, "to" | "pod"> & { readonly to: string; readonly pod?: string } {
-  const { pod, ...packets } = packetsOf(flow);
+export interface FormattedFlow extends Omit<Flow, "to" | "pod" | "follows"> {
+  readonly to: string;
+  readonly pod?: string;
+  readonly follows?: { readonly host: HostId; readonly addresses: readonly string[] };
+}
+
+/** Writes the addresses of a flow as text. */
+export function formatFlow(flow: Flow): FormattedFlow {
+  const { pod, follows, ...packets } = packetsOf(flow);
   return {
     from: flow.from,
     to: formatIPv4(flow.to),
     ...packets,
     ...(pod === undefined ? {} : { pod: formatIPv4(pod) }),
+    ...(follows === undefined
+      ? {}
+      : { follows: { ...follows, addresses: follows.addresses.map(formatIPv4) } }),
   };
 }
 
@@ -64,10 +73,13 @@ export function describePackets({
   pod,
   keptMtus,
   isService,
-}: Omit<Packets, "pod"> & { readonly pod?: IPv4 | string }): string {
+  follows,
+}: Packets | Pick<FormattedFlow, keyof Packets>): string {
+  const addresses = follows?.addresses.map((ip) => (typeof ip === "string" ? ip : formatIPv4(ip)));
+  const host = follows === undefined ? "" : ` (${follows.host}, at ${addresses?.join(" or ")})`;
   if (isService) return " (a Service address)";
-  if (keptMtus !== undefined) return ` with full-size packets of running pods (MTU ${keptMtus.from})`;
+  if (keptMtus !== undefined) return `${host} with full-size packets of running pods (MTU ${keptMtus.from})`;
   if (port !== undefined)
-    return ` on ${port.protocol.toUpperCase()} port ${port.number}${pod === undefined ? "" : " from a pod"}`;
-  return size === undefined ? "" : " with full-size packets";
+    return `${host} on ${port.protocol.toUpperCase()} port ${port.number}${pod === undefined ? "" : " from a pod"}`;
+  return size === undefined ? host : `${host} with full-size packets`;
 }

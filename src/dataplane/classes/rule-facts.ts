@@ -24,10 +24,13 @@ export interface RuleFacts {
  * Describes the rules that an echo, a connection to a port of a cluster or a tunnel's packet can meet between these hosts: those of single pods
  * and Services are left out, so that nodes can be alike. null: some rule computes with addresses, and may tell any two hosts apart.
  */
-export function findRuleFacts(hosts: readonly Host[]): ReadonlyMap<Firewall, RuleFacts> | null {
+export function findRuleFacts(
+  hosts: readonly Host[],
+  ports: readonly number[] = [],
+): ReadonlyMap<Firewall, RuleFacts> | null {
   const firewalls = new Set(hosts.flatMap(({ firewall }) => firewall ?? []));
   if (firewalls.size === 0) return new Map();
-  const reach = buildReach(hosts);
+  const reach = buildReach(hosts, ports);
   // What is translated may meet more rules.
   for (;;) {
     const size = reach.addresses.size + reach.ports.size;

@@ -28,11 +28,11 @@ const OWN_PORTS = [
   ...[0, 1, 2, 3].map((moved) => SOURCE_PORT + moved),
 ];
 
-/** What these hosts send before any rule has translated it. */
-export function buildReach(hosts: readonly Host[]): Reach {
+/** What these hosts send before any rule has translated it; `ports` are asked about besides the usual ones. */
+export function buildReach(hosts: readonly Host[], ports: readonly number[]): Reach {
   return {
     addresses: new Set(hosts.flatMap(addressesOf)),
-    ports: new Set([...OWN_PORTS, ...hosts.flatMap(tunnelPortsOf)]),
+    ports: new Set([...OWN_PORTS, ...ports, ...hosts.flatMap(tunnelPortsOf)]),
     isPlain: true,
   };
 }

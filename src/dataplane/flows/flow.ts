@@ -1,5 +1,5 @@
-import { formatIPv4 } from "#ip/index.js";
-import { type HostId, hostId, type KeptMtus, type ServicePort } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#ip/index.js";
+import { type HostId, hostId, type KeptMtus, type MovingHost, type ServicePort } from "#model/index.js";
 import { isOpen, type Question } from "../walk/asked.js";
 import { buildChooser } from "../walk/chooser.js";
 import type { Hop } from "../walk/explanation.js";
@@ -7,6 +7,7 @@ import type { Packet } from "../walk/packet.js";
 import { startWalk, type Walk } from "../walk/walk.js";
 import type { World } from "../walk/world.js";
 import { type Asking, type Verdict, walkEcho } from "./echo.js";
+import { walkToHost } from "./host-flow.js";
 import { walkToService } from "./service-route.js";
 import { type FlowSize, walkSized } from "./sized-flow.js";
 
@@ -27,6 +28,8 @@ export interface FlowOutcome {
   readonly isFiltered: boolean;
   /** How large the packets were in the end, where sizes are asked about. */
   readonly bytes?: number;
+  /** The address that was tried, where the flow follows a host. */
+  readonly to?: IPv4;
 }
 
 /** The verdict of one flow in one state of the fleet: everything that the kernel may decide; its public form is docs/matrix.md. */
@@ -66,10 +69,19 @@ export interface FlowKey extends Asking {
   readonly isService?: true;
   /** What packet filters that nobody knows may do to the packets is followed too, as a choice. */
   readonly followsFilters?: true;
+  readonly follows?: MovingHost;
 }
 
 /** Walks request and reply once, with the choices of the walk's chooser. */
 export function walkFlow(walk: Walk, key: FlowKey): FlowOutcome {
+  const { to, follows } = key;
+  if (follows === undefined) return walkToAddress(walk, key);
+  return walkToHost(walk, { to, follows }, (attempt, address) =>
+    walkToAddress(attempt, { ...key, to: address }),
+  );
+}
+
+function walkToAddress(walk: Walk, key: FlowKey): FlowOutcome {
   const { size, followsFilters } = key;
   walk.followsFilters = followsFilters === true;
   const sized = size === undefined ? null : walkSized(walk, { ...key, size });

@@ -1,5 +1,5 @@
 import { contains } from "#ip/index.js";
-import type { FlowSource, FlowTarget, Invariant, Issue } from "#model/index.js";
+import type { FlowTarget, Invariant, Issue } from "#model/index.js";
 import { message } from "./messages.js";
 
 /**
@@ -20,7 +20,8 @@ export function findContradictions(invariants: readonly Invariant[]): readonly I
   });
 }
 
-function coversSource(wide: FlowSource, narrow: FlowSource): boolean {
+function coversSource(wide: Invariant["from"], narrow: Invariant["from"]): boolean {
+  if (wide.kind === "guests" || narrow.kind === "guests") return false;
   return wide.kind === "any" || (narrow.kind === "host" && narrow.host === wide.host);
 }
 

@@ -7,6 +7,7 @@ import {
   hostId,
   type Invariant,
   type Issue,
+  linkName,
   type Source,
 } from "#model/index.js";
 import { message } from "./messages.js";
@@ -22,7 +23,7 @@ export function convertInvariant(given: {
   readonly sourceAt: (path: readonly PathStep[]) => Source;
 }): { readonly invariant: Invariant | null; readonly issues: readonly Issue[] } {
   const { invariant, known, sourceAt } = given;
-  const from = flowSource(invariant.flow.from, known);
+  const from = flowSource(invariant.flow.from, known) ?? guestSource(invariant.flow.from, known);
   const to = flowTarget(invariant.flow.to, known);
   const issues: Issue[] = [];
   if (from === null) {
@@ -34,6 +35,8 @@ export function convertInvariant(given: {
     const expected = "a host, an address, a network without host bits, or `any`";
     issues.push(message.wrongFlowEnd(sourceAt(["flow", "to"]), expected, invariant.flow.to, known));
   }
+  if (from?.kind === "guests" && (invariant.flow.to !== ANY || invariant.expect !== "free"))
+    return { invariant: null, issues: [message.guestsOnlyFree(sourceAt([]))] };
   if (from === null || to === null) return { invariant: null, issues };
   return {
     invariant: { from, to, expect: invariant.expect, why: invariant.why, source: sourceAt([]) },
@@ -45,6 +48,11 @@ function flowSource(text: string, known: readonly HostId[]): FlowSource | null {
   if (text === ANY) return { kind: "any" };
   const host = hostId(text);
   return known.includes(host) ? { kind: "host", host } : null;
+}
+
+function guestSource(text: string, known: readonly HostId[]): Invariant["from"] | null {
+  const [, host = "", link = ""] = /^([^/]+)\/([^/\s]{1,15})$/.exec(text) ?? [];
+  return known.includes(hostId(host)) ? { kind: "guests", of: hostId(host), link: linkName(link) } : null;
 }
 
 function flowTarget(text: string, known: readonly HostId[]): FlowTarget | null {

@@ -100,6 +100,11 @@ export const message = {
       `Expected ${expected}, found ${showValue(text)}.`,
       didYouMean(text, known, `The hosts are ${quoted(known)}.`),
     ]),
+  guestsOnlyFree: (source: Source): Issue =>
+    issue("error", "wrong-flow", source, [
+      "An invariant on guests can only allow them to be cut off.",
+      "Write `to: any` and `expect: free`, or list the guest as a host.",
+    ]),
   sysctlOutside: (source: Source, key: string): Issue =>
     issue("unmodelled", "sysctl-outside", source, [
       `Expected a sysctl below \`net.ipv4.\`, found ${showValue(key)}.`,

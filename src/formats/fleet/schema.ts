@@ -141,7 +141,7 @@ const cluster = z.strictObject({
 
 const invariant = z.strictObject({
   flow: z.strictObject({
-    from: z.string().describe("A host, or any."),
+    from: z.string().describe("A host, any, or HOST/LINK for the unlisted guests at a port or bridge."),
     to: z.string().describe("A host, an address, a prefix, or any."),
   }),
   expect: z.enum(["delivered", "lost", "free"]),

@@ -21,7 +21,9 @@ export function findWantedLosses({ snapshot, fleet }: Network): (from: HostId, t
     (end.kind === "host" ? owners.get(to)?.includes(end.host) === true : contains(end.prefix, to));
   return (from, to) => {
     const rule = fleet?.invariants.find(
-      (each) => (each.from.kind === "any" || each.from.host === from) && leadsTo(each, to),
+      (each) =>
+        (each.from.kind === "any" || (each.from.kind === "host" && each.from.host === from)) &&
+        leadsTo(each, to),
     );
     if (rule !== undefined) return rule.expect !== "delivered";
     return (podAddresses.has(to) && !nodes.has(from)) || leavesFleet(from, to);

@@ -1,5 +1,14 @@
-import type { IPv4 } from "#ip/index.js";
-import type { Cluster, Demand, Exits, Flow, Host, HostId } from "#model/index.js";
+import { contains, formatPrefix, type IPv4, type Prefix } from "#ip/index.js";
+import {
+  type Cluster,
+  type Demand,
+  type Exits,
+  type Flow,
+  type Host,
+  type HostId,
+  networkOf,
+  ownerOfLink,
+} from "#model/index.js";
 import type { DemandOf, Strategy } from "../phases/plan.js";
 import { wiringPartOf } from "../wiring/wiring-hosts.js";
 
@@ -24,6 +33,8 @@ export type RateFlow = (flow: Flow) => FlowRating;
 export interface Members {
   readonly hosts: ReadonlySet<HostId>;
   readonly owners: ReadonlyMap<IPv4, HostId>;
+  /** The networks of the members' pods. */
+  readonly podNetworks: readonly Prefix[];
   /** Whoever works from here needs a way to each host at all times: stopped services are no excuse. */
   readonly operator: HostId | null;
 }
@@ -34,6 +45,7 @@ export interface Members {
  * both ends is so in between. A flow to an address of no host leaves the fleet where it does so before or after. What an
  * invariant wants changed is a matter of the end alone. The operator's flows are freed by no strategy. A loop is never free,
  * unless it is there before the change. Full-size packets and ports are only asked about where they are to be delivered.
+ * A flow that follows a host is only asked about where it works at both ends.
  */
 export function buildDemands(
   rate: RateFlow,
@@ -42,13 +54,17 @@ export function buildDemands(
 ): (moving: ReadonlySet<HostId>) => DemandOf {
   const demandsOf = (moving: ReadonlySet<HostId>): DemandOf => {
     const isStopped = findStopped(strategy, members, moving);
+    const isHit = (flow: Flow): boolean =>
+      touches(flow, members, isStopped) ||
+      (strategy === "rolling-stop" &&
+        isForPods(flow, members) &&
+        endsAt(rate({ from: flow.from, to: flow.to }), isStopped));
     return (flow) => {
       if (wiringPartOf(flow.from) !== null || isOfStoppedPods(flow, strategy)) return null;
-      const wanted = wantedOf(rate(flow));
+      const wanted = flow.follows === undefined ? wantedOf(rate(flow)) : "delivered";
       const isDemanded = wanted === "delivered" || typeof wanted === "object";
-      const isHit =
-        touches(flow, members, isStopped) || (strategy === "rolling-stop" && leavesBy(wanted, isStopped));
-      const demand = isDemanded && isHit && flow.from !== members.operator ? "free" : wanted;
+      const isFreed = isDemanded && strategy !== "live" && !isOperators(flow, members) && isHit(flow);
+      const demand = isFreed ? "free" : wanted;
       return isAsked(flow, demand) ? demand : null;
     };
   };
@@ -61,15 +77,16 @@ export function buildDemands(
 export function buildEndDemands(rate: RateFlow): DemandOf {
   return (flow) => {
     if (wiringPartOf(flow.from) !== null) return null;
+    if (flow.follows !== undefined) return "delivered";
     const rating = rate(flow);
     const demand = wantedOf({ ...rating, worksBefore: true });
     return isAsked(flow, demand) ? demand : null;
   };
 }
 
-/** Where nodes stand still, so do pods. Under `rolling-stop` those of the other nodes go on sending full-size packets. */
+/** Under `full-stop` no pod runs. Under `rolling-stop` those of the other nodes do. */
 function isOfStoppedPods({ pod, keptMtus }: Flow, strategy: Strategy): boolean {
-  return pod === undefined ? keptMtus !== undefined && strategy === "full-stop" : strategy !== "live";
+  return (pod ?? keptMtus) !== undefined && strategy === "full-stop";
 }
 
 function isAsked({ size, port }: Flow, demand: Demand): boolean {
@@ -94,17 +111,23 @@ function findStopped(
     strategy !== "live" && members.hosts.has(host) && (strategy === "full-stop" || movers.has(host));
 }
 
-/** Whether a flow has no other way out of the fleet than these hosts, as one to the pod network of a node. */
-function leavesBy(demand: Demand, isHit: (host: HostId) => boolean): boolean {
-  return (
-    typeof demand === "object" &&
-    demand.exits.length > 0 &&
-    demand.exits.every((exit) => exit !== "self" && isHit(exit))
-  );
+/** Pods on the operator's host stop with their node. */
+function isOperators({ from, pod }: Flow, { operator }: Members): boolean {
+  return from === operator && pod === undefined;
+}
+
+/** A stopped member has no pods. What it forwards to other networks as a router has to go on. */
+function isForPods({ to, pod }: Flow, { podNetworks }: Members): boolean {
+  return pod !== undefined || podNetworks.some((network) => contains(network, to));
+}
+
+/** Whether a flow to an address of no host ends at these hosts only. */
+function endsAt({ exits }: FlowRating, isHit: (host: HostId) => boolean): boolean {
+  return exits !== null && exits.length > 0 && exits.every((exit) => exit !== "self" && isHit(exit));
 }
 
 function touches(flow: Flow, members: Members, isHit: (host: HostId) => boolean): boolean {
-  const owner = members.owners.get(flow.to);
+  const owner = flow.follows?.host ?? members.owners.get(flow.to);
   return isHit(flow.from) || (owner !== undefined && isHit(owner));
 }
 
@@ -116,11 +139,27 @@ export function collectMembers(
 ): Members {
   return {
     operator,
+    podNetworks: findPodNetworks(hosts),
     hosts: new Set(
       clusters.flatMap(({ servers, agents }) => [...servers, ...agents].map((member) => member.host)),
     ),
     owners: new Map(hosts.flatMap((host) => host.addresses.map((address) => [address.ip, host.id] as const))),
   };
+}
+
+/** Those that the clusters state, and those that the hosts have for their pods beside them. */
+function findPodNetworks(hosts: readonly Host[]): readonly Prefix[] {
+  const distinct = (networks: readonly Prefix[]): readonly Prefix[] => [
+    ...new Map(networks.map((network) => [formatPrefix(network), network])).values(),
+  ];
+  const stated = distinct([...new Set(hosts.flatMap(({ owners }) => owners?.podNetworks ?? []))]);
+  const others = hosts.flatMap(({ addresses, links }) =>
+    addresses
+      .filter(({ link }) => links.some((each) => each.name === link && ownerOfLink(each) === "pod network"))
+      .filter(({ ip }) => !stated.some((network) => contains(network, ip)))
+      .map(networkOf),
+  );
+  return [...stated, ...distinct(others)];
 }
 
 /** The host that moves: where its switch port is put elsewhere it moves as well. */

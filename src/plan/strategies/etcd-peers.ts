@@ -181,7 +181,12 @@ export function withPeers<P, W extends PhaseWitness & { readonly flow: Flow }>(
     };
     const demandOf: typeof question.demandOf = (flow) => {
       const demand = question.demandOf(flow);
-      if (demand !== "free" || !isPeered(flow) || isExcused(flow, dialled, { strategy, question }))
+      if (
+        demand !== "free" ||
+        flow.follows !== undefined ||
+        !isPeered(flow) ||
+        isExcused(flow, dialled, { strategy, question })
+      )
         return demand;
       return hasWorked(rate(flow)) ? "delivered" : demand;
     };
@@ -230,7 +235,7 @@ function tieToPeer<P, W extends PhaseWitness & { readonly flow: Flow }>(
   { hosts }: PhaseQuestion,
   dialled: ReadonlyMap<IPv4, HostId>,
 ): PhaseAnswer<P, W> {
-  if (answer.kind !== "hazard") return answer;
+  if (answer.kind !== "hazard" || answer.witness.flow.follows !== undefined) return answer;
   const { witness } = answer;
   const member = dialled.get(witness.flow.to);
   const stages = hosts.find(({ id }) => id === member)?.stages ?? [];

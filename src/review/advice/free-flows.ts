@@ -66,7 +66,8 @@ export function findFreeingInvariants(
 /** To free it would be to free all. */
 const INTERNET = formatPrefix(DEFAULT_PREFIX);
 
-function invariantsFor(lost: readonly BrokenFlow[], isWide: boolean): readonly Invariant[] {
+function invariantsFor(broken: readonly BrokenFlow[], isWide: boolean): readonly Invariant[] {
+  const lost = broken.filter(({ guest }) => guest === undefined);
   const targets = new Map<HostId, Set<IPv4>>();
   for (const { from, to } of lost) {
     const address = parseIPv4(to);
@@ -80,15 +81,21 @@ function invariantsFor(lost: readonly BrokenFlow[], isWide: boolean): readonly I
     const networks = isWide ? [smallestCover([...addresses])] : [...addresses].map(hostPrefix);
     return networks.map((network) => [host, network] as const);
   });
-  return [...inside, ...outside].map(
-    ([host, network]): Invariant => ({
-      from: { kind: "host", host },
-      to: { kind: "prefix", prefix: network },
-      expect: "free",
-      why: WHY,
-      source: { file: "", line: 1, column: 1 },
-    }),
+  const guests = new Map(
+    broken.flatMap(({ from: of, guest: link }) =>
+      link === undefined ? [] : [[`${of} ${link}`, { of, link }] as const],
+    ),
   );
+  return [
+    ...[...guests.values()].map((guest) => free({ kind: "guests", ...guest }, { kind: "any" })),
+    ...[...inside, ...outside].map(([host, network]) =>
+      free({ kind: "host", host }, { kind: "prefix", prefix: network }),
+    ),
+  ];
+}
+
+function free(from: Invariant["from"], to: Invariant["to"]): Invariant {
+  return { from, to, expect: "free", why: WHY, source: { file: "", line: 1, column: 1 } };
 }
 
 const WHY = "may end with this change";
@@ -120,11 +127,16 @@ function smallestCover(addresses: readonly IPv4[]): Prefix {
 function asLines(invariants: readonly Invariant[]): string {
   const lines = invariants.map(({ from, to, expect, why }) => {
     const flow = {
-      from: from.kind === "host" ? from.host : "any",
+      from: nameSource(from),
       to: to.kind === "prefix" ? formatPrefix(to.prefix) : "any",
     };
     const text = stringify({ flow, expect, why }, { collectionStyle: "flow", lineWidth: 0 }).trimEnd();
     return `  - ${text}`;
   });
   return ["invariants:", ...lines].join("\n");
+}
+
+function nameSource(from: Invariant["from"]): string {
+  if (from.kind === "guests") return `${from.of}/${from.link}`;
+  return from.kind === "host" ? from.host : "any";
 }

@@ -120,9 +120,16 @@ export function findReplayedCaveats(
 
 function findBackProblems(
   { change, phases, strategy }: Extract<PlanOutcome, { readonly kind: "proved" }>,
-  { clusters, operator, invariants }: PlanIntent,
+  { clusters, operator, sshPorts, invariants }: PlanIntent,
 ): ReturnType<typeof judgeWayBack> {
-  const rated = rateMeasured({ ...change, clusters, operator, invariants, pods: podLifeUnder([strategy]) });
+  const rated = rateMeasured({
+    ...change,
+    clusters,
+    operator,
+    sshPorts,
+    invariants,
+    pods: podLifeUnder([strategy]),
+  });
   return judgeWayBack({ ...change, phases, strategy, clusters, operator, rated });
 }
 

@@ -1,5 +1,6 @@
 import type { Gap } from "#plan-file/index.js";
 import { findMasqueradeGaps, findRemovedAddressGaps } from "./address-gaps.js";
+import { findGuestGaps } from "./guest-gaps.js";
 import { findMtuGaps, findPodMtuGaps } from "./mtu-gaps.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
@@ -9,6 +10,7 @@ const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
   findPodMtuGaps,
   findRemovedAddressGaps,
   findMasqueradeGaps,
+  findGuestGaps,
 ];
 
 /** The losses that the steps of a plan bring, in the order of their phases. */

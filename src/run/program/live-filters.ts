@@ -11,7 +11,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { allowedStages, buildDemands, collectMembers, wholeStages } from "#plan/index.js";
-import { clustersOf, invariantsOf, measuredOf, operatorOf } from "#plan-file/index.js";
+import { clustersOf, invariantsOf, measuredOf, operatorOf, sshPortsOf } from "#plan-file/index.js";
 import { buildProve, findBrokenFlows, GETS_FILTERED, podLifeUnder, rateMeasured } from "#planning/index.js";
 import type { RunProgram } from "#rollout/index.js";
 import { expectCells } from "./expected-cells.js";
@@ -88,6 +88,7 @@ function findProblems({ plan, states, phases, changes: byHost }: ReadyPlan): rea
     changes,
     clusters,
     operator,
+    sshPorts: sshPortsOf(plan),
     invariants: invariantsOf(plan),
     measured: measuredOf(plan),
     pods: podLifeUnder([plan.strategy ?? "live"]),

@@ -1,0 +1,151 @@
+import {
+  type Host,
+  isClusterLink,
+  type Link,
+  type LinkName,
+  linkOf,
+  type PortVlans,
+  portsOfLink,
+  type SegmentId,
+  vlansOfLink,
+} from "#model/index.js";
+
+/** One state of a host, and the segments that the wiring names for its links. */
+export interface WiredHost {
+  readonly host: Host;
+  readonly segmentOf: (link: LinkName) => SegmentId | undefined;
+}
+
+/** A place where a guest's frames leave its host. */
+export interface Exit {
+  /** The segment with the VLAN that the frames have there; the link in its place where the wiring names none. */
+  readonly place: string;
+  /** The bond that it is a port of, else the link itself: one port of a bond is enough. */
+  readonly uplink: LinkName;
+  /** The smallest one on the way. */
+  readonly mtu: number;
+}
+
+/** Where the frames of a guest get to within its host. */
+export interface Reach {
+  /** Whether its bridge takes them at all. */
+  readonly isBridged: boolean;
+  readonly exits: readonly Exit[];
+  /** The links on which the host itself receives them, each with the smallest MTU on the way. */
+  readonly locals: readonly { readonly link: LinkName; readonly mtu: number }[];
+}
+
+/** What Proxmox VE, libvirt, Xen, LXC, systemd-nspawn and Docker call their end of a guest's link, and what people call it. */
+const GUEST_PORT = /^(?:tap|vnet|veth|fwpr|vif|vb-|vm[-_\d]|ct[-_\d]|guest)/;
+
+/** The ports behind which a guest runs that is no host of the fleet. Pods are not among them. */
+export function findGuestPorts(wired: WiredHost): readonly Link[] {
+  return wired.host.links.filter((link) => {
+    const bridge = link.master === null || !isGuestPort(wired, link) ? null : linkOf(wired.host, link.master);
+    return bridge?.type.kind === "bridge" && !isClusterLink(bridge) && isLive(link);
+  });
+}
+
+/** Follows a frame with this tag (0: none) from a guest's port through the bridges, VLANs and bonds of its host. */
+export function findReach(wired: WiredHost, port: LinkName, tag: number): Reach {
+  const trace: Trace = { ...wired, passed: new Set(), exits: [], locals: [] };
+  const link = linkOf(wired.host, port);
+  if (link !== null) receive(trace, link, { tag, mtu: link.mtu });
+  return { isBridged: trace.passed.size > 0, exits: trace.exits, locals: trace.locals };
+}
+
+interface Trace extends WiredHost {
+  /** Each bridge with the VLAN in which it has had the frame. */
+  readonly passed: Set<string>;
+  readonly exits: Exit[];
+  readonly locals: Reach["locals"][number][];
+}
+
+interface Frame {
+  readonly tag: number;
+  readonly mtu: number;
+}
+
+/** A VLAN link takes its frames before a bridge sees them: `vlan_do_receive` in net/core/dev.c. */
+function receive(trace: Trace, link: Link, frame: Frame): void {
+  if (!link.isUp) return;
+  const [{ tag }, mtu] = [frame, Math.min(frame.mtu, link.mtu)];
+  const vlan = vlansOfLink(trace.host, link.name).find(({ type }) => type.kind === "vlan" && type.id === tag);
+  const master = link.master === null ? null : linkOf(trace.host, link.master);
+  if (vlan !== undefined) receive(trace, vlan, { tag: 0, mtu });
+  else if (master?.type.kind === "bridge") forward(trace, { bridge: master, from: link }, { tag, mtu });
+  else if (tag === 0) trace.locals.push({ link: link.name, mtu });
+}
+
+/** The bridge itself is one of its ports. */
+function forward(
+  trace: Trace,
+  { bridge, from }: { readonly bridge: Link; readonly from: Link },
+  frame: Frame,
+): void {
+  const vlan = bridge.isUp ? vlanIn(bridge, from, frame.tag) : null;
+  if (vlan === null || trace.passed.has(`${bridge.name} ${vlan}`)) return;
+  trace.passed.add(`${bridge.name} ${vlan}`);
+  const mtu = Math.min(frame.mtu, bridge.mtu);
+  const ports = [bridge, ...portsOfLink(trace.host, bridge.name)];
+  for (const port of ports.filter((each) => each !== from && !isGuestPort(trace, each))) {
+    const tag = isVlanAware(bridge) ? tagAt(port, vlan) : vlan;
+    if (tag === null) continue;
+    if (port === bridge) receive(trace, bridge, { tag, mtu });
+    else send(trace, port, { tag, mtu }, port.name);
+  }
+}
+
+/** The VLAN in which a bridge takes a frame from a port, or null where it drops it. One that is not VLAN-aware leaves the tag as it is. */
+function vlanIn(bridge: Link, port: Link, tag: number): number | null {
+  if (!isVlanAware(bridge)) return tag;
+  const vlan = tag === 0 ? vlansOf(port).pvid : tag;
+  return vlan === null || tagAt(port, vlan) === null ? null : vlan;
+}
+
+function send(trace: Trace, link: Link, frame: Frame, uplink: LinkName): void {
+  if (!isLive(link)) return;
+  const [{ tag }, mtu] = [frame, Math.min(frame.mtu, link.mtu)];
+  const { type, name } = link;
+  const segment = trace.segmentOf(name);
+  if (segment !== undefined) leave(trace, `segment ${segment}`, { tag, mtu }, uplink);
+  else if (type.kind === "vlan" && tag === 0) sendTagged(trace, type.lower, { tag: type.id, mtu });
+  else if (type.kind !== "bond") leave(trace, `the network at ${name}`, { tag, mtu }, uplink);
+  else for (const port of portsOfLink(trace.host, name)) send(trace, port, { tag, mtu }, name);
+}
+
+function sendTagged(trace: Trace, name: LinkName, frame: Frame): void {
+  const lower = linkOf(trace.host, name);
+  if (lower?.type.kind === "bridge") forward(trace, { bridge: lower, from: lower }, frame);
+  else if (lower !== null) send(trace, lower, frame, name);
+}
+
+function leave({ exits }: Trace, place: string, { tag, mtu }: Frame, uplink: LinkName): void {
+  exits.push({ place: tag === 0 ? place : `VLAN ${tag} of ${place}`, uplink, mtu });
+}
+
+function isVlanAware({ type }: Link): boolean {
+  return type.kind === "bridge" && type.isVlanAware;
+}
+
+/** The tag with which a VLAN leaves a port (0: none), or null where the port is not in it. */
+function tagAt(port: Link, vlan: number): number | null {
+  const { untagged, tagged } = vlansOf(port);
+  if (untagged.includes(vlan)) return 0;
+  return tagged.includes(vlan) ? vlan : null;
+}
+
+/** What the kernel gives a new port. */
+const DEFAULT_VLANS: PortVlans = { pvid: 1, untagged: [1], tagged: [] };
+
+function vlansOf({ bridgeVlans }: Link): PortVlans {
+  return bridgeVlans ?? DEFAULT_VLANS;
+}
+
+function isGuestPort({ segmentOf }: WiredHost, { name, type }: Link): boolean {
+  return type.kind === "ethernet" && GUEST_PORT.test(name) && segmentOf(name) === undefined;
+}
+
+function isLive({ isUp, hasCarrier }: Link): boolean {
+  return isUp && hasCarrier;
+}
