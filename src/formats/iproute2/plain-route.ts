@@ -90,6 +90,8 @@ function readPairs(words: WordCursor): Record<string, unknown> {
     else if (key === "metric") route["metric"] = parseNumber(words.take());
     else if (key === "via" && words.peek() === "inet6")
       route["via"] = { family: words.take(), host: words.take() };
+    // Only IPv6 routes have a source prefix. busybox prints no `pref`, which else tells their `default` from that of IPv4.
+    else if (key === "from") route["pref"] = "medium";
     else if (kept !== undefined) route[kept] = words.take();
   }
   return route;

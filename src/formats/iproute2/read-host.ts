@@ -20,6 +20,7 @@ import {
   type Rule,
   type Sysctls,
 } from "#model/index.js";
+import { inferProtocols } from "./infer-protocols.js";
 import { type Counter, entryCounter, linkCounter, routeCounter } from "./limits.js";
 import { say } from "./messages.js";
 import { parsePlainAddresses } from "./plain-address.js";
@@ -78,7 +79,7 @@ export function readHost(reading: Reading, name: string, wired: ReadonlySet<stri
   const folder = `hosts/${name}`;
   const { links, addresses, raw } = readLinks(reading, folder, wired);
   const tables = newTableNames(reading.notes, startOf(`${folder}/route.json`));
-  const routes = readRouteFile(reading, folder, tables);
+  const routes = readRouteFile(reading, folder, { tables, addresses });
   const rules = readRuleFile(reading, folder, tables);
   const hasLocal = routes === null || routes.some((route) => route.table === LOCAL_TABLE);
   if (!hasLocal) noteMissingTables(reading, folder, routes, rules);
@@ -166,13 +167,17 @@ function unknownLink(name: string): Link {
   return operation.link({ name: linkName(name), type, isUp: true, hasCarrier: true });
 }
 
-function readRouteFile(reading: Reading, folder: string, tables: TableNames): readonly Route[] | null {
-  const { elements, isMissing } = readList(reading, folder, ROUTES, {
+function readRouteFile(
+  reading: Reading,
+  folder: string,
+  { tables, addresses }: { readonly tables: TableNames; readonly addresses: readonly Address[] },
+): readonly Route[] | null {
+  const { file, elements, isMissing } = readList(reading, folder, ROUTES, {
     convert: (own, batch, source) => readRoutes(own, batch, { tables, source }),
     count: routeCounter(reading.limits),
   });
   if (isMissing) reading.unmodelled.push(say.missingFile(folder, "route"));
-  return elements;
+  return elements !== null && file.endsWith(".txt") ? inferProtocols(elements, addresses) : elements;
 }
 
 function readRuleFile(reading: Reading, folder: string, tables: TableNames): readonly Rule[] {

@@ -1,0 +1,27 @@
+import { formatPrefix, prefix } from "#ip/index.js";
+import { type Address, LOCAL_TABLE, MAIN_TABLE, type Route } from "#model/index.js";
+
+/**
+ * Fills in the protocols that busybox does not print (networking/libiproute/iproute.c, print_route). The routes that come with an address
+ * are the kernel's. The others count as `static`, as netifd signs them: netifd cannot delete a route that a rollback has added with
+ * another protocol. Routes that have protocols are returned as they are.
+ */
+export function inferProtocols(routes: readonly Route[], addresses: readonly Address[]): readonly Route[] {
+  // iproute2 leaves out `proto boot`, but never `proto kernel`.
+  if (routes.some(({ protocol }) => protocol !== "boot")) return routes;
+  const networks = new Set(
+    addresses
+      .filter(({ hasNoPrefixRoute }) => !hasNoPrefixRoute)
+      .map(({ link, ip, peer, length }) => `${link} ${ip} ${formatPrefix(prefix(peer ?? ip, length))}`),
+  );
+  const isOfKernel = ({ table, type, link, preferredSource, destination, gateway, scope }: Route): boolean =>
+    table === LOCAL_TABLE
+      ? preferredSource !== null && (type === "local" || type === "broadcast")
+      : table === MAIN_TABLE &&
+        gateway === null &&
+        scope === "link" &&
+        networks.has(`${link} ${preferredSource} ${formatPrefix(destination)}`);
+  // Without any route of the kernel, this may be a few lines of iproute2 that somebody picked out.
+  if (!routes.some(isOfKernel)) return routes;
+  return routes.map((route) => ({ ...route, protocol: isOfKernel(route) ? "kernel" : "static" }));
+}
