@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type JournalEntry, type RunPorts, runProgram } from "#rollout/index.js";
+import { type JournalEntry, type RunPorts, rollbackRun, runProgram } from "#rollout/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 const REVERTED = /^(?:revert .*-p\d|flush|matrix-on-way-back-\d)/;
@@ -73,6 +73,27 @@ describe("A way back over several phases", () => {
       .filter((entry) => entry.kind === "decision" || entry.kind === "end")
       .map(({ time }) => Date.parse(time));
     expect((times.at(-1) ?? 0) - (times.at(-2) ?? 0)).toBeLessThan(12_000);
+  });
+
+  it("does not measure a state again that an interrupted rollback has left behind", async () => {
+    const program = buildProgram({ phases: 3 });
+    const failing = (): FakeFleet => {
+      const fleet = new FakeFleet(program);
+      fleet.brokenPhases.add(3);
+      return fleet;
+    };
+    const [whole, fleet] = [failing(), failing()];
+    await new Controller(whole).run((ports) => runProgram(program, ports));
+    const last = whole.disk.findLast((entry) => entry.kind === "result" && entry.verb === "revert");
+    const kill = { seq: last?.seq ?? 0, when: "before" } as const;
+    await new Controller(fleet, { kill }).run((ports) => runProgram(program, ports));
+    expect(await new Controller(fleet).run((ports) => rollbackRun(fleet.disk, ports))).toMatchObject({
+      kind: "rolled-back",
+    });
+    expect(steps(fleet.disk).filter((step) => step.startsWith("matrix"))).toEqual([
+      "matrix-on-way-back-3",
+      "matrix-on-way-back-2",
+    ]);
   });
 
   it("stops no second member before the first is back", async () => {

@@ -1,7 +1,7 @@
 import { expectedBefore } from "../gates/gate.js";
 import { awaitHealth } from "../gates/health.js";
 import { agreeOnce } from "../gates/measure.js";
-import { append, type RunContext } from "../rounds/context.js";
+import { append, type RunContext, standingOf } from "../rounds/context.js";
 import { messages } from "../wording/messages.js";
 import type { Trouble } from "./take-back.js";
 
@@ -21,6 +21,7 @@ export interface Pace {
 export async function paceBack(run: RunContext, number: number, pace: Pace, trouble: Trouble): Promise<void> {
   const isWhole = trouble.failed.size + trouble.silent.size === 0;
   const ill = run.program.strategy === "rolling-stop" && pace.opens ? await awaitHealth(run, "back") : null;
+  if (ill === null && hasGoneFurther(run, number)) return;
   const answer = await agreeOnce(run, {
     phase: number - 1,
     cells: expectedBefore(run, number),
@@ -32,4 +33,14 @@ export async function paceBack(run: RunContext, number: number, pace: Pace, trou
   pace.opens &&= what.length === 0;
   const detail = what.length === 0 ? answer.what.join("; ") : messages.backGoesOn(number, what);
   await append(run, { kind: "note", what: `matrix-on-way-back-${number}`, detail });
+}
+
+/** A rollback that was interrupted may have reached an earlier phase: then the state between these two is past. */
+function hasGoneFurther(run: RunContext, number: number): boolean {
+  return standingOf(run).records.some(
+    ({ phase, hosts }) =>
+      phase !== null &&
+      phase < number &&
+      [...hosts.values()].some((words) => words.get("confirm") === "done" && words.has("revert")),
+  );
 }
