@@ -6,6 +6,7 @@ import { TOOL_PATH } from "./ping-script.js";
  * the last of them, and what is left when the time is up is ended, so that it has no line. `end` says that all were begun.
  *
  * Without bash it is nc: `-z` of OpenBSD's and the traditional one sends nothing, and busybox's has `-e` instead, whose program ends at once.
+ * OpenWrt's has no option at all: it is ended when the time is up, and has failed if its socket still waits for the first answer.
  */
 export const CONNECT_SCRIPT = `
 ${TOOL_PATH}
@@ -30,10 +31,20 @@ if command -v bash >/dev/null 2>&1; then
 fi
 if ! command -v nc >/dev/null 2>&1; then echo 'by nothing'; exit 0; fi
 echo 'by nc'
+bare() {
+  nc "\${1%:*}" "\${1##*:}" 2>&1 >/dev/null </dev/null & nc=$!
+  left=$seconds
+  while [ "$left" -gt 0 ] && kill -0 "$nc" 2>/dev/null; do sleep 1; left=$((left - 1)); done
+  kill -0 "$nc" 2>/dev/null || { wait "$nc"; return; }
+  waiting=$(netstat -tn 2>/dev/null | grep -c " $1  *SYN_SENT")
+  kill "$nc"
+  [ "$waiting" = 0 ]
+}
 one() {
   out=$(nc -z -w "$seconds" "\${1%:*}" "\${1##*:}" 2>&1 </dev/null); code=$?
   case $out in
     *"invalid option"*|*"unrecognized option"*) out=$(nc -w "$seconds" "\${1%:*}" "\${1##*:}" -e true 2>&1 </dev/null); code=$? ;;
+    *"nc [IPADDR PORT]"*) out=$(bare "$1"); code=$? ;;
   esac
   printf '%s %s %.300s\\n' "$1" "$code" "$(printf %s "$out" | tr '\\n' ' ')"
 }
