@@ -30,7 +30,10 @@ export function fileOf(
     ...(request.commits === undefined ? {} : { commits: request.commits }),
     assumptions: assumptions.map(naming.reword),
     caveats,
-    gaps: outcome.kind === "proved" ? findGaps({ ...outcome, ...outcome.change, clusters, files }) : [],
+    gaps:
+      outcome.kind === "proved"
+        ? findGaps({ ...outcome, ...outcome.change, clusters, files, ipv6: ends.ipv6 })
+        : [],
     findings: checked.newFindings.map((each) =>
       storeFinding({ ...each, message: naming.reword(each.message) }, after),
     ),

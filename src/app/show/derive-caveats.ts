@@ -25,12 +25,12 @@ export function deriveGaps(read: ReadPlan): readonly Gap[] {
 }
 
 function replaySteps(read: ReadPlan): PlannedSteps | null {
-  const { strategy, files } = read.plan;
+  const { strategy, files, ipv6 } = read.plan;
   const joined = joinWiring(read.before, read.after);
   const replay = replayPlan({ ...read, ...joined });
   if (replay.kind === "stuck") return null;
   const clusters = clustersOf(read.plan);
-  return { ...replay, before: joined.before, strategy: strategy ?? "live", clusters, files };
+  return { ...replay, before: joined.before, strategy: strategy ?? "live", clusters, files, ipv6 };
 }
 
 /** Those of them of whose kind the file says nothing. Their words differ between versions, so that only kinds are compared. */

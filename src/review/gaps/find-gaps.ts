@@ -2,6 +2,7 @@ import type { Gap } from "#plan-file/index.js";
 import { findMasqueradeGaps, findRemovedAddressGaps } from "./address-gaps.js";
 import { findGuestGaps } from "./guest-gaps.js";
 import { findMtuGaps, findPodMtuGaps } from "./mtu-gaps.js";
+import { findNetifdGaps } from "./netifd-gaps.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** One function for each cause. */
@@ -11,6 +12,7 @@ const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
   findRemovedAddressGaps,
   findMasqueradeGaps,
   findGuestGaps,
+  findNetifdGaps,
 ];
 
 /** The losses that the steps of a plan bring, in the order of their phases. */
