@@ -43,13 +43,6 @@ note() { { plain "$*" >"$R/note"; } 2>/dev/null || :; }
 within() { case "$NL$2$NL" in *"$NL$1$NL"*) ;; *) return 1 ;; esac; } # is $1 one of the lines of $2
 # Lines of text $1 that are not in text $2, by one look at each: there may be thousands.
 missing() { { say "$2" && printf '\001\n' && say "$1"; } | awk '/^\001$/ { all = 1; next } !all { there[$0]; next } $0 != "" && !($0 in there)'; }
-# Who may run this program alone (sudo) can end nothing of root: `within SECONDS VERB...` ends by itself, with all that it started.
-if [ "$verb" = within ]; then
-  case ${2:-} in '' | *[!0-9]*) usage "expected seconds, found \`${2:-}\`" ;; esac
-  s=$2
-  shift 2
-  exec timeout -s KILL "$s" /bin/sh "$0" "$@"
-fi
 sum_of() { s=-; [ ! -e "$1" ] || { s=$(sha256sum <"$1") && s=${s%% *}; }; } # sets s; `-` where no file is
 now() { read -r up _ </proc/uptime; up=${up%%.*}; } # sets up: monotonic, no clock on the wall decides anything
 # The names of $2* in folder $1, without that beginning.

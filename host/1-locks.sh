@@ -21,6 +21,11 @@ kill_tree() {
   tries=0
   while start_of "$1" && [ "$tries" -lt 20 ]; do tries=$((tries + 1)); pause; done
 }
+end_after() { # SECONDS PID START
+  now
+  end=$((up + $1))
+  while alive "$2" "$3"; do now && if [ "$up" -gt "$end" ]; then kill_tree "$2"; else sleep 1; fi; done
+}
 
 # The lock of folder $L is its highest lock.N, a symbolic link to PID:START:BOOT:VERB of who took it: made at once with its content, needs no
 # free block on a full disk, and is free as soon as that process is dead. The highest one is never removed, so N only grows.
@@ -84,11 +89,7 @@ whole() {
 # a session, and who asked only waits for the answer. So it is with files and daemons, which a slow disk or a busy host holds up.
 apart() {
   [ -z "${POINTSMAN_APART:-}" ] || return 0
-  long="^nixos-system$TAB"
-  ! has_systemd || long=.
-  grep -qs "$long" "$S/records/$ID/persist" "$S/history/$ID/persist" || return 0
-  [ "$verb" != switch ] || { [ -e "$R/state.armed" ] && has_systemd && find_daemon; } || return 0
-  [ "$verb" != revert ] || [ ! -e "$S/records/$ID/persisted.no" ] || return 0
+  is_openwrt || takes_long || return 0 # on a router any verb may take longer than a request
   POINTSMAN_APART=1 POINTSMAN_STATE=$S
   export POINTSMAN_APART POINTSMAN_STATE
   set -- /bin/sh "$0" "$verb" "$1"
@@ -98,14 +99,19 @@ apart() {
       -p IgnoreOnIsolate=yes --setenv=POINTSMAN_APART=1 --setenv=POINTSMAN_STATE="$S" --setenv=PATH="$PATH" -- "$@"
   elif command -v setsid >/dev/null; then
     set -- setsid "$@"
-  else
-    return 0
   fi
-  out=$("$@" </dev/null 2>/dev/null; say $?)
+  out=$({ "$@" </dev/null 2>/dev/null; say $?; } &) # an orphan: without setsid, a request is ended by its tree of processes
   code=${out##*"$NL"}
   [ "$code" != 1 ] || return 0 # no verb ends with 1: it was never started
   say "${out%"$NL"*}"
   exit "$code"
+}
+takes_long() {
+  long="^nixos-system$TAB"
+  ! has_systemd || long=.
+  grep -qs "$long" "$S/records/$ID/persist" "$S/history/$ID/persist" || return
+  [ "$verb" != switch ] || { [ -e "$R/state.armed" ] && has_systemd && find_daemon; } || return
+  [ "$verb" != revert ] || [ ! -e "$S/records/$ID/persisted.no" ]
 }
 has_systemd() { [ "${POINTSMAN_TIMER:-systemd}" = systemd ] && [ -d /run/systemd/system ]; }
 # A run has one controller at a time: who claimed the host for it last, and `claims/last` says so as RUN@CONTROLLER, also when the host was given

@@ -15,7 +15,8 @@ persisted_of() { for persisted in no failed yes; do [ ! -e "$R/persisted.$persis
 persisted_is() { persisted_of; [ "$persisted" = "$1" ] || mv -f "$R/persisted.$persisted" "$R/persisted.$1"; }
 # Puts record $R on the disk, each file by itself: with a folder alone its names get there, and new files are empty after a power cut (fsync(2)).
 to_disk() { (cd "$R" && set +f && for f in *; do [ -h "$f" ] || set -- "$@" "./$f"; done && sync "$@" . ..) 2>/dev/null || sync; }
-saved() { sed "s/$TAB\[detached\]//" "$R/$1"; } # facts: a program before this one kept a word that `ip` does not take
+# Facts. A program before this one kept a word that `ip` does not take, and took all neighbours that busybox lists for proxy entries.
+saved() { sed -e "s/$TAB\[detached\]//" -e "$(has_iproute2 || say "s/proxy${TAB}proxy\$/-${TAB}proxy/")" "$R/$1"; }
 save_view() { { view >"$R/$1.new" && { [ -s "$R/$1.new" ] || [ ! -s "$R/before" ]; } && mv -f "$R/$1.new" "$R/$1"; } 2>/dev/null; }
 open_record() { # the record $ID, as it is after all that happened to the host
   R=$S/records/$ID

@@ -1,6 +1,7 @@
 # --- the kernel's state as lines, one fact each: what `before` holds, what is compared, and what is put back one by one
 
 is_cni() { case $1 in cni* | flannel* | veth* | docker* | cali* | kube-* | lo) ;; *) return 1 ;; esac; } # as in FACTS
+has_iproute2() { ip -batch /dev/null 2>/dev/null; } # and not the `ip` of busybox
 # Calls $2 with the words of each line of file $1, and stops at the first that fails; n is the line, out what it said.
 each_line() {
   n=0
@@ -102,6 +103,7 @@ part == "rules" {
 }
 part == "permanent" || part == "proxy" {
   if (part == "permanent" && !/PERMANENT/) next
+  if (part == "proxy" && !/ proxy( |$)/) next # busybox knows no proxy entries, and lists all others when it is asked for them
   link = mac = ""
   for (i = 2; i < NF; i++) { if ($i == "dev") link = $(i + 1); if ($i == "lladdr") mac = $(i + 1) }
   entry[link "\t" $1 "\t" part] = part == "proxy" ? part : mac
@@ -126,9 +128,9 @@ entries() {
     sed -e '/^33:33:[0-9a-f:]* self/d' -e '/^01:00:5e:[0-9a-f:]* self/d' -e 's/ self permanent/ self static/'
   bridge vlan show dev "$1"
 }
-view() {
+view() { # [with_virtual]
   macs='' families='' own_only=''
-  [ ! -e "$R/own-only" ] || own_only=1 # a record of an older program has leases and virtual addresses among its facts
+  [ ! -e "$R/own-only" ] || [ -n "${1:-}" ] || own_only=1 # a record of an older program has leases and virtual addresses among its facts
   [ ! -e "$R/macs" ] || macs=1
   [ ! -e "$R/ipv6" ] || families=-6 # a record of a program that did not know IPv6 holds none of it
   facts=$({
@@ -151,7 +153,7 @@ view() {
     each_line "$R/revert" view_sysctl
   } | sort -u
 }
-neighbours() { case $2 in proxy) ip -4 neigh show proxy dev "$1" ;; *) ip -4 neigh show dev "$1" | grep PERMANENT ;; esac 2>/dev/null; }
+neighbours() { case $2 in proxy) ip -4 neigh show proxy dev "$1" | grep -w proxy ;; *) ip -4 neigh show dev "$1" | grep PERMANENT ;; esac 2>/dev/null; }
 asked_neighbour() { # neighbours that are to come
   case $1:${2:-}:${3:-} in
     ip:neigh*:flush) ;;

@@ -23,6 +23,15 @@ network_of() { # sets network of ADDRESS/LENGTH
   IFS=$SPACES
   network=$((length == 0 ? 0 : ($1 << 24 | $2 << 16 | $3 << 8 | $4) >> (32 - length)))/$length
 }
+# The words behind `ip addr del`. busybox sends the length only with a peer, and without it the kernel deletes the first address with that
+# number (networking/libiproute/ipaddress.c; net/ipv4/devinet.c, inet_rtm_deladdr): 10.0.0.1/24 in place of 10.0.0.1/23.
+addr_del() {
+  case $1:${2:-} in
+    *:*:* | *:peer) ip addr del "$@" ;;
+    */*) ip addr del "${1%/*}" peer "$@" ;;
+    *) ip addr del "$@" ;;
+  esac
+}
 # Makes address $2 of link $1 the first of its network again: those before it are taken off and put back at once. A host's own address
 # that stands behind a virtual one would go with it. $3: `keep` moves virtual addresses alone, `all` every one.
 put_first() {
@@ -40,17 +49,17 @@ put_last() {
   [ "$whom" = all ] || within "${2%/*}" "$keep" || return 0
   shift
   lend "2$TAB$link$TAB${line#*"$TAB"}"
-  ip addr del "$1" dev "$link" && ip addr add "$@" dev "$link"
+  addr_del "$1" dev "$link" && ip addr add "$@" dev "$link"
 }
 # Deletes an address of link $dev as the kernel would, but for virtual addresses: without promote_secondaries those would go with it.
 delete_address() {
-  network_of "$4"
+  network_of "$1"
   promoted=$(cat "/proc/sys/net/ipv4/conf/$dev/promote_secondaries") mates=$(addresses "$dev" | same_network "$network")
   promote_all "$dev" "$promoted"
-  "$@"
+  addr_del "$@"
   code=$?
   case $code:$promoted:$(cat /proc/sys/net/ipv4/conf/all/promote_secondaries) in
-    0:0:0) for mate in $mates; do within "${mate%/*}" "$keep" || ip addr del "$mate" dev "$dev" || code=$?; done ;;
+    0:0:0) for mate in $mates; do within "${mate%/*}" "$keep" || addr_del "$mate" dev "$dev" || code=$?; done ;;
   esac
   promote "$dev" "$promoted"
   rm -f "$R/lent.$$"
@@ -69,7 +78,7 @@ each_of_batch() {
 # By one process, an address that goes and comes back is away for less than a millisecond. busybox cannot, and virtual addresses need more care.
 run_batch() {
   dev_of "$@"
-  if holds_keep "$dev" || ! ip -batch /dev/null 2>/dev/null; then each_of_batch run_line "$@"; return; fi
+  if holds_keep "$dev" || ! has_iproute2; then each_of_batch run_line "$@"; return; fi
   shift
   printf '%s ' "$@" | tr ';' '\n' | ip -force -batch -
 }
@@ -91,22 +100,25 @@ run_line() {
       case $said in *nodad*) ;; *) say "$said"; return 1 ;; esac
       for word; do shift && [ "$word" = nodad ] || set -- "$@" "$word"; done # busybox has no such word: the address can be used a second later
       "$@" ;;
-    ip:addr*:del* | ip:addr*:add)
+    ip:addr*:del*)
       dev_of "$@"
-      case $4 in *:*) false ;; esac && holds_keep "$dev" || { "$@"; return; } # of IPv6 no address hangs on another one
-      case $3:$4:$5 in
-        del*:*/*:dev) delete_address "$@" ;;
-        add:*/*) "$@" && put_first "$dev" "$4" keep ;;
-        *) "$@" ;;
-      esac ;;
+      shift 3
+      case $1:${2:-} in *:*:*) false ;; */*:dev) holds_keep "$dev" ;; *) false ;; esac || { addr_del "$@"; return; } # of IPv6 no address hangs on another one
+      delete_address "$@" ;;
+    ip:addr*:add)
+      dev_of "$@"
+      "$@" || return
+      case $4 in *:*) ;; */*) ! holds_keep "$dev" || put_first "$dev" "$4" keep ;; esac ;;
+    ip:neigh*:del*) if has_iproute2; then "$@"; else shift 3 && ip neigh flush to "$@" nud all; fi ;;
     *) "$@" ;;
   esac
 }
 holds_keep() { [ -n "$keep" ] && addresses "$1" | while IFS=$TAB read -r _ a _; do ! within "${a%/*}" "$keep" || say yes; done | grep -q yes; }
+runs_keepalived() { (set +f && grep -qsx keepalived /proc/[0-9]*/comm); }
 # keepalived stays in its state FAULT once the address that it speaks from is deleted, until the kernel tells of one: it knows nothing of the
 # one that came before. `change` tells of an address and leaves it as it is.
 wake_keepalived() {
-  (set +f && grep -qsx keepalived /proc/[0-9]*/comm) || return 0
+  runs_keepalived || return 0
   say "$touched" | while IFS= read -r link; do each_fact "$(addresses "$link")" tell_again; done >/dev/null 2>&1
   return 0
 }

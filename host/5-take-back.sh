@@ -112,7 +112,7 @@ of_family() { # OBJECT add|del [-6] and its words
   esac
 }
 # The settings of links that had lost their IPv6 when taking back began, and have it again.
-ipv6_back() { [ -z "$bare" ] || each_line "$R/ipv6" setting_back; }
+ipv6_back() { [ -z "${bare:-}" ] || each_line "$R/ipv6" setting_back; }
 setting_back() { ! within "$1" "$bare" || { say "${3:-}" >"/proc/sys/net/ipv6/conf/$1/$2"; } 2>/dev/null || :; }
 add_back() {
   case $1 in
@@ -135,7 +135,7 @@ add_back() {
       shift
       case " $* " in
         *' via '* | *' proto '*) ;;
-        # busybox shows and takes no names of protocols: the network of an address is the kernel's.
+        # busybox shows no protocols: the network of an address is the kernel's.
         *' scope link src '*) ip -4 route show table local | grep -q proto || set -- "$@" proto 2 ;;
       esac
       case " $* " in ' -6 '*' via '*) of_family route replace "$@" ;; *) of_family route append "$@" ;; esac ;;
@@ -143,7 +143,7 @@ add_back() {
     7) # busybox ip cannot write neighbours
       case $4:$5 in
         -:proxy) ip neigh del proxy "$3" dev "$2" ;;
-        -:*) ip neigh del "$3" dev "$2" || arp -i "$2" -d "$3" ;;
+        -:*) run_line ip neigh del "$3" dev "$2" ;;
         proxy:*) ip neigh replace proxy "$3" dev "$2" ;;
         *) ip neigh replace "$3" lladdr "$4" dev "$2" nud permanent || arp -i "$2" -s "$3" "$4" ;;
       esac ;;
@@ -156,7 +156,7 @@ take_away() {
     2)
       link=$2 address=$3
       [ "${4:-}" != peer ] || address="$3 peer $5"
-      ip addr del $address dev "$link" ;;
+      addr_del $address dev "$link" ;;
     4) shift && of_family rule del "$@" ;;
     5) shift && of_family route del "$@" ;;
   esac >/dev/null 2>&1 3<&- </dev/null
@@ -195,7 +195,7 @@ settled() {
 # Plain ip, from facts to facts: what is missing first, then what is too much, and again what went with it.
 second_level() {
   problem='' bulk=''
-  ! ip -force -batch /dev/null 2>/dev/null || bulk=yes
+  ! has_iproute2 || bulk=yes
   each_line "$R/revert" try_again
   promotions=$(say "$touched" | while IFS= read -r link; do say "$link$TAB$(cat "/proc/sys/net/ipv4/conf/$link/promote_secondaries" 2>/dev/null)"; done)
   for pass in 1 2 3 4; do

@@ -13,7 +13,7 @@ find_daemon() {
   if grep -q "^nixos-system$TAB" "$R/persist"; then daemon=nixos
   elif { uses netplan || uses networkd; } && command -v networkctl >/dev/null && systemctl is-active -q systemd-networkd; then daemon=networkd
   elif has_profiles; then daemon=networkmanager
-  else uses uci && command -v ubus >/dev/null && daemon=netifd; fi
+  else uses uci && is_openwrt && daemon=netifd; fi
 }
 uses() { grep -q "^check$TAB$1\$" "$R/persist"; }
 # Sets place: where the trial of $target lies. Of two files of one name networkd reads that in /etc, so that the trial's comes right before it;
@@ -91,7 +91,7 @@ drop_keeping() {
 }
 # It takes over what it finds when it starts. With `networkctl reload` version 252 gives leases and addresses of IPv6 routers up, for seconds.
 read_again() {
-  if [ "$daemon" = netifd ]; then trouble=$(ubus call network reload 2>&1) && until_calm; return; fi
+  if [ "$daemon" = netifd ]; then reload_netifd; return; fi
   if [ "$daemon" = nixos ]; then
     trouble=$(systemctl daemon-reload 2>&1) || return
     [ -w /etc/systemd/network ] && systemctl is-active -q systemd-networkd || return 0
@@ -110,7 +110,7 @@ until_calm() { # daemons answer before they are done
     pause
     calm=$((calm + 1)) tries=$((tries + 1))
     case $(daemon_state) in
-      *initialized* | *' pending'* | *'"pending": true'*) calm=0 ;;
+      *initialized* | *' pending'*) calm=0 ;;
       *configuring*) # it may wait for routers and leases that never come; what files say is in the kernel long before
         present=$(view)
         [ "$present" = "$seen" ] || calm=-5
@@ -120,7 +120,6 @@ until_calm() { # daemons answer before they are done
 }
 daemon_state() {
   case $daemon in
-    netifd) ubus call network.interface dump ;;
     networkmanager) say configuring ;; # it calls a link connected all through a `Reapply`
     *) networkctl --no-legend --no-pager list ;;
   esac

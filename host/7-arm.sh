@@ -26,6 +26,9 @@ checked_line() {
     *) trouble="line $n: expected \`ip\`, \`bridge\`, \`sysctl\`, \`service-stop\` or \`service-start\` and its words, found \`$*\`"; return 1 ;;
   esac
   command -v "$1" >/dev/null || [ "$1" = sysctl ] || { trouble="line $n: there is no program \`$1\`"; return 1; }
+  case $* in 'ip neigh'*' replace '* | 'ip neigh'*' add '* | 'ip neigh'*' proxy '* | 'ip link '*' fdb_flush')
+    has_iproute2 || { trouble="line $n: the \`ip\` of busybox cannot run \`$*\`: install iproute2 (on OpenWrt: ip-full)"; return 1; } ;;
+  esac
   case $1:$2:${4:-} in ip:link:dev | ip:link:link | ip:link:name | ip:link:type) ;; ip:link:?*) say "$4" >>"$R/links" ;; esac
   last='' has_dev='' has_via='' first=$1:$2
   shift 3

@@ -1,3 +1,14 @@
+
+# Who may run this program alone (sudo) can end nothing of root: `within SECONDS VERB...` ends by itself, with all that it started.
+if [ "$verb" = within ]; then
+  case ${2:-} in '' | *[!0-9]*) usage "expected seconds, found \`${2:-}\`" ;; esac
+  s=$2
+  shift 2
+  ! command -v timeout >/dev/null || exec timeout -s KILL "$s" /bin/sh "$0" "$@"
+  start_of $$ && born=$start
+  (end_after "$s" $$ "$born" </dev/null >/dev/null 2>&1 &) # OpenWrt has no `timeout`
+  exec /bin/sh "$0" "$@"
+fi
 case $S in
   /*[!A-Za-z0-9/._-]* | [!/]* | */../* | *//* | */ | '') usage "POINTSMAN_STATE: expected an absolute path of letters, digits and ./_-, found \`$S\`" ;;
 esac

@@ -1,0 +1,38 @@
+
+# --- OpenWrt's netifd
+
+# A reload restarts each interface whose addresses or gateway differ from what netifd read last, even if the kernel has the new ones already.
+# A bridge that loses its last user is deleted (netifd, device.c, device_release), and the kernel drops all routes of a link that loses its
+# last IPv4 address (net/ipv4/fib_frontend.c, fib_inetaddr_event). So for the time of the reload each link gets one more user and this address.
+SPARE_ADDRESS=127.0.77.1/32
+
+is_openwrt() { command -v ubus >/dev/null; }
+reload_netifd() {
+  had=$(view with_virtual) static=$(static_links)
+  each_static hold_link
+  trouble=$(ubus call network reload 2>&1)
+  reloaded=$?
+  # Other settings of a bridge, such as its MTU, still make netifd create it again.
+  dropped=$(missing "$had" "$(view with_virtual)")
+  ! runs_keepalived || dropped=$(missing "$dropped" "$(moved "$dropped")")
+  each_fact "$dropped" add_back
+  pause # hotplug scripts run after the answer
+  each_static release_link
+  return "$reloaded"
+}
+# Only links that netifd has up: it would clear any other one that it is told of (system-linux.c, system_if_clear_state).
+static_links() {
+  ubus call network.interface dump 2>/dev/null | awk -F '"' '
+    $2 == "interface" { link = "" }
+    $2 == "l3_device" && $4 ~ /^[A-Za-z0-9._-]+$/ { link = $4 }
+    $2 == "proto" && $4 == "static" && link != "" && link != "lo" && !seen[link]++ { print link }'
+}
+each_static() { count=0 && for link in $static; do count=$((count + 1)) && "$1" "$link" "pointsman$count"; done >/dev/null 2>&1; }
+hold_link() {
+  ubus call network add_dynamic "{\"name\":\"$2\",\"proto\":\"none\",\"device\":\"$1\"}"
+  ip addr add "$SPARE_ADDRESS" dev "$1"
+}
+release_link() {
+  ubus call "network.interface.$2" remove # `down` removes it too, but is never answered
+  ip addr del "$SPARE_ADDRESS" dev "$1"
+}
