@@ -12,6 +12,7 @@ const HOSTS = [
   "lab-hosts",
   "lab-platforms",
   "observe",
+  "openwrt",
   "rehearse",
   "renumber-lab",
   "rollout",
@@ -40,6 +41,7 @@ const REPOSITORY = "test/repository/**/*.test.ts";
 /** Files that take minutes, the longest first. */
 const LONG = [
   "host-program/daemons.lab.test.ts",
+  "openwrt/openwrt.lab.test.ts",
   "host-program/systemd.lab.test.ts",
   "rollout-lab/rollout.lab.test.ts",
   "first-day/first-day.lab.test.ts",

@@ -35,16 +35,17 @@ function bring_up(name,    section, unit, kind, ports, n, i, list) {
   kind = section == "" ? "" : option(section, "type")
   ports = section == "" ? "" : option(section, "ports")
   if (section == "" && (name in bridgeOf)) { kind = "bridge"; ports = bridgeOf[name] }
-  if (kind == "bridge") step(unit, "ip link add name " name " type bridge", "ip link del dev " name)
+  # netifd deletes a bridge of that name that it has not made (system-linux.c, system_if_clear_state).
+  if (kind == "bridge") step(unit, "ip link del dev " name " 2>/dev/null; ip link add name " name " type bridge", "ip link del dev " name)
   else if (kind != "") warn("device `" name "` is of type `" kind "`, which the stand-in does not make")
   if (section != "" && safe(option(section, "macaddr"))) step(unit, "ip link set dev " name " address " option(section, "macaddr"), "")
   if (section != "" && safe(option(section, "mtu"))) step(unit, "ip link set dev " name " mtu " option(section, "mtu"), "ip link set dev " name " mtu 1500")
   n = split(ports, list, " ")
   for (i = 1; i <= n; i++) {
     bring_up(list[i])
-    if (safe(list[i])) step(unit, "ip link set dev " list[i] " master " name, "ip link set dev " list[i] " nomaster")
+    if (safe(list[i])) step("ports-" name, "ip link set dev " list[i] " master " name, "ip link set dev " list[i] " nomaster")
   }
-  step(unit, "ip link set dev " name " up", "")
+  step(unit, "ip link set dev " name " up", "ip link set dev " name " down")
 }
 
 function add_route(unit, section, target, link, metric,    words, kind) {
@@ -80,7 +81,7 @@ function add_routes(name, link, metric,    i, s, n, sorted, j, key) {
     for (j = i - 1; j >= 1 && before(key, sorted[j], metric); j--) sorted[j + 1] = sorted[j]
     sorted[j + 1] = key
   }
-  for (i = 1; i <= n; i++) add_route("interface-" name, sorted[i], target_of(sorted[i]), link, metric_of(sorted[i], metric))
+  for (i = 1; i <= n; i++) add_route("routes-" name, sorted[i], target_of(sorted[i]), link, metric_of(sorted[i], metric))
 }
 
 function metric_of(section, metric) { return option(section, "metric") == "" ? metric : option(section, "metric") }
@@ -95,7 +96,8 @@ function add_address(unit, text, netmask, broadcast, link,    bits) {
   if (text !~ /\//) text = text "/" (netmask == "" ? 32 : length_of(netmask))
   if (link == "lo" && text ~ /^127\./) return
   bits = text; sub(/.*\//, "", bits)
-  step(unit, "ip addr add " text (broadcast != "" ? " brd " broadcast : bits + 0 <= 30 ? " brd +" : "") " dev " link, "ip addr del " text " dev " link)
+  # netifd deletes the first address with that number, whatever its length (system-linux.c, system_addr). So does busybox.
+  step(unit, "ip addr replace " text (broadcast != "" ? " brd " broadcast : bits + 0 <= 30 ? " brd +" : "") " dev " link, "ip addr del " text " dev " link)
 }
 
 function start_interface(name,    section, link, proto, unit, n, i, list, metric) {
@@ -110,9 +112,11 @@ function start_interface(name,    section, link, proto, unit, n, i, list, metric
   unit = "interface-" name
   linkOf[name] = link
   metric = option(section, "metric")
-  bring_up(link)
-  if (safe(option(section, "mtu"))) step(unit, "ip link set dev " link " mtu " option(section, "mtu"), "")
   proto = option(section, "proto")
+  bring_up(link)
+  # Does nothing: it holds what a reload compares, as it is written.
+  step(unit, ": " link " " proto " " option(section, "ipaddr") "," option(section, "netmask") "," option(section, "ip6addr"), "")
+  if (safe(option(section, "mtu"))) step(unit, "ip link set dev " link " mtu " option(section, "mtu"), "")
   if (option(section, "ip4table") != "") warn("interface `" name "`: the stand-in does not move addresses to a table")
   if (proto == "static") {
     n = split(option(section, "ipaddr"), list, " ")

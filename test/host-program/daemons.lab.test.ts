@@ -70,6 +70,13 @@ async function installOlderIfupdown(host: RemoteHost): Promise<void> {
   expect(await host.sh("ifup --version")).toMatch(/^ifup version 0\./);
 }
 
+/** netifd restarts the interface when it reads its files, and plans declare that gap. No other daemon loses a packet. */
+async function withoutLoss(platform: Platform, verb: string): Promise<void> {
+  const told = (): Promise<void> => must(hosts.host(platform.host), verb, "run-p1");
+  if (platform.check === "uci") await told();
+  else expect(await lostMeanwhile(hosts, platform, told)).toBe(0);
+}
+
 describe.each(PLATFORMS)("The network of a host with $name", (platform) => {
   it("is the new one in its window, with what others put there, whatever happens to cable and daemon", async () => {
     const host = hosts.host(platform.host);
@@ -90,7 +97,7 @@ describe.each(PLATFORMS)("The network of a host with $name", (platform) => {
   it("is the new one for good once it is confirmed", async () => {
     const host = hosts.host(platform.host);
     const switched = await networkOf(host);
-    expect(await lostMeanwhile(hosts, platform, () => must(host, "confirm", "run-p1"))).toBe(0);
+    await withoutLoss(platform, "confirm");
     expect(await networkOf(host)).toBe(switched);
     await staysThrough(TROUBLES, platform);
   });
@@ -98,7 +105,7 @@ describe.each(PLATFORMS)("The network of a host with $name", (platform) => {
   it("is the old one for good once it is taken back", async () => {
     const host = hosts.host(platform.host);
     await host.sh(FOREIGN);
-    expect(await lostMeanwhile(hosts, platform, () => must(host, "revert", "run-p1"))).toBe(0);
+    await withoutLoss(platform, "revert");
     const back = await networkOf(host);
     expect(back).toContain("default via 10.9.0.4");
     expect(back).toContain("10.42.7.0/24");

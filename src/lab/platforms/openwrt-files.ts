@@ -25,9 +25,12 @@ export function openwrtFiles(host: PlatformHost): readonly LabFile[] {
     programFile("/etc/init.d/rcS", standinText("openwrt/rcS")),
     programFile("/etc/init.d/network", standinText("openwrt/network")),
     programFile("/bin/ubus", standinText("openwrt/ubus")),
+    programFile("/bin/sleep", standinText("openwrt/sleep")),
+    programFile("/bin/nc", standinText("openwrt/nc")),
     programFile("/sbin/uci", standinText("openwrt/uci")),
     plainFile("/usr/lib/uci-standin.awk", standinText("openwrt/uci-standin.awk")),
     plainFile(`${NETIFD}/netifd-steps.awk`, standinText("openwrt/netifd-steps.awk")),
+    plainFile(`${NETIFD}/netifd-restarts.awk`, standinText("openwrt/netifd-restarts.awk")),
     programFile(`${NETIFD}/apply-steps`, standinText("apply-steps")),
     linkFile("/etc/mtab", "/proc/mounts"),
   ];

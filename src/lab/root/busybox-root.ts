@@ -1,23 +1,20 @@
-import { copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { BUSYBOX_FILES, BUSYBOX_FOLDERS, SSHD } from "./recipe.js";
+import { BUSYBOX_APPLETS, BUSYBOX_FILES, BUSYBOX_FOLDERS, NFT, SSHD } from "./recipe.js";
 import { readOutput } from "./run-logged.js";
 
 /** What newer versions of the server start for each connection. */
 const SSHD_PARTS = ["usr/lib/openssh/sshd-session", "usr/lib/openssh/sshd-auth"];
 
-/** Makes the root of busybox from one of Debian: the static busybox under all its names, OpenSSH's server with its libraries, and nothing else. */
+/** Makes the root of busybox from one of Debian: busybox with the applets that OpenWrt has, nft, OpenSSH's server, and their libraries. */
 export async function makeBusyboxRoot(debian: string, root: string): Promise<void> {
   for (const folder of BUSYBOX_FOLDERS) mkdirSync(join(root, folder), { recursive: true });
   // OpenWrt keeps both in memory: what a router is to remember lies in /etc.
   symlinkSync("tmp", join(root, "var"));
-  copyFileSync(join(debian, "bin/busybox"), join(root, "bin/busybox"));
-  const names = await readOutput(["chroot", debian, "/bin/busybox", "--list"]);
-  for (const name of names.split("\n").filter((each) => each !== "" && each !== "busybox")) {
-    symlinkSync(join("/bin", "busybox"), join(root, "bin", name));
-  }
+  for (const name of BUSYBOX_APPLETS) symlinkSync("/bin/busybox", join(root, "bin", name));
   symlinkSync("/bin/busybox", join(root, "sbin/init"));
-  for (const program of [SSHD, ...SSHD_PARTS.filter((part) => existsSync(join(debian, part)))]) {
+  const parts = SSHD_PARTS.filter((part) => existsSync(join(debian, part)));
+  for (const program of ["bin/busybox", NFT, SSHD, ...parts]) {
     for (const path of [program, ...(await librariesOf(debian, program))]) copyInto(debian, root, path);
   }
   for (const [path, text] of Object.entries(BUSYBOX_FILES)) {

@@ -32,7 +32,8 @@ export const PACKAGES: readonly string[] = [
   "fping",
   "curl",
   "tcpdump",
-  "busybox-static",
+  // Not `busybox-static`: its shell runs every applet, whether the root has a link to it or not.
+  "busybox",
   "keepalived",
   "network-manager",
   // The virtual `logind` that its polkitd needs.
@@ -101,6 +102,18 @@ export const BUSYBOX_FILES: Readonly<Record<string, string>> = {
   "etc/ssh/sshd_config": SSHD_CONFIGURATION.replace("UsePAM no\n", ""),
 };
 
+/**
+ * The applets of OpenWrt's busybox (package/utils/busybox/Config-defaults.in) that scripts can use, and `init` in place of procd.
+ * It has no `timeout`, `setsid`, `stat`, `hostname` or `arp`.
+ */
+export const BUSYBOX_APPLETS: readonly string[] =
+  `[ [[ ash awk basename brctl cat chgrp chmod chown chroot cmp cp
+  cut date dd df dirname dmesg du echo egrep env expr false fgrep find free grep gunzip gzip halt head hexdump id
+  ifconfig init ip kill killall less ln logger ls md5sum mkdir mkfifo mknod mktemp mount mv nc netstat nslookup pidof
+  ping ping6 poweroff printf ps pwd readlink reboot rm rmdir route sed seq sh sha256sum sleep sort start-stop-daemon
+  strings sync sysctl tail tar tee test time top touch tr traceroute true udhcpc umount uname uniq uptime vi wc which
+  xargs yes zcat`.split(/\s+/);
+
 /** Folders of the root of busybox; `/var` is kept in memory there, as OpenWrt keeps it. */
 export const BUSYBOX_FOLDERS: readonly string[] = [
   "bin",
@@ -120,6 +133,9 @@ export const BUSYBOX_FOLDERS: readonly string[] = [
 /** OpenSSH's server: what reaches a busybox host is then the same as what reaches the others. */
 export const SSHD = "usr/sbin/sshd";
 
+/** OpenWrt has it for its firewall. Without it, the rules of a router could not be read. */
+export const NFT = "usr/sbin/nft";
+
 /** Counts up when the steps change and these lists do not. */
 const STEPS_VERSION = 1;
 
@@ -132,7 +148,9 @@ export const RECIPE = {
   NOT_ENABLED,
   LEFT_OUT,
   SSHD_CONFIGURATION,
+  BUSYBOX_APPLETS,
   BUSYBOX_FILES,
   BUSYBOX_FOLDERS,
   SSHD,
+  NFT,
 } as const;
