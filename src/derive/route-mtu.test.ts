@@ -37,7 +37,7 @@ describe("the MTU of a route", () => {
       return result.ok ? [...result.value.flows].map(({ verdict }) => verdict) : [];
     });
     expect(new Set(verdicts)).toEqual(new Set(["delivered"]));
-    const { outcome, caveats } = planFiles({
+    const { outcome, unmodelledLines } = planFiles({
       "pointsman.yaml": fleet,
       [`before/${name}`]: plain,
       [`after/${name}`]: text,
@@ -45,6 +45,6 @@ describe("the MTU of a route", () => {
       "after/b.yaml": B,
     });
     expect(outcome.kind).toBe("unknown");
-    expect(caveats.map(({ message }) => message).join()).toContain("the MTU `1500` of a single route");
+    expect(unmodelledLines).toMatchObject([{ file: name, key: expect.stringMatching(/mtu/i) }]);
   });
 });

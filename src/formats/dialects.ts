@@ -1,14 +1,19 @@
-import { editDnsmasq, readDnsmasq } from "#formats/dnsmasq/index.js";
+import { editDnsmasq, parseDnsmasqStatements, readDnsmasq } from "#formats/dnsmasq/index.js";
 import type { ConfigurationEditor } from "#formats/editing/index.js";
-import { editIfupdown, readIfupdown } from "#formats/ifupdown/index.js";
+import { editIfupdown, parseInterfacesStatements, readIfupdown } from "#formats/ifupdown/index.js";
 import { editK3s, readK3s } from "#formats/k3s/index.js";
-import { editNetplan, readNetplan } from "#formats/netplan/index.js";
-import { editNetworkd, readNetworkd } from "#formats/networkd/index.js";
-import { editNetworkManager, readNetworkManager } from "#formats/networkmanager/index.js";
+import { editNetplan, parseNetplanStatements, readNetplan } from "#formats/netplan/index.js";
+import { editNetworkd, parseNetworkdStatements, readNetworkd } from "#formats/networkd/index.js";
+import {
+  editNetworkManager,
+  parseKeyfileStatements,
+  readNetworkManager,
+} from "#formats/networkmanager/index.js";
 import { editNixos, readNixos } from "#formats/nixos/index.js";
-import { readProxmox, refuseNetworkEdits } from "#formats/proxmox/index.js";
-import { editRouteros, readRouteros } from "#formats/routeros/index.js";
-import { editUci, readUci } from "#formats/uci/index.js";
+import { parseFirewallStatements, readProxmox, refuseNetworkEdits } from "#formats/proxmox/index.js";
+import type { StatementParser } from "#formats/reading/index.js";
+import { editRouteros, parseExportStatements, readRouteros } from "#formats/routeros/index.js";
+import { editUci, parseUciStatements, readUci } from "#formats/uci/index.js";
 import type { ConfigurationTree, Dialect, HostConfiguration } from "#model/index.js";
 
 /** Reads one file or folder of a host's configuration as what a cold boot does with it; never throws. */
@@ -40,4 +45,16 @@ export const EDITORS: Readonly<Record<Dialect, ConfigurationEditor>> = {
   proxmox: refuseNetworkEdits,
   routeros: editRouteros,
   dnsmasq: editDnsmasq,
+};
+
+/** How the files of each dialect are split for a comparison. NixOS is compared by its merged options, and k3s by its flags. */
+export const STATEMENT_PARSERS: Readonly<Record<Exclude<Dialect, "nixos" | "k3s">, StatementParser>> = {
+  ifupdown: parseInterfacesStatements,
+  uci: parseUciStatements,
+  netplan: parseNetplanStatements,
+  networkd: parseNetworkdStatements,
+  networkmanager: parseKeyfileStatements,
+  proxmox: parseFirewallStatements,
+  routeros: parseExportStatements,
+  dnsmasq: parseDnsmasqStatements,
 };

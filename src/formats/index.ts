@@ -6,4 +6,4 @@
  * Law: each reader takes a tree and a path and never throws; a dialect that the model names has a reader here.
  */
 export type { ConfigurationReader } from "./dialects.js";
-export { DIALECTS, EDITORS } from "./dialects.js";
+export { DIALECTS, EDITORS, STATEMENT_PARSERS } from "./dialects.js";

@@ -139,6 +139,7 @@ const caveat = z.strictObject({
     "unsupported",
     "hosts",
     "mtu",
+    "dns",
   ]),
   message: z.string().min(1),
   /** Of kind `pins`: all places, of which the message names the first. */
@@ -176,7 +177,7 @@ const commit = z.string().regex(/^[0-9a-f]{40,64}$/);
 export const planFileSchema = z.strictObject({
   schemaVersion: z.literal(1),
   tool: z.strictObject({ name: z.literal("pointsman"), version: z.string() }),
-  /** SHA-256 over the canonical JSON of all the rest but `fleetFile`. */
+  /** SHA-256 over the canonical JSON of all the rest but `fleetFile` and `unreadFiles`. */
   digest: z.string().regex(/^sha256:[0-9a-f]{64}$/),
   fleet: z.string(),
   /** A path from the folder of the fleet file, or `git:` and the start of a commit; older plans have both ends as they were typed. */
@@ -216,6 +217,8 @@ export const planFileSchema = z.strictObject({
   phases: z.array(phase),
   /** What of the configuration files is to be written to the hosts; plans of before there was any do not have the key. */
   files: z.array(changedFile).default([]),
+  /** Files that differ between the two trees and that no host reads: their number, and the first of them. Missing where there is none. */
+  unreadFiles: z.strictObject({ count, paths: z.array(z.string()) }).exactOptional(),
   /** Hosts whose files set IPv6; plans of before that was tried do not have the key. */
   ipv6: z.array(hostIpv6Schema).exactOptional(),
   network: z.strictObject({ before: snapshot, after: snapshot }),

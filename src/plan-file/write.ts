@@ -50,6 +50,7 @@ export interface PlanContext {
   readonly commits?: PlanFile["commits"];
   readonly readWith?: PlanFile["readWith"];
   readonly fleetFile?: PlanFile["fleetFile"];
+  readonly unreadFiles?: PlanFile["unreadFiles"];
   /** The changed configuration files; missing: none is known, as between snapshots. */
   readonly files?: readonly ChangedFile[];
   /** What files set of IPv6; missing: none is known, as between snapshots. */
@@ -124,6 +125,7 @@ function encodeRemarks(context: PlanContext): object {
     ...(Object.keys(commits).length === 0 ? {} : { commits }),
     ...(readWith === undefined ? {} : { readWith }),
     ...(fleetFile === undefined ? {} : { fleetFile }),
+    ...(context.unreadFiles === undefined ? {} : { unreadFiles: context.unreadFiles }),
   };
 }
 
@@ -150,9 +152,9 @@ export function renderPlanFile(plan: PlanFile): string {
   return `${JSON.stringify(encodePlan({ ...plan, phases: shortenMatrices(plan.phases) }), null, 1)}\n`;
 }
 
-/** SHA-256 over the canonical JSON, without its own field and without the place where the author had the fleet file. */
+/** SHA-256 over the canonical JSON, without its own field and without what only the author's folder has: the place of the fleet file, and other files. */
 export function digestOf(json: Json): string {
-  const { digest: _, fleetFile: __, ...rest } = json as { readonly [key: string]: Json };
+  const { digest: _, fleetFile: __, unreadFiles: ___, ...rest } = json as { readonly [key: string]: Json };
   const hash = createHash("sha256");
   writeCanonicalJson(rest, (piece) => hash.update(piece));
   return `sha256:${hash.digest("hex")}`;

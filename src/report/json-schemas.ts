@@ -57,6 +57,7 @@ export function noPlanJsonSchema(): JsonSchema {
     flows: z.array(broken).describe("The flows that the target breaks, or of which that is unknown."),
     tried: z.array(tried),
     caveats: planFileSchema.shape.caveats,
+    unmodelledLines: z.array(changedLine()).optional().describe("The changed lines that are not modelled."),
     wayOut: z.string().optional().describe("Lines for the fleet file with which there is a plan."),
     guide: z.object({ title: z.string(), warning: z.string(), steps: z.array(step) }).optional(),
   });
@@ -108,6 +109,17 @@ export function proofJsonSchema(): JsonSchema {
     always.extend({ result: z.literal("altered") }),
   ]);
   return publish(document, "prove", "What `prove --json` prints.");
+}
+
+function changedLine(): z.ZodObject {
+  return z.object({
+    hosts: texts(),
+    dialect: z.string(),
+    file: z.string().describe("From the top of the tree."),
+    line: z.int().describe("In the target; of a line that is `removed`, in the start."),
+    key: z.string(),
+    change: z.enum(["added", "changed", "removed", "affected"]),
+  });
 }
 
 function fleetFit(): z.ZodObject {

@@ -3,7 +3,7 @@ import type { IPv4 } from "#ip/index.js";
 import type { SettingsStep } from "#model/index.js";
 import type { Caveat, PlanFile, PlanFilePhase } from "#plan-file/index.js";
 import type { BrokenFlow, PlanWitness, TriedStrategy } from "#planning/index.js";
-import type { Guide } from "#review/index.js";
+import type { ChangedLine, Guide } from "#review/index.js";
 
 /** A plan as reports show it: its plan file, without what only the proof needs. */
 export interface PlanView
@@ -53,6 +53,8 @@ export interface NoPlanView {
   readonly tried: readonly TriedStrategy[];
   /** What the two sides have differently and nobody can judge; missing: nothing. */
   readonly caveats?: readonly Caveat[];
+  /** The changed lines of the hosts' files that are not modelled; missing: none. */
+  readonly unmodelledLines?: readonly ChangedLine[];
   /** Lines for the fleet file with which there is a plan; missing: none are known. */
   readonly wayOut?: string;
   /** What a person can do instead; missing: nothing is known. */

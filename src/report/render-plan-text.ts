@@ -20,6 +20,7 @@ import type { NoPlanView, PhaseView, PlanView, StepView } from "./plan-view.js";
 import { renderGuideText } from "./render-guide.js";
 import { renderWitness } from "./render-witness-text.js";
 import { counted, PLAIN, type TextStyle } from "./style-text.js";
+import { listUnmodelledLines, listUnreadFiles } from "./unaccounted-text.js";
 import { isByHand, nameMover } from "./wiring-text.js";
 import { listWrittenFiles } from "./written-files.js";
 
@@ -27,7 +28,8 @@ import { listWrittenFiles } from "./written-files.js";
 export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): string {
   const plan = withIpv6(given);
   const title = `Plan for ${plan.fleet || "the fleet"}: ${plan.from} -> ${plan.to}`;
-  if (plan.result === "nothing-to-do") return `${style.bold(title)}\n\n${nothingToDo(plan, style)}\n`;
+  if (plan.result === "nothing-to-do")
+    return `${[style.bold(title), nothingToDo(plan, style), ...listUnreadFiles(plan, style)].join("\n\n")}\n`;
   const blocks = [
     style.bold(title),
     renderPlanVerdict(plan, style),
@@ -38,6 +40,7 @@ export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): strin
     ...list(`Helper stages, ${HELPERS_ARE}`, plan.helpers.map(describeHelper), style),
     ...plan.phases.map((phase, index) => renderPhase(phase, { index, plan, style })),
     ...listWrittenFiles(plan, style),
+    ...listUnreadFiles(plan, style),
     ...list("Assumed", plan.assumptions, style),
     [...commitLines(plan), `Digest ${plan.digest}`].join("\n"),
   ];
@@ -48,7 +51,9 @@ export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): strin
 export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): string {
   if (hasOtherHosts(plan) && plan.result === "nothing-to-do") return ONLY_OTHER_HOSTS;
   if (plan.result === "nothing-to-do")
-    return plan.caveats?.length ? `${ONLY_SETTINGS}.` : (nothingToDo(plan, style).split("\n")[0] ?? "");
+    return plan.caveats?.some(({ kind }) => kind !== "dns")
+      ? `${ONLY_SETTINGS}.`
+      : (nothingToDo(plan, style).split("\n")[0] ?? "");
   return [
     `${style.green("Proved")}, strategy ${style.bold(plan.strategy ?? "")}: ${describeStrategy(plan)}`,
     ...gapLines(plan).map((line) => style.yellow(line)),
@@ -70,18 +75,26 @@ function describeUnmended(rules: readonly string[]): readonly string[] {
 const ONLY_SETTINGS = "No network command is needed, but the two sides differ";
 
 function nothingToDo(
-  { caveats = [], files = [] }: Pick<PlanView, "caveats" | "files">,
+  { caveats = [], files = [], unreadFiles }: Pick<PlanView, "caveats" | "files" | "unreadFiles">,
   style: TextStyle,
 ): string {
-  if (caveats.length === 0 && files.length === 0) return "Nothing to do: both sides are the same.";
+  if (caveats.length === 0 && files.length === 0)
+    return unreadFiles === undefined
+      ? "Nothing to do: both sides are the same."
+      : "Nothing to do in the files that were read. Other files differ, and were not checked.";
   const names = files.map(({ host, path }) => `${path} of ${host}`);
   const unjudged = list(
     "These files differ in what is not judged, such as name servers; no plan writes them",
     names,
     style,
   );
-  if (caveats.length === 0)
-    return ["Nothing to do: both sides hold the same network.", ...unjudged].join("\n\n");
+  if (caveats.every(({ kind }) => kind === "dns")) {
+    const verdict =
+      unreadFiles === undefined
+        ? "Nothing to do: both sides hold the same network."
+        : "Nothing to do: the files that were read give the same network. Other files differ, and were not checked.";
+    return [verdict, ...unjudged, ...list(CAVEATS_ARE, caveatLines({ caveats }), style)].join("\n\n");
+  }
   if (hasOtherHosts({ caveats }))
     return [ONLY_OTHER_HOSTS, ...list(CAVEATS_ARE, caveatLines({ caveats }), style), ...unjudged].join(
       "\n\n",
@@ -99,6 +112,7 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
     (none.caveats ?? []).flatMap(({ kind, message }) => ((kind === "rules") === isOfRules ? [message] : []));
   const blocks = [
     renderNoPlanVerdict(none, style),
+    ...listUnmodelledLines(none, style),
     ...list(none.why === UNKNOWN_FLOWS ? BESIDE_FLOWS : NOT_JUDGED, caveats(false), style),
     ...list("Firewall rules", caveats(true), style),
     ...none.findings.map((finding) =>

@@ -28,3 +28,7 @@ export type { Guide } from "./cilium/messages.js";
 export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { judgeHosts } from "./hosts/judge-hosts.js";
+export { accountForLines } from "./lines/account-for-lines.js";
+export { type ChangedLine, describeLine } from "./lines/changed-line.js";
+export { findDnsCaveats, stopAtLines } from "./lines/judge-lines.js";
+export { findUnreadFiles } from "./lines/unread-files.js";

@@ -189,7 +189,7 @@ function readChoices(
   };
 }
 
-function noPlan(options: PlanOptions, { outcome, caveats, wayOut }: PlanResult): NoPlanView {
+function noPlan(options: PlanOptions, { outcome, caveats, wayOut, unmodelledLines }: PlanResult): NoPlanView {
   const base = {
     from: options.from ?? options.snapshot ?? "",
     to: options.to ?? options.change ?? options.toSnapshot ?? "",
@@ -197,6 +197,7 @@ function noPlan(options: PlanOptions, { outcome, caveats, wayOut }: PlanResult):
     flows: [],
     tried: [],
     ...(caveats.length === 0 ? {} : { caveats }),
+    ...(unmodelledLines.length === 0 ? {} : { unmodelledLines }),
     ...(wayOut === null ? {} : { wayOut }),
   };
   switch (outcome.kind) {

@@ -2,7 +2,7 @@ import type { Network } from "#derive/index.js";
 import type { HelperKind, Strategy } from "#plan/index.js";
 import type { Caveat, PlanFile } from "#plan-file/index.js";
 import type { BadState, PlanOutcome } from "#planning/index.js";
-import type { CheckedChange } from "#review/index.js";
+import type { ChangedLine, CheckedChange } from "#review/index.js";
 import type { NetworkSource } from "#workspace/index.js";
 import type { GivenInputs } from "./name-inputs.js";
 
@@ -39,6 +39,8 @@ export interface PlanResult {
   readonly assumptions: readonly string[];
   /** What the outcome does not cover. */
   readonly caveats: readonly Caveat[];
+  /** The changed lines of the hosts' files that are not modelled; with one of these there is no plan. */
+  readonly unmodelledLines: readonly ChangedLine[];
   /** Lines for the fleet file with which there is a plan, or null. */
   readonly wayOut: string | null;
   readonly before: Network;

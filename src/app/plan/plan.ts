@@ -23,11 +23,13 @@ import {
   planIntent,
 } from "#planning/index.js";
 import {
+  accountForLines,
   assumeMeasured,
   type CheckedChange,
   checkChange,
   compareEnds,
   type Freeing,
+  findDnsCaveats,
   findFreeingInvariants,
   findLostPodNetwork,
   findMeasuredCaveats,
@@ -39,6 +41,7 @@ import {
   isOpen,
   judgeHosts,
   refuseUnownedHops,
+  stopAtLines,
   withTriedAdvice,
 } from "#review/index.js";
 import { judgeRules } from "#rule-changes/index.js";
@@ -64,6 +67,7 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
 function planOtherHosts(request: PlanRequest, change: OtherHosts): PlanResult {
   const { before, after } = change;
   const staying = planSameHosts(request, change.staying);
+  if (staying.outcome.kind === "unknown" && staying.unmodelledLines.length > 0) return staying;
   const judged = judgeHosts(change, staying.outcome, request.overridesChecks === true);
   const caveats = judged.caveats.length === 0 ? [] : [...judged.caveats, ...staying.caveats];
   const result = {
@@ -72,10 +76,11 @@ function planOtherHosts(request: PlanRequest, change: OtherHosts): PlanResult {
     before,
     after,
     assumptions: after.assumptions,
+    unmodelledLines: staying.unmodelledLines,
     wayOut: null,
     badState: null,
   };
-  const written = { files: staying.file?.files ?? [], naming: namingOf(request, before) };
+  const written = { files: staying.file?.files ?? [], naming: namingOf(request, before), start: before };
   return { ...result, file: fileOf(request, { ...result, before: after }, written) };
 }
 
@@ -92,10 +97,12 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
   const found = admitDifferences(searched, ends);
   const naming = namingOf(request, before);
   const placed = { before: naming.place(before), after: naming.place(after) };
-  const { outcome, caveats: ofRules } = judgeRules({
+  const lines = accountForLines(before, after);
+  const { outcome: ruled, caveats: ofRules } = judgeRules({
     ...{ ...placed, outcome: found, overridesChecks: request.overridesChecks === true },
     hasPlan: (start, end) => hasPlan({ request, measured, before: start, after: end }),
   });
+  const outcome = stopAtLines(ruled, lines);
   const assumptions = [...new Set([...before.assumptions, ...assumeMeasured(before), ...after.assumptions])];
   const badState = findBadState(outcome, after.snapshot);
   const intent = planIntent(before, after);
@@ -103,6 +110,7 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
   const caveats = [
     ...[...ends, ...findUnknownRules(checked.findings)].filter(isAbout(outcome)),
     ...ofRules,
+    ...findDnsCaveats(outcome, lines),
     ...findPinCaveats({ ...placed, outcome, files }, openLooks),
     ...(outcome.kind === "proved" ? findMeasuredCaveats(measured, before, intent) : []),
     ...stepCaveats(outcome, intent, files),
@@ -115,6 +123,7 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
         ? { ...outcome, findings: [...outcome.findings, ...hops], broken: freeing?.flows ?? outcome.broken }
         : outcome,
     ...{ checked, assumptions, caveats, badState, before, after },
+    unmodelledLines: lines.unmodelled,
     wayOut: freeing?.lines ?? null,
   };
   return { ...result, file: fileOf(request, result, { files, naming }) };

@@ -1,7 +1,8 @@
+import { basename } from "node:path";
 import type { Network } from "#derive/index.js";
 import { buildPlanFile, type ChangedFile, findHostIpv6, type PlanFile } from "#plan-file/index.js";
 import { type PlanOutcome, planIntent } from "#planning/index.js";
-import { findGaps } from "#review/index.js";
+import { findGaps, findUnreadFiles } from "#review/index.js";
 import type { NetworkSource } from "#workspace/index.js";
 import { readPackageVersion } from "../package-version.js";
 import { buildNaming, inputsOf, type Naming } from "./name-inputs.js";
@@ -13,11 +14,19 @@ export function hasFile(outcome: PlanOutcome): outcome is Parameters<typeof buil
   return outcome.kind === "proved" || outcome.kind === "nothing-to-do";
 }
 
+/** What a plan file says of the operator's files. */
+interface Written {
+  readonly files: readonly ChangedFile[];
+  readonly naming: Naming;
+  /** The first end as it was read, where the plan file has another one. */
+  readonly start?: Network;
+}
+
 /** The plan file of a result; null where there is no plan. */
 export function fileOf(
   request: PlanRequest,
   { outcome, before, after, assumptions, caveats, checked }: Omit<PlanResult, "file">,
-  { files, naming }: { readonly files: readonly ChangedFile[]; readonly naming: Naming },
+  { files, naming, start = before }: Written,
 ): PlanFile | null {
   if (!hasFile(outcome)) return null;
   const ends = describeEnds(before, after);
@@ -39,7 +48,17 @@ export function fileOf(
     ),
     unmended: findUnmended(checked),
     files,
+    unreadFiles: findUnreadFiles(start, after, [
+      ...files.map(({ path }) => path),
+      ...ownFleets(naming, after),
+    ]),
   });
+}
+
+/** The fleet file at the top of both trees, where each side is read with its own. */
+function ownFleets({ names }: Naming, { fleet }: Network): readonly string[] {
+  const file = fleet?.hosts[0]?.source.file;
+  return names.readWith === undefined || file === undefined ? [] : [basename(file)];
 }
 
 function findUnmended({ findings, newFindings }: PlanResult["checked"]): readonly string[] {

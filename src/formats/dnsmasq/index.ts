@@ -7,3 +7,4 @@
  */
 export { editDnsmasq } from "./edit.js";
 export { readDnsmasq } from "./read.js";
+export { parseDnsmasqStatements } from "./statements.js";

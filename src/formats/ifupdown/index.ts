@@ -10,3 +10,4 @@ export type { Flavour } from "./draft.js";
 export { editIfupdown } from "./edit.js";
 export { parseInterfaces } from "./parse.js";
 export { readIfupdown } from "./read.js";
+export { parseInterfacesStatements } from "./statements.js";

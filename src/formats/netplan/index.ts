@@ -7,3 +7,4 @@
  */
 export { editNetplan } from "./edit.js";
 export { readNetplan } from "./read.js";
+export { parseNetplanStatements } from "./statements.js";

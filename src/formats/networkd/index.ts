@@ -9,3 +9,4 @@ export { editNetworkd } from "./edit.js";
 export { isHarmlessSection, SECTION_NAMES } from "./known-keys.js";
 export { readNetworkd, readUnits } from "./read.js";
 export type { NetworkdFile } from "./settings.js";
+export { parseNetworkdStatements } from "./statements.js";

@@ -8,3 +8,4 @@
 export { editNetworkManager } from "./edit.js";
 export { readNetworkManager } from "./read.js";
 export { readWrittenProfiles, type WrittenProfile } from "./read-settings.js";
+export { parseKeyfileStatements } from "./statements.js";

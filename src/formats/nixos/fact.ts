@@ -20,6 +20,8 @@ interface Reader {
   readonly issues: Issue[];
   /** The issues that are told already, by code, message and place. */
   readonly told: Set<string>;
+  /** One entry that is read as another value, or as not set, to see whether it matters. */
+  readonly replaced?: { readonly entry: Entry; readonly value: Value | null } | undefined;
 }
 
 /** The option path as an operator writes it. */
@@ -27,8 +29,11 @@ export function optionOf(fact: Fact): string {
   return fact.path.map((name) => (/^[a-zA-Z0-9_'-]+$/.test(name) ? name : `"${name}"`)).join(".");
 }
 
-function factOf(parent: Fact, name: string, entry: Entry): Fact | null {
+/** The fact of one entry of a set or list, or null where no definition of it holds. */
+export function factOf(parent: Fact, name: string, entry: Entry): Fact | null {
   const path = [...parent.path, name];
+  const { replaced } = parent.reader;
+  if (replaced?.entry === entry) return replaced.value && { ...parent, path, value: replaced.value };
   const opened = winningDefinitions(openDefinition(definitionOf(entry)));
   const [first] = opened;
   if (first === undefined) return null;

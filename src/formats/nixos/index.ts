@@ -12,4 +12,5 @@ export { systemFailedIssue } from "./messages.js";
 export { readNixos } from "./read.js";
 export { readNixosEvaluated } from "./read-evaluated.js";
 export { NIXOS_SHIM, nixInstantiateArguments, nixInstantiateEnvironment } from "./shim.js";
+export { listNixosStatements } from "./statements.js";
 export { systemArguments } from "./system-expression.js";

@@ -7,3 +7,4 @@
  */
 export { refuseNetworkEdits } from "./edit.js";
 export { readProxmox } from "./read.js";
+export { parseFirewallStatements } from "./statements.js";

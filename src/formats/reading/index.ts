@@ -12,6 +12,20 @@ export { clip, cutIssues, type IssueText, issueBuilder, issueTable, MAX_ISSUES, 
 export { matchPorts, type PortMatch } from "./match-ports.js";
 export { findMergeConflict, watchSavedFiles, withoutMark } from "./saved-text.js";
 export {
+  type Effect,
+  effectTable,
+  IDLE_COMMAND,
+  OFF,
+  parseLineStatements,
+  plainLine,
+  type ReadStatement,
+  replaceLines,
+  type Statement,
+  type StatementParser,
+  WHOLE_LINE,
+  type WrittenStatement,
+} from "./statements.js";
+export {
   BOND_MODES,
   hasNoLink,
   ipv6SettingOf,

@@ -8,4 +8,5 @@
 export { renderRouterosDifference } from "./commands.js";
 export { editRouteros } from "./edit.js";
 export { readRouteros } from "./read.js";
+export { parseExportStatements } from "./statements.js";
 export { describeRouterosStep } from "./step-words.js";

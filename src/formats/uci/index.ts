@@ -10,3 +10,4 @@ export type { UciDocument, UciOption, UciSection, UciValue } from "./document.js
 export { editUci } from "./edit.js";
 export { parseUci } from "./parse.js";
 export { readUci } from "./read.js";
+export { parseUciStatements } from "./statements.js";

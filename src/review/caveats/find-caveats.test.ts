@@ -70,9 +70,9 @@ describe("two sides that hold the same network", () => {
     const more = "[Address]\nAddress=fd00::2/64\nPreferredLifetime=0\n";
     const result = change({}, { "n2.network": `${network("10.0.0.2/24")}${more}` });
     expect(result.outcome.kind).toBe("unknown");
-    expect(messages(result)).toEqual([
-      "unmodelled: The sides differ on `n2` in what is not modelled, and what that does is unknown: IPv6 address `fd00::2/64` on `eth0`.",
-    ]);
+    expect(result.unmodelledLines).toContainEqual(
+      expect.objectContaining({ hosts: ["n2"], file: "n2.network", key: "Address.Address", change: "added" }),
+    );
   });
 
   it("have nothing to do for a comment, and a plan for a name in a certificate", () => {

@@ -1,0 +1,84 @@
+import { effectTable, OFF, parseLineStatements, type WrittenStatement } from "#formats/reading/index.js";
+import { parseYaml, type YamlTree } from "#formats/yaml/index.js";
+import type { Source } from "#model/index.js";
+
+const DEVICE = String.raw`network\.[\w-]+\.\S+`;
+
+/** `optional` only tells systemd-networkd-wait-online not to wait; netplan(5). */
+const effectOf = effectTable({
+  none: [
+    String.raw`network\.version`,
+    String.raw`network\.renderer=networkd`,
+    String.raw`${DEVICE}\.(?:optional|optional-addresses|networkmanager\.name)`,
+    String.raw`${DEVICE}\.(?:dhcp4|dhcp6)=${OFF}`,
+    String.raw`${DEVICE}\.(?:addresses|routes|routing-policy|interfaces)=\[\]`,
+  ],
+  dns: [String.raw`${DEVICE}\.(?:nameservers\.(?:addresses|search)|dhcp[46]-overrides\.use-(?:dns|domains))`],
+});
+
+/** A node with the way to it. */
+interface Place {
+  readonly node: YamlTree;
+  readonly path: readonly string[];
+  /** The item of a list that it stands in, or none. */
+  readonly scope: string;
+  readonly block: number;
+  readonly source: Source;
+}
+
+/** Each scalar is a statement, and so is each empty list and each empty setting of an interface, such as `openvswitch: {}`. */
+export function parseNetplanStatements(text: string, file: string): readonly WrittenStatement[] {
+  const { tree } = parseYaml(text, file);
+  if (tree === null) return parseLineStatements(text, file);
+  const statements: WrittenStatement[] = [];
+  const visit = (place: Place): void => {
+    const { node, path, scope, block, source } = place;
+    const [key, value] = [path.join("."), valueAt(place)];
+    if (value !== null) {
+      const write = (other: string | null): string =>
+        render(tree, other === value ? null : node, other) ?? "";
+      statements.push({ scope, block, key, value, source, effect: effectOf(key, value), write });
+    }
+    for (const below of placesBelow(place, statements.length)) visit(below);
+  };
+  visit({ node: tree, path: [], scope: "", block: 0, source: tree.source });
+  return statements;
+}
+
+function valueAt({ node, path }: Place): string | null {
+  if (node.kind === "scalar") return node.text;
+  if (node.kind === "list") return node.items.length === 0 ? "[]" : null;
+  const isBare = node.entries.length === 0 && (path.length > 3 || path[1] === "openvswitch");
+  return isBare ? "" : null;
+}
+
+function placesBelow(place: Place, count: number): readonly Place[] {
+  const { node, path } = place;
+  if (node.kind === "scalar") return [];
+  // An address with options is a mapping whose only key is the address.
+  if (node.kind === "map" && path.at(-1) === "addresses")
+    return node.entries.map(({ value, source }) => ({ ...place, node: value, path: [...path, "*"], source }));
+  if (node.kind === "map")
+    return (node.written ?? node.entries).map(({ key, value, source }) => ({
+      ...place,
+      ...{ node: value, path: [...path, key], source },
+    }));
+  return node.items.map((item, index) => ({
+    ...place,
+    ...{ node: item, source: item.source },
+    ...(item.kind === "map" ? { scope: path.join("."), block: count + index } : {}),
+  }));
+}
+
+/** The tree in flow style, with a scalar or nothing in the place of one node. */
+function render(node: YamlTree, replaced: YamlTree | null, value: string | null): string | null {
+  if (node === replaced) return value === null ? null : JSON.stringify(value);
+  if (node.kind === "scalar") return node.text === "" && !node.isQuoted ? "" : JSON.stringify(node.text);
+  if (node.kind === "list")
+    return `[${node.items.flatMap((item) => render(item, replaced, value) ?? []).join(", ")}]`;
+  const entries = (node.written ?? node.entries).flatMap((entry) => {
+    const text = render(entry.value, replaced, value);
+    return text === null ? [] : [`${JSON.stringify(entry.key)}: ${text}`];
+  });
+  return `{${entries.join(", ")}}`;
+}

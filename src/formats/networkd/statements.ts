@@ -1,0 +1,42 @@
+import { effectTable, OFF, replaceLines, WHOLE_LINE, type WrittenStatement } from "#formats/reading/index.js";
+import { parseUnitFile } from "#formats/systemd/index.js";
+
+/** `RequiredForOnline` only speaks to systemd-networkd-wait-online; systemd.network(5). */
+const effectOf = effectTable({
+  none: [
+    String.raw`\w+\.Description`,
+    String.raw`Link\.Required(?:Family)?ForOnline`,
+    String.raw`Network\.DHCP=${OFF}`,
+  ],
+  dns: [
+    String.raw`DHCPServer\.(?:Emit)?DNS`,
+    String.raw`Network\.(?:DNS|Domains|DNSDefaultRoute|DNSOverTLS|DNSSEC\w*|LLMNR|MulticastDNS|UseDomains)`,
+    String.raw`(?:DHCP(?:v[46])?|IPv6AcceptRA)\.Use(?:DNS|Domains)`,
+  ],
+});
+
+/** Each of these sections is a thing of its own; the others of one name are joined. */
+const REPEATED =
+  /^(?:Address|Route|RoutingPolicyRule|Neighbor|NextHop|Bridge(?:FDB|MDB|VLAN)|WireGuardPeer|DHCPServerStaticLease)$/;
+
+/** Each assignment is a statement of its unit, be it in a drop-in. So is a file without any, which masks another one. */
+export function parseNetworkdStatements(text: string, file: string): readonly WrittenStatement[] {
+  const { sections, malformed } = parseUnitFile(text, file);
+  const lines = text.split("\n");
+  const [, unit = file] = /([^/]+?)(?:\.d\/[^/]+\.conf)?$/.exec(file) ?? [];
+  const assignments = sections.flatMap((section, index) =>
+    section.entries.map(({ key: name, value, source, pieces }): WrittenStatement => {
+      const key = `${section.name}.${name}`;
+      const span = [source.line, pieces.at(-1)?.line ?? source.line] as const;
+      return {
+        ...{ scope: `${unit} ${section.name}`, block: REPEATED.test(section.name) ? index + 1 : 0 },
+        ...{ key, value: value.replace(/\s+/g, " "), source, effect: effectOf(key, value) },
+        write: (other) => replaceLines(lines, span, other === null ? null : `${name}=${other}`),
+      };
+    }),
+  );
+  const isMask = sections.length === 0 && file.endsWith(unit);
+  const others = isMask ? [{ text: "", source: { file, line: 1, column: 1 } }, ...malformed] : malformed;
+  const unread = { scope: unit, block: 0, key: WHOLE_LINE, effect: "open", write: () => text } as const;
+  return [...assignments, ...others.map(({ text: value, source }) => ({ ...unread, value, source }))];
+}

@@ -1,0 +1,43 @@
+import {
+  effectTable,
+  parseLineStatements,
+  replaceLines,
+  type WrittenStatement,
+} from "#formats/reading/index.js";
+import { parseKeyfile } from "./keyfile.js";
+import { shortName } from "./settings.js";
+
+/** `nmcli` writes the empty keys and the default of `addr-gen-mode` into every profile; nm-settings-keyfile(5). */
+const effectOf = effectTable({
+  none: [
+    String.raw`connection\.(?:id|uuid|timestamp)`,
+    String.raw`user\.\S+`,
+    String.raw`(?:connection\.permissions|ethernet\.mac-address-blacklist)=`,
+    String.raw`ipv6\.addr-gen-mode=default`,
+  ],
+  dns: [String.raw`ipv[46]\.(?:dns(?:-search|-options|-priority|-data)?|ignore-auto-dns)`],
+});
+
+/** Each key of a keyfile is a statement of its profile. */
+export function parseKeyfileStatements(text: string, file: string): readonly WrittenStatement[] {
+  const parsed = parseKeyfile({ path: file, text });
+  if (!parsed.ok) return parseLineStatements(text, file);
+  const lines = text.split("\n");
+  const scope = file.slice(file.lastIndexOf("/") + 1);
+  return parsed.value.groups.flatMap((group) =>
+    group.entries.map(({ key: name, value, source }): WrittenStatement => {
+      const key = `${shortName(group.name)}.${name}`;
+      const write = (other: string | null): string =>
+        replaceLines(lines, [source.line, source.line], other === null ? null : `${name}=${other}`);
+      return {
+        scope,
+        block: 0,
+        key,
+        value: value.replace(/;$/, ""),
+        source,
+        effect: effectOf(key, value),
+        write,
+      };
+    }),
+  );
+}

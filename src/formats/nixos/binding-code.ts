@@ -1,0 +1,82 @@
+import { addTo, cached, countBelow, type Source } from "#model/index.js";
+import { tokenize } from "./lexer.js";
+import type { Token } from "./tokens.js";
+
+/** The tokens of a module. */
+interface Module {
+  readonly tokens: readonly Token[];
+  readonly lineStarts: readonly number[];
+  /** Where each name is bound, by the index of its token. */
+  readonly bindings: ReadonlyMap<string, readonly number[]>;
+}
+
+/**
+ * Gives the code of the binding at a place, without its layout and with the bindings of the same file that it names: all that can be
+ * compared of a value that only nix can evaluate. `holes` leaves out the text of the binding's own string, which is known.
+ */
+export function buildCodeReader(
+  texts: ReadonlyMap<string, string>,
+): (source: Source, part: "all" | "holes") => string {
+  const modules = new Map<string, Module>();
+  return ({ file, line, column }, part) => {
+    const { tokens, lineStarts, bindings } = cached(modules, file, () => openModule(texts.get(file) ?? ""));
+    const first = countBelow(tokens, ({ at }) => at, (lineStarts[line - 1] ?? 0) + column - 1);
+    const starts = new Set([first]);
+    const code: string[] = [];
+    // A set visits what is added to it meanwhile.
+    for (const start of starts) {
+      const run = bindingAt(tokens, start);
+      for (const name of namesIn(run)) for (const bound of bindings.get(name) ?? []) starts.add(bound);
+      const kept = start === first && part === "holes" ? withoutOwnText(run) : run;
+      code.push(kept.map(({ text }) => text.trim().replace(/\s+/g, " ")).join(" "));
+    }
+    return code.join(";");
+  };
+}
+
+function openModule(text: string): Module {
+  const tokens = tokenize(text);
+  const bindings = new Map<string, number[]>();
+  for (const [index, token] of tokens.entries()) {
+    const isBound = isWord(tokens[index + 1], "=") && isWord(tokens[index - 1], "let", ";");
+    if (token.kind === "identifier" && isBound) addTo(bindings, token.text, index);
+  }
+  return { tokens, bindings, lineStarts: [0, ...[...text.matchAll(/\n/g)].map(({ index }) => index + 1)] };
+}
+
+/** Up to the `;` that ends the binding, or the bracket that closes around it. */
+function bindingAt(tokens: readonly Token[], start: number): readonly Token[] {
+  let [depth, awaited, end] = [0, 0, start];
+  for (; end < tokens.length; end += 1) {
+    const token = tokens[end];
+    depth += nesting(token);
+    if (depth === 0 && isWord(token, "with", "assert")) awaited += 1;
+    if (depth === 0 && isWord(token, ";")) awaited -= 1;
+    if (depth < 0 || awaited < 0) break;
+  }
+  return tokens.slice(start, end);
+}
+
+function nesting(token: Token | undefined): number {
+  if (token?.kind === "interpolation-open" || isWord(token, "{", "[", "(", "${", "let")) return 1;
+  return token?.kind === "interpolation-close" || isWord(token, "}", "]", ")", "in") ? -1 : 0;
+}
+
+/** Variables, as against the names of attributes. */
+function namesIn(run: readonly Token[]): readonly string[] {
+  return run.flatMap(({ kind, text }, index) =>
+    kind === "identifier" && !isWord(run[index - 1], ".") && !isWord(run[index + 1], "=") ? [text] : [],
+  );
+}
+
+function withoutOwnText(run: readonly Token[]): readonly Token[] {
+  let depth = 0;
+  return run.filter((token) => {
+    depth += nesting(token);
+    return depth > 0 || token.kind !== "string-text";
+  });
+}
+
+function isWord(token: Token | undefined, ...words: readonly string[]): boolean {
+  return token !== undefined && token.kind !== "string-text" && words.includes(token.text);
+}

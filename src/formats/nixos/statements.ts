@@ -1,0 +1,181 @@
+import { effectTable, IDLE_COMMAND, plainLine, type ReadStatement, startOf } from "#formats/reading/index.js";
+import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
+import { buildCodeReader } from "./binding-code.js";
+import { convertConfiguration } from "./convert.js";
+import { type Fact, factOf, optionOf, rootFact } from "./fact.js";
+import { entryFile } from "./open-session.js";
+import { readModules } from "./read.js";
+import { type Entry, type Hole, type StringValue, text, type UnknownValue, type Value } from "./value.js";
+
+const UNIT = String.raw`systemd\.network\.(?:networks|netdevs|links)\.\S+`;
+
+/** The flags of k3s are compared by their own rules. */
+const effectOf = effectTable({
+  none: [
+    ...[
+      "users|home-manager|time|i18n|console|fonts|documentation|nix|_module|assertions|warnings",
+      String.raw`environment\.(?:systemPackages|shellAliases|variables|sessionVariables)`,
+      String.raw`programs\.(?:bash|zsh|fish|git|vim|neovim|nano|tmux|htop)|security\.sudo|boot\.loader`,
+      String.raw`system\.(?:stateVersion|configurationRevision)|services\.(?:k3s|journald|fstrim|smartd)`,
+      String.raw`services\.openssh\.settings|systemd\.network\.wait-online`,
+      String.raw`boot\.kernel\.sysctl\."(?:vm|fs|kernel)\.[\w.-]+"`,
+      String.raw`networking\.firewall\.log\w+`,
+      String.raw`${UNIT}\.(?:description|\w+\.Description|linkConfig\.Required(?:Family)?ForOnline)`,
+    ].map((options) => String.raw`(?:${options})(?:\.\S+?)?`),
+    String.raw`networking\.localCommands=${IDLE_COMMAND}`,
+    String.raw`networking\.(?:interfaces\.\S+\.)?useDHCP=false`,
+    String.raw`networking\.(?:firewall|nat)\.extraStopCommands`,
+  ],
+  dns: [
+    String.raw`(?:networking\.(?:nameservers|search|domain|hosts|extraHosts|resolvconf)|services\.resolved)(?:\.\S+?)?`,
+    String.raw`${UNIT}\.(?:dns|domains|networkConfig\.(?:DNS|Domains)|dhcp\w+\.Use(?:DNS|Domains))`,
+  ],
+});
+
+/** Options lie far less deep; values that refer to themselves have no end. */
+const MAX_DEPTH = 16;
+const MAX_VALUES = 100_000;
+
+/** A value of the merged configuration, in the item of a list or in none. */
+interface Place {
+  readonly fact: Fact;
+  readonly entry: Entry;
+  readonly scope: string;
+  readonly block: number;
+}
+
+/** A statement of a value, and the value that another text in its place makes. */
+interface Part {
+  readonly value: string;
+  readonly replace: (other: string | null) => Value | null;
+}
+
+/**
+ * Each value of the merged configuration is a statement, and each line of a text. So a change counts for the hosts whose options it
+ * changes, wherever it is written. What only nix can evaluate is compared as code.
+ */
+export function listNixosStatements(tree: ConfigurationTree, path: string): readonly ReadStatement[] {
+  const file = entryFile(path, tree);
+  if (file === null) return [];
+  const { open, merged } = readModules(tree, file);
+  const start = (replaced?: Fact["reader"]["replaced"]): Fact =>
+    rootFact(merged.root, { session: open.session, issues: [], told: new Set(), replaced }, startOf(file));
+  const convert = (root: Fact): HostConfiguration =>
+    convertConfiguration(root, { texts: open.texts, host: tree.host, whole: root });
+  const codeAt = buildCodeReader(open.texts);
+  const { leaves, isWhole } = findLeaves(start());
+  const statements = leaves.flatMap(({ fact, entry, scope, block }) =>
+    partsOf(fact, codeAt).map(({ value, replace }): ReadStatement => {
+      const key = optionOf(fact);
+      const read = (other: string | null): HostConfiguration =>
+        convert(start(other === value ? undefined : { entry, value: replace(other) }));
+      return { scope, block, key, value, source: fact.source, effect: effectOf(key, value), read };
+    }),
+  );
+  if (isWhole && !open.session.budget.isSpent) return statements;
+  const unread = { scope: "", block: 0, key: "(too large to compare)", effect: "open" } as const;
+  const read = (): HostConfiguration => convert(start());
+  return [...open.texts].map(([name, value]) => ({ ...unread, value, source: startOf(name), read }));
+}
+
+function findLeaves(root: Fact): { readonly leaves: readonly Place[]; readonly isWhole: boolean } {
+  const leaves: Place[] = [];
+  let count = 0;
+  const visit = (place: Place, depth: number): void => {
+    count += 1;
+    // The empty value stands for any: such a table row is for the whole option.
+    if (count > MAX_VALUES || effectOf(optionOf(place.fact), "") === "none") return;
+    const below = depth < MAX_DEPTH ? placesBelow(place, count) : [];
+    if (isLeaf(place.fact, below.length)) leaves.push(place);
+    for (const each of below) visit(each, depth + 1);
+  };
+  for (const place of placesBelow({ fact: root, scope: "", block: 0 }, 0)) visit(place, 1);
+  return { leaves, isWhole: count <= MAX_VALUES };
+}
+
+/** An empty list is the default of nearly all lists, but an empty set may define something by its name. */
+function isLeaf({ value, path }: Fact, children: number): boolean {
+  if (value.kind === "list") return value.rest !== null;
+  return value.kind === "attributes" ? children === 0 && value.entries.size === 0 && path.length > 2 : true;
+}
+
+function placesBelow({ fact, scope, block }: Omit<Place, "entry">, count: number): readonly Place[] {
+  const { value, path } = fact;
+  if (value.kind === "attributes")
+    return [...value.entries].flatMap(([name, entry]) => {
+      const below = factOf(fact, name, entry);
+      return below === null ? [] : [{ fact: below, entry, scope, block }];
+    });
+  if (value.kind !== "list") return [];
+  return value.items.flatMap((entry, index) => {
+    const item = factOf({ ...fact, path: path.slice(0, -1) }, path.at(-1) ?? "", entry);
+    if (item === null) return [];
+    const isBlock = item.value.kind === "attributes";
+    return [
+      {
+        fact: item,
+        entry,
+        ...(isBlock ? { scope: optionOf(fact), block: count + index } : { scope, block }),
+      },
+    ];
+  });
+}
+
+function partsOf({ value, source }: Fact, codeAt: ReturnType<typeof buildCodeReader>): readonly Part[] {
+  const whole = (written: string, of: (other: string) => Value): readonly Part[] => [
+    { value: written, replace: (other) => (other === null ? null : of(other)) },
+  ];
+  switch (value.kind) {
+    case "boolean":
+      return whole(String(value.value), (other) => ({ kind: "boolean", value: other === "true" }));
+    case "integer":
+    case "float":
+      return whole(String(value.value), (other) => ({ ...value, value: Number(other) || 0 }));
+    case "path":
+      return whole(value.text, (other) => ({ ...value, text: other }));
+    case "string":
+      return [...linesOf(value), ...holesOf(value, value.holes.length === 0 ? "" : codeAt(source, "holes"))];
+    case "null":
+      return whole("null", () => value);
+    default:
+      return whole(codeAt(source, "all"), () => value);
+  }
+}
+
+/** The path of a package says nothing of the network, but a script that is written in its place may. */
+function holesOf(value: StringValue, code: string): readonly Part[] {
+  const arePackages = value.holes.every(({ at }) =>
+    /^\/s?bin\//.test(value.text.slice(at, at + "/sbin/".length)),
+  );
+  return arePackages && !/\b(?:write|runCommand)/.test(code) ? [] : [{ value: code, replace: () => value }];
+}
+
+/** Stands on both sides of the name of a hole while a text is a plain string. */
+const MARK = "\uE000";
+
+function linesOf({ text: known, holes }: StringValue): readonly Part[] {
+  const nameOf = ({ origin = [] }: UnknownValue): string => origin.join(".");
+  const named = new Map(holes.map(({ unknown }) => [nameOf(unknown), unknown]));
+  const marked = holes.reduceRight(
+    (whole, { at, unknown }) => whole.slice(0, at) + MARK + nameOf(unknown) + MARK + whole.slice(at),
+    known,
+  );
+  const lines = marked.replaceAll("\\\n", " ").split("\n");
+  if (lines.length === 1)
+    return [{ value: marked, replace: (other) => (other === null ? null : unmark(other, named)) }];
+  return lines.flatMap((line, index) => {
+    const replace = (other: string | null): Value => unmark(lines.with(index, other ?? "").join("\n"), named);
+    return plainLine(line) === "" ? [] : [{ value: plainLine(line), replace }];
+  });
+}
+
+function unmark(marked: string, named: ReadonlyMap<string, UnknownValue>): StringValue {
+  const holes: Hole[] = [];
+  let known = "";
+  for (const [index, piece] of marked.split(MARK).entries()) {
+    const unknown = index % 2 === 1 ? named.get(piece) : undefined;
+    if (unknown === undefined) known += piece;
+    else holes.push({ at: known.length, unknown });
+  }
+  return text(known, holes);
+}

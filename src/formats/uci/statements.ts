@@ -1,0 +1,60 @@
+import { effectTable, parseLineStatements, type WrittenStatement } from "#formats/reading/index.js";
+import type { UciSection, UciValue } from "./document.js";
+import { parseUci } from "./parse.js";
+
+/** By the type of the section. Options that start with `_` are notes of other tools. */
+const effectOf = effectTable({
+  none: [
+    String.raw`\w+\.(?:_\w+|comment|description)`,
+    String.raw`(?:rule|redirect|nat|forwarding)\.name`,
+    // These do nothing but through their options.
+    "interface|device|globals|route|rule6|route6|host|domain|cname|dnsmasq|odhcpd|dhcp|defaults",
+  ],
+  dns: [
+    String.raw`dhcp\.dhcp_option=(?:6|option:dns-server),[\d., ]*`,
+    String.raw`interface\.(?:dns|dns_search|dns_metric|peerdns)`,
+    String.raw`(?:domain|cname)\.\w+`,
+    String.raw`host\.(?:dns|name)`,
+    String.raw`dnsmasq\.(?:server|address|domain|local|noresolv|cachesize|rebind_domain)`,
+  ],
+});
+
+/** Each section and each value of an option is a statement. A file that is no UCI, such as an included script, has its lines. */
+export function parseUciStatements(text: string, file: string): readonly WrittenStatement[] {
+  const { sections, issues } = parseUci(text, file);
+  if (sections.length === 0 || issues.some(({ severity }) => severity === "error"))
+    return parseLineStatements(text, file);
+  const config = file.slice(file.lastIndexOf("/") + 1).replace(/.*\./, "");
+  return sections.flatMap((section, block) => {
+    const { type, name, options, source } = section;
+    const label = name === null ? `${config}.@${type}` : `${config}.${name}`;
+    const place = { scope: `${type} ${label}`, block };
+    const head: WrittenStatement = {
+      ...{ ...place, key: label, value: "", source, effect: effectOf(type, "") },
+      write: (other) => render(other === null ? sections.toSpliced(block, 1) : sections, null, null),
+    };
+    const values = options.flatMap((option) =>
+      option.values.map(
+        (value): WrittenStatement => ({
+          ...{ ...place, key: `${label}.${option.name}`, value: value.text, source: value.source },
+          effect: effectOf(`${type}.${option.name}`, value.text),
+          write: (other) => render(sections, value, other),
+        }),
+      ),
+    );
+    return [head, ...values];
+  });
+}
+
+function render(sections: readonly UciSection[], replaced: UciValue | null, other: string | null): string {
+  const quote = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`;
+  const lines = sections.flatMap(({ type, name, options }) => [
+    `config ${type} ${name === null ? "" : quote(name)}`,
+    ...options.flatMap((option) =>
+      option.values
+        .flatMap((value) => (value === replaced ? (other ?? []) : value.text))
+        .map((text) => `${option.isList ? "list" : "option"} ${option.name} ${quote(text)}`),
+    ),
+  ]);
+  return `${lines.join("\n")}\n`;
+}

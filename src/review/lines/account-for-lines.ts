@@ -1,0 +1,147 @@
+import type { Network } from "#derive/index.js";
+import { clip, type Statement } from "#formats/reading/index.js";
+import { cached, emptyConfiguration, grouped, type Source } from "#model/index.js";
+import type { ChangedLine } from "./changed-line.js";
+import {
+  type ChangedReading,
+  findChangedReadings,
+  groupReadings,
+  listStatements,
+  type TriedStatement,
+} from "./changed-readings.js";
+import { type ChangedStatement, compareStatements } from "./compare-statements.js";
+import { isModelled } from "./is-modelled.js";
+import { findOwnReports, type ReportedSide } from "./reported-lines.js";
+
+/** The changed lines of the hosts' files that the model does not hold. All others are modelled, or have no effect on the network. */
+export interface AccountedLines {
+  /** Their effect is not known: they stop a plan. */
+  readonly unmodelled: readonly ChangedLine[];
+  /** They concern name resolution alone, and are written with their files. */
+  readonly dns: readonly ChangedLine[];
+}
+
+type Side = "before" | "after";
+
+/** One comparison, with what it has learnt. */
+interface Accounting extends Readonly<Record<Side, Network>> {
+  /** Whether statements of one shape are modelled: a thousand hosts or routes that are alike are tried once. */
+  readonly verdicts: Map<string, boolean>;
+  readonly shapes: Map<readonly Statement[], number>;
+  readonly shapeNumbers: Map<string, number>;
+}
+
+/** Compares the files of the hosts that both sides have, statement by statement. */
+export function accountForLines(before: Network, after: Network): AccountedLines {
+  const changed = findChangedReadings(before, after);
+  const accounting = { before, after, verdicts: new Map(), shapes: new Map(), shapeNumbers: new Map() };
+  const found = groupReadings(changed).map((readers) => accountForFiles(readers, accounting));
+  return {
+    unmodelled: joinHosts(found.flatMap(({ unmodelled }) => unmodelled)),
+    dns: joinHosts(found.flatMap(({ dns }) => dns)),
+  };
+}
+
+/** A statement of a file that hosts share is modelled if it is for one of them. */
+function accountForFiles(readers: readonly ChangedReading[], accounting: Accounting): AccountedLines {
+  const [first] = readers;
+  if (first === undefined) return { unmodelled: [], dns: [] };
+  const statements = { before: listStatements(first, "before"), after: listStatements(first, "after") };
+  const changed = compareStatements(statements.before, statements.after);
+  const open = changed.filter(
+    (each) => each.statement.effect === "open" && !isHeld(each, readers, accounting),
+  );
+  const ofDns = changed.filter(({ statement }) => statement.effect === "dns");
+  const lines = linesOf(open, readers);
+  const named = new Set(open.map(({ statement }) => statement.key));
+  const reported = readers.flatMap((reader) => findReportedLines(reader, statements, accounting));
+  return {
+    unmodelled: [...lines, ...reported.filter(({ key }) => !named.has(key))],
+    dns: linesOf(ofDns, readers),
+  };
+}
+
+function isHeld(
+  changed: ChangedStatement<TriedStatement>,
+  readers: readonly ChangedReading[],
+  accounting: Accounting,
+): boolean {
+  const { side, statement, others, block } = changed;
+  const [{ dialect, host } = { dialect: "", host: null }] = readers;
+  const { key, value } = statement;
+  const own = [key, value, others.length === 1 ? others : []].join("\0");
+  const shape = [dialect, host?.os, readers.length, shapeOf(block, accounting), withoutNumbers(own)].join(
+    "\0",
+  );
+  return cached(accounting.verdicts, shape, () =>
+    readers.some((reader) =>
+      isModelled({
+        ...{ key, value, others, read: (other) => statement.read(reader[side], other) },
+        planned: accounting[side].configurations.get(reader.host.id) ?? emptyConfiguration(),
+      }),
+    ),
+  );
+}
+
+/** Blocks have one number if they differ in numbers alone. */
+function shapeOf(block: readonly Statement[], { shapes, shapeNumbers }: Accounting): number {
+  return cached(shapes, block, () => {
+    const lines = new Set(block.map(({ key, value }) => withoutNumbers(`${key}=${value}`)));
+    return cached(shapeNumbers, [...lines].join("\n"), () => shapeNumbers.size);
+  });
+}
+
+/** A number before a comma stays: it is the name of a DHCP option. */
+function withoutNumbers(text: string): string {
+  return text.replace(/(?:[\da-f]{2}:){5}[\da-f]{2}|\d+(?:[./]\d+)+|\d+(?![\d,])/gi, "0");
+}
+
+/** A value that replaces another is named once, in the target. */
+function linesOf(
+  changed: readonly ChangedStatement<Statement>[],
+  readers: readonly ChangedReading[],
+): readonly ChangedLine[] {
+  const idOf = ({ scope, key }: Statement): string => `${scope} ${key}`;
+  const replacing = new Set(
+    changed.flatMap(({ side, statement }) => (side === "after" ? [idOf(statement)] : [])),
+  );
+  return changed.flatMap(({ side, statement, others }) => {
+    if (side === "before" && others.length === 1 && replacing.has(idOf(statement))) return [];
+    const change = side === "before" ? "removed" : others.length === 1 ? "changed" : "added";
+    return readers.map((reader) => lineOf(reader, statement, change));
+  });
+}
+
+function findReportedLines(
+  reader: ChangedReading,
+  statements: Readonly<Record<Side, readonly Statement[]>>,
+  accounting: Accounting,
+): readonly ChangedLine[] {
+  const sideOf = (side: Side): ReportedSide => ({
+    configuration: accounting[side].configurations.get(reader.host.id),
+    files: reader[side].texts,
+    statements: statements[side],
+  });
+  const [before, after] = [sideOf("before"), sideOf("after")];
+  const added = findOwnReports(after, before);
+  const keys = new Set(added.map(({ key }) => key));
+  const gone = findOwnReports(before, after).filter(({ key }) => !keys.has(key));
+  return [
+    ...added.map((report) => lineOf(reader, report, "affected")),
+    ...gone.map((report) => lineOf(reader, report, "removed")),
+  ];
+}
+
+function lineOf(
+  { host, dialect }: ChangedReading,
+  { source: { file, line }, key }: { readonly source: Source; readonly key: string },
+  change: ChangedLine["change"],
+): ChangedLine {
+  return { hosts: [host.id], dialect, file, line, key: clip(key.replace(/\p{Cc}/gu, "\uFFFD")), change };
+}
+
+function joinHosts(lines: readonly ChangedLine[]): readonly ChangedLine[] {
+  return grouped(lines, ({ file, line, key, change }) => `${file}:${line} ${key} ${change}`)
+    .map((group) => ({ ...group[0], hosts: [...new Set(group.flatMap(({ hosts }) => hosts))] }))
+    .sort((a, b) => Number(a.file > b.file) - Number(a.file < b.file) || a.line - b.line);
+}

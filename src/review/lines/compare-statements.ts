@@ -1,0 +1,116 @@
+import type { Statement } from "#formats/reading/index.js";
+import { type Group, groupBy, grouped } from "#model/index.js";
+
+/** A statement that one side has and the other lacks, or has at another place among those of its key. */
+export interface ChangedStatement<S extends Statement> {
+  readonly side: "before" | "after";
+  readonly statement: S;
+  /** All statements of its block. */
+  readonly block: readonly S[];
+  /** The values that the other side has in its place. */
+  readonly others: readonly string[];
+}
+
+/** Above this many changed blocks of one scope, they are paired in their order. */
+const MAX_MATCHED = 50;
+
+/** Compares two lists of statements. The order of blocks and of keys is no change; that of the values of one key is. */
+export function compareStatements<S extends Statement>(
+  before: readonly S[],
+  after: readonly S[],
+): readonly ChangedStatement<S>[] {
+  const [old, young] = [groupBy(before, ({ scope }) => scope), groupBy(after, ({ scope }) => scope)];
+  return [...new Set([...young.keys(), ...old.keys()])]
+    .flatMap((scope) => pairBlocks(blocksOf(old.get(scope)), blocksOf(young.get(scope))))
+    .flatMap(([was, is]) => compareBlocks(was, is));
+}
+
+/** Block 0 is one block in all files. */
+function blocksOf<S extends Statement>(statements: readonly S[] = []): readonly Group<S>[] {
+  return grouped(statements, ({ block, source }) => (block === 0 ? "" : `${source.file} ${block}`));
+}
+
+function lineOf({ key, value }: Statement): string {
+  return `${key}=${value}`;
+}
+
+/** Blocks that are the same on both sides are left out. Each other one is paired with the one that is most like it, or with none. */
+function pairBlocks<S extends Statement>(
+  before: readonly Group<S>[],
+  after: readonly Group<S>[],
+): readonly (readonly [readonly S[], readonly S[]])[] {
+  const textOf = (block: readonly S[]): string => block.map(lineOf).join("\n");
+  const gone = new Set<readonly S[]>(subtract(before, after, textOf));
+  const pairs = subtract(after, before, textOf).map((block) => {
+    const [first = []] = gone;
+    const was = gone.size > MAX_MATCHED ? first : findLikest(block, [...gone]);
+    gone.delete(was);
+    return [was, block] as const;
+  });
+  return [...pairs, ...[...gone].map((block) => [block, []] as const)];
+}
+
+function findLikest<S extends Statement>(
+  block: readonly S[],
+  candidates: readonly (readonly S[])[],
+): readonly S[] {
+  const lines = new Set(block.map(lineOf));
+  const shared = candidates.map((other) => other.filter((each) => lines.has(lineOf(each))).length);
+  return candidates[shared.indexOf(Math.max(...shared))] ?? [];
+}
+
+function compareBlocks<S extends Statement>(
+  before: readonly S[],
+  after: readonly S[],
+): readonly ChangedStatement<S>[] {
+  const [old, young] = [groupBy(before, ({ key }) => key), groupBy(after, ({ key }) => key)];
+  return [...new Set([...young.keys(), ...old.keys()])].flatMap((key) => {
+    const [gone, added] = compareValues(old.get(key) ?? [], young.get(key) ?? []);
+    const [was, is] = [gone.map(({ value }) => value), added.map(({ value }) => value)];
+    return [
+      ...added.map((statement) => ({ side: "after", statement, block: after, others: was }) as const),
+      ...gone.map((statement) => ({ side: "before", statement, block: before, others: is }) as const),
+    ];
+  });
+}
+
+/** What goes and what comes; a value that stays counts as both if it has changed places with another. */
+function compareValues<S extends Statement>(
+  before: readonly S[],
+  after: readonly S[],
+): readonly [gone: readonly S[], added: readonly S[]] {
+  const [gone, added] = [
+    new Set(subtract(before, after, spellingOf)),
+    new Set(subtract(after, before, spellingOf)),
+  ];
+  const kept = after.filter((each) => !added.has(each));
+  for (const [index, was] of before.filter((each) => !gone.has(each)).entries()) {
+    const is = kept[index];
+    if (is === undefined || spellingOf(is) === spellingOf(was)) continue;
+    gone.add(was);
+    added.add(is);
+  }
+  return [[...gone], [...added]];
+}
+
+/** One word for all that mean the same. */
+const SPELLINGS: ReadonlyMap<string, string> = new Map([
+  ...["true", "yes", "on"].map((word) => [word, "1"] as const),
+  ...["false", "no", "off"].map((word) => [word, "0"] as const),
+  ["0.0.0.0/0", "default"],
+]);
+
+function spellingOf({ value }: Statement): string {
+  return SPELLINGS.get(value.toLowerCase()) ?? value;
+}
+
+/** What is left of a list if each of the others takes one equal item away. */
+function subtract<T>(items: readonly T[], others: readonly T[], textOf: (item: T) => string): readonly T[] {
+  const counts = new Map([...groupBy(others, textOf)].map(([text, group]) => [text, group.length]));
+  return items.filter((item) => {
+    const text = textOf(item);
+    const left = counts.get(text) ?? 0;
+    counts.set(text, left - 1);
+    return left <= 0;
+  });
+}

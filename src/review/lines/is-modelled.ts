@@ -1,0 +1,110 @@
+import { WHOLE_LINE } from "#formats/reading/index.js";
+import type { HostConfiguration } from "#model/index.js";
+import { type ModelledFacts, modelledFacts } from "./modelled-facts.js";
+
+/** A changed statement, and a way to read its configuration again. */
+export interface Trial {
+  readonly key: string;
+  readonly value: string;
+  /** The values that the other side has in its place. */
+  readonly others: readonly string[];
+  readonly read: (value: string | null) => HostConfiguration;
+  /** What the plan has of the host: where nix was asked, more than `read` gives. */
+  readonly planned: HostConfiguration;
+}
+
+/** What another value does to a reading. `reported`: nothing but another issue. `refused`: the platform would not take it. */
+type Answer = "differs" | "same" | "reported" | "refused";
+
+/**
+ * Whether the model holds what a statement says. The reader itself is asked: it gets the configuration without the statement, and with
+ * other values, and the facts must depend on that. So there is no list of modelled keys, and a key that no reader knows is not modelled.
+ */
+export function isModelled(trial: Trial): boolean {
+  const { value, others } = trial;
+  const base = modelledFacts(trial.read(value));
+  const ask = (other: string | null): Answer => answerOf(base, modelledFacts(trial.read(other)), trial);
+  const [replaced] = others.length === 1 && others[0] !== value ? others : [];
+  return isRead(value, replaced, ask) && newWordsOf(trial).every((other) => ask(other) !== "same");
+}
+
+function answerOf(base: ModelledFacts, other: ModelledFacts, { planned }: Trial): Answer {
+  if (other.errors > base.errors) return "refused";
+  if (other.facts !== base.facts) return "differs";
+  if (other.codes.join() === base.codes.join()) return "same";
+  // The reader wants this value and cannot compute it, but nix has.
+  const count = ({ codes }: ModelledFacts): number => codes.filter((code) => code === UNKNOWN_VALUE).length;
+  const isEvaluated =
+    count(other) < count(base) && !planned.issues.some(({ code }) => code === UNKNOWN_VALUE);
+  return isEvaluated ? "differs" : "reported";
+}
+
+const UNKNOWN_VALUE = "nixos/unknown-value";
+
+function isRead(value: string, replaced: string | undefined, ask: (other: string | null) => Answer): boolean {
+  const swapped = replaced === undefined ? "refused" : ask(replaced);
+  if (swapped === "differs") return true;
+  // The change itself does not reach the model. That is right only for another notation, such as `/24` for a netmask.
+  if (swapped !== "refused")
+    return /\d/.test(value) && variantsOf(value).some((each) => ask(each) === "differs");
+  let isNeeded = !/^(?:\d+|true|false|yes|no|on|off)$/i.test(value);
+  for (const other of [null, ...variantsOf(value)]) {
+    const answer = ask(other);
+    if (answer === "differs") return true;
+    isNeeded &&= answer === "refused";
+  }
+  // A name that other statements refer to can be neither removed nor changed alone.
+  return isNeeded;
+}
+
+/** For words that are a default, so that the reading is the same without them: another word that is allowed in their place. */
+const OTHER_WORDS: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries({
+    ...{
+      true: ["false"],
+      false: ["true"],
+      yes: ["no"],
+      no: ["yes"],
+      on: ["off"],
+      off: ["on"],
+      1: ["0", "2"],
+    },
+    ...{ default: ["192.0.2.0/24"], unicast: ["blackhole"], global: ["host"], link: ["host"], main: ["100"] },
+    ...{ static: ["dhcp"], auto: ["disabled"], accept: ["drop"], "balance-rr": ["active-backup"] },
+    ...{ "255.255.255.0": ["255.255.0.0"], "255.255.0.0": ["255.0.0.0"], "255.0.0.0": ["255.255.0.0"] },
+  }),
+);
+
+function variantsOf(value: string): readonly string[] {
+  // The address of a network may be masked, so that its last digit does not count.
+  const far = value.replace(/^\d+(?=(?:\.\d+){3})/, (first) => String(Number(first) ^ 1));
+  const less = /^[1-9]\d*$/.test(value) ? String(Number(value) - 1) : value;
+  return (
+    OTHER_WORDS.get(value.toLowerCase()) ??
+    [...new Set([alter(value), far, less])].filter((each) => each !== value)
+  );
+}
+
+/** The text with another last digit, or else with one more letter. */
+function alter(text: string): string {
+  return /\d/.test(text) ? text.replace(/\d(?=\D*$)/, (digit) => String(Number(digit) ^ 1)) : `${text}x`;
+}
+
+/** A line has fewer words; a list of ports or addresses may have more, which are all alike. */
+const MAX_WORDS = 40;
+
+/**
+ * The value once for each of its new words, with that word altered: a reader may take a route from a command and pass over its
+ * `initcwnd 10`. The protocol of a route is only a label.
+ */
+function newWordsOf({ key, value, others }: Trial): readonly string[] {
+  const words = [...value.matchAll(/[^\s,;]+/g)];
+  if (words.length < 2 || key.endsWith(WHOLE_LINE)) return [];
+  const known = new Set(others.length === 1 ? others[0]?.split(/[\s,;]+/) : []);
+  return words
+    .filter(
+      ([word], place) => !known.has(word) && /^[\w.:/=-]+$/.test(word) && words[place - 1]?.[0] !== "proto",
+    )
+    .slice(0, MAX_WORDS)
+    .map(({ 0: word, index }) => value.slice(0, index) + alter(word) + value.slice(index + word.length));
+}

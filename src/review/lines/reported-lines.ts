@@ -1,0 +1,67 @@
+import type { Statement } from "#formats/reading/index.js";
+import { groupBy, type HostConfiguration, type Issue, type Source } from "#model/index.js";
+
+/** One side of a host: what its readers gave, and the statements of its changed files. */
+export interface ReportedSide {
+  readonly configuration: HostConfiguration | undefined;
+  readonly files: ReadonlyMap<string, string>;
+  readonly statements: readonly Statement[];
+}
+
+/** Something that a reader has found and the model does not follow. */
+export interface Report {
+  readonly source: Source;
+  /** Of the statement at its place, else the code of the issue. */
+  readonly key: string;
+  /** Two reports are the same if they share one of these. */
+  readonly identities: readonly string[];
+}
+
+/** What readers report on one side alone. It need not stand in a changed line: `auto eth1` runs the commands of an old stanza. */
+export function findOwnReports(own: ReportedSide, other: ReportedSide): readonly Report[] {
+  const reports = listReports(own);
+  if (reports.length === 0) return [];
+  const known = new Set(listReports(other).flatMap(({ identities }) => identities));
+  return reports.filter(({ identities }) => !identities.some((each) => known.has(each)));
+}
+
+/** Leases and rules are followed as far as they are known, and k3s has its own comparison. */
+function isOfLines({ severity, concerns, code }: Issue): boolean {
+  return severity === "unmodelled" && concerns !== "lease" && concerns !== "rule" && !code.startsWith("k3s/");
+}
+
+function listReports({ configuration, files, statements }: ReportedSide): readonly Report[] {
+  const { issues = [], ipv6 = [] } = configuration ?? {};
+  const ofBoot = ipv6.flatMap(({ settings, source, kind, link, text }) =>
+    settings === undefined ? [{ source, key: `IPv6 ${kind}`, identities: [`${kind} ${link} ${text}`] }] : [],
+  );
+  const open = issues.filter(isOfLines);
+  const byLine = groupBy(
+    open.length === 0 ? [] : statements,
+    ({ source }) => `${source.file}:${source.line}`,
+  );
+  const byBlock = groupBy(open.length === 0 ? [] : statements, blockOf);
+  const ofIssues = open.flatMap(({ code, message, source, concerns }): readonly Report[] => {
+    if (source === null) return [];
+    const inLine = byLine.get(`${source.file}:${source.line}`) ?? [];
+    const statement = inLine.findLast((each) => each.source.column <= source.column) ?? inLine[0];
+    if (statement === undefined) return [{ source, key: code, identities: [message] }];
+    // A route that changes is installed again, and no command gives it its MTU.
+    const route = statement.block === 0 ? [statement] : (byBlock.get(blockOf(statement)) ?? []);
+    const identities =
+      concerns === "sizes"
+        ? [
+            route
+              .map(({ key, value }) => `${key}=${value}`)
+              .toSorted()
+              .join(),
+          ]
+        : [message, `${code} ${statement.key}`];
+    return [{ source, key: statement.key, identities }];
+  });
+  return [...ofBoot, ...ofIssues].filter(({ source }) => files.has(source.file));
+}
+
+function blockOf({ source, scope, block }: Statement): string {
+  return `${source.file} ${scope} ${block}`;
+}
