@@ -12,11 +12,11 @@ export function withoutPods({ hosts, segments }: Snapshot): Snapshot {
   };
 }
 
-/** Notes on each host of a snapshot without pods the MTU that they have in the whole one. */
+/** Notes on each node of a snapshot without pods the MTU that they have in the whole one. */
 export function notePodMtus(bare: Snapshot, whole: Snapshot): Snapshot {
   const note = (host: Host): Host => {
     const podMtu = findPodLinkMtu(whole.hosts.get(host.id) ?? host);
-    return podMtu === null || host.owners === undefined
+    return podMtu === null || !host.owners?.podNetworks.length
       ? host
       : { ...host, owners: { ...host.owners, podMtu } };
   };

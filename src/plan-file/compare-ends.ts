@@ -18,17 +18,31 @@ export function comparePlanParts(
   other: PlanFile,
   parts: readonly PlanPart[],
 ): readonly PartDifference[] {
-  // Older plans do not have the Service network.
-  const hasServices = [one, other].every(({ clusters }) => clusters.every((each) => "serviceCidr" in each));
-  const comparable = (plan: PlanFile): PlanFile =>
-    hasServices ? plan : { ...plan, clusters: plan.clusters.map(({ serviceCidr: _, ...rest }) => rest) };
+  const isOlder = [one, other].some(({ clusters }) => clusters.some((each) => !("serviceCidr" in each)));
+  const plans = isOlder ? [one, other].map(withoutNewFacts) : [one, other];
   return parts.flatMap((part) => {
-    const [own, theirs] = [sealFacts(comparable(one), part), sealFacts(comparable(other), part)];
+    const [own = new Map(), theirs = new Map()] = plans.map((plan) => sealFacts(plan, part));
     const lacking = (facts: Sealed, among: Sealed): readonly string[] =>
       [...facts].flatMap(([digest, name]) => (among.has(digest) ? [] : [name]));
     const names = [...new Set([...lacking(own, theirs), ...lacking(theirs, own)])];
     return names.length === 0 ? [] : [{ part, names }];
   });
+}
+
+/** Older plans have neither the Service network nor the MTU of pods. */
+function withoutNewFacts(plan: PlanFile): PlanFile {
+  const bare = (files: PlanFile["network"]["before"]): typeof files =>
+    Object.fromEntries(
+      Object.entries(files).map(([path, content]) => {
+        if (!path.endsWith("/owners.json") || typeof content !== "object") return [path, content];
+        return [path, Object.fromEntries(Object.entries(content ?? {}).filter(([key]) => key !== "podMtu"))];
+      }),
+    );
+  return {
+    ...plan,
+    clusters: plan.clusters.map(({ serviceCidr: _, ...rest }) => rest),
+    network: { before: bare(plan.network.before), after: bare(plan.network.after) },
+  };
 }
 
 /** Whose each fact is, by the digest of both. */
@@ -45,15 +59,17 @@ function factsOf(plan: PlanFile, part: PlanPart): readonly Fact[] {
       return [
         ["operator", plan.operator],
         ...plan.hosts.map((host): Fact => [host.name, host]),
-        ...plan.clusters.map(
-          ({ name, servers, agents, serviceCidr = null }): Fact => [name, servers, agents, serviceCidr],
-        ),
+        ...plan.clusters.map(({ name, servers, agents }): Fact => [name, servers, agents]),
       ];
     case "invariants":
       // Where two speak of one flow, their order decides.
       return plan.invariants.map((invariant, place) => [invariant.why, place, invariant]);
     case "start":
-      return factsOfNetwork(plan, "before");
+      // The configuration of k3s may state the Service network, so it is known only with the files of the start.
+      return [
+        ...factsOfNetwork(plan, "before"),
+        ...plan.clusters.map(({ name, serviceCidr = null }): Fact => [name, serviceCidr]),
+      ];
     case "target":
       return factsOfNetwork(plan, "after");
     case "files":

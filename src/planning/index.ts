@@ -36,7 +36,7 @@ export type { BrokenFlow, ExpectedFlow, PlannedPhase, PlanOutcome, TriedStrategy
 export { buildProve, type PlanWitness } from "./proof.js";
 export { isDelivered, isLost, type RatedChange, rateFlows, stageHosts } from "./rate-flows.js";
 export { isExplained, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
-export { isOfCluster } from "./refuse-for-cluster.js";
+export { isOfCluster, LOWER_PODS_FIRST } from "./refuse-for-cluster.js";
 export { renderStep, renderSteps } from "./render-step.js";
 export { podLifeUnder } from "./running-pods.js";
 export { findOtherTreatment } from "./same-treatment.js";

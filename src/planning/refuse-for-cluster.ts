@@ -6,6 +6,10 @@ import type { BrokenFlow, PlanOutcome } from "./plan-outcome.js";
 import { type MeasuredChange, rateMeasured } from "./rate-measured.js";
 import { describeLostServices } from "./service-routes.js";
 
+/** What works where running pods are too large for the target. */
+export const LOWER_PODS_FIRST =
+  "First lower the MTU in the CNI's configuration and recreate the pods, then plan from a new snapshot.";
+
 /** Whether a flow is one of running pods, or to a Service: no invariant is offered to free such a one. */
 export function isOfCluster({ keptMtus, isService }: BrokenFlow): boolean {
   return (keptMtus ?? isService) !== undefined;
@@ -54,5 +58,5 @@ function describeDroppedPods(broken: readonly BrokenFlow[], change: MeasuredChan
   const stop = worksWithNewPods(change)
     ? " Or plan with `--strategy full-stop`, and recreate the pods afterwards."
     : "";
-  return `The pods that run on ${nodes.join(", ")} keep their MTU of ${mtu}, and the target drops full-size packets from or to them silently. First lower the MTU in the CNI's configuration and recreate the pods, then plan from a new snapshot.${stop}`;
+  return `The pods that run on ${nodes.join(", ")} keep their MTU of ${mtu}, and the target drops full-size packets from or to them silently. ${LOWER_PODS_FIRST}${stop}`;
 }

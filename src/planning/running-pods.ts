@@ -31,7 +31,7 @@ export function podMtuOf({ stages }: StagedHost, life: PodLife): number | null {
 
 /**
  * The flows that stand for those of pods: from their node to other hosts, and to the address of another node that is routed like its pods.
- * They are asked about only where they may fare worse than the node's own full-size packets: a link shrinks, or is smaller than the pods'.
+ * They are asked about only where they may fare worse than the node's own full-size packets: some link shrinks, or the node's is smaller than its pods'.
  */
 export function buildPodMtusOf(
   staged: readonly StagedHost[],
@@ -66,9 +66,7 @@ function hasShrinkingLink({ stages: [first, ...later] }: StagedHost): boolean {
 }
 
 function isNarrow({ stages }: StagedHost, podMtu: number): boolean {
-  return stages.some((stage) =>
-    stage.addresses.some(({ link }) => (linkOf(stage, link)?.mtu || podMtu) < podMtu),
-  );
+  return stages.some((stage) => (findNodeLink(stage)?.mtu || podMtu) < podMtu);
 }
 
 /** The node's addresses on the pods' bridge or tunnel; where the model has neither, those on the interface that pods use. */

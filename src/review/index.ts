@@ -11,6 +11,7 @@ export { type Freeing, findFreeingInvariants } from "./advice/free-flows.js";
 export { judgeNetwork } from "./advice/judge-network.js";
 export { findRewiredSwitch } from "./advice/open-vswitch.js";
 export { findLostPodNetwork, findUnmodelledBackend } from "./advice/pod-network.js";
+export { describeShrunkTunnel } from "./advice/pod-tunnel.js";
 export { withTriedAdvice } from "./advice/print-advice.js";
 export type { Trial } from "./advice/try-advice.js";
 export { findUnownedHops, refuseUnownedHops } from "./advice/unowned-hops.js";

@@ -28,6 +28,7 @@ import {
   type CheckedChange,
   checkChange,
   compareEnds,
+  describeShrunkTunnel,
   type Freeing,
   findDnsCaveats,
   findFreeingInvariants,
@@ -130,7 +131,10 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
 }
 
 function findRefusal({ newErrors }: CheckedChange, { before, after }: ChangeEnds): PlanOutcome | null {
-  const why = newErrors.length > 0 ? "A check refuses the target." : findLostPodNetwork(before, after);
+  const why =
+    newErrors.length > 0
+      ? `A check refuses the target.${describeShrunkTunnel(newErrors, before, after)}`
+      : findLostPodNetwork(before, after);
   if (why === null) return null;
   const findings = withTriedAdvice(causesFirst(newErrors), { now: before, target: after });
   return { kind: "refused", why, findings, broken: [] };
