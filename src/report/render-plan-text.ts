@@ -47,7 +47,7 @@ export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): strin
   return `${blocks.join("\n\n")}\n`;
 }
 
-/** The verdict of a plan in one line, and in further ones its gaps, that `apply` refuses it, and which errors it leaves. */
+/** The verdict of a plan in one line, and in further ones that `apply` refuses it, its gaps, and which errors it leaves. */
 export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): string {
   if (hasOtherHosts(plan) && plan.result === "nothing-to-do") return ONLY_OTHER_HOSTS;
   if (plan.result === "nothing-to-do")
@@ -56,10 +56,10 @@ export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): str
       : (nothingToDo(plan, style).split("\n")[0] ?? "");
   return [
     `${style.green("Proved")}, strategy ${style.bold(plan.strategy ?? "")}: ${describeStrategy(plan)}`,
-    ...gapLines(plan).map((line) => style.yellow(line)),
     ...(plan.caveats ?? []).flatMap(({ kind, message }) =>
       kind === "runbook-only" ? [style.yellow(message)] : [],
     ),
+    ...gapLines(plan).map((line) => style.yellow(line)),
     ...describeUnmended(plan.unmended ?? []).map((line) => style.yellow(line)),
   ].join("\n");
 }
