@@ -7,8 +7,8 @@ const PURE = [
 ];
 const REACHING = ["workspace", "rollout", "probe", "transport", "lab", "collect", "process"];
 
-/** Folders of formats/ that dialects share: they split a text, splice it and read it again, or read commands and the rules of packet filters. */
-const SYNTAXES = ["yaml", "systemd", "document", "reading", "editing", "netfilter", "commands"];
+/** Folders of formats/ that dialects share: they split a text, splice it and read it again, or read commands and the rules of packet filters, or mask secrets. */
+const SYNTAXES = ["yaml", "systemd", "document", "reading", "editing", "netfilter", "commands", "secrets"];
 
 /** What each folder of src/ may import besides itself, and why no more. */
 const ARROWS = {
@@ -67,8 +67,8 @@ const ARROWS = {
     why: "Edits say what the target is; the way there is planned afterwards.",
   },
   diagnose: {
-    to: ["ip", "model", "formats", "dataplane", "checks", "discover", "live", "derive", "planning", "review"],
-    why: "Hypotheses are walked, and ways out are checked and planned; what is quoted loses its secrets as copied files do.",
+    to: ["ip", "model", "formats", "dataplane", "checks", "live", "derive", "planning", "review"],
+    why: "Hypotheses are walked, and ways out are checked and planned.",
   },
   watch: {
     to: ["ip", "model", "derive", "verify"],

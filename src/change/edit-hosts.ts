@@ -1,9 +1,11 @@
 import { type FileReader, overlayTree, recordingTree } from "#derive/index.js";
-import type { ConfigurationEdit } from "#formats/editing/index.js";
+import type { ConfigurationEdit, ConfigurationEditor, TextFile } from "#formats/editing/index.js";
 import { EDITORS } from "#formats/index.js";
 import { watchSavedFiles } from "#formats/reading/index.js";
+import { maskTree } from "#formats/secrets/index.js";
 import {
   addTo,
+  type ConfigurationFile,
   type ConfigurationTree,
   err,
   type FleetHost,
@@ -88,13 +90,8 @@ function editHost(
   const sorted = sortByFile(host, edits, parts);
   if (!sorted.ok) return sorted;
   for (const [{ file }, own] of sorted.value) {
-    const edit = EDITORS[file.dialect];
-    const saved = watchSavedFiles(overlayTree(tree, texts), file.dialect).tree;
-    const result = edit({ ...saved, host: file.host }, file.path, own);
-    if (!result.ok) {
-      const { message, hint, source } = result.error;
-      return err({ message, hint, source: source ?? { file: file.path, line: 1, column: 1 } });
-    }
+    const result = editFile(overlayTree(tree, texts), file, own);
+    if (!result.ok) return result;
     for (const { path, text } of result.value) {
       if (isFromUtf16(tree.read(path))) return err(refusal.utf16(path));
       const lines = text.split("\n");
@@ -104,6 +101,21 @@ function editHost(
     }
   }
   return ok(texts);
+}
+
+/** An editor writes working files, so it gets the real text. A refusal may quote that, and is taken from the masked one. */
+function editFile(
+  tree: ConfigurationTree,
+  { dialect, path, host }: ConfigurationFile,
+  edits: readonly ConfigurationEdit[],
+): Result<readonly TextFile[], Told> {
+  const edit = (given: ConfigurationTree): ReturnType<ConfigurationEditor> =>
+    EDITORS[dialect]({ ...watchSavedFiles(given, dialect).tree, host }, path, edits);
+  const real = edit(tree);
+  if (real.ok) return real;
+  const masked = edit(maskTree(tree));
+  const { message, hint, source } = masked.ok ? refusal.besideSecret(path) : masked.error;
+  return err({ message, hint, source: source ?? { file: path, line: 1, column: 1 } });
 }
 
 /** Stands for each byte that is no UTF-8: such a text cannot be written back as it was, and its digest is not that of the file. */

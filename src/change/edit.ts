@@ -8,6 +8,7 @@ import {
   type PlaceSource,
   recordingTree,
   wholeNetwork,
+  withOriginalColumns,
 } from "#derive/index.js";
 import type { Change } from "#formats/change/index.js";
 import {
@@ -30,7 +31,7 @@ import { proveEdits } from "./prove-edits.js";
 import { stateRouters } from "./state-routers.js";
 import { withVips } from "./virtual-address.js";
 
-/** One file before and after. */
+/** One file before and after, with its secrets: it has to be a working file. */
 export interface FileEdit {
   /** From the root of the configuration tree. */
   readonly path: string;
@@ -90,7 +91,7 @@ export function editFleet(opened: Opened): Result<EditResult, Failure> {
   ]);
   const target = {
     ...whole.value.after,
-    placeOf: placesOfEdited(before.placeOf, texts),
+    placeOf: withOriginalColumns(overlayTree(tree, texts), placesOfEdited(opened.placeOf, texts)),
     ...(first.files.texts.size > 0 ? { rulesFirst: first.files.configurations } : {}),
   };
   return ok({
@@ -157,7 +158,7 @@ function editTree({ change, loaded, tree, live, read, placeOf }: Opened): Result
     files: filesOf(tree, edited.texts),
     refusals: edited.refusals.map((each) => ({
       ...each,
-      source: each.source === null ? null : placeOf(each.source),
+      source: each.source === null ? null : before.value.placeOf(each.source),
     })),
     notes: [...granted.notes, ...devices.notes, ...noteExports(start.value, after.value.network, wanted)],
     tree: after.value.opened,

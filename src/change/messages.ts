@@ -241,6 +241,11 @@ export const refusal = {
     hint: "Convert the file with `iconv -f latin1 -t utf8`, on the host too, then ask again.",
     source,
   }),
+  besideSecret: (path: string): Told => ({
+    message: `Cannot edit \`${path}\`: a masked value is in the way.`,
+    hint: "Edit the file yourself, and plan with `--to`.",
+    source: { file: path, line: 1, column: 1 },
+  }),
   utf16: (path: string): Told => ({
     message: `Expected UTF-8 in \`${path}\`, found UTF-16, which is read but not edited.`,
     hint: "Convert the file with `iconv -f UTF-16 -t UTF-8`, on the host too, then ask again.",

@@ -1,3 +1,4 @@
+import { maskState } from "#formats/secrets/index.js";
 import type { HostId, Segment } from "#model/index.js";
 import {
   askHost,
@@ -79,7 +80,7 @@ async function collectHost(sessionOf: SessionOf, host: HostId): Promise<Collecte
   const question = { script: COLLECT_SCRIPT, words: [], timeoutMs: HOST_MS, openingMs: OPENING_MS };
   const answer = await askHost(sessionOf, host, question);
   if (!answer.ok) return notReached(host, answer.error);
-  const parsed = parseHost(answer.value.stdout);
+  const parsed = parseHost(maskState(answer.value.stdout));
   if (!parsed.isWhole) return notReached(host, say.notWhole);
   const lacks = NEEDED.filter((names) => !names.some((name) => parsed.files.has(name)));
   const outcome = lacks.length === 0 ? "whole" : "partly";

@@ -21,6 +21,7 @@ export {
   nodeAddressOf,
   type PlaceSource,
   wholeNetwork,
+  withOriginalColumns,
 } from "./network.js";
 export { noteMoves } from "./note-moves.js";
 export { isHardware, operationsToReach } from "./operations-to-reach.js";

@@ -9,6 +9,12 @@ import {
 
 /** What is wrong with the configuration files that a fleet names. */
 export const say = {
+  /** An error of a reader without its message, which may quote the secret. */
+  inSecret: (issue: Issue): Issue => ({
+    ...issue,
+    message: "A secret on this line is not valid. It is not shown.",
+    hint: "Check its length, and put it in quotes if it has special characters.",
+  }),
   missingConfiguration: (host: string, file: ConfigurationFile): Failure =>
     failure(
       "usage",

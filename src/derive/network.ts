@@ -1,6 +1,9 @@
+import { type MaskedTree, maskTree, originalColumn, SECRET_MARK } from "#formats/secrets/index.js";
 import type { IPv4 } from "#ip/index.js";
 import {
+  attempt,
   type ConfigurationTree,
+  cached,
   err,
   type Failure,
   type Fleet,
@@ -42,8 +45,8 @@ export interface Network {
   readonly configurations: ReadonlyMap<HostId, HostConfiguration>;
   /** Of edited files: those of before with the edits of rules that can be in force before the change; missing where there are none. */
   readonly rulesFirst?: ReadonlyMap<HostId, HostConfiguration>;
-  /** The files that it was read from; null for a snapshot directory. */
-  readonly tree: ConfigurationTree | null;
+  /** The files that it was read from, without their secrets; null for a snapshot directory. */
+  readonly tree: MaskedTree | null;
   readonly issues: readonly Issue[];
   /** Of the issues those that say that a configuration file is damaged: what it would say is missing. */
   readonly damage: readonly Issue[];
@@ -66,11 +69,26 @@ export function networkOf(
   return ok({
     ...derived,
     fleet,
-    tree,
+    tree: maskTree(tree),
     issues: [...issues, ...derived.issues],
     damage: ofFiles.filter((issue) => issue.severity === "error"),
-    placeOf,
+    placeOf: withOriginalColumns(tree, placeOf),
   });
+}
+
+/** Readers count columns in the masked text, where a mark is longer or shorter than its secret. */
+export function withOriginalColumns(tree: ConfigurationTree, placeOf: PlaceSource): PlaceSource {
+  const known = new Map<string, ReturnType<typeof originalColumn>>();
+  return (source) => {
+    const { file, line, column } = source;
+    const place = placeOf(source);
+    if (column <= SECRET_MARK.length) return place;
+    const text = (): string => {
+      const read = attempt(() => ok(tree.read(file)));
+      return (read.ok ? read.value : null) ?? "";
+    };
+    return { ...place, column: cached(known, file, () => originalColumn(file, text()))(line, column) };
+  };
 }
 
 /** A network without damage, or the damage as a failure. */

@@ -1,7 +1,5 @@
 import { deviceConfiguration } from "#formats/fleet/index.js";
-import { DIALECTS } from "#formats/index.js";
 import { sayOfRules } from "#formats/netfilter/index.js";
-import { watchSavedFiles } from "#formats/reading/index.js";
 import {
   attempt,
   type ConfigurationFile,
@@ -19,6 +17,7 @@ import {
   type Result,
 } from "#model/index.js";
 import { say } from "./messages.js";
+import { readMasked } from "./read-masked.js";
 import { rememberReads } from "./remembered-reads.js";
 
 /**
@@ -93,9 +92,4 @@ function isMissing(tree: ConfigurationTree, { path }: ConfigurationFile): boolea
 }
 
 /** Reads a file of any dialect from its text alone. */
-export const readDialect: FileReader = rememberReads((tree, { dialect, path }) => {
-  const watched = watchSavedFiles(tree, dialect);
-  const configuration = DIALECTS[dialect](watched.tree, path);
-  const issues = [...watched.errors.values()];
-  return issues.length === 0 ? configuration : { ...emptyConfiguration(), issues };
-});
+export const readDialect: FileReader = rememberReads(readMasked);

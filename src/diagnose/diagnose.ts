@@ -1,4 +1,4 @@
-import { maskSecrets, SECRET_MARK } from "#discover/index.js";
+import { maskOutput } from "#formats/secrets/index.js";
 import { parseIPv4 } from "#ip/index.js";
 import { grouped } from "#model/index.js";
 import { type Cause, type Diagnosis, type Quote, SURE } from "./diagnosis.js";
@@ -17,7 +17,9 @@ const MAX_QUOTES = 8;
 
 /** The causes that the rules find in a paste, the likeliest first; where they find none that is likely, also what it reads like. */
 export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
-  const evidence = buildEvidence(texts.flatMap(parsePieces));
+  const evidence = buildEvidence(
+    texts.flatMap((each) => parsePieces({ ...each, text: maskOutput(each.text) })),
+  );
   const causes = RULES.flatMap((rule) =>
     distinct(inOrder(rule.find(evidence).map((each) => weigh(rule, each))), ({ hosts }) =>
       hosts.toSorted().join(),
@@ -68,15 +70,6 @@ function chooseLines(lines: readonly Line[]): readonly Line[] {
   return all.filter((line) => chosen.some((each) => each.line === line));
 }
 
-/** Secrets of command lines and captures that no word calls one: k3s's `-t`, curl's `-u`, HTTP, and VRRP's password in `tcpdump -v`. */
-const UNNAMED_SECRETS =
-  /(\b(?:k3s|rke2) .*? -t |\s-u (?=\S+:)|\b(?:Bearer|Basic) |\bauth (?=")|\bsshpass -p ?|\bmysql .*?-p)\S+/g;
-
 function quote({ file, number, text, piece }: Line): Quote {
-  return {
-    file,
-    line: number,
-    host: piece.host,
-    text: maskSecrets("", text.replace(UNNAMED_SECRETS, `$1${SECRET_MARK}`)),
-  };
+  return { file, line: number, host: piece.host, text };
 }

@@ -4,7 +4,7 @@
  * For: `init`; the text of its survey, which files configure a host, who hears whom, clusters, devices of a person, and `pointsman.yaml` with
  * what a person wrote in it.
  * Not for: reaching hosts or writing files (`app` and `cli`), or reading a dialect (`formats`).
- * Law: no secret leaves `maskSecrets`; what was guessed has a comment; what a person wrote stays.
+ * Law: files are masked as they are read; what was guessed has a comment; what a person wrote stays.
  */
 export { realMacs, withPorts } from "./cables.js";
 export { chooseNames } from "./choose-name.js";
@@ -22,9 +22,6 @@ export type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
 export { parsePins } from "./pins/parse-pins.js";
 export { CLUSTER_PINS_SCRIPT, HOST_PINS_SCRIPT } from "./pins/script.js";
 export { renderSummary } from "./render-summary.js";
-export { maskSecrets } from "./secrets/mask-secrets.js";
-export { SECRET_MARK } from "./secrets/names.js";
-export { placeSecrets } from "./secrets/place-secrets.js";
 export { stoppedUnitOf } from "./stopped-nodes.js";
 export { ASK_KUBECTL } from "./survey/ask-kubectl.js";
 export type { HostSurvey } from "./survey/host-survey.js";

@@ -1,5 +1,6 @@
 import type { Network } from "#derive/index.js";
 import { type Look, PIN_KINDS } from "#formats/pins/index.js";
+import { originalTree } from "#formats/secrets/index.js";
 import { type HostId, hasNoLogin } from "#model/index.js";
 import type { Caveat, ChangedFile, Pin } from "#plan-file/index.js";
 import type { PlanOutcome } from "#planning/index.js";
@@ -39,7 +40,7 @@ export function findPinCaveats(
     ...(looks.tree === null ? [] : [{ host: null, ...looks.tree }]),
   ];
   const named = [...searched, { host: null, found: findNameServers(after) }];
-  const pins = findPins(named, { losses, files, tree: after.tree });
+  const pins = findPins(named, { losses, files, tree: after.tree && originalTree(after.tree) });
   const placed = (pin: Pin): Pin =>
     pin.hosts.length === 0 && pin.line !== undefined
       ? { ...pin, place: before.placeOf({ file: pin.place, line: pin.line, column: 1 }).file }

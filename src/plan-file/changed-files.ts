@@ -1,13 +1,16 @@
 import { createHash } from "node:crypto";
 import { type Network, readDialect, recordingTree } from "#derive/index.js";
+import { originalTree } from "#formats/secrets/index.js";
 import { type ConfigurationTree, type Dialect, type FleetHost, placeOnHost } from "#model/index.js";
 import type { ChangedFile } from "./schema.js";
 
-/** A changed file of a plan with its texts as a checkout has them: empty where there is no file, null where no text has the digest. */
+/** A changed file of a plan with its masked texts from a checkout: empty where there is no file, null where no text has the digest. */
 export interface PlannedText {
   readonly file: ChangedFile;
   readonly before: string | null;
   readonly after: string | null;
+  /** The new text has a secret that is not in the old one, so its marks do not say what to write. */
+  readonly hasNewSecret?: boolean;
   /** The checkout has another text than the plan was made from, or leads to another one. */
   readonly isStale: boolean;
 }
@@ -23,8 +26,9 @@ export function sha256Of(text: string): string {
  */
 export function findChangedFiles(before: Network, after: Network): readonly ChangedFile[] {
   if (before.tree === null || after.tree === null) return [];
-  const old = listFiles(before, before.tree);
-  const young = listFiles(after, after.tree);
+  const trees = [originalTree(before.tree), originalTree(after.tree)] as const;
+  const old = listFiles(before, trees[0]);
+  const young = listFiles(after, trees[1]);
   const names = [...new Set([...old.keys(), ...young.keys()])].sort();
   const read = names.flatMap((name) => {
     const [was, is] = [old.get(name), young.get(name)];
@@ -33,7 +37,6 @@ export function findChangedFiles(before: Network, after: Network): readonly Chan
     const { host, dialect, path, at } = file;
     return [{ host, dialect, path, at, before: was?.digest ?? null, after: is?.digest ?? null }];
   });
-  const trees = [before.tree, after.tree] as const;
   const ofNix = (after.fleet?.hosts ?? [])
     .filter(({ configuration }) => configuration.some(({ dialect }) => dialect === "nixos"))
     .filter(

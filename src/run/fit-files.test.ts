@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { maskSecrets } from "#discover/index.js";
+import { maskSecrets } from "#formats/secrets/index.js";
 import { err, hostId, ok } from "#model/index.js";
 import { sha256Of } from "#plan-file/index.js";
 import type { SessionOf } from "#probe/index.js";

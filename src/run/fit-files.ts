@@ -1,4 +1,10 @@
-import { maskSecrets, placeSecrets, SECRET_MARK } from "#discover/index.js";
+import {
+  type MatchedCopy,
+  maskSecrets,
+  matchCopy,
+  placeSecrets,
+  SECRET_MARK,
+} from "#formats/secrets/index.js";
 import { err, type Failure, type HostId, ok, type Result } from "#model/index.js";
 import { sha256Of } from "#plan-file/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#probe/index.js";
@@ -26,17 +32,20 @@ elif [ -x "$folder/" ]; then echo 'sum -'; fi`;
 /**
  * Holds every file that a run writes against its host, before anything changes. A file that differs from its copy only by its secrets gets its
  * own digest, and each mark of the new text says which bytes of it the host is to put there: no secret is kept here or sent back.
+ *
+ * @param copies the old texts of the plan, by their digests, as far as the checkout still has them.
  */
 export async function fitFiles(
   program: RunProgram,
   sessionOf: SessionOf,
+  copies: ReadonlyMap<string, string> = new Map(),
 ): Promise<Result<FittedFiles, Failure>> {
   const files = program.phases.flatMap(({ steps }) =>
     steps.flatMap(({ host, persist }) => persist.flatMap((item) => ("path" in item ? [{ host, item }] : []))),
   );
   const found = await inParallel(files, 8, async ({ host, item }) => {
     const own = await readOwn(sessionOf, host, item);
-    return { host, item, isRead: own !== null, fitted: fitFile(item, own) };
+    return { host, item, isRead: own !== null, fitted: fitFile(item, own, copies.get(item.before ?? "")) };
   });
   const misfits = found.flatMap(({ host, item, fitted }) =>
     fitted.ok ? [] : [{ host, path: item.path, why: fitted.error }],
@@ -70,24 +79,33 @@ async function readOwn(sessionOf: SessionOf, host: HostId, item: FileItem): Prom
   return digest === undefined ? null : { digest: digest === "-" ? null : digest, text };
 }
 
-function fitFile(item: FileItem, own: OwnFile | null): Result<FileItem, FileMisfit> {
+function fitFile(
+  item: FileItem,
+  own: OwnFile | null,
+  known: string | undefined,
+): Result<FileItem, FileMisfit> {
   const isMarked = item.kind === "file" && item.text.includes(SECRET_MARK);
   if (own === null) return isMarked ? err("unread") : ok(item);
   if (own.digest === null && item.before !== null) return err("missing");
   // A host that was booted from the copies, as in a rehearsal, has the marks itself.
   if (own.digest === item.before) return isMarked && own.digest === null ? err("unplaced") : ok(item);
+  return fitCopy(item, own, known ?? maskSecrets(item.path, own.text));
+}
+
+function fitCopy(item: FileItem, own: OwnFile, copy: string): Result<FileItem, FileMisfit> {
   const before = sha256Of(own.text);
-  if (before !== own.digest || sha256Of(maskSecrets(item.path, own.text)) !== item.before)
-    return err("changed");
+  const isWhole = before === own.digest && sha256Of(copy) === item.before;
+  const matched = isWhole ? matchCopy(item.path, own.text, copy) : null;
+  if (matched === null) return err("changed");
   if (item.kind === "file-delete") return ok({ ...item, before });
-  const text = pointAtSecrets(item, own.text);
+  const text = pointAtSecrets(matched, item.text, own.text);
   return text === null ? err("unplaced") : ok({ ...item, before, text });
 }
 
 /** `MARK:OFFSET:LENGTH:` in bytes, as `with_secrets` of host/6-files.sh reads it. */
-function pointAtSecrets({ path, text }: Extract<FileItem, { kind: "file" }>, own: string): string | null {
+function pointAtSecrets(copy: MatchedCopy, text: string, own: string): string | null {
   const bytes = (start: number, end: number): number => Buffer.byteLength(own.slice(start, end));
-  const parts = placeSecrets(path, own, text)?.map((part) =>
+  const parts = placeSecrets(copy, text)?.map((part) =>
     typeof part === "string" ? part : `${SECRET_MARK}:${bytes(0, part[0])}:${bytes(...part)}:`,
   );
   return parts?.join("") ?? null;

@@ -17,6 +17,7 @@ import { HostClient, type HostProgram, type HostStatus, STATE_FOLDER } from "#ro
 import { openSshReach, type Reach } from "#transport/index.js";
 import { readHostProgram } from "./host-program.js";
 import { COMING_AND_GOING } from "./live-fit.js";
+import { maskAnswers } from "./mask-answers.js";
 import type { OpenedHosts } from "./opened-hosts.js";
 import type { NamedReach, RunReach } from "./request.js";
 import type { PipeTo } from "./systems/copy-system.js";
@@ -40,7 +41,7 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
   if (request.reach.kind === "open") return ok({ ...request.reach.hosts, close: async () => undefined });
   const opened = openReach(request, request.reach);
   if (!opened.ok) return opened;
-  const { reach } = opened.value;
+  const reach = maskAnswers(opened.value.reach);
   const silent = new Map<HostId, string>();
   const sessionOf: SessionOf = async (host) => {
     const session = await reach.open(host, "probe");
@@ -67,7 +68,7 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
     },
     collect: (hosts, segments) => collectSnapshot({ sessionOf, hosts, segments }),
     pipeTo: opened.value.pipeTo,
-    close: reach.close,
+    close: opened.value.reach.close,
   });
 }
 

@@ -18,6 +18,7 @@ import {
   openPlannedTree,
   type PlannedTree,
   placeOfTree,
+  readMarkedCopies,
 } from "#workspace/index.js";
 import { checkWindow } from "./check-window.js";
 import { say } from "./messages.js";
@@ -39,6 +40,8 @@ export interface PreparedRun {
   readonly clusters: readonly Cluster[];
   readonly program: RunProgram;
   readonly hosts: HostsRequest;
+  /** The old texts of the plan that have marks in the place of secrets, by their digests. */
+  readonly markedCopies: ReadonlyMap<string, string>;
   /** A folder of this machine with the files that will be written; null: none will, or they come from git. */
   readonly configurationFolder: string | null;
 }
@@ -78,6 +81,7 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
     clusters: fleet.value?.clusters ?? clustersOf(plan),
     program: program.value,
     hosts: hostsRequest(request, ready.value, { fleet: fleet.value, program: program.value }),
+    markedCopies: writes ? readMarkedCopies(plan, planned) : new Map(),
     configurationFolder:
       writes && !to.startsWith("git:") && !isChangeFile(planned)
         ? resolve(placeOfTree(located.fleetFile, to))

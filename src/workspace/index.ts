@@ -27,7 +27,7 @@ export {
   openNetwork,
   openWholeNetwork,
 } from "./open-network.js";
-export { readPlannedTexts } from "./planned-texts.js";
+export { readMarkedCopies, readPlannedTexts } from "./planned-texts.js";
 export { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
 export { ARP_FILE, readArpAnswers } from "./read-arp-answers.js";
 export { MEASURED_FILE } from "./read-measured.js";

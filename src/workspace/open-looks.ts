@@ -20,8 +20,9 @@ export function openLooks({ directory, snapshot, tree, fleet }: Network): Looks 
   const hosts = directory === undefined ? new Map() : readLooks(directory, [...snapshot.hosts.keys()]);
   if (hosts.size > 0 || tree === null) return { hosts, tree: null };
   const unread: UnreadPlace[] = [];
+  // The search keeps addresses and known keys alone, and an address may stand beside a secret.
   const found = lookInTree(fleet, listFiles(tree, unread), (path) => {
-    const text = attempt(() => ok(tree.read(path)));
+    const text = attempt(() => ok(tree.readOriginal(path)));
     if (!text.ok) unread.push({ place: path, why: "failed" });
     return text.ok ? text.value : null;
   });

@@ -1,3 +1,4 @@
+import { maskSecrets, matchCopy, placeSecrets, SECRET_MARK } from "#formats/secrets/index.js";
 import {
   attempt,
   type ConfigurationTree,
@@ -8,7 +9,7 @@ import {
 } from "#model/index.js";
 import { type ChangedFile, type PlanFile, type PlannedText, sha256Of } from "#plan-file/index.js";
 import { locateEnds } from "./locate-ends.js";
-import { isChangeFile, openPlannedTree } from "./planned-tree.js";
+import { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
 import { openTree } from "./tree-reference.js";
 
 /** Looks in the checkout of a fleet file for the texts that a plan knows by their digests. `start`: the hosts as the plan has them at first. */
@@ -19,28 +20,54 @@ export function readPlannedTexts(
 ): Result<readonly PlannedText[], Failure> {
   if (plan.files.length === 0) return ok([]);
   const planned = { ...locateEnds(plan, fleet), start };
-  const { fleetFile } = planned;
   const target = openPlannedTree(planned);
   if (!target.ok) return target;
-  const open = (reference: string | null): readonly ConfigurationTree[] => {
-    const tree = openTree(fleetFile, reference);
-    return tree.ok ? [tree.value] : [];
-  };
-  const atCommit = plan.commits?.from === undefined ? [] : open(`git:${plan.commits.from}`);
-  const starts = atCommit.length > 0 ? atCommit : open(planned.from);
-  // The working tree plays no part in a target that is a revision, or the edits of one: what was edited there would be overwritten.
-  const isApart = plan.to.startsWith("git:") || isChangeFile(planned);
-  const working = plan.from.startsWith("git:") && isApart ? open(null) : [];
+  const starts = openStarts(plan, planned);
   return attempt(() =>
     ok(
       plan.files.map((file) => {
         const after = findText([target.value], file, "after");
-        const isEdited = [...starts, ...working].some((tree) => isNeitherEnd(tree, file));
-        const before = findText([...starts, ...working], file, "before");
-        return { file, before, after, isStale: after === null || isEdited };
+        const isEdited = starts.some((tree) => isNeitherEnd(tree, file));
+        const before = findText(starts, file, "before");
+        return maskTexts({ file, before, after, isStale: after === null || isEdited });
       }),
     ),
   );
+}
+
+/** The old texts of a plan that are copies with marks, by their digests: `apply` matches them with the files of the hosts. */
+export function readMarkedCopies(plan: PlanFile, planned: PlannedTree): ReadonlyMap<string, string> {
+  const starts = openStarts(plan, planned);
+  const copies = plan.files.flatMap((file) => {
+    const text = attempt(() => ok(findText(starts, file, "before")));
+    return text.ok && text.value?.includes(SECRET_MARK) ? [[file.before ?? "", text.value] as const] : [];
+  });
+  return new Map(copies);
+}
+
+/** The trees that may have the old texts. */
+function openStarts(plan: PlanFile, planned: PlannedTree): readonly ConfigurationTree[] {
+  const open = (reference: string | null): readonly ConfigurationTree[] => {
+    const tree = openTree(planned.fleetFile, reference);
+    return tree.ok ? [tree.value] : [];
+  };
+  const atCommit = plan.commits?.from === undefined ? [] : open(`git:${plan.commits.from}`);
+  // The working tree plays no part in a target that is a revision, or the edits of one: what was edited there would be overwritten.
+  const isApart = plan.to.startsWith("git:") || isChangeFile(planned);
+  const working = plan.from.startsWith("git:") && isApart ? open(null) : [];
+  return [...(atCommit.length > 0 ? atCommit : open(planned.from)), ...working];
+}
+
+function maskTexts(texts: PlannedText): PlannedText {
+  const { path } = texts.file;
+  const mask = (text: string | null): string | null => (text === null ? null : maskSecrets(path, text));
+  const [before, after] = [mask(texts.before), mask(texts.after)];
+  if (after === null || after === texts.after) return { ...texts, before };
+  const own = texts.before ?? "";
+  const copy = matchCopy(path, own, before ?? "");
+  const parts = copy === null ? null : placeSecrets(copy, after);
+  const kept = parts?.map((part) => (typeof part === "string" ? part : own.slice(...part))).join("");
+  return { ...texts, before, after, hasNewSecret: kept !== texts.after };
 }
 
 function findText(

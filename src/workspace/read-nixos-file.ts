@@ -1,5 +1,6 @@
 import { type FileReader, readDialect, readHosts } from "#derive/index.js";
 import { findSystem, readNixos, readNixosEvaluated, systemFailedIssue } from "#formats/nixos/index.js";
+import { maskOptions, maskOutput, maskTree } from "#formats/secrets/index.js";
 import type { ConfigurationTree, Fleet, HostConfiguration } from "#model/index.js";
 import { evaluateNix, MAX_NIX_BYTES } from "./evaluate-nix.js";
 import { say } from "./messages.js";
@@ -20,7 +21,7 @@ export type NixosReader = (
  */
 export function buildNixosReader(use: NixUse): NixosReader {
   let isInstalled = use === "auto";
-  return (tree, path, read = readNixos(tree, path)) => {
+  return (tree, path, read = readNixos(maskTree(tree), path)) => {
     if (!isInstalled) return read;
     const system = findSystem(tree, path);
     if (system === null && read.issues.every((issue) => issue.severity !== "unmodelled")) return read;
@@ -28,12 +29,10 @@ export function buildNixosReader(use: NixUse): NixosReader {
     const file = system?.file ?? path;
     switch (answer.kind) {
       case "evaluated":
-        return readNixosEvaluated(answer.json, tree, path);
+        return readNixosEvaluated(maskOptions(answer.json), maskTree(tree), path);
       case "failed": {
-        const issue =
-          system === null
-            ? say.nixFailed(path, answer.complaint)
-            : systemFailedIssue(system, answer.complaint);
+        const complaint = maskOutput(answer.complaint);
+        const issue = system === null ? say.nixFailed(path, complaint) : systemFailedIssue(system, complaint);
         return { ...read, issues: [...read.issues, issue] };
       }
       case "out-of-memory":

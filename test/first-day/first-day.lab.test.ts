@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Run } from "../cli/command-line.js";
 import { buildPointsman } from "../repository/built.js";
 import { HomeLab } from "./home-lab.js";
 import { LEASED } from "./lease.js";
 import { liveRules } from "./live-rules.js";
-import { NODES } from "./nodes.js";
+import { HOOK, NODES } from "./nodes.js";
 
 const lab = new HomeLab();
 const STATIC = Object.keys(NODES).filter((name) => name !== LEASED.name);
@@ -60,7 +60,6 @@ describe("the first day with a network that nobody made for Pointsman", () => {
     );
     expect(summary).toMatch(/^gateway +device: 10\.7\.0\.1 /m);
     expect(summary).toMatch(/^device-10-7-0-50 +device: 10\.7\.0\.50 /m);
-    expect(readFileSync(join(lab.desk, "pointsman.yaml"), "utf8")).not.toContain("S3cr3t");
   });
 
   it("finds one server that all others join by: `check`, and all as expected: `verify`", async () => {
@@ -117,5 +116,25 @@ describe("the first day with a network that nobody made for Pointsman", () => {
   it("ends with a network that is as the hosts say: `init`, `verify`", async () => {
     printed(await lab.run("init"));
     expect(printed(await lab.run("verify"))).toMatch(/^As expected: /);
+  });
+
+  it("has left the secrets on their hosts, and has printed and stored none", async () => {
+    await lab.on("node-1", "ip link set eth0 alias password=S3cr3t");
+    printed(await lab.run("collect", "--out", "last"));
+    printed(await lab.run("status"));
+    printed(await lab.runToFirstLine("watch", "--no-listen", "--json"));
+    expect(await lab.on("node-1", "cat /etc/network/interfaces")).toContain(HOOK);
+    const holding = (text: string): readonly string[] =>
+      [...lab.traces].flatMap(([name, trace]) => (trace.includes(text) ? [basename(name)] : []));
+    expect(holding("secret-not-copied")).toEqual(
+      expect.arrayContaining(["output", "interfaces", "addr.json"]),
+    );
+    expect(holding("S3cr3t")).toEqual([]);
+    // A record needs the text that it writes, and nothing else of it.
+    const records = await lab.on(
+      "node-1",
+      "grep -rl S3cr3t /var/lib/pointsman | xargs -r grep -L '^iface eth0'",
+    );
+    expect(records).toBe("");
   });
 });

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { defaultPlaces, labWords } from "#lab/index.js";
@@ -23,6 +23,7 @@ export class HomeLab {
   /** What tells verbs on labs which are meant: those of this test alone. */
   readonly #labs = { POINTSMAN_LAB_LABEL: "fday", POINTSMAN_LAB_FOLDER: join(this.#folder, "labs") };
   readonly #places = defaultPlaces(this.#labs);
+  readonly #printed: string[] = [];
 
   constructor() {
     this.desk = join(this.#folder, "desk");
@@ -68,7 +69,29 @@ timeout 300 systemctl start ${unit} || {
 
   /** Runs Pointsman in that person's folder, on a machine that stands in the network. */
   run(...args: readonly string[]): Promise<Run> {
-    return this.#start(labWords("h", "operator", [process.execPath, PROGRAM, ...args], this.#places));
+    return this.#runAtDesk([process.execPath, PROGRAM, ...args]);
+  }
+
+  /** The same for a command that runs until it is stopped: here by SIGTERM, once it has printed a line. */
+  runToFirstLine(...args: readonly string[]): Promise<Run> {
+    return this.#runAtDesk(["sh", "-c", TO_FIRST_LINE, "sh", process.execPath, PROGRAM, ...args]);
+  }
+
+  async #runAtDesk(words: Words): Promise<Run> {
+    const run = await this.#start(labWords("h", "operator", words, this.#places));
+    this.#printed.push(run.stdout, run.stderr);
+    return run;
+  }
+
+  /** All that Pointsman has printed so far, and the texts of the files that it has stored on that person's machine. */
+  get traces(): ReadonlyMap<string, string> {
+    const files = [this.desk, join(this.#folder, ".local/state")]
+      .flatMap((folder) => readdirSync(folder, { recursive: true, withFileTypes: true }))
+      .flatMap((entry) => (entry.isFile() ? [join(entry.parentPath, entry.name)] : []));
+    return new Map([
+      ["output", this.#printed.join("")],
+      ...files.map((file) => [file, readFileSync(file, "utf8")] as const),
+    ]);
   }
 
   /** The options by which verbs reach hosts of this lab. */
@@ -99,6 +122,12 @@ timeout 300 systemctl start ${unit} || {
 }
 
 const PROGRAM = join(ROOT, "bin/pointsman");
+
+const TO_FIRST_LINE = `
+"$@" >first.log & pid=$!
+timeout 120 sh -c 'until [ -s first.log ]; do sleep 0.1; done'
+kill $pid; wait $pid; code=$?
+cat first.log; exit $code`;
 
 const TAKE_LEASE = `
 cat > ${LEASED.file} && networkctl reload &&

@@ -10,13 +10,16 @@ export interface Node {
   readonly rules: "k3s" | "nixos";
 }
 
+/** A line with secrets, next to those that change. */
+export const HOOK = "post-up true -t S3cr3t -u me:S3cr3t S3cr3t";
+
 /** What gives a host its network, in three dialects. */
 export const FILES = {
   ifupdown: {
     os: "debian",
     file: "interfaces",
     textOf: (address: string) =>
-      `auto lo\niface lo inet loopback\n\nauto eth0\niface eth0 inet static\n  address ${address}/24\n  gateway 10.7.0.1\n`,
+      `auto lo\niface lo inet loopback\n\nauto eth0\niface eth0 inet static\n  address ${address}/24\n  gateway 10.7.0.1\n  ${HOOK}\n`,
   },
   netplan: {
     os: "ubuntu",

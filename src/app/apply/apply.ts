@@ -149,7 +149,7 @@ async function look(
   if (!fits.ok) return fits;
   const judged = judgeLiveFilters(given, fits.value);
   if (!judged.ok) return judged;
-  const files = await fitFiles(judged.value.program, hosts.sessionOf);
+  const files = await fitFiles(judged.value.program, hosts.sessionOf, given.markedCopies);
   if (!files.ok) return files;
   const prepared = { ...given, ...judged.value, program: files.value.program };
   request.tell?.(say.looksBefore());

@@ -10,7 +10,7 @@ import {
   writeOutputTree,
 } from "#terminal/index.js";
 import { edit, loadSnapshot } from "#workspace/index.js";
-import { editView, maskView } from "./edit-view.js";
+import { editView, patchView } from "./edit-view.js";
 
 interface EditOptions {
   readonly fleet?: string;
@@ -63,9 +63,9 @@ async function runEdit(options: EditOptions, context: CommandContext): Promise<v
   );
   const isRefused = result.refusals.length > 0;
   if (output !== undefined && !isRefused) await writeOutputTree(output, result.tree);
-  const view = editView(result, { from: from ?? file, change });
   const isPatch = options.diff === true || options.json === true;
-  await printEdits(isPatch ? view : maskView(view, result), options, context);
+  const view = (isPatch ? patchView : editView)(result, { from: from ?? file, change });
+  await printEdits(view, options, context);
   if (!isRefused) return;
   if (output !== undefined) context.note(`Nothing was written to \`${output}\`: an edit is refused.\n`);
   seeEntries(["an-edit-is-refused"], options, context);

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { maskSecrets } from "#discover/index.js";
+import { maskSecrets } from "#formats/secrets/index.js";
 
 /** The copy of one configuration file, relative to the working folder. */
 export interface CopiedFile {

@@ -10,7 +10,6 @@ import {
   describeState,
   type FleetChange,
   keepAbsent,
-  maskSecrets,
   type OpenFleetFile,
   openFleetFile,
   parseDestination,
@@ -185,6 +184,6 @@ function nameOf(folder: string): string {
 
 function copyFiles({ fleet }: SearchResult): readonly CopiedFile[] {
   return fleet.hosts.flatMap(({ id, survey }) =>
-    [...survey.files].map(([path, text]) => ({ path: copyOf(id, path), text: maskSecrets(path, text) })),
+    [...survey.files].map(([path, text]) => ({ path: copyOf(id, path), text })),
   );
 }

@@ -1,4 +1,5 @@
 import type { Network } from "#derive/index.js";
+import { originalTree } from "#formats/secrets/index.js";
 import type { PlatformHost } from "#lab/index.js";
 import {
   type ConfigurationTree,
@@ -23,7 +24,7 @@ export function openFleetNetwork(source: FleetSource): Result<FleetNetwork, Fail
   if (!network.ok) return network;
   const { fleet, tree } = network.value;
   if (fleet === null || tree === null) throw new RangeError("a fleet source gives a fleet and its tree");
-  return ok({ network: network.value, fleet, tree });
+  return ok({ network: network.value, fleet, tree: originalTree(tree) });
 }
 
 /** One host of it, with all that its files follow from. */

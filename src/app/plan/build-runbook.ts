@@ -1,4 +1,4 @@
-import { maskSecrets, placeSecrets, SECRET_MARK } from "#discover/index.js";
+import { SECRET_MARK } from "#formats/secrets/index.js";
 import { isFromUtf16 } from "#model/index.js";
 import {
   type PlanFile,
@@ -9,7 +9,6 @@ import {
 } from "#plan-file/index.js";
 import { describeStaleFiles, type NewText, renderRunbook } from "#report/index.js";
 import { readPlannedTexts } from "#workspace/index.js";
-import { nameToMask } from "../edit/edit-view.js";
 
 /** A runbook, and what it warns of at its top. */
 export interface Runbook {
@@ -36,23 +35,19 @@ export function buildWarnedRunbook(plan: PlanFile, fleetFile: string): Runbook {
     before,
     after,
     ...(warning === null ? {} : { warning }),
-    textOf: ({ host, path }) => hideSecrets(texts.get(`${host} ${path}`)),
+    textOf: ({ host, path }) => newTextOf(texts.get(`${host} ${path}`)),
   });
   return { text, warning };
 }
 
-/** A runbook is sent around, so it has no secret: of a file with one it has the lines to edit, where those say all. */
-function hideSecrets(found: PlannedText | undefined): NewText {
+/** Of a file with a secret, a runbook has the lines to edit, where those say all. */
+function newTextOf(found: PlannedText | undefined): NewText {
   if (found === undefined || found.after === null || isFromUtf16(found.after)) return { kind: "missing" };
-  const { file, before, after } = found;
-  const name = nameToMask(file.dialect, file.at ?? file.path);
-  const text = maskSecrets(name, after);
-  if (!text.includes(SECRET_MARK)) return { kind: "whole", text: after };
-  const old = before ?? "";
-  const parts = placeSecrets(name, old, text);
-  const edited = parts?.map((part) => (typeof part === "string" ? part : old.slice(...part))).join("");
-  if (edited !== after && !after.includes(SECRET_MARK)) return { kind: "secret" };
-  return { kind: "marked", mark: SECRET_MARK, before: maskSecrets(name, old), text };
+  const { before, after: text, hasNewSecret } = found;
+  if (!text.includes(SECRET_MARK)) return { kind: "whole", text };
+  return hasNewSecret === true
+    ? { kind: "secret" }
+    : { kind: "marked", mark: SECRET_MARK, before: before ?? "", text };
 }
 
 const NO_TEXTS =

@@ -2,7 +2,7 @@ import type { EditResult } from "#change/index.js";
 import { type EditView, renderEditJson, renderEditText } from "#report/index.js";
 import { type CommandContext, EXIT, orFail, seeEntries, usageFailure } from "#terminal/index.js";
 import { edit, loadSnapshot } from "#workspace/index.js";
-import { editView, maskView } from "../edit/edit-view.js";
+import { editView } from "../edit/edit-view.js";
 import type { GivenInputs } from "./name-inputs.js";
 import type { PlanRequest } from "./plan-request.js";
 
@@ -44,7 +44,7 @@ export function readChange(options: ChangeOptions): EditedChange | null {
   const live = snapshot === undefined ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot };
   const result = orFail(edit({ from: { kind: "fleet", file: fleet, tree: from ?? null }, change, ...live }));
   const inputs = { kind: "files", fleet, from: from ?? null, to: change } as const;
-  return { result, view: maskView(editView(result, { from: from ?? ".", change }), result), inputs };
+  return { result, view: editView(result, { from: from ?? ".", change }), inputs };
 }
 
 /** Shows the edits before their plan; gives false where one is refused, so that there is nothing to plan. JSON is left to the plan. */

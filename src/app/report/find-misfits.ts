@@ -1,4 +1,5 @@
-import { attempt, type ConfigurationTree, ok } from "#model/index.js";
+import type { MaskedTree } from "#formats/secrets/index.js";
+import { attempt, ok } from "#model/index.js";
 import type { Subjects } from "#page/index.js";
 import { type ChangedFile, sha256Of } from "#plan-file/index.js";
 import { describeStaleFiles } from "#report/index.js";
@@ -25,8 +26,8 @@ function pathsOf(files: readonly ChangedFile[]): readonly string[] {
 }
 
 /** A plan has no digest of a file at an end at which no host reads it, so any text may fit that end. */
-function hasOtherText(tree: ConfigurationTree, { path, before, after }: ChangedFile): boolean {
+function hasOtherText(tree: MaskedTree, { path, before, after }: ChangedFile): boolean {
   if (before === null || after === null) return false;
-  const text = attempt(() => ok(tree.read(path)));
+  const text = attempt(() => ok(tree.readOriginal(path)));
   return !text.ok || text.value === null || ![before, after].includes(sha256Of(text.value));
 }

@@ -1,12 +1,11 @@
-import { maskSecrets } from "#discover/index.js";
 import type { Host, HostId, Source } from "#model/index.js";
 
 /** What a command shows on a host. */
 export type Fact = readonly [host: HostId, command: string, text: string];
 
-/** The line of a firewall's rule, without secrets; `words` stand for it where there is none, as in the JSON of `nft`. */
+/** The line of a firewall's rule; `words` stand for it where there is none, as in the JSON of `nft`. */
 export function quoteRule({ id, firewall }: Host, { file, line }: Source, words: string): Fact {
   const name = file.slice(file.lastIndexOf("/") + 1);
-  if (name.endsWith(".json")) return [id, name, maskSecrets("", words)];
-  return [id, `${name}:${line}`, maskSecrets("", firewall?.files.get(name)?.split("\n")[line - 1] ?? words)];
+  if (name.endsWith(".json")) return [id, name, words];
+  return [id, `${name}:${line}`, firewall?.files.get(name)?.split("\n")[line - 1] ?? words];
 }

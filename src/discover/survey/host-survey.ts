@@ -25,7 +25,7 @@ export interface HostSurvey {
   /** Links that ifupdown has brought up. */
   readonly ifupdown: readonly string[];
   readonly hasIfupdown2: boolean;
-  /** By absolute path, with their secrets. */
+  /** By absolute path, without their secrets. */
   readonly files: ReadonlyMap<string, string>;
   /** Files that are there and could not be copied. */
   readonly unread: readonly string[];

@@ -1,3 +1,4 @@
+import { maskSecrets } from "#formats/secrets/index.js";
 import { type Prefix, parseIPv4, parseMac, parsePrefix } from "#ip/index.js";
 import { PROGRAMS } from "#model/index.js";
 import type { HostSurvey, KubernetesNode, KubernetesSurvey, Lease } from "./host-survey.js";
@@ -18,7 +19,9 @@ export function parseSurvey(stdout: string): HostSurvey | null {
   const [id = "", osVersion = ""] = (all("os")[0] ?? "").split(" ");
   const files = new Map(
     parts.flatMap((part) =>
-      part.key === "file" && isPlainPath(part.rest) ? [[part.rest, textOf(part)] as const] : [],
+      part.key === "file" && isPlainPath(part.rest)
+        ? [[part.rest, maskSecrets(part.rest, textOf(part))] as const]
+        : [],
     ),
   );
   return {

@@ -105,10 +105,7 @@ export function inheritsIssue(name: Word, other: string): Issue {
 }
 
 export function commandIssue(option: InterfaceOption, why: string): Issue {
-  const text = clip(option.value.text, 300).replace(
-    /\b((?:pass(?:word|phrase)?|psk|key|secret|token)[ =]).*/i,
-    "$1...",
-  );
+  const text = clip(option.value.text, 300);
   const found = issue("unmodelled", "command", option.value.source, [
     `Expected a command that is modelled, found \`${shorten(text)}\`: ${why}.`,
     "What it does to the network is not known; check it by hand.",

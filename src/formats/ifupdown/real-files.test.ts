@@ -331,14 +331,6 @@ describe("messages", () => {
       "Expected a keyword, found `iface<no-break space U+00A0>e0`: the tools take that character for a letter.",
     );
   });
-
-  it("hold no key", () => {
-    const said = messages(
-      "iface w inet dhcp\nwpa-psk hunter2\nauto e\niface e inet manual\nup join --password hunter2",
-    );
-    expect(said).toHaveLength(2);
-    expect(said.join()).not.toContain("hunter2");
-  });
 });
 
 it.each([

@@ -1,6 +1,7 @@
 import type { z } from "zod";
 import { newRuleCache, type RuleCache } from "#formats/netfilter/index.js";
 import { startOf } from "#formats/reading/index.js";
+import { maskState } from "#formats/secrets/index.js";
 import type { ConfigurationTree, HostLimits, Issue, Segment, Source } from "#model/index.js";
 import { asPrinted } from "./as-printed.js";
 import { jsonBatches } from "./json-batches.js";
@@ -45,7 +46,7 @@ export function readText(
 ): string | "missing" | null {
   const saved = reading.tree.read(path);
   if (saved === null) return "missing";
-  const text = asPrinted(saved);
+  const text = maskState(asPrinted(saved));
   if (!isInBatches && text.length > MAX_CHARACTERS) {
     reading.errors.push(say.tooLong(path, text.length, MAX_CHARACTERS));
     return null;

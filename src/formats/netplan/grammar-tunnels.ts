@@ -1,3 +1,4 @@
+import { SECRET_MARK } from "#formats/secrets/index.js";
 import { parseNumber } from "./fields.js";
 import { addressWithLength } from "./grammar-addressing.js";
 import {
@@ -43,7 +44,10 @@ const PEER = mapOf({
   keys: secret(
     mapOf({
       public: scalar("a key of WireGuard", isWireguardKey),
-      shared: scalar("a key of WireGuard or a path", (text) => isWireguardKey(text) || text.startsWith("/")),
+      shared: scalar(
+        "a key of WireGuard or a path",
+        (text) => isWireguardKey(text) || text.startsWith("/") || text === SECRET_MARK,
+      ),
     }),
   ),
   keepalive: upTo(65535),

@@ -1,4 +1,3 @@
-import { maskSecrets } from "#discover/index.js";
 import type { PlanFile, PlannedText } from "#plan-file/index.js";
 import { describeStaleFiles, renderDiff } from "#report/index.js";
 import type { Block } from "../document/page.js";
@@ -37,11 +36,10 @@ export function warnOfCheckout({ checkout, hidesTexts = false }: Checkout): read
   return [hidesTexts ? "The checkout does not fit the plan." : warning];
 }
 
-function showDiff({ file: { path, at }, before, after }: PlannedText): readonly Block[] {
+function showDiff({ file: { path }, before, after }: PlannedText): readonly Block[] {
   if (before === null || after === null)
     return [paragraph(`No diff of ${value(path)}: the checkout does not have both texts of the plan.`)];
-  const masked = { path, before: maskSecrets(at ?? path, before), after: maskSecrets(at ?? path, after) };
-  if (masked.before === masked.after) return [paragraph(`${value(path)} changes only in secrets.`)];
-  const lines = renderDiff([masked]).trimEnd().split("\n");
+  if (before === after) return [paragraph(`${value(path)} changes only in secrets.`)];
+  const lines = renderDiff([{ path, before, after }]).trimEnd().split("\n");
   return [{ kind: "code", lines: lines.slice(0, MAX_LINES) }, ...leftOut(lines.length - MAX_LINES, "line")];
 }

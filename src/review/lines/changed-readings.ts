@@ -2,6 +2,7 @@ import { type Network, overlayTree, readDialect, recordingTree } from "#derive/i
 import { DIALECTS, STATEMENT_PARSERS } from "#formats/index.js";
 import { listNixosStatements } from "#formats/nixos/index.js";
 import { parseLineStatements, type Statement } from "#formats/reading/index.js";
+import { originalTree } from "#formats/secrets/index.js";
 import {
   addTo,
   type ConfigurationFile,
@@ -69,12 +70,16 @@ const NOTHING: Reading = {
   loaded: new Set(),
 };
 
+/** With their secrets: two lines may differ in what is masked. Only the keys of statements are printed. */
 function openReadings({ fleet, tree }: Network): ReadonlyMap<HostId, ReadonlyMap<Dialect, Reading>> {
   if (fleet === null || tree === null) return new Map();
   return new Map(
     fleet.hosts.map(({ id, configuration }) => {
       const groups = [...groupBy(configuration, ({ dialect }) => dialect)];
-      return [id, new Map(groups.map(([dialect, entries]) => [dialect, openReading(tree, entries)]))];
+      return [
+        id,
+        new Map(groups.map(([dialect, entries]) => [dialect, openReading(originalTree(tree), entries)])),
+      ];
     }),
   );
 }

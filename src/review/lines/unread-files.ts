@@ -1,4 +1,5 @@
 import type { Network } from "#derive/index.js";
+import { originalTree } from "#formats/secrets/index.js";
 import { attempt, type ConfigurationTree, ok } from "#model/index.js";
 import type { PlanFile } from "#plan-file/index.js";
 import { listOpenedFiles } from "./changed-readings.js";
@@ -59,6 +60,6 @@ function listFiles(tree: ConfigurationTree): ReadonlySet<string> {
 
 /** A file that is too large or cannot be opened stops no plan that does not need it. */
 function textOf(tree: ConfigurationTree, path: string): string | null {
-  const text = attempt(() => ok(tree.read(path)));
+  const text = attempt(() => ok(originalTree(tree).read(path)));
   return text.ok ? text.value : null;
 }

@@ -1,15 +1,15 @@
 import type { HookCommand } from "./command-words.js";
 import type { ProgramEnd } from "./run-program-of-operator.js";
 
-/** What became of a hook, with the end of what it said; for the journal. */
+/** What became of a hook, with the end of what it said; for the journal. Its arguments may be secrets. */
 export function hookEnded(command: HookCommand, phase: number, end: ProgramEnd): string {
   const said = "output" in end ? end.output.trim() : "";
-  return `phase ${phase}: \`${command.join(" ")}\` ${describeEnd(end)}${said === "" ? "" : `; it said: ${said}`}`;
+  return `phase ${phase}: \`${command[0]}\` ${describeEnd(end)}${said === "" ? "" : `; it said: ${said}`}`;
 }
 
 /** Why a phase does not begin. */
 export function hookRefused(command: HookCommand, phase: number, end: ProgramEnd): string {
-  return `Expected the program \`${command.join(" ")}\` before phase ${phase} to end with 0, and it ${describeEnd(end)}`;
+  return `Expected the program \`${command[0]}\` before phase ${phase} to end with 0, and it ${describeEnd(end)}`;
 }
 
 export function webhookFailed(host: string, event: string, why: string): string {

@@ -1,7 +1,8 @@
+import { maskOutput } from "#formats/secrets/index.js";
 import { startProcess } from "#process/index.js";
 import type { HookCommand } from "./command-words.js";
 
-/** What became of a program; `output` is the end of both its streams, as they came. */
+/** What became of a program; `output` is the end of both its streams, masked. */
 export type ProgramEnd =
   | { readonly kind: "ended"; readonly code: number; readonly output: string }
   | { readonly kind: "killed"; readonly signal: string; readonly output: string }
@@ -27,12 +28,14 @@ const GRACE_MS = 500;
  */
 export async function runProgramOfOperator({ command, ...options }: ProgramOfOperator): Promise<ProgramEnd> {
   const { child, ended } = startProcess(command, { ...options, isDetached: true, drainMs: GRACE_MS });
-  let output = "";
+  let said = "";
   const gather = (piece: string): void => {
-    output = `${output}${piece}`.slice(-KEPT);
+    // More than is kept, so that no secret is cut off from its name.
+    said = `${said}${piece}`.slice(-10 * KEPT);
   };
   for (const pipe of [child.stdout, child.stderr]) pipe?.setEncoding("utf8").on("data", gather);
   const { code, signal, error, isLate } = await ended;
+  const output = maskOutput(said).slice(-KEPT);
   if (error !== null) return { kind: "not-started", why: error.message };
   if (isLate) return { kind: "timed-out", afterMs: options.timeoutMs, output };
   return code === null

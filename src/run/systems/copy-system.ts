@@ -1,3 +1,4 @@
+import { maskOutput } from "#formats/secrets/index.js";
 import { type CommandWords, err, type Failure, type HostId, ok, type Result } from "#model/index.js";
 import { askHost, type SessionOf } from "#probe/index.js";
 import { collectText, shellCodeOf, startProcess } from "#process/index.js";
@@ -68,7 +69,9 @@ async function pipe(from: CommandWords, to: CommandWords): Promise<string | null
   const complaints = [sink, source].map(({ child }) => collectText(child.stderr));
   const [sent, taken] = (await Promise.all([source.ended, sink.ended])).map(shellCodeOf);
   if (sent === 0 && taken === 0) return null;
-  return lastLines(complaints.map((read) => read()).join("\n")) || `exit codes ${sent} and ${taken}`;
+  return (
+    lastLines(complaints.map((read) => maskOutput(read())).join("\n")) || `exit codes ${sent} and ${taken}`
+  );
 }
 
 function linesOf(output: string): readonly string[] {

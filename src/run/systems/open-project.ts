@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { SECRET_MARK } from "#discover/index.js";
+import { SECRET_MARK } from "#formats/secrets/index.js";
 import {
   attempt,
   type ConfigurationTree,
@@ -23,7 +23,7 @@ import {
 import { findProject } from "./find-builder.js";
 import { say } from "./messages.js";
 
-const MARK_IN_CODE = new RegExp(`(?<!# |/\\* )${SECRET_MARK}`);
+const MASKED_COMMENT = new RegExp(`#[#;]*[ \\t]*${SECRET_MARK}|/\\*(?:\\s|${SECRET_MARK})*\\*/`, "g");
 
 /** The new configuration as a folder that can be built. */
 export interface OpenedProject {
@@ -72,7 +72,10 @@ export function openProject(
 function findMarked(tree: ConfigurationTree, files: readonly ChangedFile[]): string | undefined {
   return files
     .flatMap(({ path }) => tree.list(dirname(path)))
-    .find((path) => path.endsWith(".nix") && MARK_IN_CODE.test(tree.read(path) ?? ""));
+    .find(
+      (path) =>
+        path.endsWith(".nix") && tree.read(path)?.replaceAll(MASKED_COMMENT, "").includes(SECRET_MARK),
+    );
 }
 
 function digestOf(tree: ConfigurationTree, path: string): string | null {

@@ -1,3 +1,4 @@
+import { maskOutput } from "#formats/secrets/index.js";
 import type { CommandWords } from "#model/index.js";
 import { type ProcessOptions, runProcess } from "#process/index.js";
 
@@ -19,7 +20,7 @@ export async function runTool(words: CommandWords, place: ProcessOptions): Promi
   if (code === 0) return { kind: "done", output: stdout };
   if (error?.code === "ENOENT") return { kind: "not-installed" };
   const how = error?.code ?? (code === null ? `ended by ${signal}` : `exit code ${code}`);
-  return { kind: "failed", complaint: lastLines(stderr) || how };
+  return { kind: "failed", complaint: lastLines(maskOutput(stderr)) || how };
 }
 
 /** The end of what a program said, without colours and empty lines. */

@@ -1,0 +1,61 @@
+import { findByName } from "./by-name.js";
+import { isPlain } from "./names.js";
+import type { Span } from "./spans.js";
+
+/** Secrets that need no name. Each is the first group of its pattern, and each pattern starts once in a word. */
+const FORMS = [
+  /(-----BEGIN (?![A-Z ]{0,20}(?:CERTIFICATE|PUBLIC))[^-\n]{1,60}-----[\w\s+/=\\:,-]*?(?:-----END [^-\n]{1,60}-----|(?![\w\s+/=\\:,-])))/dg,
+  // k3s, kubeadm, crypt(5), JSON web tokens, and the tokens of well-known services.
+  /(?<![\w-])(K10[\da-f]{16}[\w:.+/=-]*|[a-z\d]{6}\.(?=[a-z]{0,15}\d)[a-z\d]{16}(?![\w.-])|eyJ[\w-]{8,}\.[\w.-]+)/dg,
+  /(\$(?:1|2[aby]?|[567]|g?y)\$[./\w$=,]{8,})/dg,
+  /(?<![\w-])((?:(?:tskey|glpat|gh[opsu]|github_pat|xox[abp])[-_]|AKIA)[\w-]{12,}|sk[-_][\w-]{20,})/dg,
+  // HTTP, `curl -u`, `sshpass -p`, `mysql -p`, and the password of VRRP in `tcpdump -v`.
+  /\b(?:Bearer|Basic|Authorization: \w{1,20}) (?![a-z]{1,20}\b[ ,.])([^\s"'\\]+)/dg,
+  /(?<![\w-])(?:-[a-zA-Z]{0,5}[uU] ?|--(?:proxy-)?user[ =])["']?[\w.@-]{0,99}:([^\s"'\\]+)/dg,
+  /\b(?:sshpass -p ?|(?:mysql|mariadb)\w{0,9} (?:[^\n]{0,200}? )?-p)["']?([^\s"'\\]+)/dg,
+  /\bauth "([^"\n]+)"/dg,
+];
+
+/** Keys of WireGuard, and long hexadecimal ones. */
+const RANDOM = /(?<![\w+/-])(?:[A-Za-z\d+/]{43}=(?![\w+/=])|(?:0x)?[\da-fA-F]{32,}(?![\w-]))/g;
+/** Public keys, digests and identifiers have the same forms. */
+const OPEN_NAME = /(?:pub[\w-]{0,10}|public key|peer|sha\d{1,3}|hash|rev|id|identifier)\W{0,20}$/i;
+
+const URL = /:\/\/[^\s"'`\\]+/g;
+
+/** Finds the secrets that have a telling name or a known form. This is all that can be found in text of unknown syntax. */
+export function findKnown(text: string): readonly Span[] {
+  return [...findByName(text), ...findByForm(text)];
+}
+
+/** Finds the secrets that have a known form. */
+export function findByForm(text: string): readonly Span[] {
+  const formed = FORMS.flatMap((form) =>
+    [...text.matchAll(form)].flatMap(({ 1: value = "", indices }) => {
+      const span = indices?.[1];
+      return span === undefined || isPlain(value) ? [] : [span];
+    }),
+  );
+  const hasMachineIds = /machine.?id/i.test(text);
+  const random = [...text.matchAll(RANDOM)].flatMap(({ 0: value, index }): readonly Span[] => {
+    const isNamed = OPEN_NAME.test(text.slice(Math.max(0, index - 40), index));
+    return isNamed || (hasMachineIds && value.length === 32) ? [] : [[index, index + value.length]];
+  });
+  const inUrls = [...text.matchAll(URL)].flatMap(({ 0: url, index }) =>
+    findInUrl(url).map(([start, end]): Span => [index + start, index + end]),
+  );
+  return [...formed, ...random, ...inUrls];
+}
+
+/** The password or the token before `@`, and parts of the path or query that are as random as those of a webhook. */
+function findInUrl(url: string): readonly Span[] {
+  const at = url.lastIndexOf("@");
+  const [, user = "", sign] = /^:\/\/([^:/@]*)([:@](?!\d{1,5}\/))?/.exec(url) ?? [];
+  const start = sign === ":" ? user.length + 4 : 3;
+  const login: readonly Span[] =
+    at > start && sign !== undefined && !isPlain(url.slice(start, at)) ? [[start, at]] : [];
+  const path = url.indexOf("/", login.length > 0 ? at : 3);
+  const parts = path === -1 ? [] : [...url.slice(path).matchAll(/[\w:+%-]{16,}/g)];
+  const random = parts.filter(({ 0: part }) => /[A-Z]|^[\da-f-]{36}$/.test(part) && /\d/.test(part));
+  return [...login, ...random.map(({ 0: part, index }): Span => [path + index, path + index + part.length])];
+}

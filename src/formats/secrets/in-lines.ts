@@ -1,0 +1,120 @@
+import { findByForm } from "./by-form.js";
+import { findByName, findInSetting } from "./by-name.js";
+import { findInCommands, findInExec } from "./in-commands.js";
+import { findInComment } from "./in-comments.js";
+import { holdsSecrets } from "./names.js";
+import { findWithin, matchAt, type Span } from "./spans.js";
+
+const COMMENT = /^[^\S\r\n]*[#;][^\r\n]*/gm;
+/** Where lines need no `=`: before any section, and in those of Proxmox VE's firewall. */
+const FREE_GROUP = /^(?:$|options|rules|aliases|ipset|group)/i;
+/** A line with those that a backslash joins to it. */
+const LINE = /[^\n]*(?:(?<=\\[ \t]{0,9}\r?)\n[^\n]*){0,9999}/y;
+/** Options that take a command: of ifupdown, of a unit, of wg-quick(8). */
+const COMMAND =
+  /^\s*(?:(?:(?:pre|post)[-_])?(?:up|down)[ \t]+|(?:Exec[A-Z]\w*|(?:Pre|Post)(?:Up|Down))[ \t]*=)/;
+/** In environment files and in UCI, a quoted value may go on in the next lines. */
+const OPEN_QUOTE = /^\s*(?:(?:export )?[A-Z_\d]+=|(?:option|list)[ \t]+\S+[ \t]+)(?:(')[^']*|(")[^"]*)$/;
+
+/** Finds the secrets of a file with one setting on each line: ifupdown, UCI, systemd, NetworkManager, dnsmasq, RouterOS, firewall rules. */
+export function findInLines(text: string): readonly Span[] {
+  let group = "";
+  const comments = [...text.matchAll(COMMENT)].flatMap(({ 0: comment, index }) =>
+    findWithin(text, [index + comment.search(/\S/), index + comment.length], findInComment),
+  );
+  const code = withoutComments(text);
+  const found = splitLines(code).flatMap((span) =>
+    findWithin(code, span, (line) => {
+      group = /^\s*\[([^\]]*)\]\s*$/.exec(line)?.[1] ?? group;
+      if (!FREE_GROUP.test(group) && /^\s*[^\s[][^=]*$/.test(line)) return findInStrayLine(line);
+      return holdsSecrets(group) ? findInSecretGroup(line) : findInLine(line);
+    }),
+  );
+  return [...comments, ...found, ...findByForm(code)];
+}
+
+/** Blanks stand in their place. In a unit, a continued line goes on behind comments; systemd.syntax(7). */
+function withoutComments(text: string): string {
+  const isUnit = /^\[Service\]/m.test(text);
+  let continuedAt = -1;
+  return text.replaceAll(COMMENT, (comment: string, start: number) => {
+    const goesOn =
+      isUnit && (start <= continuedAt || /\\\r?\n$/.test(text.slice(Math.max(0, start - 3), start)));
+    continuedAt = goesOn ? start + comment.length + "\r\n".length : -1;
+    return (goesOn ? "\\" : "").padStart(comment.length);
+  });
+}
+
+/** Finds the secrets of output, logs and pastes. These may quote lines of files, but `#` is a prompt there. */
+export function findInOutput(text: string): readonly Span[] {
+  const lines = [...text.matchAll(/[^\r\n]+/g)].map(
+    ({ 0: line, index }): Span => [index, index + line.length],
+  );
+  const settings = lines.flatMap((span) =>
+    findWithin(text, span, (line) => (isSentence(line) ? [] : findInStatement(line))),
+  );
+  return [...settings, ...findByName(text), ...findByForm(text), ...findQuotedCommands(text)];
+}
+
+function isSentence(line: string): boolean {
+  return (
+    /^\s*(?:up|down|[A-Za-z]+:?(?: [a-z]+,?){3})\s/.test(line) && !/^\s*(?:up|down) .*(?:\/|\s-)/.test(line)
+  );
+}
+
+/** ifupdown2 quotes commands within a line: `post-up cmd 'X' failed`, `post-up X [fail]`. */
+const QUOTED_COMMAND =
+  /\bcmd '([^\n]{1,500}?)' failed|\b(?:pre|post)-(?:up|down) (?!cmd )([^\n]{1,500}?) \[(?:fail|pass)\]/dg;
+
+function findQuotedCommands(text: string): readonly Span[] {
+  return [...text.matchAll(QUOTED_COMMAND)].flatMap(({ indices }) =>
+    findWithin(text, indices?.[1] ?? indices?.[2] ?? [0, 0], findInCommands),
+  );
+}
+
+function splitLines(text: string): readonly Span[] {
+  const lines: Span[] = [];
+  for (let at = 0; at < text.length; ) {
+    const line = matchAt(LINE, text, at);
+    const [, single, double] = OPEN_QUOTE.exec(line) ?? [];
+    const quote = single ?? double;
+    const closing = quote === undefined ? -1 : text.indexOf(quote, at + line.length);
+    const end = closing === -1 ? at + line.length : closing + matchAt(/[^\n]*/y, text, closing).length;
+    lines.push([at, end]);
+    at = end + 1;
+  }
+  return lines;
+}
+
+function findInLine(line: string): readonly Span[] {
+  return [
+    ...findInStatement(line),
+    ...(COMMAND.test(line) ? [] : [...findByName(line), ...findInRemark(line)]),
+  ];
+}
+
+function findInStatement(line: string): readonly Span[] {
+  const option = COMMAND.exec(line)?.[0];
+  if (option === undefined) return findInSetting(line);
+  return findWithin(
+    line,
+    [option.length, line.length],
+    option.includes("Exec") ? findInExec : findInCommands,
+  );
+}
+
+/** A comment behind a setting. One with a quote or a backslash in it may be a part of a value, and is searched as such. */
+function findInRemark(line: string): readonly Span[] {
+  const at = line.search(/(?<=\S[ \t]{1,200})#/);
+  return at === -1 || /["'\\]/.test(line.slice(at)) ? [] : findWithin(line, [at, line.length], findInComment);
+}
+
+/** A line of a section that is no setting may be the rest of a command or of a key. It keeps what an unknown command would. */
+function findInStrayLine(line: string): readonly Span[] {
+  return /^\s*[A-Za-z]+\d\S*\s*$/.test(line) ? [[0, line.length]] : findInExec(line);
+}
+
+/** `[vpn-secrets]` of NetworkManager; nm-settings-keyfile(5). */
+function findInSecretGroup(line: string): readonly Span[] {
+  return /^\s*\[/.test(line) ? [] : [[/^(?:[^=]*=)?/.exec(line)?.[0].length ?? 0, line.length]];
+}

@@ -1,0 +1,159 @@
+import { findKnown } from "./by-form.js";
+import { findInComment } from "./in-comments.js";
+import { holdsSecrets, isSecretSetting, judgeName, type NameJudgement } from "./names.js";
+import { findWithin, matchAt, type Span } from "./spans.js";
+
+/** A comment, a quoted scalar with the colon of a key, a sign of the flow style, or a word. */
+const TOKEN =
+  /(?<!\S)#[^\r\n]*|(?:"[^"\\]*(?:\\[\s\S][^"\\]*){0,9999}"|'[^']*(?:''[^']*){0,9999}')(?:[ \t]{0,40}:)?|[[\]{},]|[^\s[\]{},]+(?:[ \t]{1,40}:(?!\S))?/g;
+const ALIAS = /(?<![\w-])([\w-]+)["']?:[ \t]+\*([^\s,\]}]+)/g;
+/** Netplan's keys of WireGuard, and the short name of the token of k3s. */
+const SECRET_KEY = /^(?:private|shared|t)$/;
+
+/** A key whose values are secrets. */
+interface Scope {
+  readonly name: string;
+  readonly judgement: NameJudgement;
+  readonly column: number;
+  readonly depth: number;
+  /** The unquoted value so far, which may be several words and lines. */
+  plain: [number, number] | null;
+}
+
+interface Scan {
+  readonly text: string;
+  readonly found: Span[];
+  /** Anchors that a secret refers to. */
+  readonly anchors: ReadonlySet<string>;
+  /** The names of all anchors. */
+  readonly defined: ReadonlySet<string>;
+  /** Of open brackets. */
+  depth: number;
+  scope: Scope | null;
+  keyColumn: number;
+}
+
+interface Token {
+  readonly text: string;
+  readonly start: number;
+  readonly column: number;
+  readonly isFirst: boolean;
+  /** Whether a scalar or a bracket can begin here. */
+  readonly beginsValue: boolean;
+}
+
+/** Finds the secrets of YAML or JSON. It goes by tokens, so a text with a syntax error is masked as well, and keeps that error. */
+export function findInYaml(text: string): readonly Span[] {
+  const aliases = [...text.matchAll(ALIAS)].filter(({ 1: key = "" }) => judgeKey(key) === "secret");
+  const anchors = new Set(aliases.map(({ 2: anchor }) => `&${anchor}`));
+  const defined = new Set(text.match(/(?<=&)[\w-]+/g));
+  const scan: Scan = { text, found: [], anchors, defined, depth: 0, scope: null, keyColumn: 0 };
+  const tokens = new RegExp(TOKEN);
+  let [end, lineStart, last] = [0, 0, ":"];
+  for (let match = tokens.exec(text); match !== null; match = tokens.exec(text)) {
+    const { 0: word, index: start } = match;
+    const lineBreak = text.slice(end, start).lastIndexOf("\n");
+    if (lineBreak !== -1) lineStart = end + lineBreak + 1;
+    const isFirst = lineBreak !== -1;
+    const beginsValue = isFirst || /:$|^-$|^[&!]/.test(last);
+    end = readToken(scan, { text: word, start, column: start - lineStart, isFirst, beginsValue });
+    [tokens.lastIndex, last] = [end, word];
+  }
+  endValue(scan);
+  return [...scan.found, ...findKnown(text)];
+}
+
+function judgeKey(key: string): NameJudgement {
+  return SECRET_KEY.test(key) ? "secret" : judgeName(key);
+}
+
+/** Gives the index behind what was read. */
+function readToken(scan: Scan, token: Token): number {
+  const { text, start } = token;
+  const end = start + text.length;
+  if (text.startsWith("#")) {
+    endValue(scan);
+    for (const span of findWithin(scan.text, [start, end], findInComment)) scan.found.push(span);
+    return end;
+  }
+  if (leavesScope(scan, token)) closeScope(scan);
+  if (/^[[\]{},]$/.test(text) && (scan.depth > 0 || token.beginsValue)) readSign(scan, text);
+  else if (text.endsWith(":") && (token.isFirst || (scan.scope?.plain ?? null) === null))
+    readKey(scan, token);
+  else if (scan.anchors.has(text)) openScope(scan, text, "secret");
+  else if (scan.scope !== null) return readSecret(scan, scan.scope, token);
+  return end;
+}
+
+/** The items of a list may stand in the column of its key. */
+function leavesScope({ scope, depth }: Scan, { text, column, isFirst }: Token): boolean {
+  if (scope === null || depth > scope.depth) return false;
+  if (depth > 0) return /^[,\]}]$/.test(text);
+  return isFirst && column + (text === "-" ? 1 : 0) <= scope.column;
+}
+
+function readSign(scan: Scan, sign: string): void {
+  endValue(scan);
+  if (sign !== ",") scan.depth = Math.max(0, scan.depth + ("[{".includes(sign) ? 1 : -1));
+}
+
+/** The keys below a key are judged by their own names: `key0` may be an interface. */
+function readKey(scan: Scan, { text, column }: Token): void {
+  endValue(scan);
+  scan.keyColumn = column;
+  if (scan.scope !== null && holdsSecrets(scan.scope.name)) return;
+  const name = text
+    .slice(0, -1)
+    .trim()
+    .replaceAll(/^["']|["']$/g, "");
+  openScope(scan, name, judgeKey(name));
+}
+
+function openScope(scan: Scan, name: string, judgement: NameJudgement): void {
+  const { keyColumn: column, depth } = scan;
+  scan.scope = judgement === "plain" ? null : { name, judgement, column, depth, plain: null };
+}
+
+function closeScope(scan: Scan): void {
+  endValue(scan);
+  scan.scope = null;
+}
+
+function readSecret(scan: Scan, scope: Scope, { text, start, isFirst }: Token): number {
+  const end = start + text.length;
+  if (isFirst && text === "-") endValue(scan);
+  else if (scope.plain !== null) scope.plain[1] = end;
+  else if (/^[|>][-+\d]{0,2}$/.test(text)) return readBlock(scan, scope, end);
+  else if (/^(["'])[\s\S]*\1$/.test(text)) addValue(scan, scope, [start + 1, end - 1]);
+  else if (!isProperty(scan, text, end)) scope.plain = [start, end];
+  return end;
+}
+
+/** A tag, an anchor or an alias. A password that begins like a tag or an anchor has nothing behind it. */
+function isProperty({ text, defined }: Scan, word: string, end: number): boolean {
+  if (word.startsWith("*")) return defined.has(word.slice(1));
+  return /^[&!]/.test(word) && matchAt(/[ \t]+[^\s#]/y, text, end) !== "";
+}
+
+function readBlock({ text, found }: Scan, { column }: Scope, header: number): number {
+  const start = header + matchAt(/[^\n]*/y, text, header).length;
+  let end = start;
+  for (let line = matchAt(/\n[^\n]*/y, text, end); line !== ""; line = matchAt(/\n[^\n]*/y, text, end)) {
+    const indent = line.search(/\S/) - 1;
+    if (indent >= 0 && indent <= column) break;
+    end += line.length;
+  }
+  found.push([start, end]);
+  return end;
+}
+
+function endValue(scan: Scan): void {
+  const { scope } = scan;
+  if (scope === null || scope.plain === null) return;
+  addValue(scan, scope, scope.plain);
+  scope.plain = null;
+}
+
+function addValue({ text, found }: Scan, { name, judgement }: Scope, span: Span): void {
+  if (isSecretSetting(name, text.slice(...span), judgement)) found.push(span);
+}

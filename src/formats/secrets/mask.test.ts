@@ -1,0 +1,163 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { runs } from "../../../test/property-runs.js";
+import { maskOutput, maskSecrets, maskState } from "./mask.js";
+import { originalColumn } from "./masked-tree.js";
+import { SECRET_MARK } from "./spans.js";
+
+/** In the texts below, what stands between `«` and `»` becomes one mark, and everything else stays. */
+function expectMasked(mask: (text: string) => string, written: string): void {
+  for (const text of [written, written.replaceAll("\n", "\r\n")]) {
+    const masked = text.replaceAll(/«[^»]*»/g, SECRET_MARK);
+    expect(mask(text.replaceAll(/[«»]/g, ""))).toBe(masked);
+    expect(mask(masked)).toBe(masked);
+  }
+}
+
+const KEY = "yAnz5TF+lXXJte14tji3zlMNq+hd2rYUIgJBgB3fBmk=";
+
+describe("In a command", () => {
+  it.each([
+    "tailscale up --authkey «hush» --auth-key=«hush» --accept-routes",
+    "agent -x «hush» -p«hush» --enroll=«hush» join «hush» '«a b»' --at 10.0.0.1 eth0 /etc/agent.conf $IFACE",
+    "curl -fsS -u «me:hush» https://ddns.example/«update?k=hush» «https://me:hush@ddns.example/»",
+    'curl -H "«Authorization: Bearer hush»" -X POST',
+    "sshpass -p «hush» «ssh» 10.0.0.9; mysql -p«hush»",
+    "echo «hush» | openconnect --passwd-on-stdin; printf '«hush»' > /run/auth",
+    "PHRASE=«hush» /usr/local/bin/unlock || true",
+    "sudo env A=«hush» timeout 5 agent «hush»",
+    "sh -c 'ip link set wan7 up; agent «hush»'",
+    'logger "«got»$(unlock «hush»)" `unlock «hush»` && ip netns exec vpn agent «hush»',
+    "wg set wg0 private-key <(echo «hush»)",
+    "agent --id \\\n    «hush» \\\n    --next # «old token hush»",
+    "ip xfrm «state» add «enc» «aes» «hush»",
+    "cat <<< «hush» | agent",
+    "k3s server -t «hush» --node-name one --vpn-auth=name=tailscale,joinKey=«hush»,controlServerURL=https://a.b",
+  ])("only what cannot be a secret is shown: %s", (command) => {
+    expectMasked((text) => maskSecrets("interfaces", text), `iface eth0 inet manual\n  post-up ${command}\n`);
+  });
+
+  it.each([
+    "ip route add 10.9.0.0/16 via 10.0.0.1 table pass",
+    "ip tunnel add gre1 mode gre remote 10.0.0.9 key 4711",
+    "ip token set ::7 dev eth0",
+    "iptables -t mangle -A pass -p tcp --dport 6443 -j ACCEPT",
+    "echo +uplink > /sys/class/net/bond0/bonding/slaves",
+    "[ -d /sys/class/net/key0 ] || /sbin/brctl addbr key0 2>&1",
+    "systemctl restart dnsmasq",
+  ])("what readers understand stays: %s", (command) => {
+    expectMasked((text) => maskSecrets("interfaces", text), `iface key0 inet manual\n  up ${command}\n`);
+  });
+});
+
+describe("In a file", () => {
+  it.each([
+    [
+      "interfaces",
+      "auto wlan0\n#«post-up agent hush»\n# up ip -4 route flush dev eth0\niface wlan0 inet static\n  wpa-ssid home\n  wpa-psk «hush and two»\n  wireless-key «s:hush»\n  bridge-ports key0 pass1\n  bond-ad-user-port-key 7",
+    ],
+    [
+      "if-up.d/vpn",
+      "X=«hush»\nif [ $IFACE = eth0 ]; then\n  agent «hush»\nfi\nnft -f - <<EOF\nflush ruleset\nEOF\nagent «hush»\n",
+    ],
+    [
+      "netplan-without-suffix",
+      `network:\n  ethernets:\n    key0:\n      addresses: [10.0.0.2/24] # office\n      ipv6-address-token: ::2\n  wifis:\n    wl0:\n      access-points:\n        "home": { password: "«hush»", band: 5GHz }\n        far: { password: «hush», band: 5GHz }\n        x:\n          auth:\n            key-management: eap\n            password: «hush, two» # «old psk hush»\n  tunnels:\n    gre0:\n      key: 4711\n    wg0:\n      keys:\n        private: «hush»\n      peers:\n        - keys:\n            public: ${KEY}\n            shared: «hush»\n          keepalive: 25\n`,
+    ],
+    [
+      "config.yaml",
+      "x-one: &one «hush»\ntoken: *one\nt: «hush»\n# «agent-token: hush»\ntoken-file: /run/token\nsecrets-encryption: true\ndatastore-endpoint: postgres://k3s:«hu@sh»@db/k3s\nvpn-auth: name=tailscale,joinKey=«hush»\netcd-s3-secret-key: '«hu''sh»'\nkubelet-arg:\n- max-pods=200\n- some-password=«hush»\n",
+    ],
+    [
+      "blocks.yaml",
+      'token: |\n  «hush: 1»\n\n  «# hush»\nagent-token:\n  «hush»\n  «hush»\npsk: "«hush»\n  «hush»"\ntokens:\n- «hush»\n- «hush»\nsecrets: { a: «hush», b: [«hush»] }\nnode-ip: 10.0.0.2\n',
+    ],
+    ["broken.yaml", "a: [b\n\tpassword: «hush»\n]\ntoken: «*hush»\n"],
+    [
+      "home.nmconnection",
+      "[wifi-security]\nkey-mgmt=wpa-psk\npsk = «a # hush'»\n#«psk=hush»\n«hush4711»\n[ipv6]\ntoken=::7\n[macsec]\nmka-cak=«hush»\n[vpn-secrets]\nform:main=«hush»\n[pppoe]\npassword=«hush»\npassword-flags=0\n",
+    ],
+    [
+      "k3s.service",
+      "[Service]\nDescription=It's k3s\nEnvironment=\"A=1 K3S_TOKEN=«hush»\"\nExecStartPre=/bin/sh -xc '! /usr/bin/systemctl is-enabled --quiet nm-cloud-setup.service 2>/dev/null'\nExecStartPre=-/opt/enroll «hush»\nExecStart=/usr/local/bin/k3s \\\n    server \\\n\t'--token' \\\n\t'«hush»' \\\n\t'--secrets-encryption' \\\n\t'--agent-token=«hush»' \\\n\t'--node-ip=10.0.0.2' $MORE \\\n\n",
+    ],
+    [
+      "override.conf",
+      "[Service]\nExecStart=k3s server \\\n# «--disable traefik»\n; off \\\n  --datastore-endpoint=postgres://db/k3s?a=b&password=«hush»&c=d --flannel-iface uplink\nUser=root\n",
+    ],
+    [
+      "default/k3s",
+      "K3S_TOKEN='«hush»'\nK3S_URL='https://10.0.0.1:6443'\nMORE=\"-t «hush» --node-ip 10.0.0.2\"\nDB_PASSWORD='«hush»\n«hush»'\nA=1\n",
+    ],
+    [
+      "wg0.netdev",
+      `[WireGuard]\nPrivateKey=«hush=»\nPrivateKeyFile=/etc/wg.key\n[WireGuardPeer]\nPresharedKey = «hush»\nPublicKey=${KEY}\n; «PrivateKey=hush»\n«${KEY}»\n[Tunnel]\nKey=4711\nRemote 10.0.0.9\nstray «hush»\n«hush4711»\n`,
+    ],
+    [
+      "network",
+      "config interface 'token'\n\toption proto 'pppoe'\n\toption password '«hush two»'\n\toption ikey '4711'\nconfig wifi-iface\n\toption encryption 'psk2'\n\toption key \"«12345678»\" # attic\n\toption 'private_key' «hush»\n\toption psk «one» «too-many»\n\toption pin '«hu»'\\''«sh»'\n",
+    ],
+    [
+      "router.rsc",
+      '/interface pppoe-client\nadd interface=ether1 name=key1 \\\n    password=«hush» user=me\nadd password=\\\n    «hush» user=me\n/interface wireguard\nadd private-key="«hu»\\\n    «sh»" name=wg0\n/system script\nadd source="/tool fetch url=\\"https://me:«hush»@a.b/\\" password=\\"«hush»\\""\n',
+    ],
+    ["cluster.fw", "[ALIASES]\nkey-server 10.0.0.5 # vault\n[RULES]\nIN ACCEPT -p udp # «psk hush»\n"],
+    [
+      "configuration.nix",
+      `{ config, ... }: let t = "«hush»"; in {\n  # «psk = "hush";»\n  networking.interfaces.key0.ipv4.addresses = [ { address = "10.0.0.2"; prefixLength = 24; } ];\n  networking.wireless.networks."home".psk = lib.mkForce "«hu\\"sh»";\n  my.secrets = { a = { "b" = "«hush»"; }; c = [ "«hush»" ]; };\n  sops.secrets."k3s/token".owner = "root";\n  services.k3s = { token = t; tokenFile = "/run/token"; role = "server"; };\n  services.k3s.extraFlags = "--node-ip=\${ip "a"} -t «hush» --token \\"«hush»\\"";\n  more = [ "--token" "«hush»" "--node-ip" ];\n  environment.etc."wg.key".text = ''«hush»\${x}'';\n  x = ''\n    PrivateKey = «hush»\n  '';\n  networking.localCommands = ''\n    ip route add \${net} dev uplink\n    \${pkgs.curl}/bin/curl -u «me:hush» ''\${URL}\n  '';\n}\n`,
+    ],
+    [
+      "other.conf",
+      "a\n«-----BEGIN PRIVATE KEY-----»\n«hush»\n«-----END PRIVATE KEY-----»\nb «K10deadbeefdeadbeefdead::server:hush»\nurl https://hooks.example/services/«T0123456789abcdefG»\n",
+    ],
+  ])("%s, secrets are masked, and lines and all else stay", (path, text) => {
+    expectMasked((each) => maskSecrets(path, each), text);
+  });
+
+  it("a place behind a secret keeps its column", () => {
+    const text =
+      "[Service]\nExecStart=k3s server -t hush --token hush-and-much-longer-than-a-mark --node-ip 1\n";
+    const columnIn = (each: string): number => (each.split("\n")[1]?.indexOf("--node-ip") ?? 0) + 1;
+    const original = originalColumn("k3s.service", text);
+    expect(original(2, columnIn(maskSecrets("k3s.service", text)))).toBe(columnIn(text));
+    expect([original(2, 11), original(1, 40)]).toEqual([11, 40]);
+  });
+});
+
+describe("In output", () => {
+  it.each([
+    "# k3s agent -t «hush» --server https://10.0.0.1:6443",
+    "$ curl -u me:«hush» -H 'Authorization: Bearer «hush»' https://«hush»@a.b/",
+    "$ sshpass -p «hush» ssh a; mysql -u me -p«hush»",
+    'VRRPv2, Advertisement, vrid 51, authtype simple, addrs: 10.0.0.9 auth "«hush»"',
+    "    auth_pass «hush»",
+    "warning: eth0: post-up cmd 'agent «hush»' failed: returned 1",
+    'level=error msg="Node password rejected, failed to get token: connection refused" password=«hush»',
+    "# cat /etc/machine-id\n0123456789abcdef0123456789abcdef",
+  ])("secrets are masked, and sentences stay: %s", (text) => {
+    expectMasked(maskOutput, text);
+  });
+
+  it("of the state of a host only remarks are searched", () => {
+    expectMasked(
+      maskState,
+      '-A X -m comment --comment "psk=«hush»" -j ACCEPT\n-A X -m comment --comment "default/sealed-secrets:http has no endpoints"\n{"meta": {"key": "iifname"}, "comment": "token «hush1»", "ifalias":"password: «hush1»"}\n',
+    );
+  });
+});
+
+describe("Masking", () => {
+  const PATHS = ["a.yaml", "a.nix", "a.sh", "a"];
+  const PARTS = `"|'|''|\${|}|{|[|]|\\|\n|\r\n| |  |#|:|: |=|;|,|- |$(|)|\`|<<|token|--token|-t|up |sh -c |x|://|@|&|*`;
+
+  it("keeps the lines of any text", () => {
+    const text = fc.array(fc.constantFrom(...PARTS.split("|"), "|"), { maxLength: 30, size: "max" });
+    fc.assert(
+      fc.property(fc.constantFrom(...PATHS), text, (path, parts) => {
+        const ends = (each: string): string => each.replaceAll(/[^\r\n]/g, "");
+        expect(ends(maskSecrets(path, parts.join("")))).toBe(ends(parts.join("")));
+      }),
+      { numRuns: runs(1000) },
+    );
+  });
+});

@@ -1,0 +1,69 @@
+import { findKnown } from "./by-form.js";
+import { findInCommands } from "./in-commands.js";
+import { findInLines, findInOutput } from "./in-lines.js";
+import { findInNix, findInOption, nameAfter } from "./in-nix.js";
+import { findInYaml } from "./in-yaml.js";
+import { type Finder, findWithin, type Span, withMarks } from "./spans.js";
+
+/** A configuration file with `SECRET_MARK` in the place of each secret. */
+export function maskSecrets(path: string, text: string): string {
+  return withMarks(text, findSecrets(path, text));
+}
+
+/** Where the secrets of a configuration file are. */
+export function findSecrets(path: string, text: string): readonly Span[] {
+  return chooseFinder(path, text)(text);
+}
+
+const SCRIPT_PATH = /\.(?:sh|user)$|(?:^|\/)if-[a-z-]+\.d\/[^/]+$/;
+const FIRST_STATEMENT = /^[^\S\n]*([^\s#][^\n]*)/m;
+
+/** A file may have any name in a checkout, so its first statement counts too. */
+function chooseFinder(path: string, text: string): Finder {
+  if (path.endsWith(".nix")) return findInNix;
+  if (/\.(?:ya?ml|json)$/.test(path)) return findInYaml;
+  if (SCRIPT_PATH.test(path) || /^#![^\n]{0,40}sh\b/.test(text)) return findInCommands;
+  const first = FIRST_STATEMENT.exec(text)?.[1] ?? "";
+  return /^\ufffe?(?:---|\{|["']?[\w+-]+["']?:(?:\s|$))/.test(first) ? findInYaml : findInLines;
+}
+
+/** The same for the JSON of NixOS options that nix has evaluated from the files on disk. */
+export function maskOptions(json: string): string {
+  const mask = (name: string, value: unknown, before?: unknown): unknown => {
+    if (Array.isArray(value)) return value.map((item, index) => mask(name, item, value[index - 1]));
+    if (typeof value !== "string") return value;
+    return withMarks(value, findInOption([nameAfter(before, value) ?? name], value));
+  };
+  try {
+    return JSON.stringify(JSON.parse(json, (name, value) => mask(name, value)));
+  } catch {
+    return maskOutput(json);
+  }
+}
+
+/** The same for what a program has printed, or a person has pasted. */
+export function maskOutput(text: string): string {
+  return withMarks(text, findInOutput(text));
+}
+
+/** The only free text in the state of a host: comments and log prefixes of firewall rules, and aliases of interfaces. */
+const REMARK =
+  /(?:comment|alias|prefix)(?:": ?| )(?:"([^"\\\n]*(?:\\.[^"\\\n]*){0,999})"|(?<=alias )([^\n]+)|((?!-)[^\s"{]+))/dg;
+/** Rules are megabytes of the comments of Kubernetes, which have none of these. */
+const REMARK_HINT = /pass|pw|psk|secret|token|key|auth|bearer|:\/\/|K10|eyJ/i;
+
+/** The same for a file of a snapshot. */
+export function maskState(text: string): string {
+  if (!REMARK_HINT.test(text)) return text;
+  return text.replaceAll(/[^\n]+/g, (line) =>
+    REMARK_HINT.test(line) ? withMarks(line, findInRemarks(line)) : line,
+  );
+}
+
+function findInRemarks(line: string): readonly Span[] {
+  return [...line.matchAll(REMARK)].flatMap(({ 0: remark, indices }) =>
+    REMARK_HINT.test(remark)
+      ? findWithin(line, indices?.[1] ?? indices?.[2] ?? indices?.[3] ?? [0, 0], findKnown)
+      : [],
+  );
+}

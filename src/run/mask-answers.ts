@@ -1,0 +1,32 @@
+import { maskOutput } from "#formats/secrets/index.js";
+import { type HostAnswer, type HostReach, type HostSession, ok } from "#model/index.js";
+
+/** The free text of the host program's protocol, where it quotes tools and logs. */
+const FREE_TEXT = /^(why |note |record [^\n]*? note )([^\n]*)/gm;
+
+/** The same hosts, whose complaints are masked before they reach a journal or a terminal. */
+export function maskAnswers(reach: HostReach): HostReach {
+  return {
+    open: async (host, purpose, use) => {
+      const opened = await reach.open(host, purpose, use);
+      return opened.ok ? ok(maskSession(opened.value)) : opened;
+    },
+  };
+}
+
+function maskSession(session: HostSession): HostSession {
+  return {
+    host: session.host,
+    run: async (command) => maskAnswer(await session.run(command)),
+    close: () => session.close(),
+  };
+}
+
+function maskAnswer(answer: HostAnswer): HostAnswer {
+  if (answer.kind !== "ended") return answer;
+  const stdout = answer.stdout.replaceAll(
+    FREE_TEXT,
+    (_, head: string, text: string) => head + maskOutput(text),
+  );
+  return { ...answer, stdout, stderr: maskOutput(answer.stderr) };
+}
