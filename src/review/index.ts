@@ -10,6 +10,7 @@ export { type CheckedChange, checkChange } from "./advice/checked-change.js";
 export { type Freeing, findFreeingInvariants } from "./advice/free-flows.js";
 export { judgeNetwork } from "./advice/judge-network.js";
 export { findRewiredSwitch } from "./advice/open-vswitch.js";
+export { refuseOwnedRoutes } from "./advice/owned-routes.js";
 export { findLostPodNetwork, findUnmodelledBackend } from "./advice/pod-network.js";
 export { describeShrunkTunnel } from "./advice/pod-tunnel.js";
 export { withTriedAdvice } from "./advice/print-advice.js";

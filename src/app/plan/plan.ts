@@ -41,6 +41,7 @@ import {
   findUnownedHops,
   isOpen,
   judgeHosts,
+  refuseOwnedRoutes,
   refuseUnownedHops,
   stopAtLines,
   withTriedAdvice,
@@ -93,7 +94,7 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
   const measured = findMeasuredFlows(before);
   const search = (invariants?: PlanIntent["invariants"]): PlanOutcome =>
     find({ request, measured, before, after }, invariants);
-  const searched = refusal ?? refuseUnownedHops(search(), checked);
+  const searched = refusal ?? refuseOwnedRoutes(refuseUnownedHops(search(), checked), before, after);
   const ends = compareEnds(before, after, searched);
   const found = admitDifferences(searched, ends);
   const naming = namingOf(request, before);

@@ -116,11 +116,21 @@ describe("The owned part of a host", () => {
   it.each([
     ["host-gw's routes, by the pod network of the cluster", "10.42.2.0/24 via 10.0.0.2 dev e0"],
     ["routes of a routing daemon, by their protocol", "10.8.0.0/16 via 10.0.0.2 dev e0 proto bird"],
-    ["routes of a VPN, by their table", "10.8.0.0/16 via 10.0.0.2 dev e0 table 52"],
     ["the route of a lease, by its protocol", "default via 10.0.0.2 dev e0 proto dhcp"],
   ])("has %s", (_, route) => {
     const owned = ownedPart(told({ links: { e0: E0 }, routes: [route, "10.5.0.0/16 via 10.0.0.2"] }));
     expect(owned.routes).toHaveLength(1);
+  });
+
+  it("has the table of a VPN only where the VPN has a link", () => {
+    const routes = ["10.8.0.0/16 via 10.0.0.2 dev e0 table 52"];
+    const rules = [{ ...RULE, action: { kind: "lookup", table: 52, suppressPrefixLength: null } } as const];
+    const countOwned = (links: NonNullable<HostSketch["links"]>): readonly number[] => {
+      const owned = ownedPart(told({ links, routes, rules }));
+      return [owned.routes.length, owned.rules.length];
+    };
+    expect(countOwned({ e0: E0, tailscale0: {} })).toEqual([1, 1]);
+    expect(countOwned({ e0: E0 })).toEqual([0, 0]);
   });
 
   it("has an address that moves between hosts, with its local route", () => {

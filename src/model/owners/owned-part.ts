@@ -49,7 +49,7 @@ export function withoutPodNetwork(host: Host): Host {
     links: links.filter(({ name }) => !laid.has(name)),
     addresses: addresses.filter(stays),
     routes: routes.filter((route) => stays(route) && ownerOfRoute(route, host) !== "pod network"),
-    rules: rules.filter((rule) => ownerOfRule(rule) !== "pod network"),
+    rules: rules.filter((rule) => ownerOfRule(rule, host) !== "pod network"),
     neighbours: neighbours.filter(stays),
     fdb: fdb.filter(stays),
   });
@@ -84,7 +84,7 @@ function findSplit(host: Host): Split {
         ownerOfRoute(route, host) !== null ||
         (route.type === "local" && route.destination.length === 32 && moving.has(route.destination.address)),
     ),
-    rules: divide(host.rules, (rule) => ownerOfRule(rule) !== null),
+    rules: divide(host.rules, (rule) => ownerOfRule(rule, host) !== null),
     neighbours: divide(host.neighbours, ({ link }) => isOn(link)),
     fdb: divide(host.fdb, ({ link, master }) => isOn(link) || isOn(master)),
   };

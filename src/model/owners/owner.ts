@@ -48,11 +48,11 @@ const TABLES: ReadonlyMap<number, Owner> = new Map<number, Owner>([
 /** The software that keeps a route which goes over no link of its own, or null. */
 export function ownerOfRoute(
   { table, destination, protocol, gateway, type }: Route,
-  { owners }: Pick<Host, "owners">,
+  host: Pick<Host, "owners" | "links">,
 ): Owner | null {
-  const isIn = (owners?.podNetworks ?? []).some((network) => covers(network, destination));
+  const isIn = (host.owners?.podNetworks ?? []).some((network) => covers(network, destination));
   if (isIn && (gateway !== null || type !== "unicast")) return "pod network";
-  return PROTOCOLS.get(protocol) ?? TABLES.get(table) ?? null;
+  return PROTOCOLS.get(protocol) ?? ifRunning(TABLES.get(table), host);
 }
 
 /** Marks of packets: tailscaled's own, and the two of Cilium's proxy. */
@@ -63,9 +63,17 @@ const MARKS: ReadonlyMap<string, Owner> = new Map<string, Owner>([
 ]);
 
 /** The software that keeps a policy rule, by the mark that it looks for or the table that it leads to, or null. */
-export function ownerOfRule({ mark, action }: Rule): Owner | null {
+export function ownerOfRule({ mark, action }: Rule, host: Pick<Host, "links">): Owner | null {
   const marked = mark === null ? undefined : MARKS.get(`${mark.value}/${mark.mask}`);
-  return marked ?? (action.kind === "lookup" ? TABLES.get(action.table) : undefined) ?? null;
+  return ifRunning(marked ?? (action.kind === "lookup" ? TABLES.get(action.table) : undefined), host);
+}
+
+/** Anyone may use the number of a table or a mark: it is that of a VPN or of Cilium only on a host that has their link. */
+function ifRunning(owner: Owner | undefined, { links }: Pick<Host, "links">): Owner | null {
+  if (owner === undefined) return null;
+  const isOwn = (link: Link): boolean =>
+    owner === "VPN" ? ownerOfLink(link) === owner : link.name.startsWith("cilium_");
+  return links.some(isOwn) ? owner : null;
 }
 
 /** The software that moves an address from host to host, or null. */
