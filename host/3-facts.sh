@@ -20,7 +20,7 @@ with_words() { # calls $1 with the words of $line
 # What `ip` shows, as facts in words that `ip` takes. One pass over all lines: a host may have thousands of routes. Each part of the input
 # begins with a line of its name behind the character 1: first what is looked for, then what `ip` has shown. A fact is
 #   1 LINK up|down MTU MASTER MAC   2 LINK ADDRESS...   3 LINK ADDRESS that is the first of its network   4 [-6] RULE...   5 [-6] ROUTE...
-#   6 SYSCTL VALUE   7 LINK NEIGHBOUR MAC|proxy|- permanent|proxy   9 LINK ENTRY of a bridge
+#   6 SYSCTL VALUE   7 LINK NEIGHBOUR MAC|proxy|- permanent|proxy   8 LINK OPTION VALUE   9 LINK ENTRY of a bridge
 FACTS='
 function joined(line, word) { return line "\t" word }
 function plain(address) { sub(/\/(32|128)$/, "", address); return address }
@@ -151,6 +151,7 @@ view() { # [with_virtual]
     [ -z "$facts" ] || say "$facts"
     each_line "$R/forward" view_sysctl
     each_line "$R/revert" view_sysctl
+    [ ! -e "$R/options" ] || each_line "$R/options" view_option
   } | sort -u
 }
 neighbours() { case $2 in proxy) ip -4 neigh show proxy dev "$1" | grep -w proxy ;; *) ip -4 neigh show dev "$1" | grep PERMANENT ;; esac 2>/dev/null; }
@@ -166,6 +167,11 @@ asked_neighbour() { # neighbours that are to come
 has_ipv6() { [ -d "/proc/sys/net/ipv6/conf/$1" ]; }
 ipv6_settings() { # of link $1: LINK NAME VALUE
   (cd "/proc/sys/net/ipv6/conf/$1" 2>/dev/null && set +f && grep -s '' -- *) | while IFS=: read -r name value; do say "$1$TAB$name$TAB$value"; done
+}
+view_option() { # of link $1, by its word; `ip -d` prints the options of a link in the words that set them
+  ip -d -o link show dev "$1" 2>/dev/null | awk -v link="$1" -v word="$2" '
+    / stp_state [12] / && word ~ /^(forward_delay|hello_time|max_age|ageing_time)$/ { exit } # under STP they are those of the root bridge
+    { for (i = 1; i < NF; i++) if ($i == word) print "8\t" link "\t" word "\t" $(i + 1) }'
 }
 view_sysctl() {
   [ "$1" != sysctl ] || ! sysctl_path "${3%%=*}" || say "6$TAB${3%%=*}$TAB$(tr '\t' ' ' <"$path")"

@@ -90,6 +90,11 @@ network_route() { # of an IPv4 address, as iproute2 and busybox show it
 try_again() {
   cni=''
   for word; do ! is_cni "$word" || cni=1; done
+  # Facts know neither the kind of a link nor what its options need (a bond that is down or empty): these lines run in their order.
+  case $1:${2:-}:${3:-}:$cni in
+    ip:link:del:) ! within "${5:-}" "$(added_again)" || try_line "$@"; return 0 ;;
+    ip:link:set:) [ ! -e "$R/options" ] || try_line "$@"; return 0 ;;
+  esac
   case $1:${2:-}:${3:-}:$cni in service-*:*:*:* | bridge:*:*:* | ip:link:add:* | *:1) ;; *) return 0 ;; esac
   try_line "$@" && return
   case ${3:-}:$out in
@@ -98,6 +103,7 @@ try_again() {
   esac
   return 0
 }
+added_again() { sed -n "s/^ip${TAB}link${TAB}add.*${TAB}name$TAB\([^$TAB]*\).*/\1/p" "$R/revert"; }
 # Facts know neither the order of addresses nor the node: these lines run when the facts are back, and do no harm a second time.
 node_again() {
   case $1 in
@@ -120,7 +126,10 @@ add_back() {
       [ $# -gt 3 ] || return 0
       ip link set dev "$2" mtu "$4"
       ipv6_back
-      case $5 in -) ip link set dev "$2" nomaster ;; *) ip link set dev "$2" master "$5" ;; esac
+      case $5 in
+        -) ip link set dev "$2" nomaster ;;
+        *) ip link set dev "$2" master "$5" || { ip link set dev "$2" down && ip link set dev "$2" master "$5"; } ;; # a bond takes no port that is up
+      esac
       [ "$6" = - ] || ip link set dev "$2" address "$6"
       ip link set dev "$2" "$3" ;;
     2)

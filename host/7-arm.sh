@@ -16,7 +16,7 @@ checked_line() {
     bridge:fdb:?* | bridge:vlan:?* | bridge:link:?*) services=no && empty "$R/bridges" ;;
     sysctl:-w:net[./]*=*)
       services=no
-      sysctl_path "${3%%=*}" || { link=${3#net.ipv4.conf.}; [ "$link" != "$3" ] && grep -q "^ip${TAB}link${TAB}add$TAB" "$R/forward" "$R/revert"; } ||
+      sysctl_path "${3%%=*}" || { link=${3#net.ipv[46].conf.}; [ "$link" != "$3" ] && grep -q "^ip${TAB}link${TAB}add$TAB" "$R/forward" "$R/revert"; } ||
         { trouble="line $n: there is no sysctl \`${3%%=*}\`"; return 1; } ;;
     service-stop:[A-Za-z0-9]*: | service-start:[A-Za-z0-9]*:)
       case $2 in *[!A-Za-z0-9:_.@-]*) trouble="line $n: \`$2\` is no unit"; return 1 ;; esac
@@ -30,6 +30,12 @@ checked_line() {
     has_iproute2 || { trouble="line $n: the \`ip\` of busybox cannot run \`$*\`: install iproute2 (on OpenWrt: ip-full)"; return 1; } ;;
   esac
   case $1:$2:${4:-} in ip:link:dev | ip:link:link | ip:link:name | ip:link:type) ;; ip:link:?*) say "$4" >>"$R/links" ;; esac
+  case $1:$2:${3:-}:${6:-}:${8:-} in
+    ip:link:set:type:fdb_flush) ;;
+    ip:link:set:type:?* | ip:link:set:txqueuelen:* | ip:link:set:group:* | ip:link:set:alias:* | ip:link:set:promisc:* | ip:link:set:allmulticast:*)
+      has_iproute2 || { trouble="line $n: busybox's \`ip\` cannot set options of an interface: install iproute2 (\`ip-full\`)"; return 1; }
+      say "$5$TAB${8:-$6}" >>"$R/options" ;;
+  esac
   last='' has_dev='' has_via='' first=$1:$2
   shift 3
   for word; do

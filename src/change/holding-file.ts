@@ -94,6 +94,7 @@ function namesLink(operation: Operation, link: string): boolean {
     case "link-up":
     case "link-mtu":
     case "link-master":
+    case "link-set":
     case "link-mac":
       return operation.link === link;
     case "address-add":

@@ -1,6 +1,9 @@
 import { samePrefix } from "#ip/index.js";
 import {
+  attributeOf,
+  attributesWhere,
   bootHost,
+  canSet,
   emptyConfiguration,
   err,
   type Host,
@@ -9,6 +12,7 @@ import {
   ok,
   type Result,
   type Route,
+  withAttributes,
   writeOut,
 } from "#model/index.js";
 import { findDifference } from "#plan/index.js";
@@ -20,7 +24,7 @@ import { withoutUnstatedWay } from "./without-unstated-way.js";
  * @returns them in their order, or why there are none.
  */
 export function operationsToReach(told: readonly Host[]): Result<readonly Operation[], string> {
-  const history = told.map((host) => withoutOwners(withoutUnstatedWay(writeOut(host))));
+  const history = told.map((host) => withoutOwners(withoutUnstatedWay(writeOut(withPlainLinks(host)))));
   const first = history[0];
   const last = history.at(-1);
   if (first === undefined || last === undefined) return ok([]);
@@ -28,9 +32,22 @@ export function operationsToReach(told: readonly Host[]): Result<readonly Operat
   if (strange !== undefined)
     return err(`link \`${strange.name}\` of \`${last.id}\` is of a kind that no script makes`);
   const direct = difference(bareHost(last), last);
-  if (direct.ok) return ok([...direct.value, ...rememberedNeighbours(last)]);
-  const replayed = replay(history);
-  return replayed.ok ? ok([...replayed.value, ...rememberedNeighbours(last)]) : replayed;
+  const way = direct.ok ? direct : replay(history);
+  return way.ok ? ok([...way.value, ...startStp(told.at(-1) ?? last), ...rememberedNeighbours(last)]) : way;
+}
+
+const STP = "bridge.stp_state";
+
+/** Without attributes that no command sets, and without STP: that starts last, so that no port has to wait for it. */
+function withPlainLinks(host: Host): Host {
+  const isPlain = (name: string, value: string): boolean => name !== STP && canSet(name, value);
+  return { ...host, links: host.links.map((link) => withAttributes(link, attributesWhere(link, isPlain))) };
+}
+
+function startStp({ links }: Host): readonly Operation[] {
+  return links
+    .filter((link) => attributeOf(link, STP) === "1")
+    .map(({ name }) => ({ kind: "link-set", link: name, attribute: STP, value: "1" }));
 }
 
 /** In a namespace nobody keeps anything by itself: the commands have to make all of it. */

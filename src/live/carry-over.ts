@@ -10,14 +10,17 @@ import {
   type HostId,
   type Issue,
   isUnread,
+  type Neighbour,
   type Operation,
   ok,
   type Refusal,
   type Result,
   type Route,
   type Snapshot,
+  withCardsOf,
 } from "#model/index.js";
 import { findDifference } from "#plan/index.js";
+import { findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
 import { findDrift, isSameAddress, isSameRoute, isSet } from "./drift.js";
 import { followOwners } from "./follow-owners.js";
 
@@ -26,6 +29,8 @@ export interface CarriedChange {
   readonly hosts: ReadonlyMap<HostId, Host>;
   /** Hosts on which the change of their files cannot be made as they are; they stay as they were. */
   readonly conflicts: readonly Conflict[];
+  /** Hosts on which it deletes an interface that others hang on, which no file lists. */
+  readonly cutOff: readonly Conflict[];
 }
 
 /** Why a host is not what its files say just where they change. */
@@ -51,14 +56,22 @@ export function carryOver(live: Snapshot, change: FileChange): CarriedChange {
   const { before, after, describe, isOverlayLost = false } = change;
   const hosts = new Map(live.hosts);
   const conflicts: Conflict[] = [];
+  const cutOff: Conflict[] = [];
   for (const host of live.hosts.values()) {
     const [was, is] = [before.hosts.get(host.id), after.hosts.get(host.id)];
     if (was === undefined || is === undefined) continue;
-    const carried = carryHost(host, { was, is, describe, isOverlayLost });
+    const carried = carryHost(host, {
+      was: withCardsOf(was, is),
+      is: withCardsOf(is, was),
+      describe,
+      isOverlayLost,
+    });
     if (carried.ok) hosts.set(host.id, carried.value);
     else conflicts.push({ host: host.id, reasons: carried.error });
+    const reasons = findUnlisted(host, { was, is });
+    if (reasons.length > 0) cutOff.push({ host: host.id, reasons });
   }
-  return { hosts, conflicts };
+  return { hosts, conflicts, cutOff };
 }
 
 interface HostChange {
@@ -87,13 +100,13 @@ function carryHost(
   if (drift.length > 0) return err(drift);
   // What software keeps by itself, and the order of addresses that it needs for that, is another one on a live host than at a boot.
   const own = difference.operations.filter(({ kind }) => kind !== "owner-acts" && kind !== "address-last");
-  const carried = carryOut(live, own);
+  const carried = carryOut(live, withPortsDown(own, live, is));
   const refused = carried.refused.filter((one) => !isSettled(carried.host, one));
   if (refused.length > 0)
     return err(
       refused.map(({ operation, refusal }) => `\`${describe(operation)}\`: ${refusal.kernelMessage}`),
     );
-  const whole = bringBack(carried.host, live, { was, is });
+  const whole = bringBack(keepAttributes(carried.host, live, { was, is }), live, { was, is });
   return ok({ ...(isOverlayLost ? whole : followOwners(whole, { was, is })), ...news });
 }
 
@@ -185,5 +198,18 @@ function bringBack(host: Host, live: Host, { was, is }: Pick<HostChange, "was" |
     ...live.addresses.filter(isNew).map((address) => ({ kind: "address-add", address }) as const),
     ...is.addresses.filter(isNew).map((address) => ({ kind: "address-add", address }) as const),
     ...lost.map((route) => ({ kind: "route-append", route }) as const),
+    ...lostNeighbours(host, live, was).map(
+      (neighbour) => ({ kind: "neighbour-replace", neighbour }) as const,
+    ),
   ]).host;
+}
+
+/** Permanent entries go when their interface goes down or changes its MAC address. */
+function lostNeighbours(host: Host, live: Host, was: Host): readonly Neighbour[] {
+  if (host.neighbours === live.neighbours) return [];
+  const keyOf = ({ link, ip, isProxy }: Neighbour): string => `${link} ${ip} ${isProxy}`;
+  const known = new Set([...host.neighbours, ...was.neighbours].map(keyOf));
+  return live.neighbours.filter(
+    (entry) => (entry.isProxy || entry.state === "permanent") && !known.has(keyOf(entry)),
+  );
 }

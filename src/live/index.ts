@@ -5,6 +5,8 @@
  * Not for: asking hosts (`collect`), or reading snapshots and configuration (`formats`).
  * Law: what hosts hold beside their files is theirs; a host of which nothing was read is unknown, never left out.
  */
+
+export { fillAttributes } from "./carry-links.js";
 export { type CarriedChange, type Conflict, carryOver, type FileChange } from "./carry-over.js";
 export { type ClaimedState, claimStated } from "./claim-stated.js";
 export { isSameRoute, isSet } from "./drift.js";

@@ -99,6 +99,7 @@ function isAboutLink(operation: Operation, link: LinkName): boolean {
     case "link-mtu":
     case "link-mac":
     case "link-master":
+    case "link-set":
       return operation.link === link;
     default:
       return false;

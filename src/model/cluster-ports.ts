@@ -1,8 +1,9 @@
 import type { IPv4 } from "#ip/index.js";
 import { distributionOfService } from "./distribution.js";
 import type { Cluster } from "./fleet.js";
-import { type Host, type Link, MAIN_TABLE } from "./host.js";
+import { type Host, MAIN_TABLE } from "./host.js";
 import type { HostId } from "./identifiers.js";
+import type { Link } from "./link.js";
 
 /** A TCP port of a cluster, with who has to reach it and where. */
 export interface ClusterPort {

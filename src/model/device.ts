@@ -1,5 +1,6 @@
 import type { FleetHost } from "./fleet.js";
-import type { Host, Link } from "./host.js";
+import type { Host } from "./host.js";
+import type { Link } from "./link.js";
 
 /** The kind of the link by which a device sends what its facts do not speak of; no kernel has one of that name. */
 export const UNSTATED_WAY = "not stated";

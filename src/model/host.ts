@@ -3,6 +3,7 @@ import type { FileFacts } from "./file-facts.js";
 import type { Firewall } from "./firewall.js";
 import type { HostId, LinkName } from "./identifiers.js";
 import type { Issue, Source } from "./issue.js";
+import type { Link } from "./link.js";
 import type { Overlay } from "./overlay.js";
 import type { StartSettings } from "./start-settings.js";
 import type { Sysctls } from "./sysctl.js";
@@ -98,60 +99,6 @@ export interface AnnouncedAddress {
   readonly link: LinkName;
   readonly ip: IPv4;
 }
-
-/** A network device. */
-export interface Link {
-  readonly name: LinkName;
-  readonly type: LinkType;
-  /** null where the link has no Ethernet address (loopback, tunnels). */
-  readonly mac: Mac | null;
-  /** The card's own Ethernet address, where the kernel tells it apart: under a bond, or where a setting has changed `mac`. */
-  readonly permanentMac?: Mac;
-  /** Bytes of payload. */
-  readonly mtu: number;
-  /** IFF_UP. */
-  readonly isUp: boolean;
-  /** IFF_LOWER_UP: frames can pass. */
-  readonly hasCarrier: boolean;
-  /** The bridge, bond or VRF that this link is a port of. */
-  readonly master: LinkName | null;
-  /** IFF_NOARP: the link resolves no neighbours. */
-  readonly isNoArp: boolean;
-  /** The VLANs of a port of a VLAN-aware bridge, or of such a bridge itself; missing where they are not known or have no meaning. */
-  readonly bridgeVlans?: PortVlans;
-  readonly source: Source | null;
-}
-
-/** The VLANs that a bridge takes from and gives to one of its ports; bridge(8), `bridge vlan`. */
-export interface PortVlans {
-  /** The VLAN of frames that come in without a tag, or null: they are dropped. */
-  readonly pvid: number | null;
-  /** VLANs whose frames leave without a tag. */
-  readonly untagged: readonly number[];
-  readonly tagged: readonly number[];
-}
-
-export type LinkType =
-  | { readonly kind: "loopback" }
-  /** A physical port, veth, tap, or macvlan in bridge mode: a plain leg on a segment. */
-  | { readonly kind: "ethernet" }
-  | { readonly kind: "bridge"; readonly isVlanAware: boolean }
-  | { readonly kind: "vlan"; readonly id: number; readonly lower: LinkName }
-  | { readonly kind: "bond"; readonly mode: string }
-  | { readonly kind: "dummy" }
-  | {
-      readonly kind: "vxlan";
-      readonly id: number;
-      readonly local: IPv4 | null;
-      readonly lower: LinkName | null;
-      /** UDP destination port; 8472 for flannel. */
-      readonly port: number;
-      readonly isLearning: boolean;
-    }
-  /** Its own routes and those of its ports are in this table. */
-  | { readonly kind: "vrf"; readonly table: number }
-  /** Known to be there, not modelled (`wireguard`, `tun`, a `vrf` of unknown table, ...): its traffic is `unknown`. */
-  | { readonly kind: "other"; readonly name: string };
 
 export type Scope = "global" | "site" | "link" | "host" | "nowhere";
 

@@ -9,6 +9,7 @@
 
 export { ownersOf } from "./address-owners.js";
 export { attempt } from "./attempt.js";
+export { ATTRIBUTE_RULES, BOND_MODES } from "./attribute-table.js";
 export { type Cell, type CellReading, readCellTarget, sizedCell } from "./cell.js";
 export {
   API_PORT,
@@ -127,15 +128,12 @@ export {
   type FdbEntry,
   type Host,
   type HostOwners,
-  type Link,
-  type LinkType,
   LOCAL_TABLE,
   MAIN_TABLE,
   type Neighbour,
   type NextHop,
   type NodeMove,
   type OwnedPart,
-  type PortVlans,
   ROUTE_TYPES,
   type Route,
   type RouteType,
@@ -166,14 +164,33 @@ export { formatSource, type Issue, routeMtuIssue, type Severity, type Source } f
 export { networkOf } from "./kernel/address-network.js";
 export { localRoutes } from "./kernel/address-routes.js";
 export { applyOperation } from "./kernel/apply.js";
+export { asCreated } from "./kernel/attributes.js";
 export { type BootResult, bootHost } from "./kernel/boot.js";
 export { isLeasedDefault, isMereDoubt } from "./kernel/boot-leases.js";
 export { sayWay } from "./kernel/boot-messages.js";
-export { DEFAULT_PORT_VLANS } from "./kernel/bridge-vlans.js";
+export { areDefaultVlans, DEFAULT_PORT_VLANS, vlansUnder } from "./kernel/bridge-vlans.js";
 export { isOfEtcd, isRestart } from "./kernel/etcd-member.js";
 export { lookUpGateway } from "./kernel/fib-check.js";
 export type { Refusal } from "./kernel/refusal.js";
 export { isOfIpv4, type Lease, type LeasedRoute, leasesOf, type ReservedLease } from "./lease.js";
+export type { Link, LinkAttributes, LinkType, PortVlans } from "./link.js";
+export {
+  type AttributeDifference,
+  attributeOf,
+  attributeOfWord,
+  attributesWhere,
+  attributeText,
+  canSet,
+  differingAttributes,
+  fitsMode,
+  inKernelOrder,
+  isOfPort,
+  needsMiimon,
+  readAttributes,
+  scopeOf,
+  withAttributes,
+  wordOf,
+} from "./link-attributes.js";
 export { addressesOfLink, linkOf, portsOfLink, vlansOfLink } from "./link-lookup.js";
 export { linksBelow, standsOnPorts } from "./links-below.js";
 export { countBelow, isSameList } from "./lists.js";
@@ -195,6 +212,7 @@ export { isDefaultRoute, routeText } from "./route-text.js";
 export { joinRouterosNames, type RouterosNames } from "./routeros-names.js";
 export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
 export { ruleText } from "./rule-text.js";
+export { withCardsOf } from "./same-hardware.js";
 export type { Port, Segment, Snapshot } from "./snapshot.js";
 export { findSshPorts, type SshPorts } from "./ssh-ports.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";

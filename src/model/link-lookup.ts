@@ -1,5 +1,6 @@
-import type { Address, Host, Link } from "./host.js";
+import type { Address, Host } from "./host.js";
 import type { LinkName } from "./identifiers.js";
+import type { Link } from "./link.js";
 import { cached, groupBy } from "./maps.js";
 
 /** Up to so many, a list is scanned; a longer one gets an index for as long as it lives. */

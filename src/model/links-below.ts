@@ -1,4 +1,4 @@
-import type { Link } from "./host.js";
+import type { Link } from "./link.js";
 
 /** All that a link stands on: the ports of a bridge or bond, the lower link of a VLAN, and so on downwards. */
 export function linksBelow(links: readonly Link[], top: Link): readonly Link[] {

@@ -3,7 +3,6 @@ import type {
   Address,
   AnnouncedAddress,
   FdbEntry,
-  Link,
   Neighbour,
   OwnedPart,
   Route,
@@ -11,6 +10,7 @@ import type {
   Scope,
 } from "./host.js";
 import type { LinkName } from "./identifiers.js";
+import type { Link } from "./link.js";
 import type { SettingsStep } from "./start-settings.js";
 
 /**
@@ -25,6 +25,8 @@ export type Operation =
   | { readonly kind: "link-mtu"; readonly link: LinkName; readonly mtu: number }
   | { readonly kind: "link-mac"; readonly link: LinkName; readonly mac: Mac }
   | { readonly kind: "link-master"; readonly link: LinkName; readonly master: LinkName | null }
+  /** One of `Link.attributes`, or `bond.mode` or `bridge.vlan_filtering`, changed in place. */
+  | { readonly kind: "link-set"; readonly link: LinkName; readonly attribute: string; readonly value: string }
   /** `ip addr add`; `isSecondary` of the address is ignored, the kernel decides it. */
   | { readonly kind: "address-add"; readonly address: Address }
   /** `ip addr del IP/LENGTH`; an address that has a peer is found only with it. */
@@ -140,7 +142,7 @@ export interface RouteKey {
 /** Builds the records that have many fields, with the defaults that `ip` gives them. */
 export const operation = { link: buildLink, address: buildAddress, route: buildRoute } as const;
 
-function buildLink(given: Pick<Link, "name" | "type"> & Partial<Link>): Link {
+function buildLink({ attributes = {}, ...given }: Pick<Link, "name" | "type"> & Partial<Link>): Link {
   return {
     mac: null,
     mtu: 1500,
@@ -149,6 +151,7 @@ function buildLink(given: Pick<Link, "name" | "type"> & Partial<Link>): Link {
     master: null,
     isNoArp: false,
     source: null,
+    ...(Object.keys(attributes).length > 0 && { attributes }),
     ...given,
   };
 }

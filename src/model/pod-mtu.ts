@@ -1,5 +1,6 @@
-import type { Host, Link } from "./host.js";
+import type { Host } from "./host.js";
 import { MAIN_TABLE } from "./host.js";
+import type { Link } from "./link.js";
 import { linkOf } from "./link-lookup.js";
 
 /** The bridges of flannel and CNI's `bridge`, kubenet and kube-router. */

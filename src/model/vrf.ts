@@ -1,5 +1,6 @@
-import type { Host, Link } from "./host.js";
+import type { Host } from "./host.js";
 import type { LinkName } from "./identifiers.js";
+import type { Link } from "./link.js";
 import { linkOf } from "./link-lookup.js";
 
 /** The MTU of a new VRF, and its most; drivers/net/vrf.c, vrf_setup. */

@@ -1,3 +1,4 @@
+import { hasNoOptions, withoutOptions } from "#formats/iproute2/index.js";
 import { encodeModel } from "./encode.js";
 import type { PlanFile } from "./schema.js";
 import { restoreRules } from "./stored-rules.js";
@@ -19,7 +20,8 @@ export function comparePlanParts(
   parts: readonly PlanPart[],
 ): readonly PartDifference[] {
   const isOlder = [one, other].some(({ clusters }) => clusters.some((each) => !("serviceCidr" in each)));
-  const plans = isOlder ? [one, other].map(withoutNewFacts) : [one, other];
+  const given = isOlder ? [one, other].map(withoutNewFacts) : [one, other];
+  const plans = given.some(lacksAttributes) ? given.map(withoutAttributes) : given;
   return parts.flatMap((part) => {
     const [own = new Map(), theirs = new Map()] = plans.map((plan) => sealFacts(plan, part));
     const lacking = (facts: Sealed, among: Sealed): readonly string[] =>
@@ -43,6 +45,28 @@ function withoutNewFacts(plan: PlanFile): PlanFile {
     clusters: plan.clusters.map(({ serviceCidr: _, ...rest }) => rest),
     network: { before: bare(plan.network.before), after: bare(plan.network.after) },
   };
+}
+
+/** Whether a plan is of a version that kept no attributes of interfaces. */
+function lacksAttributes({ network }: PlanFile): boolean {
+  return [network.before, network.after].some((files) =>
+    Object.entries(files).some(([path, links]) => isOfLinks(path, links) && links.some(hasNoOptions)),
+  );
+}
+
+function withoutAttributes(plan: PlanFile): PlanFile {
+  const strip = (files: PlanFile["network"]["before"]): typeof files =>
+    Object.fromEntries(
+      Object.entries(files).map(([path, links]) => [
+        path,
+        isOfLinks(path, links) ? links.map(withoutOptions) : links,
+      ]),
+    );
+  return { ...plan, network: { before: strip(plan.network.before), after: strip(plan.network.after) } };
+}
+
+function isOfLinks(path: string, content: unknown): content is readonly unknown[] {
+  return path.endsWith("/addr.json") && Array.isArray(content);
 }
 
 /** Whose each fact is, by the digest of both. */
@@ -89,6 +113,6 @@ function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[
     ...Object.entries(unmodelled[end]).flatMap(([host, notes]) =>
       notes.map(({ message: _, ...note }): Fact => [host, note]),
     ),
-    ...(end === "after" ? ipv6.map((each): Fact => [each.host, each]) : []),
+    ...(end === "after" ? ipv6.map(({ steps: _, ...each }): Fact => [each.host, each]) : []),
   ];
 }

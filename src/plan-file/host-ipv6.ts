@@ -1,7 +1,21 @@
 import type { Network } from "#derive/index.js";
 import { ipv6Words, shellCommand } from "#formats/iproute2/index.js";
-import { hostId, type Ipv6Setting, ipv6Settings, type Snapshot } from "#model/index.js";
-import { findIpv6Difference, type Ipv6Side } from "#plan/index.js";
+import {
+  type HostId,
+  hostId,
+  type Ipv6Setting,
+  ipv6Settings,
+  isSameValue,
+  type Snapshot,
+} from "#model/index.js";
+import {
+  findIpv6Difference,
+  findIpv6Steps,
+  type HostChange,
+  type Ipv6Side,
+  lastPhaseOf,
+  type Phase,
+} from "#plan/index.js";
 import type { HostIpv6 } from "./ipv6-schema.js";
 import type { PlanFile } from "./schema.js";
 
@@ -48,12 +62,61 @@ export function ipv6Commands(
   };
 }
 
-/** A host whose commands of IPv6 are not what its settings say, as a sentence; null where all are. */
-export function findUntrueIpv6({ ipv6 = [] }: Pick<PlanFile, "ipv6">, ends: Ends): string | null {
+/** The steps of a plan as its proof has them. */
+export interface Ways {
+  readonly ends: Ends;
+  readonly changes: ReadonlyMap<HostId, HostChange>;
+  readonly phases: readonly Phase[];
+}
+
+/** The IPv6 commands of one step, there and back, and what the host holds after it. */
+export interface PhaseIpv6 extends Ipv6Commands {
+  /** Of its phase, from 0. */
+  readonly index: number;
+  readonly held: readonly Ipv6Setting[];
+}
+
+/** The IPv6 of each step of a host. One without a step has its commands in the last phase. */
+export function ipv6ByPhase(each: HostIpv6, { ends, changes, phases }: Ways): readonly PhaseIpv6[] {
+  const stages = changes.get(hostId(each.host))?.stages ?? [];
+  const own = phases.flatMap(({ steps }, index) => {
+    const step = stages.length === 0 ? undefined : steps.find(({ host }) => host === each.host);
+    return step === undefined ? [] : [{ index, stages: stages.slice(step.fromStage, step.toStage + 1) }];
+  });
+  if (own.length === 0) return [{ index: phases.length - 1, held: each.after, ...ipv6Commands(each, ends) }];
+  return findIpv6Steps(
+    each,
+    own.map((step) => step.stages),
+  ).map(({ forward, revert, held }, place) => ({
+    index: own[place]?.index ?? 0,
+    held,
+    forward: forward.map(ipv6Words),
+    revert: revert.map(ipv6Words),
+  }));
+}
+
+/** The IPv6 of a host as a plan file has it: with its steps, unless all its commands end the last one. */
+export function withIpv6Steps({ steps: _, ...each }: HostIpv6, ways: Ways): HostIpv6 {
+  const steps = ipv6ByPhase(each, ways)
+    .map(({ index, forward, revert }) => ({
+      phase: index + 1,
+      commands: forward.map(shellCommand),
+      revert: revert.map(shellCommand),
+    }))
+    .filter(({ commands, revert }) => commands.length + revert.length > 0);
+  const { commands, revert } = each;
+  const usual =
+    commands.length === 0 ? [] : [{ phase: lastPhaseOf(ways.phases, each.host) + 1, commands, revert }];
+  return isSameValue(steps, usual) ? each : { ...each, steps };
+}
+
+/** A host whose commands of IPv6 are not what its settings say, as a sentence; null where all are. Older versions stated no steps. */
+export function findUntrueIpv6({ ipv6 = [] }: Pick<PlanFile, "ipv6">, ways: Ways): string | null {
   const wrong = ipv6.find((each) => {
-    const { forward, revert } = ipv6Commands(each, ends);
+    const { forward, revert } = ipv6Commands(each, ways.ends);
     const said = [each.commands, each.revert];
-    return String(said) !== String([forward.map(shellCommand), revert.map(shellCommand)]);
+    if (String(said) !== String([forward.map(shellCommand), revert.map(shellCommand)])) return true;
+    return each.steps !== undefined && !isSameValue(each.steps, withIpv6Steps(each, ways).steps);
   });
   return wrong === undefined ? null : `Host \`${wrong.host}\`: its IPv6 commands do not match its settings.`;
 }

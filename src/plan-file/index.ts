@@ -10,7 +10,7 @@ export { findChangedFiles, type PlannedText, sha256Of } from "./changed-files.js
 export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-ends.js";
 export { wordForPerson } from "./for-person.js";
 export type { Gap } from "./gaps.js";
-export { changedIpv6Addresses, changesIpv6, findHostIpv6, ipv6Commands } from "./host-ipv6.js";
+export { changedIpv6Addresses, changesIpv6, findHostIpv6, ipv6ByPhase, ipv6Commands } from "./host-ipv6.js";
 export type { HostIpv6 } from "./ipv6-schema.js";
 export { describePin, PIN_TIMES, type Pin, type PinGroup } from "./pins.js";
 export {
@@ -32,4 +32,5 @@ export {
   type PlanFilePhase,
   planFileSchema,
 } from "./schema.js";
+export { findUnlistedIpv6 } from "./unlisted-ipv6.js";
 export { buildPlanFile, digestOf, renderPlanFile } from "./write.js";

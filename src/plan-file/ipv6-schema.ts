@@ -29,6 +29,12 @@ export const hostIpv6Schema = z.strictObject({
   after: z.array(setting),
   commands: z.array(z.string()),
   revert: z.array(z.string()),
+  /** The commands that end the host's step in each phase, counted from 1. Missing where all of the above end its last step, and no others are needed. */
+  steps: z
+    .array(
+      z.strictObject({ phase: count.min(1), commands: z.array(z.string()), revert: z.array(z.string()) }),
+    )
+    .exactOptional(),
 });
 
 /** The IPv6 of one host in a plan file. */

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { startSettingsSchema } from "#formats/iproute2/index.js";
 import { type IPv4, type Mac, type Prefix, parseIPv4, parseMac, parsePrefix } from "#ip/index.js";
-import { type LinkName, linkName, type Operation, ROUTE_TYPES } from "#model/index.js";
+import { canSet, type LinkName, linkName, type Operation, ROUTE_TYPES } from "#model/index.js";
 
 /** A text that one of the parsers of `ip` reads, or an issue that names what was expected. */
 function parsed<T>(what: string, parse: (text: string) => T | null): z.ZodType<T> {
@@ -59,12 +59,15 @@ const link = z.strictObject({
   name,
   type: linkType,
   mac: macAddress.nullable(),
+  permanentMac: macAddress.exactOptional(),
   mtu: count,
   isUp: z.boolean(),
   hasCarrier: z.boolean(),
   master: name.nullable(),
   isNoArp: z.boolean(),
   bridgeVlans: portVlans.exactOptional(),
+  attributes: z.record(z.string(), z.string()).exactOptional(),
+  hasUnreadAttributes: z.literal(true).exactOptional(),
   source,
 });
 
@@ -171,6 +174,12 @@ export const operationSchema: z.ZodType<Operation> = z.discriminatedUnion("kind"
   z.strictObject({ kind: z.literal("link-mtu"), link: name, mtu: count }),
   z.strictObject({ kind: z.literal("link-mac"), link: name, mac: macAddress }),
   z.strictObject({ kind: z.literal("link-master"), link: name, master: name.nullable() }),
+  z
+    .strictObject({ kind: z.literal("link-set"), link: name, attribute: z.string(), value: z.string() })
+    .refine(
+      ({ attribute, value }) => canSet(attribute, value),
+      "no command sets this attribute to this value",
+    ),
   z.strictObject({ kind: z.literal("address-add"), address }),
   z.strictObject({
     kind: z.literal("address-delete"),

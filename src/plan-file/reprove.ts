@@ -1,6 +1,6 @@
 import { describePackets } from "#dataplane/index.js";
 import { formatIPv4 } from "#ip/index.js";
-import type { Host, Snapshot } from "#model/index.js";
+import { type Host, hostId, type Snapshot } from "#model/index.js";
 import {
   allowedStages,
   askEnd,
@@ -216,16 +216,17 @@ function findUntrueClaim(
   changes: readonly HostChange[],
   phases: readonly Phase[],
 ): Reproof | null {
-  const mark = findUntrueMark(plan) ?? findUntrueIpv6(plan, ends);
+  const stages = new Map(changes.map((change) => [change.host, change]));
+  const mark = findUntrueMark(plan) ?? findUntrueIpv6(plan, { ends, changes: stages, phases });
   if (mark !== null) return refuted(mark);
-  const stages = new Map<string, HostChange>(changes.map((change) => [change.host, change]));
   for (const [index, phase] of plan.phases.entries()) {
     for (const [position, step] of phase.steps.entries()) {
       const at = phases[index]?.steps[position];
-      const own = stages.get(step.host)?.stages.slice(at?.fromStage ?? 0, (at?.toStage ?? 0) + 1) ?? [];
+      const own =
+        stages.get(hostId(step.host))?.stages.slice(at?.fromStage ?? 0, (at?.toStage ?? 0) + 1) ?? [];
       const wrong = findUntrueCommand(step, own[0]);
       if (wrong !== null) return refuted(`Host \`${step.host}\`: ${wrong}`, index);
-      if (!isWayBack(step.revert, own))
+      if (!isWayBack(step.revert, own, [ends.before, ends.after]))
         return refuted(
           `Host \`${step.host}\`: the way back of its step in phase ${index + 1} does not lead back.`,
           index,

@@ -22,6 +22,7 @@ import {
 import { encodeModel, type Json, writeCanonicalJson } from "./encode.js";
 import type { Gap } from "./gaps.js";
 import { markOf } from "./helper-stage-marks.js";
+import { withIpv6Steps } from "./host-ipv6.js";
 import type { HostIpv6 } from "./ipv6-schema.js";
 import {
   type Caveat,
@@ -106,13 +107,21 @@ export function buildPlanFile(
       ? shortenMatrices(markLongPlan(outcome)).map((phase) => encodePhase(phase, outcome, overlays))
       : [],
     files: context.files ?? [],
-    ...(context.ipv6 === undefined || context.ipv6.length === 0 ? {} : { ipv6: context.ipv6 }),
+    ...encodeIpv6(outcome, context),
     network: { before: encodeSnapshot(before), after: encodeSnapshot(after) },
     ...overlays.stored,
     ...storeRules(before, after),
     unmodelled: { before: encodeUnmodelled(before), after: encodeUnmodelled(after) },
   };
   return seal(encodePlan(body));
+}
+
+function encodeIpv6(outcome: PlanOutcome, { ipv6 = [], before, after }: PlanContext): object {
+  if (ipv6.length === 0) return {};
+  if (outcome.kind !== "proved") return { ipv6 };
+  const changes = new Map(outcome.change.changes.map((change) => [change.host, change]));
+  const ways = { ends: { before, after }, changes, phases: outcome.phases };
+  return { ipv6: ipv6.map((each) => withIpv6Steps(each, ways)) };
 }
 
 function encodeRemarks(context: PlanContext): object {

@@ -28,6 +28,7 @@ import {
   UNKNOWN_FLOWS,
 } from "./broken-flows.js";
 import { expectFlows } from "./expected-flows.js";
+import { findLostAttribute } from "./find-lost-attribute.js";
 import { findRefusedPeer } from "./find-refused-peer.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
 import { CUTS_GUESTS, findCutGuests } from "./guests/cut-guests.js";
@@ -99,7 +100,10 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
       `No sequence of kernel operations brings \`${found.host}\` to the target: ${found.remaining.slice(0, 3).join("; ")}${refusal}.`,
     );
   }
-  const touched = findTouchedLease(task, found.changes) ?? findUnknownCable(before.segments, found.changes);
+  const touched =
+    findTouchedLease(task, found.changes) ??
+    findUnknownCable(before.segments, found.changes) ??
+    findLostAttribute(found.changes);
   if (touched !== null) return unproved(touched);
   if (found.changes.length === 0 && task.changesBeside !== true) return { kind: "nothing-to-do" };
   const others = findOtherCni(found.changes);

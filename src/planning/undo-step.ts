@@ -7,6 +7,7 @@ import {
   isRestart,
   linkOf,
   type Operation,
+  type Snapshot,
 } from "#model/index.js";
 import { findWayBetween, keepSecondaries } from "#plan/index.js";
 import { renderSteps, type Wording } from "./render-step.js";
@@ -20,18 +21,42 @@ export function revertCommands(stages: readonly Host[], wording: Wording = "appl
 
 /**
  * Whether these commands are the way back of a step. Older versions wrote none where a host could not go back stage by stage: that is no untrue
- * claim. Under `host-gw` they took a restart for enough to bring an MTU back; `apply` goes the way of today.
+ * claim. Under `host-gw` they took a restart for enough to bring an MTU back; `apply` goes the way of today. So it does with
+ * the ports of a bond, which they took to be like those of a bridge, and with an empty bridge, which they gave the zero address. `ends`: the networks of the plan.
  */
-export function isWayBack(commands: readonly string[], stages: readonly Host[]): boolean {
+export function isWayBack(
+  commands: readonly string[],
+  stages: readonly Host[],
+  ends: readonly Snapshot[] = [],
+): boolean {
   if (commands.length === 0 && findStageByStage(stages) === null) return true;
   const last = stages.at(-1);
   if (last === undefined) return false;
+  const stated = commands.map((command) =>
+    command.replace(/^(ip link add .*) address 00:00:00:00:00:00/, "$1"),
+  );
+  const older = olderBonds(last, ends);
+  const counts = (command: string): boolean =>
+    !older.has(/^ip link set dev (\S+) (?:up|down|mtu \d+|address \S+)$/.exec(command)?.[1] ?? "");
   return [WAYS, PLAIN_WAYS].some((ways) => {
     const operations = revertBy(ways, stages);
     return (["apply", "older"] as const).some(
-      (wording) => String(commands) === String(renderSteps(last, operations, wording)),
+      (wording) =>
+        String(stated.filter(counts)) === String(renderSteps(last, operations, wording).filter(counts)),
     );
   });
+}
+
+/** The bonds of a host in a plan file that does not have their options yet, with their ports. */
+function olderBonds({ id }: Host, ends: readonly Snapshot[]): ReadonlySet<string> {
+  const links = ends.flatMap(({ hosts }) => hosts.get(id)?.links ?? []);
+  const bonds = new Set(
+    links.flatMap((link) => (link.type.kind === "bond" && link.hasUnreadAttributes ? link.name : [])),
+  );
+  return new Set([
+    ...bonds,
+    ...links.flatMap(({ name, master }) => (master && bonds.has(master) ? name : [])),
+  ]);
 }
 
 function findStageByStage(stages: readonly Host[]): readonly Operation[] | null {

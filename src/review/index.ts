@@ -30,6 +30,7 @@ export type { Guide } from "./cilium/messages.js";
 export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { judgeHosts } from "./hosts/judge-hosts.js";
+export { findUnlistedGuests } from "./hosts/unlisted-guests.js";
 export { accountForLines } from "./lines/account-for-lines.js";
 export { type ChangedLine, describeLine } from "./lines/changed-line.js";
 export { findDnsCaveats, stopAtLines } from "./lines/judge-lines.js";

@@ -26,6 +26,7 @@ export type { OpenedHosts } from "./opened-hosts.js";
 export type { PreflightContext } from "./preflight/checks/check.js";
 export { PREFLIGHT_CHECKS, preflight } from "./preflight/preflight.js";
 export { type PreparedRun, prepareRun } from "./prepare.js";
+export { buildRunProgram } from "./program/build-run-program.js";
 export { touchesNodes } from "./program/cluster-turns.js";
 export { deadlineBudget } from "./program/deadline.js";
 export { expectCells } from "./program/expected-cells.js";

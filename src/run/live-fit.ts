@@ -5,6 +5,7 @@ import {
   type Host,
   type HostId,
   type LinkName,
+  linkOf,
   type Neighbour,
   type Operation,
   type OwnedPart,
@@ -17,6 +18,7 @@ import {
 import { findDifference, holdsTarget } from "#plan/index.js";
 import { withoutMadeUp } from "#planning/index.js";
 import { findPromotionKeys } from "./promotion-keys.js";
+import { findUnplannedLinks, withTouchedAttributes } from "./touched-attributes.js";
 
 /** A host whose live state is not the one that the plan starts from. */
 export interface Misfit {
@@ -59,7 +61,12 @@ export function findMisfits(
     const later = way.flatMap(({ hosts }) => hosts.get(wanted.id) ?? []);
     const lasting = own.links.map(({ name }) => name).filter(isLasting);
     const promotion = new Set(lasting.flatMap((link) => findPromotionKeys(link, own, later, moving)));
-    const { lines, settings } = compareHost(comparable(rest, own, moving, promotion), plain(own, moving));
+    const links = rest.links.map((link) =>
+      withTouchedAttributes(link, linkOf(own, link.name) ?? link, later),
+    );
+    const compared = compareHost(comparable({ ...rest, links }, own, moving, promotion), plain(own, moving));
+    const { settings } = compared;
+    const lines = [...findUnplannedLinks(found, wanted, later), ...compared.lines];
     return lines.length === 0 ? [] : [{ host: wanted.id, lines, settings }];
   });
 }

@@ -1,7 +1,8 @@
 import { type CollectedSnapshot, treeOf } from "#collect/index.js";
 import { readIpv6Addresses, shellCommand } from "#formats/iproute2/index.js";
 import { hostId, type Ipv6Setting } from "#model/index.js";
-import type { HostIpv6 } from "#plan-file/index.js";
+import type { HostChange } from "#plan/index.js";
+import { findUnlistedIpv6, type HostIpv6 } from "#plan-file/index.js";
 import type { Misfit } from "./live-fit.js";
 
 /**
@@ -25,6 +26,20 @@ export function findIpv6Misfits(
         .map((address) => command("del", address)),
     ];
     return lines.length === 0 ? [] : [{ host: hostId(each.host), lines, settings: new Map() }];
+  });
+}
+
+/** Hosts with a static address that the plan does not know and would take away. */
+export function findUnplannedIpv6(
+  { files }: Pick<CollectedSnapshot, "files">,
+  hosts: readonly HostIpv6[],
+  changes: readonly HostChange[],
+): readonly Misfit[] {
+  const tree = treeOf(files);
+  const listed = new Map(hosts.map(({ host, before }) => [host, before]));
+  return changes.flatMap(({ host, stages }) => {
+    const lines = findUnlistedIpv6(tree, stages, listed.get(host) ?? []).map((line) => `# ${line}`);
+    return lines.length === 0 ? [] : [{ host, lines, settings: new Map() }];
   });
 }
 

@@ -1,10 +1,11 @@
 import { readCollected } from "#collect/index.js";
 import { parseIPv4 } from "#ip/index.js";
 import { type Cluster, err, type Failure, type Fleet, ok, type Result, type Snapshot } from "#model/index.js";
+import type { HostChange } from "#plan/index.js";
 import type { HostIpv6 } from "#plan-file/index.js";
 import type { PreflightCheck, RunProgram } from "#rollout/index.js";
 import { findMisfits, type Misfit } from "./live-fit.js";
-import { findIpv6Misfits } from "./live-ipv6.js";
+import { findIpv6Misfits, findUnplannedIpv6 } from "./live-ipv6.js";
 import { say } from "./messages.js";
 import type { OpenedHosts } from "./opened-hosts.js";
 import { preflight } from "./preflight/preflight.js";
@@ -25,7 +26,7 @@ export interface LookRequest {
 /**
  * Whether the hosts are still what the plan was made for; what differs is told per host, as commands. Changes nothing.
  *
- * @param states what the plan starts from, all its states up to the last one, and its IPv6.
+ * @param states what the plan starts from, all its states up to the last one, its IPv6, and the stages of its hosts.
  * @returns the hosts as they are
  */
 export async function checkLiveState(
@@ -34,10 +35,11 @@ export async function checkLiveState(
     readonly planned: Snapshot;
     readonly way: readonly Snapshot[];
     readonly ipv6: readonly HostIpv6[];
+    readonly changes: readonly HostChange[];
   },
   hosts: OpenedHosts,
 ): Promise<Result<Snapshot, Failure>> {
-  const { planned, way, ipv6 } = states;
+  const { planned, way, ipv6, changes } = states;
   const wanted = way.at(-1) ?? planned;
   const collected = await hosts.collect(program.hosts, planned.segments);
   const missed = collected.hosts.filter(({ outcome }) => outcome !== "whole");
@@ -49,7 +51,7 @@ export async function checkLiveState(
     ...findMisfits(reading.value.snapshot, end === "before" ? planned : wanted, moving, way),
     ...findIpv6Misfits(collected, ipv6, end),
   ];
-  const misfits = misfitsAt("before");
+  const misfits = [...misfitsAt("before"), ...findUnplannedIpv6(collected, ipv6, changes)];
   if (misfits.length === 0) return ok(reading.value.snapshot);
   // What another run has armed is its own to take back, and not to be undone by hand.
   const [other] = await findClaims(program.hosts, hosts);

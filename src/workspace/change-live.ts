@@ -1,15 +1,19 @@
 import { assume, deriveSeeded, joinLive, type Network, type SeededNetwork } from "#derive/index.js";
 import { renderOperation } from "#formats/iproute2/index.js";
 import {
+  type Conflict,
   carryOver,
   claimStated,
+  fillAttributes,
   findEndedLeases,
   findUnheld,
   notePodMtus,
   withoutPods,
 } from "#live/index.js";
-import { err, type Failure, type Issue, ok, type Result, type Snapshot } from "#model/index.js";
-import { findChangedFiles } from "#plan-file/index.js";
+import { err, type Failure, type Issue, ipv6Settings, ok, type Result, type Snapshot } from "#model/index.js";
+import { findDifference } from "#plan/index.js";
+import { findChangedFiles, findUnlistedIpv6 } from "#plan-file/index.js";
+import { openSnapshotTree } from "./load-snapshot.js";
 import { say } from "./messages.js";
 import { openSnapshot } from "./open-network.js";
 
@@ -36,16 +40,18 @@ export function changeLive(
   if (ended.length > 0) return err(say.endsLease(ended));
   const lost = newlyFailed(booted, target);
   const { snapshot, signedByOthers } = claimStated(
-    notePodMtus(joined.snapshot, collected.value.snapshot),
+    fillAttributes(notePodMtus(joined.snapshot, collected.value.snapshot), booted.snapshot),
     booted.snapshot,
   );
-  const { hosts, conflicts } = carryOver(snapshot, {
+  const { hosts, conflicts, cutOff } = carryOver(snapshot, {
     before: booted.snapshot,
     after: target.snapshot,
     describe: renderOperation,
     isOverlayLost: lost.length > 0,
   });
   if (conflicts.length > 0) return err(say.notAsItsFiles(conflicts));
+  const unlisted = [...cutOff, ...findLostIpv6(directory, { ...before, snapshot }, hosts)];
+  if (unlisted.length > 0) return err(say.cutsOff(unlisted));
   const isSaid = [...hosts].every(([id, host]) => host === snapshot.hosts.get(id));
   const unheld =
     isSaid && findChangedFiles(before, after).length === 0 ? findUnheld(snapshot, booted.whole) : [];
@@ -62,6 +68,18 @@ export function changeLive(
   const changed = joinLive(rest, after, state);
   const issues = [...changed.issues, ...lost];
   return ok({ before: { ...joined, snapshot, assumptions }, after: { ...changed, issues } });
+}
+
+function findLostIpv6(directory: string, live: Network, changed: Snapshot["hosts"]): readonly Conflict[] {
+  const tree = openSnapshotTree(directory);
+  return [...live.snapshot.hosts.values()].flatMap((host) => {
+    const target = changed.get(host.id) ?? host;
+    const way = tree.ok && target.links !== host.links ? findDifference(host, target) : null;
+    if (!tree.ok || way?.kind !== "found") return [];
+    const listed = ipv6Settings(live.configurations.get(host.id) ?? { ipv6: [] });
+    const reasons = findUnlistedIpv6(tree.value, way.stages, listed);
+    return reasons.length === 0 ? [] : [{ host: host.id, reasons }];
+  });
 }
 
 type BootedFiles = Omit<SeededNetwork, "issues">;

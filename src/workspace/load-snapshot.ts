@@ -4,16 +4,21 @@ import { MAX_SNAPSHOT_BYTES, openFolderTree } from "./folder-tree.js";
 
 /** Reads a snapshot directory (docs/snapshot.md); what is wrong beyond doubt is a failure with its place. */
 export function loadSnapshot(directory: string): Result<SnapshotReading, Failure> {
-  const opened = openFolderTree(directory, {
-    wanted: "snapshot directory",
-    maxBytes: MAX_SNAPSHOT_BYTES,
-    refusesFolders: true,
-    takesUtf16: true,
-  });
+  const opened = openSnapshotTree(directory);
   if (!opened.ok) return opened;
   return attempt(() => {
     const reading = readSnapshot(opened.value, HOST_LIMITS);
     if (reading.ok) return reading;
     return err(failureOfIssues(reading.error, directory));
+  });
+}
+
+/** The files of a snapshot directory. */
+export function openSnapshotTree(directory: string): ReturnType<typeof openFolderTree> {
+  return openFolderTree(directory, {
+    wanted: "snapshot directory",
+    maxBytes: MAX_SNAPSHOT_BYTES,
+    refusesFolders: true,
+    takesUtf16: true,
   });
 }

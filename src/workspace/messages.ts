@@ -114,6 +114,12 @@ export const say = {
       conflicts,
       "Bring files and hosts into agreement first, or collect again if the host has changed since.",
     ),
+  cutsOff: (conflicts: readonly Conflict[]): Failure =>
+    conflicting(
+      "A host has more than its files say, and the change would break it.",
+      conflicts,
+      "Move or stop the guests, or add the rest to the host's files. Then collect and plan again.",
+    ),
   endsLease: (conflicts: readonly Conflict[]): Failure =>
     conflicting(
       "Expected links to keep their leases: a DHCP client takes its address and routes away when it stops, even those that the new files state, and no plan covers that gap.",

@@ -65,6 +65,25 @@ describe.each(SHELLS_OF_LONG_TESTS)("Forwarding entries under $name", (shell) =>
   const forwarding = async (host: TestHost): Promise<string> =>
     (await host.sh(FORWARDING)).replaceAll("self permanent", "self static");
 
+  it.each([1, 3])("and options are restored where a change fails after %i lines", async (done) => {
+    const host = await open();
+    const shown = "ip -d -o link show | grep -oE '(ageing_time|hairpin|qlen) [^ ]*'";
+    const before = await host.sh(shown);
+    const set = (ageing: string, hairpin: string, queue: string): readonly Words[] => [
+      ["ip", "link", "set", "dev", "br1", "type", "bridge", "ageing_time", ageing],
+      ["ip", "link", "set", "dev", "e1", "type", "bridge_slave", "hairpin", hairpin],
+      ["ip", "link", "set", "dev", "br1", "txqueuelen", queue],
+    ];
+    const failing: Words = ["ip", "addr", "del", "10.99.0.1/32", "dev", "br1"];
+    const forward = [...set("500", "on", "7").slice(0, done), failing];
+    await host.stage("run-p1", { forward, revert: set("30000", "off", "1000").toReversed() });
+    const armed = await host.run(["arm", "run-p1", "60"]);
+    if (armed.code !== 0)
+      return expect(`${shell.name}: ${armed.stderr}${armed.stdout}`).toMatch(/busybox.*iproute2/);
+    expect((await host.run(["switch", "run-p1"])).code).not.toBe(0);
+    expect(await host.sh(shown)).toBe(before);
+  });
+
   it("come and go as told, and go back by their own commands", async () => {
     const host = await open();
     const before = await forwarding(host);

@@ -44,6 +44,8 @@ function describeOperation(operation: Operation): string {
       return `link-mac ${operation.link} mac ${operation.mac}`;
     case "link-master":
       return `link-master ${operation.link} master ${operation.master ?? "none"}`;
+    case "link-set":
+      return `link-set ${operation.link} ${operation.attribute} ${operation.value}`;
     case "address-add":
       return describeAddress(operation.address);
     case "address-delete":

@@ -1,5 +1,12 @@
 import type { Finding } from "#checks/index.js";
-import { findOtherHosts, forgetLeaving, type Network, noteMoves, type OtherHosts } from "#derive/index.js";
+import {
+  findOtherHosts,
+  forgetLeaving,
+  type Network,
+  noteMoves,
+  type OtherHosts,
+  shareCards,
+} from "#derive/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import { findPinCaveats } from "#pins/index.js";
 import type { Strategy } from "#plan/index.js";
@@ -37,6 +44,7 @@ import {
   findRewiredSwitch,
   findStepCaveats,
   findUnknownRules,
+  findUnlistedGuests,
   findUnmodelledBackend,
   findUnownedHops,
   isOpen,
@@ -87,10 +95,13 @@ function planOtherHosts(request: PlanRequest, change: OtherHosts): PlanResult {
 }
 
 function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
-  const given = noteMoves(forgetLeaving(opened));
+  const given = noteMoves(forgetLeaving(shareCards(opened)));
   const checked = checkChange(given.before, given.after);
   const { before, after } = noteSettings(given);
-  const refusal = (request.overridesChecks ? null : findRefusal(checked, given)) ?? findUnwritable(given);
+  const refusal =
+    (request.overridesChecks ? null : findRefusal(checked, given)) ??
+    findUnwritable(given) ??
+    findUnlistedGuests(given.before, given.after);
   const measured = findMeasuredFlows(before);
   const search = (invariants?: PlanIntent["invariants"]): PlanOutcome =>
     find({ request, measured, before, after }, invariants);

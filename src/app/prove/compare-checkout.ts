@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { findOtherHosts, forgetLeaving, type Network, noteMoves } from "#derive/index.js";
+import { findOtherHosts, forgetLeaving, type Network, noteMoves, shareCards } from "#derive/index.js";
 import { attempt, err, type Failure, type Fleet, ok, type Result, type Snapshot } from "#model/index.js";
 import {
   buildPlanFile,
@@ -140,7 +140,7 @@ function hasNewTexts({ files }: PlanFile, { fleetFile, from }: PlannedTree): boo
 /** Where hosts come or go, a plan has the target on both sides, and the files of the hosts that stay. */
 function storeEnds(ends: ChangeEnds): PlanFile {
   const others = findOtherHosts(ends.before, ends.after);
-  const { before, after } = noteSettings(noteMoves(forgetLeaving(others?.staying ?? ends)));
+  const { before, after } = noteSettings(noteMoves(forgetLeaving(shareCards(others?.staying ?? ends))));
   const described = others === null ? describeEnds(before, after) : describeEnds(others.after, others.after);
   return store({ ...described, files: findChangedFiles(before, after) });
 }

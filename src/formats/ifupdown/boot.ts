@@ -1,4 +1,5 @@
 import { type LinkType, linkName, operation, type PortVlans, VRF_MTU } from "#model/index.js";
+import { attributesOf, setPortAttributes } from "./attributes.js";
 import type { Boot } from "./boot-state.js";
 import { setBridgeForwarding } from "./bridge-forwarding.js";
 import { addBridgeToVlan, addPortVlans, hasOwnPvid } from "./bridge-vlans.js";
@@ -65,6 +66,7 @@ function buildLink(boot: Boot, iface: Interface): void {
   if (makesFirst) runLines(boot, firstStanza(boot, iface), ["pre-up"]);
   for (const port of plan.ports) {
     addPort(boot, { port, master: iface.link, unit }, plan.type);
+    if (plan.type?.kind === "bridge") setPortAttributes(boot, port, iface, unit);
     if (isVlanAware(plan) && isNew) addPortVlans(boot, { port, bridge: iface, unit });
   }
   followPorts(boot, iface.link, plan);
@@ -173,7 +175,8 @@ function makeLink(
   const mtu = plan.type.kind === "vxlan" && plan.lower !== null ? below - 50 : below;
   boot.mtus.set(name, mtu);
   const { source } = word;
-  const link = operation.link({ name: linkName(name), type: plan.type, mtu, source: word.source });
+  const attributes = attributesOf(boot, name, plan.type);
+  const link = operation.link({ name: linkName(name), type: plan.type, mtu, attributes, source });
   const iface = boot.interfaces.byName.get(name);
   const hasKnownVlans = isVlanAware(plan) && iface !== undefined && !hasOwnPvid(iface);
   const made = hasKnownVlans ? { ...link, bridgeVlans: KERNEL_VLANS } : link;

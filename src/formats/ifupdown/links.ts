@@ -1,7 +1,5 @@
-import { BOND_MODES } from "#formats/reading/index.js";
 import { mac } from "#ip/index.js";
-import type { LinkType, Operation } from "#model/index.js";
-import { linkName } from "#model/index.js";
+import { BOND_MODES, type LinkType, linkName, type Operation } from "#model/index.js";
 import { readIPv4, readNumber } from "./addresses.js";
 import type { InterfaceOption, Word } from "./document.js";
 import type { Draft } from "./draft.js";

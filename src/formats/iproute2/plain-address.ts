@@ -78,6 +78,7 @@ function parseAddress(family: string, words: WordCursor): RawAddress {
     if (key === "peer") readPeer(address, words.take());
     else if (key === "brd") address.broadcast = words.take();
     else if (key === "scope") address.scope = words.take();
+    else if (key === "dynamic") address.dynamic = true;
     else if (key === "secondary") address.secondary = true;
     else if (key === "noprefixroute") address.noprefixroute = true;
   }
@@ -108,7 +109,8 @@ const KIND_NUMBERS: ReadonlyMap<string, "id" | "port" | "table" | "vlan_filterin
 /** `vlan protocol 802.1Q id 10`, `vxlan id 1 local 10.0.0.1 dev eth0 ... dstport 8472 nolearning`, `bridge ... vlan_filtering 1`. */
 function parseKind(kind: string, words: WordCursor): Pick<RawLink, "linkinfo"> | Record<string, never> {
   if (!KINDS.has(kind)) return {};
-  const given: NonNullable<NonNullable<RawLink["linkinfo"]>["info_data"]> = { learning: true };
+  const given: NonNullable<NonNullable<RawLink["linkinfo"]>["info_data"]> =
+    kind === "vxlan" ? { learning: true } : {};
   while (words.peek() !== "") {
     const key = words.take();
     const text = KIND_WORDS.get(key);

@@ -144,7 +144,11 @@ function readLinks(reading: Reading, folder: string, wired: ReadonlySet<string>)
 }
 
 /** The IPv6 addresses of a host as `ADDRESS/LENGTH LINK`, which its state leaves out; null where they were not read. */
-export function readIpv6Addresses(tree: ConfigurationTree, host: string): ReadonlySet<string> | null {
+export function readIpv6Addresses(
+  tree: ConfigurationTree,
+  host: string,
+  which: "all" | "static" = "all",
+): ReadonlySet<string> | null {
   const { elements } = readList(
     newReading(tree),
     `hosts/${host}`,
@@ -153,8 +157,10 @@ export function readIpv6Addresses(tree: ConfigurationTree, host: string): Readon
   );
   if (elements === null) return null;
   const addresses = elements.flatMap(({ ifname, addr_info: own }) =>
-    own.flatMap(({ family, local, prefixlen }) => {
-      const address = family === "inet6" ? parseIPv6(local) : null;
+    own.flatMap(({ family, local, prefixlen, scope, dynamic }) => {
+      // A single address may be a virtual one, which its holder sets again.
+      const isAsked = which === "all" || (scope === "global" && dynamic !== true && prefixlen < 128);
+      const address = family === "inet6" && isAsked ? parseIPv6(local) : null;
       return address === null ? [] : [`${formatIPv6(address)}/${prefixlen} ${ifname}`];
     }),
   );

@@ -1,6 +1,7 @@
 import { parseIPv4, parseMac } from "#ip/index.js";
 import type { HostId, Link, LinkType, Segment, Source } from "#model/index.js";
 import { linkName, segmentId } from "#model/index.js";
+import { addAttributes } from "./link-attributes.js";
 import type { RawLink } from "./schema.js";
 
 /** What must be known of the other links to tell the type of one. */
@@ -45,7 +46,7 @@ export function findPairs(
 export function readLink(raw: RawLink, surroundings: LinkSurroundings, source: Source): Link {
   const type = linkType(raw, surroundings);
   const permanentMac = parseMac(raw.permaddr ?? raw.linkinfo?.info_slave_data?.perm_hwaddr ?? "");
-  return {
+  const link: Link = {
     name: linkName(raw.ifname),
     type,
     mac: type.kind === "loopback" ? null : parseMac(raw.address ?? ""),
@@ -57,6 +58,7 @@ export function readLink(raw: RawLink, surroundings: LinkSurroundings, source: S
     isNoArp: raw.flags.includes("NOARP"),
     source,
   };
+  return addAttributes(link, raw);
 }
 
 function linkType(raw: RawLink, surroundings: LinkSurroundings): LinkType {

@@ -1,5 +1,5 @@
 import { startOf } from "#formats/reading/index.js";
-import type { Link, PortVlans } from "#model/index.js";
+import { areDefaultVlans, groupBy, type Link, type PortVlans } from "#model/index.js";
 import { say } from "./messages.js";
 import { parseJson, type Reading, readText } from "./reading.js";
 import { portVlansSchema, type RawPortVlans, withoutEmpty } from "./schema.js";
@@ -18,13 +18,16 @@ export function readPortVlans(reading: Reading, folder: string, links: readonly 
   if (text === "missing" || text === null) return links;
   const ports = parseJson(reading, file, text, withoutEmpty(portVlansSchema));
   if (ports === null) return links;
-  const bridgeOf = (link: Link): Link["name"] => link.master ?? link.name;
-  return links.map((link) =>
-    aware.has(bridgeOf(link)) ? { ...link, bridgeVlans: vlansOf(link, ports) } : link,
-  );
+  const byName = groupBy(ports, ({ ifname }) => ifname);
+  return links.map((link) => {
+    const own = byName.get(link.name) ?? [];
+    if (aware.has(link.master ?? link.name)) return { ...link, bridgeVlans: vlansOf(own) };
+    const waiting = own.some(({ vlans }) => vlans.length > 0) ? vlansOf(own) : null;
+    return waiting === null || areDefaultVlans(waiting) ? link : { ...link, bridgeVlans: waiting };
+  });
 
-  function vlansOf(link: Link, raw: readonly RawPortVlans[]): PortVlans {
-    const entries = raw.filter(({ ifname }) => ifname === link.name).flatMap(({ vlans }) => vlans);
+  function vlansOf(raw: readonly RawPortVlans[]): PortVlans {
+    const entries = raw.flatMap(({ vlans }) => vlans);
     const backwards = entries.find(({ vlan, vlanEnd }) => (vlanEnd ?? vlan) < vlan);
     if (backwards === undefined) return portVlans(entries);
     const found = `${backwards.vlan}-${backwards.vlanEnd}`;

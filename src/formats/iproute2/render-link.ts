@@ -1,5 +1,15 @@
 import { formatIPv4 } from "#ip/index.js";
-import type { Link, LinkType } from "#model/index.js";
+import {
+  asCreated,
+  attributeOf,
+  canSet,
+  inKernelOrder,
+  type Link,
+  type LinkType,
+  type Operation,
+  scopeOf,
+} from "#model/index.js";
+import { attributeWords } from "./link-attributes.js";
 
 type Words = readonly (string | number)[];
 
@@ -10,13 +20,33 @@ export function linkAddWords(link: Link): Words {
     ...(lower === null ? [] : ["link", lower]),
     "name",
     link.name,
-    ...(link.mac === null ? [] : ["address", link.mac]),
+    // The model has the zero address for a bridge or bond without ports; the kernel takes none such.
+    ...(link.mac === null || link.mac === "00:00:00:00:00:00" ? [] : ["address", link.mac]),
     "mtu",
     link.mtu,
     ...(link.master === null ? [] : ["master", link.master]),
     "type",
     ...typeWords(link.type),
+    ...optionWords(link),
   ];
+}
+
+/** An operation that states no `miimon` leaves it to the kernel, as its command always has. */
+function optionWords(link: Link): Words {
+  const created = asCreated(link);
+  return Object.entries(link.attributes ?? {})
+    .sort(inKernelOrder)
+    .flatMap(([attribute]) => {
+      const value = attributeOf(created, attribute);
+      const isSet = created.attributes?.[attribute] !== undefined || attribute === "bond.miimon";
+      return isSet && canSet(attribute, value) ? attributeWords(link.name, attribute, value) : [];
+    });
+}
+
+/** What follows `ip link set dev LINK` to change one attribute. */
+export function linkSetWords({ link, attribute, value }: Extract<Operation, { kind: "link-set" }>): Words {
+  const scope = scopeOf(attribute);
+  return [...(scope === "link" ? [] : ["type", scope]), ...attributeWords(link, attribute, value)];
 }
 
 function lowerOf(type: LinkType): string | null {

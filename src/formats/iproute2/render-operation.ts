@@ -8,7 +8,7 @@ import {
   type Operation,
 } from "#model/index.js";
 import { describeMove, describeOlderEtcdStep } from "./render-etcd.js";
-import { linkAddWords } from "./render-link.js";
+import { linkAddWords, linkSetWords } from "./render-link.js";
 import { describeSettingsStep } from "./render-settings.js";
 import { addressWords, routeKeyWords, routeWords, ruleWords } from "./render-words.js";
 import { shellCommand } from "./shell-quote.js";
@@ -103,6 +103,8 @@ function wordsOf(operation: Exclude<Operation, { kind: Special }>): Words {
       return setLink(operation.link, ["address", operation.mac]);
     case "link-master":
       return setLink(operation.link, operation.master === null ? ["nomaster"] : ["master", operation.master]);
+    case "link-set":
+      return setLink(operation.link, linkSetWords(operation));
     case "sysctl":
       return ["sysctl", "-w", `net.ipv4.${operation.key}=${operation.value}`];
     default:

@@ -1,11 +1,8 @@
 import { formatIPv4, formatPrefix, type Prefix } from "#ip/index.js";
 import {
-  type Address,
-  addressesOfLink,
   type FdbEntry,
   type Host,
   type HostOwners,
-  type Link,
   type Neighbour,
   type NextHop,
   type NodeMove,
@@ -15,6 +12,7 @@ import {
   type Snapshot,
   writeOutSnapshot,
 } from "#model/index.js";
+import { rawLink } from "./raw-link.js";
 import { renderWireguard } from "./read-wireguard.js";
 import { renderPortVlans } from "./render-port-vlans.js";
 import { tableName } from "./render-words.js";
@@ -111,91 +109,6 @@ function renderSysctls(sysctls: Host["sysctls"]): string {
   // An empty file would be one that nothing is known of.
   if (sysctls.size === 0) return "# none was set\n";
   return [...sysctls].map(([key, value]) => `net.ipv4.${key} = ${value}\n`).join("");
-}
-
-function rawLink(link: Link, { addresses, firewall }: Host): unknown {
-  const isPlain = link.type.kind === "loopback" || link.type.kind === "ethernet";
-  const linkinfo = {
-    ...(isPlain ? {} : linkInfo(link, firewall?.filteredBridges.includes(link.name) === true)),
-    ...(firewall?.hairpinPorts.includes(link.name) ? { info_slave_data: { hairpin: true } } : {}),
-  };
-  return {
-    ifname: link.name,
-    flags: flagsOf(link),
-    mtu: link.mtu,
-    ...(link.type.kind === "vlan" ? { link: link.type.lower } : {}),
-    ...(link.master === null ? {} : { master: link.master }),
-    link_type: linkType(link),
-    ...(link.mac === null ? {} : { address: link.mac }),
-    ...(link.permanentMac === undefined ? {} : { permaddr: link.permanentMac }),
-    promiscuity: 0,
-    ...(Object.keys(linkinfo).length === 0 ? {} : { linkinfo }),
-    addr_info: addressesOfLink({ addresses }, link.name).map(rawAddress),
-  };
-}
-
-function linkType(link: Link): string {
-  if (link.type.kind === "loopback") return "loopback";
-  return link.mac === null && link.type.kind === "other" ? "none" : "ether";
-}
-
-function flagsOf(link: Link): readonly string[] {
-  return [
-    ...(link.type.kind === "loopback" ? ["LOOPBACK"] : []),
-    ...(link.isNoArp ? ["NOARP"] : []),
-    ...(link.isUp ? ["UP"] : []),
-    ...(link.hasCarrier ? ["LOWER_UP"] : []),
-  ];
-}
-
-function linkInfo({ type }: Link, isFiltered: boolean): object {
-  switch (type.kind) {
-    case "loopback":
-    case "ethernet":
-    case "dummy":
-      return { info_kind: type.kind };
-    case "bridge":
-      return {
-        info_kind: "bridge",
-        info_data: {
-          vlan_filtering: type.isVlanAware ? 1 : 0,
-          ...(isFiltered ? { nf_call_iptables: 1 } : {}),
-        },
-      };
-    case "vlan":
-      return { info_kind: "vlan", info_data: { protocol: "802.1Q", id: type.id } };
-    case "bond":
-      return { info_kind: "bond", info_data: { mode: type.mode } };
-    case "vxlan":
-      return {
-        info_kind: "vxlan",
-        info_data: {
-          id: type.id,
-          ...(type.local === null ? {} : { local: formatIPv4(type.local) }),
-          ...(type.lower === null ? {} : { link: type.lower }),
-          port: type.port,
-          learning: type.isLearning,
-        },
-      };
-    case "vrf":
-      return { info_kind: "vrf", info_data: { table: type.table } };
-    case "other":
-      return { info_kind: type.name };
-  }
-}
-
-function rawAddress(address: Address): unknown {
-  return {
-    family: "inet",
-    local: formatIPv4(address.ip),
-    ...(address.peer === null ? {} : { address: formatIPv4(address.peer) }),
-    prefixlen: address.length,
-    ...(address.broadcast === null ? {} : { broadcast: formatIPv4(address.broadcast) }),
-    scope: address.scope,
-    ...(address.isSecondary ? { secondary: true } : {}),
-    ...(address.hasNoPrefixRoute ? { noprefixroute: true } : {}),
-    label: address.link,
-  };
 }
 
 function rawRoute(route: Route): unknown {

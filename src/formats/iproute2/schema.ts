@@ -10,7 +10,7 @@ const vlanId = z.number().int().min(0).max(4095);
 const linkDetails = z.object({
   info_kind: z.string().optional(),
   info_data: z
-    .object({
+    .looseObject({
       id: z.number().optional(),
       protocol: z.string().optional(),
       mode: z.string().optional(),
@@ -26,8 +26,9 @@ const linkDetails = z.object({
       df: z.string().optional(),
     })
     .optional(),
+  info_slave_kind: z.string().optional(),
   info_slave_data: z
-    .object({ hairpin: z.boolean().optional(), perm_hwaddr: z.string().optional() })
+    .looseObject({ hairpin: z.boolean().optional(), perm_hwaddr: z.string().optional() })
     .optional(),
 });
 
@@ -41,10 +42,12 @@ export const addressSchema = z.object({
   scope: text,
   secondary: z.boolean().default(false),
   noprefixroute: z.boolean().default(false),
+  /** It has a lifetime: a router or a lease gave it. */
+  dynamic: z.boolean().optional(),
 });
 
-/** One element of `ip -j -d addr show`. */
-export const linkSchema = z.object({
+/** One element of `ip -j -d addr show`; keys that are not named here are kept, because each is one more attribute. */
+export const linkSchema = z.looseObject({
   ifname: z.string(),
   flags,
   mtu: z.number(),

@@ -1,3 +1,4 @@
+import { attributeSteps } from "#formats/reading/index.js";
 import {
   bootSteps,
   type DeclaredLink,
@@ -21,6 +22,7 @@ import {
   MAIN_TABLE,
   mergeConfigurations,
 } from "#model/index.js";
+import { attributesOf, portAttributesOf } from "./attributes.js";
 import { convertManaged } from "./convert-managed.js";
 import type { NetplanDevice, NetplanDocument, NetplanRule } from "./document.js";
 import { booleanOf, nodeOf, scalarsIn } from "./fields.js";
@@ -51,7 +53,7 @@ export function convertNetplan(document: NetplanDocument, host: HostFacts | unde
   const rules = links.flatMap((link) =>
     link.device.rules.map((rule) => convertRule(rule, ruleTableOf(link))),
   );
-  const declared = links.map(convertLink);
+  const declared = links.map((link) => convertLink(link, names));
   const steps = bootSteps({
     links: declared,
     rules: rankRules(rules),
@@ -123,7 +125,7 @@ function dynamicLinks(link: Bound): HostConfiguration["dynamicLinks"] {
   }));
 }
 
-function convertLink(link: Bound): DeclaredLink {
+function convertLink(link: Bound, names: Names): DeclaredLink {
   const { device, name, master, created } = link;
   return {
     name,
@@ -133,6 +135,11 @@ function convertLink(link: Bound): DeclaredLink {
     mtu: mtuOf(link),
     mac: device.mac,
     master: master === null ? null : { value: master.name, source: master.source },
+    attributes: attributesOf(device, (id) => names.get(id)?.[0] ?? id),
+    entries: attributeSteps(name, portAttributesOf(device, master)).map((value) => ({
+      value,
+      source: device.source,
+    })),
     activation: device.activation,
     isManaged: true,
     sysctls: [],

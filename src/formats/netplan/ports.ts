@@ -1,5 +1,6 @@
 import { type LinkName, linkName, type Source } from "#model/index.js";
 import type { NetplanDevice } from "./document.js";
+import { type Fields, fieldsOf } from "./fields.js";
 
 /** What a port belongs to. */
 export interface Master {
@@ -7,16 +8,25 @@ export interface Master {
   readonly kind: NetplanDevice["kind"];
   /** The table of a VRF, else null. */
   readonly vrfTable: number | null;
+  /** Those of a bridge speak of its ports too. */
+  readonly parameters: Fields;
   readonly source: Source;
 }
 
 /** The master of each port, by the port's id; a bridge or a bond comes before a VRF. */
 export function findMasters(devices: readonly NetplanDevice[]): ReadonlyMap<string, Master> {
   const masters = new Map<string, Master>();
-  for (const { id, kind, own, ports } of devices) {
+  for (const { id, kind, own, ports, fields } of devices) {
     const vrfTable = own.kind === "vrf" ? own.table : null;
     for (const { value: port, source } of ports)
-      if (!masters.has(port)) masters.set(port, { name: linkName(id), kind, vrfTable, source });
+      if (!masters.has(port))
+        masters.set(port, {
+          name: linkName(id),
+          kind,
+          vrfTable,
+          parameters: fieldsOf(fields, "parameters"),
+          source,
+        });
   }
   return masters;
 }

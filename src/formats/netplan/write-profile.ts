@@ -2,6 +2,7 @@ import type { WrittenProfile } from "#formats/networkmanager/index.js";
 import { isPattern } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import type { LinkName, Source } from "#model/index.js";
+import { attributeSettings } from "./attributes.js";
 import { accessPointsOf } from "./check-renderer.js";
 import type { DeviceKind, NetplanDevice } from "./document.js";
 import { type Fields, fieldsOf, itemsOf, joinFields, textOf, textsOf } from "./fields.js";
@@ -46,6 +47,7 @@ export function writeProfiles(device: NetplanDevice, around: Surroundings): read
       ["wifi.ssid", point === null ? null : "ssid"],
       ...connectionSettings(device, around),
       ...linkSettings(device, around),
+      ...attributeSettings(device, around.master),
       ...ipSettings(device, around.writes, isShared),
       ...[fields, point].flatMap((each) => (each === null ? [] : passedThrough(each))),
     ];

@@ -1,5 +1,5 @@
 import type { Placed } from "#formats/systemd/index.js";
-import { type HostFacts, type LinkName, linkName, type Operation, type Source } from "#model/index.js";
+import { type HostFacts, type LinkName, linkName, type Operation } from "#model/index.js";
 import type { BridgeVlans, NetdevDocument } from "./document.js";
 import { hasRelease, RELEASE } from "./platform.js";
 import type { Assignment } from "./select.js";
@@ -50,15 +50,13 @@ export function convertVlans(
   if (bridge?.own.kind !== "bridge" || !bridge.own.isVlanAware) return [];
   const port = { link: linkName(link), isSelf: netdev === bridge };
   const { defaultPvid } = bridge.own;
-  const at = (source: Source, operations: readonly Operation[]): readonly Placed<Operation>[] =>
-    operations.map((value) => ({ value, source }));
-  const ofDefault =
-    defaultPvid === null ? [] : [add(port, [defaultPvid, defaultPvid], { isPvid: true, isUntagged: true })];
-  const start = defaultPvid === 1 ? [] : at(bridge.source, [remove(port, 1), ...ofDefault]);
   const vlans = network?.vlans ?? null;
-  if (vlans === null) return start;
+  if (vlans === null) return [];
   const isExact = hasRelease(host, RELEASE.exactVlans) === true;
-  return [...start, ...at(vlans.source, vlanOperations(port, vlans, { defaultPvid, isExact }))];
+  return vlanOperations(port, vlans, { defaultPvid, isExact }).map((value) => ({
+    value,
+    source: vlans.source,
+  }));
 }
 
 function vlanOperations(

@@ -1,3 +1,4 @@
+import { attributeSteps } from "#formats/reading/index.js";
 import {
   bootSteps,
   type DeclaredLink,
@@ -13,6 +14,7 @@ import {
   emptyConfiguration,
   type HostConfiguration,
   type Issue,
+  type LinkAttributes,
   linkName,
   type Route,
 } from "#model/index.js";
@@ -28,6 +30,8 @@ import { type Assignment, assignFiles } from "./select.js";
 interface Converting extends Surroundings {
   readonly netdevs: ReadonlyMap<string, NetdevDocument>;
   readonly switches: Switches;
+  /** What the files of their ports say of bonds. */
+  readonly primaries: ReadonlyMap<string, LinkAttributes>;
 }
 
 /** Turns the documents of one host, in the order of their file names, into what a cold boot does. */
@@ -43,6 +47,7 @@ export function convertNetworkd(written: Documents, surroundings: Surroundings):
   const converting: Converting = {
     ...surroundings,
     netdevs: new Map(given.netdevs.map((netdev) => [netdev.name, netdev])),
+    primaries: new Map(configured.flatMap(primaryOf)),
     switches: convertForwarding(networks, { forwarding: given.forwarding, host: surroundings.host, issues }),
   };
   const servers = configured.flatMap((each) => convertServer(each, issues) ?? []);
@@ -119,8 +124,32 @@ function convertLink(assignment: Assignment, converting: Converting): DeclaredLi
       ? { sysctls: [], addresses: [], routes: [] }
       : convertAddressing({ link, network }, converting)),
     ...(created?.kind === "bridge" && created.isVlanAware ? { bridgeVlans: FIRST_VLANS } : {}),
-    entries: [...convertVlans(assignment, bridge, converting.host), ...convertEntries(assignment)],
+    attributes: { ...netdev?.attributes, ...defaultPvidOf(netdev), ...converting.primaries.get(link) },
+    entries: [
+      ...convertPort(assignment),
+      ...convertVlans(assignment, bridge, converting.host),
+      ...convertEntries(assignment),
+    ],
   };
+}
+
+function defaultPvidOf(netdev: NetdevDocument | null): LinkAttributes {
+  const own = netdev?.own;
+  const isOther = own?.kind === "bridge" && own.isVlanAware && own.defaultPvid !== 1;
+  return isOther ? { "bridge.vlan_default_pvid": String(own.defaultPvid ?? 0) } : {};
+}
+
+function primaryOf({
+  link,
+  network: { master, isPrimaryPort },
+}: Configured): readonly [string, LinkAttributes][] {
+  return isPrimaryPort && master?.key === "Bond" ? [[master.value, { "bond.primary": link }]] : [];
+}
+
+function convertPort({ link, network }: Assignment): NonNullable<DeclaredLink["entries"]> {
+  if (network?.master?.key !== "Bridge") return [];
+  const { source } = network.master;
+  return attributeSteps(linkName(link), network.portAttributes).map((value) => ({ value, source }));
 }
 
 function convertAddressing(

@@ -6,7 +6,7 @@ import type {
   UnrankedRule,
 } from "#formats/systemd/index.js";
 import type { IPv4, Mac } from "#ip/index.js";
-import type { DynamicLink, HostFacts, LinkType, Source } from "#model/index.js";
+import type { DynamicLink, HostFacts, LinkAttributes, LinkType, Source } from "#model/index.js";
 
 /** What the files of one host say, each kind in the order of the file names. */
 export interface Documents {
@@ -86,6 +86,10 @@ export interface NetworkDocument {
   readonly mac: Placed<Mac> | null;
   readonly hasIpv6LinkLocal: boolean | null;
   readonly master: NamedLink | null;
+  /** Its options as the port of a bridge. */
+  readonly portAttributes: LinkAttributes;
+  /** `PrimarySlave=`. */
+  readonly isPrimaryPort: boolean;
   /** Links that stand on this one. */
   readonly stacked: readonly NamedLink[];
   readonly addresses: readonly NetworkAddress[];
@@ -148,6 +152,7 @@ export interface NetdevDocument {
   /** The key by which the `.network` file of a lower link has to name it; null where it is created by itself. */
   readonly stackedBy: string | null;
   readonly own: NetdevOwn;
+  readonly attributes: LinkAttributes;
 }
 
 /** What a kind of link has of its own. */

@@ -1,10 +1,10 @@
-import { BOND_MODES } from "#formats/reading/index.js";
 import { type DeclaredRoute, type Placed, readBoolean, VXLAN_PORT } from "#formats/systemd/index.js";
 import { mac, parseIPv4, parsePrefix } from "#ip/index.js";
-import type { LinkType } from "#model/index.js";
+import { BOND_MODES, type LinkType } from "#model/index.js";
 import type { NetdevDocument, NetdevOwn } from "./document.js";
 import { NETDEV_SECTIONS, OTHER_KINDS, STACKED_KINDS } from "./known-keys.js";
 import { networkdIssue } from "./messages.js";
+import { parseNetdevAttributes } from "./parse-attributes.js";
 import { readPvid } from "./parse-entries.js";
 import { parseMatch } from "./parse-match.js";
 import { takeTable } from "./parse-table.js";
@@ -56,6 +56,7 @@ export function parseNetdev(file: OpenFile): NetdevDocument | null {
     mac: takeText(netdev, "MACAddress")?.value === "none" ? null : takeOwnMac(netdev),
     stackedBy: isIndependent ? null : (STACKED_KINDS.get(kind.value) ?? null),
     own: parseOwn(file, { name, kind }),
+    attributes: parseNetdevAttributes(file, kind.value),
   };
 }
 

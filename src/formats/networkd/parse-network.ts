@@ -12,6 +12,7 @@ import {
 } from "./known-keys.js";
 import { networkdIssue } from "./messages.js";
 import { parseAddresses } from "./parse-address.js";
+import { parsePortAttributes } from "./parse-attributes.js";
 import { isForFamily, parseDynamic, parseServer } from "./parse-dhcp.js";
 import { parseBridgeVlans, parseNeighbours, parseRemotes } from "./parse-entries.js";
 import { parseRequiredMatch } from "./parse-match.js";
@@ -53,6 +54,8 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
     mac: takeOwnMac(link),
     hasIpv6LinkLocal: linkLocal && isForFamily(linkLocal.value, "ipv6"),
     master: parseMaster(network),
+    portAttributes: parsePortAttributes(joinedSettings(file, "Bridge")),
+    isPrimaryPort: takeBoolean(network, "PrimarySlave")?.value === true,
     stacked: [...new Set(STACKED_KINDS.values())].flatMap((key) => takeLinks(network, key)),
     ...parseAddressing(file, network),
     linkSysctls: parseLinkSysctls(network),

@@ -1,14 +1,16 @@
-import { newLink, type Placed } from "#formats/systemd/index.js";
+import { attributeSteps } from "#formats/reading/index.js";
+import { newLink } from "#formats/systemd/index.js";
 import {
   type BootStep,
   DEFAULT_PORT_VLANS,
+  type LinkAttributes,
   type LinkName,
   type LinkType,
   linkName,
   type Operation,
   type Source,
 } from "#model/index.js";
-import type { VlanRange } from "./profile.js";
+import type { Device } from "./profile.js";
 import type { Activation } from "./select.js";
 
 /** One step of the daemon, which goes on after a refusal. */
@@ -37,6 +39,7 @@ export function linkSteps(activations: readonly Activation[]): readonly BootStep
             ),
           ],
     ),
+    ...ordered.flatMap((one) => portSteps(one, byLink)),
     ...ordered.flatMap((one) => vlanSteps(one, byLink.get(one.controller ?? one.link))),
     ...ordered.flatMap((one) => upSteps(one, byLink)),
   ];
@@ -46,10 +49,17 @@ type ByLink = ReadonlyMap<LinkName, Activation>;
 
 function makingSteps(activation: Activation, byLink: ByLink): readonly BootStep[] {
   const { link, lower, profile } = activation;
-  const { mtu, clonedMac, source } = profile;
+  const { mtu, clonedMac, attributes, source } = profile;
   const type = typeOf(activation);
   const inherited = lower === null ? null : (byLink.get(lower)?.profile.mtu?.value ?? null);
-  const made = type === null ? null : newLink(link, type, { source, mtu: inherited ?? usualMtu(type) });
+  const made =
+    type === null
+      ? null
+      : newLink(link, type, {
+          source,
+          attributes: { ...attributes, ...defaultVlanOf(profile.device) },
+          mtu: inherited ?? usualMtu(type),
+        });
   const vlans = type?.kind === "bridge" && type.isVlanAware ? { bridgeVlans: DEFAULT_PORT_VLANS } : {};
   return [
     ...(made === null ? [] : [stepOf({ kind: "link-add", link: { ...made, ...vlans } }, source)]),
@@ -58,6 +68,11 @@ function makingSteps(activation: Activation, byLink: ByLink): readonly BootStep[
       : [stepOf({ kind: "link-mac", link, mac: clonedMac.value }, clonedMac.source)]),
     ...(mtu === null ? [] : [stepOf({ kind: "link-mtu", link, mtu: mtu.value }, mtu.source)]),
   ];
+}
+
+function defaultVlanOf(device: Device): LinkAttributes {
+  const isOther = device.kind === "bridge" && device.isVlanAware && device.defaultVlan !== 1;
+  return isOther ? { "bridge.vlan_default_pvid": String(device.defaultVlan) } : {};
 }
 
 function usualMtu(type: LinkType): number {
@@ -86,23 +101,19 @@ function typeOf({ profile: { device, type }, lower }: Activation): LinkType | nu
   }
 }
 
-/** The default VLAN of a bridge takes the place of the kernel's 1, on itself and on each port. */
+function portSteps({ link, controller, profile }: Activation, byLink: ByLink): readonly BootStep[] {
+  if (controller === null || byLink.get(controller)?.profile.device.kind !== "bridge") return [];
+  return attributeSteps(link, profile.portAttributes).map((each) => stepOf(each, profile.source));
+}
+
 function vlanSteps({ link, profile }: Activation, bridge: Activation | undefined): readonly BootStep[] {
   const device = bridge?.profile.device;
   if (device?.kind !== "bridge" || !device.isVlanAware) return [];
   const isSelf = bridge?.link === link;
-  const { source } = profile;
-  const { defaultVlan: vlan } = device;
-  const add = (range: Placed<VlanRange>): BootStep =>
-    stepOf({ kind: "bridge-vlan-add", link, ...range.value, isSelf }, range.source);
-  const usual = { value: { vlan, lastVlan: vlan, isPvid: true, isUntagged: true }, source };
-  return [
-    ...(vlan === 1
-      ? []
-      : [stepOf({ kind: "bridge-vlan-delete", link, vlan: 1, lastVlan: 1, isSelf }, source)]),
-    ...(vlan > 1 ? [add(usual)] : []),
-    ...(isSelf ? device.vlans : profile.portVlans).map(add),
-  ];
+  const ranges = isSelf ? device.vlans : profile.portVlans;
+  return ranges.map(({ value, source }) =>
+    stepOf({ kind: "bridge-vlan-add", link, ...value, isSelf }, source),
+  );
 }
 
 /** NetworkManager brings each card up that it manages, so also one that only a VLAN or PPPoE stands on. */

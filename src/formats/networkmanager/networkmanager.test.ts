@@ -191,13 +191,14 @@ describe("The link of a profile", () => {
     );
     expect([...commands(found), ...said(found)]).toMatchInlineSnapshot(`
       [
-        "ip link add name bond0 mtu 1500 type bond mode 802.3ad",
+        "ip link add name bond0 mtu 1500 type bond mode 802.3ad miimon 100",
         "ip link set dev bond0 mtu 9000",
-        "ip link add name br0 mtu 1500 type bridge",
+        "ip link add name br0 mtu 1500 type bridge stp_state 1",
         "ip link add link bond0 name bond0.7 mtu 9000 type vlan id 7",
         "ip link set dev eth0 master bond0",
         "ip link set dev eth1 master bond0",
         "ip link set dev bond0.7 master br0",
+        "ip link set dev bond0.7 type bridge_slave cost 100",
         "ip link set dev bond0 up",
         "ip link set dev br0 up",
         "ip link set dev eth0 up",
@@ -227,7 +228,6 @@ describe("The link of a profile", () => {
     expect(host.links.at(-1)?.bridgeVlans).toEqual({ pvid: 5, untagged: [5], tagged: [10, 11, 12] });
     expect(commands(configuration, /^bridge.*eth0/)).toMatchInlineSnapshot(`
       [
-        "bridge vlan del dev eth0 vid 1",
         "bridge vlan add dev eth0 vid 5 pvid untagged",
         "bridge vlan add dev eth0 vid 10-12",
       ]

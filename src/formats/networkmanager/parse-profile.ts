@@ -1,6 +1,7 @@
 import { MAX_U32, wordSet } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import type { Issue } from "#model/index.js";
+import { parseAttributes, parsePortAttributes } from "./attributes.js";
 import type { Keyfile } from "./keyfile.js";
 import { keyfileIssue } from "./messages.js";
 import { parseDevice, parseVlans } from "./parse-device.js";
@@ -56,6 +57,8 @@ export function parseProfile(file: Keyfile, issues: Issue[]): Profile | null {
     controller,
     mtu: mtu?.value === 0 ? null : mtu,
     clonedMac: parseClonedMac(card, own),
+    attributes: parseAttributes(own),
+    portAttributes: parsePortAttributes(settings("bridge-port")),
     portVlans: parseVlans(settings("bridge-port")),
     ...parseIp({ settings, type, controller, gaps }),
     gaps,

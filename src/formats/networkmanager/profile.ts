@@ -1,6 +1,6 @@
 import type { Placed } from "#formats/systemd/index.js";
 import type { Cidr, IPv4, Mac } from "#ip/index.js";
-import type { Ipv6Fact, Issue, Route, Rule, Source } from "#model/index.js";
+import type { Ipv6Fact, Issue, LinkAttributes, Route, Rule, Source } from "#model/index.js";
 
 /** One profile that NetworkManager accepts, as it has normalised it. */
 export interface Profile {
@@ -22,6 +22,9 @@ export interface Profile {
   readonly controller: Placed<string> | null;
   readonly mtu: Placed<number> | null;
   readonly clonedMac: Placed<Mac> | null;
+  /** The options that its link is created with, and those that it has as the port of a bridge. */
+  readonly attributes: LinkAttributes;
+  readonly portAttributes: LinkAttributes;
   readonly portVlans: readonly Placed<VlanRange>[];
   readonly ipv4: Ipv4Setting;
   readonly ipv6: readonly Omit<Ipv6Fact, "link">[];

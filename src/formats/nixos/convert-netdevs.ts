@@ -1,6 +1,12 @@
 import { newLink } from "#formats/systemd/index.js";
 import type { Mac } from "#ip/index.js";
-import { type LinkType, linkName } from "#model/index.js";
+import {
+  attributeOfWord,
+  type LinkAttributes,
+  type LinkType,
+  linkName,
+  readAttributes,
+} from "#model/index.js";
 import { addStep, type BootPlan, NETWORKD_UNIT, scriptUnit, type Unit } from "./boot-plan.js";
 import {
   child,
@@ -84,7 +90,8 @@ export function addNetdev(creation: Creation, name: string, netdev: Netdev): voi
   const { source } = netdev.fact;
   if (type === null) return;
   const { mac, mtu } = creation.hardwareOf(name);
-  const link = newLink(name, type, { source, mac, mtu: mtu ?? lowerMtu(plan, netdev) });
+  const attributes = attributesOf(netdev, creation.isNetworkd);
+  const link = newLink(name, type, { source, mac, mtu: mtu ?? lowerMtu(plan, netdev), attributes });
   addStep(plan, { kind: "link-add", link }, source, unit);
   if (netdev.kind === "virtual") return;
   if (netdev.kind === "bond") addStep(plan, { kind: "link-up", link: linkName(name) }, source, unit);
@@ -96,6 +103,27 @@ export function addNetdev(creation: Creation, name: string, netdev: Netdev): voi
     { kind: "link-up", link: linkName(name) },
     source,
     isTolerant ? { ...unit, onRefusal: "continue" } : unit,
+  );
+}
+
+/**
+ * `driverOptions` are words of `ip link add`, and three have an older option of their own. `rstp` hands STP to a daemon (`stp_state 2`), which no
+ * plan starts. networkd is not told of `primary` (network-interfaces-systemd.nix).
+ */
+function attributesOf({ kind, fact }: Netdev, isNetworkd: boolean): LinkAttributes {
+  if (kind === "bridge") return readBoolean(child(fact, "rstp")) === true ? { "bridge.stp_state": "2" } : {};
+  if (kind !== "bond") return {};
+  const stated = [
+    ["miimon", readInteger(child(fact, "miimon"))] as const,
+    ...["lacp_rate", "xmit_hash_policy"].map((word) => [word, readText(child(fact, word))] as const),
+    ...[...children(child(fact, "driverOptions"))].map(([word, value]) => [word, readText(value)] as const),
+  ];
+  return readAttributes(
+    stated.flatMap(([word, value]) =>
+      value === null || word === "mode" || (isNetworkd && word === "primary")
+        ? []
+        : [[attributeOfWord("bond", word), String(value)] as const],
+    ),
   );
 }
 

@@ -5,6 +5,8 @@
  * Not for: the syntax of a file, or the meaning of any key.
  * Law: never throws; a text that is no such value gives null.
  */
+
+export { type AttributeKeys, attributeSteps, hundredths, statedAttributes } from "./attributes.js";
 export { type Draft, newDraft } from "./draft.js";
 export { filesIn } from "./files.js";
 export { isPattern, matchesGlob } from "./glob.js";
@@ -26,7 +28,6 @@ export {
   type WrittenStatement,
 } from "./statements.js";
 export {
-  BOND_MODES,
   hasNoLink,
   ipv6SettingOf,
   MAX_U32,

@@ -78,14 +78,3 @@ export function ipv6SettingOf(value: Ipv6Value | null): Pick<Ipv6Fact, "settings
 export function wordSet(text: string): ReadonlySet<string> {
   return new Set(text.match(/\S+/g));
 }
-
-/** The modes of a bond, each at the place of its number; include/uapi/linux/if_bonding.h. */
-export const BOND_MODES = [
-  "balance-rr",
-  "active-backup",
-  "balance-xor",
-  "broadcast",
-  "802.3ad",
-  "balance-tlb",
-  "balance-alb",
-];

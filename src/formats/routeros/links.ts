@@ -1,5 +1,5 @@
 import { type Mac, parseMac } from "#ip/index.js";
-import { groupBy, type HostFacts, type LinkType, operation } from "#model/index.js";
+import { groupBy, type HostFacts, type LinkType, type Operation, operation } from "#model/index.js";
 import { convertBridgeVlans, isFiltering } from "./bridge-vlans.js";
 import { enabledIn, type Item, listOf, textOf } from "./document.js";
 import { expandName } from "./interfaces.js";
@@ -29,8 +29,7 @@ export function convertLinks(router: Router, host: HostFacts | undefined): void 
     const own = portsOf.get(one) ?? [];
     for (const below of [lowerOf(router, one), ...own.map(({ port }) => port)]) make(below, depth + 1);
     addLink(router, one);
-    for (const { port, item } of own)
-      addSteps(router, item.source, { kind: "link-master", link: port.link, master: one.link });
+    for (const { port, item } of own) addSteps(router, item.source, ...joinSteps(port, one));
     setMtu(router, one);
     if (one.kind === "bridge") followAllPorts(router, one, own);
     if (one.isEnabled) bringUp(router, one);
@@ -38,6 +37,15 @@ export function convertLinks(router: Router, host: HostFacts | undefined): void 
   };
   for (const one of needed) make(one, 0);
   convertBridgeVlans(router, ports);
+}
+
+/** The model's kernel takes only a port that is down into a bond, and sets it up. */
+function joinSteps({ link, isEnabled }: Interface, master: Interface): readonly Operation[] {
+  const [down, join] = [
+    { kind: "link-down", link },
+    { kind: "link-master", link, master: master.link },
+  ] as const;
+  return master.kind === "bonding" ? [down, join, ...(isEnabled ? [] : [down])] : [join];
 }
 
 /** Deeper than any stack of bonds, bridges and VLANs. */

@@ -1,4 +1,3 @@
-import type { Mac } from "#ip/index.js";
 import {
   type BootStep,
   type Link,
@@ -91,8 +90,8 @@ function hardwareSteps(link: DeclaredLink): readonly BootStep[] {
 
 function creationSteps(link: DeclaredLink, byName: LinksByName): readonly BootStep[] {
   if (link.created === null) return [];
-  const given = { source: link.source, mac: link.mac?.value ?? null, mtu: mtuOf(link, byName) };
-  const { bridgeVlans } = link;
+  const { bridgeVlans, attributes = {}, source } = link;
+  const given = { source, mac: link.mac?.value ?? null, mtu: mtuOf(link, byName), attributes };
   const created = { ...newLink(link.name, link.created, given), ...(bridgeVlans && { bridgeVlans }) };
   return [buildStep({ kind: "link-add", link: created }, link.source, link.unit)];
 }
@@ -101,7 +100,9 @@ function creationSteps(link: DeclaredLink, byName: LinksByName): readonly BootSt
 export function newLink(
   name: string,
   type: LinkType,
-  given: { readonly source: Source; readonly mtu?: number | null; readonly mac?: Mac | null },
+  given: { readonly source: Source; readonly mtu?: number | null } & Partial<
+    Pick<Link, "mac" | "attributes">
+  >,
 ): Link {
   const isNoArp = type.kind === "dummy" || type.kind === "vrf" || type.kind === "other";
   return operation.link({ ...given, name: linkName(name), type, mtu: given.mtu ?? ETHERNET_MTU, isNoArp });

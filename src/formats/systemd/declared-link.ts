@@ -2,6 +2,7 @@ import type { IPv4, Mac, Prefix } from "#ip/index.js";
 import type {
   Address,
   Ipv6Fact,
+  LinkAttributes,
   LinkName,
   LinkType,
   Operation,
@@ -41,7 +42,9 @@ export interface DeclaredLink {
   readonly hasGatewaysOnLink?: boolean;
   /** What a VLAN-aware bridge starts with; missing where the VLANs of its ports are not known. */
   readonly bridgeVlans?: PortVlans;
-  /** Its VLANs as a bridge port, its neighbours and its forwarding entries. */
+  /** The options that it is created with. */
+  readonly attributes?: LinkAttributes;
+  /** Its options and VLANs as a port, its neighbours and its forwarding entries. */
   readonly entries?: readonly Placed<Operation>[];
 }
 

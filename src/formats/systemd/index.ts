@@ -35,5 +35,5 @@ export {
   type UnitFile,
   type UnitSection,
 } from "./unit-file.js";
-export { readBoolean, readSize } from "./values.js";
+export { readBoolean, readSize, timeSpanIn } from "./values.js";
 export { splitWords, type UnitWord } from "./words.js";

@@ -15,3 +15,31 @@ export function readSize(text: string): number | null {
   const match = /^(\d{1,15}(?:\.\d{1,9})?)[ \t]*([BKMG]?)$/.exec(text);
   return match === null ? null : Math.floor(Number(match[1]) * (MULTIPLIERS[match[2] ?? ""] ?? 1));
 }
+
+const MILLISECONDS: Readonly<Record<string, number>> = {
+  us: 0.001,
+  usec: 0.001,
+  ms: 1,
+  msec: 1,
+  "": 1000,
+  s: 1000,
+  sec: 1000,
+  second: 1000,
+  seconds: 1000,
+  m: 60_000,
+  min: 60_000,
+  h: 3_600_000,
+};
+
+/** What turns a time span of systemd.time(7), in which a bare number is seconds, into units of so many milliseconds; any other text stays. */
+export function timeSpanIn(unitMs: number): (text: string) => string {
+  return (text) => {
+    if (!/^(?:\d{1,9}(?:\.\d{1,9})? ?[a-z]{1,7} ?){0,4}(?:\d{1,9}(?:\.\d{1,9})?)?$/.test(text)) return text;
+    const parts = [...text.matchAll(/([\d.]+) ?([a-z]*)/g)];
+    const sum = parts.reduce(
+      (all, [, count, unit = ""]) => all + Number(count) * (MILLISECONDS[unit] ?? Number.NaN),
+      0,
+    );
+    return parts.length === 0 || Number.isNaN(sum) ? text : String(Math.round(sum / unitMs));
+  };
+}

@@ -1,5 +1,5 @@
 import type { Mac } from "#ip/index.js";
-import { type LinkType, linkName, type Source } from "#model/index.js";
+import { type LinkAttributes, type LinkType, linkName, type Source } from "#model/index.js";
 import type { BridgeVlan } from "./bridge-vlans.js";
 import type { UciValue } from "./document.js";
 import { WIFI_PREFIX } from "./interface-links.js";
@@ -9,6 +9,8 @@ export interface Device {
   readonly name: string;
   /** null for hardware, which a boot finds and does not make. */
   readonly type: LinkType | null;
+  /** The options that a bridge or bond is created with. */
+  readonly attributes?: LinkAttributes;
   /** Names of the ports of a bridge or bond, each with its place. */
   readonly ports: readonly UciValue[];
   /** The VLANs of a VLAN-aware bridge; missing where it keeps those of the kernel. */

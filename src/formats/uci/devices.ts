@@ -1,6 +1,7 @@
 import type { Draft } from "#formats/reading/index.js";
 import { parseMac } from "#ip/index.js";
 import { type LinkType, linkName } from "#model/index.js";
+import { bondAttributes, bondingProtocolAttributes, bridgeAttributes } from "./attributes.js";
 import { type BridgeVlan, readBridgeVlans } from "./bridge-vlans.js";
 import { buildDevice, type Device, type DeviceSysctl, type Devices, implicitDevice } from "./device.js";
 import {
@@ -83,7 +84,9 @@ function readDevice(section: UciSection, reading: Reading): Device | null {
   return {
     ...implicitDevice(name.text, section.source),
     ...(type === null ? {} : { type, lower }),
-    ...(type?.kind === "bond" ? { ports: optionValues(section, "ports") } : {}),
+    ...(type?.kind === "bond"
+      ? { ports: optionValues(section, "ports"), attributes: bondAttributes(section) }
+      : {}),
     ...readSection(section, draft),
   };
 }
@@ -104,6 +107,7 @@ function readBridge(section: UciSection, name: string, { document, vlans, draft 
   return buildDevice({
     name,
     type: { kind: "bridge", isVlanAware },
+    attributes: bridgeAttributes(section),
     ports,
     ...(own.length > 0 && isVlanAware ? { vlans: own } : {}),
     ...readSection(section, draft),
@@ -196,6 +200,7 @@ function readOwnLink(section: UciSection, draft: Draft): Device | null {
     ? buildDevice({
         ...own,
         type: bondType(section, "bonding_policy"),
+        attributes: bondingProtocolAttributes(section),
         ports: optionValues(section, "slaves"),
       })
     : buildDevice({ ...own, type: { kind: "other", name: protocol.name } });

@@ -79,6 +79,9 @@ function addPorts(links: Links, bridge: Device, unit: string): void {
   for (const port of ports.values()) {
     if (!isLinkName(port.text) || links.devices.get(port.text)?.isPresent === false) continue;
     bringUp(links, { name: port.text, unit, source: port.source });
+    // A port has to be down to join a bond, which sets it up again; system-linux.c, system_bonding_set_port.
+    if (bridge.type?.kind === "bond")
+      addStep(links.draft, unit, { kind: "link-down", link: linkName(port.text) }, port.source);
     addStep(
       links.draft,
       unit,
@@ -96,7 +99,13 @@ function addLink(
   const { name, type, device, unit } = given;
   const mtu = links.mtus.get(device.lower ?? "") ?? 1500;
   links.mtus.set(name, mtu);
-  const link = operation.link({ name, type, mtu, source: device.source });
+  const link = operation.link({
+    name,
+    type,
+    mtu,
+    attributes: device.attributes ?? {},
+    source: device.source,
+  });
   const isVlanAware = type.kind === "bridge" && type.isVlanAware;
   const made = isVlanAware ? { ...link, bridgeVlans: KERNEL_VLANS } : link;
   addStep(links.draft, unit, { kind: "link-add", link: made }, device.source);

@@ -1,5 +1,7 @@
 import { formatIPv4, ipv4 } from "#ip/index.js";
 import type { Address, FdbEntry, Neighbour, Rule } from "../host.js";
+import type { Link } from "../link.js";
+import { attributeText, differingAttributes } from "../link-attributes.js";
 import { routeText } from "../route-text.js";
 import { ruleText } from "../rule-text.js";
 import type { ClusterFact, HostDifference, ItemDifference, Listed } from "./host-difference.js";
@@ -59,8 +61,19 @@ function describeItem<Kind extends keyof Listed>({
       ...(after === null ? [] : [`missing ${name(after)}`]),
       ...(before === null ? [] : [`left-over ${name(before)}`]),
     ].join();
-  const values = fields.map((field) => `${field} ${show(before, field)} instead of ${show(after, field)}`);
+  const values = fields.flatMap((field) =>
+    field === "attributes" && "mtu" in before && "mtu" in after
+      ? describeAttributes(before, after)
+      : `${field} ${show(before, field)} instead of ${show(after, field)}`,
+  );
   return `${name(before)} has ${values.join(", ")}`;
+}
+
+function describeAttributes(before: Link, after: Link): readonly string[] {
+  return differingAttributes(before, after).map(
+    ({ attribute, from, to }) =>
+      `${attributeText(attribute, from)} instead of ${attributeText(attribute, to)}`,
+  );
 }
 
 /** Addresses are numbers in the model. */

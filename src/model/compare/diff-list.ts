@@ -1,4 +1,4 @@
-import type { Link } from "../host.js";
+import type { Link } from "../link.js";
 import { groupBy } from "../maps.js";
 import { counts, type Ignored, type ItemDifference, type Listed } from "./host-difference.js";
 import { addressKey, routeSlot } from "./keys.js";
@@ -66,8 +66,12 @@ function fieldsOf(
   skipped: ReadonlySet<string>,
 ): readonly string[] {
   if (hasSameFields(before, after, skipped)) return [];
-  if (!("bridgeVlans" in before && "bridgeVlans" in after)) return differingFields(before, after, skipped);
-  return differingFields(withSortedVlans(before), withSortedVlans(after), skipped);
+  if (!("mtu" in before && "mtu" in after)) return differingFields(before, after, skipped);
+  const fields = differingFields(withSortedVlans(before), withSortedVlans(after), skipped);
+  const isUnread = before.hasUnreadAttributes ?? after.hasUnreadAttributes;
+  return isUnread
+    ? fields.filter((field) => field !== "attributes" && field !== "hasUnreadAttributes")
+    : fields;
 }
 
 /** The VLANs of a port are a set. */

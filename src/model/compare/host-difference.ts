@@ -1,4 +1,5 @@
-import type { Address, FdbEntry, Link, Neighbour, Route, Rule } from "../host.js";
+import type { Address, FdbEntry, Neighbour, Route, Rule } from "../host.js";
+import type { Link } from "../link.js";
 
 /** What each list of a host holds. */
 export interface Listed {

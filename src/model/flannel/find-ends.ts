@@ -1,6 +1,7 @@
 import { type IPv4, type Prefix, prefix } from "#ip/index.js";
-import { type Host, type Link, MAIN_TABLE, type Route } from "../host.js";
+import { type Host, MAIN_TABLE, type Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";
+import type { Link } from "../link.js";
 import type { OverlayNode } from "../overlay.js";
 
 /** A host on which flannel runs, with what it would tell the others, and the link of its entries. */

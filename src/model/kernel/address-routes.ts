@@ -1,5 +1,6 @@
 import { hostPrefix, type IPv4, type Prefix } from "#ip/index.js";
-import { type Address, type Link, LOCAL_TABLE, MAIN_TABLE, type Route, type RouteType } from "../host.js";
+import { type Address, LOCAL_TABLE, MAIN_TABLE, type Route, type RouteType } from "../host.js";
+import type { Link } from "../link.js";
 import { groupBy, grouped } from "../maps.js";
 import { compareRoutes, isSameRoute } from "../route-order.js";
 import { vrfTableOf } from "../vrf.js";

@@ -1,6 +1,7 @@
 import { type IPv4, prefix } from "#ip/index.js";
-import type { Address, Link } from "../host.js";
+import type { Address } from "../host.js";
 import type { LinkName } from "../identifiers.js";
+import type { Link } from "../link.js";
 import { linkSysctl, readSysctl } from "../sysctl.js";
 import { isSameNetwork, networkOf } from "./address-network.js";
 import { routesOfAddress } from "./address-routes.js";

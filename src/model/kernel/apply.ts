@@ -3,6 +3,7 @@ import type { EtcdOperation, Operation } from "../operation.js";
 import { err, ok, type Result } from "../result.js";
 import { putAddressLast } from "./address-last.js";
 import { addAddress, deleteAddress } from "./addresses.js";
+import { setAttribute } from "./attributes.js";
 import { setMaster } from "./bridge.js";
 import { addVlans, deleteVlans } from "./bridge-vlans.js";
 import { type Draft, draftOf, hostOf } from "./draft.js";
@@ -47,6 +48,7 @@ export function carryOut(
     case "link-mtu":
     case "link-mac":
     case "link-master":
+    case "link-set":
       return changeLinks(draft, operation);
     case "address-add":
       return addAddress(draft, operation.address);
@@ -109,5 +111,7 @@ function changeLinks(
       return setMac(draft, operation.link, operation.mac);
     case "link-master":
       return setMaster(draft, operation.link, operation.master);
+    case "link-set":
+      return setAttribute(draft, operation);
   }
 }

@@ -1,9 +1,10 @@
 import { DEFAULT_PREFIX } from "#ip/index.js";
 import type { DynamicLink } from "../configuration.js";
-import { type Host, type Link, MAIN_TABLE, type Route } from "../host.js";
+import { type Host, MAIN_TABLE, type Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import type { Issue } from "../issue.js";
 import type { LeasedRoute } from "../lease.js";
+import type { Link } from "../link.js";
 import { linksBelow, standsOnPorts } from "../links-below.js";
 import { sayOfBoot } from "./boot-messages.js";
 import { type Draft, findLink, vrfTableIn } from "./draft.js";

@@ -1,9 +1,10 @@
 import { formatIPv4 } from "#ip/index.js";
 import type { BootStep, DynamicLink, HostConfiguration } from "../configuration.js";
-import { DEFAULT_RULES, type Host, type Link, type Route } from "../host.js";
+import { DEFAULT_RULES, type Host, type Route } from "../host.js";
 import { type HostId, type LinkName, linkName } from "../identifiers.js";
 import type { Issue, Severity } from "../issue.js";
 import { isOfIpv4 } from "../lease.js";
+import type { Link } from "../link.js";
 import type { Operation } from "../operation.js";
 import { hasNetwork, networkOf } from "./address-network.js";
 import { applyOperation, carryOut } from "./apply.js";

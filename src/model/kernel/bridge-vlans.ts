@@ -1,7 +1,8 @@
-import type { Link, PortVlans } from "../host.js";
 import type { LinkName } from "../identifiers.js";
+import type { Link, PortVlans } from "../link.js";
+import { attributeOf } from "../link-attributes.js";
 import type { Operation } from "../operation.js";
-import { changeLink, type Draft, findLink, replaceLink } from "./draft.js";
+import { changeLink, type Draft, findLink, portsOf, replaceLink } from "./draft.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
 
@@ -63,18 +64,51 @@ function findVlans(
   if (vlan < 1 || lastVlan > LAST_VLAN || lastVlan < vlan) return refuse.vlanRange();
   const bridge = isSelf ? link : findLink(draft, link.master);
   if (bridge?.type.kind !== "bridge") return refuse.notABridgePort();
-  return { vlans: link.bridgeVlans };
+  return { vlans: vlansUnder(bridge, link) };
+}
+
+/** The VLANs of a bridge or of its port, whether or not the bridge filters by them; undefined where they are not known. */
+export function vlansUnder(bridge: Link, link: Link): PortVlans | undefined {
+  return link.bridgeVlans ?? (isAware(bridge) ? undefined : DEFAULT_PORT_VLANS);
+}
+
+function isAware({ type }: Link): boolean {
+  return type.kind === "bridge" && type.isVlanAware;
+}
+
+/** Whether these are the VLANs that a new port has. */
+export function areDefaultVlans({ pvid, untagged, tagged }: PortVlans): boolean {
+  return pvid === 1 && untagged.length === 1 && untagged[0] === 1 && tagged.length === 0;
 }
 
 function setVlans(draft: Draft, name: LinkName, bridgeVlans: PortVlans): void {
-  changeLink(draft, name, { bridgeVlans });
+  const link = findLink(draft, name);
+  const bridge = link?.type.kind === "bridge" ? link : findLink(draft, link?.master ?? null);
+  if (bridge !== null && !isAware(bridge) && areDefaultVlans(bridgeVlans)) forgetVlans(draft, name);
+  else changeLink(draft, name, { bridgeVlans });
+}
+
+/** `vlan_filtering` only says whether the VLANs count: the bridge and its ports keep them (net/bridge/br_vlan.c, br_vlan_filter_toggle). */
+export function setVlanFiltering(draft: Draft, bridge: Link, isVlanAware: boolean): void {
+  changeLink(draft, bridge.name, { type: { kind: "bridge", isVlanAware } });
+  for (const link of [bridge, ...portsOf(draft, bridge.name)]) {
+    const vlans = vlansUnder(bridge, link);
+    if (vlans !== undefined) setVlans(draft, link.name, vlans);
+  }
 }
 
 /** The VLANs of a link that has just become a port: a bridge of which they are known knows them of its ports too. */
 export function giveVlans(draft: Draft, name: LinkName, bridge: Link): void {
   forgetVlans(draft, name);
-  const isAware = bridge.type.kind === "bridge" && bridge.type.isVlanAware;
-  if (isAware && bridge.bridgeVlans !== undefined) setVlans(draft, name, DEFAULT_PORT_VLANS);
+  if (bridge.type.kind === "bridge" && vlansUnder(bridge, bridge) !== undefined)
+    setVlans(draft, name, firstVlans(bridge));
+}
+
+/** What a bridge and each of its ports start with, by its `vlan_default_pvid`. */
+function firstVlans(bridge: Link): PortVlans {
+  const pvid = Number(attributeOf(bridge, "bridge.vlan_default_pvid"));
+  if (pvid === 1) return DEFAULT_PORT_VLANS;
+  return pvid > 0 ? { pvid, untagged: [pvid], tagged: [] } : { pvid: null, untagged: [], tagged: [] };
 }
 
 /** A link that is no port any more has no VLANs (net/bridge/br_vlan.c, nbp_vlan_flush). */

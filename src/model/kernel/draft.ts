@@ -1,5 +1,6 @@
-import type { Address, FdbEntry, Host, Link, Neighbour, Route, Rule } from "../host.js";
+import type { Address, FdbEntry, Host, Neighbour, Route, Rule } from "../host.js";
 import type { LinkName } from "../identifiers.js";
+import type { Link } from "../link.js";
 import {
   canHalve,
   firstPlace,

@@ -1,5 +1,6 @@
 import { hostPrefix, type IPv4 } from "#ip/index.js";
-import { type Address, type Link, LOCAL_TABLE, MAIN_TABLE } from "../host.js";
+import { type Address, LOCAL_TABLE, MAIN_TABLE } from "../host.js";
+import type { Link } from "../link.js";
 import { hasNetwork, isSameNetwork, networkBroadcast, networkOf } from "./address-network.js";
 import { connectedType, magicRoute, primaryOf } from "./address-routes.js";
 import { addressesOn, type Draft, vrfTableIn } from "./draft.js";

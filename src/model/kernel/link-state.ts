@@ -1,6 +1,7 @@
 import { ipv4 } from "#ip/index.js";
-import type { Address, Link } from "../host.js";
+import type { Address } from "../host.js";
 import type { LinkName } from "../identifiers.js";
+import type { Link } from "../link.js";
 import { addAddress, addAddressRoutes } from "./addresses.js";
 import { disableIp } from "./disable-ip.js";
 import { addressesOn, changeLink, type Draft, findLink, portsOf } from "./draft.js";

@@ -1,9 +1,10 @@
 import type { Mac } from "#ip/index.js";
-import type { Link } from "../host.js";
 import type { LinkName } from "../identifiers.js";
+import type { Link } from "../link.js";
 import { VRF_MTU } from "../vrf.js";
+import { asCreated } from "./attributes.js";
 import { adjustBridgeMtu, releasePort, setMaster } from "./bridge.js";
-import { DEFAULT_PORT_VLANS, forgetVlans } from "./bridge-vlans.js";
+import { forgetVlans, giveVlans } from "./bridge-vlans.js";
 import { disableIp } from "./disable-ip.js";
 import { addressesOn, appendLink, changeLink, type Draft, findLink, portsOf } from "./draft.js";
 import { removeAddressRoutes } from "./fib-address.js";
@@ -30,7 +31,7 @@ function makeLink(draft: Draft, given: Link, lowerLink: Link | null): Refusal | 
   const mac = given.type.kind === "vlan" ? (given.mac ?? lowerLink?.mac ?? null) : given.mac;
   const { master } = given;
   const mtu = given.type.kind === "vxlan" ? Math.min(given.mtu, mostVxlanMtu(draft, given)) : given.mtu;
-  appendLink(draft, { ...given, mac, mtu, isUp: false, hasCarrier: false, master: null });
+  appendLink(draft, { ...asCreated(given), mac, mtu, isUp: false, hasCarrier: false, master: null });
   if (given.bridgeVlans !== undefined) startVlans(draft, given);
   const refusal = master === null ? null : setMaster(draft, given.name, master);
   if (refusal !== null) keepRows(draft.links, ({ name }) => name !== given.name);
@@ -38,9 +39,9 @@ function makeLink(draft: Draft, given: Link, lowerLink: Link | null): Refusal | 
 }
 
 /** Whatever VLANs the new link is to have, the kernel gives a bridge the default ones and a plain link none. */
-function startVlans(draft: Draft, { name, type }: Link): void {
-  if (type.kind === "bridge") changeLink(draft, name, { bridgeVlans: DEFAULT_PORT_VLANS });
-  else forgetVlans(draft, name);
+function startVlans(draft: Draft, link: Link): void {
+  if (link.type.kind === "bridge") giveVlans(draft, link.name, link);
+  else forgetVlans(draft, link.name);
 }
 
 function vlanKey({ type }: Link): string | null {

@@ -23,6 +23,15 @@ export const refuse = {
     refusal("invalid-value", "RTNETLINK answers: Cannot assign requested address"),
   notAMaster: (): Refusal => refusal("invalid-value", "RTNETLINK answers: Operation not supported"),
   bridgeInBridge: (): Refusal => refusal("invalid-value", "Error: Can not enslave a bridge to a bridge."),
+  portIsUp: (): Refusal => refusal("invalid-value", "Error: Device can not be enslaved while up."),
+  bondIsUp: (): Refusal => refusal("invalid-value", "Error: unable to set option because the bond is up."),
+  bondHasPorts: (): Refusal =>
+    refusal("invalid-value", "Error: unable to set option because the bond device has slaves."),
+  notInThisMode: (): Refusal => refusal("invalid-value", "Error: option not supported in mode."),
+  needsMiimon: (): Refusal => refusal("invalid-value", "RTNETLINK answers: Operation not permitted"),
+  notOfThisKind: (): Refusal => refusal("invalid-value", "RTNETLINK answers: Operation not supported"),
+  forwardDelayRange: (): Refusal =>
+    refusal("invalid-value", "RTNETLINK answers: Numerical result out of range"),
   loopbackInVrf: (): Refusal => refusal("invalid-value", "Error: Can not enslave loopback device to a VRF."),
   vrfInVrf: (): Refusal => refusal("invalid-value", "Error: Can not enslave an L3 master device to a VRF."),
   vrfTable: (): Refusal => refusal("invalid-value", "Error: Invalid VRF table id."),
@@ -30,6 +39,7 @@ export const refuse = {
   /** The kernel would do it; whoever asked for one address alone would lose others. */
   takesOthersAlong: (): Refusal =>
     refusal("invalid-value", "its other addresses of the same network would go with it"),
+  onlyWhenCreated: (): Refusal => refusal("invalid-value", "a plan sets this option only on a new interface"),
   /** Not the kernel's words but what the software does: it takes the first address. */
   notFirst: (link: string): Refusal =>
     refusal("not-first", `another address comes first on \`${link}\`, and that one would be announced`),

@@ -13,6 +13,7 @@ export function linksNamed(operation: Operation): readonly LinkName[] {
     case "link-up":
     case "link-mtu":
     case "link-mac":
+    case "link-set":
       return [operation.link];
     case "address-add":
       return [operation.address.link];

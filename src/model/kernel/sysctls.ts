@@ -1,5 +1,5 @@
-import type { Link } from "../host.js";
 import { linkName } from "../identifiers.js";
+import type { Link } from "../link.js";
 import { readSysctl } from "../sysctl.js";
 import { addressesOn, type Draft, findLink, setSysctl } from "./draft.js";
 import { refuse } from "./messages.js";

@@ -1,4 +1,5 @@
-import { DEFAULT_RULES, type Link } from "../host.js";
+import { DEFAULT_RULES } from "../host.js";
+import type { Link } from "../link.js";
 import { disableIp } from "./disable-ip.js";
 import { changeLink, type Draft } from "./draft.js";
 import { setLinkDown, setLinkUp } from "./link-state.js";

@@ -1,5 +1,6 @@
 import { covers } from "#ip/index.js";
-import type { Address, Host, Link, LinkType, Route, Rule } from "../host.js";
+import type { Address, Host, Route, Rule } from "../host.js";
+import type { Link, LinkType } from "../link.js";
 
 /** Software that keeps a part of a host's network by itself and puts its own state back. */
 type Owner = "pod network" | "VPN" | "containers" | "routing daemon" | "virtual address" | "DHCP";

@@ -18,6 +18,7 @@ const OF_KIND: readonly (readonly [string, string])[] = [
   ["fdb-", "other FDB entries"],
   ["bridge-vlan", "other VLANs on a bridge"],
   ["link-mac", "another Ethernet address"],
+  ["link-set", "another option of an interface"],
   ["link-master", "another master of a link"],
   ["link-up", "a link up"],
   ["link-down", "a link down"],

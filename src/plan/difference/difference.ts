@@ -3,17 +3,15 @@ import {
   diffLists,
   type Host,
   type HostDifference,
-  isSameValue,
-  type Link,
-  linkOf,
   type Operation,
   ownedPart,
   withOwnedPart,
 } from "#model/index.js";
 import { withMacsOf } from "./known-macs.js";
 import { changeMtus } from "./link-mtus.js";
+import { changeLinks, removeLinks } from "./link-operations.js";
 import { areOwnersTold, ownerOperations } from "./owner-operations.js";
-import { addPortVlans, removePortVlans } from "./port-vlans.js";
+import { addPortVlans, changesOfUnknownVlans, removePortVlans } from "./port-vlans.js";
 import { addRoutes, removeRoutes } from "./route-operations.js";
 import { describeDifference, holdsTarget, NOT_PLANNED } from "./sameness.js";
 import { changeSysctls } from "./sysctl-operations.js";
@@ -35,8 +33,8 @@ const MAX_ROUNDS = 6;
  * The first stage is `before`; the last holds the same facts as `after`, whatever it took to get there.
  */
 export function findDifference(before: Host, after: Host): Difference {
-  const ofVrfs = changesOfVrfs(before, after);
-  if (ofVrfs.length > 0) return { kind: "not-found", remaining: ofVrfs, refusal: null };
+  const unplanned = [...changesOfVrfs(before, after), ...changesOfUnknownVlans(before, after)];
+  if (unplanned.length > 0) return { kind: "not-found", remaining: unplanned, refusal: null };
   const operations: Operation[] = [];
   const stages: Host[] = [before];
   let refusal: string | null = null;
@@ -193,40 +191,4 @@ function breakOperations(state: Host, after: Host, making: readonly Operation[])
     ...removeLinks(state, after),
     ...changeSysctls(state, after, "tighten"),
   ];
-}
-
-function changeLinks(state: Host, after: Host): readonly Operation[] {
-  return after.links.flatMap((link): readonly Operation[] => {
-    const old = linkOf(state, link.name);
-    if (old === null) return addLink(link);
-    if (old === link || isOtherType(old, link)) return [];
-    return [
-      ...(old.mac !== link.mac && link.mac !== null
-        ? [{ kind: "link-mac", link: link.name, mac: link.mac } as const]
-        : []),
-      ...(old.master !== link.master
-        ? [{ kind: "link-master", link: link.name, master: link.master } as const]
-        : []),
-      ...(!old.isUp && link.isUp ? [{ kind: "link-up", link: link.name } as const] : []),
-    ];
-  });
-}
-
-/** The kernel makes a link down; what goes over it comes in the same round only if it is up by then. */
-function addLink(link: Link): readonly Operation[] {
-  const up: Operation = { kind: "link-up", link: link.name };
-  return [{ kind: "link-add", link }, ...(link.isUp ? [up] : [])];
-}
-
-/** A VLAN's tag and a tunnel's ends are given when the link is made: it has to go, and comes back in the next round. */
-function isOtherType(old: Link, link: Link): boolean {
-  return !isSameValue(old.type, link.type);
-}
-
-function removeLinks(state: Host, after: Host): readonly Operation[] {
-  return state.links.flatMap((link): readonly Operation[] => {
-    const wanted = linkOf(after, link.name);
-    if (wanted === null || isOtherType(link, wanted)) return [{ kind: "link-delete", link: link.name }];
-    return link.isUp && !wanted.isUp ? [{ kind: "link-down", link: link.name }] : [];
-  });
 }

@@ -1,4 +1,5 @@
 import { type Host, type Link, type LinkName, linkOf, type Operation, portsOfLink } from "#model/index.js";
+import { changesBond, isOtherType } from "./link-operations.js";
 
 /**
  * The MTUs to set, in the order in which no link ever sends more than what is below it takes: what rises does so from below, and what
@@ -8,7 +9,7 @@ export function changeMtus(state: Host, after: Host): readonly Operation[] {
   const depths = new Map(after.links.map((link) => [link.name, depthOf(after.links, link)]));
   const changed = after.links.flatMap((link) => {
     const old = linkOf(state, link.name);
-    const isSame = old === null || JSON.stringify(old.type) !== JSON.stringify(link.type);
+    const isSame = old === null || isOtherType(old, link) || changesBond(state, after, link.name);
     return isSame || old.mtu === link.mtu ? [] : [{ link, isRising: link.mtu > old.mtu }];
   });
   const depth = ({ link }: { readonly link: Link }): number => depths.get(link.name) ?? 0;

@@ -1,11 +1,53 @@
-import { type Host, type Link, linkOf, type Operation, type PortVlans } from "#model/index.js";
+import {
+  attributeOf,
+  type Host,
+  type Link,
+  linkOf,
+  type Operation,
+  type PortVlans,
+  vlansUnder,
+} from "#model/index.js";
+
+/** The VLANs that bridge ports have to get. A bridge filters by them only once they are all there, and stops before they go. */
+export function addPortVlans(state: Host, after: Host): readonly Operation[] {
+  const toggled = toggledBridges(state, after).map(
+    (link) =>
+      ({
+        kind: "link-set",
+        link: link.name,
+        attribute: FILTERING,
+        value: attributeOf(link, FILTERING) ?? "0",
+      }) as const,
+  );
+  return [
+    ...toggled.filter(({ value }) => value === "0"),
+    ...changeVlans(state, after),
+    ...toggled.filter(({ value }) => value === "1"),
+  ];
+}
+
+const FILTERING = "bridge.vlan_filtering";
+
+function toggledBridges(state: Host, after: Host): readonly Link[] {
+  return after.links.filter(({ name, type }) => {
+    const old = type.kind === "bridge" ? linkOf(state, name)?.type : undefined;
+    return type.kind === "bridge" && old?.kind === "bridge" && old.isVlanAware !== type.isVlanAware;
+  });
+}
+
+/** Bridges that start or stop filtering by VLANs that are not known, in words: neither the plan nor its rollback could set them. */
+export function changesOfUnknownVlans(before: Host, after: Host): readonly string[] {
+  return toggledBridges(before, after)
+    .filter((bridge) => (bridge.bridgeVlans ?? linkOf(before, bridge.name)?.bridgeVlans) === undefined)
+    .map(({ name }) => `\`${name}\` changes \`vlan_filtering\`, and the VLANs of its ports are not known`);
+}
 
 /**
- * The VLANs that a bridge port has to get. Tagged ones are added first. One without a tag is exchanged by taking the old one away and then
+ * Tagged VLANs are added first. One without a tag is exchanged by taking the old one away and then
  * giving the new one: with both, the port would take frames into one VLAN and give out those of two, and no order of operations can
  * spare it that but this one.
  */
-export function addPortVlans(state: Host, after: Host): readonly Operation[] {
+function changeVlans(state: Host, after: Host): readonly Operation[] {
   return pairs(state, after).flatMap(({ link, old, next }) => {
     const had = new Set([...old.untagged, ...old.tagged]);
     const fresh = next.tagged.filter((vlan) => !had.has(vlan) && vlan !== next.pvid);
@@ -47,9 +89,15 @@ function pairs(state: Host, after: Host): readonly Pair[] {
   return after.links.flatMap((link) => {
     const old = linkOf(state, link.name);
     const isSame = old !== null && old.master === link.master && old.type.kind === link.type.kind;
-    if (!isSame || old.bridgeVlans === undefined || link.bridgeVlans === undefined) return [];
-    return [{ link, old: old.bridgeVlans, next: link.bridgeVlans }];
+    if (!isSame || old.bridgeVlans === link.bridgeVlans) return [];
+    const [held, next] = [vlansIn(state, old), vlansIn(after, link)];
+    return held === undefined || next === undefined ? [] : [{ link, old: held, next }];
   });
+}
+
+function vlansIn(host: Host, link: Link): PortVlans | undefined {
+  const bridge = link.type.kind === "bridge" || link.master === null ? link : linkOf(host, link.master);
+  return bridge?.type.kind === "bridge" ? vlansUnder(bridge, link) : undefined;
 }
 
 function isMember({ untagged, tagged }: PortVlans, vlan: number): boolean {

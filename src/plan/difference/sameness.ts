@@ -4,7 +4,11 @@ import {
   diffHosts,
   type Host,
   type Ignored,
+  type Link,
+  linkOf,
   type OwnedPart,
+  ownedPart,
+  withAttributes,
 } from "#model/index.js";
 import { withMacsOf } from "./known-macs.js";
 
@@ -34,9 +38,26 @@ export function describeDifference(host: Host, target: Host): readonly string[] 
 /** `holdsTarget` for the part of a host that other software owns. */
 export function isSamePart(host: Host, one: OwnedPart, other: OwnedPart): boolean {
   const { overlay: _, ...rest } = host;
-  return areHostsSame({ ...rest, ...one }, { ...rest, ...other }, NOT_PLANNED);
+  return areHostsSame({ ...rest, ...one }, { ...rest, ...other }, NOT_OF_OWNERS);
 }
 
+/** Software gives its interfaces the attributes that it likes. */
+const NOT_OF_OWNERS: Ignored = {
+  ...NOT_PLANNED,
+  fields: { ...NOT_PLANNED.fields, link: [...NOT_PLANNED.fields.link, "attributes"] },
+};
+
 function comparable(host: Host, target: Host): Host {
-  return host.owners === undefined || target.owners === undefined ? target : withMacsOf(host, target);
+  if (host.owners === undefined || target.owners === undefined) return target;
+  return withOwnedAttributes(host, withMacsOf(host, target));
+}
+
+function withOwnedAttributes(host: Host, target: Host): Host {
+  const differs = (link: Link): boolean => link.attributes !== linkOf(host, link.name)?.attributes;
+  if (host.links === target.links || !target.links.some(differs)) return target;
+  const owned = new Set(ownedPart(target).links);
+  const links = target.links.map((link) =>
+    owned.has(link) ? withAttributes(link, linkOf(host, link.name)?.attributes ?? {}) : link,
+  );
+  return { ...target, links };
 }

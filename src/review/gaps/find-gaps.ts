@@ -4,6 +4,7 @@ import { findGuestGaps } from "./guest-gaps.js";
 import { findMtuGaps, findPodMtuGaps } from "./mtu-gaps.js";
 import { findNetifdGaps } from "./netifd-gaps.js";
 import type { PlannedSteps } from "./planned-steps.js";
+import { findStpGaps } from "./stp-gaps.js";
 
 /** One function for each cause. */
 const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
@@ -13,6 +14,7 @@ const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
   findMasqueradeGaps,
   findGuestGaps,
   findNetifdGaps,
+  findStpGaps,
 ];
 
 /** The losses that the steps of a plan bring, in the order of their phases. */

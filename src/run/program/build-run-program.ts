@@ -1,7 +1,7 @@
 import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { err, type Failure, type Fleet, type HostId, hostId, ok, type Result } from "#model/index.js";
 import { findTightClusters } from "#plan/index.js";
-import { clustersOf, ipv6Commands } from "#plan-file/index.js";
+import { clustersOf, ipv6ByPhase } from "#plan-file/index.js";
 import type { HostStep, RunPhase, RunPolicy, RunProgram } from "#rollout/index.js";
 import { findTurns, touchesNodes } from "./cluster-turns.js";
 import { deadlineBudget } from "./deadline.js";
@@ -125,7 +125,8 @@ function buildSteps(ready: ReadyPlan, index: number, persist: Persist): Result<r
       : buildHostStep(ready, { step, index, persist: persist.get(host) ?? [], outlivesBoot });
     if (!built.ok) return built;
     const isLast = toStage === ready.changes.get(host)?.operations.length;
-    const whole = isLast ? withLastOf(ready, built.value, persist) : built.value;
+    const commands = withIpv6Of(ready, built.value, index);
+    const whole = isLast ? withFiles(commands, persist) : commands;
     if (!isByHand(ready, step) || whole.forward.length + whole.persist.length > 0) steps.push(whole);
   }
   return ok(steps);
@@ -137,21 +138,24 @@ function stepsBeside(ready: ReadyPlan, index: number, persist: Persist): readonl
   const hosts = new Set([...persist.keys(), ...ipv6Hosts(ready)]);
   return [...hosts]
     .filter((host) => !ready.changes.has(host))
-    .map((host) => withLastOf(ready, { host, forward: [], revert: [], persist: [] }, persist))
+    .map((host) =>
+      withFiles(withIpv6Of(ready, { host, forward: [], revert: [], persist: [] }, index), persist),
+    )
     .filter((step) => step.persist.length + step.forward.length > 0);
 }
 
-/** What comes with the last step of a host: IPv6 behind its other commands, on both ways, and its files. */
-function withLastOf(ready: ReadyPlan, commands: HostStep, persist: Persist): HostStep {
-  const { host, forward, revert } = commands;
-  const ipv6 = ready.plan.ipv6?.find((each) => each.host === host);
-  const own = ipv6 === undefined ? null : ipv6Commands(ipv6, ready.ends);
-  return {
-    ...commands,
-    forward: [...forward, ...(own?.forward ?? [])],
-    revert: [...revert, ...(own?.revert ?? [])],
-    persist: [...commands.persist, ...(persist.get(host) ?? []).filter((item) => !isEarly(item))],
-  };
+/** IPv6 comes behind the other commands of a step, on both ways. */
+function withIpv6Of(ready: ReadyPlan, step: HostStep, phase: number): HostStep {
+  const ipv6 = ready.plan.ipv6?.find(({ host }) => host === step.host);
+  const own = ipv6 && ipv6ByPhase(ipv6, ready).find(({ index }) => index === phase);
+  if (own === undefined) return step;
+  return { ...step, forward: [...step.forward, ...own.forward], revert: [...step.revert, ...own.revert] };
+}
+
+/** The files of a host come with its last step. */
+function withFiles(step: HostStep, persist: Persist): HostStep {
+  const late = (persist.get(step.host) ?? []).filter((item) => !isEarly(item));
+  return { ...step, persist: [...step.persist, ...late] };
 }
 
 /** The deadline is what the phases need with all their patience; a shorter one that was given must let a gate pass at all, and cuts its patience. */

@@ -2,17 +2,18 @@ import { formatIPv6Network, isLinkLocalIPv6, parseIPv6Cidr } from "#ip/index.js"
 import {
   type Cell,
   type CellReading,
+  cached,
   type HostId,
   hostId,
   type Ipv6Setting,
   type Snapshot,
 } from "#model/index.js";
-import { lastPhaseOf } from "#plan/index.js";
+import { type HostIpv6, ipv6ByPhase } from "#plan-file/index.js";
 import type { RunProgram } from "#rollout/index.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** What of a plan says which addresses of IPv6 there are when. */
-type Ipv6Plan = Pick<ReadyPlan, "plan" | "ends">;
+type Ipv6Plan = Pick<ReadyPlan, "plan" | "ends" | "changes" | "phases" | "states">;
 
 /** A static address that can be asked, and the network in which it can be without a router. */
 interface OwnAddress {
@@ -88,14 +89,22 @@ function buildExpectation(
 }
 
 /** What hosts have once so many phases are over; what is on a link without a cable answers to nobody. */
-function addressesAt({ plan, ends }: Ipv6Plan, phase: number): readonly OwnAddress[] {
-  return (plan.ipv6 ?? []).flatMap(({ host, before, after }) => {
-    const isNew = lastPhaseOf(plan.phases, host) < phase;
-    const [settings, snapshot] = isNew ? [after, ends.after] : [before, ends.before];
-    const links = workingLinks(snapshot, hostId(host));
-    return settings.flatMap((setting) => (links.has(setting.link) ? readOwn(hostId(host), setting) : []));
+function addressesAt(ready: Ipv6Plan, phase: number): readonly OwnAddress[] {
+  return (ready.plan.ipv6 ?? []).flatMap((each) => {
+    const host = hostId(each.host);
+    const steps = cached(STEPS, each, () => ipv6ByPhase(each, ready));
+    const done = steps.findLast(({ index }) => index < phase);
+    const { before, after } = ready.ends;
+    const snapshot = done === undefined ? before : done === steps.at(-1) ? after : ready.states[phase];
+    const links = workingLinks(snapshot ?? after, host);
+    return (done?.held ?? each.before).flatMap((setting) =>
+      links.has(setting.link) ? readOwn(host, setting) : [],
+    );
   });
 }
+
+/** They are asked for once for each phase. */
+const STEPS = new WeakMap<HostIpv6, ReturnType<typeof ipv6ByPhase>>();
 
 function workingLinks(snapshot: Snapshot, host: HostId): ReadonlySet<string> {
   const links = snapshot.hosts.get(host)?.links ?? [];

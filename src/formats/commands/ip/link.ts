@@ -1,14 +1,17 @@
 import { parseUnsigned } from "#formats/reading/index.js";
 import { parseIPv4, parseMac } from "#ip/index.js";
 import {
+  attributeOfWord,
   err,
   type Link,
+  type LinkAttributes,
   type LinkType,
   linkName,
   type Operation,
   ok,
   operation,
   type Result,
+  readAttributes,
   VRF_MTU,
 } from "#model/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
@@ -112,8 +115,22 @@ function readAdd(words: readonly string[]): Result<readonly Operation[], string>
   if (!type.ok) return type;
   const { mac, mtu } = numbers.value;
   const usual = type.value.kind === "vrf" ? VRF_MTU : 1500;
-  const link = operation.link({ name: linkName(name), type: type.value, mac, mtu: mtu ?? usual });
+  const attributes = readOptions(type.value.kind, words.slice(typeAt + 2));
+  const link = operation.link({ name: linkName(name), type: type.value, mac, mtu: mtu ?? usual, attributes });
   return ok([{ kind: "link-add", link }]);
+}
+
+/** The options of a bridge, bond or VLAN come in pairs. */
+function readOptions(kind: LinkType["kind"], words: readonly string[]): LinkAttributes {
+  if (kind !== "bridge" && kind !== "bond" && kind !== "vlan") return {};
+  return readAttributes(
+    words.flatMap((word, at): readonly (readonly [string, string])[] => {
+      const value = words[at + 1] ?? "";
+      if (at % 2 === 1 || ["mode", "vlan_filtering", "id"].includes(word) || /^802\.1q$/i.test(value))
+        return [];
+      return [[attributeOfWord(kind, word), value]];
+    }),
+  );
 }
 
 function readDelete(words: readonly string[]): Result<readonly Operation[], string> {

@@ -1,0 +1,18 @@
+import { withCardsOf } from "#model/index.js";
+import type { Network } from "./network.js";
+
+type Ends = Readonly<Record<"before" | "after", Network>>;
+
+/** Both ends of a change with the same network cards: one that only the files of one end name is there at the other too, unconfigured. */
+export function shareCards({ before, after }: Ends): Ends {
+  return { before: withCards(before, after), after: withCards(after, before) };
+}
+
+function withCards(network: Network, other: Network): Network {
+  const { snapshot } = network;
+  const hosts = new Map(
+    [...snapshot.hosts].map(([id, host]) => [id, withCardsOf(host, other.snapshot.hosts.get(id) ?? host)]),
+  );
+  const isSame = [...hosts].every(([id, host]) => host === snapshot.hosts.get(id));
+  return isSame ? network : { ...network, snapshot: { ...snapshot, hosts } };
+}

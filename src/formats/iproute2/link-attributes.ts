@@ -1,0 +1,166 @@
+import { wordSet } from "#formats/reading/index.js";
+import {
+  ATTRIBUTE_RULES,
+  attributeOf,
+  attributesWhere,
+  fitsMode,
+  isOfPort,
+  type Link,
+  readAttributes,
+  scopeOf,
+  withAttributes,
+  wordOf,
+} from "#model/index.js";
+import { linkSchema, type RawLink } from "./schema.js";
+
+type Fields = Readonly<Record<string, unknown>>;
+type Stated = readonly (readonly [string, string])[];
+
+/**
+ * What is no attribute, by scope: fields of `Link` itself, counters and timers, what a protocol has worked out, and limits of offloads,
+ * which follow the ports. Every other key counts, whether or not it is known here.
+ */
+const NO_ATTRIBUTES: Readonly<Record<string, ReadonlySet<string>>> = {
+  link: wordSet(`ifindex ifname flags mtu master link link_index link_netnsid link_type address permaddr broadcast linkinfo addr_info
+    operstate linkmode promiscuity allmulti min_mtu max_mtu num_tx_queues num_rx_queues stats stats64 netns-immutable netns_immutable
+    gso_max_size gso_max_segs gso_ipv4_max_size tso_max_size tso_max_segs gro_max_size gro_ipv4_max_size inet6_addr_gen_mode`),
+  bond: wordSet("mode active_slave ad_info"),
+  bond_slave:
+    wordSet(`state mii_status link_failure_count perm_hwaddr ad_aggregator_id ad_actor_oper_port_state
+    ad_actor_oper_port_state_str ad_partner_oper_port_state ad_partner_oper_port_state_str actor_port_prio`),
+  bridge:
+    wordSet(`vlan_filtering bridge_id root_id root_port root_path_cost topology_change topology_change_detected hello_timer
+    tcn_timer topology_change_timer gc_timer mcast_hash_elasticity fdb_n_learned`),
+  bridge_slave:
+    wordSet(`state id no designated_port designated_cost bridge_id root_id hold_timer message_age_timer
+    forward_delay_timer topology_change_ack config_pending group_fwd_mask_str mcast_n_groups`),
+  vlan: wordSet("protocol id flags"),
+  vxlan: wordSet("id local link port learning localbypass"),
+};
+
+/** The kinds of link that a plan can delete and create again. */
+const CREATED = wordSet("bond bridge vlan vxlan dummy");
+
+/** The key by which the output for a kind is known to have all options. Busybox and the plan files of older versions lack it. */
+const PROOF: Readonly<Record<string, string>> = { bond: "miimon", bridge: "stp_state" };
+
+/** The link with all that `ip -d -j` prints of it beside the model's fields, as far as a plan can destroy it. */
+export function addAttributes(link: Link, raw: RawLink): Link {
+  const { kind } = link.type;
+  const { info_data: own = {}, info_slave_kind: master, info_slave_data: port = {} } = raw.linkinfo ?? {};
+  const lacksOptions = isUnread(kind, own);
+  const stated = [
+    ...(CREATED.has(kind) && !lacksOptions ? [...ofLink(raw), ...ofKind(link, own)] : []),
+    ...(master === "bridge" || master === "bond" ? ofPort(master, port) : []),
+    ...lowerOf(link, raw),
+  ];
+  const read = withAttributes(link, readAttributes(stated));
+  return lacksOptions ? { ...read, hasUnreadAttributes: true } : read;
+}
+
+function isUnread(kind: string, own: Fields): boolean {
+  const proof = PROOF[kind];
+  return proof !== undefined && !(proof in own);
+}
+
+function ofLink(raw: RawLink): Stated {
+  const flags = { promisc: raw.flags.includes("PROMISC"), allmulticast: raw.flags.includes("ALLMULTI") };
+  const hasOwnQueue = raw["qdisc"] !== "noqueue" && raw["qdisc"] !== "noop";
+  return ofScope("link", { ...flags, ...raw, qdisc: hasOwnQueue ? raw["qdisc"] : null });
+}
+
+function ofKind({ type }: Link, own: Fields): Stated {
+  const listed = own["flags"];
+  const flags = Array.isArray(listed) ? listed.map((flag) => [String(flag).toLowerCase(), true]) : [];
+  const all = { ...own, ...(Array.isArray(listed) && { reorder_hdr: false }), ...Object.fromEntries(flags) };
+  return ofScope(type.kind, all).filter(([name]) => fitsMode(type, name));
+}
+
+/** The costs that the kernel gives a port by its speed; net/bridge/br_if.c, port_cost. */
+const COSTS = wordSet("1 2 3 4 5 19 100");
+
+/** `ip` prints a cost for every port, with its state; a plan file has one only where it was set. */
+function ofPort(master: string, port: Fields): Stated {
+  const isAutomatic = "state" in port && COSTS.has(String(port["cost"]));
+  return ofScope(`${master}_slave`, isAutomatic ? { ...port, cost: null } : port);
+}
+
+/** A macvlan and its like go with the link that they stand on; for a veth, `link` is its other end. */
+function lowerOf({ type }: Link, { link, link_netnsid: elsewhere, linkinfo, promiscuity }: RawLink): Stated {
+  const isUpper = typeof link === "string" && elsewhere === undefined && promiscuity !== undefined;
+  return isUpper && type.kind !== "vlan" && linkinfo?.info_kind !== "veth" ? [["link.link", link]] : [];
+}
+
+function ofScope(scope: string, fields: Fields): Stated {
+  return Object.entries(fields).flatMap(([key, value]) => {
+    const name = `${scope}.${key}`;
+    const isUnset = value === null || value === undefined || (!ATTRIBUTE_RULES.has(name) && isZero(value));
+    return isUnset || NO_ATTRIBUTES[scope]?.has(key) ? [] : [[name, textOf(value)] as const];
+  });
+}
+
+/** The default of an attribute that is newer than this program is taken to be zero, as it is for nearly all. */
+function isZero(value: unknown): boolean {
+  if (typeof value === "object" && value !== null) return Object.values(value).every(isZero);
+  return value === false || value === 0 || value === "0" || value === "";
+}
+
+function textOf(value: unknown): string {
+  if (typeof value === "boolean") return value ? "on" : "off";
+  if (Array.isArray(value)) return value.map(textOf).join(",");
+  return typeof value === "object" ? JSON.stringify(value) : String(value);
+}
+
+/** The attributes of a link as `addAttributes` reads them again: beside its own keys, in `info_data`, and for a port. */
+export function renderAttributes(link: Link): Readonly<Record<"top" | "own" | "port", Fields>> {
+  const { kind } = link.type;
+  const proof = link.hasUnreadAttributes ? undefined : PROOF[kind];
+  const port = attributesWhere(link, isOfPort);
+  const [first] = Object.keys(port);
+  const inScope = (scope: string): Fields =>
+    fieldsOf(attributesWhere(link, (name) => scopeOf(name) === scope));
+  return {
+    top: inScope("link"),
+    own: { ...(proof && { [proof]: Number(attributeOf(link, `${kind}.${proof}`)) }), ...inScope(kind) },
+    port:
+      first === undefined
+        ? {}
+        : { info_slave_kind: scopeOf(first).replace("_slave", ""), info_slave_data: fieldsOf(port) },
+  };
+}
+
+function fieldsOf(attributes: Readonly<Record<string, string>>): Fields {
+  const jsonOf = (text: string): unknown => {
+    if (text === "on" || text === "off") return text === "on";
+    return /^(?:0|[1-9]\d{0,14})$/.test(text) ? Number(text) : text;
+  };
+  return Object.fromEntries(
+    Object.entries(attributes).map(([name, text]) => [
+      name.slice(name.indexOf(".") + 1),
+      name === "link.link" ? text : jsonOf(text),
+    ]),
+  );
+}
+
+/** Whether an element of `addr.json` is a bridge or bond whose options were not printed. */
+export function hasNoOptions(element: unknown): boolean {
+  const { info_kind: kind = "", info_data: own = {} } = linkSchema.safeParse(element).data?.linkinfo ?? {};
+  return isUnread(kind, own);
+}
+
+/** An element of `addr.json` with only what is no attribute, so that it can be compared with one of an older version. */
+export function withoutOptions(element: unknown): unknown {
+  const raw = linkSchema.safeParse(element).data;
+  if (raw === undefined) return element;
+  const kept = (scope: string, fields: Fields = {}): Fields =>
+    Object.fromEntries(Object.entries(fields).filter(([key]) => NO_ATTRIBUTES[scope]?.has(key) ?? true));
+  const { info_kind: kind = "", info_data: own } = raw.linkinfo ?? {};
+  return { ...kept("link", raw), link: kind === "vlan" ? raw.link : null, linkinfo: [kind, kept(kind, own)] };
+}
+
+/** The words of `ip link` that give an attribute of a link a value. */
+export function attributeWords(link: string, attribute: string, value: string): readonly string[] {
+  // `ip` takes no empty name or list. A name that is no port leaves a bond without a primary one.
+  const none = attribute === "bond.primary" ? link : ",";
+  return [wordOf(attribute), value === "" ? none : value];
+}

@@ -1,0 +1,174 @@
+import { describe, expect, it } from "vitest";
+import { renderOperation, renderSnapshot } from "#formats/iproute2/index.js";
+import { hostId, type Snapshot } from "#model/index.js";
+import { findPlan, revertCommands } from "#planning/index.js";
+import { findMisfits } from "#run/index.js";
+import { changeLive, loadSnapshot, openNetwork } from "#workspace/index.js";
+import { writeFiles } from "../../test/cli/snapshot-files.js";
+import { filesOf } from "../../test/link-changes.js";
+import { withFiles } from "../../test/plan-files.js";
+
+// biome-ignore lint/suspicious/noExplicitAny: what `ip -j` prints
+type Printed = Record<string, any>;
+type Edit = (links: Printed[], named: (name: string) => Printed) => void;
+type Stanzas = readonly [before: readonly string[], after: readonly string[]];
+
+/** Both ends by their files, and a snapshot of the first in which `edit` has changed what `ip -d -j addr` prints on `node`. */
+function withSnapshot<T>(
+  [before, after]: Stanzas,
+  edit: Edit,
+  work: (directory: string, ends: Parameters<typeof changeLive>[1]) => T,
+): T {
+  return withFiles(filesOf(before, after), (folder) => {
+    const open = (tree: string) => {
+      const opened = openNetwork({
+        kind: "fleet",
+        file: `${folder}/pointsman.yaml`,
+        tree: `${folder}/${tree}`,
+      });
+      return opened.ok ? opened.value : expect.unreachable(opened.error.message);
+    };
+    const ends = { before: open("before"), after: open("after") };
+    const files = Object.fromEntries(renderSnapshot(ends.before.snapshot));
+    const links: Printed[] = JSON.parse(files["hosts/node/addr.json"] ?? "");
+    edit(links, (name) => links.find(({ ifname }) => ifname === name) ?? expect.unreachable(name));
+    writeFiles(`${folder}/state`, { ...files, "hosts/node/addr.json": JSON.stringify(links) });
+    return work(`${folder}/state`, ends);
+  });
+}
+
+/** The commands of the plan and of its rollback, or why there is none. */
+function planLive(stanzas: Stanzas, edit: Edit): string {
+  return withSnapshot(stanzas, edit, (directory, ends) => {
+    const live = changeLive(directory, ends);
+    if (!live.ok) return live.error.message;
+    const [before, after] = [live.value.before.snapshot, live.value.after.snapshot];
+    const invariants = ends.before.fleet?.invariants ?? [];
+    const outcome = findPlan({ before, after, clusters: [], invariants, strategies: ["live"] });
+    if (outcome.kind !== "proved") return `${outcome.kind}: ${"why" in outcome ? outcome.why : ""}`;
+    const { operations = [], stages = [] } = outcome.change.changes[0] ?? {};
+    return [
+      ...operations.map(renderOperation),
+      ...revertCommands(stages).map((each) => `back: ${each}`),
+    ].join("\n");
+  });
+}
+
+function added(ifname: string, more: Printed): Printed {
+  return {
+    ifname,
+    flags: ["UP", "LOWER_UP"],
+    mtu: 1500,
+    link_type: "ether",
+    address: "02:00:00:00:09:09",
+    promiscuity: 0,
+    ...more,
+  };
+}
+
+const BRIDGE = "br0: bridge-ports e1";
+const GUEST: Edit = (links) => links.push(added("tap100i0", { master: "br0" }));
+const VLAN: Stanzas = [["lan: vlan-raw-device e1; vlan-id 20"], ["lan: vlan-raw-device e1; vlan-id 30"]];
+
+describe("From a snapshot", () => {
+  it("a bridge with a guest becomes VLAN-aware in place.", () => {
+    expect(planLive([[BRIDGE], [`${BRIDGE}; bridge-vlan-aware yes`]], GUEST).split("\n")).toEqual([
+      "ip link set dev br0 type bridge vlan_filtering 1",
+      "back: ip link set dev br0 type bridge vlan_filtering 0",
+    ]);
+  });
+
+  it("the rollback gives a deleted bridge and its port what they had beside their files.", () => {
+    const commands = planLive([[BRIDGE], []], (_, named) => {
+      Object.assign(named("br0"), { txqlen: 50, ifalias: "the lab" });
+      Object.assign(named("br0")["linkinfo"].info_data, {
+        ageing_time: 999,
+        gc_timer: 3.5,
+        fdb_max_learned: 0,
+      });
+      named("e1")["linkinfo"] = {
+        info_slave_kind: "bridge",
+        info_slave_data: { hairpin: true, cost: 4, state: "forwarding" },
+      };
+    });
+    expect(commands).toMatch(/^back: ip link add name br0 .* type bridge ageing_time 1000$/m);
+    expect(commands).toContain("back: ip link set dev br0 txqueuelen 50");
+    expect(commands).toContain("back: ip link set dev br0 alias 'the lab'");
+    expect(commands).toContain("back: ip link set dev e1 type bridge_slave hairpin on");
+  });
+
+  it("a VLAN that is created again keeps its flags.", () => {
+    const commands = planLive(VLAN, (_, named) => {
+      named("lan")["linkinfo"].info_data.flags = ["REORDER_HDR", "GVRP"];
+    });
+    expect(commands).toMatch(/^ip link add .* type vlan id 30 gvrp on$/m);
+    expect(commands).toMatch(/^back: ip link add .* type vlan id 20 gvrp on$/m);
+  });
+
+  it("a card that the files leave down, and that is up, goes down before it joins a bond.", () => {
+    const commands = planLive([[], ["bond0: bond-slaves e1"]], (_, named) => named("e1")["flags"].push("UP"));
+    expect(commands).toContain("ip link set dev e1 down\nip link set dev e1 master bond0");
+  });
+
+  it("options that `ip` did not print are taken from the files.", () => {
+    const commands = planLive([[`${BRIDGE}; bridge-stp on`], [BRIDGE]], (_, named) => {
+      named("br0")["linkinfo"].info_data = {};
+    });
+    expect(commands).toContain("ip link set dev br0 type bridge stp_state 0");
+  });
+
+  const STATIC = { family: "inet6", local: "fd00::9", prefixlen: 64, scope: "global" };
+  it.each<[string, Edit, string]>([
+    ["a guest", GUEST, "`tap100i0`"],
+    [
+      "a VLAN",
+      (links) =>
+        links.push(added("br0.7", { link: "br0", linkinfo: { info_kind: "vlan", info_data: { id: 7 } } })),
+      "`br0.7`",
+    ],
+    [
+      "a macvlan",
+      (links) =>
+        links.push(
+          added("mv", { link: "br0", linkinfo: { info_kind: "macvlan", info_data: { mode: "bridge" } } }),
+        ),
+      "`mv`",
+    ],
+    [
+      "an unknown attribute",
+      (_, named) => Object.assign(named("br0")["linkinfo"].info_data, { novelty: 3 }),
+      "`novelty 3`",
+    ],
+    ["a qdisc", (_, named) => Object.assign(named("br0"), { qdisc: "htb" }), "`qdisc htb`"],
+    ["an IPv6 address", (_, named) => named("br0")["addr_info"].push(STATIC), "`fd00::9/64`"],
+  ])("a bridge is not deleted with %s that no file lists.", (_, edit, named) => {
+    const said = planLive([[BRIDGE], []], edit);
+    expect(said).toContain(named);
+    expect(said).not.toContain("ip link del");
+  });
+});
+
+describe("Before a plan from files is applied", () => {
+  function misfits(stanzas: Stanzas, edit: Edit): readonly string[] {
+    return withSnapshot(stanzas, edit, (directory, { before, after }) => {
+      const live = loadSnapshot(directory);
+      const found: Snapshot = live.ok ? live.value.snapshot : expect.unreachable();
+      const all = findMisfits(found, before.snapshot, new Set(), [before.snapshot, after.snapshot]);
+      return all.find(({ host }) => host === hostId("node"))?.lines ?? [];
+    });
+  }
+  const AGEING: Edit = (_, named) => Object.assign(named("br0")["linkinfo"].info_data, { ageing_time: 500 });
+
+  it("an attribute counts only where the plan changes or destroys it.", () => {
+    const reset = ["ip link set dev br0 type bridge ageing_time 30000"];
+    expect(misfits([[BRIDGE], [`${BRIDGE}; bridge-stp on`]], AGEING)).toEqual([]);
+    expect(misfits([[BRIDGE], [`${BRIDGE}; bridge-ageing 9`]], AGEING)).toEqual(reset);
+    expect(misfits([[BRIDGE], []], AGEING)).toEqual(reset);
+  });
+
+  it("a guest on a bridge that it deletes is named.", () => {
+    expect(misfits([[BRIDGE], []], GUEST)).toEqual([
+      "# the plan deletes `br0`, which would cut off `tap100i0`",
+    ]);
+  });
+});

@@ -1,0 +1,102 @@
+import {
+  addressesOfLink,
+  type Host,
+  type Ipv6Operation,
+  type Ipv6Setting,
+  isSameValue,
+  type LinkName,
+  linkOf,
+  portsOfLink,
+} from "#model/index.js";
+import { findIpv6Difference, type Ipv6Side } from "./ipv6-difference.js";
+
+/** What a host's files set of IPv6 before a change and after it. */
+export interface Ipv6Ends {
+  readonly before: readonly Ipv6Setting[];
+  readonly after: readonly Ipv6Setting[];
+}
+
+/** The IPv6 commands that end one step of a host and its rollback, and what the host holds after the step. */
+export interface Ipv6Step {
+  readonly forward: readonly Ipv6Operation[];
+  readonly revert: readonly Ipv6Operation[];
+  readonly held: readonly Ipv6Setting[];
+}
+
+/**
+ * The IPv6 of each step of a host; a step is its stages, first to last. IPv6 changes with the last step, or with the first one after which an old
+ * setting is of no use where it is. What the kernel removes from an interface that goes down is set again in the same step, on both ways.
+ */
+export function findIpv6Steps(ends: Ipv6Ends, steps: readonly (readonly Host[])[]): readonly Ipv6Step[] {
+  const start = steps[0]?.[0];
+  const leaving = ends.before.filter((old) => !ends.after.some((setting) => isSameValue(setting, old)));
+  let held = ends.before;
+  let hasMoved = false;
+  return steps.map((stages, place) => {
+    const [first, last] = [stages[0], stages.at(-1)];
+    if (start === undefined || first === undefined || last === undefined)
+      return { forward: [], revert: [], held };
+    hasMoved ||= leaving.some(({ link }) => isLeft(link, start, last));
+    const old = held;
+    if (place === steps.length - 1) held = ends.after;
+    else held = hasMoved ? meanwhile(ends, start, last) : ends.before.filter((each) => canHold(last, each));
+    return {
+      forward: findIpv6Difference(sideOf(survivors(old, stages), first), sideOf(held, last)),
+      revert: findIpv6Difference(sideOf(survivors(held, stages.toReversed()), last), sideOf(old, first)),
+      held,
+    };
+  });
+}
+
+/** The interfaces on which a static IPv6 address would be removed by the kernel, or be left on a port, on the way through these stages. */
+export function findDisturbedLinks(stages: readonly Host[]): ReadonlySet<LinkName> {
+  const [start, end] = [stages[0], stages.at(-1)];
+  const disturbed = (start?.links ?? []).filter(
+    ({ name, master }) => isFlushed(name, stages) || (master === null && end && linkOf(end, name)?.master),
+  );
+  return new Set(disturbed.map(({ name }) => name));
+}
+
+/** Whether traffic has moved away from an interface: it is gone, down or a port now, or has lost a port or all its IPv4 addresses. */
+function isLeft(name: LinkName, start: Host, now: Host): boolean {
+  const [old, link] = [linkOf(start, name), linkOf(now, name)];
+  if (old === null) return false;
+  if (link === null || (old.isUp && !link.isUp) || old.master !== link.master) return true;
+  const hasLostPort = portsOfLink(start, name).some((port) => linkOf(now, port.name)?.master !== name);
+  return hasLostPort || (addressesOfLink(start, name).length > 0 && addressesOfLink(now, name).length === 0);
+}
+
+/** The new settings whose interfaces are ready, and the old ones that are still of use and have no successor yet. */
+function meanwhile({ before, after }: Ipv6Ends, start: Host, now: Host): readonly Ipv6Setting[] {
+  const ready = after.filter((setting) => canHold(now, setting));
+  const taken = new Set(ready.map(slotOf));
+  const isKept = (old: Ipv6Setting): boolean => canHold(now, old) && !isLeft(old.link, start, now);
+  return [...ready, ...before.filter((old) => isKept(old) && !taken.has(slotOf(old)))];
+}
+
+function slotOf(setting: Ipv6Setting): string {
+  if (setting.kind === "address") return setting.address;
+  if (setting.kind === "sysctl") return `${setting.link} ${setting.key}`;
+  return `${setting.destination} ${setting.metric} ${setting.table}`;
+}
+
+function canHold(host: Host, { kind, link }: Ipv6Setting): boolean {
+  const found = linkOf(host, link);
+  return found !== null && (found.isUp || kind === "sysctl");
+}
+
+/** An interface loses its addresses and routes when it goes down (net/ipv6/addrconf.c, addrconf_ifdown), and its sysctls when it is deleted. */
+function survivors(settings: readonly Ipv6Setting[], stages: readonly Host[]): readonly Ipv6Setting[] {
+  return settings.filter(({ kind, link }) =>
+    kind === "sysctl" ? stages.every((stage) => linkOf(stage, link) !== null) : !isFlushed(link, stages),
+  );
+}
+
+function isFlushed(name: LinkName, stages: readonly Host[]): boolean {
+  const links = stages.map((stage) => linkOf(stage, name));
+  return links.some((link, place) => link === null || (!link.isUp && links[place - 1]?.isUp === true));
+}
+
+function sideOf(settings: readonly Ipv6Setting[], { links }: Host): Ipv6Side {
+  return { settings, links: new Set(links.map(({ name }) => name)) };
+}
