@@ -6,28 +6,70 @@ open_node() {
   unit=$1
   case $unit in
     k3s | k3s-agent | rke2-server | rke2-agent) config=/etc/rancher/${unit%-*}/config.yaml ;;
-    kubelet) config=/nonexistent authority=/etc/kubernetes/pki/etcd/ca.crt client=/etc/kubernetes/pki/etcd/healthcheck-client && return ;;
+    kubelet) started=$(unit_words) config=/nonexistent authority=/etc/kubernetes/pki/etcd/ca.crt client=/etc/kubernetes/pki/etcd/healthcheck-client && return ;;
     *) return 1 ;;
   esac
-  settings=$config.d/90-pointsman.yaml
-  tls=$(stated data-dir d | tail -n 1)
+  prefix=$(say "${unit%-*}" | tr 'kser' 'KSER') started=$(unit_words)
+  # The variable overrides the flag, and the first flag the others (k3s, pkg/configfilearg/parser.go, findConfigFileFlag).
+  named=$({ variable "${prefix}_CONFIG_FILE" && flag config c; } | grep . | head -n 1)
+  config=${named:-$config}
+  # Runs of earlier versions wrote the second name.
+  settings=$config.d/zz-pointsman.yaml older=$config.d/90-pointsman.yaml
+  tls=$({ variable "${prefix}_DATA_DIR" && stated data-dir d; } | grep . | tail -n 1)
   tls=${tls:-/var/lib/rancher/${unit%-*}}/server/tls/etcd
   authority=$tls/server-ca.crt client=$tls/client
 }
+# What systemd starts the unit with: lines `word WORD` with the variables put in, and `variable NAME=VALUE` (systemd.service(5), systemd.exec(5)).
+unit_words() {
+  {
+    systemctl show -p Environment --value "$unit" | sed 's/^/unit /'
+    systemctl show -p EnvironmentFiles --value "$unit" | sed -n 's/ (ignore_errors=[a-z]*)$//p' |
+      while IFS= read -r pattern; do (IFS=$NL && set +f && for file in $pattern; do sed 's/^/file /' "$file" && say ''; done); done
+    systemctl show -p ExecStart --value "$unit" | sed -n 's/.*argv\[\]=\(.*\) ; ignore_errors=.*/command \1/p'
+  } 2>/dev/null | awk '
+    function assign(text, at) { gsub(/^[ \t]+|["\047\r]/, "", text); if ((at = index(text, "="))) set[substr(text, 1, at - 1)] = substr(text, at + 1) }
+    sub(/^unit /, "") { while (match($0, /"([^"\\]|\\.)*"|[^ ]+/)) { next_at = RSTART + RLENGTH; assign(substr($0, RSTART, RLENGTH)); $0 = substr($0, next_at) }; next }
+    sub(/^file /, "") {
+      line = line $0
+      if (sub(/\\$/, "", line)) next
+      if (line ~ /^[ \t]*[A-Za-z0-9_]+=("[^"]*|\047[^\047]*)$/) { line = line " "; next }
+      assign(line); line = ""; next
+    }
+    sub(/^command /, "") {
+      for (at = 1; at <= NF; at++) {
+        rest = $at; text = ""
+        if (rest ~ /^[$][A-Za-z0-9_]+$/) rest = "${" substr(rest, 2) "}"
+        while (match(rest, /[$][{][A-Za-z0-9_]+[}]/)) { text = text substr(rest, 1, RSTART - 1) set[substr(rest, RSTART + 2, RLENGTH - 3)]; rest = substr(rest, RSTART + RLENGTH) }
+        count = split(text rest, parts, " ")
+        for (part = 1; part <= count; part++) print "word " parts[part]
+      }
+    }
+    END { for (name in set) print "variable " name "=" set[name] }'
+}
+variable() { say "$started" | sed -n "s/^variable $1=//p"; }
+flag() { # the values of --$1 and -$2 on the command line
+  say "$started" | sed -n 's/^word //p' | awk -v name="^--?($1|$2)" 'is_next { print } { is_next = $0 ~ name "$" } sub(name "=", "") { print }'
+}
+drop_ins() { names "$config.d" '' | grep -i -E '\.ya?ml$'; }
 # The values of setting $1 (flag -$2), a line each, but for ours. A later file replaces it, `key+:` and flags add to it (k3s, pkg/configfilearg).
 # Rancher writes its file as JSON, which is YAML too.
 stated() {
   {
-    for file in "$config" $(names "$config.d" '' | grep -E '\.ya?ml$' | sed "s,^,$config.d/,"); do
-      [ "$file" = "${settings:-}" ] || [ ! -f "$file" ] || { cat "$file" && say ''; }
+    { say "$config" && drop_ins | while IFS= read -r file; do say "$config.d/$file"; done; } | while IFS= read -r file; do
+      [ "$file" = "${settings:-}" ] || [ "$file" = "${older:-}" ] || [ ! -f "$file" ] || { cat "$file" && say ''; }
     done | awk '{ sub(/(^|[ \t])#.*/, ""); gsub(/[{},]/, "\n"); print }' | awk -v key="$1" '
       /^[ \t]*["\047]?[a-z][a-z0-9+-]*["\047]?[ \t]*:([ \t\r"[]|$)/ { inside = 0 }
       $0 ~ "^[ \t]*[\"\047]?" key "[+]?[\"\047]?[ \t]*:" { if ($0 !~ /^[^:]*[+]/) all = ""; sub(/^[^:]*:/, ""); inside = 1 }
       inside { all = all " " $0 }
       END { print all }'
-    systemctl show -p ExecStart --value "$unit" 2>/dev/null | tr ' =' '\n\n' |
-      awk -v long="--$1" -v short="-$2" 'last == long || last == short { print } { last = $0 }'
+    flag "$1" "$2"
   } | tr -s "][,\"' \t\r" '\n\n\n\n\n\n\n\n' | grep -v -x -e '' -e '--*'
+}
+# The drop-ins that k3s reads after ours, and whose `tls-san` replaces ours.
+late_names() {
+  drop_ins | awk -v ours="${settings##*/}" '$0 > ours' | while IFS= read -r file; do
+    ! grep -q -E "^([^#]*[{,])?[[:space:]]*[\"']?tls-san[\"']?[[:space:]]*:" "$config.d/$file" || say "$config.d/$file"
+  done
 }
 node_ips() { stated node-ip i | grep -v :; }
 # Calls $2 until it succeeds, for at most $1 seconds.
@@ -48,8 +90,10 @@ unsettle() { [ "$state" = reverting ] || { empty "$R/unsettled" && { sync "$R" 2
 # the addresses decides alone.
 node_settings() {
   unsettle || return
+  # The rollback timer of a record runs the program that armed it, and an earlier one knows only its own name for the file.
+  [ ! -f "$R/program" ] || grep -q -F "${settings##*/}" "$R/program" || { named=$settings && settings=$older && older=$named; }
   if [ $# = 0 ]; then
-    rm -f "$settings" && { [ ! -d "$config.d" ] || sync "$config.d" 2>/dev/null || sync; }
+    rm -f "$settings" "$older" && { [ ! -d "$config.d" ] || sync "$config.d" 2>/dev/null || sync; }
     return
   fi
   own=$(node_ips)
@@ -59,7 +103,8 @@ node_settings() {
     [ -n "$own$(ip -6 route show default 2>/dev/null)" ] || say "node-ip: $1"
     shift
     [ $# = 0 ] || { say 'tls-san+:' && printf '  - %s\n' "$@"; }
-  } >"$settings.new" && { sync "$settings.new" 2>/dev/null || sync; } && mv -f "$settings.new" "$settings" && { sync "$config.d" 2>/dev/null || sync; }
+  } >"$settings.new" && { sync "$settings.new" 2>/dev/null || sync; } && mv -f "$settings.new" "$settings" && rm -f "$older" &&
+    { sync "$config.d" 2>/dev/null || sync; }
 }
 # node-files new|old: the files of the record that the unit reads at its start.
 node_files() {
@@ -136,6 +181,10 @@ checked_node_line() {
   esac
   [ "$2" != kubelet ] && open_node "$2" || { trouble="line $n: expected a unit of k3s or RKE2, found \`$2\`"; return 1; }
   [ "$(systemctl show -p LoadState --value "$2" 2>/dev/null)" = loaded ] || { trouble="line $n: systemd has no unit \`$2\`"; return 1; }
+  if [ "$1" = node-settings ] && [ $# -gt 3 ] && late=$(late_names | grep -m 1 .); then
+    trouble="line $n: \`tls-san\` in $late would replace the names of $settings; rename that file, or write \`tls-san+\` there"
+    return 1
+  fi
   deed=$1 && shift 2
   for word; do
     case $deed:$word in node-restart:[!-]*) ;; *:*[!A-Za-z0-9.-]* | *:-*) trouble="line $n: \`$word\` is neither an address nor a name"; return 1 ;; esac

@@ -1,4 +1,4 @@
-import { type FileReader, overlayTree, recordingTree } from "#derive/index.js";
+import { type FileReader, joinK3sEntries, overlayTree, recordingTree } from "#derive/index.js";
 import type { ConfigurationEdit, ConfigurationEditor, TextFile } from "#formats/editing/index.js";
 import { EDITORS } from "#formats/index.js";
 import { watchSavedFiles } from "#formats/reading/index.js";
@@ -43,7 +43,10 @@ export function editHosts(tree: ConfigurationTree, all: readonly HostEdits[], re
   const edited: EditedTexts = { texts: new Map(), editors: new Map(), refusals: [] };
   for (const each of all) {
     const recording = recordingTree(tree);
-    const parts = each.host.configuration.map((file) => partOf(file, read(recording, file)));
+    const entries = each.host.configuration.map((file) => ({ file, configuration: read(recording, file) }));
+    const parts = joinK3sEntries(each.host, tree, entries).map((entry) =>
+      partOf(entry.file, entry.configuration),
+    );
     const result = editHost(overlayTree(tree, edited.texts), each, parts);
     if (result.ok) keep(edited, each.host.id, { texts: result.value, opened: recording.opened });
     else

@@ -13,6 +13,7 @@ export { findPlug, indexSockets, plugText, type Sockets } from "./find-plug.js";
 export { deriveFirewalls } from "./firewalls.js";
 export { forgetLeaving } from "./forget-leaving.js";
 export { joinLive } from "./join-live.js";
+export { joinK3sEntries } from "./k3s-entries.js";
 export { buildWires, type Hearer } from "./leases.js";
 export {
   type LoadedFleet,

@@ -24,7 +24,8 @@ type Ends<T> = Readonly<Record<"before" | "after", T>>;
 export function noteMoves(ends: Ends<Network>): Ends<Network> {
   const fleet = ends.after.fleet ?? ends.before.fleet;
   if (fleet === null) return ends;
-  const tell = ({ snapshot }: Network): Snapshot => tellOwners(snapshot, fleet.clusters, servicesOf(fleet));
+  const tell = ({ snapshot }: Network): Snapshot =>
+    withConfigFiles(tellOwners(snapshot, fleet.clusters, servicesOf(fleet)), ends.after);
   const told = { before: tell(ends.before), after: tell(ends.after) };
   const noted = [
     ...withOtherUnit(fleet, told),
@@ -43,12 +44,23 @@ export function noteMoves(ends: Ends<Network>): Ends<Network> {
   };
 }
 
-/** Agents whose unit is not the usual one: the planner, which knows no operating systems, could not tell them from live state. */
+function withConfigFiles(snapshot: Snapshot, { configurations }: Network): Snapshot {
+  const hosts = [...snapshot.hosts].map(([id, host]): readonly [HostId, Host] => {
+    const configFile = configurations.get(id)?.k3s?.start?.configFile?.path;
+    if (host.owners === undefined || !configFile?.startsWith("/")) return [id, host];
+    return [id, { ...host, owners: { ...host.owners, configFile } }];
+  });
+  return { ...snapshot, hosts: new Map(hosts) };
+}
+
+/** Members whose unit or configuration file is not the usual one: the planner, which knows no files, could not tell them from live state. */
 function withOtherUnit(fleet: Fleet, told: Ends<Snapshot>): readonly Ends<Host>[] {
-  return fleet.clusters.flatMap(({ agents, distribution }) =>
-    agents.flatMap(({ host }) => {
+  return fleet.clusters.flatMap(({ servers, agents, distribution }) =>
+    [...servers, ...agents].flatMap(({ host }, index) => {
       const [before, after] = [told.before.hosts.get(host), told.after.hosts.get(host)];
-      const isUsual = before?.owners?.service === serviceOfRole(distribution, "agent");
+      const isUsual =
+        before?.owners?.configFile === undefined &&
+        (index < servers.length || before?.owners?.service === serviceOfRole(distribution, "agent"));
       return before === undefined || after === undefined || isUsual ? [] : [{ before, after }];
     }),
   );

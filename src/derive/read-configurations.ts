@@ -16,6 +16,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
+import { joinK3sEntries } from "./k3s-entries.js";
 import { say } from "./messages.js";
 import { readMasked } from "./read-masked.js";
 import { rememberReads } from "./remembered-reads.js";
@@ -68,13 +69,13 @@ export function readHost(host: FleetHost, tree: ConfigurationTree, readFile: Fil
     return { ...emptyConfiguration(), issues: [say.noConfiguration(host)] };
   }
   const files = host.configuration.filter((file) => !isReadWithAnother(file, host));
-  return mergeConfigurations(
-    files.map((file) =>
-      isOfGuest(file, host)
-        ? { ...emptyConfiguration(), issues: [sayOfRules.ofGuest(file.source, file.path)] }
-        : readFile(tree, file),
-    ),
-  );
+  const entries = files.map((file) => ({
+    file,
+    configuration: isOfGuest(file, host)
+      ? { ...emptyConfiguration(), issues: [sayOfRules.ofGuest(file.source, file.path)] }
+      : readFile(tree, file),
+  }));
+  return mergeConfigurations(joinK3sEntries(host, tree, entries).map(({ configuration }) => configuration));
 }
 
 /** `cluster.fw` is a part of what `host.fw` or a guest's file means. */

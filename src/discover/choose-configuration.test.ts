@@ -28,6 +28,15 @@ describe("The files that configure a host", () => {
       ["ifupdown /etc/network/interfaces", "k3s /etc/rancher/rke2/config.yaml"],
     ],
     [
+      "an agent that was a server, with drop-ins alone",
+      `ifupdown eth0\nactive k3s-agent\n${INTERFACES}${["systemd/system/k3s.service", "systemd/system/k3s-agent.service", "rancher/k3s/config.yaml.d/a.yml"].map((path) => `file /etc/${path}\n a\n\n`).join("")}`,
+      [
+        "ifupdown /etc/network/interfaces",
+        "k3s /etc/systemd/system/k3s-agent.service",
+        "k3s /etc/rancher/k3s/config.yaml.d",
+      ],
+    ],
+    [
       "Fedora",
       `os fedora\nnetworkmanager eth0 ${KEYFILES}/Wired 1\nfile ${KEYFILES}/Wired 1\n a\n\n`,
       [`networkmanager ${KEYFILES}`],

@@ -104,16 +104,28 @@ function firewallFiles({ files }: HostSurvey): readonly ChosenFile[] {
 /** The unit first: the command line goes before `config.yaml`. On NixOS the module says all of it. */
 function k3sFiles({ files, os, active, enabled }: HostSurvey): readonly ChosenFile[] {
   const isInModule = os === "nixos" && files.has("/etc/nixos/configuration.nix");
-  const units = [...files.keys()].filter((path) => /^\/etc\/systemd\/system\/k3s[^/]*\.service$/.test(path));
+  const installed = [...files.keys()].filter((path) =>
+    /^\/etc\/systemd\/system\/k3s[^/]*\.service$/.test(path),
+  );
+  // A node that had the other role before may still have that unit.
+  const used = installed.filter((path) =>
+    [...active, ...enabled].some((unit) => path.endsWith(`/${unit}.service`)),
+  );
+  const units = used.length > 0 ? used : installed;
   // A host that went from one to the other may still have both files.
   const isRke2 = [...active, ...(active.has("k3s") || active.has("k3s-agent") ? [] : enabled)].some((unit) =>
     unit.startsWith("rke2"),
   );
   const settings = `/etc/rancher/${isRke2 ? "rke2" : "k3s"}/config.yaml`;
-  return [...(isInModule || isRke2 ? [] : units), ...(files.has(settings) ? [settings] : [])].map((at) => ({
-    dialect: "k3s",
-    at,
-  }));
+  const dropIns = [...files.keys()].some((path) => path.startsWith(`${settings}.d/`))
+    ? [`${settings}.d`]
+    : [];
+  return [...(isInModule || isRke2 ? [] : units), ...(files.has(settings) ? [settings] : dropIns)].map(
+    (at) => ({
+      dialect: "k3s",
+      at,
+    }),
+  );
 }
 
 function notesOf(survey: HostSurvey, chosen: readonly ChosenFile[]): readonly string[] {

@@ -1,6 +1,14 @@
 import { readK3s } from "#formats/k3s/index.js";
 import { covers, type IPv4, type Prefix, parseIPv4, parsePrefix, prefix } from "#ip/index.js";
-import type { ConfigurationTree, FlannelBackend, HostId, K3sConfiguration } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  type FlannelBackend,
+  type HostId,
+  type K3sConfiguration,
+  mergeConfigurations,
+} from "#model/index.js";
+import { chooseConfiguration } from "./choose-configuration.js";
+import { podNetworkOf } from "./find-pod-network.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
 import { stoppedUnitOf } from "./stopped-nodes.js";
@@ -156,21 +164,6 @@ function networksOf(
   };
 }
 
-/** By what the nodes say of flannel, what is set for it, or its links; else another network. */
-function podNetworkOf(
-  hosts: readonly FoundHost[],
-  nodes: readonly KubernetesNode[],
-  settings: readonly K3sConfiguration[],
-): Pick<FoundCluster, "backend" | "cni"> {
-  const told = nodes.map(({ flannelBackend }) => flannelBackend).find((text) => text !== "");
-  const flannel =
-    told ?? settings.flatMap(({ flannelBackend }) => flannelBackend ?? [])[0] ?? flannelByLinks(hosts);
-  if (flannel !== null && flannel !== "none")
-    return { backend: backendOf(flannel), cni: `flannel, ${flannel}` };
-  const cni = hosts.flatMap(({ survey }) => survey.kubernetes.cni ?? [])[0] ?? cniByLinks(hosts);
-  return { backend: cni === null && flannel === null ? null : "none", cni: cni ?? "not known" };
-}
-
 function coversAll(network: Prefix, slices: readonly Prefix[]): boolean {
   return slices.every((slice) => covers(network, slice));
 }
@@ -186,41 +179,17 @@ function joinSlices(slices: readonly Prefix[]): Prefix | null {
   return null;
 }
 
-function backendOf(text: string): FlannelBackend {
-  if (text === "host-gw" || text === "vxlan") return text;
-  return text.startsWith("wireguard") ? "wireguard-native" : "none";
-}
-
-const CNI_LINKS: readonly (readonly [RegExp, string])[] = [
-  [/^cilium_/, "Cilium"],
-  [/^(?:vxlan\.calico|tunl0|cali)/, "Calico"],
-  [/^weave/, "Weave Net"],
-  [/^ovn0$/, "Kube-OVN"],
-  [/^kube-bridge$/, "kube-router"],
-];
-
-/** The links that flanneld makes; `host-gw` has none. */
-function flannelByLinks(hosts: readonly FoundHost[]): string | null {
-  const names = new Set(hosts.flatMap(({ state }) => state.links.map(({ name }): string => name)));
-  if (names.has("flannel-wg")) return "wireguard";
-  return names.has("flannel.1") ? "vxlan" : null;
-}
-
-function cniByLinks(hosts: readonly FoundHost[]): string | null {
-  const names = hosts.flatMap(({ state }) => state.links.map(({ name }) => name));
-  return CNI_LINKS.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1] ?? null;
-}
-
 /** What the files of k3s say, which the flags of the control plane do not show. */
-function readSettings({ files }: HostSurvey): K3sConfiguration | null {
+function readSettings(survey: HostSurvey): K3sConfiguration | null {
+  const { files } = survey;
   const tree: ConfigurationTree = {
     read: (path) => files.get(path) ?? null,
     list: (folder) => [...files.keys()].filter((path) => path.startsWith(`${folder}/`)).sort(),
   };
-  const paths = [...files.keys()].filter((path) =>
-    /\/k3s[^/]*\.service$|\/(?:k3s|rke2)\/config\.yaml$/.test(path),
-  );
-  return paths.map((path) => readK3s(tree, path).k3s).find((settings) => settings !== null) ?? null;
+  const entries = chooseConfiguration(survey).files.filter(({ dialect }) => dialect === "k3s");
+  const parts = entries.map(({ at }) => readK3s(tree, at));
+  // With `--config` the unit has read all that counts.
+  return mergeConfigurations(parts[0]?.k3s?.start?.configFile ? parts.slice(0, 1) : parts).k3s;
 }
 
 /**

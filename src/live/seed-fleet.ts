@@ -1,5 +1,5 @@
 import { type Prefix, prefix } from "#ip/index.js";
-import type { ClusterMember, Fleet, Host, Snapshot } from "#model/index.js";
+import { type ClusterMember, type Fleet, type Host, linksInUse, type Snapshot } from "#model/index.js";
 
 /** The fleet with the slice of the pod network that each node really has: without it the order of members is a guess. */
 export function seedFleet(fleet: Fleet, live: Snapshot): Fleet {
@@ -18,8 +18,9 @@ export function seedFleet(fleet: Fleet, live: Snapshot): Fleet {
 }
 
 /** flannel gives its link the first address of the slice alone; what the length is stands at the bridge of the pods. */
-function podNetworkOf({ addresses, links }: Host): Prefix | null {
-  const bridge = addresses.find(({ link }) => link === "cni0");
+function podNetworkOf(host: Host): Prefix | null {
+  const [{ addresses }, links] = [host, linksInUse(host)];
+  const bridge = addresses.find(({ link }) => link === "cni0" && links.some(({ name }) => name === link));
   if (bridge !== undefined) return prefix(bridge.ip, bridge.length);
   const tunnel = links.find(({ name, type }) => type.kind === "vxlan" && name.startsWith("flannel."));
   const end = addresses.find(({ link }) => link === tunnel?.name);

@@ -1,15 +1,38 @@
-import { findPodLinkMtu, type Host, type LinkName, linkName, type Snapshot } from "#model/index.js";
+import { covers, type Prefix } from "#ip/index.js";
+import {
+  findLeftOvers,
+  findLeftRoutes,
+  findPodLinkMtu,
+  findSlices,
+  type Host,
+  type LinkName,
+  linkName,
+  type Snapshot,
+} from "#model/index.js";
 
 /** The ends of pods' links on their host, as bridge, Calico and Cilium name them. */
 const POD_LINK = /^(?:veth|cali|lxc)/;
 
-/** Live state without the links of single pods and what hangs on them: they come and go while a change is made. */
-export function withoutPods({ hosts, segments }: Snapshot): Snapshot {
+/**
+ * Live state without the links of single pods, which come and go while a change is made, and without what an earlier pod network has left,
+ * which nothing keeps up to date. What hangs on such a link goes with it. Routes count as left over only within `podNetworks`.
+ */
+export function withoutPods({ hosts, segments }: Snapshot, podNetworks: readonly Prefix[] = []): Snapshot {
   const plugged = new Set(segments.flatMap(({ ports }) => ports.map(({ host, link }) => `${host} ${link}`)));
-  return {
-    segments,
-    hosts: new Map([...hosts].map(([id, host]) => [id, prune(host, (link) => plugged.has(`${id} ${link}`))])),
-  };
+  const slices = findSlices(hosts.values());
+  const pruned = [...hosts.values()].map((host) => {
+    const addressed = new Set(host.addresses.map(({ link }) => link));
+    const pods = host.links.flatMap(({ name }) =>
+      POD_LINK.test(name) && !plugged.has(`${host.id} ${name}`) && !addressed.has(name) ? [name] : [],
+    );
+    const left = findLeftRoutes(host, slices).filter(({ destination }) =>
+      podNetworks.some((each) => covers(each, destination)),
+    );
+    const routed =
+      left.length === 0 ? host : { ...host, routes: host.routes.filter((route) => !left.includes(route)) };
+    return prune(routed, new Set([...pods, ...findLeftOvers(host, slices)]));
+  });
+  return { segments, hosts: new Map(pruned.map((host) => [host.id, host])) };
 }
 
 /** Notes on each node of a snapshot without pods the MTU that they have in the whole one. */
@@ -23,18 +46,13 @@ export function notePodMtus(bare: Snapshot, whole: Snapshot): Snapshot {
   return { ...bare, hosts: new Map([...bare.hosts].map(([id, host]) => [id, note(host)])) };
 }
 
-function prune(host: Host, isPlugged: (link: LinkName) => boolean): Host {
-  const addressed = new Set(host.addresses.map(({ link }) => link));
-  const pods = new Set(
-    host.links.flatMap(({ name }) =>
-      POD_LINK.test(name) && !isPlugged(name) && !addressed.has(name) ? [name] : [],
-    ),
-  );
+function prune(host: Host, pods: ReadonlySet<LinkName>): Host {
   if (pods.size === 0) return host;
   const stays = ({ link }: { readonly link: LinkName | null }): boolean => link === null || !pods.has(link);
   return {
     ...host,
     links: host.links.filter(({ name }) => !pods.has(name)),
+    addresses: host.addresses.filter(stays),
     routes: host.routes.filter(stays),
     neighbours: host.neighbours.filter(stays),
     fdb: host.fdb.filter(stays),

@@ -3,6 +3,7 @@ import { distributionOfService } from "./distribution.js";
 import type { Cluster } from "./fleet.js";
 import { type Host, MAIN_TABLE } from "./host.js";
 import type { HostId } from "./identifiers.js";
+import { linksInUse } from "./left-overs.js";
 import type { Link } from "./link.js";
 
 /** A TCP port of a cluster, with who has to reach it and where. */
@@ -101,7 +102,8 @@ export function pairNodes(
 }
 
 /** The address that the other nodes know a host by, as far as its state tells: that of etcd, its service or the pod network, else the first beside its default route. */
-export function nodeAddressOf({ etcdPeer, owners, links, routes, addresses }: Host): IPv4 | null {
+export function nodeAddressOf(host: Host): IPv4 | null {
+  const { etcdPeer, owners, links, routes, addresses } = host;
   const outer = new Set(
     links.flatMap((link) => (isClusterLink(link) || link.name === "docker0" ? [] : [link.name])),
   );
@@ -113,7 +115,7 @@ export function nodeAddressOf({ etcdPeer, owners, links, routes, addresses }: Ho
     etcdPeer,
     owners?.nodeIp,
     owners?.announced?.ip,
-    ...links.map(({ type }) => (type.kind === "vxlan" ? type.local : null)),
+    ...linksInUse(host).map(({ type }) => (type.kind === "vxlan" ? type.local : null)),
   ];
   return (
     named.find((address) => own.some(({ ip }) => ip === address)) ??
@@ -126,7 +128,7 @@ export function nodeAddressOf({ etcdPeer, owners, links, routes, addresses }: Ho
 export function isClusterLink(link: Link): boolean {
   return (
     link.type.kind === "vxlan" ||
-    /^(?:cni|flannel|cali|cilium|lxc|kube-|nodelocaldns|weave|antrea|veth)/.test(link.name)
+    /^(?:cni|flannel|cali|cilium|lxc|kube-|tunl0|nodelocaldns|weave|antrea|veth)/.test(link.name)
   );
 }
 

@@ -1,8 +1,9 @@
-import type { IPv4, Mac, Prefix } from "#ip/index.js";
+import { formatIPv6, type IPv4, type Mac, type Prefix, parseIPv6Cidr } from "#ip/index.js";
 import type { FlannelBackend } from "./fleet.js";
 import type { LinkName } from "./identifiers.js";
 import type { Ipv6Setting, Ipv6Value } from "./ipv6-setting.js";
 import type { Issue, Source } from "./issue.js";
+import type { K3sOpaque, K3sStart, K3sUnread } from "./k3s-start.js";
 import type { Operation } from "./operation.js";
 import type { RouterosNames } from "./routeros-names.js";
 import type { RuleCommand } from "./rule-command.js";
@@ -113,6 +114,16 @@ export interface K3sConfiguration {
   readonly isClusterInit: boolean;
   /** Network settings that the model has no field for, as written (`node-external-ip`, `advertise-address`, `cluster-dns`, ...); missing where there are none. */
   readonly otherSettings?: readonly K3sSetting[];
+  /** `node-ip`, `cluster-cidr` and `service-cidr` as written, where they have an IPv6 half; missing where none has. */
+  readonly dualStack?: readonly K3sSetting[];
+  /** Missing where there are none. */
+  readonly opaque?: readonly K3sOpaque[];
+  /** Missing where the files give everything. */
+  readonly unread?: readonly K3sUnread[];
+  /** Missing where only configuration files were read. */
+  readonly start?: K3sStart;
+  /** The `tls-san` of a drop-in that k3s reads after that of a run, and that replaces its names; missing where there is none. */
+  readonly lateSans?: Source;
   /** Where the value of each flag stands, by the flag's name; a flag whose value is not known is missing. */
   readonly flagSources?: Readonly<Record<string, Source>>;
   readonly source: Source;
@@ -141,6 +152,14 @@ export function ipv6Settings({ ipv6 }: Pick<HostConfiguration, "ipv6">): readonl
     link === null ? [] : values.map((value) => ({ ...value, link })),
   );
   return [...new Map(settings.map((setting) => [JSON.stringify(setting), setting])).values()];
+}
+
+/** The IPv6 addresses that the files give to links, as texts of RFC 5952. */
+export function staticIpv6Addresses({ ipv6 }: Pick<HostConfiguration, "ipv6">): readonly string[] {
+  return ipv6.flatMap(({ link, kind, text }) => {
+    const read = link !== null && kind === "address" ? parseIPv6Cidr(text) : null;
+    return read === null ? [] : [formatIPv6(read.address)];
+  });
 }
 
 /** Joins the configurations of several files of one host in their order; the first that speaks of k3s gives each of its keys. */
@@ -175,7 +194,8 @@ function mergeK3s(first: K3sConfiguration | null, next: K3sConfiguration | null)
     ...serverOf(first.server === null ? next : first),
     tlsSans: [...first.tlsSans, ...next.tlsSans],
     isClusterInit: first.isClusterInit || next.isClusterInit,
-    ...joinSettings(first, next),
+    ...joinLists(first, next),
+    ...joinStarts(first, next),
     flagSources: { ...next.flagSources, ...first.flagSources },
     source: first.source,
   };
@@ -188,10 +208,36 @@ function serverOf({
   return { server, ...(serverSource === undefined ? {} : { serverSource }) };
 }
 
-function joinSettings(
+const K3S_LISTS = ["otherSettings", "dualStack", "opaque", "unread"] as const;
+
+type K3sLists = Pick<K3sConfiguration, (typeof K3S_LISTS)[number]>;
+
+/** Those of the optional lists that have entries. */
+export function k3sLists(lists: K3sLists): K3sLists {
+  return Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0));
+}
+
+function joinLists(first: K3sLists, next: K3sLists): K3sLists {
+  return k3sLists(
+    Object.fromEntries(K3S_LISTS.map((key) => [key, [...(first[key] ?? []), ...(next[key] ?? [])]])),
+  );
+}
+
+function joinStarts(
   first: K3sConfiguration,
   next: K3sConfiguration,
-): Pick<K3sConfiguration, "otherSettings"> {
-  const joined = [...(first.otherSettings ?? []), ...(next.otherSettings ?? [])];
-  return joined.length === 0 ? {} : { otherSettings: joined };
+): Pick<K3sConfiguration, "start" | "lateSans"> {
+  const start = [first, next].find((each) => each.start?.configFile)?.start ?? first.start ?? next.start;
+  const lateSans = first.lateSans ?? next.lateSans;
+  return { ...(start && { start }), ...(lateSans && { lateSans }) };
+}
+
+/** The values that the files give a kept flag or one with an IPv6 half, each item of a list by itself. */
+export function valuesOfFlag(
+  { otherSettings = [], dualStack = [] }: K3sConfiguration,
+  flag: string,
+): readonly string[] {
+  return [...otherSettings, ...dualStack]
+    .filter(({ key }) => key === flag)
+    .flatMap(({ value }) => value.split(",").map((part) => part.trim()));
 }

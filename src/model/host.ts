@@ -87,6 +87,8 @@ export interface HostOwners {
   readonly moves?: { readonly own: NodeMove; readonly servers: readonly NodeMove[] };
   /** The largest MTU of the pods that ran when the host was read, where their links are left out. */
   readonly podMtu?: number;
+  /** The file from which k3s reads its settings, where that is not the usual one. */
+  readonly configFile?: string;
   /** Only in a plan that restarts the service for them. */
   readonly settings?: StartSettings;
 }

@@ -46,8 +46,11 @@ export {
   ipv6Settings,
   type K3sConfiguration,
   type K3sSetting,
+  k3sLists,
   mergeConfigurations,
   sourceOfFlag,
+  staticIpv6Addresses,
+  valuesOfFlag,
 } from "./configuration.js";
 export { type ConfigurationTree, isFromUtf16, UTF_16_MARK, withOwnMark } from "./configuration-tree.js";
 export {
@@ -161,6 +164,16 @@ export {
   readIpv6Route,
 } from "./ipv6-setting.js";
 export { formatSource, type Issue, routeMtuIssue, type Severity, type Source } from "./issue.js";
+export {
+  K3S_DROP_IN,
+  type K3sOpaque,
+  type K3sStart,
+  type K3sUnread,
+  type MissingEnvironment,
+  OLDER_K3S_DROP_IN,
+  opaqueSetting,
+  unreadConfigFile,
+} from "./k3s-start.js";
 export { networkOf } from "./kernel/address-network.js";
 export { localRoutes } from "./kernel/address-routes.js";
 export { applyOperation } from "./kernel/apply.js";
@@ -173,6 +186,14 @@ export { isOfEtcd, isRestart } from "./kernel/etcd-member.js";
 export { lookUpGateway } from "./kernel/fib-check.js";
 export type { Refusal } from "./kernel/refusal.js";
 export { isOfIpv4, type Lease, type LeasedRoute, leasesOf, type ReservedLease } from "./lease.js";
+export {
+  findLeftOvers,
+  findLeftRoutes,
+  findPodRoutes,
+  findSlices,
+  hasOtherCni,
+  linksInUse,
+} from "./left-overs.js";
 export type { Link, LinkAttributes, LinkType, PortVlans } from "./link.js";
 export {
   type AttributeDifference,

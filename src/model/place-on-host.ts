@@ -55,14 +55,14 @@ function defaultPlace({ dialect, path, isOfRke2 }: ConfigurationFile, isFolder: 
     case "networkmanager":
       return inside("/etc/NetworkManager/system-connections");
     case "k3s":
-      return isFolder ? null : placeOfSettings(name, isOfRke2 ? "rke2" : "k3s");
+      return isFolder && name !== "config.yaml.d" ? null : placeOfSettings(name, isOfRke2 ? "rke2" : "k3s");
   }
 }
 
 function placeOfSettings(name: string, program: "k3s" | "rke2"): string {
   // Each writes its kubeconfig under its own name.
   if (name === "k3s.yaml" || name === `${program}.yaml`) return `/etc/rancher/${program}/config.yaml`;
-  return /\.ya?ml$/.test(name) ? `/etc/rancher/${program}/${name}` : `/etc/systemd/system/${name}`;
+  return /\.ya?ml(?:\.d)?$/.test(name) ? `/etc/rancher/${program}/${name}` : `/etc/systemd/system/${name}`;
 }
 
 /** The names of a path one by one, without those that lead nowhere. */

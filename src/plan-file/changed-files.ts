@@ -97,20 +97,22 @@ function isWritten(dialect: Dialect): dialect is ChangedFile["dialect"] {
   return dialect !== "proxmox" && dialect !== "routeros" && dialect !== "dnsmasq";
 }
 
-/** Every file that says something of a host, by host and path; one that two entries read is placed by the first. */
+/** Every file that says something of a host, by host and path; one that two entries read is placed by the line that names it, else by the first. */
 function listFiles({ fleet }: Network, tree: ConfigurationTree): ReadonlyMap<string, ReadFile> {
   const files = new Map<string, ReadFile>();
-  for (const host of fleet?.hosts ?? []) {
-    for (const entry of host.configuration) {
-      if (!isWritten(entry.dialect)) continue;
-      const recording = recordingTree(tree);
-      const { loadedFiles } = readDialect(recording, entry);
-      for (const path of recording.opened) {
-        const name = `${host.id}\0${path}`;
-        const digest = sha256Of(tree.read(path) ?? "");
-        const at = placeOnHost(host, entry, { path, isFolder: tree.read(entry.path) === null, loadedFiles });
-        if (!files.has(name)) files.set(name, { host: host.id, dialect: entry.dialect, path, at, digest });
-      }
+  const entries = (fleet?.hosts ?? []).flatMap((host) =>
+    host.configuration.map((entry) => ({ host, entry })),
+  );
+  for (const { host, entry } of entries) {
+    if (!isWritten(entry.dialect)) continue;
+    const recording = recordingTree(tree);
+    const { loadedFiles } = readDialect(recording, entry);
+    for (const path of recording.opened) {
+      const name = `${host.id}\0${path}`;
+      const digest = sha256Of(tree.read(path) ?? "");
+      const at = placeOnHost(host, entry, { path, isFolder: tree.read(entry.path) === null, loadedFiles });
+      if (!files.has(name) || loadedFiles?.has(path))
+        files.set(name, { host: host.id, dialect: entry.dialect, path, at, digest });
     }
   }
   return files;

@@ -31,7 +31,7 @@ describe("The plan for a virtual address", () => {
   it("brings it up, then into each certificate, and only then has members join by it", () => {
     expect([VIP.plan.strategy, ...outline(VIP)]).toEqual(["live", "s1 s2 s3", ...RESTARTS]);
     expect(wordsOf(VIP, 3)).toMatch(
-      /^# by hand: write `tls-san\+: \["10.0.0.10"\]` to \S+90-pointsman.yaml, run/,
+      /^# by hand: write `tls-san\+: \["10.0.0.10"\]` to \S+zz-pointsman.yaml, run/,
     );
     expect(wordsOf(VIP, 5)).toContain("check that it has joined by https://10.0.0.10:6443");
     expect(renderPlanText(VIP.plan)).toContain("# k3s: restarts with 10.0.0.10 in its certificate;");

@@ -36,7 +36,7 @@ function outline({ plan }: ReadPlan): readonly string[] {
 
 const FLANNEL = planOf({ servers: 3, agents: 2, backend: "vxlan" });
 const BARE = planOf({ servers: 3, agents: 1, backend: "none" });
-const DROP_IN = "/etc/rancher/k3s/config.yaml.d/90-pointsman.yaml";
+const DROP_IN = "/etc/rancher/k3s/config.yaml.d/zz-pointsman.yaml";
 const RESTART = "hand etcd's leadership over if this server has it, and run `systemctl restart k3s`";
 const HEALTHY = "every etcd member has a leader and sees all others";
 const URLS =

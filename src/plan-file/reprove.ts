@@ -1,4 +1,5 @@
 import { describePackets } from "#dataplane/index.js";
+import { withCurrentDropIn } from "#formats/iproute2/index.js";
 import { formatIPv4 } from "#ip/index.js";
 import { type Host, hostId, type Snapshot } from "#model/index.js";
 import {
@@ -243,7 +244,9 @@ function findUntrueCommand(
   if (start === undefined) return null;
   const own = operations.map(({ operation }) => operation);
   const [wanted, older] = [renderSteps(start, own), renderSteps(start, own, "older")];
-  const index = operations.findIndex(({ command }, at) => command !== wanted[at] && command !== older[at]);
+  const index = operations.findIndex(
+    ({ command }, at) => ![wanted[at], older[at]].includes(withCurrentDropIn(command)),
+  );
   return index < 0
     ? null
     : `the command \`${operations[index]?.command ?? ""}\` is not what its operation says (\`${wanted[index] ?? ""}\`).`;

@@ -1,4 +1,4 @@
-import { type Doer, renderNodeStep, renderOperation } from "#formats/iproute2/index.js";
+import { type Doer, renderNodeStep, renderOperation, withDropInOf } from "#formats/iproute2/index.js";
 import { describeRouterosStep } from "#formats/routeros/index.js";
 import { applyOperation, type Host, type HostId, hostId, isDevice, type Operation } from "#model/index.js";
 import { segmentOfLink, type WiringPart, wiringPartOf } from "#plan/index.js";
@@ -18,10 +18,12 @@ export function renderSteps(
   wording: Wording = "apply",
 ): readonly string[] {
   if (!isDevice(start))
-    return operations.map(
-      (operation) =>
+    return operations.map((operation) =>
+      withDropInOf(
+        start,
         (wording === "older" ? null : renderNodeStep(start, operation, wording)) ??
-        renderStep(start.id, operation),
+          renderStep(start.id, operation),
+      ),
     );
   let state = start;
   return operations.map((operation) => {

@@ -1,3 +1,4 @@
+import { withCurrentDropIn } from "#formats/iproute2/index.js";
 import {
   type Address,
   applyOperation,
@@ -33,7 +34,7 @@ export function isWayBack(
   const last = stages.at(-1);
   if (last === undefined) return false;
   const stated = commands.map((command) =>
-    command.replace(/^(ip link add .*) address 00:00:00:00:00:00/, "$1"),
+    withCurrentDropIn(command).replace(/^(ip link add .*) address 00:00:00:00:00:00/, "$1"),
   );
   const older = olderBonds(last, ends);
   const counts = (command: string): boolean =>

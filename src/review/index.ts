@@ -31,6 +31,7 @@ export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { judgeHosts } from "./hosts/judge-hosts.js";
 export { findUnlistedGuests } from "./hosts/unlisted-guests.js";
+export { admitK3sDoubts, findK3sRefusal } from "./k3s/judge-k3s.js";
 export { accountForLines } from "./lines/account-for-lines.js";
 export { type ChangedLine, describeLine } from "./lines/changed-line.js";
 export { findDnsCaveats, stopAtLines } from "./lines/judge-lines.js";

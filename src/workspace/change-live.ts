@@ -1,4 +1,11 @@
-import { assume, deriveSeeded, joinLive, type Network, type SeededNetwork } from "#derive/index.js";
+import {
+  assume,
+  deriveSeeded,
+  joinLive,
+  type Network,
+  podNetworkOf,
+  type SeededNetwork,
+} from "#derive/index.js";
 import { renderOperation } from "#formats/iproute2/index.js";
 import {
   type Conflict,
@@ -33,7 +40,9 @@ export function changeLive(
   collected = openSnapshot(directory),
 ): Result<ChangeEnds, Failure> {
   if (!collected.ok) return collected;
-  const joined = joinLive(collected.value, before, withoutPods(collected.value.snapshot));
+  const { configurations, fleet } = before;
+  const podNetworks = (fleet?.clusters ?? []).map((cluster) => podNetworkOf({ cluster, configurations }));
+  const joined = joinLive(collected.value, before, withoutPods(collected.value.snapshot, podNetworks));
   const booted = bootFiles(joined.snapshot, before);
   const target = bootFiles(joined.snapshot, after, before.configurations);
   const ended = findEndedLeases(joined.snapshot, booted.snapshot, target.snapshot);

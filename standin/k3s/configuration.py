@@ -7,7 +7,7 @@ from process import Fatal, output, read
 HERE = os.path.dirname(os.path.realpath(__file__))
 # A NixOS host has them in its system, so that they change with it.
 FACTS = ("/run/current-system/k3s-standin/cluster", f"{HERE}/cluster")
-ALIASES = {"i": "node-ip", "s": "server"}
+ALIASES = {"i": "node-ip", "s": "server", "c": "config"}
 
 
 class Node:
@@ -16,7 +16,7 @@ class Node:
         self.data = f"/var/lib/rancher/{product}"
         self.is_server = words[0] == "server"
         self._facts = [line.split() for line in next(filter(None, map(read, FACTS))).splitlines()]
-        self._settings = read_files(f"/etc/rancher/{product}/config.yaml")
+        self._settings = read_files(find_config(product, words))
         # The files become flags in front of those of the unit: lists add up, and of other flags the last one counts.
         for key, value in [*read_flags(words[1:]), *self.facts("flag")]:
             self._settings.setdefault(key, []).append(value)
@@ -62,13 +62,25 @@ class Node:
         return given[0] if given else first_address(self.link())
 
 
-def read_files(path):
-    """A later file wins; `key+` appends."""
+def find_config(product, words):
+    """The variable overrides the flag, and the first flag the others; a file that is named has to be there, or drop-ins of it (findConfigFileFlag, Parse)."""
+    flags = (value for key, value in read_flags(words[1:]) if key == "config")
+    path = os.environ.get(f"{product.upper()}_CONFIG_FILE") or next(flags, None)
+    if path is not None and not os.path.exists(path) and not drop_ins(path):
+        raise Fatal(f"stat {path}: no such file or directory")
+    return path or f"/etc/rancher/{product}/config.yaml"
+
+
+def drop_ins(path):
     folder = f"{path}.d"
     names = sorted(os.listdir(folder)) if os.path.isdir(folder) else []
-    more = [f"{folder}/{name}" for name in names if name.lower().endswith((".yaml", ".yml"))]
+    return [f"{folder}/{name}" for name in names if name.lower().endswith((".yaml", ".yml"))]
+
+
+def read_files(path):
+    """A later file wins; `key+` appends."""
     settings = {}
-    for text in filter(None, map(read, [path, *more])):
+    for text in filter(None, map(read, [path, *drop_ins(path)])):
         # Only here: a host without such files starts sooner.
         import yaml
 

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { readHostProgram } from "#app/index.js";
@@ -11,14 +11,21 @@ afterAll(scratch.remove);
 
 let made = 0;
 
-/** What the verb `node` reads as `node-ip` of an agent with these files and flags; the program's `/etc/rancher` is a folder of the test. */
-function nodeIps(files: Readonly<Record<string, string>>, flags = ""): readonly string[] {
+/** What the verb `node` reads as `node-ip` of an agent with these files, flags and variables; `DIR` has the files, and the program's `/etc/rancher` is a folder of the test. */
+function nodeIps(files: Readonly<Record<string, string>>, flags = "", environment = ""): readonly string[] {
   const folder = join(scratch.path, String(++made));
   mkdirSync(folder);
   writeFiles(join(folder, "k3s"), files);
   writeFileSync(join(folder, "program"), readHostProgram().text.replaceAll("/etc/rancher", folder));
   const shown = `{ path=/usr/local/bin/k3s ; argv[]=/usr/local/bin/k3s agent ${flags} ; ignore_errors=no }`;
-  writeFileSync(join(folder, "systemctl"), `#!/bin/sh\n[ "$1" != show ] || echo '${shown}'\n`, {
+  const properties = {
+    ExecStart: shown,
+    Environment: environment,
+    EnvironmentFiles: "DIR/none (ignore_errors=yes)\nDIR/*.env (ignore_errors=no)",
+  };
+  for (const [name, text] of Object.entries(properties))
+    writeFileSync(join(folder, name), `${text.replaceAll("DIR", join(folder, "k3s"))}\n`);
+  writeFileSync(join(folder, "systemctl"), `#!/bin/sh\n[ "$1" != show ] || cat "${folder}/$3"\n`, {
     mode: 0o755,
   });
   const env = { PATH: `${folder}:${process.env["PATH"]}` };
@@ -46,6 +53,7 @@ describe("The address that a node's configuration states", () => {
       "config.yaml": "node-ip: 10.0.0.1",
       "config.yaml.d/50-site.yaml": "node-ip: 10.0.0.2",
       "config.yaml.d/90-pointsman.yaml": "node-ip: 10.0.0.3",
+      "config.yaml.d/zz-pointsman.yaml": "node-ip: 10.0.0.4",
     };
     expect(nodeIps(files)).toEqual(["10.0.0.2"]);
   });
@@ -54,7 +62,69 @@ describe("The address that a node's configuration states", () => {
     expect(nodeIps({ "config.yaml": "node-ip: 10.0.0.1" }, flags)).toEqual(["10.0.0.1", "10.0.0.2"]);
   });
 
+  it.each([
+    ["`Environment=`", "$OPTS", 'A=b "OPTS=--debug --node-ip 10.0.0.2" C=d', ""],
+    ["a variable within a word", `--node-ip=\${IP},fd00::2`, "IP=10.0.0.2", ""],
+    [
+      "an environment file, which wins",
+      "$OPTS",
+      '"OPTS=-i 10.0.0.9"',
+      '# x\nOPTS="--debug\n  -i \\\n10.0.0.2"',
+    ],
+  ])("is read from %s", (_, flags, environment, file) => {
+    expect(nodeIps({ "k3s.env": file }, flags, environment)).toEqual(["10.0.0.2"]);
+  });
+
+  it.each([
+    ["--config DIR/own.yaml", ""],
+    ["-c=DIR/own.yaml -c DIR/config.yaml", ""],
+    ["--config DIR/config.yaml", "K3S_CONFIG_FILE=DIR/own.yaml"],
+  ])("is that of the drop-ins of the file that `%s` %s names", (flags, environment) => {
+    const files = { "config.yaml": "node-ip: 10.0.0.1", "own.yaml.d/a b.YML": "node-ip: 10.0.0.2" };
+    expect(nodeIps(files, flags, environment)).toEqual(["10.0.0.2"]);
+  });
+
   it("is none where only a comment has one", () => {
     expect(nodeIps({ "config.yaml": "# node-ip: 10.0.0.1\n" })).toEqual([]);
+  });
+});
+
+describe("The drop-in of a run", () => {
+  /** Runs lines of `sh` with the functions for a node, and gives what they print and the drop-ins that are left. */
+  function run(
+    dropIns: Readonly<Record<string, string>>,
+    script: string,
+    armedBy = "zz-pointsman.yaml",
+  ): readonly string[] {
+    const folder = join(scratch.path, String(++made));
+    writeFiles(join(folder, "k3s/config.yaml.d"), dropIns);
+    writeFiles(folder, { program: armedBy });
+    const parts = ["0-start.sh", "6-node.sh"].map((name) =>
+      readFileSync(new URL(`../../host/${name}`, import.meta.url), "utf8"),
+    );
+    const around = `R=${folder} state=reverting n=1; systemctl() { [ "$3" != LoadState ] || echo loaded; }; ip() { :; }; sync() { :; }`;
+    const input = `${parts.join("").replaceAll("/etc/rancher", folder)}\n${around}\n${script}\n`;
+    const said = execFileSync("sh", [], { input, encoding: "utf8" });
+    return [...said.split("\n").filter(Boolean), ...readdirSync(join(folder, "k3s/config.yaml.d"))];
+  }
+  const OLDER = { "90-pointsman.yaml": "node-ip: 10.0.0.1" };
+  const WRITE = "node-settings k3s 10.0.0.2 10.0.0.1";
+
+  it("replaces that of an earlier version, and both go at the end", () => {
+    expect(run(OLDER, `node_line ${WRITE}`)).toEqual(["zz-pointsman.yaml"]);
+    expect(run({ ...OLDER, "zz-pointsman.yaml": "" }, "node_line node-settings k3s")).toEqual([]);
+  });
+
+  it("keeps the earlier name in a record that an earlier version has armed", () => {
+    expect(run(OLDER, `node_line ${WRITE}`, "90-pointsman.yaml")).toEqual(["90-pointsman.yaml"]);
+  });
+
+  it("is refused only where a later file would replace its names", () => {
+    const script = `checked_node_line ${WRITE} || echo "$trouble"`;
+    expect(run({ "zzz.yml": "tls-san: [a]" }, script)[0]).toMatch(/`tls-san` in \S+zzz.yml would replace/);
+    expect(run({ "api.yaml": "tls-san: [a]", "zzz.yml": "tls-san+: [a]" }, script)).toEqual([
+      "api.yaml",
+      "zzz.yml",
+    ]);
   });
 });

@@ -35,7 +35,7 @@ export async function expectAt(lab: RenumberLab, tree: Tree): Promise<void> {
     expect(await lab.sh(node.name, `cat ${config}`)).toBe(
       readFileSync(`${lab.tree(tree)}/${node.name}/config.yaml`, "utf8").trim(),
     );
-    const left = `find /etc/rancher /etc/systemd -name '90-pointsman*' -o -name 'pointsman-boot*'`;
+    const left = `find /etc/rancher /etc/systemd -name '??-pointsman.yaml*' -o -name 'pointsman-boot*'`;
     expect(await lab.sh(node.name, `systemctl is-active ${node.unit}; ${left}`), node.name).toBe("active");
   }
   if (datastore === "etcd") {

@@ -31,6 +31,7 @@ import {
 } from "#planning/index.js";
 import {
   accountForLines,
+  admitK3sDoubts,
   assumeMeasured,
   type CheckedChange,
   checkChange,
@@ -39,6 +40,7 @@ import {
   type Freeing,
   findDnsCaveats,
   findFreeingInvariants,
+  findK3sRefusal,
   findLostPodNetwork,
   findMeasuredCaveats,
   findRewiredSwitch,
@@ -107,7 +109,7 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
     find({ request, measured, before, after }, invariants);
   const searched = refusal ?? refuseOwnedRoutes(refuseUnownedHops(search(), checked), before, after);
   const ends = compareEnds(before, after, searched);
-  const found = admitDifferences(searched, ends);
+  const found = admitDifferences(admitK3sDoubts(searched, given, request.overridesChecks === true), ends);
   const naming = namingOf(request, before);
   const placed = { before: naming.place(before), after: naming.place(after) };
   const lines = accountForLines(before, after);
@@ -146,7 +148,7 @@ function findRefusal({ newErrors }: CheckedChange, { before, after }: ChangeEnds
   const why =
     newErrors.length > 0
       ? `A check refuses the target.${describeShrunkTunnel(newErrors, before, after)}`
-      : findLostPodNetwork(before, after);
+      : (findLostPodNetwork(before, after) ?? findK3sRefusal({ before, after }));
   if (why === null) return null;
   const findings = withTriedAdvice(causesFirst(newErrors), { now: before, target: after });
   return { kind: "refused", why, findings, broken: [] };

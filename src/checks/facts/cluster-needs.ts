@@ -6,6 +6,7 @@ import {
   cached,
   type Host,
   type HostId,
+  linksInUse,
   nodeAddressOf,
   portsBetween,
   RKE2_SUPERVISOR,
@@ -93,8 +94,11 @@ function connections(input: CheckInput, from: ClusterNode, node: ClusterNode): r
 
 /** Those of the pod network that both nodes have. */
 function tunnels(from: Host, node: Host): readonly Need[] {
-  return node.links.flatMap(({ name: link, type }) => {
-    if (!/^(?:flannel|cilium_)|\.cali(?:co)?$/.test(link) || !from.links.some((own) => own.name === link))
+  return linksInUse(node).flatMap(({ name: link, type }) => {
+    if (
+      !/^(?:flannel|cilium_)|\.cali(?:co)?$/.test(link) ||
+      !linksInUse(from).some((own) => own.name === link)
+    )
       return [];
     const number =
       type.kind === "vxlan" ? type.port : node.wireguard?.find((each) => each.name === link)?.port;

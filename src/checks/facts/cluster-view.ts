@@ -10,6 +10,7 @@ import {
   isClusterLink,
   type K3sConfiguration,
   type Link,
+  linksInUse,
   type Source,
   sourceOfFlag,
 } from "#model/index.js";
@@ -125,7 +126,7 @@ function firstOf<T>(members: readonly MemberView[], read: (k3s: K3sConfiguration
 }
 
 function viewLive(input: CheckInput): readonly ClusterView[] {
-  const hosts = [...input.snapshot.hosts.values()].filter((host) => host.links.some(isFlannelVxlan));
+  const hosts = [...input.snapshot.hosts.values()].filter((host) => linksInUse(host).some(isFlannelVxlan));
   const podCidr = smallestCover(hosts.flatMap(podNetworks));
   if (podCidr === null) return [];
   const shared = { isServer: null, backend: "vxlan", k3s: null, source: null } as const;

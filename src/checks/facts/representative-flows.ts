@@ -8,7 +8,10 @@ import {
   topologyOf,
   type World,
 } from "#dataplane/index.js";
+import { formatIPv4, type IPv4 } from "#ip/index.js";
 import {
+  findLeftOvers,
+  findSlices,
   foldOverlays,
   type Group,
   grouped,
@@ -21,12 +24,16 @@ import {
 /** Gives a judge of echoes that is faster than walks. Of a flow that goes one way and meets no redirect it may leave out all hops but its drop. */
 export type BuildJudge = (world: World, segments: readonly Segment[]) => (key: FlowKey) => FlowResult;
 
-/** Every host to every owned address. */
+/** Every host to every owned address that is in use. */
 export function allFlows(snapshot: Snapshot, buildJudge: BuildJudge | null): readonly FlowResult[] {
-  if (buildJudge === null) return judgeMatrix(snapshot);
+  const left = findLeftAddresses(snapshot);
+  if (buildJudge === null) {
+    const texts = new Set([...left].map(formatIPv4));
+    return judgeMatrix(snapshot).filter(({ to }) => !texts.has(to));
+  }
   const { world } = topologyOf(snapshot);
   const judge = buildJudge(world, snapshot.segments);
-  const targets = ownedAddresses(snapshot.hosts.values());
+  const targets = ownedAddresses(snapshot.hosts.values()).filter((to) => !left.has(to));
   return world.hosts.flatMap((_, host) => targets.map((to) => judge({ host, to })));
 }
 
@@ -40,7 +47,8 @@ export function representativeFlows(
   buildJudge: BuildJudge | null = null,
 ): readonly FlowResult[] {
   const { world } = topologyOf(snapshot);
-  const targets = ownedAddresses(classes.flatMap((hosts) => hosts.slice(0, 2)));
+  const left = findLeftAddresses(snapshot);
+  const targets = ownedAddresses(classes.flatMap((hosts) => hosts.slice(0, 2))).filter((to) => !left.has(to));
   const isMany = classes.length * targets.length >= world.hosts.length;
   const judge = isMany ? buildJudge?.(world, snapshot.segments) : undefined;
   return classes.flatMap(([sender]) => {
@@ -48,6 +56,17 @@ export function representativeFlows(
     if (host === undefined) return [];
     return targets.map((to) => judge?.({ host, to }) ?? judgeFlow(world, { host, to }, true));
   });
+}
+
+/** The addresses that hosts have only on links which an earlier pod network has left. */
+function findLeftAddresses({ hosts }: Snapshot): ReadonlySet<IPv4> {
+  const slices = findSlices(hosts.values());
+  const all = [...hosts.values()].flatMap((host) => {
+    const links = findLeftOvers(host, slices);
+    return host.addresses.map(({ ip, link }) => ({ ip, isLeft: links.has(link) }));
+  });
+  const used = new Set(all.flatMap(({ ip, isLeft }) => (isLeft ? [] : [ip])));
+  return new Set(all.flatMap(({ ip }) => (used.has(ip) ? [] : [ip])));
 }
 
 /** The hosts of a snapshot in the classes of the proof; hosts of different labels are of different ones. */

@@ -1,5 +1,5 @@
 import { formatIPv4, formatPrefix, ipv4, type Prefix } from "#ip/index.js";
-import type { Cluster, K3sConfiguration } from "#model/index.js";
+import { type Cluster, type K3sConfiguration, valuesOfFlag } from "#model/index.js";
 import { DEFAULT_POD_CIDR, DEFAULT_SERVICE_CIDR } from "./cluster-view.js";
 
 /** A flag that all servers of a cluster must have alike. */
@@ -25,7 +25,7 @@ export const SHARED_FLAGS: readonly SharedFlag[] = [
   network("service-cidr", "serviceCidr", DEFAULT_SERVICE_CIDR),
   {
     name: "cluster-dns",
-    read: (k3s) => valuesOf(k3s, "cluster-dns").find((value) => !value.includes(":")) ?? null,
+    read: (k3s) => valuesOfFlag(k3s, "cluster-dns").find((value) => !value.includes(":")) ?? null,
     byDefault: ({ serviceCidr }) => (serviceCidr === null ? "10.43.0.10" : tenthOf(serviceCidr)),
   },
   kept("cluster-domain", "cluster.local"),
@@ -36,7 +36,7 @@ export const SHARED_FLAGS: readonly SharedFlag[] = [
   kept("flannel-ipv6-masq", "false"),
   {
     name: "disable",
-    read: (k3s) => (valuesOf(k3s, "disable").includes("servicelb") ? "servicelb" : null),
+    read: (k3s) => (valuesOfFlag(k3s, "disable").includes("servicelb") ? "servicelb" : null),
     byDefault: () => "no servicelb",
   },
 ];
@@ -51,13 +51,7 @@ function network(name: string, key: "podCidr" | "serviceCidr", byDefault: string
 }
 
 function kept(name: string, byDefault: string): SharedFlag {
-  return { name, read: (k3s) => valuesOf(k3s, name).at(-1) ?? null, byDefault: () => byDefault };
-}
-
-function valuesOf({ otherSettings = [] }: K3sConfiguration, flag: string): readonly string[] {
-  return otherSettings
-    .filter(({ key }) => key === flag)
-    .flatMap(({ value }) => value.split(",").map((part) => part.trim()));
+  return { name, read: (k3s) => valuesOfFlag(k3s, name).at(-1) ?? null, byDefault: () => byDefault };
 }
 
 function tenthOf({ address, length }: Prefix): string {

@@ -4,7 +4,16 @@ import { flannelType } from "../../../test/fleet-builder.js";
 import { configure, k3s, lines, runRule } from "../../../test/rule-case.js";
 import { clusterPortClosed } from "./cluster-port-closed.js";
 
-const NODES = twoNodes((node) => ({ "flannel.1": { type: flannelType(`10.0.0.${node}`, "e0") } }));
+/** They route to each other's pods directly, so their tunnel is left over. */
+const ROUTED = twoNodes((node) => ({ "flannel.1": { type: flannelType(`10.0.0.${node}`, "e0") } }));
+const tunnelled = (peer: number): readonly string[] => [
+  `10.42.${peer}.0/24 via 10.42.${peer}.0 dev flannel.1 onlink`,
+  "default via 10.0.0.254",
+];
+const NODES = {
+  n1: { ...ROUTED["n1"], routes: tunnelled(2) },
+  n2: { ...ROUTED["n2"], routes: tunnelled(1) },
+};
 
 function closing(
   match: string,
@@ -34,6 +43,11 @@ describe("cluster-port-closed", () => {
       "error n2: The firewall of `n2` keeps `n1` from UDP port 8472 of `n2`, which is for the pod network `flannel.1`.",
     ]);
     expect(closing("-p udp --sport 8472", "agent")).toEqual([]);
+  });
+
+  it("says nothing of the port of a tunnel that is left over", () => {
+    const snapshot = withRules(ROUTED, { n2: ["-A INPUT -p udp --dport 8472 -j DROP"] });
+    expect(runRule(clusterPortClosed, { snapshot })).toEqual([]);
   });
 
   it("names an API that the nodes reach and their pods do not", () => {

@@ -1,5 +1,15 @@
 import { contains, formatIPv4, type IPv4, prefix } from "#ip/index.js";
-import { addTo, type FdbEntry, type Host, type Issue, type Link } from "#model/index.js";
+import {
+  addTo,
+  type FdbEntry,
+  findLeftOvers,
+  findSlices,
+  type Host,
+  type Issue,
+  type Link,
+  linkName,
+  linksInUse,
+} from "#model/index.js";
 import { clustersOf, isFlannelVxlan, isOfNodeLink } from "../facts/cluster-view.js";
 import { atLinkLeftDown } from "../facts/link-left-down.js";
 import { hostOf } from "../facts/refusals.js";
@@ -41,13 +51,15 @@ function checkLive(input: CheckInput): readonly Found[] {
   // A cold boot from files has this link wherever flannel can make it, and the reason beside it where not.
   if (input.booted === null && input.configurations.size > 0) return [];
   const hosts = [...input.snapshot.hosts.values()].filter(({ addresses }) => addresses.length > 0);
-  const ends = tunnelEnds(hosts);
+  const slices = findSlices(hosts);
+  const tunnelled = hosts.filter((host) => linksInUse(host, slices).some(isFlannelVxlan));
+  const ends = tunnelEnds(tunnelled);
   const members = new Set(
     clustersOf(input).flatMap((cluster) =>
       cluster.members.flatMap(({ host, backend }) => (backend === "vxlan" ? [host.id] : [])),
     ),
   );
-  const isInUse = hosts.some((host) => members.has(host.id) && host.links.some(isFlannelVxlan));
+  const isInUse = tunnelled.some((host) => members.has(host.id));
   return hosts.flatMap((host) => {
     const end = host.addresses.flatMap(({ ip }) => ends.get(ip) ?? []).at(0) ?? null;
     const isMember = isInUse && members.has(host.id);
@@ -58,7 +70,11 @@ function checkLive(input: CheckInput): readonly Found[] {
 function tunnelEnds(hosts: readonly Host[]): ReadonlyMap<IPv4, TunnelEnd> {
   const ends = new Map<IPv4, Host[]>();
   for (const host of hosts) {
-    const tunnels = new Set(host.links.filter(isFlannelVxlan).map((link) => link.name));
+    const tunnels = new Set(
+      linksInUse(host)
+        .filter(isFlannelVxlan)
+        .map((link) => link.name),
+    );
     const isOfTunnel = ({ link, remote }: FdbEntry): boolean => remote !== null && tunnels.has(link);
     for (const remote of new Set(host.fdb.filter(isOfTunnel).map((entry) => entry.remote))) {
       if (remote !== null) addTo(ends, remote, host);
@@ -120,7 +136,7 @@ const BRIDGE = "cni0";
 function findBridgeFault(host: Host, tunnel: Link): Fault | null {
   const own = host.addresses.filter((address) => address.link === BRIDGE);
   const end = host.addresses.find((address) => address.link === tunnel.name)?.ip;
-  if (end === undefined || own.length === 0) return null;
+  if (end === undefined || own.length === 0 || findLeftOvers(host).has(linkName(BRIDGE))) return null;
   if (own.some(({ ip, length }) => contains(prefix(ip, length), end))) return null;
   return {
     link: BRIDGE,

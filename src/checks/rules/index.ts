@@ -48,6 +48,7 @@ export { rpFilterDrop } from "./rp-filter-drop.js";
 export { ruleNotUnderstood } from "./rule-not-understood.js";
 export { serversDisagree } from "./servers-disagree.js";
 export { singleControlPlaneEndpoint } from "./single-control-plane-endpoint.js";
+export { statedAddressMissing } from "./stated-address-missing.js";
 export { twoDefaultRoutes } from "./two-default-routes.js";
 export { twoDhcpServers } from "./two-dhcp-servers.js";
 export { twoFirewallBackEnds } from "./two-firewall-back-ends.js";

@@ -47,6 +47,7 @@ function readHeld(input: CheckInput, server: Pick<Held, "host" | "k3s">, flag: S
   const { host, k3s } = server;
   const value = flag.read(k3s);
   const isRead = value !== null && k3s.flagSources?.[flag.name] !== undefined;
+  if (!isRead && k3s.unread?.some((each) => each.flag === null || each.flag === "config")) return [];
   if (!isRead && input.configurations.get(host)?.issues.some((issue) => hidesFlags(issue, k3s))) return [];
   return [{ ...server, value: value ?? flag.byDefault(k3s), isSet: value !== null }];
 }

@@ -1,4 +1,5 @@
 import { ASK_KUBECTL } from "./ask-kubectl.js";
+import { COPY_K3S } from "./copy-k3s.js";
 
 /** Of each node: name, internal addresses, pod network, version, flannel's back end, labels, system. */
 const NODES = [
@@ -77,10 +78,7 @@ copy /etc/config/network /etc/config/dhcp /etc/config/firewall /etc/config/wirel
 copy /etc/pve/firewall/*.fw /etc/pve/local/host.fw
 copy $(sed -n 's|^[^#]*iptables-restore[^/]*\\(/etc/[A-Za-z0-9_./-]*\\).*|\\1|p' /etc/network/interfaces /etc/network/interfaces.d/* 2>/dev/null | sort -u)
 [ ! -d /etc/nixos ] || find /etc/nixos/ -name '*.nix' 2>/dev/null | head -n 500 | while read -r file; do copy "$file"; done
-copy /etc/rancher/k3s/config.yaml /etc/rancher/k3s/config.yaml.d/*.yaml
-copy /etc/systemd/system/k3s*.service /etc/systemd/system/k3s*.service.env /etc/systemd/system/k3s*.service.d/*.conf
-copy /etc/rancher/rke2/config.yaml /etc/rancher/rke2/config.yaml.d/*.yaml
-for file in /tmp/dhcp.leases /var/lib/misc/dnsmasq.leases; do
+${COPY_K3S}for file in /tmp/dhcp.leases /var/lib/misc/dnsmasq.leases; do
   [ ! -r "$file" ] || head -n 5000 "$file" | while read -r _ mac ip name _; do fact lease "$mac" "$ip" "$name"; done
 done
 sed -n 's/^FLANNEL_NETWORK=/flannel /p' /run/flannel/subnet.env 2>/dev/null

@@ -6,6 +6,7 @@
  * Law: a word that is not understood is reported, never passed over.
  */
 export { parseIpCommand } from "./ip-command.js";
-export { type K3sFlagWord, readK3sFlags } from "./k3s-flags.js";
-export { K3S_NETWORK_FLAGS, KEPT_K3S_FLAGS } from "./k3s-network-flags.js";
+export { type K3sFlagWord, type K3sValue, readK3sCommand } from "./k3s-command.js";
+export { findConfigFile, readK3sFlags, readK3sValues } from "./k3s-flags.js";
+export { HARMLESS_K3S_FLAGS, isK3sFlag, KEPT_K3S_FLAGS } from "./k3s-known-flags.js";
 export { isFilterCommand } from "./packet-filter-command.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatIPv4, formatPrefix } from "#ip/index.js";
-import { type K3sFlagWord, readK3sFlags } from "./k3s-flags.js";
+import { type K3sFlagWord, readK3sFlags } from "./index.js";
 
 function words(text: string): K3sFlagWord[] {
   return text
@@ -55,7 +55,7 @@ describe("readK3sFlags", () => {
     ["--flannel-backend=ipsec", "k3s/unknown-backend"],
     ["--flannel-conf=/etc/flannel.json", "k3s/unmodelled-flag"],
     ["--flannel-external-ip", "k3s/unmodelled-flag"],
-    ["--node-ip", "k3s/unknown-value"],
+    ["--flannel-iface", "k3s/unknown-value"],
   ])("reports `%s` as %s with its place", (text, code) => {
     const { issues } = readK3sFlags(words(`server ${text}`));
     expect(issues.map((issue) => [issue.code, issue.severity, issue.source?.column])).toEqual([

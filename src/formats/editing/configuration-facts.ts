@@ -154,6 +154,12 @@ function k3sTexts(k3s: K3sConfiguration | null): readonly string[] {
     otherSettings,
     serverSource: _serverSource,
     flagSources: _flagSources,
+    // These follow an edited flag, or a variable that they share with it.
+    dualStack: _dualStack,
+    opaque: _opaque,
+    unread: _unread,
+    start: _start,
+    lateSans: _lateSans,
     ...rest
   } = k3s;
   return [

@@ -28,37 +28,46 @@ export function editFlags(
 ): Result<readonly TextFile[], EditRefusal> {
   const { tree, path } = given;
   let overlay = overlayOf(tree, []);
-  for (const edit of given.edits) {
-    const next = makeEdit(dialect, overlay, path, edit);
+  for (const [index, edit] of given.edits.entries()) {
+    const next = makeEdit(dialect, overlay, path, [edit, ...given.edits.slice(index + 1)]);
     if (!next.ok) return next;
     overlay = next.value;
   }
   return ok(changedFiles(overlay));
 }
 
+/** Makes the first of the edits. Where flags share a variable, it may make later ones too. */
 function makeEdit(
   dialect: FlagDialect,
   overlay: Overlay,
   path: string,
-  edit: FlagEdit,
+  [edit, ...later]: readonly [FlagEdit, ...FlagEdit[]],
 ): Result<Overlay, EditRefusal> {
   const before = dialect.read(overlay, path);
   if (before.k3s === null) return err({ edit, ...noK3s(path) });
   const { flag, to } = flagOf(edit);
   const flags = flagsOf(before.k3s);
-  if (withFlag(flags, edit)[flag] === flags[flag]) return ok(overlay);
+  if (isMade(flags, edit)) return ok(overlay);
   const whole = flag === "tls-san" ? null : flags[flag];
   const change = { flag, from: edit.kind === "k3s-address" ? formatIPv4(edit.from) : whole, to };
   // A flag whose value is not known is there all the same: another one beside it would not replace it.
   const unknown = before.issues.find(
-    ({ severity, message }) => severity === "unmodelled" && message.includes(`--${change.flag}`),
+    ({ severity, code, message }) =>
+      (severity === "unmodelled" || code === "k3s/unknown-value") && message.includes(`--${change.flag}`),
   );
   if (change.from === null && unknown !== undefined)
     return err({ edit, ...unknownFlag(change, unknown.source ?? before.k3s.source) });
   for (const proposal of dialect.propose(overlay, path, change)) {
     const next = withSplices(overlay, proposal);
     if (next === null) continue;
-    if (compareEdited(before, [edit], dialect.read(next, path)).length === 0) return ok(next);
+    const after = dialect.read(next, path);
+    const made = later.filter((each) => !isMade(flags, each) && isMade(flagsOf(after.k3s), each));
+    if (compareEdited(before, [edit, ...made], after).length === 0) return ok(next);
   }
   return err({ edit, ...flagObstacle(change, before.k3s.source) });
+}
+
+function isMade(flags: Flags, edit: FlagEdit): boolean {
+  const { flag } = flagOf(edit);
+  return withFlag(flags, edit)[flag] === flags[flag];
 }

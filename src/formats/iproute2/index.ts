@@ -11,6 +11,7 @@ export { withoutRoutesOf } from "./messages.js";
 export { readIpv6Addresses } from "./read-host.js";
 export type { SnapshotReading } from "./read-snapshot.js";
 export { readSnapshot } from "./read-snapshot.js";
+export { withCurrentDropIn, withDropInOf } from "./render-etcd.js";
 export { holderFile } from "./render-holder.js";
 export { ipv6Words } from "./render-ipv6.js";
 export { type Doer, isDoneByApply, renderNodeStep } from "./render-node.js";

@@ -1,5 +1,12 @@
 import { formatIPv4, type IPv4 } from "#ip/index.js";
-import { type EtcdOperation, type Operation, serviceOfRole } from "#model/index.js";
+import {
+  type EtcdOperation,
+  type Host,
+  K3S_DROP_IN,
+  OLDER_K3S_DROP_IN,
+  type Operation,
+  serviceOfRole,
+} from "#model/index.js";
 
 /** RKE2 has the code of k3s, and its files under another name. */
 export type Program = "k3s" | "rke2";
@@ -62,7 +69,20 @@ export function describeUrls({ oldIp, newIp, names }: UrlsOperation): string {
 
 /** Holds all that a server is told for the move: a later file wins, and `key+:` appends; k3s, pkg/configfilearg/parser.go. */
 export function dropInOf(program: Program): string {
-  return `/etc/rancher/${program}/config.yaml.d/90-pointsman.yaml`;
+  return `/etc/rancher/${program}/config.yaml.d/${K3S_DROP_IN}`;
+}
+
+/** The line of a step for a host that may read its settings from another file, beside which the drop-in then lies. */
+export function withDropInOf({ owners }: Pick<Host, "owners">, line: string): string {
+  const file = owners?.configFile;
+  if (file === undefined) return line;
+  const own = (): string => `${file}.d/${K3S_DROP_IN}`;
+  return line.replace(dropInOf("k3s"), own).replace(dropInOf("rke2"), own);
+}
+
+/** The line of a plan file as it is written now; older files have another name for the drop-in. */
+export function withCurrentDropIn(stored: string): string {
+  return stored.replace(`.d/${OLDER_K3S_DROP_IN}`, `.d/${K3S_DROP_IN}`);
 }
 
 function restartOf(program: Program): string {

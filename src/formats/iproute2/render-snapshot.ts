@@ -83,6 +83,7 @@ function rawOwners({
   nodeIp,
   podMtu,
   moves,
+  configFile,
   settings,
 }: HostOwners): unknown {
   return {
@@ -93,6 +94,7 @@ function rawOwners({
     nodeIp: nodeIp === undefined ? undefined : formatIPv4(nodeIp),
     podMtu,
     moves: moves && { own: rawMove(moves.own), servers: moves.servers.map(rawMove) },
+    configFile,
     settings,
   };
 }

@@ -177,6 +177,10 @@ export const ownersSchema = z.object({
   nodeIp: addressText.exactOptional(),
   podMtu: z.number().int().positive().exactOptional(),
   moves: z.object({ own: nodeMove, servers: z.array(nodeMove) }).exactOptional(),
+  configFile: z
+    .string()
+    .regex(/^\/[^\n]+$/)
+    .exactOptional(),
   settings: startSettingsSchema.exactOptional(),
 });
 

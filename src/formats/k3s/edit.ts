@@ -8,13 +8,12 @@ import {
   type Proposal,
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, err } from "#model/index.js";
-import { findFiles } from "./files.js";
 import { notOfK3s } from "./messages.js";
-import { readK3s } from "./read.js";
+import { readK3s, readNode } from "./read.js";
 
 /**
- * Edits the flags of k3s where its reader finds them: a value in `config.yaml` or a drop-in, or a word of a unit's command line. A
- * flag that is nowhere is added to the first of these files.
+ * Edits the flags of k3s where its reader finds them: a value in `config.yaml` or a drop-in, a word of a unit's command line, or a
+ * variable. A flag that is nowhere is added to the first of these files.
  *
  * @example editK3s(tree, "etc/rancher/k3s/config.yaml", [{ kind: "flannel-backend", backend: "host-gw" }])
  */
@@ -26,14 +25,23 @@ export const editK3s: ConfigurationEditor = (tree, path, edits) => {
 
 /** First where the flag's own name stands on the line or above it, then wherever the value is a whole word. */
 function propose(tree: ConfigurationTree, path: string, change: FlagChange): readonly Proposal[] {
-  const { yaml, unit, environment } = findFiles(tree, path);
+  const { yaml, unit, environment } = readNode(tree, path).files;
   if (change.from === null) return additions(tree, { yaml, unit, change });
-  const words = [...unit, ...yaml, ...environment].flatMap((file) =>
-    wordsIn(tree.read(file) ?? "", change).map(({ start, isNamed }) => ({ file, start, isNamed })),
-  );
-  const ordered = [...words.filter(({ isNamed }) => isNamed), ...words.filter(({ isNamed }) => !isNamed)];
-  const length = change.from.length;
-  return ordered.map(({ file, start }) => [{ path: file, start, end: start + length, text: change.to }]);
+  const files = [...unit, ...yaml, ...environment];
+  return [change, ...onlyAddress(change)].flatMap((each) => {
+    const words = files.flatMap((file) =>
+      wordsIn(tree.read(file) ?? "", each).map((word) => ({ file, ...word })),
+    );
+    const ordered = [...words.filter(({ isNamed }) => isNamed), ...words.filter(({ isNamed }) => !isNamed)];
+    const length = each.from?.length ?? 0;
+    return ordered.map(({ file, start }) => [{ path: file, start, end: start + length, text: each.to }]);
+  });
+}
+
+/** The address in a URL may stand in a variable of its own. */
+function onlyAddress({ flag, from, to }: FlagChange): readonly FlagChange[] {
+  const [old, next] = [from, to].map((url) => /^https?:\/\/([^:/]+)/.exec(url ?? "")?.[1]);
+  return old === undefined || next === undefined ? [] : [{ flag, from: old, to: next }];
 }
 
 interface Word {

@@ -8,21 +8,55 @@ export interface FoundFiles {
   readonly environment: readonly string[];
 }
 
+/** One file of the tree. */
+export interface FileText {
+  readonly file: string;
+  readonly text: string;
+}
+
+/** k3s takes both endings, in any case; pkg/configfilearg/parser.go (dotDFiles). */
+const YAML = /\.ya?ml$/i;
+
 /** Finds the files that belong to a path, by their names; a file of an unknown kind is told by its text. */
 export function findFiles(tree: ConfigurationTree, path: string): FoundFiles {
   const text = tree.read(path);
   if (text !== null) return fileWithDropIns(tree, path, text);
   const folder = path.replace(/\/+$/, "");
+  if (/\.ya?ml\.d$/.test(folder)) return { yaml: filesIn(tree, folder, YAML), unit: [], environment: [] };
   const files = tree.list(path).map((file) => ({ file, name: nameBelow(folder, file) }));
   const named = (pattern: RegExp): readonly string[] =>
     files.filter(({ name }) => pattern.test(name)).map(({ file }) => file);
-  const config = named(/^config\.ya?ml$/);
-  const units = named(/^(?:k3s|rke2)[^/]*\.service$/);
+  const [unit] = named(/^(?:k3s|rke2)[^/]*\.service$/);
   return {
-    yaml: [...config, ...sorted(named(/^config\.ya?ml\.d\/[^/]+\.ya?ml$/))],
-    unit: [...units.slice(0, 1), ...sorted(named(/^(?:k3s|rke2)[^/]*\.service\.d\/[^/]+\.conf$/))],
+    yaml: [...named(/^config\.ya?ml$/), ...sorted(named(/^config\.ya?ml\.d\/[^/]+\.ya?ml$/i))],
+    unit:
+      unit === undefined
+        ? sorted(named(/^(?:k3s|rke2)[^/]*\.service\.d\/[^/]+\.conf$/))
+        : [unit, ...filesIn(tree, `${unit}.d`, /\.conf$/)],
     environment: named(/^(?:k3s|rke2)[^/]*\.env$/),
   };
+}
+
+/**
+ * Where the tree may have a file that a unit names by its path on the host: below the same root, if the unit lies in a copy of the host's
+ * folders, else below the root of the tree or beside the unit.
+ */
+export function placesOf(path: string, unit: string): readonly string[] {
+  const own = unit.replace(/\.d\/[^/]+$/, "");
+  const beside = own.slice(0, own.lastIndexOf("/") + 1) + nameOf(path);
+  const root = /^(|.*?\/)(?:etc|lib|usr\/lib|usr\/local\/lib)\/systemd\/system\/[^/]+$/.exec(own)?.[1] ?? "";
+  const isPlain = /^(?:\/(?!\.\.?(?:\/|$))[^/]+)+$/.test(path);
+  return isPlain ? [root + path.slice(1), beside] : [];
+}
+
+/** A configuration file, if it is there, and its drop-ins. */
+export function withDropIns(tree: ConfigurationTree, path: string): readonly string[] {
+  return [...(tree.read(path) === null ? [] : [path]), ...filesIn(tree, `${path}.d`, YAML)];
+}
+
+/** The last name of a path. */
+export function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf("/") + 1);
 }
 
 function nameBelow(folder: string, file: string): string {
@@ -30,20 +64,19 @@ function nameBelow(folder: string, file: string): string {
 }
 
 function fileWithDropIns(tree: ConfigurationTree, path: string, text: string): FoundFiles {
-  const dropIns = (pattern: RegExp): readonly string[] => filesIn(tree, `${path}.d`, pattern);
   const none = { yaml: [], unit: [], environment: [] };
   switch (kindOf(path, text)) {
     case "yaml":
-      return { ...none, yaml: [path, ...dropIns(/\.ya?ml$/)] };
+      return { ...none, yaml: withDropIns(tree, path) };
     case "unit":
-      return { ...none, unit: [path, ...dropIns(/\.conf$/)] };
+      return { ...none, unit: [path, ...filesIn(tree, `${path}.d`, /\.conf$/)] };
     case "environment":
       return { ...none, environment: [path] };
   }
 }
 
 function kindOf(path: string, text: string): keyof FoundFiles {
-  if (/\.ya?ml$/.test(path)) return "yaml";
+  if (YAML.test(path)) return "yaml";
   if (/\.(?:service|conf)$/.test(path)) return "unit";
   if (/\.env$/.test(path)) return "environment";
   return /^\s*(?:\[|ExecStart\s*=)/m.test(text) ? "unit" : "yaml";

@@ -211,12 +211,35 @@ describe("readK3s: a systemd unit", () => {
 
   it("puts variables in and leaves a value unknown whose variable no file sets", () => {
     const configuration = unit(
-      "[Service]\nEnvironment=IF=eth7\nExecStart=/bin/k3s server --flannel-iface=$IF --node-ip=$ADDRESS\n",
+      "[Service]\nEnvironment=IF=eth7\nExecStart=/bin/k3s server --flannel-iface $IF --node-ip $ADDRESS\n",
     );
     expect(configuration.k3s).toMatchObject({ flannelLink: "eth7", nodeIp: null });
     expect(issues(configuration)).toEqual([
-      "unmodelled k3s/unknown-value k3s.service:3:47 Expected a value for `--node-ip`, found one that is not known from the files: the variable `ADDRESS` is set by none of the files.",
+      "warning k3s/unknown-value k3s.service:3:57 Expected a value for `--node-ip`, found one that is not known from the files: the variable `ADDRESS` is set by none of the files.",
     ]);
+  });
+
+  it.each([
+    ["splits a lone `$NAME`", "Environment=\"A=-i '10.0.0.1'\"", "$A", "", 0x0a000001],
+    ["does not expand `$NAME` within a word", "Environment=A=10.0.0.1", "--node-ip=$A", "", null],
+    [
+      "lets the file override `Environment=`",
+      "EnvironmentFile=/a\nEnvironment=A=10.0.0.1",
+      "-i $A",
+      "A='10.0.0.2'",
+      0x0a000002,
+    ],
+    [
+      "forgets files at an empty assignment",
+      "EnvironmentFile=/a\nEnvironmentFile=",
+      "-i $A",
+      "A=10.0.0.2",
+      null,
+    ],
+    ["skips a line with `export`", "EnvironmentFile=/a", "-i $A", "export A=10.0.0.2", null],
+  ])("%s, as systemd does", (...[, lines, flags, file, nodeIp]) => {
+    const text = `[Service]\n${lines}\nExecStart=/bin/k3s agent ${flags}\n`;
+    expect(read({ "k3s.service": text, a: file }, "k3s.service").k3s?.nodeIp).toBe(nodeIp);
   });
 
   it("lets the command line go before the configuration file", () => {

@@ -35,6 +35,11 @@ const TEXTS = {
     "Expected all settings of k3s in the files, found `EnvironmentFile=%s`, which is not among them",
     "Put the file beside the unit in the configuration tree if it sets `K3S_` variables.",
   ],
+  "config-not-read": [
+    "warning",
+    "k3s reads its settings from `%s`, which is not among the files",
+    "Put the file beside the unit, or name it in the fleet file as `{ k3s: PATH, at: PATH_ON_HOST }`.",
+  ],
   "text-too-long": [
     "error",
     "Expected at most `%s` characters, found more: the rest was not read",

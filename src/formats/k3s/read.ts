@@ -1,80 +1,116 @@
+import { findConfigFile, readK3sValues } from "#formats/commands/index.js";
 import { MAX_ISSUES } from "#formats/reading/index.js";
-import { PROBLEM_CODES, parseYaml, resolveMergeKeys } from "#formats/yaml/index.js";
 import {
   type ConfigurationTree,
   emptyConfiguration,
   type HostConfiguration,
-  type Issue,
+  type K3sConfiguration,
+  type K3sStart,
+  k3sLists,
+  unreadConfigFile,
 } from "#model/index.js";
-import { assemble } from "./assemble.js";
-import { type FoundFiles, findFiles } from "./files.js";
+import { type FileText, type FoundFiles, findFiles, nameOf, placesOf, withDropIns } from "./files.js";
 import { k3sIssue } from "./messages.js";
-import { type FlagValue, type NodeSettings, overlayFile } from "./settings.js";
-import {
-  environmentValues,
-  readEnvironmentFile,
-  readUnit,
-  type UnitSettings,
-  type UnitText,
-} from "./unit.js";
+import { SERVER_KEYS } from "./server-keys.js";
+import { readSettings } from "./settings.js";
+import { readUnit, type UnitSettings } from "./unit.js";
 
 /**
- * Reads what the files at a path say of k3s on one node. The path is a `config.yaml` (its `config.yaml.d/*.yaml` are read with it), a folder
- * with one, a systemd unit (with its drop-ins and, where it lies beside it, its environment file) or an environment file.
+ * Reads what the files at a path say of k3s on one node. The path is a `config.yaml` (its drop-ins are read with it), a folder with one, a
+ * systemd unit (with its drop-ins, and the environment and configuration files that it names) or an environment file.
  * k3s's precedence: environment, then `config.yaml`, then drop-ins in the order of their names, then the command line.
  *
  * @example readK3s(tree, "etc/rancher/k3s/config.yaml").k3s?.flannelBackend // "host-gw"
  */
 export function readK3s(tree: ConfigurationTree, path: string): HostConfiguration {
-  const files = findFiles(tree, path);
+  const node = readNode(tree, path);
+  const { files, unit, unreadConfig, loadedFiles } = node;
   const first = files.yaml[0] ?? files.unit[0] ?? files.environment[0];
   if (first === undefined) {
     const issue = k3sIssue("missing-file", { file: path, line: 1, column: 1 }, path);
     return { ...emptyConfiguration(), issues: [issue] };
   }
-  return assemble(readSettings(tree, files), { file: first, line: 1, column: 1 });
-}
-
-function readSettings(tree: ConfigurationTree, files: FoundFiles): NodeSettings {
-  const textOf = (file: string): UnitText => ({ file, text: tree.read(file) ?? "" });
-  const config = readConfig(files.yaml.map(textOf));
-  const unit: UnitSettings =
-    files.unit.length === 0
-      ? { role: null, values: [], environment: [], issues: [] }
-      : readUnit(files.unit.map(textOf), (path) => environmentFileAt(tree, files, path));
-  const own = files.environment.map(textOf).flatMap(readEnvironmentFile);
-  const environment = [...environmentValues(own), ...unit.environment];
-  const given = [...config.values, ...unit.values];
+  const settings = readSettings(files.yaml.map((file) => textOf(tree, file)));
+  const given = [...settings.values, ...unit.values];
+  const defaults = unit.environment.filter(({ key }) => !given.some((value) => value.key === key));
+  const values = [...defaults, ...given];
+  const isServer = values.some(({ key, value }) => SERVER_KEYS.has(key) && value !== "false");
+  const source = unit.role?.source ?? values[0]?.source ?? { file: first, line: 1, column: 1 };
+  const read = readK3sValues(
+    { values, unread: unit.unread, issues: [] },
+    { role: roleOf(unit, isServer), source },
+  );
+  const isServerFromEnvironment = defaults.some(({ key }) => key === "server");
+  const k3s = withUnit(read.k3s, node, isServerFromEnvironment);
+  const missing = unreadConfig.map((file) => k3sIssue("config-not-read", file.source, file.path));
   return {
-    role: unit.role,
-    values: [...environment.filter(({ key }) => !given.some((value) => value.key === key)), ...given],
-    issues: [...config.issues, ...unit.issues].slice(0, MAX_ISSUES),
+    ...emptyConfiguration(),
+    ipv6: read.ipv6,
+    k3s: settings.lateSans === null ? k3s : { ...k3s, lateSans: settings.lateSans },
+    ...(loadedFiles.size === 0 ? {} : { loadedFiles }),
+    issues: [...[...settings.issues, ...unit.issues].slice(0, MAX_ISSUES), ...missing, ...read.issues],
   };
 }
 
-function environmentFileAt(tree: ConfigurationTree, files: FoundFiles, path: string): UnitText | null {
-  const name = path.slice(path.lastIndexOf("/") + 1);
-  const unit = files.unit[0] ?? "";
-  const beside = unit.slice(0, unit.lastIndexOf("/") + 1) + name;
-  for (const file of [path.replace(/^\/+/, ""), beside]) {
-    const text = file === "" || files.environment.includes(file) ? null : tree.read(file);
-    if (text !== null) return { file, text };
-  }
-  return files.environment.includes(beside) ? { file: beside, text: "" } : null;
+/** The unit of a node, and the files that k3s gets its settings from. */
+interface Node {
+  readonly files: FoundFiles;
+  readonly unit: UnitSettings;
+  readonly configFile: K3sStart["configFile"];
+  /** That file, if the tree has neither it nor drop-ins of it. */
+  readonly unreadConfig: readonly NonNullable<K3sStart["configFile"]>[];
+  /** The files that the unit names: by their path in the tree, the one on the host. */
+  readonly loadedFiles: ReadonlyMap<string, string>;
 }
 
-function readConfig(texts: readonly UnitText[]): {
-  readonly values: readonly FlagValue[];
-  readonly issues: readonly Issue[];
-} {
-  const issues: Issue[] = [];
-  let flags: ReadonlyMap<string, readonly FlagValue[]> = new Map();
-  for (const { file, text } of texts) {
-    const { tree, problems } = parseYaml(text, file);
-    for (const problem of problems) {
-      issues.push(k3sIssue(PROBLEM_CODES[problem.kind], problem.source, problem.message));
-    }
-    if (tree !== null) flags = overlayFile(flags, resolveMergeKeys(tree), issues);
-  }
-  return { values: [...flags.values()].flat(), issues };
+/** Follows the unit at a path to the files that it names. */
+export function readNode(tree: ConfigurationTree, path: string): Node {
+  const found = findFiles(tree, path);
+  const near = found.unit[0] ?? found.environment[0] ?? path;
+  const loadedFiles = new Map<string, string>();
+  const texts = (files: readonly string[]): readonly FileText[] => files.map((file) => textOf(tree, file));
+  const unit = readUnit({ unit: texts(found.unit), environment: texts(found.environment) }, (named) => {
+    const onHost = withUnitName(named, near);
+    const file = placesOf(onHost, near).find((place) => tree.read(place) !== null);
+    if (file !== undefined && !loadedFiles.has(file)) loadedFiles.set(file, onHost);
+    return file === undefined ? null : textOf(tree, file);
+  });
+  const environment = [...new Set([...found.environment, ...loadedFiles.keys()])];
+  // Unlike all other variables, this one overrides its flag.
+  const configFile = findConfigFile([...unit.environment, ...unit.values]);
+  const node = { files: { ...found, environment }, unit, configFile, unreadConfig: [], loadedFiles };
+  if (configFile === null) return node;
+  const place = placesOf(configFile.path, near).find((each) => withDropIns(tree, each).length > 0);
+  if (place === undefined) return { ...node, files: { ...node.files, yaml: [] }, unreadConfig: [configFile] };
+  const yaml = withDropIns(tree, place);
+  for (const file of yaml) loadedFiles.set(file, configFile.path + file.slice(place.length));
+  return { ...node, files: { ...node.files, yaml } };
+}
+
+function textOf(tree: ConfigurationTree, file: string): FileText {
+  return { file, text: tree.read(file) ?? "" };
+}
+
+/** The installers write `EnvironmentFile=-/etc/default/%N`; systemd.unit(5), "Specifiers". */
+function withUnitName(path: string, unit: string): string {
+  const name = nameOf(unit.replace(/\.d\/[^/]+$/, ""));
+  return path.replace(/%[nNp]/g, (specifier) => (specifier === "%n" ? name : name.replace(/\.service$/, "")));
+}
+
+function roleOf({ role }: UnitSettings, hasServerKey: boolean): K3sConfiguration["role"] {
+  if (role !== null) return role.text === "server" ? "server" : "agent";
+  return hasServerKey ? "server" : null;
+}
+
+function withUnit(k3s: K3sConfiguration, node: Node, isServerFromEnvironment: boolean): K3sConfiguration {
+  const { files, unit, configFile, unreadConfig } = node;
+  if (files.unit.length + files.environment.length === 0) return k3s;
+  return {
+    ...k3s,
+    ...k3sLists({
+      opaque: [...(k3s.opaque ?? []), ...unit.opaque],
+      unread: [...(k3s.unread ?? []), ...unreadConfig.map(unreadConfigFile)],
+    }),
+    start: { configFile, isServerFromEnvironment, missingEnvironment: unit.missingEnvironment },
+  };
 }

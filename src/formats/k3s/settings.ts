@@ -1,31 +1,53 @@
-import { K3S_NETWORK_FLAGS, type K3sFlagWord } from "#formats/commands/index.js";
-import type { YamlEntry, YamlTree } from "#formats/yaml/index.js";
-import type { Issue, Source } from "#model/index.js";
-import { HARMLESS_KEYS } from "./known-keys.js";
+import { HARMLESS_K3S_FLAGS, isK3sFlag, type K3sValue } from "#formats/commands/index.js";
+import {
+  PROBLEM_CODES,
+  parseYaml,
+  resolveMergeKeys,
+  type YamlEntry,
+  type YamlTree,
+} from "#formats/yaml/index.js";
+import { type Issue, K3S_DROP_IN, type Source } from "#model/index.js";
+import { type FileText, nameOf } from "./files.js";
 import { k3sIssue } from "./messages.js";
 
-/** One value of one flag; a list in YAML, or a flag that is given again, makes several. */
-export interface FlagValue {
-  readonly key: string;
-  readonly value: string;
-  readonly source: Source;
-  readonly unknownBecause?: string;
-}
-
-/** What the files of one node say, in k3s's order of precedence, lowest first. */
-export interface NodeSettings {
-  /** The word `server` or `agent` of a command line. */
-  readonly role: K3sFlagWord | null;
-  readonly values: readonly FlagValue[];
+/** What a configuration file and its drop-ins say. */
+export interface FileSettings {
+  readonly values: readonly K3sValue[];
+  /** See `K3sConfiguration`. */
+  readonly lateSans: Source | null;
   readonly issues: readonly Issue[];
 }
 
+/** Reads a configuration file and its drop-ins, given in the order in which k3s reads them. */
+export function readSettings(texts: readonly FileText[]): FileSettings {
+  const issues: Issue[] = [];
+  let flags: ReadonlyMap<string, readonly K3sValue[]> = new Map();
+  let lateSans: Source | null = null;
+  for (const { file, text } of texts) {
+    const { tree, problems } = parseYaml(text, file);
+    for (const problem of problems) {
+      issues.push(k3sIssue(PROBLEM_CODES[problem.kind], problem.source, problem.message));
+    }
+    if (tree === null) continue;
+    const merged = resolveMergeKeys(tree);
+    flags = overlayFile(flags, merged, issues);
+    lateSans ??= findLateSans(file, merged);
+  }
+  return { values: [...flags.values()].flat(), lateSans, issues };
+}
+
+function findLateSans(file: string, tree: YamlTree): Source | null {
+  const isLate = /\.d\/[^/]+$/.test(file) && nameOf(file) > K3S_DROP_IN;
+  if (!isLate || tree.kind !== "map") return null;
+  return tree.entries.find(({ key }) => key === "tls-san")?.source ?? null;
+}
+
 /** The flags of one YAML file laid over those of the files before: a key replaces, `key+` adds; https://docs.k3s.io/installation/configuration. */
-export function overlayFile(
-  before: ReadonlyMap<string, readonly FlagValue[]>,
+function overlayFile(
+  before: ReadonlyMap<string, readonly K3sValue[]>,
   tree: YamlTree,
   issues: Issue[],
-): ReadonlyMap<string, readonly FlagValue[]> {
+): ReadonlyMap<string, readonly K3sValue[]> {
   if (tree.kind !== "map") {
     issues.push(k3sIssue("no-mapping", tree.source, tree.kind === "list" ? "a list" : `\`${tree.text}\``));
     return before;
@@ -34,22 +56,18 @@ export function overlayFile(
   for (const entry of tree.entries) {
     const isAdded = entry.key.endsWith("+");
     const key = isAdded ? entry.key.slice(0, -1) : entry.key;
-    if (!isKnown(key)) issues.push(k3sIssue("unknown-key", entry.source, key));
-    else after.set(key, [...(isAdded ? (after.get(key) ?? []) : []), ...readValues(key, entry, issues)]);
+    if (!isK3sFlag(key)) issues.push(k3sIssue("unknown-key", entry.source, key));
+    after.set(key, [...(isAdded ? (after.get(key) ?? []) : []), ...readValues(key, entry, issues)]);
   }
   return after;
 }
 
-function isKnown(key: string): boolean {
-  return K3S_NETWORK_FLAGS.has(key) || HARMLESS_KEYS.has(key);
-}
-
-function readValues(key: string, entry: YamlEntry, issues: Issue[]): readonly FlagValue[] {
+function readValues(key: string, entry: YamlEntry, issues: Issue[]): readonly K3sValue[] {
   const items = entry.value.kind === "list" ? entry.value.items : [entry.value];
   return items.flatMap((item) => {
     if (item.kind === "scalar")
       return item.text === "" ? [] : [{ key, value: item.text, source: item.source }];
-    if (!HARMLESS_KEYS.has(key)) {
+    if (isK3sFlag(key) && !HARMLESS_K3S_FLAGS.has(key)) {
       issues.push(k3sIssue("wrong-kind", item.source, key, item.kind === "map" ? "a mapping" : "a list"));
     }
     return [];

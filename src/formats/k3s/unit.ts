@@ -1,93 +1,94 @@
-import type { K3sFlagWord } from "#formats/commands/index.js";
+import { type K3sFlagWord, type K3sValue, readK3sCommand } from "#formats/commands/index.js";
 import {
+  expandVariables,
   MAX_UNIT_LENGTH,
   parseUnitFile,
   splitWords,
   type UnitEntry,
-  type UnitFile,
-  type UnitWord,
 } from "#formats/systemd/index.js";
-import type { Issue } from "#model/index.js";
-import { readCommand } from "./command.js";
+import {
+  type Issue,
+  type K3sOpaque,
+  type K3sUnread,
+  type MissingEnvironment,
+  opaqueSetting,
+} from "#model/index.js";
+import { environmentValues, opaqueVariables, readEnvironment } from "./environment.js";
+import type { FileText } from "./files.js";
 import { k3sIssue } from "./messages.js";
-import type { FlagValue, NodeSettings } from "./settings.js";
 
-/** Variables that stand for a flag when the flag itself is not given; https://docs.k3s.io/cli/server. */
-const VARIABLE_FLAGS: ReadonlyMap<string, string> = new Map([
-  ["K3S_URL", "server"],
-  ["RKE2_URL", "server"],
-  ["RKE2_CNI", "cni"],
-  ["K3S_CLUSTER_INIT", "cluster-init"],
-  ["K3S_DATASTORE_ENDPOINT", "datastore-endpoint"],
-]);
-
-interface Variable {
-  readonly name: string;
-  readonly value: string;
-  readonly word: UnitWord;
+/** What a unit with its drop-ins and its environment says. */
+export interface UnitSettings extends Command {
+  /** The values that variables such as `K3S_URL` give to flags. */
+  readonly environment: readonly K3sValue[];
+  readonly missingEnvironment: readonly MissingEnvironment[];
+  readonly opaque: readonly K3sOpaque[];
 }
 
-/** What one unit with its drop-ins says: flags of the command, the word that gives the role, and values from the environment. */
-export interface UnitSettings extends NodeSettings {
-  readonly environment: readonly FlagValue[];
+interface Command {
+  /** The word `server` or `agent`. */
+  readonly role: K3sFlagWord | null;
+  readonly values: readonly K3sValue[];
+  readonly unread: readonly K3sUnread[];
+  readonly issues: readonly Issue[];
 }
 
-/** One file that belongs to a unit: the unit, or a drop-in, in the order in which systemd reads them. */
-export interface UnitText {
-  readonly file: string;
-  readonly text: string;
-}
+const NO_COMMAND: Command = { role: null, values: [], unread: [], issues: [] };
 
-/** Reads a unit and its drop-ins. `readFile` gives the text of an environment file, or null where it is not among the files. */
+/**
+ * Reads a unit and its drop-ins, in the order in which systemd reads them, and the environment files that lie with them. `open` gives a
+ * file by its path on the host, or null where it is not among the files.
+ */
 export function readUnit(
-  texts: readonly UnitText[],
-  readFile: (path: string) => UnitText | null,
+  texts: { readonly unit: readonly FileText[]; readonly environment: readonly FileText[] },
+  open: (path: string) => FileText | null,
 ): UnitSettings {
   const issues: Issue[] = [];
-  const entries = texts.flatMap(({ file, text }) =>
-    serviceEntries(parseUnitFile(text, file), { file, text }, issues),
+  const entries = texts.unit.flatMap((text) => serviceEntries(text, issues));
+  const { variables, missing } = readEnvironment(entries, texts.environment, open);
+  const line = entries.findLast(({ key }) => key === "ExecStart");
+  const used = new Set<string>();
+  const words = (line === undefined ? [] : splitWords(line)).flatMap((word) =>
+    expandVariables(word, (name) => used.add(name) && variables.get(name)),
   );
-  const variables = readVariables(entries, readFile, issues);
-  const command = lastCommand(entries);
-  if (command === null) {
-    const source = { file: texts[0]?.file ?? "", line: 1, column: 1 };
-    if (variables.length === 0) issues.push(k3sIssue("no-command", source, "no command"));
-    return { role: null, values: [], environment: environmentValues(variables), issues };
-  }
-  const words = splitWords(command).map((word) => expand(word, variables));
-  const program = (words[0]?.text ?? "").replace(/^[-@:+!|]+/, "");
-  if (!/(?:^|\/)(?:k3s|rke2)(?:-server|-agent)?$/.test(program)) {
-    issues.push(k3sIssue("no-command", command.source, `\`${program}\``));
-    return { role: null, values: [], environment: environmentValues(variables), issues };
-  }
+  const command = line === undefined || line.value === "" ? NO_COMMAND : readCommand(line, words);
+  const [first] = texts.unit;
+  if (command === NO_COMMAND && first !== undefined && variables.size === 0)
+    issues.push(k3sIssue("no-command", { file: first.file, line: 1, column: 1 }, "no command"));
+  for (const { path, isOptional, source } of missing)
+    if (!isOptional) issues.push(k3sIssue("environment-not-read", source, path));
   return {
-    role: roleOf(program, words),
-    values: readCommand(words.slice(1)),
+    ...command,
     environment: environmentValues(variables),
-    issues,
+    missingEnvironment: missing,
+    opaque: [...opaqueVariables(variables, used), ...entries.flatMap(opaqueEntry)],
+    issues: [...issues, ...command.issues],
   };
-}
-
-function serviceEntries(unit: UnitFile, given: UnitText, issues: Issue[]): readonly UnitEntry[] {
-  if (given.text.length > MAX_UNIT_LENGTH) {
-    issues.push(k3sIssue("text-too-long", { file: given.file, line: 1, column: 1 }, String(MAX_UNIT_LENGTH)));
-  }
-  issues.push(
-    ...unit.malformed
-      .slice(0, MAX_MALFORMED)
-      .map(({ text, source }) => k3sIssue("malformed-line", source, text)),
-  );
-  return unit.sections
-    .filter(({ name }) => name === "Service" || name === "")
-    .flatMap(({ entries }) => entries);
 }
 
 /** More lines than these are no unit file at all. */
 const MAX_MALFORMED = 100;
 
-function lastCommand(entries: readonly UnitEntry[]): UnitEntry | null {
-  const last = entries.filter(({ key }) => key === "ExecStart").at(-1) ?? null;
-  return last === null || last.value === "" ? null : last;
+function serviceEntries({ file, text }: FileText, issues: Issue[]): readonly UnitEntry[] {
+  const { sections, malformed } = parseUnitFile(text, file);
+  if (text.length > MAX_UNIT_LENGTH) {
+    issues.push(k3sIssue("text-too-long", { file, line: 1, column: 1 }, String(MAX_UNIT_LENGTH)));
+  }
+  issues.push(
+    ...malformed.slice(0, MAX_MALFORMED).map((line) => k3sIssue("malformed-line", line.source, line.text)),
+  );
+  return sections.filter(({ name }) => name === "Service" || name === "").flatMap(({ entries }) => entries);
+}
+
+function readCommand({ source }: UnitEntry, words: readonly K3sFlagWord[]): Command {
+  const program = (words[0]?.text ?? "").replace(/^[-@:+!|]+/, "");
+  if (/(?:^|\/)(?:k3s|rke2)(?:-server|-agent)?$/.test(program))
+    return { ...readK3sCommand(words.slice(1)), role: roleOf(program, words) };
+  return {
+    ...NO_COMMAND,
+    unread: [{ flag: null, why: `the unit starts \`${program}\``, source }],
+    issues: [k3sIssue("no-command", source, `\`${program}\``)],
+  };
 }
 
 function roleOf(program: string, words: readonly K3sFlagWord[]): K3sFlagWord | null {
@@ -98,68 +99,10 @@ function roleOf(program: string, words: readonly K3sFlagWord[]): K3sFlagWord | n
   return byName === undefined || first === undefined ? null : { text: byName, source: first.source };
 }
 
-/** `Environment=` adds to what stands before, an empty one forgets it; files are read last and go before both, as in systemd.exec(5). */
-function readVariables(
-  entries: readonly UnitEntry[],
-  readFile: (path: string) => UnitText | null,
-  issues: Issue[],
-): readonly Variable[] {
-  const assignments = entries.filter(({ key }) => key === "Environment");
-  const reset = assignments.findLastIndex(({ value }) => value === "");
-  const written = assignments.slice(reset + 1).flatMap((entry) => splitWords(entry).flatMap(readAssignment));
-  const files = entries.filter(({ key, value }) => key === "EnvironmentFile" && value !== "");
-  const fromFiles = files.flatMap((entry) => {
-    const file = readFile(entry.value.replace(/^-/, ""));
-    if (file !== null) return readEnvironmentFile(file);
-    if (!entry.value.startsWith("-"))
-      issues.push(k3sIssue("environment-not-read", entry.source, entry.value));
-    return [];
-  });
-  return [...written, ...fromFiles];
-}
+/** Keys that are read above, and those about restarts, resources and logs; systemd.service(5), systemd.resource-control(5). */
+const KNOWN_KEY =
+  /^(?:ExecStart|(?:Unset)?Environment|EnvironmentFile|Type|Delegate|Nice|OOM\w+|Kill\w+|Restart\w*|Timeout\w+|StartLimit\w+|Limit\w+|Tasks\w+|CPU\w+|Memory\w+|IO\w+|Log\w+|Syslog\w+|Standard(?:Output|Error))$/;
 
-function readAssignment(word: UnitWord): readonly Variable[] {
-  const equals = word.text.indexOf("=");
-  if (equals <= 0) return [];
-  return [{ name: word.text.slice(0, equals), value: word.text.slice(equals + 1), word }];
-}
-
-/** Reads `NAME=value` lines as systemd does for `EnvironmentFile=`. */
-export function readEnvironmentFile(given: UnitText): readonly Variable[] {
-  const { sections } = parseUnitFile(given.text, given.file);
-  return sections.flatMap(({ entries }) =>
-    entries.flatMap((entry) => {
-      const text = splitWords(entry)
-        .map((word) => word.text)
-        .join(" ");
-      return [
-        { name: entry.key.replace(/^export\s+/, ""), value: text, word: { text, source: entry.source } },
-      ];
-    }),
-  );
-}
-
-/** The values that the environment gives, for flags that nothing else sets. */
-export function environmentValues(variables: readonly Variable[]): readonly FlagValue[] {
-  return variables.flatMap(({ name, value, word }) => {
-    const key = VARIABLE_FLAGS.get(name);
-    return key === undefined || value === "" ? [] : [{ key, value, source: word.source }];
-  });
-}
-
-/** Puts `$NAME` and `${NAME}` in; a variable that no file sets leaves the word unknown. */
-function expand(word: UnitWord, variables: readonly Variable[]): K3sFlagWord {
-  const missing: string[] = [];
-  const text = word.text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (whole, braced?: string, bare?: string) => {
-    const name = braced ?? bare ?? "";
-    const variable = variables.findLast((each) => each.name === name);
-    if (variable === undefined) missing.push(name);
-    return variable?.value ?? whole;
-  });
-  if (missing.length === 0) return { text, source: word.source };
-  return {
-    text,
-    source: word.source,
-    unknownBecause: `the variable \`${missing[0] ?? ""}\` is set by none of the files`,
-  };
+function opaqueEntry({ key, value, source }: UnitEntry): readonly K3sOpaque[] {
+  return KNOWN_KEY.test(key) ? [] : [opaqueSetting(`${key}=`, value, source)];
 }

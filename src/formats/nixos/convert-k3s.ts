@@ -1,5 +1,14 @@
-import { type K3sFlagWord, readK3sFlags } from "#formats/commands/index.js";
-import type { Ipv6Fact, Issue, K3sConfiguration } from "#model/index.js";
+import { findConfigFile, type K3sFlagWord, readK3sCommand, readK3sFlags } from "#formats/commands/index.js";
+import { expandVariables } from "#formats/systemd/index.js";
+import {
+  type Ipv6Fact,
+  type Issue,
+  type K3sConfiguration,
+  type K3sStart,
+  type K3sUnread,
+  k3sLists,
+  unreadConfigFile,
+} from "#model/index.js";
 import {
   child,
   type Fact,
@@ -26,18 +35,10 @@ export function convertK3s(root: Fact, { issues, ipv6 }: Gains): K3sConfiguratio
   const enable = child(fact, "enable");
   if (fact === null || (enable !== null && readBoolean(enable) === false)) return null;
   if (enable !== null && enable.value.kind === "unknown") isUnknown(enable);
-  const configPath = child(fact, "configPath");
-  if (configPath !== null)
-    report(
-      configPath,
-      unmodelledIssue(
-        optionOf(configPath),
-        "name the file as a `k3s` configuration in the fleet file",
-        configPath.source,
-      ),
-    );
-  const words = oneOrMore(child(fact, "extraFlags")).flatMap(flagWords);
-  const read = readK3sFlags([...roleWords(fact), ...addressWords(fact), ...words]);
+  const flags = oneOrMore(child(fact, "extraFlags")).flatMap(flagWords);
+  const words = [...roleWords(fact), ...configWords(fact), ...addressWords(fact), ...flags];
+  const read = readK3sFlags(words);
+  const start = startOf(fact, words);
   issues.push(...read.issues);
   ipv6.push(...read.ipv6);
   const address = child(fact, "serverAddr");
@@ -47,8 +48,50 @@ export function convertK3s(root: Fact, { issues, ipv6 }: Gains): K3sConfiguratio
     role: read.k3s.role ?? (enable === null ? null : "server"),
     ...(address === null || server === null || server === "" ? {} : { server, serverSource: address.source }),
     isClusterInit: read.k3s.isClusterInit || readBoolean(child(fact, "clusterInit")) === true,
+    ...k3sLists({ unread: [...(read.k3s.unread ?? []), ...findUnread(start, address)] }),
+    start,
     source: fact.source,
   };
+}
+
+/** No environment file is read: it is the usual place for the token, and rarely in the tree. */
+function startOf(fact: Fact, words: readonly K3sFlagWord[]): K3sStart {
+  const file = child(fact, "environmentFile");
+  return {
+    configFile: findConfigFile(readK3sCommand(words).values),
+    isServerFromEnvironment: false,
+    missingEnvironment:
+      file === null ? [] : [{ path: optionOf(file), isOptional: false, source: file.source }],
+  };
+}
+
+function findUnread({ configFile }: K3sStart, address: Fact | null): readonly K3sUnread[] {
+  const why = address === null ? null : whyUnknown(address);
+  return [
+    ...(configFile === null ? [] : [unreadConfigFile(configFile)]),
+    ...(address === null || why === null ? [] : [{ flag: "server", why, source: address.source }]),
+  ];
+}
+
+function whyUnknown({ value }: Fact): string | null {
+  const unknown = value.kind === "string" ? value.holes[0]?.unknown : value;
+  return unknown?.kind === "unknown" ? unknown.reason : null;
+}
+
+/** Only a string names a file that can be written to: a path and a derivation end up in the store. */
+function configWords(fact: Fact): readonly K3sFlagWord[] {
+  const given = child(fact, "configPath");
+  if (given === null) return [];
+  const { value, source } = given;
+  if (value.kind === "string" && value.holes.length === 0)
+    return [{ text: `--config=${value.text}`, source }];
+  report(
+    given,
+    unmodelledIssue(optionOf(given), "name the file as a `k3s` configuration in the fleet file", source),
+  );
+  return [
+    { text: "--config=", source, unknownBecause: "`services.k3s.configPath` is a file in the Nix store" },
+  ];
 }
 
 function roleWords(fact: Fact): readonly K3sFlagWord[] {
@@ -68,22 +111,27 @@ function addressWords(fact: Fact): readonly K3sFlagWord[] {
     const given = child(fact, option);
     if (given === null) return [];
     const { value, source } = given;
-    const why = value.kind === "string" ? value.holes[0]?.unknown : value;
-    if (why?.kind === "unknown") return [{ text: `--${flag}=`, source, unknownBecause: why.reason }];
-    return value.kind === "string" ? [{ text: `--${flag}=${value.text}`, source }] : [];
+    const why = whyUnknown(given);
+    if (why !== null) return [{ text: `--${flag}=`, source, unknownBecause: why }];
+    return value.kind === "string"
+      ? expandVariables({ text: `--${flag}=${value.text}`, source }, NO_VARIABLES)
+      : [];
   });
 }
+
+const NO_VARIABLES = (): undefined => undefined;
 
 /** The words of one string: the unit's ExecStart splits it at blanks, and quotes hold them together; systemd.service(5). */
 function flagWords(fact: Fact): readonly K3sFlagWord[] {
   if (fact.value.kind === "list") return items(fact).flatMap(flagWords);
-  if (isUnknown(fact) || fact.value.kind !== "string") return [];
-  const { text, holes } = fact.value;
-  return splitWords(text, holes).map((word) => ({
-    text: word.text,
-    source: fact.source,
-    ...(word.hole === undefined ? {} : { unknownBecause: word.hole.unknown.reason }),
-  }));
+  const { value, source } = fact;
+  if (isUnknown(fact)) return [{ text: "", source, unknownBecause: whyUnknown(fact) ?? "" }];
+  if (value.kind !== "string") return [];
+  return splitWords(value.text, value.holes).flatMap(({ text, hole }) =>
+    hole === undefined
+      ? expandVariables({ text, source }, NO_VARIABLES)
+      : [{ text, source, unknownBecause: hole.unknown.reason }],
+  );
 }
 
 interface Word {

@@ -142,7 +142,7 @@ plain {
   services = opening services
   // { prometheus.exporters = opening (services.prometheus.exporters or { }); }
   // within [ "enable" "openFirewall" "ports" ] services "openssh"
-  // within [ "enable" "role" "extraFlags" "serverAddr" "clusterInit" "configPath" "nodeIP" "nodeExternalIP" ] services "k3s"
+  // within [ "enable" "role" "extraFlags" "serverAddr" "clusterInit" "configPath" "environmentFile" "nodeIP" "nodeExternalIP" ] services "k3s"
   // within [ "enable" "vrrpInstances" "extraConfig" ] services "keepalived"
   // within [ "enable" "openFirewall" "authKeyFile" "extraUpFlags" "extraSetFlags" "useRoutingFeatures" ] services "tailscale";
   virtualisation = within [ "enable" ] (config.virtualisation or { }) "docker";

@@ -9,14 +9,15 @@ import { type Entry, type Hole, type StringValue, text, type UnknownValue, type 
 
 const UNIT = String.raw`systemd\.network\.(?:networks|netdevs|links)\.\S+`;
 
-/** The flags of k3s are compared by their own rules. */
+/** The flags of k3s are compared by their own rules; those of its options that the reader does not turn into flags count here. */
 const effectOf = effectTable({
   none: [
     ...[
       "users|home-manager|time|i18n|console|fonts|documentation|nix|_module|assertions|warnings",
       String.raw`environment\.(?:systemPackages|shellAliases|variables|sessionVariables)`,
       String.raw`programs\.(?:bash|zsh|fish|git|vim|neovim|nano|tmux|htop)|security\.sudo|boot\.loader`,
-      String.raw`system\.(?:stateVersion|configurationRevision)|services\.(?:k3s|journald|fstrim|smartd)`,
+      String.raw`system\.(?:stateVersion|configurationRevision)|services\.(?:journald|fstrim|smartd)`,
+      String.raw`services\.k3s\.(?!disable|nodeName|extraKube)\w+`,
       String.raw`services\.openssh\.settings|systemd\.network\.wait-online`,
       String.raw`boot\.kernel\.sysctl\."(?:vm|fs|kernel)\.[\w.-]+"`,
       String.raw`networking\.firewall\.log\w+`,

@@ -83,7 +83,7 @@ plain {
   services = {
     # The ports that services open are among those of the firewall already.
     openssh.openFirewall = false;
-    k3s = whenEnabled [ "role" "extraFlags" "serverAddr" "clusterInit" "configPath" "nodeIP" "nodeExternalIP" ] (config.services.k3s or null);
+    k3s = whenEnabled [ "role" "extraFlags" "serverAddr" "clusterInit" "configPath" "environmentFile" "nodeIP" "nodeExternalIP" ] (config.services.k3s or null);
     tailscale = whenEnabled [ "authKeyFile" "extraUpFlags" "extraSetFlags" ] (config.services.tailscale or null);
     keepalived = if ! config.services.keepalived.enable or false then null else {
       vrrpInstances = each (pick [ "interface" "state" "virtualIps" "extraConfig" ]) config.services.keepalived.vrrpInstances;

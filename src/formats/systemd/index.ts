@@ -36,4 +36,5 @@ export {
   type UnitSection,
 } from "./unit-file.js";
 export { readBoolean, readSize, timeSpanIn } from "./values.js";
+export { expandVariables } from "./variables.js";
 export { splitWords, type UnitWord } from "./words.js";

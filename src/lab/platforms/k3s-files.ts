@@ -1,4 +1,5 @@
-import { roleOf, serviceOfRole } from "#model/index.js";
+import { DIALECTS } from "#formats/index.js";
+import { type ConfigurationFile, cached, placeOnHost, roleOf, serviceOfRole } from "#model/index.js";
 import { clusterFacts, clusterOf } from "./cluster-facts.js";
 import { folderName } from "./copied-files.js";
 import { type LabFile, plainFile, programFile } from "./lab-file.js";
@@ -46,6 +47,18 @@ export function k3sFiles(
     ...MODULES.map((module) => plainFile(`${FOLDER}/${module}.py`, standinText(`k3s/${module}.py`))),
     ...(isNixos ? [] : [plainFile(`${FOLDER}/cluster`, facts)]),
   ];
+}
+
+/** What k3s reads together with the file of an entry: its drop-ins, and the files that a unit names. */
+export function filesReadWith({ host, tree }: PlatformHost, entry: ConfigurationFile): readonly LabFile[] {
+  if (tree.read(entry.path) === null) return [];
+  const texts = new Map<string, string | null>();
+  const read = (path: string): string | null => cached(texts, path, () => tree.read(path));
+  const { loadedFiles } = DIALECTS.k3s({ ...tree, read }, entry.path);
+  return [...texts].flatMap(([path, text]) => {
+    const at = placeOnHost(host, entry, { path, isFolder: false, loadedFiles });
+    return path === entry.path || text === null || at === null ? [] : [{ path: at, mode: 0o600, text }];
+  });
 }
 
 /** A command that finds the stand-in under the name `k3s` or `rke2`, though the host's path does not have it; any other one as it is. */

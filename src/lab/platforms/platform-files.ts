@@ -1,7 +1,7 @@
 import type { ConfigurationFile, FleetHost } from "#model/index.js";
 import { copiedFiles } from "./copied-files.js";
 import { firstInterfaces, ifupdownFiles, keyfiles, netplanFiles, networkdFiles } from "./debian-networks.js";
-import { k3sFiles } from "./k3s-files.js";
+import { filesReadWith, k3sFiles } from "./k3s-files.js";
 import { type LabFile, plainFile } from "./lab-file.js";
 import { nixosFiles } from "./nixos-files.js";
 import { openwrtFiles } from "./openwrt-files.js";
@@ -59,10 +59,13 @@ function dialectFiles(host: PlatformHost, file: ConfigurationFile): readonly Lab
     case "networkmanager":
       return keyfiles(host, file);
     case "k3s":
-      return copiedFiles(host, file, {
-        folder: `/etc/rancher/${file.isOfRke2 ? "rke2" : "k3s"}`,
-        mode: 0o600,
-      });
+      return [
+        ...copiedFiles(host, file, {
+          folder: `/etc/rancher/${file.isOfRke2 ? "rke2" : "k3s"}`,
+          mode: 0o600,
+        }),
+        ...filesReadWith(host, file),
+      ];
     case "nixos":
     case "proxmox":
     case "routeros":

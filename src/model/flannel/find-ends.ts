@@ -1,6 +1,7 @@
 import { type IPv4, type Prefix, prefix } from "#ip/index.js";
 import { type Host, MAIN_TABLE, type Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";
+import { findLeftOvers, findSlices } from "../left-overs.js";
 import type { Link } from "../link.js";
 import type { OverlayNode } from "../overlay.js";
 
@@ -21,9 +22,10 @@ export function findEnds(hosts: readonly Host[]): readonly OverlayEnd[] {
   const subnets = new Map(bridged.map((subnet) => [subnet.address, subnet]));
   const lengths = new Set(bridged.map(({ length }) => length));
   const [usualLength = null] = lengths.size === 1 ? lengths : [];
+  const slices = findSlices(hosts);
   return hosts.flatMap((host) => {
-    const tunnel = host.links.find(({ name }) => TUNNEL.test(name));
-    // A tunnel over which no route leads may be left over from the back end before.
+    const left = findLeftOvers(host, slices);
+    const tunnel = host.links.find(({ name }) => TUNNEL.test(name) && !left.has(name));
     const isUsed = host.routes.some(({ link, gateway }) => link === tunnel?.name && gateway !== null);
     const routed = isUsed ? null : gatewayEnd(host, subnets);
     const end = routed ?? (tunnel === undefined ? null : tunnelEnd(host, tunnel, usualLength));
@@ -32,9 +34,11 @@ export function findEnds(hosts: readonly Host[]): readonly OverlayEnd[] {
   });
 }
 
-function bridgeNetworkOf({ addresses }: Host): Prefix | null {
-  const address = addresses.find(({ link }) => link === BRIDGE);
-  return address === undefined ? null : prefix(address.ip, address.length);
+function bridgeNetworkOf(host: Host): Prefix | null {
+  const address = host.addresses.find(({ link }) => link === BRIDGE);
+  return address === undefined || findLeftOvers(host).has(address.link)
+    ? null
+    : prefix(address.ip, address.length);
 }
 
 /** A node that has not run a pod has no bridge yet: all pod networks of a cluster have one length. */

@@ -4,7 +4,8 @@ import { serviceOfRole } from "../distribution.js";
 import { rowOf } from "../flannel/entries.js";
 import type { Cluster } from "../fleet.js";
 import type { AnnouncedAddress, Host, HostOwners } from "../host.js";
-import type { HostId } from "../identifiers.js";
+import type { HostId, LinkName } from "../identifiers.js";
+import { findLeftOvers, findSlices, type Slices } from "../left-overs.js";
 import type { Snapshot } from "../snapshot.js";
 import { ownerOfLink } from "./owner.js";
 
@@ -17,9 +18,10 @@ export function tellOwners(
   clusters: readonly Cluster[],
   serviceOf: ServiceOf = usualService,
 ): Snapshot {
+  const slices = findSlices(snapshot.hosts.values());
   const hosts = [...snapshot.hosts].map(([id, host]): readonly [HostId, Host] => [
     id,
-    host.owners === undefined ? { ...host, owners: ownersOf(host, clusters, serviceOf) } : host,
+    host.owners === undefined ? { ...host, owners: ownersOf(host, clusters, serviceOf, slices) } : host,
   ]);
   return { ...snapshot, hosts: new Map(hosts) };
 }
@@ -28,16 +30,23 @@ function usualService(cluster: Cluster, host: HostId): string | null {
   return serviceOfRole(cluster.distribution, roleOf(cluster, host) ?? "server");
 }
 
-function ownersOf(host: Host, clusters: readonly Cluster[], serviceOf: ServiceOf): HostOwners {
+function ownersOf(
+  host: Host,
+  clusters: readonly Cluster[],
+  serviceOf: ServiceOf,
+  slices: Slices,
+): HostOwners {
   const own = clusters.filter((cluster) => roleOf(cluster, host.id) !== null);
   const podNetworks = own.length > 0 ? own.map(({ podCidr }) => podCidr) : usualPodNetworks(host);
   const [first] = own;
-  return {
+  const owners = {
     service: first === undefined ? null : serviceOf(first, host.id),
     podNetworks,
     virtualAddresses: own.flatMap(({ vip }) => (vip === null ? [] : [vip])),
-    announced: announcedBy(host, podNetworks),
+    announced: null,
   };
+  const left = findLeftOvers({ ...host, owners }, slices);
+  return { ...owners, announced: announcedBy(host, podNetworks, left) };
 }
 
 /** Where no cluster is known of a host with flannel's links: flannel's usual network, a /16 of which each node has a part. */
@@ -46,17 +55,23 @@ function usualPodNetworks({ addresses }: Host): readonly Prefix[] {
   return first === undefined ? [] : [prefix(first.ip, 16)];
 }
 
-/** The near end of the tunnel; without one the first address on the link by which pods of others are reached. */
-function announcedBy(host: Host, podNetworks: HostOwners["podNetworks"]): AnnouncedAddress | null {
+/** The near end of the tunnel in use; without one the first address on the link by which pods of others are reached. */
+function announcedBy(
+  host: Host,
+  podNetworks: HostOwners["podNetworks"],
+  left: ReadonlySet<LinkName>,
+): AnnouncedAddress | null {
   const { overlay } = host;
   const row = overlay?.table.backend === "host-gw" ? rowOf(overlay.table, host.id) : null;
   if (overlay !== undefined && row !== null) return { link: overlay.link, ip: row.address };
-  for (const link of host.links) {
+  for (const link of host.links.filter(({ name }) => !left.has(name))) {
     const { type, name } = link;
     if (ownerOfLink(link) === null || type.kind !== "vxlan" || name !== (overlay?.link ?? name)) continue;
     if (type.local !== null && type.lower !== null) return { link: type.lower, ip: type.local };
   }
-  const [way] = host.routes.filter((route) => leadsToPods(route, podNetworks));
+  const [way] = host.routes.filter(
+    (route) => leadsToPods(route, podNetworks) && !(route.link !== null && left.has(route.link)),
+  );
   const first = host.addresses.find(({ link, scope }) => link === way?.link && scope === "global");
   return first === undefined ? null : { link: first.link, ip: first.ip };
 }

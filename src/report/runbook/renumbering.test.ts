@@ -42,7 +42,7 @@ describe("The runbook for other distributions", () => {
   it("has the steps of RKE2 to do by hand, with its paths and units", () => {
     const book = runbookOf({ servers: 3, agents: 1, backend: "none", distribution: "rke2" });
     expect(book).toMatch(
-      /For `s1`: Write .* to \/etc\/rancher\/rke2\/config.yaml.d\/90-pointsman.yaml, .*`systemctl restart rke2-server`/,
+      /For `s1`: Write .* to \/etc\/rancher\/rke2\/config.yaml.d\/zz-pointsman.yaml, .*`systemctl restart rke2-server`/,
     );
     expect(book).toMatch(/For `a1`: .*`systemctl restart rke2-agent`; .* InternalIP 10.1.0.4; then delete/);
     expect(book).toContain("tls=/var/lib/rancher/rke2/server/tls/etcd");
@@ -53,6 +53,6 @@ describe("The runbook for other distributions", () => {
     const book = runbookOf({ servers: 3, agents: 1, backend: "none", distribution: "kubeadm" });
     expect(book).toMatch(/kubeadm init phase certs[\s\S]*Move this worker to 10.1.0.4/);
     expect(book).toMatch(/## Rollback[\s\S]*Move this control plane to 10.0.0.1[\s\S]*its old certificates/);
-    expect(book).not.toMatch(/var\/lib\/rancher|90-pointsman|(?:restart|stop|-u) k3s/);
+    expect(book).not.toMatch(/var\/lib\/rancher|pointsman\.yaml|(?:restart|stop|-u) k3s/);
   });
 });

@@ -19,7 +19,7 @@ const WORDS = {
     script: "k3s has no `etcdctl`. This script takes its place, with bash and curl:",
     ready:
       " and in flannel's `public-ip`. That can take a minute, in which k3s may restart once more by itself.",
-    left: "`90-pointsman.yaml`",
+    left: "`zz-pointsman.yaml`",
   },
   rke2: {
     name: "RKE2",
@@ -29,7 +29,7 @@ const WORDS = {
     ],
     script: "RKE2 has `etcdctl` only inside its pod. This script takes its place, with bash and curl:",
     ready: `. etcd and the API server are static pods that restart after the unit: wait for them, not for systemd. ${CNI}`,
-    left: "`90-pointsman.yaml`",
+    left: "`zz-pointsman.yaml`",
   },
   kubeadm: {
     name: "the node",

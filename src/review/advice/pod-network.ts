@@ -9,7 +9,7 @@ import type { Cluster } from "#model/index.js";
 export function findLostPodNetwork(before: Network, after: Network): string | null {
   for (const old of before.fleet?.clusters ?? []) {
     const young = after.fleet?.clusters.find(({ name }) => name === old.name);
-    if (young === undefined || young.distribution !== "k3s") continue;
+    if (young === undefined || !["k3s", "rke2"].includes(young.distribution)) continue;
     const [was, is] = [podNetworkOf(old, before), podNetworkOf(young, after)];
     if (!covers(is, was))
       return `The pod network of \`${old.name}\` goes from \`${formatPrefix(was)}\` to \`${formatPrefix(is)}\`: nodes keep their slices of the old one, and k3s then ends at its start. Keep it, or build the cluster anew; \`--override-check\` plans the network for that.`;

@@ -43,7 +43,7 @@ const messages = ({ caveats }: ReturnType<typeof change>): readonly string[] =>
 describe("two sides that hold the same network", () => {
   it.each([
     ["flannel-external-ip: true", "`--flannel-external-ip` becomes `true` on `n1`"],
-    ["service-cidr: 10.60.0.0/16", "`--service-cidr` becomes `10.60.0.0/16` on `n1`"],
+    ["cluster-domain: home.test", "`--cluster-domain` becomes `home.test` on `n1`"],
     ["advertise-address: 10.0.0.9", "`--advertise-address` becomes `10.0.0.9` on `n1`"],
   ])("are unknown where they differ in `%s`, with the restart that it needs", (line, said) => {
     const result = change({}, { "n1.yaml": `cluster-init: true\n${line}\n` });

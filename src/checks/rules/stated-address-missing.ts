@@ -1,0 +1,59 @@
+import { formatIPv4 } from "#ip/index.js";
+import { opaqueSetting, staticIpv6Addresses } from "#model/index.js";
+import { clustersOf, type MemberView } from "../facts/cluster-view.js";
+import { fewLines } from "../findings/evidence.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
+
+/** Addresses in the settings of k3s that the host does not have; for the IPv4 of `node-ip` and `server` there are other rules. */
+export const statedAddressMissing = defineRule({
+  name: "stated-address-missing",
+  title: "k3s is told an address that its host does not have",
+  explanation:
+    "k3s does not start if it cannot bind to `bind-address`, and a node whose `node-ip` is not on the host is not reached there. IPv6 addresses are compared with the static ones in the host's files.",
+  check: (input) => {
+    const all = new Set([...input.configurations.values()].flatMap(staticIpv6Addresses));
+    return clustersOf(input).flatMap(({ members }) =>
+      members.flatMap((each) => checkMember(input, each, all)),
+    );
+  },
+});
+
+/** k3s cannot work without these. The others may name an address that a router or a load balancer has. */
+const NEEDED: readonly string[] = ["node-ip", "bind-address"];
+const FLAGS: readonly string[] = [...NEEDED, "node-external-ip", "advertise-address", "server"];
+
+function checkMember(
+  input: CheckInput,
+  { host, k3s }: MemberView,
+  all: ReadonlySet<string>,
+): readonly Found[] {
+  const configuration = input.configurations.get(host.id);
+  if (k3s === null || configuration === undefined) return [];
+  const ipv6 = staticIpv6Addresses(configuration);
+  const own = [...host.addresses.map(({ ip }) => formatIPv4(ip)), ...ipv6];
+  // Without a static address, or with a lease, the files do not say which IPv6 addresses a host has.
+  const isIpv6Known =
+    ipv6.length > 0 && !configuration.dynamicLinks.some(({ protocol }) => LEASED.test(protocol));
+  const isMissing = (flag: string, address: string): boolean => {
+    if (own.includes(address) || /^(?:0\.0\.0\.0|::1?|127\..*|fe80:.*)$/.test(address)) return false;
+    if (!address.includes(":")) return flag === "bind-address" && host.unmodelled.length === 0;
+    return isIpv6Known && !(flag === "server" && all.has(address));
+  };
+  const server = { key: "server", value: k3s.server ?? "", source: k3s.serverSource ?? k3s.source };
+  return [...(k3s.dualStack ?? []), ...(k3s.otherSettings ?? []), server]
+    .filter(({ key }) => FLAGS.includes(key))
+    .flatMap(({ key, value, source }) =>
+      opaqueSetting(key, value, source)
+        .addresses.filter((address) => isMissing(key, address))
+        .map((address) => ({
+          severity: NEEDED.includes(key) ? "error" : "warning",
+          message: `\`--${key}\` of \`${host.id}\` names \`${address}\`, which ${key === "server" ? "no host of the fleet has" : "the host does not have"}.`,
+          host: host.id,
+          source,
+          evidence: fewLines(own.map((each) => `\`${host.id}\` has \`${each}\``)),
+          wayOut: `Keep \`${address}\` on its host until k3s has restarted with another address in \`--${key}\`.`,
+        })),
+    );
+}
+
+const LEASED = /^(?:dhcpv6|slaac|ra)$/;

@@ -1,0 +1,54 @@
+import {
+  type FlannelBackend,
+  findPodRoutes,
+  hasOtherCni,
+  type K3sConfiguration,
+  linksInUse,
+} from "#model/index.js";
+import type { FoundHost } from "./found.js";
+import type { KubernetesNode } from "./survey/host-survey.js";
+
+/** By what the nodes say of flannel, what is set for it, or its links in use; else another network. */
+export function podNetworkOf(
+  hosts: readonly FoundHost[],
+  nodes: readonly KubernetesNode[],
+  settings: readonly K3sConfiguration[],
+): { readonly backend: FlannelBackend | null; readonly cni: string } {
+  // A Node keeps flannel's annotation when flannel goes.
+  const isGone = hosts.length > 0 && hosts.every(({ state }) => hasOtherCni(state));
+  const told = isGone
+    ? undefined
+    : nodes.map(({ flannelBackend }) => flannelBackend).find((text) => text !== "");
+  const flannel =
+    told ?? settings.flatMap(({ flannelBackend }) => flannelBackend ?? [])[0] ?? flannelByLinks(hosts);
+  if (flannel !== null && flannel !== "none")
+    return { backend: backendOf(flannel), cni: `flannel, ${flannel}` };
+  const cni = hosts.flatMap(({ survey }) => survey.kubernetes.cni ?? [])[0] ?? cniByLinks(hosts);
+  return { backend: cni === null && flannel === null ? null : "none", cni: cni ?? "not known" };
+}
+
+function backendOf(text: string): FlannelBackend {
+  if (text === "host-gw" || text === "vxlan") return text;
+  return text.startsWith("wireguard") ? "wireguard-native" : "none";
+}
+
+const CNI_LINKS: readonly (readonly [RegExp, string])[] = [
+  [/^cilium_/, "Cilium"],
+  [/^(?:vxlan\.calico|tunl0|cali)/, "Calico"],
+  [/^weave/, "Weave Net"],
+  [/^ovn0$/, "Kube-OVN"],
+  [/^kube-bridge$/, "kube-router"],
+];
+
+/** The links that flanneld makes; `host-gw` has only routes. */
+function flannelByLinks(hosts: readonly FoundHost[]): string | null {
+  const names = new Set(hosts.flatMap(({ state }) => linksInUse(state).map(({ name }): string => name)));
+  if (names.has("flannel-wg")) return "wireguard";
+  if (names.has("flannel.1")) return "vxlan";
+  return names.has("cni0") && hosts.some(({ state }) => findPodRoutes(state).length > 0) ? "host-gw" : null;
+}
+
+function cniByLinks(hosts: readonly FoundHost[]): string | null {
+  const names = hosts.flatMap(({ state }) => linksInUse(state).map(({ name }) => name));
+  return CNI_LINKS.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1] ?? null;
+}

@@ -1,0 +1,98 @@
+import type { K3sValue } from "#formats/commands/index.js";
+import { parseUnitFile, splitWords, type UnitEntry, type UnitWord } from "#formats/systemd/index.js";
+import { type K3sOpaque, type MissingEnvironment, opaqueSetting } from "#model/index.js";
+import type { FileText } from "./files.js";
+
+/** The value of each variable, with the place that sets it. */
+export type Variables = ReadonlyMap<string, UnitWord>;
+
+type Assignment = readonly [name: string, value: UnitWord];
+
+/** The environment of a unit. */
+export interface Environment {
+  readonly variables: Variables;
+  readonly missing: readonly MissingEnvironment[];
+}
+
+/**
+ * The environment that the entries of a unit give it, on top of the files `own`. As in systemd.exec(5), an empty assignment forgets those
+ * before it, and `EnvironmentFile=` overrides `Environment=`. `open` gives a file by its path on the host, or null.
+ */
+export function readEnvironment(
+  entries: readonly UnitEntry[],
+  own: readonly FileText[],
+  open: (path: string) => FileText | null,
+): Environment {
+  const files = inForce(entries, "EnvironmentFile").map(({ value, source }) => {
+    const path = value.replace(/^-/, "");
+    return { file: open(path), named: { path, isOptional: path !== value, source } };
+  });
+  const variables = new Map([
+    ...own.flatMap(readEnvironmentFile),
+    ...inForce(entries, "Environment").flatMap(splitWords).flatMap(readAssignment),
+    ...files.flatMap(({ file }) => (file === null ? [] : readEnvironmentFile(file))),
+  ]);
+  for (const { text } of inForce(entries, "UnsetEnvironment").flatMap(splitWords)) variables.delete(text);
+  return { variables, missing: files.flatMap(({ file, named }) => (file === null ? [named] : [])) };
+}
+
+function inForce(entries: readonly UnitEntry[], key: string): readonly UnitEntry[] {
+  const all = entries.filter((entry) => entry.key === key);
+  return all.slice(all.findLastIndex(({ value }) => value === "") + 1);
+}
+
+function readAssignment({ text, source }: UnitWord): readonly Assignment[] {
+  const equals = text.indexOf("=");
+  return equals <= 0 ? [] : [[text.slice(0, equals), { text: text.slice(equals + 1), source }]];
+}
+
+/** A value in quotes may go on over several lines. systemd skips a line that begins with `export`, since that is no name of a variable. */
+function readEnvironmentFile({ file, text }: FileText): readonly Assignment[] {
+  const continued = text.replace(/^[ \t]*\w+=[ \t]*(?:"(?:[^"\\]|\\[\s\S])*"|'[^']*')/gm, (quoted) =>
+    quoted.replace(/\\?\r?\n/g, "\\\n"),
+  );
+  return parseUnitFile(continued, file)
+    .sections.flatMap(({ entries }) => entries)
+    .filter(({ key }) => /^\w+$/.test(key))
+    .map(({ key, value, source }) => [key, { text: withoutQuotes(value), source }]);
+}
+
+/** Quotes count only at the start of a value; systemd, src/basic/env-file.c. */
+function withoutQuotes(value: string): string {
+  const [, double, single, rest = value] = /^(?:"((?:[^"\\]|\\.)*)"|'([^']*)')(.*)$/.exec(value) ?? [];
+  return (double?.replace(/\\(["\\`$])/g, "$1") ?? single ?? "") + rest.replace(/\\(.)/g, "$1");
+}
+
+/** Variables that stand for a flag, without `K3S_` or `RKE2_`; https://docs.k3s.io/cli/server. */
+const VARIABLE_FLAGS: ReadonlyMap<string, string> = new Map([
+  ["URL", "server"],
+  ["CNI", "cni"],
+  ["CONFIG_FILE", "config"],
+  ["CLUSTER_INIT", "cluster-init"],
+  ["DATASTORE_ENDPOINT", "datastore-endpoint"],
+  ["LB_SERVER_PORT", "lb-server-port"],
+  ["VPN_AUTH", "vpn-auth"],
+  ["VPN_AUTH_FILE", "vpn-auth-file"],
+]);
+
+function flagOf(name: string): string | undefined {
+  return VARIABLE_FLAGS.get(/^(?:K3S|RKE2)_(\w+)$/.exec(name)?.[1] ?? "");
+}
+
+/** The values that the environment gives to flags. */
+export function environmentValues(variables: Variables): readonly K3sValue[] {
+  return [...variables].flatMap(([name, { text, source }]) => {
+    const key = flagOf(name);
+    return key === undefined || text === "" ? [] : [{ key, value: text, source }];
+  });
+}
+
+const HARMLESS_VARIABLE =
+  /^(?:(?:K3S|RKE2)_(?:(?:AGENT_)?TOKEN(?:_FILE)?|KUBECONFIG_\w+|DATASTORE_\w+FILE|DEBUG|SELINUX)|AWS_\w+|GO(?:GC|MAXPROCS|MEMLIMIT)|CONTAINERD_LOG_LEVEL|HOME|TZ)$/;
+
+/** The variables that k3s or its components may read, such as `NO_PROXY`; `used` are those of the command line, which count there. */
+export function opaqueVariables(variables: Variables, used: ReadonlySet<string>): readonly K3sOpaque[] {
+  return [...variables]
+    .filter(([name]) => flagOf(name) === undefined && !used.has(name) && !HARMLESS_VARIABLE.test(name))
+    .map(([name, { text, source }]) => opaqueSetting(name, text, source));
+}

@@ -1,0 +1,112 @@
+import { covers, type IPv4, type Prefix, prefix } from "#ip/index.js";
+import { type Host, MAIN_TABLE, type Route } from "./host.js";
+import type { LinkName } from "./identifiers.js";
+import type { Link } from "./link.js";
+import { cached } from "./maps.js";
+
+/** The pod networks of the nodes that there are, by their first address. */
+export type Slices = ReadonlyMap<IPv4, Prefix>;
+
+/** flanneld names its links after the VNI, or its back end; flannel, pkg/backend/vxlan/vxlan.go and wireguard/wireguard.go. */
+const VXLAN = /^flannel(?:-v6)?[.]\d+$/;
+const WIREGUARD = /^flannel-wg(?:-v6)?$/;
+const BRIDGE = "cni0";
+
+const NO_SLICES: Slices = new Map();
+const FOUND = new WeakMap<Slices, WeakMap<Host, ReadonlySet<LinkName>>>();
+
+/**
+ * The links that an earlier pod network or back end has left on a host: no restart removes them, only a boot. A link counts as left over only
+ * where something else is seen to do its work. With `slices`, a route to a node that no longer exists is no sign of use.
+ */
+export function findLeftOvers(host: Host, slices: Slices = NO_SLICES): ReadonlySet<LinkName> {
+  const find = (): ReadonlySet<LinkName> =>
+    new Set(host.links.filter((link) => isLeftOver(host, link, slices)).map(({ name }) => name));
+  return cached(
+    cached(FOUND, slices, () => new WeakMap()),
+    host,
+    find,
+  );
+}
+
+/** The links of a host but for those that are left over. */
+export function linksInUse(host: Host, slices: Slices = NO_SLICES): readonly Link[] {
+  const left = findLeftOvers(host, slices);
+  return left.size === 0 ? host.links : host.links.filter(({ name }) => !left.has(name));
+}
+
+/** The routes that `host-gw` had to nodes which no longer exist, on a host that uses VXLAN: that back end replaces only the others. */
+export function findLeftRoutes(host: Host, slices: Slices): readonly Route[] {
+  const routes = findPodRoutes(host);
+  const isTunnelled = ({ link }: Route): boolean => VXLAN.test(link ?? "");
+  const current = routes.filter(({ destination }) => slices.has(destination.address));
+  if (current.length === 0 || !current.every(isTunnelled)) return [];
+  return routes.filter((route) => !isTunnelled(route) && route.protocol === "boot");
+}
+
+/** The pod networks of these hosts, as flannel's links have them. A node that has run no pod has no bridge, and one of the usual length. */
+export function findSlices(hosts: Iterable<Host>): Slices {
+  return new Map([...hosts].flatMap((host) => sliceOf(host) ?? []).map((slice) => [slice.address, slice]));
+}
+
+function sliceOf({ addresses }: Host): Prefix | null {
+  const own = addresses.find(({ link }) => link === BRIDGE) ?? addresses.find(({ link }) => VXLAN.test(link));
+  return own === undefined ? null : prefix(own.ip, own.link === BRIDGE ? own.length : 24);
+}
+
+function isLeftOver(host: Host, { name, hasCarrier, isUp }: Link, slices: Slices): boolean {
+  // Loading the module `ipip` makes this link, whoever loads it.
+  if (name === "tunl0") return !isUp || (hasBridgedPods(host) && !hasPods(host, CALICO_POD));
+  // kube-proxy in IPVS mode has at least the Service `kubernetes`.
+  if (name === "kube-ipvs0") return host.firewall?.virtualServers?.length === 0;
+  if (name === BRIDGE) return !hasCarrier && (hasPods(host, CILIUM_POD) || hasPods(host, CALICO_POD));
+  if (!VXLAN.test(name) && !WIREGUARD.test(name)) return false;
+  if (hasOtherCni(host)) return true;
+  const ways = findWays(host, slices);
+  // WireGuard has one route for all nodes, which stays; the other back ends have narrower ones.
+  if (WIREGUARD.test(name)) return ways.length > 0;
+  if (ways.some((link) => VXLAN.test(link))) return false;
+  return ways.length > 0 || host.routes.some(({ link }) => WIREGUARD.test(link ?? ""));
+}
+
+const CILIUM_POD = /^lxc(?:_health|[\da-f]{12})$/;
+const CALICO_POD = /^cali[\da-f]{11}$/;
+
+function hasPods({ links }: Host, pattern: RegExp): boolean {
+  return links.some(({ name }) => pattern.test(name));
+}
+
+/** A bridge has a carrier while it has a port. */
+function hasBridgedPods({ links }: Host): boolean {
+  return links.some(({ name, hasCarrier }) => name === BRIDGE && hasCarrier);
+}
+
+/** Whether Cilium or Calico has the pods of a host. Canal has Calico's pods on flannel's tunnel, so Calico needs a tunnel or routes of its own. */
+export function hasOtherCni(host: Host): boolean {
+  if (hasBridgedPods(host)) return false;
+  const isCalico =
+    host.addresses.some(({ link }) => link === "vxlan.calico" || link === "tunl0") ||
+    host.routes.some(({ protocol }) => protocol === "bird");
+  return hasPods(host, CILIUM_POD) || (isCalico && hasPods(host, CALICO_POD));
+}
+
+/** The links of flannel's routes to the pods of other nodes. */
+function findWays(host: Host, slices: Slices): readonly LinkName[] {
+  if (host.overlay !== undefined) return [host.overlay.link];
+  const all = findPodRoutes(host);
+  const current = all.filter(({ destination }) => slices.has(destination.address));
+  return (current.length > 0 ? current : all).flatMap(({ link }) => link ?? []);
+}
+
+/** The routes of a host to networks like its own slice: of that length, and in the pod network, else in flannel's usual /16. */
+export function findPodRoutes(host: Host): readonly Route[] {
+  const slice = sliceOf(host);
+  if (slice === null) return [];
+  const networks = host.owners?.podNetworks ?? [prefix(slice.address, Math.min(16, slice.length))];
+  const isToPods = ({ destination, link }: Route): boolean =>
+    VXLAN.test(link ?? "") ||
+    (destination.length === slice.length && networks.some((network) => covers(network, destination)));
+  return host.routes.filter(
+    (route) => route.table === MAIN_TABLE && route.gateway !== null && isToPods(route),
+  );
+}
