@@ -103,7 +103,10 @@ function factsOf(plan: PlanFile, part: PlanPart): readonly Fact[] {
 
 function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[] {
   const { network, rules, overlays, unmodelled, ipv6 = [] } = plan;
-  const files = Object.entries({ ...network[end], ...restoreRules(rules, end) });
+  const files = Object.entries({ ...network[end], ...restoreRules(rules, end) }).map(
+    ([path, content]) =>
+      [path, end === "after" && path.endsWith("/neigh.json") ? withoutLearnt(content) : content] as const,
+  );
   const tables = (overlays?.tables ?? []).map((table) => digestOf({ table }));
   return [
     ...files.map(([path, content]): Fact => [path.split("/")[1] ?? path, path, content]),
@@ -115,4 +118,11 @@ function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[
     ),
     ...(end === "after" ? ipv6.map(({ steps: _, ...each }): Fact => [each.host, each]) : []),
   ];
+}
+
+/** What the target has learnt follows from the start, and older plans keep entries there that newer ones leave out. */
+function withoutLearnt(entries: unknown): unknown {
+  return Array.isArray(entries)
+    ? entries.filter((entry) => /"(PERMANENT|NOARP)"|"proxy"/.test(JSON.stringify(entry)))
+    : entries;
 }
