@@ -161,6 +161,10 @@ function firstAddressOf({ hosts }: Site, name: string): string | undefined {
 
 function sharesNetwork({ links }: Host, address: string): boolean {
   return links.some(({ addresses }) =>
-    addresses.some((own) => (isIPv6(own) ? isIPv6(address) : !isIPv6(address) && isInside(address, own))),
+    addresses.some((own) =>
+      isIPv6(own)
+        ? own.split("::")[0] === address.split("::")[0]
+        : !isIPv6(address) && isInside(address, own),
+    ),
   );
 }

@@ -24,6 +24,14 @@ export const BRIDGE_CHANGES: Readonly<Record<string, ChangeKind>> = {
     stack(host, lan, { name: "br0", kind: "bridge", options: BRIDGE_OPTIONS, ...macOf(host) });
     return awayForAMoment(draft);
   },
+  // Nothing is freed: helper stages can lead the storage network over the LAN meanwhile.
+  "storage-into-bridge": ({ host }) => {
+    const storage = linkOn(host, "storage");
+    if (storage === undefined || host.hasBusybox) return null;
+    const mac = host.ports.find(({ name }) => name === storage.name)?.mac;
+    stack(host, storage, { name: "br2", kind: "bridge", options: BRIDGE_OPTIONS, ...(mac && { mac }) });
+    return { safety: "disruptive", strategy: "live" };
+  },
   "other-bridge-port": (draft) => {
     const { host, lan } = draft;
     const port = host.links.find(({ name }) => name === "eth0");

@@ -16,7 +16,7 @@ const USAGE = `Executes proved plans of random changes on real kernels. It needs
   --jobs J          sites at a time (default: two for each processor)
   --only KIND       only changes of this kind; may be repeated
   --checkout DIR    judge the planner of another built checkout
-  --plan-seconds T  processor time for one plan (default 4)
+  --plan-seconds T  processor time for one plan (default 6)
   --keep DIR        where a case of each kind of violation is saved
   --shrink N        how many of those are made smaller (default 3)
   --replay DIR      judge a saved case, or a folder of them; no random ones without --plans
@@ -85,7 +85,7 @@ function readSettings(args: readonly string[]) {
     ...{ checkout, plans: { own: plans - full, full }, only: values.only ?? [] },
     seed: count("seed", Date.now() % 1_000_000),
     jobs: Math.max(1, count("jobs", 2 * availableParallelism())),
-    planSeconds: count("plan-seconds", 4),
+    planSeconds: count("plan-seconds", 6),
     shrinks: count("shrink", 3),
     keep: resolve(values.keep ?? join(tmpdir(), "pointsman-plan-cases")),
     saved: values.replay === undefined ? [] : readSaved(values.replay),

@@ -2,7 +2,9 @@
 import { Writable } from "node:stream";
 import { pathToFileURL } from "node:url";
 
-const { runCommandLine } = await import(pathToFileURL(`${process.argv[2]}/dist/cli/index.js`).href);
+const dist = pathToFileURL(`${process.argv[2]}/dist/`);
+const { loadProgram } = await import(new URL("cli/load-program.js", dist).href);
+const { runCommandLine } = loadProgram(dist);
 
 process.on("message", async (/** @type {string[]} */ args) => {
   const printed = { stdout: "", stderr: "" };

@@ -5,6 +5,8 @@ import { z } from "zod";
 
 const printed = z.object({ code: z.number(), stdout: z.string(), stderr: z.string() });
 const TICKS_PER_SECOND = 100;
+/** The first is that of `pointsman plan` (src/cli/main.ts); a proof makes much short-lived garbage. */
+const V8_FLAGS = ["--max-inlined-bytecode-size-cumulative=300", "--max-semi-space-size=64"];
 
 /** The command line of the checkout that is judged. */
 export interface Planner {
@@ -19,7 +21,7 @@ export function openPlanner(checkout: string, limitSeconds: number): Planner {
   let last: Promise<unknown> = Promise.resolve();
   const runNow: Planner["run"] = async (args) => {
     if (child === null) {
-      child = fork(new URL("planner-process.mjs", import.meta.url), [checkout], { execArgv: [] });
+      child = fork(new URL("planner-process.mjs", import.meta.url), [checkout], { execArgv: V8_FLAGS });
       await nextMessage(child);
     }
     const running = child;

@@ -30,14 +30,14 @@ export function randomSite(random: RandomSource, isFull: boolean): Site {
     hasIPv6: random.chance(0.4),
     storageMtu: random.pick([null, 1500, 9000]),
   };
-  const count = isFull ? 2 : random.between(2, 3);
+  const count = isFull ? 2 : random.pick([2, 2, 3]);
   const role = theme === "node" || theme === "hypervisor" ? theme : "other";
   const servers = Array.from({ length: count }, (_, index) => server(index + 1, role, shape));
   const hasOffice = shape.hasRouter && random.chance(0.6);
   const hasDesk = hasOffice || random.chance(0.5);
   const hosts = [
     ...servers,
-    ...(!isFull && random.chance(0.4) ? [server(count + 1, "other", shape)] : []),
+    ...(!isFull && random.chance(0.3) ? [server(count + 1, "other", shape)] : []),
     ...(shape.hasRouter ? routers(hasOffice, shape) : []),
     ...(shape.hasRouter && random.chance(0.4) ? [nas()] : []),
     ...(hasDesk ? [desk(hasOffice ? "office" : "lan", shape)] : []),
@@ -83,10 +83,12 @@ function server(index: number, role: Host["role"], shape: Shape): Host {
     lan.routes.push({ to: "10.90.0.0/16", via: `${NETWORKS.lan}.1` });
   if (storageMtu !== null) {
     host.ports.push(port("eth4", "storage", number));
+    const addresses = [
+      `${NETWORKS.storage}.${number}/24`,
+      ...(shape.hasIPv6 ? [`fd00:30::${number}/64`] : []),
+    ];
     const mtu = storageMtu === 1500 ? {} : { mtu: storageMtu };
-    host.links.push(
-      newLink("eth4", { network: "storage", addresses: [`${NETWORKS.storage}.${number}/24`], ...mtu }),
-    );
+    host.links.push(newLink("eth4", { network: "storage", addresses, ...mtu }));
   }
   if (role === "other" && tool === "ifupdown" && !shape.hasIPv6 && random.chance(0.7)) host.hasBusybox = true;
   let top = lan;

@@ -131,7 +131,9 @@ function stepsOf(plan: Plan): readonly (readonly Step[])[] {
       revert: [...revert],
     })),
   );
-  for (const { host, steps, ...all } of plan.ipv6.filter(({ commands }) => commands.length > 0)) {
+  for (const { host, steps, ...all } of plan.ipv6.filter(
+    (each) => (each.steps ?? each.commands).length > 0,
+  )) {
     if (phases.length === 0) phases.push([]);
     const last = phases.findLastIndex((each) => each.some((step) => step.host === host)) + 1 || phases.length;
     for (const { phase, commands, revert } of steps ?? [{ ...all, phase: last }]) {
