@@ -43,7 +43,7 @@ describe("The judge protects", () => {
 });
 
 describe("A loss is excused", () => {
-  const gap = { hosts: ["b"], addresses: [], phase: 2, seconds: 1 };
+  const gap = { cause: "any", hosts: ["b"], addresses: [], phase: 2, seconds: 1 };
 
   it("by an interruption in its phase, and for good if it does not end", () => {
     expect(excusedPhases(ping, { gaps: [{ ...gap, kind: "interruption" }] })).toEqual([2]);
@@ -58,6 +58,11 @@ describe("A loss is excused", () => {
     expect(excusedPhases(open, { gaps: gaps("10.0.0.2") })).toEqual([2, 3]);
     expect(excusedPhases(open, { gaps: gaps("10.0.0.9") })).toEqual([]);
     expect(excusedPhases(ping, { gaps: gaps("10.0.0.2") })).toEqual([]);
+  });
+
+  it("by a gap of guests only for guests", () => {
+    const gaps = [{ ...gap, kind: "interruption" as const, cause: "guests-cut-off" }];
+    expect([guest, ping].map((flow) => excusedPhases(flow, { gaps }))).toEqual([[2], []]);
   });
 
   it("while a rolling stop has stopped the host, but not for the operator", () => {

@@ -123,6 +123,8 @@ export function subjectOf({ from, to, address, version, probe }: Flow): string {
 
 function isInGap(flow: Flow, gap: Plan["gaps"][number], phase: number): boolean {
   if (gap.phase === null || gap.phase > phase || !gap.hosts.some((host) => endsAt(flow, host))) return false;
+  if (gap.cause === "guests-cut-off" && !subjectOf(flow).startsWith("guest")) return false;
+  if (gap.cause === "pods-keep-mtu" && !/^pod-(full|open)$/.test(subjectOf(flow))) return false;
   const isNamed =
     gap.addresses.length === 0 || gap.addresses.some((each) => [flow.address, flow.source].includes(each));
   if (gap.kind === "open-connections") return flow.probe === "open" && isNamed;

@@ -13,6 +13,7 @@ export const planSchema = z.object({
     .array(
       z.object({
         kind: z.enum(["open-connections", "interruption"]),
+        cause: z.string(),
         hosts: z.array(z.string()),
         addresses: z.array(z.string()),
         phase: z.number().nullable(),
