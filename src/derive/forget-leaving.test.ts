@@ -11,7 +11,7 @@ function withRouter(addresses: readonly string[]): Network {
       `10.0.0.${last} lladdr 02:00:00:00:00:01 dev eth0 nud ${last === 3 ? "permanent" : "reachable"}`,
   );
   const snapshot = buildSnapshot({
-    gw: { links: { eth0: { on: "lan", addresses } } },
+    gw: { links: { eth0: { on: "lan", addresses, mac: "02:00:00:00:00:01" } } },
     a: { links: { eth0: { on: "lan", addresses: ["10.0.0.5/24"] } }, neighbours },
   });
   const nothing = { fleet: null, tree: null, issues: [], damage: [], assumptions: [] };
@@ -22,11 +22,11 @@ function knownTo({ snapshot }: Network): readonly string[] | undefined {
   return snapshot.hosts.get(hostId("a"))?.neighbours.map(({ ip }) => formatIPv4(ip));
 }
 
-it("The target forgets the learnt entry of a removed gateway, and the start keeps it.", () => {
+it("Both ends forget the learnt entry of a gateway that is removed, and no other.", () => {
   const { before, after } = forgetLeaving({
     before: withRouter(["10.0.0.1/24", "10.0.0.2/24", "10.0.0.3/24"]),
     after: withRouter(["10.0.0.2/24"]),
   });
-  expect(knownTo(before)).toEqual(["10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.9"]);
+  expect(knownTo(before)).toEqual(["10.0.0.2", "10.0.0.3", "10.0.0.9"]);
   expect(knownTo(after)).toEqual(["10.0.0.2", "10.0.0.3", "10.0.0.9"]);
 });

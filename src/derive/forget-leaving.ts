@@ -1,49 +1,38 @@
-import type { IPv4 } from "#ip/index.js";
 import type { Host, Neighbour, Snapshot } from "#model/index.js";
 import type { Network } from "./network.js";
 
 type Ends = Readonly<Record<"before" | "after", Network>>;
 
 /**
- * Both ends of a change without what hosts have rightly learnt of the addresses that members of a cluster give up. Such an entry is in every live
- * state, and ends within a minute by itself. Until then a router hands a packet for the old address to the node, which forwards it back: a circle
- * of a packet that nobody would have answered, and no reason to refuse the change.
- *
- * The target also forgets every other address that goes. Otherwise a gateway that the change removes would seem to work on.
+ * Both ends of a change without what hosts have rightly learnt of the addresses that go. Such an entry is in every live state, and ends within
+ * a minute by itself, so nothing may depend on it. With it, a gateway would seem to work on after its address is removed. And a router would hand
+ * a packet for the old address to a node, which forwards it back: a circle of a packet that nobody would have answered.
  */
 export function forgetLeaving(ends: Ends): Ends {
-  const staying = addressesOf(ends.after.snapshot);
-  const present = addressesOf(ends.before.snapshot);
-  const leaving = findLeaving(ends.before, staying);
-  return {
-    before: forget(ends.before, ({ ip, mac }) => leaving.has(`${ip} ${mac}`)),
-    after: forget(ends.after, ({ ip }) => present.has(ip) && !staying.has(ip)),
+  const leaving = findLeaving(ends.before.snapshot, ends.after.snapshot);
+  if (leaving.size === 0) return ends;
+  const isKept = ({ ip, mac, state }: Neighbour): boolean =>
+    state === "permanent" || state === "noarp" || !leaving.has(`${ip} ${mac}`);
+  const forget = (host: Host): Host =>
+    host.neighbours.every(isKept) ? host : { ...host, neighbours: host.neighbours.filter(isKept) };
+  const within = (network: Network): Network => {
+    const hosts = new Map([...network.snapshot.hosts].map(([id, host]) => [id, forget(host)]));
+    const isSame = [...hosts].every(([id, host]) => host === network.snapshot.hosts.get(id));
+    return isSame ? network : { ...network, snapshot: { ...network.snapshot, hosts } };
   };
-}
-
-function addressesOf({ hosts }: Snapshot): ReadonlySet<IPv4> {
-  return new Set([...hosts.values()].flatMap(({ addresses }) => addresses.map(({ ip }) => ip)));
+  return { before: within(ends.before), after: within(ends.after) };
 }
 
 /** Each address with the Ethernet address of its link. */
-function findLeaving({ fleet, snapshot }: Network, staying: ReadonlySet<IPv4>): ReadonlySet<string> {
-  const members = (fleet?.clusters ?? []).flatMap(({ servers, agents }) => [...servers, ...agents]);
-  return new Set(
-    members.flatMap((member) => {
-      const { addresses = [], links = [] } = snapshot.hosts.get(member.host) ?? {};
-      return addresses
-        .filter(({ ip }) => !staying.has(ip))
-        .map(({ ip, link }) => `${ip} ${links.find(({ name }) => name === link)?.mac}`);
-    }),
+function findLeaving(before: Snapshot, after: Snapshot): ReadonlySet<string> {
+  const staying = new Set(
+    [...after.hosts.values()].flatMap(({ addresses }) => addresses.map(({ ip }) => ip)),
   );
-}
-
-function forget(network: Network, isOver: (entry: Neighbour) => boolean): Network {
-  const isKept = (entry: Neighbour): boolean =>
-    entry.isProxy || entry.state === "permanent" || entry.state === "noarp" || !isOver(entry);
-  const within = (host: Host): Host =>
-    host.neighbours.every(isKept) ? host : { ...host, neighbours: host.neighbours.filter(isKept) };
-  const hosts = new Map([...network.snapshot.hosts].map(([id, host]) => [id, within(host)]));
-  const isSame = [...hosts].every(([id, host]) => host === network.snapshot.hosts.get(id));
-  return isSame ? network : { ...network, snapshot: { ...network.snapshot, hosts } };
+  return new Set(
+    [...before.hosts.values()].flatMap(({ addresses, links }) =>
+      addresses
+        .filter(({ ip }) => !staying.has(ip))
+        .map(({ ip, link }) => `${ip} ${links.find(({ name }) => name === link)?.mac}`),
+    ),
+  );
 }

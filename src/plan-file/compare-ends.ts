@@ -105,7 +105,7 @@ function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[
   const { network, rules, overlays, unmodelled, ipv6 = [] } = plan;
   const files = Object.entries({ ...network[end], ...restoreRules(rules, end) }).map(
     ([path, content]) =>
-      [path, end === "after" && path.endsWith("/neigh.json") ? withoutLearnt(content) : content] as const,
+      [path, path.endsWith("/neigh.json") ? withoutLearnt(content) : content] as const,
   );
   const tables = (overlays?.tables ?? []).map((table) => digestOf({ table }));
   return [
@@ -120,7 +120,7 @@ function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[
   ];
 }
 
-/** What the target has learnt follows from the start, and older plans keep entries there that newer ones leave out. */
+/** No file of a fleet says what hosts have learnt, and older plans keep entries that newer ones leave out. */
 function withoutLearnt(entries: unknown): unknown {
   return Array.isArray(entries)
     ? entries.filter((entry) => /"(PERMANENT|NOARP)"|"proxy"/.test(JSON.stringify(entry)))

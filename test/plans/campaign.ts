@@ -28,7 +28,7 @@ export interface CampaignSettings {
 }
 
 /** A cold start and a snapshot take as long as several plans, and under the full kernel as a dozen. */
-const PLANS_OF_SITE = { own: 8, full: 16 };
+const PLANS_OF_SITE = { own: 10, full: 20 };
 /** Sites that fall short of their plans are made up for in further rounds; a planner that refuses everything still ends. */
 const ROUNDS = 6;
 const SHRINK_TRIES = 16;

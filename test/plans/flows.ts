@@ -96,6 +96,8 @@ export function isExcused(flow: Flow, plan: Plan, phase: number): boolean {
     const touches = stopped[plan.strategy ?? "live"].some((host) => endsAt(flow, host));
     return touches && (flow.probe === "open" || flow.from !== plan.operator);
   };
+  // No snapshot says whether a next hop outside the fleet is there, and the plan says that it has not judged that.
+  if (flow.to === "internet" && plan.caveats.some(({ kind }) => kind === "outside")) return true;
   // The services of a stopped member have closed their connections.
   const phases = flow.probe === "open" ? Array.from({ length: phase }, (_, index) => index + 1) : [phase];
   return phases.some(isStopped) || plan.gaps.some((gap) => isInGap(flow, gap, phase));
@@ -122,7 +124,9 @@ export function subjectOf({ from, to, address, version, probe }: Flow): string {
 }
 
 function isInGap(flow: Flow, gap: Plan["gaps"][number], phase: number): boolean {
-  if (gap.phase === null || gap.phase > phase || !gap.hosts.some((host) => endsAt(flow, host))) return false;
+  // A connection whose address goes may end before: when its peer or its router leaves that network.
+  const hasBegun = gap.phase !== null && (gap.phase <= phase || gap.cause === "address-removed");
+  if (!hasBegun || !gap.hosts.some((host) => endsAt(flow, host))) return false;
   if (gap.cause === "guests-cut-off" && !subjectOf(flow).startsWith("guest")) return false;
   if (gap.cause === "pods-keep-mtu" && !/^pod-(full|open)$/.test(subjectOf(flow))) return false;
   const isNamed =

@@ -160,6 +160,8 @@ async function findPlan(change: Case, bench: Bench): Promise<Planned> {
     if (edited?.code !== 0) return failed(`\`edit\` fails where \`plan\` does not: ${edited?.stderr}`);
     return { plan: planSchema.parse(JSON.parse(printed.stdout)), freed: change.freed };
   }
+  // What is refused before the search has a message and no JSON.
+  if (printed.code === 3 && printed.stdout === "") return withoutPlan("refused", printed.stderr);
   if (printed.code !== 3) return failed(`\`plan\` exits with ${printed.code}: ${printed.stderr}`);
   const {
     result = "refused",

@@ -74,7 +74,7 @@ export function withGuests(
   const machine: Machine = {
     ...own,
     hasBusybox: host.hasBusybox ?? false,
-    commands: guests.flatMap(plugIn),
+    commands: guests.flatMap((guest) => plugIn(guest, host)),
     tool: {
       layers: tool === "ifupdown" ? [roots.ifupdown, roots.debian] : [roots.debian],
       files: { ...Object.fromEntries(files), "opt/flannel": FLANNEL },
@@ -114,14 +114,15 @@ function commandsOfDevice({ name, addresses, routes }: Host["links"][number]): r
   ];
 }
 
-/** As a hypervisor does it: the high MAC address of the port never becomes that of the bridge. */
-function plugIn({ port, bridge, number, vlan }: Host["guests"][number]): readonly string[] {
+/** As a hypervisor does it: the port gets the bridge's MTU, and a high MAC address, which the bridge never takes. */
+function plugIn({ port, bridge, number, vlan }: Host["guests"][number], { links }: Host): readonly string[] {
+  const { mtu = 1500 } = links.find(({ name }) => name === bridge) ?? {};
   const tagging = [
     `bridge vlan del dev ${port} vid 1`,
     `bridge vlan add dev ${port} vid ${vlan} pvid untagged`,
   ];
   return [
-    `ip link set dev ${port} address fe:54:01:00:00:${number} master ${bridge} up`,
+    `ip link set dev ${port} address fe:54:01:00:00:${number} mtu ${mtu} master ${bridge} up`,
     ...(vlan === undefined ? [] : tagging),
   ];
 }

@@ -9,7 +9,8 @@ export type Action = { readonly when: string } & (
   | { readonly kind: "probe"; readonly flows: readonly number[] }
   /** These must work once old neighbour entries have ended, and the silent ones must not. */
   | { readonly kind: "gate"; readonly flows: readonly number[]; readonly silent: readonly number[] }
-  | { readonly kind: "flush" }
+  /** `age`: only neighbour entries end, as they do within a minute. */
+  | { readonly kind: "flush" | "age" }
   | { readonly kind: "state"; readonly hosts: readonly string[] }
 );
 
@@ -93,6 +94,13 @@ export function buildScript(
           silent: number(lost, "gate"),
           when: `at the gate of phase ${index + 1}`,
         },
+        // A plan must hold with old neighbour entries, and without them.
+        ...(random.chance(0.5)
+          ? ([
+              { kind: "age", when },
+              { kind: "probe", flows: number(ofIPv4(now), "forward"), when: `a minute after phase ${index + 1}` },
+            ] as const)
+          : []),
       ];
     }),
     { kind: "gate", flows: lasting, silent: [], when: "at the end" },

@@ -72,7 +72,7 @@ function ofStates({ states }: Outcome, isRollback: boolean, ends: Ends): Found {
   return Object.entries(states).flatMap(([host, state]) => {
     const wanted = (isRollback ? ends.before : ends.after)[host] ?? state;
     return compareStates(state, wanted)
-      .filter((difference) => isRollback || !isChanceOfColdStart(difference, ends.target))
+      .filter((difference) => isRollback || !isNotOfFiles(difference, ends.target))
       .map(({ fact, found = "missing", wanted = "missing" }) => {
         const words = fact.split(" ");
         const attribute = [found, wanted].includes("there") ? "" : ` ${words.at(-1)}`;
@@ -84,7 +84,8 @@ function ofStates({ states }: Outcome, isRollback: boolean, ends: Ends): Found {
   });
 }
 
-/** A MAC address that no file states is chosen by the kernel or the tool. */
-function isChanceOfColdStart({ fact, wanted = "" }: Difference, target: Ends["target"]): boolean {
+/** A MAC address that no file states is chosen by the kernel or the tool. The port of a running guest keeps its MTU. */
+function isNotOfFiles({ fact, wanted = "" }: Difference, target: Ends["target"]): boolean {
+  if (/^link (tap|veth)\d+i0 mtu$/.test(fact)) return true;
   return /^link \S+ address$/.test(fact) && !Object.values(target).some((text) => text.includes(wanted));
 }

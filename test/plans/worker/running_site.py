@@ -66,8 +66,8 @@ class RunningSite:
             return {"refusal": machine.execute(action["text"]) if kind == "command" else self._pod_network.restart(machine)}
         if kind == "state":
             return {"states": {name: self.machines[name].state() for name in action["hosts"]}}
-        if kind == "flush":
-            self._flush(has_routes=True)
+        if kind in ("flush", "age"):
+            self._flush(has_routes=kind == "flush")
             return {}
         asked = [number for number in action["flows"] if number not in failed]
         if kind == "gate" and (asked := prober.failing(asked, HASTY)):
