@@ -104,8 +104,7 @@ function factsOf(plan: PlanFile, part: PlanPart): readonly Fact[] {
 function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[] {
   const { network, rules, overlays, unmodelled, ipv6 = [] } = plan;
   const files = Object.entries({ ...network[end], ...restoreRules(rules, end) }).map(
-    ([path, content]) =>
-      [path, path.endsWith("/neigh.json") ? withoutLearnt(content) : content] as const,
+    ([path, content]) => [path, path.endsWith("/neigh.json") ? withoutLearnt(content) : content] as const,
   );
   const tables = (overlays?.tables ?? []).map((table) => digestOf({ table }));
   return [

@@ -98,7 +98,11 @@ export function buildScript(
         ...(random.chance(0.5)
           ? ([
               { kind: "age", when },
-              { kind: "probe", flows: number(ofIPv4(now), "forward"), when: `a minute after phase ${index + 1}` },
+              {
+                kind: "probe",
+                flows: number(ofIPv4(now), "forward"),
+                when: `a minute after phase ${index + 1}`,
+              },
             ] as const)
           : []),
       ];
