@@ -15,13 +15,25 @@ describe("withoutPods", () => {
           "cali1.x": {},
           veth2: { on: "lan" },
           veth3: { addresses: ["10.9.0.1/24"] },
+          vmbr0: { type: bridge },
+          eth1: { on: "lan", master: "vmbr0" },
+          veth100i0: { master: "vmbr0" },
         },
         routes: ["10.42.0.9/32 dev cali1.x"],
         sysctls: { "conf.cali1/x.rp_filter": 1, "conf.eth0.rp_filter": 1 },
       },
     });
     const pruned = withoutPods(live).hosts.get(hostId("n"));
-    expect(pruned?.links.map(({ name }) => name)).toEqual(["lo", "eth0", "cni0", "veth2", "veth3"]);
+    expect(pruned?.links.map(({ name }) => name)).toEqual([
+      "lo",
+      "eth0",
+      "cni0",
+      "veth2",
+      "veth3",
+      "vmbr0",
+      "eth1",
+      "veth100i0",
+    ]);
     expect(pruned?.routes.filter(({ link }) => link === "cali1.x")).toEqual([]);
     expect([...(pruned?.sysctls.keys() ?? [])]).toEqual(["conf.eth0.rp_filter"]);
   });

@@ -21,10 +21,7 @@ export function withoutPods({ hosts, segments }: Snapshot, podNetworks: readonly
   const plugged = new Set(segments.flatMap(({ ports }) => ports.map(({ host, link }) => `${host} ${link}`)));
   const slices = findSlices(hosts.values());
   const pruned = [...hosts.values()].map((host) => {
-    const addressed = new Set(host.addresses.map(({ link }) => link));
-    const pods = host.links.flatMap(({ name }) =>
-      POD_LINK.test(name) && !plugged.has(`${host.id} ${name}`) && !addressed.has(name) ? [name] : [],
-    );
+    const pods = findPodLinks(host, (link) => plugged.has(`${host.id} ${link}`));
     const left = findLeftRoutes(host, slices).filter(({ destination }) =>
       podNetworks.some((each) => covers(each, destination)),
     );
@@ -44,6 +41,17 @@ export function notePodMtus(bare: Snapshot, whole: Snapshot): Snapshot {
       : { ...host, owners: { ...host.owners, podMtu } };
   };
   return { ...bare, hosts: new Map([...bare.hosts].map(([id, host]) => [id, note(host)])) };
+}
+
+/** A veth on a bridge with another kind of port is a guest's, such as a container of Proxmox VE. The bridges of pods have no uplink. */
+function findPodLinks(host: Host, isPlugged: (link: LinkName) => boolean): readonly LinkName[] {
+  const addressed = new Set(host.addresses.map(({ link }) => link));
+  const withUplink = new Set(
+    host.links.flatMap(({ name, master }) => (POD_LINK.test(name) ? [] : (master ?? []))),
+  );
+  return host.links
+    .filter(({ name }) => POD_LINK.test(name) && !isPlugged(name) && !addressed.has(name))
+    .flatMap(({ name, master }) => (master !== null && withUplink.has(master) ? [] : [name]));
 }
 
 function prune(host: Host, pods: ReadonlySet<LinkName>): Host {

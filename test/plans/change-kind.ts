@@ -49,9 +49,11 @@ export function setGateway(link: Link, via: string | null): void {
   link.routes = via === null ? others : [{ to: "default", via }, ...others];
 }
 
-/** Of a link and all below it. */
+/** Of a link and all below it. Under ifupdown2 also of its VLANs: without `mtu` they did not always take the link's at a cold start. */
 export function setMtu(host: Host, link: Link, mtu: number): void {
   link.mtu = mtu;
+  const vlans = host.links.filter(({ kind, lower }) => kind === "vlan" && lower.includes(link.name));
+  for (const vlan of host.tool === "ifupdown2" ? vlans : []) vlan.mtu = mtu;
   for (const lower of host.links.filter(({ name }) => link.lower.includes(name))) setMtu(host, lower, mtu);
 }
 
