@@ -27,11 +27,11 @@ import {
   LOSES_ROUTE,
   UNKNOWN_FLOWS,
 } from "./broken-flows.js";
+import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
 import { expectFlows } from "./expected-flows.js";
 import { findLostAttribute } from "./find-lost-attribute.js";
 import { findRefusedPeer } from "./find-refused-peer.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
-import { CUTS_GUESTS, findCutGuests } from "./guests/cut-guests.js";
 import { noteBackends } from "./note-backends.js";
 import type { BrokenFlow, Change, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
 import {

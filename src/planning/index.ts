@@ -16,12 +16,12 @@ export {
   LOSES_ROUTE,
   UNKNOWN_FLOWS,
 } from "./broken-flows.js";
+export { findCutGuests, findLastingLosses } from "./cut-guests.js";
 export { expectFlows } from "./expected-flows.js";
 export { type DifferingFlow, findMeasuredFlows } from "./find-measured-flows.js";
 export { findPlan, findToldPlan } from "./find-plan.js";
 export { findRefusedPeer } from "./find-refused-peer.js";
 export { findUnforwarded } from "./find-unforwarded.js";
-export { findCutGuests, findLastingLosses } from "./guests/cut-guests.js";
 export { buildWire, type FindLosses, type GuestLoss, watchGuests } from "./guests/guest-losses.js";
 export { findInvariant, indexOwners } from "./invariants.js";
 export { findRule } from "./judge-at-end.js";

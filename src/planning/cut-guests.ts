@@ -1,7 +1,7 @@
 import type { Invariant, Snapshot } from "#model/index.js";
 import { type HostChange, resolveWiring } from "#plan/index.js";
-import type { BrokenFlow } from "../plan-outcome.js";
-import { buildWire, type GuestLoss, watchGuests } from "./guest-losses.js";
+import { buildWire, type GuestLoss, watchGuests } from "./guests/guest-losses.js";
+import type { BrokenFlow } from "./plan-outcome.js";
 
 /** Why a change with flows of `findCutGuests` is refused. */
 export const CUTS_GUESTS = "The target cuts off running guests, and no invariant allows it.";
