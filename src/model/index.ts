@@ -206,7 +206,6 @@ export {
   fitsMode,
   inKernelOrder,
   isOfPort,
-  needsMiimon,
   readAttributes,
   scopeOf,
   withAttributes,
