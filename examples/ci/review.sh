@@ -45,9 +45,11 @@ is_base_unreadable() {
   case $? in 9 | 64) return 0 ;; *) return 1 ;; esac
 }
 
-rm -f plan.json review.html
-pointsman plan --from "git:$base" --to . --own-fleets --strict -o plan.json >plan.txt 2>&1
+# `plan` lists the files that differ and were not read, so the results are not there while it runs.
+rm -f plan.json plan.txt review.html review.md
+said=$(pointsman plan --from "git:$base" --to . --own-fleets --strict -o plan.json 2>&1)
 code=$?
+printf '%s\n' "$said" >plan.txt
 if { [ "$code" = 9 ] || [ "$code" = 64 ]; } && is_base_unreadable; then
   fault=$(grep -Ev '^Taken|^ *(Next|See):' plan.txt)
   echo "The base \`$base\` cannot be read, so no change is planned or proved. The new side is checked alone:" >plan.txt
