@@ -58,7 +58,8 @@ export const ADDRESS_CHANGES: Readonly<Record<string, ChangeKind>> = {
   "other-prefix": ({ some, random }) => {
     const length = random.pick([16, 23, 25]);
     for (const link of linksOn(some, "lan")) setPrefix(link, length);
-    return { safety: "safe", entries: [{ hosts: namesOf(some), segment: "lan", prefix: length }] };
+    const entries = [{ hosts: namesOf(some), segment: "lan", prefix: length }];
+    return { safety: "safe", ...(linksOn(some, "lan").every(hasOneAddress) ? { entries } : {}) };
   },
   // Add the new address, let it be promoted, delete the old one. A node restarts in between.
   "renumber-host": (draft) => {
@@ -129,7 +130,8 @@ export const ADDRESS_CHANGES: Readonly<Record<string, ChangeKind>> = {
   },
   "narrow-prefix": ({ host, lan }) => {
     setPrefix(lan, 31);
-    return { safety: "unsafe", entries: [{ hosts: host.name, link: lan.name, prefix: 31 }] };
+    const entries = [{ hosts: host.name, link: lan.name, prefix: 31 }];
+    return { safety: "unsafe", ...(hasOneAddress(lan) ? { entries } : {}) };
   },
   "duplicate-address": ({ host, lan, servers }) => {
     const [, address] = linksOn(servers, "lan").map(({ addresses }) => addresses[0]);
@@ -165,6 +167,11 @@ export const ADDRESS_CHANGES: Readonly<Record<string, ChangeKind>> = {
 
 function linksOn(hosts: Draft["servers"], network: string): readonly Link[] {
   return hosts.flatMap((host) => linkOn(host, network) ?? []);
+}
+
+/** `prefix` in a change file is an error where it could mean several. */
+function hasOneAddress({ addresses }: Link): boolean {
+  return addresses.filter((address) => !isIPv6(address)).length === 1;
 }
 
 /** Only for k3s does a plan restart the nodes, and so move their pod network. */
