@@ -126,11 +126,17 @@ describe("A plan for a pull request", () => {
       "[Route]\nDestination=10.7.0.0/16\nGateway=10.10.0.1\n",
     );
     expect((await plan("--strict")).code).toBe(0);
-    tellServers("disable-network-policy: true");
+    replace("pointsman.yaml", "agents: [a1]", "agents: [a1], distribution: other");
     expect((await plan()).code).toBe(0);
     const { code, stderr } = await plan("--strict", "--detailed-exitcode");
     expect(code).toBe(3);
     expect(stderr).toContain("Refused by `--strict`");
+  });
+
+  it("has no plan if a setting of k3s changes that is not modelled", async () => {
+    appendFileSync(join(folder, "s1", "10-lan.network"), "[Route]\nDestination=10.7.0.0/16\nGateway=10.10.0.1\n");
+    tellServers("disable-network-policy: true");
+    expect(await plan()).toMatchObject({ code: 3, stdout: expect.stringContaining("disable-network-policy") });
   });
 
   it("is refused by `--strict` for a gateway that nobody has", async () => {

@@ -24,7 +24,7 @@ beforeAll(async () => {
   writeFiles(folder, {
     "pointsman.yaml": FLEET,
     ...tree("now", "Address=10.30.0.1/24\n"),
-    ...tree("added", "Address=10.30.0.1/24\nGatway=10.30.0.2\nAddress=10.30.0.3/24\n"),
+    ...tree("added", "Address=10.30.0.1/24\nAddress=10.30.0.3/25\n"),
     ...tree("twice", "Address=10.30.0.2/24\n"),
     ...tree("apart", "Address=10.31.0.1/24\n"),
     ...tree("swapped", "Address=10.30.0.2/24\n", "10.30.0.1"),
@@ -124,7 +124,7 @@ describe("The JSON of a refusal", () => {
     });
   });
 
-  it("has the warning that is the cause, and each flow that its way out frees", async () => {
+  it("has the warning that is the cause, and offers no invariant for the flows of pods", async () => {
     const nodes = ["n1", "n2", "n3"];
     const hosts = nodes.map(
       (id) => `${id}: { role: node, os: ubuntu, configuration: [{ networkd: ${id}.network }] }`,
@@ -148,8 +148,14 @@ describe("The JSON of a refusal", () => {
     const { flows, wayOut, otherFindings } = JSON.parse(stdout);
     expect(otherFindings).toContainEqual(expect.objectContaining({ rule: "mtu-differs", isNew: true }));
     expect(otherFindings).toContainEqual(expect.objectContaining({ rule: "next-hop-unowned", isNew: false }));
-    expect(flows).toMatchObject([{ from: "n2" }, { from: "n2" }, { from: "n3" }, { from: "n3" }]);
-    expect(wayOut.match(/expect: free/g)).toHaveLength(4);
+    expect(flows).toContainEqual(expect.objectContaining({ from: "n1", keptMtus: { from: 1450, to: 1450 } }));
+    expect(wayOut).toBeNull();
+  });
+
+  it("has each flow that its invariants allow to end", async () => {
+    const { flows, wayOut } = JSON.parse((await run(...PLAN, "--to", "apart", "--json")).stdout);
+    expect(flows).toMatchObject([{ from: "n1" }, { from: "n2" }]);
+    expect(wayOut.match(/expect: free/g)).toHaveLength(2);
   });
 });
 
