@@ -7,7 +7,7 @@ import {
   type World,
 } from "#dataplane/index.js";
 import type { IPv4 } from "#ip/index.js";
-import type { HostId, Segment, StagedHost } from "#model/index.js";
+import type { Host, HostId, Segment, StagedHost } from "#model/index.js";
 import { withEntries } from "./flannel-entries.js";
 
 /** Says what is wrong in a state of the fleet, or null. */
@@ -64,6 +64,72 @@ export function buildJudge({ staged, segments, outside, isFree }: Judged): Judge
     }
     return null;
   };
+}
+
+/** Adds to a judge that whoever reaches a host at an address that it gives up reaches it all the time, there or at one that succeeds it. */
+export function followHosts(judge: Judge, { staged, segments }: Pick<Judged, "staged" | "segments">): Judge {
+  const asked = {
+    targets: ownedAddresses(staged.flatMap(({ stages }) => stages)),
+    sizes: hasSeveralMtus(staged) ? SIZES : SIZES.slice(0, 1),
+  };
+  const [first, last] = [0, -1].map((at) =>
+    judgeState(
+      staged.map(({ id, stages }) => ({ id, stages: [stages.at(at) ?? []].flat() })),
+      segments,
+      asked,
+    ),
+  );
+  const moves = listMoves(staged);
+  const senders = staged.flatMap(({ id }) => asked.sizes.map((size) => ({ from: id, size })));
+  const owed = moves.flatMap(({ host, ip, successors }) =>
+    senders.flatMap(({ from, size }) => {
+      const works = (verdicts: typeof first) => (to: IPv4) =>
+        isDelivered(verdicts?.get(flowName(from, to, size)) ?? []);
+      const next =
+        successors.map((group) => group.filter(works(last))).find(({ length }) => length > 0) ?? [];
+      const isKept = next.some((to) => works(first)(to) && !moves.some((move) => move.ip === to));
+      return from === host || !works(first)(ip) || next.length === 0 || isKept
+        ? []
+        : [{ from, size, host, ips: [ip, ...next] }];
+    }),
+  );
+  return (state) => {
+    const wrong = judge(state);
+    if (wrong !== null || owed.length === 0) return wrong;
+    const verdicts = judgeState(state, segments, asked);
+    const lost = owed.find(({ from, size, host, ips }) => {
+      const held = globalAddresses(state.find(({ id }) => id === host)?.stages[0]).filter(({ ip }) =>
+        ips.includes(ip),
+      );
+      return !held.some(({ ip }) => isDelivered(verdicts.get(flowName(from, ip, size)) ?? []));
+    });
+    return lost === undefined ? null : `${lost.from} loses ${lost.host}`;
+  };
+}
+
+/** The addresses that their only holder gives up; the new ones of the same link succeed them, else all new ones, else all. */
+function listMoves(
+  staged: readonly StagedHost[],
+): readonly { host: HostId; ip: IPv4; successors: readonly (readonly IPv4[])[] }[] {
+  const has = (host: Host | undefined, ip: IPv4): boolean =>
+    globalAddresses(host).some((one) => one.ip === ip);
+  return staged.flatMap(({ id, stages }) => {
+    const held = globalAddresses(stages.at(-1));
+    const added = held.filter(({ ip }) => !has(stages[0], ip));
+    return globalAddresses(stages[0])
+      .filter(
+        ({ ip }) =>
+          !has(stages.at(-1), ip) && staged.filter((other) => has(other.stages[0], ip)).length === 1,
+      )
+      .map(({ ip, link }) => {
+        const groups = [added.filter((one) => one.link === link), added, held];
+        return { host: id, ip, successors: groups.map((group) => group.map((one) => one.ip)) };
+      });
+  });
+}
+
+function globalAddresses(host: Host | undefined): Host["addresses"] {
+  return host?.addresses.filter(({ scope }) => scope === "global") ?? [];
 }
 
 function worldOf(state: readonly StagedHost[], segments: readonly Segment[]): World {

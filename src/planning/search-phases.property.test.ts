@@ -8,7 +8,7 @@ import {
   type Prove,
   planChange,
 } from "#plan/index.js";
-import { buildJudge, hasSafeOrder } from "../../test/brute-force.js";
+import { buildJudge, followHosts, hasSafeOrder } from "../../test/brute-force.js";
 import { runs } from "../../test/property-runs.js";
 import { type StagedNetwork, stagedNetwork } from "../../test/random-network.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
@@ -55,11 +55,11 @@ describe("The search against brute force over all orders", () => {
     fc.assert(
       fc.property(stagedNetwork(4, 3), (network) => {
         const found = search(network)[0]?.search;
-        const judge = buildJudge({
-          staged: network.hosts,
-          segments: network.segments,
-          outside: findOutsideAddresses(network.hosts),
-        });
+        const judged = { staged: network.hosts, segments: network.segments };
+        const judge = followHosts(
+          buildJudge({ ...judged, outside: findOutsideAddresses(network.hosts) }),
+          judged,
+        );
         // A flow that goes in a circle at the end and not before is refused before any search.
         fc.pre(judge(network.hosts.map(({ id, stages }) => ({ id, stages: stages.slice(-1) }))) === null);
         seen[found?.kind ?? "unknown"] += 1;

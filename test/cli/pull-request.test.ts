@@ -134,9 +134,15 @@ describe("A plan for a pull request", () => {
   });
 
   it("has no plan if a setting of k3s changes that is not modelled", async () => {
-    appendFileSync(join(folder, "s1", "10-lan.network"), "[Route]\nDestination=10.7.0.0/16\nGateway=10.10.0.1\n");
+    appendFileSync(
+      join(folder, "s1", "10-lan.network"),
+      "[Route]\nDestination=10.7.0.0/16\nGateway=10.10.0.1\n",
+    );
     tellServers("disable-network-policy: true");
-    expect(await plan()).toMatchObject({ code: 3, stdout: expect.stringContaining("disable-network-policy") });
+    expect(await plan()).toMatchObject({
+      code: 3,
+      stdout: expect.stringContaining("disable-network-policy"),
+    });
   });
 
   it("is refused by `--strict` for a gateway that nobody has", async () => {
