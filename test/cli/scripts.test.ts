@@ -149,7 +149,7 @@ describe("The JSON of a refusal", () => {
     expect(otherFindings).toContainEqual(expect.objectContaining({ rule: "mtu-differs", isNew: true }));
     expect(otherFindings).toContainEqual(expect.objectContaining({ rule: "next-hop-unowned", isNew: false }));
     expect(flows).toContainEqual(expect.objectContaining({ from: "n1", keptMtus: { from: 1450, to: 1450 } }));
-    expect(wayOut).toBeNull();
+    expect(wayOut).toBeUndefined();
   });
 
   it("has each flow that its invariants allow to end", async () => {
