@@ -14,6 +14,7 @@ export { fillUnread } from "./fill-unread.js";
 export { findEndedLeases } from "./find-ended-leases.js";
 export { findUnheld } from "./find-unheld.js";
 export { type JoinedState, joinState } from "./join-state.js";
+export { findLinkStages } from "./link-stages.js";
 export { hasLeaseSteps, seedConfigurations, withLeaseSteps } from "./seed-configuration.js";
 export { seedFleet } from "./seed-fleet.js";
 export { useLiveMacs } from "./use-live-macs.js";

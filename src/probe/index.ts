@@ -13,6 +13,7 @@ export type { ScriptAnswer, ScriptQuestion } from "./ask-host.js";
 export { askHost } from "./ask-host.js";
 export type { CellComparison } from "./compare-cells.js";
 export { compareCells } from "./compare-cells.js";
+export { CONNECT_SCRIPT } from "./connect-script.js";
 export { inParallel } from "./in-parallel.js";
 export type { MeasureOptions } from "./measure-cells.js";
 export { measureCells } from "./measure-cells.js";

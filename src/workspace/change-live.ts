@@ -13,12 +13,12 @@ import {
   claimStated,
   fillAttributes,
   findEndedLeases,
+  findLinkStages,
   findUnheld,
   notePodMtus,
   withoutPods,
 } from "#live/index.js";
 import { err, type Failure, type Issue, ipv6Settings, ok, type Result, type Snapshot } from "#model/index.js";
-import { findDifference } from "#plan/index.js";
 import { findChangedFiles, findUnlistedIpv6 } from "#plan-file/index.js";
 import { openSnapshotTree } from "./load-snapshot.js";
 import { say } from "./messages.js";
@@ -83,10 +83,10 @@ function findLostIpv6(directory: string, live: Network, changed: Snapshot["hosts
   const tree = openSnapshotTree(directory);
   return [...live.snapshot.hosts.values()].flatMap((host) => {
     const target = changed.get(host.id) ?? host;
-    const way = tree.ok && target.links !== host.links ? findDifference(host, target) : null;
-    if (!tree.ok || way?.kind !== "found") return [];
+    const stages = tree.ok ? findLinkStages(host, target) : null;
+    if (!tree.ok || stages === null) return [];
     const listed = ipv6Settings(live.configurations.get(host.id) ?? { ipv6: [] });
-    const reasons = findUnlistedIpv6(tree.value, way.stages, listed);
+    const reasons = findUnlistedIpv6(tree.value, stages, listed);
     return reasons.length === 0 ? [] : [{ host: host.id, reasons }];
   });
 }
