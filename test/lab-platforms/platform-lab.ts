@@ -11,7 +11,14 @@ import {
   platformFiles,
   rootKindOf,
 } from "#lab/index.js";
-import { type FleetHost, type Host, type HostId, hostId, type LinkName } from "#model/index.js";
+import {
+  type FleetHost,
+  type Host,
+  type HostId,
+  hostId,
+  type LinkName,
+  withAttributes,
+} from "#model/index.js";
 import { describeDifference } from "#plan/index.js";
 
 /** What a test takes of a fleet: the hosts that it boots, and what they come up with. */
@@ -129,7 +136,10 @@ export function kernelState(id: string, namespace: string, network: Network): Ho
 
 /** What differs between what was derived and what the kernel holds; the cable of the stand-in's one pod is nobody's configuration. */
 export function differences(derived: Host, kernel: Host): readonly string[] {
-  const known = derived.links.map((link) => ({ ...link, mac: link.mac ?? addressOf(kernel, link.name) }));
+  const known = derived.links
+    // The stand-in for netifd has only busybox's `ip`, which cannot give a bridge netifd's options.
+    .map((link) => (link.name === "br-lan" ? withAttributes(link, {}) : link))
+    .map((link) => ({ ...link, mac: link.mac ?? addressOf(kernel, link.name) }));
   return describeDifference(kernel, { ...derived, links: known }).filter(
     (line) => !line.includes("veth-standin") && !line.startsWith("missing etcd peer"),
   );
