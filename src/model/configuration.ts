@@ -17,6 +17,8 @@ export interface HostConfiguration {
   /** Links that get addresses at run time: what they will be is not known from the files. */
   readonly dynamicLinks: readonly DynamicLink[];
   readonly ipv6: readonly Ipv6Fact[];
+  /** Missing or empty where the files leave all to the defaults. */
+  readonly ipv6Switches?: readonly Ipv6Switch[];
   readonly dhcpRanges: readonly DhcpRange[];
   /** Missing or empty where there are none. */
   readonly dhcpReservations?: readonly DhcpReservation[];
@@ -73,6 +75,14 @@ export interface Ipv6Fact {
   readonly text: string;
   /** What a boot puts into the kernel for it; missing where that is not known, and then only a boot brings it. */
   readonly settings?: readonly Ipv6Value[];
+  readonly source: Source;
+}
+
+/** Whether systemd-networkd listens to router advertisements on a link, or gives it a link-local IPv6 address. */
+export interface Ipv6Switch {
+  readonly link: LinkName;
+  readonly feature: "accept-ra" | "link-local";
+  readonly isOn: boolean;
   readonly source: Source;
 }
 
@@ -167,9 +177,11 @@ export function mergeConfigurations(parts: readonly HostConfiguration[]): HostCo
   const rules = parts.flatMap((part) => part.rules ?? []);
   const dhcpReservations = parts.flatMap((part) => part.dhcpReservations ?? []);
   const noArpLinks = parts.flatMap((part) => part.noArpLinks ?? []);
+  const ipv6Switches = parts.flatMap((part) => part.ipv6Switches ?? []);
   const routeros = parts.find((part) => part.routeros !== undefined)?.routeros;
   return {
     ...(noArpLinks.length === 0 ? {} : { noArpLinks }),
+    ...(ipv6Switches.length === 0 ? {} : { ipv6Switches }),
     ...(routeros && { routeros }),
     ...(rules.length === 0 ? {} : { rules }),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),

@@ -43,6 +43,7 @@ export {
   type HabitOwner,
   type HostConfiguration,
   type Ipv6Fact,
+  type Ipv6Switch,
   ipv6Settings,
   type K3sConfiguration,
   type K3sSetting,
@@ -211,7 +212,7 @@ export {
   withAttributes,
   wordOf,
 } from "./link-attributes.js";
-export { addressesOfLink, linkOf, portsOfLink, vlansOfLink } from "./link-lookup.js";
+export { addressesOfLink, linkOf, portsOfLink, topLinkOf, vlansOfLink } from "./link-lookup.js";
 export { linksBelow, standsOnPorts } from "./links-below.js";
 export { countBelow, isSameList } from "./lists.js";
 export { isMadeUp, makeUpMac } from "./made-up-mac.js";

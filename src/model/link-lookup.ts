@@ -21,6 +21,15 @@ export function portsOfLink({ links }: Pick<Host, "links">, master: LinkName): r
   return byMaster(links, master);
 }
 
+/** The bridge or bond that gets the frames of a port, through a bond in a bridge too; any other link itself. */
+export function topLinkOf(host: Pick<Host, "links">, name: LinkName): LinkName {
+  const above = (port: LinkName): LinkName => {
+    const master = linkOf(host, port)?.master ?? null;
+    return master === null || linkOf(host, master)?.type.kind === "vrf" ? port : master;
+  };
+  return above(above(name));
+}
+
 /** The VLAN links on a link, in the host's order. */
 export function vlansOfLink({ links }: Pick<Host, "links">, lower: LinkName): readonly Link[] {
   return byLower(links, lower);

@@ -1,12 +1,17 @@
 import type { Network } from "#derive/index.js";
 import { ipv6Words, shellCommand } from "#formats/iproute2/index.js";
+import { IPV6_MTU } from "#formats/systemd/index.js";
 import {
+  type HostConfiguration,
   type HostId,
   hostId,
   type Ipv6Setting,
   ipv6Settings,
   isSameValue,
+  type LinkName,
+  linkOf,
   type Snapshot,
+  topLinkOf,
 } from "#model/index.js";
 import {
   findIpv6Difference,
@@ -23,15 +28,38 @@ import type { PlanFile } from "./schema.js";
 export function findHostIpv6(before: Network, after: Network): readonly HostIpv6[] {
   const ends = { before: before.snapshot, after: after.snapshot };
   return [...after.configurations.keys()].flatMap((host) => {
-    const [old, now] = [before, after].map(({ configurations }) => {
-      const configuration = configurations.get(host);
-      return configuration === undefined ? [] : [...ipv6Settings(configuration)];
-    }) as [Ipv6Setting[], Ipv6Setting[]];
+    const [old, now] = [settingsOf(host, before, after), settingsOf(host, after, before)];
     if (old.length + now.length === 0) return [];
     const settings = { host, before: old, after: now };
     const { forward, revert } = ipv6Commands(settings, ends);
     return [{ ...settings, commands: forward.map(shellCommand), revert: revert.map(shellCommand) }];
   });
+}
+
+/**
+ * The kernel accepts router advertisements on an interface that a plan creates or brings up, so the plan turns that off where the files do.
+ * A port never sees one, and a NIC keeps the setting that both sides give it.
+ */
+function settingsOf(id: HostId, own: Network, other: Network): Ipv6Setting[] {
+  const [configuration, host] = [own.configurations.get(id), own.snapshot.hosts.get(id)];
+  const kept = linksWithoutRouters(other.configurations.get(id));
+  const quiet = [...linksWithoutRouters(configuration)].filter((name) => {
+    const link = host === undefined ? null : linkOf(host, name);
+    if (host === undefined || link === null || topLinkOf(host, name) !== name || link.mtu < IPV6_MTU)
+      return false;
+    return link.type.kind !== "ethernet" || !kept.has(name);
+  });
+  return [
+    ...ipv6Settings(configuration ?? { ipv6: [] }),
+    ...quiet.map((link) => ({ kind: "sysctl", key: "accept_ra", value: 0, link }) as const),
+  ];
+}
+
+function linksWithoutRouters(configuration: HostConfiguration | undefined): ReadonlySet<LinkName> {
+  const switches = configuration?.ipv6Switches ?? [];
+  return new Set(
+    switches.flatMap(({ feature, isOn, link }) => (feature === "accept-ra" && !isOn ? link : [])),
+  );
 }
 
 /** The two networks of a plan: a setting of a link that is not there is not set. */

@@ -15,6 +15,7 @@ import {
   emptyConfiguration,
   type HostConfiguration,
   type HostFacts,
+  type Ipv6Switch,
   type Issue,
   type LinkName,
   type LinkType,
@@ -25,7 +26,7 @@ import {
 import { attributesOf, portAttributesOf } from "./attributes.js";
 import { convertManaged } from "./convert-managed.js";
 import type { NetplanDevice, NetplanDocument, NetplanRule } from "./document.js";
-import { booleanOf, nodeOf, scalarsIn } from "./fields.js";
+import { booleanOf, type Fields, nodeOf, scalarsIn } from "./fields.js";
 import { isInHardware, isWired, reportGaps, reportKeyfiles } from "./gaps.js";
 import { netplanIssue } from "./messages.js";
 import { isHardware, type Names, nameDevices } from "./names.js";
@@ -66,6 +67,7 @@ export function convertNetplan(document: NetplanDocument, host: HostFacts | unde
     steps: [...steps, ...ofBridges.steps],
     dynamicLinks: links.flatMap(dynamicLinks),
     ipv6: links.flatMap(convertIpv6),
+    ipv6Switches: links.flatMap(convertSwitches),
     issues: [...issues, ...ofBridges.issues],
   };
   return mergeConfigurations([own, convertManaged(devices, names, host).configuration]);
@@ -116,6 +118,22 @@ function convertIpv6(link: Bound): HostConfiguration["ipv6"] {
   );
 }
 
+function convertSwitches({ name: link, device: { fields } }: Bound): readonly Ipv6Switch[] {
+  const switchOf = (feature: Ipv6Switch["feature"], isOn: boolean | null): readonly Ipv6Switch[] => {
+    const source = nodeOf(fields, feature)?.source;
+    return source === undefined || isOn === null ? [] : [{ link, feature, isOn, source }];
+  };
+  return [
+    ...switchOf("accept-ra", booleanOf(fields, "accept-ra")),
+    ...switchOf("link-local", asksLinkLocal(fields)),
+  ];
+}
+
+function asksLinkLocal(fields: Fields): boolean {
+  const families = nodeOf(fields, "link-local");
+  return families === null || scalarsIn(families).some(({ value }) => /^ipv6$/i.test(value));
+}
+
 function dynamicLinks(link: Bound): HostConfiguration["dynamicLinks"] {
   const table = tableOf(link);
   return link.device.dynamic.map((dynamic) => ({
@@ -152,9 +170,7 @@ function convertLink(link: Bound, names: Names): DeclaredLink {
 
 /** networkd raises a smaller MTU to that which IPv6 needs, on a link that has IPv6. */
 function mtuOf({ device: { mtu, fields, ipv6 }, master }: Bound): DeclaredLink["mtu"] {
-  const linkLocal = nodeOf(fields, "link-local");
-  const asksLinkLocal = linkLocal === null || scalarsIn(linkLocal).some(({ value }) => /^ipv6$/i.test(value));
-  const hasIpv6 = ipv6.length > 0 || (asksLinkLocal && (master === null || master.kind === "vrfs"));
+  const hasIpv6 = ipv6.length > 0 || (asksLinkLocal(fields) && (master === null || master.kind === "vrfs"));
   return mtu === null ? null : { ...mtu, value: Math.max(mtu.value, hasIpv6 ? IPV6_MTU : 68) };
 }
 

@@ -5,6 +5,7 @@ import type { Assignment } from "./select.js";
 export function givenMtu({ network, linkFile, netdev }: Assignment): Placed<number> | null {
   if (network === null || network.mtu === null) return linkFile?.mtu ?? netdev?.mtu ?? null;
   const isPort = network.master?.key === "Bridge" || network.master?.key === "Bond";
-  const hasIpv6 = (network.hasIpv6LinkLocal ?? !isPort) || network.ipv6.length > 0;
+  const linkLocal = network.ipv6Switches.find(({ feature }) => feature === "link-local");
+  const hasIpv6 = (linkLocal?.isOn ?? !isPort) || network.ipv6.length > 0;
   return hasIpv6 && network.mtu.value < IPV6_MTU ? { ...network.mtu, value: IPV6_MTU } : network.mtu;
 }

@@ -53,6 +53,9 @@ export function convertNetworkd(written: Documents, surroundings: Surroundings):
   const servers = configured.flatMap((each) => convertServer(each, issues) ?? []);
   const dhcpReservations = servers.flatMap(({ reservations }) => reservations);
   const rules = networks.flatMap(masqueradeRules);
+  const ipv6Switches = configured.flatMap(({ link, network }) =>
+    network.ipv6Switches.map((each) => ({ ...each, link: linkName(link) })),
+  );
   const links = assignments.flatMap((assignment) => convertLink(assignment, converting) ?? []);
   const steps = bootSteps({
     links,
@@ -70,6 +73,7 @@ export function convertNetworkd(written: Documents, surroundings: Surroundings):
         networkdIpv6({ ...fact, link: linkName(link) }, tableOf(link, network, converting)),
       ),
     ),
+    ...(ipv6Switches.length === 0 ? {} : { ipv6Switches }),
     dhcpRanges: servers.map(({ range }) => range),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
     ...(rules.length === 0 ? {} : { rules }),

@@ -6,7 +6,7 @@ import type {
   UnrankedRule,
 } from "#formats/systemd/index.js";
 import type { IPv4, Mac } from "#ip/index.js";
-import type { DynamicLink, HostFacts, LinkAttributes, LinkType, Source } from "#model/index.js";
+import type { DynamicLink, HostFacts, Ipv6Switch, LinkAttributes, LinkType, Source } from "#model/index.js";
 
 /** What the files of one host say, each kind in the order of the file names. */
 export interface Documents {
@@ -84,7 +84,7 @@ export interface NetworkDocument {
   readonly needsCarrier: boolean;
   readonly mtu: Placed<number> | null;
   readonly mac: Placed<Mac> | null;
-  readonly hasIpv6LinkLocal: boolean | null;
+  readonly ipv6Switches: readonly Omit<Ipv6Switch, "link">[];
   readonly master: NamedLink | null;
   /** Its options as the port of a bridge. */
   readonly portAttributes: LinkAttributes;

@@ -4,7 +4,7 @@ import { wordSet } from "#formats/reading/index.js";
 export const NETWORK_KEYS = {
   harmless:
     wordSet(`Description DNS Domains DNSDefaultRoute DNSOverTLS DNSSEC DNSSECNegativeTrustAnchors NTP LLMNR MulticastDNS LLDP EmitLLDP
-    IPv6AcceptRA IPv6SendRA IPv6PrivacyExtensions IPv6DuplicateAddressDetection IPv6HopLimit IPv6RetransmissionTimeSec IPv6MTUBytes
+    IPv6SendRA IPv6PrivacyExtensions IPv6DuplicateAddressDetection IPv6HopLimit IPv6RetransmissionTimeSec IPv6MTUBytes
     IPv6LinkLocalAddressGenerationMode IPv6StableSecretAddress IPv6Token IPv6ProxyNDP IPv6ProxyNDPAddress IPv6Forwarding IPv6AcceptRouterAdvertisements
     IgnoreCarrierLoss KeepConfiguration ActiveSlave PrimarySlave BindCarrier DHCPPrefixDelegation DHCPv6PrefixDelegation IPv6PrefixDelegation
     UseDomains MPLSRouting MulticastIGMPVersion IPv4LLStartAddress IPv4DuplicateAddressDetectionTimeoutSec`),

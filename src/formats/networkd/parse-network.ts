@@ -42,7 +42,6 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
   if (match === null) return null;
   const network = withoutLaterKeys(joinedSettings(file, "Network"), LATER_KEYS);
   const link = joinedSettings(file, "Link");
-  const linkLocal = takeText(network, "LinkLocalAddressing");
   const document: NetworkDocument = {
     name: file.name,
     source: file.source,
@@ -52,7 +51,7 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
     needsCarrier: takeBoolean(network, "ConfigureWithoutCarrier")?.value !== true,
     mtu: takeMtu(link),
     mac: takeOwnMac(link),
-    hasIpv6LinkLocal: linkLocal && isForFamily(linkLocal.value, "ipv6"),
+    ipv6Switches: parseIpv6Switches(network),
     master: parseMaster(network),
     portAttributes: parsePortAttributes(joinedSettings(file, "Bridge")),
     isPrimaryPort: takeBoolean(network, "PrimarySlave")?.value === true,
@@ -71,6 +70,23 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
   closeSettings(joinedSettings(file, "Bridge"), BRIDGE_PORT_KEYS);
   reportSections(file, (name) => READ_SECTIONS.has(name) || isHarmlessSection(name));
   return document;
+}
+
+function parseIpv6Switches(network: Settings | null): NetworkDocument["ipv6Switches"] {
+  const [accepts, families] = [
+    takeBoolean(network, "IPv6AcceptRA"),
+    takeText(network, "LinkLocalAddressing"),
+  ];
+  const stated = [
+    accepts && ({ feature: "accept-ra", isOn: accepts.value, source: accepts.source } as const),
+    families &&
+      ({
+        feature: "link-local",
+        isOn: isForFamily(families.value, "ipv6"),
+        source: families.source,
+      } as const),
+  ];
+  return stated.filter((each) => each !== null);
 }
 
 type Addressing = Pick<

@@ -39,7 +39,7 @@ export function findIpv6Steps(ends: Ipv6Ends, steps: readonly (readonly Host[])[
     hasMoved ||= leaving.some(({ link }) => isLeft(link, start, last));
     const old = held;
     if (place === steps.length - 1) held = ends.after;
-    else held = hasMoved ? meanwhile(ends, start, last) : ends.before.filter((each) => canHold(last, each));
+    else held = hasMoved ? meanwhile(ends, start, last) : untilMoved(ends, start, last);
     return {
       forward: findIpv6Difference(sideOf(survivors(old, stages), first), sideOf(held, last)),
       revert: findIpv6Difference(sideOf(survivors(held, stages.toReversed()), last), sideOf(old, first)),
@@ -64,6 +64,12 @@ function isLeft(name: LinkName, start: Host, now: Host): boolean {
   if (link === null || (old.isUp && !link.isUp) || old.master !== link.master) return true;
   const hasLostPort = portsOfLink(start, name).some((port) => linkOf(now, port.name)?.master !== name);
   return hasLostPort || (addressesOfLink(start, name).length > 0 && addressesOfLink(now, name).length === 0);
+}
+
+/** The old settings. A new interface gets its sysctls at once: they keep it from taking addresses from routers meanwhile. */
+function untilMoved({ before, after }: Ipv6Ends, start: Host, now: Host): readonly Ipv6Setting[] {
+  const ofNewLinks = after.filter(({ kind, link }) => kind === "sysctl" && linkOf(start, link) === null);
+  return [...before, ...ofNewLinks].filter((each) => canHold(now, each));
 }
 
 /** The new settings whose interfaces are ready, and the old ones that are still of use and have no successor yet. */

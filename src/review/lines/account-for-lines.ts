@@ -10,8 +10,9 @@ import {
   type TriedStatement,
 } from "./changed-readings.js";
 import { type ChangedStatement, compareStatements } from "./compare-statements.js";
+import { findFlippedSwitches } from "./flipped-switches.js";
 import { isModelled } from "./is-modelled.js";
-import { findOwnReports, type ReportedSide } from "./reported-lines.js";
+import { findOwnReports, type ReportedSide, statementAt } from "./reported-lines.js";
 
 /** The changed lines of the hosts' files that the model does not hold. All others are modelled, or have no effect on the network. */
 export interface AccountedLines {
@@ -126,7 +127,14 @@ function findReportedLines(
   const added = findOwnReports(after, before);
   const keys = new Set(added.map(({ key }) => key));
   const gone = findOwnReports(before, after).filter(({ key }) => !keys.has(key));
+  const flipped = findFlippedSwitches(reader.host.id, accounting.before, accounting.after).flatMap(
+    ({ source, feature, side, change }) => {
+      const key = statementAt(statements[side], source)?.key ?? feature;
+      return reader[side].texts.has(source.file) ? [lineOf(reader, { source, key }, change)] : [];
+    },
+  );
   return [
+    ...flipped,
     ...added.map((report) => lineOf(reader, report, "affected")),
     ...gone.map((report) => lineOf(reader, report, "removed")),
   ];

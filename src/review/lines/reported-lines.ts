@@ -1,5 +1,5 @@
 import type { Statement } from "#formats/reading/index.js";
-import { groupBy, type HostConfiguration, type Issue, type Source } from "#model/index.js";
+import { cached, groupBy, type HostConfiguration, type Issue, type Source } from "#model/index.js";
 
 /** One side of a host: what its readers gave, and the statements of its changed files. */
 export interface ReportedSide {
@@ -36,15 +36,10 @@ function listReports({ configuration, files, statements }: ReportedSide): readon
     settings === undefined ? [{ source, key: `IPv6 ${kind}`, identities: [`${kind} ${link} ${text}`] }] : [],
   );
   const open = issues.filter(isOfLines);
-  const byLine = groupBy(
-    open.length === 0 ? [] : statements,
-    ({ source }) => `${source.file}:${source.line}`,
-  );
   const byBlock = groupBy(open.length === 0 ? [] : statements, blockOf);
   const ofIssues = open.flatMap(({ code, message, source, concerns }): readonly Report[] => {
     if (source === null) return [];
-    const inLine = byLine.get(`${source.file}:${source.line}`) ?? [];
-    const statement = inLine.findLast((each) => each.source.column <= source.column) ?? inLine[0];
+    const statement = statementAt(statements, source);
     if (statement === undefined) return [{ source, key: code, identities: [message] }];
     // A route that changes is installed again, and no command gives it its MTU.
     const route = statement.block === 0 ? [statement] : (byBlock.get(blockOf(statement)) ?? []);
@@ -60,6 +55,19 @@ function listReports({ configuration, files, statements }: ReportedSide): readon
     return [{ source, key: statement.key, identities }];
   });
   return [...ofBoot, ...ofIssues].filter(({ source }) => files.has(source.file));
+}
+
+/** The statement at a place, if there is one in its line. */
+export function statementAt(statements: readonly Statement[], place: Source): Statement | undefined {
+  const byLine = cached(BY_LINE, statements, () => groupBy(statements, ({ source }) => lineAt(source)));
+  const inLine = byLine.get(lineAt(place)) ?? [];
+  return inLine.findLast(({ source }) => source.column <= place.column) ?? inLine[0];
+}
+
+const BY_LINE = new WeakMap<readonly Statement[], ReadonlyMap<string, readonly Statement[]>>();
+
+function lineAt({ file, line }: Source): string {
+  return `${file}:${line}`;
 }
 
 function blockOf({ source, scope, block }: Statement): string {
