@@ -8,12 +8,15 @@ import { findMisfits, type Misfit } from "./live-fit.js";
 import { findIpv6Misfits, findUnplannedIpv6 } from "./live-ipv6.js";
 import { say } from "./messages.js";
 import type { OpenedHosts } from "./opened-hosts.js";
+import { findGatewaySwaps } from "./preflight/checks/new-gateway.js";
 import { preflight } from "./preflight/preflight.js";
+import type { ReadyPlan } from "./program/ready-plan.js";
 import { findClaims } from "./run-at-work.js";
 
 /** What is known before a run. */
 export interface LookRequest {
   readonly program: RunProgram;
+  readonly ready: Pick<ReadyPlan, "changes" | "states">;
   readonly fleet: Fleet | null;
   readonly clusters: readonly Cluster[];
   /** A folder of this machine with what will be written; null: none. */
@@ -62,7 +65,7 @@ export async function checkLiveState(
 
 /** Looks at everything that should be well before a run; one failed check that was not skipped stops it. */
 export async function lookBefore(
-  { program, fleet, clusters, configurationFolder, skipped, now }: LookRequest,
+  { program, ready, fleet, clusters, configurationFolder, skipped, now }: LookRequest,
   hosts: OpenedHosts,
 ): Promise<Result<readonly PreflightCheck[], Failure>> {
   const checks = await preflight({
@@ -73,6 +76,7 @@ export async function lookBefore(
     sessionOf: hosts.sessionOf,
     statusOf: hosts.statusOf,
     measure: hosts.measure,
+    gatewaySwaps: findGatewaySwaps(ready.changes.values(), ready.states),
     configurationFolder,
     nowMs: () => Date.parse(now()),
     skipped,

@@ -27,6 +27,9 @@ export interface Twin {
   readonly makeReady: (signal: AbortSignal) => Promise<readonly string[]>;
 }
 
+/** Options of `apply` in any lab. A router that neither the fleet nor the change file has is not in it. */
+const OF_A_LAB = ["--log-watch", "0", "--skip-check", "new-gateway"];
+
 interface TwinPlace {
   readonly name: string;
   readonly places: LabPlaces;
@@ -40,7 +43,7 @@ export function twinOfNamespaces(
   const made = specifyNamespaces(states[0], { name, operator: null });
   if (!made.ok) return err(say.noTwin(made.error));
   const specification = ok(withIpv6(made.value, plan.ipv6 ?? [], ends.before));
-  const options = ["--persist", "never", "--log-watch", "0", "--skip-check", "etcd-members"];
+  const options = ["--persist", "never", ...OF_A_LAB, "--skip-check", "etcd-members"];
   return ok({ specification: specification.value, makeReady: async () => options });
 }
 
@@ -93,7 +96,7 @@ export async function twinOfBootedHosts(
     makeReady: async (signal) => {
       await membersAreHealthy(fleet.clusters, place, signal);
       const systems = await systemsOf(fleet, treeOf(trees.to), place);
-      return ["--fleet", fleetFile, "--log-watch", "0", ...systems];
+      return ["--fleet", fleetFile, ...OF_A_LAB, ...systems];
     },
   });
 }

@@ -9,6 +9,7 @@ import { etcdMembers, etcdSnapshot } from "./checks/etcd.js";
 import { bootIds, hostProgram } from "./checks/host-program.js";
 import { keepalived } from "./checks/keepalived.js";
 import { leftovers } from "./checks/leftovers.js";
+import { newGateway } from "./checks/new-gateway.js";
 import { oldSystem } from "./checks/old-system.js";
 import { ifupdown2, interfacesNew, uciChanges } from "./checks/pending-changes.js";
 import { sessions } from "./checks/sessions.js";
@@ -35,5 +36,6 @@ export const CHECKS: readonly Check[] = [
   etcdMembers,
   etcdSnapshot,
   virtualAddress,
+  newGateway,
   baseline,
 ];

@@ -13,6 +13,8 @@ export interface PreflightContext {
   /** The host program's own `status`, installed where it was not; the error says in words why there is none. */
   readonly statusOf: (host: HostId) => Promise<Result<HostStatus, string>>;
   readonly measure: MeasureCells;
+  /** Missing: none. */
+  readonly gatewaySwaps?: readonly GatewaySwap[];
   /** A folder on this machine with the new configuration; null: a git revision, or nothing is written. */
   readonly configurationFolder: string | null;
   /** Milliseconds since 1970 of this machine. */
@@ -21,7 +23,16 @@ export interface PreflightContext {
   readonly skipped: readonly string[];
 }
 
-/** The same for one run of the checks. */
+/** A route of a host that gets a next hop outside the fleet. */
+export interface GatewaySwap {
+  readonly host: HostId;
+  readonly old: string;
+  readonly next: string;
+  /** The host can ping the new one before the change. */
+  readonly isOnLink: boolean;
+}
+
+/** A `PreflightContext` for one run of the checks. */
 export interface CheckContext extends PreflightContext {
   /** What `statusOf` said the first time: reading it takes a host half a second and more. */
   readonly firstStatusOf: PreflightContext["statusOf"];

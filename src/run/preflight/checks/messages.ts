@@ -108,6 +108,13 @@ export const say = {
   addressUnknown: (address: string, why: string): string =>
     `Who answers for \`${address}\` could not be heard: ${clause(why)}.`,
   holder: (address: string, mac: string): string => `One host answers for \`${address}\`, ${mac}.`,
+  noNewGateway: "No route gets a next hop outside the fleet.",
+  gatewayAnswers: (gateway: string): string => `The new gateway \`${gateway}\` answers.`,
+  gatewaySilent: (gateway: string, hosts: string): string =>
+    `The new gateway \`${gateway}\` does not answer a ping from ${hosts}; the old one does.`,
+  gatewayHint: "Check its address. If the router ignores pings, pass `--skip-check new-gateway`.",
+  gatewayUnchecked: (gateway: string, hosts: string): string =>
+    `The new gateway \`${gateway}\` could not be checked from ${hosts} before the change.`,
   noConsole: (hosts: string): string => `The fleet file names no console for ${hosts}.`,
   consoleHint:
     "Note it as `console:` of the host in the fleet file: where to stand, or which address of its BMC.",
