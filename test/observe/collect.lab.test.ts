@@ -140,7 +140,7 @@ describe("Collecting from real hosts", () => {
     const facts = withoutLearnt(hostOf("r1"));
     const twin = withoutLearnt(await twinOf("r1"));
     expect(facts.unmodelled).toEqual([]);
-    expect(facts.links.map(withoutSource)).toEqual(twin.links.map(withoutSource));
+    expect(facts.links.map(withoutSource)).toEqual(twin.links.map(asFromText));
     expect(facts.addresses.map(withoutSource)).toEqual(twin.addresses.map(withoutSource));
     expect(facts.rules).toEqual(twin.rules);
     expect(facts.neighbours).toEqual(twin.neighbours);
@@ -169,7 +169,7 @@ describe("Collecting from real hosts", () => {
     if (host === undefined) throw new Error("no host n1");
     const [facts, twin] = [withoutLearnt(host), withoutLearnt(await twinOf("n1"))];
     expect(facts.unmodelled).toEqual([]);
-    expect(facts.links.map(withoutSource)).toEqual(twin.links.map(withoutSource));
+    expect(facts.links.map(withoutSource)).toEqual(twin.links.map(asFromText));
     expect(facts.routes.map(withoutSource)).toEqual(twin.routes.map(withoutSource));
     expect(facts.rules).toEqual(twin.rules);
     expect(facts.neighbours).toEqual(twin.neighbours.filter(({ isProxy }) => !isProxy));
@@ -193,6 +193,11 @@ describe("Collecting from real hosts", () => {
     expect(host?.unmodelled.length).toBeGreaterThan(3);
   });
 });
+
+/** The options of a bridge are read from JSON alone, and a link that was read from text says so. */
+function asFromText(link: Host["links"][number]): unknown {
+  return withoutSource(link.type.kind === "bridge" ? { ...link, hasUnreadAttributes: true } : link);
+}
 
 /** What is learnt from packets comes between two looks at the same host; one entry that was put in by hand stands for it. */
 function withoutLearnt(host: Host): Host {
