@@ -83,6 +83,18 @@ export function protectedFlows(
   return [...new Map(following.map((flow) => [JSON.stringify(flow), flow])).values()];
 }
 
+/** No snapshot says whether a gateway outside the fleet exists. The plan has to say so, and `apply` pings it before the change. */
+export function leftToApply({ hosts }: Site, { caveats }: Pick<Plan, "caveats">): Case["freed"] {
+  if (!caveats.some(({ kind }) => kind === "outside")) return [];
+  const owned = hosts.flatMap(addressesOf);
+  const hasUnknownGateway = ({ links }: Host): boolean =>
+    links.some(
+      ({ name, routes }) =>
+        name !== "wan" && routes.some(({ to, via }) => to === "default" && !owned.includes(via)),
+    );
+  return hosts.filter(hasUnknownGateway).map(({ name }) => ({ from: name, to: "internet" }));
+}
+
 /** Whether the plan declares that the flow may fail in this phase, counted from 1: by its strategy, or as a gap. */
 export function isExcused(flow: Flow, plan: Plan, phase: number): boolean {
   const isStopped = (number: number): boolean => {
@@ -96,8 +108,6 @@ export function isExcused(flow: Flow, plan: Plan, phase: number): boolean {
     const touches = stopped[plan.strategy ?? "live"].some((host) => endsAt(flow, host));
     return touches && (flow.probe === "open" || flow.from !== plan.operator);
   };
-  // No snapshot says whether a next hop outside the fleet is there, and the plan says that it has not judged that.
-  if (flow.to === "internet" && plan.caveats.some(({ kind }) => kind === "outside")) return true;
   // The services of a stopped member have closed their connections.
   const phases = flow.probe === "open" ? Array.from({ length: phase }, (_, index) => index + 1) : [phase];
   return phases.some(isStopped) || plan.gaps.some((gap) => isInGap(flow, gap, phase));
@@ -124,8 +134,7 @@ export function subjectOf({ from, to, address, version, probe }: Flow): string {
 }
 
 function isInGap(flow: Flow, gap: Plan["gaps"][number], phase: number): boolean {
-  // A connection whose address goes may end before: when its peer or its router leaves that network.
-  const hasBegun = gap.phase !== null && (gap.phase <= phase || gap.cause === "address-removed");
+  const hasBegun = gap.phase !== null && gap.phase <= phase;
   if (!hasBegun || !gap.hosts.some((host) => endsAt(flow, host))) return false;
   if (gap.cause === "guests-cut-off" && !subjectOf(flow).startsWith("guest")) return false;
   if (gap.cause === "pods-keep-mtu" && !/^pod-(full|open)$/.test(subjectOf(flow))) return false;

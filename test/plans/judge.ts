@@ -5,7 +5,7 @@ import { z } from "zod";
 import type { collectSnapshot } from "#collect/index.js";
 import { randomSource } from "../lab/random-source.js";
 import { type Case, isInside, managedHosts, type Site } from "./case.js";
-import { candidateFlows, type Flow, protectedFlows } from "./flows.js";
+import { candidateFlows, type Flow, leftToApply, protectedFlows } from "./flows.js";
 import { addressesOf, type HostState } from "./host-state.js";
 import type { Kernel } from "./kernel.js";
 import { machinesOf, type Roots, SERVICE, withGuests } from "./machines.js";
@@ -80,7 +80,12 @@ export async function openSite(site: Site, bench: Bench): Promise<(change: Case)
     }
     if (!isRestored) before = await boot();
     const addresses = new Map(Object.entries(after).map(([name, state]) => [name, addressesOf(state)]));
-    const flows = { kept: protectedFlows(working, planned, addresses), working, hosts: Object.keys(before) };
+    const freed = [...planned.freed, ...leftToApply(change.after, planned.plan)];
+    const flows = {
+      kept: protectedFlows(working, { freed }, addresses),
+      working,
+      hosts: Object.keys(before),
+    };
     const script = buildScript(planned.plan, flows, randomSource(change.order));
     isRestored = false;
     const played = await kernel.play(script.flows, script.actions);

@@ -1,5 +1,5 @@
 import { compileHost } from "#dataplane/index.js";
-import { contains, covers, type IPv4, ipv4 } from "#ip/index.js";
+import { contains, covers, type IPv4, ipv4, type Prefix } from "#ip/index.js";
 import {
   type Address,
   findNodes,
@@ -7,6 +7,7 @@ import {
   type HostId,
   isClusterLink,
   linkOf,
+  networkOf,
   type Route,
 } from "#model/index.js";
 import type { Gap } from "#plan-file/index.js";
@@ -18,19 +19,45 @@ import type { PlannedSteps } from "./planned-steps.js";
 
 /**
  * The connections of an address that a host gives up hang. They survive if it is away for a moment, gets another prefix, or moves to another
- * interface: a socket knows only the address.
+ * interface: a socket knows only the address. Those through a router hang earlier if the router leaves their network first.
  */
 export function findRemovedAddressGaps(steps: PlannedSteps): readonly Gap[] {
+  const removals = listRemovals(steps);
+  if (removals.length === 0) return [];
+  const hosts = [...steps.before.hosts.values()];
+  const gateways = new Set(hosts.flatMap((host) => listOwnRoutes(host).map(({ gateway }) => gateway)));
+  const routers = new Set(
+    hosts.flatMap(({ id, addresses }) => (addresses.some(({ ip }) => gateways.has(ip)) ? id : [])),
+  );
+  const ofRouters = removals.filter(({ host }) => routers.has(host));
+  const phaseOf = ({ ip, phase }: Removal): number =>
+    Math.min(phase, ofRouters.find(({ network }) => contains(network, ip))?.phase ?? phase);
+  const phases = removals.map(phaseOf);
+  return [...new Set(phases)].map((phase) =>
+    gap.addressRemoved(
+      removals.filter((_, place) => phases[place] === phase),
+      phase,
+    ),
+  );
+}
+
+interface Removal extends HostAddress {
+  readonly network: Prefix;
+  readonly phase: number;
+}
+
+/** The addresses that go for good, in the order of their phases. */
+function listRemovals(steps: PlannedSteps): readonly Removal[] {
   const ends = listEnds(steps);
-  return listMoves(steps).flatMap((moves, index) => {
-    const removed = moves.flatMap(({ host, first, last }) => {
+  return listMoves(steps).flatMap((moves, index) =>
+    moves.flatMap(({ host, first, last }) => {
       const goes = (ip: IPv4): boolean =>
         has(steps.before.hosts.get(host), ip) && !has(last, ip) && !has(ends.get(host), ip);
-      const ips = first.addresses.filter((address) => isOwn(first, address)).map(({ ip }) => ip);
-      return [...new Set(ips.filter(goes))].map((ip) => ({ host, ip }));
-    });
-    return removed.length === 0 ? [] : gap.addressRemoved(removed, index + 1);
-  });
+      const own = first.addresses.filter((address) => isOwn(first, address) && goes(address.ip));
+      const networks = new Map(own.map((address) => [address.ip, networkOf(address)]));
+      return [...networks].map(([ip, network]) => ({ host, ip, network, phase: index + 1 }));
+    }),
+  );
 }
 
 /**
@@ -95,17 +122,18 @@ function listRerouted({ first, last }: Move, fleet: readonly IPv4[]): readonly A
   return first.addresses.filter(({ link, isSecondary }) => !isSecondary && left.includes(link));
 }
 
-/** Without the routes to pods: what goes there is not masqueraded. */
 function listOnlyIn(one: Host, other: Host): readonly Route[] {
   const keyOf = ({ destination, link, metric }: Route): string =>
     `${destination.address}/${destination.length} ${link} ${metric}`;
   const known = new Set(other.routes.map(keyOf));
-  const pods = one.owners?.podNetworks ?? [];
-  return one.routes.filter(
-    (route) =>
-      route.type === "unicast" &&
-      !known.has(keyOf(route)) &&
-      !pods.some((network) => covers(network, route.destination)),
+  return listOwnRoutes(one).filter((route) => !known.has(keyOf(route)));
+}
+
+/** Without the routes to pods: what goes there is not masqueraded, and their next hops are no routers. */
+function listOwnRoutes({ routes, owners }: Host): readonly Route[] {
+  const pods = owners?.podNetworks ?? [];
+  return routes.filter(
+    ({ type, destination }) => type === "unicast" && !pods.some((network) => covers(network, destination)),
   );
 }
 

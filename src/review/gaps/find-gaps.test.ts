@@ -78,6 +78,30 @@ describe("Open connections of an address", () => {
     expect(change(eth0("10.0.0.12/24", "10.0.0.99/24"), {})).toEqual(["address-removed 1 n2 10.0.0.99"]);
   });
 
+  it("hang as soon as the router leaves their network", () => {
+    const moved = (net: string): Snapshot =>
+      buildSnapshot({
+        gw: { links: { eth0: { on: "lan", addresses: [`${net}.1/24`] } } },
+        h: { ...eth0(`${net}.2/24`), routes: [`default via ${net}.1`] },
+      });
+    const [before, after] = [moved("10.0.0"), moved("10.1.0")];
+    const outcome = findPlan({ before, after, clusters: [], invariants: [], strategies: ["live"] });
+    if (outcome.kind !== "proved") throw new Error(outcome.kind);
+    const phases = outcome.change.changes.map(({ host, operations }) => ({
+      steps: [{ host, fromStage: 0, toStage: operations.length }],
+    }));
+    const gapsIn = (order: typeof phases) =>
+      findGaps({ ...outcome, ...outcome.change, phases: order, clusters: [], files: [] }).map((each) => [
+        each.phase,
+        ...each.hosts,
+      ]);
+    expect(gapsIn(phases)).toEqual([[1, "gw", "h"]]);
+    expect(gapsIn(phases.toReversed())).toEqual([
+      [1, "h"],
+      [2, "gw"],
+    ]);
+  });
+
   it("survive another prefix, unless they are masqueraded", () => {
     expect(change({}, eth0("10.0.0.12/23"), [])).toEqual([]);
     expect(change({}, eth0("10.0.0.12/23"))).toEqual(["masquerade-reset 1 n2 10.0.0.12"]);
