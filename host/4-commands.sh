@@ -82,6 +82,18 @@ run_batch() {
   shift
   printf '%s ' "$@" | tr ';' '\n' | ip -force -batch -
 }
+# An interface that is created again gets the IPv6 settings that it had at arming, `addr_gen_mode` among them. Its MTU is the command's.
+keep_ipv6() { # the words of `ip link add`
+  created=''
+  while [ $# -gt 1 ]; do [ "$1" != name ] || created=$2; shift; done
+  [ -e "$R/ipv6" ] && has_ipv6 "$created" || return 0
+  while IFS=$TAB read -r owner setting old; do
+    [ "$owner" = "$created" ] && [ "$setting" != mtu ] || continue
+    path=/proc/sys/net/ipv6/conf/$created/$setting
+    { [ "$(cat "$path")" = "$old" ] || say "$old" >"$path"; } 2>/dev/null
+  done <"$R/ipv6"
+  return 0
+}
 run_line() {
   case $1:${2:-}:${3:-} in
     ip-batch:*) run_batch "$@" ;;
@@ -109,6 +121,7 @@ run_line() {
       dev_of "$@"
       "$@" || return
       case $4 in *:*) ;; */*) ! holds_keep "$dev" || put_first "$dev" "$4" keep ;; esac ;;
+    ip:link:add) "$@" && keep_ipv6 "$@" ;;
     ip:neigh*:del*) if has_iproute2; then "$@"; else shift 3 && ip neigh flush to "$@" nud all; fi ;;
     *) "$@" ;;
   esac

@@ -1,16 +1,17 @@
 import { describe, expect, it } from "vitest";
 import { renderOperation, renderSnapshot } from "#formats/iproute2/index.js";
 import { hostId, type Snapshot } from "#model/index.js";
+import { findChanges } from "#plan/index.js";
 import { findPlan, revertCommands } from "#planning/index.js";
-import { findMisfits } from "#run/index.js";
+import { findMisfits, findUnplannedRouteOptions } from "#run/index.js";
 import { changeLive, loadSnapshot, openNetwork } from "#workspace/index.js";
 import { writeFiles } from "../../test/cli/snapshot-files.js";
 import { filesOf } from "../../test/link-changes.js";
-import { withFiles } from "../../test/plan-files.js";
+import { planFiles, withFiles } from "../../test/plan-files.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: what `ip -j` prints
 type Printed = Record<string, any>;
-type Edit = (links: Printed[], named: (name: string) => Printed) => void;
+type Edit = (links: Printed[], named: (name: string) => Printed, routes: Printed[]) => void;
 type Stanzas = readonly [before: readonly string[], after: readonly string[]];
 
 /** Both ends by their files, and a snapshot of the first in which `edit` has changed what `ip -d -j addr` prints on `node`. */
@@ -31,8 +32,13 @@ function withSnapshot<T>(
     const ends = { before: open("before"), after: open("after") };
     const files = Object.fromEntries(renderSnapshot(ends.before.snapshot));
     const links: Printed[] = JSON.parse(files["hosts/node/addr.json"] ?? "");
-    edit(links, (name) => links.find(({ ifname }) => ifname === name) ?? expect.unreachable(name));
-    writeFiles(`${folder}/state`, { ...files, "hosts/node/addr.json": JSON.stringify(links) });
+    const routes: Printed[] = JSON.parse(files["hosts/node/route.json"] ?? "");
+    edit(links, (name) => links.find(({ ifname }) => ifname === name) ?? expect.unreachable(name), routes);
+    writeFiles(`${folder}/state`, {
+      ...files,
+      "hosts/node/addr.json": JSON.stringify(links),
+      "hosts/node/route.json": JSON.stringify(routes),
+    });
     return work(`${folder}/state`, ends);
   });
 }
@@ -140,11 +146,112 @@ describe("From a snapshot", () => {
       "`novelty 3`",
     ],
     ["a qdisc", (_, named) => Object.assign(named("br0"), { qdisc: "htb" }), "`qdisc htb`"],
+    ["ARP switched off", (_, named) => named("br0")["flags"].push("NOARP"), "`arp off`"],
     ["an IPv6 address", (_, named) => named("br0")["addr_info"].push(STATIC), "`fd00::9/64`"],
   ])("a bridge is not deleted with %s that no file lists.", (_, edit, named) => {
     const said = planLive([[BRIDGE], []], edit);
     expect(said).toContain(named);
     expect(said).not.toContain("ip link del");
+  });
+});
+
+const ADDRESS = "address 10.0.30.11/24";
+const ROUTE = "up ip route add 10.9.0.0/16 via 10.0.30";
+const GATEWAY: Stanzas = [[`e1: ${ADDRESS}; ${ROUTE}.1`], [`e1: ${ADDRESS}; ${ROUTE}.2`]];
+const INTO_BRIDGE: Stanzas = [[`e1: ${ADDRESS}; ${ROUTE}.1`], [`${BRIDGE}; ${ADDRESS}; ${ROUTE}.1`]];
+
+function tuned(destination: string, more: Printed): Edit {
+  return (_, __, routes) => Object.assign(routes.find(({ dst }) => dst === destination) ?? {}, more);
+}
+
+describe("A live route that has more than its files say", () => {
+  const TUNED = { metrics: [{ initcwnd: 20, advmss: 1300 }], prefsrc: "10.0.30.11", flags: ["onlink"] };
+  const KEPT = "src 10.0.30.11 initcwnd 20 advmss 1300 onlink";
+
+  it("keeps it with another gateway, and in the rollback.", () => {
+    expect(planLive(GATEWAY, tuned("10.9.0.0/16", TUNED)).split("\n")).toEqual([
+      `ip route replace 10.9.0.0/16 via 10.0.30.2 dev e1 ${KEPT}`,
+      `back: ip route replace 10.9.0.0/16 via 10.0.30.1 dev e1 ${KEPT}`,
+    ]);
+  });
+
+  it("keeps it when its address moves to a bridge.", () => {
+    const commands = planLive(INTO_BRIDGE, tuned("10.9.0.0/16", TUNED));
+    expect(commands).toMatch(new RegExp(`^ip route \\w+ 10.9.0.0/16 via 10.0.30.1 dev br0 ${KEPT}$`, "m"));
+    expect(commands).toMatch(
+      new RegExp(`^back: ip route \\w+ 10.9.0.0/16 via 10.0.30.1 dev e1 ${KEPT}$`, "m"),
+    );
+  });
+
+  it("keeps it as the connected route of an address that gets another prefix.", () => {
+    const wider: Stanzas = [[`e1: ${ADDRESS}`], ["e1: address 10.0.30.11/23"]];
+    const commands = planLive(wider, tuned("10.0.30.0/24", { metrics: [{ initcwnd: 20 }] }));
+    expect(commands).toMatch(/^ip route replace 10.0.30.0\/23 dev e1 .* initcwnd 20$/m);
+    expect(commands).toMatch(/^back: ip route replace 10.0.30.0\/24 dev e1 .* initcwnd 20$/m);
+  });
+
+  it.each([
+    [{ metrics: [{ mtu: 1400, initcwnd: 20 }] }, "`mtu 1400`"],
+    [{ metrics: [{ ecn: null }] }, "`ecn`"],
+    [{ nhid: 7 }, "`nhid 7`"],
+    [{ flow: { to: "5" } }, "`realms 5`"],
+  ])("stops a plan that replaces it with %j, and no other plan.", (more, named) => {
+    const said = planLive(GATEWAY, tuned("10.9.0.0/16", more));
+    expect(said).toMatch(/^unknown: /);
+    expect(said).toContain(named);
+    expect(planLive(GATEWAY, tuned("10.0.30.0/24", more))).toMatch(/^ip route replace/);
+  });
+
+  it("stops `apply` of a plan from files only if the plan touches that route.", () => {
+    const lines = (destination: string): readonly string[] =>
+      withSnapshot(GATEWAY, tuned(destination, { metrics: [{ initcwnd: 20 }] }), (directory, ends) => {
+        const live = loadSnapshot(directory);
+        const found: Snapshot = live.ok ? live.value.snapshot : expect.unreachable();
+        const planned = findChanges(ends.before.snapshot, ends.after.snapshot);
+        return [
+          ...findMisfits(found, ends.before.snapshot, new Set()),
+          ...findUnplannedRouteOptions(found, "changes" in planned ? planned.changes : []),
+        ].flatMap((misfit) => misfit.lines);
+      });
+    expect(lines("10.0.30.0/24")).toEqual([]);
+    expect(lines("10.9.0.0/16")).toEqual([
+      "# the plan would drop `initcwnd 20` from the route `10.9.0.0/16 via 10.0.30.1 dev e1`",
+    ]);
+  });
+});
+
+describe("A live address", () => {
+  it("keeps its broadcast address when it moves to a bridge.", () => {
+    const commands = planLive(INTO_BRIDGE, (_, named, routes) => {
+      named("e1")["addr_info"][0].broadcast = "10.0.30.127";
+      routes.push({ ...routes.find(({ dst }) => dst === "10.0.30.255"), dst: "10.0.30.127" });
+    });
+    expect(commands).toMatch(/^ip addr add 10.0.30.11\/24 brd 10.0.30.127 dev br0$/m);
+    expect(commands).toMatch(/^back: ip addr add 10.0.30.11\/24 brd 10.0.30.127 dev e1$/m);
+  });
+});
+
+describe("The first port of a bond", () => {
+  const BOND = `bond0: ${ADDRESS}; bond-mode active-backup; bond-miimon 100; bond-slaves`;
+  const files = filesOf([`${BOND} e1 e2`], [`${BOND} e2`, "e1: address 10.0.40.11/24"]);
+
+  it("leaves it only if the bond can be given the MAC address of another port.", () => {
+    expect(planFiles(files).outcome.kind).toBe("proved");
+    const fleet = String(files["pointsman.yaml"]).replace(/macs: \{.*?\}, /, "");
+    expect(planFiles({ ...files, "pointsman.yaml": fleet }).outcome).toMatchObject({
+      kind: "unknown",
+      why: expect.stringContaining("`bond0` would keep the MAC address of `e1`"),
+    });
+  });
+});
+
+describe("A changed line", () => {
+  it.each([
+    ["up ip link set e1 arp off", "unknown"],
+    ["broadcast 10.0.30.127", "refused"],
+  ])("stops the plan, since no step does `%s`.", (line, kind) => {
+    const { outcome } = planFiles(filesOf([`e1: ${ADDRESS}`], [`e1: ${ADDRESS}; ${line}`]));
+    expect(outcome.kind).toBe(kind);
   });
 });
 

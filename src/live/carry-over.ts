@@ -21,6 +21,7 @@ import {
 } from "#model/index.js";
 import { findDifference } from "#plan/index.js";
 import { findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
+import { keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
 import { findDrift, isSameAddress, isSameRoute, isSet } from "./drift.js";
 import { followOwners } from "./follow-owners.js";
 
@@ -100,13 +101,17 @@ function carryHost(
   if (drift.length > 0) return err(drift);
   // What software keeps by itself, and the order of addresses that it needs for that, is another one on a live host than at a boot.
   const own = difference.operations.filter(({ kind }) => kind !== "owner-acts" && kind !== "address-last");
-  const carried = carryOut(live, withPortsDown(own, live, is));
+  const carried = carryOut(
+    live,
+    withPortsDown(own, live, is).map((each) => withLiveBroadcast(each, live, was)),
+  );
   const refused = carried.refused.filter((one) => !isSettled(carried.host, one));
   if (refused.length > 0)
     return err(
       refused.map(({ operation, refusal }) => `\`${describe(operation)}\`: ${refusal.kernelMessage}`),
     );
-  const whole = bringBack(keepAttributes(carried.host, live, { was, is }), live, { was, is });
+  const restored = bringBack(keepAttributes(carried.host, live, { was, is }), live, { was, is });
+  const whole = keepRouteAttributes(restored, live, was);
   return ok({ ...(isOverlayLost ? whole : followOwners(whole, { was, is })), ...news });
 }
 

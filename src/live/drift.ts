@@ -56,7 +56,7 @@ const DETAILS: Ignored = {
   kinds: ["order", "route-order"],
   fields: {
     address: ["scope", "broadcast", "isSecondary", "hasNoPrefixRoute"],
-    route: ["scope", "preferredSource", "isOnlink", "isDead", "nextHops"],
+    route: ["scope", "preferredSource", "isOnlink", "isDead", "nextHops", "options"],
   },
 };
 

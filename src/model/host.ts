@@ -161,6 +161,8 @@ export interface Route {
   readonly isOnlink: boolean;
   /** RTNH_F_DEAD: the link is down and the route not in use. */
   readonly isDead: boolean;
+  /** What else `ip -j route` prints of it, such as `initcwnd`, `mtu` and `nhid`. The data plane does not follow them. Missing: none. */
+  readonly options?: Readonly<Record<string, string>>;
   /** `kernel`, `boot`, `static`, `dhcp`, ... as `ip route` prints it. */
   readonly protocol: string;
   readonly source: Source | null;

@@ -228,6 +228,7 @@ export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu, POD_BRIDGE } from "./pod-mtu.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";
 export { err, ok, type Result } from "./result.js";
+export { routeOptions, withoutRouteOptions } from "./route-options.js";
 export { compareRoutes } from "./route-order.js";
 export { isDefaultRoute, routeText } from "./route-text.js";
 export { joinRouterosNames, type RouterosNames } from "./routeros-names.js";

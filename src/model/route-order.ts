@@ -1,4 +1,5 @@
 import type { Route } from "./host.js";
+import { optionsKey } from "./route-options.js";
 
 /**
  * The order of `ip route show table all`: by table, address, longest prefix first, then metric (net/ipv4/fib_trie.c keeps the
@@ -36,6 +37,7 @@ export function isSameRoute(a: Route, b: Route): boolean {
     a.scope === b.scope &&
     a.preferredSource === b.preferredSource &&
     a.isOnlink === b.isOnlink &&
-    a.protocol === b.protocol
+    a.protocol === b.protocol &&
+    optionsKey(a) === optionsKey(b)
   );
 }

@@ -96,6 +96,7 @@ const route = z.strictObject({
   preferredSource: ip.nullable(),
   isOnlink: z.boolean(),
   isDead: z.boolean(),
+  options: z.record(z.string(), z.string()).exactOptional(),
   protocol: z.string(),
   source,
 });

@@ -10,8 +10,11 @@ import {
   linkOf,
   type Operation,
   portsOfLink,
+  type Route,
+  routeOptions,
+  routeText,
 } from "#model/index.js";
-import { type HostChange, isWiringHost } from "#plan/index.js";
+import { findDisturbedRoutes, type HostChange, isWiringHost } from "#plan/index.js";
 
 /**
  * The first thing that the commands of a change would do to an interface and that the proof does not cover or the rollback cannot restore, as
@@ -26,6 +29,19 @@ export function findLostAttribute(changes: readonly HostChange[]): string | null
       const [why] = judge(operation, { start, before, after, end: stages.at(-1) ?? start });
       if (why !== undefined) return `On \`${host}\`, ${why}. Make this change by hand.`;
     }
+  }
+  return findLostRouteOption(changes);
+}
+
+/** The same for a route that a change deletes or replaces, and whose options no command can set again. */
+export function findLostRouteOption(changes: readonly HostChange[]): string | null {
+  const isFragile = (route: Route): boolean =>
+    route.options !== undefined && routeOptions(route, "unsettable").length > 0;
+  for (const { host, stages } of changes) {
+    const route = stages[0]?.routes.some(isFragile) ? findDisturbedRoutes(stages).find(isFragile) : undefined;
+    if (route === undefined) continue;
+    const lost = quoted(routeOptions(route, "unsettable"));
+    return `On \`${host}\`, the route \`${routeText(route)}\` would be deleted or replaced, and a plan cannot set its ${lost} again. Make this change by hand.`;
   }
   return null;
 }
@@ -46,7 +62,11 @@ function judge(operation: Operation, around: Around): readonly string[] {
         const left = linkOf(after, link.name);
         if (left === null) return judgeDeleted(before, link);
         if (link.master === null || link.master === left.master) return [];
-        return [...judgeReleased(before, link), ...judgeMinLinks(around.end, link.master)];
+        return [
+          ...judgeReleased(before, link),
+          ...judgeMinLinks(around.end, link.master),
+          ...judgeSharedMac(around.end, link.name, link.master),
+        ];
       });
     default:
       return [];
@@ -88,11 +108,24 @@ function judgeMinLinks(end: Host, name: Link["name"]): readonly string[] {
     : [];
 }
 
+/** A bond keeps the MAC address of its first port when that port leaves; drivers/net/bonding/bond_main.c, __bond_release_one. */
+function judgeSharedMac(end: Host, name: Link["name"], master: Link["name"]): readonly string[] {
+  const [port, bond] = [linkOf(end, name), linkOf(end, master)];
+  if (bond?.type.kind !== "bond" || !port?.isUp || port.master === master) return [];
+  return port.mac !== null && port.mac === bond.mac
+    ? [
+        `\`${master}\` would keep the MAC address of \`${name}\`, which leaves it and stays up: both would use one address`,
+      ]
+    : [];
+}
+
 function judgeDeleted(host: Host, link: Link): readonly string[] {
   const start = `\`${link.name}\` would be deleted`;
   if (!isWhole(link)) return [`${start}, and a rollback cannot create ${kindText(link)}`];
   if (link.hasUnreadAttributes)
     return [`${start}, and a rollback could not restore its options: the snapshot does not have them`];
+  if (link.isNoArp && link.type.kind !== "dummy" && link.type.kind !== "vrf")
+    return lostText(start, ["arp off"]);
   const uppers = host.links.filter(({ attributes }) => attributes?.["link.link"] === link.name);
   if (uppers.length > 0)
     return [

@@ -29,7 +29,7 @@ import {
 } from "./broken-flows.js";
 import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
 import { expectFlows } from "./expected-flows.js";
-import { findLostAttribute } from "./find-lost-attribute.js";
+import { findLostAttribute, findLostRouteOption } from "./find-lost-attribute.js";
 import { findRefusedPeer } from "./find-refused-peer.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
 import { noteBackends } from "./note-backends.js";
@@ -162,7 +162,7 @@ function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | nu
 function admitTouchedLease(outcome: PlanOutcome, asked: MeasuredChange): PlanOutcome {
   if (outcome.kind !== "proved") return outcome;
   const { changes } = outcome.change;
-  const why = findTouchedLease(outcome.change, changes);
+  const why = findTouchedLease(outcome.change, changes) ?? findLostRouteOption(changes);
   if (why !== null) return unproved(why);
   const risk = tryLeases({ ...asked, changes }, outcome);
   return risk === null ? outcome : unproved(risk.why, risk.flows);

@@ -16,7 +16,7 @@ export { askMember } from "./health/member.js";
 export { type HookCommand, parseCommandWords } from "./hooks/command-words.js";
 export { postJson } from "./hooks/webhook.js";
 export { readHostProgram } from "./host-program.js";
-export { findMisfits, type Misfit } from "./live-fit.js";
+export { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
 export { findIpv6Misfits } from "./live-ipv6.js";
 export { checkLiveState, lookBefore } from "./look-before.js";
 export { say } from "./messages.js";

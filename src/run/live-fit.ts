@@ -12,10 +12,13 @@ import {
   ownedPart,
   type Route,
   routeKey,
+  routeOptions,
+  routeText,
   type Snapshot,
   withOwnedPart,
+  withoutRouteOptions,
 } from "#model/index.js";
-import { findDifference, holdsTarget } from "#plan/index.js";
+import { findDifference, findDisturbedRoutes, type HostChange, holdsTarget } from "#plan/index.js";
 import { withoutMadeUp } from "#planning/index.js";
 import { findPromotionKeys } from "./promotion-keys.js";
 import { findUnplannedLinks, withTouchedAttributes } from "./touched-attributes.js";
@@ -56,8 +59,8 @@ export function findMisfits(
   return [...planned.hosts.values()].flatMap((wanted) => {
     const found = live.hosts.get(wanted.id);
     if (found === undefined || wanted.links.length === 0) return [];
-    const own = ownPart(wanted, wanted.owners);
-    const rest = ownPart(found, wanted.owners, own.routes);
+    const own = ownPart(withBareRoutes(wanted), wanted.owners);
+    const rest = ownPart(withBareRoutes(found), wanted.owners, own.routes);
     const later = way.flatMap(({ hosts }) => hosts.get(wanted.id) ?? []);
     const lasting = own.links.map(({ name }) => name).filter(isLasting);
     const promotion = new Set(lasting.flatMap((link) => findPromotionKeys(link, own, later, moving)));
@@ -69,6 +72,29 @@ export function findMisfits(
     const lines = [...findUnplannedLinks(found, wanted, later), ...compared.lines];
     return lines.length === 0 ? [] : [{ host: wanted.id, lines, settings }];
   });
+}
+
+/** Hosts on which the plan deletes or replaces a route that has other options than it expects: neither a step nor the rollback would keep them. */
+export function findUnplannedRouteOptions(live: Snapshot, changes: readonly HostChange[]): readonly Misfit[] {
+  return changes.flatMap(({ host, stages }) => {
+    const tuned = live.hosts.get(host)?.routes.filter(({ options }) => options !== undefined) ?? [];
+    const disturbed = tuned.length === 0 ? [] : findDisturbedRoutes(stages);
+    const known = new Set(disturbed.map(routeKey));
+    const lost = new Set(disturbed.map((route) => routeKey(withoutRouteOptions(route))));
+    const lines = tuned
+      .filter((route) => lost.has(routeKey(withoutRouteOptions(route))) && !known.has(routeKey(route)))
+      .map((route) => {
+        const options = [...routeOptions(route, "settable"), ...routeOptions(route, "unsettable")].join(" ");
+        return `# the plan would drop \`${options}\` from the route \`${routeText(route)}\``;
+      });
+    return lines.length === 0 ? [] : [{ host, lines, settings: new Map() }];
+  });
+}
+
+/** The options of a route count only where the plan touches it. */
+function withBareRoutes(host: Host): Host {
+  const hasOptions = host.routes.some(({ options }) => options !== undefined);
+  return hasOptions ? { ...host, routes: host.routes.map(withoutRouteOptions) } : host;
 }
 
 /**

@@ -4,7 +4,7 @@ import { type Cluster, err, type Failure, type Fleet, ok, type Result, type Snap
 import type { HostChange } from "#plan/index.js";
 import type { HostIpv6 } from "#plan-file/index.js";
 import type { PreflightCheck, RunProgram } from "#rollout/index.js";
-import { findMisfits, type Misfit } from "./live-fit.js";
+import { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
 import { findIpv6Misfits, findUnplannedIpv6 } from "./live-ipv6.js";
 import { say } from "./messages.js";
 import type { OpenedHosts } from "./opened-hosts.js";
@@ -54,7 +54,11 @@ export async function checkLiveState(
     ...findMisfits(reading.value.snapshot, end === "before" ? planned : wanted, moving, way),
     ...findIpv6Misfits(collected, ipv6, end),
   ];
-  const misfits = [...misfitsAt("before"), ...findUnplannedIpv6(collected, ipv6, changes)];
+  const misfits = [
+    ...misfitsAt("before"),
+    ...findUnplannedIpv6(collected, ipv6, changes),
+    ...findUnplannedRouteOptions(reading.value.snapshot, changes),
+  ];
   if (misfits.length === 0) return ok(reading.value.snapshot);
   // What another run has armed is its own to take back, and not to be undone by hand.
   const [other] = await findClaims(program.hosts, hosts);

@@ -93,6 +93,23 @@ describe.each(SHELLS_OF_LONG_TESTS)("IPv6 under $name", (shell) => {
     },
   );
 
+  it("settings are kept on an interface that is deleted and created again", async () => {
+    const host = await openHost(shell);
+    opened.push(host);
+    const [mode, ra] = ["addr_gen_mode", "accept_ra"].map((key) => `/proc/sys/net/ipv6/conf/b0/${key}`);
+    await host.sh(`ip link add name b0 type bridge; echo 1 >${mode}; echo 0 >${ra}`);
+    const again = [
+      ["ip", "link", "del", "dev", "b0"],
+      ["ip", "link", "add", "name", "b0", "type", "bridge"],
+    ] as const;
+    await host.stage("run-p1", { forward: again, revert: again });
+    expect(await host.run(["arm", "run-p1", "60"])).toMatchObject({ code: 0 });
+    for (const verb of ["switch", "revert"]) {
+      expect(await host.run([verb, "run-p1"]), verb).toMatchObject({ code: 0 });
+      expect(await host.sh(`cat ${mode} ${ra}`), verb).toBe("1\n0\n");
+    }
+  });
+
   it("of a host is nothing to a record that was made before IPv6 was looked at", async () => {
     const host = await armed(WIDEN);
     const record = join(host.dir, "state/records/run-p1");

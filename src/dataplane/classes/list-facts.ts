@@ -46,6 +46,7 @@ export function buildRouteReader(): ListReader<Route> {
       isOnlink: "rest",
       nextHops: "rest",
       isDead: "rest",
+      options: "rest",
       protocol: "rest",
       source: "origin",
     },

@@ -1,3 +1,4 @@
+import { wordSet } from "#formats/reading/index.js";
 import { ROUTE_TYPES } from "#model/index.js";
 import { say } from "./messages.js";
 import { parseNumber, type WordCursor, wordsOf } from "./plain-words.js";
@@ -20,10 +21,15 @@ const KEPT: ReadonlyMap<string, string> = new Map([
   ["tos", "tos"],
   ["pref", "pref"],
   ["encap", "encap"],
+  ["nhid", "nhid"],
+  ["realm", "flow"],
+  ["realms", "flow"],
 ]);
 
 /** Words of a route whose value is the path's, not the route's: each is one of the route's own metrics. */
-const PATH_METRICS: ReadonlySet<string> = new Set(["mtu", "advmss", "window", "rtt", "initcwnd", "hoplimit"]);
+const PATH_METRICS: ReadonlySet<string> =
+  wordSet(`mtu advmss window rtt rttvar ssthresh cwnd reordering hoplimit initcwnd
+  initrwnd features rto_min quickack congctl fastopen_no_cookie`);
 
 /** Routes that are held as words at one time. */
 const BATCH = 10_000;

@@ -62,9 +62,22 @@ function readRoute(
     isOnlink: flags.includes("onlink"),
     ...(isSeveral ? { nextHops: raw.nexthops.map((each) => readHop(reading, each, source)) } : {}),
     isDead: [hop, ...raw.nexthops].every((each) => each.flags.includes("dead")),
+    ...readOptions(raw),
     protocol: raw.protocol,
     source,
   };
+}
+
+function readOptions({ metrics, nhid, flow }: RawRoute): Pick<Route, "options"> {
+  if (metrics.length === 0 && nhid === undefined && flow === undefined) return {};
+  const options = [...metrics, { nhid, realms: flow }]
+    .flatMap((each) => Object.entries(each ?? {}))
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => [
+      name,
+      typeof value === "object" ? Object.values(value ?? {}).join("/") : String(value),
+    ]);
+  return options.length === 0 ? {} : { options: Object.fromEntries(options) };
 }
 
 /** Notes what the model leaves out. @returns false where the route must be left out as a whole. */

@@ -125,6 +125,7 @@ function rawRoute(route: Route): unknown {
     ...(route.preferredSource === null ? {} : { prefsrc: formatIPv4(route.preferredSource) }),
     ...(route.metric === 0 ? {} : { metric: route.metric }),
     ...(route.nextHops === undefined ? {} : { nexthops: route.nextHops.map(rawHop) }),
+    ...(route.options === undefined ? {} : { metrics: [route.options] }),
     flags: [...(route.isOnlink ? ["onlink"] : []), ...(route.isDead ? ["dead"] : [])],
   };
 }

@@ -8,6 +8,7 @@ import {
   type RouteKey,
   type Rule,
   type RuleAction,
+  routeOptions,
   type Scope,
 } from "#model/index.js";
 
@@ -57,6 +58,7 @@ export function routeWords(route: Route): Words {
     ...scope,
     ...metric,
     ...source,
+    ...routeOptions(route, "settable").flatMap((option) => option.split(" ")),
     ...onlink,
   ];
 }

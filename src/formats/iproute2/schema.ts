@@ -83,6 +83,9 @@ export const routeSchema = nextHopSchema.extend({
   pref: z.string().optional(),
   encap: z.string().optional(),
   metrics: z.array(z.unknown()).default([]),
+  nhid: text.optional(),
+  /** The realms. */
+  flow: z.unknown().optional(),
   nexthops: withoutEmpty(nextHopSchema).default([]),
 });
 

@@ -6,6 +6,7 @@ import {
   LOCAL_TABLE,
   misplacedRoutes,
   type Operation,
+  ownedPart,
   type Route,
   routeKey,
   routeSlot,
@@ -47,6 +48,18 @@ export function removeRoutes(state: Host, after: Host, making: readonly Operatio
       { kind: "route-append", route } as const,
     ]),
   ];
+}
+
+/** The host's own routes that are deleted or replaced on the way through these stages, even if they come back. */
+export function findDisturbedRoutes(stages: readonly Host[]): readonly Route[] {
+  const [start] = stages;
+  if (start === undefined) return [];
+  const owned = new Set(ownedPart(start).routes);
+  const lost = stages.flatMap((stage) => {
+    const [old, now] = differingRoutes(start.routes, stage.routes);
+    return missing(now, old);
+  });
+  return [...new Set(lost)].filter((route) => !owned.has(route));
 }
 
 /** What decides which routes a command has to bring or take. */

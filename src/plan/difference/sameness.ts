@@ -41,10 +41,14 @@ export function isSamePart(host: Host, one: OwnedPart, other: OwnedPart): boolea
   return areHostsSame({ ...rest, ...one }, { ...rest, ...other }, NOT_OF_OWNERS);
 }
 
-/** Software gives its interfaces the attributes that it likes. */
+/** Software gives its interfaces and routes the attributes that it likes. */
 const NOT_OF_OWNERS: Ignored = {
   ...NOT_PLANNED,
-  fields: { ...NOT_PLANNED.fields, link: [...NOT_PLANNED.fields.link, "attributes"] },
+  fields: {
+    ...NOT_PLANNED.fields,
+    link: [...NOT_PLANNED.fields.link, "attributes"],
+    route: [...NOT_PLANNED.fields.route, "options"],
+  },
 };
 
 function comparable(host: Host, target: Host): Host {

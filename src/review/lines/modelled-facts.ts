@@ -26,6 +26,8 @@ export function modelledFacts(configuration: HostConfiguration): ModelledFacts {
   const { steps, dynamicLinks, ipv6, issues, k3s: _k3s, loadedFiles: _files, ...rest } = configuration;
   const held = {
     ...rest,
+    // No step switches ARP on or off.
+    noArpLinks: undefined,
     steps: steps.filter(({ operation }) => isHeld(operation)).map(({ unit: _, ...step }) => step),
     dynamicLinks: dynamicLinks.filter(({ protocol }) => !IPV6_CLIENTS.includes(protocol)),
     ipv6: ipv6.flatMap(({ link, settings }) => (settings === undefined ? [] : [{ link, settings }])),
