@@ -130,7 +130,8 @@ function renderScripts(
   for (const { shell, commands, endsItself } of logins) {
     let script = head;
     const endScript = (): void => {
-      if (script.length > 0) parts.push(block(hereDocument(shell, endsItself ? goOnAlone(script) : script)));
+      const lines = host.os === "openwrt" ? script.map(forBusybox) : script;
+      if (lines.length > 0) parts.push(block(hereDocument(shell, endsItself ? goOnAlone(lines) : lines)));
       script = [];
     };
     head = [];
@@ -145,6 +146,11 @@ function renderScripts(
     endScript();
   }
   return parts.join("\n\n");
+}
+
+/** busybox sends the prefix length only with a peer. Without it the kernel deletes the first address with that number, of any length. */
+function forBusybox(command: string): string {
+  return command.replace(/^ip addr del ([\d.]+)(\/\d+) dev /, "ip addr del $1 peer $1$2 dev ");
 }
 
 /** The commands end the login that brings them: they begin a moment later, without it. */

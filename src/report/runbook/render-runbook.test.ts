@@ -72,6 +72,24 @@ EOF`);
     expect(own.split(expected)).toHaveLength(3);
   });
 
+  it("deletes an address on OpenWrt in the form in which busybox heeds its prefix length", () => {
+    const [phase] = PLAN.phases;
+    if (phase === undefined) throw new RangeError("expected a phase");
+    const change = (from: number, to: number): readonly string[] => [
+      `ip addr add 10.0.0.1/${to} dev e0`,
+      `ip addr del 10.0.0.1/${from} dev e0`,
+    ];
+    const step = { operations: change(24, 23).map((command) => ({ command })), revert: change(23, 24) };
+    const deletions = (host: string): ReadonlySet<string> => {
+      const own = renderRunbook({ ...PLAN, phases: [{ ...phase, steps: [{ ...step, host }] }] });
+      return new Set(own.match(/(?<=^ip addr del ).*/gm));
+    };
+    expect(deletions("r")).toEqual(
+      new Set(["10.0.0.1 peer 10.0.0.1/23 dev e0", "10.0.0.1 peer 10.0.0.1/24 dev e0"]),
+    );
+    expect(deletions("n2")).toEqual(new Set(["10.0.0.1/23 dev e0", "10.0.0.1/24 dev e0"]));
+  });
+
   it("measures the cells that must fail as well", () => {
     expect(book).toContain("for to in 10.0.0.2; do");
     expect(book).toContain(
