@@ -7,6 +7,7 @@
  */
 
 export { editRules, nameUnedited } from "./edit-rules.js";
+export { describeLostLogins } from "./judge-logins.js";
 export { findRuleFaults, judgeRules } from "./judge-rules.js";
 export { findRenumbering, type Move } from "./moves.js";
 export { type RuleFiles, readersOf } from "./rule-files.js";

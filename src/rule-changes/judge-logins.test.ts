@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { planFiles } from "../../test/plan-files.js";
+import { prove } from "#app/index.js";
+import { renderPlanFile } from "#plan-file/index.js";
+import { planFiles, withFiles } from "../../test/plan-files.js";
 
 const stanza = (address: string, gateway: string): string =>
   `auto eth0\niface eth0 inet static\n  address ${address}/24\n  gateway ${gateway}\n`;
@@ -73,5 +75,15 @@ describe("Without an operator", () => {
     const { outcome, caveats } = move(["desk"], "", PING);
     expect(outcome.kind).toBe("proved");
     expect(caveats.map(({ message }) => message).join()).toContain("next reload: `desk` to `10.1.0.2`.");
+  });
+
+  it("`prove` finds that SSH again", () => {
+    const { file } = move(["desk"], "", PING);
+    const text = file === null ? "" : renderPlanFile(file);
+    const proved = withFiles({ "plan.json": text }, (folder) => prove(`${folder}/plan.json`));
+    expect(proved.ok && proved.value.caveats).toContainEqual({
+      kind: "rules",
+      message: expect.stringContaining("`desk` to `10.1.0.2`"),
+    });
   });
 });

@@ -1,6 +1,6 @@
 import type { Network } from "#derive/index.js";
 import { HOST_WORD, type Snapshot } from "#model/index.js";
-import { keepFilters, type PlanOutcome, planIntent } from "#planning/index.js";
+import { keepFilters, type PlanIntent, type PlanOutcome, planIntent } from "#planning/index.js";
 import { findLostLogins, type LostLogins } from "./lost-logins.js";
 import { say } from "./messages.js";
 import { findRuledHosts, withRulesOf } from "./with-rules.js";
@@ -27,9 +27,7 @@ export function judgeLogins(
   const isNamed = intent.operator !== null;
   const ruled = findRuledHosts(before, after);
   const booted = (network: Network): Snapshot => withRulesOf(network, network.configurations, ruled).snapshot;
-  const atOnce = isNamed
-    ? NONE
-    : findLostLogins(before.snapshot, keepFilters(before.snapshot, after.snapshot), intent);
+  const atOnce = findLostAtOnce(before.snapshot, after.snapshot, intent);
   const later =
     hasOtherRules || namesOwnNetwork(after) ? findLostLogins(booted(before), booted(after), intent) : NONE;
   const broken = atOnce.needed.length > 0 ? atOnce.needed : later.needed;
@@ -37,9 +35,23 @@ export function judgeLogins(
     const why = broken === atOnce.needed ? say.endsSsh(isNamed) : say.endsSshLater(isNamed);
     return { refusal: { kind: "refused", why, findings: [], broken }, messages: [] };
   }
-  const lost = [atOnce, later].flatMap(({ needed, others }) => [...needed, ...others]);
+  return { refusal: null, messages: describeLost([atOnce, later], isNamed) };
+}
+
+/** What follows from the two networks of a plan file alone: the SSH that today's rules end in a fleet without an operator. */
+export function describeLostLogins(before: Snapshot, after: Snapshot, intent: PlanIntent): readonly string[] {
+  return describeLost([findLostAtOnce(before, after, intent)], false);
+}
+
+/** The operator's SSH is part of the proof. */
+function findLostAtOnce(before: Snapshot, after: Snapshot, intent: PlanIntent): LostLogins {
+  return intent.operator === null ? findLostLogins(before, keepFilters(before, after), intent) : NONE;
+}
+
+function describeLost(found: readonly LostLogins[], hasOperator: boolean): readonly string[] {
+  const lost = found.flatMap(({ needed, others }) => [...needed, ...others]);
   const names = new Set(lost.map(({ from, to }) => `\`${from}\` to \`${to}\``));
-  return { refusal: null, messages: names.size === 0 ? [] : [say.lostSsh([...names], isNamed)] };
+  return names.size === 0 ? [] : [say.lostSsh([...names], hasOperator)];
 }
 
 /** Such rules change although no file does: the daemon of Proxmox VE looks its network up once, at its start (`local_network` in PVE/Firewall.pm). */

@@ -3,11 +3,15 @@ import {
   type Caveat,
   clustersOf,
   type Gap,
+  invariantsOf,
+  operatorOf,
   type PlanFile,
   type ReadPlan,
   replayPlan,
+  sshPortsOf,
 } from "#plan-file/index.js";
 import { findGaps, findReplayedCaveats, joinGaps, type PlannedSteps } from "#review/index.js";
+import { describeLostLogins } from "#rule-changes/index.js";
 import { findRunbookOnly } from "#run/index.js";
 
 /** The caveats that follow from the networks and steps of a plan file. Its own list plays no part, but for hosts that come or go, which the networks do not show. */
@@ -15,7 +19,19 @@ export function deriveCaveats(read: ReadPlan): readonly Caveat[] {
   const { plan } = read;
   if (plan.result === "nothing-to-do") return (plan.caveats ?? []).filter(({ kind }) => kind === "hosts");
   const steps = replaySteps(read);
-  return steps === null ? [] : [...findRunbookOnly(steps), ...findReplayedCaveats(plan, steps)];
+  return steps === null
+    ? []
+    : [...findRunbookOnly(steps), ...findReplayedCaveats(plan, steps), ...findSshCaveats(read)];
+}
+
+function findSshCaveats({ plan, before, after }: ReadPlan): readonly Caveat[] {
+  const intent = {
+    clusters: clustersOf(plan),
+    operator: operatorOf(plan),
+    sshPorts: sshPortsOf(plan),
+    invariants: invariantsOf(plan),
+  };
+  return describeLostLogins(before, after, intent).map((message) => ({ kind: "rules", message }));
 }
 
 /** The gaps that follow from the steps of a plan file, whatever it lists, and those that only its list has. */
