@@ -116,6 +116,20 @@ describe("From a snapshot", () => {
     expect(commands).toContain("ip link set dev e1 down\nip link set dev e1 master bond0");
   });
 
+  it("a card with a macvlan on it does not join a bridge.", () => {
+    const linkinfo = { info_kind: "macvtap", info_data: { mode: "bridge" } };
+    const said = planLive([["e1: mtu 1500"], [BRIDGE]], (links) =>
+      links.push(added("mv", { link: "e1", linkinfo })),
+    );
+    expect(said).toContain("the kernel does not let `e1` join `br0` while `mv` is on it");
+  });
+
+  it("a bridge loses its last port, and gets it again in the rollback.", () => {
+    const commands = planLive([[BRIDGE], ["br0: bridge-ports none"]], () => undefined);
+    expect(commands).toMatch(/^ip link set dev e1 nomaster$/m);
+    expect(commands).toMatch(/^back: ip link set dev e1 master br0$/m);
+  });
+
   it("options that `ip` did not print are taken from the files.", () => {
     const commands = planLive([[`${BRIDGE}; bridge-stp on`], [BRIDGE]], (_, named) => {
       named("br0")["linkinfo"].info_data = {};
@@ -231,16 +245,28 @@ describe("A live address", () => {
   });
 });
 
-describe("The first port of a bond", () => {
+describe("Without the MAC addresses of its cards", () => {
   const BOND = `bond0: ${ADDRESS}; bond-mode active-backup; bond-miimon 100; bond-slaves`;
-  const files = filesOf([`${BOND} e1 e2`], [`${BOND} e2`, "e1: address 10.0.40.11/24"]);
+  const WIRED = "segments: { back: { ports: [{ host: node, link: e1 }, { host: node, link: e2 }] },";
+  const SET = `e1: ${ADDRESS}; hwaddress 02:11:22:33:44:55`;
 
-  it("leaves it only if the bond can be given the MAC address of another port.", () => {
+  it.each<[string, Stanzas, string]>([
+    [
+      "take the first port out of a bond",
+      [[`${BOND} e1 e2`], [`${BOND} e2`, "e1: address 10.0.40.11/24"]],
+      "`bond0` would keep the MAC address of `e1`",
+    ],
+    ["start to set a MAC address", [[`e1: ${ADDRESS}`], [SET]], "The MAC address of `e1` on `node` changes"],
+    ["stop setting one", [[SET], [`e1: ${ADDRESS}`]], "The MAC address of `e1` on `node` changes"],
+  ])("a host cannot %s.", (_, stanzas, why) => {
+    const files = filesOf(...stanzas);
     expect(planFiles(files).outcome.kind).toBe("proved");
-    const fleet = String(files["pointsman.yaml"]).replace(/macs: \{.*?\}, /, "");
+    const fleet = String(files["pointsman.yaml"])
+      .replace(/macs: \{.*?\}, /, "")
+      .replace("segments: {", WIRED);
     expect(planFiles({ ...files, "pointsman.yaml": fleet }).outcome).toMatchObject({
       kind: "unknown",
-      why: expect.stringContaining("`bond0` would keep the MAC address of `e1`"),
+      why: expect.stringContaining(why),
     });
   });
 });

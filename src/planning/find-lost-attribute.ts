@@ -50,27 +50,54 @@ export function findLostRouteOption(changes: readonly HostChange[]): string | nu
 type Around = Readonly<Record<"start" | "before" | "after" | "end", Host>>;
 
 function judge(operation: Operation, around: Around): readonly string[] {
-  const { before, after } = around;
+  const { before } = around;
   switch (operation.kind) {
     case "link-add":
       return [...judgeCreated(operation.link), ...judgeMinLinks(around.end, operation.link.name)];
     case "link-set":
       return [...judgeSet(operation, around), ...judgeMinLinks(around.end, operation.link)];
-    case "link-delete":
     case "link-master":
-      return before.links.flatMap((link) => {
-        const left = linkOf(after, link.name);
-        if (left === null) return judgeDeleted(before, link);
-        if (link.master === null || link.master === left.master) return [];
-        return [
-          ...judgeReleased(before, link),
-          ...judgeMinLinks(around.end, link.master),
-          ...judgeSharedMac(around.end, link.name, link.master),
-        ];
-      });
+      return [...judgeJoined(operation, before), ...judgeLeft(around)];
+    case "link-delete":
+      return judgeLeft(around);
     default:
       return [];
   }
+}
+
+/** A macvlan takes the frames of the interface below it, and only one may (net/core/dev.c, netdev_rx_handler_register). */
+function judgeJoined(
+  { link, master }: Extract<Operation, { kind: "link-master" }>,
+  host: Host,
+): readonly string[] {
+  const kind = master === null ? null : linkOf(host, master)?.type.kind;
+  if (kind !== "bridge" && kind !== "bond") return [];
+  const uppers = host.links.filter(
+    ({ type, attributes }) =>
+      attributes?.["link.link"] === link &&
+      (type.kind === "other" ? TAKES_FRAMES.test(type.name) : type.kind === "ethernet"),
+  );
+  return uppers.length === 0
+    ? []
+    : [
+        `the kernel does not let \`${link}\` join \`${master}\` while ${quoted(uppers.map(({ name }) => name))} is on it`,
+      ];
+}
+
+const TAKES_FRAMES = /^(?:(?:mac|ip)v(?:lan|tap)|macsec)$/;
+
+/** The interfaces that an operation deletes, or takes out of their master. */
+function judgeLeft({ before, after, end }: Around): readonly string[] {
+  return before.links.flatMap((link) => {
+    const left = linkOf(after, link.name);
+    if (left === null) return judgeDeleted(before, link);
+    if (link.master === null || link.master === left.master) return [];
+    return [
+      ...judgeReleased(before, link),
+      ...judgeMinLinks(end, link.master),
+      ...judgeSharedMac(end, link.name, link.master),
+    ];
+  });
 }
 
 function judgeCreated(link: Link): readonly string[] {
@@ -114,7 +141,7 @@ function judgeSharedMac(end: Host, name: Link["name"], master: Link["name"]): re
   if (bond?.type.kind !== "bond" || !port?.isUp || port.master === master) return [];
   return port.mac !== null && port.mac === bond.mac
     ? [
-        `\`${master}\` would keep the MAC address of \`${name}\`, which leaves it and stays up: both would use one address`,
+        `\`${master}\` would keep the MAC address of \`${name}\`, which leaves it and stays up, and the \`macs\` of the fleet file give it no other`,
       ]
     : [];
 }

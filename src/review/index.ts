@@ -30,6 +30,7 @@ export type { Guide } from "./cilium/messages.js";
 export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { judgeHosts } from "./hosts/judge-hosts.js";
+export { findUnknownMac } from "./hosts/unknown-mac.js";
 export { findUnlistedGuests } from "./hosts/unlisted-guests.js";
 export { admitK3sDoubts, findK3sRefusal } from "./k3s/judge-k3s.js";
 export { accountForLines } from "./lines/account-for-lines.js";

@@ -45,6 +45,7 @@ import {
   findMeasuredCaveats,
   findRewiredSwitch,
   findStepCaveats,
+  findUnknownMac,
   findUnknownRules,
   findUnlistedGuests,
   findUnmodelledBackend,
@@ -103,7 +104,8 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
   const refusal =
     (request.overridesChecks ? null : findRefusal(checked, given)) ??
     findUnwritable(given) ??
-    findUnlistedGuests(given.before, given.after);
+    findUnlistedGuests(given.before, given.after) ??
+    findUnknownMac(given.before, given.after);
   const measured = findMeasuredFlows(before);
   const search = (invariants?: PlanIntent["invariants"]): PlanOutcome =>
     find({ request, measured, before, after }, invariants);

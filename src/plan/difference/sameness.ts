@@ -51,9 +51,21 @@ const NOT_OF_OWNERS: Ignored = {
   },
 };
 
-function comparable(host: Host, target: Host): Host {
+function comparable(host: Host, wanted: Host): Host {
+  const target = withOpenMacs(host, wanted);
   if (host.owners === undefined || target.owners === undefined) return target;
   return withOwnedAttributes(host, withMacsOf(host, target));
+}
+
+/** A bridge or bond that never had a port has no MAC address in the model, so any will do. */
+function withOpenMacs(host: Host, target: Host): Host {
+  const isOpen = ({ type, mac }: Link): boolean =>
+    mac === null && (type.kind === "bridge" || type.kind === "bond");
+  if (host.links === target.links || !target.links.some(isOpen)) return target;
+  const links = target.links.map((link) =>
+    isOpen(link) ? { ...link, mac: linkOf(host, link.name)?.mac ?? null } : link,
+  );
+  return { ...target, links };
 }
 
 function withOwnedAttributes(host: Host, target: Host): Host {
