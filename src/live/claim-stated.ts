@@ -10,7 +10,8 @@ export interface ClaimedState {
 
 /**
  * A route that a host's files state is the host's own, whoever has signed it: a lease of the time before the files may have set it.
- * Left with its signature it would count as that of the software, which nobody commands.
+ * Left with its signature it would count as that of the software, which nobody commands. Where the protocol is only guessed, a rollback
+ * restores the one of the files.
  */
 export function claimStated(live: Snapshot, booted: Snapshot): ClaimedState {
   const hosts = new Map(live.hosts);
@@ -19,14 +20,14 @@ export function claimStated(live: Snapshot, booted: Snapshot): ClaimedState {
     const routes = claimRoutes(host, booted.hosts.get(host.id)?.routes.filter(isSet) ?? []);
     if (routes.every((route, index) => route === host.routes[index])) continue;
     hosts.set(host.id, { ...host, routes });
-    signedByOthers.push(host.id);
+    if (!host.hasGuessedProtocols) signedByOthers.push(host.id);
   }
   return { snapshot: { ...live, hosts }, signedByOthers };
 }
 
-function claimRoutes({ routes }: Host, stated: readonly Route[]): readonly Route[] {
+function claimRoutes({ routes, hasGuessedProtocols }: Host, stated: readonly Route[]): readonly Route[] {
   return routes.map((route) => {
-    if (CONFIGURED.has(route.protocol)) return route;
+    if (hasGuessedProtocols ? route.protocol === "kernel" : CONFIGURED.has(route.protocol)) return route;
     const twin = stated.find((one) => isSameRoute(one, route));
     return twin === undefined || twin.protocol === route.protocol
       ? route

@@ -21,6 +21,8 @@ export interface Host extends FileFacts {
   readonly addresses: readonly Address[];
   /** All tables, `local` included. Among routes of one prefix, table and metric the first inserted stands first. */
   readonly routes: readonly Route[];
+  /** Its `ip` prints no protocols of routes, as busybox's: where its files state a route, they know better. */
+  readonly hasGuessedProtocols?: true;
   readonly rules: readonly Rule[];
   readonly neighbours: readonly Neighbour[];
   readonly fdb: readonly FdbEntry[];

@@ -32,6 +32,8 @@ const OF_THE_KERNEL = new Set([
   ...["bridge_id", "root_id", "designated_port", "designated_cost", "config_pending", "topology_change_ack"],
   ...["topology_change", "topology_change_detected", "state", "tentative"],
   ...["active_slave", "mii_status", "link_failure_count", "ad_aggregator_id"],
+  // No command sets them: a bridge or bond works them out from its ports whenever one joins (br_set_gso_limits, bond_compute_features).
+  ...["tso_max_size", "tso_max_segs"],
 ]);
 const OF_THE_KERNEL_BY_FORM = /_timer$|^ad_(actor|partner)_oper_/;
 const CARRIER_FLAGS = new Set(["LOWER_UP", "NO-CARRIER", "M-DOWN", "linkdown"]);

@@ -107,7 +107,10 @@ async function judgeAll(jobs: Jobs, settings: Settings): Promise<number> {
   const { seed, plans, saved, isVerbose } = settings;
   const wanted = plans.own + plans.full;
   let executed = 0;
-  const hear = ({ name, change, answer, why, violations, isExecuted }: Judged): void => {
+  const hear = (judged: Judged): void => {
+    const { name, change, answer, why, violations, isExecuted } = judged;
+    // At once, so that an interrupted campaign leaves its findings.
+    if (violations.length > 0) saveCase(judged, join(settings.keep, name));
     if (isVerbose || violations.length > 0)
       console.log(`${name} ${change.kind} (${change.safety}): ${answer} ${why}`.trimEnd());
     for (const { kind, message } of violations) console.log(`    ${kind}: ${message}`);

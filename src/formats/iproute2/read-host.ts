@@ -79,7 +79,7 @@ export function readHost(reading: Reading, name: string, wired: ReadonlySet<stri
   const folder = `hosts/${name}`;
   const { links, addresses, raw } = readLinks(reading, folder, wired);
   const tables = newTableNames(reading.notes, startOf(`${folder}/route.json`));
-  const routes = readRouteFile(reading, folder, { tables, addresses });
+  const { routes, ...guessed } = readRouteFile(reading, folder, { tables, addresses });
   const rules = readRuleFile(reading, folder, tables);
   const hasLocal = routes === null || routes.some((route) => route.table === LOCAL_TABLE);
   if (!hasLocal) noteMissingTables(reading, folder, routes, rules);
@@ -91,6 +91,7 @@ export function readHost(reading: Reading, name: string, wired: ReadonlySet<stri
     links: readPortVlans(reading, folder, settled.links),
     addresses,
     routes: [...settled.routes].sort(compareRoutes),
+    ...guessed,
     rules: settled.rules,
     neighbours: readNeighbourFiles(reading, folder),
     fdb,
@@ -177,13 +178,14 @@ function readRouteFile(
   reading: Reading,
   folder: string,
   { tables, addresses }: { readonly tables: TableNames; readonly addresses: readonly Address[] },
-): readonly Route[] | null {
+): { readonly routes: readonly Route[] | null } & Pick<Host, "hasGuessedProtocols"> {
   const { file, elements, isMissing } = readList(reading, folder, ROUTES, {
     convert: (own, batch, source) => readRoutes(own, batch, { tables, source }),
     count: routeCounter(reading.limits),
   });
   if (isMissing) reading.unmodelled.push(say.missingFile(folder, "route"));
-  return elements !== null && file.endsWith(".txt") ? inferProtocols(elements, addresses) : elements;
+  const routes = elements !== null && file.endsWith(".txt") ? inferProtocols(elements, addresses) : elements;
+  return routes === elements ? { routes } : { routes, hasGuessedProtocols: true };
 }
 
 function readRuleFile(reading: Reading, folder: string, tables: TableNames): readonly Rule[] {
