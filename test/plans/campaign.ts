@@ -10,7 +10,7 @@ import { shrinkCase } from "./shrink.js";
 /** A case and what became of it. */
 interface Tried extends Verdict {
   readonly change: Case;
-  /** Where it has a violation: what the planner was given, and its answer. */
+  /** Where it is worth a look: what the planner was given, and its answer. */
   readonly files: Files;
 }
 
@@ -94,6 +94,11 @@ export function saveCase({ change, violations, files }: Tried, folder: string): 
   });
 }
 
+/** A violation, or a safe change without a plan. */
+export function isFinding({ violations, change, answer }: Omit<Tried, "files">): boolean {
+  return violations.length > 0 || (change.safety === "safe" && answer !== "proved");
+}
+
 export function needsFullKernel({ before, after }: Case): boolean {
   return hasBondsOrVlans(before) || hasBondsOrVlans(after);
 }
@@ -106,7 +111,7 @@ function judgeOn(site: Case["before"], benchOf: BenchOf): (change: Case) => Prom
       const bench = benchOf(hasBondsOrVlans(site));
       opened ??= openSite(site, bench);
       const verdict = await (await opened)(change);
-      return { ...verdict, change, files: verdict.violations.length === 0 ? {} : readFiles(bench.folder) };
+      return { ...verdict, change, files: isFinding({ ...verdict, change }) ? readFiles(bench.folder) : {} };
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error);
       return {

@@ -3,7 +3,7 @@ import { availableParallelism, tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { type Judged, judgeAlone, runCampaign, saveCase, shrink } from "./campaign.js";
+import { isFinding, type Judged, judgeAlone, runCampaign, saveCase, shrink } from "./campaign.js";
 import { caseSchema } from "./case.js";
 import { type JobSettings, type Jobs, openJobs } from "./jobs.js";
 import { summarise } from "./summary.js";
@@ -17,7 +17,7 @@ const USAGE = `Executes proved plans of random changes on real kernels. It needs
   --only KIND       only changes of this kind; may be repeated
   --checkout DIR    judge the planner of another built checkout
   --plan-seconds T  processor time for one plan (default 6)
-  --keep DIR        where a case of each kind of violation is saved
+  --keep DIR        where violations and safe changes without a plan are saved
   --shrink N        how many of those are made smaller (default 3)
   --replay DIR      judge a saved case, or a folder of them; no random ones without --plans
   --verbose         a line for each change
@@ -110,7 +110,7 @@ async function judgeAll(jobs: Jobs, settings: Settings): Promise<number> {
   const hear = (judged: Judged): void => {
     const { name, change, answer, why, violations, isExecuted } = judged;
     // At once, so that an interrupted campaign leaves its findings.
-    if (violations.length > 0) saveCase(judged, join(settings.keep, name));
+    if (isFinding(judged)) saveCase(judged, join(settings.keep, name));
     if (isVerbose || violations.length > 0)
       console.log(`${name} ${change.kind} (${change.safety}): ${answer} ${why}`.trimEnd());
     for (const { kind, message } of violations) console.log(`    ${kind}: ${message}`);
