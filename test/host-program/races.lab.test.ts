@@ -95,7 +95,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name", (shell) => {
     try {
       const real = shell.isBusybox ? "/usr/bin/busybox ip" : (await host.sh("command -v ip")).trim();
       // As with a kernel lock that is not given back: the address is added, and nothing comes after.
-      const hanging = `case "$*" in "addr del 10.10.0.2/16 dev e0") sleep 600; sleep 601 ;; esac`;
+      const hanging = `case "$*" in "addr del "*"10.10.0.2/16 dev e0") sleep 600; sleep 601 ;; esac`;
       writeFileSync(join(host.dir, "bin/ip"), `#!/bin/sh\n${hanging}\nexec ${real} "$@"\n`, { mode: 0o755 });
       await arm("hang-p1", 60);
       const hung = host.start(["switch", "hang-p1"]);
@@ -139,7 +139,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name", (shell) => {
     const { host, before, arm } = await openWithFile(shell);
     try {
       const real = shell.isBusybox ? "/usr/bin/busybox ip" : (await host.sh("command -v ip")).trim();
-      const hanging = `case "$*" in "addr del 10.10.0.2/16 dev e0") sleep 600 ;; esac`;
+      const hanging = `case "$*" in "addr del "*"10.10.0.2/16 dev e0") sleep 600 ;; esac`;
       writeFileSync(join(host.dir, "bin/ip"), `#!/bin/sh\n${hanging}\nexec ${real} "$@"\n`, { mode: 0o755 });
       await arm("hang-p1", 2);
       const hung = host.start(["switch", "hang-p1"]);
