@@ -186,7 +186,6 @@ function plain(host: Host, moving: ReadonlySet<IPv4>): Host {
     ...rest,
     // What arrives on the loopback was routed when it was sent (drivers/net/loopback.c): its sysctls decide nothing.
     sysctls: new Map([...host.sysctls].filter(([key]) => !key.startsWith("conf.lo."))),
-    neighbours: host.neighbours.filter((entry) => !isMadeByKernel(entry)),
     addresses: host.addresses.filter(({ ip }) => !moving.has(ip)),
     routes: host.routes.filter(
       ({ type, destination }) =>
@@ -225,9 +224,4 @@ function withMacOf(entry: Neighbour, wanted: Host): Neighbour {
 function withFdbMacOf(entry: FdbEntry, wanted: Host): FdbEntry {
   const twin = wanted.fdb.find(({ link, remote }) => link === entry.link && remote === entry.remote);
   return entry.remote !== null && twin !== undefined ? { ...entry, mac: twin.mac } : entry;
-}
-
-/** Entries that nobody has to be asked for: loopback, multicast and broadcast (net/ipv4/arp.c, arp_constructor). */
-function isMadeByKernel({ link, ip, mac, state }: Neighbour): boolean {
-  return state === "noarp" && (link === "lo" || ip >>> 28 === 0xe || mac === "ff:ff:ff:ff:ff:ff");
 }

@@ -91,6 +91,15 @@ describe("The comparison of two hosts", () => {
     expect(areHostsSame(host(), entry("permanent"), { learnt: true })).toBe(false);
   });
 
+  it.each([
+    ["224.0.0.22 lladdr 01:00:5e:00:00:16", true],
+    ["10.0.0.255 lladdr ff:ff:ff:ff:ff:ff", true],
+    ["10.0.0.1 lladdr 02:00:00:00:00:09", false],
+  ])("counts the `noarp` entry %s as learnt: %s", (entry, isLearnt) => {
+    const holder = host({ neighbours: [`${entry} dev e0 nud noarp`] });
+    expect(areHostsSame(host(), holder, { learnt: true })).toBe(isLearnt);
+  });
+
   it("compares sysctls by the value that holds", () => {
     expect(areHostsSame(host(), host({ sysctls: { "conf.e0.send_redirects": 1 } }))).toBe(true);
     expect(diffHosts(host(), host({ sysctls: { "conf.e0.rp_filter": 2 } }))).toEqual([

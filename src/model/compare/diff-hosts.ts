@@ -39,9 +39,10 @@ export function diffLists(
   return [...eachOfLists(before, after, ignored)];
 }
 
-/** Entries that stay until they are removed. */
-function isConfigured(entry: Neighbour): boolean {
-  return entry.isProxy || entry.state === "permanent" || entry.state === "noarp";
+/** Entries that stay until they are removed. The kernel makes its own for loopback, multicast and broadcast (net/ipv4/arp.c, arp_constructor). */
+function isConfigured({ link, ip, mac, state, isProxy }: Neighbour): boolean {
+  if (state !== "noarp") return isProxy || state === "permanent";
+  return link !== "lo" && ip >>> 28 !== 0xe && mac !== "ff:ff:ff:ff:ff:ff";
 }
 
 /** Entries that were set, not learnt. */
