@@ -122,6 +122,13 @@ describe("what the second router is not stated to forward", () => {
     expect(kindOf(home("10.7.0.2: { forwards: [default, 10.9.0.0/16] }", { network }))).toBe("proved");
   });
 
+  it("needs no statement for another address of the same router", () => {
+    const links = "{ eth1: [10.7.0.1/16, 10.7.0.2/16], wan: [203.0.113.2/30] }";
+    const old = `{ role: router, device: { links: ${links}, routes: { default: 203.0.113.1 } } }`;
+    const changes = "[{ hosts: n1, routes: { add: [10.20.0.0/16 via 10.7.0.2] } }]";
+    expect(kindOf(home("", { old, changes }))).toBe("proved");
+  });
+
   it("is lost: the internet, which no invariant is offered for", () => {
     const refused = planned(planChangeFile(home("10.7.0.2: { forwards: 10.9.0.0/16 }")));
     expect(lostFlows(refused)).toHaveLength(2);

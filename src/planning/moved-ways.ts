@@ -81,7 +81,8 @@ function moveOf({ id, old, young }: Mover, to: IPv4, routers: Stated): MovedWay 
   if (!was?.gateway || !is?.gateway || was.gateway === is.gateway) return null;
   const { gateway: router, destination: wanted } = is;
   const stated = routers.get(router);
-  return stated === undefined
+  // Another address of the same router has the very same list.
+  return stated === undefined || stated === routers.get(was.gateway)
     ? null
     : { from: id, to, router, stated, wanted, was: { ...was, gateway: was.gateway } };
 }
