@@ -24,7 +24,7 @@ export function deriveSeeded(
 ): SeededNetwork {
   const configurations = seedConfigurations(files.configurations, live, running);
   const derived = deriveSnapshot(seedFleet(files.fleet, live), configurations);
-  const snapshot = useLiveMacs(derived.snapshot, live);
+  const snapshot = useLiveMacs(derived.snapshot, live, files);
   const isWhole = ({ id, unmodelled }: Host): boolean =>
     files.fleet.hosts.some((host) => host.id === id && host.configuration.length > 0) &&
     unmodelled.every(({ code }) => code === DYNAMIC);

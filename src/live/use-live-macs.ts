@@ -1,25 +1,63 @@
 import type { Mac } from "#ip/index.js";
-import { cached, type Host, type OverlayTable, type Snapshot } from "#model/index.js";
+import {
+  cached,
+  type Fleet,
+  type Host,
+  type HostConfiguration,
+  type HostId,
+  isMadeUp,
+  type Link,
+  type OverlayTable,
+  type Snapshot,
+} from "#model/index.js";
 
 /**
- * A network that was derived from files, with the Ethernet addresses that its links really have. Those that no file states were made
- * up for it, and a host that is reached must never hear of them.
+ * A network that was derived from files, with the MAC addresses that its links really have. Those that no file states were made up or
+ * guessed for it, and a host that is reached must never hear of them. One that a file sets stays: it may be what changes.
  */
-export function useLiveMacs(derived: Snapshot, live: Snapshot): Snapshot {
+export function useLiveMacs(
+  derived: Snapshot,
+  live: Snapshot,
+  files: { readonly fleet: Fleet; readonly configurations: ReadonlyMap<HostId, HostConfiguration> },
+): Snapshot {
+  const ofNics = new Set(files.fleet.hosts.flatMap(({ macs }) => [...macs.values()]));
   const real = new Map<Mac, Mac>();
+  const stated = new Set<Link>();
   for (const host of derived.hosts.values()) {
     const links = new Map(live.hosts.get(host.id)?.links.map((link) => [link.name, link.mac]));
-    for (const { name, mac } of host.links) {
-      const found = links.get(name) ?? null;
-      if (mac !== null && found !== null) real.set(mac, found);
+    const set = findSetMacs(files.configurations.get(host.id));
+    const values = new Set(set.values());
+    for (const link of host.links) {
+      const [{ name, mac }, found = null] = [link, links.get(link.name)];
+      if (mac === null) continue;
+      // It may have the address from the link above or below it, unless it was there with that of a NIC.
+      const isInherited = values.has(mac) && (found === null || !ofNics.has(mac));
+      if (set.has(name) || isInherited) stated.add(link);
+      else if (found !== null) real.set(mac, found);
     }
   }
   const tables = new Map<OverlayTable, OverlayTable>();
-  const hosts = [...derived.hosts.values()].map((host) => translate(host, real, tables));
+  const hosts = [...derived.hosts.values()].map((host) => translate(host, { real, stated, tables }));
   return { ...derived, hosts: new Map(hosts.map((host) => [host.id, host])) };
 }
 
-function translate(host: Host, real: ReadonlyMap<Mac, Mac>, tables: Map<OverlayTable, OverlayTable>): Host {
+/** By the name of the link. */
+function findSetMacs(configuration: HostConfiguration | undefined): ReadonlyMap<string, Mac> {
+  const set = (configuration?.steps ?? []).flatMap(({ operation }) => {
+    if (operation.kind === "link-mac") return [[operation.link, operation.mac] as const];
+    const { name = "", mac = null } = operation.kind === "link-add" ? operation.link : {};
+    return mac === null ? [] : [[name, mac] as const];
+  });
+  return new Map(set.filter(([, mac]) => !isMadeUp(mac)));
+}
+
+interface Translation {
+  readonly real: ReadonlyMap<Mac, Mac>;
+  readonly stated: ReadonlySet<Link>;
+  readonly tables: Map<OverlayTable, OverlayTable>;
+}
+
+function translate(host: Host, { real, stated, tables }: Translation): Host {
   const swap = <T extends { readonly mac: Mac | null }>(fact: T): T => {
     const mac = fact.mac === null ? undefined : real.get(fact.mac);
     return mac === undefined || mac === fact.mac ? fact : { ...fact, mac };
@@ -31,7 +69,7 @@ function translate(host: Host, real: ReadonlyMap<Mac, Mac>, tables: Map<OverlayT
     ...(overlay === undefined
       ? {}
       : { overlay: { ...overlay, table: cached(tables, overlay.table, translated) } }),
-    links: host.links.map(swap),
+    links: host.links.map((link) => (stated.has(link) ? link : swap(link))),
     neighbours: host.neighbours.map(swap),
     fdb: host.fdb.map(swap),
   };
