@@ -19,7 +19,7 @@ import {
   type Snapshot,
   withCardsOf,
 } from "#model/index.js";
-import { findDifference } from "#plan/index.js";
+import { findOrderedDifference } from "#plan/index.js";
 import { findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
 import { keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
 import { findDrift, isSameAddress, isSameRoute, isSet } from "./drift.js";
@@ -86,7 +86,7 @@ function carryHost(
   live: Host,
   { was, is, describe, isOverlayLost }: HostChange,
 ): Result<Host, readonly string[]> {
-  const difference = findDifference(was, is);
+  const difference = findOrderedDifference(was, is);
   if (difference.kind === "not-found")
     return err([
       `no kernel operations lead from its files to the new ones: ${difference.remaining[0] ?? ""}`,
@@ -100,7 +100,10 @@ function carryHost(
   const drift = findDrift(live, was, is);
   if (drift.length > 0) return err(drift);
   // What software keeps by itself, and the order of addresses that it needs for that, is another one on a live host than at a boot.
-  const own = difference.operations.filter(({ kind }) => kind !== "owner-acts" && kind !== "address-last");
+  const isForOwner = difference.operations.some((each) => each.kind === "owner-acts" && each.isRestart);
+  const own = difference.operations.filter(
+    ({ kind }) => kind !== "owner-acts" && !(isForOwner && kind === "address-last"),
+  );
   const carried = carryOut(
     live,
     withPortsDown(own, live, is).map((each) => withLiveBroadcast(each, live, was)),

@@ -11,6 +11,7 @@ export { findWayBetween } from "./difference/etcd-operations.js";
 export { findIpv6Difference, type Ipv6Side } from "./difference/ipv6-difference.js";
 export { findDisturbedLinks, findIpv6Steps, type Ipv6Step } from "./difference/ipv6-steps.js";
 export { isOtherType } from "./difference/link-operations.js";
+export { findOrderedDifference } from "./difference/primary-order.js";
 export { findDisturbedRoutes } from "./difference/route-operations.js";
 export { describeDifference, holdsTarget } from "./difference/sameness.js";
 export { keepSecondaries } from "./difference/sysctl-operations.js";

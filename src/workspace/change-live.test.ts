@@ -281,6 +281,49 @@ describe("changeLive", () => {
     expect(commands.filter((command) => command.startsWith("n1:") && !command.includes("flush"))).toEqual([]);
   });
 
+  it.each([0, 1])(
+    "makes a new address the primary one ahead of one that stays; promote_secondaries=%i",
+    (value) => {
+      const host = `{ os: ubuntu, configuration: [{ netplan: nas.yaml }], sysctls: { net.ipv4.conf.all.promote_secondaries: ${value} } }`;
+      writeFiles(folder, {
+        "pointsman.yaml": FLEET.replace("hosts:\n", `hosts:\n  nas: ${host}\n`).replace(
+          "ports: [",
+          "ports: [{ host: nas, link: e0 }, ",
+        ),
+        "nas.yaml": netplan(
+          "addresses: [10.0.0.20/24, 10.0.0.70/24], routes: [{to: default, via: 10.0.0.1}]",
+        ),
+      });
+      const file = planFile(
+        collect((each) => each),
+        "  - { hosts: nas, renumber: { from: 10.0.0.20, to: 10.0.0.30 } }\n",
+      );
+      const commands = file.phases.flatMap(({ steps }) => steps.flatMap(({ operations }) => operations));
+      expect(
+        commands.map(({ command }) => command).filter((command) => command.startsWith("ip addr")),
+      ).toEqual([
+        "ip addr add 10.0.0.30/24 brd + dev e0",
+        "ip addr del 10.0.0.70/24 dev e0 && ip addr add 10.0.0.70/24 brd + dev e0",
+        "ip addr del 10.0.0.20/24 dev e0",
+      ]);
+    },
+  );
+
+  it("keeps a MAC address that a file sets, and takes the others from the hosts", () => {
+    const open = () => {
+      const opened = openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null });
+      if (!opened.ok) throw new Error(opened.error.message);
+      return opened.value;
+    };
+    const [directory, before] = [collect((each) => each), open()];
+    writeFiles(folder, { new: `${interfaces("10.0.0.2")}  hwaddress 52:54:00:00:00:99\n` });
+    const ends = changeLive(directory, { before, after: open() });
+    if (!ends.ok) throw new Error(ends.error.message);
+    const macOf = (id: string) => ends.value.after.snapshot.hosts.get(hostId(id))?.links.at(-1)?.mac;
+    expect(macOf("new")).toBe("52:54:00:00:00:99");
+    expect(macOf("gw")).toMatch(/^0a:/);
+  });
+
   it("names a host that does not hold what its files say where they change", () => {
     const directory = collect((host) => ({
       ...host,

@@ -8,6 +8,7 @@ import {
 } from "#model/index.js";
 import { type Difference, findDifference } from "./difference.js";
 import { putNodeFirst } from "./owner-operations.js";
+import { findOrderedDifference } from "./primary-order.js";
 
 type Found = Extract<Difference, { readonly kind: "found" }>;
 type Ends = Pick<EtcdMove, "oldIp" | "newIp">;
@@ -22,7 +23,7 @@ export function findWay(before: Host, after: Host): Difference {
   const isMoved = oldIp !== undefined && newIp !== undefined && oldIp !== newIp;
   return isMoved && distributionOfService(before.owners?.service) !== "other"
     ? findAlong({ oldIp, newIp }, before, after)
-    : findDifference(before, after);
+    : findOrderedDifference(before, after);
 }
 
 /** The same between any two stages of such a way, in either direction. */

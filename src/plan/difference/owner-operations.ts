@@ -1,6 +1,4 @@
 import {
-  type Address,
-  applyOperation,
   type Host,
   isSameNode,
   type NodeMove,
@@ -8,11 +6,10 @@ import {
   type OwnedPart,
   ownedPart,
   type Route,
-  routeKey,
 } from "#model/index.js";
+import { moveBehind } from "./move-behind.js";
 import { isSamePart } from "./sameness.js";
 import { settingsOperations } from "./settings-operations.js";
-import { keepSecondaries } from "./sysctl-operations.js";
 
 type Announced = NonNullable<NonNullable<Host["owners"]>["announced"]>;
 
@@ -101,28 +98,5 @@ function isSameAnnounced(host: Host, after: Host): boolean {
 function putFirst(host: Host, { link, ip }: Announced): readonly Operation[] {
   const onLink = host.addresses.filter((address) => address.link === link && address.scope === "global");
   const place = onLink.findIndex((address) => address.ip === ip);
-  const operations: Operation[] = [];
-  let state = host;
-  const go = (operation: Operation): boolean => {
-    const next = applyOperation(state, operation);
-    operations.push(operation);
-    if (next.ok) state = next.value;
-    return next.ok;
-  };
-  // In one subnet it would go with the address before it. The setting is the target's again at the end.
-  if (onLink[place]?.isSecondary === true) keepSecondaries(host, link).forEach(go);
-  const isFirst = onLink
-    .slice(0, Math.max(0, place))
-    .every((address) => go({ kind: "address-last", address, routes: routesLostWith(state, address) }));
-  return isFirst ? operations : [];
-}
-
-/** The routes that go with an address and do not come back with it; those that the kernel makes for addresses it makes anew. */
-function routesLostWith(host: Host, address: Address): readonly Route[] {
-  const bare = applyOperation(host, { kind: "address-last", address, routes: [] });
-  if (!bare.ok) return [];
-  const left = new Set(bare.value.routes.map(routeKey));
-  return host.routes.filter(
-    (route) => !left.has(routeKey(route)) && (route.protocol !== "kernel" || route.gateway !== null),
-  );
+  return moveBehind(host, onLink.slice(0, Math.max(0, place)), onLink[place]?.isSecondary === true);
 }

@@ -1,0 +1,45 @@
+import {
+  type Address,
+  applyOperation,
+  type Host,
+  type Operation,
+  type Route,
+  routeKey,
+} from "#model/index.js";
+import { keepSecondaries } from "./sysctl-operations.js";
+
+/**
+ * Moves addresses of one interface behind its others; empty where the kernel refuses that.
+ *
+ * @param hasSecondaries whether others would go with one of them. The sysctl that keeps them is the target's again at the end.
+ */
+export function moveBehind(
+  host: Host,
+  addresses: readonly Address[],
+  hasSecondaries: boolean,
+): readonly Operation[] {
+  const operations: Operation[] = [];
+  let state = host;
+  const go = (operation: Operation): boolean => {
+    const next = applyOperation(state, operation);
+    operations.push(operation);
+    if (next.ok) state = next.value;
+    return next.ok;
+  };
+  const [first] = addresses;
+  if (hasSecondaries && first !== undefined) keepSecondaries(host, first.link).forEach(go);
+  const isMoved = addresses.every((address) =>
+    go({ kind: "address-last", address, routes: routesLostWith(state, address) }),
+  );
+  return isMoved ? operations : [];
+}
+
+/** The routes that go with an address and do not come back with it; those that the kernel makes for addresses it makes anew. */
+function routesLostWith(host: Host, address: Address): readonly Route[] {
+  const bare = applyOperation(host, { kind: "address-last", address, routes: [] });
+  if (!bare.ok) return [];
+  const left = new Set(bare.value.routes.map(routeKey));
+  return host.routes.filter(
+    (route) => !left.has(routeKey(route)) && (route.protocol !== "kernel" || route.gateway !== null),
+  );
+}
