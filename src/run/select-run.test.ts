@@ -85,7 +85,10 @@ describe("The last run, in a directory with a fleet file,", () => {
 
   function writeFleet(folder: string, name: string, ssh: string): string {
     const file = join(folder, `${name}-${ssh}.yaml`);
-    writeFileSync(file, `version: 1\nname: ${name}\nhosts: { a: { role: node, ssh: ${ssh} } }\n`);
+    writeFileSync(
+      file,
+      `version: 1\nname: ${name}\nhosts: { a: { role: node, ssh: ${ssh} }, gw: { role: router } }\n`,
+    );
     return file;
   }
 

@@ -50,7 +50,10 @@ function isOfNamesake(folder: RunFolder, fleet: Fleet, file: string): boolean {
   if (note === null || other === null || !existsSync(other) || realPlace(other) === realPlace(file))
     return false;
   const destinations = new Map(Object.entries(note.destinations));
-  return !fleet.hosts.some(({ id, ssh }) => (destinations.get(id) ?? null) === ssh);
+  // A device or the operator's own machine has no destination in any fleet.
+  const reached = fleet.hosts.filter(({ ssh }) => ssh !== null);
+  if (reached.length === 0) return destinations.size > 0;
+  return !reached.some(({ id, ssh }) => destinations.get(id) === ssh);
 }
 
 /** A run by its journal. */
