@@ -180,7 +180,7 @@ function tuned(destination: string, more: Printed): Edit {
 
 describe("A live route that has more than its files say", () => {
   const TUNED = { metrics: [{ initcwnd: 20, advmss: 1300 }], prefsrc: "10.0.30.11", flags: ["onlink"] };
-  const KEPT = "src 10.0.30.11 initcwnd 20 advmss 1300 onlink";
+  const KEPT = "src 10.0.30.11 advmss 1300 initcwnd 20 onlink";
 
   it("keeps it with another gateway, and in the rollback.", () => {
     expect(planLive(GATEWAY, tuned("10.9.0.0/16", TUNED)).split("\n")).toEqual([

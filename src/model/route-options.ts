@@ -7,7 +7,8 @@ const SETTABLE = /^(?:advmss|fastopen_no_cookie|hoplimit|initcwnd|initrwnd|quick
 export function routeOptions({ options = {} }: Route, which: "settable" | "unsettable"): readonly string[] {
   return Object.entries(options)
     .map(([name, value]) => `${name} ${value}`.trim())
-    .filter((text) => SETTABLE.test(text) === (which === "settable"));
+    .filter((text) => SETTABLE.test(text) === (which === "settable"))
+    .sort();
 }
 
 /** A text that is the same for two routes with the same options; empty for a route without any. */

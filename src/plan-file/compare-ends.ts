@@ -104,7 +104,7 @@ function factsOf(plan: PlanFile, part: PlanPart): readonly Fact[] {
 function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[] {
   const { network, rules, overlays, unmodelled, ipv6 = [] } = plan;
   const files = Object.entries({ ...network[end], ...restoreRules(rules, end) }).map(
-    ([path, content]) => [path, path.endsWith("/neigh.json") ? withoutLearnt(content) : content] as const,
+    ([path, content]) => [path, statedPart(path, content)] as const,
   );
   const tables = (overlays?.tables ?? []).map((table) => digestOf({ table }));
   return [
@@ -119,9 +119,16 @@ function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[
   ];
 }
 
-/** No file of a fleet says what hosts have learnt, and older plans keep entries that newer ones leave out. */
-function withoutLearnt(entries: unknown): unknown {
-  return Array.isArray(entries)
+/** No file of a fleet says what hosts have learnt or which options their routes have, and older plans differ in both. */
+function statedPart(path: string, entries: unknown): unknown {
+  if (!Array.isArray(entries)) return entries;
+  if (path.endsWith("/route.json"))
+    return entries.map((route) => (route?.metrics === undefined ? route : withoutMetrics(route)));
+  return path.endsWith("/neigh.json")
     ? entries.filter((entry) => /"(PERMANENT|NOARP)"|"proxy"/.test(JSON.stringify(entry)))
     : entries;
+}
+
+function withoutMetrics({ metrics: _, ...route }: { readonly metrics: unknown }): unknown {
+  return route;
 }
