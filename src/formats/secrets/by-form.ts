@@ -13,6 +13,8 @@ const FORMS = [
   /\b(?:Bearer|Basic|Authorization: \w{1,20}) (?![a-z]{1,20}\b[ ,.])([^\s"'\\]+)/dg,
   /(?<![\w-])(?:-[a-zA-Z]{0,5}[uU] ?|--(?:proxy-)?user[ =])["']?[\w.@-]{0,99}:([^\s"'\\]+)/dg,
   /\b(?:sshpass -p ?|(?:mysql|mariadb)\w{0,9} (?:[^\n]{0,200}? )?-p)["']?([^\s"'\\]+)/dg,
+  // The authentication options of DHCP, 90, and of DHCPv6, 11, which hold the login of some providers.
+  /\b(?:sendopts[ \t]+["']?|SendOption=)(?:90|0x5a|11):(?:string:)?([^\s"']+)/dg,
   /\bauth "([^"\n]+)"/dg,
 ];
 

@@ -1,6 +1,6 @@
 import { findKnown } from "./by-form.js";
 import { findInComment } from "./in-comments.js";
-import { holdsSecrets, isSecretSetting, judgeName, type NameJudgement } from "./names.js";
+import { holdsSecrets, isPlain, isSecretSetting, judgeName, type NameJudgement } from "./names.js";
 import { findWithin, matchAt, type Span } from "./spans.js";
 
 /** A comment, a quoted scalar with the colon of a key, a sign of the flow style, or a word. */
@@ -71,18 +71,31 @@ function judgeKey(key: string): NameJudgement {
 function readToken(scan: Scan, token: Token): number {
   const { text, start } = token;
   const end = start + text.length;
-  if (text.startsWith("#")) {
-    endValue(scan);
-    for (const span of findWithin(scan.text, [start, end], findInComment)) scan.found.push(span);
-    return end;
-  }
+  if (text.startsWith("#")) return readComment(scan, token);
   if (leavesScope(scan, token)) closeScope(scan);
   if (/^[[\]{},]$/.test(text) && (scan.depth > 0 || token.beginsValue)) readSign(scan, text);
   else if (text.endsWith(":") && (token.isFirst || (scan.scope?.plain ?? null) === null))
     readKey(scan, token);
   else if (scan.anchors.has(text)) openScope(scan, text, "secret");
   else if (scan.scope !== null) return readSecret(scan, scan.scope, token);
+  else if (isStray(scan, token)) scan.found.push([start, end]);
   return end;
+}
+
+/** `password: #x1` is meant as a password, although YAML takes it for a comment. */
+function readComment(scan: Scan, { text, start, isFirst, beginsValue }: Token): number {
+  const end = start + text.length;
+  const isValue = scan.scope?.judgement === "secret" && beginsValue && !isFirst && /^#\S+$/.test(text);
+  if (isValue) scan.found.push([start + 1, end]);
+  endValue(scan);
+  for (const span of findWithin(scan.text, [start, end], findInComment)) scan.found.push(span);
+  return end;
+}
+
+/** A word alone on a line where a key has to be is a syntax error. It may be a secret that has lost its key or its indentation. */
+function isStray({ text: all, depth, keyColumn }: Scan, { text, start, column, isFirst }: Token): boolean {
+  if (!isFirst || depth > 0 || column > keyColumn || !/^\w[^:]{5,}$/.test(text)) return false;
+  return !isPlain(text) && matchAt(/[ \t]*[^\s#]/y, all, start + text.length) === "";
 }
 
 /** The items of a list may stand in the column of its key. */

@@ -72,6 +72,11 @@ describe("In a file", () => {
       "blocks.yaml",
       'token: |\n  «hush: 1»\n\n  «# hush»\nagent-token:\n  «hush»\n  «hush»\npsk: "«hush»\n  «hush»"\ntokens:\n- «hush»\n- «hush»\nsecrets: { a: «hush», b: [«hush»] }\nnode-ip: 10.0.0.2\n',
     ],
+    [
+      "stray.yaml",
+      "token:\n«hush4711»\nnode-ip: 10.0.0.2\n«hush4711»\npasswrd: «hush»\npsk: #«hush»\n10.0.0.3\n",
+    ],
+    ["network", "config interface wan\n\tlist sendopts '90:«0a1b»'\n\toption passgroup «hush»\n"],
     ["broken.yaml", "a: [b\n\tpassword: «hush»\n]\ntoken: «*hush»\n"],
     [
       "home.nmconnection",
