@@ -108,6 +108,22 @@ it("NixOS gives its `driverOptions`.", () => {
   expect(attributesOf("nixos", { "a.nix": text })).toEqual({ bond0: LACP });
 });
 
+it("netifd writes some options of a bond only in some modes, or with a monitor.", () => {
+  const network = `config device
+  option name 'bond0'
+  option type 'bonding'
+  option policy 'balance-tlb'
+  option min_links '2'
+  option updelay '200'
+  list ports 'e1'
+config interface 'lan'
+  option device 'bond0'
+  option proto 'none'
+`;
+  expect(attributesOf("uci", { network })).toMatchObject({ bond0: { "bond.tlb_dynamic_lb": "0" } });
+  expect(JSON.stringify(attributesOf("uci", { network }))).not.toMatch(/min_links|updelay/);
+});
+
 it("netifd has defaults of its own.", () => {
   const network = `config device
   option name 'bond0'

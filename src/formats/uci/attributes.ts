@@ -30,54 +30,80 @@ export function bridgeAttributes(section: UciSection): LinkAttributes {
   return { ...BRIDGE_DEFAULTS, ...querier, ...read(BRIDGE, section) };
 }
 
-const BOND: AttributeKeys = {
-  xmit_hash_policy: "bond.xmit_hash_policy",
+const XMIT: AttributeKeys = { xmit_hash_policy: "bond.xmit_hash_policy" };
+const PRIMARY: AttributeKeys = { primary: "bond.primary", primary_reselect: "bond.primary_reselect" };
+const DELAYS: AttributeKeys = { updelay: "bond.updelay", downdelay: "bond.downdelay" };
+const ARP: AttributeKeys = { arp_all_targets: "bond.arp_all_targets", arp_validate: "bond.arp_validate" };
+const LACP: AttributeKeys = {
+  ...XMIT,
   min_links: "bond.min_links",
   ad_actor_system: "bond.ad_actor_system",
   ad_actor_sys_prio: "bond.ad_actor_sys_prio",
   ad_select: "bond.ad_select",
   lacp_rate: "bond.ad_lacp_rate",
-  lp_interval: "bond.lp_interval",
-  resend_igmp: "bond.resend_igmp",
-  primary: "bond.primary",
-  primary_reselect: "bond.primary_reselect",
-  arp_validate: "bond.arp_validate",
-  use_carrier: "bond.use_carrier",
-  updelay: "bond.updelay",
-  downdelay: "bond.downdelay",
 };
 
-/** netifd writes 0 for each of these that is not stated; bonding.c, bonding_apply_settings, and system-linux.c, system_bonding_set_device. */
-const BOND_DEFAULTS: LinkAttributes = {
-  "bond.miimon": "0",
-  "bond.use_carrier": "0",
-  "bond.packets_per_slave": "0",
+/** netifd writes these in some modes only; system-linux.c, system_bonding_set_device. */
+const DEVICE_BY_MODE: Readonly<Record<string, AttributeKeys>> = {
+  "balance-rr": { packets_per_port: "bond.packets_per_slave" },
+  "balance-xor": XMIT,
+  "802.3ad": LACP,
+  "balance-tlb": { ...XMIT, lp_interval: "bond.lp_interval", dynamic_lb: "bond.tlb_dynamic_lb" },
+  "balance-alb": { lp_interval: "bond.lp_interval" },
 };
 
-/** The options of a `device` section of type `bonding`. */
+/** The options of a `device` section of type `bonding`. netifd writes 0 for most that are not stated; bonding.c, bonding_apply_settings. */
 export function bondAttributes(section: UciSection): LinkAttributes {
+  const mode = optionValue(section, "policy")?.text ?? "balance-rr";
   const isByArp = optionValue(section, "monitor_mode")?.text === "arp";
+  const isByMii = !isByArp && Number(optionValue(section, "monitor_interval")?.text) > 0;
   const keys: AttributeKeys = {
-    ...BOND,
+    ...{ ...PRIMARY, ...ARP, ...DEVICE_BY_MODE[mode], ...(isByMii && DELAYS) },
     monitor_interval: isByArp ? "bond.arp_interval" : "bond.miimon",
     arp_target: "bond.arp_ip_target",
-    arp_all_targets: "bond.arp_all_targets",
     all_ports_active: "bond.all_slaves_active",
-    packets_per_port: "bond.packets_per_slave",
-    dynamic_lb: "bond.tlb_dynamic_lb",
+    resend_igmp: "bond.resend_igmp",
     num_peer_notif: "bond.num_peer_notif",
     failover_mac: "bond.fail_over_mac",
+    use_carrier: "bond.use_carrier",
   };
-  return { ...BOND_DEFAULTS, ...read(keys, section) };
+  return {
+    ...{ "bond.miimon": "0", "bond.use_carrier": "0", "bond.packets_per_slave": "0" },
+    ...(mode === "balance-tlb" && { "bond.tlb_dynamic_lb": "0" }),
+    ...read(keys, section),
+  };
 }
+
+const BALANCED: AttributeKeys = {
+  ...{ ...XMIT, ...PRIMARY },
+  lp_interval: "bond.lp_interval",
+  tlb_dynamic_lb: "bond.tlb_dynamic_lb",
+  resend_igmp: "bond.resend_igmp",
+};
+
+/** The package `proto-bonding`; bonding.sh, proto_bonding_setup. Without `bonding_policy` it writes none of these. */
+const PROTOCOL_BY_MODE: Readonly<Record<string, AttributeKeys>> = {
+  "balance-rr": { ...XMIT, packets_per_slave: "bond.packets_per_slave" },
+  "active-backup": { ...XMIT, ...PRIMARY, fail_over_mac: "bond.fail_over_mac" },
+  "balance-xor": XMIT,
+  "802.3ad": LACP,
+  "balance-tlb": BALANCED,
+  "balance-alb": BALANCED,
+};
+
+const PROTOCOL_BY_MONITOR: Readonly<Record<string, AttributeKeys>> = {
+  arp: { ...ARP, arp_interval: "bond.arp_interval", arp_ip_target: "bond.arp_ip_target" },
+  mii: { ...DELAYS, miimon: "bond.miimon", use_carrier: "bond.use_carrier" },
+};
 
 /** The options of an interface with `proto bonding`, which have the kernel's names. */
 export function bondingProtocolAttributes(section: UciSection): LinkAttributes {
-  const isByArp = optionValue(section, "link_monitoring")?.text === "arp";
-  const monitor = isByArp
-    ? { arp_interval: "bond.arp_interval", arp_ip_target: "bond.arp_ip_target" }
-    : { miimon: "bond.miimon" };
-  return read({ ...BOND, ...monitor, all_slaves_active: "bond.all_slaves_active" }, section);
+  const keys: AttributeKeys = {
+    ...PROTOCOL_BY_MODE[optionValue(section, "bonding_policy")?.text ?? ""],
+    ...PROTOCOL_BY_MONITOR[optionValue(section, "link_monitoring")?.text ?? ""],
+    all_slaves_active: "bond.all_slaves_active",
+  };
+  return read(keys, section);
 }
 
 function read(keys: AttributeKeys, section: UciSection): LinkAttributes {
