@@ -172,7 +172,7 @@ U   option mtu '«1400|1300»'`,
       "h/dhcp": `
   config dhcp 'lan'
     option interface 'lan'
-M   option start '«100|120»'
+u   option start '«100|120»'
     option limit '50'
 U   option leasetime '«12h|2m»'
 U   list dhcp_option '42,«10.0.0.7|10.0.0.8»'

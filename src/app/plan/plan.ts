@@ -114,7 +114,7 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
   const found = admitDifferences(admitK3sDoubts(searched, given, request.overridesChecks === true), ends);
   const naming = namingOf(request, before);
   const placed = { before: naming.place(before), after: naming.place(after) };
-  const lines = accountForLines(before, after);
+  const lines = accountForLines(before, after, found);
   const { outcome: ruled, caveats: ofRules } = judgeRules({
     ...{ ...placed, outcome: found, overridesChecks: request.overridesChecks === true },
     hasPlan: (start, end) => hasPlan({ request, measured, before: start, after: end }),

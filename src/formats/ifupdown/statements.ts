@@ -11,7 +11,7 @@ import { canonicalName } from "./interfaces.js";
 import { type LogicalLine, readLines } from "./lines.js";
 
 /** No boot and no plan runs a `down` line. One that removes what an `up` line has added belongs to that line. */
-const UNDOING = String.raw`(?:/\S+/)?(?:ip (?:-[46] )?\w+ (?:del|delete)|route (?:-A inet6 |-6 )?del|ip6?tables (?:-w )?(?:-t \w+ )?-D) [^;&|$<>\x60]*(?:\|\| true)?`;
+const UNDOING = String.raw`(?:/\S+/)?(?:ip (?:-[46] )?\w+ (?:del|delete|flush)|route (?:-A inet6 |-6 )?del|ip6?tables (?:-w )?(?:-t \w+ )?-D) (?:[^;&|$<>\x60]|\$\{?IFACE)*(?:> ?/dev/null ?)?(?:\|\| true)?`;
 
 /** `auto` and `source` act through the stanzas that they bring in, and ifupdown has no use for `network`; interfaces(5). */
 const effectOf = effectTable({
@@ -19,8 +19,11 @@ const effectOf = effectTable({
     "auto|allow-auto|allow-hotplug|source|source-directory",
     "iface=(?:(?:inet6? )?(?:manual|loopback|static))?",
     "network|alias|comments?|description",
+    // They only say how long `ifup` waits; bridge-utils-interfaces(5).
+    "bridge-(?:maxwait|waitport)",
     `(?:pre-|post-)?(?:up|down)=${IDLE_COMMAND}`,
     `(?:pre-|post-)?down=${UNDOING}`,
+    String.raw`(?:pre-|post-)?down=(?:/\S+/)?(?:ip link set(?: dev)?|ifconfig) \S+ down`,
   ],
   dns: ["dns-(?:nameservers?|search|domain|options|sortlist)"],
 });

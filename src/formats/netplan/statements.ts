@@ -14,6 +14,8 @@ const effectOf = effectTable({
     String.raw`${DEVICE}\.(?:addresses|routes|routing-policy|interfaces)=\[\]`,
   ],
   dns: [String.raw`${DEVICE}\.(?:nameservers\.(?:addresses|search)|dhcp[46]-overrides\.use-(?:dns|domains))`],
+  // No plan hands an interface to another daemon, or joins a wireless network.
+  stops: [String.raw`network\.(?:\S+\.)?renderer`, String.raw`${DEVICE}\.access-points\..+`],
 });
 
 /** A node with the way to it. */

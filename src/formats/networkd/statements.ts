@@ -6,7 +6,8 @@ const effectOf = effectTable({
   none: [
     String.raw`\w+\.Description`,
     String.raw`Link\.Required(?:Family)?ForOnline`,
-    String.raw`Network\.DHCP=${OFF}`,
+    String.raw`Network\.(?:DHCP|DHCPServer|IPv6SendRA)=${OFF}`,
+    String.raw`Network\.(?:Emit)?LLDP`,
   ],
   dns: [
     String.raw`DHCPServer\.(?:Emit)?DNS`,

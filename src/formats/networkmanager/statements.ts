@@ -7,13 +7,16 @@ import {
 import { parseKeyfile } from "./keyfile.js";
 import { shortName } from "./settings.js";
 
-/** `nmcli` writes the empty keys and the default of `addr-gen-mode` into every profile; nm-settings-keyfile(5). */
+/** `nmcli` writes the empty keys and the defaults of IPv6 into every profile; nm-settings-keyfile(5). */
 const effectOf = effectTable({
   none: [
     String.raw`connection\.(?:id|uuid|timestamp)`,
     String.raw`user\.\S+`,
     String.raw`(?:connection\.permissions|ethernet\.mac-address-blacklist)=`,
     String.raw`ipv6\.addr-gen-mode=default`,
+    String.raw`ipv6\.method=auto`,
+    // The group of that name says the same.
+    String.raw`connection\.type=(?:ethernet|vlan|bond|bridge)`,
   ],
   dns: [String.raw`ipv[46]\.(?:dns(?:-search|-options|-priority|-data)?|ignore-auto-dns)`],
 });

@@ -39,9 +39,10 @@ export function convertConfiguration(root: Fact, { texts, host, whole }: Setting
   const { rules: ofFirewall, issues: ofRules } = convertFirewall(root, texts);
   const rules = [...ofFirewall, ...(units.read.rules ?? [])];
   for (const issue of ofRules) report(root, issue);
-  const { dhcpReservations = [] } = units.read;
+  const { dhcpReservations = [], ipv6Switches = [] } = units.read;
   return {
     ...{ steps, dynamicLinks, ipv6, dhcpRanges, k3s, issues },
+    ...(ipv6Switches.length === 0 ? {} : { ipv6Switches }),
     ...(rules.length === 0 ? {} : { rules }),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
   };

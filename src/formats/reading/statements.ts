@@ -16,9 +16,10 @@ export interface Statement {
 
 /**
  * What is known of a statement, whatever the model makes of it. `none`: it has no effect on the network, or none but through other
- * statements. `dns`: it concerns name resolution alone. `open`: nothing is known, so the model has to hold it.
+ * statements. `dns`: it concerns name resolution alone. `stops`: no plan carries it out, although the model may follow it.
+ * `open`: nothing is known, so the model has to hold it.
  */
-export type Effect = "none" | "dns" | "open";
+export type Effect = "none" | "dns" | "stops" | "open";
 
 /** A statement of a text. */
 export interface WrittenStatement extends Statement {
@@ -37,18 +38,19 @@ export type StatementParser = (text: string, file: string) => readonly WrittenSt
 
 /** Looks a statement up in a table. A row is `KEY` or `KEY=VALUE`, each a pattern for the whole text. */
 export function effectTable(
-  table: Readonly<Record<Exclude<Effect, "open">, readonly string[]>>,
+  table: Readonly<Record<"none" | "dns", readonly string[]> & { stops?: readonly string[] }>,
 ): (key: string, value: string) => Effect {
   const compile = (row: string): string => {
     const [, key, value = ".*"] = /^([^=]*)(?:=(.*))?$/s.exec(row) ?? [];
     return `(?:${key})\0(?:${value})`;
   };
   const join = (rows: readonly string[]): RegExp => new RegExp(`^(?:${rows.map(compile).join("|")})$`, "s");
-  const [none, dns] = [join(table.none), join(table.dns)];
+  const [none, dns, stops] = [join(table.none), join(table.dns), join(table.stops ?? [])];
   return (key, value) => {
     const line = `${key}\0${value}`;
     if (dns.test(line)) return "dns";
-    return none.test(line) ? "none" : "open";
+    if (none.test(line)) return "none";
+    return stops.test(line) ? "stops" : "open";
   };
 }
 

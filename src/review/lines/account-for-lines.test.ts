@@ -77,6 +77,44 @@ describe("The changed lines of a plan", () => {
     ]);
   });
 
+  it.each([
+    ["ifupdown: a", "a", stanza(1, "up ip route add 10.8.0.0/16 dev eth0 metric @ initcwnd 10"), 4],
+    [
+      "networkd: n",
+      "n/e.network",
+      "[Match]\nName=eth0\n[Network]\nAddress=10.0.0.1/24\n[Route]\nDestination=10.8.0.0/16\nMetric=@\nQuickAck=yes\n",
+      8,
+    ],
+  ])("include the TCP settings of a route that is installed again: %s", (entry, file, text, line) => {
+    const side = (metric: string): Files => ({ [file]: text.replace("@", metric) });
+    expect(between(side("10"), side("20"), [entry, "ifupdown: b"]).unmodelledLines).toMatchObject([
+      { file, line, change: "affected" },
+    ]);
+  });
+
+  it("include a command that only `ifup` would run for an interface that comes up", () => {
+    const spare = "iface eth1 inet manual\nmtu 1400\nup ethtool -K eth1 tso off\n";
+    const { lines } = between({ a: stanza(1) + spare }, { a: `${stanza(1)}auto eth1\n${spare}` });
+    expect(lines).toEqual(["a:7: iface eth1 up (affected by the change)"]);
+  });
+
+  it("include another renderer", () => {
+    const side = (more: string): Files => ({ "n/10.yaml": netplan(`{ addresses: [10.0.0.1/24]${more} }`) });
+    expect(between(side(""), side(", renderer: NetworkManager"), NETPLAN).lines).toEqual([
+      "n/10.yaml:3: network.ethernets.eth0.renderer (added)",
+    ]);
+  });
+
+  it("include a DHCP range, unless it moves with its network", () => {
+    const side = (network: number, offset: number): Files => ({
+      "n/e.network": "[Match]\nName=eth0\n[Network]\nAddress=10.0.0.1/24\n",
+      "n/f.network": `[Match]\nName=eth1\n[Network]\nAddress=10.${network}.0.1/24\nDHCPServer=yes\n[DHCPServer]\nPoolOffset=${offset}\n`,
+    });
+    const linesTo = (after: Files) => between(side(5, 100), after, ["networkd: n", "ifupdown: b"]).lines;
+    expect(linesTo(side(5, 20))).toEqual([expect.stringContaining("DHCP range (changed)")]);
+    expect(linesTo(side(6, 20))).toEqual([]);
+  });
+
   it("are modelled in a shared file if they are for one of its hosts, and named once for all", () => {
     const shared = (address: string, more: string): Files => ({
       "n/10.yaml": `network:

@@ -1,7 +1,9 @@
 import type { Network } from "#derive/index.js";
 import { clip, type Statement } from "#formats/reading/index.js";
 import { cached, emptyConfiguration, grouped, type Source } from "#model/index.js";
-import type { ChangedLine } from "./changed-line.js";
+import type { HostChange } from "#plan/index.js";
+import type { PlanOutcome } from "#planning/index.js";
+import { type ChangedLine, isWritten } from "./changed-line.js";
 import {
   type ChangedReading,
   findChangedReadings,
@@ -10,8 +12,10 @@ import {
   type TriedStatement,
 } from "./changed-readings.js";
 import { type ChangedStatement, compareStatements } from "./compare-statements.js";
+import { findOwnRanges } from "./dhcp-ranges.js";
 import { findFlippedSwitches } from "./flipped-switches.js";
 import { isModelled } from "./is-modelled.js";
+import { findInstalledRoutes, findRouteMetrics, findStartedStanzas, mayHaveMetrics } from "./redone-lines.js";
 import { findOwnReports, type ReportedSide, statementAt } from "./reported-lines.js";
 
 /** The changed lines of the hosts' files that the model does not hold. All others are modelled, or have no effect on the network. */
@@ -32,13 +36,20 @@ interface Accounting extends Readonly<Record<Side, Network>> {
   readonly shapeNumbers: Map<string, number>;
 }
 
-/** Compares the files of the hosts that both sides have, statement by statement. */
-export function accountForLines(before: Network, after: Network): AccountedLines {
+/** Compares the files of the hosts that both sides have, statement by statement. A plan may also undo lines that stay. */
+export function accountForLines(before: Network, after: Network, outcome?: PlanOutcome): AccountedLines {
   const changed = findChangedReadings(before, after);
   const accounting = { before, after, verdicts: new Map(), shapes: new Map(), shapeNumbers: new Map() };
   const found = groupReadings(changed).map((readers) => accountForFiles(readers, accounting));
+  const changes = outcome?.kind === "proved" ? outcome.change.changes : [];
+  const byHost = new Map(changes.map((change) => [change.host, change]));
+  const own = found.flatMap(({ unmodelled }) => unmodelled);
+  const named = new Set(own.map(({ file, key }) => `${file} ${key}`));
+  const undone = changed
+    .flatMap((reader) => findUndoneLines(reader, byHost.get(reader.host.id), accounting))
+    .filter(({ file, key }) => !named.has(`${file} ${key}`));
   return {
-    unmodelled: joinHosts(found.flatMap(({ unmodelled }) => unmodelled)),
+    unmodelled: joinHosts([...own, ...undone]),
     dns: joinHosts(found.flatMap(({ dns }) => dns)),
   };
 }
@@ -50,7 +61,9 @@ function accountForFiles(readers: readonly ChangedReading[], accounting: Account
   const statements = { before: listStatements(first, "before"), after: listStatements(first, "after") };
   const changed = compareStatements(statements.before, statements.after);
   const open = changed.filter(
-    (each) => each.statement.effect === "open" && !isHeld(each, readers, accounting),
+    (each) =>
+      each.statement.effect === "stops" ||
+      (each.statement.effect === "open" && !isHeld(each, readers, accounting)),
   );
   const ofDns = changed.filter(({ statement }) => statement.effect === "dns");
   const lines = linesOf(open, readers);
@@ -60,6 +73,33 @@ function accountForFiles(readers: readonly ChangedReading[], accounting: Account
     unmodelled: [...lines, ...reported.filter(({ key }) => !named.has(key))],
     dns: linesOf(ofDns, readers),
   };
+}
+
+/** Lines of the target that are not modelled, and whose route or interface the plan sets up without them. */
+function findUndoneLines(
+  reader: ChangedReading,
+  change: HostChange | undefined,
+  accounting: Accounting,
+): readonly ChangedLine[] {
+  if (change === undefined) return [];
+  const configuration = accounting.after.configurations.get(reader.host.id) ?? emptyConfiguration();
+  const { texts } = reader.after;
+  const routes = findInstalledRoutes(configuration, change.operations);
+  const stanzas = reader.dialect === "ifupdown" ? findStartedStanzas(change) : new Set();
+  const hasMetrics = routes.length > 0 && [...texts.values()].some(mayHaveMetrics);
+  if (!hasMetrics && stanzas.size === 0) return [];
+  const statements = listStatements({ ...reader, paths: [...texts.keys()] }, "after");
+  const lost = grouped(
+    statements.filter(({ scope }) => stanzas.has(scope)),
+    ({ scope }) => scope,
+  ).flatMap((block) =>
+    block.filter(
+      (statement) =>
+        statement.effect === "open" &&
+        !isHeld({ side: "after", statement, block, others: [] }, [reader], accounting),
+    ),
+  );
+  return [...findRouteMetrics(statements, routes), ...lost].map((each) => lineOf(reader, each, "affected"));
 }
 
 function isHeld(
@@ -135,9 +175,24 @@ function findReportedLines(
   );
   return [
     ...flipped,
+    ...findRangeLines(reader, accounting),
     ...added.map((report) => lineOf(reader, report, "affected")),
     ...gone.map((report) => lineOf(reader, report, "removed")),
   ];
+}
+
+/** The files of dnsmasq and RouterOS are deployed by hand anyway. */
+function findRangeLines(reader: ChangedReading, { before, after }: Accounting): readonly ChangedLine[] {
+  if (!isWritten(reader.dialect)) return [];
+  const [gone, added] = [
+    findOwnRanges(reader.host.id, before, after),
+    findOwnRanges(reader.host.id, after, before),
+  ];
+  const [side, ranges] = added.length > 0 ? (["after", added] as const) : (["before", gone] as const);
+  const change = side === "before" ? "removed" : gone.length > 0 ? "changed" : "added";
+  return ranges
+    .filter(({ source }) => reader[side].texts.has(source.file))
+    .map(({ source }) => lineOf(reader, { source, key: "DHCP range" }, change));
 }
 
 function lineOf(

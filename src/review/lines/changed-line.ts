@@ -18,3 +18,8 @@ export interface ChangedLine {
 export function describeLine({ file, line, key, change }: ChangedLine): string {
   return `${file}:${line}: ${key} (${change === "affected" ? "affected by the change" : change})`;
 }
+
+/** Whether `apply` writes the files of a dialect. */
+export function isWritten(dialect: Dialect): boolean {
+  return dialect !== "dnsmasq" && dialect !== "routeros";
+}

@@ -3,7 +3,7 @@ import type { Caveat } from "#plan-file/index.js";
 import type { PlanOutcome } from "#planning/index.js";
 import { few } from "../caveats/messages.js";
 import type { AccountedLines } from "./account-for-lines.js";
-import { type ChangedLine, describeLine } from "./changed-line.js";
+import { type ChangedLine, describeLine, isWritten } from "./changed-line.js";
 
 /** There is no plan while a changed line is not modelled. A refusal says more, and stays. */
 export function stopAtLines(outcome: PlanOutcome, { unmodelled }: AccountedLines): PlanOutcome {
@@ -32,8 +32,4 @@ export function findDnsCaveats(outcome: PlanOutcome, { dns }: AccountedLines): r
     kind: "dns",
     message: `DNS settings change, and name resolution is neither proved nor tested: ${few(lines.map(describeLine))}. ${whenOf(lines[0])}`,
   }));
-}
-
-function isWritten(dialect: ChangedLine["dialect"]): boolean {
-  return dialect !== "dnsmasq" && dialect !== "routeros";
 }

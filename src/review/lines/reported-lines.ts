@@ -35,24 +35,12 @@ function listReports({ configuration, files, statements }: ReportedSide): readon
   const ofBoot = ipv6.flatMap(({ settings, source, kind, link, text }) =>
     settings === undefined ? [{ source, key: `IPv6 ${kind}`, identities: [`${kind} ${link} ${text}`] }] : [],
   );
-  const open = issues.filter(isOfLines);
-  const byBlock = groupBy(open.length === 0 ? [] : statements, blockOf);
-  const ofIssues = open.flatMap(({ code, message, source, concerns }): readonly Report[] => {
+  const ofIssues = issues.filter(isOfLines).flatMap(({ code, message, source }): readonly Report[] => {
     if (source === null) return [];
-    const statement = statementAt(statements, source);
-    if (statement === undefined) return [{ source, key: code, identities: [message] }];
-    // A route that changes is installed again, and no command gives it its MTU.
-    const route = statement.block === 0 ? [statement] : (byBlock.get(blockOf(statement)) ?? []);
-    const identities =
-      concerns === "sizes"
-        ? [
-            route
-              .map(({ key, value }) => `${key}=${value}`)
-              .toSorted()
-              .join(),
-          ]
-        : [message, `${code} ${statement.key}`];
-    return [{ source, key: statement.key, identities }];
+    const key = statementAt(statements, source)?.key;
+    return [
+      { source, key: key ?? code, identities: key === undefined ? [message] : [message, `${code} ${key}`] },
+    ];
   });
   return [...ofBoot, ...ofIssues].filter(({ source }) => files.has(source.file));
 }
@@ -70,6 +58,7 @@ function lineAt({ file, line }: Source): string {
   return `${file}:${line}`;
 }
 
-function blockOf({ source, scope, block }: Statement): string {
+/** Tells a block from all others. */
+export function blockOf({ source, scope, block }: Statement): string {
   return `${source.file} ${scope} ${block}`;
 }
