@@ -47,6 +47,8 @@ export interface FileChange {
   readonly describe: (operation: Operation) => string;
   /** Software that could not lay its part of the network on the new files: what it holds stays, and the files are a finding. */
   readonly isOverlayLost?: boolean;
+  /** Live state with the protocols that its routes had before `claimStated`. */
+  readonly collected?: Snapshot;
 }
 
 /**
@@ -54,7 +56,7 @@ export interface FileChange {
  * that changes is not the one that the files have, nobody knows which of the two is meant: that is a conflict.
  */
 export function carryOver(live: Snapshot, change: FileChange): CarriedChange {
-  const { before, after, describe, isOverlayLost = false } = change;
+  const { before, after, describe, isOverlayLost = false, collected = live } = change;
   const hosts = new Map(live.hosts);
   const conflicts: Conflict[] = [];
   const cutOff: Conflict[] = [];
@@ -66,6 +68,7 @@ export function carryOver(live: Snapshot, change: FileChange): CarriedChange {
       is: withCardsOf(is, was),
       describe,
       isOverlayLost,
+      leased: (collected.hosts.get(host.id) ?? host).routes.filter(({ protocol }) => protocol === "dhcp"),
     });
     if (carried.ok) hosts.set(host.id, carried.value);
     else conflicts.push({ host: host.id, reasons: carried.error });
@@ -80,11 +83,12 @@ interface HostChange {
   readonly is: Host;
   readonly describe: (operation: Operation) => string;
   readonly isOverlayLost: boolean;
+  readonly leased: readonly Route[];
 }
 
 function carryHost(
   live: Host,
-  { was, is, describe, isOverlayLost }: HostChange,
+  { was, is, describe, isOverlayLost, leased }: HostChange,
 ): Result<Host, readonly string[]> {
   const difference = findOrderedDifference(was, is);
   if (difference.kind === "not-found")
@@ -114,7 +118,7 @@ function carryHost(
       refused.map(({ operation, refusal }) => `\`${describe(operation)}\`: ${refusal.kernelMessage}`),
     );
   const restored = bringBack(keepAttributes(carried.host, live, { was, is }), live, { was, is });
-  const whole = keepRouteAttributes(restored, live, was);
+  const whole = keepRouteAttributes(restored, live, was, leased);
   return ok({ ...(isOverlayLost ? whole : followOwners(whole, { was, is })), ...news });
 }
 

@@ -2,15 +2,18 @@ import { formatPrefix, samePrefix } from "#ip/index.js";
 import { differingRoutes, groupBy, type Host, type Operation, type Route, routeKey } from "#model/index.js";
 import { isSameRoute, isSet } from "./drift.js";
 
-/** The host in which each route that replaces a live one keeps what that had beside its files `was`: `initcwnd` and its like, `src`, `onlink`. */
-export function keepRouteAttributes(host: Host, live: Host, was: Host): Host {
+/**
+ * The host in which each route that replaces a live one keeps what that had beside its files `was`: `initcwnd` and its like, `src`, `onlink`. What a
+ * DHCP client gave one of the `leased` routes is not passed on.
+ */
+export function keepRouteAttributes(host: Host, live: Host, was: Host, leased: readonly Route[]): Host {
   const [old, now] = differingRoutes(live.routes, host.routes);
   const gone = groupBy(without(old, now), purposeOf);
   const stated = groupBy(gone.size === 0 ? [] : was.routes, purposeOf);
   const kept = new Map(
     without(now, old).flatMap((route) => {
       const replaced = findReplaced(route, gone.get(purposeOf(route)) ?? []);
-      if (replaced === undefined) return [];
+      if (replaced === undefined || leased.some((one) => isSameRoute(one, replaced))) return [];
       const inFiles = stated.get(purposeOf(route))?.find((one) => isSameRoute(one, replaced)) ?? replaced;
       return [[route, inherit(route, { replaced, inFiles, host })] as const];
     }),

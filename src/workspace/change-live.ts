@@ -57,6 +57,7 @@ export function changeLive(
     after: target.snapshot,
     describe: renderOperation,
     isOverlayLost: lost.length > 0,
+    collected: joined.snapshot,
   });
   if (conflicts.length > 0) return err(say.notAsItsFiles(conflicts));
   const unlisted = [...cutOff, ...findLostIpv6(directory, { ...before, snapshot }, hosts)];
