@@ -18,7 +18,7 @@ const USAGE = `Executes proved plans of random changes on real kernels. It needs
   --checkout DIR    judge the planner of another built checkout
   --plan-seconds T  processor time for one plan (default 6)
   --keep DIR        where violations and safe changes without a plan are saved
-  --shrink N        how many of those are made smaller (default 3)
+  --shrink N        how many kinds of violation are shrunk to a small case (default 3)
   --replay DIR      judge a saved case, or a folder of them; no random ones without --plans
   --verbose         a line for each change
 `;
@@ -140,11 +140,11 @@ async function judgeAll(jobs: Jobs, settings: Settings): Promise<number> {
   const random = await runCampaign(jobs, { ...settings, hear });
   const { text, hasEnoughPlans } = summarise(random);
   if (wanted > 0) console.log(`\n${text}`);
-  await saveViolations(random, jobs, settings);
   const isShort = settings.only.length === 0 && random.filter(({ isExecuted }) => isExecuted).length < wanted;
   if (isShort) console.log(`Too few changes got a plan to execute ${wanted}.`);
   if (!hasEnoughPlans) console.log("Fewer than 9 of 10 safe changes got a plan.");
   const all = [...replayed, ...random];
+  await shrinkFirsts(all, jobs, settings);
   const wrong = all.filter(({ violations }) => violations.length > 0).length;
   const failed = wrong + Number(isShort) + Number(!hasEnoughPlans);
   console.log(`${all.length - wrong} passed, ${failed} failed`);
@@ -152,20 +152,17 @@ async function judgeAll(jobs: Jobs, settings: Settings): Promise<number> {
 }
 
 /** One case for each kind of violation that comes first in a plan: the others mostly follow from it. */
-async function saveViolations(
-  all: readonly Judged[],
-  jobs: Jobs,
-  { keep, shrinks }: Settings,
-): Promise<void> {
+async function shrinkFirsts(all: readonly Judged[], jobs: Jobs, { keep, shrinks }: Settings): Promise<void> {
   const kindOf = ({ violations }: Judged): string | undefined => violations[0]?.kind;
   const firsts = all.filter(
     (each) => kindOf(each) !== undefined && all.find((other) => kindOf(other) === kindOf(each)) === each,
   );
+  if (all.some(isFinding)) console.log(`The findings are in ${keep}.`);
   await jobs.run(
-    firsts.map((judged, place) => async (benchOf) => {
-      const folder = join(keep, `${kindOf(judged)?.replaceAll(/\W+/g, "-")}-${judged.name}`);
-      saveCase(place < shrinks ? await shrink(judged, benchOf) : judged, folder);
-      console.log(`Saved: npm run test:plans -- --replay ${folder}`);
+    firsts.slice(0, shrinks).map((judged) => async (benchOf) => {
+      const folder = join(keep, `${judged.name}-shrunk`);
+      saveCase(await shrink(judged, benchOf), folder);
+      console.log(`Shrunk: npm run test:plans -- --replay ${folder}`);
     }),
   );
 }
