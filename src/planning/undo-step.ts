@@ -30,7 +30,7 @@ export function isWayBack(
   stages: readonly Host[],
   ends: readonly Snapshot[] = [],
 ): boolean {
-  if (commands.length === 0 && findStageByStage(stages) === null) return true;
+  if (commands.length === 0 && wasUnknown(findStageByStage(stages))) return true;
   const last = stages.at(-1);
   if (last === undefined) return false;
   const stated = commands.map((command) =>
@@ -58,6 +58,11 @@ function olderBonds({ id }: Host, ends: readonly Snapshot[]): ReadonlySet<string
     ...bonds,
     ...links.flatMap(({ name, master }) => (master && bonds.has(master) ? name : [])),
   ]);
+}
+
+/** Older versions could not move several addresses of one network behind another. */
+function wasUnknown(way: readonly Operation[] | null): boolean {
+  return way === null || way.filter(({ kind }) => kind === "address-last").length > 1;
 }
 
 function findStageByStage(stages: readonly Host[]): readonly Operation[] | null {

@@ -309,6 +309,21 @@ describe("changeLive", () => {
     },
   );
 
+  it("finds the rollback of a node that moves to another network with two addresses", () => {
+    const addresses = "addresses: [10.0.0.12/24, 10.0.0.62/24]";
+    writeFiles(folder, { "n2.yaml": netplan(`${addresses}, routes: [{to: default, via: 10.0.0.1}]`) });
+    const strict = (host: Host): Host => ({
+      ...host,
+      sysctls: new Map([...host.sysctls].filter(([key]) => !key.endsWith("promote_secondaries"))),
+    });
+    const change = "  - { hosts: all, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 } }\n";
+    const steps = planFile(collect(strict), change).phases.flatMap((phase) => phase.steps);
+    expect(steps.filter(({ revert }) => revert.length === 0)).toEqual([]);
+    expect(steps.flatMap(({ revert }) => revert)).toContain(
+      "ip addr del 10.1.0.62/24 dev e0 && ip addr add 10.1.0.62/24 brd + dev e0",
+    );
+  });
+
   it("keeps a MAC address that a file sets, and takes the others from the hosts", () => {
     const open = () => {
       const opened = openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null });

@@ -9,15 +9,22 @@ import {
 import { keepSecondaries } from "./sysctl-operations.js";
 
 /**
- * Moves addresses of one interface behind its others; empty where the kernel refuses that.
- *
- * @param hasSecondaries whether others would go with one of them. The sysctl that keeps them is the target's again at the end.
+ * Moves addresses of one interface behind its others; empty where the kernel refuses that. If secondary addresses would go with one of them,
+ * `promote_secondaries` comes first: it is the target's again at the end.
  */
-export function moveBehind(
+export function moveBehind(host: Host, addresses: readonly Address[]): readonly Operation[] {
+  const [first] = addresses;
+  if (first === undefined) return [];
+  return (
+    moveAfter([], host, addresses) ?? moveAfter(keepSecondaries(host, first.link), host, addresses) ?? []
+  );
+}
+
+function moveAfter(
+  preparations: readonly Operation[],
   host: Host,
   addresses: readonly Address[],
-  hasSecondaries: boolean,
-): readonly Operation[] {
+): readonly Operation[] | null {
   const operations: Operation[] = [];
   let state = host;
   const go = (operation: Operation): boolean => {
@@ -26,12 +33,12 @@ export function moveBehind(
     if (next.ok) state = next.value;
     return next.ok;
   };
-  const [first] = addresses;
-  if (hasSecondaries && first !== undefined) keepSecondaries(host, first.link).forEach(go);
-  const isMoved = addresses.every((address) =>
-    go({ kind: "address-last", address, routes: routesLostWith(state, address) }),
-  );
-  return isMoved ? operations : [];
+  const isMoved =
+    preparations.every(go) &&
+    addresses.every((address) =>
+      go({ kind: "address-last", address, routes: routesLostWith(state, address) }),
+    );
+  return isMoved ? operations : null;
 }
 
 /** The routes that go with an address and do not come back with it; those that the kernel makes for addresses it makes anew. */

@@ -98,5 +98,5 @@ function isSameAnnounced(host: Host, after: Host): boolean {
 function putFirst(host: Host, { link, ip }: Announced): readonly Operation[] {
   const onLink = host.addresses.filter((address) => address.link === link && address.scope === "global");
   const place = onLink.findIndex((address) => address.ip === ip);
-  return moveBehind(host, onLink.slice(0, Math.max(0, place)), onLink[place]?.isSecondary === true);
+  return moveBehind(host, onLink.slice(0, Math.max(0, place)));
 }

@@ -32,11 +32,7 @@ export function findOrderedDifference(before: Host, after: Host): Difference {
     if (ahead.length === 0) continue;
     // Refused where it is there already.
     go({ kind: "address-add", address: primary });
-    moveBehind(
-      state(),
-      ahead,
-      ahead.some(({ isSecondary }) => !isSecondary),
-    ).forEach(go);
+    moveBehind(state(), ahead).forEach(go);
   }
   const rest = operations.length === 0 ? plain : findDifference(state(), after);
   if (rest.kind === "not-found") return plain;
