@@ -99,7 +99,9 @@ run_line() {
     ip-batch:*) run_batch "$@" ;;
     node-* | etcd-*) node_line "$@" ;;
     repeat-at-boot:*) ;;
-    sysctl:*) sysctl_path "${3%%=*}" && say "${3#*=}" >"$path" ;;
+    sysctl:*)
+      case $3 in net.ipv6.conf.*) [ -d /proc/sys/net/ipv6 ] || return 0 ;; esac # under ipv6.disable=1 there is nothing to set
+      sysctl_path "${3%%=*}" && say "${3#*=}" >"$path" ;;
     service-stop:*)
       systemctl stop "$2" || return
       out=$(systemctl is-active "$2")

@@ -52,7 +52,30 @@ function settingsOf(id: HostId, own: Network, other: Network): Ipv6Setting[] {
   return [
     ...ipv6Settings(configuration ?? { ipv6: [] }),
     ...quiet.map((link) => ({ kind: "sysctl", key: "accept_ra", value: 0, link }) as const),
+    ...routingBridges(id, own, other).map(
+      (link) => ({ kind: "sysctl", key: "forwarding", value: 1, link }) as const,
+    ),
   ];
+}
+
+/** The bridges that the other side lacks and on which ifupdown2 turns forwarding on: it does so for IPv4 and IPv6 at once. */
+function routingBridges(id: HostId, own: Network, other: Network): readonly LinkName[] {
+  const [host, old] = [own.snapshot.hosts.get(id), other.snapshot.hosts.get(id)];
+  if (host === undefined || old === undefined) return [];
+  const bridges = host.links.filter(
+    ({ name, type, mtu }) => type.kind === "bridge" && mtu >= IPV6_MTU && linkOf(old, name) === null,
+  );
+  if (bridges.length === 0) return [];
+  const keys = new Set(
+    own.configurations
+      .get(id)
+      ?.steps.flatMap(({ operation, habitOf }) =>
+        habitOf === "ifupdown2" && operation.kind === "sysctl" && operation.value === 1 ? operation.key : [],
+      ),
+  );
+  return bridges.flatMap(({ name }) =>
+    keys.has(`conf.${name.replaceAll(".", "/")}.forwarding`) ? name : [],
+  );
 }
 
 function linksWithoutRouters(configuration: HostConfiguration | undefined): ReadonlySet<LinkName> {

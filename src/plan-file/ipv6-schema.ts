@@ -19,7 +19,12 @@ const setting = z.discriminatedUnion("kind", [
     isOnlink: z.boolean(),
     protocol: z.enum(["boot", "kernel", "static"]),
   }),
-  z.strictObject({ kind: z.literal("sysctl"), link, key: z.enum(["accept_ra", "autoconf"]), value: count }),
+  z.strictObject({
+    kind: z.literal("sysctl"),
+    link,
+    key: z.enum(["accept_ra", "autoconf", "forwarding"]),
+    value: count,
+  }),
 ]);
 
 /** What the files of one host set of IPv6 at both ends, and what leads there and back; no commands where both are the same. */

@@ -34,6 +34,8 @@ const OF_THE_KERNEL = new Set([
   ...["active_slave", "mii_status", "link_failure_count", "ad_aggregator_id"],
   // No command sets them: a bridge or bond works them out from its ports whenever one joins (br_set_gso_limits, bond_compute_features).
   ...["tso_max_size", "tso_max_segs"],
+  // No site states the cost of a bridge port. It follows the speed that a bond reports at the moment of its carrier (br_port_carrier_check).
+  "cost",
 ]);
 const OF_THE_KERNEL_BY_FORM = /_timer$|^ad_(actor|partner)_oper_/;
 const CARRIER_FLAGS = new Set(["LOWER_UP", "NO-CARRIER", "M-DOWN", "linkdown"]);

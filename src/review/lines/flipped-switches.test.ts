@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type Files, planFiles } from "../../../test/plan-files.js";
 import { describeLine } from "./changed-line.js";
 
-function between(dialect: string, before: Files, after: Files) {
+function between(dialect: string, before: Files, after: Files, os = "debian") {
   const side = (tree: string, files: Files) =>
     Object.entries(files).map(([path, text]) => [`${tree}/a/${path}`, text]);
   const { outcome, file, unmodelledLines } = planFiles({
@@ -11,9 +11,9 @@ name: t
 hosts:
   a:
     role: node
-    os: debian
+    os: ${os}
     macs: { eth0: "02:00:00:00:00:01", eth1: "02:00:00:00:00:02" }
-    configuration: [{ ${dialect}: a }]
+    configuration: [{ ${dialect}: ${dialect === "ifupdown" ? "a/interfaces" : "a"} }]
 segments: { lan: { ports: [{ host: a, link: eth0 }] } }
 `,
     ...Object.fromEntries([...side("before", before), ...side("after", after)]),
@@ -63,6 +63,25 @@ describe("The IPv6 switches of an interface that comes or goes", () => {
     expect(between("networkd", before, after)).toEqual({
       ...{ kind: "proved", lines: [] },
       ...{ commands: ["sysctl -w net.ipv6.conf.br0.accept_ra=0"], revert: [] },
+    });
+  });
+});
+
+describe("A new bridge of ifupdown2", () => {
+  const eth0 = "auto eth0\niface eth0 inet static\n address 10.0.0.1/24\n";
+
+  it.each([
+    [
+      "forwards IPv6 if it has an address",
+      "static\n address 10.1.0.1/24",
+      ["sysctl -w net.ipv6.conf.br1.forwarding=1"],
+    ],
+    ["does not without one", "manual", undefined],
+  ])("%s, as after a boot", (_, method, commands) => {
+    const after = { interfaces: `${eth0}auto br1\niface br1 inet ${method}\n bridge-ports eth1\n` };
+    expect(between("ifupdown", { interfaces: eth0 }, after, "proxmox")).toMatchObject({
+      kind: "proved",
+      commands,
     });
   });
 });
