@@ -17,6 +17,12 @@ export const BRIDGE_CHANGES: Readonly<Record<string, ChangeKind>> = {
     lan.options = { ...lan.options, ageing: "600" };
     return { safety: "safe" };
   },
+  // Neighbours go on sending to the old one until they ask again.
+  "other-bridge-mac": (draft) => {
+    if (draft.lan.kind !== "bridge") return null;
+    draft.lan.mac = `52:54:03:00:00:${numberOf(draft.lan)}`;
+    return draft.random.chance(0.5) ? awayForAMoment(draft) : { safety: "disruptive" };
+  },
   "into-bridge": (draft) => {
     const { host, lan, site } = draft;
     if (lan.kind === "bridge" || host.hasBusybox || hasVlanOn(host, lan)) return null;
