@@ -7,6 +7,9 @@ import { blockOf, statementAt } from "./reported-lines.js";
 const ROUTE_METRIC =
   /\b(?:mtu|MTUBytes|advmss|advertised-mss|(?:init)?[cr]wnd|window|Initial\w+Window|TCP[A-Z]\w+|rtt(?:var)?|rto_min|ssthresh|congctl|quickack|hoplimit|fastopen_?no_?cookie)\b/i;
 
+/** The blocks that are one route each: a section of UCI or systemd-networkd, an item of a list in netplan or NixOS. */
+const ROUTE_SCOPE = /^route | Route$|\.routes$/;
+
 /** Where the files state the routes that a plan installs without options. From a snapshot, a route keeps those that it has. */
 export function findInstalledRoutes(
   { steps }: HostConfiguration,
@@ -45,7 +48,7 @@ export function findRouteMetrics(
   return routes.flatMap((place) => {
     const route = firstFrom(statements, place);
     if (route === undefined) return [];
-    if (route.block !== 0) return /route/i.test(route.scope) ? (byBlock.get(blockOf(route)) ?? []) : [];
+    if (ROUTE_SCOPE.test(route.scope)) return byBlock.get(blockOf(route)) ?? [];
     return own.has(route) ? [route] : (byKey.get(`${route.scope} ${route.key}_options`) ?? []);
   });
 }
