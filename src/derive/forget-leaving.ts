@@ -1,12 +1,13 @@
-import type { Host, Neighbour, Snapshot } from "#model/index.js";
+import { type Host, linkOf, type Neighbour, type Snapshot } from "#model/index.js";
 import type { Network } from "./network.js";
 
 type Ends = Readonly<Record<"before" | "after", Network>>;
 
 /**
- * Both ends of a change without what hosts have rightly learnt of the addresses that go. Such an entry is in every live state, and ends within
- * a minute by itself, so nothing may depend on it. With it, a gateway would seem to work on after its address is removed. And a router would hand
- * a packet for the old address to a node, which forwards it back: a circle of a packet that nobody would have answered.
+ * Both ends of a change without what hosts have rightly learnt of the addresses that go, or that get another MAC address. Such an entry is
+ * in every live state, and ends within a minute by itself, so nothing may depend on it. With it, a gateway would seem to work on after its
+ * address is removed. And a router would hand a packet for the old address to a node, which forwards it back: a circle of a packet that
+ * nobody would have answered.
  */
 export function forgetLeaving(ends: Ends): Ends {
   const leaving = findLeaving(ends.before.snapshot, ends.after.snapshot);
@@ -23,16 +24,14 @@ export function forgetLeaving(ends: Ends): Ends {
   return { before: within(ends.before), after: within(ends.after) };
 }
 
-/** Each address with the Ethernet address of its link. */
 function findLeaving(before: Snapshot, after: Snapshot): ReadonlySet<string> {
-  const staying = new Set(
-    [...after.hosts.values()].flatMap(({ addresses }) => addresses.map(({ ip }) => ip)),
-  );
-  return new Set(
-    [...before.hosts.values()].flatMap(({ addresses, links }) =>
-      addresses
-        .filter(({ ip }) => !staying.has(ip))
-        .map(({ ip, link }) => `${ip} ${links.find(({ name }) => name === link)?.mac}`),
-    ),
+  const staying = new Set(listPairs(after));
+  return new Set(listPairs(before).filter((pair) => !staying.has(pair)));
+}
+
+/** Each address with the MAC address of its link. */
+function listPairs({ hosts }: Snapshot): readonly string[] {
+  return [...hosts.values()].flatMap((host) =>
+    host.addresses.map(({ ip, link }) => `${ip} ${linkOf(host, link)?.mac}`),
   );
 }
