@@ -324,6 +324,21 @@ describe("changeLive", () => {
     );
   });
 
+  it("rolls back to the same primary address where a node gets two addresses in the new network", () => {
+    const change = `  - { hosts: all, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 } }
+  - { hosts: [n2], addresses: { add: [10.1.0.62/24] } }\n`;
+    const directory = collect((host) => host);
+    const steps = planFile(directory, change).phases.flatMap((phase) => phase.steps);
+    expect(steps.filter(({ revert }) => revert.length === 0)).toEqual([]);
+    const moves = steps
+      .filter(({ host }) => host === "n2")
+      .flatMap(({ revert }) => revert.filter((command) => command.includes("&&")));
+    expect(moves).toEqual([
+      "ip addr del 10.1.0.12/24 dev e0 && ip addr add 10.1.0.12/24 brd + dev e0",
+      "ip addr del 10.1.0.62/24 dev e0 && ip addr add 10.1.0.62/24 brd + dev e0",
+    ]);
+  });
+
   it("keeps a MAC address that a file sets, and takes the others from the hosts", () => {
     const open = () => {
       const opened = openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null });

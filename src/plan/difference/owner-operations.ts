@@ -1,7 +1,11 @@
+import { contains } from "#ip/index.js";
 import {
+  type Address,
+  addressKey,
   type Host,
   isSameNode,
   type NodeMove,
+  networkOf,
   type Operation,
   type OwnedPart,
   ownedPart,
@@ -67,7 +71,7 @@ function podNetworkOperations(
     announced,
     expected,
   } as const;
-  const first = isRestart && announced !== null ? putFirst(host, announced) : [];
+  const first = isRestart && announced !== null ? putFirst(host, announced, after.addresses) : [];
   const [oldIp, nodeIp] = [host.owners?.nodeIp, after.owners?.nodeIp];
   if (oldIp === undefined || nodeIp === undefined || oldIp === nodeIp) return [...first, acts];
   return [...first, ...putNodeFirst(host, { oldIp, newIp: nodeIp }, announced), { ...acts, nodeIp }];
@@ -94,9 +98,24 @@ function isSameAnnounced(host: Host, after: Host): boolean {
   return old?.ip === next?.ip && old?.link === next?.link;
 }
 
-/** Each address that stands before it goes behind it. */
-function putFirst(host: Host, { link, ip }: Announced): readonly Operation[] {
+/**
+ * Each address that stands before it goes behind it. The kernel then promotes a secondary address of the same network: those that are
+ * secondary in `wanted` follow, so that the primary one is the same again.
+ */
+function putFirst(
+  host: Host,
+  { link, ip }: Announced,
+  wanted: readonly Address[] = [],
+): readonly Operation[] {
   const onLink = host.addresses.filter((address) => address.link === link && address.scope === "global");
   const place = onLink.findIndex((address) => address.ip === ip);
-  return moveBehind(host, onLink.slice(0, Math.max(0, place)));
+  const ahead = onLink.slice(0, Math.max(0, place));
+  const secondaries = new Set(wanted.filter(({ isSecondary }) => isSecondary).map(addressKey));
+  const promoted = onLink
+    .slice(place + 1)
+    .filter((address) => secondaries.has(addressKey(address)))
+    .filter((address) =>
+      ahead.some((other) => contains(networkOf(other), address.ip) && !contains(networkOf(other), ip)),
+    );
+  return moveBehind(host, [...ahead, ...promoted]);
 }
