@@ -48,6 +48,8 @@ const site = z.strictObject({
 
 /** A site and one change of it: all that is needed to judge it again. */
 export const caseSchema = z.strictObject({
+  /** Of a regression case: what once went wrong. */
+  note: z.string().exactOptional(),
   kind: z.string(),
   /**
    * Known by construction. `safe`: some order keeps every flow, but for open connections of an address that goes. `disruptive`: the target

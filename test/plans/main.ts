@@ -140,8 +140,17 @@ async function judgeAll(jobs: Jobs, settings: Settings): Promise<number> {
   const random = await runCampaign(jobs, { ...settings, hear });
   const { text, hasEnoughPlans } = summarise(random);
   if (wanted > 0) console.log(`\n${text}`);
-  const isShort = settings.only.length === 0 && random.filter(({ isExecuted }) => isExecuted).length < wanted;
-  if (isShort) console.log(`Too few changes got a plan to execute ${wanted}.`);
+  // Some kinds never get a plan.
+  const isShort =
+    settings.only.length === 0
+      ? random.filter(({ isExecuted }) => isExecuted).length < wanted
+      : random.length === 0;
+  if (isShort)
+    console.log(
+      random.length === 0
+        ? "No change of these kinds fits the sites of this seed."
+        : `Too few changes got a plan to execute ${wanted}.`,
+    );
   if (!hasEnoughPlans) console.log("Fewer than 9 of 10 safe changes got a plan.");
   const all = [...replayed, ...random];
   await shrinkFirsts(all, jobs, settings);
