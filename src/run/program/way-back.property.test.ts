@@ -120,6 +120,10 @@ function carryOut(host: Host, lines: readonly CommandWords[]): Host {
 }
 
 function operationsOf(words: CommandWords): readonly Operation[] {
+  if (words[0] === "ip-batch") {
+    const commands = words.slice(1).join(" ").split(" ;").slice(0, -1);
+    return commands.flatMap((command) => operationsOf(["ip", ...command.trim().split(" ")]));
+  }
   const [, key, value] = words[0] === "sysctl" ? (/^net\.ipv4\.(.*)=(\d+)$/.exec(words[2] ?? "") ?? []) : [];
   if (key !== undefined) return [{ kind: "sysctl", key, value: Number(value) }];
   const read = parseIpCommand(words);
