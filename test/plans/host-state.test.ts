@@ -29,3 +29,18 @@ it("A missing link is one difference.", () => {
     { fact: "link bond0", found: undefined, wanted: "there" },
   ]);
 });
+
+it("Which port of a bond is promiscuous does not count, but whether one is.", () => {
+  const withPorts = (...counts: readonly number[]): HostState => ({
+    ...withBond({}),
+    links: counts.map((promiscuity, index) => ({
+      ...{ ifname: `eth${index}`, master: "bond0", promiscuity, addr_info: [] },
+      linkinfo: { info_slave_kind: "bond" },
+    })),
+  });
+  expect(compareStates(withPorts(1, 0), withPorts(0, 1))).toEqual([]);
+  expect(compareStates(withPorts(0, 0), withPorts(0, 1)).map(({ fact }) => fact)).toEqual([
+    "link eth0 promiscuity",
+    "link eth1 promiscuity",
+  ]);
+});

@@ -70,7 +70,7 @@ function factsOf(state: HostState): ReadonlyMap<string, string> {
     facts.set(name, "there");
     for (const [key, value] of flatten(values)) facts.set(`${name} ${key}`, value);
   };
-  for (const { addr_info: addresses, ...link } of state.links) {
+  for (const { addr_info: addresses, ...link } of withCountsOfBonds(state.links)) {
     // A link gets its queueing discipline when it is first set up, and keeps it.
     add(`link ${link.ifname}`, link["qdisc"] === "noop" ? { ...link, qdisc: "noqueue" } : link);
     // Link-local addresses of IPv6 follow from the MAC address and the carrier.
@@ -89,6 +89,21 @@ function factsOf(state: HostState): ReadonlyMap<string, string> {
   for (const [key, value] of Object.entries(state.sysctls))
     facts.set(key.replace(/^(.*)\.(\w+)$/, "link $1 sysctl.$2"), value);
   return facts;
+}
+
+/** A bond passes these counts on to the port that it has elected (bond_set_promiscuity): only their sum over its ports is compared. */
+function withCountsOfBonds(links: HostState["links"]): HostState["links"] {
+  const isPort = z.object({ linkinfo: z.object({ info_slave_kind: z.literal("bond") }) });
+  const ports = links.filter((link) => isPort.safeParse(link).success);
+  return links.map((link) => {
+    if (!ports.includes(link)) return link;
+    const sum = (key: string): number =>
+      ports.reduce(
+        (total, port) => total + (port["master"] === link["master"] ? Number(port[key] ?? 0) : 0),
+        0,
+      );
+    return { ...link, promiscuity: sum("promiscuity"), allmulti: sum("allmulti") };
+  });
 }
 
 function flatten(values: object, path = ""): readonly (readonly [string, string])[] {

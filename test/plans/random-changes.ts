@@ -18,7 +18,7 @@ export function* randomChanges(site: Site, random: RandomSource, only: readonly 
   const harmless = kinds.filter(([kind]) =>
     ["add-address", "add-route", "add-ipv6", "new-bridge"].includes(kind),
   );
-  const seen = new Set<string>();
+  const seen = new Set([JSON.stringify(site)]);
   for (let round = 0; round < 3; round++) {
     for (const [kind, make] of random.shuffled(
       kinds.filter(([name]) => only.length === 0 || only.includes(name)),
