@@ -53,7 +53,7 @@ export const caseSchema = z.strictObject({
   kind: z.string(),
   /**
    * Known by construction. `safe`: some order keeps every flow, but for open connections of an address that goes. `disruptive`: the target
-   * works, and the way there may need a gap. `unsafe`: the target itself breaks a flow.
+   * works, and the way there may need a gap. `unsafe`: the target breaks a flow on most sites. The probes decide, not this label.
    */
   safety: z.enum(["safe", "disruptive", "unsafe"]),
   before: site,
