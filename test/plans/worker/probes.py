@@ -20,8 +20,9 @@ ECHO = {4: (socket.AF_INET, socket.IPPROTO_ICMP, 8), 6: (socket.AF_INET6, socket
 class Endpoint:
     """The sockets of a host, guest or pod. `addresses(version)` says which addresses it has now."""
 
-    def __init__(self, namespace, addresses):
+    def __init__(self, namespace, addresses, is_pod=False):
         self.namespace = namespace
+        self.is_pod = is_pod
         self.addresses = addresses
         self._sequence = 0
         self._replies = set()
@@ -80,6 +81,11 @@ class Connection:
 
     def __init__(self, source, target, address):
         self._target = target
+        # Once a pod has learnt a path MTU by sending, it asks its peer for smaller segments (ipv4_default_advmss). A second try would then
+        # hide that large packets to it are dropped, which a pod that only sends small requests never learns.
+        for end in (source, target):
+            if end.is_pod:
+                end.namespace.write("ipv4/route/flush", 1)
         with source.namespace:
             self._ends = [_stream()]
         self._ends[0].connect_ex((address, PORT))

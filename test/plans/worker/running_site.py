@@ -43,7 +43,7 @@ class RunningSite:
         for name, machine in self.machines.items():
             self.endpoints[name] = Endpoint(machine.net, lambda version, name=name: self._addresses_of(name, version))
         for name, pod in self._pod_network.pods.items():
-            self.endpoints[f"{name}/pod"] = Endpoint(pod, None)
+            self.endpoints[f"{name}/pod"] = Endpoint(pod, None, is_pod=True)
 
     def play(self, flows, actions):
         """Carries out the `Action`s of script.ts, up to the first command that fails, and says what became of each."""
