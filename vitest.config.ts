@@ -64,7 +64,7 @@ class LongFirst extends BaseSequencer {
   }
 }
 
-/** `source` makes `#ip/index.js` mean src/ip/index.ts, as in tsconfig.json and .dependency-cruiser.cjs. */
+/** `source` makes `#model/ip/index.js` mean src/model/ip/index.ts, as in tsconfig.json and .dependency-cruiser.cjs. */
 const conditions = ["source"];
 
 export default defineConfig({

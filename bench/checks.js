@@ -30,7 +30,7 @@ function openCluster(nodes) {
   });
 }
 
-/** @param {import("#app/index.js").Network} network */
+/** @param {import("#commands/index.js").Network} network */
 function check({ snapshot: known, fleet, configurations, issues }) {
   // What is indexed of a snapshot is kept for as long as that value lives.
   const snapshot = { ...known, hosts: new Map([...known.hosts].map(([id, host]) => [id, { ...host }])) };

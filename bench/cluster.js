@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
-import { plan } from "#app/index.js";
+import { plan } from "#commands/index.js";
 import { CHANGE_KINDS, writeCluster } from "./fleets/cluster.js";
 import { inScratchFolder, timeMedian } from "./parts/command.js";
 import { growthOf } from "./parts/measure.js";
@@ -69,7 +69,7 @@ function measureOne(folder, change, { nodes, maxMs, maxMiB = Number.POSITIVE_INF
 /** @param {string} path */
 function countFile(path) {
   const text = readFileSync(path, "utf8");
-  /** @type {import("#app/index.js").PlanFile} */
+  /** @type {import("#commands/index.js").PlanFile} */
   const { strategy, phases } = JSON.parse(text);
   return {
     strategy,

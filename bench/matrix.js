@@ -1,4 +1,4 @@
-import { judgeMatrix } from "#dataplane/index.js";
+import { judgeMatrix } from "#simulate/dataplane/index.js";
 import { flatFleet } from "./fleets/flat-fleet.js";
 import { bench } from "./parts/measure.js";
 

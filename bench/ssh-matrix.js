@@ -23,8 +23,8 @@ const EVERY_WAY_UP_TO = 16;
 const SERVERS = 3;
 const isSmoke = process.env["BENCH_SMOKE"] !== undefined;
 const { SshFleet } = await import("../test/transport/ssh-fleet.js");
-const { measurePairs } = await import("#probe/index.js");
-const { ipv4, parseIPv4 } = await import("#ip/index.js");
+const { measurePairs } = await import("#hosts/probe/index.js");
+const { ipv4, parseIPv4 } = await import("#model/ip/index.js");
 
 /** @typedef {Awaited<ReturnType<typeof SshFleet.start>>} Fleet */
 /** @typedef {import("#model/index.js").Probe} Probe */

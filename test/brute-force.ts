@@ -1,3 +1,5 @@
+import type { Host, HostId, Segment, StagedHost } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import {
   buildWorld,
   judgeExits,
@@ -5,9 +7,7 @@ import {
   ownedAddresses,
   type Verdict,
   type World,
-} from "#dataplane/index.js";
-import type { IPv4 } from "#ip/index.js";
-import type { Host, HostId, Segment, StagedHost } from "#model/index.js";
+} from "#simulate/dataplane/index.js";
 import { withEntries } from "./flannel-entries.js";
 
 /** Says what is wrong in a state of the fleet, or null. */

@@ -1,5 +1,5 @@
-import type { PlanResult } from "#app/index.js";
-import { type PlanFile, parsePlanFile, type ReadPlan, renderPlanFile } from "#plan-file/index.js";
+import type { PlanResult } from "#commands/index.js";
+import { type PlanFile, parsePlanFile, type ReadPlan, renderPlanFile } from "#plan/file/index.js";
 import type { Files } from "./plan-files.js";
 
 /** A k3s cluster `c` in 10.0.0.0/24, whose members `s1`, `s2`, ... and `a1`, `a2`, ... all join by `s1`. */

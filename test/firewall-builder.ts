@@ -1,6 +1,6 @@
-import { buildSnapshotWorld, type FlowResult, judgeFlow } from "#dataplane/index.js";
 import { newRuleCache, readFirewall } from "#formats/netfilter/index.js";
 import { type Host, hostId, type Snapshot } from "#model/index.js";
+import { buildSnapshotWorld, type FlowResult, judgeFlow } from "#simulate/dataplane/index.js";
 import { buildSnapshot, type HostSketch, ip, type SnapshotSketch } from "./fleet-builder.js";
 
 /** Commands of iptables-nft such as `-t nat -A OUTPUT -j ...`, or files of a host's folder; null: that one is missing. */

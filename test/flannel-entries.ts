@@ -1,5 +1,5 @@
-import { contains, type IPv4, prefix } from "#ip/index.js";
 import { compareRoutes, type Host, type HostId, type OverlayNode, operation } from "#model/index.js";
+import { contains, type IPv4, prefix } from "#model/ip/index.js";
 
 /** Which address a host holds for a peer that announces this one. */
 export type Heard = (holder: HostId, peer: HostId, announced: IPv4) => IPv4;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { describeRoute, judgeMatrix } from "#dataplane/index.js";
 import { hostId } from "#model/index.js";
+import { describeRoute, judgeMatrix } from "#simulate/dataplane/index.js";
 import { at, buildHost, buildSnapshot } from "./fleet-builder.js";
 
 describe("A snapshot in few words", () => {

@@ -1,19 +1,5 @@
 import { parseIpCommand } from "#formats/commands/index.js";
 import {
-  broadcastOf,
-  hostPrefix,
-  type IPv4,
-  ipv4,
-  type Mac,
-  mac,
-  type Prefix,
-  parseCidr,
-  parseIPv4,
-  parseMac,
-  parsePrefix,
-  prefix,
-} from "#ip/index.js";
-import {
   type Address,
   DEFAULT_RULES,
   type FdbEntry,
@@ -34,6 +20,20 @@ import {
   type Source,
   segmentId,
 } from "#model/index.js";
+import {
+  broadcastOf,
+  hostPrefix,
+  type IPv4,
+  ipv4,
+  type Mac,
+  mac,
+  type Prefix,
+  parseCidr,
+  parseIPv4,
+  parseMac,
+  parsePrefix,
+  prefix,
+} from "#model/ip/index.js";
 
 /** A snapshot in few words: hosts by name. Everything not said is what the kernel gives a new host. */
 export type SnapshotSketch = Readonly<Record<string, HostSketch>>;

@@ -1,4 +1,4 @@
-import type { PlanResult } from "#app/index.js";
+import type { PlanResult } from "#commands/index.js";
 import { type Files, planFiles } from "./plan-files.js";
 
 const ADDRESS = "address 10.0.30.11/24; gateway 10.0.30.1";

@@ -7,7 +7,7 @@ import {
   openNetwork,
   type PlanResult,
   plan,
-} from "#app/index.js";
+} from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import type { HostId, Snapshot } from "#model/index.js";
 import { writeFiles } from "./cli/snapshot-files.js";

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { type Check, check, type PlanRequest, type PlanResult, plan } from "#app/index.js";
+import { type Check, check, type PlanRequest, type PlanResult, plan } from "#commands/index.js";
 import type { Result } from "#model/index.js";
 
 /** Files by path; a fleet file is `pointsman.yaml`, each tree a folder beside it. */

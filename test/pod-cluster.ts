@@ -1,6 +1,6 @@
 import { type Cluster, hostId, type Invariant, type Snapshot } from "#model/index.js";
-import type { Strategy } from "#plan/index.js";
-import { findPlan, type PlanOutcome } from "#planning/index.js";
+import { findPlan, type PlanOutcome } from "#plan/planner/index.js";
+import type { Strategy } from "#plan/search/index.js";
 import { at, buildSnapshot, type HostSketch, net } from "./fleet-builder.js";
 
 const member = (host: string): Cluster["servers"][number] => ({

@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { type PlanFile, plan } from "#app/index.js";
+import { type PlanFile, plan } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import type { Snapshot } from "#model/index.js";
-import { buildPlanFile, type ChangedFile, renderPlanFile } from "#plan-file/index.js";
-import { findPlan } from "#planning/index.js";
+import { buildPlanFile, type ChangedFile, renderPlanFile } from "#plan/file/index.js";
+import { findPlan } from "#plan/planner/index.js";
 import { withFiles } from "./plan-files.js";
 
 /** The plan file of a change between two networks of no fleet file, as `plan` makes it; null where there is no plan. */

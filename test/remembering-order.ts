@@ -1,6 +1,6 @@
-import type { IPv4, Mac } from "#ip/index.js";
 import type { Host, LinkName, Neighbour, Segment, StagedHost } from "#model/index.js";
-import type { HostChange } from "#plan/index.js";
+import type { IPv4, Mac } from "#model/ip/index.js";
+import type { HostChange } from "#plan/search/index.js";
 import type { Judge } from "./brute-force.js";
 
 /** A change to order, with all stages of all its hosts. */

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
-import type { IPv4 } from "#ip/index.js";
 import type { Host, Operation, Segment, StagedHost } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import { type HostSketch, ip, type LinkSketch } from "./fleet-builder.js";
 import { buildStaged } from "./random-network.js";
 

@@ -1,4 +1,3 @@
-import { type CellReading, hostId } from "#model/index.js";
 import {
   type HostStep,
   type HostVerb,
@@ -7,7 +6,8 @@ import {
   type RunPolicy,
   type RunProgram,
   sealEntry,
-} from "#rollout/index.js";
+} from "#apply/engine/index.js";
+import { type CellReading, hostId } from "#model/index.js";
 
 /** How tests want a run where they say nothing else: short times, nothing asked of a person. */
 export const TEST_POLICY: RunPolicy = {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
-import { mac } from "#ip/index.js";
 import { type FdbEntry, linkName } from "#model/index.js";
+import { mac } from "#model/ip/index.js";
 import { flannelType, type HostSketch, ip } from "./fleet-builder.js";
 import { buildStaged, type StagedNetwork } from "./random-network.js";
 

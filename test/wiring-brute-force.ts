@@ -1,7 +1,7 @@
-import { buildSnapshotWorld, judgeExits, judgeFlow, ownedAddresses } from "#dataplane/index.js";
-import type { IPv4 } from "#ip/index.js";
 import type { Host, Port, Segment, Snapshot } from "#model/index.js";
-import type { HostChange } from "#plan/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import type { HostChange } from "#plan/search/index.js";
+import { buildSnapshotWorld, judgeExits, judgeFlow, ownedAddresses } from "#simulate/dataplane/index.js";
 import { joinFirstTwo, type WiringChange } from "./random-wiring.js";
 
 /** What changes by itself: a host with its stages, a port with its segments, or two segments that are apart or joined. */

@@ -22,19 +22,19 @@ await bundleStart();
 writeLicences();
 await writeCache();
 
-/** The function that `src/cli/load-program.ts` calls. */
+/** The function that `src/commands/cli/load-program.ts` calls. */
 async function bundleProgram() {
   const ofThisBuild = {
     name: "of-this-build",
     /**
-     * `#ip/index.js` means dist/ip/index.js to Node.js, and here the folder that is to become dist/.
+     * `#model/ip/index.js` means dist/model/ip/index.js to Node.js, and here the folder that is to become dist/.
      *
      * @param {string} specifier
      */
     resolveId: (specifier) => (specifier.startsWith("#") ? join(folder, specifier.slice(1)) : null),
     ...placedBy("folderOfBuild"),
   };
-  const input = join(folder, "cli", "run-command-line.js");
+  const input = join(folder, "commands", "cli", "run-command-line.js");
   const build = await rolldown({ input, platform: "node", plugins: [ofThisBuild] });
   const { output } = await build.generate({
     format: "cjs",
@@ -49,7 +49,11 @@ async function bundleProgram() {
 
 async function bundleStart() {
   const plugins = [{ name: "of-this-build", ...placedBy("import.meta.url") }];
-  const build = await rolldown({ input: join(folder, "cli", "main.js"), platform: "node", plugins });
+  const build = await rolldown({
+    input: join(folder, "commands", "cli", "main.js"),
+    platform: "node",
+    plugins,
+  });
   await build.write({ file: join(folder, "pointsman.js"), format: "esm" });
 }
 
@@ -75,7 +79,9 @@ function writeLicences() {
 
 /** V8 compiles a function when it is first called, so the cache is taken after a plan. */
 async function writeCache() {
-  const { loadProgram } = await import(pathToFileURL(join(folder, "cli", "load-program.js")).href);
+  const { loadProgram } = await import(
+    pathToFileURL(join(folder, "commands", "cli", "load-program.js")).href
+  );
   const program = loadProgram(pathToFileURL(`${folder}/`));
   const nowhere = new PassThrough().resume();
   const example = (/** @type {string} */ path) => join(ROOT, "examples", "inc-0004", path);

@@ -1,9 +1,9 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { openNetwork } from "#app/index.js";
+import { openNetwork } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
-import { parseIPv4 } from "#ip/index.js";
 import { hostId, linkName } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
 import { build } from "./build.js";
 import { ROOT } from "./spawn.js";
 

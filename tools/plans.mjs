@@ -11,8 +11,10 @@ import { ROOT } from "./spawn.js";
 async function prepare(checkout) {
   /** @type {(top: string, folder: string) => Promise<any>} */
   const load = (top, folder) => import(pathToFileURL(join(top, "dist", folder, "index.js")).href);
-  const debian = await (await load(ROOT, "lab")).ensureRoot();
-  const { collectSnapshot } = await load(checkout, "collect");
+  const debian = await (await load(ROOT, "hosts/lab")).ensureRoot();
+  // Releases up to 67994ce have other folders.
+  const collect = existsSync(join(checkout, "dist", "collect")) ? "collect" : "hosts/collect";
+  const { collectSnapshot } = await load(checkout, collect);
   return { roots: { debian, ifupdown: ensureLayer("ifupdown", dirname(debian)) }, collect: collectSnapshot };
 }
 

@@ -1,5 +1,5 @@
-import { ipv4, mac, prefix } from "#ip/index.js";
 import { bootHost, emptyConfiguration, hostId, linkName, operation, segmentId } from "#model/index.js";
+import { ipv4, mac, prefix } from "#model/ip/index.js";
 
 /**
  * A host as a cold boot leaves it.

@@ -1,6 +1,6 @@
-import { MAX_HOPS } from "#dataplane/index.js";
-import { ipv4, prefix } from "#ip/index.js";
 import { hostId } from "#model/index.js";
+import { ipv4, prefix } from "#model/ip/index.js";
+import { MAX_HOPS } from "#simulate/dataplane/index.js";
 import { bootFleet } from "./boot.js";
 
 /**

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { COLLECT_SCRIPT, parseHost } from "#probe/index.js";
+import { COLLECT_SCRIPT, parseHost } from "#hosts/probe/index.js";
 
 /** Eleven rules each; with those of the node they are 5,500. */
 const SERVICES = 472;

@@ -1,6 +1,6 @@
-import { planSnapshots } from "#app/index.js";
-import { findChanges } from "#plan/index.js";
-import { judgeWayBack, rateMeasured } from "#planning/index.js";
+import { planSnapshots } from "#commands/index.js";
+import { judgeWayBack, rateMeasured } from "#plan/planner/index.js";
+import { findChanges } from "#plan/search/index.js";
 
 /**
  * @typedef {object} Ends

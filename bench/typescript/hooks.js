@@ -4,7 +4,7 @@ import ts from "typescript";
 
 /**
  * Hooks of node:module: a `.js` beside which only a `.ts` stands is that file, and a `.ts` loses its types. Modules of src/ are not
- * touched: `#ip/index.js` is dist/.
+ * touched: `#model/ip/index.js` is dist/.
  *
  * @type {import("node:module").ResolveHook}
  */

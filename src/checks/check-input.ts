@@ -1,4 +1,3 @@
-import type { FlowResult } from "#dataplane/index.js";
 import {
   areOverlaysSame,
   foldOverlays,
@@ -9,6 +8,7 @@ import {
   type Snapshot,
   writeOut,
 } from "#model/index.js";
+import type { FlowResult } from "#simulate/dataplane/index.js";
 import { allFlows, type BuildJudge, classesOf, representativeFlows } from "./facts/representative-flows.js";
 import type { CheckInput } from "./findings/rule.js";
 

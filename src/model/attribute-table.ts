@@ -1,4 +1,4 @@
-import { parseIPv4, parseMac } from "#ip/index.js";
+import { parseIPv4, parseMac } from "#model/ip/index.js";
 
 /** How `ip link` sets one attribute, and when the kernel lets it. */
 export interface AttributeRule {

@@ -1,4 +1,4 @@
-import type { IPv4 } from "#ip/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import { distributionOfService } from "./distribution.js";
 import type { Cluster } from "./fleet.js";
 import { type Host, MAIN_TABLE } from "./host.js";

@@ -1,4 +1,4 @@
-import { formatIPv6, type IPv4, type Mac, type Prefix, parseIPv6Cidr } from "#ip/index.js";
+import { formatIPv6, type IPv4, type Mac, type Prefix, parseIPv6Cidr } from "#model/ip/index.js";
 import type { FlannelBackend } from "./fleet.js";
 import type { LinkName } from "./identifiers.js";
 import type { Ipv6Setting, Ipv6Value } from "./ipv6-setting.js";

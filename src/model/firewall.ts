@@ -1,4 +1,4 @@
-import type { IPv4 } from "#ip/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import type { Element, FilterRule } from "./filter-rule.js";
 import type { LinkName } from "./identifiers.js";
 import type { Source } from "./issue.js";

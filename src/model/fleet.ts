@@ -1,4 +1,4 @@
-import type { IPv4, Mac, Prefix } from "#ip/index.js";
+import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
 import type { HostFacts, OperatingSystem } from "./host-facts.js";
 import type { HostId, LinkName, SegmentId } from "./identifiers.js";
 import type { Source } from "./issue.js";

@@ -1,4 +1,4 @@
-import type { IPv4 } from "#ip/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import type { ServicePort } from "./firewall.js";
 import type { HostId } from "./identifiers.js";
 

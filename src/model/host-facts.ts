@@ -1,4 +1,4 @@
-import type { Mac } from "#ip/index.js";
+import type { Mac } from "#model/ip/index.js";
 import type { HostId, LinkName } from "./identifiers.js";
 
 export type OperatingSystem = "nixos" | "proxmox" | "debian" | "openwrt" | "ubuntu" | "other";

@@ -51,3 +51,6 @@ export interface HostReach {
 
 /** One command as words. The first is `ip`, `bridge`, `sysctl`, `service-stop` or `service-start`: the host program carries out no other. */
 export type CommandWords = readonly [string, ...string[]];
+
+/** Where the host program and its state lie on a host of which nothing else is said. */
+export const STATE_FOLDER = "/var/lib/pointsman";

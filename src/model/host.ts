@@ -1,4 +1,4 @@
-import type { IPv4, Mac, Prefix } from "#ip/index.js";
+import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
 import type { FileFacts } from "./file-facts.js";
 import type { Firewall } from "./firewall.js";
 import type { HostId, LinkName } from "./identifiers.js";

@@ -3,7 +3,7 @@
  * kernel operation, issue; and what the kernel does with one operation or with a boot.
  *
  * For: every folder that reads or changes a network as a value.
- * Not for: packets (`dataplane`), files (`formats`), or anything that does I/O.
+ * Not for: packets (`simulate/dataplane`), files (`formats`), or anything that does I/O.
  * Law: a value is never mutated; `applyOperation` gives a new host that shares what did not change, or the kernel's refusal.
  */
 
@@ -148,13 +148,14 @@ export {
 } from "./host.js";
 export { type HostFacts, isAtLeast, type KnownPort, type OperatingSystem, PROGRAMS } from "./host-facts.js";
 export { HOST_LIMITS, type HostLimits } from "./host-limits.js";
-export type {
-  CommandWords,
-  HostAnswer,
-  HostCommand,
-  HostReach,
-  HostSession,
-  Unreachable,
+export {
+  type CommandWords,
+  type HostAnswer,
+  type HostCommand,
+  type HostReach,
+  type HostSession,
+  STATE_FOLDER,
+  type Unreachable,
 } from "./host-session.js";
 export { type HostId, hostId, type LinkName, linkName, type SegmentId, segmentId } from "./identifiers.js";
 export {

@@ -1,4 +1,4 @@
-import { formatIPv6, formatIPv6Network, parseIPv6, parseIPv6Cidr } from "#ip/index.js";
+import { formatIPv6, formatIPv6Network, parseIPv6, parseIPv6Cidr } from "#model/ip/index.js";
 import { MAIN_TABLE } from "./host.js";
 import type { LinkName } from "./identifiers.js";
 

@@ -1,4 +1,4 @@
-import { formatIPv4, formatIPv6, parseIPv4, parseIPv6 } from "#ip/index.js";
+import { formatIPv4, formatIPv6, parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import type { Source } from "./issue.js";
 
 /** What a unit, an environment file or the module of NixOS says about how k3s is started. */

@@ -1,4 +1,4 @@
-import type { Prefix } from "#ip/index.js";
+import type { Prefix } from "#model/ip/index.js";
 import type { LinkName } from "./identifiers.js";
 
 /** What a link that gets its address at run time leaves open. All other packets of its host are judged as usual. */

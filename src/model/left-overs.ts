@@ -1,4 +1,4 @@
-import { covers, type IPv4, type Prefix, prefix } from "#ip/index.js";
+import { covers, type IPv4, type Prefix, prefix } from "#model/ip/index.js";
 import { type Host, MAIN_TABLE, type Route } from "./host.js";
 import type { LinkName } from "./identifiers.js";
 import type { Link } from "./link.js";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ipv4 } from "#ip/index.js";
+import { ipv4 } from "#model/ip/index.js";
 import { linkName } from "./identifiers.js";
 import { addressesOfLink, linkOf, portsOfLink, vlansOfLink } from "./link-lookup.js";
 import { operation } from "./operation.js";

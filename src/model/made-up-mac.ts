@@ -1,4 +1,4 @@
-import { type Mac, mac } from "#ip/index.js";
+import { type Mac, mac } from "#model/ip/index.js";
 
 declare const madeUp: unique symbol;
 

@@ -1,4 +1,4 @@
-import type { IPv4, Mac } from "#ip/index.js";
+import type { IPv4, Mac } from "#model/ip/index.js";
 import type { HostId } from "./identifiers.js";
 
 /** How a host asks an address: by a small echo request, by one of so many bytes that must not be cut, or by a TCP connection. */

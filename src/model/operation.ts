@@ -1,4 +1,4 @@
-import type { IPv4, Mac, Prefix } from "#ip/index.js";
+import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
 import type {
   Address,
   AnnouncedAddress,

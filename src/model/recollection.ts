@@ -1,4 +1,4 @@
-import type { IPv4, Mac } from "#ip/index.js";
+import type { IPv4, Mac } from "#model/ip/index.js";
 import type { HostId, LinkName } from "./identifiers.js";
 
 /**

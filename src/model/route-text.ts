@@ -1,4 +1,4 @@
-import { DEFAULT_PREFIX, formatIPv4, formatPrefix, samePrefix } from "#ip/index.js";
+import { DEFAULT_PREFIX, formatIPv4, formatPrefix, samePrefix } from "#model/ip/index.js";
 import { MAIN_TABLE, type Route } from "./host.js";
 
 /** Whether a route is the default route of the main table. */

@@ -1,4 +1,4 @@
-import { formatPrefix } from "#ip/index.js";
+import { formatPrefix } from "#model/ip/index.js";
 import type { Rule } from "./host.js";
 
 /** Writes a policy rule as `ip rule` does, without its priority. The baseline of `watch` stores this text. */

@@ -1,4 +1,4 @@
-import type { IPv4, Prefix } from "#ip/index.js";
+import type { IPv4, Prefix } from "#model/ip/index.js";
 import type { LinkName } from "./identifiers.js";
 
 /** A link of WireGuard, without its secrets. */

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { plan } from "#app/index.js";
+import { plan } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { buildSnapshot } from "../../test/fleet-builder.js";
 import { withFiles } from "../../test/plan-files.js";

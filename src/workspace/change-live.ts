@@ -1,3 +1,6 @@
+import { renderOperation } from "#formats/iproute2/index.js";
+import { err, type Failure, type Issue, ipv6Settings, ok, type Result, type Snapshot } from "#model/index.js";
+import { findChangedFiles, findUnlistedIpv6 } from "#plan/file/index.js";
 import {
   assume,
   deriveSeeded,
@@ -5,8 +8,7 @@ import {
   type Network,
   podNetworkOf,
   type SeededNetwork,
-} from "#derive/index.js";
-import { renderOperation } from "#formats/iproute2/index.js";
+} from "#simulate/boot/index.js";
 import {
   type Conflict,
   carryOver,
@@ -17,9 +19,7 @@ import {
   findUnheld,
   notePodMtus,
   withoutPods,
-} from "#live/index.js";
-import { err, type Failure, type Issue, ipv6Settings, ok, type Result, type Snapshot } from "#model/index.js";
-import { findChangedFiles, findUnlistedIpv6 } from "#plan-file/index.js";
+} from "#simulate/live/index.js";
 import { openSnapshotTree } from "./load-snapshot.js";
 import { say } from "./messages.js";
 import { openSnapshot } from "./open-network.js";

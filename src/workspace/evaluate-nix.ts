@@ -7,8 +7,8 @@ import {
   type SystemFile,
   systemArguments,
 } from "#formats/nixos/index.js";
+import { runProcessSync } from "#hosts/process/index.js";
 import type { ConfigurationTree } from "#model/index.js";
-import { runProcessSync } from "#process/index.js";
 import { isFolderTree } from "./folder-tree.js";
 import { findChannels, findStoredInputs } from "./nix-inputs.js";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { check, trace } from "#app/index.js";
+import { check, trace } from "#commands/index.js";
 import { snapshotFiles, writeFiles } from "../../test/cli/snapshot-files.js";
 import { findSource } from "./find-source.js";
 

@@ -1,5 +1,5 @@
+import { runProcessSync } from "#hosts/process/index.js";
 import { InputError } from "#model/index.js";
-import { runProcessSync } from "#process/index.js";
 import { say } from "./messages.js";
 
 /** A repository that answers within this time or is taken to hang. */

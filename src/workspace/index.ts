@@ -2,7 +2,7 @@
  * Opens what the operator names on this machine: files, folders, git revisions and snapshots.
  *
  * For: limits of size, finding the newest state, and asking `git` and `nix-instantiate`.
- * Not for: what a file means (`formats`, `derive`), or hosts.
+ * Not for: what a file means (`formats`, `simulate/boot`), or hosts.
  * Law: nothing is written here, and input that cannot be read is a failure that names it.
  */
 

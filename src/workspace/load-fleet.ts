@@ -1,7 +1,7 @@
 import { basename } from "node:path";
-import type { LoadedFleet } from "#derive/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
 import { attempt, err, type Failure, failureOfIssues, type Result } from "#model/index.js";
+import type { LoadedFleet } from "#simulate/boot/index.js";
 import { readNamedFile } from "./folder-tree.js";
 import { say } from "./messages.js";
 import { openTree } from "./tree-reference.js";

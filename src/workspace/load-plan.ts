@@ -1,5 +1,5 @@
 import type { Failure, Result } from "#model/index.js";
-import { parsePlanFile, type ReadPlan } from "#plan-file/index.js";
+import { parsePlanFile, type ReadPlan } from "#plan/file/index.js";
 import { MAX_SNAPSHOT_BYTES, readNamedFile } from "./folder-tree.js";
 
 /** Reads a plan file; nothing is proved again. */

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
-import type { PlanFile } from "#plan-file/index.js";
+import type { PlanFile } from "#plan/file/index.js";
 import { FLEET_FILE } from "./find-working-state.js";
 import { realPlace } from "./name-places.js";
 import type { PlannedTree } from "./planned-tree.js";

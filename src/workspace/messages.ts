@@ -1,6 +1,6 @@
 import { withoutRoutesOf } from "#formats/iproute2/index.js";
-import type { Conflict } from "#live/index.js";
 import { type Failure, failure, firstProblems, type HostId, type Issue } from "#model/index.js";
+import type { Conflict } from "#simulate/live/index.js";
 
 /** What the operator named: it decides what to do next where it is not there. */
 export type Wanted =

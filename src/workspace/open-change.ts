@@ -1,4 +1,4 @@
-import { type EditResult, editFleet } from "#change/index.js";
+import { type EditResult, editFleet } from "#edit/change-file/index.js";
 import { parseChange } from "#formats/change/index.js";
 import { attempt, err, type Failure, failureOfIssues, ok, type Result, type Snapshot } from "#model/index.js";
 import { readingOnce, readNamedFile } from "./folder-tree.js";

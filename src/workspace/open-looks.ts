@@ -1,9 +1,9 @@
 import { type Dirent, existsSync, readdirSync } from "node:fs";
 import { join, posix } from "node:path";
-import type { Network } from "#derive/index.js";
+import { type Looks, lookInTree } from "#edit/pins/index.js";
 import { type Look, PINS_FILE, parseLook, type UnreadPlace } from "#formats/pins/index.js";
 import { attempt, type ConfigurationTree, cached, type HostId, ok } from "#model/index.js";
-import { type Looks, lookInTree } from "#pins/index.js";
+import type { Network } from "#simulate/boot/index.js";
 import { isFolderTree, readNamedFile } from "./folder-tree.js";
 
 /** Entries of a folder that are listed: the tree of a fleet may be a home folder. */

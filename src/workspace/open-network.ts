@@ -1,5 +1,5 @@
-import { joinLive, type Network, networkOf, wholeNetwork } from "#derive/index.js";
 import { err, type Failure, ok, type Result, type Snapshot } from "#model/index.js";
+import { joinLive, type Network, networkOf, wholeNetwork } from "#simulate/boot/index.js";
 import { loadFleet, loadFleetOfTree } from "./load-fleet.js";
 import { loadSnapshot } from "./load-snapshot.js";
 import { say } from "./messages.js";

@@ -7,7 +7,7 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import { type ChangedFile, type PlanFile, type PlannedText, sha256Of } from "#plan-file/index.js";
+import { type ChangedFile, type PlanFile, type PlannedText, sha256Of } from "#plan/file/index.js";
 import { locateEnds } from "./locate-ends.js";
 import { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
 import { openTree } from "./tree-reference.js";

@@ -1,7 +1,7 @@
-import { type FileReader, readDialect, readHosts } from "#derive/index.js";
 import { findSystem, readNixos, readNixosEvaluated, systemFailedIssue } from "#formats/nixos/index.js";
 import { maskOptions, maskOutput, maskTree } from "#formats/secrets/index.js";
 import type { ConfigurationTree, Fleet, HostConfiguration } from "#model/index.js";
+import { type FileReader, readDialect, readHosts } from "#simulate/boot/index.js";
 import { evaluateNix, MAX_NIX_BYTES } from "./evaluate-nix.js";
 import { say } from "./messages.js";
 

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { PastedText } from "#diagnose/index.js";
 import { withoutMark } from "#formats/reading/index.js";
 import { attempt, err, type Failure, InputError, ok, type Result } from "#model/index.js";
+import type { PastedText } from "#monitor/diagnose/index.js";
 import { decodeText } from "./decode-text.js";
 import { entriesOf } from "./find-working-state.js";
 import { broken, openFolderTree } from "./folder-tree.js";

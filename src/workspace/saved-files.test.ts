@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { plan } from "#app/index.js";
-import { renderPlanFile } from "#plan-file/index.js";
-import { writeOutputTree } from "#terminal/index.js";
+import { plan } from "#commands/index.js";
+import { writeOutputTree } from "#output/terminal/index.js";
+import { renderPlanFile } from "#plan/file/index.js";
 import { need, saveFiles } from "../../test/saved-fleet.js";
 import { loadFleet } from "./load-fleet.js";
 import { loadPlan } from "./load-plan.js";

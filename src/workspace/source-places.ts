@@ -1,5 +1,5 @@
 import { dirname, posix } from "node:path";
-import type { PlaceSource } from "#derive/index.js";
+import type { PlaceSource } from "#simulate/boot/index.js";
 import { placeOfTree } from "./tree-reference.js";
 
 /** Places in a folder; facts of the fleet file itself have the path that the operator gave already. */

@@ -1,4 +1,3 @@
-import type { LoadedFleet } from "#derive/index.js";
 import {
   type FleetHost,
   type Host,
@@ -10,6 +9,7 @@ import {
   linkOf,
   type Snapshot,
 } from "#model/index.js";
+import type { LoadedFleet } from "#simulate/boot/index.js";
 
 /** The fleet whose files also know the ports that their hosts have in a state. What the fleet says of a port wins. */
 export function withStatePorts(loaded: LoadedFleet, state: Snapshot | undefined): LoadedFleet {

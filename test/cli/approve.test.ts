@@ -3,7 +3,7 @@ import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { digestOf } from "#plan-file/index.js";
+import { digestOf } from "#plan/file/index.js";
 import { ROOT } from "../repository/root.js";
 import { type Answer, runHere } from "./in-process.js";
 import { writeFiles } from "./snapshot-files.js";

@@ -1,5 +1,5 @@
 import { PassThrough, Writable } from "node:stream";
-import { runCommandLine } from "#cli/index.js";
+import { runCommandLine } from "#commands/cli/index.js";
 
 /** What one command line did. */
 export interface Answer {

@@ -26,7 +26,7 @@ progress.say("ready");
 `;
 
 function built(name: string): string {
-  return JSON.stringify(pathToFileURL(join(ROOT, "dist", "terminal", `${name}.js`)).href);
+  return JSON.stringify(pathToFileURL(join(ROOT, "dist", "output", "terminal", `${name}.js`)).href);
 }
 
 /** What a terminal sends for Ctrl-C, so that its driver makes SIGINT of it; termios(3), VINTR. */

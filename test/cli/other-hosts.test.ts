@@ -2,9 +2,9 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { findOtherHosts, keepPodSlices } from "#derive/index.js";
-import { formatIPv4 } from "#ip/index.js";
 import { hostId } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { findOtherHosts, keepPodSlices } from "#simulate/boot/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { ROOT } from "../repository/root.js";
 import { type Answer, runHere } from "./in-process.js";

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { openNetwork } from "#app/index.js";
+import { openNetwork } from "#commands/index.js";
 import { DIALECTS } from "#formats/index.js";
 import { maskTree } from "#formats/secrets/index.js";
 import type { Dialect, Issue } from "#model/index.js";

@@ -1,4 +1,4 @@
-import { PLAIN } from "#report/index.js";
+import { PLAIN } from "#output/results/index.js";
 
 type Signal = "SIGINT" | "SIGTERM" | "SIGHUP";
 

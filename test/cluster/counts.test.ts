@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { buildCheckInput } from "#checks/index.js";
-import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan-file/index.js";
+import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { type Files, planFiles } from "../plan-files.js";
 import { renumberedCluster } from "../renumbered-cluster.js";
 import { editFiles, provedOf } from "./networks.js";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import { openNetwork, type PlanOutcome, type PlanResult } from "#app/index.js";
-import { mac } from "#ip/index.js";
+import { openNetwork, type PlanOutcome, type PlanResult } from "#commands/index.js";
 import type { Host, Snapshot } from "#model/index.js";
+import { mac } from "#model/ip/index.js";
 import { type Files, withFiles } from "../plan-files.js";
 
 /** A tree of these files as its hosts would print it: every entry written out, Ethernet addresses that no file has, and no word of owners. */

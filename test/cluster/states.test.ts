@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { type PlanOutcome, planSnapshots } from "#app/index.js";
-import { ipv4 } from "#ip/index.js";
+import { type PlanOutcome, planSnapshots } from "#commands/index.js";
 import type { Host, StagedHost } from "#model/index.js";
-import { allowedStages, type Phase, wholeStages } from "#plan/index.js";
-import { provePhase } from "#prove/index.js";
+import { ipv4 } from "#model/ip/index.js";
+import { provePhase } from "#plan/proof/index.js";
+import { allowedStages, type Phase, wholeStages } from "#plan/search/index.js";
 import { buildJudge } from "../brute-force.js";
 import { withEntries } from "../flannel-entries.js";
 import { type RandomSource, randomSource } from "../lab/random-source.js";

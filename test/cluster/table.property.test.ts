@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { classifyHosts, judgeMatrix } from "#dataplane/index.js";
-import { ipv4 } from "#ip/index.js";
+import { describeDifference } from "#model/difference/index.js";
 import { foldOverlays, type Host, hostId, linkName, type Snapshot, writeOutSnapshot } from "#model/index.js";
-import { describeDifference } from "#plan/index.js";
+import { ipv4 } from "#model/ip/index.js";
+import { classifyHosts, judgeMatrix } from "#simulate/dataplane/index.js";
 import { runs } from "../property-runs.js";
 import { renumberedCluster } from "../renumbered-cluster.js";
 import { collected, mapHosts } from "./networks.js";

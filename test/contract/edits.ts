@@ -1,7 +1,7 @@
 import { diffArrays } from "diff";
 import type { ConfigurationEdit, ConfigurationEditor, EditedRoute } from "#formats/editing/index.js";
-import { type IPv4, ipv4, parseCidr, parseIPv4, parsePrefix } from "#ip/index.js";
 import { formatSource, linkName } from "#model/index.js";
+import { type IPv4, ipv4, parseCidr, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { type Files, treeOf, withEdits } from "./files.js";
 
 /** Edits in few words, as tests write them. */

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
+import { type PersistItem, parseStatus, renderCommands, stagePersist, whyOf } from "#apply/engine/index.js";
 import type { CommandWords } from "#model/index.js";
-import { type PersistItem, parseStatus, renderCommands, stagePersist, whyOf } from "#rollout/index.js";
 
 /** A host with the host program on it, real or a model. Everything about it is as on a fresh one. */
 export interface ContractHost {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { type Journal, type NewJournalEntry, renderEntry, verifyJournal } from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
-import { type Journal, type NewJournalEntry, renderEntry, verifyJournal } from "#rollout/index.js";
 import { programWith, RUN } from "../run-examples.js";
 
 /** A journal under test, and the same again as a later controller opens it. */

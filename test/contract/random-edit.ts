@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { ConfigurationEdit, EditedRoute } from "#formats/editing/index.js";
-import { DEFAULT_PREFIX, ipv4, prefix } from "#ip/index.js";
 import { type HostConfiguration, type LinkName, linkName, MAIN_TABLE, type Route } from "#model/index.js";
+import { DEFAULT_PREFIX, ipv4, prefix } from "#model/ip/index.js";
 
 /** Numbers that pick an edit out of what a configuration says. */
 export interface EditSeed {

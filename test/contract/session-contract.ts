@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { Reach } from "#hosts/transport/index.js";
 import type { HostAnswer, HostCommand, HostSession } from "#model/index.js";
-import type { Reach } from "#transport/index.js";
 
 /** A reach and a host that it has; its processes can be seen in `/proc` of this machine. */
 export interface SessionCase {

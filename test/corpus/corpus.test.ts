@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, ipv4 } from "#ip/index.js";
 import { emptyConfiguration, linkName, operation } from "#model/index.js";
+import { formatIPv4, ipv4 } from "#model/ip/index.js";
 import { misplaced } from "../../tools/corpus/check-places.js";
 import { checkExpectation } from "../../tools/corpus/check-row.js";
 import { describeFacts } from "../../tools/corpus/describe-facts.js";

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { buildSnapshotWorld, judgeFlow } from "#dataplane/index.js";
-import { deriveSnapshot } from "#derive/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
 import { readIfupdown } from "#formats/ifupdown/index.js";
-import { parseIPv4 } from "#ip/index.js";
 import { hostId } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
+import { deriveSnapshot } from "#simulate/boot/index.js";
+import { buildSnapshotWorld, judgeFlow } from "#simulate/dataplane/index.js";
 
 /** What becomes of an echo to an address from a neighbour with `10.0.0.9/24` on `link`, whose `e0` is wired to the host's. */
 function verdict(text: string, address: string, link = "e0"): string {

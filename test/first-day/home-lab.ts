@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { defaultPlaces, labWords } from "#lab/index.js";
+import { defaultPlaces, labWords } from "#hosts/lab/index.js";
 import type { Run } from "../cli/command-line.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { ROOT } from "../repository/root.js";

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { whyOf } from "#rollout/index.js";
+import { whyOf } from "#apply/engine/index.js";
 import { type Change, openHost, SHELLS_OF_LONG_TESTS, type TestHost } from "./test-host.js";
 
 const opened: TestHost[] = [];

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { labKill, labStart } from "#lab/index.js";
+import { labKill, labStart } from "#hosts/lab/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import {
   cableOutAndIn,

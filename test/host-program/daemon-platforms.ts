@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { labCut, labHeal } from "#lab/index.js";
+import { labCut, labHeal } from "#hosts/lab/index.js";
 import type { PlatformHosts, RemoteHost } from "./platform-hosts.js";
 import { type Change, sha256, until } from "./test-host.js";
 

@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { uninstall } from "#app/index.js";
-import { defaultPlaces, labDownAll, labReboot } from "#lab/index.js";
+import { uninstall } from "#commands/index.js";
+import { defaultPlaces, labDownAll, labReboot } from "#hosts/lab/index.js";
 import {
   cableOutAndIn,
   change,

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { type PersistItem, whyOf } from "#rollout/index.js";
+import { type PersistItem, whyOf } from "#apply/engine/index.js";
 import { openNixos } from "./nixos-host.js";
 import {
   DASH,

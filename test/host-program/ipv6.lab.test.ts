@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { whyOf } from "#rollout/index.js";
+import { whyOf } from "#apply/engine/index.js";
 import { type Change, openHost, SHELLS_OF_LONG_TESTS, type TestHost, until, WIDEN } from "./test-host.js";
 
 const opened: TestHost[] = [];

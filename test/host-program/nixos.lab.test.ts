@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { labReboot, labWords } from "#lab/index.js";
+import { labReboot, labWords } from "#hosts/lab/index.js";
 import { start } from "../incident-lab/start.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { cableOutAndIn } from "./daemon-platforms.js";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { readHostProgram } from "#app/index.js";
+import { readHostProgram } from "#commands/index.js";
 import {
   type Lab,
   type LabFile,
@@ -9,7 +9,7 @@ import {
   labExec,
   labReach,
   labUp,
-} from "#lab/index.js";
+} from "#hosts/lab/index.js";
 import { type HostId, type HostSession, hostId, linkName } from "#model/index.js";
 import { flatHost } from "../lab-hosts/small-lab.js";
 import { platformLab } from "../lab-platforms/platform-lab.js";

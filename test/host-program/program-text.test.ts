@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { readHostProgram } from "#app/index.js";
+import { readHostProgram } from "#commands/index.js";
 
 const TEXT = readHostProgram().text;
 const CODE = TEXT.split("\n")

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { type HostRecord, parseArmed, parseStatus, whyOf } from "#rollout/index.js";
+import { type HostRecord, parseArmed, parseStatus, whyOf } from "#apply/engine/index.js";
 import {
   DASH,
   openHost,

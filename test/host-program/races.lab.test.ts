@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, readlinkSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { whyOf } from "#rollout/index.js";
+import { whyOf } from "#apply/engine/index.js";
 import { killVerb, openWithFile, raceClaims, raceConfirm, recordOf } from "./race-cases.js";
 import { DASH, openHost, SHELLS_OF_LONG_TESTS, until, WIDEN } from "./test-host.js";
 

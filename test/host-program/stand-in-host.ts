@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
-import { readHostProgram } from "#run/index.js";
+import { readHostProgram } from "#apply/prepare/index.js";
 
 /** The state directory, below the root of a host. */
 export const STATE = "var/lib/pointsman";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type LabFile, labKill, labReboot, labStart } from "#lab/index.js";
-import { parseArmed, parseStatus, whyOf } from "#rollout/index.js";
+import { parseArmed, parseStatus, whyOf } from "#apply/engine/index.js";
+import { type LabFile, labKill, labReboot, labStart } from "#hosts/lab/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { bootPlatformHosts, type PlatformHosts, type RemoteHost } from "./platform-hosts.js";
 import { CAN_FILL_TABLE, fillTable } from "./process-table.js";

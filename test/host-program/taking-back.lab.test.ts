@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { parseStatus, whyOf } from "#rollout/index.js";
+import { parseStatus, whyOf } from "#apply/engine/index.js";
 import {
   type Change,
   DASH,

@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readHostProgram } from "#app/index.js";
+import { type PersistItem, renderCommands, stagePersist } from "#apply/engine/index.js";
+import { readHostProgram } from "#commands/index.js";
 import type { CommandWords } from "#model/index.js";
-import { type PersistItem, renderCommands, stagePersist } from "#rollout/index.js";
 
 /** A shell that must be able to run the host program, and whether busybox stands in for all its tools too. */
 export interface ShellKind {

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { parseArmed, parseStatus, whyOf } from "#rollout/index.js";
+import { parseArmed, parseStatus, whyOf } from "#apply/engine/index.js";
 import { CAN_FILL_TABLE, fillTable } from "./process-table.js";
 import { DASH, openHost, SHELLS, sha256, type TestHost, until, WIDEN } from "./test-host.js";
 

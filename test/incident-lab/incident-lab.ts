@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type FlowWatch, installSystems, specifyLab, type WatchedFlow, watchFlows } from "#app/index.js";
+import { type FlowWatch, installSystems, specifyLab, type WatchedFlow, watchFlows } from "#commands/index.js";
 import {
   type Direction,
   type LabPlaces,
@@ -16,7 +16,7 @@ import {
   labUp,
   labWords,
   openLab,
-} from "#lab/index.js";
+} from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
 import { ETCDCTL } from "../lab-platforms/etcdctl.js";
 import { type Ended, type Started, start } from "./start.js";

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { z } from "zod";
-import { labReboot } from "#lab/index.js";
+import { labReboot } from "#hosts/lab/index.js";
 import { pointsman } from "../cli/command-line.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { ROOT } from "../repository/root.js";

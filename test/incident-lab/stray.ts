@@ -1,4 +1,4 @@
-import type { LabSpecification } from "#lab/index.js";
+import type { LabSpecification } from "#hosts/lab/index.js";
 import { hostId, linkName, segmentId } from "#model/index.js";
 
 /** Its Ethernet address: what the neighbour caches of the nodes show for everything behind it. */

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type InitResult, initFleet, loadFleet, loadSnapshot } from "#app/index.js";
-import { type LabHost, labExec, labUp } from "#lab/index.js";
+import { type InitResult, initFleet, loadFleet, loadSnapshot } from "#commands/index.js";
+import { type LabHost, labExec, labUp } from "#hosts/lab/index.js";
 import { hostId, linkName, segmentId } from "#model/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 

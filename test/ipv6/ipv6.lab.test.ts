@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { labDown, labExec, labUp } from "#lab/index.js";
+import { labDown, labExec, labUp } from "#hosts/lab/index.js";
 import { pointsman as runPointsman } from "../cli/command-line.js";
 import { platformLab } from "../lab-platforms/platform-lab.js";
 import { buildPointsman } from "../repository/built.js";

@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { labDownAll, labList } from "#lab/index.js";
+import { labDownAll, labList } from "#hosts/lab/index.js";
 import { buildPointsman } from "../repository/built.js";
 import { ROOT } from "../repository/root.js";
 import { footprint } from "./footprint.js";

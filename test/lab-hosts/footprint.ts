@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import type { LabPlaces } from "#lab/index.js";
+import type { LabPlaces } from "#hosts/lab/index.js";
 
 /** All that labs of these places have on this machine, one line for each thing; empty where there is nothing. */
 export function footprint({ label, base, registry }: LabPlaces): readonly string[] {

@@ -1,4 +1,4 @@
-import { ensureRoot } from "#lab/index.js";
+import { ensureRoot } from "#hosts/lab/index.js";
 
 /** Before all tests on hosts: on a new machine this takes minutes, which would count against the time of whoever boots first. */
 export async function setup(): Promise<void> {

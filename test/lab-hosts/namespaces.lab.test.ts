@@ -29,7 +29,7 @@ import {
   labStateFolder,
   labThaw,
   labUp,
-} from "#lab/index.js";
+} from "#hosts/lab/index.js";
 import { hostId, linkName } from "#model/index.js";
 import { footprint, processesOf } from "./footprint.js";
 import { testPlaces } from "./places.js";

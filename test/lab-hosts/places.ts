@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type LabPlaces, labDownAll } from "#lab/index.js";
+import { type LabPlaces, labDownAll } from "#hosts/lab/index.js";
 
 /** Places of a test's own, with a label that no other lab of this machine has; `remove` leaves nothing of them. */
 export interface TestPlaces {

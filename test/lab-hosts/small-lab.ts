@@ -1,4 +1,4 @@
-import type { LabHost, LabLink, LabSpecification, NamespaceHost } from "#lab/index.js";
+import type { LabHost, LabLink, LabSpecification, NamespaceHost } from "#hosts/lab/index.js";
 import { hostId, linkName, segmentId } from "#model/index.js";
 
 /** Hosts `h1` to `hN` on one segment, each with `10.9.0.N/24` on `eth0`; `h1` is the operator. */

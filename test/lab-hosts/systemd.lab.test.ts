@@ -15,7 +15,7 @@ import {
   labThaw,
   labUp,
   type SystemdHost,
-} from "#lab/index.js";
+} from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
 import { footprint, processesOf } from "./footprint.js";
 import { testPlaces } from "./places.js";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { collectSnapshot, openWholeNetwork, readCollected, specifyLab } from "#app/index.js";
-import { type LabPlaces, labReach, labUp } from "#lab/index.js";
+import { collectSnapshot, openWholeNetwork, readCollected, specifyLab } from "#commands/index.js";
+import { type LabPlaces, labReach, labUp } from "#hosts/lab/index.js";
 import { err, type Host, type Link, type Snapshot } from "#model/index.js";
 import { differences } from "../lab-operations/comparable.js";
 import { ROOT } from "../repository/root.js";

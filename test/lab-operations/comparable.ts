@@ -1,5 +1,5 @@
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { compareRoutes, type Host, linkSysctl, type Operation, readSysctl } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 
 /** The state of a host as lines in an order of their own, so that two states are equal when their lines are. */
 export function comparable(host: Host): readonly string[] {

@@ -2,7 +2,9 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { buildRunProgram, type ReadyPlan, readReadyPlan } from "#apply/prepare/index.js";
 import { operationCommands, shellCommand } from "#formats/iproute2/index.js";
+import { findDifference } from "#model/difference/index.js";
 import {
   bootHost,
   describeHostDifference,
@@ -12,9 +14,7 @@ import {
   hostId,
   ok,
 } from "#model/index.js";
-import { findDifference } from "#plan/index.js";
-import { ipv6Commands } from "#plan-file/index.js";
-import { buildRunProgram, type ReadyPlan, readReadyPlan } from "#run/index.js";
+import { ipv6Commands } from "#plan/file/index.js";
 import { loadSnapshot } from "#workspace/index.js";
 import { CARDS, LINK_CHANGES, planLinkChange } from "../link-changes.js";
 import { makeScratch, writePlan } from "../run/incident-plan.js";

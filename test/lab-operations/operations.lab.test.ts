@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { parseIPv4 } from "#ip/index.js";
 import { linkName, type Operation, operation } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
 import { play, runSequence } from "./campaign.js";
 import { sweepNamespaces } from "./kernel-host.js";
 

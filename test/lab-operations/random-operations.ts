@@ -1,4 +1,3 @@
-import { broadcastOf, type IPv4, type Mac, parseIPv4, parseMac, parsePrefix } from "#ip/index.js";
 import {
   type Address,
   type FdbEntry,
@@ -12,6 +11,7 @@ import {
   type Route,
   type Rule,
 } from "#model/index.js";
+import { broadcastOf, type IPv4, type Mac, parseIPv4, parseMac, parsePrefix } from "#model/ip/index.js";
 
 /** A source of numbers in [0, 1) that a seed decides. */
 export type Random = () => number;

@@ -2,7 +2,7 @@ import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { labDown, labUp } from "#lab/index.js";
+import { labDown, labUp } from "#hosts/lab/index.js";
 import { pointsman as runPointsman } from "../cli/command-line.js";
 import { buildPointsman } from "../repository/built.js";
 import { platformLab } from "./platform-lab.js";

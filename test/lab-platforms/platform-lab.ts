@@ -1,8 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { type Network, openWholeNetwork } from "#app/index.js";
+import { type Network, openWholeNetwork } from "#commands/index.js";
 import { readSnapshot } from "#formats/iproute2/index.js";
-import { formatIPv4, type Mac } from "#ip/index.js";
 import {
   ensureRoot,
   type LabHost,
@@ -10,7 +9,8 @@ import {
   type PlatformHost,
   platformFiles,
   rootKindOf,
-} from "#lab/index.js";
+} from "#hosts/lab/index.js";
+import { describeDifference } from "#model/difference/index.js";
 import {
   type FleetHost,
   type Host,
@@ -19,7 +19,7 @@ import {
   type LinkName,
   withAttributes,
 } from "#model/index.js";
-import { describeDifference } from "#plan/index.js";
+import { formatIPv4, type Mac } from "#model/ip/index.js";
 
 /** What a test takes of a fleet: the hosts that it boots, and what they come up with. */
 export interface PlatformLab {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { labExec, labReboot, labUp } from "#lab/index.js";
+import { labExec, labReboot, labUp } from "#hosts/lab/index.js";
 import { differences, kernelState, type PlatformLab, platformLab, stateOf } from "./platform-lab.js";
 import { eventually, leave, OWN_PLACES } from "./waiting.js";
 

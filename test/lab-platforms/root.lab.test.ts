@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { ensureRoot } from "#lab/index.js";
+import { ensureRoot } from "#hosts/lab/index.js";
 
 describe("ensureRoot", () => {
   it("gives two that want it at once the same whole root", async () => {

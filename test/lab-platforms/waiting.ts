@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { labDown } from "#lab/index.js";
+import { labDown } from "#hosts/lab/index.js";
 
 /** Places of these tests' own: nobody else's labs are seen, nor touched. */
 export const OWN_PLACES = {

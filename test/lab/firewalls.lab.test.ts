@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { buildWorld, judgeFlow, type World } from "#dataplane/index.js";
-import { type IPv4, parseIPv4 } from "#ip/index.js";
 import { type Host, hostId, type Snapshot } from "#model/index.js";
-import { buildRelation } from "#prove/index.js";
+import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { buildRelation } from "#plan/proof/index.js";
+import { buildWorld, judgeFlow, type World } from "#simulate/dataplane/index.js";
 import { allQuestions, type FlowQuestion } from "./fleet-specification.js";
 import { canBuildNamespaces, type KernelFlow, type Laboratory, openLaboratory } from "./laboratory.js";
 import { randomChange } from "./random-changes.js";

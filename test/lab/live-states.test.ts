@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { plan, trace } from "#app/index.js";
-import { type FlowResult, judgeMatrix } from "#dataplane/index.js";
+import { plan, trace } from "#commands/index.js";
+import { type FlowResult, judgeMatrix } from "#simulate/dataplane/index.js";
 import { readLabSnapshot } from "./simulator.js";
 
 /** States of real nodes with what the kernel did, beside the checkout where they are there; their README says what `kernel.json` holds. */

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { buildSnapshotWorld, judgeFlow, type World } from "#dataplane/index.js";
-import { parseIPv4 } from "#ip/index.js";
 import { hostId } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
+import { buildSnapshotWorld, judgeFlow, type World } from "#simulate/dataplane/index.js";
 import { compareFlow } from "./compare.js";
 import { allQuestions, type FleetSpecification, type FlowQuestion } from "./fleet-specification.js";
 import { canBuildNamespaces, type KernelFlow, type Laboratory, openLaboratory } from "./laboratory.js";

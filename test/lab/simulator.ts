@@ -3,10 +3,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { judgeMatrix } from "#dataplane/index.js";
 import { readSnapshot } from "#formats/iproute2/index.js";
-import { parseIPv4 } from "#ip/index.js";
 import type { ConfigurationTree, Snapshot } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
+import { judgeMatrix } from "#simulate/dataplane/index.js";
 import { type SimulatedFlow, simulatedMatrix } from "./compare.js";
 
 /** What the simulator says about every host of a snapshot directory to these destinations. */

@@ -2,6 +2,10 @@ import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { z } from "zod";
+import { readSnapshot } from "#formats/iproute2/index.js";
+import { COLLECT_SCRIPT, parseHost } from "#hosts/probe/index.js";
+import { hostId } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import {
   buildChooser,
   buildSnapshotWorld,
@@ -11,11 +15,7 @@ import {
   startWalk,
   type World,
   walkFlow,
-} from "#dataplane/index.js";
-import { readSnapshot } from "#formats/iproute2/index.js";
-import { formatIPv4 } from "#ip/index.js";
-import { hostId } from "#model/index.js";
-import { COLLECT_SCRIPT, parseHost } from "#probe/index.js";
+} from "#simulate/dataplane/index.js";
 import { ip } from "../fleet-builder.js";
 import { PORTS, type Row, type RowFlow } from "./row.js";
 

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type CollectedSnapshot, collectSnapshot, readCollected } from "#app/index.js";
-import { parseIPv4 } from "#ip/index.js";
+import { type CollectedSnapshot, collectSnapshot, readCollected } from "#commands/index.js";
+import type { SessionOf } from "#hosts/probe/index.js";
 import { type Host, hostId, linkName, type Snapshot, segmentId } from "#model/index.js";
-import type { SessionOf } from "#probe/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";
 
 const source = { file: "pointsman.yaml", line: 1, column: 1 };

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { collectSnapshot, PREFLIGHT_CHECKS, preflight, readCollected, watchHealth } from "#app/index.js";
-import { formatIPv4, parseIPv4, prefix } from "#ip/index.js";
+import type { HealthReading } from "#apply/engine/index.js";
+import { collectSnapshot, PREFLIGHT_CHECKS, preflight, readCollected, watchHealth } from "#commands/index.js";
+import type { SessionOf } from "#hosts/probe/index.js";
 import { type Cluster, err, hostId } from "#model/index.js";
-import type { SessionOf } from "#probe/index.js";
-import type { HealthReading } from "#rollout/index.js";
+import { formatIPv4, parseIPv4, prefix } from "#model/ip/index.js";
 import { programWith } from "../run-examples.js";
 import { type EtcdMembers, openEtcdMembers } from "./etcd-members.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";

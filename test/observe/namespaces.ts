@@ -3,8 +3,8 @@ import { randomBytes } from "node:crypto";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { openLabReach } from "#hosts/transport/index.js";
 import { type HostId, hostId } from "#model/index.js";
-import { openLabReach } from "#transport/index.js";
 
 /** Hosts of a test: network namespaces on one switch, each with a link `e0`, removed with the network. */
 export interface TestNetwork {

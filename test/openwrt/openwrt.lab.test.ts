@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CONNECT_SCRIPT } from "#probe/index.js";
+import { CONNECT_SCRIPT } from "#hosts/probe/index.js";
 import { buildPointsman } from "../repository/built.js";
 import { printed, RouterLab } from "./router-lab.js";
 

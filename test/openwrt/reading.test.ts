@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { readSnapshot } from "#formats/iproute2/index.js";
-import { formatPrefix } from "#ip/index.js";
 import { hostId, LOCAL_TABLE, type Route } from "#model/index.js";
-import type { Gap } from "#plan-file/index.js";
+import { formatPrefix } from "#model/ip/index.js";
+import type { Gap } from "#plan/file/index.js";
 import { planChangeFile } from "../plan-change-file.js";
 import { type Files, planFiles } from "../plan-files.js";
 

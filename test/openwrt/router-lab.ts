@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { defaultPlaces, labWords } from "#lab/index.js";
+import { defaultPlaces, labWords } from "#hosts/lab/index.js";
 import type { Run } from "../cli/command-line.js";
 import { ROOT } from "../repository/root.js";
 import { runProgram } from "../run-program.js";

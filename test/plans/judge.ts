@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { dirname, join, relative } from "node:path";
 import { parse, stringify } from "yaml";
 import { z } from "zod";
-import type { collectSnapshot } from "#collect/index.js";
+import type { collectSnapshot } from "#hosts/collect/index.js";
 import { randomSource } from "../lab/random-source.js";
 import { type Case, isInside, managedHosts, type Site } from "./case.js";
 import { candidateFlows, type Flow, leftToApply, protectedFlows } from "./flows.js";

@@ -1,9 +1,12 @@
 // Runs command lines of a built checkout, one after the other: a start for each would take longer than most plans.
+import { existsSync } from "node:fs";
 import { Writable } from "node:stream";
 import { pathToFileURL } from "node:url";
 
 const dist = pathToFileURL(`${process.argv[2]}/dist/`);
-const { loadProgram } = await import(new URL("cli/load-program.js", dist).href);
+// Releases up to 67994ce have other folders.
+const cli = existsSync(new URL("cli", dist)) ? "cli" : "commands/cli";
+const { loadProgram } = await import(new URL(`${cli}/load-program.js`, dist).href);
 const { runCommandLine } = loadProgram(dist);
 
 process.on("message", async (/** @type {string[]} */ args) => {

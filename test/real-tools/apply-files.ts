@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { ensureRoot } from "#lab/index.js";
+import { ensureRoot } from "#hosts/lab/index.js";
 import type { Host } from "#model/index.js";
 import { readState, SHOW } from "../lab-operations/kernel-host.js";
 import { portMac, type RealTool, type Trial } from "./trial.js";

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { readDnsmasq } from "#formats/dnsmasq/index.js";
-import { formatIPv4, formatPrefix, ipv4 } from "#ip/index.js";
 import type { DhcpReservation, HostConfiguration } from "#model/index.js";
+import { formatIPv4, formatPrefix, ipv4 } from "#model/ip/index.js";
 import { CLIENTS, randomFiles } from "./dnsmasq-files.js";
 
 /** Debian's dnsmasq serves busybox's client in a namespace that ends with its shell. The package is only unpacked. */

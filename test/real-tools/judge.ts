@@ -1,6 +1,5 @@
 import { spawnSync } from "node:child_process";
 import { DIALECTS } from "#formats/index.js";
-import { parseMac, samePrefix } from "#ip/index.js";
 import {
   bootHost,
   type Host,
@@ -11,6 +10,7 @@ import {
   operation,
   type Route,
 } from "#model/index.js";
+import { parseMac, samePrefix } from "#model/ip/index.js";
 import { comparable } from "../lab-operations/comparable.js";
 import { applyFiles } from "./apply-files.js";
 import { portMac, type RealTool, type Trial } from "./trial.js";

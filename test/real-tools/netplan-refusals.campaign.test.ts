@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { DIALECTS } from "#formats/index.js";
-import { ensureRoot } from "#lab/index.js";
+import { ensureRoot } from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
 import { randomTrials } from "./campaign.js";
 import { mutatedFiles } from "./netplan-mutations.js";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { type LabFile, type LabPlaces, labWords } from "#lab/index.js";
+import { type LabFile, type LabPlaces, labWords } from "#hosts/lab/index.js";
 import { apiServerArguments, apiServerFiles, placeOf, TOKEN } from "../kubernetes/options.js";
 import { runProgram } from "../run-program.js";
 import type { LabNode, RenumberCase } from "./fleet.js";

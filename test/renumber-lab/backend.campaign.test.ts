@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from "vitest";
-import { EXIT } from "#terminal/index.js";
+import { EXIT } from "#output/terminal/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { silentPods, watchPods } from "./look.js";
 import { planEntry } from "./plan-entry.js";

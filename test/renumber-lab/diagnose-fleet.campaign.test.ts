@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Diagnosis } from "#diagnose/index.js";
-import { labCut, labHeal } from "#lab/index.js";
+import { labCut, labHeal } from "#hosts/lab/index.js";
+import type { Diagnosis } from "#monitor/diagnose/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { FAULTS, type MadeFault, type Pick, VIP } from "./network-faults.js";
 import { RenumberLab } from "./renumber-lab.js";

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Cause, diagnosePaste } from "#diagnose/index.js";
+import { type Cause, diagnosePaste } from "#monitor/diagnose/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { RenumberLab } from "./renumber-lab.js";
 

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
-import { labCut, labHeal, labKill, labReboot, labStart } from "#lab/index.js";
+import { labCut, labHeal, labKill, labReboot, labStart } from "#hosts/lab/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { heldAddresses, memberList, silentPods } from "./look.js";
 import { RenumberLab } from "./renumber-lab.js";

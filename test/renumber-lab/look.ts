@@ -1,5 +1,5 @@
-import { type FlowWatch, watchFlows } from "#app/index.js";
-import { labWords } from "#lab/index.js";
+import { type FlowWatch, watchFlows } from "#commands/index.js";
+import { labWords } from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
 import type { RenumberLab } from "./renumber-lab.js";
 

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import { labReboot } from "#lab/index.js";
+import { labReboot } from "#hosts/lab/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { kubectl } from "./api-server.js";
 import { announcedAddresses, certifiedAddresses, memberList, silentPods, watchPods } from "./look.js";

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect } from "vitest";
-import { labWords } from "#lab/index.js";
-import { digestOf } from "#plan-file/index.js";
+import { labWords } from "#hosts/lab/index.js";
+import { digestOf } from "#plan/file/index.js";
 import type { Ended } from "../incident-lab/start.js";
 import { type ControllerEnd, type ControllerOrder, startController } from "../rollout-lab/kill-controller.js";
 import type { Tree } from "./fleet.js";

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { parseIPv4, parseIPv6 } from "#ip/index.js";
+import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { makeScratch } from "../run/incident-plan.js";
 import { diagnosisOf, event, reportOn, save, TAKEN_BACK, writeIncident } from "./subjects.js";
 

@@ -1,9 +1,9 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { openNetwork, type ReportRequest } from "#app/index.js";
-import { ipv4, parseIPv4 } from "#ip/index.js";
+import { openNetwork, type ReportRequest } from "#commands/index.js";
 import { hostId } from "#model/index.js";
+import { ipv4, parseIPv4 } from "#model/ip/index.js";
 import { writeCluster } from "../../bench/fleets/cluster.js";
 import { buildSnapshot } from "../fleet-builder.js";
 import {

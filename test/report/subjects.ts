@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Report, type ReportRequest, report } from "#app/index.js";
+import { type Report, type ReportRequest, report } from "#commands/index.js";
 import type { Failure, Result } from "#model/index.js";
 import { runHere } from "../cli/in-process.js";
 import { INCIDENT, INCIDENT_FLEET } from "../run/incident-plan.js";

@@ -5,8 +5,8 @@ import { changeJsonSchema } from "#formats/change/index.js";
 import { fleetJsonSchema } from "#formats/fleet/index.js";
 import { measurementJsonSchema } from "#formats/measured/index.js";
 import { lookJsonSchema } from "#formats/pins/index.js";
-import { editJsonSchema, noPlanJsonSchema, planJsonSchema, proofJsonSchema } from "#report/index.js";
-import { watchEventJsonSchema } from "#watch/index.js";
+import { watchEventJsonSchema } from "#monitor/watch/index.js";
+import { editJsonSchema, noPlanJsonSchema, planJsonSchema, proofJsonSchema } from "#output/results/index.js";
 import { ROOT } from "./root.js";
 
 describe("The published schemas", () => {

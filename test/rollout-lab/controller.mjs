@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
  * argument as JSON (`ControllerOrder` of kill-controller.ts); what came of it is the last line of its output.
  */
 const { apply, resume, rollback, openFileJournals } = await import(
-  new URL("../../dist/app/index.js", import.meta.url).href
+  new URL("../../dist/commands/index.js", import.meta.url).href
 );
 
 /** @type {import("./kill-controller.js").ControllerOrder} */
@@ -27,11 +27,11 @@ function isLike(entry) {
  * @param {"fresh" | "continue"} use
  */
 async function openJournal(folder, use) {
-  /** @type {import("#rollout/index.js").Journal} */
+  /** @type {import("#apply/engine/index.js").Journal} */
   const journal = await openFileJournals(clock)(folder, use);
   return {
     entries: journal.entries,
-    append: async (/** @type {import("#rollout/index.js").NewJournalEntry} */ entry) => {
+    append: async (/** @type {import("#apply/engine/index.js").NewJournalEntry} */ entry) => {
       const isTheOne =
         kill?.entry === journal.entries().length + 1 || (kill?.entry === entry.kind && isLike(entry));
       const signal = kill?.signal ?? "SIGKILL";

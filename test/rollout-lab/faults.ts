@@ -1,7 +1,7 @@
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { labKill, labReboot, labStart } from "#lab/index.js";
+import { labKill, labReboot, labStart } from "#hosts/lab/index.js";
 import { type Bench, QUICK, type WrittenEntry } from "./bench.js";
 import type { KnownFleet, Work } from "./floor.js";
 import { afterDeadline, afterEnd, wholeOf } from "./judge.js";

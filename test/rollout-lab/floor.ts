@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { labDownAll } from "#lab/index.js";
+import { labDownAll } from "#hosts/lab/index.js";
 import { Bench, type KnownEnds, type WrittenEntry } from "./bench.js";
 import { planSmallFleet, type SmallFleet, type SmallPlan } from "./small-fleets.js";
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { labKill, labStart } from "#lab/index.js";
+import { labKill, labStart } from "#hosts/lab/index.js";
 import type { Bench, FleetStanding } from "./bench.js";
 import { isMoment, type Moment, since, type Trial } from "./faults.js";
 import type { Work } from "./floor.js";

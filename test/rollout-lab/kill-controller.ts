@@ -7,7 +7,7 @@ import type {
   JournalEntry,
   NamedReach,
   RunOutcome,
-} from "#app/index.js";
+} from "#commands/index.js";
 import { ROOT } from "../repository/root.js";
 
 /** What of a request can be told to another process. */

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { plan, renderPlanFile } from "#app/index.js";
+import { plan, renderPlanFile } from "#commands/index.js";
 
 /** A fleet of a few hosts in files, and a plan for it. */
 export interface SmallFleet {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type RunControl, type RunOutcome, type RunPorts, runProgram } from "#rollout/index.js";
+import { type RunControl, type RunOutcome, type RunPorts, runProgram } from "#apply/engine/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 const PROGRAM = buildProgram({ policy: { onFailure: "keep-confirmed" } });

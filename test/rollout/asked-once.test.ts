@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runProgram } from "#rollout/index.js";
+import { runProgram } from "#apply/engine/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 it("A person who has confirmed a phase is not asked again where the dead-man of a host was quicker", async () => {

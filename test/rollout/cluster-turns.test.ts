@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { type HostId, hostId } from "#model/index.js";
 import {
   type HealthReading,
   type RunOutcome,
@@ -8,7 +7,8 @@ import {
   resumeRun,
   rollbackRun,
   runProgram,
-} from "#rollout/index.js";
+} from "#apply/engine/index.js";
+import { type HostId, hostId } from "#model/index.js";
 import { buildProgram, Controller, type ControllerOptions, FakeFleet } from "./fake-fleet.js";
 
 const HOSTS = ["h1", "h2", "h3"].map(hostId);

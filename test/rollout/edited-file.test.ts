@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { rollbackRun, runProgram, statusOf } from "#rollout/index.js";
+import { rollbackRun, runProgram, statusOf } from "#apply/engine/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 describe("A rollback after somebody has edited a file of the run", () => {

@@ -1,14 +1,4 @@
 import {
-  type Cell,
-  type CellReading,
-  type HostAnswer,
-  type HostCommand,
-  type HostId,
-  type HostReach,
-  type HostSession,
-  hostId,
-} from "#model/index.js";
-import {
   type HealthReading,
   type Journal,
   type JournalEntry,
@@ -20,7 +10,17 @@ import {
   type RunPorts,
   type RunProgram,
   sealEntry,
-} from "#rollout/index.js";
+} from "#apply/engine/index.js";
+import {
+  type Cell,
+  type CellReading,
+  type HostAnswer,
+  type HostCommand,
+  type HostId,
+  type HostReach,
+  type HostSession,
+  hostId,
+} from "#model/index.js";
 import { programWith, TEST_POLICY } from "../run-examples.js";
 import { type FakeAnswer, FakeHost, sha256 } from "./fake-host.js";
 import { VirtualClock } from "./virtual-clock.js";

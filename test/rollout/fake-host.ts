@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { RecordState } from "#rollout/index.js";
+import type { RecordState } from "#apply/engine/index.js";
 import type { VirtualClock } from "./virtual-clock.js";
 
 interface FakeRecord {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type RunOutcome, type RunProgram, resumeRun, rollbackRun, runProgram } from "#rollout/index.js";
+import { type RunOutcome, type RunProgram, resumeRun, rollbackRun, runProgram } from "#apply/engine/index.js";
 import { buildProgram, Controller, type ControllerOptions, FakeFleet } from "./fake-fleet.js";
 
 function start(

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { type Cell, type CellReading, hostId } from "#model/index.js";
 import {
   type HandworkQuestion,
   type RunControl,
@@ -9,7 +8,8 @@ import {
   resumeRun,
   rollbackRun,
   runProgram,
-} from "#rollout/index.js";
+} from "#apply/engine/index.js";
+import { type Cell, type CellReading, hostId } from "#model/index.js";
 import { buildProgram, Controller, type ControllerOptions, FakeFleet } from "./fake-fleet.js";
 
 /** What hosts reach only once a person has set the router up. */

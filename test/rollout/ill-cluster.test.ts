@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type HealthReading, type RunOutcome, resumeRun, runProgram } from "#rollout/index.js";
+import { type HealthReading, type RunOutcome, resumeRun, runProgram } from "#apply/engine/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 const ILL: HealthReading = { kind: "unhealthy", what: ["`h1` is not ready"] };

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import type { HostId } from "#model/index.js";
 import {
   type JournalEntry,
   type RunOutcome,
@@ -7,7 +6,8 @@ import {
   resumeRun,
   rollbackRun,
   runProgram,
-} from "#rollout/index.js";
+} from "#apply/engine/index.js";
+import type { HostId } from "#model/index.js";
 import { buildProgram, Controller, FakeFleet, type Kill, type ProgramShape } from "./fake-fleet.js";
 
 /** Ways in which a run may go; the controller is killed at each entry of each. */

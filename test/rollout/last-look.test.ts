@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type RunOutcome, runProgram } from "#rollout/index.js";
+import { type RunOutcome, runProgram } from "#apply/engine/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 /** A run in which the status of `h2` is altered from its switch until something is decided, while the matrix agrees; and who was confirmed. */

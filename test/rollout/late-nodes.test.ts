@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type HealthReading, type RunPolicy, runProgram } from "#rollout/index.js";
+import { type HealthReading, type RunPolicy, runProgram } from "#apply/engine/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 /** A run in a cluster that calls its nodes ready until so long after they were switched; how it ended, and when. */

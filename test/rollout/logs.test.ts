@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type HealthReading, runProgram } from "#rollout/index.js";
+import { type HealthReading, runProgram } from "#apply/engine/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 const WATCH_MS = 120_000;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type RunPorts, rollbackRun, runProgram, statusOf } from "#rollout/index.js";
+import { type RunPorts, rollbackRun, runProgram, statusOf } from "#apply/engine/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 it("A trial changes the kernel and writes no file, whatever its steps have", async () => {

@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { HostId } from "#model/index.js";
 import {
   type JournalEntry,
   type RunControl,
@@ -10,7 +9,8 @@ import {
   resumeRun,
   runProgram,
   verifyJournal,
-} from "#rollout/index.js";
+} from "#apply/engine/index.js";
+import type { HostId } from "#model/index.js";
 import { runs } from "../property-runs.js";
 import { buildProgram, Controller, FakeFleet, type RequestFault } from "./fake-fleet.js";
 

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { hostId } from "#model/index.js";
 import {
   type JournalEntry,
   type RunControl,
@@ -9,7 +8,8 @@ import {
   rollbackRun,
   runProgram,
   statusOf,
-} from "#rollout/index.js";
+} from "#apply/engine/index.js";
+import { hostId } from "#model/index.js";
 import { buildProgram, Controller, type ControllerOptions, FakeFleet } from "./fake-fleet.js";
 
 function start(

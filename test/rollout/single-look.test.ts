@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { rollbackRun, runProgram } from "#rollout/index.js";
+import { rollbackRun, runProgram } from "#apply/engine/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 describe("The one look at the network after a way back that failed", () => {

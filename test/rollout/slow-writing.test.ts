@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { resumeRun, rollbackRun, runProgram } from "#rollout/index.js";
+import { resumeRun, rollbackRun, runProgram } from "#apply/engine/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 const PROGRAM = buildProgram({ phases: 2 });

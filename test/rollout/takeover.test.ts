@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { type RunOutcome, resumeRun, rollbackRun, runProgram } from "#apply/engine/index.js";
 import type { HostId } from "#model/index.js";
-import { type RunOutcome, resumeRun, rollbackRun, runProgram } from "#rollout/index.js";
 import { buildProgram, Controller, FakeFleet, type ProgramShape } from "./fake-fleet.js";
 
 const SHAPES: readonly (ProgramShape & { readonly name: string })[] = [

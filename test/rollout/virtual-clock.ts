@@ -1,4 +1,4 @@
-import type { Clock } from "#rollout/index.js";
+import type { Clock } from "#apply/engine/index.js";
 
 interface Timer {
   readonly atMs: number;

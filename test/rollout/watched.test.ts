@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runProgram } from "#rollout/index.js";
+import { runProgram } from "#apply/engine/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 it("Whoever watches a run is told of the hosts' own changes, and not of the services that stand still beside them", async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type JournalEntry, type RunPorts, rollbackRun, runProgram } from "#rollout/index.js";
+import { type JournalEntry, type RunPorts, rollbackRun, runProgram } from "#apply/engine/index.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 
 const REVERTED = /^(?:revert .*-p\d|flush|matrix-on-way-back-\d)/;

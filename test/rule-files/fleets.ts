@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { type NetworkSource, openWholeNetwork, trace } from "#app/index.js";
-import type { FlowResult } from "#dataplane/index.js";
+import { type NetworkSource, openWholeNetwork, trace } from "#commands/index.js";
+import type { FlowResult } from "#simulate/dataplane/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 
 export type Files = Readonly<Record<string, string>>;

@@ -18,8 +18,8 @@ import {
   resume,
   rollback,
   runStatus,
-} from "#app/index.js";
-import { labExec } from "#lab/index.js";
+} from "#commands/index.js";
+import { labExec } from "#hosts/lab/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { buildPointsman } from "../repository/built.js";
 import { startController } from "../rollout-lab/kill-controller.js";

@@ -13,8 +13,8 @@ import {
   removeLab,
   requestConfirm,
   rollback,
-} from "#app/index.js";
-import { labExec } from "#lab/index.js";
+} from "#commands/index.js";
+import { labExec } from "#hosts/lab/index.js";
 import { makeScratch, writePlan } from "./incident-plan.js";
 
 /** A label and a folder that no other lab of this machine has. */

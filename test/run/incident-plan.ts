@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { type PlanFile, plan, renderPlanFile } from "#app/index.js";
+import { type PlanFile, plan, renderPlanFile } from "#commands/index.js";
 import { ROOT } from "../repository/root.js";
 
 /** The incident's fleet file and its trees. */

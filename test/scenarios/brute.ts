@@ -1,7 +1,7 @@
-import type { PlanOutcome } from "#app/index.js";
-import { contains, type IPv4 } from "#ip/index.js";
+import type { PlanOutcome } from "#commands/index.js";
 import type { HostId, Snapshot, StagedHost } from "#model/index.js";
-import { allowedStages, type HostChange, wholeStages, wiringPartOf } from "#plan/index.js";
+import { contains, type IPv4 } from "#model/ip/index.js";
+import { allowedStages, type HostChange, wholeStages, wiringPartOf } from "#plan/search/index.js";
 import { buildJudge, hasSafeOrder, type Judge } from "../brute-force.js";
 import { randomSource } from "../lab/random-source.js";
 import { hasSafeOrderRemembering } from "../remembering-order.js";

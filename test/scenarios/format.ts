@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { HELPER_KINDS } from "#plan/index.js";
+import { HELPER_KINDS } from "#plan/search/index.js";
 
 /**
  * What `scenario.yaml` may hold: test-only, and strict, so that a misspelt key is an error and not a scenario that tests less.

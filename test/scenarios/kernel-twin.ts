@@ -1,7 +1,8 @@
 import { renderOperation } from "#formats/iproute2/index.js";
-import { formatIPv4 } from "#ip/index.js";
+import { findDifference } from "#model/difference/index.js";
 import { applyOperation, type Host, type Link, type Segment, type Snapshot } from "#model/index.js";
-import { findDifference, type HostChange, isWiringHost } from "#plan/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { type HostChange, isWiringHost } from "#plan/search/index.js";
 import { withEntries } from "../flannel-entries.js";
 import { bareHost, type FleetSpecification, type HostSpecification } from "../lab/fleet-specification.js";
 

@@ -1,13 +1,13 @@
-import type { PlanOutcome } from "#app/index.js";
+import type { PlanOutcome } from "#commands/index.js";
+import { type Host, hostId } from "#model/index.js";
+import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
 import {
   buildSnapshotWorld,
   hasMixedMtus,
   judgeFlow,
   judgeMatrix,
   ownedAddresses,
-} from "#dataplane/index.js";
-import { formatIPv4, type IPv4, parseIPv4 } from "#ip/index.js";
-import { type Host, hostId } from "#model/index.js";
+} from "#simulate/dataplane/index.js";
 import { compareFlow, type SimulatedFlow, simulatedMatrix } from "../lab/compare.js";
 import type { FlowQuestion } from "../lab/fleet-specification.js";
 import type { Laboratory } from "../lab/laboratory.js";

@@ -1,6 +1,6 @@
-import type { PlanOutcome } from "#app/index.js";
+import type { PlanOutcome } from "#commands/index.js";
 import type { Host } from "#model/index.js";
-import { findChanges, joinWiring } from "#plan/index.js";
+import { findChanges, joinWiring } from "#plan/search/index.js";
 import { type RandomSource, randomSource } from "../lab/random-source.js";
 import { type JudgedChange, judgeOf } from "./brute.js";
 import { planScenario } from "./planned.js";

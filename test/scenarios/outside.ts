@@ -1,5 +1,5 @@
-import { contains, type IPv4, ipv4, type Prefix } from "#ip/index.js";
 import type { Host } from "#model/index.js";
+import { contains, type IPv4, ipv4, type Prefix } from "#model/ip/index.js";
 import { withEntries } from "../flannel-entries.js";
 
 /**

@@ -1,6 +1,6 @@
-import { type PlanOutcome, planSnapshots } from "#app/index.js";
-import { formatIPv4 } from "#ip/index.js";
-import { HELPER_KINDS, type HelperKind } from "#plan/index.js";
+import { type PlanOutcome, planSnapshots } from "#commands/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { HELPER_KINDS, type HelperKind } from "#plan/search/index.js";
 import { newErrors } from "./findings.js";
 import type { Scenario } from "./scenario.js";
 

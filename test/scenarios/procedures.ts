@@ -1,3 +1,4 @@
+import { describeDifference, findDifference } from "#model/difference/index.js";
 import {
   type Address,
   applyOperation,
@@ -6,7 +7,7 @@ import {
   type Operation,
   type Route,
 } from "#model/index.js";
-import { describeDifference, findDifference, type HostChange } from "#plan/index.js";
+import type { HostChange } from "#plan/search/index.js";
 import type { RandomSource } from "../lab/random-source.js";
 
 /** One command on one host. */

@@ -2,7 +2,6 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
-import { hostPrefix, parseIPv4 } from "#ip/index.js";
 import {
   type Cluster,
   compareRoutes,
@@ -11,6 +10,7 @@ import {
   type Invariant,
   type Snapshot,
 } from "#model/index.js";
+import { hostPrefix, parseIPv4 } from "#model/ip/index.js";
 import { at, buildSnapshot, ip, net } from "../fleet-builder.js";
 import { type FlannelSketch, withFlannel } from "./flannel.js";
 import { type ScenarioDocument, scenarioDocument } from "./format.js";

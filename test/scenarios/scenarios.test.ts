@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { PlanOutcome } from "#app/index.js";
+import type { PlanOutcome } from "#commands/index.js";
 import { findBadState, hasAnySafeOrder } from "./brute.js";
 import { foundOf, planScenario } from "./planned.js";
 import { readScenario, readStory, scenarioNames } from "./scenario.js";

@@ -1,6 +1,6 @@
 import { parseIpCommand } from "#formats/commands/index.js";
-import { parseIPv4, parseMac } from "#ip/index.js";
 import { DEFAULT_RULES, type FdbEntry, type LinkType, linkName, type Rule } from "#model/index.js";
+import { parseIPv4, parseMac } from "#model/ip/index.js";
 import { type HostSketch, ip, type LinkSketch, type SnapshotSketch } from "../fleet-builder.js";
 import type { HostChangeDocument, HostDocument, LinkDocument } from "./format.js";
 

@@ -1,6 +1,6 @@
-import type { PlanOutcome } from "#app/index.js";
+import type { PlanOutcome } from "#commands/index.js";
 import type { Snapshot } from "#model/index.js";
-import { findChanges, type HostChange, joinWiring } from "#plan/index.js";
+import { findChanges, type HostChange, joinWiring } from "#plan/search/index.js";
 import type { RandomSource } from "../lab/random-source.js";
 import type { Scenario } from "./scenario.js";
 import type { StageNumbers } from "./states.js";

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { findBadState, renderWitnessScript } from "#app/index.js";
+import { findBadState, renderWitnessScript } from "#commands/index.js";
 import { planScenario } from "./planned.js";
 import { readScenario, scenarioNames } from "./scenario.js";
 

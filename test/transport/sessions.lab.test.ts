@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe } from "vitest";
+import { openLabReach, openLocalReach, openSshReach } from "#hosts/transport/index.js";
 import { hostId } from "#model/index.js";
-import { openLabReach, openLocalReach, openSshReach } from "#transport/index.js";
 import { describeSession } from "../contract/session-contract.js";
 import { ADDRESS, SshNetwork } from "./ssh-network.js";
 

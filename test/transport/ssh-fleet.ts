@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { labCut, labDown, labUp, labWords } from "#lab/index.js";
+import { labCut, labDown, labUp, labWords } from "#hosts/lab/index.js";
+import { openSshReach } from "#hosts/transport/index.js";
 import { type Cell, type HostId, hostId } from "#model/index.js";
-import { openSshReach } from "#transport/index.js";
 import { type TestPlaces, testPlaces } from "../lab-hosts/places.js";
 import { flatLab } from "../lab-hosts/small-lab.js";
 

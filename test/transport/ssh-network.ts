@@ -4,7 +4,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { SshReachOptions } from "#transport/index.js";
+import type { SshReachOptions } from "#hosts/transport/index.js";
 
 /** Addresses of the network: the server has two on the wire that all share, and one that only the jump host reaches. */
 export const ADDRESS = {

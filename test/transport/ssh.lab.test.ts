@@ -10,8 +10,8 @@ import {
 } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { openSshReach, type Reach, type SshReachOptions, sudoersFor } from "#hosts/transport/index.js";
 import { type HostSession, hostId, type Unreachable } from "#model/index.js";
-import { openSshReach, type Reach, type SshReachOptions, sudoersFor } from "#transport/index.js";
 import { livingOf, pidsIn, shellPid } from "../contract/session-contract.js";
 import { ADDRESS, SshNetwork, USER } from "./ssh-network.js";
 

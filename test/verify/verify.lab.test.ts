@@ -9,12 +9,12 @@ import {
   renderMeasurement,
   type VerifyResult,
   verifyNetwork,
-} from "#app/index.js";
+} from "#commands/index.js";
 import { parseMeasurement } from "#formats/measured/index.js";
-import { formatIPv4, ipv4, parseIPv4, prefix } from "#ip/index.js";
+import type { SessionOf } from "#hosts/probe/index.js";
 import { type Cluster, err, type Fleet, hostId, linkName, segmentId } from "#model/index.js";
-import type { SessionOf } from "#probe/index.js";
-import { renderVerifyText } from "#report/index.js";
+import { formatIPv4, ipv4, parseIPv4, prefix } from "#model/ip/index.js";
+import { renderVerifyText } from "#output/results/index.js";
 import { openNetwork, type TestNetwork } from "../observe/namespaces.js";
 
 const source = { file: "pointsman.yaml", line: 1, column: 1 };

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { buildSnapshotWorld, judgeFlow } from "#dataplane/index.js";
 import { parseIpCommand } from "#formats/commands/index.js";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { applyOperation, type Host, LOCAL_TABLE, MAIN_TABLE } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { buildSnapshotWorld, judgeFlow } from "#simulate/dataplane/index.js";
 import { buildSnapshot, ip } from "../fleet-builder.js";
 
 /** What a kernel made of one host; README.md has the form. */

@@ -10,7 +10,7 @@ import {
   metricsOf,
   NO_STANDING,
   renderMetrics,
-} from "#watch/index.js";
+} from "#monitor/watch/index.js";
 import { ROOT } from "../repository/root.js";
 import { FakeFleet } from "./fake-fleet.js";
 

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { formatIPv4 } from "#ip/index.js";
 import { err, type Fleet, type Host, type HostId, hostId, ok, tellOwners } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import {
   buildWanted,
   type Lens,
@@ -11,7 +11,7 @@ import {
   pairId,
   type Sight,
   type WantedPair,
-} from "#watch/index.js";
+} from "#monitor/watch/index.js";
 import { loadFleet } from "#workspace/index.js";
 import { buildHost, buildSnapshot, type HostSketch } from "../fleet-builder.js";
 import { VirtualClock } from "../rollout/virtual-clock.js";

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import type { WatchEvent } from "#watch/index.js";
+import type { WatchEvent } from "#monitor/watch/index.js";
 
 /** `pointsman watch --json` as a process, with the events that it has printed. */
 export class WatchProcess {

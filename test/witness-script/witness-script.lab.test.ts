@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { type BadState, renderWitnessScript } from "#app/index.js";
-import { judgeOne } from "#dataplane/index.js";
+import { type BadState, renderWitnessScript } from "#commands/index.js";
 import { applyOperation, hostId, linkName } from "#model/index.js";
+import { judgeOne } from "#simulate/dataplane/index.js";
 import { buildSnapshot, ip, type SnapshotSketch } from "../fleet-builder.js";
 
 /** A state with what the simulator says of one of its flows. */

@@ -1,6 +1,5 @@
 import { Document, parse } from "yaml";
 import { renderDevice } from "#formats/fleet/index.js";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import type {
   Cluster,
   ClusterMember,
@@ -11,6 +10,7 @@ import type {
   Invariant,
   Zone,
 } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 
 /** A mapping in the order of its writing; undefined values are left out. */
 type Entries = readonly (readonly [string, unknown])[];

@@ -1,7 +1,4 @@
-import { buildSnapshotWorld, judgeFlow } from "#dataplane/index.js";
-import { deriveSnapshot, readDialect } from "#derive/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
-import { DEFAULT_PREFIX, formatIPv4, type IPv4, ipv4, prefix } from "#ip/index.js";
 import {
   type ConfigurationTree,
   emptyConfiguration,
@@ -15,6 +12,9 @@ import {
   operation,
   type Snapshot,
 } from "#model/index.js";
+import { DEFAULT_PREFIX, formatIPv4, type IPv4, ipv4, prefix } from "#model/ip/index.js";
+import { deriveSnapshot, readDialect } from "#simulate/boot/index.js";
+import { buildSnapshotWorld, judgeFlow } from "#simulate/dataplane/index.js";
 
 /** One file, taken for all that a host has. */
 export interface HostFile {

@@ -1,4 +1,3 @@
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import type {
   Address,
   HostConfiguration,
@@ -8,6 +7,7 @@ import type {
   Route,
   Rule,
 } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 
 /** The facts of a configuration as text, one a line, in their order. What is only reported is in the issues, not here. */
 export function describeFacts(configuration: HostConfiguration): readonly string[] {

@@ -17,11 +17,19 @@ import { listShellMutants, SHELL_PROBE } from "./shell-mutants.js";
 
 /** The folders of each area. */
 export const AREAS = new Map([
-  ["dataplane", ["src/dataplane"]],
-  ["proof", ["src/prove"]],
-  ["rollout", ["src/rollout", "src/run"]],
+  ["dataplane", ["src/simulate/dataplane"]],
+  ["proof", ["src/plan/proof"]],
+  ["rollout", ["src/apply/engine", "src/apply/prepare"]],
   ["host", ["host"]],
 ]);
+
+/** Where folders were when the sample was drawn: a mutant keeps its id when its file moves. */
+const FIRST_PATHS = {
+  "src/simulate/dataplane/": "src/dataplane/",
+  "src/plan/proof/": "src/prove/",
+  "src/apply/engine/": "src/rollout/",
+  "src/apply/prepare/": "src/run/",
+};
 
 /**
  * So many mutants of an area, of which no two overlap. A mutant's lot follows from the seed and the text of its line, so a sample outlives
@@ -61,11 +69,16 @@ function mutantsOf(area, file) {
   return (file.endsWith(".sh") ? listShellMutants : listScriptMutants)(text).map((edit) => {
     const before = text.slice(0, edit.start).split("\n");
     const original = text.slice(edit.start, edit.end);
-    const key = [file, before.at(-1)?.trim(), original, edit.replacement].join("\0");
+    const key = [firstPathOf(file), before.at(-1)?.trim(), original, edit.replacement].join("\0");
     seen.set(key, (seen.get(key) ?? 0) + 1);
     const title = `${file}:${before.length}: \`${short(original)}\` -> \`${short(edit.replacement)}\``;
     return { ...edit, id: hash(key, `${seen.get(key)}`).slice(0, 8), area, file, title };
   });
+}
+
+/** @param {string} file */
+function firstPathOf(file) {
+  return Object.entries(FIRST_PATHS).reduce((path, [now, first]) => path.replace(now, first), file);
 }
 
 /**

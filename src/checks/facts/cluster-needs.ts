@@ -1,5 +1,3 @@
-import { compileHost, type FlowResult, somePodOf, topologyOf } from "#dataplane/index.js";
-import type { IPv4 } from "#ip/index.js";
 import {
   API_PORT,
   type ClusterNode,
@@ -12,6 +10,8 @@ import {
   RKE2_SUPERVISOR,
   type ServicePort,
 } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import { compileHost, type FlowResult, somePodOf, topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { filteredNodes, filteredPairs, judgeUndelivered } from "./filtered-flows.js";
 

@@ -1,6 +1,6 @@
-import { topologyOf } from "#dataplane/index.js";
-import { formatPrefix, overlaps, type Prefix, prefix } from "#ip/index.js";
 import { type Address, type Host, isClusterLink, linkOf } from "#model/index.js";
+import { formatPrefix, overlaps, type Prefix, prefix } from "#model/ip/index.js";
+import { topologyOf } from "#simulate/dataplane/index.js";
 import type { Advice, CheckInput, FindingSeverity, Found } from "../findings/rule.js";
 import { type ClusterView, clustersOf, type MemberView } from "./cluster-view.js";
 import { adviseLongerPrefix } from "./prefix-advice.js";

@@ -1,4 +1,3 @@
-import { covers, type IPv4, type Prefix, parsePrefix, prefix } from "#ip/index.js";
 import {
   type Cluster,
   type ClusterMember,
@@ -14,6 +13,7 @@ import {
   type Source,
   sourceOfFlag,
 } from "#model/index.js";
+import { covers, type IPv4, type Prefix, parsePrefix, prefix } from "#model/ip/index.js";
 import type { CheckInput } from "../findings/rule.js";
 
 /** A cluster as it will run: what the fleet file says, overruled by what the servers' configuration says. */

@@ -1,5 +1,5 @@
-import { type FlowKey, type FlowResult, type Hop, judgeFlow, topologyOf } from "#dataplane/index.js";
 import { type ClusterNode, findNodes, type HostId, pairNodes } from "#model/index.js";
+import { type FlowKey, type FlowResult, type Hop, judgeFlow, topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { clustersOf } from "./cluster-view.js";
 

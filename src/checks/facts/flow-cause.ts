@@ -1,6 +1,12 @@
-import { compileHost, type FlowResult, type Hop, lookupRoute, topologyOf } from "#dataplane/index.js";
-import { contains, type IPv4, ipv4, parseIPv4 } from "#ip/index.js";
 import { type HostId, isClusterLink, type Route } from "#model/index.js";
+import { contains, type IPv4, ipv4, parseIPv4 } from "#model/ip/index.js";
+import {
+  compileHost,
+  type FlowResult,
+  type Hop,
+  lookupRoute,
+  topologyOf,
+} from "#simulate/dataplane/index.js";
 import type { CheckInput, FindingSeverity } from "../findings/rule.js";
 import { clustersOf } from "./cluster-view.js";
 import { privateAddresses } from "./private-links.js";

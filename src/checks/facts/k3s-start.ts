@@ -1,5 +1,5 @@
-import { formatIPv4 } from "#ip/index.js";
 import type { Host, K3sConfiguration } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 
 /**
  * Why k3s does not start on a host in this state, or null: with `--flannel-iface` and without `--node-ip` the link has to have exactly

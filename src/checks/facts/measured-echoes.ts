@@ -1,5 +1,5 @@
-import { type FlowKey, judgeFlow, type Verdict, type World } from "#dataplane/index.js";
 import { type HostId, type MeasuredPair, type Measurement, ownersOf, type Snapshot } from "#model/index.js";
+import { type FlowKey, judgeFlow, type Verdict, type World } from "#simulate/dataplane/index.js";
 
 /** An echo request that was answered, or was not. */
 export interface MeasuredEcho extends MeasuredPair {

@@ -1,5 +1,3 @@
-import { compileHost, topologyOf } from "#dataplane/index.js";
-import { contains, formatIPv4, formatPrefix, type IPv4 } from "#ip/index.js";
 import {
   cached,
   groupBy,
@@ -9,6 +7,8 @@ import {
   type Route,
   type Snapshot,
 } from "#model/index.js";
+import { contains, formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import { compileHost, topologyOf } from "#simulate/dataplane/index.js";
 import { addressesOf } from "./topology.js";
 
 /** A route through a gateway, with its host. */

@@ -1,5 +1,5 @@
-import { formatIPv4, type IPv4 } from "#ip/index.js";
 import { type DynamicLink, isClusterLink, isOfIpv4, type LinkName } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import type { MemberView } from "./cluster-view.js";
 import { addressesOf, type Placed } from "./topology.js";

@@ -1,5 +1,5 @@
-import { contains, formatIPv4, type IPv4, ipv4, overlaps, type Prefix, prefix } from "#ip/index.js";
 import { type Address, type Group, type HostId, networkOf, type Operation, operation } from "#model/index.js";
+import { contains, formatIPv4, type IPv4, ipv4, overlaps, type Prefix, prefix } from "#model/ip/index.js";
 import type { Advice } from "../findings/rule.js";
 import type { Placed } from "./topology.js";
 

@@ -1,4 +1,3 @@
-import type { IPv4 } from "#ip/index.js";
 import {
   cached,
   groupBy,
@@ -11,6 +10,7 @@ import {
   portsOfLink,
   type Snapshot,
 } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 
 /** The addresses that no host has on another than a private link, or that are one end of a point-to-point connection. */
 export function privateAddresses(snapshot: Snapshot): ReadonlySet<IPv4> {

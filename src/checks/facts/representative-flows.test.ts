@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { judgeMatrix } from "#dataplane/index.js";
 import type { Snapshot } from "#model/index.js";
+import { judgeMatrix } from "#simulate/dataplane/index.js";
 import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
 import { buildIncident } from "../../../test/incident-fleet.js";
 import { buildCase } from "../../../test/rule-case.js";

@@ -1,15 +1,4 @@
 import {
-  classifyHosts,
-  type FlowKey,
-  type FlowResult,
-  judgeFlow,
-  judgeMatrix,
-  ownedAddresses,
-  topologyOf,
-  type World,
-} from "#dataplane/index.js";
-import { formatIPv4, type IPv4 } from "#ip/index.js";
-import {
   findLeftOvers,
   findSlices,
   foldOverlays,
@@ -20,6 +9,17 @@ import {
   type Segment,
   type Snapshot,
 } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import {
+  classifyHosts,
+  type FlowKey,
+  type FlowResult,
+  judgeFlow,
+  judgeMatrix,
+  ownedAddresses,
+  topologyOf,
+  type World,
+} from "#simulate/dataplane/index.js";
 
 /** Gives a judge of echoes that is faster than walks. Of a flow that goes one way and meets no redirect it may leave out all hops but its drop. */
 export type BuildJudge = (world: World, segments: readonly Segment[]) => (key: FlowKey) => FlowResult;

@@ -1,5 +1,5 @@
-import { formatIPv4, formatPrefix, ipv4, type Prefix } from "#ip/index.js";
 import { type Cluster, type K3sConfiguration, valuesOfFlag } from "#model/index.js";
+import { formatIPv4, formatPrefix, ipv4, type Prefix } from "#model/ip/index.js";
 import { DEFAULT_POD_CIDR, DEFAULT_SERVICE_CIDR } from "./cluster-view.js";
 
 /** A flag that all servers of a cluster must have alike. */

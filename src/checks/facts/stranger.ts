@@ -1,6 +1,6 @@
-import { topologyOf } from "#dataplane/index.js";
-import { parseIPv4 } from "#ip/index.js";
 import type { Snapshot } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
+import { topologyOf } from "#simulate/dataplane/index.js";
 import type { FailedFlow } from "./flow-cause.js";
 
 /** What to say first where flows end at a next hop that no host has: its silence is the model's, and it may well be up. Else null. */

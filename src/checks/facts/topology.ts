@@ -1,5 +1,5 @@
-import type { Member } from "#dataplane/index.js";
 import { type Address, addressesOfLink, type Snapshot } from "#model/index.js";
+import type { Member } from "#simulate/dataplane/index.js";
 
 /** An address with the host and link that have it. */
 export interface Placed extends Member {

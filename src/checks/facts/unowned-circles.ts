@@ -1,6 +1,6 @@
-import { topologyOf } from "#dataplane/index.js";
-import { type IPv4, ipv4, type Prefix } from "#ip/index.js";
 import { type Host, type HostId, rowOf } from "#model/index.js";
+import { type IPv4, ipv4, type Prefix } from "#model/ip/index.js";
+import { topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { unicastRoute } from "./flow-cause.js";
 import { forwardsOn, gatewayRoutes } from "./next-hop.js";

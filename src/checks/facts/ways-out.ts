@@ -1,5 +1,5 @@
-import type { IPv4 } from "#ip/index.js";
 import type { Fleet, HostId, LinkName } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 
 /** Whether a link of a device is plugged into no segment: it leads out of the fleet, to whoever is there. */
 export function isWayOut(fleet: Fleet | null, host: HostId, link: LinkName): boolean {

@@ -1,5 +1,3 @@
-import type { FlowResult } from "#dataplane/index.js";
-import type { IPv4 } from "#ip/index.js";
 import type {
   Fleet,
   HostConfiguration,
@@ -10,6 +8,8 @@ import type {
   Snapshot,
   Source,
 } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import type { FlowResult } from "#simulate/dataplane/index.js";
 
 /** `error`: it breaks traffic, or will at the next boot. `warning`: a risk. `note`: good to know. */
 export type FindingSeverity = "error" | "warning" | "note";

@@ -1,5 +1,5 @@
-import { broadcastOf, formatIPv4 } from "#ip/index.js";
 import type { Address, Host } from "#model/index.js";
+import { broadcastOf, formatIPv4 } from "#model/ip/index.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
 /** An address that is the last one of its own prefix. */

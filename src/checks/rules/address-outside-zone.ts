@@ -1,5 +1,5 @@
-import { contains, covers, formatPrefix, overlaps, prefix, samePrefix } from "#ip/index.js";
 import { type Fleet, type HostRole, isClusterLink, type Zone } from "#model/index.js";
+import { contains, covers, formatPrefix, overlaps, prefix, samePrefix } from "#model/ip/index.js";
 import { allAddresses, type Placed } from "../facts/topology.js";
 import { listed } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

@@ -1,5 +1,5 @@
-import type { FlowResult } from "#dataplane/index.js";
 import { type Group, grouped, type HostId } from "#model/index.js";
+import type { FlowResult } from "#simulate/dataplane/index.js";
 import { flowLine } from "../facts/flow-cause.js";
 import { fewLines, listed } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

@@ -1,5 +1,3 @@
-import { describeRoute, topologyOf } from "#dataplane/index.js";
-import { formatIPv4, parseIPv4 } from "#ip/index.js";
 import {
   type Address,
   type Group,
@@ -10,6 +8,8 @@ import {
   type Route,
   type Source,
 } from "#model/index.js";
+import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { describeRoute, topologyOf } from "#simulate/dataplane/index.js";
 import { type FailedFlow, failedFlows, flowLine, severityOfLoss, unicastRoute } from "../facts/flow-cause.js";
 import { adviseOnStranger } from "../facts/stranger.js";
 import { fewLines } from "../findings/evidence.js";

@@ -1,5 +1,3 @@
-import { describeRoute } from "#dataplane/index.js";
-import { formatIPv4, samePrefix } from "#ip/index.js";
 import {
   type Address,
   type Host,
@@ -9,6 +7,8 @@ import {
   MAIN_TABLE,
   type Route,
 } from "#model/index.js";
+import { formatIPv4, samePrefix } from "#model/ip/index.js";
+import { describeRoute } from "#simulate/dataplane/index.js";
 import { listed } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 

@@ -1,6 +1,6 @@
-import { topologyOf } from "#dataplane/index.js";
-import { formatIPv4 } from "#ip/index.js";
 import type { DhcpRange, Host } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { topologyOf } from "#simulate/dataplane/index.js";
 import { allAddresses, type Placed } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

@@ -1,5 +1,5 @@
-import { type Member, topologyOf } from "#dataplane/index.js";
 import { grouped } from "#model/index.js";
+import { type Member, topologyOf } from "#simulate/dataplane/index.js";
 import { listed } from "../findings/evidence.js";
 import { defineRule, type Found } from "../findings/rule.js";
 

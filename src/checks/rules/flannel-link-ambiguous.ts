@@ -1,5 +1,5 @@
-import type { IPv4 } from "#ip/index.js";
 import { distributionOfService, type LinkName } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { whyK3sDoesNotStart } from "../facts/k3s-start.js";
 import {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { mac } from "#ip/index.js";
 import { linkName } from "#model/index.js";
+import { mac } from "#model/ip/index.js";
 import {
   flannelType,
   type HostSketch,

@@ -1,4 +1,3 @@
-import { contains, formatIPv4, type IPv4, prefix } from "#ip/index.js";
 import {
   addTo,
   type FdbEntry,
@@ -10,6 +9,7 @@ import {
   linkName,
   linksInUse,
 } from "#model/index.js";
+import { contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
 import { clustersOf, isFlannelVxlan, isOfNodeLink } from "../facts/cluster-view.js";
 import { atLinkLeftDown } from "../facts/link-left-down.js";
 import { hostOf } from "../facts/refusals.js";

@@ -1,5 +1,5 @@
-import { compileHost, somePodOf, topologyOf } from "#dataplane/index.js";
 import { type Group, grouped, WORKLOAD_PORT } from "#model/index.js";
+import { compileHost, somePodOf, topologyOf } from "#simulate/dataplane/index.js";
 import {
   asFiltered,
   dropLines,

@@ -1,5 +1,5 @@
-import { contains, formatIPv4, parseIPv4, prefix } from "#ip/index.js";
 import { grouped, ownersOf } from "#model/index.js";
+import { contains, formatIPv4, parseIPv4, prefix } from "#model/ip/index.js";
 import { clustersOf, endpointOf } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

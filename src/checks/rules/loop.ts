@@ -1,6 +1,6 @@
-import type { FlowResult } from "#dataplane/index.js";
-import { formatIPv4, type IPv4, parseIPv4 } from "#ip/index.js";
 import { type Group, grouped, type HostId, type Source } from "#model/index.js";
+import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import type { FlowResult } from "#simulate/dataplane/index.js";
 import { unicastRoute } from "../facts/flow-cause.js";
 import { type Circle, unownedCircles } from "../facts/unowned-circles.js";
 import { fewLines } from "../findings/evidence.js";

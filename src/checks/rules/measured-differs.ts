@@ -1,6 +1,6 @@
-import { buildSnapshotWorld } from "#dataplane/index.js";
-import { formatIPv4 } from "#ip/index.js";
 import type { HostId } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { buildSnapshotWorld } from "#simulate/dataplane/index.js";
 import { type ModelledEcho, modelEchoes } from "../facts/measured-echoes.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Finding, type Found } from "../findings/rule.js";

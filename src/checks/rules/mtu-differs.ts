@@ -1,5 +1,5 @@
-import { type Member, topologyOf } from "#dataplane/index.js";
 import { formatSource, type Group, grouped, type HostId } from "#model/index.js";
+import { type Member, topologyOf } from "#simulate/dataplane/index.js";
 import { sourceOfMtu } from "../facts/mtu-source.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

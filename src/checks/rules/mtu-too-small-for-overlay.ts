@@ -1,5 +1,5 @@
-import { VXLAN_BYTES } from "#dataplane/index.js";
 import type { Host, Link } from "#model/index.js";
+import { VXLAN_BYTES } from "#simulate/dataplane/index.js";
 import { sourceOfMtu } from "../facts/mtu-source.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 

@@ -1,6 +1,6 @@
-import { compileHost, topologyOf } from "#dataplane/index.js";
-import { formatIPv4 } from "#ip/index.js";
 import { type Group, grouped, type Host } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { compileHost, topologyOf } from "#simulate/dataplane/index.js";
 import { forwardsOn, type GatewayRoute, gatewayRoutes, routeText } from "../facts/next-hop.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

@@ -1,5 +1,5 @@
-import { formatIPv4, type IPv4 } from "#ip/index.js";
 import type { Host, Route, Source } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import { alternatives, connectedLine, gatewayRoutes, isGatewayOnlink, routeText } from "../facts/next-hop.js";
 import { isGatewayNotOnlink, refusalsOf, refusedRoute } from "../facts/refusals.js";
 import { type CheckInput, defineRule, type Found, foundOfIssue } from "../findings/rule.js";

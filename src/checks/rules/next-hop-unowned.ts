@@ -1,6 +1,6 @@
-import { topologyOf } from "#dataplane/index.js";
-import { formatIPv4 } from "#ip/index.js";
 import { type Group, grouped } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { topologyOf } from "#simulate/dataplane/index.js";
 import { type GatewayRoute, gatewayRoutes, routeText } from "../facts/next-hop.js";
 import { isWayOut } from "../facts/ways-out.js";
 import { fewLines, listed } from "../findings/evidence.js";

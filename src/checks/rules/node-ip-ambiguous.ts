@@ -1,4 +1,4 @@
-import { formatIPv4, type IPv4 } from "#ip/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { atLinkLeftDown } from "../facts/link-left-down.js";
 import {

@@ -1,6 +1,6 @@
-import { compileHost, type Member, topologyOf } from "#dataplane/index.js";
-import { formatIPv4 } from "#ip/index.js";
 import { grouped, type Host, type Neighbour } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { compileHost, type Member, topologyOf } from "#simulate/dataplane/index.js";
 import { isInUse } from "../facts/neighbour-state.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

@@ -1,5 +1,5 @@
-import { formatPrefix, overlaps, samePrefix } from "#ip/index.js";
 import { type Address, type Host, isClusterLink, type Link, networkOf, vrfOf } from "#model/index.js";
+import { formatPrefix, overlaps, samePrefix } from "#model/ip/index.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
 /** Two links of one host whose networks share addresses. */

@@ -1,6 +1,6 @@
-import { topologyOf } from "#dataplane/index.js";
-import { contains, formatPrefix } from "#ip/index.js";
 import { type Group, grouped, networkOf } from "#model/index.js";
+import { contains, formatPrefix } from "#model/ip/index.js";
+import { topologyOf } from "#simulate/dataplane/index.js";
 import { adviseLengths } from "../facts/prefix-advice.js";
 import { addressesOf, type Placed } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";

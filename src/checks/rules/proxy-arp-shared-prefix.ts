@@ -1,6 +1,6 @@
-import { type CompiledLink, compileHost, lookupRoute, topologyOf } from "#dataplane/index.js";
-import { contains, formatIPv4, prefix } from "#ip/index.js";
 import type { Host } from "#model/index.js";
+import { contains, formatIPv4, prefix } from "#model/ip/index.js";
+import { type CompiledLink, compileHost, lookupRoute, topologyOf } from "#simulate/dataplane/index.js";
 import { addressesOf, allAddresses, type Placed } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

@@ -1,6 +1,6 @@
-import { describeRoute } from "#dataplane/index.js";
-import { samePrefix } from "#ip/index.js";
 import { type Host, isClusterLink, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
+import { samePrefix } from "#model/ip/index.js";
+import { describeRoute } from "#simulate/dataplane/index.js";
 import { connectedLine, gatewayRoutes, isGatewayOnlink } from "../facts/next-hop.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 

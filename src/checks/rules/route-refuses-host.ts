@@ -1,6 +1,6 @@
-import { compileHost, lookupRoute } from "#dataplane/index.js";
-import { formatIPv4, formatPrefix, ipv4 } from "#ip/index.js";
 import { addTo, type Host, isClusterLink, type Route } from "#model/index.js";
+import { formatIPv4, formatPrefix, ipv4 } from "#model/ip/index.js";
+import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";
 import { allAddresses, type Placed } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";

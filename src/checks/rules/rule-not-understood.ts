@@ -1,5 +1,5 @@
-import { topologyOf } from "#dataplane/index.js";
 import { grouped } from "#model/index.js";
+import { topologyOf } from "#simulate/dataplane/index.js";
 import { unmetNeeds } from "../facts/cluster-needs.js";
 import { flowLine } from "../facts/flow-cause.js";
 import { fewLines } from "../findings/evidence.js";

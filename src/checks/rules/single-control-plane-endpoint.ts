@@ -1,5 +1,5 @@
-import { broadcastOf, contains, formatIPv4, type IPv4, ipv4, parseIPv4, prefix } from "#ip/index.js";
 import { grouped, nodeAddressOf } from "#model/index.js";
+import { broadcastOf, contains, formatIPv4, type IPv4, ipv4, parseIPv4, prefix } from "#model/ip/index.js";
 import { type ClusterView, clustersOf, endpointOf, type MemberView } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { type Advice, type CheckInput, defineRule, type Found } from "../findings/rule.js";

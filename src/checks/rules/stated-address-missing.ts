@@ -1,5 +1,5 @@
-import { formatIPv4 } from "#ip/index.js";
 import { opaqueSetting, staticIpv6Addresses } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { clustersOf, type MemberView } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

@@ -1,5 +1,5 @@
-import { describeRoute } from "#dataplane/index.js";
 import { DEFAULT_TABLE, grouped, type Host, MAIN_TABLE, type Route } from "#model/index.js";
+import { describeRoute } from "#simulate/dataplane/index.js";
 import { routeText } from "../facts/next-hop.js";
 import { type BootRefusal, isSecondDefault, refusalsOf, refusedRoute } from "../facts/refusals.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

@@ -1,6 +1,6 @@
-import { type Member, topologyOf } from "#dataplane/index.js";
-import { contains, formatIPv4, prefix } from "#ip/index.js";
 import type { DhcpRange, Host } from "#model/index.js";
+import { contains, formatIPv4, prefix } from "#model/ip/index.js";
+import { type Member, topologyOf } from "#simulate/dataplane/index.js";
 import { addressesOf } from "../facts/topology.js";
 import { fewLines, listed } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

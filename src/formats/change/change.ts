@@ -1,5 +1,5 @@
-import type { Cidr, IPv4, Prefix } from "#ip/index.js";
 import type { AddressHolder, FlannelBackend, HostRole, LinkName, RouteKey, Source } from "#model/index.js";
+import type { Cidr, IPv4, Prefix } from "#model/ip/index.js";
 
 /** What an operator wants to be different, in the order of the file. */
 export interface Change {

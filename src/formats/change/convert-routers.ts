@@ -1,6 +1,6 @@
 import { keySourceAt, type ParsedDocument, sourceAt } from "#formats/document/index.js";
-import { formatPrefix, parseCidr, parseIPv4 } from "#ip/index.js";
 import type { Issue } from "#model/index.js";
+import { formatPrefix, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { ForwardedNetwork, StatedRouter } from "./change.js";
 import { parseForwarded } from "./forwarded-network.js";
 import { message } from "./messages.js";

@@ -5,8 +5,8 @@ import {
   parseNetwork,
   sourceAt,
 } from "#formats/document/index.js";
-import { type Cidr, type IPv4, type Prefix, parseCidr, parseIPv4 } from "#ip/index.js";
 import { type Issue, linkName, type Source } from "#model/index.js";
+import { type Cidr, type IPv4, type Prefix, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { Change, ChangeEntry, ChangeScope, NewAddress, Wish } from "./change.js";
 import { convertNewRoute, convertOldRoute } from "./convert-route.js";
 import { convertRouters } from "./convert-routers.js";

@@ -1,5 +1,5 @@
 import { parseNetwork } from "#formats/document/index.js";
-import { DEFAULT_PREFIX, parseIPv4 } from "#ip/index.js";
+import { DEFAULT_PREFIX, parseIPv4 } from "#model/ip/index.js";
 import type { ForwardedNetwork } from "./change.js";
 
 /**

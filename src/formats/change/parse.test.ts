@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { formatSource, type Issue } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { type Change, parseChange } from "./index.js";
 
 function read(entries: string): Change {

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { DOTTED_QUAD, LENGTH, text, VALUES } from "#formats/document/index.js";
-import { parseCidr, parseIPv4 } from "#ip/index.js";
 import { HOLDER_PROGRAMS } from "#model/index.js";
+import { parseCidr, parseIPv4 } from "#model/ip/index.js";
 import { parseForwarded } from "./forwarded-network.js";
 import { EXPECTED } from "./messages.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { type K3sFlagWord, readK3sFlags } from "./index.js";
 
 function words(text: string): K3sFlagWord[] {

@@ -1,4 +1,3 @@
-import { type IPv4, type Prefix, parseIPv4, parsePrefix } from "#ip/index.js";
 import {
   type FlannelBackend,
   type Ipv6Fact,
@@ -10,6 +9,7 @@ import {
   linkName,
   opaqueSetting,
 } from "#model/index.js";
+import { type IPv4, type Prefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { type K3sCommand, type K3sFlagWord, type K3sValue, readK3sCommand } from "./k3s-command.js";
 import {
   HARMLESS_ARGUMENT,

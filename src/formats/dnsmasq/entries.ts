@@ -1,5 +1,5 @@
-import { contains, type IPv4, type Mac, parseIPv4, parseMac, parseNetmask, prefix } from "#ip/index.js";
 import type { Issue, Source } from "#model/index.js";
+import { contains, type IPv4, type Mac, parseIPv4, parseMac, parseNetmask, prefix } from "#model/ip/index.js";
 import { refuse, type Setting } from "./parse.js";
 
 /** The tags that a line asks for, each perhaps with `!`, and those that it sets. */

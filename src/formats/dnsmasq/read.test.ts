@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix, ipv4 } from "#ip/index.js";
 import { type HostConfiguration, linkName } from "#model/index.js";
+import { formatIPv4, formatPrefix, ipv4 } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { editDnsmasq, readDnsmasq } from "./index.js";
 

@@ -1,5 +1,4 @@
 import { cutIssues } from "#formats/reading/index.js";
-import { formatIPv4, prefix } from "#ip/index.js";
 import {
   type ConfigurationTree,
   type DhcpRange,
@@ -7,6 +6,7 @@ import {
   type HostConfiguration,
   type Issue,
 } from "#model/index.js";
+import { formatIPv4, prefix } from "#model/ip/index.js";
 import { type Client, parseClient, parseOption, parseRange, type Range } from "./entries.js";
 import { loadSettings } from "./files.js";
 import { say } from "./messages.js";

@@ -1,5 +1,13 @@
-import { contains, formatIPv4, type IPv4, parseCidr, parseIPv4, parseNetmask, prefix } from "#ip/index.js";
 import { addTo, type DhcpReservation, type Issue } from "#model/index.js";
+import {
+  contains,
+  formatIPv4,
+  type IPv4,
+  parseCidr,
+  parseIPv4,
+  parseNetmask,
+  prefix,
+} from "#model/ip/index.js";
 import type { Client, Option, Range } from "./entries.js";
 import { say } from "./messages.js";
 import { hasAll, isAny, type TagRules, type Tags, type Truth, tagsOf } from "./tags.js";

@@ -1,4 +1,4 @@
-import { type Prefix, parseCidr, prefix } from "#ip/index.js";
+import { type Prefix, parseCidr, prefix } from "#model/ip/index.js";
 
 /**
  * Reads `10.0.0.0/16`.

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parseIPv4 } from "#ip/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
 import { EXPECTED_VALUES as EXPECTED } from "./messages.js";
 import { parseNetwork } from "./network-text.js";
 

@@ -1,5 +1,5 @@
-import { hostPrefix, prefix, samePrefix } from "#ip/index.js";
 import type { Address, BootStep } from "#model/index.js";
+import { hostPrefix, prefix, samePrefix } from "#model/ip/index.js";
 
 /**
  * The steps that a platform takes together with addresses because of their files' table or metric: the connected network in

@@ -1,5 +1,5 @@
-import type { IPv4, Prefix } from "#ip/index.js";
 import type { ConfigurationTree, FlannelBackend, LinkName, Result, Route, Source } from "#model/index.js";
+import type { IPv4, Prefix } from "#model/ip/index.js";
 import type { TextFile } from "./text.js";
 
 /** What one host's configuration should say from now on, in terms that every dialect has. */

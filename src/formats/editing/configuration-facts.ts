@@ -1,4 +1,3 @@
-import { broadcastOf, formatIPv4, type IPv4 } from "#ip/index.js";
 import {
   type Address,
   type BootStep,
@@ -11,6 +10,7 @@ import {
   routeText,
   type Source,
 } from "#model/index.js";
+import { broadcastOf, formatIPv4, type IPv4 } from "#model/ip/index.js";
 import { companionSteps } from "./address-companions.js";
 import { FLAGS } from "./flags.js";
 

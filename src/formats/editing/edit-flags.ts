@@ -1,5 +1,5 @@
-import { formatIPv4 } from "#ip/index.js";
 import { type ConfigurationTree, err, type HostConfiguration, ok, type Result } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import type { EditRefusal } from "./configuration-edit.js";
 import { compareEdited } from "./edited-facts.js";
 import { type FlagEdit, type Flags, flagOf, flagsOf, withFlag } from "./flags.js";

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { DEFAULT_PREFIX, hostPrefix, type IPv4, ipv4, parseIPv4, parsePrefix, prefix } from "#ip/index.js";
 import {
   type BootStep,
   emptyConfiguration,
@@ -9,6 +8,15 @@ import {
   type Operation,
   operation,
 } from "#model/index.js";
+import {
+  DEFAULT_PREFIX,
+  hostPrefix,
+  type IPv4,
+  ipv4,
+  parseIPv4,
+  parsePrefix,
+  prefix,
+} from "#model/ip/index.js";
 import { formatRoute } from "./change.js";
 import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
 import { compareEdited } from "./edited-facts.js";

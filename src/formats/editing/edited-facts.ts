@@ -1,4 +1,3 @@
-import { formatIPv4 } from "#ip/index.js";
 import {
   type Address,
   describeHostDifference,
@@ -10,6 +9,7 @@ import {
   type Route,
   routeText,
 } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { formatRoute } from "./change.js";
 import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
 import {

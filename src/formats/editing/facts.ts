@@ -1,4 +1,3 @@
-import { hostPrefix, samePrefix } from "#ip/index.js";
 import {
   type Address,
   type BootStep,
@@ -10,6 +9,7 @@ import {
   type Operation,
   type Route,
 } from "#model/index.js";
+import { hostPrefix, samePrefix } from "#model/ip/index.js";
 import type { AddressChange, RouteChange } from "./change.js";
 import type { EditedRoute } from "./configuration-edit.js";
 import { addressOfStep, mtusOf, routeOfStep } from "./configuration-facts.js";

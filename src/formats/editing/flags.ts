@@ -1,5 +1,5 @@
-import { formatIPv4 } from "#ip/index.js";
 import type { K3sConfiguration } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { ADDRESS_FLAGS, type AddressFlag, type ConfigurationEdit } from "./configuration-edit.js";
 
 /** An edit of the flags of k3s. */

@@ -1,4 +1,3 @@
-import { DEFAULT_PREFIX, hostPrefix } from "#ip/index.js";
 import {
   err,
   type HostConfiguration,
@@ -8,6 +7,7 @@ import {
   type Result,
   type Route,
 } from "#model/index.js";
+import { DEFAULT_PREFIX, hostPrefix } from "#model/ip/index.js";
 import type { RouteChange } from "./change.js";
 import type { ConfigurationEdit, EditedRoute, EditRefusal } from "./configuration-edit.js";
 import { routeOfStep } from "./configuration-facts.js";

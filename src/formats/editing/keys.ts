@@ -1,4 +1,4 @@
-import { formatIPv4, formatPrefix } from "#ip/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import type { EditedRoute } from "./configuration-edit.js";
 
 /** Values by their keys, in the order in which they are written; null for a key that is not to be there. */

@@ -1,4 +1,3 @@
-import { type Cidr, formatPrefix } from "#ip/index.js";
 import {
   type ConfigurationTree,
   cached,
@@ -6,6 +5,7 @@ import {
   type LinkName,
   type Source,
 } from "#model/index.js";
+import { type Cidr, formatPrefix } from "#model/ip/index.js";
 import type { AddressChange, Change, MtuChange, RouteChange } from "./change.js";
 import type { ConfigurationEditor, EditedRoute } from "./configuration-edit.js";
 import { changeEditor, type EditableDialect, type EditRequest, type Proposed } from "./edit.js";

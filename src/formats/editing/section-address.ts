@@ -1,4 +1,4 @@
-import { broadcastOf, type Cidr, formatIPv4, maskOf, parseIPv4 } from "#ip/index.js";
+import { broadcastOf, type Cidr, formatIPv4, maskOf, parseIPv4 } from "#model/ip/index.js";
 import type { Old } from "./network-editor.js";
 import {
   countingEntry,

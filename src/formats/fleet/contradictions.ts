@@ -1,5 +1,5 @@
-import { contains } from "#ip/index.js";
 import type { FlowTarget, Invariant, Issue } from "#model/index.js";
+import { contains } from "#model/ip/index.js";
 import { message } from "./messages.js";
 
 /**

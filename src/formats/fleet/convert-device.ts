@@ -1,6 +1,5 @@
 import { keySourceAt, type PathStep, parseNetwork } from "#formats/document/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
-import { contains, DEFAULT_PREFIX, type IPv4, type Prefix, parseIPv4, prefix } from "#ip/index.js";
 import {
   type DeviceFacts,
   type DeviceLink,
@@ -9,6 +8,7 @@ import {
   linkName,
   type Source,
 } from "#model/index.js";
+import { contains, DEFAULT_PREFIX, type IPv4, type Prefix, parseIPv4, prefix } from "#model/ip/index.js";
 import { parseHostAddress } from "./host-address.js";
 import { DEFAULT, type DeviceDocument, type HostDocument } from "./schema.js";
 

@@ -1,5 +1,4 @@
 import { type PathStep, parseNetwork } from "#formats/document/index.js";
-import { hostPrefix, parseIPv4 } from "#ip/index.js";
 import {
   type FlowSource,
   type FlowTarget,
@@ -10,6 +9,7 @@ import {
   linkName,
   type Source,
 } from "#model/index.js";
+import { hostPrefix, parseIPv4 } from "#model/ip/index.js";
 import { message } from "./messages.js";
 import type { InvariantDocument } from "./schema.js";
 

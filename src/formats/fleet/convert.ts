@@ -1,6 +1,5 @@
 import { keySourceAt, type PathStep, parseNetwork, sourceAt } from "#formats/document/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
-import { type Prefix, parseIPv4, parseMac } from "#ip/index.js";
 import {
   type Cluster,
   type ClusterMember,
@@ -18,6 +17,7 @@ import {
   segmentId,
   type Zone,
 } from "#model/index.js";
+import { type Prefix, parseIPv4, parseMac } from "#model/ip/index.js";
 import { findContradictions } from "./contradictions.js";
 import { convertDevice } from "./convert-device.js";
 import { convertInvariant } from "./convert-invariant.js";

@@ -1,4 +1,3 @@
-import { DEFAULT_PREFIX } from "#ip/index.js";
 import {
   type BootStep,
   type DeviceFacts,
@@ -12,6 +11,7 @@ import {
   type Source,
   UNSTATED_WAY,
 } from "#model/index.js";
+import { DEFAULT_PREFIX } from "#model/ip/index.js";
 
 /** Larger than any that people write: every route that is stated goes before the one for what is not. */
 const LAST_METRIC = 999_999;

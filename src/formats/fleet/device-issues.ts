@@ -1,7 +1,7 @@
 import { keySourceAt, type PathStep, sourceAt } from "#formats/document/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
-import { formatPrefix } from "#ip/index.js";
 import { type Issue, linkName } from "#model/index.js";
+import { formatPrefix } from "#model/ip/index.js";
 import { findWay, parseDestination } from "./convert-device.js";
 import { parseHostAddress } from "./host-address.js";
 import { message } from "./messages.js";

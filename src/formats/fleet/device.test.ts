@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { type FleetHost, formatSource } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { parseFleet } from "./index.js";
 
 const HOME = `version: 1

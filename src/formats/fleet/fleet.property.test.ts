@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { formatIPv4, ipv4, mac, prefix } from "#ip/index.js";
 import {
   type Cluster,
   type ClusterMember,
@@ -12,6 +11,7 @@ import {
   linkName,
   segmentId,
 } from "#model/index.js";
+import { formatIPv4, ipv4, mac, prefix } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { renderFleet } from "../../../test/writers/fleet.js";
 import { findContradictions } from "./contradictions.js";

@@ -1,4 +1,4 @@
-import { type IPv4, parseCidr, prefix } from "#ip/index.js";
+import { type IPv4, parseCidr, prefix } from "#model/ip/index.js";
 
 /**
  * Reads an address of a link, such as `10.0.0.1/24`.

@@ -1,7 +1,7 @@
 import { keySourceAt, type PathStep, parseNetwork, sourceAt } from "#formats/document/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
-import { covers } from "#ip/index.js";
 import { formatSource, type Issue, type Source } from "#model/index.js";
+import { covers } from "#model/ip/index.js";
 import { ANY } from "./convert-invariant.js";
 import { DEFAULT_POD_CIDR } from "./defaults.js";
 import { message } from "./messages.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { type Fleet, formatSource, type Issue } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { parseFleet } from "./index.js";
 
 const FILE = "pointsman.yaml";

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import type { DeviceFacts } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { DEFAULT } from "./schema.js";
 
 /** Writes what is known of a device in one line, as it stands behind `device:`. */

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { DOTTED_QUAD, LENGTH, parseNetwork, text, VALUES } from "#formats/document/index.js";
-import { parseMac } from "#ip/index.js";
 import { PROGRAMS } from "#model/index.js";
+import { parseMac } from "#model/ip/index.js";
 import { parseHostAddress } from "./host-address.js";
 import { EXPECTED } from "./messages.js";
 

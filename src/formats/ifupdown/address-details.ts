@@ -1,4 +1,4 @@
-import type { IPv4 } from "#ip/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import type { IfaceStanza, InterfaceOption } from "./document.js";
 import type { Flavour } from "./draft.js";
 import { canonicalName, optionOf } from "./interfaces.js";

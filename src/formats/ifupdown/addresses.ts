@@ -1,7 +1,7 @@
 import { parseLength } from "#formats/reading/index.js";
-import { broadcastOf, DEFAULT_PREFIX, type IPv4, parseCidr, parseIPv4 } from "#ip/index.js";
 import type { Scope, Source } from "#model/index.js";
 import { linkName, operation } from "#model/index.js";
+import { broadcastOf, DEFAULT_PREFIX, type IPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import { type AddressDetails, addressDetails, classfulLength } from "./address-details.js";
 import type { IfaceStanza, InterfaceOption } from "./document.js";
 import { addStep, type Draft } from "./draft.js";

@@ -1,6 +1,6 @@
 import { parseIpCommand } from "#formats/commands/index.js";
-import { contains, parseIPv4 } from "#ip/index.js";
 import { err, type Host, linkName, MAIN_TABLE, ok } from "#model/index.js";
+import { contains, parseIPv4 } from "#model/ip/index.js";
 import { type Reading, withState } from "./command-context.js";
 import type { Draft } from "./draft.js";
 

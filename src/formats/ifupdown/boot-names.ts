@@ -1,5 +1,5 @@
 import { matchesGlob, matchPorts } from "#formats/reading/index.js";
-import { parseMac } from "#ip/index.js";
+import { parseMac } from "#model/ip/index.js";
 import type { Stanza, Word } from "./document.js";
 import type { Draft } from "./draft.js";
 import { mappingIssue } from "./messages.js";

@@ -1,4 +1,3 @@
-import { formatPrefix } from "#ip/index.js";
 import {
   type BootResult,
   bootHost,
@@ -12,6 +11,7 @@ import {
   type Result,
   type Route,
 } from "#model/index.js";
+import { formatPrefix } from "#model/ip/index.js";
 import type { Draft } from "./draft.js";
 
 /** What a command does to the kernel, or why that is not known, as half a sentence. */

@@ -1,5 +1,4 @@
 import type { RuleFile } from "#formats/netfilter/index.js";
-import { formatPrefix, prefix } from "#ip/index.js";
 import type {
   BootStep,
   DynamicLink,
@@ -12,6 +11,7 @@ import type {
   RuleCommand,
   Source,
 } from "#model/index.js";
+import { formatPrefix, prefix } from "#model/ip/index.js";
 
 /** ifupdown stops an interface at the first command that fails; ifupdown2 logs it and goes on. */
 export type Flavour = "ifupdown" | "ifupdown2";

@@ -16,7 +16,7 @@ import {
   replaceAt,
   setEntry,
 } from "#formats/editing/index.js";
-import { type Cidr, formatIPv4, formatPrefix, prefix } from "#ip/index.js";
+import { type Cidr, formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
 import {
   addressLines,
   type EditedStanza,

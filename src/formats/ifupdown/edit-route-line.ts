@@ -1,7 +1,7 @@
 import { changedKeys, type EditedRoute, formatDestination, formatGateway } from "#formats/editing/index.js";
 import { startOf } from "#formats/reading/index.js";
-import { formatPrefix, samePrefix } from "#ip/index.js";
 import type { Operation, RouteKey } from "#model/index.js";
+import { formatPrefix, samePrefix } from "#model/ip/index.js";
 import { readCommand } from "./commands.js";
 import { newDraft } from "./draft.js";
 import { parseShell } from "./shell.js";

@@ -12,7 +12,7 @@ import {
   type RouteWays,
   setEntry,
 } from "#formats/editing/index.js";
-import { contains, prefix } from "#ip/index.js";
+import { contains, prefix } from "#model/ip/index.js";
 import { addAddresses } from "./addresses.js";
 import { newDraft } from "./draft.js";
 import { deletesRoute, onlyOperation, rewriteCommand } from "./edit-route-line.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import type { BootStep, ConfigurationTree, HostConfiguration, Operation } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { renderInterfaces } from "../../../test/writers/ifupdown.js";
 import { type Flavour, parseInterfaces, readIfupdown } from "./index.js";
 

@@ -1,5 +1,5 @@
-import { type Mac, parseMac } from "#ip/index.js";
 import { linkName, type Operation, type Source } from "#model/index.js";
+import { type Mac, parseMac } from "#model/ip/index.js";
 import { readNumber } from "./addresses.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";

@@ -1,5 +1,5 @@
-import { mac } from "#ip/index.js";
 import { BOND_MODES, type LinkType, linkName, type Operation } from "#model/index.js";
+import { mac } from "#model/ip/index.js";
 import { readIPv4, readNumber } from "./addresses.js";
 import type { InterfaceOption, Word } from "./document.js";
 import type { Draft } from "./draft.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix, parseMac } from "#ip/index.js";
 import { bootHost, type HostFacts, hostId, linkName, MAIN_TABLE, operation } from "#model/index.js";
+import { formatIPv4, formatPrefix, parseMac } from "#model/ip/index.js";
 import { isHarmlessLine } from "./harmless-commands.js";
 import { readIfupdown } from "./index.js";
 

@@ -1,5 +1,5 @@
-import { formatPrefix, type Prefix, parseCidr, parseIPv4, parseMac, prefix } from "#ip/index.js";
 import { DEFAULT_RULES, linkName, type Operation, operation } from "#model/index.js";
+import { formatPrefix, type Prefix, parseCidr, parseIPv4, parseMac, prefix } from "#model/ip/index.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
 import { addStep } from "./draft.js";

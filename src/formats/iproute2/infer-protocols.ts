@@ -1,5 +1,5 @@
-import { formatPrefix, prefix } from "#ip/index.js";
 import { type Address, LOCAL_TABLE, MAIN_TABLE, type Route } from "#model/index.js";
+import { formatPrefix, prefix } from "#model/ip/index.js";
 
 /**
  * Fills in the protocols that busybox does not print (networking/libiproute/iproute.c, print_route). The routes that come with an address

@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { broadcastOf, type IPv4, ipv4, mac, prefix } from "#ip/index.js";
 import {
   applyOperation,
   bootHost,
@@ -14,6 +13,7 @@ import {
   type Snapshot,
   segmentId,
 } from "#model/index.js";
+import { broadcastOf, type IPv4, ipv4, mac, prefix } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { readSnapshot, renderSnapshot } from "./index.js";
 import { scanJson } from "./json-position.js";

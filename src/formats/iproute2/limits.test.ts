@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { formatPrefix } from "#ip/index.js";
 import { type HostLimits, hostId, type Issue } from "#model/index.js";
+import { formatPrefix } from "#model/ip/index.js";
 import { readSnapshot } from "./index.js";
 
 const HAS_JQ = spawnSync("jq", ["--version"]).status === 0;

@@ -1,5 +1,5 @@
-import { formatIPv4 } from "#ip/index.js";
 import { type Address, addressesOfLink, type Host, type Link } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { renderAttributes } from "./link-attributes.js";
 
 /** A link with its addresses as `ip -d -j addr` prints it. */

@@ -1,7 +1,7 @@
 import { parseScope } from "#formats/reading/index.js";
-import { type IPv4, parseIPv4 } from "#ip/index.js";
 import type { Address, Scope, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
+import { type IPv4, parseIPv4 } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import type { Reading } from "./reading.js";
 import type { RawAddress, RawLink } from "./schema.js";

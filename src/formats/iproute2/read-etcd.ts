@@ -1,5 +1,5 @@
-import type { IPv4 } from "#ip/index.js";
 import type { Host } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import { parseJson, type Reading, readText } from "./reading.js";
 import { etcdHealthSchema, etcdSchema } from "./schema.js";
 

@@ -1,5 +1,4 @@
 import { startOf } from "#formats/reading/index.js";
-import { formatIPv6, parseIPv6 } from "#ip/index.js";
 import {
   type Address,
   type ConfigurationTree,
@@ -20,6 +19,7 @@ import {
   type Rule,
   type Sysctls,
 } from "#model/index.js";
+import { formatIPv6, parseIPv6 } from "#model/ip/index.js";
 import { inferProtocols } from "./infer-protocols.js";
 import { type Counter, entryCounter, linkCounter, routeCounter } from "./limits.js";
 import { say } from "./messages.js";

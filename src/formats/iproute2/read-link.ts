@@ -1,6 +1,6 @@
-import { parseIPv4, parseMac } from "#ip/index.js";
 import type { HostId, Link, LinkType, Segment, Source } from "#model/index.js";
 import { linkName, segmentId } from "#model/index.js";
+import { parseIPv4, parseMac } from "#model/ip/index.js";
 import { addAttributes } from "./link-attributes.js";
 import type { RawLink } from "./schema.js";
 

@@ -1,6 +1,6 @@
-import { parseMac } from "#ip/index.js";
 import type { FdbEntry, Neighbour, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
+import { parseMac } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import { readIPv4 } from "./read-address.js";
 import type { Reading } from "./reading.js";

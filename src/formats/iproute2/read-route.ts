@@ -1,6 +1,6 @@
-import { parsePrefix } from "#ip/index.js";
 import type { LinkName, NextHop, Route, Source } from "#model/index.js";
 import { linkName, ROUTE_TYPES } from "#model/index.js";
+import { parsePrefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import { readIPv4, readScope } from "./read-address.js";
 import type { Reading } from "./reading.js";

@@ -1,6 +1,6 @@
-import { type Prefix, parseIPv4, parsePrefix, prefix } from "#ip/index.js";
 import type { Rule, RuleAction, Source } from "#model/index.js";
 import { linkName } from "#model/index.js";
+import { type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import type { Reading } from "./reading.js";
 import type { RawRule } from "./schema.js";

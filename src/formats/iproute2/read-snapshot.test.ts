@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import type { ConfigurationTree, Host, Issue, Link } from "#model/index.js";
 import { hostId } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { readSnapshot } from "./index.js";
 
 const LINK = {

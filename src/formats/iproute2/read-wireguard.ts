@@ -1,5 +1,5 @@
-import { formatIPv4, formatPrefix, parseIPv4, parsePrefix } from "#ip/index.js";
 import { type Host, linkName, type WireguardLink, type WireguardPeer } from "#model/index.js";
+import { formatIPv4, formatPrefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import { type Reading, readText } from "./reading.js";
 

@@ -1,4 +1,3 @@
-import { formatIPv4, type IPv4 } from "#ip/index.js";
 import {
   type EtcdOperation,
   type Host,
@@ -7,6 +6,7 @@ import {
   type Operation,
   serviceOfRole,
 } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 
 /** RKE2 has the code of k3s, and its files under another name. */
 export type Program = "k3s" | "rke2";

@@ -1,5 +1,5 @@
-import { formatIPv4, type IPv4 } from "#ip/index.js";
 import type { Host, NodeMove, Operation } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import { peerUrl } from "./render-etcd.js";
 
 /**

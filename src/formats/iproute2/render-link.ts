@@ -1,4 +1,3 @@
-import { formatIPv4 } from "#ip/index.js";
 import {
   asCreated,
   attributeOf,
@@ -9,6 +8,7 @@ import {
   type Operation,
   scopeOf,
 } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { attributeWords } from "./link-attributes.js";
 
 type Words = readonly (string | number)[];

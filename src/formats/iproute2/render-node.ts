@@ -1,4 +1,3 @@
-import { formatIPv4, type IPv4 } from "#ip/index.js";
 import {
   addedSans,
   distributionOfService,
@@ -7,6 +6,7 @@ import {
   type Operation,
   type SettingsStep,
 } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import { describeEtcdStep, describeMove, describeUrls, dropInOf, type Program } from "./render-etcd.js";
 import { describeKubeadmStep } from "./render-kubeadm.js";
 

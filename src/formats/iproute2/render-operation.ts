@@ -1,4 +1,3 @@
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import {
   type EtcdOperation,
   type FdbEntry,
@@ -7,6 +6,7 @@ import {
   type Neighbour,
   type Operation,
 } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { describeMove, describeOlderEtcdStep } from "./render-etcd.js";
 import { linkAddWords, linkSetWords } from "./render-link.js";
 import { describeSettingsStep } from "./render-settings.js";

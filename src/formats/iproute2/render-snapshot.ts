@@ -1,4 +1,3 @@
-import { formatIPv4, formatPrefix, type Prefix } from "#ip/index.js";
 import {
   type FdbEntry,
   type Host,
@@ -12,6 +11,7 @@ import {
   type Snapshot,
   writeOutSnapshot,
 } from "#model/index.js";
+import { formatIPv4, formatPrefix, type Prefix } from "#model/ip/index.js";
 import { rawLink } from "./raw-link.js";
 import { renderWireguard } from "./read-wireguard.js";
 import { renderPortVlans } from "./render-port-vlans.js";

@@ -1,4 +1,3 @@
-import { broadcastOf, formatIPv4, formatPrefix } from "#ip/index.js";
 import {
   type Address,
   DEFAULT_TABLE,
@@ -11,6 +10,7 @@ import {
   routeOptions,
   type Scope,
 } from "#model/index.js";
+import { broadcastOf, formatIPv4, formatPrefix } from "#model/ip/index.js";
 
 type Words = readonly (string | number)[];
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type IPv4, mac, parseIPv4, parsePrefix } from "#ip/index.js";
 import { DEFAULT_RULES, linkName, type Operation, operation, type Route } from "#model/index.js";
+import { type IPv4, mac, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { operationWords, renderOperation } from "./index.js";
 
 const E0 = linkName("eth0");

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parseIPv4, parsePrefix } from "#ip/index.js";
+import { parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { startSettingsSchema } from "./settings-schema.js";
 
 /** `ip` prints some numbers as strings, which ones depends on its version. */

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type ConfigurationEdit, compareEdited } from "#formats/editing/index.js";
-import { ipv4 } from "#ip/index.js";
 import type { ConfigurationTree } from "#model/index.js";
+import { ipv4 } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { editK3s, readK3s } from "./index.js";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ConfigurationEdit } from "#formats/editing/index.js";
-import { ipv4, parseIPv4 } from "#ip/index.js";
 import { linkName } from "#model/index.js";
+import { ipv4, parseIPv4 } from "#model/ip/index.js";
 import { editK3s } from "./index.js";
 
 const nodeIp: ConfigurationEdit = { kind: "node-ip", ip: parseIPv4("10.30.0.2") ?? ipv4(0) };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { formatSource, type HostConfiguration } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { readK3s } from "./index.js";
 
 function read(files: Readonly<Record<string, string>>, path: string): HostConfiguration {

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { formatIPv4, parseIPv4, parseMac } from "#ip/index.js";
 import { type ArpAnswers, err, hostId, type Issue, ok, type Result } from "#model/index.js";
+import { formatIPv4, parseIPv4, parseMac } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import { parseJson } from "./parse.js";
 

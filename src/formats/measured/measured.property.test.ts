@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ipv4 } from "#ip/index.js";
 import { hostId, type MeasuredPair, type Probe } from "#model/index.js";
+import { ipv4 } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { parseMeasurement } from "./parse.js";
 import { renderMeasurement } from "./render.js";

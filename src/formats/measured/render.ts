@@ -1,5 +1,5 @@
-import { formatIPv4 } from "#ip/index.js";
 import type { MeasuredPair, Measurement } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 
 /** Writes `measured.json`, one pair a line, in pieces. */
 export function* renderMeasurement({ at, pairs }: Measurement): Generator<string, void> {

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type IPv4, parseIPv4 } from "#ip/index.js";
+import { type IPv4, parseIPv4 } from "#model/ip/index.js";
 import { EXPECTED } from "./messages.js";
 
 const OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";

@@ -2,7 +2,7 @@
  * The languages of packet filters: what `iptables-save`, `ipset save` and `nft -j list ruleset` print, and the table of IPVS.
  *
  * For: one kind of rule out of all of them, shared by snapshots and by the dialects whose files speak of a firewall.
- * Not for: what a packet makes of the rules (`dataplane`), IPv6.
+ * Not for: what a packet makes of the rules (`simulate/dataplane`), IPv6.
  * Law: a word that is not understood stays in its rule as `unknown`; a text that is cut or is none of these is named, never read in part.
  */
 

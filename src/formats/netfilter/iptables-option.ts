@@ -1,4 +1,3 @@
-import { parseMac } from "#ip/index.js";
 import {
   CONNECTION_STATE,
   CONNECTION_STATUS,
@@ -8,6 +7,7 @@ import {
   TCP_FLAG,
   type Test,
 } from "#model/index.js";
+import { parseMac } from "#model/ip/index.js";
 import {
   ALWAYS,
   all,

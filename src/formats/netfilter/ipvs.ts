@@ -1,5 +1,5 @@
-import { ipv4 } from "#ip/index.js";
 import type { VirtualServer } from "#model/index.js";
+import { ipv4 } from "#model/ip/index.js";
 
 const SERVICE = /^(TCP|UDP)\s+([\dA-F]{8}):([\dA-F]{4})\s/;
 const SERVER = /^\s+-> ([\dA-F]{8}):([\dA-F]{4})\s+(\w+)\s+(\d+)/;

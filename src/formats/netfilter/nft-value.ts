@@ -1,4 +1,3 @@
-import { parseIPv4, parseMac } from "#ip/index.js";
 import {
   CONNECTION_STATE,
   CONNECTION_STATUS,
@@ -7,6 +6,7 @@ import {
   type Pattern,
   TCP_FLAG,
 } from "#model/index.js";
+import { parseIPv4, parseMac } from "#model/ip/index.js";
 import { exactly } from "./build.js";
 import { fieldsOf, listOf, textOf, unwrap } from "./nft-json.js";
 import { named, parseAddresses, parseIcmp, parseNumber, parsePort, parseProtocol } from "./values.js";

@@ -1,4 +1,4 @@
-import { broadcastOf, parseIPv4, parseNetmask, prefix } from "#ip/index.js";
+import { broadcastOf, parseIPv4, parseNetmask, prefix } from "#model/ip/index.js";
 
 /** Numbers from and to, both included. */
 export interface Range {

@@ -1,5 +1,5 @@
 import type { Placed } from "#formats/systemd/index.js";
-import { parseIPv4 } from "#ip/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
 import type { Definition, DeviceKind } from "./document.js";
 import {
   fieldsOf,

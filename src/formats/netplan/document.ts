@@ -1,6 +1,6 @@
 import type { DeclaredAddress, DeclaredIpv6, DeclaredRoute, Placed } from "#formats/systemd/index.js";
-import type { IPv4, Mac, Prefix } from "#ip/index.js";
 import type { DynamicLink, Issue, Source } from "#model/index.js";
+import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
 import type { Fields } from "./fields.js";
 
 /** The kinds of link below `network:`, by netplan's own keys; what others stand on comes first. */

@@ -11,8 +11,8 @@ import {
   pairOf,
   setScalar,
 } from "#formats/editing/index.js";
-import { type Cidr, formatPrefix } from "#ip/index.js";
 import type { ConfigurationTree, HostConfiguration, LinkName } from "#model/index.js";
+import { type Cidr, formatPrefix } from "#model/ip/index.js";
 import {
   addListItem,
   type Devices,

@@ -1,6 +1,6 @@
 import { isPattern, matchesGlob, matchPorts } from "#formats/reading/index.js";
-import { parseMac } from "#ip/index.js";
 import { type HostFacts, type Issue, type KnownPort, type LinkName, linkName } from "#model/index.js";
+import { parseMac } from "#model/ip/index.js";
 import type { NetplanDevice, NetplanMatch } from "./document.js";
 import { netplanIssue } from "./messages.js";
 

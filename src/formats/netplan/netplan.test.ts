@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix, parseMac } from "#ip/index.js";
 import {
   type BootStep,
   bootHost,
@@ -10,6 +9,7 @@ import {
   linkName,
   type Operation,
 } from "#model/index.js";
+import { formatIPv4, formatPrefix, parseMac } from "#model/ip/index.js";
 import { readNetplan } from "./index.js";
 
 function read(

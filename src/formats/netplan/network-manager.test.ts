@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ConfigurationEdit } from "#formats/editing/index.js";
-import { formatIPv4, formatPrefix, ipv4 } from "#ip/index.js";
 import { type ConfigurationTree, hostId, linkName } from "#model/index.js";
+import { formatIPv4, formatPrefix, ipv4 } from "#model/ip/index.js";
 import { editNetplan, readNetplan } from "./index.js";
 
 const ETH0 = linkName("eth0");

@@ -1,8 +1,8 @@
 import { ipv6SettingOf } from "#formats/reading/index.js";
 import type { DeclaredAddress, DeclaredIpv6 } from "#formats/systemd/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
-import { parseCidr } from "#ip/index.js";
 import { type Issue, readIpv6Address, type Source } from "#model/index.js";
+import { parseCidr } from "#model/ip/index.js";
 import { entriesOf, type Fields, joinFields, textOf } from "./fields.js";
 import { netplanIssue } from "./messages.js";
 

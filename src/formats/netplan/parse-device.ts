@@ -1,6 +1,6 @@
 import { type DeclaredIpv6, type DeclaredRoute, ipv6Gateway } from "#formats/systemd/index.js";
-import { DEFAULT_PREFIX, formatIPv4, isZeroIPv4, parseIPv4, parseMac } from "#ip/index.js";
 import type { Issue } from "#model/index.js";
+import { DEFAULT_PREFIX, formatIPv4, isZeroIPv4, parseIPv4, parseMac } from "#model/ip/index.js";
 import type { Definition, NetplanDevice, NetplanDynamic, NetplanMatch } from "./document.js";
 import {
   booleanOf,

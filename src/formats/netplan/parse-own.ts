@@ -1,6 +1,6 @@
 import { VXLAN_PORT } from "#formats/systemd/index.js";
-import { parseIPv4 } from "#ip/index.js";
 import type { Issue } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
 import { labelOf } from "./check-definition.js";
 import type { Definition, DeviceOwn } from "./document.js";
 import { booleanOf, fieldsOf, nodeOf, numberOf, parsedOf, textOf } from "./fields.js";

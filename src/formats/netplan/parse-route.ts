@@ -1,8 +1,8 @@
 import { ipv6SettingOf, parseRouteType } from "#formats/reading/index.js";
 import type { DeclaredIpv6, DeclaredRoute, Placed } from "#formats/systemd/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
-import { type IPv4, isZeroIPv4, parseIPv4, parsePrefix } from "#ip/index.js";
 import { type Issue, readIpv6Route, routeMtuIssue, type Scope, type Source } from "#model/index.js";
+import { type IPv4, isZeroIPv4, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import type { NetplanRule } from "./document.js";
 import { booleanOf, type Fields, itemsOf, joinFields, numberOf, parsedOf, textOf } from "./fields.js";
 import { netplanIssue } from "./messages.js";

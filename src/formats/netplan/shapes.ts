@@ -1,6 +1,6 @@
 import type { YamlEntry, YamlTree } from "#formats/yaml/index.js";
-import { parseIPv4, parseIPv6 } from "#ip/index.js";
 import { isAtLeast } from "#model/index.js";
+import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { entriesOf, parseBoolean, parseNumber } from "./fields.js";
 import { type Judge, report } from "./judge.js";
 import { describeTree, oneOf } from "./messages.js";

@@ -1,5 +1,5 @@
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { MAIN_TABLE, type Source } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { lacksFamily } from "./check-renderer.js";
 import type { NetplanDevice, NetplanRule } from "./document.js";
 import { booleanOf, fieldsOf, numberOf, textOf, textsOf } from "./fields.js";

@@ -1,6 +1,6 @@
 import { wordSet } from "#formats/reading/index.js";
-import type { Mac } from "#ip/index.js";
 import type { KnownPort } from "#model/index.js";
+import type { Mac } from "#model/ip/index.js";
 import type { NetdevDocument } from "./document.js";
 
 /** A link as `[Match]` sees it; null is what nobody has said, and an empty text what it has none of. */

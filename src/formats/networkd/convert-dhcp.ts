@@ -1,5 +1,4 @@
 import { networkdPool } from "#formats/systemd/index.js";
-import { formatIPv4, formatPrefix, isZeroIPv4, overlaps, prefix } from "#ip/index.js";
 import {
   type DhcpRange,
   type DhcpReservation,
@@ -8,6 +7,7 @@ import {
   linkName,
   MAIN_TABLE,
 } from "#model/index.js";
+import { formatIPv4, formatPrefix, isZeroIPv4, overlaps, prefix } from "#model/ip/index.js";
 import type { NetworkDocument } from "./document.js";
 import { networkdIssue } from "./messages.js";
 

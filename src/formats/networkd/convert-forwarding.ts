@@ -1,6 +1,6 @@
 import type { DeclaredLink, Placed } from "#formats/systemd/index.js";
-import { formatPrefix, prefix } from "#ip/index.js";
 import type { HostFacts, Issue, RuleCommand, Source } from "#model/index.js";
+import { formatPrefix, prefix } from "#model/ip/index.js";
 import type { NetworkDocument } from "./document.js";
 import { networkdIssue } from "./messages.js";
 import { hasRelease, RELEASE } from "./platform.js";

@@ -9,7 +9,6 @@ import {
   networkdRoute,
   rankRules,
 } from "#formats/systemd/index.js";
-import { prefix } from "#ip/index.js";
 import {
   emptyConfiguration,
   type HostConfiguration,
@@ -18,6 +17,7 @@ import {
   linkName,
   type Route,
 } from "#model/index.js";
+import { prefix } from "#model/ip/index.js";
 import { type Configured, convertDynamic, convertServer } from "./convert-dhcp.js";
 import { convertEntries, convertVlans } from "./convert-entries.js";
 import { convertForwarding, masqueradeRules, type Switches, switchSysctls } from "./convert-forwarding.js";

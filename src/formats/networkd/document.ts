@@ -5,8 +5,8 @@ import type {
   Placed,
   UnrankedRule,
 } from "#formats/systemd/index.js";
-import type { IPv4, Mac } from "#ip/index.js";
 import type { DynamicLink, HostFacts, Ipv6Switch, LinkAttributes, LinkType, Source } from "#model/index.js";
+import type { IPv4, Mac } from "#model/ip/index.js";
 
 /** What the files of one host say, each kind in the order of the file names. */
 export interface Documents {

@@ -10,8 +10,8 @@ import {
   type Proposed,
   setEntry,
 } from "#formats/editing/index.js";
-import { type Cidr, formatPrefix } from "#ip/index.js";
 import type { LinkName } from "#model/index.js";
+import { type Cidr, formatPrefix } from "#model/ip/index.js";
 import { anchorIn, dropValue, sectionsFor, type Units, unitsOf } from "./edit-unit.js";
 
 /** An address is `Address=`, in `[Network]` or in an `[Address]` of its own. */

@@ -15,7 +15,7 @@ import {
   setEntry,
   setKeys,
 } from "#formats/editing/index.js";
-import { formatPrefix } from "#ip/index.js";
+import { formatPrefix } from "#model/ip/index.js";
 import { anchorIn, dropValue, sectionsFor, type Units, unitsOf } from "./edit-unit.js";
 
 /** A route is a `[Route]`; `Gateway=` of `[Network]` is a default route without more. */

@@ -1,6 +1,6 @@
 import { matchesGlob } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
-import type { Mac } from "#ip/index.js";
+import type { Mac } from "#model/ip/index.js";
 import { type Candidate, VIRTUAL_DRIVERS } from "./candidate.js";
 import type { Match, Pattern } from "./document.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { type BootStep, formatSource, type HostConfiguration, type Operation } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { readNetworkd } from "./index.js";
 
 const FOLDER = "etc/systemd/network";

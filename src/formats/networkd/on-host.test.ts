@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix, parseMac } from "#ip/index.js";
 import { bootHost, type Host, type HostConfiguration, hostId, linkName, operation } from "#model/index.js";
+import { formatIPv4, formatPrefix, parseMac } from "#model/ip/index.js";
 import { readNetworkd } from "./index.js";
 
 type Files = Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 import { ipv6SettingOf, parseScope } from "#formats/reading/index.js";
 import { type DeclaredAddress, type DeclaredIpv6, type Placed, readBoolean } from "#formats/systemd/index.js";
-import { type IPv4, isZeroIPv4, parseCidr, parseIPv4 } from "#ip/index.js";
 import { readIpv6Address, type Scope, type Source } from "#model/index.js";
+import { type IPv4, isZeroIPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { NetworkAddress } from "./document.js";
 import { ADDRESS_KEYS } from "./known-keys.js";
 import { listSections } from "./list-sections.js";

@@ -1,6 +1,6 @@
 import { readBoolean } from "#formats/systemd/index.js";
-import { type IPv4, isZeroIPv4, parseCidr, parseIPv4 } from "#ip/index.js";
 import { MAIN_TABLE } from "#model/index.js";
+import { type IPv4, isZeroIPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { DhcpServer, NetworkDocument } from "./document.js";
 import { DHCP_CLIENT_KEYS, DHCP_SERVER_KEYS } from "./known-keys.js";
 import { networkdIssue } from "./messages.js";

@@ -1,5 +1,5 @@
 import { readBoolean } from "#formats/systemd/index.js";
-import { parseIPv4 } from "#ip/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
 import type { BridgeVlans, NetworkDocument } from "./document.js";
 import { NO_KEYS } from "./known-keys.js";
 import { networkdIssue } from "./messages.js";

@@ -1,6 +1,6 @@
 import { isPattern, matchesGlob } from "#formats/reading/index.js";
 import { type Placed, splitWords } from "#formats/systemd/index.js";
-import type { Mac } from "#ip/index.js";
+import type { Mac } from "#model/ip/index.js";
 import type { Match, Pattern } from "./document.js";
 import { NO_KEYS } from "./known-keys.js";
 import { networkdIssue } from "./messages.js";

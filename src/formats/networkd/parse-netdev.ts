@@ -1,6 +1,6 @@
 import { type DeclaredRoute, type Placed, readBoolean, VXLAN_PORT } from "#formats/systemd/index.js";
-import { mac, parseIPv4, parsePrefix } from "#ip/index.js";
 import { BOND_MODES, type LinkType } from "#model/index.js";
+import { mac, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import type { NetdevDocument, NetdevOwn } from "./document.js";
 import { NETDEV_SECTIONS, OTHER_KINDS, STACKED_KINDS } from "./known-keys.js";
 import { networkdIssue } from "./messages.js";

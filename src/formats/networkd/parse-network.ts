@@ -1,5 +1,5 @@
-import { isZeroIPv4 } from "#ip/index.js";
 import type { Source } from "#model/index.js";
+import { isZeroIPv4 } from "#model/ip/index.js";
 import type { Forwarding, NamedLink, NetworkDocument } from "./document.js";
 import {
   BRIDGE_PORT_KEYS,

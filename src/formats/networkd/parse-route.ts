@@ -1,5 +1,6 @@
 import { hasNoLink, ipv6SettingOf } from "#formats/reading/index.js";
 import { type DeclaredIpv6, type DeclaredRoute, ipv6Gateway } from "#formats/systemd/index.js";
+import { linkName, type NextHop, ROUTE_TYPES, readIpv6Route, routeMtuIssue } from "#model/index.js";
 import {
   DEFAULT_PREFIX,
   formatPrefix,
@@ -9,8 +10,7 @@ import {
   parseIPv4,
   parsePrefix,
   prefix,
-} from "#ip/index.js";
-import { linkName, type NextHop, ROUTE_TYPES, readIpv6Route, routeMtuIssue } from "#model/index.js";
+} from "#model/ip/index.js";
 import { ROUTE_KEYS } from "./known-keys.js";
 import { listSections } from "./list-sections.js";
 import { networkdIssue } from "./messages.js";

@@ -1,7 +1,7 @@
 import { parseMark } from "#formats/reading/index.js";
 import type { DeclaredIpv6, Placed, UnrankedRule } from "#formats/systemd/index.js";
-import { parsePrefix } from "#ip/index.js";
 import { linkName, MAIN_TABLE, type Rule } from "#model/index.js";
+import { parsePrefix } from "#model/ip/index.js";
 import { NO_KEYS } from "./known-keys.js";
 import { networkdIssue } from "./messages.js";
 import { takeTable } from "./parse-table.js";

@@ -7,8 +7,8 @@ import {
   type UnitFile,
   type UnitSection,
 } from "#formats/systemd/index.js";
-import { type Mac, parseMac } from "#ip/index.js";
 import type { Issue, Source } from "#model/index.js";
+import { type Mac, parseMac } from "#model/ip/index.js";
 import { networkdIssue } from "./messages.js";
 import { hasRelease, type Platform } from "./platform.js";
 

@@ -1,7 +1,15 @@
 import { hasNoLink } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
-import { broadcastOf, type Cidr, contains, DEFAULT_PREFIX, hostPrefix, ipv4, prefix } from "#ip/index.js";
 import { type BootStep, LOCAL_TABLE, MAIN_TABLE, operation, type Route, type Source } from "#model/index.js";
+import {
+  broadcastOf,
+  type Cidr,
+  contains,
+  DEFAULT_PREFIX,
+  hostPrefix,
+  ipv4,
+  prefix,
+} from "#model/ip/index.js";
 import { stepOf } from "./convert-links.js";
 import type { ProfileRoute } from "./profile.js";
 import type { Activation } from "./select.js";

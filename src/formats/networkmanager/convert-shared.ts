@@ -1,6 +1,6 @@
 import type { Placed } from "#formats/systemd/index.js";
-import { type Cidr, formatPrefix, ipv4, prefix } from "#ip/index.js";
 import type { DhcpRange, LinkName, RuleCommand } from "#model/index.js";
+import { type Cidr, formatPrefix, ipv4, prefix } from "#model/ip/index.js";
 
 /** What dnsmasq hands out on a shared link: the larger side of the address within its /24, less a few next to it; nm-dnsmasq-utils.c. */
 export function sharedRange(link: LinkName, { value, source }: Placed<Cidr>): readonly DhcpRange[] {

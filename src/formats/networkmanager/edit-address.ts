@@ -8,8 +8,8 @@ import {
   type Proposed,
   setEntry,
 } from "#formats/editing/index.js";
-import { type Cidr, formatIPv4, formatPrefix } from "#ip/index.js";
 import type { LinkName } from "#model/index.js";
+import { type Cidr, formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { addKeys, groupOf, listIn, splitAddress } from "./edit-profile.js";
 import { splitItem } from "./parse-list.js";
 import type { Profiles } from "./read.js";

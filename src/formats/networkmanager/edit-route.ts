@@ -12,7 +12,7 @@ import {
   setEntry,
   setKeys,
 } from "#formats/editing/index.js";
-import { formatPrefix } from "#ip/index.js";
+import { formatPrefix } from "#model/ip/index.js";
 import { addKeys, groupOf, listIn, profileOf, splitAddress } from "./edit-profile.js";
 import { indexOfKey, splitItem } from "./parse-list.js";
 import type { Profiles } from "./read.js";

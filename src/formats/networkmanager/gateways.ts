@@ -1,4 +1,3 @@
-import { formatIPv4, formatPrefix, hostPrefix } from "#ip/index.js";
 import {
   type BootStep,
   bootHost,
@@ -8,6 +7,7 @@ import {
   type Issue,
   lookUpGateway,
 } from "#model/index.js";
+import { formatIPv4, formatPrefix, hostPrefix } from "#model/ip/index.js";
 import { habitStep, type IpSteps, type PlacedRoute, type Ranked, routeStep } from "./convert-ip.js";
 import { stepOf } from "./convert-links.js";
 import { keyfileIssue } from "./messages.js";

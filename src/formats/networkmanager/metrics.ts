@@ -1,5 +1,5 @@
-import { formatPrefix } from "#ip/index.js";
 import { type BootStep, groupBy, type Issue, MAIN_TABLE, type Route, type Source } from "#model/index.js";
+import { formatPrefix } from "#model/ip/index.js";
 import type { Ranked } from "./convert-ip.js";
 import { keyfileIssue } from "./messages.js";
 import type { Activation } from "./select.js";

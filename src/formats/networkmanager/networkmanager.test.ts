@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { renderOperation } from "#formats/iproute2/index.js";
-import { formatIPv4, parseMac } from "#ip/index.js";
 import { bootHost, type HostConfiguration, hostId, linkName } from "#model/index.js";
+import { formatIPv4, parseMac } from "#model/ip/index.js";
 import { treeOf } from "../../../test/contract/files.js";
 import { readNetworkManager } from "./index.js";
 

@@ -1,6 +1,6 @@
 import type { Placed } from "#formats/systemd/index.js";
-import { parseCidr } from "#ip/index.js";
 import { BOND_MODES, type Issue } from "#model/index.js";
+import { parseCidr } from "#model/ip/index.js";
 import type { Keyfile } from "./keyfile.js";
 import { keyfileIssue } from "./messages.js";
 import type { Device, VlanRange } from "./profile.js";

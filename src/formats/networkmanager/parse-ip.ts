@@ -1,7 +1,7 @@
 import { MAX_U32, wordSet } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
-import { parseIPv4, parseIPv6 } from "#ip/index.js";
 import type { Issue } from "#model/index.js";
+import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { keyfileIssue } from "./messages.js";
 import { entriesOfList, type Family, type Item, parseList, splitItem } from "./parse-list.js";
 import { parseRoute } from "./parse-route.js";

@@ -1,6 +1,6 @@
 import { parseRouteType, parseScope, parseUnsigned } from "#formats/reading/index.js";
-import { type IPv4, parseIPv4, prefix } from "#ip/index.js";
 import { type Issue, routeMtuIssue } from "#model/index.js";
+import { type IPv4, parseIPv4, prefix } from "#model/ip/index.js";
 import { keyfileIssue } from "./messages.js";
 import type { Item } from "./parse-list.js";
 import type { ProfileRoute } from "./profile.js";

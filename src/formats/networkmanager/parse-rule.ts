@@ -1,8 +1,8 @@
 import type { Entry } from "#formats/editing/index.js";
 import { parseMark, parseTableName, parseUnsigned } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
-import { type Prefix, parseCidr, prefix } from "#ip/index.js";
 import { type Issue, linkName, MAIN_TABLE, type Rule, type RuleAction } from "#model/index.js";
+import { type Prefix, parseCidr, prefix } from "#model/ip/index.js";
 import { keyfileIssue } from "./messages.js";
 import type { Setting } from "./settings.js";
 

@@ -1,6 +1,6 @@
 import type { Placed } from "#formats/systemd/index.js";
-import type { Cidr, IPv4, Mac } from "#ip/index.js";
 import type { Ipv6Fact, Issue, LinkAttributes, Route, Rule, Source } from "#model/index.js";
+import type { Cidr, IPv4, Mac } from "#model/ip/index.js";
 
 /** One profile that NetworkManager accepts, as it has normalised it. */
 export interface Profile {

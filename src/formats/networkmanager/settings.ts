@@ -1,8 +1,8 @@
 import type { Entry, Section } from "#formats/editing/index.js";
 import { startOf } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
-import { type Mac, parseMac } from "#ip/index.js";
 import type { Issue, Source } from "#model/index.js";
+import { type Mac, parseMac } from "#model/ip/index.js";
 import type { Keyfile } from "./keyfile.js";
 import { keyfileIssue } from "./messages.js";
 

@@ -1,6 +1,6 @@
 import { type Draft, newDraft } from "#formats/reading/index.js";
-import { formatIPv4, formatPrefix, type Prefix, prefix } from "#ip/index.js";
 import { type BootStep, cached, MAIN_TABLE, type Operation, type Source } from "#model/index.js";
+import { formatIPv4, formatPrefix, type Prefix, prefix } from "#model/ip/index.js";
 
 /** The boot of one host while it is put together; the converters add to it in the order of the boot. */
 export interface BootPlan extends Omit<Draft, "issues"> {

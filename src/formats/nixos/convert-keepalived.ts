@@ -1,5 +1,5 @@
-import { contains, prefix } from "#ip/index.js";
 import { linkName } from "#model/index.js";
+import { contains, prefix } from "#model/ip/index.js";
 import type { BootPlan } from "./boot-plan.js";
 import { child, children, type Fact, items, optionOf, readBoolean, readText, report } from "./fact.js";
 import { unmodelledIssue } from "./messages.js";

@@ -1,5 +1,4 @@
 import { newLink } from "#formats/systemd/index.js";
-import type { Mac } from "#ip/index.js";
 import {
   attributeOfWord,
   type LinkAttributes,
@@ -7,6 +6,7 @@ import {
   linkName,
   readAttributes,
 } from "#model/index.js";
+import type { Mac } from "#model/ip/index.js";
 import { addStep, type BootPlan, NETWORKD_UNIT, scriptUnit, type Unit } from "./boot-plan.js";
 import {
   child,

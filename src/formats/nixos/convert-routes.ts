@@ -1,6 +1,6 @@
 import { parseScope, parseTableName } from "#formats/reading/index.js";
-import { parseIPv4 } from "#ip/index.js";
 import { LOCAL_TABLE, linkName, operation, type Route } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
 import { child, children, type Fact, optionOf, readInteger, readText, report, wrongType } from "./fact.js";
 import { unmodelledIssue } from "./messages.js";
 import { readIPv4, readNetworkPair } from "./read-addresses.js";

@@ -1,5 +1,5 @@
-import { DEFAULT_PREFIX, hostPrefix, parseMac } from "#ip/index.js";
 import { linkName, operation, type Route } from "#model/index.js";
+import { DEFAULT_PREFIX, hostPrefix, parseMac } from "#model/ip/index.js";
 import { addStep, type BootPlan, NETWORKD_UNIT, scriptUnit, type Unit } from "./boot-plan.js";
 import { addNetdev, type Hardware, type Netdev, netdevsOf } from "./convert-netdevs.js";
 import { readRoute } from "./convert-routes.js";

@@ -1,7 +1,7 @@
 import { parseTableName } from "#formats/reading/index.js";
 import { newLink } from "#formats/systemd/index.js";
-import { type Cidr, contains, type Prefix, prefix } from "#ip/index.js";
 import { linkName, MAIN_TABLE, operation, type Source } from "#model/index.js";
+import { type Cidr, contains, type Prefix, prefix } from "#model/ip/index.js";
 import { addStep, type BootPlan, scriptUnit, type Unit } from "./boot-plan.js";
 import {
   child,

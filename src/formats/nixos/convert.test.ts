@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix, parseIPv4 } from "#ip/index.js";
 import { type ConfigurationTree, type HostConfiguration, hostId, linkName } from "#model/index.js";
+import { formatIPv4, formatPrefix, parseIPv4 } from "#model/ip/index.js";
 import { editNixos, readNixos } from "./index.js";
 
 const ETH0 = 'networking.interfaces.eth0.ipv4.addresses = [ { address = "10.0.0.2"; prefixLength = 24; } ];';

@@ -8,8 +8,8 @@ import {
   type RouteChange,
   stepsOfLink,
 } from "#formats/editing/index.js";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { cached, type HostConfiguration, isDefaultRoute, type Source } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { NETWORKD_UNIT } from "./boot-plan.js";
 import { readFiles } from "./edit-files.js";
 import {

@@ -1,6 +1,6 @@
 import { type EditedRoute, stepsOfLink } from "#formats/editing/index.js";
-import { type Cidr, formatIPv4, formatPrefix } from "#ip/index.js";
 import { type HostConfiguration, linkName } from "#model/index.js";
+import { type Cidr, formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { writeString } from "./edit-insert.js";
 
 /** The options in which the modules speak of a link: those of `networking`, or those of a unit of systemd-networkd. */

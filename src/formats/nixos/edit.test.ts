@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { ConfigurationEdit, EditedRoute, EditRefusal } from "#formats/editing/index.js";
-import { type IPv4, ipv4, type Prefix, parseIPv4, parsePrefix, prefix } from "#ip/index.js";
 import { type ConfigurationTree, linkName } from "#model/index.js";
+import { type IPv4, ipv4, type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
 import { editNixos } from "./index.js";
 
 const FOLDER = "examples/inc-0004/before/machines/nl-k8s-01";

@@ -12,7 +12,6 @@ import {
   isRouteToGateway,
   overlayOf,
 } from "#formats/editing/index.js";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import {
   type ConfigurationTree,
   err,
@@ -21,6 +20,7 @@ import {
   type Operation,
   ok,
 } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { NETWORKD_UNIT } from "./boot-plan.js";
 import { proposeFlags } from "./edit-flags.js";
 import { proposeNixos } from "./edit-propose.js";

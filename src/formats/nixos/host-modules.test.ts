@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4 } from "#ip/index.js";
 import { type ConfigurationTree, formatSource, hostId, linkName } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { editNixos, readNixos } from "./index.js";
 
 type Files = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import { ipv6SettingOf } from "#formats/reading/index.js";
-import { type Cidr, type IPv4, type Prefix, parseCidr, parseIPv4, prefix } from "#ip/index.js";
 import { type Ipv6Fact, linkName, readIpv6Address, readIpv6Route } from "#model/index.js";
+import { type Cidr, type IPv4, type Prefix, parseCidr, parseIPv4, prefix } from "#model/ip/index.js";
 import type { BootPlan } from "./boot-plan.js";
 import { child, type Fact, readInteger, readText, wrongType } from "./fact.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { type BootStep, type ConfigurationTree, formatSource, type HostConfiguration } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { readNixos } from "./index.js";
 
 function treeOf(files: Readonly<Record<string, string>>): ConfigurationTree {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { parseMac } from "#ip/index.js";
 import { type HostFacts, hostId, isAtLeast, linkName } from "#model/index.js";
+import { parseMac } from "#model/ip/index.js";
 import { matchPorts } from "./match-ports.js";
 
 const macs = (...ends: readonly string[]) => ends.flatMap((end) => parseMac(`02:00:00:00:00:${end}`) ?? []);

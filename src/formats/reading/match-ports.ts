@@ -1,5 +1,5 @@
-import type { Mac } from "#ip/index.js";
 import type { HostFacts, KnownPort, LinkName } from "#model/index.js";
+import type { Mac } from "#model/ip/index.js";
 import { matchesGlob } from "./glob.js";
 
 /** Which links a definition is for. A link has to fit one entry of each list that is not empty; names and drivers are patterns. */

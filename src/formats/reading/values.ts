@@ -1,4 +1,3 @@
-import { parseNetmask } from "#ip/index.js";
 import {
   DEFAULT_TABLE,
   type Ipv6Fact,
@@ -10,6 +9,7 @@ import {
   type Rule,
   type Scope,
 } from "#model/index.js";
+import { parseNetmask } from "#model/ip/index.js";
 
 /** The largest metric, table, priority and mark. */
 export const MAX_U32 = 0xffffffff;

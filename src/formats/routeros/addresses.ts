@@ -1,6 +1,6 @@
 import { wordSet } from "#formats/reading/index.js";
-import { type Cidr, parseCidr, parseIPv4, parseMac, parseNetmask, prefix } from "#ip/index.js";
 import { operation } from "#model/index.js";
+import { type Cidr, parseCidr, parseIPv4, parseMac, parseNetmask, prefix } from "#model/ip/index.js";
 import { enabledIn, type Item, textOf } from "./document.js";
 import { say } from "./messages.js";
 import { addSteps, type Interface, interfaceOf, type Router, readValue, reportOthers } from "./router.js";

@@ -1,4 +1,3 @@
-import { formatIPv4, formatPrefix, prefix } from "#ip/index.js";
 import {
   type Address,
   type Host,
@@ -9,6 +8,7 @@ import {
   type Operation,
   type Route,
 } from "#model/index.js";
+import { formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
 import { linkCommands } from "./link-commands.js";
 import { renderValue } from "./parse.js";
 import { indexNames, type RouterNames, RUN_TIME } from "./router-names.js";

@@ -1,5 +1,5 @@
-import { type IPv4, ipv4, parseIPv4, prefix } from "#ip/index.js";
 import type { DhcpReservation } from "#model/index.js";
+import { type IPv4, ipv4, parseIPv4, prefix } from "#model/ip/index.js";
 import { type ExportDocument, enabledIn, type Item, listOf, textOf } from "./document.js";
 
 type Routes = NonNullable<DhcpReservation["routes"]>;

@@ -1,4 +1,5 @@
 import { parseAddresses } from "#formats/netfilter/index.js";
+import { type DhcpReservation, type LinkName, MAIN_TABLE } from "#model/index.js";
 import {
   contains,
   formatIPv4,
@@ -9,8 +10,7 @@ import {
   parseIPv4,
   parseMac,
   prefix,
-} from "#ip/index.js";
-import { type DhcpReservation, type LinkName, MAIN_TABLE } from "#model/index.js";
+} from "#model/ip/index.js";
 import { routesOf } from "./dhcp-options.js";
 import { enabledIn, type Item, isVersion6, listOf, textOf } from "./document.js";
 import { say } from "./messages.js";

@@ -12,8 +12,8 @@ import {
   type Proposal,
   type TextFile,
 } from "#formats/editing/index.js";
-import { DEFAULT_PREFIX, formatIPv4, formatPrefix, type IPv4, prefix } from "#ip/index.js";
 import { err, isDefaultRoute, type LinkName, ok, type Source } from "#model/index.js";
+import { DEFAULT_PREFIX, formatIPv4, formatPrefix, type IPv4, prefix } from "#model/ip/index.js";
 import { type ExportDocument, type Item, readDocument } from "./document.js";
 import { findInterfaces } from "./interfaces.js";
 import { cannotEdit } from "./messages.js";

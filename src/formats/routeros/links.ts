@@ -1,5 +1,5 @@
-import { type Mac, parseMac } from "#ip/index.js";
 import { groupBy, type HostFacts, type LinkType, type Operation, operation } from "#model/index.js";
+import { type Mac, parseMac } from "#model/ip/index.js";
 import { convertBridgeVlans, isFiltering } from "./bridge-vlans.js";
 import { enabledIn, type Item, listOf, textOf } from "./document.js";
 import { expandName } from "./interfaces.js";

@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix, parseIPv4 } from "#ip/index.js";
 import {
   bootHost,
   type Host,
@@ -10,6 +9,7 @@ import {
   linkName,
   routeText,
 } from "#model/index.js";
+import { formatIPv4, formatPrefix, parseIPv4 } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { readRouteros } from "./index.js";
 

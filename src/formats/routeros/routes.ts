@@ -1,6 +1,6 @@
 import { wordSet } from "#formats/reading/index.js";
-import { contains, formatPrefix, type IPv4, ipv4, type Prefix, parseIPv4, prefix } from "#ip/index.js";
 import { groupBy, MAIN_TABLE, type NextHop, operation, type Route, type Source } from "#model/index.js";
+import { contains, formatPrefix, type IPv4, ipv4, type Prefix, parseIPv4, prefix } from "#model/ip/index.js";
 import { parseAddress } from "./addresses.js";
 import { enabledIn, type Item, isVersion6, listOf, textOf } from "./document.js";
 import { say } from "./messages.js";

@@ -1,6 +1,6 @@
 import { wordSet } from "#formats/reading/index.js";
-import type { Prefix } from "#ip/index.js";
 import type { RuleAction } from "#model/index.js";
+import type { Prefix } from "#model/ip/index.js";
 import { enabledIn, type Item, textOf } from "./document.js";
 import { say } from "./messages.js";
 import { addSteps, between, interfaceOf, type Router, readValue, reportOthers } from "./router.js";

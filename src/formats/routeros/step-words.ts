@@ -1,5 +1,5 @@
-import { formatPrefix } from "#ip/index.js";
 import { type Host, type LinkName, MAIN_TABLE, type Operation, type Rule } from "#model/index.js";
+import { formatPrefix } from "#model/ip/index.js";
 import { stepCommands, tableCommands } from "./commands.js";
 import { renderValue } from "./parse.js";
 import { indexNames, type RouterNames } from "./router-names.js";

@@ -1,4 +1,3 @@
-import type { IPv4, Mac, Prefix } from "#ip/index.js";
 import type {
   Address,
   Ipv6Fact,
@@ -12,6 +11,7 @@ import type {
   Scope,
   Source,
 } from "#model/index.js";
+import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
 
 /** A value and where it stands. */
 export interface Placed<T> {

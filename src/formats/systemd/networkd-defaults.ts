@@ -1,5 +1,4 @@
 import { hasNoLink, ipv6SettingOf } from "#formats/reading/index.js";
-import { broadcastOf, type IPv4, ipv4 } from "#ip/index.js";
 import {
   type Address,
   type Ipv6Fact,
@@ -13,6 +12,7 @@ import {
   readIpv6Route,
   type Scope,
 } from "#model/index.js";
+import { broadcastOf, type IPv4, ipv4 } from "#model/ip/index.js";
 import type { DeclaredAddress, DeclaredIpv6, DeclaredRoute, Placed } from "./declared-link.js";
 
 /** The longest prefix for which networkd sets a broadcast address. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { isPattern, matchesGlob } from "#formats/reading/index.js";
-import { formatIPv4, ipv4, type Prefix, parseIPv4, parsePrefix } from "#ip/index.js";
 import { type LinkType, linkName, operation, type Source } from "#model/index.js";
+import { formatIPv4, ipv4, type Prefix, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import {
   bootSteps,
   type DeclaredLink,

@@ -1,4 +1,5 @@
 import { type Draft, parseLength, parseUnsigned } from "#formats/reading/index.js";
+import type { Source } from "#model/index.js";
 import {
   broadcastOf,
   type Cidr,
@@ -9,8 +10,7 @@ import {
   parseCidr,
   parseIPv4,
   prefix,
-} from "#ip/index.js";
-import type { Source } from "#model/index.js";
+} from "#model/ip/index.js";
 import { optionValue, optionValues, type UciSection, type UciValue } from "./document.js";
 import { badValueIssue } from "./messages.js";
 

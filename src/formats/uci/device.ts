@@ -1,5 +1,5 @@
-import type { Mac } from "#ip/index.js";
 import { type LinkAttributes, type LinkType, linkName, type Source } from "#model/index.js";
+import type { Mac } from "#model/ip/index.js";
 import type { BridgeVlan } from "./bridge-vlans.js";
 import type { UciValue } from "./document.js";
 import { WIFI_PREFIX } from "./interface-links.js";

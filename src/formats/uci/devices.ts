@@ -1,6 +1,6 @@
 import type { Draft } from "#formats/reading/index.js";
-import { parseMac } from "#ip/index.js";
 import { type LinkType, linkName } from "#model/index.js";
+import { parseMac } from "#model/ip/index.js";
 import { bondAttributes, bondingProtocolAttributes, bridgeAttributes } from "./attributes.js";
 import { type BridgeVlan, readBridgeVlans } from "./bridge-vlans.js";
 import { buildDevice, type Device, type DeviceSysctl, type Devices, implicitDevice } from "./device.js";

@@ -1,5 +1,5 @@
-import { contains, parseIPv4, parseMac, prefix } from "#ip/index.js";
 import type { DhcpReservation } from "#model/index.js";
+import { contains, parseIPv4, parseMac, prefix } from "#model/ip/index.js";
 import {
   type ClientTags,
   chooseOptions,

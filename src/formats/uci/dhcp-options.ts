@@ -1,6 +1,6 @@
 import { matchesGlob } from "#formats/reading/index.js";
-import { type IPv4, type Mac, parseCidr, parseIPv4, parseNetmask, prefix } from "#ip/index.js";
 import type { DhcpReservation } from "#model/index.js";
+import { type IPv4, type Mac, parseCidr, parseIPv4, parseNetmask, prefix } from "#model/ip/index.js";
 import { optionValue, optionValues, type UciSection } from "./document.js";
 
 /** What a lease brings beside its address. */

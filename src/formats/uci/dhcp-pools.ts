@@ -1,6 +1,6 @@
 import { parseLength } from "#formats/reading/index.js";
-import type { IPv4 } from "#ip/index.js";
 import { type HostFacts, isAtLeast, type LinkName } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import { isTrue, optionValue, optionWords, type UciSection } from "./document.js";
 
 /** The static address of an interface of the `network` file. */

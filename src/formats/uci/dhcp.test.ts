@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import { type DhcpReservation, type HostConfiguration, hostId } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { readUci } from "./index.js";
 
 const NETWORK = `config interface lan; option device eth1; option proto static; option ipaddr 10.0.0.1/16

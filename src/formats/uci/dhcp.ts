@@ -1,6 +1,6 @@
 import { type Draft, newDraft, parseUnsigned } from "#formats/reading/index.js";
-import { broadcastOf, contains, ipv4, maskOf, parseIPv4, prefix } from "#ip/index.js";
 import type { DhcpRange, HostConfiguration, HostFacts } from "#model/index.js";
+import { broadcastOf, contains, ipv4, maskOf, parseIPv4, prefix } from "#model/ip/index.js";
 import { readReservations } from "./dhcp-hosts.js";
 import { buildPool, isServed, type Pool, type ServerAddress } from "./dhcp-pools.js";
 import { isFalse, optionValue, type UciDocument, type UciSection } from "./document.js";

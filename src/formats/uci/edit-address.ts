@@ -17,8 +17,8 @@ import {
   replaceAt,
   setKeys,
 } from "#formats/editing/index.js";
-import { type Cidr, formatIPv4, formatPrefix } from "#ip/index.js";
 import type { LinkName } from "#model/index.js";
+import { type Cidr, formatIPv4, formatPrefix } from "#model/ip/index.js";
 import type { UciOption } from "./document.js";
 import { type EditedSection, interfacesOf, protoOf, rawWord, type Sections } from "./edit-section.js";
 

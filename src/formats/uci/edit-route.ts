@@ -17,7 +17,7 @@ import {
   setEntry,
   setKeys,
 } from "#formats/editing/index.js";
-import { formatIPv4, formatPrefix, maskOf } from "#ip/index.js";
+import { formatIPv4, formatPrefix, maskOf } from "#model/ip/index.js";
 import { addConfig, type EditedSection, interfacesOf, protoOf, type Sections } from "./edit-section.js";
 
 /** A route is a `route` section, or the `gateway` of an interface, which netifd adds without onlink. */

@@ -1,5 +1,5 @@
 import { combine, openChain, ruleWord } from "#formats/netfilter/index.js";
-import { type Cidr, contains, formatIPv4, formatPrefix, parseIPv4, prefix } from "#ip/index.js";
+import { type Cidr, contains, formatIPv4, formatPrefix, parseIPv4, prefix } from "#model/ip/index.js";
 import { isFalse, isTrue, type UciSection } from "./document.js";
 import type { Fw4, Zone } from "./firewall-reading.js";
 import { isZone } from "./firewall-rules.js";

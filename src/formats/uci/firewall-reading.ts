@@ -1,5 +1,5 @@
 import type { RuleDraft } from "#formats/netfilter/index.js";
-import type { Cidr } from "#ip/index.js";
+import type { Cidr } from "#model/ip/index.js";
 import type { UciSection } from "./document.js";
 
 /** One reading of /etc/config/firewall. */

@@ -1,5 +1,5 @@
 import { combine, ruleWord, unreadTest } from "#formats/netfilter/index.js";
-import { formatIPv4 } from "#ip/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { optionValue, optionValues, type UciSection } from "./document.js";
 import type { Fw4 } from "./firewall-reading.js";
 

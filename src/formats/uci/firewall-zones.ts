@@ -1,6 +1,6 @@
 import { combine, parseAddresses, type RuleDraft, ruleWord } from "#formats/netfilter/index.js";
 import { newDraft } from "#formats/reading/index.js";
-import { parseCidr } from "#ip/index.js";
+import { parseCidr } from "#model/ip/index.js";
 import { readAddresses } from "./addresses.js";
 import { optionValues, type UciDocument, type UciSection } from "./document.js";
 import type { Fw4, NetworkFacts, Zone } from "./firewall-reading.js";

@@ -1,6 +1,6 @@
 import type { Draft } from "#formats/reading/index.js";
-import { hostPrefix, prefix } from "#ip/index.js";
 import { type LinkName, MAIN_TABLE, operation } from "#model/index.js";
+import { hostPrefix, prefix } from "#model/ip/index.js";
 import type { InterfaceAddress } from "./addresses.js";
 import type { UciSection } from "./document.js";
 import { addStep } from "./draft.js";

@@ -1,6 +1,6 @@
 import type { Draft } from "#formats/reading/index.js";
-import { DEFAULT_PREFIX } from "#ip/index.js";
 import { type LinkName, linkName, MAIN_TABLE, type Operation } from "#model/index.js";
+import { DEFAULT_PREFIX } from "#model/ip/index.js";
 import { addressFacts, readAddresses, readIPv4, readNumber } from "./addresses.js";
 import { findDevice } from "./device.js";
 import { readSettings } from "./devices.js";

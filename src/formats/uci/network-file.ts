@@ -1,6 +1,6 @@
 import { newDraft } from "#formats/reading/index.js";
-import { parseIPv4 } from "#ip/index.js";
 import { type ConfigurationTree, type Issue, isAtLeast } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
 import { readNetwork } from "./addresses.js";
 import { isTrue, optionValue, type UciDocument, type UciSection, type UciValue } from "./document.js";
 import { protocolOf } from "./protocols.js";

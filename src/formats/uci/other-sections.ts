@@ -1,5 +1,5 @@
 import { wordSet } from "#formats/reading/index.js";
-import { parseMac } from "#ip/index.js";
+import { parseMac } from "#model/ip/index.js";
 import { readIPv4 } from "./addresses.js";
 import { vlanIdOf } from "./bridge-vlans.js";
 import { isTrue, labelOf, optionValue, optionValues, optionWords, type UciSection } from "./document.js";

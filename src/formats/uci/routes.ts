@@ -1,6 +1,6 @@
 import { type Draft, hasNoLink, parseRouteType } from "#formats/reading/index.js";
-import { formatIPv4, formatPrefix, parseIPv4 } from "#ip/index.js";
 import { type Route, routeMtuIssue, type Source } from "#model/index.js";
+import { formatIPv4, formatPrefix, parseIPv4 } from "#model/ip/index.js";
 import { optionReader, readIPv4, readNetwork, readNumber } from "./addresses.js";
 import { isTrue, optionValue, type UciSection } from "./document.js";
 import { missingOptionIssue, unmodelledOptionIssue } from "./messages.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix } from "#ip/index.js";
 import type { ConfigurationTree, HostConfiguration, Operation } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { renderUci } from "../../../test/writers/uci.js";
 import { parseUci, readUci } from "./index.js";
 

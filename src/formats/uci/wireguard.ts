@@ -1,5 +1,5 @@
 import type { Draft } from "#formats/reading/index.js";
-import { hostPrefix, type Prefix, parseCidr, parseIPv4, prefix } from "#ip/index.js";
+import { hostPrefix, type Prefix, parseCidr, parseIPv4, prefix } from "#model/ip/index.js";
 import { readAddresses } from "./addresses.js";
 import { isFalse, isTrue, optionValues, type UciDocument } from "./document.js";
 import { addAddresses, addRoute, type Interface } from "./interface.js";

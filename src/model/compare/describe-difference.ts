@@ -1,4 +1,4 @@
-import { formatIPv4, ipv4 } from "#ip/index.js";
+import { formatIPv4, ipv4 } from "#model/ip/index.js";
 import type { Address, FdbEntry, Neighbour, Rule } from "../host.js";
 import type { Link } from "../link.js";
 import { attributeText, differingAttributes } from "../link-attributes.js";

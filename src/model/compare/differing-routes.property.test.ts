@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { ipv4, prefix } from "#ip/index.js";
+import { ipv4, prefix } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
 import type { Route } from "../host.js";
 import { linkName } from "../identifiers.js";

@@ -1,4 +1,4 @@
-import { samePrefix } from "#ip/index.js";
+import { samePrefix } from "#model/ip/index.js";
 import { isSameList } from "../lists.js";
 import { cached } from "../maps.js";
 import type { Overlay, OverlayTable } from "../overlay.js";

@@ -1,4 +1,4 @@
-import { buildLongestPrefixMatch, type IPv4, type LongestPrefixMatch } from "#ip/index.js";
+import { buildLongestPrefixMatch, type IPv4, type LongestPrefixMatch } from "#model/ip/index.js";
 import type { FdbEntry, Neighbour, Route } from "../host.js";
 import type { HostId, LinkName } from "../identifiers.js";
 import { cached } from "../maps.js";

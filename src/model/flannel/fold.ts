@@ -1,4 +1,4 @@
-import type { Mac } from "#ip/index.js";
+import type { Mac } from "#model/ip/index.js";
 import { type FdbEntry, type Host, MAIN_TABLE, type Neighbour, type Route } from "../host.js";
 import type { HostId } from "../identifiers.js";
 import { cached, type Group, groupBy, grouped } from "../maps.js";

@@ -1,4 +1,4 @@
-import { broadcastOf, type IPv4, ipv4, isZeroIPv4, maskOf, type Prefix, prefix } from "#ip/index.js";
+import { broadcastOf, type IPv4, ipv4, isZeroIPv4, maskOf, type Prefix, prefix } from "#model/ip/index.js";
 import type { Address } from "../host.js";
 
 /** ifa_address of the kernel: the peer where there is one, else the address itself. */

@@ -1,4 +1,4 @@
-import { hostPrefix, type IPv4, type Prefix } from "#ip/index.js";
+import { hostPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
 import { type Address, LOCAL_TABLE, MAIN_TABLE, type Route, type RouteType } from "../host.js";
 import type { Link } from "../link.js";
 import { groupBy, grouped } from "../maps.js";

@@ -1,4 +1,4 @@
-import { type IPv4, prefix } from "#ip/index.js";
+import { type IPv4, prefix } from "#model/ip/index.js";
 import type { Address } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import type { Link } from "../link.js";

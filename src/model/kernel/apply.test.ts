@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { formatIPv4, formatPrefix, type IPv4, type Mac, mac, parseIPv4, parsePrefix } from "#ip/index.js";
 import {
   applyOperation,
   bootHost,
@@ -10,6 +9,15 @@ import {
   linkName,
   type Route,
 } from "#model/index.js";
+import {
+  formatIPv4,
+  formatPrefix,
+  type IPv4,
+  type Mac,
+  mac,
+  parseIPv4,
+  parsePrefix,
+} from "#model/ip/index.js";
 import { type Operation, operation } from "../operation.js";
 
 const E0 = linkName("e0");

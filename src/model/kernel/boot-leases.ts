@@ -1,4 +1,4 @@
-import { DEFAULT_PREFIX } from "#ip/index.js";
+import { DEFAULT_PREFIX } from "#model/ip/index.js";
 import type { DynamicLink } from "../configuration.js";
 import { type Host, MAIN_TABLE, type Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";

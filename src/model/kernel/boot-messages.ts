@@ -1,4 +1,4 @@
-import { formatIPv4, formatPrefix, type Prefix } from "#ip/index.js";
+import { formatIPv4, formatPrefix, type Prefix } from "#model/ip/index.js";
 import type { BootStep, DynamicLink } from "../configuration.js";
 import type { Route } from "../host.js";
 import type { Issue, Severity, Source } from "../issue.js";

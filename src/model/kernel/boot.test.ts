@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { type IPv4, mac, parseIPv4, parsePrefix } from "#ip/index.js";
 import {
   type BootStep,
   bootHost,
@@ -11,6 +10,7 @@ import {
   linkName,
   type Route,
 } from "#model/index.js";
+import { type IPv4, mac, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { type Operation, operation } from "../operation.js";
 
 const E0 = linkName("e0");

@@ -1,4 +1,4 @@
-import { formatIPv4 } from "#ip/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import type { BootStep, DynamicLink, HostConfiguration } from "../configuration.js";
 import { DEFAULT_RULES, type Host, type Route } from "../host.js";
 import { type HostId, type LinkName, linkName } from "../identifiers.js";

@@ -1,4 +1,4 @@
-import { type Mac, mac } from "#ip/index.js";
+import { type Mac, mac } from "#model/ip/index.js";
 import type { LinkName } from "../identifiers.js";
 import type { Link } from "../link.js";
 import { attributeOf, attributesWhere, isOfPort, withAttributes } from "../link-attributes.js";

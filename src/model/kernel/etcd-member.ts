@@ -1,4 +1,4 @@
-import type { IPv4 } from "#ip/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import type { Host } from "../host.js";
 import type { EtcdOperation, Operation } from "../operation.js";
 import { err, ok, type Result } from "../result.js";

@@ -1,4 +1,4 @@
-import { hostPrefix, type IPv4 } from "#ip/index.js";
+import { hostPrefix, type IPv4 } from "#model/ip/index.js";
 import { type Address, LOCAL_TABLE, MAIN_TABLE } from "../host.js";
 import type { Link } from "../link.js";
 import { hasNetwork, isSameNetwork, networkBroadcast, networkOf } from "./address-network.js";

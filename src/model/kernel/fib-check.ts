@@ -1,4 +1,4 @@
-import { type IPv4, isZeroIPv4 } from "#ip/index.js";
+import { type IPv4, isZeroIPv4 } from "#model/ip/index.js";
 import { type Host, LOCAL_TABLE, MAIN_TABLE, type Route } from "../host.js";
 import { err, ok, type Result } from "../result.js";
 import { type Draft, draftOf, findLink, vrfTableIn } from "./draft.js";

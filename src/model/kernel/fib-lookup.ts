@@ -1,4 +1,4 @@
-import { contains, type IPv4, ipv4, isMulticastIPv4, isZeroIPv4 } from "#ip/index.js";
+import { contains, type IPv4, ipv4, isMulticastIPv4, isZeroIPv4 } from "#model/ip/index.js";
 import {
   DEFAULT_RULES,
   DEFAULT_TABLE,

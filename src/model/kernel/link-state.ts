@@ -1,4 +1,4 @@
-import { ipv4 } from "#ip/index.js";
+import { ipv4 } from "#model/ip/index.js";
 import type { Address } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import type { Link } from "../link.js";

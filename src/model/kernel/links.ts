@@ -1,4 +1,4 @@
-import type { Mac } from "#ip/index.js";
+import type { Mac } from "#model/ip/index.js";
 import type { LinkName } from "../identifiers.js";
 import type { Link } from "../link.js";
 import { VRF_MTU } from "../vrf.js";

@@ -1,4 +1,4 @@
-import { contains, formatPrefix, type IPv4, samePrefix } from "#ip/index.js";
+import { contains, formatPrefix, type IPv4, samePrefix } from "#model/ip/index.js";
 import type { Host, OwnedPart, Route } from "../host.js";
 import type { Operation } from "../operation.js";
 import { ownedPart, withOwnedPart } from "../owners/owned-part.js";

@@ -1,4 +1,4 @@
-import { type IPv4, maskOf } from "#ip/index.js";
+import { type IPv4, maskOf } from "#model/ip/index.js";
 import type { Route } from "../host.js";
 import { compareRoutes, isSameDestination } from "../route-order.js";
 import type { Draft } from "./draft.js";

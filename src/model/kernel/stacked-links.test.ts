@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { mac } from "#ip/index.js";
+import { mac } from "#model/ip/index.js";
 import {
   bootHost,
   emptyConfiguration,

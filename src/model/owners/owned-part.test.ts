@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { mac } from "#ip/index.js";
+import { mac } from "#model/ip/index.js";
 import { buildHost, type HostSketch, ip, net } from "../../../test/fleet-builder.js";
 import type { Cluster } from "../fleet.js";
 import type { Host, Rule } from "../host.js";

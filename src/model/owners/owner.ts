@@ -1,4 +1,4 @@
-import { covers } from "#ip/index.js";
+import { covers } from "#model/ip/index.js";
 import type { Address, Host, Route, Rule } from "../host.js";
 import type { Link, LinkType } from "../link.js";
 

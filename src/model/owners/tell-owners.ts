@@ -1,4 +1,4 @@
-import { covers, type Prefix, prefix } from "#ip/index.js";
+import { covers, type Prefix, prefix } from "#model/ip/index.js";
 import { roleOf } from "../cluster-role.js";
 import { serviceOfRole } from "../distribution.js";
 import { rowOf } from "../flannel/entries.js";

@@ -1,5 +1,5 @@
-import { broadcastOf, type IPv4 } from "#ip/index.js";
 import { err, linkName, type Operation, ok, operation, type Result, type Scope } from "#model/index.js";
+import { broadcastOf, type IPv4 } from "#model/ip/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 import { parseAddressWord, parseGatewayWord, parseScopeWord } from "./network.js";
 

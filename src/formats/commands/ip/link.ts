@@ -1,5 +1,4 @@
 import { parseUnsigned } from "#formats/reading/index.js";
-import { parseIPv4, parseMac } from "#ip/index.js";
 import {
   attributeOfWord,
   err,
@@ -14,6 +13,7 @@ import {
   readAttributes,
   VRF_MTU,
 } from "#model/index.js";
+import { parseIPv4, parseMac } from "#model/ip/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 
 const ACTIONS = [

@@ -1,5 +1,5 @@
-import { type IPv4, parseMac } from "#ip/index.js";
 import { err, type LinkName, linkName, type Operation, ok, type Result } from "#model/index.js";
+import { type IPv4, parseMac } from "#model/ip/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 import { parseGatewayWord } from "./network.js";
 

@@ -1,6 +1,6 @@
 import { parseLength, parseScope, parseTableName, parseUnsigned } from "#formats/reading/index.js";
-import { DEFAULT_PREFIX, type IPv4, ipv4, maskOf, type Prefix, parseIPv4 } from "#ip/index.js";
 import { err, ok, type Result, type Scope } from "#model/index.js";
+import { DEFAULT_PREFIX, type IPv4, ipv4, maskOf, type Prefix, parseIPv4 } from "#model/ip/index.js";
 
 /** Reads an address with or without length; a bare one has 32. iproute2 fills missing octets on the right: `10/8`. */
 export function parseAddressWord(text: string): Result<Prefix, string> {

@@ -1,5 +1,4 @@
 import { parseUnsigned } from "#formats/reading/index.js";
-import { DEFAULT_PREFIX } from "#ip/index.js";
 import {
   err,
   LOCAL_TABLE,
@@ -15,6 +14,7 @@ import {
   type RouteType,
   type Scope,
 } from "#model/index.js";
+import { DEFAULT_PREFIX } from "#model/ip/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 import { parseGatewayWord, parseNetworkWord, parseScopeWord, parseTableWord } from "./network.js";
 

@@ -1,5 +1,4 @@
 import { parseUnsigned } from "#formats/reading/index.js";
-import type { Prefix } from "#ip/index.js";
 import {
   err,
   linkName,
@@ -10,6 +9,7 @@ import {
   type Rule,
   type RuleAction,
 } from "#model/index.js";
+import type { Prefix } from "#model/ip/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 import { parseNetworkWord, parseTableWord } from "./network.js";
 

@@ -1,0 +1,201 @@
+import {
+  type HostAnswer,
+  type HostId,
+  type HostReach,
+  type HostSession,
+  STATE_FOLDER,
+} from "#model/index.js";
+import { parseStatus, whyOf } from "../host-program/parse-answers.js";
+import type { HostProgram } from "../ports/ports.js";
+import type { HostStatus } from "../terms/host-record.js";
+import type { HostReply } from "../terms/host-reply.js";
+import { messages } from "../wording/messages.js";
+import { INSTALL } from "./install-script.js";
+
+/** What shells end with that do not find the text they are to run: POSIX says 127, and 2 is dash's and busybox's before. */
+const NOT_FOUND: readonly number[] = [127, 2];
+
+/** What a client needs to know of its host. */
+export interface HostClientOptions {
+  readonly host: HostId;
+  readonly reach: HostReach;
+  readonly hostProgram: HostProgram;
+  readonly requestTimeoutMs: number;
+  /** For which run; missing: it only asks. */
+  readonly speaker?: Speaker;
+}
+
+/** Who works on a run. A host hears one controller of a run, the one that claimed it last. */
+export interface Speaker {
+  readonly run: string;
+  /** Letters, digits and `-`; another one for each process that works on the run. */
+  readonly controller: string;
+  /** Controllers whose place it may take, as the journal has them; `any`: whoever it was. */
+  readonly predecessors: readonly string[] | "any";
+}
+
+/**
+ * Speaks to the host program of one host. It sends each request once; whether one whose answer was lost may be sent again is decided by
+ * who observes (`carryOut`).
+ */
+export class HostClient {
+  readonly host: HostId;
+  readonly requestTimeoutMs: number;
+  readonly #options: HostClientOptions;
+  #session: HostSession | null = null;
+  #hasClaimed = false;
+  #use: "kept" | "fresh" = "kept";
+
+  constructor(options: HostClientOptions) {
+    this.host = options.host;
+    this.requestTimeoutMs = options.requestTimeoutMs;
+    this.#options = options;
+  }
+
+  /**
+   * Sends one verb and reads its exit code; `value` is what the host program wrote. What is about a run or its records goes in this
+   * controller's name, and a host that has not yet heard that the run was taken over hears that first: where it refuses, the verb is not sent.
+   */
+  async tell(
+    args: readonly string[],
+    input = "",
+    timeoutMs = this.requestTimeoutMs,
+  ): Promise<HostReply<string>> {
+    const [verb = "", id, ...rest] = args;
+    const { speaker } = this.#options;
+    if (id === undefined || speaker === undefined) return this.#send(args, input, timeoutMs);
+    if (verb === "claim") return this.#claim(speaker);
+    const had = this.#hasClaimed ? null : await this.#claim(speaker);
+    if (had !== null && had.kind !== "done") return had;
+    return this.#send([verb, `${id}@${speaker.controller}`, ...rest], input, timeoutMs);
+  }
+
+  /** Sends a verb that changes nothing, in nobody's name; once more, over a fresh session, where its answer is lost. */
+  async look(args: readonly string[]): Promise<HostReply<string>> {
+    const first = await this.#send(args, "", this.requestTimeoutMs);
+    return first.kind === "unknown" ? this.#send(args, "", this.requestTimeoutMs) : first;
+  }
+
+  async #claim({ run, controller, predecessors }: Speaker): Promise<HostReply<string>> {
+    const before = predecessors === "any" ? [predecessors] : predecessors;
+    const reply = await this.#send(["claim", `${run}@${controller}`, ...before], "", this.requestTimeoutMs);
+    this.#hasClaimed ||= reply.kind === "done";
+    return reply;
+  }
+
+  async #send(args: readonly string[], input: string, timeoutMs: number): Promise<HostReply<string>> {
+    const words = ["sh", `${this.#folder()}/pointsman-host`, ...args] as const;
+    return replyOf(await this.#run(words, input, timeoutMs));
+  }
+
+  /**
+   * Lays the host program on the host, unless the one there answers that it is the same text. Idempotent; a text that arrived torn is never
+   * put in place. A user who may only run the host program (sudo) cannot lay it: then a person has to. One that another run has laid and works
+   * with is left to it, and answers who only asks.
+   */
+  async install(): Promise<HostReply<string>> {
+    const { hostProgram, speaker } = this.#options;
+    const { text, sha256 } = hostProgram;
+    const wanted = `pointsman-host 2 ${sha256.slice(0, 12)}`;
+    const asked = await this.tell(["version"]);
+    const found = asked.kind === "done" ? asked.value.trim() : null;
+    if (found === wanted || asked.kind === "unreachable") return asked;
+    const holder = found === null ? null : await this.#holder();
+    if (holder !== null && holder !== speaker?.run) {
+      return speaker === undefined ? asked : { kind: "refused", why: messages.claimedBy(holder) };
+    }
+    const words = ["sh", "-c", INSTALL, "pointsman-install", this.#folder(), sha256] as const;
+    const laid = await this.#run(words, text);
+    if (!isRefusedBySudo(laid)) return replyOf(laid);
+    return { kind: "refused", why: messages.mayNotInstall(this.#folder(), wanted, found) };
+  }
+
+  /** The run that has claimed the host, as the program there says. */
+  async #holder(): Promise<string | null> {
+    const reply = replyOf(await this.#askStatus());
+    const status = reply.kind === "done" ? parseStatus(reply.value) : null;
+    return status?.ok === true ? status.value.claim : null;
+  }
+
+  /** As `observe`, over a login of its own: it proves the way to the host. */
+  async observeAfresh(): Promise<HostReply<HostStatus>> {
+    await this.renew();
+    return this.observe();
+  }
+
+  /** What the host says of itself; once more, over a fresh session, where its answer is lost. */
+  async observe(): Promise<HostReply<HostStatus>> {
+    const first = await this.#observeOnce();
+    return first.kind === "unknown" ? this.#observeOnce() : first;
+  }
+
+  async #observeOnce(): Promise<HostReply<HostStatus>> {
+    const reply = replyOf(await this.#askStatusOrInstall());
+    if (reply.kind !== "done") return reply;
+    const status = parseStatus(reply.value);
+    return status.ok ? { kind: "done", value: status.value } : { kind: "unknown", why: status.error };
+  }
+
+  /** A host that has lost the program with its state, as one that keeps it in memory and boots again, gets it anew and says what it has left. */
+  async #askStatusOrInstall(): Promise<HostAnswer> {
+    const answer = await this.#askStatus();
+    const isMissing = answer.kind === "ended" && NOT_FOUND.includes(answer.code);
+    return isMissing && (await this.install()).kind === "done" ? this.#askStatus() : answer;
+  }
+
+  #askStatus(): Promise<HostAnswer> {
+    return this.#run(["sh", `${this.#folder()}/pointsman-host`, "status"], "");
+  }
+
+  /** The next request logs in anew. */
+  async renew(): Promise<void> {
+    this.#use = "fresh";
+    const session = this.#session;
+    this.#session = null;
+    await session?.close();
+  }
+
+  async #run(
+    words: readonly [string, ...string[]],
+    input: string,
+    timeoutMs = this.requestTimeoutMs,
+  ): Promise<HostAnswer> {
+    const opened = await this.#open();
+    if (typeof opened === "string") return { kind: "unreachable", why: opened };
+    const answer = await opened.run({ words, input, timeoutMs });
+    if (answer.kind !== "ended") await this.renew();
+    return answer;
+  }
+
+  async #open(): Promise<HostSession | string> {
+    if (this.#session !== null) return this.#session;
+    const opened = await this.#options.reach.open(this.host, "change", this.#use);
+    if (!opened.ok) return `${opened.error.why} ${opened.error.hint}`.trim();
+    this.#session = opened.value;
+    return opened.value;
+  }
+
+  #folder(): string {
+    return this.#options.hostProgram.folderOf?.(this.host) ?? STATE_FOLDER;
+  }
+}
+
+/** sudo(8) ends with 1 where it does not run a command, and says so by its name or by the user's; the script that installs never does. */
+function isRefusedBySudo(answer: HostAnswer): boolean {
+  return (
+    answer.kind === "ended" && answer.code === 1 && /^(?:sudo(?:-rs)?: |Sorry, user )/m.test(answer.stderr)
+  );
+}
+
+/** Only the exit codes of the protocol say what the host did: any other one may be that of a shell that was killed in the middle. */
+function replyOf(answer: HostAnswer): HostReply<string> {
+  if (answer.kind === "unreachable") return answer;
+  if (answer.kind === "lost") return { kind: "unknown", why: messages.answerLost(answer.why) };
+  if (answer.kind === "timed-out") return { kind: "unknown", why: messages.answerLate(answer.afterMs) };
+  const why =
+    whyOf(answer.stdout) || answer.stderr.trim().split("\n").at(-1) || messages.noWords(answer.code);
+  if (answer.code === 0) return { kind: "done", value: answer.stdout };
+  if (answer.code === 3 || answer.code === 64) return { kind: "refused", why };
+  if (answer.code === 4) return { kind: "failed", why };
+  return { kind: "unknown", why: messages.strangeCode(answer.code, why) };
+}

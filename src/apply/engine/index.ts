@@ -1,0 +1,59 @@
+/**
+ * The rollout: from a plan made ready to the hosts as it wants them, or as they were.
+ *
+ * For: the state machine, the journal's entries and their chain, what a host is told and what it answers, the ports that a run needs.
+ * Not for: opening connections, files or terminals (`hosts/transport`, `commands`), measuring (`hosts/probe`), deciding whether a change is safe (`plan/proof`).
+ * Law: intent before each action and result after it; nothing is done whose intent is not on disk; whoever resumes observes and never assumes;
+ * a host that is not confirmed takes its change back by itself.
+ */
+
+export { contradictions } from "./compare-with-hosts.js";
+export { HostClient, type HostClientOptions } from "./host-client/host-client.js";
+export { type Armed, parseArmed, parseStatus, whyOf } from "./host-program/parse-answers.js";
+export { renderCommands, type StagedPersist, stagePersist } from "./host-program/stage-text.js";
+export { renderEntry, sealEntry } from "./journal/chain.js";
+export type { HostVerb, JournalEntry, NewJournalEntry } from "./journal/entry.js";
+export { type HandworkQuestion, readQuestion } from "./journal/handwork.js";
+export { openPause, openQuestion } from "./journal/open-question.js";
+export {
+  CONCERNS_NO_HOST,
+  type HostNow,
+  type PreflightCheck,
+  type RunReport,
+  type RunStatus,
+  type WorkLeft,
+} from "./journal/run-report.js";
+export { type JournalProblem, verifyJournal } from "./journal/verify.js";
+export type {
+  Clock,
+  HealthReading,
+  HostProgram,
+  Journal,
+  MeasureCells,
+  MeasureHealth,
+  RunControl,
+  RunHooks,
+  RunPorts,
+} from "./ports/ports.js";
+export type { RunEvent } from "./ports/run-event.js";
+export { resumeRun } from "./resume.js";
+export { rollbackRun } from "./rollback.js";
+export { SERVICES_SECONDS } from "./rounds/services.js";
+export { runProgram } from "./run.js";
+export { type RunSummary, statusOf } from "./status-of.js";
+export type { ClusterTurn, NodeAddresses, NodeRestart } from "./terms/cluster-turn.js";
+export type { HostRecord, HostStatus, RecordState } from "./terms/host-record.js";
+export type { HostReply } from "./terms/host-reply.js";
+export type { RunOutcome } from "./terms/outcome.js";
+export { RESTART_SECONDS, waitsForCluster } from "./terms/restart-time.js";
+export type {
+  Handwork,
+  HostServices,
+  HostStep,
+  PersistItem,
+  RunPhase,
+  RunPolicy,
+  RunProgram,
+} from "./terms/run-program.js";
+export { stateFolderOf } from "./terms/state-folder.js";
+export { ROLLBACK_ASKED, WATCHING_LOGS } from "./wording/messages.js";

@@ -1,0 +1,415 @@
+import { describe, expect, it } from "vitest";
+import { hostId } from "#model/index.js";
+import { FakeCluster, type FakeNode } from "../../../../test/kubernetes/fake-cluster.js";
+import { Controller, type ControllerOptions, FakeFleet } from "../../../../test/rollout/fake-fleet.js";
+import { programWith } from "../../../../test/run-examples.js";
+import { renewAfterPhase } from "../cluster/around-phase.js";
+import { sealEntry } from "../journal/chain.js";
+import type { RunEvent } from "../ports/run-event.js";
+import { openRun, type RunContext } from "../rounds/context.js";
+import { RunLeft, TakenOver } from "../rounds/stopped.js";
+import type { ClusterTurn, NodeRestart } from "../terms/cluster-turn.js";
+import { drainNodes, uncordonNodes } from "./drain-nodes.js";
+import { lookAtNodes } from "./look-at-nodes.js";
+import { renewCilium, renewPods } from "./renew-pods.js";
+
+const [OLD, NEW] = ["10.0.0.1", "10.1.0.1"];
+const HOSTS = ["s1", "s2", "s3"].map(hostId);
+const PROGRAM = programWith({ hosts: [...HOSTS, hostId("a1")] });
+const RESTART: NodeRestart = {
+  host: hostId("s1"),
+  unit: "k3s",
+  before: { address: OLD, announced: OLD },
+  after: { address: NEW, announced: NEW },
+};
+const TURN: ClusterTurn = {
+  servers: HOSTS.map((host) => ({ host, unit: "k3s" })),
+  members: HOSTS,
+  restarts: [RESTART],
+};
+const ABSENT = { code: 0, stdout: "absent\n" };
+const DOWN = { code: 4, stdout: "why kubectl: refused\n" };
+const NO_HEARTBEAT = "Node `one` was not yet seen to renew its Lease since the restart";
+
+/** A cluster whose node `one` has moved, and a journal that outlives its controllers. */
+class World {
+  readonly fleet = new FakeFleet(PROGRAM);
+  readonly cluster = new FakeCluster(this.fleet.clock);
+  readonly node: FakeNode;
+  events: readonly RunEvent[] = [];
+
+  constructor(node: Partial<FakeNode> = {}) {
+    this.node = this.cluster.addNode("one", NEW, node);
+    this.cluster.addNode("two", "10.0.0.2");
+    this.cluster.endpoints = [NEW, "10.0.0.2"];
+    this.fleet.disk.push(
+      sealEntry(null, { kind: "begin", program: PROGRAM, by: "" }, this.fleet.clock.now()),
+    );
+  }
+
+  /** Lets a new controller work; undefined where it is killed. */
+  async work<T>(
+    story: (run: RunContext) => Promise<T>,
+    options: ControllerOptions = {},
+  ): Promise<T | undefined> {
+    const controller = new Controller(this.fleet, options);
+    this.events = controller.events;
+    const { reach } = this.cluster;
+    return (
+      await controller.run(async (ports) => [await story(openRun(PROGRAM, { ...ports, reach }, []))])
+    )?.[0];
+  }
+
+  /** What is said after a heartbeat. */
+  look(turn = TURN, side: "before" | "after" = "after"): Promise<readonly string[] | undefined> {
+    return this.work(async (run) => {
+      await lookAtNodes(run, turn, side);
+      this.node.renewed += "1";
+      return lookAtNodes(run, turn, side);
+    });
+  }
+
+  notes(what: string): readonly string[] {
+    return this.fleet.disk.flatMap((entry) =>
+      entry.kind === "note" && entry.what === what ? [entry.detail] : [],
+    );
+  }
+
+  get evicted(): readonly string[] {
+    return this.cluster.evictions.map(({ name }) => name);
+  }
+}
+
+const renew = (run: RunContext): Promise<string | null> => renewPods(run, TURN, "after");
+const drain = (run: RunContext): Promise<string | null> => drainNodes(run, TURN);
+const uncordon = (run: RunContext): Promise<string | null> => uncordonNodes(run, TURN);
+const ABORT = { control: { wish: () => "abort" as const } };
+
+describe("A look at restarted nodes", () => {
+  it("holds only after a heartbeat under the current start of the unit", async () => {
+    const world = new World();
+    const steps = [{}, { renewed: "1" }, { renewed: "2", start: "second" }, { renewed: "3" }, { start: "" }];
+    const said = await world.work(async (run) => {
+      const all = [await lookAtNodes(run, TURN, "after")];
+      for (const { renewed = world.node.renewed, start = world.cluster.start } of steps) {
+        world.node.renewed = renewed;
+        world.cluster.start = start;
+        all.push(await lookAtNodes(run, TURN, "after"));
+      }
+      return all;
+    });
+    expect(said).toEqual([
+      [NO_HEARTBEAT],
+      [NO_HEARTBEAT],
+      [],
+      [NO_HEARTBEAT],
+      [],
+      ["The service of `s1` does not run"],
+    ]);
+  });
+
+  it.each([
+    [{ ready: "Unknown" }, "Node `one` is not Ready"],
+    [{ internal: OLD }, "Node `one`: expected `10.1.0.1` as `InternalIP`, found `10.0.0.1`"],
+    [{ annotated: OLD }, "Node `one`: expected `10.1.0.1` as `k3s.io/internal-ip`, found `10.0.0.1`"],
+    [
+      { announced: OLD },
+      "Node `one`: expected `10.1.0.1` as `flannel.alpha.coreos.com/public-ip`, found `10.0.0.1`",
+    ],
+    [{ member: "" }, "Node `one`: expected `10.1.0.1` as `etcd.k3s.cattle.io/node-address`, found none"],
+  ])("names %j", async (node, sentence) => {
+    expect(await new World(node).look()).toEqual([sentence]);
+  });
+
+  it.each([
+    ["two address families", { internal: `${NEW} fd00::1`, annotated: `${NEW},fd00::1` }, [NEW]],
+    ["no cloud controller", { annotated: "" }, [NEW]],
+    ["etcd alone", { controlPlane: "" }, []],
+    ["an external address", { external: "192.0.2.1" }, ["192.0.2.1"]],
+    ["advertise-address", { args: '["server","--advertise-address","192.0.2.2"]' }, ["192.0.2.2"]],
+  ])("holds for a server with %s", async (_, node, endpoints) => {
+    const world = new World(node);
+    world.cluster.endpoints = endpoints;
+    expect(await world.look()).toEqual([]);
+  });
+
+  it.each([
+    [[OLD, NEW], "The endpoints of `kubernetes` still have `10.0.0.1`, which `s1` has left"],
+    [["10.0.0.2"], "The endpoints of `kubernetes` lack `10.1.0.1` of `s1`"],
+  ])("names the endpoints %j", async (endpoints, sentence) => {
+    const world = new World();
+    world.cluster.endpoints = endpoints;
+    expect(await world.look()).toEqual([sentence]);
+  });
+
+  it("asks an agent of RKE2 for neither flannel, etcd nor an endpoint", async () => {
+    const world = new World({ announced: OLD, member: "", annotated: OLD });
+    world.cluster.endpoints = [];
+    const after = { address: NEW, announced: null };
+    const restarts = [{ ...RESTART, host: hostId("a1"), unit: "rke2-agent", after }];
+    expect(await world.look({ ...TURN, restarts })).toEqual([
+      "Node `one`: expected `10.1.0.1` as `rke2.io/internal-ip`, found `10.0.0.1`",
+    ]);
+  });
+
+  it("wants the back end of flannel that the run gives the node", async () => {
+    const turn = { ...TURN, restarts: [{ ...RESTART, after: { ...RESTART.after, backend: "host-gw" } }] };
+    expect(await new World({ backend: "host-gw" }).look(turn)).toEqual([]);
+    expect(await new World({ backend: "vxlan" }).look(turn)).toEqual([
+      "Node `one`: expected `host-gw` as `flannel.alpha.coreos.com/backend-type`, found `vxlan`",
+    ]);
+  });
+
+  it("wants the old addresses on the way back", async () => {
+    const world = new World({ internal: OLD, annotated: OLD, announced: OLD, member: OLD });
+    expect(await world.look(TURN, "before")).toEqual([expect.stringContaining("still have `10.1.0.1`")]);
+    world.cluster.endpoints = [OLD];
+    expect(await world.look(TURN, "before")).toEqual([]);
+  });
+
+  it("is not misled by the Node of a machine that once had the address", async () => {
+    const world = new World();
+    world.cluster.addNode("dead", NEW, { ready: "Unknown" });
+    world.cluster.nodes.reverse();
+    expect(await world.look()).toEqual([]);
+  });
+
+  it("lets a server be without a Node, and no agent", async () => {
+    const world = new World();
+    world.cluster.nodes.shift();
+    expect(await world.look()).toEqual([]);
+    expect(world.notes("no-node")).toHaveLength(1);
+    expect(await world.look({ ...TURN, restarts: [{ ...RESTART, host: hostId("a1") }] })).toEqual([
+      "No Node is called `a1` or has the address `10.0.0.1` or `10.1.0.1`",
+    ]);
+  });
+
+  it("goes to the next server where one does not answer, and stays there", async () => {
+    const world = new World();
+    world.cluster.answers.set("s2", DOWN);
+    expect(await world.look()).toEqual([]);
+    expect(world.cluster.requests).toEqual(["s2 nodes", "s3 nodes", "s3 nodes"]);
+  });
+
+  it("never holds while an API server is silent", async () => {
+    const world = new World();
+    world.cluster.answers.set("s1", ABSENT).set("s2", DOWN).set("s3", ABSENT);
+    expect(await world.look()).toEqual([
+      "No API server has answered as expected (`s2`: kubectl: refused; `s3`: no kubectl; `s1`: no kubectl)",
+    ]);
+  });
+});
+
+it("does nothing where no server has a kubectl, and says so once", async () => {
+  const world = new World();
+  for (const host of HOSTS) world.cluster.answers.set(host, ABSENT);
+  expect(await world.look()).toEqual([]);
+  for (const story of [renew, drain, uncordon]) expect(await world.work(story)).toBeNull();
+  expect(world.notes("kubernetes-not-measured")).toEqual([
+    "No kubectl on `s1`, `s2`, `s3`: nodes are not measured, and no pod is evicted",
+  ]);
+});
+
+describe("Renewing pods", () => {
+  function withPods(): World {
+    const world = new World();
+    world.cluster.pods = [
+      { name: "svclb", node: "one", owner: "DaemonSet/lb", service: "web" },
+      { name: "ingress", node: "one", owner: "ReplicaSet/i", address: OLD },
+      { name: "calico", node: "one", owner: "DaemonSet/c", address: NEW, app: "calico-node" },
+      { name: "typha", node: "one", owner: "ReplicaSet/t", address: OLD, app: "calico-typha" },
+      { name: "etcd", node: "one", owner: "Node/one", address: OLD, isMirror: true },
+      { name: "bare", node: "one", address: OLD },
+      { name: "done", node: "one", owner: "Job/j", address: OLD, phase: "Succeeded" },
+      { name: "fresh", node: "one", owner: "DaemonSet/f", address: NEW },
+      { name: "web", node: "one", owner: "ReplicaSet/w" },
+      { name: "svclb-2", node: "two", owner: "DaemonSet/lb", service: "web" },
+    ];
+    return world;
+  }
+
+  function gapsOf({ cluster }: World): readonly number[] {
+    return cluster.evictions.slice(1).map(({ atMs }, index) => atMs - (cluster.evictions[index]?.atMs ?? 0));
+  }
+
+  it("replaces the stale ones one by one, Typha first, and only once", async () => {
+    const world = withPods();
+    expect([await world.work(renew), await world.work(renew)]).toEqual([null, null]);
+    expect(world.evicted).toEqual(["typha", "calico", "ingress", "svclb"]);
+    expect(Math.min(...gapsOf(world))).toBeGreaterThanOrEqual(world.cluster.readyAfterMs);
+    expect(world.notes("evicted")).toEqual(world.evicted.map((name) => `\`ns/${name}\` on \`one\``));
+    expect(world.notes("pods-left")).toEqual([
+      "Static or without a controller, so not evicted: `ns/etcd`, `ns/bare`. They may keep `10.0.0.1` until you make them anew",
+    ]);
+  });
+
+  it("never has two pods away, at whichever entry its controller is killed", async () => {
+    const whole = withPods();
+    await whole.work(renew);
+    for (let seq = 2; seq <= whole.fleet.disk.length; seq++) {
+      const world = withPods();
+      expect(await world.work(renew, { kill: { seq, when: "before" } })).toBeUndefined();
+      expect(await world.work(renew)).toBeNull();
+      expect(world.evicted).toEqual(expect.arrayContaining([...whole.evicted]));
+      expect(Math.min(...gapsOf(world))).toBeGreaterThanOrEqual(world.cluster.readyAfterMs);
+    }
+  });
+
+  it("gives up on a budget in the policy's time, and goes on when it is resumed", async () => {
+    const world = withPods();
+    const why = "The disruption budget of pod `ns/typha` allows no eviction";
+    world.cluster.held.add("typha");
+    expect(await world.work(renew)).toBe(`${why}; gave up after 20 s`);
+    expect(world.events).toContainEqual({ kind: "waiting", for: why, secondsLeft: 20 });
+    expect(world.evicted).toEqual([]);
+    world.cluster.held.clear();
+    expect(await world.work(renew)).toBeNull();
+  });
+
+  it("evicts no other while a replacement is not ready, until somebody removes that", async () => {
+    const world = withPods();
+    world.cluster.readyAfterMs = 1e9;
+    const why = "The replacement of pod `ns/typha` is not ready; gave up after 20 s";
+    expect([await world.work(renew), await world.work(renew)]).toEqual([why, why]);
+    expect(world.evicted).toEqual(["typha"]);
+    world.cluster.readyAfterMs = 7000;
+    world.cluster.pods.pop();
+    expect(await world.work(renew)).toBeNull();
+  });
+
+  it("ends at an abort, and then does it all for the way back", async () => {
+    const world = withPods();
+    expect(await world.work(renew, ABORT)).toBe("Aborted by the operator");
+    expect(world.evicted).toEqual([]);
+    await world.work(renew);
+    world.node.internal = OLD;
+    expect(await world.work((run) => renewPods(run, TURN, "before"), ABORT)).toBeNull();
+    expect(world.evicted.slice(4)).toEqual(["typha+", "calico+", "fresh", "ingress+", "svclb+"]);
+  });
+
+  it("asks nothing where a node keeps its address", async () => {
+    const world = withPods();
+    const turn = { ...TURN, restarts: [{ ...RESTART, before: RESTART.after }] };
+    expect(await world.work((run) => renewPods(run, turn, "after"))).toBeNull();
+    expect(world.cluster.requests).toEqual([]);
+  });
+
+  it("stops at once where the operator leaves, or another controller has the run", async () => {
+    const world = withPods();
+    await expect(world.work(renew, { control: { wish: () => "leave" } })).rejects.toThrow(RunLeft);
+    world.cluster.answers.set("s2", { code: 3, stdout: "why taken over by run@c9\n" });
+    await expect(world.work(renew)).rejects.toThrow(TakenOver);
+    expect(world.evicted).toEqual([]);
+  });
+
+  it("takes the agents of Cilium on all nodes at the end, once", async () => {
+    const world = withPods();
+    for (const node of ["one", "two"])
+      world.cluster.pods.push({ name: node, node, owner: "DaemonSet/ci", app: "cilium" });
+    const story = (run: RunContext): Promise<string | null> => renewCilium(run, TURN, "after");
+    expect([await world.work(story), await world.work(story)]).toEqual([null, null]);
+    expect(world.evicted).toEqual(["one", "two"]);
+    expect(Math.min(...gapsOf(world))).toBeGreaterThanOrEqual(world.cluster.readyAfterMs);
+  });
+
+  it("takes the agents of Cilium once more on the way back, in spite of an abort", async () => {
+    const world = new World();
+    world.cluster.pods = [{ name: "agent", node: "two", owner: "DaemonSet/ci", app: "cilium" }];
+    expect(await world.work((run) => renewCilium(run, TURN, "after"))).toBeNull();
+    expect(await world.work((run) => renewCilium(run, TURN, "before"), ABORT)).toBeNull();
+    expect(world.evicted).toEqual(["agent", "agent+"]);
+  });
+
+  it.each([
+    ["after", [0, 0, 1, 0]],
+    ["before", [0, 1, 0, 0]],
+  ] as const)("takes the agents of Cilium with the last move of a way alone: %s", async (side, expected) => {
+    const gate = { consecutive: 1, settleSeconds: 0, timeoutSeconds: 10 };
+    const staying = { ...TURN, restarts: [{ ...RESTART, before: RESTART.after }] };
+    const phases = [staying, TURN, TURN, staying].map((turn, index) => ({
+      number: index + 1,
+      steps: [],
+      gate,
+      expected: [],
+      turns: [turn],
+    }));
+    const evictions: number[] = [];
+    for (const phase of phases) {
+      const world = new World();
+      world.cluster.pods = [{ name: "agent", node: "two", owner: "DaemonSet/ci", app: "cilium" }];
+      await world.work((run) => renewAfterPhase({ ...run, program: { ...PROGRAM, phases } }, phase, side));
+      evictions.push(world.evicted.length);
+    }
+    expect(evictions).toEqual(expected);
+  });
+});
+
+describe("Draining", () => {
+  function withPods(node: Partial<FakeNode> = {}): World {
+    const world = new World(node);
+    world.cluster.pods = [
+      { name: "db", node: "one", owner: "StatefulSet/d" },
+      { name: "web", node: "one", owner: "ReplicaSet/w", hasEmptyDir: true },
+      { name: "agent", node: "one", owner: "DaemonSet/a" },
+      { name: "etcd", node: "one", isMirror: true },
+      { name: "done", node: "one", phase: "Succeeded" },
+      { name: "bare", node: "two" },
+    ];
+    return world;
+  }
+
+  it("cordons, and evicts as the budgets allow; its time counts from the last pod that went", async () => {
+    const world = withPods();
+    world.cluster.held.add("db");
+    world.fleet.clock.at(21_000, () => world.cluster.held.clear());
+    expect([await world.work(drain), await world.work(drain)]).toEqual([null, null]);
+    expect(world.notes("evicted")).toEqual([
+      "`ns/web` on `one`, with what its emptyDir held",
+      "`ns/db` on `one`",
+    ]);
+    expect(world.notes("cordoned")).toEqual(["one"]);
+    expect(world.cluster.pods.filter(({ node }) => node === "one").map(({ name }) => name)).toEqual([
+      "agent",
+      "etcd",
+      "done",
+    ]);
+  });
+
+  it("refuses a pod without a controller before it changes anything", async () => {
+    const world = withPods();
+    world.cluster.pods.push({ name: "mine", node: "one" });
+    expect(await world.work(drain)).toBe(
+      "Not drained, since no controller would bring back `ns/mine`: move or delete such pods first",
+    );
+    expect([world.node.unschedulable, world.evicted]).toEqual(["", []]);
+  });
+
+  it("gives up on pods that do not end", async () => {
+    const world = withPods();
+    world.cluster.goneAfterMs = 1e9;
+    expect(await world.work(drain)).toBe("Evicted, and not yet gone: `ns/db`, `ns/web`; gave up after 20 s");
+  });
+
+  it("leaves the cordons of others", async () => {
+    const world = withPods({ unschedulable: "true" });
+    const other = world.cluster.addNode("three", "10.0.0.3", { unschedulable: "true", mark: "another-run" });
+    expect([await world.work(drain), await world.work(uncordon)]).toEqual([null, null]);
+    expect([world.node.unschedulable, other.unschedulable]).toEqual(["true", "true"]);
+  });
+
+  it.each([2, 3, 4, 5])("is uncordoned after a kill at entry %i, in spite of an abort", async (seq) => {
+    const world = withPods();
+    const other = world.cluster.addNode("three", "10.0.0.3", { unschedulable: "true", mark: "another-run" });
+    expect(await world.work(drain, { kill: { seq, when: "before" } })).toBeUndefined();
+    expect(await world.work(uncordon, ABORT)).toBeNull();
+    expect([world.node.unschedulable, world.node.mark, other.unschedulable]).toEqual(["", "", "true"]);
+  });
+
+  it("needs no API server to uncordon nothing, and one for the rest", async () => {
+    const world = withPods();
+    expect([await world.work(uncordon), world.cluster.requests]).toEqual([null, []]);
+    await world.work(drain);
+    for (const host of HOSTS) world.cluster.answers.set(host, DOWN);
+    expect(await world.work(uncordon)).toMatch(/^No API server has answered .* gave up after 20 s$/);
+  });
+});

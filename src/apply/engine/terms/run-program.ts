@@ -1,0 +1,121 @@
+import type { Cell, CommandWords, HostId } from "#model/index.js";
+import type { Strategy } from "#plan/search/index.js";
+import type { ClusterTurn } from "./cluster-turn.js";
+
+/** The unit of a node reads the file at its start: the command `node-files` writes it, before the confirm. */
+interface Early {
+  readonly isEarly?: true;
+}
+
+/** What is written to disk when a host is confirmed, in the words of its platform. */
+export type PersistItem =
+  /** Replaces a whole file atomically. `before`: SHA-256 in hex of what must be there now, or null where no file may be. */
+  | (Early & {
+      readonly kind: "file";
+      readonly path: string;
+      readonly before: string | null;
+      readonly text: string;
+    })
+  | (Early & { readonly kind: "file-delete"; readonly path: string; readonly before: string })
+  /** A NixOS system that is on the host already: its profile and boot entry. */
+  | { readonly kind: "nixos-system"; readonly system: string }
+  /** Asks the platform's own tool whether it understands what was written. */
+  | {
+      readonly kind: "check";
+      readonly platform: "ifupdown2" | "netplan" | "networkd" | "networkmanager" | "uci";
+    };
+
+/** What one host does in one phase. */
+export interface HostStep {
+  readonly host: HostId;
+  readonly forward: readonly CommandWords[];
+  readonly revert: readonly CommandWords[];
+  /** Empty where the host does not reach its last stage in this phase, or nothing is to be written. */
+  readonly persist: readonly PersistItem[];
+  /** Addresses of its node that go in this step: it begins when no connection uses them. Missing: none. */
+  readonly released?: readonly string[];
+}
+
+/** What a person does in a phase, where nobody can log in: at a router, a switch, a NAS. It comes before the hosts of the phase are armed. */
+export interface Handwork {
+  /** Where it is done. */
+  readonly hosts: readonly HostId[];
+  /** One sentence for each thing to do, in their order. */
+  readonly steps: readonly string[];
+  /** The same for the way back; empty where none is known. */
+  readonly undo: readonly string[];
+  /** What hosts measure when it is done and the rest of the phase is not. */
+  readonly expected: readonly Cell[];
+}
+
+/** Hosts that change together, and what must be measured before the next phase. */
+export interface RunPhase {
+  /** From 1. */
+  readonly number: number;
+  readonly steps: readonly HostStep[];
+  readonly gate: {
+    readonly consecutive: number;
+    readonly settleSeconds: number;
+    readonly timeoutSeconds: number;
+  };
+  /** After the phase. */
+  readonly expected: readonly Cell[];
+  /** What a person does in it before its hosts begin; missing: nothing. */
+  readonly handwork?: Handwork;
+  /** One for each cluster whose nodes restart in the run; missing: the gate asks etcd for its quorum alone. */
+  readonly turns?: readonly ClusterTurn[];
+}
+
+/** Units that stand still on a host while its network changes. */
+export interface HostServices {
+  readonly host: HostId;
+  /** Such as `k3s.service`. */
+  readonly units: readonly string[];
+}
+
+/** How the operator wants the run. */
+export interface RunPolicy {
+  /** What becomes of confirmed phases when a later one fails. */
+  readonly onFailure: "revert-all" | "keep-confirmed";
+  readonly order: "lock-step" | "one-by-one";
+  /** Asks before each next host; only one by one. */
+  readonly pauses: boolean;
+  readonly awaitsConfirmation: boolean;
+  readonly persist: "on-confirm" | "never";
+  /** Of each host's dead-man, counted from its arming. */
+  readonly deadlineSeconds: number;
+  /** Nobody is confirmed later than this before the first deadline. */
+  readonly confirmMarginSeconds: number;
+  /** For one request to a host. */
+  readonly requestTimeoutMs: number;
+  /** How long services may need until the cluster is healthy again. */
+  readonly healthTimeoutSeconds: number;
+  /** How long logs are watched at the end; 0: not at all. */
+  readonly logWatchSeconds: number;
+  /** Nodes are emptied before they restart; missing: their pods run on. */
+  readonly drains?: true;
+}
+
+/** A plan made ready to run: everything that the engine does follows from this and from what it observes. Canonical JSON of it is in the journal's first entry. */
+export interface RunProgram {
+  readonly runId: string;
+  readonly fleet: string;
+  readonly planDigest: string;
+  readonly strategy: Strategy;
+  /** All hosts of the fleet, also those that do not change. */
+  readonly hosts: readonly HostId[];
+  /** Before anything changes. */
+  readonly baseline: readonly Cell[];
+  readonly phases: readonly RunPhase[];
+  /** Those to stop: of all members for `full-stop`, of the phase's own host for `rolling-stop`, none for `live`. */
+  readonly services: readonly HostServices[];
+  /** Addresses that may move between hosts while the run goes on (virtual addresses); no change of theirs is a foreign one. */
+  readonly movingAddresses: readonly string[];
+  /** Networks of pods whose routes flannel moves while the run goes on: no record holds them. Missing: nothing restarts. */
+  readonly podNetworks?: readonly string[];
+  /** Clusters that lose their quorum if another member fails while one is away; missing: none. */
+  readonly tightClusters?: readonly string[];
+  readonly policy: RunPolicy;
+  /** Where hosts have the host program and its state that have it not in /var/lib/pointsman; missing: none. */
+  readonly stateFolders?: readonly { readonly host: HostId; readonly folder: string }[];
+}

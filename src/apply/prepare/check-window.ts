@@ -1,0 +1,31 @@
+import { type RunProgram, SERVICES_SECONDS } from "#apply/engine/index.js";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import { isWithin, parseWindow } from "./hooks/maintenance-window.js";
+import { say } from "./messages.js";
+
+/**
+ * The longest that a run may take to go forward: the matrix before it and behind it, every phase to its dead-man, services stopped and started,
+ * health and logs. Under `rolling-stop` services stand still for each phase, and the cluster is waited for behind each. What a person takes to
+ * answer is not in it.
+ */
+export function longestSeconds({ phases, services, strategy, policy }: RunProgram): number {
+  const matrix = Math.max(0, ...phases.map(({ gate }) => gate.timeoutSeconds));
+  const turns = strategy === "rolling-stop" ? phases.length : 0;
+  const standstills = services.length === 0 ? 0 : Math.max(1, turns);
+  return (
+    2 * matrix +
+    phases.length * policy.deadlineSeconds +
+    standstills * 2 * SERVICES_SECONDS +
+    (turns + 1) * policy.healthTimeoutSeconds +
+    policy.logWatchSeconds
+  );
+}
+
+/** Whether the run, begun now, ends before its window does; no window is always open. */
+export function checkWindow(window: string | null, program: RunProgram, now: string): Result<null, Failure> {
+  if (window === null) return ok(null);
+  const parsed = parseWindow(window);
+  if (!parsed.ok) return err(say.noWindow(parsed.error));
+  const needed = longestSeconds(program);
+  return isWithin(parsed.value, new Date(now), needed) ? ok(null) : err(say.outsideWindow(window, needed));
+}

@@ -1,0 +1,105 @@
+import { spawnSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { maskSecrets } from "#formats/secrets/index.js";
+import type { SessionOf } from "#hosts/probe/index.js";
+import { err, hostId, ok } from "#model/index.js";
+import { sha256Of } from "#plan/file/index.js";
+import { ROOT } from "../../../test/repository/root.js";
+import { buildProgram } from "../../../test/rollout/fake-fleet.js";
+import { makeScratch } from "../../../test/run/incident-plan.js";
+import { fitFiles } from "./fit-files.js";
+
+const HERE: SessionOf = async () =>
+  ok({
+    close: async () => undefined,
+    run: async ({ words: [program, ...words] }) => {
+      const { status, stdout, stderr } = spawnSync(program, words, { encoding: "utf8" });
+      return { kind: "ended", code: status ?? 1, stdout, stderr };
+    },
+  });
+
+interface Given {
+  readonly name: string;
+  /** What the host had when its copy was made. */
+  readonly copied: string;
+  readonly edit: (copy: string) => string;
+  /** What it has now; null: no file. */
+  readonly own?: string | null;
+  readonly sessionOf?: SessionOf;
+}
+
+/** What the host program would write, or why the run does not begin. */
+async function write({ name, copied, edit, own = copied, sessionOf = HERE }: Given): Promise<string> {
+  const scratch = makeScratch();
+  onTestFinished(scratch.remove);
+  const [path, staged] = [join(scratch.path, name), join(scratch.path, "staged")];
+  if (own !== null) writeFileSync(path, own);
+  const copy = maskSecrets(path, copied);
+  const persist = [{ kind: "file", path, before: sha256Of(copy), text: edit(copy) } as const];
+  const program = buildProgram({ hosts: 1, phases: 1 });
+  const steps = [{ host: hostId("h1"), forward: [], revert: [], persist }];
+  const phases = program.phases.map((phase) => ({ ...phase, steps }));
+  const fitted = await fitFiles({ ...program, phases }, sessionOf);
+  if (!fitted.ok) return fitted.error.more.join().replace(path, name);
+  const [warning] = fitted.value.checks;
+  if (warning !== undefined) return warning.detail.replace(path, name);
+  expect(JSON.stringify(fitted.value)).not.toContain("hush");
+  const item = fitted.value.program.phases[0]?.steps[0]?.persist[0];
+  expect(item).toMatchObject({ before: sha256Of(own ?? "") });
+  writeFileSync(staged, item?.kind === "file" ? item.text : "");
+  const script = '. "$1"; kind=file target=$2 text=$3; export LC_ALL=C; with_secrets';
+  spawnSync("sh", ["-c", script, "sh", join(ROOT, "host/6-files.sh"), path, staged]);
+  return readFileSync(staged, "utf8");
+}
+
+const move = (text: string): string => text.replace("10.0.0.1", "10.77.0.1");
+const CONFIG = { name: "config.yaml", copied: "token: hush\nnode-ip: 10.0.0.1\n", edit: move };
+const OPEN = { ...CONFIG, copied: "node-ip: 10.0.0.1\n" };
+const noShell: SessionOf = async () => err({ why: "no shell" });
+
+describe("A file whose copy has marks", () => {
+  it.each([
+    [
+      "config.yaml",
+      '# größer\nnode-ip: 10.0.0.1\ntoken: "hush ü&\\\\1"\nagent-token: |\n  hush\n  hush2\ndebug: true',
+    ],
+    [
+      "k3s.service",
+      "[Service]\r\nExecStart=k3s server --token 'hush' --node-ip 10.0.0.1 --agent-token=hush2\r\n",
+    ],
+    ["interfaces", "#password: hush\niface e0 inet static\n  address 10.0.0.1\n  wpa-psk hush 2\n\n"],
+  ])("keeps the secrets of %s, which never reach the program of the run", async (name, copied) => {
+    expect(await write({ name, copied, edit: move })).toBe(move(copied));
+  });
+
+  it("keeps a secret that was changed since the plan", async () => {
+    const own = CONFIG.copied.replace("hush", "hush-again");
+    expect(await write({ ...CONFIG, own })).toBe(move(own));
+  });
+
+  it("gives each secret to its own mark where the edit changes their order", async () => {
+    const [a, b] = ["a:\n  password: hush1\n", "b:\n  password: hush2\n"];
+    const edit = (copy: string): string => copy.replace(/(a:.*)(b:.*)/s, "$2$1");
+    expect(await write({ name: "wifi.yaml", copied: a + b, edit })).toBe(b + a);
+  });
+});
+
+describe("Before anything changes", () => {
+  it.each<[string, Given, string]>([
+    ["another line", { ...CONFIG, own: `${CONFIG.copied}debug: true\n` }, "differs from the copy"],
+    ["another text without secrets", { ...OPEN, own: "debug: true\n" }, "differs from the copy"],
+    ["no file", { ...CONFIG, own: null }, "is not there"],
+    ["a mark too many", { ...CONFIG, edit: (copy) => `${copy}psk: secret-not-copied\n` }, "gets a `secret-"],
+    ["secrets that cannot be read", { ...CONFIG, sessionOf: noShell }, "has secrets to keep"],
+  ])("a run is refused for %s", async (_, given, words) => {
+    expect(await write(given)).toContain(`h1: config.yaml ${words}`);
+  });
+
+  it("a file without secrets that cannot be read is a warning", async () => {
+    expect(await write({ ...OPEN, sessionOf: noShell })).toBe(
+      "Not read, so compared only in the phase that writes them: `config.yaml` of `h1`.",
+    );
+  });
+});

@@ -1,0 +1,112 @@
+import type { PersistItem, PreflightCheck, RunProgram } from "#apply/engine/index.js";
+import {
+  type MatchedCopy,
+  maskSecrets,
+  matchCopy,
+  placeSecrets,
+  SECRET_MARK,
+} from "#formats/secrets/index.js";
+import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import { err, type Failure, type HostId, ok, type Result } from "#model/index.js";
+import { sha256Of } from "#plan/file/index.js";
+import { type FileMisfit, say } from "./messages.js";
+
+type FileItem = Extract<PersistItem, { readonly path: string }>;
+
+/** A program whose files are those of the hosts, and a warning of those that could not be compared. */
+export interface FittedFiles {
+  readonly program: RunProgram;
+  readonly checks: readonly PreflightCheck[];
+}
+
+/** Prints the digest of a file, `-` where there is none, and its text where that is not the expected one; nothing where it may not be read. */
+const SCRIPT = `${TOOL_PATH}
+folder=\${1%/*}
+while [ -n "$folder" ] && [ ! -e "$folder" ]; do folder=\${folder%/*}; done
+if [ -e "$1" ]; then
+  sum=$(sha256sum <"$1") || exit 0
+  echo "sum \${sum%% *}"
+  [ "\${sum%% *}" = "$2" ] || head -c 1048576 "$1"
+elif [ -x "$folder/" ]; then echo 'sum -'; fi`;
+
+/**
+ * Holds every file that a run writes against its host, before anything changes. A file that differs from its copy only by its secrets gets its
+ * own digest, and each mark of the new text says which bytes of it the host is to put there: no secret is kept here or sent back.
+ *
+ * @param copies the old texts of the plan, by their digests, as far as the checkout still has them.
+ */
+export async function fitFiles(
+  program: RunProgram,
+  sessionOf: SessionOf,
+  copies: ReadonlyMap<string, string> = new Map(),
+): Promise<Result<FittedFiles, Failure>> {
+  const files = program.phases.flatMap(({ steps }) =>
+    steps.flatMap(({ host, persist }) => persist.flatMap((item) => ("path" in item ? [{ host, item }] : []))),
+  );
+  const found = await inParallel(files, 8, async ({ host, item }) => {
+    const own = await readOwn(sessionOf, host, item);
+    return { host, item, isRead: own !== null, fitted: fitFile(item, own, copies.get(item.before ?? "")) };
+  });
+  const misfits = found.flatMap(({ host, item, fitted }) =>
+    fitted.ok ? [] : [{ host, path: item.path, why: fitted.error }],
+  );
+  if (misfits.length > 0) return err(say.otherFiles(misfits));
+  const items = new Map<PersistItem, PersistItem>(
+    found.map(({ item, fitted }) => [item, fitted.ok ? fitted.value : item]),
+  );
+  const phases = program.phases.map((phase) => ({
+    ...phase,
+    steps: phase.steps.map((step) => ({
+      ...step,
+      persist: step.persist.map((one) => items.get(one) ?? one),
+    })),
+  }));
+  const unread = found.flatMap(({ host, item, isRead }) => (isRead ? [] : [{ host, path: item.path }]));
+  return ok({ program: { ...program, phases }, checks: unread.length > 0 ? [say.filesUnread(unread)] : [] });
+}
+
+interface OwnFile {
+  /** null: there is no file. */
+  readonly digest: string | null;
+  readonly text: string;
+}
+
+async function readOwn(sessionOf: SessionOf, host: HostId, item: FileItem): Promise<OwnFile | null> {
+  const words = [item.path, item.before ?? "-"];
+  const answer = await askHost(sessionOf, host, { script: SCRIPT, words, timeoutMs: 20_000 });
+  const [, digest, text = ""] =
+    /^sum (-|[0-9a-f]{64})\n(.*)$/s.exec(answer.ok ? answer.value.stdout : "") ?? [];
+  return digest === undefined ? null : { digest: digest === "-" ? null : digest, text };
+}
+
+function fitFile(
+  item: FileItem,
+  own: OwnFile | null,
+  known: string | undefined,
+): Result<FileItem, FileMisfit> {
+  const isMarked = item.kind === "file" && item.text.includes(SECRET_MARK);
+  if (own === null) return isMarked ? err("unread") : ok(item);
+  if (own.digest === null && item.before !== null) return err("missing");
+  // A host that was booted from the copies, as in a rehearsal, has the marks itself.
+  if (own.digest === item.before) return isMarked && own.digest === null ? err("unplaced") : ok(item);
+  return fitCopy(item, own, known ?? maskSecrets(item.path, own.text));
+}
+
+function fitCopy(item: FileItem, own: OwnFile, copy: string): Result<FileItem, FileMisfit> {
+  const before = sha256Of(own.text);
+  const isWhole = before === own.digest && sha256Of(copy) === item.before;
+  const matched = isWhole ? matchCopy(item.path, own.text, copy) : null;
+  if (matched === null) return err("changed");
+  if (item.kind === "file-delete") return ok({ ...item, before });
+  const text = pointAtSecrets(matched, item.text, own.text);
+  return text === null ? err("unplaced") : ok({ ...item, before, text });
+}
+
+/** `MARK:OFFSET:LENGTH:` in bytes, as `with_secrets` of host/6-files.sh reads it. */
+function pointAtSecrets(copy: MatchedCopy, text: string, own: string): string | null {
+  const bytes = (start: number, end: number): number => Buffer.byteLength(own.slice(start, end));
+  const parts = placeSecrets(copy, text)?.map((part) =>
+    typeof part === "string" ? part : `${SECRET_MARK}:${bytes(0, part[0])}:${bytes(...part)}:`,
+  );
+  return parts?.join("") ?? null;
+}

@@ -1,0 +1,45 @@
+import type { HealthReading } from "#apply/engine/index.js";
+import type { Cluster } from "#model/index.js";
+import type { HealthBaseline } from "./baseline.js";
+import type { KubernetesView } from "./kubernetes.js";
+import { named, say } from "./messages.js";
+
+/**
+ * How long a node stays `Ready` after it is cut off: `node-monitor-grace-period` of kube-controller-manager is 40 s, in newer releases 50 s, and it
+ * looks every 5 s.
+ */
+const NODE_MONITOR_SECONDS = 60;
+
+/**
+ * Whether nodes and pods are as they were. A node that is missing is not ready. What was not well before does not count; a pod of a new name counts, because it may stand in for
+ * one that ran. Where kubectl did not answer before, or nobody has one, the cluster is not judged by it.
+ */
+export function judgeKubernetes(
+  cluster: Cluster,
+  view: KubernetesView,
+  baseline: HealthBaseline | null,
+): HealthReading {
+  const before = baseline?.kubernetes[cluster.name];
+  if (baseline !== null && before === undefined) return { kind: "healthy" };
+  switch (view.kind) {
+    case "absent":
+      return before === undefined
+        ? { kind: "healthy" }
+        : { kind: "not-measured", why: say.apiServer(cluster.name, "there is no kubectl any more") };
+    case "not-measured":
+      return { kind: "not-measured", why: say.apiServer(cluster.name, view.why) };
+    case "seen":
+      break;
+  }
+  const gone = before?.known?.filter((name) => !view.nodes.includes(name)) ?? [];
+  const nodes = [...gone, ...view.unreadyNodes].filter((name) => before?.nodes.includes(name) !== true);
+  // Without a baseline nobody knows which pods ran before.
+  const pods = before === undefined ? [] : view.unreadyPods.filter((name) => !before.pods.includes(name));
+  const what = [
+    ...(nodes.length === 0 ? [] : [say.nodes(cluster.name, named(nodes))]),
+    ...(pods.length === 0 ? [] : [say.pods(cluster.name, named(pods))]),
+  ];
+  return what.length === 0
+    ? { kind: "healthy", lagSeconds: NODE_MONITOR_SECONDS }
+    : { kind: "unhealthy", what };
+}

@@ -1,0 +1,96 @@
+import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import type { HostId } from "#model/index.js";
+import { say } from "./messages.js";
+
+/**
+ * How the etcd member of a host is. `silent`: nothing listens where it should, so it is stopped or was never there; `absent`: k3s runs there and
+ * has none, as with an external database; `learner`: it is healthy and has no vote yet; `unhealthy`: it answers and sees no leader or has raised an
+ * alarm, or does not answer in time.
+ */
+export type MemberHealth =
+  | { readonly kind: "healthy" }
+  | { readonly kind: "learner" }
+  | { readonly kind: "absent" }
+  | { readonly kind: "unhealthy"; readonly what: string }
+  | { readonly kind: "silent" }
+  | { readonly kind: "not-measured"; readonly why: string };
+
+/**
+ * Asks the metrics port of etcd, which k3s and kubeadm open on 127.0.0.1 alone: its `/health` reads through the leader, so a member that
+ * is cut off says so. Only one of the three programs has to be there; a proxy of the environment, or of the user's own settings (`curl -q`;
+ * wget heeds `no_proxy`), is not asked. `wget -T` tries again and again, and has no meaning but a crash in the busybox of Debian 12. Where
+ * none is, etcdctl asks the client port, which k3s protects with certificates: then it cannot tell. A learner calls itself healthy, too, and only
+ * the metrics say that it is one. k3s is active when its own datastore is (`Type=notify`): if nothing listens then, it has another one.
+ */
+const MEMBER_SCRIPT = `
+${TOOL_PATH}
+unset http_proxy https_proxy all_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY
+no_proxy=127.0.0.1; export no_proxy
+url=http://127.0.0.1:2381
+has() { command -v "$1" >/dev/null 2>&1; }
+ask() { echo "$1"; shift; "$@" 2>&1; code=$?; printf '\\ncode %s\\n' "$code"; }
+if has curl; then get() { curl -q -s --max-time 5 "$1"; }; ask curl get "$url/health"
+elif has wget; then get() { timeout 5 wget -q -O - "$1"; }; ask wget get "$url/health"
+elif has busybox && busybox wget --help >/dev/null 2>&1; then get() { timeout 5 busybox wget -q -O - "$1"; }; ask wget get "$url/health"
+elif has etcdctl; then
+  ETCDCTL_API=3; export ETCDCTL_API
+  ask etcdctl etcdctl --endpoints=http://127.0.0.1:2379 --command-timeout=4s endpoint health
+else echo nothing; fi
+if [ "\${code:-1}" = 0 ] && has get; then get "$url/metrics" 2>/dev/null | grep -E '^etcd_server_(is_learner|has_leader) '
+elif [ "$(systemctl is-active k3s.service 2>/dev/null)" = active ]; then echo 'k3s active'; fi
+`;
+
+const MEMBER_MS = 12_000;
+
+/** Asks one host for its etcd member. Never throws. */
+export async function askMember(sessionOf: SessionOf, host: HostId): Promise<MemberHealth> {
+  const answer = await askHost(sessionOf, host, { script: MEMBER_SCRIPT, words: [], timeoutMs: MEMBER_MS });
+  if (!answer.ok) return { kind: "not-measured", why: answer.error };
+  return parseMember(answer.value.stdout);
+}
+
+const CONNECTION_REFUSED = "7";
+
+/** Reads what the host said of its member. Pure. */
+export function parseMember(stdout: string): MemberHealth {
+  const [tool = "", ...rest] = stdout.trim().split("\n");
+  const end = rest.findIndex((line) => /^code \d+$/.test(line));
+  const code = rest[end]?.slice("code ".length) ?? "";
+  const said = rest.slice(0, Math.max(0, end)).join(" ");
+  const more = new Set(rest.slice(end + 1));
+  const state = tool === "etcdctl" ? parseEtcdctl(code, said) : parseHealth({ tool, code, said, more });
+  return state.kind === "silent" && more.has("k3s active") ? { kind: "absent" } : state;
+}
+
+interface Said {
+  readonly tool: string;
+  readonly code: string;
+  readonly said: string;
+  /** Metrics, one a line. */
+  readonly more: ReadonlySet<string>;
+}
+
+function parseHealth({ tool, code, said, more }: Said): MemberHealth {
+  if (tool !== "curl" && tool !== "wget") return { kind: "not-measured", why: say.noTool };
+  if (code === "") return { kind: "not-measured", why: say.noAnswer };
+  if (/"health":\s*"?true"?/.test(said))
+    return { kind: more.has("etcd_server_is_learner 1") ? "learner" : "healthy" };
+  const isRefused = tool === "curl" ? code === CONNECTION_REFUSED : isRefusedByWget(code, said);
+  if (isRefused) return { kind: "silent" };
+  if (!said.includes('"health"')) return { kind: "unhealthy", what: say.noHealth(tool, code) };
+  // Since 3.5 it says why; before that an alarm looks like a leader that is gone and not yet missed.
+  const reason = /"reason":\s*"([^"]+)"/.exec(said)?.[1] ?? "";
+  const why = more.has("etcd_server_has_leader 1") ? say.alarm : say.noLeader;
+  return { kind: "unhealthy", what: reason === "" ? why : say.reason(reason) };
+}
+
+/** wget of GNU is quiet and ends with 4 (network failure); the one of busybox says why and ends with 1. */
+function isRefusedByWget(code: string, said: string): boolean {
+  return code === "4" || /connection refused/i.test(said);
+}
+
+function parseEtcdctl(code: string, said: string): MemberHealth {
+  if (code === "0") return { kind: "healthy" };
+  if (/connection refused/i.test(said)) return { kind: "silent" };
+  return { kind: "not-measured", why: say.etcdctl };
+}

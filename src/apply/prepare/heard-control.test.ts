@@ -1,0 +1,114 @@
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { Clock, RunControl, RunPhase } from "#apply/engine/index.js";
+import { makeScratch } from "../../../test/run/incident-plan.js";
+import { begun, journal } from "../../../test/run-examples.js";
+import { hearRequests } from "./heard-control.js";
+import { leaveRequest } from "./store/requests.js";
+import { createRunFolder, type RunFolder } from "./store/run-folder.js";
+
+const PHASE: RunPhase = {
+  number: 2,
+  steps: [],
+  gate: { consecutive: 1, settleSeconds: 0, timeoutSeconds: 1 },
+  expected: [],
+};
+const SILENT: RunControl = {
+  wish: () => "go-on",
+  mayGoOn: async () => true,
+  isConfirmed: () => new Promise(() => undefined),
+};
+
+/** Time that passes when somebody sleeps; `at` is called then. */
+function virtualClock(at: (ms: number) => void = () => undefined): Clock {
+  let nowMs = 0;
+  return {
+    now: () => new Date(nowMs).toISOString(),
+    monotonicMs: () => nowMs,
+    sleep: async (ms) => {
+      nowMs += ms;
+      at(nowMs);
+    },
+  };
+}
+
+function folder(): RunFolder {
+  const scratch = makeScratch();
+  onTestFinished(scratch.remove);
+  return createRunFolder(scratch.path, { fleet: "home", runId: "r1" }, new Map());
+}
+
+/** Its journal asks in entry 2 whether a phase is kept. */
+const ASKING = journal(begun(), { kind: "note", what: "asked-to-confirm", detail: "" });
+
+function heard(control: RunControl, run: RunFolder, clock = virtualClock(), entries = ASKING): RunControl {
+  return hearRequests(control, { folder: run, journal: { entries: () => entries }, clock });
+}
+
+describe("The control of a run", () => {
+  it("wants what the terminal wants, until another one asks to abort", () => {
+    const run = folder();
+    expect(heard({ ...SILENT, wish: () => "after-gate" }, run).wish()).toBe("after-gate");
+    const control = heard(SILENT, run);
+    expect(control.wish()).toBe("go-on");
+    leaveRequest(run, { kind: "abort" }, "ops@desk");
+    expect(control.wish()).toBe("abort");
+  });
+
+  it("leaves where the terminal wants to leave at once, whatever others ask", () => {
+    const run = folder();
+    leaveRequest(run, { kind: "abort" }, "ops@desk");
+    expect(heard({ ...SILENT, wish: () => "leave" }, run).wish()).toBe("leave");
+  });
+
+  it("is confirmed by the terminal, or by a request for the question that stands", async () => {
+    const run = folder();
+    const fromTerminal = heard({ ...SILENT, isConfirmed: async () => true }, run);
+    expect(await fromTerminal.isConfirmed(PHASE, 10_000)).toBe(true);
+    leaveRequest(run, { kind: "confirm", question: 1 }, "ops@desk");
+    expect(await heard(SILENT, run).isConfirmed(PHASE, 10_000)).toBe(false);
+    const clock = virtualClock((ms) => {
+      if (ms === 5000) leaveRequest(run, { kind: "confirm", question: 2 }, "ops@desk");
+    });
+    expect(await heard(SILENT, run, clock).isConfirmed(PHASE, 10_000)).toBe(true);
+    expect(clock.monotonicMs()).toBe(5000);
+  });
+
+  it("hears others to the end where the terminal says no at once", async () => {
+    const clock = virtualClock();
+    const control = heard({ ...SILENT, isConfirmed: async () => false }, folder(), clock);
+    expect(await control.isConfirmed(PHASE, 2000)).toBe(false);
+    expect(clock.monotonicMs()).toBe(2000);
+  });
+
+  it("waits no longer once somebody wants to stop", async () => {
+    const run = folder();
+    const clock = virtualClock((ms) => {
+      if (ms === 1000) leaveRequest(run, { kind: "abort" }, "ops@desk");
+    });
+    expect(await heard(SILENT, run, clock).isConfirmed(PHASE, 60_000)).toBe(false);
+    expect(clock.monotonicMs()).toBe(1000);
+  });
+
+  it("has the word that something is done by hand from the terminal or from another one, and no other word", async () => {
+    const run = folder();
+    const work = { phase: 1, way: "there", steps: [], differs: [] } as const;
+    const says = (answer: boolean): RunControl => ({ ...SILENT, isDone: async () => answer });
+    expect(await heard(says(true), run).isDone?.(work, 10_000)).toBe(true);
+    const clock = virtualClock((ms) => {
+      if (ms === 5000) leaveRequest(run, { kind: "confirm", question: 2 }, "ops@desk");
+    });
+    expect(await heard(says(false), run, clock).isDone?.(work, 10_000)).toBe(false);
+    expect(clock.monotonicMs()).toBeLessThan(5000);
+    expect(await heard(SILENT, run, clock).isDone?.(work, 10_000)).toBe(true);
+    expect(await heard(SILENT, folder(), virtualClock()).isDone?.(work, 10_000)).toBe(false);
+  });
+
+  it("is asked for its word on the way back too, while the wish that led there stands", async () => {
+    const run = folder();
+    const clock = virtualClock((ms) => {
+      if (ms === 1000) leaveRequest(run, { kind: "confirm", question: 2 }, "ops@desk");
+    });
+    const control = heard({ ...SILENT, wish: () => "abort" }, run, clock);
+    expect(await control.isDone?.({ phase: 1, way: "back", steps: [], differs: [] }, 10_000)).toBe(true);
+  });
+});

@@ -1,0 +1,54 @@
+import { type Clock, type Journal, openQuestion, type RunControl } from "#apply/engine/index.js";
+import { isRequested } from "./store/requests.js";
+import type { RunFolder } from "./store/run-folder.js";
+
+const POLL_MS = 500;
+
+/** What wishes of other terminals are heard by. */
+export interface HeardRun {
+  readonly folder: RunFolder;
+  readonly journal: Pick<Journal, "entries">;
+  readonly clock: Clock;
+}
+
+/**
+ * The wishes of the terminal, and those that other terminals leave in the folder of the run. A confirmation counts for the question that
+ * stands, by its journal entry, and for no other.
+ */
+export function hearRequests(control: RunControl, { folder, journal, clock }: HeardRun): RunControl {
+  const hear = async (
+    asked: Promise<boolean>,
+    withinMs: number,
+    isOver: (answer: boolean | null) => boolean,
+  ): Promise<boolean> => {
+    const end = clock.monotonicMs() + withinMs;
+    const question = openQuestion(journal.entries());
+    let answer: boolean | null = null;
+    void asked.then((given) => {
+      answer = given;
+    });
+    for (let remains = withinMs; answer !== true && remains > 0 && !isOver(answer); ) {
+      if (question !== null && isRequested(folder, { kind: "confirm", question })) return true;
+      await clock.sleep(Math.min(POLL_MS, remains));
+      remains = end - clock.monotonicMs();
+    }
+    return answer === true;
+  };
+  const wish = (): ReturnType<RunControl["wish"]> => {
+    const own = control.wish();
+    return own !== "leave" && isRequested(folder, { kind: "abort" }) ? "abort" : own;
+  };
+  return {
+    wish,
+    mayGoOn: control.mayGoOn,
+    // A terminal that says no at once may be one that nobody sits at: the others are heard to the end.
+    isConfirmed: (phase, withinMs) =>
+      hear(control.isConfirmed(phase, withinMs), withinMs, () => wish() !== "go-on"),
+    isDone: (work, withinMs) => {
+      const asked = control.isDone?.(work, withinMs) ?? new Promise<never>(() => undefined);
+      // On the way back the wish that led there still stands.
+      const began = wish();
+      return hear(asked, withinMs, (answer) => answer === false || wish() !== began);
+    },
+  };
+}

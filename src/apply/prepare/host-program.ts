@@ -1,0 +1,17 @@
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+/** Beside src/ and dist/ alike. */
+const PARTS = fileURLToPath(new URL("../../../host", import.meta.url));
+
+/** The program that runs on hosts, as this package has it: its parts in one text. */
+export function readHostProgram(): { readonly text: string; readonly sha256: string } {
+  const names = readdirSync(PARTS).filter((name) => name.endsWith(".sh"));
+  const text = names
+    .sort()
+    .map((name) => readFileSync(join(PARTS, name), "utf8"))
+    .join("");
+  return { text, sha256: createHash("sha256").update(text, "utf8").digest("hex") };
+}

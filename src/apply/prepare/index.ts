@@ -1,0 +1,68 @@
+/**
+ * All that a run needs around the rollout: its program, checks before it, its folder on disk, health and hooks.
+ *
+ * For: `apply` and the verbs that watch, continue or take back a run.
+ * Not for: when to arm, switch, confirm or take back (`apply/engine`).
+ * Law: whatever can refuse a run does so before the first host changes.
+ */
+
+export { attemptRun } from "./attempt-run.js";
+export { carryOut } from "./carry-out.js";
+export { checkWindow } from "./check-window.js";
+export { fitFiles } from "./fit-files.js";
+export type { HealthBaseline } from "./health/baseline.js";
+export { type ClusterHealth, type HealthRequest, watchHealth } from "./health/cluster-health.js";
+export { askMember } from "./health/member.js";
+export { type HookCommand, parseCommandWords } from "./hooks/command-words.js";
+export { postJson } from "./hooks/webhook.js";
+export { readHostProgram } from "./host-program.js";
+export { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
+export { findIpv6Misfits } from "./live-ipv6.js";
+export { checkLiveState, lookBefore } from "./look-before.js";
+export { say } from "./messages.js";
+export { openHosts, reachableAddresses } from "./open-hosts.js";
+export { JOURNAL, openFileJournals, withNotes } from "./open-journal.js";
+export type { OpenedHosts } from "./opened-hosts.js";
+export type { PreflightContext } from "./preflight/checks/check.js";
+export { PREFLIGHT_CHECKS, preflight } from "./preflight/preflight.js";
+export { type PreparedRun, prepareRun } from "./prepare.js";
+export { buildRunProgram } from "./program/build-run-program.js";
+export { touchesNodes } from "./program/cluster-turns.js";
+export { deadlineBudget } from "./program/deadline.js";
+export { expectCells } from "./program/expected-cells.js";
+export { isOfPerson } from "./program/handwork.js";
+export { expectIpv6, findIpv6Cells } from "./program/ipv6-cells.js";
+export { expectKept, findOpenCells } from "./program/kept-cells.js";
+export { judgeLiveFilters } from "./program/live-filters.js";
+export { findKeptFlows } from "./program/measured-cells.js";
+export { expectNewVips } from "./program/new-vip.js";
+export { DEFAULT_POLICY } from "./program/policy.js";
+export { expectPorts, findPortCells } from "./program/port-cells.js";
+export { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
+export { findRunbookOnly } from "./program/runbook-only.js";
+export { expectSizes, findSizeCells } from "./program/size-cells.js";
+export type {
+  ApplyRequest,
+  ContinueRequest,
+  HookWords,
+  LeftWish,
+  NamedReach,
+  OpenJournal,
+  RunReach,
+  RunSelection,
+  RunSurroundings,
+  StatusRequest,
+} from "./request.js";
+export { findRunAtWork } from "./run-at-work.js";
+export { hostsOfRun } from "./run-hosts.js";
+export { controllerOf, lockFleet } from "./run-locks.js";
+export { type RecordedRun, readRun, selectRun } from "./select-run.js";
+export { HEALTH_NOTE, readHealthNote, renderStartNote, START_NOTE } from "./start-note.js";
+export { stateFoldersOf, withStateFolders } from "./state-folders.js";
+export { isCode, makeFolder, replaceFile } from "./store/durable-files.js";
+export { cutTornTail } from "./store/file-journal.js";
+export { type LockAnswer, lockHolder, takeLock } from "./store/file-lock.js";
+export { clearRequests } from "./store/requests.js";
+export { createRunFolder, keepText, listRuns, lockFolderOf, type RunFolder } from "./store/run-folder.js";
+export { copySystem } from "./systems/copy-system.js";
+export { requestAbort, requestConfirm } from "./wishes.js";

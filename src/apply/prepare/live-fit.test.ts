@@ -1,0 +1,222 @@
+import { describe, expect, it } from "vitest";
+import { type Host, hostId, linkName, type Snapshot } from "#model/index.js";
+import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { buildHost, type HostSketch } from "../../../test/fleet-builder.js";
+import { findMisfits } from "./live-fit.js";
+
+const BASE: HostSketch = {
+  links: { e0: { on: "main", addresses: ["10.0.0.1/16"] } },
+  routes: ["default via 10.0.0.254"],
+  neighbours: ["10.0.0.9 lladdr 02:00:00:00:00:09 dev e0 nud permanent"],
+  sysctls: { ip_forward: 1 },
+};
+const PLANNED = buildHost("n1", BASE);
+
+function snapshot(host: Host): Snapshot {
+  return { hosts: new Map([[host.id, host]]), segments: [] };
+}
+
+function misfits(live: Host, moving: readonly string[] = []): readonly string[] {
+  const addresses = new Set(moving.map((text) => parseIPv4(text) as IPv4));
+  const found = findMisfits(snapshot(live), snapshot(PLANNED), addresses);
+  return found.flatMap(({ lines }) => lines);
+}
+
+function sketched(more: Partial<HostSketch>): Host {
+  return buildHost("n1", { ...BASE, ...more });
+}
+
+describe("Live state that fits the plan", () => {
+  it("is the same state", () => {
+    expect(misfits(PLANNED)).toEqual([]);
+  });
+
+  it("may have learnt neighbours, another Ethernet address, and the protocol of a routing daemon", () => {
+    const live: Host = {
+      ...PLANNED,
+      links: PLANNED.links.map((link) => ({ ...link, mac: "52:54:00:11:22:33" as never })),
+      routes: PLANNED.routes.map((route) => ({ ...route, protocol: "dhcp" })),
+      neighbours: [
+        ...PLANNED.neighbours,
+        {
+          link: linkName("e0"),
+          ip: parseIPv4("10.0.0.7") as IPv4,
+          mac: null,
+          state: "stale",
+          isProxy: false,
+        },
+      ],
+    };
+    expect(misfits(live)).toEqual([]);
+  });
+
+  it("may have links of containers and machines with all that is theirs", () => {
+    const live = sketched({
+      links: {
+        ...BASE.links,
+        docker0: {
+          type: { kind: "bridge", isVlanAware: false },
+          mac: "02:42:00:00:00:01",
+          addresses: ["172.17.0.1/16"],
+        },
+        veth1a2b: { on: "x", addresses: ["169.254.1.1/32"] },
+      },
+      sysctls: { ip_forward: 1, "conf.docker0.rp_filter": 2, "conf.veth1a2b.forwarding": 0 },
+    });
+    expect(misfits(live)).toEqual([]);
+  });
+
+  it("may hold a virtual address that moves between hosts", () => {
+    const live = sketched({ links: { e0: { on: "main", addresses: ["10.0.0.1/16", "10.0.0.100/32"] } } });
+    expect(misfits(live, ["10.0.0.100"])).toEqual([]);
+    expect(misfits(live)).toEqual(["ip addr del 10.0.0.100/32 dev e0"]);
+  });
+
+  it("may have another value at its loopback, also where the plan has one", () => {
+    const planned = sketched({ sysctls: { ip_forward: 1, "conf.lo.rp_filter": 0 } });
+    const live = sketched({ sysctls: { ip_forward: 1, "conf.lo.rp_filter": 2 } });
+    expect(findMisfits(snapshot(live), snapshot(planned), new Set())).toEqual([]);
+  });
+
+  it("may have sysctls that decide nothing of a packet's way", () => {
+    const live = sketched({
+      sysctls: { ip_forward: 1, "conf.e0.accept_redirects": 0, "conf.e0.log_martians": 1 },
+    });
+    expect(misfits(live)).toEqual([]);
+  });
+
+  it("is anything on a host that the plan knows nothing of", () => {
+    const unknown = buildHost("n1", { links: {} });
+    expect(findMisfits(snapshot(PLANNED), snapshot({ ...unknown, links: [] }), new Set())).toEqual([]);
+    expect(findMisfits({ hosts: new Map(), segments: [] }, snapshot(PLANNED), new Set())).toEqual([]);
+  });
+});
+
+describe("Live state that does not fit", () => {
+  it.each<{ readonly name: string; readonly live: Partial<HostSketch>; readonly lines: readonly string[] }>([
+    { name: "a route is gone", live: { routes: [] }, lines: ["ip route add default via 10.0.0.254 dev e0"] },
+    {
+      name: "the gateway is another one",
+      live: { routes: ["default via 10.0.0.253"] },
+      lines: ["ip route replace default via 10.0.0.254 dev e0"],
+    },
+    {
+      name: "an address has another prefix",
+      live: { links: { e0: { on: "main", addresses: ["10.0.0.1/8"] } } },
+      lines: ["ip addr add 10.0.0.1/16 dev e0", "ip addr del 10.0.0.1/8 dev e0"],
+    },
+    {
+      name: "forwarding is off",
+      live: { sysctls: { ip_forward: 0 } },
+      // The kernel sets the second by itself when forwarding goes on; it is what the first would leave.
+      lines: [
+        "sysctl -w net.ipv4.ip_forward=1 # it is 0 now",
+        "sysctl -w net.ipv4.conf.all.accept_redirects=1",
+      ],
+    },
+    {
+      name: "source validation is on, which the plan took for off",
+      live: { sysctls: { ip_forward: 1, "conf.e0.rp_filter": 1 } },
+      lines: ["sysctl -w net.ipv4.conf.e0.rp_filter=0 # it is 1 now"],
+    },
+    {
+      name: "a neighbour that was set is gone",
+      live: { neighbours: [] },
+      lines: ["ip neigh replace 10.0.0.9 lladdr 02:00:00:00:00:09 dev e0 nud permanent"],
+    },
+    {
+      name: "the MTU is another one",
+      live: { links: { e0: { on: "main", mtu: 9000, addresses: ["10.0.0.1/16"] } } },
+      lines: ["ip link set dev e0 mtu 1500"],
+    },
+  ])("is told as the commands that would make it fit: $name", ({ live, lines }) => {
+    expect(misfits(sketched(live))).toEqual(lines);
+  });
+
+  it("is told in words where a link has an address that the plan does not know", () => {
+    const live = sketched({ links: { ...BASE.links, e1: { on: "other", addresses: ["10.9.0.1/24"] } } });
+    expect(misfits(live)[0]).toBe("# left-over address 10.9.0.1/24 dev e1");
+  });
+
+  it("is told in words where no command helps", () => {
+    const live = {
+      ...PLANNED,
+      links: PLANNED.links.map((link) => (link.name === "e0" ? { ...link, hasCarrier: false } : link)),
+    };
+    expect(misfits(live)).toEqual(["# `e0` has no carrier"]);
+  });
+
+  it("names its host", () => {
+    const live = sketched({ routes: [] });
+    expect(findMisfits(snapshot(live), snapshot(PLANNED), new Set()).map(({ host }) => host)).toEqual([
+      hostId("n1"),
+    ]);
+  });
+});
+
+describe("A setting that the plan does not state, and that a host has changed,", () => {
+  const DECIDING = [
+    ...["forwarding", "rp_filter", "accept_local", "route_localnet"],
+    ...["arp_ignore", "arp_announce", "arp_filter", "proxy_arp", "proxy_arp_pvlan"],
+  ];
+
+  /** The settings that are held against a host which has this one set, and is as planned otherwise. */
+  function differing(key: string, links = BASE.links ?? {}): readonly (readonly [string, number])[] {
+    const planned = buildHost("n1", { links });
+    const live = { ...planned, sysctls: new Map([...planned.sysctls, [key, 1]]) };
+    return findMisfits(snapshot(live), snapshot(planned), new Set()).flatMap(({ settings }) => [...settings]);
+  }
+
+  it.each(["ip_forward", ...DECIDING.flatMap((name) => [`conf.e0.${name}`, `conf.all.${name}`])])(
+    "does not fit where it decides the way of a packet: %s",
+    (key) => {
+      expect(differing(key)).toContainEqual([`net.ipv4.${key}`, 1]);
+    },
+  );
+
+  it("does not fit on a link with a dot in its name either", () => {
+    expect(differing("conf.e0/7.arp_ignore", { "e0.7": { on: "main" } })).toEqual([
+      ["net.ipv4.conf.e0/7.arp_ignore", 1],
+    ]);
+  });
+
+  it("fits on a link that comes and goes, though the plan knows it", () => {
+    expect(differing("conf.veth1.arp_ignore", { ...BASE.links, veth1: { on: "x" } })).toEqual([]);
+  });
+
+  it("fits where it is about promoting addresses, unless the link has several", () => {
+    const key = "conf.e0.promote_secondaries";
+    expect([differing(key), differing("conf.all.promote_secondaries")]).toEqual([[], []]);
+    expect(differing(key, { e0: { on: "main", addresses: ["10.0.0.1/16", "10.0.0.2/16"] } })).toEqual([
+      [`net.ipv4.${key}`, 1],
+    ]);
+  });
+
+  const [OWN, ALL] = ["conf.e0.promote_secondaries", "conf.all.promote_secondaries"];
+  const INHERITED = { "conf.default.promote_secondaries": 1 };
+
+  it.each([
+    { plan: "would end with 0 on a link that has 1", stated: {}, key: OWN, value: 1 },
+    { plan: "takes the old address to go alone", stated: INHERITED, key: OWN, value: 0 },
+    { plan: "takes `all` to be 0", stated: {}, key: ALL, value: 1 },
+  ])(
+    "does not fit where the next address is a secondary one, and the plan $plan",
+    ({ stated, key, value }) => {
+      const hostWith = (address: string, sysctls: Readonly<Record<string, number>>): Snapshot =>
+        snapshot({
+          ...buildHost("n1", { links: { e0: { on: "main", addresses: [address] } } }),
+          sysctls: new Map(Object.entries(sysctls)),
+        });
+      const [planned, live] = [
+        hostWith("10.0.0.1/16", stated),
+        hostWith("10.0.0.1/16", { ...stated, [key]: value }),
+      ];
+      const settingsTo = (address: string) =>
+        findMisfits(live, planned, new Set(), [planned, hostWith(address, stated)]).flatMap(
+          ({ settings }) => [...settings],
+        );
+      expect(settingsTo("10.0.0.2/16")).toEqual([[`net.ipv4.${key}`, value]]);
+      expect([settingsTo("10.0.0.1/8"), settingsTo("10.1.0.1/16")]).toEqual([[], []]);
+    },
+  );
+});

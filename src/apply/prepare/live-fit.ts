@@ -1,0 +1,228 @@
+import { renderOperation } from "#formats/iproute2/index.js";
+import { findDifference, findDisturbedRoutes, holdsTarget } from "#model/difference/index.js";
+import {
+  type FdbEntry,
+  type Host,
+  type HostId,
+  type LinkName,
+  linkOf,
+  type Neighbour,
+  type Operation,
+  type OwnedPart,
+  ownedPart,
+  type Route,
+  routeKey,
+  routeOptions,
+  routeText,
+  type Snapshot,
+  withOwnedPart,
+  withoutRouteOptions,
+} from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import { withoutMadeUp } from "#plan/planner/index.js";
+import type { HostChange } from "#plan/search/index.js";
+import { findPromotionKeys } from "./promotion-keys.js";
+import { findUnplannedLinks, withTouchedAttributes } from "./touched-attributes.js";
+
+/** A host whose live state is not the one that the plan starts from. */
+export interface Misfit {
+  readonly host: HostId;
+  /** What would make it so, as commands; or what differs, in words, where no command does. */
+  readonly lines: readonly string[];
+  /** Sysctls that differ, as the host has them now, by their whole names; those that it does not have are left out. */
+  readonly settings: ReadonlyMap<string, number>;
+}
+
+/** Links that container networks and machines make and remove as they run, by the beginning of their names. */
+export const COMING_AND_GOING =
+  /^(?:cni|flannel|veth|docker|br-[0-9a-f]{12}$|cali|kube-|lxc|cilium|tap|fwbr|fwpr|fwln|vnet|nodelocaldns)/;
+
+/**
+ * Sysctls that decide where a packet goes, whether the plan states them or takes the kernel's default. Others count where the plan states
+ * them: those of redirects follow forwarding by themselves (net/ipv4/devinet.c, inet_forward_change).
+ */
+const DECIDING =
+  /^(?:ip_forward|conf\..+\.(?:forwarding|rp_filter|arp_ignore|arp_announce|arp_filter|proxy_arp|proxy_arp_pvlan|accept_local|route_localnet))$/;
+
+/**
+ * Compares what hosts have now with what the plan starts from: links, addresses, routes, rules, sysctls and neighbours that were set. Left out
+ * is what comes and goes by itself: learnt neighbours, links of containers and machines, virtual addresses. Ethernet addresses
+ * are left out too, as those of the plan may be made up. A host that the plan knows nothing of is not compared.
+ *
+ * @param way the states that the plan goes through: they say where `promote_secondaries` counts.
+ */
+export function findMisfits(
+  live: Snapshot,
+  planned: Snapshot,
+  moving: ReadonlySet<IPv4>,
+  way: readonly Snapshot[] = [],
+): readonly Misfit[] {
+  return [...planned.hosts.values()].flatMap((wanted) => {
+    const found = live.hosts.get(wanted.id);
+    if (found === undefined || wanted.links.length === 0) return [];
+    const own = ownPart(withBareRoutes(wanted), wanted.owners);
+    const rest = ownPart(withBareRoutes(found), wanted.owners, own.routes);
+    const later = way.flatMap(({ hosts }) => hosts.get(wanted.id) ?? []);
+    const lasting = own.links.map(({ name }) => name).filter(isLasting);
+    const promotion = new Set(lasting.flatMap((link) => findPromotionKeys(link, own, later, moving)));
+    const links = rest.links.map((link) =>
+      withTouchedAttributes(link, linkOf(own, link.name) ?? link, later),
+    );
+    const compared = compareHost(comparable({ ...rest, links }, own, moving, promotion), plain(own, moving));
+    const { settings } = compared;
+    const lines = [...findUnplannedLinks(found, wanted, later), ...compared.lines];
+    return lines.length === 0 ? [] : [{ host: wanted.id, lines, settings }];
+  });
+}
+
+/** Hosts on which the plan deletes or replaces a route that has other options than it expects: neither a step nor the rollback would keep them. */
+export function findUnplannedRouteOptions(live: Snapshot, changes: readonly HostChange[]): readonly Misfit[] {
+  return changes.flatMap(({ host, stages }) => {
+    const tuned = live.hosts.get(host)?.routes.filter(({ options }) => options !== undefined) ?? [];
+    const disturbed = tuned.length === 0 ? [] : findDisturbedRoutes(stages);
+    const known = new Set(disturbed.map(routeKey));
+    const lost = new Set(disturbed.map((route) => routeKey(withoutRouteOptions(route))));
+    const lines = tuned
+      .filter((route) => lost.has(routeKey(withoutRouteOptions(route))) && !known.has(routeKey(route)))
+      .map((route) => {
+        const options = [...routeOptions(route, "settable"), ...routeOptions(route, "unsettable")].join(" ");
+        return `# the plan would drop \`${options}\` from the route \`${routeText(route)}\``;
+      });
+    return lines.length === 0 ? [] : [{ host, lines, settings: new Map() }];
+  });
+}
+
+/** The options of a route count only where the plan touches it. */
+function withBareRoutes(host: Host): Host {
+  const hasOptions = host.routes.some(({ options }) => options !== undefined);
+  return hasOptions ? { ...host, routes: host.routes.map(withoutRouteOptions) } : host;
+}
+
+/**
+ * A host without what other software keeps on it, as far as the plan knows its owners; older versions knew none. Routes that the plan has
+ * for the host's own stay, whoever signed them: a lease may have set the one that a file states.
+ */
+function ownPart(host: Host, owners: Host["owners"], own: readonly Route[] = []): Host {
+  if (owners === undefined) return host;
+  const told = { ...host, owners };
+  const stated = new Set(own.map(routeKey));
+  const routes = ownedPart(told).routes.filter((route) => stated.has(routeKey(route)));
+  const { owners: _, ...bare } = withOwnedPart(told, { ...NOTHING, routes });
+  return bare;
+}
+
+const NOTHING: OwnedPart = { links: [], addresses: [], routes: [], rules: [], neighbours: [], fdb: [] };
+
+function compareHost(found: Host, wanted: Host): Omit<Misfit, "host"> {
+  const dark = wanted.links.filter(
+    ({ name, hasCarrier }) =>
+      hasCarrier &&
+      !COMING_AND_GOING.test(name) &&
+      found.links.some((link) => link.name === name && !link.hasCarrier),
+  );
+  const carriers = dark.map(({ name }) => `# \`${name}\` has no carrier`);
+  if (holdsTarget(found, wanted)) return { lines: carriers, settings: new Map() };
+  const difference = findDifference(found, wanted);
+  if (difference.kind === "not-found")
+    return { lines: [...carriers, ...difference.remaining.map((line) => `# ${line}`)], settings: new Map() };
+  const { operations } = difference;
+  return {
+    lines: [...carriers, ...operations.map((operation) => describe(operation, found))],
+    settings: settingsOf(operations, found),
+  };
+}
+
+/** A command says what is to be; of a setting nobody sees in it what is. */
+function describe(operation: Operation, { sysctls }: Host): string {
+  const command = renderOperation(withoutMadeUp(operation));
+  const now = operation.kind === "sysctl" ? sysctls.get(operation.key) : undefined;
+  return now === undefined ? command : `${command} # it is ${now} now`;
+}
+
+function settingsOf(operations: readonly Operation[], { sysctls }: Host): ReadonlyMap<string, number> {
+  const settings = new Map<string, number>();
+  for (const operation of operations) {
+    const now = operation.kind === "sysctl" ? sysctls.get(operation.key) : undefined;
+    if (operation.kind === "sysctl" && now !== undefined) settings.set(`net.ipv4.${operation.key}`, now);
+  }
+  return settings;
+}
+
+/** What of a live host can be held against the plan. */
+function comparable(
+  found: Host,
+  wanted: Host,
+  moving: ReadonlySet<IPv4>,
+  promotion: ReadonlySet<string>,
+): Host {
+  const kept = keptLinks(found, wanted);
+  const known = new Map(wanted.links.map((link) => [link.name, link]));
+  const host = plain(found, moving);
+  return {
+    ...host,
+    links: host.links
+      .filter(({ name }) => known.has(name))
+      .map((link) => {
+        const { bridgeVlans, ...rest } = link;
+        const twin = known.get(link.name);
+        const vlans = twin?.bridgeVlans === undefined || bridgeVlans === undefined ? {} : { bridgeVlans };
+        return { ...rest, mac: twin?.mac ?? null, ...vlans };
+      }),
+    addresses: host.addresses.filter(({ link }) => kept.has(link)),
+    routes: host.routes.filter(({ link }) => link === null || kept.has(link)),
+    neighbours: host.neighbours.filter(({ link }) => kept.has(link)).map((entry) => withMacOf(entry, wanted)),
+    fdb: host.fdb.filter(({ link }) => known.has(link)).map((entry) => withFdbMacOf(entry, wanted)),
+    sysctls: new Map(
+      [...host.sysctls].filter(
+        ([key]) => wanted.sysctls.has(key) || promotion.has(key) || decides(key, wanted),
+      ),
+    ),
+  };
+}
+
+/** Both sides without what moves; an etcd's peer address is no fact of the kernel. */
+function plain(host: Host, moving: ReadonlySet<IPv4>): Host {
+  const { etcdPeer: _, etcdMove: _move, ...rest } = host;
+  return {
+    ...rest,
+    // What arrives on the loopback was routed when it was sent (drivers/net/loopback.c): its sysctls decide nothing.
+    sysctls: new Map([...host.sysctls].filter(([key]) => !key.startsWith("conf.lo."))),
+    addresses: host.addresses.filter(({ ip }) => !moving.has(ip)),
+    routes: host.routes.filter(
+      ({ type, destination }) =>
+        !(type === "local" && destination.length === 32 && moving.has(destination.address)),
+    ),
+  };
+}
+
+/** Links of the plan, and others with a name of their own: an address on one of those is a fact that the plan does not know. */
+function keptLinks(found: Host, wanted: Host): ReadonlySet<LinkName> {
+  const known = new Set(wanted.links.map(({ name }) => name));
+  return new Set(
+    found.links.flatMap(({ name }) => (known.has(name) || !COMING_AND_GOING.test(name) ? [name] : [])),
+  );
+}
+
+/** Of the links that the plan knows and nobody makes and removes meanwhile. */
+function decides(key: string, { links }: Host): boolean {
+  if (!DECIDING.test(key)) return false;
+  const [, owner] = /^conf\.(.+)\.[a-z0-9_]+$/.exec(key) ?? [];
+  if (owner === undefined || owner === "all") return true;
+  return links.some(({ name }) => name.replaceAll(".", "/") === owner && isLasting(name));
+}
+
+function isLasting(name: LinkName): boolean {
+  return name !== "lo" && !COMING_AND_GOING.test(name);
+}
+
+/** Tunnels get an Ethernet address by chance when they are made: that of the plan's is as good. */
+function withMacOf(entry: Neighbour, wanted: Host): Neighbour {
+  const isTunnel = wanted.links.some(({ name, type }) => name === entry.link && type.kind === "vxlan");
+  const twin = wanted.neighbours.find(({ link, ip }) => link === entry.link && ip === entry.ip);
+  return isTunnel && twin !== undefined && entry.mac !== null ? { ...entry, mac: twin.mac } : entry;
+}
+
+function withFdbMacOf(entry: FdbEntry, wanted: Host): FdbEntry {
+  const twin = wanted.fdb.find(({ link, remote }) => link === entry.link && remote === entry.remote);
+  return entry.remote !== null && twin !== undefined ? { ...entry, mac: twin.mac } : entry;
+}

@@ -1,0 +1,45 @@
+import { describe, expect, it } from "vitest";
+import { linkName } from "#model/index.js";
+import type { HostIpv6 } from "#plan/file/index.js";
+import { findIpv6Misfits } from "./live-ipv6.js";
+
+const at = (address: string): HostIpv6["before"][number] => ({
+  kind: "address",
+  link: linkName("eth0"),
+  address,
+  length: 64,
+});
+
+const CHANGE: HostIpv6 = {
+  host: "a",
+  before: [at("fd00::1"), at("fd09::1")],
+  after: [at("fd00::1"), at("fd01::1")],
+  commands: ["ip -6 addr add fd01::1/64 dev eth0 nodad"],
+  revert: [],
+};
+
+/** What `ip -j addr` prints of a host with these addresses. */
+function collected(...addresses: readonly string[]): { readonly files: ReadonlyMap<string, string> } {
+  const own = addresses.map((local) => ({ family: "inet6", local, prefixlen: 64, scope: "global" }));
+  const link = { ifname: "eth0", flags: ["UP"], mtu: 1500, addr_info: own };
+  return { files: new Map([["hosts/a/addr.json", JSON.stringify([link])]]) };
+}
+
+const linesOf = (found: ReturnType<typeof findIpv6Misfits>): readonly string[] =>
+  found.flatMap(({ lines }) => lines);
+
+describe("Live IPv6 beside a plan that changes it", () => {
+  it("fits the end whose addresses the host has, whatever else it has", () => {
+    const old = collected("fd00::1", "fd09::1", "fd77::5", "fe80::1");
+    expect(findIpv6Misfits(old, [CHANGE], "before")).toEqual([]);
+    expect(linesOf(findIpv6Misfits(old, [CHANGE], "after"))).toEqual([
+      "ip -6 addr add fd01::1/64 dev eth0",
+      "ip -6 addr del fd09::1/64 dev eth0",
+    ]);
+  });
+
+  it("is nobody's concern where IPv6 does not change, or was not read", () => {
+    expect(findIpv6Misfits(collected(), [{ ...CHANGE, commands: [] }], "before")).toEqual([]);
+    expect(findIpv6Misfits({ files: new Map() }, [CHANGE], "before")).toEqual([]);
+  });
+});

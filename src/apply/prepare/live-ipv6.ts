@@ -1,0 +1,56 @@
+import { readIpv6Addresses, shellCommand } from "#formats/iproute2/index.js";
+import { type CollectedSnapshot, treeOf } from "#hosts/collect/index.js";
+import { hostId, type Ipv6Setting } from "#model/index.js";
+import { findUnlistedIpv6, type HostIpv6 } from "#plan/file/index.js";
+import type { HostChange } from "#plan/search/index.js";
+import type { Misfit } from "./live-fit.js";
+
+/**
+ * Hosts whose IPv6 changes and whose addresses are not those of this end of the change, with the commands that would make them so. What has
+ * an address that neither end knows is nobody's concern.
+ */
+export function findIpv6Misfits(
+  { files }: Pick<CollectedSnapshot, "files">,
+  hosts: readonly HostIpv6[],
+  end: "before" | "after",
+): readonly Misfit[] {
+  return hosts.flatMap((each) => {
+    const held = each.commands.length === 0 ? null : readIpv6Addresses(treeOf(files), each.host);
+    if (held === null) return [];
+    const [wanted, other] = end === "before" ? [each.before, each.after] : [each.after, each.before];
+    const [own, others] = [addressesOf(wanted), addressesOf(other)];
+    const lines = [
+      ...own.filter((address) => !held.has(address)).map((address) => command("add", address)),
+      ...others
+        .filter((address) => held.has(address) && !own.includes(address))
+        .map((address) => command("del", address)),
+    ];
+    return lines.length === 0 ? [] : [{ host: hostId(each.host), lines, settings: new Map() }];
+  });
+}
+
+/** Hosts with a static address that the plan does not know and would take away. */
+export function findUnplannedIpv6(
+  { files }: Pick<CollectedSnapshot, "files">,
+  hosts: readonly HostIpv6[],
+  changes: readonly HostChange[],
+): readonly Misfit[] {
+  const tree = treeOf(files);
+  const listed = new Map(hosts.map(({ host, before }) => [host, before]));
+  return changes.flatMap(({ host, stages }) => {
+    const lines = findUnlistedIpv6(tree, stages, listed.get(host) ?? []).map((line) => `# ${line}`);
+    return lines.length === 0 ? [] : [{ host, lines, settings: new Map() }];
+  });
+}
+
+/** `ADDRESS/LENGTH LINK`. */
+function addressesOf(settings: readonly Ipv6Setting[]): readonly string[] {
+  return settings.flatMap((setting) =>
+    setting.kind === "address" ? [`${setting.address}/${setting.length} ${setting.link}`] : [],
+  );
+}
+
+function command(verb: "add" | "del", text: string): string {
+  const [address = "", link = ""] = text.split(" ");
+  return shellCommand(["ip", "-6", "addr", verb, address, "dev", link]);
+}

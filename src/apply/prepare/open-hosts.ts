@@ -1,0 +1,149 @@
+import { HostClient, type HostProgram, type HostStatus } from "#apply/engine/index.js";
+import { collectSnapshot, reachFromHere, stateFolderHere } from "#hosts/collect/index.js";
+import { LabError, labReach, labStateFolder, labWords, openLab } from "#hosts/lab/index.js";
+import { measureCells, type SessionOf } from "#hosts/probe/index.js";
+import { openSshReach, type Reach } from "#hosts/transport/index.js";
+import {
+  err,
+  type Failure,
+  failure,
+  type Host,
+  type HostId,
+  ok,
+  type Result,
+  type Snapshot,
+  STATE_FOLDER,
+} from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { changedIpv6Addresses, type PlanFile } from "#plan/file/index.js";
+import { readHostProgram } from "./host-program.js";
+import { COMING_AND_GOING } from "./live-fit.js";
+import { maskAnswers } from "./mask-answers.js";
+import type { OpenedHosts } from "./opened-hosts.js";
+import type { NamedReach, RunReach } from "./request.js";
+import type { PipeTo } from "./systems/copy-system.js";
+
+/** Where the hosts are. */
+export interface HostsRequest {
+  readonly reach: RunReach;
+  /** What `ssh` is given, by host; a host that is not named is reached by its own name. */
+  readonly destinations: ReadonlyMap<string, string>;
+  /** The host that this program runs on, where it is one of the fleet and has no destination of its own. */
+  readonly thisMachine: HostId | null;
+  /** Where else to dial a host, for when the one it was found at is gone. */
+  readonly addressesOf: (host: HostId) => readonly string[];
+  readonly requestTimeoutMs: number;
+  /** Where the host program lies, by host; on those that are not named in `/var/lib/pointsman`. */
+  readonly stateFolders: ReadonlyMap<string, string>;
+}
+
+/** Opens the ways to the hosts of a run; no host is asked yet. */
+export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
+  if (request.reach.kind === "open") return ok({ ...request.reach.hosts, close: async () => undefined });
+  const opened = openReach(request, request.reach);
+  if (!opened.ok) return opened;
+  const reach = maskAnswers(opened.value.reach);
+  const silent = new Map<HostId, string>();
+  const sessionOf: SessionOf = async (host) => {
+    const session = await reach.open(host, "probe");
+    if (session.ok) silent.delete(host);
+    else silent.set(host, session.error.why);
+    return session.ok ? session : err({ why: `${session.error.why} ${session.error.hint}`.trim() });
+  };
+  const { requestTimeoutMs, stateFolders } = request;
+  const folderOf = (host: HostId): string => {
+    const folder = opened.value.folderOf(host);
+    return folder === STATE_FOLDER ? (stateFolders.get(host) ?? folder) : folder;
+  };
+  const hostProgram: HostProgram = { ...readHostProgram(), folderOf };
+  return ok({
+    reach,
+    sessionOf,
+    measure: (cells) => measureCells(sessionOf, cells),
+    hostProgram,
+    statusOf: async (host) => {
+      const why = silent.get(host);
+      return why === undefined
+        ? askStatus(new HostClient({ host, reach, hostProgram, requestTimeoutMs }))
+        : err(why);
+    },
+    collect: (hosts, segments) => collectSnapshot({ sessionOf, hosts, segments }),
+    pipeTo: opened.value.pipeTo,
+    close: opened.value.reach.close,
+  });
+}
+
+async function askStatus(client: HostClient): Promise<Result<HostStatus, string>> {
+  try {
+    const installed = await client.install();
+    if (installed.kind !== "done") return err(installed.why);
+    const reply = await client.observe();
+    return reply.kind === "done" ? ok(reply.value) : err(reply.why);
+  } finally {
+    await client.renew();
+  }
+}
+
+interface OpenedReach {
+  readonly reach: Reach;
+  /** Where the host program of a host lies, by the way to it alone. */
+  readonly folderOf: (host: HostId) => string;
+  readonly pipeTo: PipeTo;
+}
+
+function openReach(request: HostsRequest, reach: NamedReach): Result<OpenedReach, Failure> {
+  switch (reach.kind) {
+    case "ssh":
+      return ok(reachBySsh(request, reach.configFile));
+    case "lab":
+      return reachLab(reach.name);
+  }
+}
+
+function reachBySsh(request: HostsRequest, configFile: string | null): OpenedReach {
+  const { destinations, addressesOf } = request;
+  const ssh = openSshReach({
+    destinationOf: (host) => destinations.get(host) ?? host,
+    addressesOf,
+    configFile,
+  });
+  const isNamed = request.thisMachine !== null && destinations.has(request.thisMachine);
+  const here = isNamed ? null : request.thisMachine;
+  return {
+    reach: reachFromHere(ssh, here),
+    folderOf: (host) => (host === here ? stateFolderHere() : STATE_FOLDER),
+    pipeTo: async (host, words) => (host === here ? ok(words) : ssh.wordsOn(host, words)),
+  };
+}
+
+function reachLab(name: string): Result<OpenedReach, Failure> {
+  try {
+    const lab = openLab(name);
+    return ok({
+      reach: labReach(name),
+      folderOf: (host) => labStateFolder(lab, host),
+      pipeTo: async (host, words) => ok(labWords(name, host, words)),
+    });
+  } catch (error) {
+    if (error instanceof LabError) return err(failure("usage", error.message, { hint: error.hint }));
+    throw error;
+  }
+}
+
+/** Where a host is dialled if its destination does not answer: at its addresses in the states of a plan. The name server may be what the change has broken. */
+export function findOtherAddresses(
+  plan: Pick<PlanFile, "ipv6">,
+  states: readonly Snapshot[],
+  host: HostId,
+): readonly string[] {
+  const stages = states.flatMap((state) => state.hosts.get(host) ?? []);
+  return [...reachableAddresses(stages), ...changedIpv6Addresses(plan, host)];
+}
+
+/** The addresses by which a host may be reached from elsewhere, those of containers and machines left out. */
+export function reachableAddresses(hosts: readonly Host[]): readonly string[] {
+  const addresses = hosts.flatMap(({ addresses: own }) =>
+    own.filter(({ link, scope }) => scope === "global" && !COMING_AND_GOING.test(link)),
+  );
+  return [...new Set(addresses.map(({ ip }) => formatIPv4(ip)))];
+}

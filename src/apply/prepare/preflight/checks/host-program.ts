@@ -1,0 +1,41 @@
+import { inParallel } from "#hosts/probe/index.js";
+import type { Check, Finding } from "./check.js";
+import { failed, fine } from "./finding.js";
+import { say } from "./messages.js";
+
+/** The host program can be installed and answers: its folder can be written to, and what it needs is there. */
+export const hostProgram: Check = {
+  name: "host-program",
+  look: async ({ program, firstStatusOf }) => {
+    const answers = await inParallel(program.hosts, 8, async (host) => ({
+      host,
+      status: await firstStatusOf(host),
+    }));
+    const silent = answers.flatMap(({ host, status }) => (status.ok ? [] : [{ host, why: status.error }]));
+    if (silent.length === 0) return [fine(say.program(program.hosts.length))];
+    // What is missing is often missing everywhere: said once, with all the hosts.
+    return [...new Set(silent.map(({ why }) => why))].map((why) => {
+      const hosts = silent.filter((one) => one.why === why).map(({ host }) => host);
+      return failed(say.noProgram(hosts, why), say.noProgramHint);
+    });
+  },
+};
+
+/** Boot ids and monotonic clocks can be read, and the clocks go forward. */
+export const bootIds: Check = {
+  name: "boot-id",
+  look: async ({ program, firstStatusOf, statusOf }) => {
+    const found = await inParallel(program.hosts, 8, async (host): Promise<readonly Finding[]> => {
+      const first = await firstStatusOf(host);
+      const second = await statusOf(host);
+      // A host that does not answer has failed the check of the host program already.
+      if (!first.ok || !second.ok) return [];
+      const isBoot = first.value.bootId !== "" && first.value.bootId === second.value.bootId;
+      const isForward =
+        first.value.uptimeSeconds > 0 && second.value.uptimeSeconds >= first.value.uptimeSeconds;
+      return isBoot && isForward ? [] : [failed(say.noClocks(host), say.noClocksHint)];
+    });
+    const findings = found.flat();
+    return findings.length === 0 ? [fine(say.clocks)] : findings;
+  },
+};

@@ -1,0 +1,49 @@
+import { type HostRecord, type HostStatus, type RunProgram, stateFolderOf } from "#apply/engine/index.js";
+import { inParallel } from "#hosts/probe/index.js";
+import type { HostId } from "#model/index.js";
+import type { Check, Finding } from "./check.js";
+import { failed, fine, warning } from "./finding.js";
+import { say } from "./messages.js";
+
+/** No host is claimed by another run, and none has a change that is not finished. */
+export const leftovers: Check = {
+  name: "leftovers",
+  look: async ({ program, firstStatusOf }) => {
+    const found = await inParallel(program.hosts, 8, async (host): Promise<readonly Finding[]> => {
+      const status = await firstStatusOf(host);
+      return status.ok ? judgeStatus({ host, program }, status.value) : [];
+    });
+    const findings = found.flat();
+    return findings.length === 0 ? [fine(say.clear)] : findings;
+  },
+};
+
+interface Looked {
+  readonly host: HostId;
+  readonly program: RunProgram;
+}
+
+function judgeStatus({ host, program }: Looked, { claim, records }: HostStatus): readonly Finding[] {
+  const isForeign = claim !== null && claim !== program.runId;
+  const folder = stateFolderOf(program, host);
+  return [
+    ...(isForeign ? [failed(say.claimed(host, claim), say.claimedHint(host, claim, folder))] : []),
+    ...records.flatMap((record) => judgeRecord({ host, program }, record)),
+  ];
+}
+
+function judgeRecord({ host, program }: Looked, { id, state, persisted }: HostRecord): readonly Finding[] {
+  const hint = say.leftoverHint(host, id, stateFolderOf(program, host));
+  switch (state) {
+    case "armed":
+    case "switching":
+    case "switched":
+    case "reverting":
+    case "failed":
+      return [failed(say.leftover(host, id, state), hint)];
+    case "confirmed":
+      return persisted === "failed" ? [warning(say.unpersisted(host, id), hint)] : [];
+    case "reverted":
+      return [];
+  }
+}

@@ -1,0 +1,427 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { HostRecord, HostStatus, PreflightCheck, RunProgram } from "#apply/engine/index.js";
+import { parseFleet } from "#formats/fleet/index.js";
+import type { SessionOf } from "#hosts/probe/index.js";
+import { type Cell, type CellReading, err, type Fleet, type HostReach, hostId, ok } from "#model/index.js";
+import { programWith } from "../../../../test/run-examples.js";
+import type { PreflightContext } from "./checks/check.js";
+import { PREFLIGHT_CHECKS, preflight } from "./preflight.js";
+
+const H = hostId("h1");
+const STATUS: HostStatus = { bootId: "b", uptimeSeconds: 10, claim: null, records: [] };
+
+let folder: string;
+
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), "ob-git-"));
+});
+
+afterAll(() => {
+  rmSync(folder, { recursive: true, force: true });
+});
+
+function fleetOf(host: string): Fleet {
+  const read = parseFleet(`version: 1\nname: f\nhosts:\n  h1: ${host}\n`, "pointsman.yaml");
+  if (!read.ok) throw new Error(JSON.stringify(read.error));
+  return read.value.fleet;
+}
+
+/** Sessions of hosts that print this whatever they are asked. */
+function printing(stdout: string): SessionOf {
+  return async () =>
+    ok({
+      run: async () => ({ kind: "ended", code: 0, stdout, stderr: "" }),
+      close: async () => undefined,
+    });
+}
+
+const NO_REACH: HostReach = {
+  open: async () => err({ kind: "refused", why: "Expected a login, found none.", hint: "Add your key." }),
+};
+
+function program(given: Partial<RunProgram> = {}): RunProgram {
+  return programWith({
+    hosts: [H],
+    phases: [
+      {
+        number: 1,
+        steps: [{ host: H, forward: [], revert: [], persist: [] }],
+        gate: { consecutive: 1, settleSeconds: 1, timeoutSeconds: 1 },
+        expected: [],
+      },
+    ],
+    ...given,
+  });
+}
+
+/** All that is well on one host, but for what is given. */
+function contextWith(given: Partial<PreflightContext>): PreflightContext {
+  return {
+    program: program(),
+    fleet: fleetOf("{}"),
+    clusters: [],
+    reach: NO_REACH,
+    sessionOf: printing(""),
+    statusOf: async () => ok(STATUS),
+    measure: async () => [],
+    configurationFolder: null,
+    nowMs: () => 0,
+    skipped: [],
+    ...given,
+  };
+}
+
+/** What the check of this name says, each outcome on one line. */
+async function look(name: string, given: Partial<PreflightContext> = {}): Promise<readonly string[]> {
+  const skipped = PREFLIGHT_CHECKS.filter((other) => other !== name);
+  const checks = await preflight(contextWith({ ...given, skipped }));
+  return checks.filter((check) => check.name === name).map(line);
+}
+
+function line({ outcome, detail, hint }: PreflightCheck): string {
+  return [`${outcome}:`, detail, hint].join(" ").trim();
+}
+
+describe("Before a run", () => {
+  it("asks each host for its status once, and once more to see that its clock goes forward", async () => {
+    const asked: string[] = [];
+    const statusOf: PreflightContext["statusOf"] = async (host) => {
+      asked.push(host);
+      return ok(STATUS);
+    };
+    const context = contextWith({ statusOf });
+    await preflight(context);
+    expect(asked.sort()).toEqual(context.program.hosts.flatMap((host) => [host, host]).sort());
+  });
+
+  it("each check has a name of its own, and is skipped by it", async () => {
+    expect(new Set(PREFLIGHT_CHECKS).size).toBe(PREFLIGHT_CHECKS.length);
+    expect(await look("none of them")).toEqual([]);
+    const [first] = PREFLIGHT_CHECKS;
+    const checks = await preflight(contextWith({ skipped: PREFLIGHT_CHECKS }));
+    expect(checks.map(({ name }) => name)).toEqual(PREFLIGHT_CHECKS);
+    expect(checks[0]).toEqual({
+      name: first,
+      outcome: "skipped",
+      detail: "The operator skipped it.",
+      hint: "",
+    });
+  });
+
+  it("a check that breaks has failed, and the others are made", async () => {
+    const said = await look("baseline", {
+      measure: async () => {
+        throw new Error("boom");
+      },
+    });
+    expect(said).toEqual(["failed: The check itself broke: boom. Report this as a bug."]);
+  });
+
+  it("sessions of both kinds are opened", async () => {
+    const open = async (): ReturnType<HostReach["open"]> =>
+      ok({
+        host: H,
+        run: async () => ({ kind: "ended", code: 0, stdout: "", stderr: "" }) as const,
+        close: async () => undefined,
+      });
+    expect(await look("sessions", { reach: { open } })).toEqual([
+      "ok: 1 host can be reached for probes and for changes.",
+    ]);
+    expect(await look("sessions", { sessionOf: async () => err({ why: "no route" }) })).toEqual([
+      "failed: Expected a session for probes on `h1`, found none: no route. Expected a session for changes on `h1`, found none: Expected a login, found none. Add your key.",
+    ]);
+  });
+
+  it("the host program has to answer", async () => {
+    expect(await look("host-program")).toEqual(["ok: The host program answers on 1 host."]);
+    expect(await look("host-program", { statusOf: async () => err("read-only file system") })).toEqual([
+      "failed: Expected the host program to answer on `h1`, found that it does not: read-only file system. It needs a shell as root, or sudo for it (`pointsman init --sudoers USER`), and a folder for its state that can be written to.",
+    ]);
+  });
+
+  it("what keeps the host program of many hosts from answering is said once", async () => {
+    const program = programWith({ hosts: ["a", "b", "c"].map(hostId) });
+    const statusOf: PreflightContext["statusOf"] = async (host) =>
+      err(host === "b" ? "no space" : "no `sudo`");
+    const [said] = await look("host-program", { program, statusOf });
+    expect(said).toContain("answer on `a`, `c`, found that it does not: no `sudo`. ");
+    expect(said).toContain("answer on `b`, found that it does not: no space. ");
+  });
+
+  it.each<[string, readonly HostStatus[], string]>([
+    ["well", [STATUS, { ...STATUS, uptimeSeconds: 11 }], "ok"],
+    [
+      "no boot id",
+      [
+        { ...STATUS, bootId: "" },
+        { ...STATUS, bootId: "" },
+      ],
+      "failed",
+    ],
+    ["another boot meanwhile", [STATUS, { ...STATUS, bootId: "c" }], "failed"],
+    ["a clock that goes backward", [STATUS, { ...STATUS, uptimeSeconds: 9 }], "failed"],
+  ])("boot ids and clocks are read: %s", async (_, statuses, outcome) => {
+    let at = 0;
+    const said = await look("boot-id", { statusOf: async () => ok(statuses[at++] ?? STATUS) });
+    expect(said[0]?.split(":")[0]).toBe(outcome);
+  });
+
+  it.each([0, 1])("a host that is silent at look %i is not blamed for its boot id", async (silentAt) => {
+    let at = 0;
+    const statusOf: PreflightContext["statusOf"] = async () =>
+      at++ === silentAt ? err("silent") : ok(STATUS);
+    expect(await look("boot-id", { statusOf })).toEqual([expect.stringMatching(/^ok: /)]);
+  });
+
+  const record: HostRecord = {
+    id: "run-0-p1",
+    state: "armed",
+    hasRebooted: false,
+    secondsLeft: 5,
+    persisted: "no",
+    note: "",
+  };
+  it.each<[string, Partial<HostStatus>, string]>([
+    ["nothing", {}, "ok: No host has another run or a change that is not finished."],
+    ["its own claim", { claim: "run" }, "ok: No host has another run or a change that is not finished."],
+    [
+      "a record that is reverted",
+      { records: [{ ...record, state: "reverted" }] },
+      "ok: No host has another run or a change that is not finished.",
+    ],
+    [
+      "another claim",
+      { claim: "run-0" },
+      "failed: Expected no other run on `h1`, found `run-0`. Finish it with `pointsman resume run-0` or `pointsman rollback run-0`. If its journal is lost: `sh /var/lib/pointsman/pointsman-host unclaim run-0` on `h1`.",
+    ],
+    [
+      "an armed record",
+      { records: [record] },
+      "failed: Expected nothing armed on `h1`, found record `run-0-p1`, which is `armed`. Finish its run with `pointsman resume`, or take it back by hand on `h1`: `sh /var/lib/pointsman/pointsman-host revert run-0-p1`, then `release run-0-p1`.",
+    ],
+  ])("leftovers of other runs are found: %s", async (_, status, expected) => {
+    expect(await look("leftovers", { statusOf: async () => ok({ ...STATUS, ...status }) })).toEqual([
+      expected,
+    ]);
+  });
+
+  it.each([
+    ["100", 102_000, "ok: All clocks agree within 5 s."],
+    [
+      "100",
+      200_000,
+      "warning: The clock of `h1` is 99 s off that of this machine. The run does not depend on it, but times in logs will not match; look at its time server.",
+    ],
+    [
+      "300",
+      200_000,
+      "warning: The clock of `h1` is 100 s off that of this machine. The run does not depend on it, but times in logs will not match; look at its time server.",
+    ],
+  ])("clocks are compared: %s s there, %s ms here", async (clock, nowMs, expected) => {
+    expect(await look("clock-skew", { sessionOf: printing(`${clock}\n`), nowMs: () => nowMs })).toEqual([
+      expected,
+    ]);
+  });
+
+  it("a configuration that is not committed is told, and stops nothing", async () => {
+    const given = { configurationFolder: folder };
+    const git = (...words: readonly string[]): void => {
+      execFileSync("git", ["-C", folder, "-c", "user.name=a", "-c", "user.email=a@b", ...words], {
+        stdio: "ignore",
+      });
+    };
+    expect(await look("configuration-committed")).toEqual([
+      "skipped: The plan names no folder of new files.",
+    ]);
+    expect((await look("configuration-committed", given))[0]).toMatch(
+      /^warning: .* found no git repository\./,
+    );
+    git("init", "-q");
+    writeFileSync(join(folder, "a.nix"), "{ }\n");
+    expect(await look("configuration-committed", given)).toEqual([
+      `warning: Expected the configuration in \`${folder}\` to be committed, found changes in \`a.nix\`. Commit it, so that what is written to the hosts can be found again.`,
+    ]);
+    git("add", "a.nix");
+    git("commit", "-q", "-m", "a");
+    expect(await look("configuration-committed", given)).toEqual(["ok: The configuration is committed."]);
+  });
+
+  const system = "/nix/store/abc-nixos-system";
+  it.each([
+    [
+      "old-system",
+      "{ os: nixos }",
+      `${system}\n${system}\n`,
+      "ok: Each NixOS host would boot the system that it runs now.",
+    ],
+    [
+      "old-system",
+      "{ os: nixos }",
+      "/nix/var/nix/profiles/system\n",
+      "failed: Expected the system of `h1` to be there to go back to, found no /nix/var/nix/profiles/system. Without it neither a reboot nor a rollback has a system to start; repair the profile first.",
+    ],
+    [
+      "old-system",
+      "{ os: nixos }",
+      `${system}\n${system}-2\n`,
+      `warning: \`h1\` runs \`${system}-2\` and would boot \`${system}\`: a reboot during the run starts a different system. Run \`nixos-rebuild switch\` on it first, or accept that a reboot does not lead back to what runs now.`,
+    ],
+    ["old-system", "{ os: debian }", "", "skipped: No host that changes is a NixOS host."],
+    [
+      "interfaces-new",
+      "{ os: proxmox }",
+      "none\n",
+      "ok: No Proxmox host has a pending change of its network.",
+    ],
+    [
+      "interfaces-new",
+      "{ os: proxmox }",
+      "staged\n",
+      "failed: Expected no /etc/network/interfaces.new on `h1`, found one: Proxmox puts it in the place of the file at the next boot. Apply or revert the pending change in the web interface of Proxmox first.",
+    ],
+    ["uci-changes", "{ os: openwrt }", "uci\n", "ok: No OpenWrt host has uncommitted settings."],
+    [
+      "uci-changes",
+      "{ os: openwrt }",
+      "uci\nnetwork.lan.netmask='255.0.0.0'\n",
+      "failed: Expected no uncommitted settings on `h1`, found 1 line in `uci changes`. Look at them, then `uci commit` or `uci revert` them: they would be committed together with the plan's.",
+    ],
+    ["uci-changes", "{ os: openwrt }", "no uci\n", "failed: Expected uci on `h1`, found none."],
+    [
+      "ifupdown2",
+      "{ configuration: [{ ifupdown: i }] }",
+      "/usr/sbin/ifup\n",
+      "ok: Each ifupdown host that changes has a program that reads its files.",
+    ],
+    [
+      "ifupdown2",
+      "{ configuration: [{ ifupdown: i }] }",
+      "none\n",
+      "failed: Expected ifupdown or ifupdown2 on `h1`, found none: nothing would read the changed files when it boots. Name the files that configure it in the fleet file, or leave them to a person with `--persist never`.",
+    ],
+    ["console", "{ console: in the rack }", "", "ok: A console is noted for each host that changes."],
+    [
+      "console",
+      "{}",
+      "",
+      "warning: The fleet file names no console for `h1`. Note it as `console:` of the host in the fleet file: where to stand, or which address of its BMC.",
+    ],
+  ])("platforms are looked at: %s of %s that says %j", async (name, host, stdout, expected) => {
+    expect(await look(name, { fleet: fleetOf(host), sessionOf: printing(stdout) })).toEqual([expected]);
+  });
+
+  it.each([
+    ["", /^ok: /],
+    ["nocloud\n", /^warning: The changed files of `h1` belong to cloud-init.*config: disabled/],
+    ["hetzner\n", /^failed: cloud-init writes the changed files of `h1` anew at every boot/],
+  ])("files that cloud-init writes anew are told, where it says %j", async (stdout, expected) => {
+    const file = { kind: "file", path: "/etc/netplan/50-cloud-init.yaml", before: null, text: "" } as const;
+    const usual = program();
+    const phases = usual.phases.map((phase) => ({
+      ...phase,
+      steps: phase.steps.map((step) => ({ ...step, persist: [file] })),
+    }));
+    const [said] = await look("cloud-init", { program: { ...usual, phases }, sessionOf: printing(stdout) });
+    expect(said).toMatch(expected);
+    expect((await look("cloud-init"))[0]).toMatch(/^skipped: /);
+  });
+
+  it.each([
+    ["networkmanager", "/etc/NetworkManager/system-connections/a.nmconnection", /^ok: /],
+    ["networkmanager", "/etc/sysconfig/network-scripts/ifcfg-eth0", /^failed: /],
+    ["networkmanager", "/run/NetworkManager/system-connections/Wired connection 1.nmconnection", /^failed: /],
+    ["netplan", "/run/NetworkManager/system-connections/netplan-eth0.nmconnection", /^ok: /],
+    ["netplan", "/etc/NetworkManager/system-connections/a.nmconnection", /^failed: /],
+  ] as const)(
+    "A run that writes files of %s judges a link with the profile %s",
+    async (platform, file, expected) => {
+      const usual = contextWith({}).program;
+      const forward = [["ip", "addr", "add", "10.0.0.3/24", "dev", "eth0"]] as const;
+      const phases = usual.phases.map((phase) => ({
+        ...phase,
+        steps: phase.steps.map((step) => ({
+          ...step,
+          forward,
+          persist: [{ kind: "check", platform } as const],
+        })),
+      }));
+      const sessionOf = printing(`eth0:${file}\n`);
+      expect((await look("network-manager", { program: { ...usual, phases }, sessionOf }))[0]).toMatch(
+        expected,
+      );
+    },
+  );
+
+  it.each([
+    ["network-manager", "10.0.0.3/24", "eth0\n", /^failed: `eth0` of `h1` belongs to NetworkManager/],
+    ["keepalived", "10.0.0.2/16", "runs\n", /^warning: keepalived on `h1` gives its virtual addresses up/],
+    ["keepalived", "10.0.0.2/16", "", /^ok: /],
+    ["network-manager", "10.0.0.3/24", "wlan0\n", /^ok: /],
+    [
+      "ssh-address",
+      "10.0.0.3/24",
+      "10.0.0.2\n",
+      /^failed: The SSH server of `h1` listens only on `10.0.0.2`/,
+    ],
+    ["ssh-address", "10.0.0.3/24", "10.0.0.2\n10.1.0.2\n", /^ok: /],
+    ["ssh-address", "10.0.0.3/24", "0.0.0.0\n::\n", /^ok: /],
+    ["ssh-address", "10.0.0.3/24", "", /^ok: /],
+    ["ssh-address", "10.0.0.2/16", "10.0.0.2\n", /^skipped: /],
+  ])(
+    "`%s` judges a host that goes from 10.0.0.2/24 to %s and says %j",
+    async (name, to, stdout, expected) => {
+      const forward = [
+        ["ip", "addr", "add", to, "dev", "eth0"],
+        ["ip", "addr", "del", "10.0.0.2/24", "dev", "eth0"],
+      ] as const;
+      const phases = program().phases.map((phase) => ({
+        ...phase,
+        steps: [{ host: H, forward, revert: [], persist: [] }],
+      }));
+      const [said] = await look(name, { program: program({ phases }), sessionOf: printing(stdout) });
+      expect(said).toMatch(expected);
+    },
+  );
+
+  it("a host that does not answer is a warning, not a failure of what could not be seen", async () => {
+    const sessionOf: SessionOf = async () => err({ why: "Expected a login, found none." });
+    expect(await look("interfaces-new", { fleet: fleetOf("{ os: proxmox }"), sessionOf })).toEqual([
+      "warning: /etc/network of `h1` could not be read: no session: Expected a login, found none.",
+    ]);
+  });
+
+  it("the platform of a host that does not change is not looked at", async () => {
+    const given = { program: program({ phases: [] }), fleet: fleetOf("{ os: nixos }") };
+    expect(await look("old-system", given)).toEqual(["skipped: No host that changes is a NixOS host."]);
+  });
+
+  it("what only the fleet file says is passed over without one", async () => {
+    for (const name of ["old-system", "interfaces-new", "uci-changes", "ifupdown2", "console"])
+      expect(await look(name, { fleet: null })).toEqual(["skipped: This check needs the fleet file."]);
+  });
+
+  const cell: Cell = { from: H, to: "10.0.0.1", expected: "delivered" };
+  it.each<[CellReading["observed"], string, string]>([
+    ["delivered", "", "ok: The matrix is as expected: 1 cell measured."],
+    [
+      "lost",
+      "",
+      "failed: Expected the matrix as the plan has it before it begins, found 1 difference in 1 cell: `h1` to `10.0.0.1` was expected to be delivered, and is lost. The network does not match the plan. See `pointsman collect` and `pointsman trace`, heal it or plan again.",
+    ],
+    [
+      "not-measured",
+      "the host has neither fping nor ping",
+      "failed: Expected to measure 1 cell, found that 1 could not be: `h1` to `10.0.0.1`: the host has neither fping nor ping. Each host of the fleet has to be able to send echo requests: it needs fping or ping, and the right to use it.",
+    ],
+  ])("the matrix has to be as expected: %s", async (observed, why, expected) => {
+    const said = await look("baseline", {
+      program: program({ baseline: [cell] }),
+      measure: async (cells) => cells.map((one) => ({ cell: one, observed, why })),
+    });
+    expect(said).toEqual([expected]);
+  });
+});

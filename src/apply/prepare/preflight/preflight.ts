@@ -1,0 +1,69 @@
+import type { PreflightCheck } from "#apply/engine/index.js";
+import type { HostId } from "#model/index.js";
+import type { Check, CheckContext, Finding, PreflightContext } from "./checks/check.js";
+import { CHECKS } from "./checks.js";
+
+/** Names of all checks, in the order in which they are made. */
+export const PREFLIGHT_CHECKS: readonly string[] = CHECKS.map(({ name }) => name);
+
+const WORST_FIRST = ["failed", "warning", "skipped", "ok"] as const;
+
+/**
+ * Looks at everything that a run wants to find well before it changes anything. One result for each check and outcome, in the order of the
+ * list; changes nothing but the host program, which is installed where it is missing. Never throws; a check that breaks has failed.
+ */
+export async function preflight(context: PreflightContext): Promise<readonly PreflightCheck[]> {
+  const results: PreflightCheck[] = [];
+  const shared = { ...context, firstStatusOf: askedOnce(context.statusOf) };
+  for (const check of CHECKS) results.push(...(await lookAt(check, shared)));
+  return results;
+}
+
+function askedOnce(statusOf: PreflightContext["statusOf"]): PreflightContext["statusOf"] {
+  const asked = new Map<HostId, ReturnType<typeof statusOf>>();
+  return (host) => {
+    const answer = asked.get(host) ?? statusOf(host);
+    asked.set(host, answer);
+    return answer;
+  };
+}
+
+async function lookAt(check: Check, context: CheckContext): Promise<readonly PreflightCheck[]> {
+  const { name } = check;
+  if (context.skipped.includes(name))
+    return [{ name, outcome: "skipped", detail: "The operator skipped it.", hint: "" }];
+  const findings = await lookSafely(check, context);
+  return WORST_FIRST.flatMap((outcome) => told(name, outcome, findings));
+}
+
+async function lookSafely(check: Check, context: CheckContext): Promise<readonly Finding[]> {
+  try {
+    return await check.look(context);
+  } catch (error) {
+    const words = error instanceof Error ? error.message : String(error);
+    return [
+      { outcome: "failed", detail: `The check itself broke: ${words}.`, hint: "Report this as a bug." },
+    ];
+  }
+}
+
+function told(
+  name: string,
+  outcome: PreflightCheck["outcome"],
+  findings: readonly Finding[],
+): readonly PreflightCheck[] {
+  const own = findings.filter((finding) => finding.outcome === outcome);
+  if (own.length === 0) return [];
+  return [
+    {
+      name,
+      outcome,
+      detail: unique(own.map(({ detail }) => detail)).join(" "),
+      hint: unique(own.map(({ hint }) => hint)).join(" "),
+    },
+  ];
+}
+
+function unique(texts: readonly string[]): readonly string[] {
+  return [...new Set(texts.filter((text) => text !== ""))];
+}

@@ -1,0 +1,150 @@
+import { resolve } from "node:path";
+import type { RunProgram } from "#apply/engine/index.js";
+import {
+  type Cluster,
+  type ConfigurationTree,
+  err,
+  type Failure,
+  type Fleet,
+  ok,
+  type Result,
+} from "#model/index.js";
+import { clustersOf } from "#plan/file/index.js";
+import {
+  findCommit,
+  isChangeFile,
+  loadFleet,
+  locateEnds,
+  openPlannedTree,
+  type PlannedTree,
+  placeOfTree,
+  readMarkedCopies,
+} from "#workspace/index.js";
+import { checkWindow } from "./check-window.js";
+import { say } from "./messages.js";
+import { findOtherAddresses, type HostsRequest } from "./open-hosts.js";
+import { PREFLIGHT_CHECKS } from "./preflight/preflight.js";
+import { buildRunProgram, fleetHosts } from "./program/build-run-program.js";
+import { findUnbuilt } from "./program/find-persist.js";
+import { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
+import type { ApplyRequest } from "./request.js";
+import { newRunId } from "./run-id.js";
+import { stateFoldersOf } from "./state-folders.js";
+import { buildSystems, STORE_PATH } from "./systems/build-systems.js";
+import { say as sayOfSystems } from "./systems/messages.js";
+
+/** A run that is ready but for its hosts. */
+export interface PreparedRun {
+  readonly ready: ReadyPlan;
+  readonly fleet: Fleet | null;
+  readonly clusters: readonly Cluster[];
+  readonly program: RunProgram;
+  readonly hosts: HostsRequest;
+  /** The old texts of the plan that have marks in the place of secrets, by their digests. */
+  readonly markedCopies: ReadonlyMap<string, string>;
+  /** A folder of this machine with the files that will be written; null: none will, or they come from git. */
+  readonly configurationFolder: string | null;
+}
+
+/** Reads and proves the plan, builds the NixOS systems that it needs, and makes its program, without asking any host. */
+export async function prepareRun(request: ApplyRequest): Promise<Result<PreparedRun, Failure>> {
+  const checks = checkSkipped(request.skippedChecks);
+  if (!checks.ok) return checks;
+  const ready = readReadyPlan(request.planPath, request.digest);
+  if (!ready.ok) return ready;
+  const fleet = readFleet(request.fleetPath);
+  if (!fleet.ok) return fleet;
+  const isTheirs = checkFleet(ready.value, fleet.value, request.fleetPath);
+  if (!isTheirs.ok) return isTheirs;
+  const named = checkSystems(ready.value, request.systems);
+  if (!named.ok) return named;
+  const { plan } = ready.value;
+  const located = locateEnds(plan, request.fleetPath, { isAnywhere: true });
+  const to = request.configuration ?? located.to;
+  const planned = { ...located, to, start: ready.value.states[0] };
+  const systems = await findSystems(request, ready.value, planned);
+  if (!systems.ok) return systems;
+  const program = buildRunProgram(ready.value, {
+    runId: newRunId(request.clock.now()),
+    fleet: fleet.value,
+    policy: request.policy,
+    openTree: (): Result<ConfigurationTree, Failure> => openPlannedTree(planned),
+    systems: systems.value,
+  });
+  if (!program.ok) return program;
+  const window = checkWindow(request.window, program.value, request.clock.now());
+  if (!window.ok) return window;
+  const writes = program.value.phases.some(({ steps }) => steps.some(({ persist }) => persist.length > 0));
+  return ok({
+    ready: ready.value,
+    fleet: fleet.value,
+    clusters: fleet.value?.clusters ?? clustersOf(plan),
+    program: program.value,
+    hosts: hostsRequest(request, ready.value, { fleet: fleet.value, program: program.value }),
+    markedCopies: writes ? readMarkedCopies(plan, planned) : new Map(),
+    configurationFolder:
+      writes && !to.startsWith("git:") && !isChangeFile(planned)
+        ? resolve(placeOfTree(located.fleetFile, to))
+        : null,
+  });
+}
+
+function readFleet(path: string | null): Result<Fleet | null, Failure> {
+  if (path === null) return ok(null);
+  const loaded = loadFleet(path);
+  return loaded.ok ? ok(loaded.value.fleet) : loaded;
+}
+
+function checkSkipped(names: readonly string[]): Result<null, Failure> {
+  const unknown = names.find((name) => !PREFLIGHT_CHECKS.includes(name));
+  return unknown === undefined ? ok(null) : err(say.unknownCheck(unknown, PREFLIGHT_CHECKS));
+}
+
+/** A plan from snapshots knows no fleet; another fleet's file would lead to other hosts of the same names. */
+function checkFleet({ plan }: ReadyPlan, fleet: Fleet | null, path: string | null): Result<null, Failure> {
+  const isTheirs = fleet === null || plan.fleet === "" || fleet.name === plan.fleet;
+  return isTheirs ? ok(null) : err(say.otherFleet(plan.fleet, fleet.name, path));
+}
+
+/** Those that the operator named, and those that are built here. What a lab boots is no system of a flake: there `lab build` makes them. */
+async function findSystems(
+  { systems, policy, reach, buildWith, tell = () => undefined }: ApplyRequest,
+  ready: ReadyPlan,
+  planned: PlannedTree,
+): Promise<Result<ReadonlyMap<string, string>, Failure>> {
+  const hosts = policy.persist === "never" ? [] : findUnbuilt(ready, systems);
+  if (hosts.length === 0 || (reach.kind === "lab" && buildWith === undefined)) return ok(systems);
+  const files = ready.plan.files.filter(
+    ({ host, dialect }) => dialect === "nixos" && hosts.some((id) => id === host),
+  );
+  const base = isChangeFile(planned) ? planned.from : planned.to;
+  const [commit, head] = [base, "git:HEAD"].map((name) => findCommit(planned.fleetFile, name));
+  if (commit && commit !== head) tell(sayOfSystems.otherCommit(commit));
+  const built = await buildSystems({ hosts, planned, files, buildWith: buildWith ?? null, tell });
+  return built.ok ? ok(new Map<string, string>([...systems, ...built.value])) : built;
+}
+
+function checkSystems(ready: ReadyPlan, systems: ReadonlyMap<string, string>): Result<null, Failure> {
+  const known = new Set<string>(fleetHosts(ready));
+  for (const [host, path] of systems) {
+    if (!known.has(host)) return err(say.systemOfNobody(host));
+    if (!STORE_PATH.test(path)) return err(say.noSystem(host, path));
+  }
+  return ok(null);
+}
+
+function hostsRequest(
+  { reach }: ApplyRequest,
+  { plan, states }: ReadyPlan,
+  { fleet, program }: { readonly fleet: Fleet | null; readonly program: RunProgram },
+): HostsRequest {
+  const named = fleet === null ? plan.hosts : fleet.hosts.map(({ id, os, ssh }) => ({ name: id, os, ssh }));
+  return {
+    reach,
+    destinations: new Map(named.flatMap(({ name, ssh }) => (ssh === null ? [] : [[name, ssh] as const]))),
+    thisMachine: program.hosts.find((host) => host === (fleet?.operator ?? plan.operator)) ?? null,
+    addressesOf: (host) => findOtherAddresses(plan, states, host),
+    requestTimeoutMs: program.policy.requestTimeoutMs,
+    stateFolders: stateFoldersOf(named),
+  };
+}

@@ -1,0 +1,169 @@
+import type { HostStep, RunPhase, RunPolicy, RunProgram } from "#apply/engine/index.js";
+import { err, type Failure, type Fleet, type HostId, hostId, ok, type Result } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { clustersOf, ipv6ByPhase } from "#plan/file/index.js";
+import { findTightClusters } from "#plan/search/index.js";
+import { findTurns, touchesNodes } from "./cluster-turns.js";
+import { deadlineBudget } from "./deadline.js";
+import { choosePairs, expectCells } from "./expected-cells.js";
+import { findPersist, ipv6Hosts, type Persist, type WriteRequest } from "./find-persist.js";
+import { findHandwork, isByHand, isOfPerson } from "./handwork.js";
+import { buildHostStep, isEarly } from "./host-step.js";
+import { openMeasured } from "./measured-cells.js";
+import { say } from "./messages.js";
+import { findNewVips } from "./new-vip.js";
+import { isOfNode } from "./node-moves.js";
+import { fitGate } from "./phase-gate.js";
+import { DEFAULT_POLICY } from "./policy.js";
+import type { ReadyPlan } from "./ready-plan.js";
+import { servicesToStop } from "./run-services.js";
+
+/** What a program is built from besides the plan. */
+export interface BuildRequest extends WriteRequest {
+  readonly runId: string;
+  readonly fleet: Fleet | null;
+}
+
+/** Makes a proved plan ready to run: commands there and back, what is written at the end, what is measured in between, and how long it may take. */
+export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result<RunProgram, Failure> {
+  const { plan, states } = ready;
+  if (request.policy.onFailure === "keep-confirmed" && touchesNodes(ready)) return err(say.noHalfWay());
+  const phases = buildPhases(ready, request);
+  if (!phases.ok) return phases;
+  const policy = settlePolicy(phases.value, request.policy);
+  if (!policy.ok) return policy;
+  const changed = new Set(phases.value.flatMap(({ steps }) => steps.map(({ host }) => host)));
+  // A node that restarts has its stop in its own step, and its member has to run for what etcd is told.
+  for (const [host, { operations }] of ready.changes) if (operations.some(isOfNode)) changed.delete(host);
+  const services = servicesToStop(plan.strategy ?? "live", request.fleet, changed);
+  if (!services.ok) return services;
+  const program = {
+    runId: request.runId,
+    fleet: plan.fleet,
+    planDigest: plan.digest,
+    strategy: plan.strategy ?? "live",
+    hosts: fleetHosts(ready),
+    baseline: expectCells(states[0], choosePairs(plan, states)),
+    phases: phases.value,
+    services: services.value,
+    movingAddresses: [
+      ...(request.fleet?.clusters ?? []).flatMap(({ vip }) => (vip === null ? [] : formatIPv4(vip))),
+      ...findNewVips(ready),
+    ],
+    ...clusterFacts(ready),
+    policy: policy.value,
+  };
+  return ok(openMeasured(program, ready));
+}
+
+/** All hosts that the run speaks to, sorted: those of the fleet that the plan has a state of, or all of them where it knows no fleet. */
+export function fleetHosts({ plan, states }: ReadyPlan): readonly HostId[] {
+  const listed = plan.hosts.map(({ name }) => hostId(name));
+  const planned = states[0].hosts;
+  const known = listed.length > 0 ? listed.filter((host) => planned.has(host)) : [...planned.keys()];
+  return known.filter((host) => !isOfPerson(states[0], host)).sort((a, b) => (a < b ? -1 : 1));
+}
+
+function buildPhases(ready: ReadyPlan, request: BuildRequest): Result<readonly RunPhase[], Failure> {
+  const { plan, states } = ready;
+  const pairs = choosePairs(plan, states);
+  const persist = findPersist(ready, request);
+  if (!persist.ok) return persist;
+  const tight = new Set(findTight(ready).flatMap(({ members }) => members));
+  const phases: RunPhase[] = [];
+  for (const [index, planned] of plan.phases.entries()) {
+    const steps = buildSteps(ready, index, persist.value);
+    if (!steps.ok) return steps;
+    const after = states[index + 1];
+    if (after === undefined)
+      throw new RangeError(`phase ${index + 1} of the plan, which its replay does not have`);
+    const handwork = findHandwork(ready, index, pairs);
+    const turns = findTurns(ready, index);
+    const stopsTightMember =
+      plan.strategy === "rolling-stop" && steps.value.some(({ host }) => tight.has(host));
+    phases.push({
+      ...(handwork === null ? {} : { handwork }),
+      ...(turns.length === 0 ? {} : { turns }),
+      number: index + 1,
+      steps: [...steps.value, ...stepsBeside(ready, index, persist.value)],
+      gate: fitGate(planned.gate, { turns, stopsTightMember }),
+      expected: expectCells(after, pairs),
+    });
+  }
+  return ok(phases);
+}
+
+function findTight({ plan, changes, states }: ReadyPlan): ReturnType<typeof findTightClusters> {
+  const strategy = plan.strategy ?? "live";
+  return findTightClusters({
+    clusters: clustersOf(plan),
+    strategy,
+    changes: [...changes.values()],
+    before: states[0],
+  });
+}
+
+/** What only a run has in which members are away for a time. */
+function clusterFacts(ready: ReadyPlan): Pick<RunProgram, "podNetworks" | "tightClusters"> {
+  const tightClusters = findTight(ready).map(({ cluster }) => cluster);
+  const networks = [...ready.states[0].hosts.values()].flatMap(({ owners }) => owners?.podNetworks ?? []);
+  return {
+    ...(touchesNodes(ready) ? { podNetworks: [...new Set(networks.map(formatPrefix))] } : {}),
+    ...(tightClusters.length === 0 ? {} : { tightClusters }),
+  };
+}
+
+/** Where a person does the last step of a host, its files are still written. */
+function buildSteps(ready: ReadyPlan, index: number, persist: Persist): Result<readonly HostStep[], Failure> {
+  const steps: HostStep[] = [];
+  const outlivesBoot = touchesNodes(ready);
+  for (const step of ready.phases[index]?.steps ?? []) {
+    const { host, toStage } = step;
+    if (isOfPerson(ready.states[0], host)) continue;
+    const built = isByHand(ready, step)
+      ? ok({ host, forward: [], revert: [], persist: [] })
+      : buildHostStep(ready, { step, index, persist: persist.get(host) ?? [], outlivesBoot });
+    if (!built.ok) return built;
+    const isLast = toStage === ready.changes.get(host)?.operations.length;
+    const commands = withIpv6Of(ready, built.value, index);
+    const whole = isLast ? withFiles(commands, persist) : commands;
+    if (!isByHand(ready, step) || whole.forward.length + whole.persist.length > 0) steps.push(whole);
+  }
+  return ok(steps);
+}
+
+/** Hosts of which the data plane does not change have their step with the last phase: files are written there, and IPv6 changes. */
+function stepsBeside(ready: ReadyPlan, index: number, persist: Persist): readonly HostStep[] {
+  if (index + 1 < ready.phases.length) return [];
+  const hosts = new Set([...persist.keys(), ...ipv6Hosts(ready)]);
+  return [...hosts]
+    .filter((host) => !ready.changes.has(host))
+    .map((host) =>
+      withFiles(withIpv6Of(ready, { host, forward: [], revert: [], persist: [] }, index), persist),
+    )
+    .filter((step) => step.persist.length + step.forward.length > 0);
+}
+
+/** IPv6 comes behind the other commands of a step, on both ways. */
+function withIpv6Of(ready: ReadyPlan, step: HostStep, phase: number): HostStep {
+  const ipv6 = ready.plan.ipv6?.find(({ host }) => host === step.host);
+  const own = ipv6 && ipv6ByPhase(ipv6, ready).find(({ index }) => index === phase);
+  if (own === undefined) return step;
+  return { ...step, forward: [...step.forward, ...own.forward], revert: [...step.revert, ...own.revert] };
+}
+
+/** The files of a host come with its last step. */
+function withFiles(step: HostStep, persist: Persist): HostStep {
+  const late = (persist.get(step.host) ?? []).filter((item) => !isEarly(item));
+  return { ...step, persist: [...step.persist, ...late] };
+}
+
+/** The deadline is what the phases need with all their patience; a shorter one that was given must let a gate pass at all, and cuts its patience. */
+function settlePolicy(phases: readonly RunPhase[], given: Partial<RunPolicy>): Result<RunPolicy, Failure> {
+  const wanted = { ...DEFAULT_POLICY, ...given };
+  const budget = deadlineBudget(phases, wanted);
+  const { deadlineSeconds = budget.patient } = given;
+  if (deadlineSeconds < budget.least) return err(say.deadlineTooShort(deadlineSeconds, budget.least));
+  if (wanted.pauses && wanted.order !== "one-by-one") return err(say.pausesAlone());
+  return ok({ ...wanted, deadlineSeconds });
+}

@@ -1,0 +1,189 @@
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import type { RunPolicy, RunProgram } from "#apply/engine/index.js";
+import type { Failure, Result } from "#model/index.js";
+import { loadFleet, openFolderTree } from "#workspace/index.js";
+import { writeFiles } from "../../../../test/cli/snapshot-files.js";
+import { fleetFiles, type RenumberCase, USUAL } from "../../../../test/renumber-lab/fleet.js";
+import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";
+import { buildRunProgram } from "./build-run-program.js";
+import { readReadyPlan } from "./ready-plan.js";
+
+const scratch = makeScratch();
+afterAll(scratch.remove);
+
+interface Asked extends Partial<RenumberCase> {
+  readonly policy?: Partial<RunPolicy>;
+  /** Of the text of each file. */
+  readonly alter?: (text: string) => string;
+}
+
+let made = 0;
+
+function build({ policy = {}, alter = (text) => text, ...given }: Asked): Result<RunProgram, Failure> {
+  const folder = join(scratch.path, String(++made));
+  const files = Object.entries(fleetFiles({ ...USUAL, agents: 1, ...given }));
+  writeFiles(folder, Object.fromEntries(files.map(([path, text]) => [path, alter(text)])));
+  const ready = readReadyPlan(writePlan(folder, planTrees(folder, "before", "after")));
+  const fleet = loadFleet(join(folder, "pointsman.yaml"));
+  if (!ready.ok) return ready;
+  const openTree = (): ReturnType<typeof openFolderTree> => openFolderTree(join(folder, "after"));
+  const request = {
+    runId: "r",
+    fleet: fleet.ok ? fleet.value.fleet : null,
+    policy,
+    openTree,
+    systems: new Map(),
+  };
+  return buildRunProgram(ready.value, request);
+}
+
+function programOf(asked: Asked): RunProgram {
+  const built = build(asked);
+  if (!built.ok) throw new Error(built.error.message);
+  return built.value;
+}
+
+function stepsOf({ phases }: RunProgram, name: string) {
+  return phases.flatMap(({ steps }) =>
+    steps
+      .filter(({ host }) => host === name)
+      .map(({ forward, revert, persist, released }) => ({
+        forward: forward.map((words) => words.join(" ")),
+        revert: revert.map((words) => words.join(" ")),
+        files: persist.flatMap((item) =>
+          "path" in item ? `${item.path}${item.isEarly ? " early" : ""}` : [],
+        ),
+        released,
+      })),
+  );
+}
+
+describe("The run of a renumbering", () => {
+  const program = programOf({});
+  const [certified, held, moved, closed, ended] = stepsOf(program, "s2");
+
+  it("restarts a server with both addresses in its certificates, and back without", () => {
+    expect(certified?.forward.slice(1)).toEqual([
+      "node-settings k3s 10.10.0.2 10.10.0.2 10.20.0.2",
+      "node-restart k3s",
+      "etcd-certified k3s 10.10.0.2 10.20.0.2",
+      "repeat-at-boot",
+    ]);
+    expect(certified?.revert.slice(1)).toEqual(["node-settings k3s", "node-restart k3s"]);
+  });
+
+  it("has the new address outlive a boot", () => {
+    expect(held?.forward).toContain("repeat-at-boot");
+    expect(held?.files).toEqual([]);
+  });
+
+  it("moves it with both peer URLs and its new files, and back with the old URL last", () => {
+    expect(moved?.forward).toEqual([
+      "etcd-urls k3s 10.10.0.2 10.20.0.2",
+      "etcd-hand-over k3s 10.20.0.1 10.10.0.3",
+      "ip-batch addr del 10.10.0.2/24 dev eth0 ; addr add 10.10.0.2/24 brd + dev eth0 ;",
+      "node-files new",
+      "node-settings k3s 10.20.0.2 10.10.0.2 10.20.0.2",
+      "node-restart k3s",
+      "etcd-certified k3s 10.10.0.2 10.20.0.2",
+      "repeat-at-boot",
+    ]);
+    expect(moved?.files).toEqual(["/etc/rancher/k3s/config.yaml early"]);
+    expect(moved?.revert.slice(2)).toEqual([
+      "node-files old",
+      "node-settings k3s 10.10.0.2 10.10.0.2 10.20.0.2",
+      "node-restart k3s",
+      "etcd-certified k3s 10.10.0.2 10.20.0.2",
+      "etcd-urls k3s 10.10.0.2",
+    ]);
+  });
+
+  it("ends with one peer URL, the network's files and none of its own", () => {
+    expect(closed?.forward).toEqual(["etcd-urls k3s 10.20.0.2", "repeat-at-boot"]);
+    expect(ended).toEqual({
+      forward: ["ip addr del 10.10.0.2/24 dev eth0", "node-settings k3s"],
+      revert: ["node-settings k3s 10.20.0.2 10.10.0.2 10.20.0.2", "ip addr add 10.10.0.2/24 brd + dev eth0"],
+      files: ["/etc/systemd/network/10-lan.network"],
+      released: ["10.10.0.2"],
+    });
+  });
+
+  it("expects of a member the peer URLs that it was last told, before each phase and after it", () => {
+    let told: readonly string[] = ["10.10.0.2"];
+    for (const { steps, turns } of program.phases) {
+      const before = told;
+      const forward = steps.find(({ host }) => host === "s2")?.forward;
+      told = forward?.findLast(([verb]) => verb === "etcd-urls")?.slice(2) ?? before;
+      expect(turns?.[0]?.peers).toContainEqual({ host: "s2", before, after: told });
+    }
+    expect(told).toEqual(["10.20.0.2"]);
+  });
+
+  it("offers the leadership first to the server whose restart is furthest away", () => {
+    expect(stepsOf(program, "s1")[0]?.forward[0]).toBe("etcd-hand-over k3s 10.10.0.3 10.10.0.2");
+    expect(stepsOf(program, "s3")[0]?.forward[0]).toBe("etcd-hand-over k3s 10.10.0.2 10.10.0.1");
+  });
+
+  it("restarts an agent by its own unit, and tells etcd nothing", () => {
+    const commands = stepsOf(program, "a1").flatMap(({ forward }) => forward);
+    expect(commands).toContain("node-restart k3s-agent");
+    expect(commands.filter((command) => command.startsWith("etcd-"))).toEqual([]);
+  });
+
+  it("knows that three members have none to spare, and five have", () => {
+    expect(program.tightClusters).toEqual(["home"]);
+    expect(programOf({ servers: 5 }).tightClusters).toBeUndefined();
+  });
+
+  it("has a new address of the same subnet outlive the old one, also where the link promotes none", () => {
+    const commands = stepsOf(programOf({ target: "same-subnet" }), "s3").flatMap(({ forward }) => forward);
+    expect(commands.filter((each) => /^(?:ip|sysctl)/.test(each)).map((each) => each.slice(0, 64))).toEqual([
+      "ip addr add 10.10.0.103/24 brd + dev eth0",
+      "sysctl -w net.ipv4.conf.eth0.promote_secondaries=1",
+      expect.stringMatching(/^ip-batch addr del 10.10.0.3/),
+      "ip addr del 10.10.0.3/24 dev eth0",
+      "sysctl -w net.ipv4.conf.eth0.promote_secondaries=0",
+    ]);
+  });
+
+  it("is no trial", () => {
+    expect(build({ policy: { persist: "never" } })).toMatchObject({
+      error: { message: expect.stringContaining("found `--persist never`") },
+    });
+  });
+
+  it("is not kept half way", () => {
+    expect(build({ policy: { onFailure: "keep-confirmed" } })).toMatchObject({
+      error: { message: expect.stringContaining("found `--on-failure keep-confirmed`") },
+    });
+  });
+
+  it("drives RKE2 by its units", () => {
+    const rke2 = programOf({ alter: (text) => text.replace("  home:\n", "$&    distribution: rke2\n") });
+    const restarts = ["s1", "a1"].map((host) =>
+      stepsOf(rke2, host)
+        .flatMap(({ forward }) => forward)
+        .filter((each) => /restart/.test(each)),
+    );
+    expect(restarts).toEqual([
+      ["node-restart rke2-server", "node-restart rke2-server"],
+      ["node-restart rke2-agent"],
+    ]);
+  });
+
+  it("leaves the nodes of kubeadm to a person, and measures etcd behind each step", () => {
+    const { phases } = programOf({
+      alter: (text) =>
+        text.replace("  home:\n", "$&    distribution: kubeadm\n").replace(/, \{ k3s: [^}]*\}/g, ""),
+    });
+    const commands = phases.flatMap(({ steps }) =>
+      steps.flatMap(({ forward }) => forward.map(([first]) => first)),
+    );
+    expect(new Set(commands)).toEqual(new Set(["ip", "repeat-at-boot"]));
+    expect(phases[0]).toMatchObject({
+      handwork: { hosts: ["s1"], steps: [expect.stringMatching(/^On `s1`: .*10\.20\.0\.1/s)] },
+      turns: [{ members: ["s1", "s2", "s3"], restarts: [{ host: "s1", unit: "kubelet" }] }],
+    });
+  });
+});

@@ -1,0 +1,101 @@
+import type { ClusterTurn, NodeRestart } from "#apply/engine/index.js";
+import { type Cluster, type HostId, isRestart, type Operation } from "#model/index.js";
+import { clustersOf } from "#plan/file/index.js";
+import { findEtcdMembers, type Step } from "#plan/search/index.js";
+import { holderOf } from "./new-vip.js";
+import { beginsToWait, endsWaiting, isOfNode, nodeAddressesAt, peersAt } from "./node-moves.js";
+import type { ReadyPlan } from "./ready-plan.js";
+
+/** Whether a plan restarts a node, or tells etcd something. */
+export function touchesNodes({ changes }: ReadyPlan): boolean {
+  return [...changes.values()].some(({ operations }) => operations.some(isOfNode));
+}
+
+/**
+ * What the gate of a phase asks of the clusters whose nodes the plan touches. Under `live` etcd is whole after every phase; else only after a
+ * restart, since a member may be cut off until then.
+ */
+export function findTurns(ready: ReadyPlan, index: number): readonly ClusterTurn[] {
+  const turns = clustersOf(ready.plan).flatMap((cluster) => turnOf(ready, cluster, index) ?? []);
+  return ready.plan.strategy === "live" ? turns : turns.filter(({ restarts }) => restarts.length > 0);
+}
+
+/**
+ * The other members of a host's etcd by their addresses before a phase, the one first whose next restart is furthest away: so the leadership
+ * moves as seldom as it can. `way`: on the way back, the phases before this one are still to come.
+ */
+export function findHeirs(
+  ready: ReadyPlan,
+  { host, index, way }: { readonly host: HostId; readonly index: number; readonly way: "there" | "back" },
+): readonly string[] {
+  const { phases, states } = ready;
+  const members = clustersOf(ready.plan).map((cluster) => findEtcdMembers(cluster, states[0]));
+  const coming = way === "there" ? phases.slice(index + 1) : phases.slice(0, index).toReversed();
+  const peaceOf = (member: HostId): number => {
+    const next = coming.findIndex(({ steps }) =>
+      steps.some((s) => s.host === member && restartsIn(ready, s)),
+    );
+    return next < 0 ? coming.length : next;
+  };
+  return (members.find((each) => each.includes(host)) ?? [])
+    .filter((member) => member !== host)
+    .toSorted((one, other) => peaceOf(other) - peaceOf(one))
+    .flatMap((member) => peersIn(ready, member, index).slice(0, 1));
+}
+
+function turnOf(ready: ReadyPlan, cluster: Cluster, index: number): ClusterTurn | null {
+  const { changes, states, phases } = ready;
+  const unitOf = (host: HostId): string | null => states[0].hosts.get(host)?.owners?.service ?? null;
+  const nodes = new Set([...cluster.servers, ...cluster.agents].map(({ host }) => host));
+  const isTouched = [...nodes].some((host) => changes.get(host)?.operations.some(isOfNode) === true);
+  const servers = cluster.servers.flatMap(({ host }) => {
+    const unit = unitOf(host);
+    return unit === null ? [] : [{ host, unit }];
+  });
+  if (!isTouched || servers.length === 0) return null;
+  const members = findEtcdMembers(cluster, states[0]);
+  const steps = (phases[index]?.steps ?? []).filter(({ host }) => nodes.has(host));
+  const restarts = findRestarts(ready, steps, isRestart);
+  const back = findRestarts(
+    ready,
+    steps,
+    (each) => beginsToWait(each) || (isRestart(each) && !endsWaiting(each)),
+  );
+  const [vip] = cluster.servers.flatMap(
+    ({ host }) => holderOf(states[index + 1]?.hosts.get(host))?.address ?? [],
+  );
+  const peers = members
+    .filter((host) => changes.get(host)?.operations.some(({ kind }) => kind === "etcd-urls") === true)
+    .map((host) => ({ host, before: peersIn(ready, host, index), after: peersIn(ready, host, index + 1) }));
+  return {
+    ...{ servers, members, restarts },
+    ...(back.length === restarts.length ? {} : { restartsBack: back }),
+    ...(vip === undefined ? {} : { virtualAddress: vip }),
+    ...(peers.length === 0 ? {} : { peers }),
+  };
+}
+
+function findRestarts(
+  { changes }: ReadyPlan,
+  steps: readonly Step[],
+  restarts: (operation: Operation) => boolean,
+): readonly NodeRestart[] {
+  return steps.flatMap(({ host, fromStage, toStage }) => {
+    const change = changes.get(host);
+    const unit = change?.stages[0]?.owners?.service ?? null;
+    if (change === undefined || unit === null || !change.operations.slice(fromStage, toStage).some(restarts))
+      return [];
+    return [
+      { host, unit, before: nodeAddressesAt(change, fromStage), after: nodeAddressesAt(change, toStage) },
+    ];
+  });
+}
+
+function restartsIn({ changes }: ReadyPlan, { host, fromStage, toStage }: Step): boolean {
+  return changes.get(host)?.operations.slice(fromStage, toStage).some(isRestart) === true;
+}
+
+function peersIn({ states }: ReadyPlan, member: HostId, index: number): readonly string[] {
+  const host = states[index]?.hosts.get(member);
+  return host === undefined ? [] : peersAt(host);
+}

@@ -1,0 +1,65 @@
+import { type Cell, type Host, type HostId, hostId, isDevice, type Snapshot } from "#model/index.js";
+import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import type { PlanFile } from "#plan/file/index.js";
+import { isWiringHost } from "#plan/search/index.js";
+import { findFarAddresses } from "#simulate/boot/index.js";
+import { buildSnapshotWorld, judgeFlow, ownedAddresses, type Verdict } from "#simulate/dataplane/index.js";
+
+/** One directed pair that is measured all along a run. */
+export interface MeasuredPair {
+  readonly from: HostId;
+  readonly to: IPv4;
+}
+
+/** Beyond this many pairs those of the plan's own matrix are measured, one for each kind of flow. */
+const MAX_PAIRS = 20_000;
+
+/**
+ * Which pairs are measured: every host of the fleet to every address that one of them owns at some time of the change, addresses that come or
+ * go included. What the fleet does not own is not asked, nor what
+ * devices have on their far side: nobody can promise those answers. Nobody logs in to a device to ask from there.
+ */
+export function choosePairs(plan: PlanFile, states: readonly Snapshot[]): readonly MeasuredPair[] {
+  const hosts = [...(states[0]?.hosts.values() ?? [])].flatMap((host) =>
+    isWiringHost(host.id) || isDevice(host) ? [] : [host.id],
+  );
+  const all = states.flatMap((state) => [...state.hosts.values()]);
+  const outside = findFarAddresses(all, states[0]?.segments ?? []);
+  const left = new Set(all.flatMap(tunnelEndsThatMayStay));
+  const targets = ownedAddresses(all).filter((ip) => !outside.has(ip) && !left.has(ip));
+  if (hosts.length * targets.length <= MAX_PAIRS)
+    return hosts.flatMap((from) => targets.map((to) => ({ from, to })));
+  const owned = new Set(targets);
+  const askable = new Set<string>(hosts);
+  const pairs = new Map<string, MeasuredPair>();
+  for (const { from, to } of plan.phases.flatMap((phase) => phase.expected)) {
+    const address = parseIPv4(to);
+    if (address !== null && owned.has(address) && askable.has(from))
+      pairs.set(`${from} ${to}`, { from: hostId(from), to: address });
+  }
+  return [...pairs.values()];
+}
+
+/** A tunnel that came with another back end stays when that is taken back. The bridges of the pods answer by the same routes. */
+function tunnelEndsThatMayStay({ owners, addresses }: Host): readonly IPv4[] {
+  if (owners?.settings?.kind !== "backend") return [];
+  return addresses.flatMap(({ link, ip }) => (link.startsWith("flannel.") ? [ip] : []));
+}
+
+/** What the model of the kernel says of each pair in one state of the network. */
+export function expectCells(state: Snapshot, pairs: readonly MeasuredPair[]): readonly Cell[] {
+  const world = buildSnapshotWorld(state);
+  return pairs.flatMap(({ from, to }) => {
+    const host = world.indexOf.get(from);
+    if (host === undefined) return [];
+    const { verdicts } = judgeFlow(world, { host, to }, false);
+    return [{ from, to: formatIPv4(to), expected: expectationOf(verdicts) }];
+  });
+}
+
+/** Where the kernel may choose, or something is not modelled, nothing is expected; an echo that is lost on either way is lost. */
+function expectationOf(verdicts: readonly Verdict[]): Cell["expected"] {
+  const [only, ...others] = verdicts;
+  if (only === undefined || only === "unknown" || others.length > 0) return "any";
+  return only === "delivered" ? "delivered" : "lost";
+}

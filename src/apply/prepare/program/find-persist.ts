@@ -1,0 +1,126 @@
+import type { PersistItem, RunPolicy } from "#apply/engine/index.js";
+import { holdsTarget } from "#model/difference/index.js";
+import {
+  type ConfigurationTree,
+  err,
+  type Failure,
+  type Host,
+  type HostId,
+  hostId,
+  needsFiles,
+  ok,
+  type Result,
+} from "#model/index.js";
+import type { HostChange } from "#plan/search/index.js";
+import { touchesNodes } from "./cluster-turns.js";
+import { isOfPerson } from "./handwork.js";
+import { say } from "./messages.js";
+import { drivenUnitOf, lastRestartOf, moveOf } from "./node-moves.js";
+import { needsSystem, persistItems } from "./persist-items.js";
+import { DEFAULT_POLICY } from "./policy.js";
+import type { ReadyPlan } from "./ready-plan.js";
+
+/** What is needed besides the plan to say what is written. */
+export interface WriteRequest {
+  readonly policy: Partial<RunPolicy>;
+  /** The tree of the new configuration files; not asked for anything where nothing is to be written. */
+  readonly openTree: () => Result<ConfigurationTree, Failure>;
+  readonly systems: ReadonlyMap<string, string>;
+}
+
+/** What is written, by host. */
+export type Persist = ReadonlyMap<HostId, readonly PersistItem[]>;
+
+/** Hosts whose IPv6 changes. */
+export function ipv6Hosts({ plan }: ReadyPlan): readonly HostId[] {
+  return (plan.ipv6 ?? []).flatMap(({ host, commands }) => (commands.length > 0 ? [hostId(host)] : []));
+}
+
+/** What is written to each host; a host whose network changes for good and whose files do not say so is refused. */
+export function findPersist(ready: ReadyPlan, request: WriteRequest): Result<Persist, Failure> {
+  if ((request.policy.persist ?? DEFAULT_POLICY.persist) === "never")
+    return touchesNodes(ready) ? err(say.noTrial()) : ok(new Map());
+  const { files } = ready.plan;
+  const unwritable = findUnwritable(ready, request);
+  if (unwritable !== null) return err(unwritable);
+  const isIdle = ready.phases.length === 0 || files.length === 0;
+  const tree = isIdle ? null : request.openTree();
+  if (tree === null) return ok(new Map());
+  return tree.ok ? itemsByHost(ready, tree.value, request.systems) : tree;
+}
+
+function itemsByHost(
+  ready: ReadyPlan,
+  tree: ConfigurationTree,
+  systems: WriteRequest["systems"],
+): Result<Persist, Failure> {
+  const { files } = ready.plan;
+  const persist = new Map<HostId, readonly PersistItem[]>();
+  const changed = new Set([...ready.changes.keys(), ...ipv6Hosts(ready)]);
+  for (const host of new Set(files.map((file) => hostId(file.host)))) {
+    const own = files.filter((file) => file.host === host);
+    // A system is asked for only where the network changes: what else stands in the modules is not Pointsman's to roll out.
+    const wanted = changed.has(host) ? own : own.filter(({ dialect }) => dialect !== "nixos");
+    const system = changed.has(host) ? (systems.get(host) ?? null) : null;
+    const items = persistItems({
+      host,
+      files: wanted,
+      tree,
+      system,
+      restarts: restartsByItself(ready, host),
+    });
+    if (!items.ok) return items;
+    persist.set(host, items.value);
+  }
+  return ok(persist);
+}
+
+/** Hosts of which nothing says how the change gets to their disks. */
+function findUnwritable(ready: ReadyPlan, { systems }: WriteRequest): Failure | null {
+  const { plan, changes, states } = ready;
+  const filesOf = (host: HostId): typeof plan.files => plan.files.filter((file) => file.host === host);
+  const unwritten = [...changes].filter(
+    ([host, change]) =>
+      !isOfPerson(states[0], host) &&
+      changesForGood(change.stages) &&
+      !needsNoFiles(change) &&
+      filesOf(host).length === 0,
+  );
+  if (unwritten.length > 0) return say.nothingToWrite(unwritten.map(([host]) => host));
+  const [stale] = [...changes.values()].filter(
+    (change) => needsSystem(filesOf(change.host)) && needsNewFlags(change),
+  );
+  if (stale !== undefined) return say.flagsInSystem(stale.host);
+  const unbuilt = findUnbuilt(ready, systems);
+  return unbuilt.length > 0 ? say.systemsMissing(unbuilt) : null;
+}
+
+/** Hosts whose change is only written by a NixOS system that nobody has named. */
+export function findUnbuilt(ready: ReadyPlan, systems: ReadonlyMap<string, string>): readonly HostId[] {
+  return [...new Set([...ready.changes.keys(), ...ipv6Hosts(ready)])].filter(
+    (host) => !systems.has(host) && needsSystem(ready.plan.files.filter((file) => file.host === host)),
+  );
+}
+
+function changesForGood(stages: readonly Host[]): boolean {
+  const [first, last] = [stages[0], stages.at(-1)];
+  return first !== undefined && last !== undefined && !holdsTarget(first, last);
+}
+
+/** An agent has flannel's back end from the servers, and a person writes the files of a holder. */
+function needsNoFiles({ operations }: HostChange): boolean {
+  return operations.every(
+    (each) => each.kind === "owner-acts" && each.settings !== undefined && !needsFiles(each.settings),
+  );
+}
+
+function restartsByItself({ changes }: ReadyPlan, host: HostId): boolean {
+  const change = changes.get(host);
+  return change !== undefined && drivenUnitOf(change) !== null && lastRestartOf(change) > 0;
+}
+
+/** A restart for another address or MTU finds its reason in the kernel; any other one in the flags of its unit. */
+export function needsNewFlags(change: HostChange): boolean {
+  const isForMtu = change.operations.some(({ kind }) => kind === "link-mtu");
+  return lastRestartOf(change) > 0 && moveOf(change) === null && !isForMtu;
+}

@@ -1,0 +1,127 @@
+import { describe, expect, it } from "vitest";
+import type { RunProgram } from "#apply/engine/index.js";
+import { type Cell, hostId, ok } from "#model/index.js";
+import { planFiles } from "../../../../test/plan-files.js";
+import { makeScratch, writePlan } from "../../../../test/run/incident-plan.js";
+import { buildRunProgram } from "./build-run-program.js";
+import { expectIpv6, findIpv6Cells } from "./ipv6-cells.js";
+import { type ReadyPlan, readReadyPlan } from "./ready-plan.js";
+
+const HOSTS = ["a", "b", "c"] as const;
+
+function network(host: number, lines: string): string {
+  return `[Match]\nName=eth0\n[Network]\nAddress=10.0.0.${host}/24\n${lines}`;
+}
+
+/** Three hosts on one segment, the last one without IPv6, with these lines before and after. */
+function planOf(before: readonly string[], after: readonly string[]): ReturnType<typeof planFiles> {
+  const files = (tree: string, lines: readonly string[]): readonly (readonly [string, string])[] =>
+    HOSTS.map((host, index) => [`${tree}/${host}.network`, network(index + 1, lines[index] ?? "")]);
+  const hosts = HOSTS.map(
+    (host) => `  ${host}: { os: debian, configuration: [{ networkd: ${host}.network }] }`,
+  );
+  const ports = HOSTS.map((host) => `{ host: ${host}, link: eth0 }`).join(", ");
+  return planFiles({
+    "pointsman.yaml": `version: 1\nname: t\nhosts:\n${hosts.join("\n")}\nsegments: { lan: { ports: [${ports}] } }\n`,
+    ...Object.fromEntries([...files("before", before), ...files("after", after)]),
+  });
+}
+
+function readyOf({ file }: ReturnType<typeof planFiles>): ReadyPlan {
+  const scratch = makeScratch();
+  try {
+    if (file === null) throw new Error("no plan");
+    const ready = readReadyPlan(writePlan(scratch.path, file));
+    if (!ready.ok) throw new Error(ready.error.message);
+    return ready.value;
+  } finally {
+    scratch.remove();
+  }
+}
+
+function programOf(ready: ReadyPlan): RunProgram {
+  const program = buildRunProgram(ready, {
+    runId: "20261123T031500Z-3f2a",
+    fleet: null,
+    policy: { persist: "never" },
+    openTree: () => ok({ read: () => null, list: () => [] }),
+    systems: new Map(),
+  });
+  if (!program.ok) throw new Error(program.error.message);
+  return program.value;
+}
+
+const ofIpv6 = (cells: readonly Cell[] = []): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    cells.filter(({ to }) => to.includes(":")).map(({ from, to, expected }) => [`${from} ${to}`, expected]),
+  );
+
+describe("A change of IPv6 alone", () => {
+  const ready = readyOf(
+    planOf(
+      ["Address=fd00::1/64\n", "Address=fd00::2/64\n"],
+      ["Address=fd00::1/64\n", "Address=fd00::9/64\n"],
+    ),
+  );
+  const program = programOf(ready);
+
+  it("is a step of the host that has it, there and back", () => {
+    expect(program.phases.map(({ steps }) => steps)).toEqual([
+      [
+        {
+          host: "b",
+          forward: [
+            ["ip", "-6", "addr", "add", "fd00::9/64", "dev", "eth0", "nodad"],
+            ["ip", "-6", "addr", "del", "fd00::2/64", "dev", "eth0"],
+          ],
+          revert: [
+            ["ip", "-6", "addr", "add", "fd00::2/64", "dev", "eth0", "nodad"],
+            ["ip", "-6", "addr", "del", "fd00::9/64", "dev", "eth0"],
+          ],
+          persist: [],
+        },
+      ],
+    ]);
+  });
+
+  it("is measured from hosts with IPv6: what answered, what is new, and what is gone", () => {
+    const asked = findIpv6Cells(ready, program);
+    expect(ofIpv6(asked)).toEqual({
+      "a fd00::1": "any",
+      "b fd00::1": "any",
+      "a fd00::2": "any",
+      "b fd00::2": "any",
+    });
+    const readings = asked.map((cell) => ({ cell, observed: "delivered", why: "" }) as const);
+    const expected = expectIpv6(program, ready, readings);
+    expect(ofIpv6(expected.baseline)).toEqual({
+      ...{ "a fd00::1": "delivered", "b fd00::1": "delivered" },
+      ...{ "a fd00::2": "delivered", "b fd00::2": "delivered" },
+      ...{ "a fd00::9": "lost", "b fd00::9": "lost" },
+    });
+    expect(ofIpv6(expected.phases[0]?.expected)).toEqual({
+      ...{ "a fd00::1": "delivered", "b fd00::1": "delivered" },
+      ...{ "a fd00::2": "lost", "b fd00::2": "lost" },
+      ...{ "a fd00::9": "delivered", "b fd00::9": "delivered" },
+    });
+  });
+
+  it("expects nothing of what did not answer before, nor of a host that answered nobody", () => {
+    const readings = findIpv6Cells(ready, program).map(
+      (cell) => ({ cell, observed: cell.to === "fd00::1" ? "delivered" : "lost", why: "" }) as const,
+    );
+    const expected = expectIpv6(program, ready, readings);
+    expect(ofIpv6(expected.phases[0]?.expected)).toMatchObject({
+      "a fd00::1": "delivered",
+      "a fd00::9": "any",
+    });
+  });
+});
+
+it("leaves a fleet without IPv6 as it is", () => {
+  const ready = readyOf(planOf([], ["Address=10.0.0.9/24\n"]));
+  const program = programOf(ready);
+  expect(program.hosts).toEqual(HOSTS.map(hostId));
+  expect(findIpv6Cells(ready, program)).toEqual([]);
+  expect(expectIpv6(program, ready, [])).toBe(program);
+});

@@ -1,0 +1,65 @@
+import { describe, expect, it } from "vitest";
+import { type Cell, type CellReading, hostId, type Snapshot } from "#model/index.js";
+import { buildSnapshot } from "../../../../test/fleet-builder.js";
+import { programWith } from "../../../../test/run-examples.js";
+import { expectKept, findOpenCells } from "./kept-cells.js";
+
+const FILTER = {
+  issue: { code: "t/filter", severity: "unmodelled", message: "rules", source: null, hint: "" },
+  seesBridged: true,
+} as const;
+
+/** Two hosts and a router between two segments, whose packet filters nobody knows; `n1` may send to `n2` by itself or by the router. */
+function network(way: string): Snapshot {
+  const snapshot = buildSnapshot({
+    n1: { links: { e0: { on: "a", addresses: ["10.0.0.1/24"] } }, routes: [way] },
+    n2: { links: { e0: { on: "a", addresses: ["10.0.0.2/24"] } }, routes: [] },
+    r1: {
+      links: { e0: { on: "a", addresses: ["10.0.0.9/24"] } },
+      sysctls: { ip_forward: 1, "conf.all.forwarding": 1, "conf.e0.forwarding": 1 },
+    },
+  });
+  const hosts = [...snapshot.hosts].map(([id, host]) => [id, { ...host, filter: FILTER }] as const);
+  return { ...snapshot, hosts: new Map(hosts) };
+}
+
+const PLAIN = "10.9.0.0/16 via 10.0.0.9 dev e0";
+const cell = (to: string): Cell => ({ from: hostId("n1"), to, expected: "any" });
+const seen = (to: string, observed: CellReading["observed"]): CellReading => ({
+  cell: cell(to),
+  observed,
+  why: "",
+});
+
+function phasesAfter(after: Snapshot, readings: readonly CellReading[]): readonly Cell["expected"][] {
+  const cells = [cell("10.0.0.2"), cell("10.0.0.9")];
+  const gate = { consecutive: 3, settleSeconds: 5, timeoutSeconds: 60 };
+  const program = programWith({
+    baseline: cells,
+    phases: [{ number: 1, steps: [], gate, expected: cells }],
+  });
+  const settled = expectKept(program, [network(PLAIN), after], readings);
+  return settled.phases.flatMap(({ expected }) => expected.map((one) => one.expected));
+}
+
+describe("Cells behind packet filters that nobody has judged", () => {
+  it("have to go on where they work before the change and ask the filters the same behind it", () => {
+    const after = network("10.8.0.0/16 via 10.0.0.9 dev e0");
+    const readings = [seen("10.0.0.2", "delivered"), seen("10.0.0.9", "lost")];
+    expect(phasesAfter(after, readings)).toEqual(["delivered", "any"]);
+  });
+
+  it("stay open where another host's filters are asked behind the change", () => {
+    const after = network("10.0.0.2/32 via 10.0.0.9 dev e0");
+    const readings = [seen("10.0.0.2", "delivered"), seen("10.0.0.9", "delivered")];
+    expect(phasesAfter(after, readings)).toEqual(["any", "delivered"]);
+  });
+
+  it("are those that are measured before the run; without filters there are none", () => {
+    const now = network(PLAIN);
+    const program = programWith({ baseline: [cell("10.0.0.2"), { ...cell("10.0.0.9"), expected: "lost" }] });
+    expect(findOpenCells(program, [now])).toEqual([cell("10.0.0.2")]);
+    const hosts = [...now.hosts].map(([id, { filter: _, ...host }]) => [id, host] as const);
+    expect(findOpenCells(program, [{ ...now, hosts: new Map(hosts) }])).toEqual([]);
+  });
+});

@@ -1,0 +1,84 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import type { Result } from "#model/index.js";
+import { buildPlanFile, renderPlanFile } from "#plan/file/index.js";
+import { findPlan } from "#plan/planner/index.js";
+import { type RulesSketch, twoRouters, withRules } from "../../../../test/firewall-builder.js";
+import { withFiles } from "../../../../test/plan-files.js";
+import { buildRunProgram } from "./build-run-program.js";
+import { judgeLiveFilters } from "./live-filters.js";
+import { expectPorts, findPortCells } from "./port-cells.js";
+import { readReadyPlan } from "./ready-plan.js";
+
+const network = (router: "r" | "s", rules: Readonly<Record<string, RulesSketch>> = {}) =>
+  withRules(twoRouters(router, router, { cni0: {} }), rules);
+
+function valueIn<T>(result: Result<T, unknown>): T {
+  if (!result.ok) throw new Error(JSON.stringify(result.error));
+  return result.value;
+}
+
+/** Two nodes go over to another router, planned as if nobody had rules. */
+function prepared() {
+  const ends = { before: network("r"), after: network("s") };
+  const outcome = findPlan({ ...ends, clusters: [], invariants: [], strategies: ["live"] });
+  if (outcome.kind !== "proved") throw new Error(outcome.kind);
+  const text = renderPlanFile(
+    buildPlanFile(outcome, { ...ends, version: "", fleet: null, from: "", to: "", assumptions: [] }),
+  );
+  const ready = valueIn(
+    withFiles({ "plan.json": text }, (folder) => readReadyPlan(join(folder, "plan.json"))),
+  );
+  const openTree = () => expect.unreachable();
+  return {
+    ready,
+    program: valueIn(
+      buildRunProgram(ready, {
+        runId: "r",
+        fleet: null,
+        policy: { persist: "never" },
+        openTree,
+        systems: new Map(),
+      }),
+    ),
+  };
+}
+
+describe("The rules that hosts have when a plan is applied", () => {
+  it.each([
+    ["-P FORWARD DROP", "`a` to `10.0.2.2` breaks after the change; s: the policy DROP of `FORWARD`"],
+    [
+      "-A FORWARD -p tcp -m conntrack --ctstate INVALID -j DROP",
+      "on TCP port 6443 breaks in phase 1; s: `-A FORWARD -p tcp",
+    ],
+  ])("refuse it where it does not hold with them: %s", (rule, words) => {
+    const judged = judgeLiveFilters(prepared(), network("r", { s: [rule] }));
+    expect(!judged.ok && JSON.stringify(judged.error)).toContain(words);
+  });
+
+  it.each([
+    ["-A INPUT -p icmp --icmp-type 8 -j DROP", "lost"],
+    ["-A INPUT -m geoip -j DROP", "delivered"],
+  ])("say what the gates expect, as far as they are known: %s", (rule, expected) => {
+    const { program } = valueIn(judgeLiveFilters(prepared(), network("r", { b: [rule] })));
+    for (const cells of [program.baseline, program.phases[0]?.expected])
+      expect(cells).toContainEqual({ from: "a", to: "10.0.2.2", expected });
+  });
+});
+
+describe("The gates of a run", () => {
+  it("expect those connections of the cluster that came about before it", () => {
+    const { ready, program } = prepared();
+    const cells = findPortCells(ready, program);
+    const readings = cells.map(
+      (cell) => ({ cell, observed: cell.to === "10.0.2.2:6443" ? "delivered" : "lost", why: "" }) as const,
+    );
+    expect(cells).toHaveLength(10);
+    expect(
+      expectPorts(program, ready, readings).phases.flatMap(({ expected }) =>
+        expected.filter(({ to }) => to.includes(":")),
+      ),
+    ).toEqual([{ from: "a", to: "10.0.2.2:6443", expected: "delivered" }]);
+    expect(findPortCells(ready, { ...program, strategy: "full-stop" })).toEqual([]);
+  });
+});

@@ -1,0 +1,149 @@
+import type { RunProgram } from "#apply/engine/index.js";
+import {
+  type Cell,
+  err,
+  type Failure,
+  type Host,
+  type HostId,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
+import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { clustersOf, invariantsOf, measuredOf, operatorOf, sshPortsOf } from "#plan/file/index.js";
+import {
+  buildProve,
+  findBrokenFlows,
+  GETS_FILTERED,
+  podLifeUnder,
+  rateMeasured,
+} from "#plan/planner/index.js";
+import { allowedStages, buildDemands, collectMembers, wholeStages } from "#plan/search/index.js";
+import { describePackets } from "#simulate/dataplane/index.js";
+import { expectCells } from "./expected-cells.js";
+import { afterHandwork } from "./handwork.js";
+import { nameOfCell, openMeasured } from "./measured-cells.js";
+import { say } from "./messages.js";
+import type { ReadyPlan } from "./ready-plan.js";
+
+interface Judged {
+  readonly ready: ReadyPlan;
+  readonly program: RunProgram;
+}
+
+/**
+ * A plan under the rules that the hosts have now: those of its making may be gone, or came from files, or were never looked at. It is proved with
+ * them once more, and its gates expect what they give. What they leave unknown is expected as planned, and so measured.
+ */
+export function judgeLiveFilters(given: Judged, live: Snapshot): Result<Judged, Failure> {
+  const ready = withRulesOf(live, given.ready);
+  if (ready === given.ready) return ok(given);
+  const problems = findProblems(ready);
+  if (problems.length > 0) return err(say.otherRules(problems));
+  const { baseline, phases } = given.program;
+  const program = {
+    ...given.program,
+    baseline: expectAgain(baseline, ready.states[0]),
+    phases: phases.map(({ handwork, ...phase }, index) => ({
+      ...phase,
+      ...(handwork === undefined
+        ? {}
+        : {
+            handwork: { ...handwork, expected: expectAgain(handwork.expected, afterHandwork(ready, index)) },
+          }),
+      expected: expectAgain(phase.expected, ready.states[phase.number]),
+    })),
+  };
+  return ok({ ready, program: openMeasured(program, ready) });
+}
+
+/** Where rules cannot be read now, those of the plan stay. */
+function withRulesOf(live: Snapshot, ready: ReadyPlan): ReadyPlan {
+  const [first, ...later] = ready.states;
+  const isOther = (id: HostId): boolean => {
+    const [now, planned] = [live.hosts.get(id), first.hosts.get(id)];
+    if (now === undefined || now.filter !== undefined) return false;
+    return (now.firewall ?? planned?.firewall) !== undefined;
+  };
+  if (![...first.hosts.keys()].some(isOther)) return ready;
+  const swap = (host: Host): Host => {
+    const { firewall: _, filter: __, ...rest } = host;
+    const firewall = live.hosts.get(host.id)?.firewall;
+    return isOther(host.id) ? { ...rest, ...(firewall === undefined ? {} : { firewall }) } : host;
+  };
+  const swapAll = (state: Snapshot): Snapshot => ({
+    ...state,
+    hosts: new Map([...state.hosts].map(([id, host]) => [id, swap(host)])),
+  });
+  return {
+    ...ready,
+    states: [swapAll(first), ...later.map(swapAll)],
+    changes: new Map(
+      [...ready.changes].map(([id, change]) => [id, { ...change, stages: change.stages.map(swap) }]),
+    ),
+  };
+}
+
+function findProblems({ plan, states, phases, changes: byHost }: ReadyPlan): readonly string[] {
+  const [before, after] = [states[0], states.at(-1) ?? states[0]];
+  const [hosts, changes] = [[...before.hosts.values()], [...byHost.values()]];
+  const [clusters, operator] = [clustersOf(plan), operatorOf(plan)];
+  const rated = rateMeasured({
+    before,
+    after,
+    changes,
+    clusters,
+    operator,
+    sshPorts: sshPortsOf(plan),
+    invariants: invariantsOf(plan),
+    measured: measuredOf(plan),
+    pods: podLifeUnder([plan.strategy ?? "live"]),
+  });
+  const broken = findBrokenFlows(rated, after).filter(
+    (flow) =>
+      (!flow.after.includes("unknown") && String(flow.before) !== String(flow.after)) ||
+      flow.why === GETS_FILTERED,
+  );
+  if (broken.length > 0)
+    return broken.map((flow) =>
+      say.brokenByRules(
+        `\`${flow.from}\` to \`${flow.to}\`${describePackets(flow)}`,
+        "after the change",
+        flow.rule,
+      ),
+    );
+  const members = collectMembers(clusters, [...hosts, ...changes.flatMap(({ stages }) => stages)], operator);
+  const [demands, prove] = [buildDemands(rated.rate, plan.strategy ?? "live", members), buildProve(rated)];
+  const whole = wholeStages({ hosts, changes });
+  return phases.flatMap(({ steps }, index) => {
+    const moving = new Set(steps.map(({ host }) => host));
+    const answer = prove({
+      hosts: allowedStages({ hosts, changes }, phases, index),
+      segments: before.segments,
+      demandOf: demands(moving),
+      moving,
+      whole,
+    });
+    if (answer.kind !== "hazard") return [];
+    const { flow, hops } = answer.witness;
+    const last = hops.at(-1);
+    return [
+      say.brokenByRules(
+        `\`${flow.from}\` to \`${formatIPv4(flow.to)}\`${describePackets(flow)}`,
+        `in phase ${index + 1}`,
+        last && `${last.host}: ${last.rule}`,
+      ),
+    ];
+  });
+}
+
+function expectAgain(cells: readonly Cell[], state: Snapshot | undefined): readonly Cell[] {
+  const pairs = cells.flatMap(({ from, to }) =>
+    [parseIPv4(to) ?? []].flat().map((address) => ({ from, to: address })),
+  );
+  const known = (state === undefined ? [] : expectCells(state, pairs)).filter(
+    ({ expected }) => expected !== "any",
+  );
+  const byName = new Map(known.map((cell) => [nameOfCell(cell), cell]));
+  return cells.map((cell) => byName.get(nameOfCell(cell)) ?? cell);
+}

@@ -1,0 +1,70 @@
+import type { NodeAddresses } from "#apply/engine/index.js";
+import { type Host, isOfEtcd, isRestart, movedHolder, nodeAddressOf, type Operation } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { HostChange } from "#plan/search/index.js";
+
+/** The units whose settings, restarts and etcd members the host program knows. */
+const DRIVEN_UNITS: readonly string[] = ["k3s", "k3s-agent", "rke2-server", "rke2-agent"];
+
+/** The unit that runs the node of a host, where the host program can drive it; else null. */
+export function drivenUnitOf({ stages }: HostChange): string | null {
+  const service = stages[0]?.owners?.service ?? null;
+  return service !== null && DRIVEN_UNITS.includes(service) ? service : null;
+}
+
+/** Whether an operation is done to the cluster's software on a host, and not to its kernel. */
+export function isOfNode(operation: Operation): boolean {
+  return isOfEtcd(operation) || isRestart(operation);
+}
+
+/** The stage that the last restart of a host ends in; 0 where it has none. */
+export function lastRestartOf({ operations }: HostChange): number {
+  return operations.findLastIndex(isRestart) + 1;
+}
+
+/** By which addresses the cluster knows a node in a stage: its own one changes with its last restart, whatever the kernel holds before. */
+export function nodeAddressesAt(change: HostChange, stage: number): NodeAddresses {
+  const end = stage >= lastRestartOf(change) ? change.stages.at(-1) : change.stages[0];
+  const address = end === undefined ? null : nodeAddressOf(end);
+  const announced = change.stages[stage]?.owners?.announced?.ip;
+  const settings = change.stages[stage]?.owners?.settings;
+  return {
+    ...(settings?.kind === "backend" && settings.backend !== "either" ? { backend: settings.backend } : {}),
+    address: address === null ? "" : formatIPv4(address),
+    announced: announced === undefined ? null : formatIPv4(announced),
+  };
+}
+
+/** The node's address before and after the whole change, where it restarts at another one; else null. */
+export function moveOf(change: HostChange): { readonly from: string; readonly to: string } | null {
+  const from = nodeAddressesAt(change, 0).address;
+  const to = nodeAddressesAt(change, change.operations.length).address;
+  return from === to || from === "" || to === "" ? null : { from, to };
+}
+
+/** The addresses in the peer URLs of a member; none where the host has no member. */
+export function peersAt({ etcdPeer, etcdMove }: Host): readonly string[] {
+  const listed = etcdMove?.isListed === true ? [etcdMove.oldIp, etcdMove.newIp] : [etcdPeer];
+  return listed.flatMap((ip) => (ip === undefined ? [] : formatIPv4(ip)));
+}
+
+/** Whether an agent begins to wait for its servers' new back end by an operation: its way back is a restart. */
+export function beginsToWait(operation: Operation): boolean {
+  const to = operation.kind === "owner-acts" ? operation.settings?.to : undefined;
+  return to?.kind === "backend" && to.backend === "either";
+}
+
+/** Whether it restarts with that back end by one: its way back does nothing. */
+export function endsWaiting(operation: Operation): boolean {
+  const from = operation.kind === "owner-acts" ? operation.settings?.from : undefined;
+  return from?.kind === "backend" && from.backend === "either";
+}
+
+/** Whether keepalived or kube-vip is started or stopped by an operation: a person does that. */
+export function movesHolder(operation: Operation): boolean {
+  return (
+    operation.kind === "owner-acts" &&
+    operation.settings !== undefined &&
+    movedHolder(operation.settings) !== null
+  );
+}

@@ -1,0 +1,76 @@
+import { err, type Failure, type HostId, ok, type Result, type Snapshot } from "#model/index.js";
+import { type PlanFile, parsePlanFile, type ReadPlan, replayPlan, reprovePlan } from "#plan/file/index.js";
+import { type HostChange, joinWiring, type Phase } from "#plan/search/index.js";
+import { MAX_SNAPSHOT_BYTES, readNamedFile } from "#workspace/index.js";
+import { say } from "./messages.js";
+import { findOwnedCommands } from "./owned-commands.js";
+import { findMixedHandwork } from "./run-commands.js";
+
+/** A plan whose proof was made again here, with its way carried out on the model of the kernel. */
+export interface ReadyPlan {
+  /** As it was read, byte for byte. */
+  readonly text: string;
+  readonly plan: PlanFile;
+  /** The two networks of the plan as it was read. */
+  readonly ends: { readonly before: Snapshot; readonly after: Snapshot };
+  readonly changes: ReadonlyMap<HostId, HostChange>;
+  readonly phases: readonly Phase[];
+  /** The network before the first phase, and after each. */
+  readonly states: readonly [Snapshot, ...Snapshot[]];
+}
+
+/** Reads a plan file and proves it again from nothing but its own text. What is not proved, or needs a person's hands in the midst of a host's commands, does not run. */
+export function readReadyPlan(path: string, digest?: string): Result<ReadyPlan, Failure> {
+  const text = readNamedFile(path, "plan file", MAX_SNAPSHOT_BYTES);
+  if (!text.ok) return text;
+  const read = parseExpected(text.value, path, digest);
+  if (!read.ok) return read;
+  const reproof = reprovePlan(read.value);
+  if (reproof.kind === "altered") return err(say.alteredPlan(path));
+  if (reproof.kind !== "proved") return err(say.notProved(path, reproof.kind, reproof.problem));
+  if (!read.value.isIntact) return err(say.alteredPlan(path));
+  if (read.value.plan.caveats?.some(({ kind }) => kind === "hosts")) return err(say.otherHosts(path));
+  const wiring = joinWiring(read.value.before, read.value.after);
+  const replay = replayPlan({ ...read.value, ...wiring });
+  if (replay.kind === "stuck")
+    return err(say.notProved(path, "refuted", `\`${replay.host}\`: ${replay.problem}`));
+  const changes = new Map(replay.changes.map((change) => [change.host, change]));
+  const handwork = replay.phases.flatMap(({ steps }) =>
+    steps.flatMap((step) => {
+      const change = changes.get(step.host);
+      return change === undefined ? [] : (findMixedHandwork(step, change, read.value.plan.strategy) ?? []);
+    }),
+  );
+  if (handwork.length > 0) return err(say.handwork(path, handwork));
+  const owned = findOwnedCommands(wiring.before, replay.changes);
+  if (owned.length > 0) return err(say.ownedCommands(path, owned));
+  const states = statesOf(wiring.before, replay.phases, changes);
+  const { plan, before, after } = read.value;
+  return ok({ text: text.value, plan, ends: { before, after }, changes, phases: replay.phases, states });
+}
+
+function parseExpected(text: string, path: string, digest: string | undefined): Result<ReadPlan, Failure> {
+  const read = parsePlanFile(text, path);
+  if (!read.ok || digest === undefined) return read;
+  const { plan, isIntact } = read.value;
+  if (!isIntact) return err(say.alteredPlan(path));
+  return plan.digest === digest ? read : err(say.otherDigest(path, digest, plan.digest));
+}
+
+function statesOf(
+  before: Snapshot,
+  phases: readonly Phase[],
+  changes: ReadonlyMap<HostId, HostChange>,
+): readonly [Snapshot, ...Snapshot[]] {
+  const states: [Snapshot, ...Snapshot[]] = [before];
+  let hosts = before.hosts;
+  for (const { steps } of phases) {
+    const moved = steps.flatMap(({ host, toStage }) => {
+      const stage = changes.get(host)?.stages[toStage];
+      return stage === undefined ? [] : [[host, stage] as const];
+    });
+    hosts = new Map([...hosts, ...moved]);
+    states.push({ hosts, segments: before.segments });
+  }
+  return states;
+}

@@ -1,0 +1,46 @@
+import { inParallel } from "#hosts/probe/index.js";
+import type { HostId } from "#model/index.js";
+import type { OpenedHosts } from "./opened-hosts.js";
+import { controllerOf } from "./run-locks.js";
+import { listRuns } from "./store/run-folder.js";
+
+const AT_ONCE = 16;
+
+/** A run, with a host that it has claimed. */
+export interface Claim {
+  readonly run: string;
+  readonly host: HostId;
+}
+
+/**
+ * Finds a run that has claimed one of these hosts and may be at work there: what was found amiss meanwhile may be its doing. A run of this
+ * state folder without a controller is not at work; of one that was begun elsewhere nobody knows here, so it counts.
+ *
+ * @returns null: there is none, as far as hosts answer.
+ */
+export async function findRunAtWork(
+  among: readonly HostId[],
+  { statusOf }: Pick<OpenedHosts, "statusOf">,
+  stateFolder: string,
+): Promise<Claim | null> {
+  const left = new Set(
+    listRuns(stateFolder, null)
+      .filter((run) => controllerOf(stateFolder, run) === null)
+      .map(({ runId }) => runId),
+  );
+  const claims = await findClaims(among, { statusOf });
+  return claims.find(({ run }) => !left.has(run)) ?? null;
+}
+
+/** Which of these hosts are claimed, and by which run; one that does not say so is left out. */
+export async function findClaims(
+  among: readonly HostId[],
+  { statusOf }: Pick<OpenedHosts, "statusOf">,
+): Promise<readonly Claim[]> {
+  const found = await inParallel(among, AT_ONCE, async (host): Promise<readonly Claim[]> => {
+    const status = await statusOf(host);
+    const run = status.ok ? status.value.claim : null;
+    return run === null ? [] : [{ run, host }];
+  });
+  return found.flat();
+}

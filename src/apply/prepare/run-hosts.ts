@@ -1,0 +1,65 @@
+import { type Cluster, err, type Failure, type Fleet, hostId, ok, type Result } from "#model/index.js";
+import { clustersOf, parsePlanFile, type ReadPlan } from "#plan/file/index.js";
+import { loadFleet } from "#workspace/index.js";
+import { say } from "./messages.js";
+import { findOtherAddresses, type HostsRequest } from "./open-hosts.js";
+import type { RunReach } from "./request.js";
+import type { RecordedRun } from "./select-run.js";
+import { readStartNote, type StartNote } from "./start-note.js";
+import { type RunFolder, readRunFile } from "./store/run-folder.js";
+
+/** How the hosts of a run that began are reached, and what runs on them. */
+export interface RunHosts {
+  readonly request: HostsRequest;
+  readonly clusters: readonly Cluster[];
+}
+
+/** Takes what was noted when the run was started; what is given now goes before it. */
+export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts, Failure> {
+  const { folder, program } = run;
+  const note = readStartNote(folder);
+  const reach = given.reach ?? note?.reach ?? null;
+  if (reach === null) return err(say.noStart(program.runId));
+  const fleet = readFleet(given.fleetPath, note);
+  if (!fleet.ok) return fleet;
+  const plan = readPlanOfRun(folder);
+  const here = note?.thisMachine ?? null;
+  return ok({
+    request: {
+      reach,
+      destinations: destinationsOf(given.fleetPath === null ? null : fleet.value, note),
+      thisMachine: here === null ? null : hostId(here),
+      addressesOf: (host) =>
+        plan === null ? [] : findOtherAddresses(plan.plan, [plan.before, plan.after], host),
+      requestTimeoutMs: program.policy.requestTimeoutMs,
+      stateFolders: new Map((program.stateFolders ?? []).map(({ host, folder: own }) => [host, own])),
+    },
+    clusters: fleet.value?.clusters ?? (plan === null ? [] : clustersOf(plan.plan)),
+  });
+}
+
+interface GivenReach {
+  readonly reach: RunReach | null;
+  readonly fleetPath: string | null;
+}
+
+/** A fleet file that was noted may be gone meanwhile: only one that is named now has to be there. */
+function readFleet(path: string | null, note: StartNote | null): Result<Fleet | null, Failure> {
+  const wanted = path ?? note?.fleetPath ?? null;
+  if (wanted === null) return ok(null);
+  const loaded = loadFleet(wanted);
+  if (loaded.ok) return ok(loaded.value.fleet);
+  return path === null ? ok(null) : loaded;
+}
+
+function destinationsOf(fleet: Fleet | null, note: StartNote | null): ReadonlyMap<string, string> {
+  if (fleet === null) return new Map(Object.entries(note?.destinations ?? {}));
+  return new Map(fleet.hosts.flatMap(({ id, ssh }) => (ssh === null ? [] : [[id, ssh] as const])));
+}
+
+/** The copy of the plan that a run keeps; null where it is lost or damaged. */
+export function readPlanOfRun(folder: RunFolder): ReadPlan | null {
+  const text = readRunFile(folder, "plan.json");
+  const read = text === null ? null : parsePlanFile(text, "plan.json");
+  return read?.ok === true ? read.value : null;
+}

@@ -1,0 +1,252 @@
+import { appendFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { NewJournalEntry } from "#apply/engine/index.js";
+import { runStatus } from "#commands/index.js";
+import { BEGIN, note } from "../../../test/contract/journal-contract.js";
+import { makeScratch } from "../../../test/run/incident-plan.js";
+import { readRun, selectRun } from "./select-run.js";
+import { renderStartNote, START_NOTE } from "./start-note.js";
+import { createFileJournal } from "./store/file-journal.js";
+import { takeLock } from "./store/file-lock.js";
+import { isRequested } from "./store/requests.js";
+import { createRunFolder, lockFolderOf, type RunFolder } from "./store/run-folder.js";
+import { requestAbort, requestConfirm } from "./wishes.js";
+
+const RUN = "20261123T031500Z-3f2a";
+
+interface State {
+  readonly stateFolder: string;
+  readonly run: RunFolder;
+}
+
+async function state(entries: readonly NewJournalEntry[]): Promise<State> {
+  const scratch = makeScratch();
+  onTestFinished(scratch.remove);
+  const run = createRunFolder(scratch.path, { fleet: "home", runId: RUN }, new Map());
+  const journal = createFileJournal({
+    path: join(run.path, "journal.ndjson"),
+    now: () => "2026-11-23T03:15:00.000Z",
+  });
+  for (const entry of entries) await journal.append(entry);
+  return { stateFolder: scratch.path, run };
+}
+
+describe("A run", () => {
+  it("is the last one where none is named", async () => {
+    const { stateFolder, run } = await state([BEGIN]);
+    createRunFolder(stateFolder, { fleet: "home", runId: "20261122T031500Z-ffff" }, new Map());
+    expect(selectRun({ stateFolder, fleetPath: null, run: null })).toEqual({ ok: true, value: run });
+    expect(selectRun({ stateFolder, fleetPath: null, run: RUN })).toEqual({ ok: true, value: run });
+  });
+
+  it("must be there", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    const none = selectRun({ stateFolder: join(stateFolder, "none"), fleetPath: null, run: null });
+    expect(none.ok ? "" : `${none.error.message} ${none.error.hint}`).toBe(
+      "Expected a run, found none. Begin one with `pointsman apply PLAN`, or name the folder where runs are kept with `--state DIR`.",
+    );
+    const other = selectRun({ stateFolder, fleetPath: null, run: "r9" });
+    expect(other.ok ? "" : `${other.error.message} ${other.error.hint}`).toBe(
+      `Expected a run of the state folder, found \`r9\`. The last ones are \`${RUN}\`.`,
+    );
+  });
+
+  it("is known by its journal, which must be whole", async () => {
+    const { run } = await state([BEGIN, note("one")]);
+    const path = join(run.path, "journal.ndjson");
+    const read = readRun(run);
+    expect(read.ok && read.value.program.runId).toBe(RUN);
+    appendFileSync(path, "{");
+    const torn = readRun(run);
+    expect(torn.ok ? null : torn.error).toEqual({
+      kind: "altered",
+      topic: "the-journal-is-damaged",
+      message:
+        "Entry 3: expected a whole line, found 1 byte without a line feed: the controller ended while it wrote.",
+      where: path,
+      more: [],
+      hint: "Nothing that entry 3 announces was done. `pointsman resume --repair-journal` cuts it off and goes on from the entry before.",
+    });
+    writeFileSync(path, "");
+    expect(readRun(run).ok).toBe(false);
+  });
+
+  it("without a journal was not begun", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    const bare = createRunFolder(stateFolder, { fleet: "home", runId: "bare" }, new Map());
+    const read = readRun(bare);
+    expect(read.ok ? "" : read.error.message).toBe("Expected the journal of the run, found none.");
+  });
+});
+
+describe("The last run, in a directory with a fleet file,", () => {
+  const LATER = "20261124T031500Z-0001";
+
+  function writeFleet(folder: string, name: string, ssh: string): string {
+    const file = join(folder, `${name}-${ssh}.yaml`);
+    writeFileSync(
+      file,
+      `version: 1\nname: ${name}\nhosts: { a: { role: node, ssh: ${ssh} }, gw: { role: router } }\n`,
+    );
+    return file;
+  }
+
+  function begin(stateFolder: string, fleet: string, fleetPath: string, ssh: string): RunFolder {
+    const start = {
+      schemaVersion: 1,
+      fleetPath,
+      reach: null,
+      destinations: { a: ssh },
+      thisMachine: null,
+    } as const;
+    return createRunFolder(
+      stateFolder,
+      { fleet, runId: LATER },
+      new Map([[START_NOTE, renderStartNote(start)]]),
+    );
+  }
+
+  function lastOf(stateFolder: string, defaultFleetPath: string, run: string | null = null): string {
+    const found = selectRun({ stateFolder, fleetPath: null, run, defaultFleetPath });
+    return found.ok ? found.value.runId : `${found.error.kind}: ${found.error.hint}`;
+  }
+
+  it("is that fleet's, though another fleet has a later one", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    begin(stateFolder, "work", writeFleet(stateFolder, "work", "w"), "w");
+    const home = writeFleet(stateFolder, "home", "h");
+    expect(lastOf(stateFolder, home)).toBe(RUN);
+    expect(lastOf(stateFolder, home, LATER)).toBe(LATER);
+  });
+
+  it("is never that of another fleet", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    expect(lastOf(stateFolder, writeFleet(stateFolder, "work", "w"))).toMatch(
+      new RegExp(`^usage: .*${RUN}\` \\(home\\)`),
+    );
+  });
+
+  it("is not that of another fleet with the same name", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    const staging = writeFleet(stateFolder, "home", "staging");
+    begin(stateFolder, "home", staging, "staging");
+    expect(lastOf(stateFolder, writeFleet(stateFolder, "home", "prod"))).toBe(RUN);
+    expect(lastOf(stateFolder, staging)).toBe(LATER);
+  });
+
+  it("is found from another checkout, and after the hosts have moved", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    const moved = writeFleet(stateFolder, "home", "new");
+    begin(stateFolder, "home", moved, "old");
+    expect(lastOf(stateFolder, moved)).toBe(LATER);
+    expect(lastOf(stateFolder, writeFleet(stateFolder, "home", "old"))).toBe(LATER);
+  });
+
+  it("is not guessed if the fleet file is broken; a run that is named is found all the same", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    const broken = join(stateFolder, "pointsman.yaml");
+    writeFileSync(broken, "hosts: [");
+    expect(selectRun({ stateFolder, fleetPath: null, run: null, defaultFleetPath: broken }).ok).toBe(false);
+    expect(lastOf(stateFolder, broken)).toContain(RUN);
+    expect(lastOf(stateFolder, broken, RUN)).toBe(RUN);
+  });
+});
+
+describe("The status of a run", () => {
+  it("says how it ended and who works on it", async () => {
+    const { stateFolder } = await state([BEGIN, note("one")]);
+    const request = { stateFolder, fleetPath: null, run: null, reach: null, asksHosts: false };
+    const idle = await runStatus(request);
+    expect(idle.ok && idle.value).toMatchObject({ runId: RUN, outcome: null, controller: null, hosts: [] });
+    const lock = takeLock(lockFolderOf(stateFolder, "home"), RUN);
+    if (lock.kind !== "held") throw new Error("not held");
+    const busy = await runStatus(request);
+    expect(busy.ok && busy.value.controller?.pid).toBe(process.pid);
+    lock.lock.release();
+  });
+
+  it("cannot ask hosts where nobody noted how they are reached", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    const asked = await runStatus({ stateFolder, fleetPath: null, run: null, reach: null, asksHosts: true });
+    expect(asked.ok ? "" : asked.error.message).toBe(
+      `Expected to know how the hosts of run \`${RUN}\` are reached, found no note of it.`,
+    );
+  });
+});
+
+describe("Wishes for a run", () => {
+  it("are left in its folder where somebody is there to hear them", async () => {
+    const { stateFolder, run } = await state([BEGIN]);
+    const selection = { stateFolder, fleetPath: null, run: null };
+    expect(await requestAbort(selection)).toEqual({
+      ok: true,
+      value: { runId: RUN, folder: run.path, isHeard: false },
+    });
+    expect(isRequested(run, { kind: "abort" })).toBe(false);
+    work(stateFolder);
+    const heard = await requestAbort(selection);
+    expect(heard.ok && heard.value.isHeard).toBe(true);
+    expect(isRequested(run, { kind: "abort" })).toBe(true);
+  });
+
+  it("are heard by nobody in a run that was left, which has not come to its end", async () => {
+    const left = await state([BEGIN, { kind: "end", outcome: { kind: "left", armed: [] } }]);
+    const selection = { stateFolder: left.stateFolder, fleetPath: null, run: null };
+    expect(await requestAbort(selection)).toMatchObject({ ok: true, value: { isHeard: false } });
+    expect(await requestConfirm(selection)).toMatchObject({ ok: true, value: { isHeard: false } });
+  });
+
+  it("are refused for a run that has ended", async () => {
+    const ended = await state([BEGIN, { kind: "end", outcome: { kind: "done" } }]);
+    const late = await requestAbort({ stateFolder: ended.stateFolder, fleetPath: null, run: null });
+    expect(late.ok ? "" : late.error.message).toBe(
+      `Expected a run in progress, found that \`${RUN}\` has ended: done.`,
+    );
+    expect(late.ok ? null : late.error).toMatchObject({
+      kind: "refused",
+      hint: `\`pointsman status ${RUN}\` shows the details; \`pointsman rollback ${RUN}\` takes it back.`,
+    });
+  });
+
+  it("confirm the question that stands, and no other: what was not measured yet cannot be kept", async () => {
+    const asked: NewJournalEntry = { kind: "note", what: "asked-to-confirm", detail: "" };
+    const { stateFolder, run } = await state([waiting(), asked]);
+    work(stateFolder);
+    const selection = { stateFolder, fleetPath: null, run: null };
+    expect((await requestConfirm(selection)).ok).toBe(true);
+    expect(isRequested(run, { kind: "confirm", question: 2 })).toBe(true);
+    const early = await state([waiting(), asked, { kind: "gate", phase: 1, passed: true, what: [] }]);
+    work(early.stateFolder);
+    const refused = await requestConfirm({ ...selection, stateFolder: early.stateFolder });
+    expect(refused.ok ? null : refused.error).toMatchObject({
+      kind: "refused",
+      message: `Expected run \`${RUN}\` to wait for a confirmation, found that it asks for none now: a phase is measured first. Nothing was confirmed.`,
+      hint: `See with \`pointsman status ${RUN}\` how far it is, and confirm when it asks.`,
+    });
+  });
+
+  it("cannot confirm a run that never asks", async () => {
+    const { stateFolder } = await state([BEGIN]);
+    work(stateFolder);
+    const refused = await requestConfirm({ stateFolder, fleetPath: null, run: null });
+    expect(refused.ok ? null : refused.error).toMatchObject({
+      kind: "refused",
+      message: `Expected a run that was begun with \`--wait-confirm\`, found that \`${RUN}\` was not: it confirms each measured phase by itself. Nothing was confirmed.`,
+    });
+  });
+});
+
+/** Somebody works on the run while the test runs. */
+function work(stateFolder: string): void {
+  const lock = takeLock(lockFolderOf(stateFolder, "home"), RUN);
+  if (lock.kind !== "held") throw new Error("not held");
+  onTestFinished(lock.lock.release);
+}
+
+/** The beginning of a run that waits for a person. */
+function waiting(): NewJournalEntry {
+  if (BEGIN.kind !== "begin") throw new Error("no beginning");
+  const { program } = BEGIN;
+  return { ...BEGIN, program: { ...program, policy: { ...program.policy, awaitsConfirmation: true } } };
+}

@@ -1,0 +1,79 @@
+import { maskOutput } from "#formats/secrets/index.js";
+import { askHost, type SessionOf } from "#hosts/probe/index.js";
+import { collectText, shellCodeOf, startProcess } from "#hosts/process/index.js";
+import { type CommandWords, err, type Failure, type HostId, ok, type Result } from "#model/index.js";
+import { say } from "./messages.js";
+import { lastLines, runTool } from "./run-tool.js";
+
+/** The words of this machine that run a command on a host, its streams untouched; an error in words where there is no way. */
+export type PipeTo = (host: HostId, words: CommandWords) => Promise<Result<CommandWords, string>>;
+
+/** What is copied where. */
+export interface CopyRequest {
+  readonly host: HostId;
+  readonly system: string;
+  readonly sessionOf: SessionOf;
+  readonly pipeTo: PipeTo;
+  readonly tell: (what: string) => void;
+}
+
+const HERE = { folder: "/" } as const;
+/** A login without a shell's own start does not find the programs of NixOS. */
+const PATH = "PATH=$PATH:/run/current-system/sw/bin:/nix/var/nix/profiles/default/bin";
+/** Free KiB of the store, then the paths that are missing there. */
+const LOOK = `${PATH}; df -Pk /nix/store | tail -n 1 | { read -r _ _ _ free _; echo "$free"; }; nix-store --check-validity --print-invalid "$@"`;
+const LOOK_MS = 60_000;
+
+/**
+ * Copies a system with all that it needs into the store of a host, but for what is there already. The network and what boots next stay as they are.
+ * A system that this machine does not have is left to the host, which says when it is armed whether it has it.
+ */
+export async function copySystem(request: CopyRequest): Promise<Result<null, Failure>> {
+  const { host, system, tell } = request;
+  const closure = await runTool(["nix-store", "--query", "--requisites", system], HERE);
+  if (closure.kind !== "done") return ok(null);
+  const missing = await findMissing(request, linesOf(closure.output));
+  if (!missing.ok) return missing;
+  const { paths, freeBytes } = missing.value;
+  if (paths.length === 0) return ok(null);
+  const sizes = await runTool(["nix-store", "--query", "--size", ...paths], HERE);
+  const bytes =
+    sizes.kind === "done" ? linesOf(sizes.output).reduce((sum, size) => sum + Number(size), 0) : 0;
+  if (bytes > freeBytes) return err(say.noRoom(host, bytes, freeBytes));
+  tell(say.copies(host, paths.length, bytes));
+  const words = await request.pipeTo(host, ["sh", "-c", `${PATH}; exec nix-store --import >/dev/null`]);
+  if (!words.ok) return err(say.notCopied(host, words.error));
+  const problem = await pipe(["nix-store", "--export", ...paths], words.value);
+  return problem === null ? ok(null) : err(say.notCopied(host, problem));
+}
+
+async function findMissing(
+  { host, sessionOf }: CopyRequest,
+  closure: readonly string[],
+): Promise<Result<{ readonly paths: readonly string[]; readonly freeBytes: number }, Failure>> {
+  const answer = await askHost(sessionOf, host, { script: LOOK, words: closure, timeoutMs: LOOK_MS });
+  if (!answer.ok) return err(say.notCopied(host, answer.error));
+  const [free = "", ...paths] = linesOf(answer.value.stdout);
+  if (answer.value.code !== 0 || !/^\d+$/.test(free))
+    return err(say.notCopied(host, "`nix-store` does not answer there"));
+  return ok({ paths, freeBytes: Number(free) * 1024 });
+}
+
+/** Runs two programs, the output of the first into the second. Returns what was wrong, or null. */
+async function pipe(from: CommandWords, to: CommandWords): Promise<string | null> {
+  const source = startProcess(from);
+  const sink = startProcess(to, { stdio: ["pipe", "ignore", "pipe"] });
+  // Whoever reads has ended and says why.
+  const input = sink.child.stdin?.on("error", () => source.child.kill());
+  if (input !== undefined) source.child.stdout?.pipe(input);
+  const complaints = [sink, source].map(({ child }) => collectText(child.stderr));
+  const [sent, taken] = (await Promise.all([source.ended, sink.ended])).map(shellCodeOf);
+  if (sent === 0 && taken === 0) return null;
+  return (
+    lastLines(complaints.map((read) => maskOutput(read())).join("\n")) || `exit codes ${sent} and ${taken}`
+  );
+}
+
+function linesOf(output: string): readonly string[] {
+  return output.split("\n").filter((line) => line !== "");
+}

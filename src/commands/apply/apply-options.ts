@@ -1,0 +1,142 @@
+import { type Command, Option } from "commander";
+import type { RunPolicy } from "#apply/engine/index.js";
+import type { ApplyRequest, RunSurroundings } from "#apply/prepare/index.js";
+import {
+  readCommand,
+  readDigest,
+  readReach,
+  usageFailure,
+  type WatchOptions,
+} from "#output/terminal/index.js";
+
+/** What the command line says of how a plan is carried out. */
+export interface ApplyOptions extends WatchOptions {
+  readonly digest?: string;
+  readonly configuration?: string;
+  readonly system?: readonly string[];
+  readonly buildWith?: string;
+  readonly persist?: "on-confirm" | "never";
+  readonly oneByOne?: true;
+  readonly pause?: true;
+  readonly onFailure?: "revert-all" | "keep-confirmed";
+  readonly deadline?: string;
+  readonly waitConfirm?: true;
+  readonly drain?: true;
+  readonly logWatch?: string;
+  readonly skipCheck?: readonly string[];
+  readonly window?: string;
+  readonly yes?: true;
+}
+
+/** Adds them to a command. */
+export function addApplyOptions(command: Command): Command {
+  return command
+    .option(
+      "--digest <sha256>",
+      "refuse any plan but the one with this digest, and one that the checkout does not fit",
+    )
+    .option(
+      "--configuration <dir|git:rev>",
+      "the location of the new configuration files (default: the plan's own target)",
+    )
+    .option("--system <host=path>", "the store path of a NixOS system that is on its host already", gather)
+    .option(
+      "--build-with <command>",
+      "a program that builds the new NixOS system of `{host}` and prints its path (default: the flake or hive of the new files)",
+    )
+    .addOption(
+      new Option(
+        "--persist <when>",
+        "when to write to disk; `never` is a trial that a reboot ends (default: on-confirm)",
+      ).choices(["on-confirm", "never"]),
+    )
+    .option("--one-by-one", "switch the hosts of a phase one after the other")
+    .option("--pause", "ask before each next host; hosts then switch one after the other")
+    .addOption(
+      new Option(
+        "--on-failure <policy>",
+        "what becomes of confirmed phases when a later one fails (default: revert-all)",
+      ).choices(["revert-all", "keep-confirmed"]),
+    )
+    .option(
+      "--deadline <seconds>",
+      "until a host takes its change back by itself (default: what the phases need)",
+    )
+    .option("--wait-confirm", "keep nothing before you confirm each phase")
+    .option("--drain", "empty each node of its pods before it restarts")
+    .option("--log-watch <seconds>", "how long logs are watched at the end (default: 120; 0: not at all)")
+    .option("--skip-check <name>", "skip a pre-flight check; the journal records this", gather)
+    .option(
+      "--window <window>",
+      'the maintenance window in which the run must end, such as "Sat 22:00-23:30"',
+    );
+}
+
+/** The part of a request that the options say. */
+export type OwnRequest = Omit<ApplyRequest, keyof RunSurroundings | "mayBegin" | "tell">;
+
+/** What is asked of `apply`, but for its surroundings. */
+export function readRequest(planPath: string, options: ApplyOptions): OwnRequest {
+  return {
+    planPath,
+    ...(options.digest === undefined ? {} : { digest: readDigest(options.digest) }),
+    fleetPath: options.fleet ?? null,
+    reach: readReach(options) ?? { kind: "ssh", configFile: null },
+    policy: readPolicy(options),
+    configuration: options.configuration ?? null,
+    systems: readSystems(options.system ?? []),
+    ...readBuilder(options),
+    skippedChecks: options.skipCheck ?? [],
+    window: options.window ?? null,
+  };
+}
+
+function readPolicy(options: ApplyOptions): Partial<RunPolicy> {
+  const { persist, oneByOne, pause, onFailure, deadline, waitConfirm, drain, logWatch } = options;
+  return {
+    ...(persist === undefined ? {} : { persist }),
+    ...(oneByOne === true || pause === true ? { order: "one-by-one" } : {}),
+    ...(pause === true ? { pauses: true } : {}),
+    ...(onFailure === undefined ? {} : { onFailure }),
+    ...(deadline === undefined ? {} : { deadlineSeconds: readSeconds("deadline", deadline, 1) }),
+    ...(waitConfirm === true ? { awaitsConfirmation: true } : {}),
+    ...(drain === true ? { drains: true } : {}),
+    ...(logWatch === undefined ? {} : { logWatchSeconds: readSeconds("log-watch", logWatch, 0) }),
+  };
+}
+
+/** A day: nothing that a person waits for takes longer. */
+const MOST_SECONDS = 86_400;
+
+function readSeconds(name: string, text: string, least: number): number {
+  const seconds = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
+  if (seconds >= least && seconds <= MOST_SECONDS) return seconds;
+  throw usageFailure(
+    `Expected a whole number of seconds from ${least} to ${MOST_SECONDS} after \`--${name}\`, found \`${text}\`.`,
+    `Write it as \`--${name} 300\`.`,
+  );
+}
+
+function readSystems(given: readonly string[]): ReadonlyMap<string, string> {
+  const systems = new Map<string, string>();
+  for (const one of given) {
+    const [, host, path] = /^([^=]+)=(\/.*)$/.exec(one) ?? [];
+    if (host === undefined || path === undefined || systems.has(host)) {
+      throw usageFailure(
+        `Expected a host and the path of its system once after \`--system\`, found \`${one}\`.`,
+        "Write it as `--system HOST=/nix/store/...`, with the path that the build of the host's new configuration gave.",
+      );
+    }
+    systems.set(host, path);
+  }
+  return systems;
+}
+
+function readBuilder({ buildWith }: ApplyOptions): Pick<ApplyRequest, "buildWith"> {
+  const words = readCommand("build-with", buildWith);
+  return words === null ? {} : { buildWith: words };
+}
+
+function gather(value: string, gathered: readonly string[] = []): readonly string[] {
+  return [...gathered, value];
+}

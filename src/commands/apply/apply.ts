@@ -1,0 +1,262 @@
+import { resolve } from "node:path";
+import { type PreflightCheck, type RunProgram, type RunReport, runProgram } from "#apply/engine/index.js";
+import {
+  type ApplyRequest,
+  attemptRun,
+  carryOut,
+  checkLiveState,
+  checkWindow,
+  copySystem,
+  createRunFolder,
+  expectIpv6,
+  expectKept,
+  expectNewVips,
+  expectPorts,
+  expectSizes,
+  findIpv6Cells,
+  findKeptFlows,
+  findOpenCells,
+  findPortCells,
+  findRunAtWork,
+  findSizeCells,
+  fitFiles,
+  HEALTH_NOTE,
+  judgeLiveFilters,
+  keepText,
+  lockFleet,
+  lookBefore,
+  type NamedReach,
+  type OpenedHosts,
+  openFileJournals,
+  openHosts,
+  type PreparedRun,
+  prepareRun,
+  type RunFolder,
+  renderStartNote,
+  START_NOTE,
+  say,
+  watchHealth,
+  withNotes,
+  withStateFolders,
+} from "#apply/prepare/index.js";
+import { closeAfter } from "#hosts/collect/index.js";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import { sha256Of } from "#plan/file/index.js";
+import { checkApproved } from "./check-approved.js";
+
+/**
+ * Carries a plan out on its hosts, whole or not at all: proves it again, takes the fleet's lock, holds the live state against the plan, looks
+ * at what should be well, and lets the rollout work. What keeps a run from beginning is a failure, and nothing was changed; what became of one
+ * that began is in the report, with its outcome.
+ */
+export function apply(request: ApplyRequest): Promise<Result<RunReport, Failure>> {
+  return attemptRun(async () => {
+    const fits = checkApproved(request);
+    if (!fits.ok) return fits;
+    const prepared = await prepareRun(request);
+    if (!prepared.ok) return prepared;
+    const { program } = prepared.value;
+    const lock = lockFleet(request.stateFolder, program.fleet, program.runId);
+    if (!lock.ok) return lock;
+    try {
+      return await applyLocked(request, prepared.value);
+    } finally {
+      lock.value.release();
+    }
+  });
+}
+
+async function applyLocked(
+  request: ApplyRequest,
+  prepared: PreparedRun,
+): Promise<Result<RunReport, Failure>> {
+  return closeAfter(openHosts(prepared.hosts), (hosts) => {
+    const program = withStateFolders(prepared.program, hosts.hostProgram);
+    return applyOpened(request, { ...prepared, program }, hosts);
+  });
+}
+
+/** A look at the hosts is as good as new for that long: they may be changed from elsewhere while somebody thinks. */
+const FRESH_MS = 60_000;
+
+async function applyOpened(
+  request: ApplyRequest,
+  prepared: PreparedRun,
+  hosts: OpenedHosts,
+): Promise<Result<RunReport, Failure>> {
+  const { program } = prepared;
+  const { clock } = request;
+  const looked = await lookAround(request, prepared, hosts);
+  if (!looked.ok) return looked;
+  const askedMs = clock.monotonicMs();
+  const mayBegin = request.mayBegin === undefined || (await request.mayBegin(program, looked.value.checks));
+  if (!mayBegin) return ok(notBegun(prepared, looked.value.checks));
+  const copied = await copySystems(request, program, hosts);
+  if (!copied.ok) return copied;
+  const isFresh = clock.monotonicMs() - askedMs < FRESH_MS;
+  const again = isFresh ? looked : await lookAround(request, prepared, hosts);
+  if (!again.ok) return again;
+  // Looking and asking may have taken long.
+  const window = checkWindow(request.window, program, clock.now());
+  if (!window.ok) return window;
+  return ok(await begin(request, { ...again.value, hosts }));
+}
+
+/** Before the window, since it may take long; nothing of a host's network changes by it. */
+async function copySystems(
+  { tell = () => undefined }: ApplyRequest,
+  { phases }: RunProgram,
+  { sessionOf, pipeTo }: OpenedHosts,
+): Promise<Result<null, Failure>> {
+  if (pipeTo === undefined) return ok(null);
+  for (const { host, persist } of phases.flatMap(({ steps }) => steps)) {
+    for (const item of persist) {
+      if (item.kind !== "nixos-system") continue;
+      const copied = await copySystem({ host, system: item.system, sessionOf, pipeTo, tell });
+      if (!copied.ok) return copied;
+    }
+  }
+  return ok(null);
+}
+
+/** A run as it is under the firewall rules that the hosts have now, and what was checked of it. */
+interface Looked {
+  readonly prepared: PreparedRun;
+  readonly checks: readonly PreflightCheck[];
+}
+
+/** What is amiss while another run has one of the hosts may be its doing: then that run is what is told. */
+async function lookAround(
+  request: ApplyRequest,
+  prepared: PreparedRun,
+  hosts: OpenedHosts,
+): Promise<Result<Looked, Failure>> {
+  const looked = await look(request, prepared, hosts);
+  if (looked.ok) return looked;
+  const other = await findRunAtWork(prepared.program.hosts, hosts, request.stateFolder);
+  return other === null ? looked : err(say.claimed(other.host, other.run));
+}
+
+async function look(
+  request: ApplyRequest,
+  given: PreparedRun,
+  hosts: OpenedHosts,
+): Promise<Result<Looked, Failure>> {
+  const { program, ready } = given;
+  request.tell?.(say.looksAtHosts(program.hosts.length));
+  const states = {
+    planned: ready.states[0],
+    way: ready.states,
+    ipv6: ready.plan.ipv6 ?? [],
+    changes: [...ready.changes.values()],
+  };
+  const fits = await checkLiveState(program, states, hosts);
+  if (!fits.ok) return fits;
+  const judged = judgeLiveFilters(given, fits.value);
+  if (!judged.ok) return judged;
+  const files = await fitFiles(judged.value.program, hosts.sessionOf, given.markedCopies);
+  if (!files.ok) return files;
+  const prepared = { ...given, ...judged.value, program: files.value.program };
+  request.tell?.(say.looksBefore());
+  const { skippedChecks: skipped, clock } = request;
+  const checks = await lookBefore({ ...prepared, skipped, now: clock.now }, hosts);
+  return checks.ok ? ok({ prepared, checks: [...checks.value, ...files.value.checks] }) : checks;
+}
+
+async function begin(
+  request: ApplyRequest,
+  given: Looked & { readonly hosts: OpenedHosts },
+): Promise<RunReport> {
+  const { prepared, hosts, checks } = given;
+  const { clusters, ready } = prepared;
+  const { sessionOf } = hosts;
+  const kept = findKeptFlows(ready);
+  const open = findOpenCells(prepared.program, ready.states, kept);
+  const asked = [
+    ...open,
+    ...findIpv6Cells(ready, prepared.program),
+    ...findPortCells(ready, prepared.program),
+    ...findSizeCells(ready, prepared.program),
+  ];
+  const readings = asked.length === 0 ? [] : await hosts.measure(asked);
+  const echoes = expectIpv6(expectKept(prepared.program, ready.states, readings, kept), ready, readings);
+  const program = expectNewVips(expectPorts(expectSizes(echoes, ready, readings), ready, readings), ready);
+  const health = watchHealth({ clusters, sessionOf, services: program.services, baseline: null });
+  const baseline = await health.takeBaseline();
+  const folder = createRunFolder(
+    request.stateFolder,
+    program,
+    new Map([
+      ["plan.json", prepared.ready.text],
+      [START_NOTE, startNoteOf(request, prepared)],
+      [HEALTH_NOTE, `${JSON.stringify(baseline)}\n`],
+    ]),
+  );
+  keepTexts(folder, prepared);
+  const journal = await (request.openJournal ?? openFileJournals(request.clock))(folder.path, "fresh");
+  const run = {
+    folder,
+    program,
+    hosts,
+    clusters,
+    baseline,
+    checks,
+    journal: withNotes(journal, [
+      ...checks.flatMap((check) => noteOf(check, request.skippedChecks)),
+      ...noteOfUnwritten(prepared),
+    ]),
+  };
+  return carryOut(run, request, (ports) => runProgram(program, ports));
+}
+
+function keepTexts(folder: RunFolder, { program }: PreparedRun): void {
+  for (const { persist } of program.phases.flatMap(({ steps }) => steps)) {
+    for (const item of persist) if (item.kind === "file") keepText(folder, sha256Of(item.text), item.text);
+  }
+}
+
+function startNoteOf({ fleetPath, reach }: ApplyRequest, { hosts }: PreparedRun): string {
+  return renderStartNote({
+    schemaVersion: 1,
+    fleetPath: fleetPath === null ? null : resolve(fleetPath),
+    reach: absoluteReach(reach),
+    destinations: Object.fromEntries(hosts.destinations),
+    thisMachine: hosts.thisMachine,
+  });
+}
+
+/** Whoever continues may stand elsewhere; ways of the caller's own have no name. */
+function absoluteReach(reach: ApplyRequest["reach"]): NamedReach | null {
+  if (reach.kind === "open") return null;
+  if (reach.kind === "lab" || reach.configFile === null) return reach;
+  return { kind: "ssh", configFile: resolve(reach.configFile) };
+}
+
+/** What was not as it should be, and what the operator did not want to be looked at, stands in the journal. */
+function noteOf(
+  { name, outcome, detail }: PreflightCheck,
+  skipped: readonly string[],
+): readonly { what: string; detail: string }[] {
+  const isTold = outcome === "warning" || outcome === "failed" || skipped.includes(name);
+  return isTold ? [{ what: `check ${name}: ${outcome}`, detail }] : [];
+}
+
+/** Files are written with the steps of their hosts, so a plan without steps leaves them as they are. */
+function noteOfUnwritten({ program, ready }: PreparedRun): readonly { what: string; detail: string }[] {
+  const names = ready.plan.files.map(({ host, at, path }) => `\`${at ?? path}\` of \`${host}\``);
+  if (program.phases.length > 0 || names.length === 0) return [];
+  const detail = `${names.join(", ")}. Change them on the hosts by hand, then run \`pointsman init\`.`;
+  return [{ what: "files-not-written", detail }];
+}
+
+function notBegun({ program }: PreparedRun, checks: readonly PreflightCheck[]): RunReport {
+  return {
+    runId: program.runId,
+    folder: "",
+    outcome: { kind: "refused", ...say.notBegun },
+    program,
+    checks,
+    entries: [],
+    notes: [],
+  };
+}

@@ -1,0 +1,32 @@
+import { type Failure, failure } from "#model/index.js";
+import { describeStaleFiles } from "#output/results/index.js";
+import { few } from "#plan/review/index.js";
+import type { Comparison } from "../prove/compare-checkout.js";
+import { describeDifference } from "../prove/messages.js";
+
+/** What `apply --digest` says of the checkout. */
+export const say = {
+  /** `explained`: the cause, and behind `Next:` what to do. */
+  misfit: (path: string, { texts, fit }: Comparison, explained: string): Failure => {
+    const [cause = "", next = ""] = explained.split("\n  Next: ");
+    return failure(
+      "altered",
+      "Expected a checkout that fits the approved plan, found one that does not. Nothing was changed.",
+      {
+        where: path,
+        more: [
+          cause,
+          ...fit.differences.map((each) => `In the checkout, ${describeDifference(each)}.`),
+          describeStaleFiles(texts ?? [], "") ?? [],
+        ].flat(),
+        hint: `${next.charAt(0).toUpperCase()}${next.slice(1)}`,
+      },
+    );
+  },
+  notCompared: (why: string): string =>
+    `Warning: the plan's networks were not compared with a checkout: ${why}.`,
+  otherSsh: (
+    hosts: readonly { readonly host: string; readonly was: string; readonly is: string }[],
+  ): string =>
+    `Warning: the fleet file has another \`ssh:\` than the approved plan, and the run uses it: ${few(hosts.map(({ host, was, is }) => `\`${host}\` at \`${is}\` (was \`${was}\`)`))}.`,
+} as const;

@@ -1,0 +1,29 @@
+import { RULES, type Rule } from "#checks/index.js";
+import { type Failure, ok, type Result } from "#model/index.js";
+import type { CheckResult } from "#output/results/index.js";
+import { judgeNetwork, withTriedAdvice } from "#plan/review/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { type NetworkSource, openNetwork } from "#workspace/index.js";
+
+/** What the rules say about a network, with places that can be opened from here. */
+export interface Check extends CheckResult {
+  /** The rules that were asked. */
+  readonly rules: readonly Rule[];
+}
+
+/** Runs every rule on the network. */
+export function check(source: NetworkSource): Result<Check, Failure> {
+  const network = openNetwork(source);
+  if (!network.ok) return network;
+  return ok(checkNetwork(network.value));
+}
+
+/** Runs every rule on a network that is open already. A way out that names a change has itself passed check and plan. */
+export function checkNetwork(network: Network): Check {
+  return {
+    hosts: [...network.snapshot.hosts.keys()],
+    findings: withTriedAdvice(judgeNetwork(network), { now: network, target: network }),
+    assumptions: network.assumptions,
+    rules: RULES,
+  };
+}

@@ -1,0 +1,111 @@
+import { CommanderError } from "commander";
+import { readPackageVersion } from "#commands/index.js";
+import { COLOURED, PLAIN } from "#output/results/index.js";
+import {
+  type CommandContext,
+  CommandFailure,
+  EXIT,
+  EXIT_OF_FAILURE,
+  type ExitCode,
+  printTo,
+  renderEntries,
+  renderFailure,
+  type Sink,
+  streamSink,
+  terminalOf,
+  terminalText,
+  topicsOfFailure,
+  writeOutputFile,
+} from "#output/terminal/index.js";
+import { buildProgram } from "./program.js";
+
+/** Cannot be opened by name where it is a socket. */
+const STANDARD_OUTPUT = "/dev/stdout";
+
+/** Where a command line is heard and seen: this process, or what a test puts in its place. */
+export interface CommandStreams {
+  readonly stdin: NodeJS.ReadStream;
+  readonly stdout: NodeJS.WriteStream;
+  readonly stderr: NodeJS.WriteStream;
+}
+
+/** Runs one command line and gives what the process has to end with. */
+export async function runCommandLine(
+  args: readonly string[],
+  { stdin, stdout, stderr }: CommandStreams = process,
+): Promise<number> {
+  let code: number = EXIT.done;
+  let mustGoOn = false;
+  // Whoever reads the output may stop early; the stream then ends in an error that nobody needs to hear of.
+  for (const stream of [stdout, stderr])
+    stream.on("error", (error) => (mustGoOn ? undefined : dropBrokenPipe(error)));
+  const raw = streamSink(stdout);
+  const out: Sink = stdout.isTTY === true ? { write: (text) => raw.write(terminalText(text)) } : raw;
+  const context: CommandContext = {
+    version: readPackageVersion(),
+    input: stdin,
+    print: (pieces, file) =>
+      file === null || file === STANDARD_OUTPUT ? printTo(out, pieces) : writeOutputFile(file, pieces),
+    note: (text) => void stderr.write(terminalText(text)),
+    isWatched: stdout.isTTY === true,
+    styleFor: (file) => (file === null && wantsColour(stdout) ? COLOURED : PLAIN),
+    exitWith: (chosen) => {
+      code = chosen;
+    },
+    exitAsCommand: (chosen) => {
+      code = chosen;
+    },
+    terminal: terminalOf({ stdin, stderr }),
+    outliveOutput: () => {
+      mustGoOn = true;
+    },
+  };
+  try {
+    await buildProgram(context, { stdout, stderr }).parseAsync(args, { from: "user" });
+    return code;
+  } catch (error) {
+    return explain(error, stderr);
+  }
+}
+
+/** https://no-color.org: present and not empty means none. */
+function wantsColour(stdout: NodeJS.WriteStream): boolean {
+  return stdout.isTTY === true && (process.env["NO_COLOR"] ?? "") === "" && process.env["TERM"] !== "dumb";
+}
+
+/** A reader that went away is no error; a disk that is full is one, and nobody is left to read more than its name. */
+function dropBrokenPipe(error: NodeJS.ErrnoException): void {
+  if (error.code === "EPIPE") return;
+  process.stderr.write(
+    `Error: Expected to write the result, found \`${error.code ?? error.message}\`.\n  Next:  Make room where the output goes, and run the command again.\n`,
+  );
+  process.exit(EXIT.notMeasured);
+}
+
+function explain(error: unknown, stderr: NodeJS.WriteStream): ExitCode {
+  if (error instanceof CommandFailure) {
+    stderr.write(terminalText(renderFailure(error.failure) + renderEntries(topicsOfFailure(error.failure))));
+    return EXIT_OF_FAILURE[error.failure.kind];
+  }
+  if (error instanceof CommanderError) return explainUsage(error, stderr);
+  const text = error instanceof Error ? error.message : String(error);
+  stderr.write(
+    `Internal error: ${text.split("\n")[0]}\n  Next:  This is a bug in Pointsman. Run the command again with \`POINTSMAN_DEBUG=1\` and report what it prints.\n`,
+  );
+  if (process.env["POINTSMAN_DEBUG"] === "1" && error instanceof Error) stderr.write(`${error.stack}\n`);
+  return EXIT.internal;
+}
+
+/** Commander has printed help or the version already; its errors are silent until here. */
+function explainUsage(error: CommanderError, stderr: NodeJS.WriteStream): ExitCode {
+  if (error.exitCode === 0) return EXIT.done;
+  if (error.code === "commander.help") return EXIT.usage;
+  const [first = "", ...rest] = error.message.replace(/^error: /, "").split("\n");
+  const suggestion = rest.join(" ").replace(/^\(|\)$/g, "");
+  const message = `${first.charAt(0).toUpperCase()}${first.slice(1)}`
+    .replaceAll("'", "`")
+    .replace(/[.]?$/, ".");
+  const hint = `${suggestion === "" ? "" : `${suggestion} `}See \`pointsman --help\`, or \`--help\` after a verb.`;
+  stderr.write(terminalText(renderFailure({ kind: "usage", message, where: null, hint, more: [] })));
+  return EXIT.usage;
+}

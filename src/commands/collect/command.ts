@@ -1,0 +1,81 @@
+import type { Command } from "commander";
+import {
+  addHostOptions,
+  type CommandContext,
+  EXIT,
+  findFleet,
+  type HostOptions,
+  orFail,
+  readHostOptions,
+  seeEntries,
+  topicsOfCollected,
+  writeOutputTree,
+} from "#output/terminal/index.js";
+import { newSnapshotFolder } from "#workspace/index.js";
+import { addMeasureOption, keepMeasurement } from "../verify/keep-measurement.js";
+import { type CollectResult, collect } from "./collect.js";
+import { renderCollectJson, renderCollectText } from "./render-collect.js";
+
+interface CollectOptions extends HostOptions {
+  readonly measure?: true;
+  readonly fleet?: string;
+  readonly out?: string;
+  readonly json?: true;
+}
+
+/** Adds the verb `collect`. */
+export function registerCollect(program: Command, context: CommandContext): void {
+  const command = program
+    .command("collect")
+    .summary("the live state of all hosts, as a snapshot directory")
+    .description(
+      "Asks each host of the fleet for its links, addresses, routes, rules, neighbours and sysctls, and writes them as a snapshot directory. Changes nothing on the hosts.",
+    )
+    .option(
+      "--fleet <file>",
+      "the fleet file: the hosts, how to reach them, and their wiring (default: `pointsman.yaml` of this folder)",
+    )
+    .option(
+      "--out <dir>",
+      "a new or empty folder to write to (default: one below `snapshots/` that is named by the time)",
+    );
+  addMeasureOption(addHostOptions(command))
+    .option("--json", "print one JSON document")
+    .addHelpText("after", EXAMPLES)
+    .action((options: CollectOptions) => runCollect(options, context));
+}
+
+async function runCollect(options: CollectOptions, context: CommandContext): Promise<void> {
+  const reach = readHostOptions(options, context);
+  const { file: fleetPath, taken } = findFleet(options.fleet);
+  if (taken !== null) context.note(`Taken: \`${fleetPath}\`.\n`);
+  const out = options.out ?? newSnapshotFolder(fleetPath, Date.now());
+  // Before hosts are asked: a folder that cannot be written to is told at once.
+  await writeOutputTree(out, new Map());
+  const result = orFail(await collect({ fleetPath, reach }));
+  await writeOutputTree(out, result.files);
+  context.exitWith(isComplete(result) ? EXIT.done : EXIT.notMeasured);
+  const text =
+    options.json === true
+      ? renderCollectJson(result, out)
+      : renderCollectText(result, out, context.styleFor(null));
+  await context.print([text], null);
+  seeEntries(result.hosts.flatMap(topicsOfCollected), options, context);
+  if (options.measure === true && result.unreadable === null)
+    await keepMeasurement({ directory: out, fleet: fleetPath, reach }, context);
+}
+
+function isComplete({ hosts, unreadable }: CollectResult): boolean {
+  return unreadable === null && hosts.every(({ outcome }) => outcome === "whole");
+}
+
+const EXAMPLES = `
+Examples:
+  pointsman collect
+  pointsman collect --fleet pointsman.yaml --out state/
+  pointsman collect --fleet pointsman.yaml --out state/ --ssh-config ssh_config --json
+  pointsman collect --measure
+  pointsman check --snapshot state/
+
+Exit codes:
+  0  all of it   9  a host was not reached, or not all of it could be read; the rest is written`;

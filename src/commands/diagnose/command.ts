@@ -1,0 +1,190 @@
+import { existsSync } from "node:fs";
+import type { Command } from "commander";
+import type { Failure, Result } from "#model/index.js";
+import type { Diagnosis } from "#monitor/diagnose/index.js";
+import { renderDiagnosisText, renderJson } from "#output/results/index.js";
+import {
+  addFormatOptions,
+  addHostOptions,
+  addOutputFiles,
+  addTreeOptions,
+  type CommandContext,
+  CommandFailure,
+  EXIT,
+  type FormatOptions,
+  type Formats,
+  type HostOptions,
+  orFail,
+  readHostOptions,
+  readPrinter,
+  type SourceOptions,
+  seeEntries,
+  usageFailure,
+  writeOutputFile,
+  writeOutputTree,
+} from "#output/terminal/index.js";
+import {
+  decodePaste,
+  FLEET_FILE,
+  type FleetSource,
+  isSnapshotFolder,
+  loadFleet,
+  MAX_PASTE,
+  newSnapshotFolder,
+  openNetwork,
+  say,
+} from "#workspace/index.js";
+import { diagnose, diagnoseSnapshot, type StateSource } from "./diagnose.js";
+import { examine } from "./examine.js";
+
+const FORMATS: Formats<Diagnosis> = { text: renderDiagnosisText, json: renderJson };
+
+interface DiagnoseOptions extends SourceOptions, HostOptions, FormatOptions {
+  readonly out?: string;
+  readonly wayOut?: string;
+}
+
+/** Adds the verb `diagnose`. */
+export function registerDiagnose(program: Command, context: CommandContext): void {
+  const command = program
+    .command("diagnose")
+    .summary("explain an outage, from the hosts or from pasted output")
+    .description(
+      "Names the likeliest causes, each with its evidence, a rival and the command that decides. Without a paste or --snapshot it collects and measures the fleet, and changes nothing there. Exits with 8 if it finds no cause, otherwise with 0.",
+    )
+    .argument("[paste...]", "files or folders with output; `-` for the standard input")
+    .option("--fleet <file>", "the fleet file (default: `pointsman.yaml` of this folder)")
+    .option("--snapshot <dir>", "explain this snapshot directory, and ask no host");
+  addHostOptions(addTreeOptions(command))
+    .option("--out <dir>", "a new or empty folder for the snapshot (default: one below `snapshots/`)")
+    .option("--way-out <file>", "write the change file of the first cause that has one");
+  addFormatOptions(command, FORMATS)
+    .addHelpText("after", EXAMPLES)
+    .action((pastes: readonly string[], options: DiagnoseOptions) => runDiagnose(pastes, options, context));
+}
+
+async function runDiagnose(
+  pastes: readonly string[],
+  options: DiagnoseOptions,
+  context: CommandContext,
+): Promise<void> {
+  const print = readPrinter(options, FORMATS, context);
+  const result = await explain(pastes, options, context);
+  await print(result);
+  if (result.causes.length > 0) return;
+  seeEntries(["no-cause-is-found"], options, context);
+  context.exitWith(EXIT.unknown);
+}
+
+function explain(
+  pastes: readonly string[],
+  options: DiagnoseOptions,
+  context: CommandContext,
+): Promise<Diagnosis> {
+  const [first, ...more] = pastes;
+  if (first === undefined) return ofFleet(options, context);
+  return more.length === 0 && options.snapshot === undefined && isSnapshotFolder(first)
+    ? ofFleet({ ...options, snapshot: first }, context)
+    : ofPastes(pastes, options, context);
+}
+
+async function ofPastes(
+  pastes: readonly string[],
+  { fleet, snapshot, tree, out, wayOut, lab, sshConfig }: DiagnoseOptions,
+  context: CommandContext,
+): Promise<Diagnosis> {
+  if ([fleet, snapshot, tree, out, wayOut, lab, sshConfig].some((given) => given !== undefined))
+    throw usageFailure(
+      "Expected a paste or the options of a fleet, found both.",
+      "Run `diagnose` once for each; `report` shows several results together.",
+    );
+  const paths = pastes.filter((each) => each !== "-");
+  return orFail(diagnose(pastes.includes("-") ? { paths, text: await readInput(context) } : { paths }));
+}
+
+async function ofFleet(options: DiagnoseOptions, context: CommandContext): Promise<Diagnosis> {
+  const { snapshot, fleet, tree = null, nix, wayOut } = options;
+  const filesOf = (file: string): FleetSource => ({ kind: "fleet", file, tree, nix: nix ? "auto" : "never" });
+  const given = (directory: string): Result<Diagnosis, Failure> =>
+    fleet === undefined
+      ? withOwnFleet(directory, filesOf(FLEET_FILE), context)
+      : diagnoseSnapshot({ kind: "live", directory, fleet: filesOf(fleet) });
+  const result = orFail(
+    snapshot === undefined
+      ? diagnoseSnapshot(await ask(filesOf(nameFleet(fleet)), options, context))
+      : given(snapshot),
+  );
+  if (wayOut === undefined) return result;
+  const [change] = result.causes.flatMap((cause) => cause.wayOut?.change ?? []);
+  if (change === undefined)
+    context.note(`No cause has a change file as its way out, so \`${wayOut}\` was not written.\n`);
+  else await writeOutputFile(wayOut, [change]);
+  return result;
+}
+
+/** A snapshot may be anybody's: the fleet file of this folder counts only if it has all of its hosts, and can be read. */
+function withOwnFleet(
+  directory: string,
+  fleet: FleetSource,
+  { note }: CommandContext,
+): Result<Diagnosis, Failure> {
+  const alone = (why?: string): Result<Diagnosis, Failure> => {
+    if (why !== undefined) note(`Not taken: \`${fleet.file}\`. ${why}\n`);
+    return diagnoseSnapshot({ kind: "snapshot", directory });
+  };
+  if (!existsSync(fleet.file)) return alone();
+  const loaded = loadFleet(fleet.file);
+  if (!loaded.ok) return alone(loaded.error.message);
+  const known = new Set(loaded.value.fleet.hosts.map(({ id }) => id));
+  const { snapshot } = orFail(openNetwork({ kind: "snapshot", directory }));
+  const stranger = [...snapshot.hosts.keys()].find((id) => !known.has(id));
+  if (stranger !== undefined) return alone(`It lacks the host \`${stranger}\` of the snapshot.`);
+  const result = diagnoseSnapshot({ kind: "live", directory, fleet });
+  if (!result.ok) return fleet.tree === null ? alone(result.error.message) : result;
+  note(`Taken: \`${fleet.file}\` and the live state in \`${directory}\`.\n`);
+  return result;
+}
+
+function nameFleet(named: string | undefined): string {
+  if (named !== undefined || existsSync(FLEET_FILE)) return named ?? FLEET_FILE;
+  throw usageFailure(
+    "Expected a paste, `--fleet FILE` or `--snapshot DIR`, found none, and no `pointsman.yaml` in this folder.",
+    "Name a file with output, or `-` to paste it; or let `pointsman init HOST` write the fleet file.",
+  );
+}
+
+async function ask(
+  fleet: FleetSource,
+  options: DiagnoseOptions,
+  context: CommandContext,
+): Promise<StateSource> {
+  const reach = readHostOptions(options, context);
+  orFail(loadFleet(fleet.file));
+  const directory = options.out ?? newSnapshotFolder(fleet.file, Date.now());
+  // Before hosts are asked: a folder that cannot be written to is told at once.
+  await writeOutputTree(directory, new Map());
+  const source = { kind: "live", directory, fleet } as const;
+  context.note(`Collecting and measuring the hosts of \`${fleet.file}\` into \`${directory}\`.\n`);
+  orFail(await examine({ source, reach, keep: (files) => addOutputFiles(directory, files) }));
+  return source;
+}
+
+async function readInput({ input, terminal, note }: CommandContext): Promise<string> {
+  if (terminal.isInteractive) note("Paste the output, then press Ctrl-D on an empty line.\n");
+  const chunks: Uint8Array[] = [];
+  let total = 0;
+  for await (const chunk of input) {
+    chunks.push(chunk);
+    total += chunk.length;
+    if (total > MAX_PASTE.bytes) throw new CommandFailure(say.pasteTooLong("-", MAX_PASTE));
+  }
+  return orFail(decodePaste(Buffer.concat(chunks), "-"));
+}
+
+const EXAMPLES = `
+Examples:
+  pointsman diagnose --fleet pointsman.yaml
+  pointsman diagnose --fleet pointsman.yaml --snapshot state/ --way-out change.yaml
+  pointsman diagnose evidence.txt
+  pointsman diagnose outage/
+  (ip address; ip route; ip neigh; journalctl -k -n 500) | pointsman diagnose -`;

@@ -1,0 +1,46 @@
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import { type Diagnosis, diagnoseNetwork, diagnosePaste } from "#monitor/diagnose/index.js";
+import {
+  isSnapshotFolder,
+  type LiveSource,
+  openNetwork,
+  readArpAnswers,
+  readPastes,
+  say,
+} from "#workspace/index.js";
+import { planChange } from "../plan/plan-change.js";
+
+/** Output and log lines: in files and folders, as text, or both. */
+export interface DiagnoseRequest {
+  readonly paths?: readonly string[];
+  readonly text?: string;
+}
+
+/** Says what the output shows to be wrong; a snapshot directory is explained as one. It reaches no host. */
+export function diagnose({ paths = [], text }: DiagnoseRequest): Result<Diagnosis, Failure> {
+  const directory = paths.find(isSnapshotFolder);
+  if (directory !== undefined)
+    return paths.length === 1 && text === undefined
+      ? diagnoseSnapshot({ kind: "snapshot", directory })
+      : err(say.snapshotAmongPastes(directory));
+  const read = readPastes(paths, text);
+  return read.ok ? ok(diagnosePaste(read.value)) : read;
+}
+
+/** A snapshot directory, with its fleet or without. */
+export type StateSource = LiveSource | { readonly kind: "snapshot"; readonly directory: string };
+
+/** Explains what fails in a snapshot, by what was measured beside it or else by the model. It reaches no host. */
+export function diagnoseSnapshot(source: StateSource): Result<Diagnosis, Failure> {
+  const network = openNetwork(source);
+  if (!network.ok) return network;
+  const answers = readArpAnswers(source.directory);
+  if (!answers.ok) return answers;
+  const tryChange = (text: string): boolean => source.kind === "live" && isProved(source, text);
+  return ok(diagnoseNetwork({ network: network.value, answers: answers.value, tryChange }));
+}
+
+function isProved(from: LiveSource, text: string): boolean {
+  const planned = planChange({ from, change: "way-out.yaml", text });
+  return planned.ok && planned.value.plan?.outcome.kind === "proved";
+}

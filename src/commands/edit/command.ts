@@ -1,0 +1,93 @@
+import type { Command } from "commander";
+import {
+  type EditView,
+  renderDiff,
+  renderEditJson,
+  renderEditText,
+  renderRefusal,
+} from "#output/results/index.js";
+import {
+  type CommandContext,
+  EXIT,
+  findFleet,
+  orFail,
+  seeEntries,
+  usageFailure,
+  writeOutputTree,
+} from "#output/terminal/index.js";
+import { edit, loadSnapshot } from "#workspace/index.js";
+import { editView, patchView } from "./edit-view.js";
+
+interface EditOptions {
+  readonly fleet?: string;
+  readonly from?: string;
+  readonly change: string;
+  readonly diff?: true;
+  readonly rulesOnly?: true;
+  readonly json?: true;
+  readonly output?: string;
+  /** False after `--no-nix`. */
+  readonly nix: boolean;
+}
+
+/** Adds the verb `edit`. */
+export function registerEdit(program: Command, context: CommandContext): void {
+  program
+    .command("edit")
+    .summary("turn a change file into checked edits of configuration files")
+    .description(
+      "Shows what a change file means for the configuration files as a diff. The edited files are read again: they say what was asked, and nothing else has changed. Only --output writes files. Exits with 3 if an edit is refused.",
+    )
+    .option("--fleet <file>", "the fleet file (default: `pointsman.yaml` of this folder)")
+    .option("--from <dir|git:rev>", "the current configuration (default: beside the fleet file)")
+    .requiredOption("--change <file>", "the file that describes the change")
+    .option("--diff", "print only the diff, for `git apply` or `patch -p1`")
+    .option("--rules-only", "only the edits of firewall rules that must be loaded before the change")
+    .option("--json", "print one JSON document")
+    .option("-o, --output <dir>", "write the edited configuration into a new folder, for `plan --to`")
+    .option("--no-nix", "do not ask an installed nix-instantiate about modules that are not literal")
+    .addHelpText("after", EXAMPLES)
+    .action((options: EditOptions) => runEdit(options, context));
+}
+
+async function runEdit(options: EditOptions, context: CommandContext): Promise<void> {
+  const { change, output } = options;
+  const from = options.from ?? null;
+  if (options.diff === true && options.json === true)
+    throw usageFailure("Expected `--diff` or `--json`, found both.", "Leave one of them out.");
+  const nix = options.nix ? "auto" : "never";
+  const { file, snapshot, taken } = findFleet(options.fleet);
+  if (taken !== null) context.note(`${taken}\n`);
+  const live = snapshot === null ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot };
+  const result = orFail(
+    edit({
+      from: { kind: "fleet", file, tree: from, nix },
+      change,
+      ...live,
+      isRulesOnly: options.rulesOnly === true,
+    }),
+  );
+  const isRefused = result.refusals.length > 0;
+  if (output !== undefined && !isRefused) await writeOutputTree(output, result.tree);
+  const isPatch = options.diff === true || options.json === true;
+  const view = (isPatch ? patchView : editView)(result, { from: from ?? file, change });
+  await printEdits(view, options, context);
+  if (!isRefused) return;
+  if (output !== undefined) context.note(`Nothing was written to \`${output}\`: an edit is refused.\n`);
+  seeEntries(["an-edit-is-refused"], options, context);
+  context.exitWith(EXIT.refused);
+}
+
+async function printEdits(view: EditView, options: EditOptions, context: CommandContext): Promise<void> {
+  if (options.json === true) return context.print([renderEditJson(view)], null);
+  if (options.diff !== true) return context.print([renderEditText(view, context.styleFor(null))], null);
+  await context.print([renderDiff(view.files)], null);
+  for (const refusal of view.refusals) context.note(`${renderRefusal(refusal)}\n`);
+}
+
+const EXAMPLES = `
+Examples:
+  pointsman edit --fleet pointsman.yaml --change change.yaml
+  pointsman edit --fleet pointsman.yaml --change change.yaml --diff | git apply
+  pointsman edit --fleet pointsman.yaml --from git:HEAD --change change.yaml -o wanted
+  pointsman plan --fleet pointsman.yaml --from . --change change.yaml`;

@@ -1,0 +1,29 @@
+import type { EditResult } from "#edit/change-file/index.js";
+import { maskSecrets } from "#formats/secrets/index.js";
+import { type EditView, renderDiff } from "#output/results/index.js";
+
+type Names = Pick<EditView, "from" | "change">;
+
+/** The edits as they are shown: without secrets, and with a note where the diff is no patch for that reason. */
+export function editView(result: EditResult, names: Names): EditView {
+  const patch = patchView(result, names);
+  const files = patch.files.map(({ path, before, after }) => ({
+    path,
+    before: maskSecrets(path, before),
+    after: maskSecrets(path, after),
+  }));
+  if (renderDiff(files) === renderDiff(patch.files)) return patch;
+  const hidden = files.flatMap(({ path, before, after }) =>
+    before === after ? [`\`${path}\` changes only in what is masked.`] : [],
+  );
+  return { ...patch, files, notes: [...patch.notes, MASKED, ...hidden] };
+}
+
+/** The edits with the real texts, for `edit --diff` and `edit --json` alone: a patch has to apply. */
+export function patchView(result: EditResult, names: Names): EditView {
+  const { files, refusals, notes } = result;
+  const hosts = result.hosts.map((each) => ({ ...each, host: each.host.id }));
+  return { ...names, hosts, files, refusals, notes };
+}
+
+const MASKED = "Secrets are masked in this diff. `pointsman edit --diff` prints the patch with them.";

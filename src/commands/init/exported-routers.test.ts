@@ -1,0 +1,23 @@
+import { describe, expect, it } from "vitest";
+import { openFleetFile } from "#hosts/discover/index.js";
+import { ipv4, mac } from "#model/ip/index.js";
+import { withFiles } from "../../../test/plan-files.js";
+import { buildIsExported } from "./exported-routers.js";
+
+describe("A router that the fleet file has by its export", () => {
+  it("is no host to log in to, and is known among the neighbours by its addresses", () => {
+    const file = openFleetFile(
+      'hosts:\n  gw: { macs: { ether2: "02:00:00:00:00:01" }, configuration: [{ routeros: gw.rsc }] }\n',
+    );
+    if (!file.ok) throw new Error(file.error);
+    const { known } = file.value;
+    const files = { "gw.rsc": "/ip address add address=10.0.0.1/24 interface=ether2\n" };
+    const isExported = withFiles(files, (folder) => buildIsExported(folder, known));
+    const ask = (card: number, last: number): boolean =>
+      isExported({
+        mac: mac([2, 0, 0, 0, 0, card]),
+        addresses: [{ ip: ipv4(0x0a000000 + last), length: 24 }],
+      });
+    expect([known.hosts[0]?.isDevice, ask(1, 9), ask(9, 1), ask(9, 9)]).toEqual([true, true, true, false]);
+  });
+});

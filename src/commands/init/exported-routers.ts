@@ -1,0 +1,23 @@
+import { join } from "node:path";
+import { readRouteros } from "#formats/routeros/index.js";
+import type { OpenFleetFile, Stranger } from "#hosts/discover/index.js";
+import { readNamedFile } from "#workspace/index.js";
+
+/** Tells the neighbours that the fleet file of a folder has as `routeros`, by an Ethernet address of `macs` or an address of the export. */
+export function buildIsExported(
+  folder: string,
+  { hosts }: OpenFleetFile["known"],
+): (stranger: Pick<Stranger, "mac" | "addresses">) => boolean {
+  const read = (path: string): string | null => {
+    const text = readNamedFile(join(folder, path), "configuration folder");
+    return text.ok ? text.value : null;
+  };
+  const steps = hosts.flatMap(({ exported }) =>
+    exported === undefined ? [] : readRouteros({ read, list: () => [] }, exported).steps,
+  );
+  const ips = new Set(
+    steps.flatMap(({ operation }) => (operation.kind === "address-add" ? operation.address.ip : [])),
+  );
+  const macs = new Set(hosts.flatMap((host) => (host.exported === undefined ? [] : host.macs)));
+  return ({ mac, addresses }) => (mac !== null && macs.has(mac)) || addresses.some(({ ip }) => ips.has(ip));
+}

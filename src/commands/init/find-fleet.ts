@@ -1,0 +1,261 @@
+import {
+  addressesToAsk,
+  chooseNames,
+  type Destination,
+  type FoundDevice,
+  type FoundFleet,
+  type FoundHost,
+  findStrangers,
+  isAddress,
+  isNode,
+  isSameMachine,
+  type OpenFleetFile,
+  realMacs,
+  type Stranger,
+} from "#hosts/discover/index.js";
+import { inParallel, measureCells } from "#hosts/probe/index.js";
+import type { HostId } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import type { Logins } from "./logins.js";
+import { askMachine, lookAt, type Machine, withPins } from "./machine.js";
+import { say } from "./messages.js";
+
+/** What a search begins with. */
+export interface SearchRequest {
+  readonly logins: Logins;
+  /** What the user named, and what the fleet file has. */
+  readonly seeds: readonly Destination[];
+  readonly known: OpenFleetFile["known"];
+  /** Whether a neighbour is a router that the fleet file has by its export: it is neither asked nor described. */
+  readonly isExported: (stranger: Stranger) => boolean;
+  readonly note: (text: string) => void;
+}
+
+/** What was found, and who was not. */
+export interface SearchResult {
+  readonly fleet: FoundFleet;
+  /** By name in the fleet, what `collect` keeps of the host. */
+  readonly states: ReadonlyMap<HostId, ReadonlyMap<string, string>>;
+  /** Hosts that were named and gave no session, with the reason. */
+  readonly silent: readonly { readonly name: string; readonly why: string }[];
+}
+
+/** Several ways to one host that is not known yet. */
+interface Candidate {
+  readonly ways: readonly Destination[];
+}
+
+/** Hosts that are asked at the same time. */
+const AT_ONCE = 16;
+
+/**
+ * Asks the named hosts; then the nodes of their clusters; then each host pings once what its own tables name, and neighbours that answer are
+ * asked for a login. Of their neighbours only this machine is. Nothing else is asked, and no host twice where it can be told apart.
+ */
+export async function findFleet(request: SearchRequest): Promise<SearchResult> {
+  const { logins, seeds, note } = request;
+  const search = new Search(request);
+  note(say.asking(seeds.map(({ ssh }) => ssh)));
+  const silent = await search.enter(seeds.map((seed) => ({ ways: [seed] })));
+  if (search.machines.length === 0)
+    return { fleet: EMPTY, states: new Map(), silent: namesOf(seeds, silent) };
+  const nodes = await search.missingNodes();
+  if (nodes.length > 0) note(say.asking(nodes.map(({ ways }) => ways[0]?.ssh ?? "")));
+  await search.enter(nodes);
+  note(say.pinging(search.machines.length));
+  await search.ping(search.machines);
+  const why = await search.askNeighbours(() => true);
+  // This machine may be known to a router alone, which is a neighbour itself. As a device it would have no routes.
+  const isHere = ({ mac, addresses }: Stranger): boolean =>
+    !why.has(mac) && addresses.some(({ ip }) => logins.isHere(ip));
+  for (const [mac, reason] of await search.askNeighbours(isHere)) why.set(mac, reason);
+  // The next search begins with the hosts that have a login, which this machine need not have.
+  const withLogin = search.machines.filter(({ destination }) => destination.ssh !== "");
+  const seenNext = new Set(search.strangers(withLogin).map(({ mac }) => mac));
+  const reasonOf = (one: Stranger): string => {
+    if (isTalos(one, search.machines)) return say.talos;
+    if (!one.mayBeAsked) return say.notPrivate;
+    return why.get(one.mac) ?? (seenNext.has(one.mac) ? say.askedNext : say.onlyKnownHere);
+  };
+  const strangers = search.strangers().map((one) => ({ ...one, why: reasonOf(one) }));
+  return {
+    ...nameAll(request, await withPins(logins, search.machines), strangers),
+    silent: namesOf(seeds, silent),
+  };
+}
+
+function isTalos({ addresses }: Stranger, machines: readonly Machine[]): boolean {
+  const nodes = machines.flatMap(({ survey }) => survey.kubernetes.nodes);
+  return nodes.some(
+    (node) => node.isTalos === true && addresses.some(({ ip }) => node.addresses.includes(ip)),
+  );
+}
+
+const EMPTY: FoundFleet = { hosts: [], devices: [], operator: null };
+
+function namesOf(seeds: readonly Destination[], reasons: readonly (string | null)[]): SearchResult["silent"] {
+  return seeds.flatMap(({ ssh }, index) => {
+    const why = reasons[index] ?? null;
+    return why === null ? [] : [{ name: ssh, why }];
+  });
+}
+
+/** One search; it lives while hosts are asked. */
+class Search {
+  readonly machines: Machine[] = [];
+  readonly #request: SearchRequest;
+  /** The addresses that have answered a ping. */
+  readonly #answered = new Set<string>();
+
+  constructor(request: SearchRequest) {
+    this.#request = request;
+  }
+
+  /** Logs in to each by the first way that leads there; gives the reason of each that could not be, else null. */
+  async enter(candidates: readonly Candidate[]): Promise<readonly (string | null)[]> {
+    const asked = await inParallel(candidates, AT_ONCE, ({ ways }) => this.#knock(ways));
+    const reached = asked.flatMap((one) => (typeof one === "string" ? [] : [one]));
+    for (const machine of await lookAt(this.#request.logins, reached)) {
+      if (!this.machines.some((known) => isSameMachine(known, machine))) this.machines.push(machine);
+    }
+    return asked.map((one) => (typeof one === "string" ? one : null));
+  }
+
+  async #knock(
+    ways: readonly Destination[],
+  ): Promise<Pick<Machine, "key" | "destination" | "survey"> | string> {
+    let why: string = say.noWay;
+    for (const destination of ways) {
+      const key = this.#request.logins.enter(destination);
+      const survey = await askMachine(this.#request.logins.sessionOf, key);
+      if (survey.ok) return { key, destination, survey: survey.value };
+      why = survey.error;
+    }
+    return why;
+  }
+
+  /** Nodes that a server's API names and nobody has asked. */
+  async missingNodes(): Promise<readonly Candidate[]> {
+    const missing = new Map<string, Promise<Candidate>>();
+    for (const { destination, survey, state } of this.machines) {
+      const { nodes } = survey.kubernetes;
+      if (!nodes.some((node) => isNode({ state }, node))) continue;
+      for (const node of nodes.filter((one) => one.isTalos !== true)) {
+        if (missing.has(node.name) || this.machines.some((machine) => isNode(machine, node))) continue;
+        const names = [node.name, ...withDomain(node.name, destination)];
+        const ways = this.#request.logins.waysTo(names, node.addresses, destination);
+        missing.set(
+          node.name,
+          ways.then((all) => ({ ways: all })),
+        );
+      }
+    }
+    return Promise.all(missing.values());
+  }
+
+  /** The neighbours of these hosts that are none of them. */
+  strangers(machines: readonly Machine[] = this.machines): readonly Stranger[] {
+    return findStrangers(machines, this.#answered).filter((one) => !this.#request.isExported(one));
+  }
+
+  /** Tries to log in to these neighbours, where that is allowed, and lets those ping that gave one; gives the reason of each that did not. */
+  async askNeighbours(isMeant: (one: Stranger) => boolean): Promise<Map<Stranger["mac"], string | null>> {
+    const { logins, note } = this.#request;
+    const asked = this.strangers().filter(
+      (one) => one.mayBeAsked && !isTalos(one, this.machines) && isMeant(one),
+    );
+    const like = this.machines[0]?.destination;
+    if (asked.length === 0 || like === undefined) return new Map();
+    const addresses = asked.map((one) => one.addresses.map(({ ip }) => ip));
+    note(say.asking(addresses.flatMap((ips) => ips.slice(0, 1).map(formatIPv4))));
+    const before = this.machines.length;
+    const reasons = await this.enter(
+      await inParallel(addresses, AT_ONCE, async (ips) => ({ ways: await logins.waysTo([], ips, like) })),
+    );
+    if (this.machines.length > before) await this.ping(this.machines.slice(before));
+    return new Map(asked.map(({ mac }, index) => [mac, reasons[index] ?? null]));
+  }
+
+  /** Lets these hosts ping once what their tables name, and looks at all hosts again. */
+  async ping(machines: readonly Machine[]): Promise<void> {
+    const known = this.machines.flatMap(({ state, survey }) => [
+      ...state.addresses.map(({ ip }) => ip),
+      ...survey.kubernetes.nodes.flatMap(({ addresses }) => addresses),
+    ]);
+    const cells = machines.flatMap((machine) =>
+      addressesToAsk(machine, known).map((ip) => ({
+        from: machine.key,
+        to: formatIPv4(ip),
+        expected: "any" as const,
+      })),
+    );
+    const readings = await measureCells(this.#request.logins.sessionOf, cells);
+    const fresh = await lookAt(this.#request.logins, this.machines);
+    this.machines.splice(0, this.machines.length, ...fresh);
+    for (const { cell, observed } of readings) if (observed === "delivered") this.#answered.add(cell.to);
+  }
+}
+
+/** `node-2.lan` where the first host was named `node-1.lan`. */
+function withDomain(name: string, like: Destination): readonly string[] {
+  const dot = isAddress(like) ? -1 : like.host.indexOf(".");
+  return dot === -1 || name.includes(".") ? [] : [`${name}${like.host.slice(dot)}`];
+}
+
+type StrangerWithReason = Stranger & { readonly why: string };
+
+function nameAll(
+  { known, logins }: SearchRequest,
+  machines: readonly Machine[],
+  strangers: readonly StrangerWithReason[],
+): Pick<SearchResult, "fleet" | "states"> {
+  const leases = new Map(
+    machines.flatMap(({ survey }) => survey.leases.map(({ mac, name }) => [mac, name] as const)),
+  );
+  const hosts = machines.map((machine) => ({ ...machine, macs: macsOf(machine) }));
+  const nodes = machines.flatMap(({ survey }) => survey.kubernetes.nodes);
+  const nodeNameOf = (ips: readonly IPv4[]): readonly string[] =>
+    nodes.flatMap(({ name, addresses }) => (addresses.some((ip) => ips.includes(ip)) ? [name] : []));
+  const ids = chooseNames(
+    [
+      ...hosts.map(({ state, survey, destination, macs }) => ({
+        names: [...nodeNameOf(state.addresses.map(({ ip }) => ip)), destination.host, survey.hostname],
+        macs: [...macs.values()],
+        ip: state.addresses.find(({ scope }) => scope === "global")?.ip ?? null,
+        isDevice: false,
+      })),
+      ...strangers.map(({ mac, addresses, isGateway }) => ({
+        names: [
+          ...nodeNameOf(addresses.map(({ ip }) => ip)),
+          ...(mac === null ? [] : [leases.get(mac) ?? ""]),
+          ...(isGateway ? ["gateway"] : []),
+        ],
+        macs: mac === null ? [] : [mac],
+        ip: addresses[0]?.ip ?? null,
+        isDevice: true,
+      })),
+    ],
+    known,
+  );
+  const idAt = (index: number): HostId => ids[index] as HostId;
+  const found = hosts.map(
+    ({ destination, survey, state, macs }, index): FoundHost => ({
+      id: idAt(index),
+      ssh: logins.sshOf(destination),
+      survey,
+      state: { ...state, id: idAt(index) },
+      macs,
+    }),
+  );
+  const devices = strangers.map((one, index): FoundDevice => ({ ...one, id: idAt(hosts.length + index) }));
+  const isHere = ({ state }: FoundHost): boolean =>
+    state.addresses.some(({ ip, scope }) => scope === "global" && logins.isHere(ip));
+  return {
+    fleet: { hosts: found, devices, operator: found.find(isHere)?.id ?? null },
+    states: new Map(hosts.map(({ files }, index) => [idAt(index), files])),
+  };
+}
+
+function macsOf({ state, survey }: Machine): FoundHost["macs"] {
+  return realMacs(state, survey);
+}

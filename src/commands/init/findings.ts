@@ -1,0 +1,51 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { z } from "zod";
+import type { DescribedFleet } from "#hosts/discover/index.js";
+
+/** What one run found, kept beside its snapshot: a later one tells by it what has changed, and what a person wrote. */
+export interface Findings {
+  readonly fleet: DescribedFleet;
+  /** Of the copies of hosts' files, by path. */
+  readonly digests: Readonly<Record<string, string>>;
+  /** Addresses and routes by host. */
+  readonly states: Readonly<Record<string, readonly string[]>>;
+}
+
+const FILE = "found.json";
+const schema = z.object({
+  schemaVersion: z.literal(1),
+  fleet: z.object({
+    tree: z.record(z.string(), z.unknown()),
+    comments: z.array(z.object({ path: z.array(z.string()), text: z.string() })),
+  }),
+  digests: z.record(z.string(), z.string()),
+  states: z.record(z.string(), z.array(z.string())),
+});
+
+/** Writes them as JSON. */
+export function renderFindings(findings: Findings): string {
+  return `${JSON.stringify({ schemaVersion: 1, ...findings }, null, 1)}\n`;
+}
+
+/** The findings of the newest run whose file is there and whole; null: nobody knows what was found before. */
+export function readLastFindings(folder: string): Findings | null {
+  const snapshots = join(folder, "snapshots");
+  if (!existsSync(snapshots)) return null;
+  const times = readdirSync(snapshots).filter((name) => /^\d{8}T\d{6}Z$/.test(name));
+  for (const time of times.sort().reverse()) {
+    const file = join(snapshots, time, FILE);
+    const findings = existsSync(file) ? parseFindings(readFileSync(file, "utf8")) : null;
+    if (findings !== null) return findings;
+  }
+  return null;
+}
+
+function parseFindings(text: string): Findings | null {
+  try {
+    const parsed = schema.safeParse(JSON.parse(text));
+    return parsed.success ? { ...parsed.data, fleet: parsed.data.fleet as DescribedFleet } : null;
+  } catch {
+    return null;
+  }
+}

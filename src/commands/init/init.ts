@@ -1,0 +1,189 @@
+import { existsSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { type CollectReach, closeAfter } from "#hosts/collect/index.js";
+import {
+  compareStates,
+  copyOf,
+  type DescribedFleet,
+  type Destination,
+  describeFleet,
+  describeState,
+  type FleetChange,
+  keepAbsent,
+  type OpenFleetFile,
+  openFleetFile,
+  parseDestination,
+  renderExampleChange,
+  renderSummary,
+  stoppedUnitOf,
+} from "#hosts/discover/index.js";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import { FLEET_FILE, readNamedFile } from "#workspace/index.js";
+import { type CopiedFile, compareCopies, digestOf } from "./compare-copies.js";
+import { buildIsExported } from "./exported-routers.js";
+import { findFleet, type SearchResult } from "./find-fleet.js";
+import { readLastFindings, renderFindings } from "./findings.js";
+import { isSpoilt, problemsOf } from "./fleet-problems.js";
+import { openLogins } from "./logins.js";
+import { say } from "./messages.js";
+import { renderState } from "./render-state.js";
+import { setSilentHostsAside } from "./silent-hosts.js";
+
+/** What `init` is asked to do. */
+export interface InitRequest {
+  /** Hosts as the user names them; none: those of the fleet file that is there. */
+  readonly hosts: readonly string[];
+  /** The working folder, which has the fleet file or gets one. */
+  readonly folder: string;
+  readonly reach: CollectReach;
+  readonly now: Date;
+  /** Says what is going on. */
+  readonly note: (text: string) => void;
+}
+
+/** What is to be written, and what there is to say. */
+export interface InitResult {
+  /** By path below the working folder. */
+  readonly files: ReadonlyMap<string, string>;
+  /** Copies of files that their hosts do not have any more. */
+  readonly removed: readonly string[];
+  readonly summary: string;
+  /** The folder of the snapshot below the working folder. */
+  readonly snapshot: string;
+  /** Whether each host that was named answered. */
+  readonly isWhole: boolean;
+  /** Why, for each one that did not. */
+  readonly silences: readonly string[];
+}
+
+const EXAMPLE = "change.example.yaml";
+
+/**
+ * Asks hosts what the fleet is, and gives the fleet file, copies of their configuration files without secrets, an example of a change file,
+ * and a snapshot. Writes nothing. Where no host answers at all, that is the failure.
+ */
+export async function initFleet(request: InitRequest): Promise<Result<InitResult, Failure>> {
+  const opened = openFile(request.folder);
+  if (!opened.ok) return opened;
+  const file = opened.value;
+  const seeds = findSeeds(request.hosts, file);
+  if (!seeds.ok) return seeds;
+  return closeAfter(openLogins(request.reach), async (logins) => {
+    const { note } = request;
+    const isExported = buildIsExported(request.folder, file.known);
+    const found = await findFleet({ logins, seeds: seeds.value, known: file.known, isExported, note });
+    return found.fleet.hosts.length === 0
+      ? err(say.nobodyAnswered(found.silent))
+      : write(request, file, found);
+  });
+}
+
+interface FleetFile extends OpenFleetFile {
+  /** null: there is none yet. */
+  readonly text: string | null;
+}
+
+/** Opens the fleet file of a folder, which need not have one yet. */
+export function openFile(folder: string): Result<FleetFile, Failure> {
+  const path = join(folder, FLEET_FILE);
+  const text = existsSync(path) ? readNamedFile(path, "fleet file") : ok(null);
+  if (!text.ok) return text;
+  const file = openFleetFile(text.value);
+  return file.ok ? ok({ ...file.value, text: text.value }) : err(say.badFleetFile(path, file.error));
+}
+
+/** What the user named, once each, and then what the fleet file knows already. */
+function findSeeds(
+  names: readonly string[],
+  { known }: OpenFleetFile,
+): Result<readonly Destination[], Failure> {
+  // The operator's own machine is found by its address, without a login.
+  const isHere = (name: string): boolean => name === known.operator;
+  const ofFile = known.hosts.flatMap(({ ssh, name, isDevice }) =>
+    isDevice || (ssh === null && isHere(name)) ? [] : [ssh ?? name],
+  );
+  const seeds = new Map<string, Destination>();
+  for (const name of [...names, ...ofFile]) {
+    const destination = parseDestination(name);
+    if (destination === null) return err(say.noDestination(name));
+    const key = `${destination.host} ${destination.port}`.toLowerCase();
+    if (!seeds.has(key)) seeds.set(key, destination);
+  }
+  return seeds.size === 0 ? err(say.noHosts()) : ok([...seeds.values()]);
+}
+
+/** What is to be written and said of a search. */
+export function write(
+  { folder, now }: Pick<InitRequest, "folder" | "now">,
+  file: FleetFile,
+  found: SearchResult,
+): Result<InitResult, Failure> {
+  const last = readLastFindings(folder);
+  const { fleet, hints } = setSilentHostsAside(found, file.known);
+  const fresh = describeFleet(fleet, file.known, file.name ?? nameOf(folder));
+  const { clusters } = file.known;
+  const stopped = fleet.hosts.flatMap((host) => (stoppedUnitOf(host, clusters) === null ? [] : [host.id]));
+  const { described, absent } = keepAbsent(fresh, last?.fleet ?? null, file.known, stopped);
+  const { text, changes } = file.update(described, last?.fleet ?? null);
+  const problems = problemsOf(text);
+  if (isSpoilt(file.text, text)) return err(say.wouldSpoil(join(folder, FLEET_FILE), problems));
+  const copies = copyFiles(found);
+  const known = last?.digests ?? {};
+  const { written, removed, notes } = compareCopies(folder, copies, known);
+  const example = { path: EXAMPLE, text: exampleOf(found, fresh) };
+  const snapshot = `snapshots/${now.toISOString().replaceAll(/[-:]|\.\d+/g, "")}`;
+  const state = renderState(found, text);
+  // What is known of a host outlives a run in which it is silent.
+  const digests = Object.fromEntries([
+    ...Object.entries(known).filter(([path]) => !removed.includes(path)),
+    ...[...copies, example].map((one) => [one.path, digestOf(one.text)] as const),
+  ]);
+  const seen = Object.fromEntries(fleet.hosts.map((host) => [host.id, describeState(host)]));
+  const states = { ...last?.states, ...seen };
+  const files = new Map([
+    [FLEET_FILE, text],
+    ...[...written, ...compareCopies(folder, [example], known).written].map(
+      (copy) => [copy.path, copy.text] as const,
+    ),
+    ...[...state].map(([path, content]) => [`${snapshot}/${path}`, content] as const),
+    [`${snapshot}/found.json`, renderFindings({ fleet: described, digests, states })],
+  ]);
+  const summary = renderSummary({
+    found: fleet,
+    described,
+    known: clusters,
+    changes: file.known.hosts.length === 0 ? [] : [...changes, ...absent.map(asMissing)],
+    silent: found.silent,
+    hints,
+    hasUnasked: fleet.devices.some(({ why }) => why === say.askedNext),
+    copies: notes,
+    states: compareStates(last?.states ?? {}, states),
+    isFirst: last === null,
+    problems,
+    snapshot,
+  });
+  const silences = found.silent.map(({ why }) => why);
+  return ok({ files, removed, summary, snapshot, isWhole: silences.length === 0, silences });
+}
+
+function asMissing(host: string): FleetChange {
+  return { kind: "missing", path: ["hosts", host], from: "", to: "" };
+}
+
+function exampleOf({ fleet }: SearchResult, { tree }: DescribedFleet): string {
+  return renderExampleChange(fleet, tree);
+}
+
+/** The folder's own name, where a fleet can be called that. */
+function nameOf(folder: string): string {
+  const name = basename(resolve(folder))
+    .replaceAll(/[^A-Za-z0-9_.-]+/g, "-")
+    .replace(/^[^A-Za-z0-9]+/, "");
+  return /[A-Za-z]/.test(name) ? name.slice(0, 63) : "home";
+}
+
+function copyFiles({ fleet }: SearchResult): readonly CopiedFile[] {
+  return fleet.hosts.flatMap(({ id, survey }) =>
+    [...survey.files].map(([path, text]) => ({ path: copyOf(id, path), text })),
+  );
+}

@@ -1,0 +1,110 @@
+import { lookup } from "node:dns/promises";
+import { networkInterfaces } from "node:os";
+import { type CollectReach, openLabNamed, reachFromHere } from "#hosts/collect/index.js";
+import { type Destination, destinationLike } from "#hosts/discover/index.js";
+import type { SessionOf } from "#hosts/probe/index.js";
+import { askHostName, openSshReach, type Reach } from "#hosts/transport/index.js";
+import { err, type Failure, type HostId, hostId, type Result } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+
+/** The ways to hosts that no fleet file names yet. Each destination keeps its one session until `close`. */
+export interface Logins {
+  /** By the id that `enter` gave. */
+  readonly sessionOf: SessionOf;
+  /** Notes a destination and gives the id by which it is asked. */
+  readonly enter: (destination: Destination) => HostId;
+  /** The ways to a host that others named, the best first: by its name where that leads to one of these addresses, else by address. */
+  readonly waysTo: (
+    names: readonly string[],
+    addresses: readonly IPv4[],
+    like: Destination,
+  ) => Promise<readonly Destination[]>;
+  /** What the fleet file says of the way; null where there is nothing to say: in a lab, and of this machine itself. */
+  readonly sshOf: (destination: Destination) => string | null;
+  /** Whether an address is one of this machine. */
+  readonly isHere: (ip: IPv4) => boolean;
+  readonly close: () => Promise<void>;
+}
+
+/** Opens the way to hosts; no host is asked yet. */
+export function openLogins(reach: CollectReach): Result<Logins, Failure> {
+  if (reach.kind === "lab") {
+    const opened = openLabNamed(reach.name);
+    return opened.ok ? { ok: true, value: labLogins(opened.value) } : opened;
+  }
+  return { ok: true, value: sshLogins(reach) };
+}
+
+function labLogins(reach: Reach): Logins {
+  return {
+    sessionOf: sessionsOf(reach),
+    enter: ({ host }) => hostId(host),
+    // A lab has its hosts by name; nobody there can be asked for by an address.
+    waysTo: async (names, _, like) => names.map((name) => destinationLike(like, name)),
+    sshOf: () => null,
+    isHere: () => false,
+    close: reach.close,
+  };
+}
+
+/** This machine, where nobody can log in to it: it needs no ssh. */
+const HERE: Destination = { ssh: "", user: "", host: "this machine", port: "" };
+
+function sshLogins({ configFile, acceptsNewHostKeys }: Extract<CollectReach, { kind: "ssh" }>): Logins {
+  const destinations = new Map<HostId, string>();
+  const ssh = openSshReach({
+    destinationOf: (host) => destinations.get(host) ?? null,
+    configFile,
+    acceptsNewHostKeys,
+  });
+  const hereId = hostId(HERE.host);
+  const all = reachFromHere(ssh, hereId);
+  const own = new Set(
+    Object.values(networkInterfaces()).flatMap((list) => list?.map(({ address }) => address)),
+  );
+  const isHere = (ip: IPv4): boolean => own.has(formatIPv4(ip));
+  return {
+    sessionOf: sessionsOf(all),
+    isHere,
+    enter: (destination) => {
+      if (destination === HERE) return hereId;
+      // It becomes the name of a folder for a while, and stands in messages.
+      const id = hostId(destination.ssh.replace(/^ssh:\/\//, ""));
+      destinations.set(id, destination.ssh);
+      return id;
+    },
+    waysTo: async (names, addresses, like) => {
+      const texts = addresses.map(formatIPv4);
+      const leading: string[] = [];
+      for (const name of names) if (await leadsTo(name, texts, configFile)) leading.push(name);
+      const ways = [...leading.slice(0, 1), ...texts.slice(0, 1)].map((host) => destinationLike(like, host));
+      return addresses.some(isHere) ? [...ways, HERE] : ways;
+    },
+    sshOf: ({ ssh: text }) => (text === "" ? null : text),
+    close: all.close,
+  };
+}
+
+function sessionsOf(reach: Reach): SessionOf {
+  return async (host) => {
+    const session = await reach.open(host, "probe");
+    return session.ok ? session : err({ why: session.error.why });
+  };
+}
+
+/** Whether ssh would go to one of these addresses for that name, by its configuration or by the name service. */
+async function leadsTo(
+  name: string,
+  addresses: readonly string[],
+  configFile: string | null,
+): Promise<boolean> {
+  if (!/^[A-Za-z0-9][A-Za-z0-9.-]*$/.test(name)) return false;
+  const target = await askHostName(name, configFile);
+  if (target === null) return false;
+  if (addresses.includes(target)) return true;
+  try {
+    return (await lookup(target, { all: true })).some(({ address }) => addresses.includes(address));
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,85 @@
+import { PINS_FILE } from "#formats/pins/index.js";
+import { collectSnapshot, lookForPins, readCollected } from "#hosts/collect/index.js";
+import {
+  type Destination,
+  type HostSurvey,
+  isNode,
+  parseSurvey,
+  SURVEY_SCRIPT,
+  withPorts,
+} from "#hosts/discover/index.js";
+import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import { cached, err, type Host, type HostId, ok, type Result } from "#model/index.js";
+import type { Logins } from "./logins.js";
+import { say } from "./messages.js";
+
+/** A host that gave a session, before it has a name in the fleet. */
+export interface Machine {
+  /** By which its session is found. */
+  readonly key: HostId;
+  readonly destination: Destination;
+  readonly survey: HostSurvey;
+  readonly state: Host;
+  /** What `collect` keeps of it, by the names of the files. */
+  readonly files: ReadonlyMap<string, string>;
+}
+
+/** A host with a slow disk or a large cluster; kubectl alone may wait for 8 s several times. */
+const SURVEY_MS = 90_000;
+const OPENING_MS = 120_000;
+
+/** Asks a host what it is and how it is configured; the error says in words why it did not answer. */
+export async function askMachine(sessionOf: SessionOf, key: HostId): Promise<Result<HostSurvey, string>> {
+  const script = `${TOOL_PATH}\n${SURVEY_SCRIPT}`;
+  const answer = await askHost(sessionOf, key, {
+    script,
+    words: [],
+    timeoutMs: SURVEY_MS,
+    openingMs: OPENING_MS,
+  });
+  if (!answer.ok) return err(answer.error.replace(/^no session: /, ""));
+  const survey = parseSurvey(answer.value.stdout);
+  return survey === null ? err(say.noSurvey) : ok(survey);
+}
+
+/** Reads the state of these hosts as `collect` does; one whose state cannot be read is left out. */
+export async function lookAt(
+  { sessionOf }: Logins,
+  machines: readonly Pick<Machine, "key" | "destination" | "survey">[],
+): Promise<readonly Machine[]> {
+  const distinct = [...new Map(machines.map((machine) => [machine.key, machine])).values()];
+  const { files } = await collectSnapshot({ sessionOf, hosts: distinct.map(({ key }) => key), segments: [] });
+  return distinct.flatMap((machine) => {
+    const folder = `hosts/${machine.key}/`;
+    const own = [...files].filter(([path]) => path.startsWith(folder) || path === "wiring.json");
+    const reading = readCollected({ files: new Map(own), hosts: [] }, "");
+    const state = reading.ok ? reading.value.snapshot.hosts.get(machine.key) : undefined;
+    const named = own.flatMap(([path, text]): readonly (readonly [string, string])[] =>
+      path.startsWith(folder) ? [[path.slice(folder.length), text]] : [],
+    );
+    return state === undefined
+      ? []
+      : [{ ...machine, state: withPorts(state, machine.survey), files: new Map(named) }];
+  });
+}
+
+/** Adds to the files of these hosts what else names addresses. Hosts whose kubectl lists the same nodes, themselves among them, are servers of one cluster. */
+export async function withPins(
+  { sessionOf }: Logins,
+  machines: readonly Machine[],
+): Promise<readonly Machine[]> {
+  const clusters = new Map<string, HostId[]>();
+  for (const machine of machines) {
+    const { nodes } = machine.survey.kubernetes;
+    if (nodes.some((node) => isNode(machine, node)))
+      cached(clusters, nodes.map(({ name }) => name).join(" "), () => []).push(machine.key);
+  }
+  const hosts = machines.map(({ key }) => key);
+  const pins = await lookForPins({ sessionOf, hosts, clusters: [...clusters.values()] });
+  return machines.map((machine) => {
+    const text = pins.get(machine.key)?.text;
+    return text === undefined
+      ? machine
+      : { ...machine, files: new Map([...machine.files, [PINS_FILE, text]]) };
+  });
+}

@@ -1,0 +1,49 @@
+import { type FoundFleet, type OpenFleetFile, parseDestination } from "#hosts/discover/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { SearchResult } from "./find-fleet.js";
+import { say } from "./messages.js";
+
+/** What was found, without the hosts that gave no login this time, and what to do about each of them. */
+export interface WithoutSilentHosts {
+  readonly fleet: FoundFleet;
+  readonly hints: readonly string[];
+}
+
+/** A host of the fleet file does not become a device because only its neighbours see it. */
+export function setSilentHostsAside(
+  { fleet: found, silent: reasons }: SearchResult,
+  known: OpenFleetFile["known"],
+): WithoutSilentHosts {
+  const silent = known.hosts.filter(
+    ({ name, isDevice }) => !isDevice && !found.hosts.some(({ id }) => id === name),
+  );
+  const devices = found.devices.filter(({ id }) => !silent.some(({ name }) => name === id));
+  const told = silent
+    .filter(({ name, ssh }) => ssh !== null || name !== known.operator)
+    .map(({ name, ssh }) => {
+      const seen = found.devices.find(({ id }) => id === name)?.addresses ?? [];
+      const why = reasons.find((one) => one.name === (ssh ?? name))?.why ?? "";
+      return explain({ name, ssh: ssh ?? name, why, seenAt: seen.map(({ ip }) => formatIPv4(ip)) });
+    });
+  const hints = [...told.map(({ line }) => line), ...new Set(told.flatMap(({ next }) => next))];
+  return { fleet: { ...found, devices }, hints };
+}
+
+interface SilentHost {
+  readonly name: string;
+  readonly ssh: string;
+  readonly why: string;
+  /** Where its neighbours see it. */
+  readonly seenAt: readonly string[];
+}
+
+/** An old address is not to blame where the host's own one was dialled, or only its key is missing. */
+function explain({ name, ssh, why, seenAt }: SilentHost): {
+  readonly line: string;
+  readonly next: readonly string[];
+} {
+  if (why.includes("Expected a host key of "))
+    return { line: say.staysForKey(name, ssh), next: [say.carryKeys] };
+  if (seenAt.includes(parseDestination(ssh)?.host ?? "")) return { line: say.staysFor(name), next: [] };
+  return { line: say.stays(name, ssh, seenAt), next: [say.updateNames, say.carryKeys] };
+}

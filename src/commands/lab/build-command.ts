@@ -1,0 +1,43 @@
+import type { Command } from "commander";
+import { renderJson } from "#output/results/index.js";
+import { addTreeOptions, type CommandContext, orFail } from "#output/terminal/index.js";
+import { installSystems } from "./install-systems.js";
+import { readTree, type TreeOptions } from "./tree-option.js";
+
+interface BuildOptions extends TreeOptions {
+  readonly fleet: string;
+  readonly nix: boolean;
+  readonly json?: true;
+}
+
+/** Adds `lab build`: what a build and `nix-copy-closure` do for real hosts. */
+export function registerLabBuild(lab: Command, context: CommandContext): void {
+  const build = lab
+    .command("build")
+    .argument("<name>", "a lab")
+    .summary("put new NixOS systems on the hosts of a lab")
+    .description(
+      "Builds a system for each NixOS host from the modules of a tree, puts it in the host's store, and prints the options of `apply` that name them. No network changes.",
+    )
+    .requiredOption("--fleet <file>", "the fleet file that the lab was built from");
+  addTreeOptions(build)
+    .option("--from <dir|git:rev>", "the same as `--tree`: the configuration that the systems are built from")
+    .option("--json", "print one JSON document")
+    .action((name: string, options: BuildOptions) => runBuild(name, options, context));
+}
+
+async function runBuild(lab: string, options: BuildOptions, context: CommandContext): Promise<void> {
+  const { fleet, nix, json } = options;
+  const source = {
+    kind: "fleet",
+    file: fleet,
+    tree: readTree(options),
+    nix: nix ? "auto" : "never",
+  } as const;
+  const systems = orFail(await installSystems({ lab, source }));
+  const text =
+    json === true
+      ? renderJson({ systems })
+      : systems.map(({ host, system }) => `--system ${host}=${system}\n`).join("");
+  await context.print([text], null);
+}

@@ -1,0 +1,28 @@
+import { findStandIn, type LabPlaces, labWords } from "#hosts/lab/index.js";
+import { shellCodeOf, startProcess } from "#hosts/process/index.js";
+import type { Failure, Result } from "#model/index.js";
+import { asResult } from "./lab.js";
+
+/** Where a command runs. */
+export interface ExecPlace {
+  readonly lab: string;
+  readonly host: string;
+  readonly places?: LabPlaces;
+  /** Aborted: the command is told to end, and still waited for. */
+  readonly signal: AbortSignal;
+}
+
+/** Runs a command on a host of a lab with the terminal of this process, and gives its exit code. */
+export function execInLab(
+  place: ExecPlace,
+  words: readonly [string, ...string[]],
+): Promise<Result<number, Failure>> {
+  return asResult(async () => {
+    const entering = labWords(place.lab, place.host, findStandIn(words), place.places);
+    const { child, ended } = startProcess(entering, { stdio: "inherit" });
+    place.signal.addEventListener("abort", () => child.kill(), { once: true });
+    const end = await ended;
+    if (end.error !== null) throw end.error;
+    return shellCodeOf(end);
+  });
+}

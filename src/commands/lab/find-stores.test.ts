@@ -1,0 +1,79 @@
+import { describe, expect, it } from "vitest";
+import { parseFleet } from "#formats/fleet/index.js";
+import type { Lab } from "#hosts/lab/index.js";
+import { type Fleet, hostId } from "#model/index.js";
+import { findStores, type StandingLab } from "./find-stores.js";
+
+const NIXOS = ["n1", "n2"];
+
+/** Hosts with the modules of NixOS, a hypervisor and an operator who has modules too. */
+function fleetOf(nixos: readonly string[]): Fleet {
+  const hosts = nixos.map((name) => `  ${name}: { os: nixos, configuration: [{ nixos: ${name}.nix }] }\n`);
+  const read = parseFleet(
+    `version: 1\nname: home\noperator: op\nhosts:\n  op: { os: nixos, configuration: [{ nixos: op.nix }] }\n  pve: { os: proxmox, configuration: [{ ifupdown: pve }] }\n${hosts.join("")}`,
+    "pointsman.yaml",
+  );
+  if (!read.ok) throw new Error(JSON.stringify(read.error));
+  return read.value.fleet;
+}
+
+function labOf(names: readonly string[], kind: "systemd" | "netns" = "systemd"): Lab {
+  const record = (name: string, index: number): Lab["hosts"][number] => ({
+    id: hostId(name),
+    kind: name === "op" ? "netns" : kind,
+    number: index + 1,
+    links: [],
+  });
+  const hosts = ["op", "pve", ...names].map(record);
+  return { name: "trial", folder: "/labs/trial", hosts, operator: hostId("op"), sshConfig: null };
+}
+
+describe("findStores", () => {
+  it("finds each NixOS host but the operator's own, which has the files of this machine", () => {
+    const found = findStores(fleetOf(NIXOS), { lab: labOf(NIXOS), running: ["op", "n1", "n2"] });
+    expect(found.ok && found.value.map(({ id }) => id)).toEqual(NIXOS);
+  });
+
+  it.each<Refused>([
+    {
+      where: "no host has a store",
+      fleet: fleetOf([]),
+      standing: { lab: labOf([]), running: ["op", "pve"] },
+      message: "Expected hosts of NixOS in the fleet `home`, found none.",
+      hint: "Run `apply` without `--system`: it writes the files of all other hosts itself.",
+    },
+    {
+      where: "a host is not in the lab",
+      fleet: fleetOf(NIXOS),
+      standing: { lab: labOf(["n1"]), running: ["n1"] },
+      message: "Expected the NixOS hosts of the fleet in the lab `trial`, found none named `n2`.",
+      hint: "Name the fleet file that the lab was built from; `pointsman lab list` shows the hosts of each lab.",
+    },
+    {
+      where: "the hosts are namespaces",
+      fleet: fleetOf(NIXOS),
+      standing: { lab: labOf(NIXOS, "netns"), running: NIXOS },
+      message:
+        "Expected hosts with systemd in the lab `trial`, found namespaces without a store: `n1`, `n2`.",
+      hint: "Try the plan there with `--persist never`, or build the lab with `lab up --systemd`.",
+    },
+    {
+      where: "a host has no power",
+      fleet: fleetOf(NIXOS),
+      standing: { lab: labOf(NIXOS), running: ["n1"] },
+      message: "Expected the NixOS hosts of the lab `trial` to run, found `n2` without power.",
+      hint: "Start each: `pointsman lab start trial n2`.",
+    },
+  ])("says what to do where $where", ({ fleet, standing, message, hint }) => {
+    const error = { kind: "usage", message, where: null, hint, more: [] };
+    expect(findStores(fleet, standing)).toEqual({ ok: false, error });
+  });
+});
+
+interface Refused {
+  readonly where: string;
+  readonly fleet: Fleet;
+  readonly standing: StandingLab;
+  readonly message: string;
+  readonly hint: string;
+}

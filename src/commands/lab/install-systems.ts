@@ -1,0 +1,62 @@
+import { defaultPlaces, installSystem, type LabPlaces, labExec, labList, openLab } from "#hosts/lab/index.js";
+import { err, type Failure, type FleetHost, type HostId, ok, type Result } from "#model/index.js";
+import type { FleetSource } from "#workspace/index.js";
+import { findStores, type StandingLab } from "./find-stores.js";
+import { type FleetNetwork, openFleetNetwork, platformHostOf } from "./fleet-network.js";
+import { asResult } from "./lab.js";
+import { say } from "./messages.js";
+
+/** The lab whose hosts are to get new systems, and the modules that say which. */
+export interface InstallRequest {
+  readonly lab: string;
+  readonly source: FleetSource;
+  readonly places?: LabPlaces;
+}
+
+/** A system that is on its host. */
+export interface InstalledSystem {
+  readonly host: HostId;
+  /** Its path in the store, as `apply` takes it for this host. */
+  readonly system: string;
+}
+
+/**
+ * Lays what the modules of a tree build to into the store of each NixOS host of a lab, as copying closures does. No network changes, and no
+ * host boots otherwise than before; again is the same.
+ */
+export async function installSystems({
+  lab,
+  source,
+  places = defaultPlaces(),
+}: InstallRequest): Promise<Result<readonly InstalledSystem[], Failure>> {
+  const standing = await asResult(async () => standingLab(lab, places));
+  if (!standing.ok) return standing;
+  const opened = openFleetNetwork(source);
+  if (!opened.ok) return opened;
+  const hosts = findStores(opened.value.fleet, standing.value);
+  if (!hosts.ok) return hosts;
+  const systems: InstalledSystem[] = [];
+  for (const host of hosts.value) {
+    const system = await installOne(opened.value, host, { lab, places });
+    if (!system.ok) return system;
+    systems.push({ host: host.id, system: system.value });
+  }
+  return ok(systems);
+}
+
+function standingLab(name: string, places: LabPlaces): StandingLab {
+  const lab = openLab(name, places);
+  return { lab, running: labList(places).find((each) => each.name === name)?.running ?? [] };
+}
+
+async function installOne(
+  network: FleetNetwork,
+  host: FleetHost,
+  { lab, places }: { readonly lab: string; readonly places: LabPlaces },
+): Promise<Result<string, Failure>> {
+  const { words, input } = installSystem(platformHostOf(network, host));
+  const done = await asResult(() => labExec(lab, host.id, words, { places, input }));
+  if (!done.ok) return done;
+  const { code, stdout, stderr } = done.value;
+  return code === 0 ? ok(stdout.trim()) : err(say.notInstalled(lab, host.id, stderr));
+}

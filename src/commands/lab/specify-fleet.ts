@@ -1,0 +1,82 @@
+import { existsSync } from "node:fs";
+import {
+  ensureRoot,
+  type LabHost,
+  type LabSpecification,
+  platformFiles,
+  rootKindOf,
+} from "#hosts/lab/index.js";
+import {
+  err,
+  type Fleet,
+  type FleetHost,
+  type Host,
+  hasNoLogin,
+  isVrf,
+  ok,
+  type Result,
+} from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { type FleetNetwork, platformHostOf } from "./fleet-network.js";
+import { reachAddress, specifyLinks, specifyNamespace, specifySegments } from "./specify.js";
+
+/**
+ * A fleet as hosts that boot from their files: with systemd, SSH and a root of their own. The operator's host is a namespace, for the
+ * controller brings its own files; so is a host whose operating system Pointsman knows nothing of, and a
+ * device, which nobody logs in to.
+ */
+export async function specifyFleet(
+  given: FleetNetwork,
+  name: string,
+): Promise<Result<LabSpecification, string>> {
+  const { network, fleet } = given;
+  const hosts: LabHost[] = [];
+  for (const fleetHost of fleet.hosts) {
+    const state = network.snapshot.hosts.get(fleetHost.id);
+    if (state === undefined) return err(`nothing is known of the network of \`${fleetHost.id}\``);
+    if (state.links.some(isVrf) && !hasVrfDriver())
+      return err(
+        `\`${fleetHost.id}\` has a VRF, and this kernel has no driver for them loaded (\`modprobe vrf\`)`,
+      );
+    const made = isBooted(fleet, fleetHost)
+      ? ok(await bootedHost(given, fleetHost, state))
+      : specifyNamespace(state);
+    if (!made.ok) return made;
+    hosts.push(made.value);
+  }
+  return ok({
+    name,
+    hosts,
+    segments: specifySegments(network.snapshot, fleet.segments),
+    operator: fleet.operator,
+  });
+}
+
+/** Without the driver a booted host would come up with other routes than its files give. */
+function hasVrfDriver(): boolean {
+  return existsSync("/sys/module/vrf") || existsSync("/proc/sys/net/vrf");
+}
+
+function isBooted(fleet: Fleet, host: FleetHost): boolean {
+  return host.id !== fleet.operator && host.os !== "other" && !hasNoLogin(host);
+}
+
+async function bootedHost(given: FleetNetwork, fleetHost: FleetHost, state: Host): Promise<LabHost> {
+  return {
+    kind: "systemd",
+    id: fleetHost.id,
+    links: specifyLinks(state),
+    root: await ensureRoot(rootKindOf(fleetHost)),
+    init: null,
+    files: platformFiles(platformHostOf(given, fleetHost)),
+    address: reachAddress(state),
+    keyAddresses: state.addresses.flatMap(({ ip, scope }) => (scope === "global" ? [formatIPv4(ip)] : [])),
+    sshNames: sshName(fleetHost),
+  };
+}
+
+/** `root@nl-k8s-01.lan` and `ssh://root@nl-k8s-01.lan:22` name `nl-k8s-01.lan`. */
+function sshName({ ssh }: FleetHost): readonly string[] {
+  const found = /^(?:ssh:\/\/)?(?:[^@]*@)?([^:/]+)/.exec(ssh ?? "")?.[1];
+  return found === undefined ? [] : [found];
+}

@@ -1,0 +1,18 @@
+import { usageFailure } from "#output/terminal/index.js";
+
+/** Where the configuration of a lab's hosts lies. */
+export interface TreeOptions {
+  readonly tree?: string;
+  /** The same, by the name that it has for `plan`. */
+  readonly from?: string;
+}
+
+/** Reads it; null: beside the fleet file. */
+export function readTree({ tree, from }: TreeOptions): string | null {
+  if (from !== undefined && tree !== undefined)
+    throw usageFailure(
+      "Expected either `--from` or `--tree`, found both.",
+      "They mean the same: leave one out.",
+    );
+  return from ?? tree ?? null;
+}

@@ -1,0 +1,76 @@
+import type { Command } from "commander";
+import type { Topic } from "#model/index.js";
+import { renderMatrixJson, renderMatrixText } from "#output/results/index.js";
+import {
+  addFormatOptions,
+  addSourceOptions,
+  type CommandContext,
+  type FormatOptions,
+  type Formats,
+  orFail,
+  readPrinter,
+  readSource,
+  type SourceOptions,
+  seeEntries,
+  topicsOfFlow,
+} from "#output/terminal/index.js";
+import { addPacketOptions, type PacketOptions, readPackets } from "../trace/packet-options.js";
+import { type Matrix, matrix } from "./matrix.js";
+
+const FORMATS: Formats<Matrix> = { text: renderMatrixText, json: renderMatrixJson };
+
+interface MatrixOptions extends SourceOptions, FormatOptions, PacketOptions {
+  readonly to: readonly string[];
+}
+
+/** Adds the verb `matrix`. */
+export function registerMatrix(program: Command, context: CommandContext): void {
+  const command = program
+    .command("matrix")
+    .summary("compute which host reaches which address")
+    .description("Judges every host to every address owned in the network, there and back.");
+  addSourceOptions(command).option(
+    "--to <address>",
+    "judge this destination too; may be repeated",
+    gather,
+    [],
+  );
+  addFormatOptions(addPacketOptions(command), FORMATS)
+    .addHelpText("after", EXAMPLES)
+    .action((options: MatrixOptions) => runMatrix(options, context));
+}
+
+async function runMatrix(options: MatrixOptions, context: CommandContext): Promise<void> {
+  const print = readPrinter(options, FORMATS, context);
+  const result = orFail(
+    matrix({
+      source: readSource(options, context),
+      to: options.to,
+      ...readPackets(options),
+      isBrief: options.json !== true && options.format !== "json",
+    }),
+  );
+  const topics = new Set<Topic>();
+  await print({ ...result, flows: noteTopics(result, topics) });
+  seeEntries(topics, options, context);
+}
+
+/** Flows are judged while they are printed, and only once. */
+function* noteTopics({ flows, network }: Matrix, topics: Set<Topic>): Matrix["flows"] {
+  for (const flow of flows) {
+    for (const topic of topicsOfFlow(flow, network.snapshot)) topics.add(topic);
+    yield flow;
+  }
+}
+
+function gather(value: string, before: readonly string[]): readonly string[] {
+  return [...before, value];
+}
+
+const EXAMPLES = `
+Examples:
+  pointsman matrix --snapshot state/
+  pointsman matrix --fleet pointsman.yaml --tree before --to 192.0.2.1
+  pointsman matrix --snapshot state/ --size full
+  pointsman matrix --snapshot state/ --tcp 6443
+  pointsman matrix --snapshot state/ --json -o matrix.json`;

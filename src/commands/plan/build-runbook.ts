@@ -1,0 +1,54 @@
+import { SECRET_MARK } from "#formats/secrets/index.js";
+import { isFromUtf16 } from "#model/index.js";
+import { describeStaleFiles, type NewText, renderRunbook } from "#output/results/index.js";
+import {
+  type PlanFile,
+  type PlannedText,
+  parsePlanFile,
+  renderPlanFile,
+  wordForPerson,
+} from "#plan/file/index.js";
+import { readPlannedTexts } from "#workspace/index.js";
+
+/** A runbook, and what it warns of at its top. */
+export interface Runbook {
+  readonly text: string;
+  readonly warning: string | null;
+}
+
+/**
+ * The runbook of a plan, with what it needs beside the plan: its networks, and the new texts of files. These are made anew from the fleet file, as `apply`
+ * does; one that is not there, or not the one of the plan, is left to the reader, with a warning.
+ */
+export function buildRunbook(plan: PlanFile, fleetFile: string): string {
+  return buildWarnedRunbook(plan, fleetFile).text;
+}
+
+/** The same, with its warning apart. */
+export function buildWarnedRunbook(plan: PlanFile, fleetFile: string): Runbook {
+  const read = parsePlanFile(renderPlanFile(plan), "");
+  const [before, after] = read.ok ? [read.value.before, read.value.after] : [null, null];
+  const found = readPlannedTexts(plan, fleetFile, before ?? undefined);
+  const texts = new Map(found.ok ? found.value.map((one) => [`${one.file.host} ${one.file.path}`, one]) : []);
+  const warning = found.ok ? describeStaleFiles(found.value) : `${NO_TEXTS} ${found.error.message}`;
+  const text = renderRunbook(read.ok ? wordForPerson(read.value) : plan, {
+    before,
+    after,
+    ...(warning === null ? {} : { warning }),
+    textOf: ({ host, path }) => newTextOf(texts.get(`${host} ${path}`)),
+  });
+  return { text, warning };
+}
+
+/** Of a file with a secret, a runbook has the lines to edit, where those say all. */
+function newTextOf(found: PlannedText | undefined): NewText {
+  if (found === undefined || found.after === null || isFromUtf16(found.after)) return { kind: "missing" };
+  const { before, after: text, hasNewSecret } = found;
+  if (!text.includes(SECRET_MARK)) return { kind: "whole", text };
+  return hasNewSecret === true
+    ? { kind: "secret" }
+    : { kind: "marked", mark: SECRET_MARK, before: before ?? "", text };
+}
+
+const NO_TEXTS =
+  "The new files were not found, so the runbook has no commands that write them; `--fleet` names their checkout.";

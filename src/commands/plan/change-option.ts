@@ -1,0 +1,73 @@
+import type { EditResult } from "#edit/change-file/index.js";
+import { type EditView, renderEditJson, renderEditText } from "#output/results/index.js";
+import { type CommandContext, EXIT, orFail, seeEntries, usageFailure } from "#output/terminal/index.js";
+import { edit, loadSnapshot } from "#workspace/index.js";
+import { editView } from "../edit/edit-view.js";
+import type { GivenInputs } from "./name-inputs.js";
+import type { PlanRequest } from "./plan-request.js";
+
+/** What the command line says of the two ends of a plan. */
+export interface ChangeOptions {
+  readonly fleet?: string;
+  readonly from?: string;
+  readonly to?: string;
+  readonly toFleet?: string;
+  readonly ownFleets?: true;
+  readonly change?: string;
+  readonly snapshot?: string;
+  readonly toSnapshot?: string;
+  readonly json?: true;
+}
+
+/** The edits that `--change` asks for, and how they are shown. */
+export interface EditedChange {
+  readonly result: EditResult;
+  readonly view: EditView;
+  readonly inputs: GivenInputs;
+}
+
+/** Finds the edits that a change file needs; null where there is no `--change`. */
+export function readChange(options: ChangeOptions): EditedChange | null {
+  const { fleet, from, to, toFleet, change, snapshot, toSnapshot } = options;
+  if (change === undefined) return null;
+  const others = { to, "to-fleet": toFleet, "to-snapshot": toSnapshot };
+  const found = Object.entries({ fleet, from, snapshot, ...others })
+    .filter(([, value]) => value !== undefined)
+    .map(([name]) => `\`--${name}\``);
+  const hasStart = from !== undefined || snapshot !== undefined;
+  if (fleet === undefined || !hasStart || Object.values(others).some((one) => one !== undefined)) {
+    throw usageFailure(
+      `Expected \`--change\` with \`--fleet\`, and \`--from\`, \`--snapshot\` or both, found ${found.length === 0 ? "only `--change`" : `${found.join(" ")} with \`--change\``}.`,
+      "Name `--fleet FILE --from TREE --change FILE`, or `--snapshot DIR` too, to start from what hosts hold. Where there is no fleet file, `pointsman init HOST` writes one.",
+    );
+  }
+  const live = snapshot === undefined ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot };
+  const result = orFail(edit({ from: { kind: "fleet", file: fleet, tree: from ?? null }, change, ...live }));
+  const inputs = { kind: "files", fleet, from: from ?? null, to: change } as const;
+  return { result, view: editView(result, { from: from ?? ".", change }), inputs };
+}
+
+/** Shows the edits before their plan; gives false where one is refused, so that there is nothing to plan. JSON is left to the plan. */
+export async function printChange(
+  { result, view }: EditedChange,
+  options: ChangeOptions,
+  context: CommandContext,
+): Promise<boolean> {
+  const isPlanned = result.after !== null;
+  const text = renderEditText({ ...view, isPlanned }, context.styleFor(null));
+  if (options.json !== true) await context.print([isPlanned ? `${text}\n` : text], null);
+  else if (!isPlanned) await context.print([renderEditJson(view)], null);
+  if (isPlanned) return true;
+  seeEntries(["an-edit-is-refused"], options, context);
+  context.exitWith(EXIT.refused);
+  return false;
+}
+
+/** The two ends of the plan: the files as they are, and as they are edited. */
+export function endsOf({ result, inputs }: EditedChange): Pick<PlanRequest, "from" | "to" | "inputs"> {
+  return {
+    from: { kind: "open", network: result.before },
+    to: { kind: "open", network: result.after ?? result.before },
+    inputs,
+  };
+}

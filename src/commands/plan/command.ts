@@ -1,0 +1,275 @@
+import { resolve } from "node:path";
+import { type Command, Option } from "commander";
+import type { Finding } from "#checks/index.js";
+import {
+  describeFinding,
+  type NoPlanView,
+  renderGuideRunbook,
+  renderNoPlanJson,
+  renderNoPlanText,
+  renderNoPlanVerdict,
+  renderPlanText,
+  renderPlanVerdict,
+  renderWitnessScript,
+} from "#output/results/index.js";
+import {
+  type CommandContext,
+  EXIT,
+  orFail,
+  seeEntries,
+  topicOfNoPlan,
+  usageFailure,
+  withProgress,
+} from "#output/terminal/index.js";
+import { renderPlanFile } from "#plan/file/index.js";
+import { guideToCilium } from "#plan/review/index.js";
+import { buildRunbook } from "./build-runbook.js";
+import { type ChangeOptions, printChange, readChange } from "./change-option.js";
+import { findDoubts } from "./find-doubts.js";
+import { plan } from "./plan.js";
+import { findStart, readEnds } from "./plan-ends.js";
+import type { PlanRequest, PlanResult } from "./plan-request.js";
+
+interface PlanOptions extends ChangeOptions {
+  readonly strategy: NonNullable<PlanRequest["strategy"]>;
+  readonly helpers: "auto" | "none";
+  readonly output?: string;
+  readonly runbook?: string;
+  readonly witnessScript?: string;
+  readonly overrideCheck?: true;
+  readonly strict?: true;
+  readonly detailedExitcode?: true;
+}
+
+/** Adds the verb `plan`. */
+export function registerPlan(program: Command, context: CommandContext): void {
+  program
+    .command("plan")
+    .summary("find the shortest safe order for a change, and prove every state")
+    .description(
+      "Checks the target, orders the change in phases, and proves every intermediate state. Exits with 0 when there is a plan, and with 3 when the target is refused or no safe way was found.",
+    )
+    .option("--fleet <file>", "the fleet file")
+    .option("--from <dir|git:rev>", "the current configuration")
+    .option("--to <dir|git:rev>", "the target configuration")
+    .option("--to-fleet <file>", "the fleet file of the target, if its wiring differs")
+    .addOption(
+      new Option(
+        "--own-fleets",
+        "read each of --from and --to with the fleet file that it contains",
+      ).conflicts(["change", "toSnapshot"]),
+    )
+    .option("--change <file>", "a change file, instead of --to")
+    .option(
+      "--snapshot <dir>",
+      "the current network, as a snapshot directory; with --fleet the plan starts from it",
+    )
+    .option("--to-snapshot <dir>", "the target network, as a snapshot directory")
+    .addOption(
+      new Option("--strategy <strategy>", "how much may stand still")
+        .choices(["auto", "live", "rolling-stop", "full-stop"])
+        .default("auto"),
+    )
+    .addOption(
+      new Option("--helpers <helpers>", "temporary addresses, routes or settings, if no order is safe")
+        .choices(["auto", "none"])
+        .default("auto"),
+    )
+    .option("--json", "print the plan file, or why there is none, as JSON")
+    .option("-o, --output <file>", "write the plan file")
+    .option("--runbook <file>", "write the plan as Markdown that a person can follow by hand")
+    .option(
+      "--witness-script <file>",
+      "if there is no plan, write a script that shows why in network namespaces",
+    )
+    .option("--override-check", "plan although a check refuses the target")
+    .option(
+      "--strict",
+      "exit with 3 also for a new warning, a stale address, or an unknown effect on the cluster",
+    )
+    .option("--detailed-exitcode", "exit with 2 when the plan has changes")
+    .addHelpText("after", EXAMPLES)
+    .action((options: PlanOptions) => runPlan(options, context));
+}
+
+async function runPlan(given: PlanOptions, context: CommandContext): Promise<void> {
+  const options = findStart(given, context);
+  const inputs = [options.fleet, options.toFleet, options.change];
+  const files = [options.output, options.runbook, options.witnessScript, ...inputs].filter(
+    (file) => file !== undefined,
+  );
+  if (new Set(files.map((file) => resolve(file))).size < files.length) {
+    throw usageFailure(
+      "Expected different files for `--fleet`, `--output`, `--runbook` and `--witness-script`, found one of them twice.",
+      "Give each its own name.",
+    );
+  }
+  const edited = readChange(options);
+  if (edited !== null && !(await printChange(edited, options, context))) return;
+  const ends = readEnds(options, edited, context);
+  const result = orFail(
+    withProgress(context, "Checking both networks", (observe) =>
+      plan({ ...ends, ...readChoices(options, context), observe }),
+    ),
+  );
+  if (result.file === null) {
+    await printNoPlan(options, result, context);
+    await writeWitnessScript(options, result, context);
+    context.exitWith(EXIT.refused);
+    return;
+  }
+  chooseExitCode(result, options, context);
+  await writeWitnessScript(options, result, context);
+  const file = options.output === undefined && options.json !== true ? "" : renderPlanFile(result.file);
+  if (options.output !== undefined) await context.print([file], options.output);
+  if (options.runbook !== undefined) {
+    await context.print([buildRunbook(result.file, options.fleet ?? "pointsman.yaml")], options.runbook);
+  }
+  if (options.json === true) await context.print([file], null);
+  else {
+    const style = context.styleFor(null);
+    const view = { ...result.file, findings: [] };
+    const last = context.isWatched ? [`\n${renderPlanVerdict(view, style)}\n`] : [];
+    await context.print([renderFindings(result), renderPlanText(view, style), ...last], null);
+  }
+}
+
+function chooseExitCode(result: PlanResult, options: PlanOptions, context: CommandContext): void {
+  const doubts = options.strict === true ? findDoubts(result) : [];
+  if (doubts.length > 0) {
+    context.note(`${doubts.map((doubt) => `Refused by \`--strict\`: ${doubt}\n`).join("")}\n`);
+    context.exitWith(EXIT.refused);
+  } else if (options.detailedExitcode === true && result.outcome.kind === "proved")
+    context.exitWith(EXIT.hasChanges);
+}
+
+/** Why there is no plan. What else the checks have to say of the target stands below: it may be the reason. */
+async function printNoPlan(options: PlanOptions, result: PlanResult, context: CommandContext): Promise<void> {
+  const guide = guideToCilium(result.before, result.after);
+  const none = { ...noPlan(options, result), ...(guide === null ? {} : { guide }) };
+  if (guide !== null && options.runbook !== undefined)
+    await context.print([renderGuideRunbook(guide)], options.runbook);
+  if (options.json === true) return await context.print([renderNoPlanJson(none, result.checked)], null);
+  const style = context.styleFor(null);
+  const { findings: ofTarget, measured } = result.checked;
+  const hasFindings = none.findings.length === 0 && ofTarget.length + measured.length > 0;
+  const listed = hasFindings ? renderFindings(result) : renderNewWarnings(result, none);
+  const findings = listed === "" ? [] : [`\n${listed.trimEnd()}\n`];
+  const last = context.isWatched ? [`\n${renderNoPlanVerdict(none, style)}\n`] : [];
+  const hasOthers = options.strategy !== "auto" && none.result === "gave-up";
+  const next = hasOthers ? [`\n${ONE_STRATEGY}\n`] : [];
+  await context.print([renderNoPlanText(none, style), ...findings, ...next, ...last], null);
+  seeEntries([topicOfNoPlan(none)], options, context);
+}
+
+const ONE_STRATEGY = "Next: only this strategy was tried. Leave `--strategy` out to try all of them.";
+
+/** The script of what stands in the way; a plan, or a refusal without a walk, has none, and that is said. */
+async function writeWitnessScript(
+  { witnessScript: file }: PlanOptions,
+  { badState }: PlanResult,
+  context: CommandContext,
+): Promise<void> {
+  if (file === undefined) return;
+  const script = badState === null ? null : renderWitnessScript(badState);
+  if (script?.ok === true) return await context.print([script.value], file);
+  const why = script === null ? "no state with a failing flow was found" : script.error;
+  context.note(`No witness script was written to \`${file}\`: ${why}.\n`);
+}
+
+function readChoices(
+  options: PlanOptions,
+  context: CommandContext,
+): Pick<PlanRequest, "strategy" | "helpers" | "version" | "overridesChecks"> {
+  return {
+    strategy: options.strategy,
+    ...(options.helpers === "none" ? { helpers: [] } : {}),
+    version: context.version,
+    overridesChecks: options.overrideCheck === true,
+  };
+}
+
+function noPlan(options: PlanOptions, { outcome, caveats, wayOut, unmodelledLines }: PlanResult): NoPlanView {
+  const base = {
+    from: options.from ?? options.snapshot ?? "",
+    to: options.to ?? options.change ?? options.toSnapshot ?? "",
+    findings: [],
+    flows: [],
+    tried: [],
+    ...(caveats.length === 0 ? {} : { caveats }),
+    ...(unmodelledLines.length === 0 ? {} : { unmodelledLines }),
+    ...(wayOut === null ? {} : { wayOut }),
+  };
+  switch (outcome.kind) {
+    case "refused":
+      return {
+        ...base,
+        result: "refused",
+        why: outcome.why,
+        findings: outcome.findings,
+        flows: outcome.broken,
+      };
+    case "impossible":
+      return {
+        ...base,
+        result: "impossible",
+        why: "No order of these operations is safe, nor any with the helper stages that were tried; each strategy's smallest witness follows.",
+        tried: outcome.tried,
+      };
+    case "unknown":
+      return { ...base, result: "unknown", why: outcome.why, flows: outcome.flows, tried: outcome.tried };
+    case "gave-up":
+      return {
+        ...base,
+        result: "gave-up",
+        why: "The search ended before it had an answer.",
+        tried: outcome.tried,
+      };
+    case "proved":
+    case "nothing-to-do":
+      throw new RangeError("a plan was found, and it was to be described why there is none");
+  }
+}
+
+/** One line for each finding of the target, and for what was measured otherwise than modelled; `check` has the whole of it. */
+function renderFindings({ checked: { findings, newFindings, measured } }: PlanResult): string {
+  const brought = new Set(newFindings);
+  const now = measured.length === 0 ? "" : listFindings("Measured now, and not as modelled", measured);
+  const target =
+    findings.length === 0
+      ? "Findings in the target: none.\n\n"
+      : listFindings(
+          "Findings in the target",
+          [...newFindings, ...findings.filter((each) => !brought.has(each))],
+          (each) => (brought.has(each) ? "" : " (already there today)"),
+        );
+  return `${now}${target}`;
+}
+
+/** A mistyped key is only a warning, and the error that follows from it stands in another file. */
+function renderNewWarnings({ checked }: PlanResult, none: NoPlanView): string {
+  const told = new Set(none.findings.map(({ message }) => message));
+  const warnings = checked.newFindings.filter(
+    ({ severity, message }) => severity === "warning" && !told.has(message),
+  );
+  const placeOf = ({ source }: Finding): string =>
+    source === null ? "" : ` (${source.file}:${source.line})`;
+  return warnings.length === 0 ? "" : listFindings("Warnings that the change brings too", warnings, placeOf);
+}
+
+function listFindings(
+  title: string,
+  findings: readonly Finding[],
+  markOf: (finding: Finding) => string = () => "",
+): string {
+  const lines = findings.map((finding) => `  ${describeFinding(finding)}${markOf(finding)}`);
+  return `${title} (${lines.length}); \`pointsman check\` has their evidence and way out:\n${lines.join("\n")}\n\n`;
+}
+
+const EXAMPLES = `
+Examples:
+  pointsman plan --fleet pointsman.yaml --from before --to fixed
+  pointsman plan --fleet pointsman.yaml --from before --change change.yaml
+  pointsman plan --fleet pointsman.yaml --from git:HEAD --to . -o plan.json --runbook runbook.md
+  pointsman plan --fleet now.yaml --from now --to-fleet wanted.yaml --to wanted
+  pointsman plan --snapshot now/ --to-snapshot wanted/ --json`;

@@ -1,0 +1,38 @@
+import { findRuleFaults } from "#edit/firewall/index.js";
+import { findStalePins } from "#edit/pins/index.js";
+import { isClusterJudged } from "#output/results/index.js";
+import { describePin, type PlanFile } from "#plan/file/index.js";
+import { few } from "#plan/review/index.js";
+import { openLooks } from "#workspace/index.js";
+import type { PlanResult } from "./plan-request.js";
+
+const MAX_DOUBTS = 10;
+
+/** Why `--strict` refuses a plan, a sentence for each reason; none where it passes, or where there is no plan. */
+export function findDoubts(result: PlanResult): readonly string[] {
+  const { file, before, after } = result;
+  if (file === null) return [];
+  const doubts = [
+    ...(isClusterJudged(file) ? [] : ["what becomes of the cluster is unknown."]),
+    ...nameWarnings(file),
+    ...findRuleFaults(before, after),
+    ...nameStalePins(result, file),
+  ];
+  const more = doubts.length - MAX_DOUBTS;
+  return more > 0 ? [...doubts.slice(0, MAX_DOUBTS), `${more} more.`] : doubts;
+}
+
+function nameWarnings({ findings = [] }: PlanFile): readonly string[] {
+  return findings
+    .filter(({ severity }) => severity !== "note")
+    .map(({ severity, rule, source = null, message }) => {
+      const place = source === null ? "" : `${source.file}:${source.line}: `;
+      return `the change brings the ${severity} \`${rule}\`. ${place}${message}`;
+    });
+}
+
+function nameStalePins({ before, after, outcome }: PlanResult, { files }: PlanFile): readonly string[] {
+  return findStalePins({ before, after, outcome, files }, openLooks)
+    .map((pin) => describePin(pin, (hosts) => few(hosts.map((host) => `\`${host}\``))))
+    .map((pin) => `${pin}, which the change takes away. Correct or remove it.`);
+}

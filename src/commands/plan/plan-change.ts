@@ -1,0 +1,49 @@
+import type { EditResult } from "#edit/change-file/index.js";
+import { type Failure, ok, type Result } from "#model/index.js";
+import { changeLive, edit, type FleetSource, type LiveSource, openNetwork } from "#workspace/index.js";
+import { plan } from "./plan.js";
+import type { PlanChoices, PlanResult } from "./plan-request.js";
+
+/** A change file, and what it is to change. */
+export interface PlanChangeRequest extends PlanChoices {
+  readonly from: FleetSource | LiveSource;
+  /** The path of the change file. */
+  readonly change: string;
+  /** Its text, where it is not on disk. */
+  readonly text?: string;
+}
+
+/** The edits of a change with their plan. */
+export interface PlannedChange {
+  readonly edits: EditResult;
+  /** null where an edit is refused. */
+  readonly plan: PlanResult | null;
+}
+
+/** What `plan --change` does: finds the edits of the files, and the way to them from the files or from live state. Nothing is written. */
+export function planChange(request: PlanChangeRequest): Result<PlannedChange, Failure> {
+  const { from, change, text, ...choices } = request;
+  const fleet = from.kind === "live" ? from.fleet : from;
+  const state = from.kind === "live" ? openNetwork({ kind: "snapshot", directory: from.directory }) : null;
+  if (state?.ok === false) return state;
+  const edits = edit({
+    ...{ from: fleet, change },
+    ...(text === undefined ? {} : { text }),
+    ...(state === null ? {} : { live: state.value.snapshot }),
+  });
+  if (!edits.ok) return edits;
+  const { before, after } = edits.value;
+  if (after === null) return ok({ edits: edits.value, plan: null });
+  const ends =
+    from.kind === "live" && state !== null
+      ? changeLive(from.directory, { before, after }, state)
+      : ok({ before, after });
+  if (!ends.ok) return ends;
+  const planned = plan({
+    inputs: { kind: "files", fleet: fleet.file, from: fleet.tree ?? null, to: change },
+    ...choices,
+    from: { kind: "open", network: ends.value.before },
+    to: { kind: "open", network: ends.value.after },
+  });
+  return planned.ok ? ok({ edits: edits.value, plan: planned.value }) : planned;
+}

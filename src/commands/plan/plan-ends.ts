@@ -1,0 +1,115 @@
+import { dirname } from "node:path";
+import { type CommandContext, noteTaken, openState, orFail, usageFailure } from "#output/terminal/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import {
+  changeLive,
+  findSource,
+  isAheadOf,
+  type NetworkSource,
+  openNetwork,
+  openWholeNetwork,
+} from "#workspace/index.js";
+import { type ChangeOptions, type EditedChange, endsOf } from "./change-option.js";
+import type { PlanRequest } from "./plan-request.js";
+
+/** Both ends of a plan, and how the operator wrote them. */
+export type PlanEnds = Pick<PlanRequest, "from" | "to" | "inputs">;
+
+/**
+ * Adds what the command line leaves open: without `--fleet` and `--snapshot` the fleet file of the working folder and its newest
+ * snapshot, as for every verb. Where `--from` names files, they are the start.
+ */
+export function findStart<Options extends ChangeOptions>(options: Options, context: CommandContext): Options {
+  const { fleet, snapshot, toSnapshot, to, change, from } = options;
+  const hasNoStart = from === undefined && snapshot === undefined;
+  if (fleet !== undefined && change !== undefined && hasNoStart) return { ...options, from: dirname(fleet) };
+  const isNamed = [fleet, snapshot, toSnapshot].some((given) => given !== undefined);
+  if (isNamed || (to === undefined && change === undefined)) return options;
+  const found = orFail(findSource(".", { tree: from ?? null, nowMs: Date.now() }));
+  noteTaken(found, context);
+  const { source } = found;
+  if (source.kind === "live") return { ...options, fleet: source.fleet.file, snapshot: source.directory };
+  return { ...options, fleet: source.file, from: from ?? "." };
+}
+
+/** The ends that the options name, or those of a change file; from what hosts hold, where a snapshot goes with the fleet. */
+export function readEnds(
+  options: ChangeOptions,
+  edited: EditedChange | null,
+  context: CommandContext,
+): PlanEnds {
+  const { fleet, snapshot, toSnapshot } = options;
+  const files = edited === null ? readNamedEnds(options, context) : endsOf(edited);
+  if (fleet === undefined || snapshot === undefined || toSnapshot !== undefined) return files;
+  const collected = openNetwork({ kind: "snapshot", directory: snapshot });
+  const open = (end: NetworkSource): Network =>
+    orFail(
+      openWholeNetwork(
+        end.kind === "fleet" && collected.ok ? { ...end, state: collected.value.snapshot } : end,
+      ),
+    );
+  const live = orFail(changeLive(snapshot, { before: open(files.from), after: open(files.to) }, collected));
+  for (const { code, message } of live.before.issues)
+    if (code.startsWith("live/")) context.note(`${message}\n`);
+  return {
+    ...files,
+    from: { kind: "open", network: live.before },
+    to: { kind: "open", network: live.after },
+  };
+}
+
+const NEXT =
+  "Describe the change with `--change FILE`; `pointsman init` writes an example. Or name `--fleet FILE --from TREE --to TREE`, or `--snapshot DIR --to-snapshot DIR`; with `--fleet` and `--snapshot` together the plan starts from what hosts hold.";
+
+/** Either a fleet with two trees, or two snapshots. */
+function readNamedEnds(options: ChangeOptions, context: CommandContext): PlanEnds {
+  const { fleet, from, to, toFleet, snapshot, toSnapshot } = options;
+  if (fleet !== undefined && toSnapshot === undefined) {
+    if (to === undefined || (from === undefined && snapshot === undefined)) {
+      throw usageFailure(
+        `Expected \`--from\` and \`--to\` with \`--fleet\`, found ${describe({ from, to })}.`,
+        NEXT,
+      );
+    }
+    if (isAheadOf(fleet, from, to)) context.note(describeUnrebased(`${from}`, to));
+    const isInTree = options.ownFleets === true;
+    const tree = (file: string, name: string | null): NetworkSource => ({
+      kind: "fleet",
+      file,
+      tree: name,
+      isInTree,
+    });
+    return {
+      from: tree(fleet, from ?? null),
+      to: tree(toFleet ?? fleet, to),
+      inputs: { kind: "files", fleet, from: from ?? null, to, toFleet, ownFleets: isInTree },
+    };
+  }
+  const trees = [...(fleet === undefined ? [from] : []), to, toFleet];
+  const hasTrees = trees.some((given) => given !== undefined);
+  if (hasTrees || snapshot === undefined || toSnapshot === undefined) {
+    const found = describe({ fleet, from, to, "to-fleet": toFleet, snapshot, "to-snapshot": toSnapshot });
+    throw usageFailure(
+      `Expected a change file, a fleet with two trees, or two snapshots, found ${found}.`,
+      NEXT,
+    );
+  }
+  const state = (directory: string): NetworkSource => {
+    if (fleet === undefined) return { kind: "snapshot", directory };
+    const files = { kind: "fleet", file: fleet, tree: from ?? null } as const;
+    return openState({ kind: "live", directory, fleet: files }, context);
+  };
+  const inputs = { kind: "snapshots", fleet: fleet ?? null, from: snapshot, to: toSnapshot } as const;
+  return { from: state(snapshot), to: state(toSnapshot), inputs };
+}
+
+function describeUnrebased(from: string, to: string): string {
+  return `Warning: \`${from}\` has commits that \`${to}\` lacks, and the plan undoes what they changed in the hosts' files. Unless you want that, rebase the branch and plan again.\n`;
+}
+
+function describe(options: Readonly<Record<string, string | undefined>>): string {
+  const given = Object.entries(options).flatMap(([name, value]) =>
+    value === undefined ? [] : [`\`--${name}\``],
+  );
+  return given.length === 0 ? "no input options" : `only ${given.join(" ")}`;
+}

@@ -1,0 +1,91 @@
+import { basename } from "node:path";
+import { buildPlanFile, type ChangedFile, findHostIpv6, type PlanFile } from "#plan/file/index.js";
+import { type PlanOutcome, planIntent } from "#plan/planner/index.js";
+import { findGaps, findUnreadFiles } from "#plan/review/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import type { NetworkSource } from "#workspace/index.js";
+import { readPackageVersion } from "../package-version.js";
+import { buildNaming, inputsOf, type Naming } from "./name-inputs.js";
+import type { PlanRequest, PlanResult } from "./plan-request.js";
+import { storeFinding } from "./store-finding.js";
+
+/** Whether there is a plan, with or without steps. */
+export function hasFile(outcome: PlanOutcome): outcome is Parameters<typeof buildPlanFile>[0] {
+  return outcome.kind === "proved" || outcome.kind === "nothing-to-do";
+}
+
+/** What a plan file says of the operator's files. */
+interface Written {
+  readonly files: readonly ChangedFile[];
+  readonly naming: Naming;
+  /** The first end as it was read, where the plan file has another one. */
+  readonly start?: Network;
+}
+
+/** The plan file of a result; null where there is no plan. */
+export function fileOf(
+  request: PlanRequest,
+  { outcome, before, after, assumptions, caveats, checked }: Omit<PlanResult, "file">,
+  { files, naming, start = before }: Written,
+): PlanFile | null {
+  if (!hasFile(outcome)) return null;
+  const ends = describeEnds(before, after);
+  const clusters = ends.fleet?.clusters ?? [];
+  return buildPlanFile(outcome, {
+    ...ends,
+    version: request.version ?? readPackageVersion(),
+    ...naming.names,
+    ...request.names,
+    ...(request.commits === undefined ? {} : { commits: request.commits }),
+    assumptions: assumptions.map(naming.reword),
+    caveats,
+    gaps:
+      outcome.kind === "proved"
+        ? findGaps({ ...outcome, ...outcome.change, clusters, files, ipv6: ends.ipv6 })
+        : [],
+    findings: checked.newFindings.map((each) =>
+      storeFinding({ ...each, message: naming.reword(each.message) }, after),
+    ),
+    unmended: findUnmended(checked),
+    files,
+    unreadFiles: findUnreadFiles(start, after, [
+      ...files.map(({ path }) => path),
+      ...ownFleets(naming, after),
+    ]),
+  });
+}
+
+/** The fleet file at the top of both trees, where each side is read with its own. */
+function ownFleets({ names }: Naming, { fleet }: Network): readonly string[] {
+  const file = fleet?.hosts[0]?.source.file;
+  return names.readWith === undefined || file === undefined ? [] : [basename(file)];
+}
+
+function findUnmended({ findings, newFindings }: PlanResult["checked"]): readonly string[] {
+  const brought = new Set(newFindings);
+  return findings.flatMap((each) => (each.severity === "error" && !brought.has(each) ? [each.rule] : []));
+}
+
+/** What a plan file has of its two networks, whatever way it finds between them. */
+export function describeEnds(
+  before: Network,
+  after: Network,
+): Pick<Parameters<typeof buildPlanFile>[1], "fleet" | "before" | "after" | "ipv6"> {
+  const fleet = after.fleet ?? before.fleet;
+  return {
+    fleet: fleet === null ? null : { ...fleet, ...planIntent(before, after) },
+    ...{ before: before.snapshot, after: after.snapshot, ipv6: findHostIpv6(before, after) },
+  };
+}
+
+/** How the plan file of a request names its inputs. */
+export function namingOf({ from, to, inputs }: PlanRequest, { directory }: Network): Naming {
+  const given = inputs ?? inputsOf(from, to);
+  if (given !== null) return buildNaming(given, directory);
+  return { names: { from: nameOf(from), to: nameOf(to) }, place: (same) => same, reword: (same) => same };
+}
+
+function nameOf(source: NetworkSource): string {
+  if (source.kind === "open") return "a network in memory";
+  return source.kind === "fleet" ? (source.tree ?? ".") : source.directory;
+}

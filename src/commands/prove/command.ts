@@ -1,0 +1,182 @@
+import type { Command } from "commander";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import {
+  CAVEATS_ARE,
+  commitLines,
+  describeStaleFiles,
+  gapLines,
+  renderJson,
+  renderWitness,
+  type TextStyle,
+  witnessJson,
+} from "#output/results/index.js";
+import {
+  type CommandContext,
+  EXIT,
+  orFail,
+  readDigest,
+  seeEntries,
+  withProgress,
+} from "#output/terminal/index.js";
+import { loadPlan } from "#workspace/index.js";
+import { explainMisfit } from "./explain-misfit.js";
+import {
+  describeDifferences,
+  describeFit,
+  describeOtherCommit,
+  describeOtherDigest,
+  listUnchecked,
+} from "./messages.js";
+import { type ProveResult, prove } from "./prove.js";
+
+interface ProveOptions {
+  readonly json?: true;
+  readonly fleet?: string;
+  readonly digest?: string;
+}
+
+/** Adds the verb `prove`. */
+export function registerProve(program: Command, context: CommandContext): void {
+  program
+    .command("prove")
+    .argument("<plan>", "a plan file")
+    .summary("prove a plan file again, using only that file")
+    .description(
+      "Runs the steps of a plan file on the kernel model and proves every state again. Exits with 0 if the proof holds, 3 if it fails, and 7 if the file is damaged, has another digest, or the checkout does not fit it.",
+    )
+    .option(
+      "--fleet <file>",
+      "also compare its networks, invariants and files with the checkout of this fleet file",
+    )
+    .option("--digest <sha256>", "refuse any plan but the one with this digest")
+    .option("--json", "print the result as JSON")
+    .action((path: string, options: ProveOptions) => runProve(path, options, context));
+}
+
+async function runProve(path: string, options: ProveOptions, context: CommandContext): Promise<void> {
+  const expected = options.digest === undefined ? null : readDigest(options.digest);
+  if (expected !== null) orFail(checkDigest(path, expected));
+  const result = orFail(withProgress(context, "Proving each phase again", () => prove(path, options.fleet)));
+  const warnings = warningsOf(result);
+  const text =
+    options.json === true
+      ? proofJson(result)
+      : proofText(path, result, context.styleFor(null), options.fleet);
+  await context.print([text], null);
+  const { kind } = result.reproof;
+  if (kind !== "proved") seeEntries(["a-plan-file-does-not-hold"], options, context);
+  if (kind === "altered" || warnings.length > 0) context.exitWith(EXIT.altered);
+  else context.exitWith(kind === "proved" ? EXIT.done : EXIT.refused);
+}
+
+/** Before the proof, which may take long. A file that only claims the digest is not the plan either, whatever its steps are. */
+function checkDigest(path: string, expected: string): Result<null, Failure> {
+  const read = loadPlan(path);
+  if (!read.ok) return read;
+  const { plan, isIntact } = read.value;
+  if (isIntact && plan.digest === expected) return ok(null);
+  return err(describeOtherDigest(path, expected, isIntact ? plan.digest : null));
+}
+
+/** Why the checkout does not fit. */
+function warningsOf({ checkout, fit }: ProveResult): readonly string[] {
+  return [
+    describeStaleFiles(checkout ?? [], "") ?? [],
+    describeDifferences(fit?.differences ?? []) ?? [],
+  ].flat();
+}
+
+function proofJson({ plan, reproof, wayBack, caveats, omitted, gaps, checkout, fit }: ProveResult): string {
+  const witness = "witness" in reproof && reproof.witness !== null ? witnessJson(reproof.witness) : null;
+  const { kind: result, ...rest } = reproof;
+  const back = result === "proved" ? { wayBack, caveats, omitted: omitted.map(({ kind }) => kind) } : {};
+  const stale = checkout?.flatMap(({ file: { host, path }, isStale }) => (isStale ? [{ host, path }] : []));
+  const files = stale === undefined ? {} : { staleFiles: stale };
+  return renderJson({
+    digest: plan.digest,
+    result,
+    ...rest,
+    ...back,
+    ...(gaps.length === 0 ? {} : { gaps }),
+    ...files,
+    ...(fit && { fit }),
+    witness,
+  });
+}
+
+function proofText(
+  path: string,
+  result: ProveResult,
+  style: TextStyle,
+  fleetFile: string | undefined,
+): string {
+  const { reproof, wayBack } = result;
+  switch (reproof.kind) {
+    case "proved": {
+      const phases = reproof.phases.map(
+        ({ states, flows, walks }, index) =>
+          `  Phase ${index + 1}: all ${states} states, ${flows} flows, ${walks} walks`,
+      );
+      const gaps = gapLines(result).map((line) => style.yellow(line));
+      return `${headline(path, result, style, fleetFile)}\n${[...gaps, ...phases, ...backLines(wayBack)].join("\n")}\n\n${besideProof(result, style).join("\n\n")}\n`;
+    }
+    case "refuted":
+    case "unknown": {
+      const witness = reproof.witness === null ? "" : `\n${renderWitness(reproof.witness, style)}\n`;
+      const word = reproof.kind === "refuted" ? style.red("Not proved") : style.yellow("Unknown");
+      return `${word}: ${path}\n  ${reproof.problem}\n${witness}\n  Next: make the plan again with \`pointsman plan\`.\n`;
+    }
+    case "gave-up":
+      return `${style.yellow("Gave up")}: ${path}\n  ${reproof.problem}\n`;
+    case "altered":
+      return `${style.red("Altered")}: ${path}\n  The file was changed after it was made: its digest does not fit its text. It may describe another change than the one that was approved.\n  Next: do not use it. Get the original, or make the plan again with \`pointsman plan\`.\n`;
+  }
+}
+
+/** A proof is no answer to who asks whether the plan is about this checkout: a misfit and its cause come first. */
+function headline(
+  path: string,
+  result: ProveResult,
+  style: TextStyle,
+  fleetFile: string | undefined,
+): string {
+  const { plan, fit, checkout: texts } = result;
+  const name = `${path}, ${plan.from} -> ${plan.to}, strategy ${plan.strategy ?? "none"}`;
+  const warnings = warningsOf(result);
+  if (fit === null || fleetFile === undefined || warnings.length === 0)
+    return `${style.green("Proved")}: ${name}`;
+  return [
+    `${style.red("Does not fit")}: ${name}\n  ${explainMisfit(plan, fleetFile, { texts, fit })}`,
+    ...warnings,
+    "The steps hold only for the networks in the plan file:",
+  ].join("\n\n");
+}
+
+/** What an approver has to know beside the proof; the digest is last. */
+function besideProof(result: ProveResult, style: TextStyle): readonly string[] {
+  const { plan, caveats, omitted, fit } = result;
+  const lines = caveats.map(
+    (each) => `  - ${each.message}${omitted.includes(each) ? " (The file omits this.)" : ""}`,
+  );
+  const unchecked = listUnchecked(plan, fit);
+  const findings = (plan.findings ?? []).map(({ severity, message }) => `  - ${severity}: ${message}`);
+  return [
+    ...(findings.length === 0 ? [] : [[style.bold("The change brings:"), ...findings].join("\n")]),
+    ...(lines.length === 0 ? [] : [[style.bold(`${CAVEATS_ARE}:`), ...lines].join("\n")]),
+    [style.bold("Taken from the file, and not checked:"), ...unchecked.map((line) => `  - ${line}`)].join(
+      "\n",
+    ),
+    ...(fit === null || warningsOf(result).length > 0 ? [] : describeFit(plan, fit)),
+    [
+      ...commitLines(plan),
+      ...(fit === null ? [] : describeOtherCommit(plan, fit)),
+      `Digest ${plan.digest}`,
+    ].join("\n"),
+  ];
+}
+
+function backLines(problems: readonly string[]): readonly string[] {
+  return problems.length === 0
+    ? ["  The way back: all states of each phase, and what hosts remember on it"]
+    : problems.map((problem) => `  ${problem}`);
+}

@@ -1,0 +1,171 @@
+import { dirname } from "node:path";
+import { attempt, err, type Failure, type Fleet, ok, type Result, type Snapshot } from "#model/index.js";
+import {
+  buildPlanFile,
+  comparePlanParts,
+  findChangedFiles,
+  type PartDifference,
+  type PlanFile,
+  type PlannedText,
+  type PlanPart,
+  type ReadPlan,
+  sha256Of,
+} from "#plan/file/index.js";
+import { noteSettings } from "#plan/planner/index.js";
+import { findOtherHosts, forgetLeaving, type Network, noteMoves, shareCards } from "#simulate/boot/index.js";
+import {
+  type ChangeEnds,
+  findCommit,
+  isChangeFile,
+  loadFleet,
+  locateEnds,
+  openNetwork,
+  openTree,
+  type PlannedTree,
+  placeBeside,
+  readPlannedTexts,
+} from "#workspace/index.js";
+import { describeEnds } from "../plan/store-plan.js";
+import { openEnds } from "./open-ends.js";
+
+/** Whether a plan is about the fleet of a checkout. */
+export interface FleetFit {
+  readonly compared: readonly PlanPart[];
+  /** Empty where all that was compared fits. */
+  readonly differences: readonly PartDifference[];
+  /** Why the networks were not compared; null where they were. */
+  readonly notCompared: string | null;
+  /** The commit that is checked out; null outside a repository. */
+  readonly commit: string | null;
+}
+
+/** `texts`: the files that the plan writes; null where the checkout differs so much that they cannot be looked for. */
+export interface Comparison {
+  readonly texts: readonly PlannedText[] | null;
+  readonly fit: FleetFit;
+}
+
+/** Holds a plan against the checkout of a fleet file. `ignoresSsh`: other SSH destinations are no difference. */
+export function compareCheckout(
+  read: ReadPlan,
+  fleetFile: string,
+  { ignoresSsh = false } = {},
+): Result<Comparison, Failure> {
+  const { plan } = read;
+  const planned = locateEnds(plan, fleetFile);
+  const loaded = loadFleet(fleetFile);
+  if (!loaded.ok) return loaded;
+  const commit = findCommit(fleetFile, "git:HEAD");
+  const { toFleet } = plan.readWith ?? {};
+  const target = toFleet === undefined ? loaded : loadFleet(placeBeside(fleetFile, toFleet));
+  if (!target.ok) return target;
+  const { fleet } = target.value;
+  if (plan.fleet === "") {
+    const notCompared = "it was made without a fleet file";
+    return ok({ texts: [], fit: { compared: [], differences: [], notCompared, commit } });
+  }
+  if (fleet.name !== plan.fleet) {
+    const differences = [{ part: "fleet", names: [plan.fleet, fleet.name] }] as const;
+    const notCompared = "it is for another fleet";
+    return ok({ texts: null, fit: { compared: ["fleet"], differences, notCompared, commit } });
+  }
+  const fit = { ...compareInputs(read, fleet, planned, ignoresSsh), commit };
+  const texts = readPlannedTexts(plan, fleetFile, read.before);
+  if (texts.ok) return ok({ texts: texts.value, fit });
+  // The plan's commit lacks the files of a host that has joined since.
+  return fit.notCompared === null && fit.differences.length > 0 ? ok({ texts: null, fit }) : texts;
+}
+
+function compareInputs(
+  read: ReadPlan,
+  fleet: Fleet,
+  planned: PlannedTree,
+  ignoresSsh: boolean,
+): Omit<FleetFit, "commit"> {
+  const { plan } = read;
+  const ends = openCompared(plan, planned);
+  const compared = ends.ok ? ALL_PARTS : OF_FLEET_FILE;
+  const again = ends.ok ? storeEnds(ends.value) : storeFleet(read, fleet, planned);
+  const found = ignoresSsh
+    ? comparePlanParts(withoutSsh(plan), withoutSsh(again), compared)
+    : comparePlanParts(plan, again, compared);
+  const differences = found.length === 0 && ends.ok ? compareWorkingFiles(plan, planned) : found;
+  return { compared, differences, notCompared: ends.ok ? null : ends.error };
+}
+
+function withoutSsh(plan: PlanFile): PlanFile {
+  return { ...plan, hosts: plan.hosts.map((host) => ({ ...host, ssh: null })) };
+}
+
+const OF_FLEET_FILE: readonly PlanPart[] = ["fleet", "invariants"];
+const STATED_ROUTER = /^router-\d+(?:\.\d+){3}/;
+const ALL_PARTS: readonly PlanPart[] = [...OF_FLEET_FILE, "start", "target", "files"];
+
+/**
+ * A change file that edits a revision is held against the working files, since the revision says nothing of what has become of the fleet.
+ * Where those have the edits already, only the revision can give the start.
+ */
+function openCompared(plan: PlanFile, planned: PlannedTree): Result<ChangeEnds, string> {
+  const isRevision = planned.from.startsWith("git:");
+  const working = isRevision && isChangeFile(planned) ? dirname(planned.fleetFile) : planned.from;
+  const start = [working, planned.from].find((from) => !hasNewTexts(plan, { ...planned, from }));
+  if (start === undefined) return err("the checkout has the new files already, and not the old ones");
+  return openEnds(plan, { ...planned, from: start });
+}
+
+/** Two revisions fit their plan for ever. The working files, which say what has become of the fleet, have to give the network of one of them. */
+function compareWorkingFiles(plan: PlanFile, planned: PlannedTree): readonly PartDifference[] {
+  if (![planned.from, planned.to].every((end) => end.startsWith("git:"))) return [];
+  const working = dirname(planned.fleetFile);
+  const compare = (part: PlanPart, tree: PlannedTree): readonly PartDifference[] => {
+    const ends = openEnds(plan, tree);
+    return ends.ok ? comparePlanParts(plan, storeEnds(ends.value), [part]) : [{ part, names: [working] }];
+  };
+  const target = compare("target", { ...planned, to: working });
+  if (target.length === 0) return [];
+  const start = compare("start", { ...planned, from: working });
+  return start.length === 0 ? [] : [...start, ...target];
+}
+
+function hasNewTexts({ files }: PlanFile, { fleetFile, from }: PlannedTree): boolean {
+  const tree = openTree(fleetFile, from);
+  const isNew = ({ path, before, after }: PlanFile["files"][number]): boolean => {
+    const text = tree.ok && before !== null ? tree.value.read(path) : null;
+    return text !== null && sha256Of(text) === after;
+  };
+  const found = attempt(() => ok(files.some(isNew)));
+  return found.ok && found.value;
+}
+
+/** Where hosts come or go, a plan has the target on both sides, and the files of the hosts that stay. */
+function storeEnds(ends: ChangeEnds): PlanFile {
+  const others = findOtherHosts(ends.before, ends.after);
+  const { before, after } = noteSettings(noteMoves(forgetLeaving(shareCards(others?.staying ?? ends))));
+  const described = others === null ? describeEnds(before, after) : describeEnds(others.after, others.after);
+  return store({ ...described, files: findChangedFiles(before, after) });
+}
+
+/** The fleet file with the plan's own networks, from which the invariants follow that nobody has to state. */
+function storeFleet(read: ReadPlan, fleet: Fleet, { fleetFile, from }: PlannedTree): PlanFile {
+  const files = openNetwork({ kind: "fleet", file: fleetFile, tree: from });
+  const configurations = files.ok ? files.value.configurations : new Map();
+  const rest = { tree: null, issues: [], damage: [], assumptions: [] };
+  const networkOf = (snapshot: Snapshot): Network => ({
+    ...{ snapshot, fleet, configurations, ...rest },
+    placeOf: (source) => source,
+  });
+  const stored = store(describeEnds(networkOf(read.before), networkOf(read.after)));
+  // No fleet file has the routers that a change file adds.
+  const stated = read.plan.hosts.filter(
+    ({ name, device }) =>
+      device === true && STATED_ROUTER.test(name) && !fleet.hosts.some(({ id }) => id === name),
+  );
+  return { ...stored, hosts: [...stored.hosts, ...stated] };
+}
+
+function store(
+  context: ReturnType<typeof describeEnds> & Pick<Parameters<typeof buildPlanFile>[1], "files">,
+): PlanFile {
+  const unnamed = { version: "", from: "", to: "", assumptions: [] };
+  return buildPlanFile({ kind: "nothing-to-do" }, { ...context, ...unnamed });
+}

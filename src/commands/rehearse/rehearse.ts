@@ -1,0 +1,251 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import {
+  DEFAULT_POLICY,
+  deadlineBudget,
+  expectCells,
+  findIpv6Misfits,
+  findRunbookOnly,
+  isOfPerson,
+  type Misfit,
+  type ReadyPlan,
+  reachableAddresses,
+  readReadyPlan,
+  touchesNodes,
+} from "#apply/prepare/index.js";
+import { collectSnapshot, readCollected } from "#hosts/collect/index.js";
+import { defaultPlaces, type LabPlaces, labDown, labList, labReach } from "#hosts/lab/index.js";
+import {
+  err,
+  type Failure,
+  type Host,
+  type HostId,
+  InputError,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
+import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { isWiringHost } from "#plan/search/index.js";
+import { withoutUnstatedWay } from "#simulate/boot/index.js";
+import { asResult } from "../lab/lab.js";
+import { type Fault, listFaults, pickFaults, type Victim } from "./fault.js";
+import { canSendEchoes, type WatchedFlow } from "./flow-watch.js";
+import { judgeTwin } from "./judge-twin.js";
+import { say } from "./messages.js";
+import type { Rehearsal, RehearsedRun, TwinState } from "./rehearsal.js";
+import { type PlayedRun, runOnce, type Stage } from "./run-once.js";
+import { standIn } from "./stand-in.js";
+import { twinOfBootedHosts, twinOfNamespaces } from "./twin.js";
+
+/** What to rehearse. */
+export interface RehearseRequest {
+  readonly planPath: string;
+  /** The twin is of hosts that boot from the files of this fleet; null: of namespaces, with the network alone. */
+  readonly fleetFile: string | null;
+  /** How many faults; none: only the clean run. */
+  readonly faults: number | "all";
+  /** Words that run this program, before its verb: the plan is carried out by another process, which can be killed. */
+  readonly program: readonly [string, ...string[]];
+  /** Told of each run as it ends. */
+  readonly onRun: (run: RehearsedRun) => void;
+  /** Aborted: the twin is taken down and the runs so far are the rehearsal. */
+  readonly signal: AbortSignal;
+  readonly places?: LabPlaces;
+}
+
+/** More flows than these tell nothing more and slow the machine down. */
+const MAX_FLOWS = 60;
+
+/**
+ * Carries a plan out on a twin of its network on this machine: once as it is, then once for each fault. Each run has a new twin; nothing of it
+ * is left behind.
+ */
+export async function rehearse(request: RehearseRequest): Promise<Result<Rehearsal, Failure>> {
+  const ready = readReadyPlan(request.planPath);
+  if (!ready.ok) return ready;
+  const refusal = findRefusal(ready.value, request);
+  if (refusal !== null) return err(refusal);
+  if (!canSendEchoes()) return err(say.noSender());
+  const folder = mkdtempSync(join(tmpdir(), "pointsman-rehearsal-"));
+  try {
+    const stage = await setStage(request, ready.value, folder);
+    if (!stage.ok) return stage;
+    return await asResult(() => runAll(request, ready.value, stage.value));
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function findRefusal(ready: ReadyPlan, { planPath, fleetFile }: RehearseRequest): Failure | null {
+  const { plan, phases, changes, states } = ready;
+  if (phases.length === 0) return say.nothingToRehearse(planPath);
+  const wiring = [...states[0].hosts.keys()].find(isWiringHost);
+  if (wiring !== undefined) return say.noTwin(`the wiring changes at \`${wiring}\``);
+  const way = { before: states[0], changes: [...changes.values()], phases, files: plan.files };
+  const [refused] = findRunbookOnly({ ...way, strategy: plan.strategy ?? "live" });
+  if (refused !== undefined) return say.notApplied(refused.message);
+  return fleetFile === null && touchesNodes(ready) ? say.noNodes(planPath) : null;
+}
+
+async function runAll(request: RehearseRequest, ready: ReadyPlan, stage: Stage): Promise<Rehearsal> {
+  const runs: RehearsedRun[] = [];
+  const play = async (fault: Fault | null): Promise<PlayedRun | null> => {
+    const played = await runUnlessStopped(stage, fault);
+    if (played === null) return null;
+    request.onRun(played.run);
+    runs.push(played.run);
+    return played;
+  };
+  const clean = await play(null);
+  // A plan that does not even run without faults has nothing to learn from them.
+  const faults = clean?.run.isAsPromised === true ? listFaults(victimsOf(ready), clean.entries) : [];
+  const chosen = request.faults === "all" ? faults : pickFaults(faults, request.faults);
+  let last = clean;
+  for (const fault of chosen) {
+    if (last === null) break;
+    last = await play(fault);
+  }
+  return {
+    planDigest: ready.plan.digest,
+    hosts: ready.states[0].hosts.size,
+    runs,
+    wasInterrupted: last === null,
+  };
+}
+
+/** null: it was broken off, and says nothing of the plan, nor does what failed then. */
+async function runUnlessStopped(stage: Stage, fault: Fault | null): Promise<PlayedRun | null> {
+  if (stage.signal.aborted) return null;
+  try {
+    const played = await runOnce(stage, fault);
+    return stage.signal.aborted ? null : played;
+  } catch (error) {
+    if (!stage.signal.aborted) throw error;
+    // Where something of the twin could not be removed, this says so.
+    await labDown(stage.twin.specification.name, stage.places);
+    return null;
+  }
+}
+
+async function setStage(
+  { planPath, fleetFile, program, signal, places = defaultPlaces() }: RehearseRequest,
+  ready: ReadyPlan,
+  folder: string,
+): Promise<Result<Stage, Failure>> {
+  const name = `rehearsal-${process.pid}`;
+  const place = { name, places };
+  const twin =
+    fleetFile === null ? twinOfNamespaces(ready, place) : await twinOfBootedHosts(ready, fleetFile, place);
+  if (!twin.ok) return twin;
+  let runs = 0;
+  return ok({
+    twin: twin.value,
+    places,
+    program,
+    flows: chooseFlows(ready),
+    planPath: resolve(planPath),
+    newStateFolder: () => {
+      runs += 1;
+      return join(folder, String(runs));
+    },
+    helpPerson: (event, stateFolder) => standIn(event, { ready, lab: name, places, stateFolder }),
+    judge: () => judge({ name, places, ready }),
+    deadlineSeconds: deadlineOf(ready),
+    signal,
+  });
+}
+
+/** For gates that agree a little later than at their first try. */
+const SLACK_SECONDS = 30;
+
+/** Short, since faults are waited out. A node of the twin restarts within the slack. */
+function deadlineOf(ready: ReadyPlan): number {
+  const phases = ready.plan.phases.map(({ gate }) => ({ gate, steps: [] }));
+  return deadlineBudget(phases, DEFAULT_POLICY).least + SLACK_SECONDS * (touchesNodes(ready) ? 2 : 1);
+}
+
+/** Between every two hosts that change, by the first address that the other keeps; then to the rest, as many as are worth it. */
+function chooseFlows({ states, changes }: ReadyPlan): readonly WatchedFlow[] {
+  const [before] = states;
+  const after = states.at(-1) ?? before;
+  const kept = [...before.hosts.values()].flatMap((host) => {
+    const [to] = keptAddresses(host, after);
+    return to === undefined ? [] : [{ owner: host.id, to }];
+  });
+  const isMoving = (id: HostId): boolean => changes.has(id);
+  const works = workingAt([before, after], kept);
+  const flows = [...before.hosts.keys()].flatMap((from) =>
+    kept
+      .filter(({ owner, to }) => owner !== from && works(from, to))
+      .map(({ owner, to }): WatchedFlow => ({ from, to: formatIPv4(to), owner })),
+  );
+  const weight = ({ from, owner }: WatchedFlow): number => Number(isMoving(from)) + Number(isMoving(owner));
+  return flows.toSorted((one, other) => weight(other) - weight(one)).slice(0, MAX_FLOWS);
+}
+
+function keptAddresses(host: Host, after: Snapshot): readonly IPv4[] {
+  const later = new Set(after.hosts.get(host.id)?.addresses.map(({ ip }) => ip));
+  return reachableAddresses([host])
+    .flatMap((text) => parseIPv4(text) ?? [])
+    .filter((ip) => later.has(ip));
+}
+
+/** Whether the model says of a pair that it works at both ends: the others have nothing to lose. */
+function workingAt(
+  states: readonly Snapshot[],
+  targets: readonly { readonly to: IPv4 }[],
+): (from: HostId, to: IPv4) => boolean {
+  const delivered = states.map((state) => {
+    const pairs = [...state.hosts.keys()].flatMap((from) => targets.map(({ to }) => ({ from, to })));
+    const cells = expectCells(state, pairs).filter(({ expected }) => expected === "delivered");
+    return new Set(cells.map(({ from, to }) => `${from} ${to}`));
+  });
+  return (from, to) => delivered.every((pairs) => pairs.has(`${from} ${formatIPv4(to)}`));
+}
+
+function victimsOf({ phases, states }: ReadyPlan): readonly Victim[] {
+  const [before] = states;
+  return phases.flatMap(({ steps }, index) => {
+    const first = steps.find(({ host }) => !isOfPerson(before, host));
+    const host = first === undefined ? undefined : before.hosts.get(first.host);
+    const link = host?.links.find(({ type }) => type.kind === "ethernet");
+    return host === undefined || link === undefined
+      ? []
+      : [{ phase: index + 1, host: host.id, link: link.name }];
+  });
+}
+
+/** A twin's devices have no way that nobody has stated. */
+function asBuilt(state: Snapshot): Snapshot {
+  return { ...state, hosts: new Map([...state.hosts].map(([id, host]) => [id, withoutUnstatedWay(host)])) };
+}
+
+interface Judged {
+  readonly name: string;
+  readonly places: LabPlaces;
+  readonly ready: ReadyPlan;
+}
+
+async function judge({ name, places, ready }: Judged): Promise<TwinState> {
+  const reach = labReach(name, places);
+  const [before] = ready.states;
+  try {
+    const collected = await collectSnapshot({
+      sessionOf: (host) => reach.open(host, "probe"),
+      hosts: [...before.hosts.keys()],
+      segments: before.segments,
+    });
+    const running = new Set(labList(places).find((lab) => lab.name === name)?.running);
+    const absent = [...before.hosts.keys()].filter((host) => !running.has(host));
+    const reading = readCollected(collected, "");
+    if (!reading.ok) throw new InputError(reading.error);
+    const ends = { before: asBuilt(before), after: asBuilt(ready.states.at(-1) ?? before) };
+    const strangeIn = (end: "before" | "after"): readonly Misfit[] =>
+      findIpv6Misfits(collected, ready.plan.ipv6 ?? [], end);
+    return judgeTwin(reading.value.snapshot, { ...ends, strangeIn }, absent);
+  } finally {
+    await reach.close();
+  }
+}

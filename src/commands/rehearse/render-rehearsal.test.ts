@@ -1,0 +1,104 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { z } from "zod";
+import { hostId } from "#model/index.js";
+import { PLAIN } from "#output/results/index.js";
+import type { RehearsedRunView } from "./rehearsal-view.js";
+import { renderRehearsal, renderRehearsalJson } from "./render-rehearsal.js";
+
+const clean: RehearsedRunView = {
+  fault: null,
+  outcome: "done",
+  exitCode: 0,
+  wasResumed: false,
+  state: { whole: "new", strange: [], absent: [] },
+  worst: null,
+  lostEchoes: 0,
+  sentEchoes: 9000,
+  secondsToWhole: 12.34,
+  isAsPromised: true,
+  said: "",
+};
+const killed: RehearsedRunView = {
+  ...clean,
+  fault: "n1 loses its power for good, phase 1, when armed",
+  outcome: "rollback incomplete",
+  exitCode: 5,
+  wasResumed: true,
+  state: { whole: "old", strange: [], absent: [hostId("n1")] },
+  worst: { from: "n2", to: "10.0.0.3", longestGapMs: 420 },
+  lostEchoes: 43,
+};
+const broken: RehearsedRunView = {
+  ...clean,
+  fault: "the disk of n1 is full, phase 1, when armed",
+  outcome: "rolled back",
+  exitCode: 4,
+  state: {
+    whole: "neither",
+    strange: [{ host: hostId("n1"), lines: ["ip addr add 10.0.0.1/16 dev eth0"] }],
+    absent: [],
+  },
+  isAsPromised: false,
+  said: "Rolled back: the gate of phase 1 failed.\n",
+};
+
+const rehearsal = { planDigest: "sha256:0", hosts: 4, wasInterrupted: false };
+
+describe("a rehearsal as a table", () => {
+  it("has a line for each run and says that all is as promised", () => {
+    const text = renderRehearsal({ ...rehearsal, runs: [clean, killed] }, PLAIN);
+    expect(text.split("\n").map((line) => line.split(/ {2,}/))).toEqual([
+      ["fault", "outcome", "fleet", "longest gap", "whole after"],
+      ["none", "done", "all new", "none", "12.3 s"],
+      [
+        "n1 loses its power for good, phase 1, when armed",
+        "rollback incomplete, resumed",
+        "all old, n1 without power",
+        "420 ms n2 -> 10.0.0.3 (43 lost in all)",
+        "12.3 s",
+      ],
+      [""],
+      [
+        "As promised: 2 runs of the plan on a twin of its 4 hosts; every fleet ended whole, as its exit code says.",
+      ],
+      [""],
+    ]);
+  });
+
+  it("names what is not whole and what the controller said of it", () => {
+    const text = renderRehearsal({ ...rehearsal, runs: [clean, broken] }, PLAIN);
+    expect(text).toContain("NOT WHOLE");
+    expect(text).toContain(
+      "    n1:\n      ip addr add 10.0.0.1/16 dev eth0\n    Rolled back: the gate of phase 1 failed.\n",
+    );
+    expect(text).toContain(
+      "Not as promised: 1 of 2 runs of the plan on a twin of its 4 hosts. Do not apply this plan before you know why.",
+    );
+  });
+
+  it("claims no gap and no lack of one where no echo was sent", () => {
+    const alone = { ...rehearsal, hosts: 1, runs: [{ ...clean, sentEchoes: 0 }] };
+    const text = renderRehearsal(alone, PLAIN);
+    expect(text).toContain("all new  not measured  12.3 s\n");
+    expect(text).toContain("1 run of the plan on a twin of its 1 host;");
+  });
+
+  it("says that it was interrupted, and nothing of a plan of which no run has ended", () => {
+    const some = renderRehearsal({ ...rehearsal, wasInterrupted: true, runs: [clean] }, PLAIN);
+    expect(some).toContain("as its exit code says.\nInterrupted: more runs were to come.\n");
+    const none = renderRehearsal({ ...rehearsal, wasInterrupted: true, runs: [] }, PLAIN);
+    expect(none).toBe("Interrupted before the first run had ended.\n");
+  });
+
+  it("is one JSON document that its schema describes", () => {
+    const view = { ...rehearsal, runs: [clean, killed, broken] };
+    const schema = readFileSync(new URL("../../../schemas/rehearsal.schema.json", import.meta.url), "utf8");
+    const printed: unknown = JSON.parse(renderRehearsalJson(view));
+    expect(z.fromJSONSchema(JSON.parse(schema)).parse(printed)).toEqual({ schemaVersion: 1, ...view });
+  });
+  it("is the same as JSON", () => {
+    const json: unknown = JSON.parse(renderRehearsalJson({ ...rehearsal, runs: [killed] }));
+    expect(json).toEqual({ schemaVersion: 1, ...rehearsal, runs: [killed] });
+  });
+});

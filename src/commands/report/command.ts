@@ -1,0 +1,116 @@
+import { resolve } from "node:path";
+import { type Command, Option } from "commander";
+import {
+  addSourceOptions,
+  type CommandContext,
+  orFail,
+  readSource,
+  type SourceOptions,
+  stateFolder,
+  usageFailure,
+} from "#output/terminal/index.js";
+import { findWorkingState } from "#workspace/index.js";
+import { type ReportRequest, report } from "./report.js";
+
+interface ReportOptions
+  extends SourceOptions,
+    Pick<ReportRequest, "plan" | "diagnosis" | "watch" | "since" | "until" | "notes"> {
+  readonly run?: string | true;
+  readonly state?: string;
+  readonly redact?: string | true;
+  readonly format?: "markdown" | "html";
+  readonly output?: readonly string[];
+}
+
+/** Adds the verb `report`. */
+export function registerReport(program: Command, context: CommandContext): void {
+  const command = program
+    .command("report")
+    .summary("write a page on a fleet, a plan, a run or an outage")
+    .description(
+      "Writes one report on all that is named, as Markdown or as one HTML file that works offline. It reads files and reaches no host. If nothing is named, it reports on the fleet of this folder.",
+    );
+  addSourceOptions(command)
+    .option("--plan <file>", "a plan file")
+    .option("--run [run]", "a run, by its name or its folder (default: the fleet's last one)")
+    .option("--state <dir>", "where runs are kept (default: as for `apply`)")
+    .option("--diagnosis <file>", "what `diagnose --json` printed")
+    .option("--watch <file>", "the events of a watch")
+    .option("--since <time>", "leave out earlier events of the watch, as 2026-11-23T03:15Z")
+    .option("--until <time>", "leave out later events of the watch")
+    .option("--notes <file>", "what only people know, as Markdown: title, timeline, lessons")
+    .option(
+      "--redact [words]",
+      "replace names, addresses and paths, and these words with commas between them",
+    )
+    .addOption(
+      new Option(
+        "--format <format>",
+        "the format (default: html for a file that ends in .html, else markdown)",
+      ).choices(["markdown", "html"]),
+    )
+    .option(
+      "-o, --output <file>",
+      "write the report to a file; may be repeated",
+      (file, before: readonly string[] = []) => [...before, file],
+    )
+    .addHelpText("after", EXAMPLES)
+    .action((options: ReportOptions) => runReport(options, context));
+}
+
+async function runReport(options: ReportOptions, context: CommandContext): Promise<void> {
+  const {
+    snapshot,
+    fleet,
+    tree,
+    run,
+    state: _state,
+    redact,
+    format,
+    output = [],
+    nix: _,
+    ...files
+  } = options;
+  const inputs = [fleet, files.plan, files.diagnosis, files.watch, files.notes].flatMap((path) =>
+    path === undefined ? [] : [resolve(path)],
+  );
+  const lost = output.find((file) => inputs.includes(resolve(file)));
+  if (lost !== undefined)
+    throw usageFailure(
+      `Expected another file after \`-o\`, found the input \`${lost}\`.`,
+      "Give the report a name of its own.",
+    );
+  const hasNetwork =
+    (snapshot ?? fleet ?? tree) !== undefined ||
+    (files.plan ?? run ?? files.diagnosis ?? files.watch) === undefined;
+  const made = orFail(
+    report({
+      ...files,
+      ...(hasNetwork && { network: readSource(options, context) }),
+      ...(run !== undefined && { run: nameRun(run, options) }),
+      redacts: redact !== undefined,
+      hides: typeof redact === "string" ? redact.split(",").map((word) => word.trim()) : [],
+    }),
+  );
+  if (output.length === 0) await context.print([made[format ?? "markdown"]], null);
+  for (const file of output)
+    await context.print([made[format ?? (/\.html?$/i.test(file) ? "html" : "markdown")]], file);
+  context.note(made.warnings.map((warning) => `Warning: ${warning}\n`).join(""));
+}
+
+const EXAMPLES = `
+Examples:
+  pointsman report -o fleet.html
+  pointsman report --plan plan.json -o change.html -o change.md
+  pointsman report --run -o change.html
+  pointsman report --diagnosis diagnosis.json --watch events.ndjson --run --notes notes.md -o outage.html
+  pointsman report --diagnosis diagnosis.json --redact`;
+
+function nameRun(run: string | true, options: ReportOptions): NonNullable<ReportRequest["run"]> {
+  const fleet = options.fleet ?? findWorkingState(".").fleet;
+  return {
+    name: run === true ? null : run,
+    stateFolder: stateFolder(options),
+    ...(fleet !== null && { defaultFleetPath: fleet }),
+  };
+}

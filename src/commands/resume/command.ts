@@ -1,0 +1,115 @@
+import type { Command } from "commander";
+import type { RunStatus } from "#apply/engine/index.js";
+import {
+  addReachOptions,
+  addWatchOptions,
+  answerWanted,
+  type CommandContext,
+  EXIT,
+  EXIT_OF_RUN,
+  orFail,
+  printReport,
+  readReach,
+  readSelection,
+  rollbackQuestion,
+  usageFailure,
+  Watch,
+  type WatchOptions,
+} from "#output/terminal/index.js";
+import { runStatus } from "../status/status.js";
+import { resume } from "./resume.js";
+
+/** What continues a run, forward or back. */
+export interface ContinueOptions extends WatchOptions {
+  readonly repairJournal?: true;
+}
+
+/** Adds the verb `resume`. */
+export function registerResume(program: Command, context: CommandContext): void {
+  const command = program
+    .command("resume")
+    .argument("[run]", "a run (default: the fleet's last one)")
+    .summary("finish an interrupted run")
+    .description(
+      "Reads the journal, asks every host for its state, and continues. It finishes a decided phase; it takes an undecided phase back and starts it again. It also works on another machine that has the folder of the run.",
+    );
+  addContinueOptions(command).action((run: string | undefined, options: ContinueOptions) =>
+    continueRun({ run, options, verb: resume, asks: false }, context),
+  );
+}
+
+/** Adds what `resume` and `rollback` understand. */
+export function addContinueOptions(command: Command): Command {
+  return addWatchOptions(addReachOptions(command)).option(
+    "--repair-journal",
+    "remove an incomplete last line from the journal",
+  );
+}
+
+/** A run that is to be continued, and which way. */
+export interface Continuation {
+  readonly run: string | undefined;
+  readonly options: ContinueOptions;
+  readonly verb: typeof resume;
+  /** Whether the person at the terminal has to agree first. */
+  readonly asks: boolean;
+}
+
+/** Continues a run before a person's eyes. A journal that cannot be read is explained by the verb itself, which may repair it. */
+export async function continueRun(
+  { run, options, verb, asks }: Continuation,
+  context: CommandContext,
+): Promise<void> {
+  const selection = readSelection(run, options);
+  const reach = readReach(options);
+  const found = await runStatus({ ...selection, reach: null, asksHosts: false });
+  if (!found.ok && found.error.kind === "usage") orFail(found);
+  const known = found.ok ? found.value : null;
+  if (verb === resume && known !== null && !context.terminal.isInteractive) refusePauses(known);
+  const watch = new Watch(
+    options,
+    context,
+    known === null
+      ? null
+      : {
+          runId: known.runId,
+          entries: known.entries,
+          hosts: known.program.phases.flatMap(({ steps }) => steps.map(({ host }) => host)),
+        },
+  );
+  const request = {
+    ...watch.surroundings,
+    ...selection,
+    run: known?.runId ?? selection.run,
+    reach,
+    repairsJournal: options.repairJournal === true,
+  };
+  const result = await watch.carryOut(async () => {
+    if (asks && !(await isMeant(watch, request.run ?? "the last one"))) return null;
+    return verb(request);
+  });
+  if (result === null) return context.exitWith(EXIT.interrupted);
+  const report = orFail(result);
+  const isAsAsked = verb !== resume && report.outcome.kind === "rolled-back";
+  await printReport(report, options, context, isAsAsked ? [] : undefined);
+  context.exitWith(EXIT_OF_RUN[report.outcome.kind]);
+}
+
+/** Nobody there to answer counts as a no, by which the whole run would be taken back. */
+function refusePauses({ runId, program, outcome }: RunStatus): void {
+  const goesOn = outcome === null || outcome.kind === "left";
+  if (!goesOn || !program.policy.pauses) return;
+  throw usageFailure(
+    `Expected a terminal to ask before each host, as run ${runId} was begun with \`--pause\`, found none. Nothing was changed.`,
+    `Run this on a terminal, or take the run back with \`pointsman rollback ${runId} --yes\`.`,
+  );
+}
+
+async function isMeant(watch: Watch, run: string): Promise<boolean> {
+  for (;;) {
+    const answer = await watch.ask(rollbackQuestion(run));
+    if (answer === "yes") return true;
+    if (answer === null || answer === "no") return false;
+    watch.progress.say(answerWanted("`yes` or `no`"));
+  }
+}

@@ -1,0 +1,86 @@
+import { join } from "node:path";
+import {
+  type JournalEntry,
+  type RunOutcome,
+  type RunPorts,
+  type RunReport,
+  resumeRun,
+} from "#apply/engine/index.js";
+import {
+  attemptRun,
+  type ContinueRequest,
+  carryOut,
+  clearRequests,
+  cutTornTail,
+  hostsOfRun,
+  JOURNAL,
+  lockFleet,
+  openFileJournals,
+  openHosts,
+  type RunFolder,
+  readHealthNote,
+  readRun,
+  say,
+  selectRun,
+} from "#apply/prepare/index.js";
+import { closeAfter } from "#hosts/collect/index.js";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+
+/** Brings a run that was left to a whole end, by its journal and by what the hosts say now: forward where it may, back where it must. */
+export function resume(request: ContinueRequest): Promise<Result<RunReport, Failure>> {
+  return continueRun(request, { work: resumeRun, mayHaveEnded: false });
+}
+
+interface Continuation {
+  readonly work: (entries: readonly JournalEntry[], ports: RunPorts) => Promise<RunOutcome>;
+  readonly mayHaveEnded: boolean;
+}
+
+/** Opens a run under its lock, and lets the rollout work on it. */
+export function continueRun(
+  request: ContinueRequest,
+  continuation: Continuation,
+): Promise<Result<RunReport, Failure>> {
+  return attemptRun(async () => {
+    const folder = selectRun(request);
+    if (!folder.ok) return folder;
+    const lock = lockFleet(request.stateFolder, folder.value.fleet, folder.value.runId);
+    if (!lock.ok) return lock;
+    try {
+      return await continueLocked(request, folder.value, continuation);
+    } finally {
+      lock.value.release();
+    }
+  });
+}
+
+async function continueLocked(
+  request: ContinueRequest,
+  folder: RunFolder,
+  { work, mayHaveEnded }: Continuation,
+): Promise<Result<RunReport, Failure>> {
+  if (request.repairsJournal) cutTornTail(join(folder.path, JOURNAL));
+  const run = readRun(folder);
+  if (!run.ok) return run;
+  const { program, summary, entries } = run.value;
+  if (!mayHaveEnded && !summary.canResume) return err(say.ended(folder.runId, summary.ended?.kind ?? "done"));
+  const reached = hostsOfRun(run.value, request);
+  if (!reached.ok) return reached;
+  return closeAfter(openHosts(reached.value.request), async (hosts) => {
+    clearRequests(folder);
+    const journal = await (request.openJournal ?? openFileJournals(request.clock))(folder.path, "continue");
+    const ready = {
+      folder,
+      program,
+      hosts,
+      clusters: reached.value.clusters,
+      baseline: readHealthNote(folder),
+      journal,
+      checks: [],
+    };
+    const report = await carryOut(ready, request, (ports) => work(entries, ports));
+    // An attempt that is refused leaves the journal as it was, too.
+    const isIdle = report.entries.length === entries.length && report.outcome.kind === summary.ended?.kind;
+    return ok(isIdle ? { ...report, notes: [...report.notes, say.nothingLeft()] } : report);
+  });
+}

@@ -1,0 +1,47 @@
+import type { Command } from "commander";
+import { renderPlanText, renderPlanVerdict } from "#output/results/index.js";
+import { type CommandContext, EXIT, orFail, seeEntries } from "#output/terminal/index.js";
+import { renderPlanFile } from "#plan/file/index.js";
+import { loadPlan, locateEnds } from "#workspace/index.js";
+import { buildWarnedRunbook } from "../plan/build-runbook.js";
+import { completeCaveats } from "./derive-caveats.js";
+
+interface ShowOptions {
+  readonly json?: true;
+  readonly runbook?: true;
+  readonly fleet?: string;
+}
+
+/** Adds the verb `show`. */
+export function registerShow(program: Command, context: CommandContext): void {
+  program
+    .command("show")
+    .argument("<plan>", "a plan file")
+    .summary("print a plan file as text, JSON or runbook")
+    .option("--json", "print the plan file as JSON")
+    .option("--runbook", "print it as Markdown that a person can follow by hand")
+    .option(
+      "--fleet <file>",
+      "for the runbook: where the new configuration files are found (default: the plan's, else `pointsman.yaml`)",
+    )
+    .action((path: string, options: ShowOptions) => runShow(path, options, context));
+}
+
+async function runShow(path: string, options: ShowOptions, context: CommandContext): Promise<void> {
+  const read = orFail(loadPlan(path));
+  const plan = options.json === true ? read.plan : completeCaveats(read);
+  if (options.runbook === true) {
+    const { text, warning } = buildWarnedRunbook(plan, options.fleet ?? locateEnds(plan, null).fleetFile);
+    await context.print([text], null);
+    if (warning !== null) context.note(`Warning: ${warning}\n`);
+  } else if (options.json === true) await context.print([renderPlanFile(plan)], null);
+  else {
+    const style = context.styleFor(null);
+    const last = context.isWatched ? [`\n${renderPlanVerdict(plan, style)}\n`] : [];
+    await context.print([renderPlanText(plan, style), ...last], null);
+  }
+  if (read.isIntact) return;
+  context.note(`Altered: the digest of \`${path}\` does not fit its text. Do not rely on what is shown.\n`);
+  seeEntries(["a-plan-file-does-not-hold"], options, context);
+  context.exitWith(EXIT.altered);
+}

@@ -1,0 +1,46 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { gapLines, renderPlanVerdict, renderRunbook } from "#output/results/index.js";
+import { digestOf, type Gap, parsePlanFile, renderPlanFile } from "#plan/file/index.js";
+import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { withFiles } from "../../../test/plan-files.js";
+import { planBetween } from "../../../test/proved-plan.js";
+import { prove } from "../prove/prove.js";
+import { completeCaveats } from "./derive-caveats.js";
+
+const sized = (mtu: number): ReturnType<typeof buildSnapshot> =>
+  buildSnapshot({
+    a: { links: { eth0: { on: "lan", addresses: ["10.0.0.1/24"], mtu } } },
+    b: { links: { eth0: { on: "lan", addresses: ["10.0.0.2/24"], mtu: 9000 } } },
+  });
+
+const plan = planBetween(sized(9000), sized(1500));
+if (plan === null) throw new Error("expected a plan");
+
+const LINE =
+  "Gap in phase 1: Open connections to `a` hang on large packets once the MTU shrinks: their other ends keep the old size. New connections work, so restart the services that hold long ones (storage, databases).";
+
+describe("The gaps of a plan", () => {
+  it("stand with its verdict, also in the runbook", () => {
+    expect(renderPlanVerdict(plan).split("\n")).toEqual([
+      "Proved, strategy live: every flow that works now keeps working in every state on the way, except for the gap below.",
+      LINE,
+    ]);
+    expect(renderRunbook(plan)).toContain(`except for the gap below.\n\n> ${LINE}\n`);
+  });
+
+  it("are derived again where the file omits them", () => {
+    const { gaps, ...bare } = JSON.parse(renderPlanFile(plan));
+    const text = JSON.stringify({ ...bare, digest: digestOf(bare) });
+    const read = parsePlanFile(text, "plan.json");
+    expect(read.ok && completeCaveats(read.value).gaps).toEqual(gaps);
+    expect(withFiles({ "plan.json": text }, (folder) => prove(join(folder, "plan.json")))).toMatchObject({
+      value: { reproof: { kind: "proved" }, gaps: [{ cause: "mtu-shrinks", hosts: ["a"] }] },
+    });
+  });
+
+  it("share a line where one cause comes in several phases", () => {
+    const gaps = (plan.gaps ?? []).flatMap((gap): Gap[] => [gap, { ...gap, hosts: ["b"], phase: 2 }]);
+    expect(gapLines({ gaps })).toEqual([`${LINE} The same goes for \`b\` in phase 2.`]);
+  });
+});

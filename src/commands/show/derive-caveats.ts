@@ -1,0 +1,65 @@
+import { findRunbookOnly } from "#apply/prepare/index.js";
+import { describeLostLogins } from "#edit/firewall/index.js";
+import {
+  type Caveat,
+  clustersOf,
+  type Gap,
+  invariantsOf,
+  operatorOf,
+  type PlanFile,
+  type ReadPlan,
+  replayPlan,
+  sshPortsOf,
+} from "#plan/file/index.js";
+import { findGaps, findReplayedCaveats, joinGaps, type PlannedSteps } from "#plan/review/index.js";
+import { joinWiring } from "#plan/search/index.js";
+
+/** The caveats that follow from the networks and steps of a plan file. Its own list plays no part, but for hosts that come or go, which the networks do not show. */
+export function deriveCaveats(read: ReadPlan): readonly Caveat[] {
+  const { plan } = read;
+  if (plan.result === "nothing-to-do") return (plan.caveats ?? []).filter(({ kind }) => kind === "hosts");
+  const steps = replaySteps(read);
+  return steps === null
+    ? []
+    : [...findRunbookOnly(steps), ...findReplayedCaveats(plan, steps), ...findSshCaveats(read)];
+}
+
+function findSshCaveats({ plan, before, after }: ReadPlan): readonly Caveat[] {
+  const intent = {
+    clusters: clustersOf(plan),
+    operator: operatorOf(plan),
+    sshPorts: sshPortsOf(plan),
+    invariants: invariantsOf(plan),
+  };
+  return describeLostLogins(before, after, intent).map((message) => ({ kind: "rules", message }));
+}
+
+/** The gaps that follow from the steps of a plan file, whatever it lists, and those that only its list has. */
+export function deriveGaps(read: ReadPlan): readonly Gap[] {
+  const steps = replaySteps(read);
+  return joinGaps(read.plan.gaps ?? [], steps === null ? [] : findGaps(steps));
+}
+
+function replaySteps(read: ReadPlan): PlannedSteps | null {
+  const { strategy, files, ipv6 } = read.plan;
+  const joined = joinWiring(read.before, read.after);
+  const replay = replayPlan({ ...read, ...joined });
+  if (replay.kind === "stuck") return null;
+  const clusters = clustersOf(read.plan);
+  return { ...replay, before: joined.before, strategy: strategy ?? "live", clusters, files, ipv6 };
+}
+
+/** Those of them of whose kind the file says nothing. Their words differ between versions, so that only kinds are compared. */
+export function findOmitted({ caveats = [] }: PlanFile, derived: readonly Caveat[]): readonly Caveat[] {
+  return derived.filter(({ kind }) => !caveats.some((stated) => stated.kind === kind));
+}
+
+/** A plan as people are shown it: with the caveats and gaps that it omits, and with what this version of `apply` refuses. */
+export function completeCaveats(read: ReadPlan): PlanFile {
+  const gaps = deriveGaps(read);
+  const plan = gaps.length === 0 ? read.plan : { ...read.plan, gaps: [...gaps] };
+  const stated = plan.caveats?.filter(({ kind }) => kind !== "runbook-only");
+  // A file without the list has a warning of its own in its place.
+  if (stated === undefined) return plan;
+  return { ...plan, caveats: [...stated, ...findOmitted({ ...plan, caveats: stated }, deriveCaveats(read))] };
+}

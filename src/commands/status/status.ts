@@ -1,0 +1,53 @@
+import type { HostNow, RunStatus } from "#apply/engine/index.js";
+import {
+  attemptRun,
+  controllerOf,
+  hostsOfRun,
+  openHosts,
+  type RecordedRun,
+  readRun,
+  type StatusRequest,
+  selectRun,
+} from "#apply/prepare/index.js";
+import { closeAfter } from "#hosts/collect/index.js";
+import { inParallel } from "#hosts/probe/index.js";
+import { type Failure, ok, type Result } from "#model/index.js";
+
+const AT_ONCE = 16;
+
+/** How a run stands, by its journal and, where asked, by what its hosts say. */
+export function runStatus(request: StatusRequest): Promise<Result<RunStatus, Failure>> {
+  return attemptRun(async () => {
+    const folder = selectRun(request);
+    if (!folder.ok) return folder;
+    const run = readRun(folder.value);
+    if (!run.ok) return run;
+    const hosts = request.asksHosts ? await askHosts(run.value, request) : ok([]);
+    if (!hosts.ok) return hosts;
+    const { program, entries, summary } = run.value;
+    return ok({
+      runId: folder.value.runId,
+      folder: folder.value.path,
+      program,
+      entries,
+      outcome: summary.ended,
+      controller: controllerOf(request.stateFolder, folder.value),
+      hosts: hosts.value,
+    });
+  });
+}
+
+async function askHosts(
+  run: RecordedRun,
+  request: StatusRequest,
+): Promise<Result<readonly HostNow[], Failure>> {
+  const reached = hostsOfRun(run, request);
+  if (!reached.ok) return reached;
+  return closeAfter(openHosts(reached.value.request), async (hosts) => {
+    const answers = await inParallel(run.program.hosts, AT_ONCE, async (host): Promise<HostNow> => {
+      const status = await hosts.statusOf(host);
+      return status.ok ? { host, status: status.value, why: "" } : { host, status: null, why: status.error };
+    });
+    return ok(answers);
+  });
+}

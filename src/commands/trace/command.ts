@@ -1,0 +1,54 @@
+import type { Command } from "commander";
+import { renderTraceJson, renderTraceText } from "#output/results/index.js";
+import {
+  addFormatOptions,
+  addSourceOptions,
+  type CommandContext,
+  type FormatOptions,
+  type Formats,
+  orFail,
+  readPrinter,
+  readSource,
+  type SourceOptions,
+  seeEntries,
+  topicsOfFlow,
+} from "#output/terminal/index.js";
+import { addPacketOptions, type PacketOptions, readPackets } from "./packet-options.js";
+import { type Trace, trace } from "./trace.js";
+
+const FORMATS: Formats<Trace> = { text: renderTraceText, json: ({ flow }) => renderTraceJson(flow) };
+
+interface TraceOptions extends SourceOptions, FormatOptions, PacketOptions {}
+
+/** Adds the verb `trace`. */
+export function registerTrace(program: Command, context: CommandContext): void {
+  const command = program
+    .command("trace")
+    .summary("follow a packet and its reply, with the rule that decided each hop")
+    .description("Follows one request and its reply through routes, firewalls and NAT, hop by hop.")
+    .argument("<from>", "a host, pod@HOST for a pod of it, or the address of a pod")
+    .argument("<to>", "a host, pod@HOST, or an IPv4 address: of a host, a pod, a Service");
+  addFormatOptions(addPacketOptions(addSourceOptions(command)), FORMATS)
+    .addHelpText("after", EXAMPLES)
+    .action((from: string, to: string, options: TraceOptions) => runTrace(from, to, options, context));
+}
+
+async function runTrace(
+  from: string,
+  to: string,
+  options: TraceOptions,
+  context: CommandContext,
+): Promise<void> {
+  const print = readPrinter(options, FORMATS, context);
+  const result = orFail(trace({ source: readSource(options, context), from, to, ...readPackets(options) }));
+  await print(result);
+  if (result.exit === null) seeEntries(topicsOfFlow(result.flow, result.network.snapshot), options, context);
+}
+
+const EXAMPLES = `
+Examples:
+  pointsman trace nl-k8s-01 nl-k8s-04 --snapshot state/
+  pointsman trace nl-k8s-01 10.0.0.1 --fleet pointsman.yaml --tree before
+  pointsman trace nl-k8s-01 nl-k8s-04 --snapshot state/ --size full
+  pointsman trace pod@nl-k8s-01 10.43.0.1 --snapshot state/ --tcp 443
+  pointsman trace nl-k8s-01 10.0.0.1 --fleet pointsman.yaml --tree git:HEAD --json`;

@@ -1,0 +1,15 @@
+import { formatIPv4 } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import type { FlowResult } from "#simulate/dataplane/index.js";
+import { say } from "./messages.js";
+
+/** No file says which host holds a cluster's virtual address: where a packet comes as far as to ask for it, its fate is unknown. */
+export function doubtVip({ fleet, booted }: Network, flow: FlowResult): FlowResult {
+  const last = flow.hops.at(-1);
+  if (last?.unanswered !== flow.to || booted !== undefined || flow.verdicts.join() !== "lost") return flow;
+  const cluster = fleet?.clusters.find(({ vip }) => vip !== null && formatIPv4(vip) === flow.to);
+  if (cluster === undefined) return flow;
+  const why = say.vipOfFiles(flow.to, cluster.name);
+  const hops = flow.hops.with(-1, { ...last, decision: "unknown", rule: "not modelled", why });
+  return { ...flow, verdict: "unknown", verdicts: ["unknown"], reasons: [why], hops };
+}

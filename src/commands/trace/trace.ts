@@ -1,0 +1,134 @@
+import {
+  err,
+  type Failure,
+  type Host,
+  type HostId,
+  hostId,
+  type LinkName,
+  nearestNames,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
+import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import {
+  buildSnapshotWorld,
+  compileHost,
+  type FlowResult,
+  judgeFlow,
+  podAt,
+  somePodOf,
+  type World,
+} from "#simulate/dataplane/index.js";
+import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
+import { type AskedPackets, parsePackets } from "./asked-packets.js";
+import { doubtVip } from "./doubt-vip.js";
+import { say, unknownHost } from "./messages.js";
+
+/** One packet to follow, as the operator wrote it. */
+export interface TraceRequest extends AskedPackets {
+  readonly source: NetworkSource;
+  /** The name of a host, `pod@HOST` for some pod of it, or the address of a pod. */
+  readonly from: string;
+  /** The name of a host, `pod@HOST`, or an address. */
+  readonly to: string;
+}
+
+/** One flow with all its hops. */
+export interface Trace {
+  readonly network: Network;
+  readonly flow: FlowResult;
+  /** The host that was meant by its name, and the addresses of it that were not taken; null for an address. */
+  readonly target: { readonly host: HostId; readonly others: readonly string[] } | null;
+  /** Where a packet leaves the hosts that are known, to an address that none of them has; else null. */
+  readonly exit: Exit | null;
+}
+
+/** Behind this link somebody may have the address, or not. */
+export interface Exit {
+  readonly host: HostId;
+  readonly link: LinkName;
+}
+
+/** Follows one packet there and back, hop by hop, with the kernel rule that decided each hop. */
+export function trace(request: TraceRequest): Result<Trace, Failure> {
+  const packets = parsePackets(request);
+  if (!packets.ok) return packets;
+  const network = openWholeNetwork(request.source);
+  if (!network.ok) return network;
+  const { snapshot } = network.value;
+  const world = buildSnapshotWorld(snapshot);
+  const from = findSender(snapshot, world, request.from);
+  if (!from.ok) return from;
+  const to = findTarget(snapshot, world, request.to);
+  if (!to.ok) return to;
+  const { address, target } = to.value;
+  const key = { ...from.value, host: world.indexOf.get(from.value.host) ?? 0, to: address, ...packets.value };
+  const flow = doubtVip(network.value, judgeFlow(world, key, true));
+  return ok({ network: network.value, flow, target, exit: findExit(snapshot, address, flow) });
+}
+
+/** The packet gets as far as to a wire on which nobody of the fleet answers for its address. */
+function findExit({ hosts }: Snapshot, address: IPv4, { hops, verdicts, routing }: FlowResult): Exit | null {
+  const isOwned = [...hosts.values()].some((host) => host.addresses.some(({ ip }) => ip === address));
+  const isLedElsewhere = hops.some(
+    ({ decision, filter }) => decision === "translate" && filter?.hook !== "postrouting",
+  );
+  const last = hops.at(-1);
+  if (isOwned || isLedElsewhere || routing !== undefined || verdicts.join() !== "lost") return null;
+  return last?.rule !== "no neighbour" || last.link === null ? null : { host: last.host, link: last.link };
+}
+
+const POD_OF = "pod@";
+
+interface Sender {
+  readonly host: HostId;
+  readonly pod?: IPv4;
+}
+
+function findSender(snapshot: Snapshot, world: World, name: string): Result<Sender, Failure> {
+  if (snapshot.hosts.has(hostId(name))) return ok({ host: hostId(name) });
+  if (name.startsWith(POD_OF)) return findPod(snapshot, world, name.slice(POD_OF.length));
+  const pod = parseIPv4(name);
+  if (pod === null) return err(unknownHost(name, [...snapshot.hosts.keys()]));
+  const [node, ...others] = [...snapshot.hosts.values()].filter(
+    (host) => podAt(world, compileHost(host), pod) !== null,
+  );
+  return node === undefined || others.length > 0
+    ? err(say.notAPod(name, others.length > 0))
+    : ok({ host: node.id, pod });
+}
+
+function findPod(snapshot: Snapshot, world: World, name: string): Result<Required<Sender>, Failure> {
+  const host = snapshot.hosts.get(hostId(name));
+  if (host === undefined) return err(unknownHost(name, [...snapshot.hosts.keys()]));
+  const pod = somePodOf(world, compileHost(host));
+  return pod === null ? err(say.noPod(host.id)) : ok({ host: host.id, pod });
+}
+
+interface Target {
+  readonly address: IPv4;
+  readonly target: Trace["target"];
+}
+
+function findTarget(snapshot: Snapshot, world: World, name: string): Result<Target, Failure> {
+  const host = snapshot.hosts.get(hostId(name));
+  if (host !== undefined) return addressOf(host);
+  if (name.startsWith(POD_OF)) {
+    const found = findPod(snapshot, world, name.slice(POD_OF.length));
+    return found.ok ? ok({ address: found.value.pod, target: null }) : found;
+  }
+  const address = parseIPv4(name);
+  if (address !== null) return ok({ address, target: null });
+  return err(say.unknownTarget(name, nearestNames(name, [...snapshot.hosts.keys()])));
+}
+
+/** The first global address: what the others have in their tables and name servers. */
+function addressOf(host: Host): Result<Target, Failure> {
+  const own = host.addresses.filter((address) => address.ip >>> 24 !== 127);
+  const chosen = own.find((address) => address.scope === "global") ?? own[0];
+  if (chosen === undefined) return err(say.noAddress(host.id));
+  const others = own.filter((address) => address.ip !== chosen.ip).map((address) => formatIPv4(address.ip));
+  return ok({ address: chosen.ip, target: { host: host.id, others } });
+}

@@ -1,0 +1,62 @@
+import { HostClient } from "#apply/engine/index.js";
+import { DEFAULT_POLICY, type NamedReach, readHostProgram, stateFoldersOf } from "#apply/prepare/index.js";
+import { closeAfter, openReachTo } from "#hosts/collect/index.js";
+import { inParallel } from "#hosts/probe/index.js";
+import { type Failure, type HostId, hasNoLogin, ok, type Result, STATE_FOLDER } from "#model/index.js";
+import { loadFleet } from "#workspace/index.js";
+
+/** What `uninstall` is asked to do. */
+export interface UninstallRequest {
+  readonly fleetPath: string;
+  readonly reach: NamedReach;
+}
+
+/** What became of one host. */
+export interface UninstalledHost {
+  readonly host: HostId;
+  readonly outcome: "clean" | "refused" | "unknown";
+  /** What to know of it from now on, or why it was not done. */
+  readonly detail: string;
+}
+
+const AT_ONCE = 16;
+
+/** Takes the host program with all its records off each host of a fleet that has no change at work; the network stays as it is. */
+export async function uninstall(
+  request: UninstallRequest,
+): Promise<Result<readonly UninstalledHost[], Failure>> {
+  const loaded = loadFleet(request.fleetPath);
+  if (!loaded.ok) return loaded;
+  const { fleet } = loaded.value;
+  const { reach: way } = request;
+  const folders = stateFoldersOf(fleet.hosts.map(({ id, os }) => ({ name: id, os })));
+  const hostProgram = { ...readHostProgram(), folderOf: (host: HostId) => folders.get(host) ?? STATE_FOLDER };
+  const { requestTimeoutMs } = DEFAULT_POLICY;
+  const hosts = fleet.hosts.filter((host) => !hasNoLogin(host)).map(({ id }) => id);
+  return closeAfter(
+    openReachTo(fleet, way.kind === "lab" ? way : { ...way, acceptsNewHostKeys: false }),
+    async (reach) =>
+      ok(
+        await inParallel(hosts, AT_ONCE, (host) =>
+          cleanHost(new HostClient({ host, reach, hostProgram, requestTimeoutMs })),
+        ),
+      ),
+  );
+}
+
+async function cleanHost(client: HostClient): Promise<UninstalledHost> {
+  const { host } = client;
+  try {
+    // An older one that lies there does not know the verb.
+    const laid = await client.install();
+    const reply = laid.kind === "done" ? await client.tell(["uninstall"]) : laid;
+    if (reply.kind === "done") return { host, outcome: "clean", detail: noteIn(reply.value) };
+    return { host, outcome: reply.kind === "refused" ? "refused" : "unknown", detail: reply.why };
+  } finally {
+    await client.renew();
+  }
+}
+
+function noteIn(answer: string): string {
+  return /^note (.*)$/m.exec(answer)?.[1] ?? "";
+}

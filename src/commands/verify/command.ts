@@ -1,0 +1,113 @@
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import type { Command } from "commander";
+import { renderMeasurement } from "#formats/measured/index.js";
+import { renderVerifyJson, renderVerifyJUnit, renderVerifyText } from "#output/results/index.js";
+import {
+  addFormatOptions,
+  addHostOptions,
+  addSourceOptions,
+  type CommandContext,
+  EXIT,
+  type ExitCode,
+  type FormatOptions,
+  type Formats,
+  type HostOptions,
+  orFail,
+  readHostOptions,
+  readPrinter,
+  readSource,
+  type SourceOptions,
+  seeEntries,
+  topicsOfProbes,
+  usageFailure,
+  writeOutputFile,
+} from "#output/terminal/index.js";
+import { MEASURED_FILE } from "#workspace/index.js";
+import { type VerifyResult, verify } from "./verify.js";
+
+const FORMATS: Formats<VerifyResult> = {
+  text: renderVerifyText,
+  json: (result) => renderVerifyJson(result, result.measurement.at),
+  junit: renderVerifyJUnit,
+};
+
+interface VerifyOptions extends SourceOptions, HostOptions, FormatOptions {
+  readonly hosts?: string;
+  /** False after `--no-tcp`. */
+  readonly tcp: boolean;
+  readonly out?: string;
+}
+
+/** Adds the verb `verify`. */
+export function registerVerify(program: Command, context: CommandContext): void {
+  const command = program
+    .command("verify")
+    .summary("measure every pair and compare with the model")
+    .description(
+      "Makes each host probe every address of the others (ping, full-size packets where MTUs differ, the TCP ports of the cluster), and compares what it sees with what `matrix` says of the same network. Changes nothing on the hosts.",
+    );
+  addSourceOptions(command)
+    .option("--hosts <names>", "only these hosts, with commas between them")
+    .option("--no-tcp", "skip the ports of clusters, for example of a stopped one");
+  addHostOptions(command).option(
+    "--out <dir>",
+    "keep the measurement in this snapshot directory, as measured.json",
+  );
+  addFormatOptions(command, FORMATS)
+    .addHelpText("after", EXAMPLES)
+    .action((options: VerifyOptions) => runVerify(options, context));
+}
+
+async function runVerify(options: VerifyOptions, context: CommandContext): Promise<void> {
+  const print = readPrinter(options, FORMATS, context);
+  const reach = readHostOptions(options, context);
+  const keptIn = options.out === undefined ? null : readFolder(options.out);
+  const hosts = options.hosts === undefined ? null : readNames(options.hosts);
+  const result = orFail(
+    await verify({ source: readSource(options, context), reach, hosts, hasPorts: options.tcp }),
+  );
+  if (keptIn !== null)
+    await writeOutputFile(join(keptIn, MEASURED_FILE), renderMeasurement(result.measurement));
+  context.exitWith(exitCodeOfVerify(result));
+  await print(result);
+  seeEntries(topicsOfProbes(result), options, context);
+}
+
+/** What differs goes before what could not be measured: it is known. */
+function exitCodeOfVerify({ counts }: VerifyResult): ExitCode {
+  if (counts.differs > 0) return EXIT.refused;
+  return counts["not-measured"] > 0 ? EXIT.unknown : EXIT.done;
+}
+
+/** Before hosts are asked: a place that cannot be written to is told at once. */
+function readFolder(path: string): string {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return path;
+  throw usageFailure(
+    "Expected a snapshot directory for `--out`, found none.",
+    "Name the directory that `pointsman collect` wrote; the measurement is kept beside its hosts.",
+    path,
+  );
+}
+
+function readNames(text: string): readonly string[] {
+  const names = text
+    .split(",")
+    .map((name) => name.trim())
+    .filter((name) => name !== "");
+  if (names.length > 0) return names;
+  throw usageFailure(
+    "Expected the names of hosts for `--hosts`, found none.",
+    "Write them with commas between them, such as `--hosts node-1,node-2`, or leave the option out for all.",
+  );
+}
+
+const EXAMPLES = `
+Examples:
+  pointsman verify --fleet pointsman.yaml
+  pointsman verify --fleet pointsman.yaml --hosts node-1,node-2 --no-tcp
+  pointsman verify --snapshot state/ --out state/
+  pointsman verify --fleet pointsman.yaml --format junit -o verify.xml
+
+Exit codes:
+  0  as expected   3  not as expected   8  something could not be measured, all else is as expected`;

@@ -1,0 +1,36 @@
+import { join } from "node:path";
+import type { Command } from "commander";
+import { renderMeasurement } from "#formats/measured/index.js";
+import type { CollectReach } from "#hosts/collect/index.js";
+import { renderVerifyVerdict } from "#output/results/index.js";
+import { type CommandContext, orFail, writeOutputFile } from "#output/terminal/index.js";
+import { MEASURED_FILE } from "#workspace/index.js";
+import { verify } from "./verify.js";
+
+/** A state that was just written, and how its hosts are reached. */
+export interface StateToMeasure {
+  readonly directory: string;
+  readonly fleet: string;
+  readonly reach: CollectReach;
+}
+
+/** Adds `--measure`, for verbs that write the state of hosts. */
+export function addMeasureOption(command: Command): Command {
+  return command.option(
+    "--measure",
+    "then measure every pair as `verify` does, and keep that beside the state",
+  );
+}
+
+/** Measures every pair of a state, keeps that beside it, and says in a line how it went: `verify` has the details. */
+export async function keepMeasurement(
+  { directory, fleet, reach }: StateToMeasure,
+  context: CommandContext,
+): Promise<void> {
+  const files = { kind: "fleet", file: fleet, tree: null } as const;
+  const source = { kind: "live", directory, fleet: files } as const;
+  const result = orFail(await verify({ source, reach, hosts: null, hasPorts: true }));
+  const path = join(directory, MEASURED_FILE);
+  await writeOutputFile(path, renderMeasurement(result.measurement));
+  context.note(`Measured, and kept in \`${path}\`. ${renderVerifyVerdict(result)}\n`);
+}

@@ -1,0 +1,99 @@
+import {
+  type CollectReach,
+  closeAfter,
+  openReachTo,
+  probeSessions,
+  type ReachedHosts,
+} from "#hosts/collect/index.js";
+import { measurePairs, type SessionOf } from "#hosts/probe/index.js";
+import {
+  err,
+  type Failure,
+  type HostId,
+  hasNoLogin,
+  hostId,
+  type Measurement,
+  ok,
+  type Result,
+} from "#model/index.js";
+import { expectPairs, judgePairs, type Verification, type VerifyScope } from "#monitor/verify/index.js";
+import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
+import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
+import { unknownHost } from "../trace/messages.js";
+
+/** Which pairs are measured, and how. */
+export interface VerifyPart {
+  /** Names of the hosts that ask and are asked; null: all. */
+  readonly hosts: readonly string[] | null;
+  /** Whether the TCP ports of clusters are asked for too. */
+  readonly hasPorts: boolean;
+  /** Whether full-size packets are sent also where the MTUs of all hosts are the same. */
+  readonly hasFullSize?: boolean;
+}
+
+/** What is to be measured, and against what. */
+export interface VerifyRequest extends VerifyPart {
+  /** Says what is expected, and how hosts are reached. */
+  readonly source: NetworkSource;
+  readonly reach: CollectReach;
+}
+
+/** Every pair as it was measured, beside what was expected of it. */
+export interface VerifyResult extends Verification {
+  readonly network: Network;
+  /** The hosts that were to ask. */
+  readonly senders: readonly HostId[];
+  readonly measurement: Measurement;
+}
+
+/** Measures the pairs of a network that it reads and reaches by itself; see `verifyNetwork`. One session for each host, which closes with the end. */
+export async function verify(request: VerifyRequest): Promise<Result<VerifyResult, Failure>> {
+  const network = openWholeNetwork(request.source);
+  if (!network.ok) return network;
+  return closeAfter(openReachTo(reachedHosts(network.value), request.reach), (reach) =>
+    verifyNetwork(network.value, { ...request, sessionOf: probeSessions(reach) }),
+  );
+}
+
+/**
+ * Measures every pair of a network from its hosts' own view, over sessions that stay open, and compares it with what the simulator says.
+ * Changes nothing on the hosts. A host that cannot be reached is in the result, with why; only a name that no host has is a failure.
+ */
+export async function verifyNetwork(
+  network: Network,
+  { sessionOf, ...part }: VerifyPart & { readonly sessionOf: SessionOf },
+): Promise<Result<VerifyResult, Failure>> {
+  const scope = scopeOf(network, part);
+  if (!scope.ok) return scope;
+  const pairs = await measurePairs(sessionOf, expectPairs(scope.value));
+  const at = new Date().toISOString().replace(/\.\d+Z$/, "Z");
+  return ok({
+    ...judgePairs(pairs),
+    network,
+    senders: scope.value.senders,
+    measurement: { at, pairs },
+  });
+}
+
+function scopeOf(network: Network, { hosts: names, ...ways }: VerifyPart): Result<VerifyScope, Failure> {
+  const { snapshot, fleet } = network;
+  const all = [...snapshot.hosts.keys()];
+  const stranger = names?.find((name) => !snapshot.hosts.has(hostId(name)));
+  if (stranger !== undefined) return err(unknownHost(stranger, all));
+  const targets = names === null ? all : all.filter((host) => names.includes(host));
+  // A host that nobody logs in to is asked for, and asks nothing.
+  const mute = new Set((fleet?.hosts ?? []).filter(hasNoLogin).map(({ id }) => id));
+  return ok({
+    snapshot,
+    clusters: fleet?.clusters ?? [],
+    ...ways,
+    nodeAddressOf: (host) => (snapshot.hosts.has(host) ? nodeAddressOf(network, host) : null),
+    senders: targets.filter((host) => !mute.has(host)),
+    targets,
+  });
+}
+
+/** Without a fleet file a host is reached by its name. */
+function reachedHosts({ fleet, snapshot }: Network): ReachedHosts {
+  return fleet ?? { operator: null, hosts: [...snapshot.hosts.keys()].map((id) => ({ id, ssh: null })) };
+}

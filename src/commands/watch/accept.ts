@@ -1,0 +1,109 @@
+import { type CollectReach, closeAfter } from "#hosts/collect/index.js";
+import { err, type Failure, type Fleet, InputError, ok, type Result } from "#model/index.js";
+import {
+  acceptReadings,
+  findDifferences,
+  mergeWanted,
+  pairId,
+  type Reading,
+  sayOfWatch,
+  takingHosts,
+  type Wanted,
+} from "#monitor/watch/index.js";
+import { unknownHost } from "../trace/messages.js";
+import { attemptWatch } from "./attempt-watch.js";
+import { say } from "./messages.js";
+import { openFleet } from "./open-fleet.js";
+import { loginsOf, type WatchedFleet } from "./ports.js";
+import { wantSnapshot } from "./read-wanted.js";
+import { SYSTEM_CLOCK } from "./system-clock.js";
+import type { WatchPlace } from "./watch.js";
+import { WatchFolder } from "./watch-folder.js";
+
+/** Which state is wanted from now on. */
+export interface AcceptRequest extends WatchPlace {
+  readonly reach: CollectReach;
+  /** A snapshot directory; null: the hosts as they are now, with what is measured between them. */
+  readonly snapshot: string | null;
+  /** Only these hosts, and the probes from and to them; null: all. */
+  readonly hosts: readonly string[] | null;
+}
+
+/** What was accepted. */
+export interface Accepted {
+  /** The hosts whose state was taken. */
+  readonly hosts: readonly string[];
+  /** Hosts that were to be taken and said nothing: what was wanted of them stays. */
+  readonly missing: readonly string[];
+  /** What is wanted otherwise than before, one line each. */
+  readonly changes: readonly string[];
+}
+
+/** Makes a state the wanted one. A watch that runs takes it in its next round. */
+export function acceptState(request: AcceptRequest): Promise<Result<Accepted, Failure>> {
+  const { source, reach, clock = SYSTEM_CLOCK } = request;
+  return closeAfter(openFleet(source, reach, clock), (fleet) =>
+    attemptWatch(() => acceptFrom(fleet, request)),
+  );
+}
+
+/** The same over hosts that somebody else has opened, and closes. */
+export async function acceptFrom(
+  fleet: WatchedFleet,
+  request: Omit<AcceptRequest, "reach">,
+): Promise<Result<Accepted, Failure>> {
+  const { source, snapshot, stateFolder, clock = SYSTEM_CLOCK } = request;
+  const stranger = findStranger(fleet.fleet(), request.hosts ?? []);
+  if (stranger !== null) return err(stranger);
+  const logins = loginsOf(fleet.fleet());
+  const fresh = snapshot === null ? await fleet.read(logins) : wantSnapshot(snapshot, source, clock.nowMs());
+  if (!fresh.ok) return fresh;
+  const named = logins.filter((host) => request.hosts?.includes(host) ?? true);
+  const hosts = named.filter((host) => fresh.value.hosts.some(({ id }) => id === host));
+  if (hosts.length === 0 && named.length > 0) return err(say.noStateOf(named));
+  const taking = takingHosts(request.hosts ?? fleet.fleet().hosts.map(({ id }) => id));
+  const readings = snapshot === null ? await fleet.measure(fresh.value.pairs.filter(taking.pair)) : null;
+  const taken = readings === null ? fresh.value : { ...fresh.value, pairs: acceptReadings(readings) };
+  const folder = new WatchFolder(stateFolder, fleet.fleet().name);
+  const old = readOld(folder, request.hosts === null) ?? { ...taken, hosts: [], pairs: [] };
+  const wanted = mergeWanted(old, taken, taking);
+  folder.writeWanted(request.hosts === null ? { ...wanted, sinceMs: taken.sinceMs } : wanted);
+  const changes = [...changedFacts(old, wanted), ...changedPairs(old, readings ?? [])];
+  return ok({ hosts, missing: named.filter((host) => !hosts.includes(host)), changes });
+}
+
+/** The failure for the first name that no host of the fleet has, or null. */
+export function findStranger({ hosts }: Fleet, names: readonly string[]): Failure | null {
+  const all: readonly string[] = hosts.map(({ id }) => id);
+  const stranger = names.find((name) => !all.includes(name));
+  return stranger === undefined ? null : unknownHost(stranger, all);
+}
+
+/** To accept all is the way out of a damaged file. */
+function readOld(folder: WatchFolder, isAll: boolean): Wanted | null {
+  try {
+    return folder.readWanted();
+  } catch (error) {
+    if (isAll && error instanceof InputError) return null;
+    throw error;
+  }
+}
+
+function changedFacts(old: Wanted, wanted: Wanted): readonly string[] {
+  return wanted.hosts.flatMap(({ id, facts, hasEtcd }) => {
+    const before = old.hosts.find((host) => host.id === id);
+    if (before === undefined) return [];
+    const lines = findDifferences(before.facts, facts).map((difference) => say.changedFact(id, difference));
+    return before.hasEtcd && !hasEtcd ? [...lines, sayOfWatch.noMember(id)] : lines;
+  });
+}
+
+function changedPairs(old: Wanted, readings: readonly Reading[]): readonly string[] {
+  const before = new Map(old.pairs.map((pair) => [pairId(pair), pair.expected]));
+  return readings.flatMap((reading) => {
+    const expected = before.get(pairId(reading)) ?? reading.expected;
+    const isAsBefore =
+      expected === "open" || reading.observed === "not-measured" || reading.observed === expected;
+    return isAsBefore ? [] : [say.changedPair(pairId(reading), reading.observed)];
+  });
+}

@@ -1,0 +1,195 @@
+import { type Command, Option } from "commander";
+import {
+  addHostOptions,
+  addSelectionOptions,
+  type CommandContext,
+  EXIT,
+  findFleet,
+  type HostOptions,
+  orFail,
+  readHostOptions,
+  readWebhook,
+  stateFolder,
+  usageFailure,
+} from "#output/terminal/index.js";
+import { acceptState } from "./accept.js";
+import { say } from "./messages.js";
+import { readDuration, readKinds, readList, readListen, readPeers } from "./read-options.js";
+import { renderAccepted, renderEvent, renderStatus } from "./render-watch.js";
+import { silenceWatch, unsilenceWatch, watchStatus } from "./silence.js";
+import { type WatchPlace, watch } from "./watch.js";
+
+interface PlaceOptions {
+  readonly fleet?: string;
+  readonly tree?: string;
+  readonly state?: string;
+}
+
+interface DaemonOptions extends PlaceOptions, HostOptions {
+  readonly interval: string;
+  readonly peers: string;
+  readonly fullEvery: string;
+  readonly tcp: boolean;
+  readonly ignore?: string;
+  /** False after `--no-listen`. */
+  readonly listen: string | false;
+  readonly webhook?: string;
+  readonly json?: true;
+}
+
+interface PartOptions extends PlaceOptions, HostOptions {
+  readonly snapshot?: string;
+  readonly hosts?: string;
+  readonly kinds?: string;
+  readonly why?: string;
+}
+
+const TREE = [
+  "--tree <dir|git:rev>",
+  "where the fleet's configuration is (default: beside the fleet file)",
+] as const;
+
+/** Adds the verb `watch` with its own verbs. */
+export function registerWatch(program: Command, context: CommandContext): void {
+  const command = program
+    .command("watch")
+    .summary("verify the fleet again and again, and alarm")
+    .description(
+      "Runs until it is stopped. In each round hosts probe a ring of their peers, and their state is compared with the wanted one: at the first start the one that they have, later what a run has left or `watch accept` took. Changes nothing on the hosts, and needs no privileges there.",
+    );
+  addHostOptions(addSelectionOptions(command).option(...TREE))
+    .option("--interval <time>", "from one round to the next", "5s")
+    .option("--peers <number>", "how many hosts ask each one in a round", "10")
+    .option("--full-every <time>", "from one full matrix to the next", "5m")
+    .option("--no-tcp", "skip the ports of clusters")
+    .option("--ignore <words>", "links, addresses and settings that may change, with commas between them")
+    .option("--listen <[address:]port>", "where metrics are served", "127.0.0.1:19600")
+    .option("--no-listen", "serve no metrics")
+    .addOption(new Option("--webhook <url>", "a URL that receives the events").env("POINTSMAN_WEBHOOK"))
+    .option("--json", "print the events as NDJSON")
+    .addHelpText("after", EXAMPLES)
+    .allowExcessArguments()
+    .action((options: DaemonOptions, { args: [word] }: Command) => {
+      if (word === undefined) return runWatch(options, context);
+      throw usageFailure(
+        `Expected \`accept\`, \`silence\`, \`unsilence\` or \`status\` after \`watch\`, found \`${word}\`.`,
+        "See `pointsman watch --help`.",
+      );
+    });
+  registerParts(command, context);
+}
+
+/** `watch` takes the options that it shares with its verbs, wherever they stand. */
+function registerParts(parent: Command, context: CommandContext): void {
+  const part = (name: string, summary: string): Command =>
+    addSelectionOptions(parent.command(name).description(summary).allowExcessArguments(false)).hook(
+      "preAction",
+      (own) => refuseOthers(parent, own),
+    );
+  addHostOptions(part("accept", "make the state that hosts have now the wanted one").option(...TREE))
+    .option("--snapshot <dir>", "take this snapshot instead, and ask no host")
+    .option("--hosts <names>", "only these hosts, with commas between them")
+    .action((_, command: Command) => runAccept(command.optsWithGlobals(), context));
+  part("silence", "record alarms for a time, and tell nobody")
+    .argument("<time>", "how long, such as 30m or 2h; at most 30d")
+    .option("--hosts <names>", "only what involves these hosts, with commas between them")
+    .option("--kinds <kinds>", "only these kinds of alarm, with commas between them")
+    .option("--why <text>", "the reason, for the events")
+    .action((time: string, _, command: Command) => runSilence(time, command.optsWithGlobals(), context));
+  part("unsilence", "end all silences").action(async (_, command: Command) => {
+    const ended = orFail(await unsilenceWatch(readPlace(command.optsWithGlobals())));
+    await context.print([`Ended ${say.counted(ended.length, "silence")}.\n`], null);
+  });
+  part("status", "the open alarms and the silences").action(async (_, command: Command) => {
+    const options = command.optsWithGlobals<DaemonOptions>();
+    const status = orFail(await watchStatus(readPlace(options)));
+    if (status.pid === null) context.exitWith(EXIT.unknown);
+    else if (status.alarms.some(({ isSilenced }) => !isSilenced)) context.exitWith(EXIT.refused);
+    await context.print([renderStatus(status)], null);
+  });
+}
+
+function refuseOthers(parent: Command, own: Command): void {
+  const other = parent.options.find(
+    (option) =>
+      parent.getOptionValueSource(option.attributeName()) === "cli" &&
+      !own.options.some(({ long }) => long === option.long),
+  );
+  if (other === undefined) return;
+  throw usageFailure(
+    `Expected options of \`watch ${own.name()}\`, found \`${other.long}\`, which is one of the watch itself.`,
+    `See \`pointsman watch ${own.name()} --help\`.`,
+  );
+}
+
+function readPlace(options: PlaceOptions): WatchPlace {
+  const { file } = findFleet(options.fleet);
+  return {
+    source: { kind: "fleet", file, tree: options.tree ?? null, nix: "never" },
+    stateFolder: stateFolder(options),
+  };
+}
+
+async function runWatch(options: DaemonOptions, context: CommandContext): Promise<void> {
+  const pace = {
+    intervalMs: readDuration("`--interval`", options.interval, "1h"),
+    peers: readPeers(options.peers),
+    fullEveryMs: readDuration("`--full-every`", options.fullEvery, "1d"),
+    hasPorts: options.tcp,
+    ignored: readList("--ignore", options.ignore),
+  };
+  const webhook = readWebhook(options);
+  const request = {
+    ...(options.listen === false ? {} : { listen: readListen(options.listen) }),
+    ...(webhook === null ? {} : { webhook }),
+    ...{ reach: readHostOptions(options, context), pace, version: context.version },
+    ...readPlace(options),
+  };
+  const stop = new AbortController();
+  const stopHearing = context.terminal.onSignal(() => stop.abort());
+  context.outliveOutput();
+  try {
+    const watched = await watch({
+      ...request,
+      signal: stop.signal,
+      tell: (text) => context.note(`${text}\n`),
+      onEvent: (event) => {
+        const text = options.json === true ? `${JSON.stringify(event)}\n` : renderEvent(event);
+        context.print([text], null).catch(() => undefined);
+      },
+    });
+    orFail(watched);
+  } finally {
+    stopHearing();
+  }
+}
+
+async function runAccept(options: PartOptions, context: CommandContext): Promise<void> {
+  const hosts = options.hosts === undefined ? null : readList("--hosts", options.hosts);
+  const part = { reach: readHostOptions(options, context), snapshot: options.snapshot ?? null, hosts };
+  const accepted = orFail(await acceptState({ ...readPlace(options), ...part }));
+  if (accepted.missing.length > 0) context.exitWith(EXIT.unknown);
+  await context.print([renderAccepted(accepted)], null);
+}
+
+async function runSilence(time: string, options: PartOptions, context: CommandContext): Promise<void> {
+  const forMs = readDuration("a silence", time, "30d");
+  const part = {
+    hosts: readList("--hosts", options.hosts),
+    kinds: readKinds(options.kinds),
+    why: options.why ?? "",
+  };
+  const { summary } = orFail(await silenceWatch({ forMs, ...part, ...readPlace(options) }));
+  await context.print([`${summary}\n`], null);
+}
+
+const EXAMPLES = `
+Examples:
+  pointsman watch
+  pointsman watch --fleet pointsman.yaml --listen 10.0.0.5:19600 --json
+  pointsman watch silence 2h --hosts node-3 --why "new cable"
+  pointsman watch accept --hosts node-3
+
+Exit codes:
+  0  stopped by a signal   6  another watch has the state folder   9  no host answers at the first start
+  watch status:  0  nothing is wrong or all is silenced   3  alarms   8  no watch runs`;

@@ -1,0 +1,124 @@
+import { readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import {
+  controllerOf,
+  JOURNAL,
+  listRuns,
+  type RecordedRun,
+  type RunFolder,
+  readRun,
+} from "#apply/prepare/index.js";
+import { cached, type Fleet, type Host, writeOutSnapshot } from "#model/index.js";
+import { type Announced, findAnnounced } from "#monitor/watch/index.js";
+import { parsePlanFile, replayPlan } from "#plan/file/index.js";
+import { joinWiring } from "#plan/search/index.js";
+import type { KnownRun, RunsSince } from "./ports.js";
+
+/** What is kept of a journal of this size. */
+interface Read {
+  readonly bytes: number;
+  readonly endedMs: number | null;
+  /** null once it is of the past. */
+  readonly run: KnownRun | null;
+}
+
+/** Follows the runs of a fleet in a state folder. A journal is read when it has grown, and its plan once. */
+export function followRuns(stateFolder: string, fleetNow: () => Fleet): RunsSince {
+  const journals = new Map<string, Read>();
+  const plans = new Map<string, Announced>();
+
+  const read = (folder: RunFolder, sinceMs: number): KnownRun | null => {
+    const bytes = statSync(join(folder.path, JOURNAL)).size;
+    const known = journals.get(folder.runId);
+    if (known?.bytes === bytes && (known.run !== null || isPast(known.endedMs, sinceMs))) return known.run;
+    const recorded = readRun(folder);
+    // Its last line may be half written.
+    if (!recorded.ok) return known?.run ?? null;
+    const endedMs = endOf(recorded.value);
+    const announce = (): Announced =>
+      cached(plans, folder.runId, () => announcedBy(recorded.value, fleetNow()));
+    const run = isPast(endedMs, sinceMs) ? null : knownRunOf(recorded.value, announce(), fleetNow());
+    journals.set(folder.runId, { bytes, endedMs, run });
+    return run;
+  };
+
+  const current = (folder: RunFolder, sinceMs: number): readonly KnownRun[] => {
+    // The lock first: a run writes its end before it lets go of it.
+    const isAtWork = controllerOf(stateFolder, folder) !== null;
+    const run = read(folder, sinceMs);
+    if (run === null) return [];
+    if (run.endedMs === null) return isAtWork ? [run] : [];
+    if (run.endedMs > sinceMs) return [run];
+    plans.delete(folder.runId);
+    journals.delete(folder.runId);
+    return [];
+  };
+
+  return (sinceMs) =>
+    orNone(() => listRuns(stateFolder, fleetNow().name)).flatMap((folder) =>
+      orNone(() => current(folder, sinceMs)),
+    );
+}
+
+/** A run that cannot be read silences nothing. */
+function orNone<T>(read: () => readonly T[]): readonly T[] {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
+}
+
+function isPast(endedMs: number | null, sinceMs: number): boolean {
+  return endedMs !== null && endedMs <= sinceMs;
+}
+
+/** `resume` and `rollback` write on behind an end. */
+function endOf({ entries }: RecordedRun): number | null {
+  const last = entries.findLast(({ kind }) => kind !== "note");
+  return last?.kind === "end" ? Date.parse(last.time) : null;
+}
+
+function knownRunOf(recorded: RecordedRun, announced: Announced, { clusters }: Fleet): KnownRun {
+  const { program, summary } = recorded;
+  const begun = program.phases.filter(({ number }) => number <= summary.phase);
+  const changed = begun.flatMap(({ steps }) => steps.map(({ host }) => host));
+  const isFullStop = program.strategy === "full-stop";
+  const restarts = [
+    ...program.services.flatMap(({ host }) => (isFullStop || changed.includes(host) ? [host] : [])),
+    ...begun.flatMap(({ turns = [] }) => turns.flatMap((turn) => turn.restarts.map(({ host }) => host))),
+  ];
+  const hasNoSpare = clusters.some(
+    ({ servers }) => servers.length < 3 && servers.some(({ host }) => restarts.includes(host)),
+  );
+  return {
+    announcement: {
+      ...announced,
+      run: program.runId,
+      phase: summary.phase,
+      restarts,
+      stopsAll: isFullStop || hasNoSpare,
+    },
+    hosts: [...new Set(changed)],
+    endedMs: endOf(recorded),
+    isWhole: ["done", "kept", "rolled-back"].includes(summary.ended?.kind ?? ""),
+  };
+}
+
+function announcedBy({ folder, program }: RecordedRun, { clusters }: Fleet): Announced {
+  const cells = [program.baseline, ...program.phases.map(({ expected }) => expected)].flat();
+  return findAnnounced({ stages: stagesOf(join(folder.path, "plan.json")), cells, clusters });
+}
+
+/** `apply` has proved the plan; here it is only replayed. */
+function stagesOf(path: string): readonly (readonly Host[])[] {
+  const read = parsePlanFile(readFileSync(path, "utf8"), path);
+  if (!read.ok) return [];
+  const { before, after } = read.value;
+  const replay = replayPlan({ ...read.value, ...joinWiring(before, after) });
+  const ends = writeOutSnapshot(after).hosts;
+  return [
+    ...[...writeOutSnapshot(before).hosts].map(([id, host]) => [host, ends.get(id) ?? host]),
+    ...(replay.kind === "replayed" ? replay.changes.map(({ stages }) => stages) : []),
+  ];
+}

@@ -1,0 +1,130 @@
+import type { HostId } from "#model/index.js";
+import {
+  type Heard,
+  isRed,
+  type Lens,
+  type Reading,
+  type RoundQuestion,
+  type WantedPair,
+} from "#monitor/watch/index.js";
+import { say } from "./messages.js";
+import type { WatchClock, WatchedFleet } from "./ports.js";
+
+/** What one host does in one round. */
+export interface Task {
+  readonly round: number;
+  readonly lens: Lens;
+  readonly pairs: readonly WantedPair[];
+}
+
+/** A look takes a tenth of a second, and two where etcd hangs. */
+const OVERDUE_MS = 4000;
+/** A host without fping waits 3 s for each 64 pings that are lost. */
+const PAIR_MS = 50;
+/** The time-outs of lost connections, and of large packets in a few sizes. */
+const LOSSES_MS = 12_000;
+
+/** The work of each host, apart from that of all others: whoever is slow or stuck holds nobody up. */
+export class Lanes {
+  readonly heard = new Map<HostId, Heard>();
+  readonly blind = new Map<HostId, NonNullable<ReturnType<RoundQuestion["blind"]["get"]>>>();
+  readonly #fleet: WatchedFleet;
+  readonly #clock: WatchClock;
+  readonly #onRed: (round: number) => void;
+  /** For each host at work: what it is to do next. */
+  readonly #busy = new Map<HostId, Task | null>();
+  readonly #asked = new Map<HostId, { sinceMs: number; readonly limitMs: number }>();
+  readonly #readings: Reading[] = [];
+
+  /** `onRed` is called when a host has finished a task with a probe that did not end as expected. */
+  constructor(fleet: WatchedFleet, clock: WatchClock, onRed: (round: number) => void) {
+    this.#fleet = fleet;
+    this.#clock = clock;
+    this.#onRed = onRed;
+  }
+
+  /** Resolves when the host is done. One that is still at work does it next, with what it has missed: then there is nothing to wait for. */
+  begin(host: HostId, task: Task): Promise<void> | null {
+    const missed = this.#busy.get(host);
+    if (missed === undefined) return this.#work(host, task);
+    this.#busy.set(host, { ...task, pairs: [...new Set([...(missed?.pairs ?? []), ...task.pairs])] });
+    return null;
+  }
+
+  /** What was measured since the last call. */
+  takeReadings(): readonly Reading[] {
+    return this.#readings.splice(0);
+  }
+
+  /** Takes hosts for silent whose answer should have ended by now. */
+  noteOverdue(round: number): void {
+    for (const [host, { sinceMs, limitMs }] of this.#asked) {
+      if (this.#clock.monotonicMs() - sinceMs < limitMs) continue;
+      this.heard.set(host, { kind: "silent", round, why: say.overdue(limitMs) });
+    }
+  }
+
+  /** The time until now does not count against questions that are under way: the watch itself was busy. */
+  forgive(): void {
+    for (const question of this.#asked.values()) question.sinceMs = this.#clock.monotonicMs();
+  }
+
+  /** Forgets all other hosts. */
+  keepOnly(hosts: readonly HostId[]): void {
+    for (const known of [this.heard, this.blind])
+      for (const host of known.keys()) if (!hosts.includes(host)) known.delete(host);
+  }
+
+  async #work(host: HostId, first: Task): Promise<void> {
+    for (let task: Task | null = first; task !== null; task = this.#busy.get(host) ?? null) {
+      this.#busy.set(host, null);
+      const heard = await this.#look(host, task);
+      this.heard.set(host, heard);
+      if (heard.kind === "seen" && (await this.#probe(host, task))) this.#onRed(task.round);
+    }
+    this.#busy.delete(host);
+  }
+
+  /** A session may have ended since the last round: the second try has a new one. */
+  async #look(host: HostId, { round, lens }: Task): Promise<Heard> {
+    let why = "";
+    for (let tries = 0; tries < 2; tries += 1) {
+      const refusal = await this.#fleet.open(host);
+      if (refusal !== null) return { kind: "silent", round, why: refusal };
+      const sight = await this.#within(host, OVERDUE_MS, this.#fleet.look(host, lens));
+      if (sight.ok) return { kind: "seen", round, sight: sight.value };
+      why = sight.error;
+    }
+    return { kind: "silent", round, why };
+  }
+
+  /** Where the ping is lost that was to arrive, the other probes would only wait for their time-outs. */
+  async #probe(host: HostId, { round, pairs }: Task): Promise<boolean> {
+    const pings = await this.#measure(
+      host,
+      pairs.filter(({ probe }) => probe.kind === "echo"),
+      0,
+    );
+    const isBlind = pings.length > 0 && pings.every(({ observed }) => observed === "not-measured");
+    this.blind.set(host, { round, why: isBlind ? (pings[0]?.why ?? "") : null });
+    const dead = new Set(pings.filter((ping) => isRed(ping) && ping.observed === "lost").map(({ to }) => to));
+    const rest = pairs.filter(({ probe, to }) => probe.kind !== "echo" && !dead.has(to));
+    const others = await this.#measure(host, rest, LOSSES_MS);
+    return pings.some(isRed) || others.some(isRed);
+  }
+
+  async #measure(host: HostId, pairs: readonly WantedPair[], moreMs: number): Promise<readonly Reading[]> {
+    if (pairs.length === 0) return [];
+    const limitMs = OVERDUE_MS + moreMs + pairs.length * PAIR_MS;
+    const readings = await this.#within(host, limitMs, this.#fleet.measure(pairs));
+    for (const reading of readings) this.#readings.push(reading);
+    return readings;
+  }
+
+  async #within<T>(host: HostId, limitMs: number, answer: Promise<T>): Promise<T> {
+    this.#asked.set(host, { sinceMs: this.#clock.monotonicMs(), limitMs });
+    const answered = await answer;
+    this.#asked.delete(host);
+    return answered;
+  }
+}

@@ -1,0 +1,64 @@
+import { isIP } from "node:net";
+import { ALARM_KINDS, type AlarmKind } from "#monitor/watch/index.js";
+import { usageFailure } from "#output/terminal/index.js";
+import type { ListenAddress } from "./serve-metrics.js";
+
+const UNIT_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** A time such as `90s` or `1h30m` in milliseconds, from 1 s to `most`. */
+export function readDuration(what: string, text: string, most: string): number {
+  const ms = millisecondsOf(text);
+  if (ms >= 1000 && ms <= millisecondsOf(most)) return ms;
+  throw usageFailure(
+    `Expected a time from \`1s\` to \`${most}\` for ${what}, found \`${text}\`.`,
+    "Write numbers with the units `s`, `m`, `h` or `d`, such as `90s` or `1h30m`.",
+  );
+}
+
+function millisecondsOf(text: string): number {
+  if (!/^(?:\d{1,9}[smhd]){1,4}$/.test(text)) return Number.NaN;
+  const parts = [...text.matchAll(/(\d+)(\w)/g)];
+  return parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * (UNIT_MS[unit] ?? 0), 0);
+}
+
+/** The number of `--peers`. */
+export function readPeers(text: string): number {
+  if (/^[1-9]\d{0,5}$/.test(text)) return Number(text);
+  throw usageFailure(
+    `Expected a whole number from 1 for \`--peers\`, found \`${text}\`.`,
+    "Write how many hosts ask each one in a round, such as `10`.",
+  );
+}
+
+/** `PORT` on the loopback, `ADDRESS:PORT` or `[ADDRESS]:PORT`. */
+export function readListen(text: string): ListenAddress {
+  const [, six, four, port] = /^(?:(?:\[(.+)\]|([^:]+)):)?(\d{1,5})$/.exec(text) ?? [];
+  const host = six ?? (four === "localhost" ? undefined : four) ?? "127.0.0.1";
+  if (port !== undefined && Number(port) <= 65_535 && isIP(host) !== 0) return { host, port: Number(port) };
+  throw usageFailure(
+    `Expected a port, or an address of this machine with a port, for \`--listen\`, found \`${text}\`.`,
+    "Write `19600` for the loopback, or such as `10.0.0.5:19600`, `0.0.0.0:19600` or `[::1]:19600`.",
+  );
+}
+
+/** Words with commas between them; none where the option is missing. */
+export function readList(option: string, text: string | undefined): readonly string[] {
+  const words = (text ?? "").split(",").flatMap((word) => word.trim() || []);
+  if (text === undefined || words.length > 0) return words;
+  throw usageFailure(
+    `Expected names for \`${option}\`, found none.`,
+    "Write them with commas between them, or leave the option out.",
+  );
+}
+
+/** The kinds of `--kinds`. */
+export function readKinds(text: string | undefined): readonly AlarmKind[] {
+  return readList("--kinds", text).map((word) => {
+    const kind = ALARM_KINDS.find((one) => one === word);
+    if (kind !== undefined) return kind;
+    throw usageFailure(
+      `Expected a kind of alarm, found \`${word}\`.`,
+      `Choose among ${ALARM_KINDS.join(", ")}.`,
+    );
+  });
+}

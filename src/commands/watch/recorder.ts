@@ -1,0 +1,150 @@
+import {
+  type Counts,
+  type Memory,
+  type News,
+  NO_STANDING,
+  type Standing,
+  type WatchEvent,
+} from "#monitor/watch/index.js";
+import { appendEvents, findUnwritten } from "./event-file.js";
+import { say } from "./messages.js";
+import type { WatchClock } from "./ports.js";
+import type { WatchFolder } from "./watch-folder.js";
+
+/** Hands an event to a webhook; why it was not taken, or null. Never rejects, and always ends. */
+export type Post = (event: WatchEvent) => Promise<string | null>;
+
+/** Where events go. */
+export interface RecorderParts {
+  readonly folder: WatchFolder;
+  readonly clock: WatchClock;
+  readonly post: Post | null;
+  readonly onEvent: (event: WatchEvent) => void;
+  /** Hears, in a sentence, of a disk or a webhook that fails: once, until it works again. */
+  readonly onTrouble: (text: string) => void;
+}
+
+/** So many events wait for a disk or a webhook; beyond that the oldest is given up. */
+const MOST_WAITING = 1000;
+const RETRY_MS = 10_000;
+/** With these a server says that it will never take this event (RFC 9110, 15.5). */
+const NEVER = /^it answered (?:400|413|422)$/;
+
+/**
+ * Keeps the standing of a watch together with the events that led to it, and only then hands those on: after a crash at any point none is
+ * lost, and the file has none twice. Nobody waits for the webhook, and a disk that fails ends nothing.
+ */
+export class Recorder {
+  readonly failures: { -readonly [What in keyof Counts["failures"]]: number } = {
+    disk: 0,
+    webhook: 0,
+    dropped: 0,
+  };
+  readonly #parts: RecorderParts;
+  readonly #troubles = new Set<"disk" | "webhook">();
+  #memory: Memory;
+  #sending: Promise<void> | null = null;
+  #retryMs = Number.NEGATIVE_INFINITY;
+  #lastMs = Number.POSITIVE_INFINITY;
+
+  /** Throws where the memory of the last watch is damaged. */
+  constructor(parts: RecorderParts) {
+    this.#parts = parts;
+    const kept = parts.folder.readMemory() ?? { standing: NO_STANDING, seq: 0, unwritten: [], outbox: [] };
+    const unwritten = findUnwritten(parts.folder.events, kept.unwritten);
+    this.#memory = { ...kept, unwritten, outbox: parts.post === null ? [] : kept.outbox };
+  }
+
+  get standing(): Standing {
+    return this.#memory.standing;
+  }
+
+  get waiting(): number {
+    return this.#memory.outbox.length;
+  }
+
+  /** Takes the new standing with its news, and tries again what has failed. */
+  record(news: readonly News[], standing: Standing = this.standing): void {
+    const { clock, post, onEvent } = this.#parts;
+    const { seq, unwritten, outbox, standing: old } = this.#memory;
+    const at = new Date(clock.nowMs()).toISOString();
+    const events = news.map(
+      (one, index): WatchEvent => ({ schemaVersion: 1, seq: seq + index + 1, at, ...one }),
+    );
+    const loud = post === null ? [] : events.filter(({ silenced }) => silenced !== true);
+    this.#memory = {
+      standing,
+      seq: seq + events.length,
+      unwritten: this.#newest([...unwritten, ...events]),
+      outbox: this.#newest([...outbox, ...loud]),
+    };
+    if (events.length > 0 || this.#troubles.has("disk") || quietPartOf(old) !== quietPartOf(standing))
+      this.#write();
+    for (const event of events) onEvent(event);
+    if (clock.monotonicMs() >= this.#retryMs) this.#send();
+  }
+
+  /** Gives the webhook a moment for what is waiting; the rest waits for the next watch. */
+  async settle(): Promise<void> {
+    this.#lastMs = this.#parts.clock.monotonicMs() + 2000;
+    await this.#sending;
+  }
+
+  #newest(events: readonly WatchEvent[]): readonly WatchEvent[] {
+    this.failures.dropped += Math.max(0, events.length - MOST_WAITING);
+    return events.slice(-MOST_WAITING);
+  }
+
+  #write(): void {
+    const { folder } = this.#parts;
+    try {
+      folder.writeMemory(this.#memory);
+      const { unwritten } = this.#memory;
+      appendEvents(
+        folder.events,
+        this.#troubles.has("disk") ? findUnwritten(folder.events, unwritten) : unwritten,
+      );
+      this.#memory = { ...this.#memory, unwritten: [] };
+      if (unwritten.length > 0) folder.writeMemory(this.#memory);
+      this.#troubles.delete("disk");
+    } catch (error) {
+      this.#fail("disk", say.notWritten(folder.path, error));
+    }
+  }
+
+  #send(): void {
+    const { post } = this.#parts;
+    if (post === null || this.#sending !== null || this.waiting === 0) return;
+    this.#sending = this.#drain(post).finally(() => {
+      this.#sending = null;
+    });
+  }
+
+  async #drain(post: Post): Promise<void> {
+    const { clock } = this.#parts;
+    for (let [event] = this.#memory.outbox; event !== undefined; [event] = this.#memory.outbox) {
+      if (clock.monotonicMs() > this.#lastMs) return;
+      const why = await post(event);
+      if (why === null) this.#troubles.delete("webhook");
+      else this.#fail("webhook", say.notPosted(why));
+      if (why !== null && !NEVER.test(why)) {
+        this.#retryMs = clock.monotonicMs() + RETRY_MS;
+        return;
+      }
+      if (why !== null) this.failures.dropped += 1;
+      this.#memory = { ...this.#memory, outbox: this.#memory.outbox.filter((other) => other !== event) };
+      this.#write();
+    }
+  }
+
+  #fail(what: "disk" | "webhook", text: string): void {
+    this.failures[what] += 1;
+    if (!this.#troubles.has(what)) this.#parts.onTrouble(text);
+    this.#troubles.add(what);
+  }
+}
+
+/** What is kept and changes without an event. */
+function quietPartOf({ boots, alarms }: Standing): string {
+  return [...boots.values(), ...alarms.open.map(({ isSilenced }) => isSilenced)].join();
+}

@@ -1,0 +1,46 @@
+import { sayOfWatch, type WatchEvent } from "#monitor/watch/index.js";
+import type { Accepted } from "./accept.js";
+import { say } from "./messages.js";
+import type { WatchStatus } from "./silence.js";
+
+const MOST_LINES = 50;
+
+/** An event for a person: one line, and the further details of an alarm below it. */
+export function renderEvent({ at, event, summary, silenced, details = [] }: WatchEvent): string {
+  const name = silenced === true ? `${event} (silenced)` : event;
+  return linesOf([`${at.replace(/\.\d+Z$/, "Z")} ${name}: ${summary}`, ...details.slice(1, 5).map(indent)]);
+}
+
+/** What `watch accept` prints. */
+export function renderAccepted({ hosts, missing, changes }: Accepted): string {
+  const more = changes.length - MOST_LINES;
+  return linesOf([
+    `Accepted the state of ${say.counted(hosts.length, "host")}, with ${say.counted(changes.length, "difference")}.`,
+    ...changes.slice(0, MOST_LINES).map(indent),
+    ...(more > 0 ? [indent(`and ${more} more`)] : []),
+    ...(missing.length > 0 ? [`No state of ${sayOfWatch.names(missing)}: what was wanted there stays.`] : []),
+  ]);
+}
+
+/** What `watch status` prints. */
+export function renderStatus({ fleet, pid, alarms, silences }: WatchStatus): string {
+  const open = say.counted(alarms.length, "open alarm");
+  return linesOf([
+    pid === null
+      ? `No watch of \`${fleet}\` runs; the last one left ${open}.`
+      : `Process ${pid} watches \`${fleet}\`: ${open}.`,
+    ...alarms.map(({ sinceMs, isSilenced, summary }) =>
+      indent(`since ${new Date(sinceMs).toISOString()}${isSilenced ? " (silenced)" : ""}: ${summary}`),
+    ),
+    ...silences.map(({ summary }) => summary),
+  ]);
+}
+
+function indent(line: string): string {
+  return `  ${line}`;
+}
+
+/** What a host or a person wrote begins no line of its own. */
+function linesOf(lines: readonly string[]): string {
+  return lines.map((line) => `${line.replace(/\p{Cc}+/gu, " ")}\n`).join("");
+}

@@ -1,0 +1,203 @@
+import { groupBy } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import {
+  type Counts,
+  choosePairs,
+  isThere,
+  judgeRound,
+  type Lens,
+  mentions,
+  ROUND_BUCKETS,
+  type Silence,
+  type Wanted,
+  type WantedPair,
+  type WatchView,
+} from "#monitor/watch/index.js";
+import { Lanes } from "./lanes.js";
+import { say } from "./messages.js";
+import { loginsOf, type RunsSince, type WatchClock, type WatchedFleet } from "./ports.js";
+import type { Recorder } from "./recorder.js";
+import { WantedKeeper } from "./wanted-keeper.js";
+import type { WatchFolder } from "./watch-folder.js";
+
+/** How often and how much a watch asks. */
+export interface WatchPace {
+  /** From the beginning of one round to that of the next. */
+  readonly intervalMs: number;
+  /** How many hosts ask each one in a round. */
+  readonly peers: number;
+  /** From one full matrix to the next. */
+  readonly fullEveryMs: number;
+  /** Whether the TCP ports of clusters are asked for. */
+  readonly hasPorts: boolean;
+  /** Links, addresses and settings that are neither compared nor asked for; a `*` at the end stands for anything. */
+  readonly ignored: readonly string[];
+}
+
+/** All that rounds work with. */
+export interface RoundsParts {
+  readonly fleet: WatchedFleet;
+  readonly folder: WatchFolder;
+  readonly runs: RunsSince;
+  readonly clock: WatchClock;
+  readonly recorder: Recorder;
+  readonly pace: WatchPace;
+  readonly version: string;
+  readonly onTrouble: (text: string) => void;
+}
+
+const NO_LENS: Lens = { plugged: [], uplinks: [], stated: [] };
+/** A timer that is later than this says that the watch itself stood still. */
+const STALL_MS = 1000;
+const GATHER_MS = 100;
+
+/** The loop of a watch: it deals the rounds out to the hosts, and has their answers judged. */
+export class Rounds {
+  /** As of the last judgement; null before the first. */
+  view: WatchView | null = null;
+  readonly #parts: RoundsParts;
+  readonly #lanes: Lanes;
+  readonly #keeper: WantedKeeper;
+  readonly #probes = { delivered: 0, lost: 0, "not-measured": 0 };
+  #lengths = { buckets: ROUND_BUCKETS.map(() => 0), rounds: 0, seconds: 0, overruns: 0 };
+  #incoming: WatchView["incoming"] = new Map();
+  #round = 0;
+  #fullMs = Number.NEGATIVE_INFINITY;
+  /** The last round that was judged. */
+  #judged = -1;
+  #isJudgingLate = false;
+  #signal = AbortSignal.abort();
+
+  constructor(parts: RoundsParts, wanted: Wanted) {
+    this.#parts = parts;
+    this.#lanes = new Lanes(parts.fleet, parts.clock, (round) => void this.#judgeLate(round));
+    const onChange = (summary: string): void => {
+      this.#fullMs = Number.NEGATIVE_INFINITY;
+      parts.recorder.record([{ event: "wanted", summary }]);
+    };
+    this.#keeper = new WantedKeeper(
+      { ...parts, onChange, isAsked: (pair) => isAsked(pair, parts.pace) },
+      wanted,
+    );
+  }
+
+  /** Resolves soon after the signal. What hosts answer after it is dropped: their sessions are being closed. */
+  async run(signal: AbortSignal, firstState: string | null): Promise<void> {
+    const { recorder, fleet, pace } = this.#parts;
+    recorder.record([{ event: "start", summary: say.started(fleet.fleet(), pace.intervalMs) }]);
+    if (firstState !== null) recorder.record([{ event: "wanted", summary: firstState }]);
+    this.#signal = signal;
+    for (; !signal.aborted; this.#round += 1) await this.#runRound(signal);
+    this.#keeper.stop();
+    recorder.record([{ event: "stop", summary: say.stopped(recorder.standing.alarms.open.length) }]);
+  }
+
+  async #runRound(signal: AbortSignal): Promise<void> {
+    const { clock, pace } = this.#parts;
+    const begunMs = clock.monotonicMs();
+    const tick = clock.sleep(pace.intervalMs, signal).then(() => false);
+    const { awaited, isBehind } = this.#deal(begunMs);
+    const isInTime = await Promise.race([Promise.all(awaited).then(() => true), tick]);
+    if (signal.aborted) return;
+    const tookMs = clock.monotonicMs() - begunMs;
+    if (tookMs > pace.intervalMs + STALL_MS) this.#lanes.forgive();
+    this.#countRound(tookMs / 1000, isBehind || !isInTime);
+    this.#judge();
+    this.#judged = this.#round;
+    await tick;
+    if (clock.monotonicMs() - begunMs > pace.intervalMs + STALL_MS) this.#lanes.forgive();
+  }
+
+  /** Nobody waits for a host that was silent. */
+  #deal(nowMs: number): { readonly awaited: readonly Promise<void>[]; readonly isBehind: boolean } {
+    const { fleet, pace, recorder } = this.#parts;
+    const { heard } = this.#lanes;
+    const round = this.#round;
+    const isFull = nowMs - this.#fullMs >= pace.fullEveryMs;
+    if (isFull) this.#fullMs = nowMs;
+    const red = recorder.standing.red.map(({ id }) => id);
+    const chosen = choosePairs(this.#keeper.ring, { round, peers: pace.peers, isFull, red });
+    const lenses = new Map(this.#keeper.wanted.hosts.map(({ id, lens }) => [id, lens]));
+    const lanes = loginsOf(fleet.fleet()).map((host) => {
+      const pairs = (chosen.get(host) ?? []).filter((pair) => isThere(pair, heard));
+      const isSilent = heard.get(host)?.kind === "silent";
+      const done = this.#lanes.begin(host, { round, lens: lenses.get(host) ?? NO_LENS, pairs });
+      return { done, isSilent, targets: isSilent ? [] : [...new Set(pairs.map(({ target }) => target))] };
+    });
+    const asked = groupBy(
+      lanes.flatMap(({ targets }) => targets),
+      (target) => target,
+    );
+    this.#incoming = new Map(
+      [...this.#keeper.ring.turns.keys()].map((target) => [target, asked.get(target)?.length ?? 0]),
+    );
+    const awake = lanes.filter(({ isSilent }) => !isSilent);
+    return {
+      awaited: awake.flatMap(({ done }) => done ?? []),
+      isBehind: awake.some(({ done }) => done === null),
+    };
+  }
+
+  /** A loss that comes in after its round was judged does not wait for the next one; those that come together are judged together. */
+  async #judgeLate(round: number): Promise<void> {
+    if (round > this.#judged || this.#isJudgingLate) return;
+    this.#isJudgingLate = true;
+    await this.#parts.clock.sleep(GATHER_MS, this.#signal);
+    this.#isJudgingLate = false;
+    if (!this.#signal.aborted) this.#judge();
+  }
+
+  #judge(): void {
+    const { fleet, clock, pace, recorder, version } = this.#parts;
+    const { heard, blind } = this.#lanes;
+    const readings = this.#lanes.takeReadings();
+    for (const { observed } of readings) this.#probes[observed] += 1;
+    // Hosts that are read for a new state have their sessions busy.
+    if (this.#keeper.isAdopting) this.#lanes.forgive();
+    this.#lanes.noteOverdue(this.#round);
+    const runs = this.#keeper.refresh(heard, readings);
+    const { name, clusters } = fleet.fleet();
+    const hosts = loginsOf(fleet.fleet());
+    this.#lanes.keepOnly(hosts);
+    const { wanted, ring } = this.#keeper;
+    const known = { round: this.#round, nowMs: clock.nowMs(), hosts, clusters, heard, blind, readings };
+    const question = { ...known, wanted, ring, runs, silences: this.#silences(), ignored: pace.ignored };
+    const { standing, news, findings } = judgeRound(recorder.standing, question);
+    recorder.record(news, standing);
+    const counts: Counts = { ...this.#lengths, probes: this.#probes, failures: recorder.failures };
+    this.view = {
+      fleet: name,
+      version,
+      question,
+      standing,
+      findings,
+      incoming: this.#incoming,
+      counts,
+      outbox: recorder.waiting,
+      intervalMs: pace.intervalMs,
+    };
+  }
+
+  /** Silences that cannot be read silence nothing. */
+  #silences(): readonly Silence[] {
+    try {
+      return this.#parts.folder.readSilences(this.#parts.clock.nowMs());
+    } catch {
+      return [];
+    }
+  }
+
+  #countRound(seconds: number, isOverrun: boolean): void {
+    const old = this.#lengths;
+    this.#lengths = {
+      buckets: ROUND_BUCKETS.map((end, index) => (old.buckets[index] ?? 0) + Number(seconds <= end)),
+      rounds: old.rounds + 1,
+      seconds: old.seconds + seconds,
+      overruns: old.overruns + Number(isOverrun),
+    };
+  }
+}
+
+function isAsked({ probe, to }: WantedPair, { hasPorts, ignored }: WatchPace): boolean {
+  return (hasPorts || probe.kind !== "tcp") && !mentions(formatIPv4(to), ignored);
+}

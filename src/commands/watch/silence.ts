@@ -1,0 +1,82 @@
+import { randomUUID } from "node:crypto";
+import { lockHolder } from "#apply/prepare/index.js";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import type { Alarm, AlarmKind, Silence } from "#monitor/watch/index.js";
+import { findStranger } from "./accept.js";
+import { attemptWatch } from "./attempt-watch.js";
+import { say } from "./messages.js";
+import { loadWatchedFleet } from "./open-fleet.js";
+import { SYSTEM_CLOCK } from "./system-clock.js";
+import type { WatchPlace } from "./watch.js";
+import { WatchFolder } from "./watch-folder.js";
+
+/** What is silenced, and for how long. */
+export interface SilenceRequest extends WatchPlace {
+  readonly forMs: number;
+  /** Empty: all. */
+  readonly hosts: readonly string[];
+  /** Empty: all. */
+  readonly kinds: readonly AlarmKind[];
+  /** For whoever reads the events; may be empty. */
+  readonly why: string;
+}
+
+/** A watch by its files. */
+export interface WatchStatus {
+  readonly fleet: string;
+  readonly folder: string;
+  /** The process that watches now, or null. */
+  readonly pid: number | null;
+  readonly alarms: readonly Alarm[];
+  readonly silences: readonly Silence[];
+}
+
+/** Silences alarms for a time, whether a watch runs now or later. */
+export function silenceWatch(request: SilenceRequest): Promise<Result<Silence, Failure>> {
+  const { forMs, hosts, kinds, why } = request;
+  return inFolder(request, hosts, (folder, nowMs) => {
+    const untilMs = nowMs + forMs;
+    const summary = say.silenced([...kinds, ...hosts], new Date(untilMs).toISOString(), why);
+    const silence = { id: randomUUID().slice(0, 8), untilMs, hosts, kinds, summary };
+    folder.removeSilences(nowMs);
+    folder.addSilence(silence);
+    return silence;
+  });
+}
+
+/** Ends all silences but those of runs, and gives them. */
+export function unsilenceWatch(place: WatchPlace): Promise<Result<readonly Silence[], Failure>> {
+  return inFolder(place, [], (folder, nowMs) => {
+    const ended = folder.readSilences(nowMs);
+    folder.removeSilences(Number.POSITIVE_INFINITY);
+    return ended;
+  });
+}
+
+/** What a watch has last written down. Asks no host. */
+export function watchStatus(place: WatchPlace): Promise<Result<WatchStatus, Failure>> {
+  return inFolder(place, [], (folder, nowMs, fleet) => ({
+    fleet,
+    folder: folder.path,
+    pid: lockHolder(folder.lock)?.pid ?? null,
+    alarms: folder.readMemory()?.standing.alarms.open ?? [],
+    silences: folder.readSilences(nowMs),
+  }));
+}
+
+/** Where no watch has ever been, another state folder is meant: a silence there would silence nothing. */
+function inFolder<T>(
+  { source, stateFolder, clock = SYSTEM_CLOCK }: WatchPlace,
+  hosts: readonly string[],
+  work: (folder: WatchFolder, nowMs: number, fleet: string) => T,
+): Promise<Result<T, Failure>> {
+  return attemptWatch(async () => {
+    const fleet = loadWatchedFleet(source.file);
+    if (!fleet.ok) return fleet;
+    const { name } = fleet.value;
+    const folder = new WatchFolder(stateFolder, name);
+    const refusal =
+      folder.wantedStamp() === null ? say.noWatch(name, folder.path) : findStranger(fleet.value, hosts);
+    return refusal === null ? ok(work(folder, clock.nowMs(), name)) : err(refusal);
+  });
+}

@@ -1,0 +1,192 @@
+import type { Fleet, HostId } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import {
+  type Announcement,
+  buildRing,
+  type Heard,
+  learn,
+  mergeWanted,
+  type Reading,
+  type Ring,
+  type Taking,
+  takingHosts,
+  takingRun,
+  type Wanted,
+  type WantedPair,
+} from "#monitor/watch/index.js";
+import { say } from "./messages.js";
+import { type KnownRun, loginsOf, type RunsSince, type WatchClock, type WatchedFleet } from "./ports.js";
+import type { WatchFolder } from "./watch-folder.js";
+
+/** What the wanted state follows. */
+export interface KeeperParts {
+  readonly fleet: WatchedFleet;
+  readonly folder: WatchFolder;
+  readonly runs: RunsSince;
+  readonly clock: WatchClock;
+  /** Whether a pair has a place in the ring. */
+  readonly isAsked: (pair: WantedPair) => boolean;
+  /** Hears that another state is wanted. */
+  readonly onChange: (summary: string) => void;
+  readonly onTrouble: (text: string) => void;
+}
+
+/** After its end a run silences for that long: looks and probes of before are still on their way. */
+const GRACE_MS = 30_000;
+/** And for that long while its hosts are not read yet: those that it has moved need new sessions. */
+const UNREAD_MS = 120_000;
+const RETRY_MS = 30_000;
+
+/** The wanted state while a watch lives: it follows `accept`, runs that have ended, hosts that answer for the first time, and what is learnt. */
+export class WantedKeeper {
+  readonly #parts: KeeperParts;
+  #wanted: Wanted;
+  #ring: Ring;
+  #stamp: string | null;
+  #isAdopting = false;
+  #isStopped = false;
+  #retryMs = Number.NEGATIVE_INFINITY;
+  #trouble = "";
+
+  constructor(parts: KeeperParts, wanted: Wanted) {
+    this.#parts = parts;
+    this.#stamp = parts.folder.wantedStamp();
+    this.#wanted = withinFleet(wanted, parts.fleet.fleet());
+    this.#ring = buildRing(this.#wanted.pairs.filter(parts.isAsked));
+  }
+
+  get wanted(): Wanted {
+    return this.#wanted;
+  }
+
+  get ring(): Ring {
+    return this.#ring;
+  }
+
+  /** Whether hosts are being read for a new state. */
+  get isAdopting(): boolean {
+    return this.#isAdopting;
+  }
+
+  /** What hosts answer from now on changes nothing. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Brings the state up to date, and gives the runs that silence now. Where hosts have to be read, that goes on meanwhile. */
+  refresh(heard: ReadonlyMap<HostId, Heard>, readings: readonly Reading[]): readonly Announcement[] {
+    const { runs, clock } = this.#parts;
+    this.#attempt(() => {
+      this.#reload();
+      const learnt = learn(this.#wanted, readings, heard);
+      if (learnt !== this.#wanted) this.#keep(learnt);
+    });
+    const recentMs = clock.nowMs() - GRACE_MS;
+    const known = runs(Math.min(this.#wanted.sinceMs, recentMs));
+    const ended = known.filter(({ endedMs, isWhole }) => isWhole && (endedMs ?? 0) > this.#wanted.sinceMs);
+    if (!this.#isAdopting && clock.monotonicMs() >= this.#retryMs) this.#beginAdopting(ended, heard);
+    const silences = (run: KnownRun): boolean =>
+      run.endedMs === null ||
+      (run.isWhole && run.endedMs > recentMs) ||
+      (ended.includes(run) && (this.#isAdopting || run.endedMs > clock.nowMs() - UNREAD_MS));
+    return known.filter(silences).map(({ announcement }) => announcement);
+  }
+
+  #reload(): void {
+    const { folder, fleet, onChange } = this.#parts;
+    const stamp = folder.wantedStamp();
+    if (stamp === this.#stamp) return;
+    const wanted = folder.readWanted();
+    this.#stamp = stamp;
+    if (wanted === null) return;
+    fleet.reload();
+    this.#use(wanted);
+    onChange(say.accepted);
+  }
+
+  /** Runs wait until all hosts that they changed answer. */
+  #beginAdopting(ended: readonly KnownRun[], heard: ReadonlyMap<HostId, Heard>): void {
+    const logins = loginsOf(this.#parts.fleet.fleet());
+    const awake = logins.filter((host) => heard.get(host)?.kind !== "silent");
+    const isReady = ended.every(({ hosts }) =>
+      hosts.every((host) => awake.includes(host) || !logins.includes(host)),
+    );
+    const runs = isReady ? ended : [];
+    const newcomers = awake.filter(
+      (host) => heard.has(host) && !this.#wanted.hosts.some(({ id }) => id === host),
+    );
+    if (runs.length + newcomers.length === 0) return;
+    this.#isAdopting = true;
+    void this.#adopt(awake, runs, newcomers).finally(() => {
+      this.#isAdopting = false;
+    });
+  }
+
+  async #adopt(
+    awake: readonly HostId[],
+    runs: readonly KnownRun[],
+    newcomers: readonly HostId[],
+  ): Promise<void> {
+    const { fleet, clock, onChange } = this.#parts;
+    const fresh = await fleet.read(awake);
+    if (this.#isStopped) return;
+    this.#retryMs = clock.monotonicMs() + RETRY_MS;
+    if (!fresh.ok) return this.#complain(say.notAdopted(fresh.error.message));
+    const needed = [...newcomers, ...runs.flatMap(({ hosts }) => hosts)].filter((host) =>
+      awake.includes(host),
+    );
+    if (!needed.every((host) => fresh.value.hosts.some(({ id }) => id === host))) return;
+    this.#retryMs = Number.NEGATIVE_INFINITY;
+    this.#attempt(() => {
+      // A person may have accepted a state meanwhile.
+      this.#reload();
+      const takings = [...runs.map(({ announcement }) => takingRun(announcement)), takingHosts(newcomers)];
+      const merge = (wanted: Wanted, taking: Taking): Wanted => mergeWanted(wanted, fresh.value, taking);
+      const sinceMs = Math.max(this.#wanted.sinceMs, ...runs.map(({ endedMs }) => endedMs ?? 0));
+      onChange(
+        say.adopted(
+          runs.map(({ announcement }) => announcement.run),
+          newcomers,
+        ),
+      );
+      this.#keep({ ...takings.reduce(merge, this.#wanted), sinceMs });
+    });
+  }
+
+  #keep(wanted: Wanted): void {
+    this.#use(wanted);
+    this.#parts.folder.writeWanted(wanted);
+    this.#stamp = this.#parts.folder.wantedStamp();
+  }
+
+  #use(wanted: Wanted): void {
+    this.#wanted = withinFleet(wanted, this.#parts.fleet.fleet());
+    this.#ring = buildRing(this.#wanted.pairs.filter(this.#parts.isAsked));
+  }
+
+  /** A file that cannot be read or written leaves the watch with the state that it has. */
+  #attempt(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.#complain(say.notAdopted(error instanceof Error ? error.message : String(error)));
+    }
+  }
+
+  #complain(text: string): void {
+    if (text !== this.#trouble) this.#parts.onTrouble(text);
+    this.#trouble = text;
+  }
+}
+
+/** Without what has left the fleet file. */
+function withinFleet(wanted: Wanted, fleet: Fleet): Wanted {
+  const logins = new Set(loginsOf(fleet));
+  const virtual = fleet.clusters.flatMap(({ vip }) => (vip === null ? [] : [formatIPv4(vip)]));
+  const targets = new Set([...fleet.hosts.map(({ id }) => id), ...virtual]);
+  return {
+    ...wanted,
+    hosts: wanted.hosts.filter(({ id }) => logins.has(id)),
+    pairs: wanted.pairs.filter(({ from, target }) => logins.has(from) && targets.has(target)),
+  };
+}

@@ -1,0 +1,108 @@
+import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { isCode, lockFolderOf, makeFolder, replaceFile } from "#apply/prepare/index.js";
+import { type Failure, InputError } from "#model/index.js";
+import {
+  type Memory,
+  parseMemory,
+  parseSilence,
+  parseWanted,
+  renderMemory,
+  renderSilence,
+  renderWanted,
+  type Silence,
+  type Wanted,
+} from "#monitor/watch/index.js";
+import { say } from "./messages.js";
+
+/** What a watch keeps: `<state>/<fleet>/watch/`. A damaged file throws an `InputError`, a broken disk its own error. */
+export class WatchFolder {
+  readonly path: string;
+  readonly events: string;
+  readonly lock: string;
+  readonly #wanted: string;
+  readonly #memory: string;
+  readonly #silences: string;
+
+  constructor(stateFolder: string, fleet: string) {
+    this.path = join(dirname(lockFolderOf(stateFolder, fleet)), "watch");
+    this.events = join(this.path, "events.ndjson");
+    this.lock = join(this.path, "lock");
+    this.#wanted = join(this.path, "wanted.json");
+    this.#memory = join(this.path, "memory.json");
+    this.#silences = join(this.path, "silences");
+  }
+
+  /** Another text whenever somebody has written the wanted state; null: there is none. */
+  wantedStamp(): string | null {
+    const stat = statSync(this.#wanted, { throwIfNoEntry: false });
+    return stat === undefined ? null : `${stat.ino} ${stat.mtimeMs} ${stat.size}`;
+  }
+
+  readWanted(): Wanted | null {
+    return readWhole(this.#wanted, parseWanted, say.damagedWanted);
+  }
+
+  writeWanted(wanted: Wanted): void {
+    write(this.#wanted, renderWanted(wanted));
+  }
+
+  readMemory(): Memory | null {
+    return readWhole(this.#memory, parseMemory, say.damagedMemory);
+  }
+
+  writeMemory(memory: Memory): void {
+    write(this.#memory, renderMemory(memory));
+  }
+
+  /** Those that are in force. A file that is no silence silences nothing. */
+  readSilences(nowMs: number): readonly Silence[] {
+    return this.#silenceFiles().flatMap(({ silence }) =>
+      silence !== null && silence.untilMs > nowMs ? [silence] : [],
+    );
+  }
+
+  /** Each has a file of its own, so that two people can add one at the same time. */
+  addSilence(silence: Silence): void {
+    write(join(this.#silences, `${silence.id}.json`), renderSilence(silence));
+  }
+
+  /** Removes those that end until then. */
+  removeSilences(untilMs: number): void {
+    for (const { path, silence } of this.#silenceFiles())
+      if (silence !== null && silence.untilMs <= untilMs) rmSync(path, { force: true });
+  }
+
+  #silenceFiles(): readonly { readonly path: string; readonly silence: Silence | null }[] {
+    if (statSync(this.#silences, { throwIfNoEntry: false }) === undefined) return [];
+    return readdirSync(this.#silences)
+      .filter((name) => name.endsWith(".json"))
+      .map((name) => join(this.#silences, name))
+      .map((path) => ({ path, silence: parseSilence(textOf(path) ?? "") }));
+  }
+}
+
+function readWhole<T>(
+  path: string,
+  parse: (text: string) => T | null,
+  damaged: (path: string) => Failure,
+): T | null {
+  const text = textOf(path);
+  const read = text === null ? null : parse(text);
+  if (text !== null && read === null) throw new InputError(damaged(path));
+  return read;
+}
+
+function textOf(path: string): string | null {
+  try {
+    return readFileSync(path, "utf8");
+  } catch (error) {
+    if (isCode(error, "ENOENT")) return null;
+    throw error;
+  }
+}
+
+function write(path: string, text: string): void {
+  makeFolder(dirname(path));
+  replaceFile(path, text);
+}

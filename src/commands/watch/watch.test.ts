@@ -1,0 +1,515 @@
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { join } from "node:path";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { afterEach, describe, expect, it } from "vitest";
+import { hostId } from "#model/index.js";
+import { findAnnounced, metricsOf, renderMetrics, type WatchEvent } from "#monitor/watch/index.js";
+import { FakeFleet, START_MS, VIP } from "../../../test/watch/fake-fleet.js";
+import { openKeys } from "../../../test/watch/watch-process.js";
+import { acceptFrom } from "./accept.js";
+import type { KnownRun } from "./ports.js";
+import { type Post, Recorder } from "./recorder.js";
+import { Rounds } from "./rounds.js";
+import { silenceWatch, unsilenceWatch, watchStatus } from "./silence.js";
+import { DEFAULT_PACE, type WatchRequest, watchFleet } from "./watch.js";
+import { WatchFolder } from "./watch-folder.js";
+
+const ROUND = 5000;
+let fake: FakeFleet;
+let told: string[];
+
+afterEach(() => fake.remove());
+
+const place = () => ({ source: fake.source, stateFolder: fake.folder, clock: fake.clock });
+const folder = () => new WatchFolder(fake.folder, "fake");
+const events = (): readonly WatchEvent[] =>
+  readFileSync(folder().events, "utf8")
+    .split("\n")
+    .slice(0, -1)
+    .map((line) => JSON.parse(line));
+const story = (): readonly string[] =>
+  events().flatMap(({ event, key, silenced }) =>
+    ["alarm", "update", "clear"].includes(event)
+      ? [`${event} ${key}${silenced === true ? " silenced" : ""}`]
+      : [],
+  );
+
+function build(size: number): void {
+  fake = new FakeFleet(size);
+  told = [];
+}
+
+/** Starts a watch and lets its first round end; what it gives stops it. */
+async function start(more: Partial<WatchRequest> = {}): Promise<() => Promise<unknown>> {
+  const stop = new AbortController();
+  const ended = watchFleet(fake, {
+    ...place(),
+    signal: stop.signal,
+    tell: (text) => told.push(text),
+    ...more,
+  });
+  await fake.pass(100);
+  return async () => {
+    stop.abort();
+    expect(await ended).toMatchObject({ ok: true });
+  };
+}
+
+/** The same with a webhook and runs of the test's own. It is never stopped, as after a crash. */
+async function startRounds({
+  post = null,
+  runs = [],
+}: {
+  post?: Post | null;
+  runs?: readonly KnownRun[];
+}): Promise<Rounds> {
+  const { clock } = fake;
+  const parts = { folder: folder(), clock, onTrouble: (text: string) => told.push(text) };
+  const first = await fake.read(fake.hosts);
+  if (!first.ok) throw new Error("no state");
+  if (parts.folder.wantedStamp() === null) parts.folder.writeWanted(first.value);
+  const recorder = new Recorder({ ...parts, post, onEvent: () => {} });
+  const since = (ms: number) => runs.filter(({ endedMs }) => endedMs === null || endedMs > ms);
+  const rounds = new Rounds(
+    { ...parts, fleet: fake, runs: since, recorder, pace: DEFAULT_PACE, version: "1" },
+    first.value,
+  );
+  void rounds.run(new AbortController().signal, null);
+  await fake.pass(100);
+  return rounds;
+}
+
+/** Each with the key of its alarm, and how it is made. */
+function faultsOn(host: string): readonly (readonly [string, () => unknown])[] {
+  const address = `10.0.0.${host.slice(1)}`;
+  const others = fake.hosts.filter((other) => other !== host);
+  return [
+    [`address:${host}`, () => fake.set(host, { eth0: { addresses: [`${address}/16`] } })],
+    [`mtu:${host}`, () => fake.set(host, { eth0: { mtu: 1400 } })],
+    [`route:${host}`, () => fake.set(host, { routes: [] })],
+    [`setting:${host}`, () => fake.set(host, { sysctls: { "conf.eth0.proxy_arp": 1 } })],
+    [`vip:${VIP}`, () => fake.set(host, { eth0: { addresses: [`${address}/24`, `${VIP}/32`] } })],
+    [`flow:to:${host}`, () => others.map((from) => fake.lost.add(`${from} ${address} TCP 10250`))],
+    [`conntrack:${host}`, () => fake.says.set(host, { connections: { count: 999, limit: 1000 } })],
+    ["etcd:h2", () => fake.says.set("h2", { etcd: null })],
+    [`host:${host}`, () => fake.down.add(host)],
+    [`host:${host}`, () => fake.stuck.add(host)],
+  ];
+}
+
+function mend(host: string): void {
+  for (const faults of [fake.down, fake.stuck, fake.lost, fake.says]) faults.clear();
+  fake.set(host, {});
+}
+
+describe("A watch", () => {
+  it("runs a day of rounds without growing, and alarms on each fault within two rounds and on nothing else", async () => {
+    setFlagsFromString("--expose-gc");
+    const collect: () => void = runInNewContext("gc");
+    build(6);
+    const stop = await start({ pace: { peers: 2 } });
+    const made: { key: string; fromMs: number; untilMs: number }[] = [];
+    const heaps: number[] = [];
+    for (let turn = 0; turn < 120; turn += 1) {
+      const host = `h${2 + (Math.floor(turn / 10) % 5)}`;
+      const [key, make] = faultsOn(host)[turn % 10] ?? ["", () => {}];
+      fake.set("h6", { links: { [`veth${(0x1000000 + turn).toString(16)}`]: {} } });
+      // So that faults begin at every point of a round.
+      await fake.pass(660_137);
+      const fromMs = fake.clock.nowMs();
+      make();
+      await fake.pass(60_000);
+      mend(host);
+      made.push({ key, fromMs, untilMs: fake.clock.nowMs() });
+      if (turn !== 19 && turn !== 119) continue;
+      collect();
+      heaps.push(process.memoryUsage().heapUsed);
+    }
+    await fake.pass(8 * ROUND);
+    await stop();
+
+    expect(fake.clock.nowMs() - START_MS).toBeGreaterThan(86_400_000);
+    const alarms = events()
+      .filter(({ event }) => event === "alarm")
+      .map(({ key, at }) => ({ key, ms: Date.parse(at) }));
+    // A dropped port is proved by 5 s of time-outs, and then waits 100 ms for the answers of other hosts.
+    const isMissed = ({ key, fromMs }: (typeof made)[number]) =>
+      !alarms.some((alarm) => alarm.key === key && alarm.ms > fromMs && alarm.ms <= fromMs + 2 * ROUND + 100);
+    expect(made.filter(isMissed)).toEqual([]);
+    expect(
+      alarms.filter(({ ms }) => !made.some(({ fromMs, untilMs }) => ms > fromMs && ms <= untilMs)),
+    ).toEqual([]);
+    expect(openKeys(events())).toEqual([]);
+    // 14,400 rounds lie between the two: 70 bytes kept of each would show.
+    expect((heaps[1] ?? Number.NaN) - (heaps[0] ?? 0)).toBeLessThan(1_000_000);
+  });
+
+  it("finds one pair that fails within a turn of the ring, and asks for it again in each round", async () => {
+    build(9);
+    const stop = await start({ pace: { peers: 2 } });
+    fake.lost.add("h4 10.0.0.5 ping");
+    await fake.pass(4 * ROUND + 2000);
+    expect(events().at(-1)).toMatchObject({
+      summary: "`h4` does not reach `h5` at 10.0.0.5 (ping): no reply",
+      flows: [{ from: "h4", to: "h5", address: "10.0.0.5", probe: "ping" }],
+    });
+    fake.lost.clear();
+    await fake.pass(2 * ROUND);
+
+    expect(story()).toEqual(["alarm flow:to:h5", "clear flow:to:h5"]);
+    await stop();
+  });
+
+  it("blames one sender that reaches nobody once, and says when more goes wrong under an alarm", async () => {
+    build(5);
+    const stop = await start();
+    for (const last of [1, 2, 3]) fake.lost.add(`h5 10.0.0.${last} ping`);
+    await fake.pass(3 * ROUND);
+    fake.lost.add("h5 10.0.0.4 ping");
+    await fake.pass(3 * ROUND);
+
+    expect(story()).toEqual(["alarm flow:from:h5", "update flow:from:h5"]);
+    expect(events().at(-1)?.summary).toBe(
+      "`h5` does not reach `h4` at 10.0.0.4 (ping): no reply, and 3 more",
+    );
+    await stop();
+  });
+
+  it("takes no state for a fault that only one look has seen", async () => {
+    build(4);
+    const stop = await start();
+    fake.set("h2", { eth0: { addresses: ["10.0.0.2/24", `${VIP}/32`] } });
+    await fake.pass(ROUND);
+    fake.set("h1", { eth0: { addresses: ["10.0.0.1/24"] } });
+    await fake.pass(4 * ROUND);
+    expect(story()).toEqual([]);
+    mend("h2");
+    await fake.pass(2 * ROUND);
+
+    expect(events().at(-1)?.summary).toBe(`The virtual address ${VIP} is on no host`);
+    await stop();
+  });
+
+  it("neither repeats nor loses an alarm over its restart, and clears none of a host that is silent", async () => {
+    build(4);
+    let stop = await start();
+    fake.set("h2", { routes: [] });
+    fake.set("h3", { routes: [] });
+    fake.lost.add("h1 10.0.0.2 ping");
+    fake.set("h4", { routes: [] });
+    await fake.pass(3 * ROUND);
+    await stop();
+    const before = story().length;
+    fake.set("h3", {});
+    fake.set("h4", {});
+    fake.stuck.add("h4");
+    fake.says.set("h2", { bootId: "second" });
+    stop = await start();
+    await fake.pass(6 * ROUND);
+
+    expect(story().slice(before)).toEqual(["alarm host:h4", "clear route:h3"]);
+    expect(openKeys(events())).toEqual(["flow:to:h2", "host:h4", "route:h2", "route:h4"]);
+    expect(events().filter(({ event }) => event === "reboot")).toMatchObject([{ hosts: ["h2"] }]);
+    expect(events().map(({ seq }) => seq)).toEqual(events().map((_, index) => index + 1));
+    await stop();
+  });
+
+  it("writes after a crash the events that its file lacks, and no others", async () => {
+    build(4);
+    await (await start())();
+    const all = events();
+    const memory = folder().readMemory();
+    if (memory !== null) folder().writeMemory({ ...memory, unwritten: all });
+    writeFileSync(folder().events, readFileSync(folder().events, "utf8").slice(0, -30));
+    await (await start())();
+
+    const whole = readFileSync(folder().events, "utf8")
+      .split("\n")
+      .filter((line) => line.endsWith("}"));
+    expect(whole.map((line) => JSON.parse(line).seq)).toEqual([1, 2, 3, 4, 5]);
+  });
+
+  it("goes on while its events cannot be written, and writes them later", async () => {
+    build(4);
+    const stop = await start();
+    rmSync(folder().events);
+    mkdirSync(folder().events);
+    fake.set("h2", { routes: [] });
+    await fake.pass(4 * ROUND);
+    rmSync(folder().events, { recursive: true });
+    await fake.pass(ROUND);
+
+    expect(story()).toEqual(["alarm route:h2"]);
+    expect(told.filter((text) => text.includes("EISDIR"))).toHaveLength(1);
+    await stop();
+  });
+
+  it("refuses a second one, and a wanted state that is damaged until one is accepted", async () => {
+    build(4);
+    const stop = await start();
+    const again = () => watchFleet(fake, { ...place(), signal: new AbortController().signal });
+    expect(await again()).toMatchObject({ error: { kind: "locked" } });
+    await stop();
+    writeFileSync(join(folder().path, "wanted.json"), "{");
+
+    expect(await again()).toMatchObject({ error: { hint: "Write it anew with `pointsman watch accept`." } });
+    expect(await acceptFrom(fake, { ...place(), snapshot: null, hosts: null })).toMatchObject({ ok: true });
+    await (await start())();
+  });
+
+  it("wants a host that was down at its first start as it first answers", async () => {
+    build(5);
+    fake.down.add("h5");
+    const stop = await start();
+    mend("h5");
+    await fake.pass(4 * ROUND);
+    fake.set("h5", { routes: [] });
+    fake.lost.add("h1 10.0.0.5 ping");
+    await fake.pass(3 * ROUND);
+
+    expect(openKeys(events())).toEqual(["flow:to:h5", "route:h5"]);
+    await stop();
+  });
+
+  it("leaves alone what it is told to ignore", async () => {
+    build(4);
+    const stop = await start({ pace: { ignored: ["br*", "10.0.0.4"] } });
+    fake.set("h2", { links: { br7: { addresses: ["10.7.0.1/24"] } }, eth0: { mtu: 1400 } });
+    fake.lost.add("h1 10.0.0.4 ping");
+    await fake.pass(3 * ROUND);
+
+    expect(story()).toEqual(["alarm mtu:h2"]);
+    await stop();
+  });
+});
+
+describe("`watch accept`", () => {
+  it("takes the named hosts alone, and expects an accepted loss again once it has arrived", async () => {
+    build(4);
+    const stop = await start();
+    for (const host of ["h2", "h3"]) fake.set(host, { routes: [] });
+    fake.lost.add("h4 10.0.0.2 ping");
+    await fake.pass(3 * ROUND);
+    const accepting = acceptFrom(fake, { ...place(), snapshot: null, hosts: ["h2"] });
+    await fake.pass(4 * ROUND);
+
+    expect(await accepting).toMatchObject({
+      value: {
+        changes: [
+          "`h2`: route default: default via 10.0.0.254 dev eth0 -> none",
+          "h4 10.0.0.2 ping: lost; nothing is expected until it arrives",
+        ],
+      },
+    });
+    expect(openKeys(events())).toEqual(["route:h3"]);
+    fake.lost.clear();
+    await fake.pass(DEFAULT_PACE.fullEveryMs);
+    fake.lost.add("h4 10.0.0.2 ping");
+    await fake.pass(2 * ROUND);
+    expect(openKeys(events())).toEqual(["flow:to:h2", "route:h3"]);
+    await stop();
+  });
+
+  it("keeps what was wanted of a host that does not answer", async () => {
+    build(4);
+    await (await start())();
+    const before = folder().readWanted();
+    fake.down.add("h4");
+
+    expect(await acceptFrom(fake, { ...place(), snapshot: null, hosts: null })).toMatchObject({
+      value: { missing: ["h4"] },
+    });
+    expect(folder().readWanted()?.hosts.at(-1)).toEqual(before?.hosts.at(-1));
+    expect(folder().readWanted()?.pairs).toHaveLength(before?.pairs.length ?? 0);
+  });
+});
+
+describe("A silence", () => {
+  it("outlives a restart, covers only its hosts, and lets what is left ring at its end", async () => {
+    build(4);
+    let stop = await start();
+    await silenceWatch({ ...place(), forMs: 60_000, hosts: ["h2"], kinds: [], why: "" });
+    await stop();
+    stop = await start();
+    fake.set("h2", { routes: [], eth0: { mtu: 1400 } });
+    fake.set("h3", { routes: [] });
+    await fake.pass(3 * ROUND);
+    fake.set("h2", { routes: [] });
+    await fake.pass(11 * ROUND);
+
+    expect(story()).toEqual([
+      ...["alarm mtu:h2 silenced", "alarm route:h2 silenced", "alarm route:h3"],
+      ...["clear mtu:h2 silenced", "alarm route:h2"],
+    ]);
+    expect(await watchStatus(place())).toMatchObject({ value: { pid: process.pid, silences: [] } });
+    await stop();
+  });
+
+  it("of one host hides no loss of the quorum, and can be ended early", async () => {
+    build(4);
+    const stop = await start();
+    await silenceWatch({ ...place(), forMs: 3_600_000, hosts: ["h2"], kinds: [], why: "" });
+    for (const host of ["h2", "h3"]) fake.says.set(host, { etcd: null });
+    fake.says.set("h1", { etcd: { hasLeader: false, isLeader: false, activePeers: 0 } });
+    await fake.pass(2 * ROUND);
+    await unsilenceWatch(place());
+    await fake.pass(ROUND);
+
+    expect(story()).toEqual([
+      "alarm etcd:h1",
+      "alarm etcd:h2 silenced",
+      "alarm etcd:h3",
+      "alarm quorum:home",
+      "alarm etcd:h2",
+    ]);
+    await stop();
+  });
+});
+
+describe("A run", () => {
+  const ROUTES = ["default via 10.0.0.253 dev eth0"];
+
+  /** It gives `h2` another gateway and restarts it; `h2` gets another MTU as well, which nobody has announced. */
+  async function startRun(): Promise<KnownRun[]> {
+    build(4);
+    const runs: KnownRun[] = [];
+    await startRounds({ runs });
+    const before = fake.stateOf("h2");
+    fake.set("h2", { routes: ROUTES });
+    const announced = findAnnounced({ stages: [[before, fake.stateOf("h2")]], cells: [], clusters: [] });
+    const announcement = { ...announced, run: "r1", phase: 1, restarts: ["h2"], stopsAll: false };
+    runs.push({ announcement, hosts: [hostId("h2")], endedMs: null, isWhole: false });
+    fake.set("h2", { routes: ROUTES, eth0: { mtu: 1400 } });
+    fake.says.set("h2", { etcd: null });
+    await fake.pass(3 * ROUND);
+    fake.says.clear();
+    await fake.pass(3 * ROUND);
+    return runs;
+  }
+
+  const DURING = [
+    "alarm mtu:h2",
+    "alarm route:h2 silenced",
+    "alarm etcd:h2 silenced",
+    "clear etcd:h2 silenced",
+  ];
+
+  it("silences only what it announced, and only that is wanted after its end", async () => {
+    const runs = await startRun();
+    runs.splice(0, 1, ...runs.map((run) => ({ ...run, endedMs: fake.clock.nowMs(), isWhole: true })));
+    await fake.pass(20 * ROUND);
+
+    expect(story()).toEqual([...DURING, "clear route:h2 silenced"]);
+    expect(folder().readWanted()?.hosts[1]?.facts).toMatchObject({
+      "route default": ROUTES[0],
+      "mtu eth0": "1500",
+    });
+  });
+
+  it("silences for two minutes after its end while a host that it changed does not answer", async () => {
+    const runs = await startRun();
+    fake.stuck.add("h2");
+    await fake.pass(2 * ROUND);
+    runs.splice(0, 1, ...runs.map((run) => ({ ...run, endedMs: fake.clock.nowMs(), isWhole: true })));
+    await fake.pass(23 * ROUND);
+    expect(events().map(({ event }) => event)).not.toContain("unsilence");
+    await fake.pass(2 * ROUND);
+
+    expect(events().at(-1)).toMatchObject({ event: "unsilence", key: "run:r1" });
+  });
+
+  it("silences nothing once its controller is gone", async () => {
+    (await startRun()).pop();
+    await fake.pass(ROUND);
+
+    expect(story()).toEqual([...DURING, "alarm route:h2"]);
+  });
+});
+
+describe("The webhook", () => {
+  it("holds no round up while it hangs, and then gets all that is not silenced, in order and once", async () => {
+    build(4);
+    const taken: string[] = [];
+    let isStuck = true;
+    const post: Post = async ({ event, key }) => {
+      if (isStuck) return fake.time.sleep(60_000).then(() => "no answer");
+      taken.push(key?.startsWith("silence") === false ? `${event} ${key}` : event);
+      return null;
+    };
+    await startRounds({ post });
+    await silenceWatch({ ...place(), forMs: 3_600_000, hosts: [], kinds: ["mtu"], why: "" });
+    fake.set("h2", { routes: [], eth0: { mtu: 1400 } });
+    await fake.pass(2 * ROUND);
+    expect(story()).toHaveLength(2);
+    mend("h2");
+    await fake.pass(30 * ROUND);
+    expect(folder().readMemory()?.outbox).toHaveLength(4);
+    isStuck = false;
+    await fake.pass(20 * ROUND);
+
+    expect(taken).toEqual(["start", "silence", "alarm route:h2", "clear route:h2"]);
+    expect(told).toEqual(["The webhook did not take an event: no answer. The watch goes on."]);
+  });
+
+  it("gets from the next watch what it has refused, and its address is told nowhere", async () => {
+    build(4);
+    const bodies: unknown[] = [];
+    let status = 503;
+    const server = createServer(async (request, response) => {
+      const body = Buffer.concat(await request.toArray()).toString();
+      if (status === 200) bodies.push(JSON.parse(body));
+      response.writeHead(status).end();
+    });
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    const bound = server.address();
+    const webhook = `http://me:s3cret@127.0.0.1:${typeof bound === "object" ? bound?.port : 0}/s3cret`;
+    await (await start({ webhook }))();
+    status = 200;
+    await (await start({ webhook }))();
+    server.close();
+    server.closeAllConnections();
+
+    expect(bodies).toMatchObject(
+      [1, 2, 3, 4, 5].map((seq) => ({ seq, fleet: "fake", text: expect.any(String) })),
+    );
+    expect(told).toContain("The webhook did not take an event: it answered 503. The watch goes on.");
+    expect(
+      [...told, readFileSync(join(folder().path, "memory.json"), "utf8"), JSON.stringify(events())].join(),
+    ).not.toContain("s3cret");
+  });
+});
+
+describe("Metrics", () => {
+  it("are served in both formats, and nothing else is", async () => {
+    build(4);
+    const stop = await start({ listen: { host: "127.0.0.1", port: 0 } });
+    fake.lost.add("h4 10.0.0.2 ping");
+    await fake.pass(2 * ROUND);
+    const url = /http:\S+/.exec(told.join())?.[0] ?? "";
+    const open = await fetch(url, { headers: { accept: "application/openmetrics-text" } });
+    const plain = await (await fetch(url)).text();
+
+    expect(await open.text()).toMatch(/# TYPE pointsman_probes counter\n.*# EOF\n$/s);
+    expect(plain).toContain("# TYPE pointsman_probes_total counter");
+    expect(plain).toContain('pointsman_pair_state{src="h4",dst="h2",probe="ping"} 2\n');
+    expect(plain).toContain('pointsman_probe_reachable_ratio{src="h4"} 0.75\n');
+    expect(plain).toContain('pointsman_vip_holders{cluster="home"} 1\n');
+    expect((await fetch(url, { method: "POST" })).status).toBe(405);
+    expect((await fetch(new URL("/", url))).status).toBe(404);
+    await stop();
+  });
+
+  it("stay below 2,000 series for 100 hosts of which none reaches another", async () => {
+    build(100);
+    const rounds = await startRounds({});
+    for (const from of fake.hosts)
+      for (const to of fake.hosts) fake.lost.add(`${from} 10.0.0.${to.slice(1)} ping`);
+    await fake.pass(2 * ROUND);
+    const lines = renderMetrics(rounds.view === null ? [] : metricsOf(rounds.view), "prometheus").split("\n");
+
+    expect(lines.filter((line) => line.startsWith("pointsman_pair_state"))).toHaveLength(300);
+    expect(lines.length).toBeLessThan(2000);
+  });
+});

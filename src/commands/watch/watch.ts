@@ -1,0 +1,128 @@
+import { postJson, takeLock } from "#apply/prepare/index.js";
+import { type CollectReach, closeAfter } from "#hosts/collect/index.js";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import type { Alarm, Wanted, WatchEvent } from "#monitor/watch/index.js";
+import type { FleetSource } from "#workspace/index.js";
+import { attemptWatch } from "./attempt-watch.js";
+import { followRuns } from "./known-runs.js";
+import { say } from "./messages.js";
+import { openFleet } from "./open-fleet.js";
+import { loginsOf, type WatchClock, type WatchedFleet } from "./ports.js";
+import { type Post, Recorder } from "./recorder.js";
+import { Rounds, type RoundsParts, type WatchPace } from "./rounds.js";
+import { type ListenAddress, serveMetrics } from "./serve-metrics.js";
+import { SYSTEM_CLOCK } from "./system-clock.js";
+import { WatchFolder } from "./watch-folder.js";
+
+/** Which watch is meant. */
+export interface WatchPlace {
+  readonly source: FleetSource;
+  /** As for `apply`: a watch keeps its files there, and finds the runs of its fleet. */
+  readonly stateFolder: string;
+  /** Missing: that of this machine. */
+  readonly clock?: WatchClock;
+}
+
+/** What is watched, and who is told. */
+export interface WatchRequest extends WatchPlace {
+  readonly reach: CollectReach;
+  /** Ends the watch. */
+  readonly signal: AbortSignal;
+  /** What is missing is as in `DEFAULT_PACE`. */
+  readonly pace?: Partial<WatchPace>;
+  /** Missing: no metrics are served. */
+  readonly listen?: ListenAddress;
+  /** The URL that gets every event which is not silenced. */
+  readonly webhook?: string;
+  /** For `pointsman_build_info`. */
+  readonly version?: string;
+  readonly onEvent?: (event: WatchEvent) => void;
+  /** Hears sentences for the operator: where things are kept and served, and what fails beside the fleet. */
+  readonly tell?: (text: string) => void;
+}
+
+/** A round every 5 s in which ten hosts ask each one, and the full matrix every 5 minutes. */
+export const DEFAULT_PACE: WatchPace = {
+  intervalMs: 5000,
+  peers: 10,
+  fullEveryMs: 300_000,
+  hasPorts: true,
+  ignored: [],
+};
+
+const POST_MS = 5000;
+
+/**
+ * Watches a fleet until the signal comes, and gives the alarms that are open then. Changes nothing on hosts. Where no state is wanted yet, the
+ * one that hosts have now is. Only what keeps it from starting is a failure.
+ */
+export function watch(request: WatchRequest): Promise<Result<readonly Alarm[], Failure>> {
+  const { source, reach, clock = SYSTEM_CLOCK } = request;
+  return closeAfter(openFleet(source, reach, clock), (fleet) => watchFleet(fleet, request));
+}
+
+/** The same over hosts that somebody else has opened, and closes. */
+export function watchFleet(
+  fleet: WatchedFleet,
+  request: Omit<WatchRequest, "source" | "reach">,
+): Promise<Result<readonly Alarm[], Failure>> {
+  const { stateFolder, clock = SYSTEM_CLOCK, tell: onTrouble = () => {}, onEvent = () => {} } = request;
+  const { name } = fleet.fleet();
+  return attemptWatch(async () => {
+    const folder = new WatchFolder(stateFolder, name);
+    const lock = takeLock(folder.lock, "watch");
+    if (lock.kind !== "held") return err(say.locked(name, lock));
+    try {
+      const post = request.webhook === undefined ? null : postTo(request.webhook, name);
+      const recorder = new Recorder({ folder, clock, post, onEvent, onTrouble });
+      const pace = { ...DEFAULT_PACE, ...request.pace };
+      const runs = followRuns(stateFolder, fleet.fleet);
+      const version = request.version ?? "";
+      return await serve({ fleet, folder, runs, clock, recorder, pace, version, onTrouble }, request);
+    } finally {
+      lock.lock.release();
+    }
+  });
+}
+
+async function serve(
+  parts: RoundsParts,
+  { listen, signal, tell }: Pick<WatchRequest, "listen" | "signal" | "tell">,
+): Promise<Result<readonly Alarm[], Failure>> {
+  const { folder, recorder } = parts;
+  let rounds: Rounds | null = null;
+  const server = listen === undefined ? ok(null) : await serveMetrics(listen, () => rounds?.view ?? null);
+  if (!server.ok) return server;
+  try {
+    const kept = folder.readWanted();
+    const wanted = kept === null ? await takeFirst(parts, signal) : ok(kept);
+    if (signal.aborted) return ok(recorder.standing.alarms.open);
+    if (!wanted.ok) return wanted;
+    tell?.(say.places(folder.events, server.value?.url ?? null));
+    rounds = new Rounds(parts, wanted.value);
+    await rounds.run(signal, kept === null ? say.firstState(wanted.value.hosts.length) : null);
+    await recorder.settle();
+    return ok(recorder.standing.alarms.open);
+  } finally {
+    await server.value?.close();
+  }
+}
+
+/** The signal closes the sessions, so that nobody waits for a host that is stuck. */
+async function takeFirst(
+  { fleet, folder }: RoundsParts,
+  signal: AbortSignal,
+): Promise<Result<Wanted, Failure>> {
+  const giveUp = (): void => void fleet.close();
+  signal.addEventListener("abort", giveUp);
+  const wanted = await fleet.read(loginsOf(fleet.fleet()));
+  signal.removeEventListener("abort", giveUp);
+  if (wanted.ok && !signal.aborted) folder.writeWanted(wanted.value);
+  return wanted;
+}
+
+/** `text` is what the incoming webhooks of Slack and Mattermost show. */
+function postTo(url: string, fleet: string): Post {
+  return (event) =>
+    postJson(url, { ...event, fleet, text: `${fleet}: ${event.event}: ${event.summary}` }, POST_MS);
+}

@@ -1,0 +1,29 @@
+import { type Failure, ok, type Result, writeOutSnapshot } from "#model/index.js";
+import * as derive from "#simulate/boot/index.js";
+import * as workspace from "#workspace/index.js";
+
+/** What a cold boot of a fleet gives. As in all networks that programs open, flannel's entries stand in the lists of each node. */
+export function deriveSnapshot(...given: Parameters<typeof derive.deriveSnapshot>): derive.DerivedNetwork {
+  const derived = derive.deriveSnapshot(...given);
+  return { ...derived, snapshot: writeOutSnapshot(derived.snapshot) };
+}
+
+/** Reads a snapshot directory, derives what a cold boot of the fleet's configuration gives, or joins the two. */
+export function openNetwork(source: workspace.NetworkSource): Result<derive.Network, Failure> {
+  return writeOutNetwork(workspace.openNetwork(source));
+}
+
+/** As `openNetwork`, where damaged input is a failure. */
+export function openWholeNetwork(source: workspace.NetworkSource): Result<derive.Network, Failure> {
+  return writeOutNetwork(workspace.openWholeNetwork(source));
+}
+
+function writeOutNetwork(opened: Result<derive.Network, Failure>): Result<derive.Network, Failure> {
+  if (!opened.ok) return opened;
+  const { snapshot, booted } = opened.value;
+  return ok({
+    ...opened.value,
+    snapshot: writeOutSnapshot(snapshot),
+    ...(booted === undefined ? {} : { booted: writeOutSnapshot(booted) }),
+  });
+}

@@ -1,0 +1,67 @@
+import { renderDevice } from "#formats/fleet/index.js";
+import type { DeviceFacts, DeviceRoute, Fleet, FleetHost } from "#model/index.js";
+import { DEFAULT_PREFIX } from "#model/ip/index.js";
+import { findEdits } from "./find-edits.js";
+import type { HostAim } from "./host-aim.js";
+import { note } from "./messages.js";
+
+/** A fleet whose devices are as a change wants them, with what is to be written into its file once a person has made them so. */
+export interface ChangedDevices {
+  readonly fleet: Fleet;
+  readonly notes: readonly string[];
+}
+
+/** Devices have no files to edit: what is wished of them becomes their new facts. */
+export function changeDevices(fleet: Fleet, aims: readonly HostAim[]): ChangedDevices {
+  const changed = new Map(
+    aims.flatMap((aim) => {
+      const { device } = aim.host;
+      if (device === undefined || findEdits(aim).length === 0) return [];
+      return [[aim.host.id, { aim, device: factsOf(aim, device) }] as const];
+    }),
+  );
+  if (changed.size === 0) return { fleet, notes: [] };
+  const hosts = fleet.hosts.map((host): FleetHost => {
+    const device = changed.get(host.id)?.device;
+    return device === undefined ? host : { ...host, device };
+  });
+  const notes = [...changed].flatMap(([host, { aim, device }]) => [
+    note.newFacts(host, renderDevice(device)),
+    ...[...aim.mtus]
+      .filter(([link, mtu]) => aim.facts.mtus.get(link) !== mtu)
+      .map(([link, mtu]) => note.deviceMtu(host, link, mtu)),
+  ]);
+  return { fleet: { ...fleet, hosts }, notes };
+}
+
+function factsOf(aim: HostAim, device: DeviceFacts): DeviceFacts {
+  const links = device.links.map((link) => ({
+    ...link,
+    addresses: aim.addresses
+      .filter((own) => own.link === link.name)
+      .map(({ ip, length }) => ({ ip, length })),
+  }));
+  return { ...device, links, routes: [...defaultsOf(aim, device), ...routesOf(aim)] };
+}
+
+/** A gateway that comes takes the place of a default route out of a link: a device has one of them. */
+function defaultsOf({ defaults, host }: HostAim, device: DeviceFacts): readonly DeviceRoute[] {
+  const build = ({ gateway, link }: Pick<DeviceRoute, "gateway" | "link">): DeviceRoute => ({
+    destination: DEFAULT_PREFIX,
+    gateway,
+    link,
+    source: device.routes.find(({ destination }) => destination.length === 0)?.source ?? host.source,
+  });
+  const byGateway = defaults.filter(({ gateway }) => gateway !== null);
+  if (byGateway.length > 0) return byGateway.map(build);
+  return defaults.filter(({ was }) => was !== null && was.gateway === null).map(build);
+}
+
+function routesOf({ routes, host }: HostAim): readonly DeviceRoute[] {
+  return routes.map(({ route: { destination, gateway, link } }) => ({
+    destination,
+    gateway,
+    link,
+    source: host.source,
+  }));
+}

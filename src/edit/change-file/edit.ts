@@ -1,0 +1,202 @@
+import { editRules, findRuledHosts, nameUnedited, type RuleFiles, readersOf } from "#edit/firewall/index.js";
+import type { Change } from "#formats/change/index.js";
+import {
+  type ConfigurationTree,
+  err,
+  type Failure,
+  type FleetHost,
+  failureOfIssues,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
+import {
+  deriveSeeded,
+  type FileReader,
+  type LoadedFleet,
+  type Network,
+  networkOf,
+  overlayTree,
+  type PlaceSource,
+  recordingTree,
+  wholeNetwork,
+  withOriginalColumns,
+} from "#simulate/boot/index.js";
+import { changeDevices } from "./device-aims.js";
+import { editHosts, type HostEdits, type HostRefusal } from "./edit-hosts.js";
+import { noteExports } from "./export-notes.js";
+import { findEdits } from "./find-edits.js";
+import { grantChange } from "./grant-change.js";
+import { proveEdits } from "./prove-edits.js";
+import { stateRouters } from "./state-routers.js";
+import { withVips } from "./virtual-address.js";
+
+/** One file before and after, with its secrets: it has to be a working file. */
+export interface FileEdit {
+  /** From the root of the configuration tree. */
+  readonly path: string;
+  readonly before: string;
+  readonly after: string;
+}
+
+/** The edits that a change needs, proved to mean the change and nothing else. */
+export interface EditResult {
+  readonly before: Network;
+  /** The network of the edited files; null where an edit is refused. */
+  readonly after: Network | null;
+  /** Hosts of which something is asked that their files do not say yet, refused ones among them. */
+  readonly hosts: readonly HostEdits[];
+  /** Sorted by path; files of refused hosts are not among them. */
+  readonly files: readonly FileEdit[];
+  readonly refusals: readonly HostRefusal[];
+  readonly notes: readonly string[];
+  /** All files that the fleet reads, edited ones with their new text: a tree that can be planned to. */
+  readonly tree: ReadonlyMap<string, string>;
+}
+
+interface Opened {
+  readonly change: Change;
+  readonly read: FileReader;
+  readonly placeOf: PlaceSource;
+  readonly loaded: LoadedFleet;
+  readonly tree: ConfigurationTree;
+  readonly live: Snapshot | undefined;
+  readonly isRulesOnly: boolean;
+}
+
+/** What rules need is known once the network's edits are; those are then made again on top of the edited rules, so that the two can go apart. */
+export function editFleet(opened: Opened): Result<EditResult, Failure> {
+  const { tree, loaded, live, isRulesOnly } = opened;
+  const plain = editTree(opened);
+  if (!plain.ok) return plain;
+  const { before, after } = plain.value;
+  if (after === null) return isRulesOnly ? ok({ ...plain.value, files: [] }) : plain;
+  if (!isRulesOnly && findRuledHosts(before).length === 0) return plain;
+  const { first, all } = editRules(
+    withLive(before, loaded, live),
+    withLive(after, loaded, live),
+    tree,
+    opened.read,
+  );
+  const { files, notes } = isRulesOnly ? first : all;
+  const change = isRulesOnly ? { ...opened.change, entries: [], routers: [] } : opened.change;
+  const whole =
+    isRulesOnly || files.texts.size > 0
+      ? editTree({ ...opened, change, tree: overlayTree(tree, files.texts) })
+      : plain;
+  if (!whole.ok || whole.value.after === null) return whole;
+  const texts = new Map([
+    ...files.texts,
+    ...whole.value.files.map((file) => [file.path, file.after] as const),
+  ]);
+  const target = {
+    ...whole.value.after,
+    placeOf: withOriginalColumns(overlayTree(tree, texts), placesOfEdited(opened.placeOf, texts)),
+    ...(first.files.texts.size > 0 ? { rulesFirst: first.files.configurations } : {}),
+  };
+  return ok({
+    ...whole.value,
+    ...{ before, after: target, files: filesOf(tree, texts) },
+    hosts: markRuleEdits(loaded, whole.value.hosts, files),
+    notes: [...whole.value.notes, ...notes, ...nameUnedited(before, target)],
+  });
+}
+
+function markRuleEdits(
+  { fleet }: LoadedFleet,
+  hosts: readonly HostEdits[],
+  files: RuleFiles,
+): readonly HostEdits[] {
+  const edited = new Set([...files.texts.keys()].flatMap((path) => readersOf(files, path)));
+  return fleet.hosts.flatMap((host) => {
+    const own = hosts.find((each) => each.host.id === host.id);
+    return edited.has(host.id) ? { host, edits: own?.edits ?? [], hasRuleEdits: true } : (own ?? []);
+  });
+}
+
+function editTree({ change, loaded, tree, live, read, placeOf }: Opened): Result<EditResult, Failure> {
+  const before = wholeNetwork(networkOf(loaded, tree, { read, placeOf }));
+  if (!before.ok) return before;
+  const granted = grantChange(change, { fleet: loaded.fleet, before: withLive(before.value, loaded, live) });
+  if (granted.issues.length > 0) return err(failureOfIssues(granted.issues, ""));
+  const wanted = granted.aims
+    .map((aim) => ({ host: aim.host, edits: findEdits(aim) }))
+    .filter(({ edits }) => edits.length > 0);
+  const isRefused = ({ id }: FleetHost): boolean => granted.refusals.some(({ host }) => host === id);
+  const edited = editHosts(
+    tree,
+    wanted.filter(({ host }) => host.device === undefined && !isRefused(host)),
+    read,
+  );
+  edited.refusals.push(...granted.refusals);
+  const devices = changeDevices(loaded.fleet, granted.aims);
+  const fleets = stateRouters(change.routers, {
+    ...{ before: loaded.fleet, after: devices.fleet },
+    ...{ aims: granted.aims, wiring: live?.segments ?? [] },
+  });
+  if (fleets.issues.length > 0) return err(failureOfIssues(fleets.issues, ""));
+  proveEdits(tree, edited, {
+    fleet: loaded.fleet,
+    before: before.value.configurations,
+    wanted,
+    read,
+  });
+  const start =
+    fleets.before === loaded.fleet
+      ? before
+      : wholeNetwork(networkOf({ ...loaded, fleet: fleets.before }, tree, { read, placeOf }));
+  if (!start.ok) return start;
+  const after = afterOf(
+    { read, loaded: { ...loaded, fleet: withVips(fleets.after, change) }, tree, placeOf },
+    edited.refusals.length > 0 ? null : edited.texts,
+  );
+  if (!after.ok) return after;
+  return ok({
+    before: start.value,
+    after: after.value.network,
+    hosts: wanted,
+    files: filesOf(tree, edited.texts),
+    refusals: edited.refusals.map((each) => ({
+      ...each,
+      source: each.source === null ? null : before.value.placeOf(each.source),
+    })),
+    notes: [...granted.notes, ...devices.notes, ...noteExports(start.value, after.value.network, wanted)],
+    tree: after.value.opened,
+  });
+}
+
+/** What a cold boot gives, with the leases that hosts have now. */
+function withLive(before: Network, { fleet }: LoadedFleet, live: Snapshot | undefined): Network {
+  if (live === undefined) return before;
+  const { configurations } = before;
+  return { ...before, snapshot: deriveSeeded(live, { fleet, configurations }).snapshot };
+}
+
+function filesOf(tree: ConfigurationTree, texts: ReadonlyMap<string, string>): readonly FileEdit[] {
+  return [...texts]
+    .map(([path, after]) => ({ path, before: tree.read(path) ?? "", after }))
+    .sort((a, b) => (a.path < b.path ? -1 : 1));
+}
+
+/** What the edited tree means, read as any other tree is. */
+function afterOf(
+  { loaded, tree, read, placeOf }: Pick<Opened, "loaded" | "tree" | "read" | "placeOf">,
+  texts: ReadonlyMap<string, string> | null,
+): Result<{ readonly network: Network | null; readonly opened: ReadonlyMap<string, string> }, Failure> {
+  if (texts === null) return ok({ network: null, opened: new Map() });
+  const recording = recordingTree(overlayTree(tree, texts));
+  const network = wholeNetwork(
+    networkOf(loaded, recording, { read, placeOf: placesOfEdited(placeOf, texts) }),
+  );
+  if (!network.ok) return network;
+  const opened = new Map([...recording.opened].sort().map((path) => [path, recording.read(path) ?? ""]));
+  return ok({ network: network.value, opened });
+}
+
+/** A line of an edited text is not the one that the file has today. */
+function placesOfEdited(placeOf: PlaceSource, texts: ReadonlyMap<string, string>): PlaceSource {
+  return (source) => {
+    const place = placeOf(source);
+    return texts.has(source.file) ? { ...place, file: `${place.file} (edited)` } : place;
+  };
+}

@@ -1,0 +1,98 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { edit } from "#workspace/index.js";
+import { writeFiles } from "../../../test/cli/snapshot-files.js";
+import { buildSnapshot } from "../../../test/fleet-builder.js";
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "pointsman-leased-"));
+  const network = (text: string): string => `[Match]\nName=e0\n\n[Network]\n${text}\n`;
+  writeFiles(folder, {
+    "pointsman.yaml": `version: 1
+name: home
+hosts:
+  a: { role: node, os: debian, configuration: [{ networkd: a.network }] }
+  b: { role: node, os: debian, configuration: [{ networkd: b.network }] }
+  c: { role: node, os: debian, configuration: [{ networkd: c.network }] }
+`,
+    "a.network": network("Address=10.0.0.2/24\nGateway=10.0.0.1"),
+    "b.network": network("DHCP=yes"),
+    "c.network": network("Address=10.0.0.4/24\nGateway=10.0.0.1"),
+  });
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+const live = buildSnapshot({
+  b: {
+    links: { e0: { on: "lan", addresses: ["10.0.0.3/24"] } },
+    routes: ["default via 10.0.0.1 dev e0 proto dhcp"],
+  },
+});
+
+function run(change: string, isLive = true) {
+  writeFiles(folder, { "change.yaml": `version: 1\nchanges:\n  - ${change}\n` });
+  const result = edit({
+    from: { kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null },
+    change: join(folder, "change.yaml"),
+    ...(isLive ? { live } : {}),
+  });
+  if (!result.ok) throw new Error(result.error.message);
+  const { files, refusals } = result.value;
+  return {
+    files: files.map(({ path }) => path),
+    refusals: refusals.map(({ host, message, hint }) => [host, message, hint]),
+  };
+}
+
+const OTHERS = "Change it where the lease comes from. To change only the other hosts, write `hosts: [a, c]`.";
+const found = (what: string): string =>
+  `Expected the ${what} of \`e0\` in the files, found that it comes from a lease, now \`10.0.0.3/24\`.`;
+
+it.each([
+  ["{ hosts: role=node, gateway: 10.0.0.9 }", "gateway"],
+  ["{ hosts: role=node, prefix: 16 }", "prefix length"],
+  ["{ hosts: role=node, within: 10.0.0.0/24, prefix: 16 }", "prefix length"],
+  ["{ hosts: all, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 } }", "address"],
+  ["{ hosts: role=node, gateway: 10.0.0.9, routes: { add: [10.5.0.0/16 via 10.0.0.9] } }", "gateway"],
+])("refuses `%s` for the host with a lease, and names the others", (change, what) => {
+  expect(run(change)).toEqual({
+    files: ["a.network", "c.network"],
+    refusals: [["b", found(what), OTHERS]],
+  });
+});
+
+it("passes a host over whose lease gives what is wished already", () => {
+  expect(run("{ hosts: role=node, gateway: 10.0.0.1 }")).toEqual({ files: [], refusals: [] });
+  expect(run("{ hosts: role=node, prefix: 24 }")).toEqual({ files: [], refusals: [] });
+});
+
+it("says less where the hosts were not asked, and names nobody where there is no other", () => {
+  expect(run("{ hosts: b, prefix: 16 }", false).refusals).toEqual([
+    [
+      "b",
+      "Expected the prefix length of `e0` in the files, found that it comes from a lease.",
+      "Change it where the lease comes from.",
+    ],
+  ]);
+});
+
+it("adds a static route beside a lease", () => {
+  expect(run("{ hosts: b, routes: { add: [10.5.0.0/16 via 10.0.0.1] } }")).toEqual({
+    files: ["b.network"],
+    refusals: [],
+  });
+});
+
+it("adds one in netplan too", () => {
+  writeFiles(folder, {
+    "pointsman.yaml": "version: 1\nname: home\nhosts:\n  b: { configuration: [{ netplan: b.yaml }] }\n",
+    "b.yaml": "network:\n  version: 2\n  ethernets:\n    e0:\n      dhcp4: true\n",
+  });
+  expect(run("{ hosts: b, routes: { add: [10.5.0.0/16 via 10.0.0.1] } }")).toEqual({
+    files: ["b.yaml"],
+    refusals: [],
+  });
+});

@@ -1,0 +1,88 @@
+import type { Wish } from "#formats/change/index.js";
+import { type DynamicLink, isDefaultRoute, type LinkName } from "#model/index.js";
+import { contains, formatIPv4 } from "#model/ip/index.js";
+import type { Granting } from "./granting.js";
+import type { HostAim } from "./host-aim.js";
+import { refusal } from "./messages.js";
+import { addressesInScope, linksInScope, passesOver } from "./scope.js";
+
+/** Those who give an address of IPv4 with its prefix length and a gateway. */
+const LEASES: ReadonlySet<string> = new Set(["dhcp", "bootp", "pppoe", "modem"]);
+
+/**
+ * The hosts whose files can say what is wished. The others have it by a lease, and are refused by name; who wishes it for all that have an
+ * address in a network means them too, where it is known that they do.
+ */
+export function withoutLeased(granting: Granting, wish: Wish): Granting {
+  const what = WHAT[wish.kind];
+  if (what === undefined) return granting;
+  const leases = new Map(
+    granting.aims.flatMap((aim) => {
+      const lease = leaseOf(granting, aim, wish);
+      return lease === null ? [] : [[aim, lease] as const];
+    }),
+  );
+  if (leases.size === 0) return granting;
+  const aims = granting.aims.filter((aim) => !leases.has(aim));
+  const others = aims.map(({ host }) => host.id);
+  for (const [aim, lease] of leases) {
+    if (isGiven(aim, wish)) continue;
+    granting.refusals.push({ host: aim.host.id, ...refusal.leased({ what, others, ...lease }) });
+  }
+  return { ...granting, aims };
+}
+
+const WHAT: Partial<Record<Wish["kind"], string>> = {
+  gateway: "the gateway",
+  prefix: "the prefix length",
+  renumber: "the address",
+};
+
+type Lease = Pick<Parameters<typeof refusal.leased>[0], "link" | "address" | "source">;
+
+function leaseOf(granting: Granting, aim: HostAim, wish: Wish): Lease | null {
+  const links = linksInScope(granting, aim);
+  const leased = aim.configuration.dynamicLinks.filter(
+    ({ link, protocol }) => LEASES.has(protocol) && (links?.has(link) ?? true),
+  );
+  const [first] = leased;
+  if (first === undefined || isWritten(granting, aim, wish)) return null;
+  const network = wish.kind === "renumber" ? wish.from : granting.scope.within;
+  const held = aim.booted.addresses.find(
+    ({ ip, link }) => leased.some((one) => one.link === link) && (network === null || contains(network, ip)),
+  );
+  if (held === undefined) return network === null && !passesOver(granting) ? leaseAs(first, null) : null;
+  const own = leased.find(({ link }) => link === held.link) ?? first;
+  return leaseAs(own, `${formatIPv4(held.ip)}/${held.length}`);
+}
+
+/** Whether the lease gives what is wished already. */
+function isGiven({ booted, configuration }: HostAim, wish: Wish): boolean {
+  const isLeased = (link: LinkName | null): boolean =>
+    configuration.dynamicLinks.some((dynamic) => dynamic.link === link);
+  if (wish.kind === "prefix")
+    return booted.addresses.some(({ link, length }) => isLeased(link) && length === wish.length);
+  return (
+    wish.kind === "gateway" &&
+    booted.routes.some(
+      (route) => isDefaultRoute(route) && isLeased(route.link) && route.gateway === wish.gateway,
+    )
+  );
+}
+
+/** Whether the files hold what is to be changed, or are to get a gateway beside the lease. */
+function isWritten(granting: Granting, aim: HostAim, wish: Wish): boolean {
+  const addresses = addressesInScope(granting, aim);
+  if (wish.kind === "renumber") return addresses.some(({ ip }) => contains(wish.from, ip));
+  if (wish.kind !== "gateway") return addresses.length > 0;
+  const { gateway } = wish;
+  const links = linksInScope(granting, aim);
+  return (
+    aim.defaults.some(({ link }) => links?.has(link) ?? true) ||
+    addresses.some(({ ip, length }) => gateway !== null && contains({ address: ip, length }, gateway))
+  );
+}
+
+function leaseAs({ link, source }: DynamicLink, address: string | null): Lease {
+  return { link, address, source };
+}

@@ -1,0 +1,222 @@
+import { describe, expect, it } from "vitest";
+import type { PlanResult } from "#commands/index.js";
+import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
+import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
+import type { Files } from "../../../test/plan-files.js";
+
+const UPLINK = "config interface 'wan'\n option device 'eth0'\n option proto 'static'\n";
+const ROUTER = `config interface 'lan'\n option device 'eth1'\n option proto 'static'\n option ipaddr '10.7.0.1/16'
+${UPLINK} option ipaddr '203.0.113.2/30'\n option gateway '203.0.113.1'\n`;
+const VPN =
+  "config route\n option interface 'lan'\n option target '10.9.0.0/16'\n option gateway '10.7.0.9'\n";
+const READ = "{ role: router, os: openwrt, configuration: [{ uci: network }] }";
+const DESCRIBED = "{ role: router, device: { links: { eth1: [10.7.0.1/16] } } }";
+
+interface Home {
+  /** The router of today. */
+  readonly old?: string;
+  /** More lines below `hosts`, and more ports. */
+  readonly hosts?: string;
+  readonly ports?: string;
+  readonly network?: string;
+  readonly link?: string;
+  readonly changes?: string;
+}
+
+/** Two nodes that get another gateway, and what is stated of it. */
+function home(routers: string, given: Home = {}): Files {
+  const { old = READ, hosts = "", ports = "", network = ROUTER } = given;
+  const { changes = "[{ hosts: role=node, gateway: 10.7.0.2 }]" } = given;
+  const node = (n: number): string =>
+    `network: { version: 2, ethernets: { eth0: { addresses: [10.7.0.1${n}/16], routes: [{ to: default, via: 10.7.0.1 }] } } }\n`;
+  return {
+    "pointsman.yaml": `version: 1
+name: home
+hosts:
+  n1: { role: node, os: ubuntu, configuration: [{ netplan: n1.yaml }] }
+  n2: { role: node, os: ubuntu, configuration: [{ netplan: n2.yaml }] }
+  gw: ${old}
+${hosts}segments:
+  main: { ports: [{ host: n1, link: eth0 }, { host: n2, link: eth0 }, { host: gw, link: eth1 }${ports}] }
+`,
+    ...{ "n1.yaml": node(1), "n2.yaml": node(2), network },
+    "change.yaml": `version: 1\nchanges: ${changes}\n${routers === "" ? "" : `routers:\n  ${routers}\n`}`,
+  };
+}
+
+function planned(result: PlanResult | string): PlanResult {
+  if (typeof result === "string") throw new Error(result);
+  return result;
+}
+
+const lostFlows = ({ outcome }: PlanResult): readonly string[] =>
+  outcome.kind === "refused" ? outcome.broken.map(({ from, to, why }) => `${from} ${to}: ${why}`) : [];
+
+const STATED = "10.7.0.2: { forwards: default }";
+const OLD_UPLINK = { kind: "outside", message: expect.stringContaining("`n2` to `203.0.113.2` (`gw`)") };
+const ROUTE = ["ip route replace default via 10.7.0.2 dev eth0 proto static"];
+
+describe("a change file that states what a second router forwards", () => {
+  it.each([
+    ["its files", {}, [OLD_UPLINK]],
+    ["its address alone", { old: DESCRIBED }, []],
+  ])("has a proved plan with no caveat on it where %s say what the first one is", (_, given, caveats) => {
+    const result = planned(planChangeFile(home(STATED, given)));
+    if (result.file === null) throw new Error(JSON.stringify(result.outcome));
+    const [phase, ...others] = result.file.phases;
+    expect(others).toEqual([]);
+    expect(phase?.steps.map(({ operations }) => operations.map(({ command }) => command))).toEqual([
+      ROUTE,
+      ROUTE,
+    ]);
+    expect(result.caveats).toEqual(caveats);
+    expect(result.assumptions).toContainEqual(
+      expect.stringMatching(
+        /^`10\.7\.0\.2` forwards `default`, and answers come back: stated in `.*change\.yaml:4:3`/,
+      ),
+    );
+    const read = parsePlanFile(renderPlanFile(result.file), "plan.json");
+    expect(read.ok && reprovePlan(read.value).kind).toBe("proved");
+  });
+
+  it("has the caveat as long as nothing is stated", () => {
+    const { caveats } = planned(planChangeFile(home("", { old: DESCRIBED })));
+    expect(caveats.map(({ kind }) => kind)).toEqual(["outside"]);
+  });
+
+  it("is planned from what the hosts hold, who never heard of that router", () => {
+    const result = planned(planLiveChange(home(STATED, { old: DESCRIBED }), ["gw"]));
+    expect([result.outcome.kind, result.caveats]).toEqual(["proved", []]);
+  });
+});
+
+describe("a change to a gateway that nobody has", () => {
+  it("is told to give somebody that address, and not to let flows end", () => {
+    const { outcome, wayOut } = planned(planChangeFile(home("")));
+    expect(outcome).toMatchObject({
+      kind: "refused",
+      findings: [
+        {
+          rule: "next-hop-unowned",
+          wayOut: expect.stringMatching(/Else give the router that address first.*`routers:`/),
+        },
+      ],
+    });
+    expect(wayOut).toBeNull();
+  });
+});
+
+describe("what the second router is not stated to forward", () => {
+  const kindOf = (files: Files): string => planned(planChangeFile(files)).outcome.kind;
+
+  it("is lost: a network that only the first one has a route for", () => {
+    const network = `${ROUTER}${VPN}`;
+    const refused = planned(planChangeFile(home(STATED, { network })));
+    expect(lostFlows(refused)).toEqual(
+      ["n1", "n2"].map(
+        (host) =>
+          `${host} 10.9.0.0/16: nobody states that \`10.7.0.2\` forwards \`10.9.0.0/16\`, which goes by \`gw\` now`,
+      ),
+    );
+    expect(refused.wayOut).toContain("{ flow: { from: n1, to: 10.9.0.0/16 }, expect: free,");
+    expect(kindOf(home("10.7.0.2: { forwards: [default, 10.9.0.0/16] }", { network }))).toBe("proved");
+  });
+
+  it("needs no statement for another address of the same router", () => {
+    const links = "{ eth1: [10.7.0.1/16, 10.7.0.2/16], wan: [203.0.113.2/30] }";
+    const old = `{ role: router, device: { links: ${links}, routes: { default: 203.0.113.1 } } }`;
+    const changes = "[{ hosts: n1, routes: { add: [10.20.0.0/16 via 10.7.0.2] } }]";
+    expect(kindOf(home("", { old, changes }))).toBe("proved");
+  });
+
+  it("is lost: the internet, which no invariant is offered for", () => {
+    const refused = planned(planChangeFile(home("10.7.0.2: { forwards: 10.9.0.0/16 }")));
+    expect(lostFlows(refused)).toHaveLength(2);
+    expect(refused.wayOut).toBeNull();
+  });
+
+  it("is lost: a route of the nodes themselves that moves to it", () => {
+    const changes = "[{ hosts: n1, routes: { add: [10.20.0.0/16 via 10.7.0.2] } }]";
+    expect(kindOf(home(STATED, { changes }))).toBe("refused");
+    expect(kindOf(home("10.7.0.2: { forwards: 10.0.0.0/8 }", { changes }))).toBe("proved");
+  });
+
+  it("is lost: a host of the fleet behind the first one, unless its next hop is stated", () => {
+    const behind = {
+      old: "{ role: router, device: { links: { eth1: [10.7.0.1/16], dmz: [10.9.0.1/24] }, routes: { default: eth1 } } }",
+      hosts: "  nas: { device: { links: { lan: [10.9.0.9/24] }, routes: { default: 10.9.0.1 } } }\n",
+      ports: "] }\n  dmz: { ports: [{ host: gw, link: dmz }, { host: nas, link: lan }",
+    };
+    expect(kindOf(home(STATED, behind))).toBe("refused");
+    expect(kindOf(home("10.7.0.2: { forwards: [default, 10.9.0.0/24 via 10.7.0.1] }", behind))).toBe(
+      "proved",
+    );
+  });
+});
+
+describe("a router that is stated", () => {
+  it("is one of the fleet where that has its address, and gets the routes that it has not", () => {
+    const second = (facts: string, changes?: string): Home => ({
+      hosts: `  gw2: { role: router, device: { links: { lan: [10.7.0.2/16], wan: [] }${facts} } }\n`,
+      ports: ", { host: gw2, link: lan }",
+      ...(changes === undefined ? {} : { changes }),
+    });
+    for (const facts of ["", ", routes: { default: wan }"]) {
+      const result = planned(planChangeFile(home(STATED, second(facts))));
+      expect([result.outcome.kind, result.caveats]).toEqual(["proved", [OLD_UPLINK]]);
+      expect([...result.before.snapshot.hosts.keys()]).toEqual(["n1", "n2", "gw", "gw2"]);
+    }
+    const route = "[{ hosts: role=node, routes: { add: [10.20.0.0/16 via 10.7.0.2] } }]";
+    const given = second(", routes: { default: wan }", route);
+    expect(planned(planChangeFile(home("", given))).outcome.kind).toBe("refused");
+    expect(planned(planChangeFile(home("10.7.0.2: { forwards: 10.20.0.0/16 }", given))).outcome.kind).toBe(
+      "proved",
+    );
+  });
+
+  it("has no other next hop than the fleet file gives it", () => {
+    const hosts =
+      "  gw2: { role: router, device: { links: { lan: [10.7.0.2/16] }, routes: { 10.9.0.0/16: 10.7.0.9 } } }\n";
+    const routers = "10.7.0.2: { forwards: [default, 10.9.0.0/16 via 10.7.0.8] }";
+    expect(planChangeFile(home(routers, { hosts, ports: ", { host: gw2, link: lan }" }))).toBe(
+      "change.yaml:4:3 Expected the next hop that `routes` of `gw2` in the fleet file have for `10.9.0.0/16`, found another one. Leave it out here, or correct the fleet file.",
+    );
+  });
+
+  it("is heard in the VLAN of the hosts that send to it", () => {
+    const vlan = (n: number): string =>
+      `network: { version: 2, ethernets: { eth0: {} }, vlans: { lan7: { id: 7, link: eth0, addresses: [10.7.0.1${n}/16], routes: [{ to: default, via: 10.7.0.1 }] } } }\n`;
+    const tagged =
+      "config interface 'lan'\n option device 'eth1.7'\n option proto 'static'\n option ipaddr '10.7.0.1/16'\n";
+    const files = { ...home(STATED, { network: tagged }), "n1.yaml": vlan(1), "n2.yaml": vlan(2) };
+    expect(planned(planChangeFile(files)).outcome.kind).toBe("proved");
+  });
+
+  it("needs its prefix length where no host's network holds it", () => {
+    const changes = "[{ hosts: role=node, gateway: 10.0.0.1, onlink: true }]";
+    expect(planChangeFile(home("10.0.0.1: { forwards: default }", { changes }))).toBe(
+      "change.yaml:4:3 Expected `10.0.0.1` in a network of the hosts that send to it, found it outside their networks. Write the prefix length that the router has, such as `10.0.0.1/8`.",
+    );
+    const stated = home("10.0.0.1/8: { forwards: default }", { changes });
+    expect(planned(planChangeFile(stated)).outcome.kind).toBe("proved");
+  });
+
+  it.each([
+    [
+      "10.7.0.3: { forwards: default }",
+      "Expected a next hop that hosts have after the change, found `10.7.0.3`; they send by `10.7.0.2`, `203.0.113.1`. Correct the address, or leave the router out: nobody sends to it.",
+    ],
+    [
+      "10.7.0.1: { forwards: default }",
+      "Expected a router that nobody logs in to, found `10.7.0.1`, which is an address of `gw`. Leave it out: what `gw` forwards is read from the host itself.",
+    ],
+  ])("is refused as `%s`", (routers, expected) => {
+    expect(planChangeFile(home(routers))).toBe(`change.yaml:4:3 ${expected}`);
+  });
+
+  it("is refused where the fleet file does not say who hears whom", () => {
+    const files = home(STATED);
+    const fleet = (files["pointsman.yaml"] ?? "").replace(/segments:.*/s, "");
+    expect(planChangeFile({ ...files, "pointsman.yaml": fleet })).toMatch(/^change.yaml:4:3 .*on a segment/);
+  });
+});

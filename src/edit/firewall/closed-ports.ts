@@ -1,0 +1,35 @@
+import { buildCheckInput, findUnmetNeeds } from "#checks/index.js";
+import type { HostId, LinkName, ServicePort, Source } from "#model/index.js";
+import type { Network } from "#simulate/boot/index.js";
+
+/** A port that one member needs of another, and the rule that closes it. */
+export interface ClosedPort {
+  readonly from: HostId;
+  readonly to: HostId;
+  readonly port: ServicePort;
+  /** Whose rule it is. */
+  readonly host: HostId;
+  readonly link: LinkName | null;
+  readonly source: Source;
+}
+
+/** The ports of clusters that rules close in the second network, and that were open or not needed in the first. */
+export function findNewlyClosed(before: Network, after: Network): readonly ClosedPort[] {
+  const keyOf = ({ from, to, port }: ClosedPort): string => `${from} ${to} ${port.protocol} ${port.number}`;
+  const closed = findClosed(after);
+  const known = new Set(closed.length === 0 ? [] : findClosed(before).map(keyOf));
+  return closed.filter((each) => !known.has(keyOf(each)));
+}
+
+/** The ports that rules close; `only`: those of this node. */
+export function findClosed(network: Network, only?: HostId): readonly ClosedPort[] {
+  const { snapshot, fleet, configurations } = network;
+  const input = buildCheckInput({ snapshot, fleet, configurations, issues: [], booted: null });
+  return findUnmetNeeds(input, only).flatMap(({ flow, node, need: { port } }) => {
+    const drop = flow.hops.findLast(({ decision }) => decision === "drop");
+    if (flow.verdict !== "lost" || drop?.filter === undefined) return [];
+    return [
+      { from: flow.from, to: node.id, port, host: drop.host, link: drop.link, source: drop.filter.source },
+    ];
+  });
+}

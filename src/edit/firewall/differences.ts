@@ -1,0 +1,89 @@
+import type { HostId, Source } from "#model/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { listChains, listRules } from "./held-rules.js";
+
+/** How the rules of a host differ between two networks. */
+export interface RuleDifference {
+  readonly host: HostId;
+  /** What becomes of the first rule that differs. */
+  readonly kind: "new" | "gone" | "moved";
+  readonly text: string;
+  readonly source: Source;
+  readonly count: number;
+  /** The files differ; else what two states hold. */
+  readonly isOfFiles: boolean;
+  /** A rule that gave packets another source, and that goes without one in its place. */
+  readonly lostTranslation: Pick<Entry, "text" | "source"> | null;
+}
+
+interface Entry {
+  readonly key: string;
+  readonly text: string;
+  readonly source: Source;
+}
+
+/** Compares the rules of files, else those that hosts hold. Places, counters, handles and the rules of other software do not count. */
+export function findRuleDifferences(before: Network, after: Network): readonly RuleDifference[] {
+  return [...after.snapshot.hosts].flatMap(([host, young]): readonly RuleDifference[] => {
+    const ofFiles = compare(written(before, host), written(after, host));
+    if (ofFiles !== null) return [{ host, ...ofFiles, isOfFiles: true }];
+    const old = before.snapshot.hosts.get(host);
+    const isUnread = (old?.filter === undefined) !== (young.filter === undefined);
+    const ofState = old?.firewall === young.firewall || isUnread ? null : compareHeld(before, after, host);
+    return ofState === null ? [] : [{ host, ...ofState, isOfFiles: false }];
+  });
+}
+
+function written({ configurations, placeOf }: Network, id: HostId): readonly Entry[] {
+  return (configurations.get(id)?.rules ?? [])
+    .filter(({ verb }) => verb !== "new-chain" && verb !== "see-bridged")
+    .map(({ source, ...rule }) => ({
+      key: JSON.stringify(rule),
+      text: `${rule.name} ${rule.text || rule.verb}`,
+      source: placeOf(source),
+    }));
+}
+
+/** Lists of blocked networks are long, and mostly the same text on both sides. */
+function compareHeld(before: Network, after: Network, id: HostId): ReturnType<typeof compare> {
+  const [old, young] = [before, after].map(({ snapshot }) =>
+    snapshot.hosts.get(id)?.firewall?.files.get("ipset.txt"),
+  );
+  const list = old === young ? listChains : listRules;
+  return compare(held(before, id, list), held(after, id, list));
+}
+
+/** Order counts within a chain alone. */
+function held({ snapshot, placeOf }: Network, id: HostId, list: typeof listRules): readonly Entry[] {
+  const host = snapshot.hosts.get(id);
+  return [...(host === undefined ? [] : list(host, null))]
+    .map(({ within, text, source, named }) => ({
+      order: within.startsWith("ipset ") ? `${within} ${text}` : within,
+      key: `${within} ${text.replace(/ # handle \d+$/, "")} ${JSON.stringify(named)}`,
+      text: `${within} ${text}`,
+      source: placeOf(source),
+    }))
+    .sort((a, b) => Number(a.order > b.order) - Number(a.order < b.order));
+}
+
+function compare(
+  old: readonly Entry[],
+  young: readonly Entry[],
+): Omit<RuleDifference, "host" | "isOfFiles"> | null {
+  const only = (own: readonly Entry[], others: readonly Entry[]): readonly Entry[] => {
+    const keys = new Set(others.map(({ key }) => key));
+    return own.filter(({ key }) => !keys.has(key));
+  };
+  const [added, gone] = [only(young, old), only(old, young)];
+  const first =
+    added[0] ?? gone[0] ?? young.find(({ key }, index) => key !== old[index]?.key) ?? old[young.length];
+  if (first === undefined) return null;
+  const kind = added.length > 0 ? "new" : gone.length > 0 ? "gone" : "moved";
+  const lostTranslation = added.some(translatesSource) ? null : (gone.find(translatesSource) ?? null);
+  const count = Math.max(1, added.length, gone.length);
+  return { kind, text: first.text, source: first.source, count, lostTranslation };
+}
+
+function translatesSource({ text }: Entry): boolean {
+  return /-j (?:MASQUERADE|SNAT)\b| (?:masquerade|snat)(?: |$)/.test(text);
+}

@@ -1,0 +1,111 @@
+import { parseAddresses } from "#formats/netfilter/index.js";
+import type { Dialect, HostId } from "#model/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { holds, type Renumbering, successorsOf } from "./moves.js";
+import { findPins, type Pin } from "./pins.js";
+import { linesOf, type RuleFiles, readersOf, withLines } from "./rule-files.js";
+import { rewrite, widenLine } from "./widen-line.js";
+import { withRulesOf } from "./with-rules.js";
+
+/** The network as it is, and what becomes of its addresses. */
+export interface Moving {
+  readonly network: Network;
+  readonly renumbering: Renumbering;
+}
+
+/** Names the new addresses beside the old ones, wherever a rule has room for both. */
+export function widenPins(files: RuleFiles, moving: Moving): RuleFiles {
+  const successors = (word: string): readonly string[] => successorsOf(word, moving.renumbering);
+  const shared = [...files.files.keys()].filter((path) => path.endsWith("cluster.fw"));
+  return editLines(files, moving, (path, dialect) => {
+    const defined = [...shared, path]
+      .flatMap((each) => linesOf(files, each))
+      .map((line) => /^([a-z][\w-]*)\s+(\d[\d./]+)/.exec(line.toLowerCase()));
+    const aliases = new Map(defined.map((found) => [found?.[1] ?? "", found?.[2] ?? ""]));
+    return (lines, index) => widenLine(dialect, { lines, index, successors, aliases });
+  });
+}
+
+/** Puts the new address in the place of the old one in what is left, such as the target of a translation, where no host stays behind. */
+export function replacePins(files: RuleFiles, moving: Moving): RuleFiles {
+  const { renumbering } = moving;
+  const replace = (word: string): string => {
+    const [span, [next = word, other]] = [parseAddresses(word), successorsOf(word, renumbering)];
+    const isSame = other === undefined && word.includes("/") === next.includes("/");
+    return span !== null && isSame && !renumbering.held.some((ip) => holds([span], ip)) ? next : word;
+  };
+  return editLines(files, moving, () => (lines, index) => [rewrite(lines[index] ?? "", replace)]);
+}
+
+/** The rules of these files that do not name a new address. */
+export function findOpenPins(
+  { configurations }: Pick<RuleFiles, "configurations">,
+  { network, renumbering }: Moving,
+  ids: readonly HostId[],
+): readonly (Pin & { readonly host: HostId })[] {
+  const { hosts } = withRulesOf(network, configurations, ids).snapshot;
+  return ids
+    .flatMap((id) => hosts.get(id) ?? [])
+    .flatMap((host) => findPins(host, renumbering).map((pin) => ({ ...pin, host: host.id })))
+    .filter(({ open }) => open.length > 0);
+}
+
+type Propose = (lines: readonly string[], index: number) => readonly string[];
+
+function editLines(
+  start: RuleFiles,
+  moving: Moving,
+  proposeFor: (path: string, dialect: Dialect) => Propose,
+): RuleFiles {
+  return [...start.files].reduce(
+    (files, [path, { dialect }]) => editFile(files, moving, path, proposeFor(path, dialect)),
+    start,
+  );
+}
+
+/** A proposal stays where, read again, fewer addresses are left behind and no rule is understood less. */
+function editFile(start: RuleFiles, moving: Moving, path: string, propose: Propose): RuleFiles {
+  const hosts = readersOf(start, path);
+  const count = (files: RuleFiles): number =>
+    findOpenPins(files, moving, hosts).flatMap(({ open }) => open).length;
+  let [files, left, lines] = [start, count(start), linesOf(start, path)];
+  for (let index = lines.length - 1; index >= 0 && left > 0; index -= 1) {
+    const proposed = propose(lines, index);
+    if (proposed.join("\n") === lines[index] || UNDOES.test(lines[index] ?? "")) continue;
+    const next = withLines(files, path, withUndoing(lines, index, propose).toSpliced(index, 1, ...proposed));
+    if (
+      next === null ||
+      countUnread(next, moving, hosts) > countUnread(files, moving, hosts) ||
+      count(next) >= left
+    )
+      continue;
+    [files, left, lines] = [next, count(next), linesOf(next, path)];
+  }
+  return files;
+}
+
+const UNDOES = /^(?!.* -[AI] ).*tables .*-D /;
+
+/** The command that deletes a rule has to go on naming the same rule. */
+function withUndoing(lines: readonly string[], index: number, propose: Propose): readonly string[] {
+  const ruleOf = (line = ""): string | undefined =>
+    / -[AID] (\S+)(?: \d+)? ([^|;>]+)/
+      .exec(line.replace(" 2>", " >"))
+      ?.slice(1)
+      .join(" ")
+      .replace(/["\s]+/g, " ")
+      .trim();
+  const rule = ruleOf(lines[index]);
+  return lines.map((line, at) =>
+    rule !== undefined && UNDOES.test(line) && ruleOf(line) === rule ? (propose(lines, at)[0] ?? line) : line,
+  );
+}
+
+function countUnread({ configurations }: RuleFiles, { network }: Moving, ids: readonly HostId[]): number {
+  const { hosts } = withRulesOf(network, configurations, ids).snapshot;
+  const rules = ids.flatMap((id) => configurations.get(id)?.rules ?? []);
+  const unread = new Set(
+    rules.flatMap(({ text }) => /(?:unread|UNREAD) --what .*|-[sd] ".*/.exec(text)?.[0] ?? []),
+  );
+  return unread.size + ids.filter((id) => hosts.get(id)?.filter !== undefined).length;
+}

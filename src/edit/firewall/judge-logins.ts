@@ -1,0 +1,62 @@
+import { HOST_WORD, type Snapshot } from "#model/index.js";
+import { keepFilters, type PlanIntent, type PlanOutcome, planIntent } from "#plan/planner/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { findLostLogins, type LostLogins } from "./lost-logins.js";
+import { say } from "./messages.js";
+import { findRuledHosts, withRulesOf } from "./with-rules.js";
+
+interface Planned {
+  readonly before: Network;
+  readonly after: Network;
+  readonly outcome: PlanOutcome;
+  readonly overridesChecks: boolean;
+}
+
+const NONE: LostLogins = { needed: [], others: [] };
+
+/**
+ * Checks the SSH of a proved plan where its proof does not: under the rules of the next reload or boot, and from any host where the fleet file
+ * names no operator. Gives a refusal, or what to say of the connections that end.
+ */
+export function judgeLogins(
+  { before, after, outcome, overridesChecks }: Planned,
+  hasOtherRules: boolean,
+): { readonly refusal: PlanOutcome | null; readonly messages: readonly string[] } {
+  if (outcome.kind !== "proved") return { refusal: null, messages: [] };
+  const intent = planIntent(before, after);
+  const isNamed = intent.operator !== null;
+  const ruled = findRuledHosts(before, after);
+  const booted = (network: Network): Snapshot => withRulesOf(network, network.configurations, ruled).snapshot;
+  const atOnce = findLostAtOnce(before.snapshot, after.snapshot, intent);
+  const later =
+    hasOtherRules || namesOwnNetwork(after) ? findLostLogins(booted(before), booted(after), intent) : NONE;
+  const broken = atOnce.needed.length > 0 ? atOnce.needed : later.needed;
+  if (broken.length > 0 && !overridesChecks) {
+    const why = broken === atOnce.needed ? say.endsSsh(isNamed) : say.endsSshLater(isNamed);
+    return { refusal: { kind: "refused", why, findings: [], broken }, messages: [] };
+  }
+  return { refusal: null, messages: describeLost([atOnce, later], isNamed) };
+}
+
+/** What follows from the two networks of a plan file alone: the SSH that today's rules end in a fleet without an operator. */
+export function describeLostLogins(before: Snapshot, after: Snapshot, intent: PlanIntent): readonly string[] {
+  return describeLost([findLostAtOnce(before, after, intent)], false);
+}
+
+/** The operator's SSH is part of the proof. */
+function findLostAtOnce(before: Snapshot, after: Snapshot, intent: PlanIntent): LostLogins {
+  return intent.operator === null ? findLostLogins(before, keepFilters(before, after), intent) : NONE;
+}
+
+function describeLost(found: readonly LostLogins[], hasOperator: boolean): readonly string[] {
+  const lost = found.flatMap(({ needed, others }) => [...needed, ...others]);
+  const names = new Set(lost.map(({ from, to }) => `\`${from}\` to \`${to}\``));
+  return names.size === 0 ? [] : [say.lostSsh([...names], hasOperator)];
+}
+
+/** Such rules change although no file does: the daemon of Proxmox VE looks its network up once, at its start (`local_network` in PVE/Firewall.pm). */
+function namesOwnNetwork({ configurations }: Network): boolean {
+  return [...configurations.values()].some(({ rules = [] }) =>
+    rules.some(({ text }) => text.includes(HOST_WORD.network)),
+  );
+}

@@ -1,0 +1,168 @@
+import type { Caveat } from "#plan/file/index.js";
+import { keepFilters, type PlanOutcome, planIntent } from "#plan/planner/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { byHosts } from "./by-hosts.js";
+import { findNewlyClosed } from "./closed-ports.js";
+import { findRuleDifferences, type RuleDifference } from "./differences.js";
+import { judgeLogins } from "./judge-logins.js";
+import { findLostEchoes, findLostFlows, MAX_COMPARED_HOSTS } from "./lost-flows.js";
+import { findLostLogins } from "./lost-logins.js";
+import { say } from "./messages.js";
+import { findRenumbering } from "./moves.js";
+import { findFollowers, findPins, namesNobody } from "./pins.js";
+import { findShutIn, OUTSIDE } from "./shut-in.js";
+import { findRuledHosts, withRulesOf } from "./with-rules.js";
+
+/** A change, with what came of planning it under the rules of today. */
+export interface PlannedChange {
+  readonly before: Network;
+  readonly after: Network;
+  readonly outcome: PlanOutcome;
+  readonly overridesChecks: boolean;
+  /** Checks and plans another one. */
+  readonly hasPlan: (before: Network, after: Network) => boolean;
+}
+
+/** Says which rules name an address that goes, and what becomes of rules that differ. It never makes a plan of what was none. */
+export function judgeRules(change: PlannedChange): {
+  readonly outcome: PlanOutcome;
+  readonly caveats: readonly Caveat[];
+} {
+  const { before, after } = change;
+  const differences = findRuleDifferences(before, after);
+  const outcome =
+    differences.length === 0 ? change.outcome : reconsider(change, buildLoad(change, differences));
+  const logins = judgeLogins({ ...change, outcome }, differences.length > 0);
+  const messages = [
+    ...logins.messages,
+    ...namePins(before, after),
+    ...byHosts(differences, ({ kind, text }) => `${kind} ${text}`).map((group) => say.differs(...group)),
+    ...(differences.length === 0 ? [] : advise(change, differences)),
+  ];
+  return {
+    outcome: logins.refusal ?? outcome,
+    caveats: messages.map((message) => ({ kind: "rules", message })),
+  };
+}
+
+/** What the rules of the target are known to get wrong although no judged flow shows it, a sentence for each. */
+export function findRuleFaults(before: Network, after: Network): readonly string[] {
+  const differences = findRuleDifferences(before, after);
+  const target = buildLoad({ before, after }, differences)(after, after);
+  const renumbering = findRenumbering(before.snapshot, after.snapshot);
+  const stale = [...target.snapshot.hosts.values()].flatMap((host) =>
+    findPins(host, renumbering)
+      .filter((pin) => namesNobody(pin, renumbering))
+      .map((pin) => ({ ...pin, host: host.id })),
+  );
+  return [
+    ...byHosts(stale, ({ rule }) => `${rule.within} ${rule.text}`).map(([ids, pin]) =>
+      say.stale(ids, pin, after.placeOf(pin.rule.source)),
+    ),
+    ...nameUntranslated(differences),
+  ];
+}
+
+/** The checks of a live target see the rules of today, and so nothing of what the new files will close. */
+function reconsider(change: PlannedChange, load: Load): PlanOutcome {
+  const { outcome, overridesChecks } = change;
+  if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do") return outcome;
+  const refusal = overridesChecks ? null : findRefusal(change, load);
+  if (refusal !== null) return refusal;
+  return outcome.kind === "proved" ? outcome : { kind: "unknown", why: say.onlyRules, flows: [], tried: [] };
+}
+
+function findRefusal({ before, after }: PlannedChange, load: Load): PlanOutcome | null {
+  const loaded = ({ configurations }: Network): Network =>
+    withRulesOf(after, configurations, findRuledHosts(before, after));
+  const closes = findNewlyClosed(loaded(before), loaded(after)).length > 0;
+  if (closes) return { kind: "refused", why: say.closesPort, findings: [], broken: [] };
+  if (before.snapshot.hosts.size > MAX_COMPARED_HOSTS) return null;
+  const lost = findLostEchoes(load(after, before), load(after, after), planIntent(before, after).invariants);
+  const broken = lost.filter((flow) => !flow.after.includes("unknown"));
+  return broken.length === 0 ? null : { kind: "refused", why: say.dropsFlows, findings: [], broken };
+}
+
+const MAX_PINS = 40;
+
+function namePins(before: Network, after: Network): readonly string[] {
+  const hosts = [...before.snapshot.hosts.values()].filter(({ firewall }) => firewall !== undefined);
+  if (hosts.length === 0) return [];
+  const renumbering = findRenumbering(before.snapshot, after.snapshot);
+  const pins = hosts
+    .flatMap((host) => findPins(host, renumbering).map((pin) => ({ ...pin, host: host.id })))
+    .sort((a, b) => Math.sign(b.open.length) - Math.sign(a.open.length));
+  const groups = byHosts(pins, ({ rule, open }) => `${rule.within} ${rule.text} ${open.length}`);
+  const followers = findFollowers(hosts, renumbering);
+  return [
+    ...groups.slice(0, MAX_PINS).map(([ids, pin]) => say.pin(ids, pin, before.placeOf(pin.rule.source))),
+    ...(groups.length > MAX_PINS ? [say.morePins(groups.length - MAX_PINS)] : []),
+    ...(followers.length > 0 ? [say.followers(followers)] : []),
+  ];
+}
+
+/** Gives a network the rules of one end; `files` in the place of that end's own. */
+type Load = (network: Network, end: Network, files?: Network["configurations"]) => Network;
+
+function buildLoad(
+  { before, after }: Pick<PlannedChange, "before" | "after">,
+  differences: readonly RuleDifference[],
+): Load {
+  const isOfFiles = differences.some((each) => each.isOfFiles);
+  return (network, end, files = end.configurations) =>
+    isOfFiles
+      ? withRulesOf(network, files, findRuledHosts(before, after))
+      : { ...network, snapshot: keepFilters(end.snapshot, network.snapshot) };
+}
+
+function advise(change: PlannedChange, differences: readonly RuleDifference[]): readonly string[] {
+  const { before, after, outcome } = change;
+  const isOfFiles = differences.some((each) => each.isOfFiles);
+  const load = buildLoad(change, differences);
+  const how = describeReload(after, differences);
+  const isSmall = before.snapshot.hosts.size <= MAX_COMPARED_HOSTS;
+  if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do")
+    return [isSmall ? tryFirst(change, load, how) : say.notInForce];
+  const lost = isSmall ? nameLost(load(after, before), load(after, after)) : [say.notCompared];
+  const effect = [...lost, ...nameUntranslated(differences)];
+  if (outcome.kind === "nothing-to-do") return effect.length > 0 ? effect : [say.byHand(how)];
+  const first = after.rulesFirst === undefined ? [] : [say.betterFirst];
+  return [[say.notInForce, ...(isOfFiles ? [say.written(how)] : []), ...first].join(" "), ...effect];
+}
+
+function nameLost(own: Network, other: Network): readonly string[] {
+  const shutIn = findShutIn(own, other);
+  return [
+    ...say.lost(findLostFlows(own, other)),
+    ...(shutIn.length === 0 ? [] : [say.shutIn(shutIn, OUTSIDE)]),
+  ];
+}
+
+function nameUntranslated(differences: readonly RuleDifference[]): readonly string[] {
+  const lost = differences.flatMap(({ host, lostTranslation: rule }) =>
+    rule === null ? [] : [{ host, ...rule }],
+  );
+  return byHosts(lost, ({ text }) => text).map((group) => say.untranslated(...group));
+}
+
+/** Live rules cannot be edited here, so those of the files stand in; that says something only where the old files stand in the way too. */
+function tryFirst({ before, after, hasPlan }: PlannedChange, load: Load, how: string): string {
+  const [old, start] = [load(before, before), load(before, after, after.rulesFirst)];
+  const { dropped, unknown } = findLostFlows(old, start);
+  const { needed } = findLostLogins(old.snapshot, start.snapshot, planIntent(before, after));
+  const lost = [...needed.map(({ from, to }) => `SSH from \`${from}\` to \`${to}\``), ...dropped, ...unknown];
+  if (lost.length > 0) return say.notFirst(lost);
+  const helps =
+    hasPlan(start, load(after, after)) && (before.booted === undefined || !hasPlan(old, load(after, before)));
+  return helps ? say.first(how, after.rulesFirst !== undefined) : say.notEnough;
+}
+
+function describeReload({ fleet }: Network, differences: readonly RuleDifference[]): string {
+  const ways = differences.map(({ host, source }) => ({
+    host,
+    how: say.reload(fleet?.hosts.find(({ id }) => id === host)?.os, source.file),
+  }));
+  return byHosts(ways, ({ how }) => how)
+    .map(([hosts, { how }]) => say.reloadOn(how, hosts))
+    .join(" and ");
+}

@@ -1,0 +1,108 @@
+import {
+  type Flow,
+  type Host,
+  type HostId,
+  isDevice,
+  networkOf,
+  type Snapshot,
+  SSH_PORT,
+} from "#model/index.js";
+import { formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import {
+  type BrokenFlow,
+  findInvariant,
+  findRule,
+  isDelivered,
+  isLost,
+  ownAddresses,
+  type PlanIntent,
+} from "#plan/planner/index.js";
+import { buildSnapshotWorld, judgeFlow, type World } from "#simulate/dataplane/index.js";
+
+/** The SSH connections that a change ends. */
+export interface LostLogins {
+  /** Those of the operator. Without one: those to hosts that no host of the fleet can log in to afterwards. */
+  readonly needed: readonly BrokenFlow[];
+  /** Without an operator: the rest. Any of them may be the way in. */
+  readonly others: readonly BrokenFlow[];
+}
+
+/** Finds the hosts that can open SSH to another one at some address now, and are dropped by a rule at all of its addresses later. */
+export function findLostLogins(now: Snapshot, later: Snapshot, intent: PlanIntent): LostLogins {
+  if ([...later.hosts.values()].every(({ firewall }) => firewall === undefined))
+    return { needed: [], others: [] };
+  const [first, second] = [buildSnapshotWorld(now), buildSnapshotWorld(later)];
+  const { operator } = intent;
+  const hosts = [...later.hosts.values()].filter((host) => !isDevice(host));
+  const senders = operator === null ? pickSenders(hosts) : [operator];
+  const byHost = hosts.map((host) => {
+    const ends = { first, second, old: now.hosts.get(host.id), host };
+    const logins = senders.flatMap((from) => (from === host.id ? [] : [judgeLogin(from, ends, intent)]));
+    return { isShutOut: !logins.includes("open"), lost: logins.filter((each) => typeof each === "object") };
+  });
+  return {
+    needed: byHost.flatMap(({ isShutOut, lost }) => (isShutOut ? lost : [])),
+    others: byHost.flatMap(({ isShutOut, lost }) => (isShutOut ? [] : lost)),
+  };
+}
+
+/** Each is tried with every host. */
+const MAX_SENDERS = 16;
+
+/** Of a large fleet, the first host of each network comes before the second of any. */
+function pickSenders(hosts: readonly Host[]): readonly HostId[] {
+  const counts = new Map<string, number>();
+  const ranked = hosts.map((host) => {
+    const networks = String(ownAddresses(host).map((address) => formatPrefix(networkOf(address))));
+    counts.set(networks, (counts.get(networks) ?? 0) + 1);
+    return { id: host.id, rank: counts.get(networks) ?? 0 };
+  });
+  return ranked
+    .sort((a, b) => a.rank - b.rank)
+    .slice(0, MAX_SENDERS)
+    .map(({ id }) => id);
+}
+
+interface Ends {
+  readonly first: World;
+  readonly second: World;
+  readonly old: Host | undefined;
+  readonly host: Host;
+}
+
+/** `open`: it may work later. `no-loss`: it does not work now, may end by an invariant, or no rule ends it. */
+function judgeLogin(
+  from: HostId,
+  { first, second, old, host }: Ends,
+  { sshPorts, invariants }: PlanIntent,
+): BrokenFlow | "open" | "no-loss" {
+  const port = { protocol: "tcp", number: sshPorts.get(host.id) ?? SSH_PORT } as const;
+  const judge = (world: World, to: IPv4) => {
+    const index = world.indexOf.get(from);
+    return index === undefined ? [] : judgeFlow(world, { host: index, to, port }, false).verdicts;
+  };
+  const addresses = ownAddresses(host).map(({ ip }) => ip);
+  if (addresses.some((to) => !isLost(judge(second, to)))) return "open";
+  const isOwed = (to: IPv4): boolean =>
+    (findInvariant(invariants, { from, to }, new Map([[to, host.id]]))?.expect ?? "delivered") ===
+    "delivered";
+  const oldIp = ownAddresses(old).find(({ ip }) => isOwed(ip) && isDelivered(judge(first, ip)))?.ip;
+  if (oldIp === undefined) return "no-loss";
+  for (const to of addresses.filter(isOwed)) {
+    const flow: Flow = { from, to, port };
+    const rule = findRule([second], flow);
+    if (rule === null) continue;
+    const moved = to === oldIp ? {} : { follows: { host: host.id, addresses: [oldIp, to].map(formatIPv4) } };
+    return {
+      from,
+      to: formatIPv4(oldIp),
+      port,
+      ...moved,
+      rule,
+      before: ["delivered"],
+      after: judge(second, to),
+      why: null,
+    };
+  }
+  return "no-loss";
+}

@@ -1,0 +1,74 @@
+import { parseAddresses } from "#formats/netfilter/index.js";
+import { type Address, type Host, type HostId, isClusterLink, type Snapshot } from "#model/index.js";
+import { formatIPv4, formatPrefix, type IPv4, ipv4, prefix } from "#model/ip/index.js";
+import type { Span } from "./held-rules.js";
+
+/** An address that a host gives up. */
+export interface Move {
+  readonly host: HostId;
+  readonly from: IPv4;
+  /** The one that it gets in its place; null where there is none, or several could be meant. */
+  readonly to: IPv4 | null;
+  /** Of the new address's network. */
+  readonly length: number;
+}
+
+/** What a change does to addresses. */
+export interface Renumbering {
+  readonly moves: readonly Move[];
+  /** All that hosts have after it. */
+  readonly held: readonly IPv4[];
+}
+
+/** An address, network or range as files and rules write it. */
+export const ADDRESS_WORD = /(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?:[/-][\d.]+)?(?![\w.])/g;
+
+/** Pairs what each host gives up with what it gets. */
+export function findRenumbering(before: Snapshot, after: Snapshot): Renumbering {
+  const moves = [...before.hosts.values()].flatMap((host) => {
+    const [old, young] = [ownAddresses(host), ownAddresses(after.hosts.get(host.id))];
+    const [gone, got] = [without(old, young), without(young, old)];
+    return gone.map((address) => {
+      const onLink = got.filter(({ link }) => link === address.link);
+      const isAlone = gone.filter(({ link }) => link === address.link).length === 1;
+      const choices = [
+        onLink.filter(({ ip }) => ip % 256 === address.ip % 256),
+        isAlone ? onLink : [],
+        gone.length === 1 ? got : [],
+      ];
+      const next = choices.find(({ length }) => length === 1)?.[0];
+      return { host: host.id, from: address.ip, to: next?.ip ?? null, length: next?.length ?? 32 };
+    });
+  });
+  return { moves, held: [...after.hosts.values()].flatMap(ownAddresses).map(({ ip }) => ip) };
+}
+
+function ownAddresses(host: Host | undefined): readonly Address[] {
+  const others = new Set(host?.links.filter(isClusterLink).map(({ name }) => name));
+  return host?.addresses.filter(({ scope, link }) => scope === "global" && !others.has(link)) ?? [];
+}
+
+function without(all: readonly Address[], others: readonly Address[]): readonly Address[] {
+  const known = new Set(others.map(({ ip }) => ip));
+  return all.filter(({ ip }) => !known.has(ip));
+}
+
+/** Whether an address is among these. */
+export function holds(spans: readonly Span[], ip: IPv4 | null): boolean {
+  return ip !== null && spans.some(({ from, to }) => from <= ip && ip <= to);
+}
+
+/** What stands for the hosts that leave an address or network: the network that they move into together, never a wider one, else each new address. */
+export function successorsOf(word: string, { moves }: Renumbering): readonly string[] {
+  const span = word.includes("-") ? null : parseAddresses(word);
+  if (span === null) return [];
+  const leaving = moves.flatMap(({ from, to, length }) =>
+    to !== null && holds([span], from) && !holds([span], to) ? [{ from, to, length }] : [],
+  );
+  const length = 32 - Math.log2(span.to - span.from + 1);
+  const [start, ...others] = new Set(leaving.map(({ from, to }) => to - (from - span.from)));
+  const isWhole = start !== undefined && others.length === 0 && start % 2 ** (32 - length) === 0;
+  return isWhole && word.includes("/") && leaving.every((move) => move.length <= length)
+    ? [formatPrefix(prefix(ipv4(start), length))]
+    : leaving.map(({ to }) => formatIPv4(to));
+}

@@ -1,0 +1,34 @@
+import type { Host, HostId, Issue } from "#model/index.js";
+import { deriveFirewalls, type Network, podNetworkOf } from "#simulate/boot/index.js";
+
+/** A network in which these hosts hold the rules of these files in the place of their own. */
+export function withRulesOf(
+  network: Network,
+  configurations: Network["configurations"],
+  hosts: readonly HostId[],
+): Network {
+  const { snapshot, fleet } = network;
+  const bare = ({ firewall: _, filter: __, ...host }: Host): Host => {
+    const issue = configurations
+      .get(host.id)
+      ?.issues.find(({ concerns }: Issue) => concerns === "packet-filter");
+    return issue === undefined ? host : { ...host, filter: { issue, seesBridged: true } };
+  };
+  const chosen = new Map(
+    hosts.flatMap((id) => snapshot.hosts.get(id) ?? []).map((host) => [host.id, bare(host)]),
+  );
+  const clusters = (fleet?.clusters ?? []).map((cluster) => ({
+    ...cluster,
+    podCidr: podNetworkOf({ cluster, configurations }),
+  }));
+  const loaded = deriveFirewalls(chosen, configurations, clusters).hosts;
+  return { ...network, snapshot: { ...snapshot, hosts: new Map([...snapshot.hosts, ...loaded]) } };
+}
+
+/** The hosts of which any of these networks has rules in files. */
+export function findRuledHosts(...networks: readonly Network[]): readonly HostId[] {
+  const ids = networks.flatMap(({ configurations }) =>
+    [...configurations].flatMap(([id, { rules }]) => (rules === undefined ? [] : [id])),
+  );
+  return [...new Set(ids)];
+}

@@ -1,0 +1,202 @@
+import { describe, expect, it } from "vitest";
+import type { PlanResult } from "#commands/index.js";
+import { type Look, type PinKind, renderLook } from "#formats/pins/index.js";
+import { renderRunbook } from "#output/results/index.js";
+import { parsePlanFile, renderPlanFile } from "#plan/file/index.js";
+import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
+import type { Files } from "../../../test/plan-files.js";
+
+const link = (name: string, address: string): string =>
+  `auto ${name}\niface ${name} inet static\n\taddress ${address}\n`;
+
+/** Two hosts leave `10.0.0.0/24`, and their router stays there. */
+const FLEET: Files = {
+  "pointsman.yaml": `version: 1
+name: pve
+hosts:
+  a: { role: hypervisor, os: debian, configuration: [{ ifupdown: a/interfaces }] }
+  b: { role: hypervisor, os: debian, configuration: [{ ifupdown: b/interfaces }] }
+  rt: { role: router, os: debian, configuration: [{ ifupdown: rt/interfaces }], sysctls: { net.ipv4.ip_forward: 1 } }
+segments: { lan: { ports: [{ host: a, link: e0 }, { host: b, link: e0 }, { host: rt, link: e0 }] } }
+`,
+  "a/interfaces": `${link("e0", "10.0.0.1/24")}\tgateway 10.0.0.254\n`,
+  "b/interfaces": `${link("e0", "10.0.0.2/24")}\tgateway 10.0.0.254\n`,
+  "rt/interfaces": `${link("e0", "10.0.0.254/24")}iface e0 inet static\n\taddress 10.1.0.254/24\n`,
+  "change.yaml":
+    "version: 1\nchanges:\n  - { hosts: role=hypervisor, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 }, gateway: 10.1.0.254 }\n",
+};
+
+const ALL_MOVE: Files = {
+  "rt/interfaces": link("e0", "10.0.0.254/24"),
+  "change.yaml":
+    "version: 1\nchanges:\n  - { hosts: all, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 } }\n",
+};
+
+const NOTHING: Look = { found: [], unread: [] };
+
+function naming(kind: PinKind, ...words: readonly string[]): Look {
+  const lines = words.map((word, index) => ({ kind, line: index + 1, addresses: [word] }));
+  return { found: [{ place: "/etc/file", lines }], unread: [] };
+}
+
+function planned(result: PlanResult | string): PlanResult {
+  if (typeof result === "string") throw new Error(result);
+  expect(result.outcome.kind).toBe("proved");
+  return result;
+}
+
+function planLive(looks: Readonly<Record<string, Look>>, files: Files = {}): PlanResult {
+  const stored = Object.entries(looks).map(([host, look]) => [
+    `state/hosts/${host}/pins.json`,
+    renderLook(look),
+  ]);
+  return planned(planLiveChange({ ...FLEET, ...Object.fromEntries(stored), ...files }));
+}
+
+const messagesOf = ({ caveats }: PlanResult): readonly string[] =>
+  caveats.filter(({ kind }) => kind === "pins").map(({ message }) => message);
+const placesOf = ({ caveats }: PlanResult) => caveats.flatMap(({ pins }) => pins?.places ?? []);
+const namedBy = (result: PlanResult): readonly string[] =>
+  placesOf(result).flatMap(({ names }) => names.map(({ old }) => old));
+
+describe("A name server in the network files of a host", () => {
+  const netplan = (servers: string): Files => ({
+    "pointsman.yaml": FLEET["pointsman.yaml"]?.replace("ifupdown: b/interfaces", "netplan: b/lan.yaml") ?? "",
+    "b/lan.yaml": `network:\n  ethernets:\n    e0:\n      nameservers:${servers}\n      addresses:\n        - 10.0.0.2/24\n`,
+  });
+
+  it.each([
+    [
+      "in interfaces",
+      { "b/interfaces": `${link("e0", "10.0.0.2/24")}\tdns-nameservers 9.9.9.9 10.0.0.1\n` },
+      4,
+    ],
+    ["in a list of netplan", netplan("\n        addresses:\n        - 9.9.9.9\n        - 10.0.0.1"), 7],
+    ["on one line of netplan", netplan(" { addresses: [10.0.0.1] } # not 10.0.0.2"), 4],
+  ])("is a pin where its address goes: %s", (_, files, line) => {
+    expect(placesOf(planLive({ a: NOTHING }, files))).toMatchObject([{ line, names: [{ old: "10.0.0.1" }] }]);
+  });
+
+  it("is named where it stays in the subnet that the host leaves", () => {
+    const files = { "b/interfaces": `${link("e0", "10.0.0.2/24")}\tdns-nameservers 9.9.9.9 10.0.0.254\n` };
+    expect(messagesOf(planLive({ a: NOTHING }, files))).toContain(
+      "Name servers stay in the subnet that is left: `10.0.0.254`, in `b/interfaces`. The plan does not change them: name others before that subnet goes.",
+    );
+  });
+});
+
+describe("A plan from a snapshot", () => {
+  const WORDS = [
+    "10.0.0.1",
+    "10.0.0.12",
+    "10.0.0.254",
+    "10.0.0.0/24",
+    "10.0.0.0/8",
+    "10.0.0.2-10.0.0.9",
+    "10.0.1.1",
+  ];
+
+  it("names the addresses that go, and the networks and ranges that they leave", () => {
+    expect(namedBy(planLive({ rt: naming("dns", ...WORDS) }))).toEqual([
+      "10.0.0.1",
+      "10.0.0.0/24",
+      "10.0.0.2-10.0.0.9",
+    ]);
+  });
+
+  it("names every address of a subnet in which nobody stays", () => {
+    expect(namedBy(planLive({ rt: naming("dns", ...WORDS) }, ALL_MOVE))).toEqual([
+      ...["10.0.0.1", "10.0.0.12", "10.0.0.254"],
+      ...["10.0.0.0/24", "10.0.0.2-10.0.0.9"],
+    ]);
+  });
+
+  it("names a virtual address only on hosts that leave its subnet, and a pool for the cluster", () => {
+    const virtual = naming("keepalived", "10.0.0.9/24");
+    const pool = { kind: "metallb" as const, addresses: ["10.0.0.240/29", "10.7.0.0/24"] };
+    const found = [{ place: "IPAddressPool lb/lan", isOfCluster: true as const, lines: [pool] }];
+    expect(placesOf(planLive({ a: virtual, rt: virtual, b: { found, unread: [] } }))).toEqual([
+      { hosts: ["a"], place: "/etc/file", line: 1, names: [{ old: "10.0.0.9/24" }] },
+      { hosts: [], place: "IPAddressPool lb/lan", names: [{ old: "10.0.0.240/29" }] },
+    ]);
+  });
+
+  it("is short in its text, and has every place in its file and its runbook", () => {
+    const look = naming("nfs-export", "10.0.0.1", "10.0.0.2", "10.0.0.0/24", "10.0.0.0/28");
+    const result = planLive({ a: look, b: look, rt: NOTHING });
+    expect(messagesOf(result)).toEqual([
+      "NFS exports name what the change takes away: `/etc/file:1` on `a`, `b` has `10.0.0.1` (then `10.1.0.1`); `/etc/file:2` on `a`, `b` has `10.0.0.2` (then `10.1.0.2`); `/etc/file:3` on `a`, `b` has `10.0.0.0/24`; 1 more in the plan file and the runbook. Before the change: export to the new addresses too, and run `exportfs -ra`. Remove the old ones afterwards.",
+    ]);
+    const read = result.file === null ? null : parsePlanFile(renderPlanFile(result.file), "plan.json");
+    if (read?.ok !== true || result.file === null) throw new Error("no plan file");
+    expect(placesOf(result)).toHaveLength(4);
+    expect(renderRunbook(result.file)).toMatch(
+      /^### Before the change\n\n\*\*NFS exports\*\*: export .*\n\n(?:- \[ \] .*\n){3}- \[ \] `\/etc\/file:4` on `a`, `b` has `10.0.0.0\/28`$/m,
+    );
+  });
+
+  it("says what was not read, also where the file of a look is damaged, and where nobody looked", () => {
+    const denied: Look = { found: [], unread: [{ place: "/etc/pve", why: "denied" }] };
+    expect(messagesOf(planLive({ a: denied }, { "state/hosts/b/pins.json": "{" }))).toEqual([
+      "Not all was searched for what else names the old addresses: only root may read `/etc/pve` on `a`; the look failed for `pins.json` on `b`.",
+      "Nobody looked on `rt` for what else names the old addresses: run `pointsman collect` as root, and plan from its snapshot.",
+    ]);
+  });
+
+  it("says nothing where all was read and nothing is named, or where no address goes", () => {
+    expect(messagesOf(planLive({ a: NOTHING, b: NOTHING, rt: NOTHING }))).toEqual([]);
+    const change = "version: 1\nchanges:\n  - { hosts: all, mtu: 1400 }\n";
+    expect(messagesOf(planLive({}, { "change.yaml": change }))).toEqual([]);
+  });
+
+  it("says whether there is a time in which both addresses are held", () => {
+    const looks = { a: naming("hosts", "10.0.0.1"), b: NOTHING, rt: NOTHING };
+    expect(messagesOf(planLive(looks)).at(-1)).toMatch(
+      /^This plan has no pause in which all hosts hold both/,
+    );
+    expect(messagesOf(planLive(looks, ALL_MOVE)).at(-1)).toMatch(
+      /^Both addresses are held from the end of phase 1 until phase \d begins\./,
+    );
+  });
+});
+
+describe("A plan from files alone", () => {
+  const placesIn = (result: PlanResult): readonly string[] =>
+    placesOf(result).map(
+      ({ place, line, key }) => `${place.replace(/^.*pointsman-files-\w+\//, "")}:${line} ${key}`,
+    );
+
+  it("names what the tree holds, and says in one line that nobody looked on the hosts", () => {
+    const result = planned(
+      planChangeFile({
+        ...FLEET,
+        "corosync/corosync.conf": "node {\n  ring0_addr: 10.0.0.1\n  # ring1_addr: 10.0.0.2\n}\n",
+        "apps/lb.yaml":
+          "kind: Secret\nstringData: { url: 10.0.0.1 }\n---\nkind: IPAddressPool\nspec:\n  addresses: [10.0.0.240/29]\n",
+        "snapshots/old/etc/hosts": "10.0.0.1 a\n",
+        "notes.txt": "10.0.0.1\n",
+      }),
+    );
+    expect(placesIn(result)).toEqual(["corosync/corosync.conf:2 ring0_addr", "apps/lb.yaml:6 addresses"]);
+    expect(messagesOf(result).at(-1)).toBe(
+      "Nobody looked on the hosts for what else names the old addresses (DNS, DHCP, storage, load balancers), only in the files here: run `pointsman collect` as root, and plan from its snapshot.",
+    );
+  });
+
+  it("leaves out what the plan edits itself", () => {
+    const fleet = `${FLEET["pointsman.yaml"]?.replace("a/interfaces }", "a/interfaces }, { k3s: a/k3s.yaml }")}clusters: { c: { servers: [a] } }\n`;
+    const k3s = "node-ip: 10.0.0.1\nflannel-backend: none\netcd-s3-endpoint: 10.0.0.2:9000\n";
+    const files = { "pointsman.yaml": fleet, "a/k3s.yaml": k3s };
+    expect(placesIn(planned(planChangeFile({ ...FLEET, ...files })))).toEqual([
+      "a/k3s.yaml:3 etcd-s3-endpoint",
+    ]);
+    const lines = [
+      { kind: "cluster-config" as const, line: 1, key: "node-ip", addresses: ["10.0.0.1"] },
+      { kind: "cluster-config" as const, line: 3, key: "etcd-s3-endpoint", addresses: ["10.0.0.2"] },
+    ];
+    const look = { found: [{ place: "/etc/rancher/k3s/config.yaml", lines }], unread: [] };
+    expect(placesIn(planLive({ a: look }, files))).toEqual([
+      "/etc/rancher/k3s/config.yaml:3 etcd-s3-endpoint",
+    ]);
+  });
+});

@@ -1,0 +1,109 @@
+import { type Look, PIN_KINDS } from "#formats/pins/index.js";
+import { originalTree } from "#formats/secrets/index.js";
+import { type HostId, hasNoLogin } from "#model/index.js";
+import type { Caveat, ChangedFile, Pin } from "#plan/file/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { findPins, type Searched } from "./find-pins.js";
+import { findLosses, type Losses } from "./losses.js";
+import { ADVICE, say } from "./messages.js";
+import { findNameServers } from "./name-servers.js";
+
+/** Where somebody looked. */
+export interface Looks {
+  /** A host that is missing was not looked at. */
+  readonly hosts: ReadonlyMap<HostId, Look>;
+  /** Of the configuration tree, by paths within it; null where it was not looked at. */
+  readonly tree: Look | null;
+}
+
+/** A change, with what came of planning it. */
+export interface PlannedChange {
+  readonly before: Network;
+  readonly after: Network;
+  readonly outcome: PlanOutcome;
+  readonly files: readonly ChangedFile[];
+}
+
+/** One caveat for each kind of pin, and what nobody has read. `openLooks` is called only for a plan that takes an address away. */
+export function findPinCaveats(
+  change: PlannedChange,
+  openLooks: (network: Network) => Looks,
+): readonly Caveat[] {
+  const { before, after, outcome, files } = change;
+  if (outcome.kind !== "proved") return [];
+  const losses = findLosses(before, after);
+  if (losses.moves.size === 0) return [];
+  const looks = openLooks(before);
+  const searched = [
+    ...[...looks.hosts].map(([host, look]) => ({ host, ...look })),
+    ...(looks.tree === null ? [] : [{ host: null, ...looks.tree }]),
+  ];
+  const named = [...searched, { host: null, found: findNameServers(after) }];
+  const pins = findPins(named, { losses, files, tree: after.tree && originalTree(after.tree) });
+  const placed = (pin: Pin): Pin =>
+    pin.hosts.length === 0 && pin.line !== undefined
+      ? { ...pin, place: before.placeOf({ file: pin.place, line: pin.line, column: 1 }).file }
+      : pin;
+  const ofKinds = PIN_KINDS.flatMap((kind): readonly Caveat[] => {
+    const places = pins.get(kind)?.map(placed);
+    if (places === undefined) return [];
+    const { what, when, advice } = ADVICE[kind];
+    return [{ kind: "pins", message: say.pins(kind, places), pins: { kind, what, when, advice, places } }];
+  });
+  const unread = searched.flatMap(({ host, unread }) => unread.map((place) => ({ ...place, host })));
+  const notes = [
+    ...(ofKinds.some((caveat) => caveat.pins?.when === "both-held") ? [tellWhen(outcome, losses)] : []),
+    ...nameServersLeftBehind(named, losses),
+    ...(unread.length === 0 ? [] : [say.unread(unread)]),
+    ...nameUnlooked(before, looks),
+  ];
+  return [...ofKinds, ...notes.map((message) => ({ kind: "pins" as const, message }))];
+}
+
+/** Whether there is a gate at which every host has its new address, and none has given up its old one. */
+function tellWhen(
+  { change, phases }: Extract<PlanOutcome, { readonly kind: "proved" }>,
+  { moves }: Losses,
+): string {
+  const operationsOf = new Map(change.changes.map(({ host, operations }) => [host, operations]));
+  const young = new Set([...moves.values()].map(({ to }) => to));
+  const done = phases.map(({ steps }) =>
+    steps.flatMap(({ host, fromStage, toStage }) => operationsOf.get(host)?.slice(fromStage, toStage) ?? []),
+  );
+  const added = done.findLastIndex((all) =>
+    all.some((one) => one.kind === "address-add" && young.has(one.address.ip)),
+  );
+  const deleted = done.findIndex((all) =>
+    all.some((one) => one.kind === "address-delete" && moves.has(one.ip)),
+  );
+  if (added === -1) return say.nothingAdded;
+  return added < deleted ? say.bothHeld(added + 1, deleted + 1) : say.neverBoth;
+}
+
+/** Name servers that keep their address in a subnet which their users leave: they answer only while that subnet is routed. */
+function nameServersLeftBehind(searched: readonly Searched[], { isLeft, isLost }: Losses): readonly string[] {
+  const uses = searched.flatMap(({ host, found }) =>
+    found.flatMap(({ place, lines }) =>
+      lines
+        .flatMap(({ kind, addresses }) => (kind === "resolver" ? addresses : []))
+        .filter((word) => isLeft(word, host) && !isLost(word))
+        .map((address) => ({ place, address })),
+    ),
+  );
+  return uses.length === 0 ? [] : [say.nameServersLeftBehind(uses)];
+}
+
+function nameUnlooked({ snapshot, fleet }: Network, { hosts, tree }: Looks): readonly string[] {
+  if (hosts.size === 0) return [say.nobodyLooked(tree !== null)];
+  const devices = new Set(fleet?.hosts.filter(hasNoLogin).map(({ id }) => id));
+  const others = [...snapshot.hosts.keys()].filter((id) => !hosts.has(id));
+  const [ofDevices, ofHosts] = [
+    others.filter((id) => devices.has(id)),
+    others.filter((id) => !devices.has(id)),
+  ];
+  return [
+    ...(ofHosts.length === 0 ? [] : [say.notLookedAt(ofHosts)]),
+    ...(ofDevices.length === 0 ? [] : [say.devices(ofDevices)]),
+  ];
+}

@@ -1,0 +1,92 @@
+import { type LookedPlace, type NamingLine, type PinKind, scanText } from "#formats/pins/index.js";
+import { type ConfigurationTree, cached, type HostId } from "#model/index.js";
+import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import type { ChangedFile, Pin } from "#plan/file/index.js";
+import { sourceOf } from "./look-in-tree.js";
+import type { Losses } from "./losses.js";
+
+/** The places of one host, or of the configuration tree. */
+export interface Searched {
+  readonly host: HostId | null;
+  readonly found: readonly LookedPlace[];
+}
+
+/** What the plan does to addresses and files. */
+export interface Changed {
+  readonly losses: Losses;
+  readonly files: readonly ChangedFile[];
+  /** Has the new texts of the files. */
+  readonly tree: ConfigurationTree | null;
+}
+
+/** These answer by ARP or want a neighbour: a subnet that lives on behind a router is of no use to them. */
+const ON_LINK: ReadonlySet<PinKind> = new Set(["keepalived", "kube-vip", "metallb", "bgp-peer"]);
+
+/** The settings that name what is lost, by kind; one that several hosts have alike stands once. */
+export function findPins(
+  searched: readonly Searched[],
+  changed: Changed,
+): ReadonlyMap<PinKind, readonly Pin[]> {
+  const pins = new Map<PinKind, Map<string, Pin>>();
+  for (const { host, place, named, lost } of findLostLines(searched, changed)) {
+    const { kind, addresses: _, ...at } = named;
+    const ofKind = cached(pins, kind, () => new Map<string, Pin>());
+    const { hosts } = cached(ofKind, `${place} ${at.line} ${at.key} ${lost}`, () => ({
+      ...{ hosts: [], place, ...at },
+      names: [...new Set(lost)].map((word) => withSuccessor(word, changed.losses)),
+    }));
+    if (host !== null && hosts.at(-1) !== host) hosts.push(host);
+  }
+  return new Map([...pins].map(([kind, ofKind]) => [kind, [...ofKind.values()]]));
+}
+
+interface LostLine {
+  readonly host: HostId | null;
+  readonly place: string;
+  readonly named: NamingLine;
+  readonly lost: readonly string[];
+}
+
+function* findLostLines(searched: readonly Searched[], changed: Changed): Generator<LostLine> {
+  const edits = indexEdits(changed);
+  const places = searched.flatMap(({ host, found }) =>
+    found.map((one) => ({ ...one, host: one.isOfCluster === true ? null : host })),
+  );
+  for (const { host, place, lines } of places) {
+    const isKept = edits(host, place);
+    for (const named of lines) {
+      const lost = findLost(named, host, changed.losses).filter((word) => isKept(named.key ?? "", word));
+      if (lost.length > 0) yield { host, place, named, lost };
+    }
+  }
+}
+
+function findLost({ kind, addresses }: NamingLine, host: HostId | null, losses: Losses): readonly string[] {
+  return addresses.filter((word) => (ON_LINK.has(kind) ? losses.isLeft(word, host) : losses.isLost(word)));
+}
+
+type IsKept = (key: string, word: string) => boolean;
+
+/** Of a file that the plan writes, only what its new text still names is left to a person. */
+function indexEdits({ files, tree }: Changed): (host: HostId | null, place: string) => IsKept {
+  const byPlace = new Map(
+    files.flatMap((file) => [
+      [`${null} ${file.path}`, file] as const,
+      [`${file.host} ${file.at}`, file] as const,
+    ]),
+  );
+  return (host, place) => {
+    const file = byPlace.get(`${host} ${place}`);
+    const source = file === undefined ? undefined : sourceOf(place, file.dialect === "k3s");
+    if (file === undefined || source === undefined) return () => true;
+    // Edited rules keep the old address on purpose, and have caveats of their own.
+    if (source.kind === "firewall") return () => false;
+    const named = scanText(tree?.read(file.path) ?? "", source);
+    return (key, word) => named.some((each) => each.key === key && each.addresses.includes(word));
+  };
+}
+
+function withSuccessor(word: string, { moves }: Losses): Pin["names"][number] {
+  const next = moves.get(parseIPv4(word) ?? -1)?.to ?? null;
+  return next === null ? { old: word } : { old: word, new: formatIPv4(next) };
+}

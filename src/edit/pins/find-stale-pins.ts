@@ -1,0 +1,40 @@
+import { hostId } from "#model/index.js";
+import type { Pin } from "#plan/file/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { findPinCaveats, type Looks, type PlannedChange } from "./find-pin-caveats.js";
+
+/**
+ * The pins that the target does not mend. The caveats of a plan list those of today's tree, since a person has to bring each to its owner.
+ * Left out is what the advice keeps for the time of the change: an old address in `tls-san`, or in a list that admits the new one too.
+ */
+export function findStalePins(change: PlannedChange, openLooks: (network: Network) => Looks): readonly Pin[] {
+  const { before, after } = change;
+  let looks: Looks = { hosts: new Map(), tree: null };
+  const unplaced = { ...change, before: { ...before, placeOf: (same) => same } } satisfies PlannedChange;
+  const caveats = findPinCaveats(unplaced, () => {
+    const { hosts } = openLooks(before);
+    looks = { hosts, tree: hosts.size > 0 ? null : openLooks(after).tree };
+    return looks;
+  });
+  return caveats
+    .flatMap(
+      ({ pins }) => pins?.places.filter((pin) => pins.when !== "before" || !admitsNew(pin, looks)) ?? [],
+    )
+    .filter(({ key = "" }) => !key.includes("tls-san"))
+    .map((pin) =>
+      pin.hosts.length === 0 && pin.line !== undefined
+        ? { ...pin, place: after.placeOf({ file: pin.place, line: pin.line, column: 1 }).file }
+        : pin,
+    );
+}
+
+function admitsNew({ hosts, place, names }: Pin, looks: Looks): boolean {
+  const searched =
+    hosts.length === 0
+      ? [looks.tree, ...looks.hosts.values()]
+      : hosts.map((host) => looks.hosts.get(hostId(host)));
+  const there = searched.flatMap((look) => look?.found.filter((found) => found.place === place) ?? []);
+  return there.every(({ lines }) =>
+    names.every((name) => lines.some(({ addresses }) => addresses.includes(name.new ?? ""))),
+  );
+}

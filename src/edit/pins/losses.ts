@@ -1,0 +1,92 @@
+import { findRenumbering, type Move } from "#edit/firewall/index.js";
+import { parseAddresses } from "#formats/netfilter/index.js";
+import { cached, type HostId } from "#model/index.js";
+import { broadcastOf, type IPv4, parseIPv4, prefix } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
+
+interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** A subnet in which some hosts have no address after the change. */
+interface LeftSubnet extends Span {
+  readonly hosts: Set<HostId>;
+  /** Nobody stays. */
+  readonly isEmpty: boolean;
+}
+
+/** What a change takes away. */
+export interface Losses {
+  /** By old address. One that merely goes over to another host is not among them. */
+  readonly moves: ReadonlyMap<number, Move>;
+  /** Whether an address, network or range, as a file writes it, stops being right. */
+  readonly isLost: (word: string) => boolean;
+  /** The same for what has to lie in a subnet of its host, such as a virtual address; null stands for any host. */
+  readonly isLeft: (word: string, host: HostId | null) => boolean;
+}
+
+/** Compares the addresses and subnets of both ends. */
+export function findLosses(before: Network, after: Network): Losses {
+  const renumbering = findRenumbering(before.snapshot, after.snapshot);
+  // A virtual address stays in the model, and keeps no subnet alive.
+  const virtual = new Set(before.fleet?.clusters.map(({ vip }) => vip));
+  const held = renumbering.held.filter((ip) => !virtual.has(ip));
+  const stays = new Set(renumbering.held);
+  const moves = new Map<number, Move>(
+    renumbering.moves
+      .filter(({ from, to }) => to !== null || !stays.has(from))
+      .map((move) => [move.from, move]),
+  );
+  const subnets = findLeftSubnets([...moves.values()], { before, after }, held);
+  const losesMove = (span: Span): boolean =>
+    span.from === span.to
+      ? moves.has(span.from)
+      : [...moves.values()].some(
+          ({ from, to }) => holds(span, from) && !(to === null ? held : [to]).some((ip) => holds(span, ip)),
+        );
+  const around = (span: Span): readonly LeftSubnet[] =>
+    subnets.filter((subnet) => holds(subnet, span.from) && holds(subnet, span.to));
+  const loses = (span: Span | null): boolean =>
+    span !== null && (losesMove(span) || around(span).some(({ isEmpty }) => isEmpty));
+  const known = new Map<string, boolean>();
+  return {
+    moves,
+    isLost: (word) => cached(known, word, () => loses(parseAddresses(word))),
+    isLeft: (word, host) => {
+      const span = parseOnLink(word);
+      if (span === null) return false;
+      return loses(span) || around(span).some(({ hosts }) => host === null || hosts.has(host));
+    },
+  };
+}
+
+function findLeftSubnets(
+  moves: readonly Move[],
+  { before, after }: Record<"before" | "after", Network>,
+  held: readonly IPv4[],
+): readonly LeftSubnet[] {
+  const subnets = new Map<string, LeftSubnet>();
+  const isHeld = new Set(held);
+  for (const { host, from } of moves) {
+    const length = before.snapshot.hosts.get(host)?.addresses.find(({ ip }) => ip === from)?.length ?? 32;
+    const span = { from: prefix(from, length).address, to: broadcastOf(from, length) };
+    const kept = after.snapshot.hosts.get(host)?.addresses ?? [];
+    if (length === 32 || kept.some(({ ip }) => isHeld.has(ip) && holds(span, ip))) continue;
+    cached(subnets, `${span.from}/${length}`, () => ({
+      ...{ ...span, hosts: new Set<HostId>() },
+      isEmpty: !held.some((ip) => holds(span, ip)),
+    })).hosts.add(host);
+  }
+  return [...subnets.values()];
+}
+
+/** `10.0.0.9/24` is one address here, and `10.0.0.16/28` a pool. */
+function parseOnLink(word: string): Span | null {
+  const [span, ip] = [parseAddresses(word), parseIPv4(word.split("/")[0] ?? "")];
+  return span === null || ip === null || ip === span.from ? span : { from: ip, to: ip };
+}
+
+function holds({ from, to }: Span, ip: number): boolean {
+  return from <= ip && ip <= to;
+}

@@ -1,0 +1,116 @@
+import { maskState } from "#formats/secrets/index.js";
+import {
+  askHost,
+  COLLECT_SCRIPT,
+  type HostFiles,
+  inParallel,
+  parseHost,
+  type SessionOf,
+} from "#hosts/probe/index.js";
+import type { HostId, Segment } from "#model/index.js";
+import { say } from "./messages.js";
+
+/** What is collected, and how. */
+export interface CollectSnapshotRequest {
+  readonly sessionOf: SessionOf;
+  readonly hosts: readonly HostId[];
+  /** The wiring, which no host knows. */
+  readonly segments: readonly Segment[];
+  /** How many hosts are asked at the same time; 16 where it is missing. */
+  readonly parallel?: number;
+}
+
+/** How much of a host was collected. */
+export interface CollectedHost {
+  readonly host: HostId;
+  /** `partly`: a file that the model needs is missing; `not-reached`: all are. */
+  readonly outcome: "whole" | "partly" | "not-reached";
+  /** Names of the files that the host could not give. */
+  readonly missing: readonly string[];
+  /** Why it was not reached, or why a part is missing; empty otherwise. */
+  readonly why: string;
+  /** Why nobody knows what its packet filters do; missing where all of their rules were read, or nothing was. */
+  readonly unreadFilters?: string;
+}
+
+/** A snapshot directory in memory. */
+export interface CollectedSnapshot {
+  /** Relative paths and texts, as `readSnapshot` reads them. */
+  readonly files: ReadonlyMap<string, string>;
+  /** In the order in which they were asked for. */
+  readonly hosts: readonly CollectedHost[];
+}
+
+/** A large host prints megabytes of routes, and a small router needs seconds for them. */
+const HOST_MS = 60_000;
+/** Whoever opens sessions keeps time and says why there is none; name servers that are silent take most of it. */
+const OPENING_MS = 120_000;
+
+/** What a model needs of each host; the others are optional. Any of one row will do. */
+const NEEDED = [
+  ["addr.json", "addr.txt"],
+  ["route.json", "route.txt"],
+  ["rule.json", "rule.txt"],
+  ["neigh.json", "neigh.txt"],
+  ["sysctl.txt"],
+];
+
+/**
+ * Collects the live state of hosts, one command for each, as a snapshot directory (docs/snapshot.md). A host that was not reached has a
+ * folder with the reason alone, so that all of it is unknown and nothing of it is taken for empty. Never throws and writes nothing.
+ */
+export async function collectSnapshot(request: CollectSnapshotRequest): Promise<CollectedSnapshot> {
+  const collected = await inParallel(request.hosts, request.parallel ?? 16, (host) =>
+    collectHost(request.sessionOf, host),
+  );
+  const segments = withoutOthers(request.segments, new Set(request.hosts));
+  const files = new Map([["wiring.json", renderWiring(segments)]]);
+  for (const { host, texts } of collected) {
+    for (const [name, text] of texts) files.set(`hosts/${host.host}/${name}`, text);
+  }
+  return { files, hosts: collected.map(({ host }) => host) };
+}
+
+interface Collected {
+  readonly host: CollectedHost;
+  readonly texts: ReadonlyMap<string, string>;
+}
+
+async function collectHost(sessionOf: SessionOf, host: HostId): Promise<Collected> {
+  const question = { script: COLLECT_SCRIPT, words: [], timeoutMs: HOST_MS, openingMs: OPENING_MS };
+  const answer = await askHost(sessionOf, host, question);
+  if (!answer.ok) return notReached(host, answer.error);
+  const parsed = parseHost(maskState(answer.value.stdout));
+  if (!parsed.isWhole) return notReached(host, say.notWhole);
+  const lacks = NEEDED.filter((names) => !names.some((name) => parsed.files.has(name)));
+  const outcome = lacks.length === 0 ? "whole" : "partly";
+  const unread = parsed.unread.length === 0 ? {} : { unreadFilters: say.unreadRules(parsed.unread) };
+  const { missing, files: texts } = parsed;
+  return { host: { host, outcome, missing, why: whyOf(parsed), ...unread }, texts };
+}
+
+function whyOf({ missing, unread }: HostFiles): string {
+  const rules = unread.length === 0 ? [] : [say.unreadRules(unread)];
+  return [...(missing.length === 0 ? [] : [say.missing(missing)]), ...rules].join("; ");
+}
+
+function notReached(host: HostId, why: string): Collected {
+  return {
+    host: { host, outcome: "not-reached", missing: [], why },
+    texts: new Map([["not-reached.txt", `${why}\n`]]),
+  };
+}
+
+/** Ports of hosts that are asked: those of others, such as devices, are for the fleet file to say. */
+function withoutOthers(segments: readonly Segment[], asked: ReadonlySet<HostId>): readonly Segment[] {
+  return segments.map((segment) => ({
+    ...segment,
+    ports: segment.ports.filter(({ host }) => asked.has(host)),
+  }));
+}
+
+/** Writes `wiring.json`. */
+export function renderWiring(segments: readonly Segment[]): string {
+  const ports = segments.map(({ id, ports }) => [id, ports.map(({ host, link }) => [host, link])] as const);
+  return `${JSON.stringify({ segments: Object.fromEntries(ports) }, null, 1)}\n`;
+}

@@ -1,0 +1,26 @@
+/**
+ * Reads the live state of hosts into a snapshot.
+ *
+ * For: reaching the hosts of a fleet, and what each of them answered.
+ * Not for: the scripts that run there (`hosts/probe`), or writing the snapshot to disk.
+ * Law: nothing changes on a host; what could not be read is named with its reason.
+ */
+
+export {
+  type CollectedHost,
+  type CollectedSnapshot,
+  type CollectSnapshotRequest,
+  collectSnapshot,
+  renderWiring,
+} from "./collect-snapshot.js";
+export { lookForPins } from "./look-for-pins.js";
+export {
+  type CollectReach,
+  closeAfter,
+  openLabNamed,
+  openReachTo,
+  probeSessions,
+  type ReachedHosts,
+} from "./open-reach.js";
+export { reachFromHere, stateFolderHere } from "./reach-from-here.js";
+export { readCollected, treeOf } from "./read-collected.js";

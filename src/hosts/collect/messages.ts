@@ -1,0 +1,24 @@
+import type { UnreadRules } from "#hosts/probe/index.js";
+
+/** All that this folder says. */
+export const say = {
+  notWhole: "the host's answer was cut off",
+  missing: (files: readonly string[]): string =>
+    `the host could not give ${files.map((file) => `\`${file}\``).join(", ")}`,
+  unreadRules: (unread: readonly UnreadRules[]): string => {
+    const of = (why: UnreadRules["why"]): string =>
+      unread
+        .filter((each) => each.why === why)
+        .map(({ file }) => `\`${file}\``)
+        .join(", ");
+    const reasons = [
+      ...(of("no-root") === "" ? [] : [`only root may read ${of("no-root")}`]),
+      ...(of("no-tool") === "" ? [] : [`the host has no tool for ${of("no-tool")}`]),
+      ...(of("failed") === "" ? [] : [`the tools for ${of("failed")} failed`]),
+    ];
+    const what = unread.every(({ file }) => file === "wireguard.txt")
+      ? "who its WireGuard peers are"
+      : "what its packet filters do";
+    return `${what} is not known: ${reasons.join("; ")}`;
+  },
+} as const;

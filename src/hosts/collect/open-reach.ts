@@ -1,0 +1,73 @@
+import { LabError, labReach } from "#hosts/lab/index.js";
+import type { SessionOf } from "#hosts/probe/index.js";
+import { openSshReach, type Reach } from "#hosts/transport/index.js";
+import { err, type Failure, type Fleet, type FleetHost, failure, ok, type Result } from "#model/index.js";
+import { reachFromHere } from "./reach-from-here.js";
+
+/** How the hosts are reached whose state is collected. */
+export type CollectReach =
+  | {
+      readonly kind: "ssh";
+      /** For `ssh -F`; null: the user's own. */
+      readonly configFile: string | null;
+      /** Takes and keeps the key of a host that nobody knows yet; one that has changed is refused all the same. */
+      readonly acceptsNewHostKeys: boolean;
+    }
+  | { readonly kind: "lab"; readonly name: string };
+
+/** What of a fleet says how its hosts are reached. */
+export interface ReachedHosts extends Pick<Fleet, "operator"> {
+  readonly hosts: readonly Pick<FleetHost, "id" | "ssh">[];
+}
+
+/** Works with what could be opened, and closes it however the work ends. */
+export async function closeAfter<Opened extends { readonly close: () => Promise<void> }, T>(
+  opened: Result<Opened, Failure>,
+  work: (opened: Opened) => Promise<Result<T, Failure>>,
+): Promise<Result<T, Failure>> {
+  if (!opened.ok) return opened;
+  try {
+    return await work(opened.value);
+  } finally {
+    await opened.value.close();
+  }
+}
+
+/** Sessions that only look at hosts; where there is none, the reason comes with what to do. */
+export function probeSessions(reach: Reach): SessionOf {
+  return async (host) => {
+    const session = await reach.open(host, "probe");
+    return session.ok ? session : err({ why: `${session.error.why} ${session.error.hint}`.trim() });
+  };
+}
+
+/** Opens the way to the hosts of a fleet; no host is asked yet. The caller closes it. */
+export function openReachTo(fleet: ReachedHosts, reach: CollectReach): Result<Reach, Failure> {
+  switch (reach.kind) {
+    case "ssh": {
+      const { configFile, acceptsNewHostKeys } = reach;
+      const destinations = new Map(fleet.hosts.map(({ id, ssh }) => [id, ssh ?? id]));
+      const ssh = openSshReach({
+        destinationOf: (host) => destinations.get(host) ?? null,
+        configFile,
+        acceptsNewHostKeys,
+      });
+      const here = fleet.hosts.find(
+        ({ id, ssh: destination }) => id === fleet.operator && destination === null,
+      );
+      return ok(reachFromHere(ssh, here?.id ?? null));
+    }
+    case "lab":
+      return openLabNamed(reach.name);
+  }
+}
+
+/** Opens the way to the hosts of a lab by their names. */
+export function openLabNamed(name: string): Result<Reach, Failure> {
+  try {
+    return ok(labReach(name));
+  } catch (error) {
+    if (error instanceof LabError) return err(failure("usage", error.message, { hint: error.hint }));
+    throw error;
+  }
+}

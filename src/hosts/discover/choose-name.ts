@@ -1,0 +1,51 @@
+import { type HostId, hostId } from "#model/index.js";
+import { formatIPv4, type IPv4, type Mac, parseIPv4 } from "#model/ip/index.js";
+import type { KnownFleet } from "./fleet-file/known-fleet.js";
+
+/** What a host could be called, the best first, and what tells whether it has a name already. */
+export interface Nameable {
+  readonly names: readonly string[];
+  readonly macs: readonly Mac[];
+  readonly ip: IPv4 | null;
+  readonly isDevice: boolean;
+}
+
+/**
+ * Names hosts and devices in their order: as the fleet file calls the owner of one of these Ethernet addresses, else by the first name that a
+ * fleet file can hold and nobody has. A name of several parts loses its domain.
+ */
+export function chooseNames(all: readonly Nameable[], known: KnownFleet): readonly HostId[] {
+  const taken = new Set<string>();
+  const kept = all.map(({ macs }) => {
+    const host = known.hosts.find(
+      (one) => !taken.has(one.name) && one.macs.some((mac) => macs.includes(mac)),
+    );
+    if (host !== undefined) taken.add(host.name);
+    return host?.name ?? null;
+  });
+  return all.map((one, index) => {
+    const name = kept[index] ?? firstFree(one, taken);
+    taken.add(name);
+    return hostId(name);
+  });
+}
+
+function firstFree({ names, ip, isDevice }: Nameable, taken: ReadonlySet<string>): string {
+  const fallback = `${isDevice ? "device" : "host"}${ip === null ? "" : `-${formatIPv4(ip).replaceAll(".", "-")}`}`;
+  const good = names.flatMap((name) => plainName(name) ?? []);
+  const free = good.find((name) => !taken.has(name));
+  if (free !== undefined) return free;
+  const base = good[0] ?? fallback;
+  for (let number = 2; ; number += 1) {
+    const name = number === 2 && good.length === 0 ? base : `${base}-${number}`;
+    if (!taken.has(name)) return name;
+  }
+}
+
+/** As the schema of the fleet file has it; an address is no name, and these say nothing or mean all. */
+function plainName(text: string): string | null {
+  if (parseIPv4(text) !== null || text.includes(":")) return null;
+  const name = text.split(".")[0] ?? "";
+  const isGood = /^(?=.*[A-Za-z])[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/.test(name);
+  return isGood && !/^(?:any|localhost|openwrt)$/i.test(name) ? name : null;
+}

@@ -1,0 +1,50 @@
+import { groupBy } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { compact, type TreeMap } from "./fleet-file/described.js";
+import type { KnownFleet } from "./fleet-file/known-fleet.js";
+import type { FoundDevice } from "./found.js";
+import { deviceLinkOf, type GuestTags } from "./guest-tags.js";
+import { shortReason } from "./short-reason.js";
+
+/** The link by which a gateway reaches what is behind it; nothing of it is known. */
+const WAY_OUT = "wan";
+
+/**
+ * A neighbour that nobody can log in to, as a device of a person. The next hop of others to everywhere forwards, and has a way out of its own.
+ * The length of its network is guessed from its neighbours', once: that theirs has changed says nothing of the device.
+ */
+export function describeDevice(
+  device: FoundDevice,
+  {
+    known,
+    isMember,
+    guests,
+  }: { readonly known: KnownFleet; readonly isMember: boolean; readonly guests: GuestTags },
+): TreeMap {
+  const { id, mac, addresses, answers, isGateway } = device;
+  const stated = known.hosts.find(({ name }) => name === id)?.addresses ?? [];
+  const textOf = ({ ip, length }: FoundDevice["addresses"][number]): string => {
+    const text = formatIPv4(ip);
+    return stated.find((address) => address.startsWith(`${text}/`)) ?? `${text}/${length}`;
+  };
+  const links = [...groupBy(addresses, ({ ip }) => deviceLinkOf(device, ip, guests))];
+  const own = Object.fromEntries(links.map(([link, held]) => [link, held.map(textOf)]));
+  return compact({
+    role: isMember ? "node" : isGateway ? "router" : "other",
+    macs: mac === null ? undefined : Object.fromEntries(links.map(([link]) => [link, mac])),
+    device: compact({
+      links: isGateway ? { ...own, [WAY_OUT]: [] } : own,
+      routes: isGateway ? { default: WAY_OUT } : undefined,
+      forwards: isGateway,
+      answers,
+    }),
+  });
+}
+
+/** What a person should know of the entry. */
+export function noteOfDevice({ isGateway, why }: FoundDevice): string {
+  const guess = isGateway
+    ? " Guessed: it forwards, for hosts have it as their gateway; how it reaches the world is not known."
+    : "";
+  return `No login: ${shortReason(why)}.${guess}`;
+}

@@ -1,0 +1,60 @@
+import { describe, expect, it } from "vitest";
+import { hostId } from "#model/index.js";
+import { buildHost, type HostSketch } from "../../../test/fleet-builder.js";
+import { describeFleet } from "./describe-fleet.js";
+import { readKnownFleet } from "./fleet-file/known-fleet.js";
+import type { FoundHost } from "./found.js";
+import { renderSummary, type Summary } from "./render-summary.js";
+import { parseSurvey } from "./survey/parse-survey.js";
+
+function host(name: string, sketch: HostSketch, said = ""): FoundHost {
+  const survey = parseSurvey(`${said}end\n`);
+  if (survey === null) throw new Error("no survey");
+  return { id: hostId(name), ssh: name, survey, state: buildHost(name, sketch, 0), macs: new Map() };
+}
+
+function summarise(...hosts: readonly FoundHost[]): Summary {
+  const found = { hosts, devices: [], operator: null };
+  const described = describeFleet(found, readKnownFleet({}), "home");
+  const nothing = { changes: [], silent: [], copies: [], states: [], problems: [] };
+  return { found, described, ...nothing, isFirst: true, snapshot: "snapshots/1" };
+}
+
+const NODE = { links: { eth0: { addresses: ["10.0.0.2/24"] } }, routes: ["default via 10.0.0.1"] };
+
+describe("A host with the files of a cluster", () => {
+  it.each([
+    ["file /etc/systemd/system/k3s.service\n", "k3s"],
+    ["active k3s-agent\nunreadable /etc/rancher/k3s/config.yaml\n", "k3s"],
+    ["file /etc/rancher/rke2/config.yaml\n", "RKE2"],
+  ])("is named in the summary and the file where it is in none: %j", (said, product) => {
+    const summary = summarise(host("a", NODE, said));
+    const words = `${product} is installed but gave no nodes. Run \`pointsman init\` again`;
+    expect(renderSummary(summary)).toContain(`In no cluster\n  a: ${words}`);
+    expect(summary.described.comments).toEqual([
+      { path: ["hosts", "a"], text: expect.stringContaining(words) },
+    ]);
+  });
+
+  it("is not where its server runs", () => {
+    const summary = summarise(host("a", NODE, "active k3s\nfile /etc/rancher/k3s/config.yaml\n"));
+    expect(renderSummary(summary)).not.toContain("In no cluster");
+  });
+});
+
+describe("A host without a default route", () => {
+  it.each([
+    ["10.0.0.1/24", 1, "router"],
+    ["10.0.0.1/24", 0, "other"],
+    ["10.0.0.3/24", 1, "other"],
+  ])("is a router where it is a gateway and forwards: %s, %d", (address, forwards, role) => {
+    const gw = host("gw", { links: { eth0: { addresses: [address] } }, sysctls: { ip_forward: forwards } });
+    expect(summarise(host("a", NODE), gw).described.tree).toMatchObject({ hosts: { gw: { role } } });
+  });
+});
+
+it("The summary ends with `init` where another one would ask more, and else with `check`", () => {
+  const summary = summarise(host("a", NODE));
+  expect(renderSummary(summary)).toMatch(/\nNext: +pointsman check\n$/);
+  expect(renderSummary({ ...summary, hasUnasked: true })).toMatch(/\nNext: +pointsman init, .*check\n$/);
+});

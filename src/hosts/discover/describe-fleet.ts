@@ -1,0 +1,186 @@
+import type { HostId, HostRole } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { cablesOf } from "./cables.js";
+import { chooseConfiguration } from "./choose-configuration.js";
+import { describeDevice, noteOfDevice } from "./describe-device.js";
+import { describeDrivers, describeVersions } from "./describe-programs.js";
+import { type FoundCluster, type FoundMember, findClusters } from "./find-clusters.js";
+import { type FoundSegment, findSegments } from "./find-segments.js";
+import {
+  compact,
+  type DescribedFleet,
+  type Tree,
+  type TreeComment,
+  type TreeMap,
+} from "./fleet-file/described.js";
+import type { KnownFleet } from "./fleet-file/known-fleet.js";
+import type { FoundFleet, FoundHost } from "./found.js";
+import { findGuestTags } from "./guest-tags.js";
+import { findMissedNodes, type MissedNode } from "./missed-nodes.js";
+import { nameGroups } from "./name-groups.js";
+import { platformOf, roleOf } from "./platform.js";
+import { stoppedUnitOf } from "./stopped-nodes.js";
+
+/** Says what was found in the words of the fleet file, with a comment wherever it had to guess. `name`: of the fleet, where it has none. */
+export function describeFleet(found: FoundFleet, known: KnownFleet, name: string): DescribedFleet {
+  const clusters = findClusters(found, known.clusters);
+  const members = new Set(
+    clusters.flatMap(({ servers, agents }) => [...servers, ...agents].map(({ host }) => host)),
+  );
+  const wiring = findSegments(found);
+  const segments = nameGroups(wiring.segments, portsOf, {
+    known: known.segments,
+    names: segmentNames(found),
+  });
+  const named = nameGroups(clusters, hostsOf, {
+    known: known.clusters,
+    names: ({ distribution }) => nameOfCluster(distribution),
+  });
+  const hosts = found.hosts.map(
+    (host) => [host.id, describeHost(host, roleOf(host, members.has(host.id), found.hosts), known)] as const,
+  );
+  const guests = findGuestTags(found.hosts);
+  const missed = findMissedNodes(found.hosts, clusters);
+  return {
+    tree: compact({
+      version: 1,
+      name,
+      operator: found.operator ?? undefined,
+      hosts: Object.fromEntries([
+        ...hosts,
+        ...found.devices.map((one) => {
+          const isMember = members.has(one.id);
+          return [one.id, describeDevice(one, { known, isMember, guests })] as const;
+        }),
+      ]),
+      segments: unlessEmpty(mapTrees(segments, describeSegment)),
+      clusters: unlessEmpty(mapTrees(named, describeCluster)),
+    }),
+    comments: [
+      ...found.hosts.flatMap((host) => notesOfHost(host, missed)),
+      ...found.devices.map((one) => ({ path: ["hosts", one.id], text: noteOfDevice(one) })),
+      ...(wiring.notes.length > 0 ? [{ path: ["segments"], text: wiring.notes.join("\n") }] : []),
+      ...[...named].flatMap(([key, cluster]) => notesOfCluster(key, cluster)),
+    ],
+  };
+}
+
+function mapTrees<T>(entries: ReadonlyMap<string, T>, describe: (one: T) => TreeMap): TreeMap {
+  return Object.fromEntries([...entries].map(([name, one]) => [name, describe(one)]));
+}
+
+function unlessEmpty(tree: TreeMap): TreeMap | undefined {
+  return Object.keys(tree).length === 0 ? undefined : tree;
+}
+
+/** Where the copies of a host's files lie, relative to the fleet file. */
+export function copyOf(host: HostId, path: string): string {
+  return `hosts/${host}${path}`;
+}
+
+function describeHost(host: FoundHost, role: HostRole, known: KnownFleet): TreeMap {
+  const { files } = chooseConfiguration(host.survey);
+  return compact({
+    role,
+    os: platformOf(host.survey),
+    ssh: host.ssh ?? undefined,
+    configuration:
+      files.length === 0 ? undefined : files.map(({ dialect, at }) => ({ [dialect]: copyOf(host.id, at) })),
+    macs: unlessEmpty(Object.fromEntries(host.macs)),
+    drivers: unlessEmpty(describeDrivers(host)),
+    versions: unlessEmpty(describeVersions(host, files)),
+    sysctls: unlessEmpty(sysctlsOf(host, stoppedUnitOf(host, known.clusters))),
+  });
+}
+
+/** What packages and installers set without a line of network configuration; the kernel's own default is 0. */
+const PACKAGED = ["conf.all.rp_filter", "conf.default.rp_filter"];
+
+function sysctlsOf({ state, survey }: FoundHost, stopped: string | null): TreeMap {
+  // OpenWrt and nodes of k3s forward without a line.
+  const isExpected =
+    survey.os === "openwrt" || [...survey.active, stopped ?? ""].some((unit) => unit.startsWith("k3s"));
+  const isForwarding = state.sysctls.get("ip_forward") === 1 && !isExpected;
+  const keys = isForwarding ? ["ip_forward", ...PACKAGED] : PACKAGED;
+  return Object.fromEntries(
+    keys.flatMap((key) => {
+      const value = state.sysctls.get(key) ?? 0;
+      return value === 0 ? [] : [[`net.ipv4.${key}`, value] as const];
+    }),
+  );
+}
+
+function notesOfHost(
+  { id, survey, state }: FoundHost,
+  missed: readonly MissedNode[],
+): readonly TreeComment[] {
+  const { notes } = chooseConfiguration(survey);
+  const unplugged = cablesOf(state, survey).filter(({ hasCarrier }) => !hasCarrier);
+  const words =
+    unplugged.length === 0 ? [] : [`Without a cable now: ${unplugged.map(({ name }) => name).join(", ")}.`];
+  const cluster = missed.flatMap((one) => (one.id === id ? [one.text] : []));
+  const text = [...notes, ...words, ...cluster].join("\n");
+  return text === "" ? [] : [{ path: ["hosts", id], text }];
+}
+
+function portsOf({ ports }: FoundSegment): readonly string[] {
+  return ports.map(({ host, link }) => `${host} ${link}`);
+}
+
+function hostsOf({ servers, agents }: FoundCluster): readonly string[] {
+  return [...servers, ...agents].map(({ host }) => host);
+}
+
+/** One host alone on a wire is its way out, where it is its default route's. */
+function segmentNames({ hosts }: FoundFleet): (segment: FoundSegment) => string {
+  return ({ ports }) => {
+    const [port, ...others] = ports;
+    const host = hosts.find(({ id }) => id === port?.host);
+    const isWayOut = host?.state.routes.some(
+      ({ destination, link }) => destination.length === 0 && link === port?.link,
+    );
+    return others.length === 0 && isWayOut === true && hosts.length > 1 ? "wan" : "lan";
+  };
+}
+
+function describeSegment({ ports }: FoundSegment): TreeMap {
+  return { ports: ports.map(({ host, link }): Tree => ({ host, link })) };
+}
+
+function nameOfCluster(distribution: string): string {
+  return distribution === "unknown" ? "kubernetes" : distribution.toLowerCase();
+}
+
+function describeCluster(cluster: FoundCluster): TreeMap {
+  const { servers, agents, backend, podCidr, serviceCidr, vip, distribution } = cluster;
+  return compact({
+    distribution: ["k3s", "RKE2", "kubeadm"].includes(distribution) ? distribution.toLowerCase() : "other",
+    servers: servers.map(describeMember),
+    agents: agents.length === 0 ? undefined : agents.map(describeMember),
+    backend: backend ?? undefined,
+    podCidr: podCidr === null ? undefined : formatPrefix(podCidr),
+    serviceCidr: serviceCidr === null ? undefined : formatPrefix(serviceCidr),
+    vip: vip === null ? undefined : formatIPv4(vip),
+  });
+}
+
+function describeMember({ host, podCidr }: FoundMember): Tree {
+  return podCidr === null ? host : { host, podCidr: formatPrefix(podCidr) };
+}
+
+function notesOfCluster(name: string, cluster: FoundCluster): readonly TreeComment[] {
+  const { distribution, version, cni, etcd, notes } = cluster;
+  const facts = [
+    `${distribution === "unknown" ? "Kubernetes" : distribution}${version === "" ? "" : ` ${version}`}`,
+    `pod network: ${cni}`,
+    etcd.length === 0 ? "no etcd member found" : `etcd: ${etcd.join(", ")}`,
+  ];
+  const { cluster: guess, ...byKey } = notes;
+  return [
+    {
+      path: ["clusters", name],
+      text: [`${facts.join("; ")}.`, ...(guess === undefined ? [] : [guess])].join("\n"),
+    },
+    ...Object.entries(byKey).map(([key, text]) => ({ path: ["clusters", name, key], text })),
+  ];
+}

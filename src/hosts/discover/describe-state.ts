@@ -1,0 +1,46 @@
+import { MAIN_TABLE, type Route } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { cablesBelow, cablesOf } from "./cables.js";
+import type { FoundHost } from "./found.js";
+
+const ETHERNET_MTU = 1500;
+
+/**
+ * The addresses, routes and unusual MTUs of a host's own network, one a line as `ip` shows them: what a person asks when something has changed. What pods,
+ * tunnels and the kernel bring is left out, for it comes and goes.
+ */
+export function describeState({ state, survey }: FoundHost): readonly string[] {
+  const cables = new Set(cablesOf(state, survey).map(({ name }) => name));
+  const isWired = (link: FoundHost["state"]["links"][number]["name"] | null): boolean =>
+    link !== null && cablesBelow(state, link, cables).length > 0;
+  const addresses = state.addresses
+    .filter(({ link, scope }) => scope === "global" && isWired(link))
+    .map(({ ip, length, link }) => `${formatIPv4(ip)}/${length} on ${link}`);
+  // ifupdown2 calls the gateway of a host a route of the kernel.
+  const isKernels = ({ protocol, gateway }: Route): boolean => protocol === "kernel" && gateway === null;
+  const routes = state.routes
+    .filter((route) => route.table === MAIN_TABLE && !isKernels(route) && isWired(route.link))
+    .map(({ destination, gateway, link }) => {
+      const to = destination.length === 0 ? "default" : formatPrefix(destination);
+      return `${to} ${gateway === null ? "" : `via ${formatIPv4(gateway)} `}on ${link}`;
+    });
+  const mtus = state.links
+    .filter(({ name, mtu }) => mtu !== ETHERNET_MTU && isWired(name))
+    .map(({ name, mtu }) => `mtu ${mtu} on ${name}`);
+  return [...new Set([...addresses, ...routes, ...mtus])].sort();
+}
+
+/** What is new and what is gone since the last run, for each host of both. */
+export function compareStates(
+  last: Readonly<Record<string, readonly string[]>>,
+  now: Readonly<Record<string, readonly string[]>>,
+): readonly string[] {
+  return Object.entries(now).flatMap(([host, facts]) => {
+    const before = last[host];
+    if (before === undefined) return [];
+    return [
+      ...before.filter((fact) => !facts.includes(fact)).map((fact) => `- ${host}: ${fact}`),
+      ...facts.filter((fact) => !before.includes(fact)).map((fact) => `+ ${host}: ${fact}`),
+    ];
+  });
+}

@@ -1,0 +1,63 @@
+import { describe, expect, it } from "vitest";
+import { ip } from "../../../test/fleet-builder.js";
+import { chooseNames } from "./choose-name.js";
+import { destinationLike, parseDestination } from "./destination.js";
+import { readKnownFleet } from "./fleet-file/known-fleet.js";
+
+describe("A host as a person names it", () => {
+  it.each([
+    ["node-1", "node-1"],
+    ["root@Node-1.lan", "root@Node-1.lan"],
+    ["root@node-1:2222", "ssh://root@node-1:2222"],
+    ["ssh://root@node-1:2222/", "ssh://root@node-1:2222"],
+    ["fd00::1", "fd00::1"],
+    ["root@fe80::1%eth0", "root@fe80::1%eth0"],
+    ["[fd00::1]:2222", "ssh://[fd00::1]:2222"],
+  ])("%s becomes what ssh takes", (text, ssh) => {
+    expect(parseDestination(text)?.ssh).toBe(ssh);
+  });
+
+  it.each(["", "a b", "node-1:", "root@", "a/b"])("%j is none", (text) => {
+    expect(parseDestination(text)).toBeNull();
+  });
+
+  it("leads to others by the same user and port", () => {
+    expect(destinationLike({ user: "ops", port: "2222" }, "10.0.0.2").ssh).toBe("ssh://ops@10.0.0.2:2222");
+    expect(destinationLike({ user: "", port: "" }, "node-2").ssh).toBe("node-2");
+  });
+});
+
+describe("The names of a fleet", () => {
+  const one = (names: readonly string[], isDevice = false): Parameters<typeof chooseNames>[0][number] => ({
+    names,
+    macs: [],
+    ip: ip("10.0.0.5"),
+    isDevice,
+  });
+
+  it("are short, free, and no addresses", () => {
+    const all = [
+      one(["10.0.0.5", "node-1.lan"]),
+      one(["node-1", "localhost"]),
+      one(["any"]),
+      one([""], true),
+      one([], true),
+    ];
+    expect(chooseNames(all, readKnownFleet({}))).toEqual([
+      "node-1",
+      "node-1-2",
+      "host-10-0-0-5",
+      "device-10-0-0-5",
+      "device-10-0-0-5-3",
+    ]);
+  });
+
+  it("are those that a person has given to the same cards", () => {
+    const known = readKnownFleet({ hosts: { rack: { macs: { eth0: "02:00:00:00:00:01" } } } });
+    const mac = known.hosts[0]?.macs ?? [];
+    expect(chooseNames([one(["rack"]), { ...one(["node-1"]), macs: mac }], known)).toEqual([
+      "rack-2",
+      "rack",
+    ]);
+  });
+});

@@ -1,0 +1,48 @@
+import { parseIPv4 } from "#model/ip/index.js";
+
+/** Where a login goes, in its parts. */
+export interface Destination {
+  /** What `ssh` is given. */
+  readonly ssh: string;
+  readonly user: string;
+  readonly host: string;
+  readonly port: string;
+}
+
+const PARTS = /^(?:([^@]+)@)?(?:\[([^\]]+)\]|([^:@]+))(?::(\d{1,5}))?$/;
+
+/**
+ * Reads what a person calls a host: `node-1`, `root@node-1`, `root@node-1:2222`, `ssh://...`, an address of IPv4 or IPv6, that one in brackets
+ * where a port follows. A port becomes a URI, which is how `ssh` takes one.
+ *
+ * @returns null where it names no host.
+ */
+export function parseDestination(text: string): Destination | null {
+  const bare = text.replace(/^ssh:\/\//, "").replace(/\/$/, "");
+  const [before, address] = bare.includes("@")
+    ? [bare.slice(0, bare.lastIndexOf("@")), bare.slice(bare.lastIndexOf("@") + 1)]
+    : ["", bare];
+  if (/^[0-9a-f:.]*:[0-9a-f:.]*:[0-9a-f:.]*(?:%\w+)?$/i.test(address))
+    return buildDestination({ user: before, host: address, port: "" });
+  const parts = PARTS.exec(bare);
+  const host = parts?.[2] ?? parts?.[3] ?? "";
+  if (host === "" || /[\s/]/.test(bare)) return null;
+  return buildDestination({ user: parts?.[1] ?? "", host, port: parts?.[4] ?? "" });
+}
+
+/** The way to another host with the same user and port. */
+export function destinationLike(other: Pick<Destination, "user" | "port">, host: string): Destination {
+  return buildDestination({ user: other.user, port: other.port, host });
+}
+
+function buildDestination(parts: Omit<Destination, "ssh">): Destination {
+  const { user, host, port } = parts;
+  const login = user === "" ? "" : `${user}@`;
+  const name = host.includes(":") && port !== "" ? `[${host}]` : host;
+  return { ...parts, ssh: port === "" ? `${login}${name}` : `ssh://${login}${name}:${port}` };
+}
+
+/** Whether a destination names its host by an address. */
+export function isAddress({ host }: Destination): boolean {
+  return parseIPv4(host) !== null || host.includes(":");
+}

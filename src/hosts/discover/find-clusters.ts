@@ -1,0 +1,259 @@
+import { readK3s } from "#formats/k3s/index.js";
+import {
+  type ConfigurationTree,
+  type FlannelBackend,
+  type HostId,
+  type K3sConfiguration,
+  mergeConfigurations,
+} from "#model/index.js";
+import { covers, type IPv4, type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
+import { chooseConfiguration } from "./choose-configuration.js";
+import { podNetworkOf } from "./find-pod-network.js";
+import type { KnownFleet } from "./fleet-file/known-fleet.js";
+import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
+import { stoppedUnitOf } from "./stopped-nodes.js";
+import type { HostSurvey, KubernetesNode } from "./survey/host-survey.js";
+
+/** How a cluster was installed. */
+export type Distribution = "k3s" | "RKE2" | "MicroK8s" | "kubeadm" | "unknown";
+
+/** One cluster as its API server and its hosts have it. */
+export interface FoundCluster {
+  readonly distribution: Distribution;
+  readonly version: string;
+  readonly servers: readonly FoundMember[];
+  readonly agents: readonly FoundMember[];
+  /** `none` where pods get their network from something else than flannel; null where that is not known. */
+  readonly backend: FlannelBackend | null;
+  /** The network of pods in words, such as `flannel, vxlan`. */
+  readonly cni: string;
+  readonly podCidr: Prefix | null;
+  readonly serviceCidr: Prefix | null;
+  readonly vip: IPv4 | null;
+  readonly etcd: readonly HostId[];
+  /** What was guessed, by the key of the fleet file; `cluster` for all of it. */
+  readonly notes: Readonly<Partial<Record<"cluster" | "podCidr" | "serviceCidr" | "vip", string>>>;
+}
+
+export interface FoundMember {
+  readonly host: HostId;
+  readonly podCidr: Prefix | null;
+}
+
+/**
+ * Finds the clusters by what their API servers told the hosts; a list of nodes counts where the host that told it is one of them. Hosts
+ * that run k3s and know no API server make a cluster by their services, also by those that have stopped. `known`: of the fleet file.
+ */
+export function findClusters(
+  fleet: Pick<FoundFleet, "hosts" | "devices">,
+  known: KnownFleet["clusters"] = new Map(),
+): readonly FoundCluster[] {
+  const lists = new Map<string, readonly KubernetesNode[]>();
+  for (const host of fleet.hosts) {
+    const { nodes } = host.survey.kubernetes;
+    const own = nodes.find((node) => isNode(host, node));
+    if (own === undefined || lists.has(namesOf(nodes))) continue;
+    // Where no label names a server, the one whose kubectl answers is taken for it.
+    const hasServer = nodes.some(({ isServer }) => isServer);
+    lists.set(namesOf(nodes), hasServer ? nodes : nodes.map((node) => ({ ...node, isServer: node === own })));
+  }
+  const told = [...lists.values()].map((nodes) => describe(fleet, nodes));
+  const members = new Set<string>(
+    told.flatMap(({ servers, agents }) => [...servers, ...agents].map(({ host }) => host)),
+  );
+  // A stopped host that an API server does not list has left that cluster; it counts only as a member of another one.
+  const untold = [...known.values()].filter((hosts) => !hosts.some((id) => members.has(id))).flat();
+  const stoppedOf = (host: FoundHost): string | null =>
+    told.length === 0 || untold.includes(host.id) ? stoppedUnitOf(host, known) : null;
+  const others = fleet.hosts.filter(({ id }) => !members.has(id));
+  return [...told, ...clusterOfServices(others, stoppedOf)];
+}
+
+function namesOf(nodes: readonly KubernetesNode[]): string {
+  return nodes
+    .map(({ name }) => name)
+    .sort()
+    .join();
+}
+
+/** Whether the host is this node: by an address of its own. */
+export function isNode({ state }: Pick<FoundHost, "state">, { addresses }: KubernetesNode): boolean {
+  return state.addresses.some(({ ip }) => addresses.includes(ip));
+}
+
+function describe(
+  fleet: Pick<FoundFleet, "hosts" | "devices">,
+  nodes: readonly KubernetesNode[],
+): FoundCluster {
+  const members = nodes.flatMap((node) => {
+    const host = hostOf(fleet, node);
+    return host === null ? [] : [{ node, member: { host: host.id, podCidr: node.podCidr } }];
+  });
+  const hosts = fleet.hosts.filter(({ id }) => members.some(({ member }) => member.host === id));
+  const isServer = ({ node }: { readonly node: KubernetesNode }): boolean => node.isServer;
+  const version = nodes[0]?.version ?? "";
+  return {
+    distribution: distributionOf(version, hosts),
+    version,
+    servers: members.filter(isServer).map(({ member }) => member),
+    agents: members.filter((one) => !isServer(one)).map(({ member }) => member),
+    etcd: hosts
+      .filter(
+        (host) =>
+          host.state.etcdPeer !== undefined || nodes.some((node) => node.hasEtcd && isNode(host, node)),
+      )
+      .map(({ id }) => id),
+    ...networksOf(hosts, nodes, distributionOf(version, hosts)),
+  };
+}
+
+function hostOf(
+  { hosts, devices }: Pick<FoundFleet, "hosts" | "devices">,
+  node: KubernetesNode,
+): FoundHost | FoundDevice | null {
+  const host = hosts.find((one) => isNode(one, node));
+  return host ?? devices.find((one) => one.addresses.some(({ ip }) => node.addresses.includes(ip))) ?? null;
+}
+
+function distributionOf(version: string, hosts: readonly FoundHost[]): Distribution {
+  const runs = (unit: string): boolean => hosts.some(({ survey }) => survey.active.has(unit));
+  if (version.includes("+k3s")) return "k3s";
+  if (version.includes("+rke2")) return "RKE2";
+  if (runs("snap.microk8s.daemon-kubelite")) return "MicroK8s";
+  return runs("kubelet") ? "kubeadm" : "unknown";
+}
+
+type Networks = Pick<FoundCluster, "backend" | "cni" | "podCidr" | "serviceCidr" | "vip" | "notes">;
+
+/** What the installers take where nobody says anything: the flags of k3s and RKE2, kubeadm's and MicroK8s' own. */
+const SERVICES: Readonly<Record<Distribution, string | null>> = {
+  k3s: "10.43.0.0/16",
+  RKE2: "10.43.0.0/16",
+  MicroK8s: "10.152.183.0/24",
+  kubeadm: "10.96.0.0/12",
+  unknown: null,
+};
+
+function networksOf(
+  hosts: readonly FoundHost[],
+  nodes: readonly KubernetesNode[],
+  distribution: Distribution,
+): Networks {
+  const settings = hosts.flatMap(({ survey }) => readSettings(survey) ?? []);
+  const surveys = hosts.map(({ survey }) => survey.kubernetes);
+  const network = podNetworkOf(hosts, nodes, settings);
+  const slices = nodes.flatMap(({ podCidr }) => podCidr ?? []);
+  const told = settings.flatMap(({ podCidr }) => podCidr ?? [])[0];
+  const pods =
+    told ?? surveys.flatMap(({ podNetworks }) => podNetworks).find((one) => coversAll(one, slices));
+  const given =
+    settings.flatMap(({ serviceCidr }) => serviceCidr ?? [])[0] ??
+    surveys.flatMap(({ serviceNetworks }) => serviceNetworks)[0];
+  const usual = parsePrefix(SERVICES[distribution] ?? "");
+  const vip = vipOf(hosts, nodes, settings);
+  return {
+    ...network,
+    podCidr: pods ?? joinSlices(slices),
+    serviceCidr: given ?? usual,
+    vip: vip.ip,
+    notes: {
+      ...(pods === undefined && slices.length > 0 ? { podCidr: say.podCidr } : {}),
+      ...(given === undefined && usual !== null ? { serviceCidr: say.serviceCidr(distribution) } : {}),
+      ...(vip.isGuess ? { vip: say.vip } : {}),
+    },
+  };
+}
+
+function coversAll(network: Prefix, slices: readonly Prefix[]): boolean {
+  return slices.every((slice) => covers(network, slice));
+}
+
+/** The smallest network around the slices of the nodes, but no smaller than the /16 that all installers take. */
+function joinSlices(slices: readonly Prefix[]): Prefix | null {
+  const [first] = slices;
+  if (first === undefined) return null;
+  for (let length = Math.min(16, first.length); length > 0; length -= 1) {
+    const network = prefix(first.address, length);
+    if (coversAll(network, slices)) return network;
+  }
+  return null;
+}
+
+/** What the files of k3s say, which the flags of the control plane do not show. */
+function readSettings(survey: HostSurvey): K3sConfiguration | null {
+  const { files } = survey;
+  const tree: ConfigurationTree = {
+    read: (path) => files.get(path) ?? null,
+    list: (folder) => [...files.keys()].filter((path) => path.startsWith(`${folder}/`)).sort(),
+  };
+  const entries = chooseConfiguration(survey).files.filter(({ dialect }) => dialect === "k3s");
+  const parts = entries.map(({ at }) => readK3s(tree, at));
+  // With `--config` the unit has read all that counts.
+  return mergeConfigurations(parts[0]?.k3s?.start?.configFile ? parts.slice(0, 1) : parts).k3s;
+}
+
+/**
+ * The virtual address: what kube-vip is set to; else an address of a host's own on one server that members dial or that its certificate
+ * names, which is sure, or that only looks like one, which is a guess.
+ */
+function vipOf(
+  hosts: readonly FoundHost[],
+  nodes: readonly KubernetesNode[],
+  settings: readonly K3sConfiguration[],
+): { readonly ip: IPv4 | null; readonly isGuess: boolean } {
+  const set = hosts.flatMap(({ survey }) => survey.kubernetes.vips)[0];
+  if (set !== undefined) return { ip: set, isGuess: false };
+  const nodeAddresses = new Set(nodes.flatMap(({ addresses }) => addresses));
+  const extra = hosts
+    .filter((host) => nodes.some((node) => node.isServer && isNode(host, node)))
+    .flatMap(({ state }) => state.addresses)
+    .filter(({ ip, length, link, scope }) => {
+      return (
+        length === 32 &&
+        scope === "global" &&
+        !nodeAddresses.has(ip) &&
+        !/^(?:lo|flannel|cni|tun|tailscale|wg|kube-ipvs|cali|cilium|nodelocal|vxlan)/.test(link)
+      );
+    })
+    .map(({ ip }) => ip);
+  const dialled = settings.flatMap(({ server, tlsSans }) => [
+    ...tlsSans,
+    ...(server === null ? [] : [/^[a-z]+:\/\/([^:/]+)/.exec(server)?.[1] ?? ""]),
+  ]);
+  const sure = extra.find((ip) => dialled.some((text) => parseIPv4(text) === ip));
+  return { ip: sure ?? extra[0] ?? null, isGuess: sure === undefined && extra.length > 0 };
+}
+
+function clusterOfServices(
+  hosts: readonly FoundHost[],
+  stoppedOf: (host: FoundHost) => string | null,
+): readonly FoundCluster[] {
+  const running = (unit: string): readonly FoundHost[] =>
+    hosts.filter((host) => host.survey.active.has(unit) || stoppedOf(host) === unit);
+  const members = (list: readonly FoundHost[]): readonly FoundMember[] =>
+    list.map(({ id }) => ({ host: id, podCidr: null }));
+  const servers = running("k3s").filter(({ survey }) => readSettings(survey)?.role !== "agent");
+  const agents = [...running("k3s-agent"), ...running("k3s").filter((host) => !servers.includes(host))];
+  if (servers.length === 0) return [];
+  const networks = networksOf([...servers, ...agents], [], "k3s");
+  const notes = { ...networks.notes, cluster: say.services };
+  const etcd = servers.filter(({ state }) => state.etcdPeer !== undefined).map(({ id }) => id);
+  return [
+    {
+      ...networks,
+      notes,
+      distribution: "k3s",
+      version: "",
+      servers: members(servers),
+      agents: members(agents),
+      etcd,
+    },
+  ];
+}
+
+const say = {
+  services: "Guessed from the services that run: no server's kubectl gave an answer.",
+  podCidr: "Guessed from the slices of the nodes.",
+  serviceCidr: (distribution: Distribution): string => `Guessed: the default of ${distribution}.`,
+  vip: "Guessed: an address of its own on one server.",
+} as const;

@@ -1,0 +1,112 @@
+import { type Address, type Host, isDefaultRoute, type LinkName } from "#model/index.js";
+import { contains, formatIPv4, type IPv4, isMulticastIPv4, type Mac, prefix } from "#model/ip/index.js";
+import { cablesBelow, cablesOf } from "./cables.js";
+import type { FoundDevice, FoundHost } from "./found.js";
+import { isPrivate } from "./private-network.js";
+
+/** What is looked at of a host: its state, and what tells its cables. */
+export type Seen = Pick<FoundHost, "state" | "survey">;
+
+/** One neighbour by its Ethernet address, with all that hosts know it by. */
+export interface Stranger extends Omit<FoundDevice, "id" | "why" | "mac"> {
+  readonly mac: Mac;
+  /** Whether a login may be tried: an address of one's own networks, not beyond a router's way out. */
+  readonly mayBeAsked: boolean;
+}
+
+/**
+ * The addresses that a host's own tables name on its cables: neighbours and next hops, and of `others` (addresses of hosts that are known)
+ * those in its networks. No network is searched through.
+ */
+export function addressesToAsk({ state, survey }: Seen, others: readonly IPv4[]): readonly IPv4[] {
+  const wired = wiredLinks({ state, survey });
+  const own = new Set(state.addresses.map(({ ip }) => ip));
+  const networks = state.addresses.filter(({ link }) => wired.has(link)).map(networkOf);
+  const named = [
+    ...state.neighbours.filter(({ link }) => wired.has(link)).map(({ ip }) => ip),
+    ...state.routes.flatMap(({ gateway, link }) =>
+      gateway !== null && link !== null && wired.has(link) ? [gateway] : [],
+    ),
+    ...others.filter((ip) => networks.some((network) => contains(network, ip))),
+  ];
+  return [...new Set(named)].filter((ip) => !own.has(ip) && !isMulticastIPv4(ip));
+}
+
+function wiredLinks({ state, survey }: Seen): ReadonlySet<LinkName> {
+  const cables = new Set(cablesOf(state, survey).map(({ name }) => name));
+  return new Set(
+    state.links.flatMap(({ name }) => (cablesBelow(state, name, cables).length > 0 ? [name] : [])),
+  );
+}
+
+function networkOf({ ip, length }: Address): ReturnType<typeof prefix> {
+  return prefix(ip, length);
+}
+
+/** Neighbours that are none of the hosts, after each was asked once; `answered` has those that did, as dotted quads. */
+export function findStrangers(hosts: readonly Seen[], answered: ReadonlySet<string>): readonly Stranger[] {
+  const known = new Set(hosts.flatMap(({ state }) => state.links.flatMap(({ mac }) => mac ?? [])));
+  const owned = new Set(hosts.flatMap(({ state }) => state.addresses.map(({ ip }) => ip)));
+  const found = new Map<Mac, Stranger>();
+  for (const stranger of hosts.flatMap((host) => strangersOf(host, answered))) {
+    const isOurs = known.has(stranger.mac) || stranger.addresses.some(({ ip }) => owned.has(ip));
+    if (!isOurs) found.set(stranger.mac, join(found.get(stranger.mac), stranger));
+  }
+  // Whoever answered first may be another one next time.
+  return [...found.values()].sort(
+    (a, b) => Number(b.isGateway) - Number(a.isGateway) || lowest(a) - lowest(b),
+  );
+}
+
+function lowest({ addresses }: Stranger): number {
+  return Math.min(...addresses.map(({ ip }) => ip));
+}
+
+function strangersOf(host: Seen, answered: ReadonlySet<string>): readonly Stranger[] {
+  const wired = wiredLinks(host);
+  const gateways = new Set(host.state.routes.filter(isDefaultRoute).map(({ gateway }) => gateway));
+  return host.state.neighbours.flatMap(({ ip, mac, link, isProxy, state }): readonly Stranger[] => {
+    const answers = answered.has(formatIPv4(ip));
+    const isGateway = gateways.has(ip);
+    const isThere = state !== "failed" && !isProxy && wired.has(link) && (answers || isGateway);
+    if (mac === null || !isThere) return [];
+    const addresses = [{ ip, length: lengthAt(host.state, link, ip) }];
+    return [{ mac, addresses, answers, isGateway, mayBeAsked: isPrivate(ip) && !isUplink(host, link) }];
+  });
+}
+
+/** The length of the network in which the host has this neighbour: its own is not known. */
+function lengthAt({ addresses }: Host, link: LinkName, ip: IPv4): number {
+  const near = addresses.filter((one) => one.link === link && contains(networkOf(one), ip));
+  return Math.max(0, ...near.map(({ length }) => length)) || 32;
+}
+
+/** Beyond the way out of a router with networks of its own are other people's hosts. */
+function isUplink({ state, survey }: Seen, link: LinkName): boolean {
+  const isWayOut = state.routes.some((route) => isDefaultRoute(route) && route.link === link);
+  return survey.os === "openwrt" && isWayOut;
+}
+
+function join(one: Stranger | undefined, other: Stranger): Stranger {
+  if (one === undefined) return other;
+  const isNew = other.addresses.filter(({ ip }) => !one.addresses.some((known) => known.ip === ip));
+  return {
+    mac: one.mac,
+    addresses: [...one.addresses, ...isNew],
+    answers: one.answers || other.answers,
+    isGateway: one.isGateway || other.isGateway,
+    mayBeAsked: one.mayBeAsked || other.mayBeAsked,
+  };
+}
+
+/** Whether two logins led to one machine: a clone has the name and perhaps the identity of another one, but not its addresses. */
+export function isSameMachine(one: Seen, other: Seen): boolean {
+  const addresses = ({ state }: Seen): string =>
+    state.addresses
+      .filter(({ scope }) => scope === "global")
+      .map(({ ip, link }) => `${ip} ${link}`)
+      .sort()
+      .join();
+  const macs = ({ state }: Seen): string => state.links.map(({ mac }) => mac ?? "").join();
+  return addresses(one) === addresses(other) && macs(one) === macs(other);
+}

@@ -1,0 +1,143 @@
+import { spawnSync } from "node:child_process";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { lookInTree } from "#edit/pins/index.js";
+import type { Look, LookedPlace } from "#formats/pins/index.js";
+import { writeFiles } from "../../../../test/cli/snapshot-files.js";
+import { PINNING_FILES, SECRET } from "../../../../test/pinning-files.js";
+import { parsePins } from "./parse-pins.js";
+import { CLUSTER_PINS_SCRIPT, HOST_PINS_SCRIPT } from "./script.js";
+
+const TEXTS = Object.fromEntries(Object.entries(PINNING_FILES).map(([path, [text]]) => [path, text]));
+const NAMED = Object.fromEntries(Object.entries(PINNING_FILES).map(([path, [, ...named]]) => [path, named]));
+const NOBODY = 65_534;
+
+let root: string;
+
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), "pins-"));
+  chmodSync(root, 0o755);
+  mkdirSync(join(root, "bin"));
+  writeFiles(root, { "proc/mounts": "" });
+});
+
+afterEach(() => {
+  spawnSync("chmod", ["-R", "u+rwX", root]);
+  rmSync(root, { recursive: true });
+});
+
+function told(found: readonly LookedPlace[]): Record<string, readonly string[]> {
+  return Object.fromEntries(
+    found.map(({ place, lines }) => [
+      place,
+      lines.map(({ line = "-", kind, key = "-", addresses }) => [line, kind, key, ...addresses].join(" ")),
+    ]),
+  );
+}
+
+it("A configuration tree is searched as a host is", () => {
+  expect(told(lookInTree(null, Object.keys(TEXTS), (path) => TEXTS[path] ?? null))).toEqual(NAMED);
+});
+
+describe.each([
+  { shell: ["/bin/dash"], awk: "/usr/bin/awk" },
+  { shell: ["/bin/busybox", "sh"], awk: "/bin/busybox" },
+])("The look on a host with $shell.0", ({ shell: [shell = "", ...words], awk }) => {
+  /** The host has awk, and the tools that `before` defines; nobody is root there. */
+  function look(before = "ss() { :; }", script = HOST_PINS_SCRIPT): Look & { readonly printed: string } {
+    symlinkSync(awk, join(root, "bin/awk"));
+    spawnSync("chmod", ["a+rX", join(root, "bin")]);
+    const { stdout, stderr } = spawnSync(shell, [...words, "-c", `${before}\n${script}`, "sh", root], {
+      env: { PATH: join(root, "bin"), LC_ALL: "C" },
+      encoding: "utf8",
+      ...(process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {}),
+    });
+    const parsed = parsePins(stdout);
+    if (parsed === null || stderr !== "") throw new Error(stdout + stderr);
+    return { ...parsed, printed: stdout };
+  }
+
+  function put(files: Readonly<Record<string, string>>): void {
+    writeFiles(root, files);
+    spawnSync("chmod", ["-R", "a+rX", root]);
+  }
+
+  it("finds whole addresses with their line and key, none in comments, and prints no secret", () => {
+    put(TEXTS);
+    const { found, unread, printed } = look();
+    expect(told(found)).toEqual(NAMED);
+    expect(unread).toEqual([]);
+    expect(printed).not.toContain(SECRET);
+  });
+
+  it("names the files and folders that it may not read, and reads the rest", () => {
+    put({ "etc/hosts": "10.0.0.1 n1\n", "etc/exports": "/srv 10.0.0.1\n", "etc/kea/kea-dhcp4.conf": "" });
+    chmodSync(join(root, "etc/exports"), 0);
+    chmodSync(join(root, "etc/kea"), 0);
+    const { found, unread } = look();
+    expect(told(found)).toEqual({ "/etc/hosts": ["1 hosts - 10.0.0.1"] });
+    expect(unread).toEqual([
+      { place: "/etc/kea", why: "denied" },
+      { place: "/etc/exports", why: "denied" },
+    ]);
+  });
+
+  it("stops in a file that is too long, and says so", () => {
+    put({ "etc/hosts": `10.0.0.1 n1\n${`#${"x".repeat(2 ** 16)}\n`.repeat(65)}10.0.0.2 n2\n` });
+    const { found, unread } = look();
+    expect(told(found)).toEqual({ "/etc/hosts": ["1 hosts - 10.0.0.1"] });
+    expect(unread).toEqual([{ place: "/etc/hosts", why: "large" }]);
+  });
+
+  it("finds the servers of mounts, also of those that were mounted by name", () => {
+    put({
+      "proc/mounts": `/dev/sda1 / ext4 rw 0 0
+nas:/srv /mnt/a nfs4 rw,clientaddr=10.0.0.1,addr=10.0.0.5 0 0
+10.0.0.1:6789,10.0.0.2:6789:/ /mnt/b ceph rw,secret=${SECRET} 0 0
+`,
+    });
+    expect(told(look().found)).toEqual({
+      "mount /mnt/a": ["- storage - 10.0.0.5"],
+      "mount /mnt/b": ["- storage - 10.0.0.1 10.0.0.2"],
+    });
+  });
+
+  it.each([
+    {
+      tool: "ss",
+      printed: `Netid State Recv-Q Send-Q Local Address:Port Peer Address:Port Process
+udp UNCONN 0 0 10.0.0.1%eth0:68 0.0.0.0:*
+udp UNCONN 0 0 10.0.0.1%eth0:53 0.0.0.0:*
+tcp LISTEN 0 128 0.0.0.0:22 0.0.0.0:* users:(("sshd",pid=1,fd=3))
+tcp LISTEN 0 128 [::ffff:10.0.0.1]:5432 *:* users:(("postgres",pid=2,fd=3))`,
+    },
+    {
+      tool: "netstat",
+      printed: `Proto Recv-Q Send-Q Local Address Foreign Address State PID/Program name
+tcp 0 0 127.0.0.1:25 0.0.0.0:* LISTEN 1/exim
+tcp 0 0 10.0.0.1:5432 0.0.0.0:* LISTEN 2/postgres
+udp 0 0 10.0.0.1:53 0.0.0.0:* -`,
+    },
+  ])("finds sockets that are bound to one address with $tool", ({ tool, printed }) => {
+    put({});
+    expect(told(look(`ss() { return 127; }; ${tool}() { echo '${printed}'; }`).found)).toEqual({
+      "tcp port 5432": ["- socket postgres 10.0.0.1"],
+      "udp port 53": ["- socket - 10.0.0.1"],
+    });
+  });
+
+  it("finds them without their programs where netstat has no `-p`", () => {
+    const netstat = "netstat() { [ $1 = -tuln ] && echo 'tcp 0 0 10.0.0.1:80 0.0.0.0:* LISTEN'; }";
+    expect(told(look(`ss() { return 127; }; ${netstat}`).found)).toEqual({
+      "tcp port 80": ["- socket - 10.0.0.1"],
+    });
+  });
+
+  it("says that it has no answer from Kubernetes", () => {
+    expect(look("kubectl() { return 1; }", CLUSTER_PINS_SCRIPT).unread).toEqual([
+      { place: "Kubernetes", why: "failed" },
+    ]);
+  });
+});

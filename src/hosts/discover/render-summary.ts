@@ -1,0 +1,168 @@
+import { formatIPv4 } from "#model/ip/index.js";
+import { chooseConfiguration } from "./choose-configuration.js";
+import { type FoundCluster, findClusters } from "./find-clusters.js";
+import type { DescribedFleet } from "./fleet-file/described.js";
+import type { KnownFleet } from "./fleet-file/known-fleet.js";
+import type { FleetChange } from "./fleet-file/merge-fleet-file.js";
+import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
+import { findMissedNodes } from "./missed-nodes.js";
+import { platformOf } from "./platform.js";
+import { shortReason } from "./short-reason.js";
+import { stoppedUnitOf } from "./stopped-nodes.js";
+
+/** All that there is to say of one run. */
+export interface Summary {
+  readonly found: FoundFleet;
+  readonly described: DescribedFleet;
+  /** The clusters that the fleet file had before. */
+  readonly known?: KnownFleet["clusters"];
+  /** In the fleet file; empty where it is new. */
+  readonly changes: readonly FleetChange[];
+  readonly silent: readonly { readonly name: string; readonly why: string }[];
+  /** What to do about hosts of the fleet file that gave no login. */
+  readonly hints?: readonly string[];
+  /** Whether another run would ask neighbours that this one has learnt of too late. */
+  readonly hasUnasked?: boolean;
+  readonly copies: readonly { readonly kind: FleetChange["kind"]; readonly path: string }[];
+  /** Addresses, routes and MTUs that are new or gone since the last run. */
+  readonly states: readonly string[];
+  /** Nobody knows what was found before. */
+  readonly isFirst: boolean;
+  /** What the reader of fleet files refuses. */
+  readonly problems: readonly string[];
+  readonly snapshot: string;
+}
+
+/** Says in a page what was found, what has changed, and what to do next. */
+export function renderSummary(summary: Summary): string {
+  const {
+    found,
+    described,
+    changes,
+    silent,
+    states,
+    isFirst,
+    problems,
+    snapshot,
+    known = new Map(),
+  } = summary;
+  const copies = summary.copies.filter(({ kind }) => !isFirst || kind === "kept");
+  const isSame = !isFirst && changes.length + copies.length + states.length === 0;
+  const guesses = described.comments.length;
+  const clusters = findClusters(found, known);
+  const lines = [
+    ...table([...found.hosts.map(hostRow), ...found.devices.map(deviceRow)]),
+    ...clusters.map(clusterLine),
+    ...section(
+      "Not running",
+      found.hosts.flatMap((host) => stoppedLines(host, known)),
+    ),
+    ...section(
+      "In no cluster",
+      findMissedNodes(found.hosts, clusters).map(({ id, text }) => `${id}: ${text}`),
+    ),
+    ...section(
+      "Not reached",
+      silent.map(({ name, why }) => `${name}: ${why}`),
+    ),
+    ...section("Without a login this time", summary.hints ?? []),
+    ...section("In pointsman.yaml", changes.map(changeLine)),
+    ...section("Still named as devices", found.hosts.filter(hasDeviceName).map(renameLine)),
+    ...section(
+      "Files of hosts",
+      copies.map(
+        ({ kind, path }) =>
+          `${SIGNS[kind]} ${path}${kind === "kept" ? " (edited here, and kept; the host has another text: to get that, delete the copy and run this again)" : ""}`,
+      ),
+    ),
+    ...section("On the hosts", states),
+    ...(isSame ? ["", "Nothing has changed since the last time."] : []),
+    ...section("Hosts whose keys nobody knows", found.devices.filter(hasUnknownKey).map(keyLine)),
+    ...section("pointsman.yaml has to be corrected before it is read", problems),
+    "",
+    `Written: pointsman.yaml${guesses > 0 ? " (see its comments: they say what was guessed)" : ""}, hosts/, ${snapshot}/.`,
+    `Next:    ${summary.hasUnasked === true ? ASK_AGAIN : ""}pointsman check`,
+  ];
+  return `${lines.join("\n").trimStart()}\n`;
+}
+
+const ASK_AGAIN = "pointsman init, which asks the devices that were not asked yet; then ";
+
+function section(title: string, lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : ["", title, ...lines.map((line) => `  ${line}`)];
+}
+
+function stoppedLines(host: FoundHost, known: KnownFleet["clusters"]): readonly string[] {
+  const unit = stoppedUnitOf(host, known);
+  if (unit === null) return [];
+  return [
+    `${host.id}: ${unit} is installed but not running. See \`systemctl status ${unit}\` there, and run this again when it has started.`,
+  ];
+}
+
+/** In the words of OpenSSH's client, as `transport` passes them on. */
+function hasUnknownKey({ why }: FoundDevice): boolean {
+  return /\bhost key\b/.test(why);
+}
+
+function keyLine({ id, addresses }: FoundDevice): string {
+  const [first] = addresses;
+  return `${id}${first === undefined ? "" : ` (${formatIPv4(first.ip)})`}: connect once by hand, or run this again with --accept-new-host-keys`;
+}
+
+function hasDeviceName({ id }: FoundHost): boolean {
+  return /^device(?:-\d+){4}$/.test(id);
+}
+
+function renameLine({ id }: FoundHost): string {
+  return `${id}: to rename it, replace the name everywhere in pointsman.yaml, run this again, and delete hosts/${id}/`;
+}
+
+type Row = readonly [name: string, what: string, how: string];
+
+function hostRow({ id, survey, ssh }: FoundHost): Row {
+  const dialects = [...new Set(chooseConfiguration(survey).files.map(({ dialect }) => dialect))];
+  const files = dialects.length === 0 ? "no files that are read" : dialects.join(", ");
+  return [id, `${platformOf(survey)}: ${files}`, ssh ?? ""];
+}
+
+function deviceRow({ id, addresses, why }: FoundDevice): Row {
+  return [
+    id,
+    `device: ${addresses.map(({ ip }) => formatIPv4(ip)).join(", ")}`,
+    `no login: ${shortReason(why)}`,
+  ];
+}
+
+const LONGEST = 160;
+
+function table(rows: readonly Row[]): readonly string[] {
+  const width = (column: 0 | 1): number => Math.max(...rows.map((row) => row[column].length));
+  const [names, whats] = [width(0), width(1)];
+  return rows.map(([name, what, how]) => {
+    const line = `${name.padEnd(names)}  ${what.padEnd(whats)}  ${how}`.trimEnd();
+    return line.length <= LONGEST ? line : `${line.slice(0, LONGEST - 1)}…`;
+  });
+}
+
+function clusterLine({ distribution, version, servers, agents, cni }: FoundCluster): string {
+  const kind = distribution === "unknown" ? "Kubernetes" : distribution;
+  const count = (number: number, word: string): string => `${number} ${word}${number === 1 ? "" : "s"}`;
+  return `Cluster: ${`${kind} ${version}`.trim()}, ${count(servers.length, "server")}, ${count(agents.length, "agent")}; pod network: ${cni}`;
+}
+
+const SIGNS = { added: "+", changed: "~", removed: "-", kept: "=", missing: "?" } as const;
+
+function changeLine({ kind, path, from, to }: FleetChange): string {
+  const place = `${SIGNS[kind]} ${path.join(".")}`;
+  switch (kind) {
+    case "changed":
+      return from === "" || to === "" ? place : `${place}: ${from} -> ${to}`;
+    case "kept":
+      return `${place}: ${from === "" ? "yours" : from} is kept, found ${to === "" ? "something else" : to}`;
+    case "missing":
+      return `${place}: not found this time, and kept`;
+    default:
+      return from === "" && to === "" ? place : `${place}: ${to === "" ? from : to}`;
+  }
+}

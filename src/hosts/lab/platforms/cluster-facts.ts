@@ -1,0 +1,141 @@
+import { createHash } from "node:crypto";
+import {
+  type Cluster,
+  type Host,
+  type HostId,
+  type K3sConfiguration,
+  type Snapshot,
+  writeOut,
+} from "#model/index.js";
+import {
+  formatIPv4,
+  formatPrefix,
+  type IPv4,
+  ipv4,
+  type Mac,
+  type Prefix,
+  prefix,
+  samePrefix,
+} from "#model/ip/index.js";
+import type { PlatformHost } from "./platform-host.js";
+
+/** The cluster that a host is a member of, where the lab has a stand-in for its distribution. */
+export function clusterOf({ fleet, host }: PlatformHost): Cluster | null {
+  const isMember = ({ servers, agents }: Cluster): boolean =>
+    [...servers, ...agents].some((member) => member.host === host.id);
+  return fleet.clusters.find((each) => ["k3s", "rke2"].includes(each.distribution) && isMember(each)) ?? null;
+}
+
+/**
+ * What `standin/k3s` cannot read in the configuration of its host, one fact a line; null where the host is in no such cluster. All of it
+ * follows from the derived snapshot, so that the kernel holds after the first boot what was derived.
+ */
+export function clusterFacts(platform: PlatformHost): string | null {
+  const { host, snapshot, configuration } = platform;
+  const cluster = clusterOf(platform);
+  const state = snapshot.hosts.get(host.id);
+  if (cluster === null || state === undefined) return null;
+  const hasFiles = host.configuration.some(({ dialect }) => dialect === "k3s");
+  const whole = writeOut(state);
+  const backend = vtepOf(whole) === null ? "host-gw" : "vxlan";
+  const lines = [
+    ...(hasFiles || configuration.k3s === null ? [] : flagLines(configuration.k3s)),
+    ...(state.etcdPeer === undefined ? serverLines(cluster, snapshot) : etcdLines(cluster, state, snapshot)),
+    ...((configuration.k3s?.flannelBackend ?? null) === null ? [`default-backend ${backend}`] : []),
+    ...overlayLines(cluster, whole, snapshot),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+/** The flags that the modules of NixOS give its unit. */
+function flagLines(k3s: K3sConfiguration): readonly string[] {
+  const flags = [
+    ["node-ip", k3s.nodeIp === null ? null : formatIPv4(k3s.nodeIp)],
+    ["flannel-backend", k3s.flannelBackend],
+    ["flannel-iface", k3s.flannelLink],
+    ["server", k3s.server],
+    ...k3s.tlsSans.map((name) => ["tls-san", name]),
+    ...(k3s.otherSettings ?? []).map(({ key, value }) => [key, value]),
+  ];
+  return flags.flatMap(([key, value]) => (/^\S+$/.test(value ?? "") ? [`flag ${key} ${value}`] : []));
+}
+
+/** Where a node without a datastore finds the servers at its first boot. */
+function serverLines({ servers }: Cluster, snapshot: Snapshot): readonly string[] {
+  return servers.flatMap(({ host }) => {
+    const server = snapshot.hosts.get(host);
+    const link = server?.routes.find(({ destination }) => destination.length === 0)?.link;
+    const ip = server?.etcdPeer ?? server?.addresses.find((each) => each.link === link)?.ip;
+    return ip === undefined ? [] : [`server ${formatIPv4(ip)}`];
+  });
+}
+
+function etcdLines({ servers }: Cluster, state: Host, snapshot: Snapshot): readonly string[] {
+  const members = servers.flatMap(({ host }) => {
+    const peer = snapshot.hosts.get(host)?.etcdPeer;
+    return peer === undefined ? [] : [`member ${memberName(host)} ${formatIPv4(peer)}`];
+  });
+  return [`name ${memberName(state.id)}`, ...members];
+}
+
+/** As k3s names a member: the host and eight hex digits. No resolver knows it. */
+function memberName(host: HostId): string {
+  return `${host.replace(/[^\w.-]/g, "_")}-${createHash("sha256").update(host).digest("hex").slice(0, 8)}`;
+}
+
+function overlayLines(cluster: Cluster, state: Host, snapshot: Snapshot): readonly string[] {
+  const bridge = bridgeOf(state);
+  if (bridge === null) return [];
+  const peers = [...cluster.servers, ...cluster.agents].flatMap((member) => {
+    const peer = snapshot.hosts.get(member.host);
+    const subnet = peer === undefined || peer.id === state.id ? null : (bridgeOf(peer)?.subnet ?? null);
+    return subnet === null ? [] : [{ subnet, ...wayTo(state, subnet) }];
+  });
+  const vtep = vtepOf(state);
+  return [
+    `subnet ${formatPrefix(bridge.subnet)}`,
+    ...(vtep === null ? [] : [`vtep ${vtep}`]),
+    `bridge ${cidr(bridge.address, bridge.subnet)} ${bridge.mac}`,
+    `pod ${cidr(ipv4(bridge.address + 1), bridge.subnet)}`,
+    ...peers.flatMap(({ subnet, remote, mac }) => {
+      if (remote === null) return [];
+      return [`peer ${formatPrefix(subnet)} ${formatIPv4(remote)}${mac === null ? "" : ` ${mac}`}`];
+    }),
+  ];
+}
+
+function cidr(address: IPv4, { length }: Prefix): string {
+  return formatPrefix({ address, length });
+}
+
+interface PodBridge {
+  readonly address: IPv4;
+  readonly subnet: Prefix;
+  readonly mac: Mac;
+}
+
+function bridgeOf(state: Host): PodBridge | null {
+  const mac = state.links.find((link) => link.name === "cni0")?.mac ?? null;
+  const address = state.addresses.find((each) => each.link === "cni0");
+  if (mac === null || address === undefined) return null;
+  return { address: address.ip, subnet: prefix(address.ip, address.length), mac };
+}
+
+function vtepOf(state: Host): Mac | null {
+  return state.links.find((each) => each.name === "flannel.1")?.mac ?? null;
+}
+
+/** How a node sends to the pods of another: to a tunnel end, or to a gateway on a link. */
+interface PodWay {
+  readonly remote: IPv4 | null;
+  readonly mac: Mac | null;
+}
+
+function wayTo(state: Host, subnet: Prefix): PodWay {
+  const route = state.routes.find((each) => samePrefix(each.destination, subnet) && each.gateway !== null);
+  if (route === undefined) return { remote: null, mac: null };
+  if (route.link !== "flannel.1") return { remote: route.gateway, mac: null };
+  const neighbour = state.neighbours.find((each) => each.link === route.link && each.ip === route.gateway);
+  const entry = state.fdb.find((each) => each.link === route.link && each.mac === neighbour?.mac);
+  return { remote: entry?.remote ?? null, mac: neighbour?.mac ?? null };
+}

@@ -1,0 +1,31 @@
+import { startProcess } from "#hosts/process/index.js";
+import { say } from "./messages.js";
+
+/** Longer than a root takes on a slow machine. */
+const WAIT_SECONDS = 900;
+
+/**
+ * Does work while this process alone has the lock of a file, whatever becomes of the process: the lock is held by a child of flock(1) that
+ * ends when its standard input does.
+ */
+export async function withLock<T>(file: string, work: () => Promise<T>): Promise<T> {
+  const words = [
+    "flock",
+    "-w",
+    String(WAIT_SECONDS),
+    file,
+    "sh",
+    "-c",
+    "echo held; exec cat >/dev/null",
+  ] as const;
+  const { child, ended } = startProcess(words, { stdio: ["pipe", "pipe", "inherit"] });
+  const held = new Promise<null>((resolve) => child.stdout?.once("data", () => resolve(null)));
+  try {
+    const end = await Promise.race([held, ended]);
+    if (end !== null) throw end.error ?? say.lockTimedOut(file, WAIT_SECONDS);
+    return await work();
+  } finally {
+    child.stdin?.end();
+    await ended;
+  }
+}

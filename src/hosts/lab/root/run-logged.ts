@@ -1,0 +1,29 @@
+import { once } from "node:events";
+import { createWriteStream } from "node:fs";
+import { runProcess } from "#hosts/process/index.js";
+import type { CommandWords } from "#model/index.js";
+
+/** Appends to a log what a command says and resolves to its exit status, or to the signal that ended it. */
+export async function runLogged(words: CommandWords, log: string): Promise<number | string> {
+  const out = createWriteStream(log, { flags: "a" });
+  await once(out, "open");
+  out.write(`+ ${words.join(" ")}\n`);
+  try {
+    const environment = { DEBIAN_FRONTEND: "noninteractive", LC_ALL: "C" };
+    const { code, signal, error } = await runProcess(words, { stdio: ["ignore", out, out], environment });
+    if (error !== null) throw error;
+    return code ?? signal ?? "no status";
+  } finally {
+    out.end();
+  }
+}
+
+/** The same for a command whose output is wanted. */
+export async function readOutput(words: CommandWords): Promise<string> {
+  const { code, error, stdout } = await runProcess(words, {
+    stdio: ["ignore", "pipe", "inherit"],
+    environment: { LC_ALL: "C" },
+  });
+  if (code !== 0) throw error ?? new Error(`\`${words.join(" ")}\` ended with ${code}`);
+  return stdout;
+}

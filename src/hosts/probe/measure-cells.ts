@@ -1,0 +1,91 @@
+import { type Cell, type CellReading, type HostId, readCellTarget } from "#model/index.js";
+import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
+import { askConnects } from "./ask-connects.js";
+import { askPings, type PingManner } from "./ask-pings.js";
+import { inParallel } from "./in-parallel.js";
+import type { PairReading } from "./pair-reading.js";
+import type { SessionOf } from "./session.js";
+
+/** How cells are measured. */
+export interface MeasureOptions {
+  /** How long an echo reply may take; hosts without fping round it up to seconds. */
+  readonly replyTimeoutMs?: number;
+  /** How many hosts send at the same time. */
+  readonly parallel?: number;
+}
+
+const DEFAULT_REPLY_MS = 500;
+const DEFAULT_PARALLEL = 32;
+
+/**
+ * Measures cells from the hosts' own view: one command for each host that sends, to all its destinations at once; those that were lost are
+ * asked once more, because one lost echo is not a lost cell. What did not answer twice is lost; what could not be asked is not measured and
+ * says why. Readings are in the order of the cells. Never throws; ends within twice the time-outs of its commands.
+ */
+export async function measureCells(
+  sessionOf: SessionOf,
+  cells: readonly Cell[],
+  options: MeasureOptions = {},
+): Promise<readonly CellReading[]> {
+  const manner = { replyTimeoutMs: options.replyTimeoutMs ?? DEFAULT_REPLY_MS, intervalMs: 1, bytes: null };
+  const targets = targetsOf(cells);
+  const measured = await inParallel(
+    [...targets],
+    options.parallel ?? DEFAULT_PARALLEL,
+    async ([host, addresses]) =>
+      [host, await askTwice(sessionOf, host, { addresses: [...addresses], manner })] as const,
+  );
+  const readings = new Map(measured);
+  return cells.map((cell) => readingOf(cell, readings.get(cell.from)?.get(cell.to)));
+}
+
+function targetsOf(cells: readonly Cell[]): ReadonlyMap<HostId, ReadonlySet<string>> {
+  const targets = new Map<HostId, Set<string>>();
+  for (const { from, to } of cells) {
+    if (parseIPv4(readCellTarget(to).address) === null && parseIPv6(to) === null) continue;
+    const known = targets.get(from);
+    if (known === undefined) targets.set(from, new Set([to]));
+    else known.add(to);
+  }
+  return targets;
+}
+
+async function askTwice(
+  sessionOf: SessionOf,
+  host: HostId,
+  { addresses, manner }: { readonly addresses: readonly string[]; readonly manner: PingManner },
+): Promise<ReadonlyMap<string, PairReading>> {
+  const first = await askOnce(sessionOf, host, { addresses, manner });
+  const lost = addresses.filter((address) => first.get(address)?.kind === "lost");
+  if (lost.length === 0) return first;
+  return new Map([...first, ...(await askOnce(sessionOf, host, { addresses: lost, manner }))]);
+}
+
+async function askOnce(
+  sessionOf: SessionOf,
+  host: HostId,
+  { addresses, manner }: { readonly addresses: readonly string[]; readonly manner: PingManner },
+): Promise<ReadonlyMap<string, PairReading>> {
+  const pairs: string[] = [];
+  const echoes = new Map<number | null, Map<string, string>>();
+  for (const to of addresses) {
+    const { address, probe } = readCellTarget(to);
+    const bytes = probe.kind === "full-size" ? probe.bytes : null;
+    if (probe.kind === "tcp") pairs.push(to);
+    else echoes.set(bytes, (echoes.get(bytes) ?? new Map()).set(address, to));
+  }
+  const readings = new Map<string, PairReading>();
+  for (const [bytes, names] of echoes) {
+    const asked = { addresses: [...names.keys()], manner: { ...manner, bytes } };
+    for (const [address, reading] of await askPings(sessionOf, host, asked))
+      readings.set(names.get(address) ?? address, reading);
+  }
+  const seconds = Math.ceil(manner.replyTimeoutMs / 1000);
+  return new Map([...readings, ...(await askConnects(sessionOf, host, { pairs, seconds }))]);
+}
+
+function readingOf(cell: Cell, reading: PairReading | undefined): CellReading {
+  if (reading === undefined) return { cell, observed: "not-measured", why: `\`${cell.to}\` is no address` };
+  if (reading.kind === "not-measured") return { cell, observed: "not-measured", why: reading.why };
+  return { cell, observed: reading.kind, why: "" };
+}

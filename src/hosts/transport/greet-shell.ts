@@ -1,0 +1,61 @@
+import { TOO_LATE, within } from "#hosts/process/index.js";
+import type { CommandWords } from "#model/index.js";
+import { renderHello } from "./hello-script.js";
+import { newMark } from "./mark.js";
+import { type ChildEnd, ShellChild } from "./shell-child.js";
+
+/** A shell that answered, and what it said of its host. */
+export interface Greeted {
+  readonly kind: "greeted";
+  readonly child: ShellChild;
+  /** The number of the user that it runs as; 0 is root. */
+  readonly user: number;
+  /** Where these programs are; null: not there. */
+  readonly timeout: string | null;
+  readonly sudo: string | null;
+}
+
+/** What a start came to when no shell answered. */
+export type FailedStart =
+  | { readonly kind: "ended"; readonly end: ChildEnd }
+  | { readonly kind: "timed-out"; readonly afterMs: number };
+
+/** How a shell is greeted. */
+export interface Greeting {
+  readonly withinMs: number;
+  /** Added to that of this process. */
+  readonly environment?: NodeJS.ProcessEnv;
+  /** Aborted when nobody waits for the answer any more: the shell is ended. */
+  readonly over?: AbortSignal;
+}
+
+/** Starts a shell and greets it. Whatever a login prints before the answer is skipped. The caller owns the child. Never rejects. */
+export async function greetShell(
+  words: CommandWords,
+  { withinMs, environment = {}, over }: Greeting,
+): Promise<Greeted | FailedStart> {
+  const child = new ShellChild(words, environment);
+  const end = (): void => child.kill();
+  over?.addEventListener("abort", end);
+  if (over?.aborted === true) end();
+  const mark = newMark();
+  const answer = child.stdout.read(mark);
+  child.write(renderHello(mark));
+  const ended = child.ended.then((end): FailedStart => ({ kind: "ended", end }));
+  const first = await within(withinMs, Promise.race([answer, ended]));
+  over?.removeEventListener("abort", end);
+  if (first !== null && first !== TOO_LATE && "text" in first)
+    return { kind: "greeted", child, ...readHello(first.text) };
+  child.kill();
+  if (first === TOO_LATE) return { kind: "timed-out", afterMs: withinMs };
+  return first ?? { kind: "ended", end: await child.ended };
+}
+
+function readHello(text: string): Omit<Greeted, "kind" | "child"> {
+  const [user, timeout, sudo] = text.split("\n");
+  return { user: Number(user), timeout: pathOf(timeout), sudo: pathOf(sudo) };
+}
+
+function pathOf(line: string | undefined): string | null {
+  return line?.startsWith("/") === true ? line : null;
+}

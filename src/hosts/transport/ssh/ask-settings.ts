@@ -1,0 +1,104 @@
+import { runProcess } from "#hosts/process/index.js";
+import type { HostId, Unreachable } from "#model/index.js";
+import { readSshFailure } from "./failure.js";
+import { say } from "./messages.js";
+import { parseSettings, type SshSettings } from "./settings.js";
+
+const TIMEOUT_MS = 10_000;
+
+/** An address that no configuration names: RFC 5737. */
+const ELSEWHERE = "192.0.2.1";
+const TO_ELSEWHERE = ["-o", `HostName=${ELSEWHERE}`, "-o", `HostKeyAlias=${ELSEWHERE}`];
+
+/**
+ * Asks OpenSSH what it would use for a destination (`ssh -G`); nothing is connected to. Its `login` is what the configuration says of the
+ * name alone (`Match host`, `%h`, `%k`), and would not say of an address in its place.
+ */
+export async function askSettings(
+  host: HostId,
+  words: readonly string[],
+  destination: string,
+): Promise<SshSettings | Unreachable> {
+  const asked = await askOnce(host, words, destination);
+  if ("why" in asked) return asked;
+  const elsewhere = asked.looksAtAddress
+    ? await askOnce(host, [...words, ...TO_ELSEWHERE], destination)
+    : { settings: parseSettings(asked.answer.replace(/^hostname .*$/m, `hostname ${ELSEWHERE}`)) };
+  const others = "settings" in elsewhere ? (elsewhere.settings?.login ?? []) : [];
+  return { ...asked.settings, login: asked.settings.login.filter((option) => !others.includes(option)) };
+}
+
+/** What `ssh -G` said. */
+interface Asked {
+  readonly settings: SshSettings;
+  readonly answer: string;
+  /** Whether the configuration may say something else of another address: each question costs as much as the start of a login. */
+  readonly looksAtAddress: boolean;
+}
+
+/** On a machine with more to do than it can, what a program printed is lost now and then though it ended well: then it is asked again. */
+const MOST_TRIES = 4;
+
+async function askOnce(
+  host: HostId,
+  words: readonly string[],
+  destination: string,
+): Promise<Asked | Unreachable> {
+  for (let tries = 1; ; tries += 1) {
+    const answer = await runOnce(host, words, destination);
+    if (answer !== "nothing" || tries === MOST_TRIES)
+      return answer === "nothing" ? failureOf(host, "") : answer;
+  }
+}
+
+function failureOf(host: HostId, stderr: string, code?: unknown): Unreachable {
+  const end = { code: typeof code === "number" ? code : null, stderr, stdout: "" };
+  return readSshFailure(host, { kind: "ended", end }).unreachable;
+}
+
+async function runOnce(
+  host: HostId,
+  words: readonly string[],
+  destination: string,
+): Promise<Asked | Unreachable | "nothing"> {
+  const [program = "ssh", ...rest] = words;
+  // In a session of its own, as logins are: the kernel gives each its share of a busy machine (sched(7), autogroup), and this process keeps its own.
+  // Without a command OpenSSH ends where the configuration says `ForkAfterAuthentication yes`, and with two of them.
+  const asking = ["-vv", "-G", "-o", "RemoteCommand=none", "--", destination, "exec sh"];
+  // The time limit also ends what a `Match exec` of the configuration has started.
+  const { code, error, isLate, stdout, stderr } = await runProcess([program, ...rest, ...asking], {
+    isDetached: true,
+    timeoutMs: TIMEOUT_MS,
+  });
+  if (isLate) return say.noGreeting(host, TIMEOUT_MS);
+  if (code === 0) return stdout === "" ? "nothing" : (readAnswer(stdout, stderr) ?? failureOf(host, ""));
+  return failureOf(host, withoutDebugging(stderr) || (error?.message ?? ""), code);
+}
+
+function readAnswer(answer: string, debugging: string): Asked | null {
+  const settings = parseSettings(answer);
+  return settings === null ? null : { settings, answer, looksAtAddress: mayLookAtAddress(answer, debugging) };
+}
+
+/**
+ * `Match` looks at the address, and so does `Host` once a name was made canonical. OpenSSH tells with `-vv` of each `Match` that it tries
+ * (readconf.c, match_cfg_line); where it does not even tell which files it reads, nobody knows.
+ */
+function mayLookAtAddress(answer: string, debugging: string): boolean {
+  return (
+    !/^debug1: Reading configuration data /m.test(debugging) ||
+    /^debug2: checking match for /m.test(debugging) ||
+    !/^canonicalizehostname (?:false|no)$/m.test(answer)
+  );
+}
+
+function withoutDebugging(stderr: string): string {
+  return stderr.replaceAll(/^(?:debug\d: .*|OpenSSH_.*)(?:\r?\n|$)/gm, "");
+}
+
+/** The host that `ssh` would connect to for a destination, by the user's configuration alone; null where it cannot say. */
+export async function askHostName(destination: string, configFile: string | null): Promise<string | null> {
+  const file = configFile === null ? [] : ["-F", configFile];
+  const asked = await askOnce(destination as HostId, ["ssh", ...file], destination);
+  return "why" in asked ? null : asked.settings.hostname;
+}

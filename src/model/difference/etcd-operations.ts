@@ -1,0 +1,121 @@
+import {
+  applyOperation,
+  distributionOfService,
+  type EtcdMove,
+  type Host,
+  type Operation,
+} from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import { type Difference, findDifference } from "./difference.js";
+import { putNodeFirst } from "./owner-operations.js";
+import { findOrderedDifference } from "./primary-order.js";
+
+type Found = Extract<Difference, { readonly kind: "found" }>;
+type Ends = Pick<EtcdMove, "oldIp" | "newIp">;
+
+/**
+ * The difference of two hosts as a plan has it. The etcd member of a server gets another address in four steps: both addresses in its
+ * certificates, both as its peer URLs, a restart at the new one, and that one alone as its peer URL. Members of unknown distributions keep
+ * the single `etcd-peer`.
+ */
+export function findWay(before: Host, after: Host): Difference {
+  const [oldIp, newIp] = [before.etcdPeer, after.etcdPeer];
+  const isMoved = oldIp !== undefined && newIp !== undefined && oldIp !== newIp;
+  return isMoved && distributionOfService(before.owners?.service) !== "other"
+    ? findAlong({ oldIp, newIp }, before, after)
+    : findOrderedDifference(before, after);
+}
+
+/** The same between any two stages of such a way, in either direction. */
+export function findWayBetween(stage: Host, other: Host): Difference {
+  const move = stage.etcdMove ?? other.etcdMove;
+  return move === undefined ? findDifference(stage, other) : findAlong(move, stage, other);
+}
+
+function findAlong({ oldIp, newIp }: Ends, start: Host, end: Host): Difference {
+  const plain = findDifference(withoutMove(start), withoutMove(end));
+  if (plain.kind === "not-found") return plain;
+  const steps = stepsBetween({ oldIp, newIp }, start, end);
+  const certificates = (names: "both" | "old"): readonly Operation[] =>
+    steps.filter((step) => step.kind === "etcd-certificates" && step.names === names);
+  const member = steps.filter(({ kind }) => kind !== "etcd-certificates");
+  // The restart for the certificates finds the network as it was, so that flannel lays the same part again.
+  return carryOut(start, [...certificates("both"), ...weave(plain, member), ...certificates("old")]);
+}
+
+function withoutMove({ etcdMove: _, ...host }: Host): Host {
+  return host;
+}
+
+function stepsBetween(ends: Ends, start: Host, end: Host): readonly Operation[] {
+  const there: readonly Operation[] = [
+    { kind: "etcd-certificates", ...ends, names: "both" },
+    { kind: "etcd-urls", ...ends, names: "both" },
+    { kind: "etcd-restart", ip: ends.newIp },
+    { kind: "etcd-urls", ...ends, names: "new" },
+  ];
+  const back: readonly Operation[] = [
+    { kind: "etcd-certificates", ...ends, names: "old" },
+    { kind: "etcd-urls", ...ends, names: "old" },
+    { kind: "etcd-restart", ip: ends.oldIp },
+    { kind: "etcd-urls", ...ends, names: "both" },
+  ];
+  const [done, wanted] = [countDone(start, ends), countDone(end, ends)];
+  return done <= wanted ? there.slice(done, wanted) : back.slice(wanted, done).reverse();
+}
+
+/** How many of the four steps are behind a host. */
+function countDone({ etcdPeer, etcdMove }: Host, { newIp }: Ends): number {
+  if (etcdMove === undefined) return etcdPeer === newIp ? 4 : 0;
+  if (!etcdMove.isListed) return 1;
+  return etcdPeer === newIp ? 3 : 2;
+}
+
+/** Where k3s starts again for its pod network anyway, its member takes the other address by that restart. */
+function weave({ operations, stages }: Found, member: readonly Operation[]): readonly Operation[] {
+  const place = member.findIndex(({ kind }) => kind === "etcd-restart");
+  const restart = member[place];
+  if (restart?.kind !== "etcd-restart") return [...member, ...operations];
+  const canBind = (index: number): boolean => holds(stages[index], restart.ip);
+  const shared = operations.findIndex(
+    (each, index) => each.kind === "owner-acts" && each.isRestart && canBind(index),
+  );
+  const owner = operations[shared];
+  const others = (start: number, end?: number): readonly Operation[] =>
+    operations.slice(start, end).filter(({ kind }) => kind !== "etcd-peer");
+  if (owner?.kind !== "owner-acts") {
+    const peer = operations.findIndex(({ kind }) => kind === "etcd-peer");
+    const alone = stages.findIndex((_, index) => index >= peer && canBind(index));
+    const at = Math.max(peer, alone);
+    const first = orderFor(stages[at], stages[0]?.etcdPeer, restart.ip);
+    return [...others(0, at), ...member.toSpliced(place, 0, ...first), ...others(at)];
+  }
+  const first = operations.slice(0, shared).findLastIndex(({ kind }) => kind !== "address-last") + 1;
+  return [
+    ...others(0, first),
+    ...member.slice(0, place),
+    ...others(first, shared),
+    { ...owner, etcdPeer: restart.ip },
+    ...member.slice(place + 1),
+    ...others(shared + 1),
+  ];
+}
+
+function orderFor(host: Host | undefined, oldIp: IPv4 | undefined, newIp: IPv4): readonly Operation[] {
+  if (host === undefined || oldIp === undefined) return [];
+  return putNodeFirst(host, { oldIp, newIp }, host.owners?.announced ?? null);
+}
+
+function holds(host: Host | undefined, ip: IPv4): boolean {
+  return host?.addresses.some((address) => address.ip === ip) === true;
+}
+
+function carryOut(start: Host, operations: readonly Operation[]): Difference {
+  const stages = [start];
+  for (const operation of operations) {
+    const next = applyOperation(stages.at(-1) ?? start, operation);
+    if (!next.ok) return { kind: "not-found", remaining: [next.error.kernelMessage], refusal: null };
+    stages.push(next.value);
+  }
+  return { kind: "found", operations, stages };
+}

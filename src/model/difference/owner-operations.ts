@@ -1,0 +1,121 @@
+import {
+  type Address,
+  addressKey,
+  type Host,
+  isSameNode,
+  type NodeMove,
+  networkOf,
+  type Operation,
+  type OwnedPart,
+  ownedPart,
+  type Route,
+} from "#model/index.js";
+import { contains } from "#model/ip/index.js";
+import { moveBehind } from "./move-behind.js";
+import { isSamePart } from "./sameness.js";
+import { settingsOperations } from "./settings-operations.js";
+
+type Announced = NonNullable<NonNullable<Host["owners"]>["announced"]>;
+
+/** Whether it is known of both what software keeps parts of them: else everything counts as the host's own. */
+export function areOwnersTold(host: Host, after: Host): boolean {
+  return host.owners !== undefined && after.owners !== undefined;
+}
+
+/**
+ * What has to happen for the owned part of a host to be that of the target: its software acts. Where it tells others another address of
+ * this node than before, that one has to be the first on its link by then. Empty where the owned parts are the same.
+ */
+export function ownerOperations(host: Host, after: Host): readonly Operation[] {
+  if (!areOwnersTold(host, after)) return [];
+  const restarts = settingsOperations(host, after);
+  if (restarts !== null) return restarts;
+  const [held, expected] = [ownedPart(host), ownedPart(after)];
+  const have = { ...held, routes: withLeaseOf(held.routes, expected.routes) };
+  const lease = isSamePart(host, held, have) ? [] : [renewLease(host, have)];
+  return [...lease, ...podNetworkOperations(host, after, { have, expected })];
+}
+
+/** The routes of a lease are the DHCP client's alone, whoever lays the pod network. */
+function withLeaseOf(routes: readonly Route[], others: readonly Route[]): readonly Route[] {
+  const isLeased = ({ protocol }: Route): boolean => protocol === "dhcp";
+  return [...routes.filter((route) => !isLeased(route)), ...others.filter(isLeased)];
+}
+
+function renewLease({ owners }: Host, expected: OwnedPart): Operation {
+  const announced = owners?.announced ?? null;
+  return { kind: "owner-acts", service: null, isRestart: false, isLease: true, announced, expected };
+}
+
+function podNetworkOperations(
+  host: Host,
+  after: Host,
+  { have, expected }: { readonly have: OwnedPart; readonly expected: OwnedPart },
+): readonly Operation[] {
+  const announced = after.owners?.announced ?? null;
+  const isTold = isSameAnnounced(host, after) && isSameNode(host, after);
+  if (isTold && isSamePart(host, have, expected)) return [];
+  const ends = ({ links, addresses }: OwnedPart): OwnedPart => ({
+    links,
+    addresses,
+    routes: [],
+    rules: [],
+    neighbours: [],
+    fdb: [],
+  });
+  const isRestart = !isTold || !isSamePart(host, ends(have), ends(expected));
+  const acts = {
+    kind: "owner-acts",
+    service: after.owners?.service ?? null,
+    isRestart,
+    announced,
+    expected,
+  } as const;
+  const first = isRestart && announced !== null ? putFirst(host, announced, after.addresses) : [];
+  const [oldIp, nodeIp] = [host.owners?.nodeIp, after.owners?.nodeIp];
+  if (oldIp === undefined || nodeIp === undefined || oldIp === nodeIp) return [...first, acts];
+  return [...first, ...putNodeFirst(host, { oldIp, newIp: nodeIp }, announced), { ...acts, nodeIp }];
+}
+
+/**
+ * Where a node address is the first of its link, the next one takes its place before the restart: a kubelet that is told none, canal and Calico
+ * take the first. The order on a link that flannel announces an address of is flannel's.
+ */
+export function putNodeFirst(
+  host: Host,
+  { oldIp, newIp }: NodeMove,
+  announced: Announced | null,
+): readonly Operation[] {
+  const link = host.addresses.find(({ ip }) => ip === newIp)?.link;
+  if (link === undefined || link === announced?.link) return [];
+  const first = host.addresses.find((address) => address.link === link && address.scope === "global");
+  return first?.ip === oldIp ? putFirst(host, { link, ip: newIp }) : [];
+}
+
+/** Whether both tell the other nodes the same address of theirs. */
+function isSameAnnounced(host: Host, after: Host): boolean {
+  const [old, next] = [host.owners?.announced ?? null, after.owners?.announced ?? null];
+  return old?.ip === next?.ip && old?.link === next?.link;
+}
+
+/**
+ * Each address that stands before it goes behind it. The kernel then promotes a secondary address of the same network: those that are
+ * secondary in `wanted` follow, so that the primary one is the same again.
+ */
+function putFirst(
+  host: Host,
+  { link, ip }: Announced,
+  wanted: readonly Address[] = [],
+): readonly Operation[] {
+  const onLink = host.addresses.filter((address) => address.link === link && address.scope === "global");
+  const place = onLink.findIndex((address) => address.ip === ip);
+  const ahead = onLink.slice(0, Math.max(0, place));
+  const secondaries = new Set(wanted.filter(({ isSecondary }) => isSecondary).map(addressKey));
+  const promoted = onLink
+    .slice(place + 1)
+    .filter((address) => secondaries.has(addressKey(address)))
+    .filter((address) =>
+      ahead.some((other) => contains(networkOf(other), address.ip) && !contains(networkOf(other), ip)),
+    );
+  return moveBehind(host, [...ahead, ...promoted]);
+}

@@ -1,0 +1,110 @@
+import {
+  addressKey,
+  differingRoutes,
+  type Host,
+  LOCAL_TABLE,
+  misplacedRoutes,
+  type Operation,
+  ownedPart,
+  type Route,
+  routeKey,
+  routeSlot,
+} from "#model/index.js";
+import { formatPrefix, prefix } from "#model/ip/index.js";
+import { NOT_PLANNED } from "./sameness.js";
+
+/** Device routes first, so that a gateway behind one is on-link when its own route comes. */
+export function addRoutes(host: Host, target: Host): readonly Operation[] {
+  const [state, after] = withDifferingRoutes(host, target);
+  const wanted = missing(state.routes, settableRoutes(after, state)).filter(hasOneHop);
+  const keep = new Set(after.routes.map(routeKey));
+  const taken = new Set(
+    state.routes.filter((route) => !keep.has(routeKey(route))).map((route) => routeSlot(route)),
+  );
+  const held = new Set(state.routes.filter((route) => keep.has(routeKey(route))).map(routeSlot));
+  const direct = wanted.filter((route) => route.gateway === null);
+  const others = wanted.filter((route) => route.gateway !== null);
+  return [...direct, ...others].map((route): Operation => {
+    const slot = routeSlot(route);
+    const isBehind = held.has(slot);
+    held.add(slot);
+    if (isBehind) return { kind: "route-append", route };
+    return taken.has(slot) ? { kind: "route-replace", route } : { kind: "route-add", route };
+  });
+}
+
+/** Deletes the routes that are to go and that `making` does not replace, and moves those to the end that stand too early in their slot. */
+export function removeRoutes(state: Host, after: Host, making: readonly Operation[]): readonly Operation[] {
+  const [held, wanted] = withDifferingRoutes(state, after);
+  const replaced = new Set(
+    making.flatMap((made) => (made.kind === "route-replace" ? [routeSlot(made.route)] : [])),
+  );
+  return [
+    ...missing(wanted.routes, settableRoutes(held, wanted))
+      .filter((route) => !replaced.has(routeSlot(route)) && hasOneHop(route))
+      .map(deleteRoute),
+    ...misplacedRoutes(held.routes, wanted.routes).flatMap((route) => [
+      deleteRoute(route),
+      { kind: "route-append", route } as const,
+    ]),
+  ];
+}
+
+/** The host's own routes that are deleted or replaced on the way through these stages, even if they come back. */
+export function findDisturbedRoutes(stages: readonly Host[]): readonly Route[] {
+  const [start] = stages;
+  if (start === undefined) return [];
+  const owned = new Set(ownedPart(start).routes);
+  const lost = stages.flatMap((stage) => {
+    const [old, now] = differingRoutes(start.routes, stage.routes);
+    return missing(now, old);
+  });
+  return [...new Set(lost)].filter((route) => !owned.has(route));
+}
+
+/** What decides which routes a command has to bring or take. */
+type Routed = Pick<Host, "addresses" | "routes">;
+
+function withDifferingRoutes(state: Routed, after: Routed): readonly [Routed, Routed] {
+  const [held, wanted] = differingRoutes(state.routes, after.routes, new Set(NOT_PLANNED.fields.route));
+  return [
+    { addresses: state.addresses, routes: held },
+    { addresses: after.addresses, routes: wanted },
+  ];
+}
+
+/**
+ * Routes that only a command of their own can bring or take: also the connected ones of addresses that are on both sides or have
+ * `noprefixroute`, and those with a gateway. The kernel never makes the latter two, whoever wrote its name on them (NetworkManager and ifupdown2 do).
+ */
+function settableRoutes(host: Routed, other: Routed): readonly Route[] {
+  if (host.routes.length === 0) return [];
+  const others = new Set(other.addresses.map(addressKey));
+  const networks = new Set(
+    host.addresses
+      .filter((address) => address.hasNoPrefixRoute || others.has(addressKey(address)))
+      .map(({ link, ip, peer, length }) => `${link} ${formatPrefix(prefix(peer ?? ip, length))}`),
+  );
+  return host.routes.filter(
+    (route) =>
+      route.protocol !== "kernel" ||
+      route.gateway !== null ||
+      (route.table !== LOCAL_TABLE && networks.has(`${route.link} ${formatPrefix(route.destination)}`)),
+  );
+}
+
+/** No command is written for a route with several next hops: where it is to change, there is no plan. */
+function hasOneHop({ nextHops }: Route): boolean {
+  return nextHops === undefined;
+}
+
+function deleteRoute(route: Route): Operation {
+  const { table, destination, type, gateway, link, metric, scope } = route;
+  return { kind: "route-delete", route: { table, destination, type, gateway, link, metric, scope } };
+}
+
+function missing(have: readonly Route[], want: readonly Route[]): readonly Route[] {
+  if (want.length === 0) return [];
+  const known = new Set(have.map(routeKey));
+  return want.filter((route) => !known.has(routeKey(route)));
+}

@@ -1,0 +1,26 @@
+import { readFileSync } from "node:fs";
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { runs } from "../../../test/property-runs.js";
+import { diagnosePaste } from "./diagnose.js";
+
+const LINES = ["faults", "variants"]
+  .map((name) => readFileSync(new URL(`fixtures/${name}.txt`, import.meta.url), "utf8"))
+  .join("")
+  .replace(/\{\{(.*?)\|.*?\}\}/g, "$1")
+  .split("\n");
+
+it("Any cut and mixed lines give causes in whole sentences, each with a line, or what is missing", () => {
+  const cut = fc.tuple(fc.constantFrom(...LINES), fc.nat(200)).map(([line, end]) => line.slice(0, end));
+  fc.assert(
+    fc.property(fc.array(cut, { maxLength: 60, size: "max" }), (lines) => {
+      const { causes, missing } = diagnosePaste([{ file: "-", text: lines.join("\n"), host: null }]);
+      for (const { summary, evidence } of causes) {
+        expect(summary).not.toMatch(/undefined|NaN|\bnull\b/);
+        expect(evidence.length).toBeGreaterThan(0);
+      }
+      expect(missing.length === 0).toBe(causes[0]?.sure === "certain");
+    }),
+    { numRuns: runs(300) },
+  );
+});

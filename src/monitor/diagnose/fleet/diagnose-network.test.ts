@@ -1,0 +1,364 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { parseIpCommand } from "#formats/commands/index.js";
+import {
+  type ArpAnswers,
+  applyOperation,
+  type Host,
+  hostId,
+  type Invariant,
+  type MeasuredPair,
+  nodeAddressOf,
+  type Snapshot,
+  writeOutSnapshot,
+} from "#model/index.js";
+import { parseMac } from "#model/ip/index.js";
+import { expectPairs } from "#monitor/verify/index.js";
+import { renderDiagnosisText } from "#output/results/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { buildSnapshotWorld, judgeFlow } from "#simulate/dataplane/index.js";
+import { openNetwork } from "#workspace/index.js";
+import { filtersOf } from "../../../../test/firewall-builder.js";
+import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { withFiles } from "../../../../test/plan-files.js";
+import { renumberedCluster } from "../../../../test/renumbered-cluster.js";
+import type { Diagnosis } from "../diagnosis.js";
+import { withHost } from "../hypotheses/hypothesis.js";
+import { chooseArpQuestions } from "./arp-questions.js";
+import { diagnoseNetwork } from "./diagnose-network.js";
+
+/** Here the model stands in for the kernel; `test/renumber-lab` makes faults on booted hosts. */
+const FILES: Network = withFiles(renumberedCluster({ servers: 3, agents: 1, backend: "vxlan" }), (folder) => {
+  const opened = openNetwork({
+    kind: "fleet",
+    file: join(folder, "pointsman.yaml"),
+    tree: join(folder, "before"),
+    nix: "never",
+  });
+  if (!opened.ok) throw new Error(opened.error.message);
+  return opened.value;
+});
+const NODES = ["s1", "s2", "s3", "a1"].map(hostId);
+
+type Fault = (snapshot: Snapshot) => Snapshot;
+
+const on =
+  (host: string, change: (host: Host) => Host): Fault =>
+  (snapshot) =>
+    withHost(snapshot, hostId(host), change);
+
+const HEALTHY = NODES.reduce(
+  (snapshot, id) =>
+    on(id, (host) => ({
+      ...host,
+      listening: id === "a1" ? [10250] : [2379, 2380, 6443, 10250],
+      ...(id === "a1" ? {} : { etcdHealth: { hasLeader: true, isLeader: id === "s1", activePeers: 2 } }),
+    }))(snapshot),
+  writeOutSnapshot(FILES.snapshot),
+);
+
+/** Commands of `ip`, and `KEY=VALUE` below `net.ipv4.`. */
+function run(id: string, ...commands: readonly string[]): Fault {
+  const operations = commands.flatMap((command) => {
+    const [key = "", value] = command.split("=");
+    const parsed = parseIpCommand(command.split(" "));
+    if (value !== undefined) return [{ kind: "sysctl", key, value: Number(value) } as const];
+    if (!parsed.ok) throw new Error(parsed.error);
+    return parsed.value;
+  });
+  return on(id, (host) =>
+    operations.reduce((state, operation) => {
+      const done = applyOperation(state, operation);
+      if (!done.ok) throw new Error(done.error.kernelMessage);
+      return done.value;
+    }, host),
+  );
+}
+
+const rules = (id: string, ...lines: readonly string[]): Fault =>
+  on(id, (host) => ({ ...host, ...filtersOf(host, lines) }));
+const macOf = (id: string): string =>
+  HEALTHY.hosts.get(hostId(id))?.links.find(({ name }) => name === "eth0")?.mac ?? "";
+
+function measure(seen: Snapshot, truth: Snapshot): readonly MeasuredPair[] {
+  const world = buildSnapshotWorld(truth);
+  const pairs = expectPairs({
+    ...{ snapshot: seen, clusters: FILES.fleet?.clusters ?? [], hasPorts: true, hasFullSize: true },
+    ...{ senders: NODES, targets: [...seen.hosts.keys()] },
+    nodeAddressOf: (id) =>
+      [HEALTHY.hosts.get(id)].flatMap((host) => (host && nodeAddressOf(host)) ?? [])[0] ?? null,
+  });
+  return pairs.map(({ from, to, probe, owners }) => {
+    const port = probe.kind === "tcp" ? { port: { protocol: "tcp", number: probe.port } as const } : {};
+    const size = probe.kind === "full-size" ? { size: probe.bytes } : {};
+    const { verdicts } = judgeFlow(
+      world,
+      { host: world.indexOf.get(from) ?? 0, to, ...port, ...size },
+      false,
+    );
+    const isOpen =
+      probe.kind !== "tcp" || owners.some((id) => truth.hosts.get(id)?.listening?.includes(probe.port));
+    return {
+      from,
+      to,
+      probe,
+      observed: isOpen && verdicts.includes("delivered") ? "delivered" : "lost",
+      why: "",
+    };
+  });
+}
+
+interface Trial {
+  /** What the hosts show. */
+  readonly seen?: readonly Fault[];
+  /** What they do not. */
+  readonly hidden?: Fault;
+  readonly answers?: ArpAnswers;
+  /** What an invariant says of the flows from `a1` to `s2`. */
+  readonly stated?: Invariant["expect"];
+}
+
+function diagnose({ seen = [], hidden = (same) => same, answers, stated = "free" }: Trial): Diagnosis {
+  const snapshot = seen.reduce((state, fault) => fault(state), HEALTHY);
+  const measurement = { at: "2026-12-01T03:00:00Z", pairs: measure(snapshot, hidden(snapshot)) };
+  const invariant: Invariant = {
+    ...{ from: { kind: "host", host: hostId("a1") }, to: { kind: "host", host: hostId("s2") } },
+    ...{ expect: stated, why: "", source: { file: "pointsman.yaml", line: 1, column: 1 } },
+  };
+  const fleet = FILES.fleet && { ...FILES.fleet, ...(stated === "free" ? {} : { invariants: [invariant] }) };
+  const network = { ...FILES, fleet, snapshot, booted: FILES.snapshot, measurement };
+  return diagnoseNetwork({ network, answers, tryChange: () => false });
+}
+
+const heads = ({ causes }: Diagnosis): readonly string[] =>
+  causes.map((cause) => `${cause.sure} ${cause.class} ${cause.hosts}`);
+
+describe("On a fleet, `diagnose`", () => {
+  it.each<[string, readonly Fault[]]>([
+    ["nothing is wrong", []],
+    ["a firewall drops echoes", [rules("s2", "-A INPUT -p icmp -j DROP")]],
+    ["a host ignores echoes", [run("a1", "icmp_echo_ignore_all=1")]],
+    [
+      "a host has more than its files",
+      [run("s1", "address add 10.0.0.77/32 dev eth0", "route add blackhole 192.0.2.0/24")],
+    ],
+    ["a proxy for ARP has nobody to answer for", [run("s1", "conf.all.proxy_arp=1")]],
+  ])("names no cause where %s", (_, seen) => {
+    expect(diagnose({ seen })).toMatchObject({ causes: [], symptoms: [], missing: [] });
+  });
+
+  it.each<[string, Fault, string | null]>([
+    [
+      "certain wrong-prefix-length s2",
+      run("s2", "address add 10.0.0.2/31 dev eth0", "address del 10.0.0.2/24 dev eth0", "route del default"),
+      "ip addr add 10.0.0.2/24",
+    ],
+    [
+      "certain foreign-neighbour s3",
+      run("s3", "neigh replace 10.0.0.1 lladdr 02:00:00:00:99:01 dev eth0 nud permanent"),
+      "ip neigh del 10.0.0.1",
+    ],
+    [
+      "certain route-shadows a1",
+      run("a1", "route add blackhole 10.0.0.2/32"),
+      "ip route del blackhole 10.0.0.2",
+    ],
+    [
+      "certain policy-rule-shadows-main a1",
+      run("a1", "rule add to 10.0.0.2 prohibit pref 100"),
+      "ip rule del",
+    ],
+    ["certain mtu-mismatch a1", run("a1", "link set eth0 mtu 1400"), "mtu 1500"],
+    ["certain cni-routes-missing s1", run("s1", "route del 10.42.1.0/24"), null],
+    [
+      "certain vtep-mac-mismatch s2",
+      on("s2", (host) => ({
+        ...host,
+        links: host.links.map((link) =>
+          link.name === "flannel.1" ? { ...link, mac: parseMac("02:00:00:00:77:01") } : link,
+        ),
+      })),
+      null,
+    ],
+    ["certain vxlan-port-blocked s3", rules("s3", "-A INPUT -p udp --dport 8472 -j DROP"), null],
+    [
+      "certain host-firewall-drops-cluster-ports s3",
+      rules("s3", "-A INPUT -p tcp --dport 6443 -j DROP"),
+      null,
+    ],
+    ["certain etcd-member-down s2", on("s2", ({ listening: _, etcdHealth: __, ...host }) => host), null],
+    ["likely forward-drop s3", rules("s3", "-A FORWARD -j DROP"), null],
+    ["certain wrong-gateway a1", run("a1", "route replace default via 10.0.0.77"), "default via 10.0.0.254"],
+    ["certain arp-off s3", run("s3", "conf.eth0.arp_ignore=8"), "arp_ignore=0"],
+    [
+      "certain docker-bridge-overlaps-route a1",
+      run(
+        "a1",
+        "link add docker0 type bridge",
+        "link set docker0 up",
+        "address add 10.0.0.14/28 dev docker0",
+      ),
+      null,
+    ],
+    ["certain service-down a1", on("a1", ({ listening: _, ...host }) => host), null],
+    ["likely forward-drop s1", run("s1", "ip_forward=0"), "ip_forward=1"],
+    ["likely host-answers-for-others s1", run("s1", "conf.eth0.proxy_arp_pvlan=1"), "proxy_arp_pvlan=0"],
+    [
+      "certain duplicate-address a1,s3",
+      run("a1", "address add 10.0.0.3/32 dev eth0"),
+      "ip addr del 10.0.0.3/32",
+    ],
+    ["certain no-default-route a1", run("a1", "route del default"), "default via 10.0.0.254"],
+  ])("names first: %s", (head, fault, command) => {
+    const found = diagnose({ seen: [fault] });
+    const [first] = found.causes;
+    expect(heads(found)[0]).toBe(head);
+    expect(first?.explains?.symptoms).toBe(found.symptoms?.length);
+    const commands = first?.wayOut?.commands.map((each) => each.command).join("\n") ?? null;
+    expect(commands).toEqual(command === null ? null : expect.stringContaining(command));
+  });
+
+  it.each<[string, Fault]>([
+    ["likely vxlan-port-blocked s3", rules("s3", "-A INPUT -p udp --dport 8472 -j DROP")],
+    ["likely host-firewall-drops-cluster-ports s2", rules("s2", "-A INPUT -p tcp --dport 10250 -j DROP")],
+    ["likely mtu-mismatch a1", run("a1", "link set eth0 mtu 1400")],
+    ["likely host-cut-off a1", run("a1", "link set eth0 down")],
+  ])("finds what no host shows by putting it into the state: %s", (head, hidden) => {
+    expect(heads(diagnose({ hidden }))).toEqual([head]);
+  });
+
+  describe("where a rule drops the echoes of one host,", () => {
+    const seen = [rules("s2", "-A INPUT -s 10.0.0.4 -d 10.0.0.2 -p icmp --icmp-type 8 -j DROP")];
+
+    it("lists them with the rule, and gives no all-clear", () => {
+      const found = diagnose({ seen });
+      expect(found).toMatchObject({ causes: [], intended: [{ from: "a1", to: "s2", rule: { host: "s2" } }] });
+      expect(renderDiagnosisText(found)).toMatch(
+        /^No known fault shows, but rules keep out 1 flow\..*taken as intended:\n {2}- a1 to s2 .*DROP/s,
+      );
+    });
+
+    it("names the rule as the cause if an invariant wants them delivered", () => {
+      const found = diagnose({ seen, stated: "delivered" });
+      expect(heads(found)).toEqual(["certain host-firewall-drops-cluster-ports s2"]);
+      expect(renderDiagnosisText(found)).toContain("No way out: Pointsman knows no command");
+    });
+
+    it("is silent if an invariant wants them lost", () => {
+      expect(renderDiagnosisText(diagnose({ seen, stated: "lost" }))).toContain(
+        "nothing that should work was lost",
+      );
+    });
+  });
+
+  it("lets the neighbours forget an intruder once it has let the address go", () => {
+    const seen = [
+      run("a1", "address add 10.0.0.3/32 dev eth0"),
+      run("s1", `neigh replace 10.0.0.3 lladdr ${macOf("a1")} dev eth0 nud stale`),
+    ];
+    expect(diagnose({ seen }).causes[0]?.wayOut?.commands).toMatchObject([
+      { host: "a1", command: "ip addr del 10.0.0.3/32 dev eth0" },
+      { host: "s1", command: "ip neigh del 10.0.0.3 dev eth0" },
+    ]);
+  });
+
+  it("gives a rival with the flow that speaks against it", () => {
+    const [first] = diagnose({ seen: [run("s1", "route del 10.42.1.0/24")] }).causes;
+    expect(first?.rival).toEqual({
+      summary: expect.stringContaining("UDP 8472"),
+      against: expect.stringMatching(/^It would lose the ping from `\w+` to [\d.]+, which works\.$/),
+    });
+  });
+
+  it("names both of two faults that lose the same flows", () => {
+    const seen = [run("s1", "route del 10.42.1.0/24"), rules("s2", "-A INPUT -p udp --dport 8472 -j DROP")];
+    expect(diagnose({ seen }).causes.map((cause) => cause.class)).toEqual([
+      "vxlan-port-blocked",
+      "cni-routes-missing",
+    ]);
+  });
+
+  it("gives each rule the flows that it drops, and none to a fault that has no part in them", () => {
+    const shared = ["s1", "s2"].map((host) => run(host, "address add 192.168.9.1/24 dev eth0"));
+    const drops = [10250, 6443].map((port) => `-A INPUT -p tcp --dport ${port} -j DROP`);
+    const { causes } = diagnose({ seen: [...shared, rules("s2", ...drops)] });
+    expect(
+      causes.map(({ summary, explains }) => [/TCP \d+|192\S+/.exec(summary)?.[0], explains?.symptoms]),
+    ).toEqual([
+      ["TCP 6443", 3],
+      ["TCP 10250", 3],
+      ["192.168.9.1", 0],
+    ]);
+  });
+
+  it("names the port that has left a hypervisor's bridge, and quotes its name", () => {
+    const br0 = { type: { kind: "bridge", isVlanAware: false }, addresses: ["10.1.0.1/24"] } as const;
+    const cni0 = { type: br0.type };
+    const snapshot = buildSnapshot({
+      hv: { links: { br0, up: { on: "lan", master: "br0" }, "t;p": { on: "tap" } } },
+      guest: { links: { e0: { on: "tap", addresses: ["10.1.0.2/24"] }, cni0 } },
+      metal: { links: { e0: { on: "lan", addresses: ["10.1.0.3/24"] }, cni0 } },
+    });
+    const [first] = diagnoseNetwork({
+      network: { ...FILES, fleet: null, snapshot },
+      tryChange: () => false,
+    }).causes;
+    expect(first).toMatchObject({
+      class: "port-left-bridge",
+      hosts: ["hv"],
+      decide: { command: "journalctl -k --grep 't;p'" },
+    });
+  });
+
+  it("says what is missing where no hypothesis fits", () => {
+    const found = diagnose({ hidden: rules("s2", "-A INPUT -s 10.0.0.4 -p icmp -j DROP") });
+    expect([found.causes, found.missing[0]]).toEqual([[], expect.stringContaining("no cause explains it")]);
+  });
+
+  it.each([
+    [macOf("a1"), "certain host-answers-for-others a1", "so it is `speaker`"],
+    ["02:00:00:00:55:01", "certain duplicate-address s1", "A machine outside the fleet"],
+  ])("names who answers ARP beside the owner: %s", (other, head, words) => {
+    const macs = [macOf("s1"), other].flatMap((mac) => parseMac(mac) ?? []);
+    const found = diagnose({
+      answers: {
+        heard: [{ observer: hostId("s2"), ip: ip("10.0.0.1"), macs }],
+        programs: [{ host: hostId("a1"), name: "speaker" }],
+      },
+    });
+    expect([heads(found), found.causes[0]?.summary]).toEqual([[head], expect.stringContaining(words)]);
+  });
+
+  it("knows a node without flannel's links by the entries of the others, with no fleet file", () => {
+    const bare = run("a1", "link del flannel.1", "link del cni0")(HEALTHY);
+    const snapshot = on("a1", ({ listening: _, ...host }) => host)(bare);
+    const found = diagnoseNetwork({ network: { ...FILES, fleet: null, snapshot }, tryChange: () => false });
+    expect(heads(found)).toEqual(["likely cni-link-missing a1"]);
+  });
+
+  it("takes a route that refuses a host behind a router for a fault, where no files say otherwise", () => {
+    const snapshot = buildSnapshot({
+      a: {
+        links: { e0: { on: "x", addresses: ["10.1.0.2/24"] } },
+        routes: ["default via 10.1.0.1", "unreachable 10.2.0.0/24"],
+      },
+      r: {
+        links: { e0: { on: "x", addresses: ["10.1.0.1/24"] }, e1: { on: "y", addresses: ["10.2.0.1/24"] } },
+        sysctls: { ip_forward: 1 },
+      },
+      b: { links: { e0: { on: "y", addresses: ["10.2.0.2/24"] } }, routes: ["default via 10.2.0.1"] },
+    });
+    const found = diagnoseNetwork({ network: { ...FILES, fleet: null, snapshot }, tryChange: () => false });
+    expect(heads(found)).toEqual(["likely route-shadows a"]);
+  });
+
+  it("has two others ask who answers for each node", () => {
+    const questions = chooseArpQuestions({ ...FILES, snapshot: HEALTHY });
+    const askers = (address: string): readonly string[] =>
+      questions.flatMap((each) => (each.ip === ip(address) ? each.observer : []));
+    expect(["10.0.0.1", "10.0.0.3"].map((address) => askers(address).toSorted().join())).toEqual([
+      "s2,s3",
+      "a1,s1",
+    ]);
+  });
+});

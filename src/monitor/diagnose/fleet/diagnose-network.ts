@@ -1,0 +1,154 @@
+import type { ArpAnswers, Host } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import type { Cause, Diagnosis, Quote, Symptom } from "../diagnosis.js";
+import { SUSPECTS } from "../hypotheses/all.js";
+import { some } from "../hypotheses/hypothesis.js";
+import type { Fact } from "../scene/fact.js";
+import { type Flow, flowText, probeText } from "../scene/flows.js";
+import { buildScene, type Scene } from "../scene/scene.js";
+import { observe } from "../scene/symptoms.js";
+import { type Chosen, choose } from "./choose.js";
+import { findWayOut, type TryChange } from "./way-out.js";
+import { weigh } from "./weigh.js";
+
+/** Live state, with all that was found out beside it. */
+export interface Findings {
+  readonly network: Network;
+  /** Missing where nobody asked who answers ARP. */
+  readonly answers?: ArpAnswers | undefined;
+  readonly tryChange: TryChange;
+}
+
+const MAX_EVIDENCE = 8;
+const MAX_WAYS_OUT = 3;
+
+/** Explains the flows that should work and do not, by the hypotheses from which the simulator gets just these. */
+export function diagnoseNetwork({ network, answers, tryChange }: Findings): Diagnosis {
+  const scene = buildScene(network, answers);
+  const { measurement } = network;
+  const observed = observe(scene, measurement);
+  const { symptoms, barred } = observed;
+  const intended = barred.map(([flow, rule]) => ({ ...nameFlow(flow), rule: quoteOf(rule) }));
+  const hypotheses = SUSPECTS.flatMap((suspect) => suspect(scene, observed));
+  const chosen = choose(weigh(scene.snapshot, hypotheses, observed), symptoms);
+  const causes = chosen.map(
+    ({ hypothesis, sure, rival, explained }, place): Cause => ({
+      class: hypothesis.class,
+      hosts: hypothesis.hosts,
+      sure,
+      summary: printable(hypothesis.summary),
+      evidence: hypothesis.evidence.slice(0, MAX_EVIDENCE).map(quoteOf),
+      rival: { ...rival, summary: printable(rival.summary) },
+      decide: { command: hypothesis.decide[0], shows: hypothesis.decide[1] },
+      explains: { symptoms: explained.length, of: symptoms.length },
+      ...(place < MAX_WAYS_OUT ? findWayOut(network, hypothesis, tryChange) : { wayOut: null }),
+    }),
+  );
+  const count = (list: (host: Host) => readonly unknown[]): number =>
+    scene.hosts.reduce((sum, host) => sum + list(host).length, 0);
+  return {
+    causes,
+    missing: [
+      ...findUnasked(scene, network),
+      ...(symptoms.length === 0 ? findUnjudged(scene, network) : []),
+      ...findUnexplained(scene, chosen, symptoms),
+      ...findUntried(scene, chosen[0], causes[0]),
+    ],
+    read: {
+      lines: 0,
+      addresses: count((host) => host.addresses),
+      routes: count((host) => host.routes),
+      rules: count((host) => host.rules),
+      neighbours: count((host) => host.neighbours),
+    },
+    ...(measurement === undefined ? {} : { at: measurement.at }),
+    symptoms: symptoms.map((flow) => ({ ...nameFlow(flow), expected: "delivered", observed: "lost" })),
+    ...(intended.length === 0 ? {} : { intended }),
+  };
+}
+
+function quoteOf([host, file, text]: Fact): Quote {
+  return { file, line: 0, host, text: printable(text) };
+}
+
+/** Comments of rules and names of links may hold what a terminal would obey. */
+function printable(text: string): string {
+  return text.replace(/\p{Cc}/gu, "\ufffd");
+}
+
+/** Why the first cause has no way out, although the host's own configuration could mend it. */
+function findUntried(
+  { hosts, silent }: Scene,
+  first: Chosen | undefined,
+  cause: Cause | undefined,
+): readonly string[] {
+  if (first?.hypothesis.mend === undefined || cause?.wayOut !== null) return [];
+  const unknown = [
+    ...silent,
+    ...hosts.filter(({ filter, unmodelled }) => filter !== undefined || unmodelled.length > 0),
+  ];
+  if (unknown.length === 0) return [];
+  return [
+    `for a way out, what \`pointsman check\` calls unknown on ${some(unknown.map(({ id }) => id))}: without it none was proved`,
+  ];
+}
+
+function nameFlow(flow: Flow): Omit<Symptom, "expected" | "observed"> {
+  const address = formatIPv4(flow.to);
+  return { from: flow.from, to: flow.owners[0] ?? address, address, probe: probeText(flow) };
+}
+
+function findUnasked({ silent }: Scene, { measurement }: Network): readonly string[] {
+  const mute = (measurement?.pairs ?? []).filter(
+    ({ from, observed, probe }) =>
+      observed === "not-measured" && probe.kind === "echo" && !silent.some(({ id }) => id === from),
+  );
+  return [
+    ...(silent.length === 0
+      ? []
+      : [`the state of ${some(silent.map(({ id }) => id))}, which gave no answer`]),
+    ...(measurement === undefined ? ["a measurement: without `--snapshot` the hosts are probed"] : []),
+    ...mute.slice(0, 1).map(({ why }) => `the probes of ${some(mute.map(({ from }) => from))}: ${why}`),
+  ];
+}
+
+/** Without any files, a loss that is no symptom is not known to be meant. */
+function findUnjudged({ files }: Scene, { measurement }: Network): readonly string[] {
+  const lost = files.size > 0 ? [] : (measurement?.pairs ?? []).filter(({ observed }) => observed === "lost");
+  return lost.slice(0, 1).map((pair) => {
+    const first = flowText({ ...pair, owners: [], isMeasured: true });
+    const more = lost.length > 1 ? ` and ${lost.length - 1} more` : "";
+    return `the hosts' files (\`--fleet\`, \`--tree\`), to tell whether what was lost should work: the ${first}${more}`;
+  });
+}
+
+function findUnexplained(
+  { hosts, answers }: Scene,
+  chosen: readonly Chosen[],
+  symptoms: readonly Flow[],
+): readonly string[] {
+  const explained = new Set(chosen.flatMap((cause) => cause.explained));
+  const left = symptoms.filter((flow) => !explained.has(flow));
+  const [first] = chosen;
+  const isOpen = left.length > 0 || (first !== undefined && first.sure !== "certain");
+  if (!isOpen) return [];
+  const unread = hosts.flatMap(({ id, filter }) => (filter === undefined ? [] : id));
+  return [
+    ...(first === undefined || first.sure === "certain"
+      ? []
+      : [`the output of \`${first.hypothesis.decide[0]}\``]),
+    ...left
+      .slice(0, 1)
+      .map(
+        (flow) =>
+          `a capture (\`tcpdump -eni any\`) on both ends of the ${flowText(flow)}: no cause explains it${left.length > 1 ? `, nor ${left.length - 1} more` : ""}`,
+      ),
+    ...(unread.length === 0
+      ? []
+      : [
+          `the firewall rules of ${some(unread)}: reading them needs root, and \`iptables-save\` or \`nft\` there`,
+        ]),
+    ...(answers.heard.length === 0 ? ["who answers ARP, which needs `arping` and root on the hosts"] : []),
+  ];
+}

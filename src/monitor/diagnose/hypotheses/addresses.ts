@@ -1,0 +1,205 @@
+import type { Placed } from "#checks/index.js";
+import {
+  type Address,
+  addressesOfLink,
+  addressText,
+  type Group,
+  grouped,
+  type Host,
+  isClusterLink,
+  type Operation,
+} from "#model/index.js";
+import { broadcastOf, contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
+import { isSet } from "#simulate/live/index.js";
+import type { Fact } from "../scene/fact.js";
+import { dependsOn } from "../scene/flows.js";
+import { isRead, type Scene } from "../scene/scene.js";
+import { type Hypothesis, majority, type Step, type Suspect, some, word } from "./hypothesis.js";
+
+/** Another prefix length, an address that is gone, and one that two hosts have. */
+export const suspectAddresses: Suspect = (scene) => [
+  ...scene.lans.flatMap((lan) => [...findDoubles(scene, lan), ...findPrefixes(scene, lan)]),
+  ...scene.hosts.flatMap((host) => findGone(scene, host)),
+  ...findOrphans(scene),
+];
+
+function factOf({ host, address }: Pick<Placed, "host" | "address">): Fact {
+  return [host.id, isRead(host) ? "ip address" : "configuration", addressText(address)];
+}
+
+function inFiles({ files }: Scene, { host, address }: Placed): Address | undefined {
+  return files.get(host.id)?.addresses.find(({ ip, link }) => ip === address.ip && link === address.link);
+}
+
+function remove({ link, ip, length, peer }: Address): Operation {
+  return { kind: "address-delete", link, ip, length, peer };
+}
+
+/** With an address the kernel has dropped the routes that went by it. */
+function routesOn({ files }: Scene, host: Host, link: string): readonly Operation[] {
+  const routes = (files.get(host.id) ?? host).routes.filter((route) => route.link === link && isSet(route));
+  return routes.map((route) => ({ kind: "route-replace", route }));
+}
+
+function findPrefixes(scene: Scene, lan: readonly Placed[]): readonly Hypothesis[] {
+  const usual = majority(lan.flatMap(({ address: { length } }) => (length < 32 ? length : [])));
+  const model = lan.find(({ address }) => address.length === usual);
+  return lan.flatMap((placed) => {
+    const { host, address } = placed;
+    const stated = inFiles(scene, placed);
+    if (!isRead(host)) return [];
+    if (stated !== undefined && stated.length !== address.length)
+      return otherPrefix(scene, placed, {
+        length: stated.length,
+        fact: [host.id, "configuration", addressText(stated)],
+        isDrift: true,
+      });
+    if (model === undefined || usual === address.length) return [];
+    const { ip, length } = model.address;
+    const isVirtual =
+      stated === undefined && address.length === 32 && addressesOfLink(host, address.link).length > 1;
+    if (isVirtual || !contains(prefix(ip, length), address.ip)) return [];
+    const found = otherPrefix(scene, placed, { length, fact: factOf(model), isDrift: false });
+    const within = `${formatIPv4(address.ip)}/32`;
+    return stated === undefined ? found : { ...found, change: { hosts: host.id, within, prefix: length } };
+  });
+}
+
+/** The length that an address should have, and who says so. */
+interface RightLength {
+  readonly length: number;
+  readonly fact: Fact;
+  readonly isDrift: boolean;
+}
+
+function otherPrefix(scene: Scene, placed: Placed, { length, fact, isDrift }: RightLength): Hypothesis {
+  const { host, address } = placed;
+  const right = { ...address, length, broadcast: address.broadcast && broadcastOf(address.ip, length) };
+  const mistake =
+    address.length < length ? "hosts behind a router for neighbours" : "neighbours for hosts behind a router";
+  const operations = [
+    { kind: "address-add", address: right } as const,
+    remove(address),
+    ...routesOn(scene, host, address.link),
+  ];
+  return {
+    class: "wrong-prefix-length",
+    hosts: [host.id],
+    standing: isDrift ? "drift" : "oddity",
+    summary: `\`${host.id}\` has ${addressText(address)}, and ${isDrift ? "its files say" : "its neighbours have"} /${length}. It takes ${mistake}.`,
+    evidence: [factOf(placed), fact],
+    rival: "The prefix is meant, and a route or proxy that went with it is gone.",
+    decide: [`ip -4 route show dev ${word(address.link)}`, `a route of the kernel for /${address.length}`],
+    mend: [{ host: host.id, operations }],
+  };
+}
+
+function findDoubles(scene: Scene, lan: readonly Placed[]): readonly Hypothesis[] {
+  return grouped(lan, ({ address }) => address.ip).flatMap((all) => {
+    const [one, ...others] = grouped(all, ({ host }) => host).map(([first]) => first);
+    return one === undefined || others.length === 0 ? [] : double(scene, [one, ...others]);
+  });
+}
+
+function double(scene: Scene, holders: Group<Placed>): Hypothesis {
+  const { ip, link } = holders[0].address;
+  const intruders = holders.filter((each) => inFiles(scene, each) === undefined);
+  const isVirtual =
+    scene.virtualAddresses.has(ip) ||
+    (intruders.length === holders.length &&
+      holders.every(({ address }) => address.length === 32 || address.isSecondary));
+  const isTold = !isVirtual && intruders.length === holders.length - 1;
+  const ordered = [...new Set([...intruders, ...holders])].map(({ host }) => host.id);
+  const owner = isTold ? ` The files give it to \`${ordered.at(-1)}\`.` : "";
+  return {
+    class: isVirtual ? "vip-on-two-hosts" : "duplicate-address",
+    hosts: ordered,
+    standing: "fault",
+    summary: `${some(ordered)} have ${isVirtual ? "the virtual address " : ""}${formatIPv4(ip)} in one segment, so whoever answers ARP gets its traffic.${owner}`,
+    evidence: holders.map(factOf),
+    rival: isVirtual
+      ? "The address was moving while the hosts were read."
+      : "They are in different segments, and the wiring of the fleet file is wrong.",
+    decide: [
+      `arping -D -c 2 -I ${word(link)} ${formatIPv4(ip)}`,
+      `on \`${holders[0].host.id}\` an answer of another host`,
+    ],
+    shown: scene.answers.heard.some((heard) => heard.ip === ip && heard.macs.length > 1)
+      ? "Both answered one ARP request."
+      : undefined,
+    mayLose: (flow) => holders.some((holder) => dependsOn(flow, holder)),
+    ...(isTold ? { mend: intruders.flatMap((intruder) => giveBack(scene, intruder)), disputed: ip } : {}),
+  };
+}
+
+/** Those who have learnt the intruder's Ethernet address go on sending there after it has let the address go. */
+function giveBack({ neighboursOf }: Scene, { host, link, address }: Placed): readonly Step[] {
+  const forgetting = neighboursOf(host, link.name).flatMap((other) =>
+    other.host.neighbours
+      .filter((entry) => entry.ip === address.ip && entry.mac === link.mac && entry.link === other.link.name)
+      .map(
+        (entry): Step => ({
+          host: other.host.id,
+          operations: [{ kind: "neighbour-delete", link: entry.link, ip: entry.ip }],
+        }),
+      ),
+  );
+  return [{ host: host.id, operations: [remove(address)] }, ...forgetting];
+}
+
+function findGone(scene: Scene, host: Host): readonly Hypothesis[] {
+  const { addresses = [], links = [] } = scene.files.get(host.id) ?? {};
+  const own = new Set(links.flatMap((link) => (isClusterLink(link) ? [] : link.name)));
+  const gone = addresses.filter(
+    ({ ip, link, scope }) =>
+      scope === "global" && own.has(link) && !host.addresses.some((each) => each.ip === ip),
+  );
+  return gone.map((address) => {
+    const held = host.addresses.filter(({ link }) => link === address.link);
+    return {
+      class: "address-missing",
+      hosts: [host.id],
+      standing: "drift",
+      summary: `\`${host.id}\` lacks ${addressText(address)}, which its files give it; it has ${held.length === 0 ? "no address there" : some(held.map(addressText))}.`,
+      evidence: [
+        [host.id, "configuration", addressText(address)],
+        ...held.map((each) => factOf({ host, address: each })),
+      ],
+      rival: "The files were edited, and are not in force yet.",
+      decide: [
+        `journalctl -b --grep ${formatIPv4(address.ip)}`,
+        "that the host had the address, and who took it away",
+      ],
+      mend: [
+        {
+          host: host.id,
+          operations: [{ kind: "address-add", address }, ...routesOn(scene, host, address.link)],
+        },
+      ],
+    };
+  });
+}
+
+/** Virtual addresses that nobody has; a host that gave no answer may. */
+function findOrphans(scene: Scene): readonly Hypothesis[] {
+  const isOrphan = (ip: IPv4 | null): ip is IPv4 => ip !== null && scene.ownersOf(ip).length === 0;
+  return scene.clusters.flatMap(({ vip, servers, name }) => {
+    if (!isOrphan(vip)) return [];
+    const hosts = servers.map(({ host }) => host);
+    return {
+      class: "vip-on-no-host",
+      hosts,
+      standing: "oddity",
+      summary: `No server of cluster \`${name}\` has its virtual address ${formatIPv4(vip)}.`,
+      evidence: scene.hosts.flatMap(({ id }): readonly Fact[] =>
+        hosts.includes(id) ? [[id, "ip address", `no ${formatIPv4(vip)}`]] : [],
+      ),
+      rival: "A load balancer outside the fleet has it, and is down.",
+      decide: [
+        "journalctl -u keepalived -n 30",
+        "that no server is MASTER (kube-vip: see the log of its pods)",
+      ],
+      loses: ({ to }) => to === vip,
+    } satisfies Hypothesis;
+  });
+}

@@ -1,0 +1,293 @@
+import type { Placed } from "#checks/index.js";
+import {
+  type Group,
+  groupBy,
+  grouped,
+  type Host,
+  isMadeUp,
+  type LinkName,
+  linkSysctl,
+  type Neighbour,
+  type Operation,
+  readSysctl,
+} from "#model/index.js";
+import { formatIPv4, type Mac } from "#model/ip/index.js";
+import { answerArp, compileHost } from "#simulate/dataplane/index.js";
+import type { Fact } from "../scene/fact.js";
+import { dependsOn, touches } from "../scene/flows.js";
+import { isRead, type Scene } from "../scene/scene.js";
+import { type Hypothesis, mended, type Step, type Suspect, some, word } from "./hypothesis.js";
+
+/** Who else answers for an address, and entries of neighbour tables that lead elsewhere. */
+export const suspectArp: Suspect = (scene) =>
+  scene.lans.flatMap((lan) => [...findClones(lan), ...explain(scene, lan)]);
+
+/** A host takes an Ethernet address for that of a neighbour who does not have it. */
+interface Astray {
+  readonly holder: Host;
+  readonly owner: Placed;
+  readonly mac: Mac;
+  /** null where it is the answer to `arping`. */
+  readonly entry: Neighbour | null;
+}
+
+function findAstray({ answers, ownersOf }: Scene, lan: readonly Placed[]): readonly Astray[] {
+  const owners = new Map(lan.map((placed) => [placed.address.ip, placed]));
+  const heard = groupBy(answers.heard, ({ observer }) => observer);
+  const answersFor = groupBy(answers.heard, ({ ip }) => ip);
+  const known = new Set(lan.flatMap(({ host }) => (isRead(host) ? host.links.map(({ mac }) => mac) : [])));
+  return grouped(lan, ({ link }) => link).flatMap(([{ host: holder, link }]) => {
+    const said = [
+      ...holder.neighbours.flatMap((entry) =>
+        entry.link === link.name && !entry.isProxy && !link.isNoArp ? { ...entry, entry } : [],
+      ),
+      ...(heard.get(holder.id) ?? []).flatMap(({ ip, macs }) =>
+        macs.map((mac) => ({ ip, mac, entry: null })),
+      ),
+    ];
+    return said.flatMap(({ ip, mac, entry }) => {
+      const owner = owners.get(ip);
+      if (owner === undefined || mac === null) return [];
+      if (ownersOf(ip).some((host) => isRead(host) && hasMac(host, mac))) return [];
+      if (ownersOf(ip).every(isRead) || known.has(mac)) return [{ holder, owner, mac, entry }];
+      // Of a device or a silent host only ARP tells the Ethernet address.
+      const [now = mac, other] = new Set(answersFor.get(ip)?.flatMap(({ macs }) => macs));
+      const isOld = entry !== null && now !== mac && other === undefined;
+      return isOld ? [{ holder, owner: { ...owner, link: { ...owner.link, mac: now } }, mac, entry }] : [];
+    });
+  });
+}
+
+function hasMac({ links }: Host, mac: Mac): boolean {
+  return links.some((link) => link.mac === mac);
+}
+
+function explain(scene: Scene, lan: readonly Placed[]): readonly Hypothesis[] {
+  const all = findAstray(scene, lan);
+  const isPinned = ({ entry }: Astray): boolean => entry?.state === "permanent" || entry?.state === "noarp";
+  const learnt = groupBy(
+    all.filter((each) => !isPinned(each)),
+    ({ mac }) => mac,
+  );
+  const proxies = findProxies(lan);
+  const ofProxies = new Set(proxies.map(({ link }) => link.mac));
+  return [
+    ...proxies.map((proxy) => proxying(scene, proxy, (proxy.link.mac && learnt.get(proxy.link.mac)) ?? [])),
+    ...grouped(all.filter(isPinned), ({ holder }) => holder).map(foreign),
+    ...[...learnt].flatMap(([mac, astray]) => (ofProxies.has(mac) ? [] : explainLearnt(scene, lan, astray))),
+  ];
+}
+
+function explainLearnt(scene: Scene, lan: readonly Placed[], astray: Group<Astray>): Hypothesis {
+  const [{ mac, owner }] = astray;
+  const other = lan.find(({ host }) => isRead(host) && hasMac(host, mac))?.host;
+  const owners = new Set(astray.map((each) => each.owner.host));
+  const isHeard = astray.some(({ entry }) => entry === null);
+  if (owners.size > 1 || (isHeard && other !== undefined)) return answering(scene, other, astray);
+  if (isHeard) return stranger(astray);
+  return other === undefined || scene.virtualAddresses.has(owner.address.ip)
+    ? stale(scene, astray)
+    : foreign(astray);
+}
+
+function factOf({ holder, owner, mac, entry }: Astray): Fact {
+  const ip = formatIPv4(owner.address.ip);
+  return entry === null
+    ? [holder.id, `arping ${ip}`, `reply from ${mac}`]
+    : [holder.id, "ip neigh", `${ip} dev ${entry.link} lladdr ${mac} ${entry.state.toUpperCase()}`];
+}
+
+function evidenceOf(astray: readonly Astray[]): readonly Fact[] {
+  const owners = grouped(astray, ({ owner }) => owner).flatMap(([{ owner }]) =>
+    isRead(owner.host) ? owner : [],
+  );
+  return [
+    ...astray.slice(0, 5).map(factOf),
+    ...owners.map(({ host, link }): Fact => [host.id, "ip link", `${link.name} has ${link.mac}`]),
+  ];
+}
+
+function forget(astray: readonly Astray[]): readonly Step[] {
+  return grouped(astray, ({ holder }) => holder).flatMap((own) => {
+    const operations = own.flatMap(({ entry }): readonly Operation[] =>
+      entry === null ? [] : [{ kind: "neighbour-delete", link: entry.link, ip: entry.ip }],
+    );
+    return operations.length === 0 ? [] : [{ host: own[0].holder.id, operations }];
+  });
+}
+
+/** Caches change while flows are measured, so any flow of those who are answered for may be hit. */
+function hits(astray: readonly Astray[]): NonNullable<Hypothesis["mayLose"]> {
+  const owners = [...new Set(astray.map(({ owner }) => owner))];
+  return (flow) => owners.some((owner) => dependsOn(flow, owner));
+}
+
+function shownBy(astray: readonly Astray[]): string | undefined {
+  const heard = astray.find(({ entry }) => entry === null);
+  return (
+    heard &&
+    `\`${heard.holder.id}\` asked for ${formatIPv4(heard.owner.address.ip)} just now, and ${heard.mac} answered.`
+  );
+}
+
+function addressesText(astray: readonly Astray[]): string {
+  return some(astray.map(({ owner }) => formatIPv4(owner.address.ip)));
+}
+
+function ask({ owner: { link, address } }: Pick<Astray, "owner">): string {
+  return `arping -b -c 3 -I ${word(link.name)} ${formatIPv4(address.ip)}`;
+}
+
+interface Proxy extends Placed {
+  readonly answered: Group<Placed>;
+}
+
+/** Hosts whose kernel answers for an address whose owner hears the same request. */
+function findProxies(lan: readonly Placed[]): readonly Proxy[] {
+  return grouped(lan, ({ link }) => link).flatMap(([placed]) => {
+    const state = compileHost(placed.host);
+    const link = state.linkByName.get(placed.link.name);
+    if (link === undefined || !state.mayAnswerForOthers) return [];
+    const others = lan.filter(({ host }) => host !== placed.host);
+    const [first, ...more] = others.filter(({ host, address }) => {
+      const sender = others.find((each) => each.host !== host)?.address.ip;
+      return sender !== undefined && answerArp(state, { link, sender, target: address.ip }) === "proxy";
+    });
+    return first === undefined ? [] : [{ ...placed, answered: [first, ...more] }];
+  });
+}
+
+function proxySettings({ sysctls }: Host, link: LinkName): readonly string[] {
+  return ["proxy_arp", "proxy_arp_pvlan"].flatMap((key) => [
+    ...(readSysctl(sysctls, `conf.all.${key}`) === 0 ? [] : [`conf.all.${key}`]),
+    ...(linkSysctl(sysctls, link, key) === 0 ? [] : [`conf.${link.replaceAll(".", "/")}.${key}`]),
+  ]);
+}
+
+function proxying(
+  { answers }: Scene,
+  { host, link, answered }: Proxy,
+  astray: readonly Astray[],
+): Hypothesis {
+  const keys = proxySettings(host, link.name);
+  const entries = host.neighbours.filter((entry) => entry.isProxy && entry.link === link.name);
+  const operations: readonly Operation[] = [
+    ...keys.map((key) => ({ kind: "sysctl", key, value: 0 }) as const),
+    ...entries.map(({ ip }) => ({ kind: "neighbour-delete", link: link.name, ip, isProxy: true }) as const),
+  ];
+  return {
+    class: "host-answers-for-others",
+    hosts: [host.id],
+    standing: "fault",
+    summary: `\`${host.id}\` is a proxy for ARP on \`${link.name}\`: it answers with ${link.mac} for ${some(answered.map(({ address }) => formatIPv4(address.ip)))}, beside their owners.`,
+    evidence: [
+      ...keys.map((key): Fact => [host.id, "sysctl", `net.ipv4.${key} = 1`]),
+      ...entries.map(
+        ({ ip }): Fact => [host.id, "ip neigh show proxy", `${formatIPv4(ip)} dev ${link.name} proxy`],
+      ),
+      ...evidenceOf(astray),
+    ],
+    rival: "The switch isolates its ports, and the proxy is how the hosts reach each other.",
+    decide: [ask({ owner: answered[0] }), `on a third host answers of both the owner and ${link.mac}`],
+    shown: answers.heard.some(({ macs }) => link.mac !== null && macs.includes(link.mac) && macs.length > 1)
+      ? "The owners answer too, so nobody needs the proxy."
+      : undefined,
+    mend: [{ host: host.id, operations }, ...forget(astray)],
+    mayLose: (flow) => answered.some((owner) => dependsOn(flow, owner)),
+  };
+}
+
+function answering({ answers }: Scene, other: Host | undefined, astray: Group<Astray>): Hypothesis {
+  const [{ mac }] = astray;
+  const programs = answers.programs.filter(({ host }) => host === other?.id).map(({ name }) => name);
+  const by =
+    programs.length === 0 ? "a program such as MetalLB's speaker, kube-vip or keepalived" : some(programs);
+  const who = other === undefined ? "A machine outside the fleet" : `\`${other.id}\``;
+  return {
+    class: "host-answers-for-others",
+    hosts: other === undefined ? [] : [other.id],
+    standing: "fault",
+    summary: `${who} (${mac}) answers ARP for what others have: ${addressesText(astray)}.${other === undefined ? "" : ` Its kernel is no proxy for them, so it is ${by}.`}`,
+    evidence: [
+      ...(other === undefined ? [] : programs.map((name): Fact => [other.id, "ss -0p; ps -e", name])),
+      ...evidenceOf(astray),
+    ],
+    rival: "The entries are from a time when it did answer, and nobody has asked since.",
+    decide: [ask(astray[0]), `on a third host an answer of ${mac}`],
+    takeOut: (snapshot) => mended(snapshot, { mend: forget(astray) }),
+    shown: shownBy(astray),
+    mayLose: hits(astray),
+  };
+}
+
+function stranger(astray: Group<Astray>): Hypothesis {
+  const [{ mac, owner }] = astray;
+  return {
+    class: "duplicate-address",
+    hosts: [owner.host.id],
+    standing: "fault",
+    summary: `A machine outside the fleet (${mac}) answers for ${addressesText(astray)} of \`${owner.host.id}\`.`,
+    evidence: evidenceOf(astray),
+    rival: "The entries are from a machine that had the address before.",
+    decide: [
+      `arping -D -c 2 -I ${word(owner.link.name)} ${formatIPv4(owner.address.ip)}`,
+      `on \`${owner.host.id}\` an answer of ${mac}; the switch knows its port`,
+    ],
+    shown: shownBy(astray),
+    mayLose: hits(astray),
+  };
+}
+
+function foreign(astray: Group<Astray>): Hypothesis {
+  const [{ mac, owner, entry }] = astray;
+  const holders = [...new Set(astray.map(({ holder }) => holder.id))];
+  return {
+    class: "foreign-neighbour",
+    hosts: holders,
+    standing: "fault",
+    summary: `On ${some(holders)} the ${entry?.state === "permanent" ? "permanent " : ""}entry for ${formatIPv4(owner.address.ip)} leads to ${mac}, which is not \`${owner.host.id}\`.`,
+    evidence: evidenceOf(astray),
+    rival: `Somebody answers ARP with ${mac} now and then, and the entry comes back.`,
+    decide: [ask(astray[0]), `answers of \`${owner.host.id}\` alone`],
+    mend: forget(astray),
+  };
+}
+
+function stale({ virtualAddresses }: Scene, astray: Group<Astray>): Hypothesis {
+  const [{ mac, owner }] = astray;
+  const holders = astray.map(({ holder }) => holder.id);
+  const isVirtual = virtualAddresses.has(owner.address.ip);
+  return {
+    class: isVirtual ? "stale-neighbour-after-failover" : "mac-moved",
+    hosts: [...new Set([owner.host.id, ...holders])],
+    standing: "fault",
+    summary: `${formatIPv4(owner.address.ip)} is at ${owner.link.mac} of \`${owner.host.id}\`, and on ${some(holders)} its entry still says ${mac}: what is sent there is lost until the entry is asked for again.`,
+    evidence: evidenceOf(astray),
+    rival: `A second machine with ${mac} has the same address.`,
+    decide: [ask(astray[0]), `answers of ${owner.link.mac} alone`],
+    mend: forget(astray),
+  };
+}
+
+function findClones(lan: readonly Placed[]): readonly Hypothesis[] {
+  const legs = grouped(lan, ({ link }) => link).flatMap(([leg]) =>
+    isRead(leg.host) && leg.link.mac !== null && !isMadeUp(leg.link.mac) ? leg : [],
+  );
+  return grouped(legs, ({ link }) => link.mac).flatMap((same) => {
+    const hosts = [...new Set(same.map(({ host }) => host.id))];
+    if (hosts.length < 2) return [];
+    return {
+      class: "duplicate-mac",
+      hosts,
+      standing: "fault",
+      summary: `${some(hosts)} have the Ethernet address ${same[0].link.mac} in one segment: the switch moves it to the port of whoever spoke last.`,
+      evidence: same.map(({ host, link }): Fact => [host.id, "ip link", `${link.name} has ${link.mac}`]),
+      rival: "They are in different segments, and the wiring of the fleet file is wrong.",
+      decide: [
+        `bridge monitor fdb | grep ${same[0].link.mac}`,
+        "on the switch or hypervisor that the address changes its port",
+      ],
+      mayLose: (flow) => hosts.some((host) => touches(flow, host)),
+    } satisfies Hypothesis;
+  });
+}

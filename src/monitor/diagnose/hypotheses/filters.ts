@@ -1,0 +1,80 @@
+import { formatSource, type Group, grouped, type Host } from "#model/index.js";
+import type { Hop } from "#simulate/dataplane/index.js";
+import { quoteRule } from "../scene/fact.js";
+import { type Flow, lastDrop, touches, walk } from "../scene/flows.js";
+import type { Scene } from "../scene/scene.js";
+import type { Hypothesis, Suspect } from "./hypothesis.js";
+
+/** The rules at which the model drops a symptom, and tables of connections that are full. */
+export const suspectFilters: Suspect = (scene, { symptoms }) => {
+  const drops = symptoms.flatMap((flow): readonly Drop[] => {
+    const hop = lastDrop(scene.snapshot, flow);
+    const host = hop && scene.snapshot.hosts.get(hop.host);
+    return hop?.filter === undefined || host === undefined ? [] : [{ ...hop.filter, hop, host, flow }];
+  });
+  const keyOf = (drop: Drop): string => `${drop.host.id} ${formatSource(drop.source)} ${classOf(drop)}`;
+  return [
+    ...grouped(drops, keyOf).map(describeRule),
+    ...scene.hosts.flatMap((host) => findFullTable(scene, host)),
+  ];
+};
+
+interface Drop extends NonNullable<Hop["filter"]> {
+  readonly hop: Hop;
+  readonly host: Host;
+  readonly flow: Flow;
+}
+
+function classOf({ carrying, hook }: Drop): string {
+  if (carrying === "tunnel") return "vxlan-port-blocked";
+  return hook === "forward" ? "forward-drop" : "host-firewall-drops-cluster-ports";
+}
+
+function packetsOf({ flow, port, carrying }: Drop): string {
+  if (carrying === "tunnel") return `UDP ${port?.number}, which carries the pod network,`;
+  const what =
+    flow.probe.kind === "tcp"
+      ? `TCP ${flow.probe.port}`
+      : flow.pod === undefined
+        ? "echoes"
+        : "packets of pods";
+  return carrying === "reply" ? `the answers to ${what}` : what;
+}
+
+function describeRule(same: Group<Drop>): Hypothesis {
+  const [{ host, source, hook, hop }] = same;
+  const isNft = source.file.endsWith(".json");
+  const lost = new Set(same.map(({ flow }) => flow));
+  return {
+    class: classOf(same[0]),
+    hosts: [host.id],
+    standing: "oddity",
+    summary: `The firewall of \`${host.id}\` drops ${[...new Set(same.map(packetsOf))].slice(0, 4).join(", ")} at \`${hook}\`.`,
+    evidence: [quoteRule(host, source, hop.rule)],
+    rival: "The packets are lost before they reach the rule.",
+    decide: isNft
+      ? ["nft monitor trace", "that they end at this rule, once a rule has `meta nftrace set 1` for them"]
+      : ["iptables-save -c", "that the counter of this rule grows"],
+    loses: (flow) => lost.has(flow),
+  };
+}
+
+/** The kernel frees unanswered entries when the table is full, so the count stays a little below the limit. */
+const FULL = 0.9;
+
+function findFullTable({ snapshot }: Scene, { id, firewall }: Host): readonly Hypothesis[] {
+  const { count = 0, limit = 0 } = firewall?.connections ?? {};
+  if (limit === 0 || count < FULL * limit) return [];
+  return [
+    {
+      class: "conntrack-full",
+      hosts: [id],
+      standing: "fault",
+      summary: `The table of connections of \`${id}\` is full (${count} of ${limit}): it drops new connections, and open ones go on.`,
+      evidence: [[id, "sysctl", `net.netfilter.nf_conntrack_count = ${count}, nf_conntrack_max = ${limit}`]],
+      rival: "The table is full of entries that the kernel frees early, and nothing is dropped for it.",
+      decide: ["journalctl -k --grep 'table full'", "`nf_conntrack: table full, dropping packet`"],
+      mayLose: (flow) => flow.isMeasured && (touches(flow, id) || walk(snapshot, flow).path.includes(id)),
+    },
+  ];
+}

@@ -1,0 +1,50 @@
+import { grouped, type Host, isDefaultRoute, type Route, routeText } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { isRead } from "../scene/scene.js";
+import { type Hypothesis, majority, type Suspect } from "./hypothesis.js";
+
+/** Hosts whose default gateway is not that of their neighbours. */
+export const suspectGateways: Suspect = (scene) =>
+  scene.lans.flatMap((lan) => {
+    const defaults = grouped(lan, ({ link }) => link).flatMap(([{ host, link }]) => {
+      const route = host.routes.find((each) => isDefaultRoute(each) && each.link === link.name);
+      return isRead(host) && route?.gateway != null ? [{ host, route }] : [];
+    });
+    const usual = majority(defaults.map(({ route }) => route.gateway));
+    const model = defaults.find(({ route }) => route.gateway === usual);
+    if (usual === null || model === undefined) return [];
+    return defaults.flatMap(({ host, route }) => {
+      const stated = scene.files.get(host.id)?.routes.find(isDefaultRoute);
+      // Where the files have another one, the route that is missing says so.
+      if (route.gateway === usual || (stated !== undefined && stated.gateway !== route.gateway)) return [];
+      const found = otherGateway(host, route, model);
+      return stated === undefined
+        ? found
+        : { ...found, change: { hosts: host.id, gateway: formatIPv4(usual) } };
+    });
+  });
+
+function otherGateway(
+  { id }: Host,
+  route: Route,
+  model: { readonly host: Host; readonly route: Route },
+): Hypothesis {
+  return {
+    class: "wrong-gateway",
+    hosts: [id],
+    standing: "oddity",
+    summary: `\`${id}\` has \`${routeText(route)}\`, and its neighbours have another gateway, which would carry what is lost.`,
+    evidence: [
+      [id, "ip route", routeText(route)],
+      [model.host.id, "ip route", routeText(model.route)],
+    ],
+    rival: "The gateway is meant, and is down.",
+    decide: ["ip neigh", "no entry for the gateway, or that of a host which does not route"],
+    mend: [
+      {
+        host: id,
+        operations: [{ kind: "route-replace", route: { ...route, gateway: model.route.gateway } }],
+      },
+    ],
+  };
+}

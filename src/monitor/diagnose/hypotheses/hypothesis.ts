@@ -1,0 +1,97 @@
+import { listed } from "#checks/index.js";
+import { shellCommand } from "#formats/iproute2/index.js";
+import {
+  applyOperation,
+  grouped,
+  type Host,
+  type HostId,
+  type Operation,
+  type Snapshot,
+} from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import type { Fact } from "../scene/fact.js";
+import type { Flow } from "../scene/flows.js";
+import type { Scene } from "../scene/scene.js";
+import type { Observed } from "../scene/symptoms.js";
+
+/** Something that may be the matter, in a form that the simulator can judge. */
+export interface Hypothesis {
+  readonly class: string;
+  readonly hosts: readonly HostId[];
+  /**
+   * `fault`: it was seen, and is wrong whatever works. `drift`: it was seen, and the host's files say otherwise. `oddity`: it was seen, and
+   * matters only if symptoms follow from it. `guess`: nobody has seen it.
+   */
+  readonly standing: "fault" | "drift" | "oddity" | "guess";
+  readonly summary: string;
+  readonly evidence: readonly Fact[];
+  /** Another cause with the same symptoms, for where no other hypothesis is one. */
+  readonly rival: string;
+  readonly decide: readonly [command: string, shows: string];
+  /** The command that decides was run, and showed it: that speaks against the rival, in these words. */
+  readonly shown?: string | undefined;
+  /** Of what is in the state: what takes it out. */
+  readonly mend?: readonly Step[];
+  /** An address whose traffic goes to the wrong host: it cannot be given back without a moment of loss. */
+  readonly disputed?: IPv4;
+  /** What takes it out where no kernel operation does. */
+  readonly takeOut?: (snapshot: Snapshot) => Snapshot;
+  /** Of what is not in the state: the state with it. */
+  readonly putIn?: (snapshot: Snapshot) => Snapshot;
+  /** Of what the model has no word for: the flows that it loses, and those that it may. */
+  readonly loses?: (flow: Flow) => boolean;
+  readonly mayLose?: (flow: Flow) => boolean;
+  /** The entry of a change file that takes it out of the configuration, where it stands there. */
+  readonly change?: Readonly<Record<string, unknown>>;
+}
+
+/** What one host does. */
+export interface Step {
+  readonly host: HostId;
+  readonly operations: readonly Operation[];
+}
+
+/** Finds the hypotheses of one subject. */
+export type Suspect = (scene: Scene, observed: Observed) => readonly Hypothesis[];
+
+/** The state with one host otherwise. */
+export function withHost(snapshot: Snapshot, id: HostId, change: (host: Host) => Host): Snapshot {
+  const host = snapshot.hosts.get(id);
+  return host === undefined
+    ? snapshot
+    : { ...snapshot, hosts: new Map(snapshot.hosts).set(id, change(host)) };
+}
+
+/** The state without what was seen. What the kernel refuses is left out: another mend may have done it. */
+export function mended(
+  snapshot: Snapshot,
+  { mend = [], takeOut }: Pick<Hypothesis, "mend" | "takeOut">,
+): Snapshot {
+  const carryOut = (host: Host, operation: Operation): Host => {
+    const done = applyOperation(host, operation);
+    return done.ok ? done.value : host;
+  };
+  const hosts = new Map(snapshot.hosts);
+  for (const { host: id, operations } of mend) {
+    const host = hosts.get(id);
+    if (host !== undefined) hosts.set(id, operations.reduce(carryOut, host));
+  }
+  const state = mend.length === 0 ? snapshot : { ...snapshot, hosts };
+  return takeOut?.(state) ?? state;
+}
+
+/** The value that more than half have, or null. */
+export function majority<T>(values: readonly T[]): T | null {
+  return grouped(values, (value) => value).find(({ length }) => length > values.length / 2)?.[0] ?? null;
+}
+
+/** A name as one word of a command. */
+export function word(name: string): string {
+  return shellCommand([name]);
+}
+
+/** The first few in backticks, each once. */
+export function some(names: readonly string[]): string {
+  const all = [...new Set(names)];
+  return all.length <= 4 ? listed(all) : `\`${all.slice(0, 3).join("`, `")}\` and ${all.length - 3} more`;
+}

@@ -1,0 +1,215 @@
+import {
+  type Group,
+  grouped,
+  type Host,
+  type Link,
+  MAIN_TABLE,
+  nodeAddressOf,
+  type Operation,
+  operation,
+  routeText,
+} from "#model/index.js";
+import { formatIPv4, formatPrefix, type IPv4, type Prefix, prefix, samePrefix } from "#model/ip/index.js";
+import type { Fact } from "../scene/fact.js";
+import { touches } from "../scene/flows.js";
+import { isRead, type Scene } from "../scene/scene.js";
+import { type Hypothesis, mended, type Suspect, some, word } from "./hypothesis.js";
+
+/** What flannel should have laid on each node for each other one, and has not. */
+export const suspectPodNetwork: Suspect = (scene) =>
+  grouped([...scene.nodes.values()], ({ cluster }) => cluster).flatMap((nodes) => {
+    const hosts = nodes.map(({ host }) => host).filter(isRead);
+    const ends = hosts.flatMap(endOf);
+    const tunnels = ends.filter(({ tunnel }) => tunnel !== null);
+    const isHostGateway = scene.clusters.some(
+      ({ name, backend }) => name === nodes[0].cluster && backend === "host-gw",
+    );
+    const peers = tunnels.length > 0 || !isHostGateway ? tunnels : ends;
+    const gaps = peers.flatMap((holder) =>
+      peers.flatMap((peer) => (peer === holder ? [] : findGaps(scene, holder, peer))),
+    );
+    // Without a fleet file, a node that has lost its links is one only by the entries of the others.
+    const remotes = new Set(
+      tunnels.flatMap(({ host, tunnel }) =>
+        host.fdb.flatMap(({ link, remote }) => (link === tunnel?.name ? (remote ?? []) : [])),
+      ),
+    );
+    const named = [...remotes].flatMap((ip) => scene.ownersOf(ip).filter(isRead));
+    const whole = new Set(tunnels.map(({ host }) => host));
+    const without = [...new Set([...hosts, ...named])].filter((host) => !whole.has(host));
+    return [
+      ...(tunnels.length >= without.length ? without.map((host) => lacksTunnel(host, tunnels)) : []),
+      ...grouped(gaps, ({ kind }) => kind).flatMap((same) => blame(same, peers.length)),
+    ];
+  });
+
+/** A node as the others should know it. */
+export interface End {
+  readonly host: Host;
+  readonly subnet: Prefix;
+  readonly address: IPv4;
+  readonly tunnel: Link | null;
+}
+
+/** Nothing where the host has no pod network of flannel. */
+export function endOf(host: Host): readonly End[] {
+  const tunnel =
+    host.links.find(({ name, type }) => type.kind === "vxlan" && /^flannel\.\d+$/.test(name)) ?? null;
+  const [bridge, own] = ["cni0", tunnel?.name].map((name) =>
+    host.addresses.find(({ link }) => link === name),
+  );
+  const subnet = bridge ? prefix(bridge.ip, bridge.length) : own && prefix(own.ip, 24);
+  const address = (tunnel?.type.kind === "vxlan" ? tunnel.type.local : null) ?? nodeAddressOf(host);
+  return subnet === undefined || address === null ? [] : [{ host, subnet, address, tunnel }];
+}
+
+interface Gap {
+  readonly kind: "route" | "vtep";
+  readonly holder: Host;
+  readonly peer: End;
+  readonly fact: Fact;
+  readonly operations: readonly Operation[];
+}
+
+function findGaps(scene: Scene, from: End, peer: End): readonly Gap[] {
+  const { host: holder, tunnel } = from;
+  const found = holder.routes.find(
+    // The size of a pod network is known only from its bridge, which a node without pods lacks.
+    ({ table, destination }) =>
+      table === MAIN_TABLE &&
+      destination.address === peer.subnet.address &&
+      (samePrefix(destination, peer.subnet) || tunnel !== null),
+  );
+  const link = tunnel?.name ?? holder.addresses.find(({ ip }) => ip === from.address)?.link ?? null;
+  const way = tunnel === null ? { gateway: peer.address } : { gateway: peer.subnet.address, isOnlink: true };
+  const route = operation.route({ destination: peer.subnet, link, ...way });
+  const isRight =
+    found !== undefined &&
+    (tunnel === null ? scene.ownersOf(found.gateway ?? peer.address).includes(peer.host) : true);
+  const text = found === undefined ? `no route to ${formatPrefix(peer.subnet)}` : routeText(found);
+  const ofRoute: Gap = {
+    kind: "route",
+    holder,
+    peer,
+    fact: [holder.id, "ip route", text],
+    operations: [{ kind: "route-replace", route }],
+  };
+  // Without its route flannel has no entries either, and with `DirectRouting` it needs none.
+  const isTunnelled = tunnel !== null && (found === undefined || found.link === tunnel.name);
+  const ofVtep = isTunnelled ? findVtepGap(holder, tunnel, peer) : [];
+  if (isRight) return ofVtep;
+  return [
+    { ...ofRoute, operations: [...ofVtep.flatMap(({ operations }) => operations), ...ofRoute.operations] },
+  ];
+}
+
+function findVtepGap(holder: Host, { name: link }: Link, peer: End): readonly Gap[] {
+  const mac = peer.tunnel?.mac ?? null;
+  if (mac === null) return [];
+  const ip = peer.subnet.address;
+  const neighbour = holder.neighbours.find((entry) => entry.link === link && entry.ip === ip);
+  const entries = holder.fdb.filter((entry) => entry.link === link && entry.mac === mac);
+  const isKnown = entries.some(
+    ({ remote }) => remote !== null && peer.host.addresses.some((own) => own.ip === remote),
+  );
+  if (neighbour?.mac === mac && isKnown) return [];
+  const remotes = entries.flatMap(({ remote }) => (remote === null ? [] : formatIPv4(remote)));
+  const fact: Fact =
+    neighbour?.mac === mac
+      ? [
+          holder.id,
+          "bridge fdb",
+          remotes.length === 0 ? `no entry for ${mac}` : `${mac} dev ${link} dst ${remotes.join(" ")}`,
+        ]
+      : [holder.id, "ip neigh", `${formatIPv4(ip)} dev ${link} lladdr ${neighbour?.mac ?? "(none)"}`];
+  const operations: readonly Operation[] = [
+    { kind: "neighbour-replace", neighbour: { link, ip, mac, state: "permanent", isProxy: false } },
+    ...entries.map((entry) => ({ kind: "fdb-delete", entry }) as const),
+    {
+      kind: "fdb-append",
+      entry: { mac, link, master: null, vlan: null, remote: peer.address, isPermanent: true },
+    },
+  ];
+  return [{ kind: "vtep", holder, peer, fact, operations }];
+}
+
+/** What all others have wrong of one node is that node's fault: it has not told them. The rest is the fault of whoever holds it. */
+function blame(gaps: Group<Gap>, nodes: number): readonly Hypothesis[] {
+  const ofPeers = grouped(gaps, ({ peer }) => peer).filter(
+    ({ length }) => length === nodes - 1 && (nodes > 2 || gaps[0].kind === "vtep"),
+  );
+  const taken = new Set(ofPeers.flat());
+  return [
+    ...ofPeers.map((same) => describe(same[0].peer.host, same)),
+    ...grouped(
+      gaps.filter((gap) => !taken.has(gap)),
+      ({ holder }) => holder,
+    ).map((same) => describe(same[0].holder, same)),
+  ];
+}
+
+function describe(culprit: Host, gaps: Group<Gap>): Hypothesis {
+  const [{ kind, peer }] = gaps;
+  const holders = some(gaps.map(({ holder }) => holder.id));
+  const peers = some(gaps.map((gap) => gap.peer.host.id));
+  const own =
+    peer.tunnel === null
+      ? []
+      : [
+          [
+            peer.host.id,
+            "ip -d link",
+            `${peer.tunnel.name} has ${peer.tunnel.mac}, local ${formatIPv4(peer.address)}`,
+          ] as const,
+        ];
+  const mend = gaps.map(({ holder, operations }) => ({ host: holder.id, operations }));
+  const words = {
+    route: {
+      class: "cni-routes-missing",
+      summary: `On ${holders} flannel's route to the pods of ${peers} (${formatPrefix(peer.subnet)}) is missing or leads elsewhere. flannel lays it when its service starts.`,
+      evidence: gaps.map(({ fact }) => fact),
+      rival: "A network daemon removes routes that it does not know, and will again.",
+      decide: [
+        "journalctl -u systemd-networkd -u NetworkManager --since -1day",
+        "no restart or reload at the time when it began",
+      ],
+    },
+    vtep: {
+      class: "vtep-mac-mismatch",
+      summary: `On ${holders} the entries for the tunnel to ${peers} do not name its end, so pod traffic between them is lost. flannel tells and lays them when its service starts.`,
+      evidence: [...own, ...gaps.map(({ fact }) => fact)],
+      rival: "The node was starting while the hosts were read.",
+      decide: [
+        `kubectl get node ${word(peer.host.id)} -o yaml | grep flannel`,
+        culprit === peer.host
+          ? "another `VtepMAC` or `public-ip` than the node has"
+          : "what the node has, so that the entries are the ones that are wrong",
+      ],
+    },
+  } as const;
+  // The entries are flannel's, so no command is advised for them.
+  return {
+    ...words[kind],
+    hosts: [culprit.id],
+    standing: "fault",
+    takeOut: (snapshot) => mended(snapshot, { mend }),
+  };
+}
+
+function lacksTunnel({ id }: Host, others: readonly End[]): Hypothesis {
+  const name = others[0]?.tunnel?.name ?? "flannel.1";
+  return {
+    class: "cni-link-missing",
+    hosts: [id],
+    standing: "fault",
+    summary: `\`${id}\` has no \`${name}\` with an address, as ${some(others.map(({ host }) => host.id))} have: flannel has not laid it, or it went with the link below.`,
+    evidence: [[id, "ip address", `no ${name}`]],
+    rival: "The host is no longer a node of this cluster.",
+    decide: [
+      "journalctl -b --grep flannel",
+      "what flannel waits for, such as a webhook that rejects the node, or that it lost its link",
+    ],
+    mayLose: (flow) =>
+      touches(flow, id) && flow.probe.kind !== "tcp" && !others.some(({ address }) => address === flow.to),
+  };
+}

@@ -1,0 +1,206 @@
+import {
+  DEFAULT_RULES,
+  type Host,
+  isClusterLink,
+  isDefaultRoute,
+  LOCAL_TABLE,
+  MAIN_TABLE,
+  nodeAddressOf,
+  type Route,
+  type Rule,
+  routeText,
+} from "#model/index.js";
+import { contains, formatIPv4, formatPrefix, type IPv4, samePrefix } from "#model/ip/index.js";
+import { isSameRoute, isSet } from "#simulate/live/index.js";
+import { sample, walk } from "../scene/flows.js";
+import type { Scene } from "../scene/scene.js";
+import type { Observed } from "../scene/symptoms.js";
+import { type Hypothesis, mended, type Suspect, withHost, word } from "./hypothesis.js";
+
+/** Routes and policy rules that are gone, and those that may win over the right ones. */
+export const suspectRoutes: Suspect = (scene, observed) => {
+  const met = findMet(scene, observed);
+  return scene.hosts.flatMap((host) => {
+    const ends = [...(met.get(host.id) ?? [])];
+    const files = scene.files.get(host.id);
+    const isOfPods = ({ link }: Route): boolean =>
+      host.links.some((each) => each.name === link && isClusterLink(each));
+    const isOwn = (route: Route): boolean => isSet(route) && route.table !== LOCAL_TABLE && !isOfPods(route);
+    const isGone = (route: Route): boolean => !host.routes.some((each) => isSameRoute(each, route));
+    const isKnown = (rule: Rule): boolean =>
+      (files?.rules ?? DEFAULT_RULES).some((each) => isSameRule(each, rule));
+    return [
+      ...(files?.routes ?? [])
+        .filter((route) => isOwn(route) && route.source !== null && isGone(route))
+        .map((route) => gone(host, route)),
+      ...(files?.rules ?? DEFAULT_RULES)
+        .filter((rule) => !host.rules.some((each) => isSameRule(each, rule)))
+        .map((rule) => ruleGone(host, rule)),
+      ...host.routes.filter(isOwn).flatMap((route) => {
+        const end = ends.find((ip) => contains(route.destination, ip));
+        const isStated = files?.routes.some((each) => isSameRoute(each, route)) === true;
+        return end === undefined || (isStated && isDefaultRoute(route))
+          ? []
+          : shadowing(host, route, { end, isStated });
+      }),
+      ...host.routes
+        .filter((route) => !isOfPods(route) && isOfOwnNetwork(scene, host, route))
+        .flatMap((route) => {
+          const end = ends.find((ip) => contains(route.destination, ip));
+          return end === undefined ? [] : overlapping(host, route, end);
+        }),
+      ...ends
+        .slice(0, 1)
+        .flatMap((end) =>
+          host.rules.filter((rule) => !isKnown(rule)).map((rule) => ruleWins(host, rule, end)),
+        ),
+    ];
+  });
+};
+
+/** For each host on the way of a flow that the model loses too, the addresses that it has to find a route to. */
+function findMet(scene: Scene, { symptoms }: Observed): ReadonlyMap<string, ReadonlySet<IPv4>> {
+  const met = new Map<string, Set<IPv4>>();
+  for (const flow of sample(symptoms, 100)) {
+    const { verdict, hops } = walk(scene.snapshot, flow, true);
+    const sender = scene.snapshot.hosts.get(flow.from);
+    if (verdict === "delivered" || sender === undefined) continue;
+    const far = scene.ownersOf(flow.to).flatMap((owner) => nodeAddressOf(owner) ?? []);
+    const ends = [
+      flow.to,
+      ...far,
+      ...sender.addresses.flatMap(({ ip, scope }) => (scope === "host" ? [] : ip)),
+    ];
+    for (const host of [flow.from, ...hops.map((hop) => hop.host)]) {
+      const others = ends.filter((ip) => !scene.ownersOf(ip).some(({ id }) => id === host));
+      met.set(host, new Set([...(met.get(host) ?? []), ...others]));
+    }
+  }
+  return met;
+}
+
+function isSameRule(one: Rule, other: Rule): boolean {
+  return ruleText(one) === ruleText(other);
+}
+
+function ruleText({ priority, from, to, mark, action }: Rule): string {
+  const selectors = `from ${from === null ? "all" : formatPrefix(from)}${to === null ? "" : ` to ${formatPrefix(to)}`}${mark === null ? "" : ` fwmark ${mark.value}`}`;
+  return `${priority}: ${selectors} ${action.kind === "lookup" ? `lookup ${action.table === MAIN_TABLE ? "main" : action.table}` : action.kind}`;
+}
+
+/** The kernel's route of a link that leads to no other host: a bridge of containers, or a VPN. */
+function isOfOwnNetwork({ neighboursOf, world }: Scene, host: Host, route: Route): boolean {
+  const { link, table, type } = route;
+  const isLocal =
+    link !== null &&
+    !world.isWired(host.id, link) &&
+    neighboursOf(host, link).every((member) => member.host === host);
+  return isLocal && table === MAIN_TABLE && type === "unicast" && !isSet(route);
+}
+
+function overlapping({ id }: Host, route: Route, end: IPv4): Hypothesis {
+  const isOthers = (other: Route): boolean => !isSameRoute(other, route);
+  return {
+    class: /^(?:docker|br-|podman)/.test(route.link ?? "") ? "docker-bridge-overlaps-route" : "route-shadows",
+    hosts: [id],
+    standing: "oddity",
+    summary: `On \`${id}\` the network ${formatPrefix(route.destination)} of \`${route.link}\` holds ${formatIPv4(end)} of another host, and takes its packets. Give that link another network, where it is made.`,
+    evidence: [[id, "ip route", routeText(route)]],
+    rival: "The link should lead to that host, and is not connected.",
+    decide: [`ip route get ${formatIPv4(end)}`, `\`dev ${route.link}\``],
+    takeOut: (snapshot) =>
+      withHost(snapshot, id, (host) => ({ ...host, routes: host.routes.filter(isOthers) })),
+  };
+}
+
+function gone({ id, routes }: Host, route: Route): Hypothesis {
+  const instead = routes.find(
+    ({ table, destination }) => table === route.table && samePrefix(destination, route.destination),
+  );
+  const ofDefault = instead === undefined ? "no-default-route" : "wrong-gateway";
+  return {
+    class: isDefaultRoute(route) ? ofDefault : "route-missing",
+    hosts: [id],
+    standing: "drift",
+    summary: `\`${id}\` lacks the route \`${routeText(route)}\`, which its files give it${instead === undefined ? "" : `, and has \`${routeText(instead)}\``}.`,
+    evidence: [
+      [id, "configuration", routeText(route)],
+      [
+        id,
+        "ip route",
+        instead === undefined ? `no route to ${formatPrefix(route.destination)}` : routeText(instead),
+      ],
+    ],
+    rival: "The files were edited, and are not in force yet.",
+    decide: [
+      `journalctl -b --grep ${word(route.link ?? "route")}`,
+      "when the link went down or was set up anew, if no person changed the route",
+    ],
+    mend: [{ host: id, operations: [{ kind: "route-replace", route }] }],
+  };
+}
+
+/** `ip route` names these as the protocol of routes that a person or the boot has set. */
+const BY_HAND = new Set(["boot", "static", "unspec"]);
+
+function shadowing(
+  { id }: Host,
+  route: Route,
+  { end, isStated }: { readonly end: IPv4; readonly isStated: boolean },
+): Hypothesis {
+  const { table, destination, type, gateway, link, metric, protocol } = route;
+  const isOfDaemon = !isStated && !BY_HAND.has(protocol);
+  const origin = isOfDaemon
+    ? ` It is from \`${protocol}\`, which puts it back if it is deleted.`
+    : isStated
+      ? " It stands in the host's files."
+      : "";
+  const mend = [
+    {
+      host: id,
+      operations: [
+        {
+          kind: "route-delete",
+          route: { table, destination, type, gateway, link, metric, scope: null },
+        } as const,
+      ],
+    },
+  ];
+  return {
+    class: protocol === "dhcp" && isOfDaemon ? "dhcp-route-blackhole" : "route-shadows",
+    hosts: [id],
+    standing: "oddity",
+    summary: `On \`${id}\` the route \`${routeText(route)}\` takes packets for ${formatIPv4(end)}, which would arrive without it.${origin}`,
+    evidence: [[id, "ip route", `${routeText(route)} proto ${protocol}`]],
+    rival: "The route is meant, and what it leads to is down.",
+    decide: [`ip route get ${formatIPv4(end)}`, "this route"],
+    ...(isOfDaemon ? { takeOut: (snapshot) => mended(snapshot, { mend }) } : { mend }),
+    ...(isStated ? { change: { hosts: id, routes: { remove: [formatPrefix(destination)] } } } : {}),
+  };
+}
+
+function ruleGone({ id }: Host, rule: Rule): Hypothesis {
+  return {
+    class: "policy-rules-missing",
+    hosts: [id],
+    standing: "oddity",
+    summary: `\`${id}\` lacks the policy rule \`${ruleText(rule)}\`.`,
+    evidence: [[id, "ip rule", `no rule ${ruleText(rule)}`]],
+    rival: "A VPN or CNI has put the rule elsewhere on purpose.",
+    decide: ["ip rule", "no rule that leads to that table"],
+    mend: [{ host: id, operations: [{ kind: "rule-add", rule }] }],
+  };
+}
+
+function ruleWins({ id }: Host, rule: Rule, end: IPv4): Hypothesis {
+  return {
+    class: "policy-rule-shadows-main",
+    hosts: [id],
+    standing: "oddity",
+    summary: `On \`${id}\` the policy rule \`${ruleText(rule)}\` takes packets that would arrive by the main table.`,
+    evidence: [[id, "ip rule", ruleText(rule)]],
+    rival: "The rule is meant, and its table lacks a route.",
+    decide: [`ip route get ${formatIPv4(end)}`, "another table than the main one, or an error"],
+    mend: [{ host: id, operations: [{ kind: "rule-delete", rule }] }],
+  };
+}

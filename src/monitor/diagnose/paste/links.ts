@@ -1,0 +1,87 @@
+import {
+  type Cidr,
+  type IPv4,
+  type Mac,
+  type Prefix,
+  parseCidr,
+  parseIPv4,
+  parseNetmask,
+} from "#model/ip/index.js";
+import type { Line, Piece } from "./pieces.js";
+import { behind, macsIn } from "./words.js";
+
+/** What one line says of a link; its name is empty where the paste does not have it. */
+export interface LinkFact {
+  readonly line: Line;
+  readonly link: string;
+  readonly mtu: number | null;
+  readonly mac: Mac | null;
+  readonly cidr: Cidr | null;
+}
+
+/** A network that a host has on a link, by an address or by a route without a gateway. */
+export interface NetworkFact {
+  readonly line: Line;
+  readonly link: string;
+  readonly prefix: Prefix;
+  readonly own: IPv4 | null;
+}
+
+const HEADS = [
+  /^(?:\d+: )?([^\s:@]+)(?:@\S+)?:? (?:<[A-Z_,-]*>|flags=\d+<|Link encap:)/,
+  /^\d+: ([^\s@]+)(?:@\S+)? inet /,
+  /^([^\s@]+)(?:@\S+)? (?:UP|DOWN|UNKNOWN|LOWERLAYERDOWN)\b(?! (?:BROADCAST|LOOPBACK))/,
+];
+const ASKED = /^(?:ifconfig|ip .*\b(?:dev|show|sh|s|list)) (?!dev\b)([a-z][\w.@-]*)(?: \||$)/;
+
+/** Reads `ip address` and `ip link`, also with `-br`, `-o` or cut by `grep`, and `ifconfig`; without wires that are down or speak no ARP. */
+export function parseLinks({ command, lines }: Piece): readonly LinkFact[] {
+  let current = ASKED.exec(command)?.[1] ?? "";
+  let isIdle = false;
+  return lines.flatMap((line) => {
+    const { text } = line;
+    const head = HEADS.map((each) => each.exec(text)?.[1]).find((name) => name !== undefined);
+    current = head ?? current;
+    if (head !== undefined) isIdle = kindOfLink(head) === "wire" && /NOARP|\bDOWN\b/.test(text);
+    if (isIdle) return [];
+    if (head === undefined && !/^(?:inet |link\/ether |ether |UP )/.test(text)) return [];
+    const facts = { line, link: labelOf(text) ?? current, mtu: mtuOf(text), mac: macsIn(text)[0] ?? null };
+    const [cidr = null, ...more] = parseAddresses(text);
+    return [{ ...facts, cidr }, ...more.map((each) => ({ ...facts, cidr: each }))];
+  });
+}
+
+/** A label is the link's name, or that and a colon: ip-address(8). */
+function labelOf(text: string): string | undefined {
+  const last = /^inet .* scope .*?([^\s:]+)(?::\S+)?$/.exec(text)?.[1];
+  return /^(?:global|link|host|dynamic|secondary)$/.test(last ?? "") ? undefined : last;
+}
+
+function mtuOf(text: string): number | null {
+  const mtu = /\bmtu[ :](\d+)/i.exec(text)?.[1];
+  return mtu === undefined ? null : Number(mtu);
+}
+
+function parseAddresses(text: string): readonly Cidr[] {
+  const ifconfig = /^inet (?:addr:)?([\d.]+) .*(?:Mask:|netmask )([\d.]+)/.exec(text);
+  if (ifconfig !== null) {
+    const [address, length] = [parseIPv4(ifconfig[1] ?? ""), parseNetmask(ifconfig[2] ?? "")];
+    return address === null || length === null ? [] : [{ address, length }];
+  }
+  const own = behind("inet", text);
+  const words = own === null ? text.split(" ") : [own.includes("/") ? own : `${own}/32`];
+  return words.flatMap((word) => parseCidr(word) ?? []);
+}
+
+const KINDS = {
+  tunnel: /^(?:flannel|vxlan|cilium_(?:vxlan|geneve)|tunl0|genev_sys)/,
+  pods: /^(?:cni\d|cbr\d|kube-bridge|weave|cilium_|cali|lxc[\da-f_]|veth|antrea|ovn-k8s|eni[\da-f]{11}|azv)/,
+  docker: /^(?:docker|br-[\da-f]{12}$|podman|cni-podman|virbr|lx[cd]br|incusbr)/,
+  local: /^(?:lo$|kube-ipvs|nodelocaldns|dummy|kube-dummy)/,
+  vpn: /^(?:wg|tun|tailscale|zt|ppp|nebula|cscotun|gpd\d|wt\d|vpn)/,
+} as const;
+
+/** What a link is for, by the name that its software gives it; `wire` leads to other hosts. */
+export function kindOfLink(name: string): string {
+  return Object.entries(KINDS).find(([, pattern]) => pattern.test(name))?.[0] ?? "wire";
+}

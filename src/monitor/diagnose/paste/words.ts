@@ -1,0 +1,41 @@
+import { type IPv4, type Mac, type Prefix, parseIPv4, parseMac, parsePrefix } from "#model/ip/index.js";
+
+/** The word behind a keyword, as `ip` prints its attributes. */
+export function behind(keyword: string, text: string): string | null {
+  const words = text.split(" ");
+  const at = words.indexOf(keyword);
+  return at < 0 ? null : (words[at + 1] ?? null);
+}
+
+/** The IPv4 addresses of a text in their order, also with a port or a length behind them. */
+export function addressesIn(text: string): readonly IPv4[] {
+  return (text.match(/(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?!\d)/g) ?? []).flatMap(
+    (each) => parseIPv4(each) ?? [],
+  );
+}
+
+/** The same without those that stand for a network or a mask. */
+export function hostAddressesIn(text: string): readonly IPv4[] {
+  return addressesIn(text.replace(/\.\d+\/\d+/g, "")).filter((ip) => ip !== 0 && ip >>> 24 !== 255);
+}
+
+/** The networks of a text that are written with a length. */
+export function prefixesIn(text: string): readonly Prefix[] {
+  return (text.match(/(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}/g) ?? []).flatMap(
+    (each) => parsePrefix(each) ?? [],
+  );
+}
+
+const MAC =
+  /(?<![\da-f]|[\da-f]{2}:)[\da-f]{2}(?::[\da-f]{2}){5}(?!:?[\da-f])|(?<![\w.-])(?:[\da-f]{2}(?:-[\da-f]{2}){5}|[\da-f]{4}(?:\.[\da-f]{4}){2})(?![\w-])/gi;
+
+/** The Ethernet addresses of a text that can be a link's own, also as Windows and switches write them. */
+export function macsIn(text: string): readonly Mac[] {
+  return (text.match(MAC) ?? [])
+    .flatMap((each) => parseMac(each.replace(/\W/g, "").replace(/..\B/g, "$&:")) ?? [])
+    .filter((each) => each !== "00:00:00:00:00:00" && each !== "ff:ff:ff:ff:ff:ff");
+}
+
+/** How people speak of what is on different nodes. */
+export const APART =
+  /\b(?:other|another|across|between|different|cross|inter|remote)\W(?:\w+ )?(?:nodes?|hosts?|workers?)/i;

@@ -1,0 +1,229 @@
+import { type Group, groupBy } from "#model/index.js";
+import { contains } from "#model/ip/index.js";
+import { described, type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
+import { kindOfLink, type LinkFact, type NetworkFact } from "../paste/links.js";
+import type { NeighbourFact } from "../paste/neighbours.js";
+import type { Line } from "../paste/pieces.js";
+import { addressesIn, hostAddressesIn, macsIn } from "../paste/words.js";
+import { named, namedAll, naming } from "./naming.js";
+import { findWired } from "./ranges.js";
+import {
+  by,
+  conflicts,
+  distinct,
+  gathered,
+  given,
+  hostOf,
+  linesOf,
+  type Rule,
+  type Suspicion,
+  suspect,
+} from "./rule.js";
+
+/** One Ethernet address stands for other hosts. */
+export const hostAnswersForOthers: Rule = {
+  class: "host-answers-for-others",
+  rival: "flannel's VXLAN makes the router learn wrong Ethernet addresses.",
+  decide: [
+    "sysctl -a -r proxy_arp; ip neigh show proxy; ss -0p; kubectl get svc -A",
+    "a `proxy_arp` of 1, an entry, or a program with an ARP socket and a Service with a node's address",
+  ],
+  find: (evidence) => {
+    const cached = findRealNeighbours(evidence).filter(
+      ({ mac, link }) => mac !== null && kindOfLink(link) === "wire",
+    );
+    const harm = [...linesOf(evidence.redirects), ...logged(evidence, /Time to live exceeded/)].slice(0, 2);
+    const holders = new Map(evidence.addresses.map((each) => [each.cidr.address, hostOf(each)]));
+    return conflicts(cached, by("mac"), by("ip")).flatMap((entries) => {
+      const owner = evidence.links.find(({ mac }) => mac === entries[0].mac);
+      const hosts = new Set([
+        ...entries.flatMap(({ ip }) => holders.get(ip) ?? []),
+        ...(owner === undefined ? [] : [hostOf(owner)]),
+      ]);
+      // A holder of virtual addresses answers for several too: those are on no other host.
+      const isKnown = owner !== undefined && entries.some(({ ip }) => holders.get(ip) === hostOf(owner));
+      return hosts.size > 1 || (harm.length > 0 && !isKnown)
+        ? [describeAnswers(evidence, { entries, owner, harm })]
+        : [];
+    });
+  },
+};
+
+/** Without the entries that have a gateway's Ethernet address: the network of a cloud answers for everybody. */
+export function findRealNeighbours({ neighbours, routes }: Evidence): readonly NeighbourFact[] {
+  const gateways = new Set(routes.filter(({ to }) => to.length === 0).map(by("via")));
+  const fabric = new Set(neighbours.filter(({ ip }) => gateways.has(ip)).map(by("mac")));
+  return suspect(neighbours).filter(({ ip, mac }) => gateways.has(ip) || !fabric.has(mac));
+}
+
+interface Answers {
+  readonly entries: Group<NeighbourFact>;
+  readonly owner: LinkFact | undefined;
+  readonly harm: readonly Line[];
+}
+
+function describeAnswers(evidence: Evidence, { entries, owner, harm }: Answers): Suspicion {
+  const host = owner?.line.piece.host;
+  const proxy = settingsOf(evidence, /proxy_arp$/, /^1$/).filter((each) => hostOf(each) === host);
+  const means =
+    proxy.length > 0
+      ? "It has `proxy_arp` on."
+      : "What answers may be MetalLB's speaker with a pool that covers the nodes, kube-vip, keepalived, or `proxy_arp`.";
+  const own = new Set([
+    ...evidence.addresses.filter((each) => hostOf(each) === host).map(({ cidr }) => cidr.address),
+    ...evidence.nodes.filter(({ name }) => name === host).map(by("ip")),
+  ]);
+  const addresses = entries.map(by("ip"));
+  const [held, foreign] = [addresses.filter((ip) => own.has(ip)), addresses.filter((ip) => !own.has(ip))];
+  const besides = own.size === 0 ? ", of which one may be its own" : naming(" besides its own", held);
+  const who = `${named(host) || "One host"}, with ${named(entries[0].mac)},`;
+  return {
+    basis: "fault",
+    summary: `${who} answers ARP for ${namedAll(foreign)}${besides}, and so gets the packets of other hosts. ${means}`,
+    lines: [...linesOf([...entries, ...(owner === undefined ? [] : [owner]), ...proxy]), ...harm],
+    hosts: host === undefined ? [] : [host],
+    against: `VXLAN's inner frames travel inside UDP, where a neighbour cache does not look${naming(", and the Ethernet address is that of the wired link", [owner?.link])}.`,
+  };
+}
+
+/** Linux answers ARP for any of its addresses on any link: ip-sysctl.rst, `arp_ignore`. */
+export const arpFlux: Rule = {
+  class: "arp-flux-same-subnet",
+  rival: "Two hosts have the same address.",
+  decide: [
+    "ip -br link; ip -br address; sysctl -a -r 'arp_(ignore|filter)'",
+    "both Ethernet addresses on one host, and settings of 0",
+  ],
+  find: (evidence) => {
+    const isGuarded = settingsOf(evidence, /arp_(?:ignore|filter)$/, /^[12]$/).length > 0;
+    const wired = suspect(evidence.networks).filter(
+      ({ link, prefix }) =>
+        link !== "" && kindOfLink(link) === "wire" && prefix.length < 31 && prefix.address >>> 16 !== 0xa9fe,
+    );
+    const twice = conflicts(wired, (each) => `${hostOf(each)} ${named(each.prefix)}`, by("link"));
+    const links = groupBy(evidence.links, by("mac"));
+    return [
+      ...findRivalAnswers(evidence)
+        .filter((answers) => areOfOneHost(answers, evidence))
+        .map(
+          (answers): Suspicion => ({
+            basis: "fault",
+            summary: `${named(answers[0].ip)} is answered by ${namedAll(answers.map(by("mac")))}: links of one host in one segment${naming(",", [...answers.map(({ mac }) => links.get(mac)?.[0].link), ...twice.flat().map(by("link"))])}, which all answer ARP unless \`arp_ignore\` is set.`,
+            lines: linesOf([...answers, ...twice.flat()]),
+            against: "The Ethernet addresses are those of one machine, or follow each other.",
+          }),
+        ),
+      ...(isGuarded ? [] : twice).map((own) => describeFlux(own, evidence)),
+      ...(isGuarded ? [] : findToldFlux(evidence)),
+    ];
+  },
+};
+
+/** A person says that two links are in one segment, or only that there are two while one Ethernet address answers for both. */
+function findToldFlux(evidence: Evidence): readonly Suspicion[] {
+  const twoLinks = described(
+    evidence,
+    /\b(?:both|two|second)\b.{0,20}\b(?:interface|NIC|link|adapter|port)s?\b|\b(?:wi-?fi|wireless|wlan\d?)\b.{0,40}\b(?:ethernet|wired|eth\d)\b|\b(?:ethernet|wired|eth\d)\b.{0,40}\b(?:wi-?fi|wireless|wlan\d?)\b/i,
+  );
+  const told = new Set(gathered(twoLinks, hostAddressesIn));
+  const entries = suspect([...evidence.neighbours, ...evidence.masked]).filter(({ mac }) => mac !== null);
+  const shared = conflicts(entries, by("mac"), by("ip"));
+  const crossed = shared
+    .filter((all) => all.some(({ ip }) => told.has(ip)))
+    .slice(0, 1)
+    .flat();
+  return given(
+    twoLinks.filter(
+      ({ text }) => crossed.length > 0 || /\bsame (?:subnet|network|segment|V?LAN|switch)/i.test(text),
+    ),
+    (line) => ({
+      basis: "sign",
+      summary: `Links of one host${naming(" with", [...told, ...crossed.map(by("ip"))])} are in the same subnet. Each answers ARP for the other's address${naming(", as with", crossed.map(by("mac")))}, unless \`arp_ignore\` is set.`,
+      lines: [line, ...linesOf(shared.flat())],
+      hosts: [line.piece.host],
+    }),
+  );
+}
+
+/** It does harm where somebody has one Ethernet address for the addresses of both links, or the host hears itself claim one. */
+function describeFlux(links: Group<NetworkFact>, evidence: Evidence): Suspicion {
+  const host = hostOf(links[0]);
+  const macs = new Map(
+    evidence.links
+      .filter((each) => hostOf(each) === host && each.mac !== null)
+      .map(({ mac, link }) => [mac, link]),
+  );
+  const owners = new Map(links.map(({ own, link }) => [own, link]));
+  const entries = evidence.neighbours.filter(({ ip, mac }) => mac !== null && owners.has(ip));
+  const crossed = [
+    ...entries.filter(({ ip, mac }) => macs.has(mac) && macs.get(mac) !== owners.get(ip)),
+    ...conflicts(entries, by("mac"), by("ip")).flat(),
+  ];
+  const claims = logged(evidence, /conflict|claims|DAD detected/i).filter(({ text }) =>
+    macsIn(text).some((mac) => macs.has(mac)),
+  );
+  return {
+    basis: crossed.length + claims.length > 0 ? "fault" : "sign",
+    summary: `${namedAll(links.map(by("link")))} of ${named(host)} are in the same subnet ${named(links[0].prefix)}${naming(", with", links.map(by("own")))}. Each answers ARP for the other's address${naming(" with", [...crossed.map(by("mac")), ...gathered(claims, macsIn)])} unless \`arp_ignore\` is set, and replies leave by the first.`,
+    lines: [...linesOf([...links, ...crossed]), ...claims],
+    hosts: [host],
+  };
+}
+
+/** The answers for each address that several Ethernet addresses claim. */
+export function findRivalAnswers({
+  neighbours,
+}: Evidence): readonly (readonly [NeighbourFact, ...NeighbourFact[]])[] {
+  return conflicts(suspect(neighbours).filter(by("isAnswer")), by("ip"), by("mac"));
+}
+
+/** By the hosts' own links, else by the makers' habit of numbering the ports of one card in a row. */
+export function areOfOneHost(answers: readonly NeighbourFact[], { links }: Evidence): boolean {
+  const macs = new Set(answers.map(by("mac")));
+  const owners = distinct(
+    links.filter(({ mac }) => macs.has(mac)),
+    by("mac"),
+  );
+  if (owners.length === macs.size) return distinct(owners, hostOf).length === 1;
+  const numbers = answers
+    .map(({ mac }) => Number.parseInt((mac ?? "").replaceAll(":", ""), 16))
+    .sort((a, b) => a - b);
+  return (numbers.at(-1) ?? 0) - (numbers[0] ?? 0) <= 10;
+}
+
+/** kube-proxy's mode `ipvs` puts every Service's address on each node. */
+export const arpAnsweredByAll: Rule = {
+  class: "arp-answered-by-all-nodes",
+  rival: "The load balancer moves the address from node to node.",
+  decide: ["ip -br address show kube-ipvs0; sysctl net.ipv4.conf.all.arp_ignore", "the address, and 0"],
+  find: (evidence) => {
+    const lax = [
+      ...logged(evidence, /strict.?ARP\W+(?:is )?(?:false|off|not)/i),
+      ...linesOf(settingsOf(evidence, /all\.arp_ignore$/, /^0$/)),
+    ];
+    const ipvs = said(evidence, /ipvs/i);
+    const dummies = new Set(
+      evidence.addresses.filter(({ link }) => kindOfLink(link) === "local").map(({ cidr }) => cidr.address),
+    );
+    const answers = findRivalAnswers(evidence).filter(
+      (all) => all.length > 2 || ipvs.length > 0 || dummies.has(all[0].ip),
+    );
+    const near = findWired(evidence).slice(0, 20);
+    const exposed = [...dummies].filter((ip) => near.some((each) => contains(each.prefix, ip)));
+    const told = [
+      ...described(
+        evidence,
+        /\b(?:all|every|each|several|multiple)\b.{0,30}\b(?:answer|repl|respond)\w* .{0,20}\bARP/i,
+      ),
+      ...described(evidence, /conflict|duplicate|\bMACs?\b/i).filter(({ text }) =>
+        addressesIn(text).some((ip) => dummies.has(ip)),
+      ),
+    ];
+    const signs = [...(ipvs.length + exposed.length > 0 ? lax : []), ...linesOf(answers.flat()), ...told];
+    return given(signs, () => ({
+      basis: answers.length > 0 || (lax.length > 0 && told.length + exposed.length > 0) ? "fault" : "sign",
+      summary: `Every node answers ARP${naming(" for", [...answers.flat().map(by("ip")), ...exposed, ...gathered(told, hostAddressesIn)])}${naming(", with", answers.flat().map(by("mac")))}: kube-proxy in mode \`ipvs\` puts the addresses of Services on \`kube-ipvs0\`, and without \`strictARP\` (\`arp_ignore\`) the kernel answers for them on every link.`,
+      lines: [...signs, ...ipvs.slice(0, 2)],
+    }));
+  },
+};

@@ -1,0 +1,71 @@
+import { type Group, grouped } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import { type AddressFact, type Evidence, logged, said } from "../paste/evidence.js";
+import { kindOfLink } from "../paste/links.js";
+import type { Line } from "../paste/pieces.js";
+import { addressesIn } from "../paste/words.js";
+import { by, conflicts, distinct, hostOf, suspect } from "./rule.js";
+
+/** Words for an address that moves between hosts. */
+export const VIRTUAL =
+  /\bvips?\b|kube-vip|keepalived|vrrp|metallb|responseMAC|pacemaker|(?:virtual|floating) (?:ip|address)/i;
+
+/** How people say that there are two masters. */
+export const SPLIT =
+  /split.?brain|\b(?:both|two|all|each|multiple)\b[^.]{0,40}\b(?:(?:are|is|becomes?|became|as|stays?|in|enters?|be) (?:the )?master|(?:holds?|ha(?:s|ve)|claims?|announces?) the (?:same )?(?:VIP|virtual|floating|address|IP))|\b(?:VIP|address|IP)\b.{0,40}\b(?:on|to) (?:both|two|multiple) /i;
+
+/** A host tells its neighbours that an address is with it. */
+export interface Announcement {
+  readonly line: Line;
+  readonly ip: IPv4;
+  readonly link: string | undefined;
+}
+
+const ANNOUNCES =
+  /(?:Broadcasting ARP update for|Sending(?:\/queueing)? gratuitous ARPs? on \S+ for|Gratuitous Arp broadcast will repeat.* for|"serviceAnnounced","ips?":)/i;
+const GIVES_UP =
+  /Entering (?:BACKUP|FAULT)|back to BACKUP|serviceWithdrawn|Releasing the Virtual IP|lost leadership|leader lost/i;
+
+/** What kube-vip, keepalived or MetalLB has announced on each host since it last gave up. */
+export function findAnnouncements(evidence: Evidence): readonly Announcement[] {
+  const lines = logged(evidence, new RegExp(`${ANNOUNCES.source}|${GIVES_UP.source}`, "i"));
+  return grouped(lines, ({ piece }) => piece.host).flatMap((own) => {
+    const all = own.slice(own.findLastIndex(({ text }) => GIVES_UP.test(text)) + 1).flatMap((line) =>
+      addressesIn(line.text.slice(line.text.search(ANNOUNCES)))
+        .slice(0, 1)
+        .map((ip) => ({ line, ip, link: /(?:ARPs? on|via) ([\w.-]+)/.exec(line.text)?.[1] })),
+    );
+    return distinct(all, by("ip"));
+  });
+}
+
+/** Addresses that are on the wires of several hosts. */
+export function findShared({ addresses }: Evidence): readonly Group<AddressFact>[] {
+  const wired = suspect(addresses).filter(
+    ({ link, cidr }) =>
+      kindOfLink(link) === "wire" && cidr.address >>> 24 !== 127 && cidr.address >>> 16 !== 0xa9fe,
+  );
+  return conflicts(wired, ({ cidr }) => cidr.address, hostOf);
+}
+
+/** Those of them that are virtual by their form, or that no lease has brought where the paste speaks of a virtual one. */
+export function findSharedVirtual(evidence: Evidence): readonly Group<AddressFact>[] {
+  const isNamed = said(evidence, VIRTUAL).length > 0;
+  return findShared(evidence).filter(
+    (all) => all.some(isVirtual) || (isNamed && !all[0].line.text.includes("dynamic")),
+  );
+}
+
+/** By its length, its flags or its label. */
+export function isVirtual({ cidr, line }: AddressFact): boolean {
+  return cidr.length === 32 || /secondary|deprecated|vip|vrrp/.test(line.text);
+}
+
+/** For each host whose keepalived last became master, that line. */
+export function findMasters(evidence: Evidence): readonly Line[] {
+  const states = grouped(
+    logged(evidence, /(?:Entering|Transition to) (?:MASTER|BACKUP|FAULT) STATE/),
+    ({ piece }) => piece.host,
+  );
+  return states.flatMap((own) => own.slice(-1)).filter(({ text }) => text.includes("MASTER"));
+}

@@ -1,0 +1,33 @@
+import { parseIPv6Cidr } from "#model/ip/index.js";
+import { type Evidence, settingsOf } from "../paste/evidence.js";
+import { named } from "./naming.js";
+import { given, type Suspicion } from "./rule.js";
+
+/** The IPv6 range of the Services lies in that of the pods, or the other way round. */
+export function findIpv6Overlap(evidence: Evidence): readonly Suspicion[] {
+  const [services = [], pods = []] = [
+    /service.?(?:cidr|subnet|cluster-ip-range)/i,
+    /cluster.?cidr|pod.?(?:network-cidr|subnet)/i,
+  ].map((key) =>
+    settingsOf(evidence, key, /:/)
+      .slice(0, 8)
+      .flatMap(({ line, value }) =>
+        value.split(",").flatMap((text) => {
+          const range = parseIPv6Cidr(text);
+          return range === null ? [] : { line, text, ...range };
+        }),
+      ),
+  );
+  const pairs = services.flatMap((service) =>
+    pods
+      .filter(
+        (pod) => (pod.address ^ service.address) >> BigInt(128 - Math.min(pod.length, service.length)) === 0n,
+      )
+      .map((pod) => ({ service, pod })),
+  );
+  return given(pairs, ({ service, pod }) => ({
+    basis: "fault",
+    summary: `The service range ${named(service.text)} overlaps the pod range ${named(pod.text)}, so one address can be a Service's and a pod's.`,
+    lines: [service.line, pod.line],
+  }));
+}

@@ -1,0 +1,88 @@
+import type { IPv4 } from "#model/ip/index.js";
+import { described, type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
+import { kindOfLink } from "../paste/links.js";
+import type { Line } from "../paste/pieces.js";
+import { addressesIn, hostAddressesIn } from "../paste/words.js";
+import { namedAll, naming } from "./naming.js";
+import { by, gathered, given, hostOf, linesOf, type Rule, suspect } from "./rule.js";
+
+/** Flags, manifests and certificates keep the address of the first start. */
+export const nodeAddressChanged: Rule = {
+  class: "node-ip-changed",
+  rival: "The service started before the link had its address.",
+  decide: ["ip -br address", "that the address is on no link"],
+  find: (evidence) => {
+    const unbound = logged(
+      evidence,
+      /bind: cannot assign requested address|failed to find interface with specified node ip|not found in the host's network interfaces|NodeIPs changed|no interface with given IP/i,
+    );
+    const uncertified = logged(evidence, /certificate is valid for .*\d, not \d/);
+    const held = [
+      ...evidence.addresses
+        .filter(({ link }) => kindOfLink(link) === "wire")
+        .slice(0, 50)
+        .map(({ cidr }) => cidr.address),
+      ...gathered(said(evidence, /^hostname -I/), addressesIn).slice(0, 1),
+    ];
+    const who = said(evidence, /etcd/i).length > 0 ? "etcd" : "The node";
+    const moves = findMoves(evidence);
+    const told = gathered(moves, hostAddressesIn);
+    const stale = findStaleSettings(evidence);
+    const restarts = held.length === 0 ? [] : described(evidence, /reboot|restart|dhcp|wi-?fi/i).slice(0, 1);
+    const unreached = logged(
+      evidence,
+      /\d:(?:1?6443|10250|2379)\b/,
+      /no route|time.?out|timed out|unreachable|refused/i,
+    ).filter(
+      ({ text }) =>
+        moves.length + restarts.length > 0 &&
+        !addressesIn(text).some((ip) => ip >>> 24 === 127 || held.includes(ip)),
+    );
+    const old = [...stale.map(by("ip")), ...gathered(unreached.slice(0, 1), addressesIn)];
+    const kept = [...linesOf(stale), ...unreached];
+    return [
+      ...given(unbound, () => ({
+        basis: "fault",
+        summary: `${who} is set to an address that no link has any more${naming(",", gathered(unbound, addressesIn))}. The host's address has changed, as by a new DHCP lease${naming(", to", [...held, ...told])}.`,
+        lines: [...unbound, ...moves],
+      })),
+      ...given(uncertified, ({ text }) => ({
+        basis: moves.length > 0 ? "fault" : "sign",
+        summary: `The host is reached at ${namedAll(addressesIn(/, not .*/.exec(text)?.[0] ?? "").slice(0, 1))}, but its certificate was made for ${namedAll(addressesIn(/valid for .*, not/.exec(text)?.[0] ?? ""))}: its address has changed since.`,
+        lines: [...uncertified, ...moves],
+      })),
+      ...given([...kept, ...(said(evidence, /kube|k3s|rke2|k8s/i).length > 0 ? moves : [])], () => ({
+        basis: kept.length > 0 && moves.length > 0 ? "fault" : "sign",
+        summary: `The node's address has changed${naming(
+          " to",
+          [...held, ...told].filter((ip) => !old.includes(ip)),
+        )}, and flags, manifests, kubeconfig and certificates keep the old one${naming(",", old)}.`,
+        lines: [...kept, ...moves, ...restarts],
+      })),
+    ];
+  },
+};
+
+/** Where a person says that addresses have changed. */
+export function findMoves(evidence: Evidence): readonly Line[] {
+  return described(
+    evidence,
+    /renumber|dhcp.{0,60}instead of \d|\b(?:new|changed?|changing|moved?|other|another|different)\b.{0,30}\b(?:ips?|address\w*|subnet|network|lease)\b|\b(?:ips?|address\w*|subnet)\b.{0,40}\b(?:changed?|changes|moved)\b/i,
+    /renumber|dhcp.{0,60}instead of \d|chang|\bmov|\bnew (?:\w+ )?(?:ip|address|subnet|network|lease)|\b(?:got|gets?|came|comes?|received|now|with|want)\b.{0,20}\b(?:other|another|different) (?:\w+ )?(?:ip|address|subnet|network|lease)/i,
+  ).filter(({ text }) => !/(?:not|n't|never) (?:been )?chang|unchanged|\bMAC address/i.test(text));
+}
+
+/** The address that the cluster or a flag has for a host, where the host's links have another. */
+function findStaleSettings(evidence: Evidence): readonly { readonly line: Line; readonly ip: IPv4 }[] {
+  const flags = settingsOf(
+    evidence,
+    /^(?:node-ip|(?:apiserver-)?advertise-address|advertiseAddress|listen-peer-urls)$/,
+  ).flatMap((each) =>
+    hostAddressesIn(each.value)
+      .slice(0, 1)
+      .map((ip) => ({ line: each.line, name: hostOf(each), ip })),
+  );
+  const shown = new Set(evidence.addresses.filter(({ link }) => kindOfLink(link) === "wire").map(hostOf));
+  const held = new Set(evidence.addresses.map(({ cidr }) => cidr.address));
+  return [...suspect(evidence.nodes), ...flags].filter(({ name, ip }) => shown.has(name) && !held.has(ip));
+}

@@ -1,0 +1,30 @@
+import { listed } from "#checks/index.js";
+import { formatIPv4, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+
+const MAX_NAMED = 6;
+
+/** What the paste does not have is left out. */
+type Named = string | IPv4 | Prefix | null | undefined;
+
+/** A value in backticks. */
+export function named(value: Named): string {
+  return namedAll([value]);
+}
+
+/** Values as a sentence has them: "`a`, `b` and `c`". */
+export function namedAll(values: readonly Named[]): string {
+  const all = [...new Set(values.flatMap((each) => each ?? []).map(textOf))];
+  if (all.length === 0) return "";
+  return `${listed(all.slice(0, MAX_NAMED))}${all.length > MAX_NAMED ? ` (and ${all.length - MAX_NAMED} more)` : ""}`;
+}
+
+/** A part of a sentence that names values, or nothing where there are none. */
+export function naming(before: string, values: readonly Named[]): string {
+  const all = namedAll(values.filter((each) => each !== ""));
+  return all === "" ? "" : `${before} ${all}`;
+}
+
+function textOf(value: string | IPv4 | Prefix): string {
+  if (typeof value === "string") return value || "a link";
+  return typeof value === "number" ? formatIPv4(value) : formatPrefix(value);
+}

@@ -1,0 +1,172 @@
+import { type Group, groupBy, grouped } from "#model/index.js";
+import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { type AddressFact, described, type Evidence, logged, settingsOf } from "../paste/evidence.js";
+import { kindOfLink } from "../paste/links.js";
+import type { NodeFact } from "../paste/nodes.js";
+import type { Line } from "../paste/pieces.js";
+import { addressesIn, hostAddressesIn } from "../paste/words.js";
+import { named, namedAll, naming } from "./naming.js";
+import {
+  by,
+  byHost,
+  captured,
+  conflicts,
+  distinct,
+  gathered,
+  given,
+  hostOf,
+  linesOf,
+  type Rule,
+  type Suspicion,
+  suspect,
+} from "./rule.js";
+
+/** What every guest has on VirtualBox's and QEMU's NAT link: 10.0.2.15. */
+export const GUEST_NAT = ipv4(0x0a_00_02_0f);
+
+/** Without `node-ip` the kubelet takes the address of the default route's link. */
+export const wrongNodeAddress: Rule = {
+  class: "wrong-node-ip",
+  rival: "The address is meant, and a firewall blocks the kubelet's port.",
+  decide: [
+    "kubectl get nodes -o wide; ip -br address",
+    "an INTERNAL-IP that is not on the link between the nodes",
+  ],
+  find: (evidence) => {
+    const nodes = suspect(evidence.nodes);
+    const around = buildSurroundings(evidence);
+    const failing = new Set(
+      gathered(logged(evidence, /:10250\b/, /timed? ?out|refused|no route/i), addressesIn),
+    );
+    // A single node is taken for the server, which is in the network of its own API.
+    const bits = nodes.length === 1 ? 8 : 16;
+    const isDoubted = (ip: IPv4): boolean =>
+      failing.has(ip) ||
+      around.doubted.length > 0 ||
+      (around.advertised.length > 0 && !around.advertised.some((each) => each >>> bits === ip >>> bits));
+    return [
+      ...conflicts(nodes, by("ip"), by("name")).map(
+        (all): Suspicion => ({
+          basis: "fault",
+          summary: `${namedAll(all.map(by("name")))} have the same InternalIP ${describeChoice(all[0], around)}`,
+          lines: linesOf(all),
+          hosts: all.map(by("name")),
+        }),
+      ),
+      ...nodes.flatMap((node) => {
+        const holders = distinct(around.holders.get(node.ip)?.slice(0, 8) ?? [], hostOf);
+        const isOdd = holders.length > 1 || holders.some(isSecond) || isOutside(node, around);
+        return given(isOdd || isDoubted(node.ip) ? [node.line] : [], (line) => ({
+          basis: isOdd ? "fault" : "sign",
+          summary: `The others do not reach ${named(node.name)} at its InternalIP ${describeChoice(node, around)}`,
+          lines: [line, ...linesOf(holders), ...around.doubted],
+          hosts: [node.name],
+        }));
+      }),
+      ...findMisdetected(evidence),
+    ];
+  },
+};
+
+interface Surroundings {
+  readonly holders: ReadonlyMap<IPv4, Group<AddressFact>>;
+  /** By host, the addresses on links that lead to other hosts. */
+  readonly addresses: ReadonlyMap<string, Group<AddressFact>>;
+  /** An InternalIP of the /24 that most nodes are in. */
+  readonly usual: IPv4 | undefined;
+  /** Where the API server is said to be. */
+  readonly advertised: readonly IPv4[];
+  /** Where a person has meant another address. */
+  readonly doubted: readonly Line[];
+}
+
+function buildSurroundings(evidence: Evidence): Surroundings {
+  const nodes = distinct(evidence.nodes, by("ip"));
+  const most = grouped(nodes, ({ ip }) => ip >>> 8).find(
+    ({ length }) => length > 1 && length * 2 > nodes.length,
+  );
+  return {
+    holders: groupBy(evidence.addresses, ({ cidr }) => cidr.address),
+    addresses: byHost(evidence.addresses.filter(({ link }) => /wire|vpn/.test(kindOfLink(link)))),
+    usual: most?.[0].ip,
+    advertised: gathered(
+      logged(evidence, /advertise-?address|kubeadm join |K3S_URL=/i),
+      hostAddressesIn,
+    ).slice(0, 3),
+    doubted: described(
+      evidence,
+      /internal.?ip|node.?ip\b|(?:private|internal) (?:\w+ ){0,2}(?:address|ip|network|interface)|host-only/i,
+      /\b(?:wrong|instead|should|expected|public|NAT)\b/i,
+    ).slice(0, 1),
+  };
+}
+
+/** The node has a link in the network of the others and has not taken it, or has taken a NAT link that is its alone. */
+function isOutside({ name, ip }: NodeFact, { usual, addresses }: Surroundings): boolean {
+  const isUsual = (each: IPv4): boolean => usual !== undefined && each >>> 8 === usual >>> 8;
+  const own = addresses.get(name)?.slice(0, 8) ?? [];
+  return !isUsual(ip) && (ip === GUEST_NAT || own.some(({ cidr }) => isUsual(cidr.address)));
+}
+
+function describeChoice(
+  { name, ip }: NodeFact,
+  { holders, addresses, advertised, doubted }: Surroundings,
+): string {
+  const others = (addresses.get(name)?.slice(0, 4) ?? []).filter(({ cidr }) => cidr.address !== ip);
+  const meant = [
+    ...others.map(({ cidr }) => cidr.address),
+    ...advertised,
+    ...gathered(doubted, hostAddressesIn),
+  ].filter((each) => each !== ip);
+  const taken = `${named(ip)}${naming(" of", [holders.get(ip)?.[0].link])}`;
+  return `${taken}. The kubelet has no \`node-ip\`, and has taken the address of the wrong link${naming(", not", meant)}${naming(" on", others.map(by("link")))}.`;
+}
+
+function isSecond({ link, line }: AddressFact): boolean {
+  return /docker|pods|tunnel|local/.test(kindOfLink(link)) || /secondary|deprecated/.test(line.text);
+}
+
+/** Calico takes the first link that it finds, and others dial the address that a node has registered. */
+function findMisdetected(evidence: Evidence): readonly Suspicion[] {
+  const detected = logged(evidence, /autodetected IPv4 address on interface/).filter(({ text }) =>
+    /docker|pods|tunnel|local/.test(kindOfLink(/interface ([^\s:]+)/.exec(text)?.[1] ?? "")),
+  );
+  const lines = [
+    ...detected,
+    ...logged(evidence, /is already using the IPv4 address|\d\/\d+ Running .* 10\.0\.2\.15 /),
+    ...linesOf(evidence.failures.filter(({ ip, line }) => ip === GUEST_NAT && !line.piece.isTold)),
+  ];
+  return given(lines, () => ({
+    basis: "fault",
+    summary: `The node has taken ${namedAll(gathered(lines, addressesIn))}${naming(" of", captured(detected, /interface ([^\s:]+)/))} for its address, where the others do not reach it. \`node-ip\`, or Calico's \`IP_AUTODETECTION_METHOD\`, names the right link.`,
+    lines,
+  }));
+}
+
+/** k3s wants the same families in its ranges and in `node-ip`. */
+export const dualStack: Rule = {
+  class: "dual-stack-node-ip",
+  rival: "The IPv6 ranges are a mistake, and the cluster is to have IPv4 alone.",
+  decide: [
+    "ip -br address; grep -r -e node-ip -e cidr /etc/rancher",
+    "ranges of a family that `node-ip` lacks",
+  ],
+  find: (evidence) => {
+    const refused = logged(
+      evidence,
+      /must share the same IP version|dual-?stack.{0,60}(?:node.?ip|no IPv6)|no IPv6 (?:address|was found)|failed to (?:find|get) (?:default )?(?:IPv6|v6)|IP family .* must match|failed to validate secondaryNodeIP|node.?ips?\b.{0,60}(?:dual-?stack|IP famil)/i,
+    );
+    const ranges = settingsOf(
+      evidence,
+      /^(?:(?:cluster|service|pod-network)-cidr|(?:pod|service)Subnet)$/,
+      /\d\/\d+,[\da-f]*:|:.*,\d+\./,
+    );
+    const single = settingsOf(evidence, /^node-ip$/, /^(?:[\d.]+|[\da-f]*:[\da-f:]+)$/);
+    const lines = [...refused, ...(ranges.length > 0 ? linesOf(single) : [])];
+    return given(lines, () => ({
+      basis: ranges.length > 0 && refused.some(({ text }) => text.includes("must share")) ? "proof" : "fault",
+      summary: `The cluster's ranges${naming("", gathered([...refused, ...linesOf(ranges)], (text) => text.match(/(?<![\w.:])[\da-f]+[.:][\da-f.:]+\/\d+/g) ?? []).slice(0, 2))} and \`node-ip\`${naming("", captured(lines, /node-ip\W+([\da-f]+[.:][\da-f.:]+)/))} do not have the same IP families: dual-stack ranges need an IPv4 and an IPv6 address on each node.`,
+      lines: [...lines, ...linesOf(ranges)],
+    }));
+  },
+};

@@ -1,0 +1,229 @@
+import { groupBy } from "#model/index.js";
+import {
+  contains,
+  covers,
+  formatIPv4,
+  type IPv4,
+  maskOf,
+  type Prefix,
+  parseNetmask,
+  prefix,
+  samePrefix,
+} from "#model/ip/index.js";
+import { described, type Evidence, logged, said } from "../paste/evidence.js";
+import { kindOfLink, type NetworkFact } from "../paste/links.js";
+import type { Line } from "../paste/pieces.js";
+import { prefixesIn } from "../paste/words.js";
+import { named, namedAll, naming } from "./naming.js";
+import { findWired, rangesOf } from "./ranges.js";
+import { by, distinct, given, hostOf, linesOf, type Rule, type Suspicion, suspect, within } from "./rule.js";
+
+/** A host takes more or fewer addresses for its neighbours than they are. */
+export const wrongPrefixLength: Rule = {
+  class: "wrong-prefix-length",
+  rival: "The prefix is as it was meant, and the other hosts or the cluster's ranges are wrong.",
+  decide: ["ip -br address", "another length than on the gateway and on the other hosts of the segment"],
+  find: (evidence) => [
+    ...findOtherThanMeant(evidence),
+    ...findOddLengths(evidence),
+    ...findClassful(evidence),
+    ...findImplausible(evidence),
+  ],
+};
+
+/** A link has another length than its file, a DHCP server or a person has for the network of that address. */
+function findOtherThanMeant(evidence: Evidence): readonly Suspicion[] {
+  const wired = suspect(findWired(evidence));
+  const declared = groupBy(evidence.declared, (each) => `${hostOf(each)} ${each.own}`);
+  const stated = findStated(evidence);
+  const cluster = [...rangesOf(evidence, "services"), ...rangesOf(evidence, "pods")].slice(0, 20);
+  const masks = described(evidence, /^#.*(?:should|expected|instead of|is meant)/i)
+    .slice(0, 3)
+    .flatMap((line) => {
+      const [, mask = "", bits] =
+        /(?:should|expected|instead of|is meant)[^\d/]{0,20}(?:(255\.[\d.]*\d)|\/(\d\d?)\b)/i.exec(
+          line.text,
+        ) ?? [];
+      const length = Number(bits) <= 32 ? Number(bits) : parseNetmask(mask);
+      return length === null ? [] : [{ line, length }];
+    });
+  // An address with /32 lies beside its own gateway in another host's network.
+  const segments = wired
+    .slice(0, MAX_PAIRS)
+    .filter((each) => each.prefix.length < 32 && within(each.prefix, evidence.gateways).length > 0);
+  const wider = new Set(
+    wired.filter((each) => each.prefix.length < 32).map((each) => `${hostOf(each)} ${each.link}`),
+  );
+  return [...wired, ...suspect(evidence.declared)].flatMap((held) => {
+    const { line, link, own, prefix: network } = held;
+    // A second address with /32 is a virtual one.
+    if (own === null || (network.length === 32 && wider.has(`${hostOf(held)} ${link}`))) return [];
+    const all = declared.get(`${hostOf(held)} ${own}`)?.slice(-8) ?? [];
+    const files = all.includes(held) ? [] : all;
+    const around = [
+      ...files,
+      ...stated.filter((each) => isMeant(each, own, network)),
+      ...(network.length === 32 ? segments.filter((each) => contains(each.prefix, own)) : []),
+      ...masks
+        .filter(({ line: { piece } }) => piece.host === hostOf(held))
+        .map((each) => ({ ...each, prefix: prefix(own, each.length) })),
+    ];
+    return given(around.some((each) => samePrefix(each.prefix, network)) ? [] : around, (meant) => ({
+      basis: "fault",
+      summary: `${describeLength(held)}, but ${files.length > 0 ? "its file has" : "its network is"} ${named(meant.prefix)} (${formatIPv4(maskOf(meant.prefix.length))})${naming(
+        ". The connected route covers the cluster's",
+        cluster.map(by("prefix")).filter((each) => covers(network, each)),
+      )}.`,
+      lines: [line, meant.line],
+      hosts: [hostOf(held)],
+      ...(files.length > 0 ? { against: "The host's own file says another length." } : {}),
+    }));
+  });
+}
+
+interface Stated {
+  readonly line: Line;
+  readonly prefix: Prefix;
+}
+
+/** The networks that a DHCP server's configuration or a person names, other than the cluster's. */
+function findStated(evidence: Evidence): readonly Stated[] {
+  const known = new Set(linesOf([...evidence.links, ...evidence.routes, ...evidence.declared]));
+  const cluster = new Set(
+    evidence.ranges.filter(({ use }) => use !== "site").map((each) => named(each.prefix)),
+  );
+  const routed = new Set(
+    evidence.routes.filter(({ link }) => kindOfLink(link) !== "wire").map(({ to }) => named(to)),
+  );
+  return [
+    ...said(
+      evidence,
+      /dhcp|interfaces|netplan|\.network\b|nmcli/i,
+      /\b(?:address(?:es)?|subnet|network)\W+[\d.]+\/\d/i,
+    ),
+    ...logged(evidence, /^#.*\d\/\d/),
+  ]
+    .filter((line) => !known.has(line))
+    .flatMap((line) => segmentsIn(line).map((each) => ({ line, prefix: each })))
+    .filter((each) => each.prefix.length < 32 && !cluster.has(named(each.prefix)))
+    .filter((each) => !each.line.piece.isTold || !routed.has(named(each.prefix)))
+    .slice(0, MAX_PAIRS);
+}
+
+const NO_SEGMENT =
+  /\b(?:routes?|routed(?! (?:vlan|segment|subnet))|allowed.?ips|vpn|wireguard|wg\d+|tun\d+|tailscale|docker\d*|pool)\b/i;
+
+/** Without the networks that a person calls something else, such as a route. */
+function segmentsIn({ text, piece }: Line): readonly Prefix[] {
+  if (!piece.isTold) return prefixesIn(text);
+  return text
+    .replace(/^#[^:]*: /, "")
+    .split(/[.,;] | (?:and|but|while) /)
+    .flatMap((clause) => (NO_SEGMENT.test(clause) ? [] : prefixesIn(clause)));
+}
+
+/** A person may also name a site that has many segments, and a cloud gives out addresses of such a site with /32. */
+function isMeant({ line, prefix: meant }: Stated, own: IPv4, held: Prefix): boolean {
+  const isSegment =
+    !line.piece.isTold ||
+    meant.length >= Math.min(held.length, 22) ||
+    /mask|prefix|should|instead/i.test(line.text);
+  return isSegment && contains(meant, own);
+}
+
+function describeLength({ link, own, prefix: network }: NetworkFact): string {
+  const address = own === null ? "" : ` has \`${formatIPv4(own)}/${network.length}\` and`;
+  return `${link === "" ? "A link" : named(link)}${address} takes ${named(network)} (${formatIPv4(maskOf(network.length))}) for its segment`;
+}
+
+/** Without a mask an address gets the length of its class, and the host asks its own segment for what lies behind the gateway. */
+function findClassful(evidence: Evidence): readonly Suspicion[] {
+  const unanswered = evidence.failures.filter(({ line }) =>
+    /Host Unreachable|no route to host/i.test(line.text),
+  );
+  return suspect(findWired(evidence))
+    .filter(({ prefix: { address, length } }) => length === (address >>> 31 === 0 ? 8 : 16))
+    .slice(0, MAX_PAIRS)
+    .flatMap((held) =>
+      given(
+        within(held.prefix, unanswered).filter(
+          (each) => hostOf(each) === hostOf(held) && each.ip >>> 8 !== (held.own ?? 0) >>> 8,
+        ),
+        ({ line, ip }) => ({
+          basis: "sign",
+          summary: `${describeLength(held)}, so it asks for ${named(ip)} by ARP, and not its gateway.`,
+          lines: [held.line, line],
+        }),
+      ),
+    );
+}
+
+/** No segment is wider than /8, and one of private addresses ends where their block does: RFC 1918. */
+function findImplausible(evidence: Evidence): readonly Suspicion[] {
+  const routes = new Set(linesOf(evidence.routes));
+  return suspect([...findWired(evidence), ...evidence.declared]).flatMap((held): readonly Suspicion[] => {
+    const { line, own, prefix: network } = held;
+    if (own === null || own === 0 || routes.has(line)) return [];
+    const widest = PRIVATE.find((block) => contains(block, own))?.length ?? 8;
+    return given(network.length < widest ? [line] : [], () => ({
+      basis: network.length < 8 ? "fault" : "sign",
+      summary: `${describeLength(held)}. That takes in addresses of the Internet, which the host then asks for by ARP.`,
+      lines: [line],
+    }));
+  });
+}
+
+const PRIVATE = prefixesIn("172.16.0.0/12 192.168.0.0/16");
+
+const MAX_PAIRS = 50;
+
+/** Networks that lie in each other: the one that fewer hosts have is taken for wrong. */
+function findOddLengths(evidence: Evidence): readonly Suspicion[] {
+  const all = findWired(evidence).filter(({ own, prefix: { length } }) => own !== null && length < 32);
+  const networks = new Map(
+    [...groupBy(all, (each) => named(each.prefix))].map(([key, own]) => [key, distinct(own, hostOf)]),
+  );
+  const pairs = [...networks.values()].flatMap((inner) =>
+    inner
+      .slice(0, 1)
+      .flatMap(({ prefix: { address, length } }) =>
+        Array.from({ length }, (_, shorter) => networks.get(named(prefix(address, shorter)))).flatMap(
+          (outer) => (outer === undefined ? [] : [[outer, inner] as const]),
+        ),
+      ),
+  );
+  const some = pairs.slice(0, MAX_PAIRS);
+  return some.flatMap(([outer, inner]) => {
+    if (outer.length > inner.length) return describeLengths(inner, outer, outer.length);
+    // A wide network takes in several segments. The one with its address is the one to compare it with.
+    const inside = some.flatMap(([each, facts]) => (each === outer ? [facts] : []));
+    if (!isAround(inner, outer) && inside.some((facts) => isAround(facts, outer))) return [];
+    return describeLengths(outer, inner, distinct(inside.flat(), hostOf).length);
+  });
+}
+
+function isAround(network: readonly NetworkFact[], holders: readonly NetworkFact[]): boolean {
+  return network
+    .slice(0, 1)
+    .some((each) => holders.some(({ own }) => own !== null && contains(each.prefix, own)));
+}
+
+/** `against` is the number of hosts that disagree with the few. */
+function describeLengths(
+  few: readonly NetworkFact[],
+  many: readonly NetworkFact[],
+  against: number,
+): readonly Suspicion[] {
+  const hosts = new Set(few.map(hostOf));
+  const others = many.filter((each) => !hosts.has(hostOf(each)));
+  const isFewer = few.length < against;
+  const relation = isAround(many, few) ? "the same segment is" : "that takes in the segment";
+  return few.slice(0, 1).flatMap((odd) =>
+    given(others, (usual) => ({
+      basis: isFewer ? "fault" : "sign",
+      summary: `On ${namedAll([...hosts])}, ${describeLength(odd)}, but ${relation} ${named(usual.prefix)} on ${namedAll(others.map(hostOf))}. They disagree about who is a neighbour.`,
+      lines: linesOf([...few, ...others]),
+      hosts: [...hosts, ...(isFewer ? [] : others.map(hostOf))],
+    })),
+  );
+}

@@ -1,0 +1,197 @@
+import { grouped } from "#model/index.js";
+import { contains, covers } from "#model/ip/index.js";
+import { described, type Evidence, logged } from "../paste/evidence.js";
+import { kindOfLink } from "../paste/links.js";
+import { targetOf } from "../paste/replies.js";
+import type { RouteFact } from "../paste/routes.js";
+import { addressesIn, behind } from "../paste/words.js";
+import { named, namedAll, naming } from "./naming.js";
+import {
+  by,
+  byHost,
+  captured,
+  conflicts,
+  distinct,
+  gathered,
+  given,
+  linesOf,
+  type Rule,
+  type Suspicion,
+  suspect,
+} from "./rule.js";
+
+/** A lease brings routes too (option 121), and a longer prefix wins at any metric. */
+export const dhcpRoute: Rule = {
+  class: "dhcp-route-blackhole",
+  rival: "The route is meant, and the destination itself is down.",
+  decide: ["ping -c 1 ADDRESS; ping -c 1 -I DEFAULT-LINK ADDRESS", "an answer only to the second"],
+  find: (evidence) => {
+    const failing = new Set([
+      ...evidence.failures.map(by("ip")),
+      ...described(evidence, /time.?out|timed out|unreachable|no route|\bfails?\b|cannot/i).flatMap(
+        ({ text }) => addressesIn(text),
+      ),
+    ]);
+    // `route -n` does not say where a route is from.
+    const isLeased = described(evidence, /dhcp|option 121|classless/i).length > 0;
+    return [...byHost(suspect(evidence.routes)).values()].flatMap((routes) => {
+      const usual = routes.find(({ to }) => to.length === 0);
+      const near = routes
+        .filter(({ via, to, line }) => via === null && to.length < 32 && /proto kernel| U \d/.test(line.text))
+        .slice(0, 20);
+      const gateways = new Set(routes.map(by("via")));
+      // Without a gateway, the host asks its own segment for what is in another.
+      const isAstray = ({ to, via, link }: RouteFact): boolean =>
+        via === null
+          ? !gateways.has(to.address) && near.length > 0 && !near.some((each) => covers(each.to, to))
+          : usual !== undefined && link !== usual.link;
+      const leased = routes.filter(
+        (route) =>
+          (route.line.text.includes("proto dhcp") ||
+            (isLeased && / U[GH]/.test(route.line.text) && kindOfLink(route.link) === "wire")) &&
+          route.to.length > 0 &&
+          isAstray(route),
+      );
+      const harmful = leased
+        .slice(0, 20)
+        .filter(({ to }) => to.address >>> 16 === 0xa9fe || [...failing].some((ip) => contains(to, ip)));
+      return given([...harmful, ...leased], (route) => ({
+        basis: harmful.length > 0 ? "fault" : "sign",
+        summary: `DHCP on ${named(route.link)} has brought a route to ${named(route.to)}${naming(" via", [route.via]) || " without a gateway"}. It wins over the default route${naming(" on", [usual?.link])} at any metric.`,
+        lines: linesOf(usual === undefined ? [route] : [route, usual]),
+      }));
+    });
+  },
+};
+
+/** Packets go round until their TTL ends. */
+export const routingLoop: Rule = {
+  class: "routing-loop",
+  rival: "The packets were sent with a small TTL, as `traceroute` does.",
+  decide: ["traceroute -n ADDRESS", "the same hops again and again"],
+  find: (evidence) => {
+    const expired = logged(
+      evidence,
+      /\bfrom .*Time to live exceeded|TTL expired in transit|^From .*Time exceeded: Hop limit/i,
+    ).filter(({ piece }) => !/ -t ?\d/.test(piece.command));
+    const hops = grouped(logged(evidence, /^\d+[:.]? .*\d ?ms|^\d+\.(?:\|--)? .*%/), by("piece")).flatMap(
+      (lines) => {
+        const path = lines.flatMap((line) =>
+          addressesIn(line.text)
+            .slice(0, 1)
+            .map((ip) => ({ line, ip, ttl: Number.parseInt(line.text, 10) })),
+        );
+        const turns = distinct(path, by("ttl"));
+        const again = turns.findIndex(
+          ({ ip }, at) => turns.findIndex((each) => each.ip === ip) < at - 1 && turns[at - 1]?.ip !== ip,
+        );
+        return again < 0
+          ? []
+          : [
+              linesOf(
+                turns.slice(
+                  turns.findIndex(({ ip }) => ip === turns[again]?.ip),
+                  again + 1,
+                ),
+              ),
+            ];
+      },
+    );
+    return [
+      ...findFallingTtl(evidence),
+      ...[...hops, expired].flatMap((lines) =>
+        given(lines, (line) => {
+          const routers = distinct(captured(lines, /((?:\d+\.){3}\d+|(?<=^From )[\da-f]+:[\da-f:]+)/));
+          return {
+            basis: "fault",
+            summary: `Packets${naming(" for", [targetOf(line)])} go round in a routing loop through ${namedAll(routers)}: one hop sends them back, as a host does with an address that is routed to it and that it neither holds nor discards.`,
+            lines,
+            hosts: routers,
+            against: lines === expired ? "The command sets no TTL." : "The hops repeat.",
+          };
+        }),
+      ),
+    ];
+  },
+};
+
+/** One packet passes a capture again and again, each time with a smaller TTL. */
+function findFallingTtl(evidence: Evidence): readonly Suspicion[] {
+  const seen = logged(evidence, /\bttl \d+, id [1-9]/);
+  const packets = conflicts(
+    seen,
+    ({ text, piece }) => `${piece.host} ${behind("id", text)}`,
+    ({ text }) => behind("ttl", text),
+  );
+  return given(
+    packets.filter(({ length }) => length > 3),
+    (lines) => ({
+      basis: "fault",
+      summary: `A packet${naming(" between", gathered(lines[0].piece.lines.slice(0, 4), addressesIn))} passes again and again with a falling TTL: it goes round in a routing loop.`,
+      lines,
+      against: "The TTL of one packet falls.",
+    }),
+  );
+}
+
+/** A gateway sends a packet back into the segment that it came from. */
+export const suboptimalNextHop: Rule = {
+  class: "suboptimal-next-hop",
+  rival: "The redirects do no harm, and packets are lost elsewhere.",
+  decide: ["ip route get ADDRESS", "the gateway that redirects, not the next hop that it names"],
+  find: (evidence) => {
+    const gateways = new Set(captured(logged(evidence, / via /), /via (\S+)/));
+    const redirected = evidence.redirects.map(
+      ({ line, from, nextHop, target }): Suspicion => ({
+        basis: target !== nextHop || gateways.has(from) ? "fault" : "sign",
+        summary: `${named(line.piece.host)} sends packets for ${named(target)} to ${named(from)}, which answers with an ICMP redirect to ${named(nextHop)} in the same segment. The host lacks that route, so requests and replies take different ways.`,
+        lines: [line],
+      }),
+    );
+    return [...redirected, ...findDetours(evidence), ...findNearHops(evidence)];
+  },
+};
+
+/** Routes through a gateway to an address that is a neighbour. */
+function findDetours({ routes }: Evidence): readonly Suspicion[] {
+  return [...byHost(suspect(routes).filter(({ table }) => table === "main")).values()].flatMap((own) => {
+    const near = own
+      .filter(
+        ({ via, link, line }) =>
+          via === null && kindOfLink(link) === "wire" && line.text.includes("proto kernel"),
+      )
+      .slice(0, 20);
+    const detours = own.flatMap((route) =>
+      near
+        .filter(
+          ({ to, link }) =>
+            route.via !== null &&
+            link === route.link &&
+            route.to.length === 32 &&
+            contains(to, route.to.address),
+        )
+        .map((network) => ({ route, network })),
+    );
+    return given(detours, ({ route, network }) => ({
+      basis: "sign",
+      summary: `${named(route.to)} is a neighbour in ${named(network.to)}, but its route leads via ${named(route.via)}. Requests and replies take different ways.`,
+      lines: linesOf([route, network]),
+    }));
+  });
+}
+
+/** The second hop of a `traceroute` is a neighbour too. */
+function findNearHops(evidence: Evidence): readonly Suspicion[] {
+  const near = byHost(evidence.networks);
+  return grouped(logged(evidence, /^[12][:.]? .*\d ?ms/), by("piece")).flatMap((lines) => {
+    const [first, second] = distinct(gathered(lines, addressesIn));
+    const own = (near.get(lines[0].piece.host) ?? [])
+      .slice(0, 20)
+      .filter((each) => second !== undefined && each.own !== second && contains(each.prefix, second));
+    return given(own, (network) => ({
+      basis: "sign",
+      summary: `Packets${naming(" for", [targetOf(lines[0])])} go to ${named(first)}, which hands them to ${named(second)} in the same segment ${named(network.prefix)}. The host lacks that route, so requests and replies take different ways.`,
+      lines: [...lines, network.line],
+    }));
+  });
+}

@@ -1,0 +1,129 @@
+import { type Group, groupBy, grouped } from "#model/index.js";
+import { contains, type IPv4, type Prefix } from "#model/ip/index.js";
+import type { Evidence } from "../paste/evidence.js";
+import type { Line } from "../paste/pieces.js";
+
+/** One class of fault, and how it shows. */
+export interface Rule {
+  readonly class: string;
+  /** Another cause with the same symptoms. */
+  readonly rival: string;
+  /** The command that tells the two apart, and what it shows if this class is the cause. */
+  readonly decide: readonly [command: string, shows: string];
+  readonly find: (evidence: Evidence) => readonly Suspicion[];
+}
+
+/** What a rule has found. */
+export interface Suspicion {
+  /**
+   * `proof`: the lines show the fault and that it does harm. `fault`: they show the fault, or a symptom that seldom has another cause.
+   * `sign`: they fit it, and other causes too.
+   */
+  readonly basis: "proof" | "fault" | "sign";
+  readonly summary: string;
+  readonly lines: readonly Line[];
+  /** Where the fault is, if not on the hosts that printed the lines. */
+  readonly hosts?: readonly string[];
+  /** The fact that speaks against the rival. */
+  readonly against?: string;
+  /** The rule's deciding command with the values of this paste. */
+  readonly command?: string;
+}
+
+/**
+ * A rule whose findings also quote those of the rules that it can bring about on the same host. It then explains at least as much of the
+ * paste as they do, and stands before them where it is as sure.
+ */
+export function bringing(cause: Rule, ...effects: readonly Rule[]): Rule {
+  const hostsOf = ({ hosts, lines }: Suspicion): readonly string[] =>
+    hosts ?? distinct(lines.flatMap(({ piece }) => (piece.isGood ? [] : piece.host)));
+  const find: Rule["find"] = (evidence) => {
+    const own = cause.find(evidence);
+    const brought = own.length === 0 ? [] : effects.flatMap((each) => each.find(evidence).slice(0, 3));
+    const shown = brought.map((each) => ({
+      hosts: new Set(hostsOf(each)),
+      lines: distinct(each.lines, by("piece")).slice(0, 8),
+    }));
+    return own.map((each) => {
+      const hosts = hostsOf(each);
+      const more = shown.filter((effect) => hosts.some((host) => effect.hosts.has(host)));
+      return { ...each, hosts, lines: [...each.lines, ...more.flatMap(by("lines"))] };
+    });
+  };
+  return { ...cause, find };
+}
+
+interface Fact {
+  readonly line: Line;
+}
+
+/** The host that printed a fact. */
+export function hostOf({ line }: Fact): string {
+  return line.piece.host;
+}
+
+/** The lines of facts. */
+export function linesOf(facts: readonly Fact[]): readonly Line[] {
+  return facts.map(({ line }) => line);
+}
+
+/** Without the facts that were pasted for comparison. */
+export function suspect<T extends Fact>(facts: readonly T[]): readonly T[] {
+  return facts.filter(({ line }) => !line.piece.isGood);
+}
+
+/** The first few facts whose address is in a network. */
+export function within<T extends { readonly ip: IPv4 }>(network: Prefix, facts: readonly T[]): readonly T[] {
+  return facts.filter(({ ip }) => contains(network, ip)).slice(0, 3);
+}
+
+/** The facts of each host. */
+export function byHost<T extends Fact>(facts: readonly T[]): ReadonlyMap<string, Group<T>> {
+  return groupBy(facts, hostOf);
+}
+
+/** The first of each kind. */
+export function distinct<T>(
+  values: readonly T[],
+  keyOf: (value: T) => unknown = (value) => value,
+): readonly T[] {
+  return grouped(values, keyOf).map(([first]) => first);
+}
+
+/** The groups of one key whose members differ in something else, with one member for each difference. */
+export function conflicts<T>(
+  values: readonly T[],
+  keyOf: (value: T) => unknown,
+  otherOf: (value: T) => unknown,
+): readonly (readonly [T, T, ...T[]])[] {
+  const all = grouped(values, keyOf).flatMap((group) => {
+    const [one, other, ...more] = distinct(group, otherOf);
+    return one === undefined || other === undefined ? [] : [[one, other, ...more] as const];
+  });
+  return all.slice(0, MAX_CONFLICTS);
+}
+
+/** A rule may look through the whole paste for each. */
+const MAX_CONFLICTS = 50;
+
+/** One suspicion of all that was found, if there is anything. */
+export function given<T>(found: readonly T[], make: (first: T) => Suspicion): readonly Suspicion[] {
+  return found.slice(0, 1).map(make);
+}
+
+/** What takes one property of a value. */
+export function by<K extends string>(
+  key: K,
+): <T extends { readonly [key in K]?: unknown }>(value: T) => T[K] {
+  return (value) => value[key];
+}
+
+/** What the first group of a pattern finds in each line. */
+export function captured(lines: readonly Line[], pattern: RegExp): readonly string[] {
+  return lines.flatMap(({ text }) => pattern.exec(text)?.[1] ?? []);
+}
+
+/** What a reader finds in all lines. */
+export function gathered<T>(lines: readonly Line[], read: (text: string) => readonly T[]): readonly T[] {
+  return lines.flatMap(({ text }) => read(text));
+}

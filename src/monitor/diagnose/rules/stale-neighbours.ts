@@ -1,0 +1,125 @@
+import { grouped } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import { described, type Evidence, logged } from "../paste/evidence.js";
+import { kindOfLink, type LinkFact } from "../paste/links.js";
+import { addressesIn, hostAddressesIn, macsIn } from "../paste/words.js";
+import { findRealNeighbours } from "./arp.js";
+import { type Announcement, findAnnouncements } from "./holders.js";
+import { named, namedAll, naming } from "./naming.js";
+import {
+  by,
+  byHost,
+  distinct,
+  gathered,
+  given,
+  hostOf,
+  linesOf,
+  type Rule,
+  type Suspicion,
+  suspect,
+} from "./rule.js";
+
+/** Neighbours keep the Ethernet address of who announced an address last. */
+export const staleNeighbour: Rule = {
+  class: "stale-neighbour-after-failover",
+  rival: "Two hosts hold the address at once.",
+  decide: [
+    "ip neigh; arping -c 3 -I LINK ADDRESS",
+    "on a client, another Ethernet address in the cache than in the answers",
+  ],
+  find: (evidence) => [
+    ...findStaleEntries(evidence),
+    ...findLastAnnouncer(evidence),
+    ...findUnannounced(evidence),
+  ],
+};
+
+function findStaleEntries(evidence: Evidence): readonly Suspicion[] {
+  const { neighbours, addresses, links } = evidence;
+  const macs = new Map(
+    links.filter(({ mac }) => mac !== null).map((each) => [`${hostOf(each)} ${each.link}`, each]),
+  );
+  const held = grouped(
+    suspect(addresses).filter(({ link }) => kindOfLink(link) === "wire"),
+    ({ cidr }) => cidr.address,
+  );
+  const truths = new Map<IPv4, Pick<LinkFact, "line" | "mac">>([
+    ...[...findToldHolders(evidence), ...findAnnouncements(evidence)].flatMap(({ line, ip }) =>
+      macsIn(line.text).map((mac) => [ip, { line, mac }] as const),
+    ),
+    ...grouped(neighbours.filter(by("isAnswer")), by("ip"))
+      .filter((all) => distinct(all, by("mac")).length === 1)
+      .map(([first]) => [first.ip, first] as const),
+    ...held
+      .filter((all) => byHost(all).size === 1)
+      .flatMap(([first]) => {
+        const link = macs.get(`${hostOf(first)} ${first.link}`);
+        return link === undefined ? [] : [[first.cidr.address, link] as const];
+      }),
+  ]);
+  const owners = new Map(links.map((each) => [each.mac, hostOf(each)]));
+  const holders = new Map(
+    held.filter((all) => byHost(all).size === 1).map(([first]) => [first.cidr.address, first]),
+  );
+  return findRealNeighbours(evidence).flatMap(({ line, ip, mac, isAnswer }) => {
+    const [holder, owner] = [holders.get(ip), owners.get(mac)];
+    // Another link of the holder is no stale entry; a link of another host is one, whatever the holder's own address.
+    const truth = truths.get(ip) ?? (owner === undefined ? undefined : holder);
+    if (isAnswer || mac === null || truth === undefined || truth.mac === mac) return [];
+    if (holder !== undefined && hostOf(holder) === owner) return [];
+    return {
+      basis: "fault",
+      summary: `${named(line.piece.host)} has a stale neighbour entry: it sends ${named(ip)} to ${named(mac)}${naming(" of", [owner])}, but the address is${naming(" at", [truth.mac])}${naming(" on", [holder?.line.piece.host])} now. No gratuitous ARP has told it.`,
+      lines: [line, truth.line],
+      hosts: [line.piece.host],
+    };
+  });
+}
+
+/** A person names an address that has moved, and one Ethernet address, not as the old one. */
+function findToldHolders(evidence: Evidence): readonly Pick<Announcement, "line" | "ip">[] {
+  return logged(evidence, /^#/, MOVED)
+    .filter(({ text }) => macsIn(text).length === 1 && !/\b(?:old|former|previous)\b/i.test(text))
+    .flatMap((line) => hostAddressesIn(line.text).map((ip) => ({ line, ip })));
+}
+
+const MOVED =
+  /fail.?over|\bmov(?:e[sd]|ing)\b|switch.?over|\bVIP\b|floating|migrat|recreat|reassign|replac|started another/i;
+
+function findLastAnnouncer(evidence: Evidence): readonly Suspicion[] {
+  const announced = byHost(logged(evidence, /gratuitous ARPs? on/i).map((line) => ({ line })));
+  const states = byHost(
+    logged(evidence, /\b(?:Entering|back to) (?:MASTER|BACKUP)|gratuitous ARPs? on/i).map((line) => ({
+      line,
+    })),
+  );
+  return [...announced].flatMap(([host, own]) => {
+    const last = states.get(host)?.at(-1)?.line;
+    if (last === undefined || !last.text.includes("BACKUP")) return [];
+    return {
+      basis: "sign",
+      summary: `${named(host)} announced ${namedAll(own.flatMap(({ line }) => addressesIn(line.text)))} and is BACKUP again. Unless the master has announced since, stale neighbour entries lead to it.`,
+      lines: [...linesOf(own), last],
+    };
+  });
+}
+
+/** The announcement has failed, or a person says that a cache keeps the old address. */
+function findUnannounced(evidence: Evidence): readonly Suspicion[] {
+  const failed = logged(
+    evidence,
+    /(?:cannot|could not|couldn't|unable to|failed to|error(?: \d+.*)?) send(?:ing)? (?:an? )?(?:gratuitous|unsolicited|GARP)/i,
+  );
+  const told = described(
+    evidence,
+    /\b(?:ARP|neighbou?r|MAC)\b/i,
+    /\b(?:stale|old|previous|former|still (?:has|points|shows)|flush\w*|clear\w*|expires?)\b/i,
+    MOVED,
+  );
+  const lines = [...failed, ...told];
+  return given(lines, ({ piece }) => ({
+    basis: failed.length > 0 ? "fault" : "sign",
+    summary: `No gratuitous ARP has told the neighbours that the address${naming("", gathered(piece.lines, addressesIn).slice(0, 2))} has moved, so their stale entries lead to the former holder${naming(",", gathered(told, macsIn))} until they expire.`,
+    lines,
+  }));
+}

@@ -1,0 +1,240 @@
+import { groupBy } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { described, type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
+import { kindOfLink, type LinkFact } from "../paste/links.js";
+import type { NeighbourFact } from "../paste/neighbours.js";
+import type { Line } from "../paste/pieces.js";
+import { addressesIn, behind, macsIn } from "../paste/words.js";
+import { named, namedAll, naming } from "./naming.js";
+import { GUEST_NAT } from "./nodes.js";
+import {
+  by,
+  byHost,
+  captured,
+  conflicts,
+  distinct,
+  given,
+  hostOf,
+  linesOf,
+  type Rule,
+  type Suspicion,
+  suspect,
+} from "./rule.js";
+
+/** flannel writes permanent entries from each node's annotation, and never compares them with the link. */
+export const vtepMismatch: Rule = {
+  class: "vtep-mac-mismatch",
+  rival: "The tunnel's UDP port is blocked.",
+  decide: [
+    "ip link show type vxlan; kubectl get node NODE -o yaml | grep -i -e VtepMAC -e TunnelMAC",
+    "two different Ethernet addresses, or another one in the peers' `ip neigh`",
+  ],
+  find: (evidence) => {
+    const entries = latest(evidence.neighbours.filter(isOfTunnel), ({ ip }) => ip);
+    const byAddress = groupBy(
+      distinct(entries, ({ ip, mac }) => `${ip} ${mac}`),
+      by("ip"),
+    );
+    const ends = latest(evidence.links.filter(isOfTunnel), by("link"));
+    const addresses = new Map(
+      evidence.addresses.map((each) => [`${hostOf(each)} ${each.link}`, each.cidr.address]),
+    );
+    const annotations = logged(evidence, /VtepMAC|VXLANTunnelMACAddr/i).flatMap((line) =>
+      macsIn(line.text).map((mac) => ({ line, mac })),
+    );
+    const published = new Set(annotations.map(by("mac")));
+    const real = new Set(ends.map(by("mac")));
+    const orphans = annotations.filter(({ mac }) => !real.has(mac));
+    const wrong = ends.flatMap((end) => {
+      const held = addresses.get(`${hostOf(end)} ${end.link}`);
+      const cached = (held === undefined ? [] : (byAddress.get(held)?.slice(0, 4) ?? [])).filter(
+        ({ mac }) => mac !== end.mac,
+      );
+      // flannel also logs the annotations of all other nodes.
+      const isOwn = ({ line: { text, piece } }: { readonly line: Line }): boolean =>
+        !text.includes("PublicIP") &&
+        (ends.length === 1 || `${piece.command} ${text}`.split(/[\s",]+/).includes(hostOf(end)));
+      const others = [
+        ...(end.mac !== null && published.has(end.mac) ? [] : orphans.filter(isOwn)),
+        ...cached,
+      ];
+      return given(others, ({ mac }) => ({
+        basis: cached.length > 0 ? "proof" : "fault",
+        summary: `${named(end.link)} of ${named(hostOf(end))} has ${named(end.mac)}${naming(" at", [held])}, but the cluster knows it as ${named(mac)}. The node discards the frames that its peers send there.`,
+        lines: linesOf([end, ...others]),
+        hosts: [hostOf(end)],
+        against: "The Ethernet addresses differ, whatever the port does.",
+      }));
+    });
+    return [
+      ...wrong,
+      ...findStaleForwarding(evidence, ends),
+      ...conflicts(entries, by("ip"), by("mac")).map(
+        (all): Suspicion => ({
+          basis: "fault",
+          summary: `The nodes disagree about the tunnel end ${named(all[0].ip)}: they have ${namedAll(all.map(by("mac")))} for it. At most one is right.`,
+          lines: linesOf(all),
+        }),
+      ),
+    ];
+  },
+};
+
+/** A peer's `bridge fdb` or flannel's log there has another Ethernet address for a node, or the one entry of any family that was asked for has. */
+function findStaleForwarding(evidence: Evidence, ends: readonly LinkFact[]): readonly Suspicion[] {
+  const hosts = new Map([
+    ...evidence.nodes.map(({ ip, name }) => [formatIPv4(ip), name] as const),
+    ...evidence.addresses.map((each) => [formatIPv4(each.cidr.address), hostOf(each)] as const),
+    ...logged(evidence, /^vxlan id /).map(
+      ({ text, piece }) => [behind("local", text) ?? "", piece.host] as const,
+    ),
+  ]);
+  const entries = said(
+    evidence,
+    /flannel|vxlan/,
+    /^[\da-f:]{17} .*dst |lladdr .*PERMANENT|\[ether\] PERM|PublicIP: .*VtepMAC: |calling Add(?:FDB|ARP)/,
+  ).flatMap((line) =>
+    macsIn(line.text).map((mac) => ({
+      line,
+      mac,
+      to: /(?:dst|PublicIP:|AddFDB:) ([\w.:-]*\w)/.exec(line.text)?.[1] ?? "",
+    })),
+  );
+  const senders = new Set(entries.map(hostOf));
+  const isOne =
+    ends.filter((end) => !senders.has(hostOf(end))).length === 1 && distinct(entries, by("mac")).length === 1;
+  return ends.slice(0, 50).flatMap((end) => {
+    const own = entries.filter(
+      (each) =>
+        hostOf(each) !== hostOf(end) &&
+        ((isOne && !hosts.has(each.to)) || (hosts.get(each.to) ?? each.to) === hostOf(end)),
+    );
+    return given(own.some(({ mac }) => mac === end.mac) ? [] : own, ({ mac, to, line }) => ({
+      basis: isOne && !line.piece.command.includes("grep") && !hosts.has(to) ? "sign" : "fault",
+      summary: `${named(end.link)} of ${named(hostOf(end))} has ${named(end.mac)}, but ${named(line.piece.host)} sends its frames${naming(" for", [to])} to ${named(mac)}. The node discards them.`,
+      lines: [end.line, line],
+      hosts: [hostOf(end)],
+    }));
+  });
+}
+
+function isOfTunnel({ link, mac }: LinkFact | NeighbourFact): boolean {
+  return kindOfLink(link) === "tunnel" && mac !== null;
+}
+
+/** Of several looks at one thing on one host, the last. */
+function latest<T extends LinkFact | NeighbourFact>(
+  facts: readonly T[],
+  keyOf: (fact: T) => unknown,
+): readonly T[] {
+  return [...new Map(suspect(facts).map((each) => [`${hostOf(each)} ${keyOf(each)}`, each])).values()];
+}
+
+/** flannel takes the first address of the default route's link, unless it is told another link. */
+export const wrongTunnelSource: Rule = {
+  class: "vxlan-wrong-source",
+  rival: "The tunnel's UDP port is blocked on the right link.",
+  decide: [
+    "ip -d link show type vxlan; tcpdump -ni any udp port 8472",
+    "a `local` or source address that the other nodes do not reach",
+  ],
+  find: (evidence) => {
+    const ends = logged(
+      evidence,
+      /vxlan id \d+ local |Using interface with name|Using \S+ as external interface|public-ip"?[:=]|will be used by flannel/,
+    ).flatMap((line) =>
+      addressesIn(line.text)
+        .slice(0, 1)
+        .map((ip) => ({ line, ip, link: /(?:dev|with name|The interface) (\S+)/.exec(line.text)?.[1] })),
+    );
+    const wanted = byHost(
+      logged(evidence, /node-ip|InternalIP|internal-ip| -i \d/).flatMap((line) =>
+        addressesIn(/(?:node-ip|InternalIP|internal-ip| -i ).*/.exec(line.text)?.[0] ?? "")
+          .slice(0, 1)
+          .map((ip) => ({ line, ip })),
+      ),
+    );
+    const shared = conflicts(ends, by("ip"), ({ line }) =>
+      line.text.includes("public-ip") ? line : line.piece.host,
+    );
+    return [
+      ...shared.map(
+        (all): Suspicion => ({
+          basis: "fault",
+          summary: `flannel uses ${named(all[0].ip)}${naming(" of", all.map(by("link")))} on several nodes: the default route's link, such as a NAT of a virtual machine, not the one between the nodes (\`--iface\`, \`flannel-iface\`).`,
+          lines: linesOf(all),
+        }),
+      ),
+      ...ends.slice(-50).flatMap((end) => {
+        const own = [
+          ...(wanted.get(hostOf(end)) ?? []),
+          ...evidence.nodes.filter(({ name }) => name === hostOf(end)),
+        ];
+        return given(own.some(({ ip }) => ip === end.ip) ? [] : own, (node) => ({
+          basis: "fault",
+          summary: `flannel sends VXLAN from ${named(end.ip)}${naming(" on", [end.link])}, but the node's address is ${named(node.ip)}${naming(" on", [evidence.addresses.find(({ cidr }) => cidr.address === node.ip)?.link])} (\`flannel-iface\`).`,
+          lines: [end.line, node.line],
+        }));
+      }),
+      ...findUnfitEnds(evidence, ends),
+      ...findOtherLink(evidence),
+    ];
+  },
+};
+
+/** The tunnel's own address is a guest's NAT address, a virtual one or a container bridge's. */
+function findUnfitEnds(
+  evidence: Evidence,
+  ends: readonly { line: Line; ip: IPv4; link: string | undefined }[],
+): readonly Suspicion[] {
+  const sent = said(
+    evidence,
+    /vxlan|flannel|\bOTV\b|\.(?:8472|4789):/i,
+    /^[\da-f:]{17} .*dst | > \S+\.(?:8472|4789):/,
+  ).flatMap((line) =>
+    addressesIn(line.text)
+      .slice(0, 1)
+      .map((ip) => ({ line, ip, link: undefined })),
+  );
+  const addresses = byHost(evidence.addresses);
+  const holders = groupBy(evidence.addresses, ({ cidr }) => cidr.address);
+  const virtual = new Set(
+    captured(described(evidence, /\bVIP\b/), /\bVIP\b(?: is| address)?\W{1,3}([\d.]+\d)/),
+  );
+  return distinct([...ends, ...sent], by("ip")).flatMap(({ line, ip, link }) => {
+    const [holder] = holders.get(ip) ?? [];
+    const others = (addresses.get(hostOf(holder ?? { line })) ?? [])
+      .slice(0, 20)
+      .filter((each) => kindOfLink(each.link) === "wire" && each.cidr.address !== ip);
+    const isVirtual =
+      holder !== undefined &&
+      /secondary|\/32/.test(holder.line.text) &&
+      others.some((each) => each.link === holder.link);
+    const isUnfit =
+      ip === GUEST_NAT ||
+      isVirtual ||
+      virtual.has(formatIPv4(ip)) ||
+      kindOfLink(link ?? holder?.link ?? "") === "docker";
+    return given(isUnfit ? [line] : [], () => ({
+      basis: "fault",
+      summary: `VXLAN's end is ${named(ip)}${naming(" on", [link ?? holder?.link])}, which is not the node's address between the nodes${naming(
+        ",",
+        others.map(({ cidr }) => cidr.address),
+      )}${naming(" on", others.map(by("link")))} (\`--iface\`, \`flannel-iface\`).`,
+      lines: [line, ...linesOf(holder === undefined ? [] : [holder])],
+    }));
+  });
+}
+
+/** With an external address flannel announces that one, and leaves the source to the routes. */
+function findOtherLink(evidence: Evidence): readonly Suspicion[] {
+  if (settingsOf(evidence, /external-ip$/).length === 0) return [];
+  const usual = groupBy(logged(evidence, /\d \(default route\)|^default .* src /), ({ piece }) => piece.host);
+  return distinct(settingsOf(evidence, /^flannel-iface$/), hostOf).flatMap(({ line, value }) =>
+    given(usual.get(line.piece.host) ?? [], (route) => ({
+      basis: "sign",
+      summary: `flannel is to use ${named(value)}${naming(" with", captured([line], /(?:node-ip| -i)\W+([\d.]+)/))}, but the default route has ${namedAll(captured([route], /((?<=src )\S+|\S+(?= \(default))/))}. If VXLAN leaves from there, the other nodes cannot answer.`,
+      lines: [line, route],
+    })),
+  );
+}

@@ -1,0 +1,83 @@
+import type { Placed } from "#checks/index.js";
+import { cached, type HostId, nodeAddressOf, type ProbedPair, type Snapshot } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import {
+  buildSnapshotWorld,
+  type FlowResult,
+  type Hop,
+  judgeFlow,
+  type World,
+} from "#simulate/dataplane/index.js";
+
+/** A flow that was probed, or one that only the model was asked for. */
+export interface Flow extends ProbedPair {
+  /** Who has the address. */
+  readonly owners: readonly HostId[];
+  /** The pod of that host which sends; missing: the host itself. */
+  readonly pod?: IPv4;
+  readonly isMeasured: boolean;
+  /** What the host said of a loss. */
+  readonly why: string;
+}
+
+/** What the model says of a flow in one state: `either` where the kernel may choose. */
+export type Fate = "delivered" | "lost" | "either" | "unknown";
+
+const WORLDS = new WeakMap<Snapshot, World>();
+
+/** The walk of a flow in a state. */
+export function walk(snapshot: Snapshot, { from, to, probe, pod }: Flow, isTraced = false): FlowResult {
+  const world = cached(WORLDS, snapshot, buildSnapshotWorld);
+  const key = {
+    ...{ host: world.indexOf.get(from) ?? 0, to },
+    ...(pod === undefined ? {} : { pod }),
+    ...(probe.kind === "tcp" ? { port: { protocol: "tcp", number: probe.port } as const } : {}),
+    ...(probe.kind === "full-size" ? { size: probe.bytes } : {}),
+  };
+  return judgeFlow(world, key, isTraced);
+}
+
+/** Filters that nobody knows count as open here: what they may drop is a hypothesis of its own. */
+export function fateOf(snapshot: Snapshot, flow: Flow): Fate {
+  const { routing, verdicts: all } = walk(snapshot, flow);
+  const verdicts = routing === undefined ? all : [routing];
+  const isLost = verdicts.some((verdict) => verdict !== "delivered" && verdict !== "unknown");
+  if (verdicts.includes("unknown")) return isLost ? "either" : "unknown";
+  if (!isLost) return "delivered";
+  return verdicts.includes("delivered") ? "either" : "lost";
+}
+
+/** Where the model drops a flow, if it does. */
+export function lastDrop(snapshot: Snapshot, flow: Flow): Hop | undefined {
+  return walk(snapshot, flow, true).hops.findLast(({ decision }) => decision === "drop");
+}
+
+/** Whether a flow hangs on an address of a host: it goes there, or it is the address by which the host is known. */
+export function dependsOn(flow: Flow, { host, address }: Placed): boolean {
+  return flow.to === address.ip || (touches(flow, host.id) && nodeAddressOf(host) === address.ip);
+}
+
+/** Whether a host is one of the two ends. */
+export function touches({ from, owners }: Flow, host: HostId): boolean {
+  return from === host || owners.includes(host);
+}
+
+/** `ping`, `full-size ping` or `TCP 2380`. */
+export function probeText({ probe, pod, isMeasured }: Flow): string {
+  const words = { echo: "ping", "full-size": "full-size ping", tcp: "TCP" }[probe.kind];
+  const port = probe.kind === "tcp" ? ` ${probe.port}` : "";
+  return `${isMeasured ? "" : "simulated "}${words}${port}${pod === undefined ? "" : " of a pod"}`;
+}
+
+/** "ping from `a` to 10.0.0.2". */
+export function flowText(flow: Flow): string {
+  return `${probeText(flow)} from \`${flow.from}\` to ${formatIPv4(flow.to)}`;
+}
+
+/** At most so many, evenly spread. */
+export function sample<T>(values: readonly T[], most: number): readonly T[] {
+  if (values.length <= most) return values;
+  return Array.from({ length: most }, (_, index) => Math.floor((index * values.length) / most)).flatMap(
+    (at) => values.slice(at, at + 1),
+  );
+}

@@ -1,0 +1,78 @@
+import { type ClusterNode, type Host, type Measurement, nodeAddressOf, pairNodes } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import { compileHost, somePodOf } from "#simulate/dataplane/index.js";
+import type { Fact } from "./fact.js";
+import { type Flow, fateOf, sample } from "./flows.js";
+import { isRead, type Scene } from "./scene.js";
+import { buildIsWanted, findBarrier } from "./wanted.js";
+
+/** What is to be explained, and what an explanation must leave working. */
+export interface Observed {
+  readonly symptoms: readonly Flow[];
+  readonly working: readonly Flow[];
+  /** Lost flows that are no symptoms, with what keeps each out. */
+  readonly barred: readonly (readonly [Flow, Fact])[];
+}
+
+/** Each lost flow costs a few walks, and each symptom two for every hypothesis. */
+const MAX_LOST = 4_000;
+const MAX_SYMPTOMS = 400;
+
+/** Without a measurement the model's word counts. Pods are never probed, so it does for them always. */
+export function observe(scene: Scene, measurement: Measurement | undefined): Observed {
+  const ownersOf = (to: IPv4): Flow["owners"] => scene.ownersOf(to).map(({ id }) => id);
+  const measured = (measurement?.pairs ?? []).map((pair) => ({
+    ...{ ...pair, isMeasured: true },
+    owners: ownersOf(pair.to),
+  }));
+  const lost = measured.filter(({ observed }) => observed === "lost");
+  const isSmallLost = new Set(
+    lost.flatMap(({ from, to, probe }) => (probe.kind === "echo" ? `${from} ${to}` : [])),
+  );
+  const telling = lost.filter(
+    ({ from, to, probe }) => probe.kind !== "full-size" || !isSmallLost.has(`${from} ${to}`),
+  );
+  const simulated = [...(measurement === undefined ? betweenHosts(scene) : []), ...betweenPods(scene)];
+  const working = measured.filter(({ observed }) => observed === "delivered");
+  const candidates = [
+    ...sample(telling, MAX_LOST),
+    ...sample(simulated, MAX_LOST).filter((flow) => fateOf(scene.snapshot, flow) === "lost"),
+  ];
+  const wanted = new Set(candidates.filter(buildIsWanted(scene, working)));
+  const barred = candidates.flatMap((flow) => {
+    const barrier = wanted.has(flow) ? null : findBarrier(scene, flow);
+    return barrier === null ? [] : [[flow, barrier] as const];
+  });
+  return { symptoms: sample([...wanted], MAX_SYMPTOMS), working, barred: sample(barred, MAX_SYMPTOMS) };
+}
+
+const SIMULATED = { probe: { kind: "echo" }, isMeasured: false, why: "" } as const;
+
+function readPairs({ nodes }: Scene): readonly (readonly [ClusterNode, ClusterNode])[] {
+  return pairNodes([...nodes.values()].filter(({ host }) => isRead(host)));
+}
+
+function betweenHosts(scene: Scene): readonly Flow[] {
+  const others = scene.hosts.filter(({ id }) => !scene.nodes.has(id));
+  const some = sample(scene.hosts, 16);
+  const pairs: readonly (readonly [Host, Host])[] = [
+    ...readPairs(scene).map(([from, to]) => [from.host, to.host] as const),
+    ...others.flatMap((other) => some.flatMap((host) => (host === other ? [] : [[host, other] as const]))),
+  ];
+  return pairs.flatMap(([from, host]) => {
+    const to = nodeAddressOf(host);
+    return to === null ? [] : [{ ...SIMULATED, from: from.id, to, owners: [host.id] }];
+  });
+}
+
+function betweenPods(scene: Scene): readonly Flow[] {
+  const pods = new Map(
+    [...scene.nodes.values()].map((node) => [node, somePodOf(scene.world, compileHost(node.host))]),
+  );
+  return readPairs(scene).flatMap(([from, node]) => {
+    const [pod = null, to = null] = [pods.get(from), pods.get(node)];
+    return pod === null || to === null
+      ? []
+      : [{ ...SIMULATED, from: from.host.id, pod, to, owners: [node.host.id] }];
+  });
+}

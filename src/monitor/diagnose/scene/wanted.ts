@@ -1,0 +1,138 @@
+import {
+  addressesOfLink,
+  type Host,
+  type HostId,
+  type Invariant,
+  isDevice,
+  nodeAddressOf,
+  readSysctl,
+} from "#model/index.js";
+import { contains, prefix } from "#model/ip/index.js";
+import { findInvariant } from "#plan/planner/index.js";
+import { asMeant } from "./as-meant.js";
+import { type Fact, quoteRule } from "./fact.js";
+import { type Flow, fateOf, lastDrop } from "./flows.js";
+import { isRead, type Scene } from "./scene.js";
+
+const REFUSING = new Set(["unreachable", "blackhole", "prohibit"]);
+
+/** Tells the lost flows that should work from those that nobody has asked for, or that are kept out on purpose. */
+export function buildIsWanted(scene: Scene, working: readonly Flow[]): (flow: Flow) => boolean {
+  const { snapshot, files } = scene;
+  const meant = asMeant(scene);
+  const pinged = new Set(
+    working.flatMap(({ from, to, probe }) => (probe.kind === "echo" ? `${from} ${to}` : [])),
+  );
+  // Only files can say that a way is meant to be narrow.
+  const isTooNarrow = ({ from, to, probe }: Flow): boolean =>
+    probe.kind === "full-size" && !files.has(from) && pinged.has(`${from} ${to}`);
+  const usual = new Set(working.flatMap((flow) => kindOf(scene, flow) ?? []));
+  const isExpected = (flow: Flow): boolean =>
+    isNeighbour(scene, flow) ||
+    isTooNarrow(flow) ||
+    usual.has(kindOf(scene, flow) ?? "") ||
+    [snapshot, meant].some((state) => ["delivered", "either"].includes(fateOf(state, flow)));
+  const isPresumed = (flow: Flow): boolean => {
+    const isNeeded = isOfCluster(scene, flow);
+    if (flow.probe.kind === "tcp") return isNeeded && !scene.unusedPorts.includes(flow.probe.port);
+    if (flow.pod === undefined && scene.ownersOf(flow.to).some(ignoresEcho)) return false;
+    return (
+      isLockedOut(scene, flow) || (isDroppedWrongly(scene, flow, isNeeded) ?? (isNeeded || isExpected(flow)))
+    );
+  };
+  return (flow) => {
+    const stated = statedOf(scene, flow);
+    return stated === "free" ? isPresumed(flow) : stated === "delivered";
+  };
+}
+
+/** What the fleet file expects of a flow. Invariants speak of the echoes of hosts. */
+function statedOf({ invariants }: Scene, flow: Flow): Invariant["expect"] {
+  if (flow.probe.kind !== "echo" || flow.pod !== undefined) return "free";
+  const owners = new Map(flow.owners.slice(0, 1).map((id) => [flow.to, id]));
+  return findInvariant(invariants, flow, owners)?.expect ?? "free";
+}
+
+/** The rule, route or setting that keeps a flow out, unless an invariant says that it is lost; null where there is none. */
+export function findBarrier(scene: Scene, flow: Flow): Fact | null {
+  if (statedOf(scene, flow) === "lost") return null;
+  const drop = lastDrop(scene.snapshot, flow);
+  const host = drop && scene.snapshot.hosts.get(drop.host);
+  if (drop?.filter !== undefined && host !== undefined) return quoteRule(host, drop.filter.source, drop.rule);
+  if (drop !== undefined && REFUSING.has(drop.rule)) return [drop.host, "ip route", drop.rule];
+  const deaf = flow.probe.kind === "tcp" ? undefined : scene.ownersOf(flow.to).find(ignoresEcho);
+  return deaf === undefined ? null : [deaf.id, "sysctl", "net.ipv4.icmp_echo_ignore_all = 1"];
+}
+
+/** null where no rule or route refuses it. */
+function isDroppedWrongly(scene: Scene, flow: Flow, isNeeded: boolean): boolean | null {
+  const drop = lastDrop(scene.snapshot, flow);
+  if (drop?.filter !== undefined)
+    return isNeeded && (drop.filter.carrying === "tunnel" || isOfPlainPods(scene, flow));
+  // Where no files say that it is meant, a route that refuses a host of the fleet is taken for a fault.
+  return drop !== undefined && REFUSING.has(drop.rule) && !scene.files.has(drop.host) ? true : null;
+}
+
+function ignoresEcho({ sysctls }: Host): boolean {
+  return readSysctl(sysctls, "icmp_echo_ignore_all") !== 0;
+}
+
+/** What makes an echo between a node and another host the same as those of the other nodes of its cluster; null for other flows. */
+function kindOf({ nodes, ownersOf }: Scene, { from, to, probe }: Flow): string | null {
+  const [owner] = ownersOf(to);
+  if (probe.kind !== "echo" || owner === undefined) return null;
+  const [sender, receiver] = [nodes.get(from), nodes.get(owner.id)];
+  if (sender !== undefined) return receiver === undefined ? `cluster ${sender.cluster} to ${to}` : null;
+  return receiver !== undefined && nodeAddressOf(owner) === to
+    ? `${from} to cluster ${receiver.cluster}`
+    : null;
+}
+
+/** The operator does not reach a host that gave no answer. */
+function isLockedOut({ operator, ownersOf }: Scene, { from, to }: Flow): boolean {
+  return (
+    from === operator &&
+    ownersOf(to).some((host) => !isRead(host) && !isDevice(host) && nodeAddressOf(host) === to)
+  );
+}
+
+/** On flannel's bridge the simulated pod has an address that no policy names; behind other CNIs it is a real one, whose policy may be meant. */
+function isOfPlainPods({ snapshot }: Scene, { pod, from, owners }: Flow): boolean {
+  const hasBridge = (id: HostId): boolean =>
+    snapshot.hosts.get(id)?.links.some(({ name }) => name === "cni0") === true;
+  return pod !== undefined && [from, ...owners].every(hasBridge);
+}
+
+/** The sender has an address of the same network, on a link that hears the link with the address. */
+function isNeighbour({ snapshot, neighboursOf }: Scene, { from, to }: Flow): boolean {
+  const sender = snapshot.hosts.get(from);
+  if (sender === undefined) return false;
+  return sender.addresses
+    .filter(({ ip, length }) => contains(prefix(ip, length), to))
+    .flatMap(({ link }) => neighboursOf(sender, link))
+    .some(
+      ({ host, link }) => host !== sender && addressesOfLink(host, link.name).some(({ ip }) => ip === to),
+    );
+}
+
+/** From a node to the address, the ports or the pod network of another one, or to the cluster's virtual address. */
+function isOfCluster(scene: Scene, { from, to, owners, probe, pod }: Flow): boolean {
+  const sender = scene.nodes.get(from);
+  if (sender === undefined) return false;
+  if (scene.virtualAddresses.has(to)) return true;
+  return owners.some((id) => {
+    const { host, cluster } = scene.nodes.get(id) ?? {};
+    if (host === undefined || cluster !== sender.cluster) return false;
+    if (probe.kind === "tcp")
+      return hasPortsOfK3s(scene, cluster) || host.listening?.includes(probe.port) === true;
+    return (
+      pod !== undefined ||
+      nodeAddressOf(host) === to ||
+      host.addresses.some(({ ip, link }) => ip === to && /^(?:flannel|cni0$)/.test(link))
+    );
+  });
+}
+
+function hasPortsOfK3s({ clusters }: Scene, name: string): boolean {
+  return clusters.some((cluster) => cluster.name === name && ["k3s", "rke2"].includes(cluster.distribution));
+}

@@ -1,0 +1,94 @@
+import { type HostId, ownersOf, type Probe, type ProbedPair } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import {
+  buildSnapshotWorld,
+  hasMixedMtus,
+  judgeFlow,
+  ownedAddresses,
+  type Verdict,
+  type World,
+} from "#simulate/dataplane/index.js";
+import { type Connection, connectionsFrom, virtualAddressOf } from "./cluster-connections.js";
+import type { VerifyScope } from "./verify-scope.js";
+
+/** What is to be seen of a pair; `any`: nothing is promised. */
+export type Expectation = "delivered" | "lost" | "any";
+
+/** One pair that is to be asked, with what is expected of it. */
+export interface ExpectedPair extends ProbedPair {
+  /** The hosts that own the address; empty for one that nobody in the snapshot has. */
+  readonly owners: readonly HostId[];
+  readonly expected: Expectation;
+  /** All that the simulator says of it, the worst last. */
+  readonly verdicts: readonly Verdict[];
+}
+
+/**
+ * Every sender to every address of a target, in every way that says something: a small packet; a full-size one where the MTUs of the network
+ * differ; a TCP connection where the cluster needs one. Sender by sender.
+ */
+export function expectPairs(scope: VerifyScope): readonly ExpectedPair[] {
+  const { snapshot } = scope;
+  const hosts = scope.targets.flatMap((id) => snapshot.hosts.get(id) ?? []);
+  const virtual = scope.clusters.flatMap((cluster) => virtualAddressOf(cluster, scope) ?? []);
+  const judging: Judging = {
+    world: buildSnapshotWorld(snapshot),
+    owners: ownersOf(snapshot),
+    hasSizes:
+      scope.hasFullSize === true ||
+      hasMixedMtus(
+        [...snapshot.hosts.values()].map((host) => ({ id: host.id, stages: [host] })),
+        snapshot.segments,
+      ),
+  };
+  const addresses = [...new Set([...ownedAddresses(hosts), ...virtual])];
+  return scope.senders.flatMap((from) => [
+    ...addresses.flatMap((to) => expectEchoes(judging, from, to)),
+    ...connectionsFrom(scope, from).map((connection) => expectConnection(judging, from, connection)),
+  ]);
+}
+
+interface Judging {
+  readonly world: World;
+  readonly owners: ReadonlyMap<IPv4, readonly HostId[]>;
+  readonly hasSizes: boolean;
+}
+
+function expectEchoes(judging: Judging, from: HostId, to: IPv4): readonly ExpectedPair[] {
+  const small = expectPair(judging, { from, to, probe: { kind: "echo" } });
+  if (!judging.hasSizes || small.expected === "lost" || small.owners.includes(from)) return [small];
+  const host = judging.world.indexOf.get(from) ?? 0;
+  const full = judgeFlow(judging.world, { host, to, size: "full" }, false);
+  if (full.bytes === undefined) return [small];
+  const probe: Probe = { kind: "full-size", bytes: full.bytes };
+  return [small, { ...small, probe, verdicts: full.verdicts, expected: expectationOf(full.verdicts) }];
+}
+
+/** What the simulator says of a small echo or a connection. */
+function expectPair({ world, owners }: Judging, pair: ProbedPair): ExpectedPair {
+  const host = world.indexOf.get(pair.from);
+  const port =
+    pair.probe.kind === "tcp" ? { port: { protocol: "tcp", number: pair.probe.port } as const } : {};
+  const owning = owners.get(pair.to) ?? [];
+  // Whoever holds a virtual address that the snapshot does not have may hold it now.
+  const verdicts: readonly Verdict[] =
+    host === undefined || owning.length === 0
+      ? ["unknown"]
+      : judgeFlow(world, { host, to: pair.to, ...port }, false).verdicts;
+  return { ...pair, owners: owning, verdicts, expected: expectationOf(verdicts) };
+}
+
+/**
+ * Verdicts come with the worst last: where the first one is a loss, all are. Where the kernel may choose between an answer and none, or
+ * something on the way is not modelled, nothing is expected.
+ */
+function expectationOf([best, ...others]: readonly Verdict[]): Expectation {
+  if (best === undefined || best === "unknown") return "any";
+  if (best !== "delivered") return "lost";
+  return others.length === 0 ? "delivered" : "any";
+}
+
+function expectConnection(judging: Judging, from: HostId, { to, port, isNeeded }: Connection): ExpectedPair {
+  const pair = expectPair(judging, { from, to, probe: { kind: "tcp", port } });
+  return isNeeded ? pair : { ...pair, expected: "any" };
+}

@@ -1,0 +1,115 @@
+import type { HostId, Probe } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { JudgedPair } from "./judge-pairs.js";
+
+/** Pairs that belong together: each of these hosts saw the same of each of these destinations. */
+export interface PairGroup {
+  readonly observed: JudgedPair["observed"];
+  readonly senders: readonly HostId[];
+  /** Whether these are all hosts that asked there, the owner left out, and more than one: then it is the destination that is at fault. */
+  readonly isEverySender: boolean;
+  readonly destinations: readonly Destination[];
+  /** Whether these are all destinations on other hosts that the one sender asked for, and more than one: then it is the sender. */
+  readonly isEveryDestination: boolean;
+  /** What was heard instead of an answer, by one of them; empty where an answer came. */
+  readonly why: string;
+}
+
+/** One address in one way. */
+export type Destination = Pick<JudgedPair, "to" | "owners" | "probe">;
+
+/**
+ * Groups those pairs that `isWanted` picks, the largest group first. All pairs have to be given: whether a host is reached by nobody depends
+ * on who else asked.
+ */
+export function groupPairs(
+  pairs: readonly JudgedPair[],
+  isWanted: (pair: JudgedPair) => boolean,
+): readonly PairGroup[] {
+  const asked = countAsked(pairs);
+  const columns = columnsOf(pairs.filter(isWanted));
+  const groups = new Map<string, Column[]>();
+  for (const column of columns.values()) {
+    const key = `${column.kind} ${[...column.senders].sort().join(" ")}`;
+    const known = groups.get(key);
+    if (known === undefined) groups.set(key, [column]);
+    else known.push(column);
+  }
+  return [...groups.values()].map((group) => describe(group, asked)).sort((a, b) => sizeOf(b) - sizeOf(a));
+}
+
+function sizeOf({ senders, destinations }: PairGroup): number {
+  return senders.length * destinations.length;
+}
+
+/** Where nobody answers ARP it is the sender itself that says so: another one for each. */
+const SPEAKER = /^`[^`]*` (?=says )/;
+
+/** Who saw the same of one destination. */
+interface Column {
+  readonly kind: string;
+  readonly destination: Destination;
+  readonly observed: JudgedPair["observed"];
+  readonly senders: Set<HostId>;
+  readonly why: string;
+}
+
+function columnsOf(pairs: readonly JudgedPair[]): ReadonlyMap<string, Column> {
+  const columns = new Map<string, Column>();
+  for (const { from, to, owners, probe, observed, why } of pairs) {
+    const kind = `${observed} ${why.replace(SPEAKER, "")}`;
+    const key = `${kind} ${keyOf({ to, probe })}`;
+    const column = columns.get(key) ?? {
+      kind,
+      destination: { to, owners, probe },
+      observed,
+      senders: new Set(),
+      why,
+    };
+    columns.set(key, column);
+    column.senders.add(from);
+  }
+  return columns;
+}
+
+function keyOf({ to, probe }: { readonly to: Destination["to"]; readonly probe: Probe }): string {
+  return `${formatIPv4(to)} ${probe.kind} ${probe.kind === "tcp" ? probe.port : ""}`;
+}
+
+/** How many hosts asked for each destination, and for how many each host asked; what a host asks of itself left out. */
+interface Asked {
+  readonly senders: ReadonlyMap<string, number>;
+  readonly destinations: ReadonlyMap<HostId, number>;
+}
+
+function countAsked(pairs: readonly JudgedPair[]): Asked {
+  const senders = new Map<string, number>();
+  const destinations = new Map<HostId, number>();
+  for (const pair of pairs) {
+    if (pair.owners.includes(pair.from) || pair.observed === "not-measured") continue;
+    const key = keyOf(pair);
+    senders.set(key, (senders.get(key) ?? 0) + 1);
+    destinations.set(pair.from, (destinations.get(pair.from) ?? 0) + 1);
+  }
+  return { senders, destinations };
+}
+
+function describe(columns: readonly Column[], asked: Asked): PairGroup {
+  const [first] = columns;
+  const senders = [...(first?.senders ?? [])];
+  const [only] = senders;
+  const destinations = columns.map(({ destination }) => destination);
+  return {
+    observed: first?.observed ?? "not-measured",
+    senders,
+    isEverySender:
+      senders.length > 1 && destinations.every((one) => asked.senders.get(keyOf(one)) === senders.length),
+    destinations,
+    isEveryDestination:
+      senders.length === 1 &&
+      only !== undefined &&
+      destinations.length > 1 &&
+      asked.destinations.get(only) === destinations.length,
+    why: first?.why ?? "",
+  };
+}

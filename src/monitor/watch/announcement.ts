@@ -1,0 +1,139 @@
+import {
+  type Cell,
+  type Cluster,
+  groupBy,
+  type Host,
+  type HostId,
+  tellOwners,
+  writeOut,
+} from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { type Difference, factsOf, findAllDifferences } from "./facts.js";
+import { type Finding, textOf, wordsOf } from "./finding.js";
+import type { Taking } from "./revise-wanted.js";
+import type { Lens } from "./steady-part.js";
+import { describeProbe } from "./wanted.js";
+
+/** What a run's plan and program say that it will do. */
+export interface RunIntent {
+  /** For each host all states that it goes through. */
+  readonly stages: readonly (readonly Host[])[];
+  /** What its gates expect, before the first phase and after each. */
+  readonly cells: readonly Cell[];
+  readonly clusters: readonly Cluster[];
+}
+
+/** The parts of a network that a run changes. */
+export interface Announced {
+  /** As `HOST SUBJECT`. */
+  readonly subjects: ReadonlySet<string>;
+  /** Addresses that come or go. */
+  readonly addresses: ReadonlySet<string>;
+  /** Hosts that lose an address, which may be the one of their session. */
+  readonly moving: ReadonlySet<string>;
+  /** As `SENDER ADDRESS` or `SENDER ADDRESS:PORT`: the gates do not always expect the same of them. */
+  readonly flows: ReadonlySet<string>;
+  readonly changesMtu: boolean;
+}
+
+/** A run as a watch knows it. */
+export interface Announcement extends Announced {
+  readonly run: string;
+  readonly phase: number;
+  /** Hosts whose cluster software it has stopped or restarted until now, or is about to. */
+  readonly restarts: readonly string[];
+  /** Whether it takes a quorum away on purpose. */
+  readonly stopsAll: boolean;
+}
+
+const PLAIN: Lens = { plugged: [], uplinks: [], stated: [] };
+
+/** What differs between any two states of a run. */
+export function findAnnounced({ stages, cells, clusters }: RunIntent): Announced {
+  const changed = stages.flatMap((states) => findChanges(states, clusters));
+  const going = changed.flatMap(({ host, subject, wanted, found }) => {
+    const [kind, address = ""] = subject.split(" ");
+    return kind === "address" && (wanted === null || found === null) ? [{ host, address, found }] : [];
+  });
+  const flows = [...groupBy(cells, ({ from, to }) => `${from} ${to}`)];
+  return {
+    subjects: new Set(changed.map(({ host, subject }) => `${host} ${subject}`)),
+    addresses: new Set(going.map(({ address }) => address)),
+    moving: new Set(going.flatMap(({ host, found }) => (found === null ? [host] : []))),
+    flows: new Set(
+      flows.flatMap(([id, all]) => (all.some(({ expected }) => expected !== all[0].expected) ? [id] : [])),
+    ),
+    changesMtu: changed.some(
+      ({ subject, wanted, found }) => subject.startsWith("mtu ") && wanted !== null && found !== null,
+    ),
+  };
+}
+
+function findChanges(
+  states: readonly Host[],
+  clusters: readonly Cluster[],
+): readonly (Difference & { host: HostId })[] {
+  const [first] = states;
+  if (first === undefined) return [];
+  const stated = states.flatMap(({ addresses }) => addresses.map(({ ip }) => formatIPv4(ip)));
+  const [before = {}, ...later] = states.map((state) => {
+    const told = tellOwners({ hosts: new Map([[state.id, writeOut(state)]]), segments: [] }, clusters);
+    return factsOf(told.hosts.get(state.id) ?? state, { ...PLAIN, stated });
+  });
+  return later.flatMap((facts) =>
+    findAllDifferences(before, facts).map((one) => ({ ...one, host: first.id })),
+  );
+}
+
+/** Whether a run has said that this would be so for a while, or from now on. */
+export function isAnnounced(run: Announcement, { kind, hosts, id, key, difference, flow }: Finding): boolean {
+  const [host = ""] = hosts;
+  if (difference !== undefined) return isFactAnnounced(run, host, difference);
+  if (flow !== undefined) {
+    const isAway = run.restarts.includes(flow.to) || (flow.to === flow.address && run.restarts.length > 0);
+    if (flow.probe.startsWith("TCP") && isAway) return true;
+    return (flow.isOwned && (isAway || run.restarts.includes(flow.from))) || isFlowAnnounced(run, flow);
+  }
+  switch (kind) {
+    case "host":
+      return run.moving.has(host);
+    case "etcd":
+      return run.restarts.includes(host) || (id === "peers" && run.restarts.length > 0);
+    case "quorum":
+      return run.stopsAll;
+    case "vtep":
+      return hosts.some((one) => run.restarts.includes(one));
+    case "vip":
+      return run.stopsAll || run.addresses.has(key.slice("vip:".length));
+    default:
+      return false;
+  }
+}
+
+/** What a run that has ended leaves as wanted: what it announced, and nothing else. */
+export function takingRun(run: Announcement): Taking {
+  return {
+    host: () => false,
+    fact: (host, difference) => isFactAnnounced(run, host, difference),
+    pair: ({ from, to, probe }) =>
+      isFlowAnnounced(run, { from, address: formatIPv4(to), probe: describeProbe(probe) }),
+  };
+}
+
+/** flannel follows by itself: on a node that restarts, and on all that name an address which goes. */
+function isFactAnnounced(run: Announcement, host: string, difference: Difference): boolean {
+  if (run.subjects.has(`${host} ${difference.subject}`)) return true;
+  const text = textOf(difference);
+  if (run.restarts.includes(host) && text.includes("flannel")) return true;
+  const names = (value: string | null): boolean =>
+    wordsOf(value ?? "").some((word) => run.addresses.has(word));
+  return names(difference.wanted) && names(difference.found);
+}
+
+function isFlowAnnounced(
+  { flows, addresses, changesMtu }: Announced,
+  { from, address, probe }: { readonly from: string; readonly address: string; readonly probe: string },
+): boolean {
+  if (addresses.has(address) || (changesMtu && probe === "full-size ping")) return true;
+  return flows.has(`${from} ${address}`) || flows.has(`${from} ${address}:${probe.replace("TCP ", "")}`);
+}

@@ -1,0 +1,130 @@
+import {
+  groupBy,
+  type Host,
+  isDefaultRoute,
+  type Link,
+  linkSysctl,
+  MAIN_TABLE,
+  type Neighbour,
+  type OwnedPart,
+  type Route,
+  readSysctl,
+  routeText,
+  ruleText,
+} from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { type Lens, steadyPart } from "./steady-part.js";
+
+/** What a host holds, as texts by their subject, such as `mtu eth0`. The first word of a subject is the kind of its alarm. */
+export type Facts = Readonly<Record<string, string>>;
+
+/** A subject of which two states say different things; null: the state has nothing of it. */
+export interface Difference {
+  readonly subject: string;
+  readonly wanted: string | null;
+  readonly found: string | null;
+}
+
+type Fact = readonly [subject: string, value: string];
+
+/** The settings of a link that decide whether a packet passes and who answers ARP; Documentation/networking/ip-sysctl.rst. */
+export const LINK_SETTINGS = [
+  ...["rp_filter", "proxy_arp", "proxy_arp_pvlan", "arp_ignore", "arp_announce", "arp_filter"],
+  ...["send_redirects", "accept_local", "forwarding"],
+] as const;
+
+/** The same of a whole host. */
+export const HOST_SETTINGS = ["ip_forward", "icmp_echo_ignore_all"] as const;
+
+/** The steady part of a host as facts. */
+export function factsOf(host: Host, lens: Lens): Facts {
+  const part = steadyPart(host, lens);
+  const all: readonly Fact[] = [
+    ...part.links.flatMap(linkFacts),
+    ...part.addresses.map(({ ip, length, link }): Fact => {
+      return [`address ${formatIPv4(ip)} dev ${link}`, `${formatIPv4(ip)}/${length}`];
+    }),
+    ...part.routes.flatMap((route) => routeFacts(route, lens)),
+    ...part.rules.map((rule): Fact => [`rule ${rule.priority}`, ruleText(rule)]),
+    ...neighbourFacts(part),
+    ...settingFacts(host, part.links),
+  ];
+  const groups = [...groupBy(all, ([subject]) => subject)];
+  return Object.fromEntries(
+    groups.map(([subject, facts]) => [subject, [...new Set(facts.map(([, value]) => value))].join(", ")]),
+  );
+}
+
+/** Where two states differ. The MTU and the settings of a link that only one of them has say nothing more. */
+export function findDifferences(wanted: Facts, found: Facts): readonly Difference[] {
+  return findAllDifferences(wanted, found).filter(
+    (one) => !/^(?:mtu|setting) /.test(one.subject) || (one.wanted !== null && one.found !== null),
+  );
+}
+
+/** Where two states differ, to the last subject. */
+export function findAllDifferences(wanted: Facts, found: Facts): readonly Difference[] {
+  const subjects = new Set([...Object.keys(wanted), ...Object.keys(found)]);
+  return [...subjects]
+    .filter((subject) => wanted[subject] !== found[subject])
+    .map((subject) => ({ subject, wanted: wanted[subject] ?? null, found: found[subject] ?? null }));
+}
+
+/** The carrier of a bridge comes and goes with its guests. */
+function linkFacts({ name, type, isUp, hasCarrier, master, mtu }: Link): readonly Fact[] {
+  const running = hasCarrier || type.kind === "bridge" ? "up" : "up without carrier";
+  const words = [
+    isUp ? running : "down",
+    ...(master === null ? [] : [`master ${master}`]),
+    ...(type.kind === "vlan" ? [`vlan ${type.id} on ${type.lower}`] : []),
+    ...(type.kind === "vxlan" ? [`vxlan ${type.id} port ${type.port}`] : []),
+    ...(type.kind === "vxlan" && type.local !== null ? [`local ${formatIPv4(type.local)}`] : []),
+  ];
+  return [
+    [`link ${name}`, words.join(" ")],
+    [`mtu ${name}`, String(mtu)],
+  ];
+}
+
+/** Of an uplink only this counts: that the default route goes there. */
+function routeFacts(route: Route, { uplinks }: Lens): readonly Fact[] {
+  const { destination, table, link, nextHops = [] } = route;
+  const place = destination.length === 0 ? "default" : formatPrefix(destination);
+  const subject = `route ${place}${table === MAIN_TABLE ? "" : ` table ${table}`}`;
+  if (link !== null && uplinks.includes(link))
+    return isDefaultRoute(route) ? [[subject, `default dev ${link}`]] : [];
+  const more = nextHops
+    .slice(1)
+    .map((hop) => ` nexthop${hop.gateway === null ? "" : ` via ${formatIPv4(hop.gateway)}`} dev ${hop.link}`);
+  return [[subject, `${routeText(route)}${more.join("")}`]];
+}
+
+/** flannel may give its link another Ethernet address at each boot, and tells all nodes: wanted is only where the tunnel ends. */
+function neighbourFacts({ links, neighbours, fdb }: OwnedPart): readonly Fact[] {
+  const tunnels = new Set(links.flatMap(({ name, type }) => (type.kind === "vxlan" ? [name] : [])));
+  const ends = groupBy(fdb, ({ link, mac }) => `${link} ${mac}`);
+  const endsOf = ({ link, mac }: Neighbour): readonly string[] =>
+    (ends.get(`${link} ${mac}`) ?? []).flatMap(({ remote }) => (remote === null ? [] : [formatIPv4(remote)]));
+  return neighbours.map((entry): Fact => {
+    const place = `${formatIPv4(entry.ip)} dev ${entry.link}`;
+    if (entry.isProxy) return [`neighbour ${place}`, "proxy"];
+    if (!tunnels.has(entry.link)) return [`neighbour ${place}`, `lladdr ${entry.mac}`];
+    return [`vtep ${place}`, `at ${endsOf(entry).join(", ") || "no address"}`];
+  });
+}
+
+/** `ip_forward` sets `forwarding` of every link: that counts only where it differs. */
+function settingFacts({ sysctls }: Host, links: readonly Link[]): readonly Fact[] {
+  const forwards = readSysctl(sysctls, "ip_forward");
+  const ofLink = (name: string, read: (key: string) => number): readonly Fact[] =>
+    LINK_SETTINGS.map((key): Fact => {
+      const isInherited = key === "forwarding" && read(key) === forwards;
+      const subject = `setting net.ipv4.conf.${name.replaceAll(".", "/")}.${key}`;
+      return [subject, isInherited ? "as ip_forward" : String(read(key))];
+    });
+  return [
+    ...HOST_SETTINGS.map((key): Fact => [`setting net.ipv4.${key}`, String(readSysctl(sysctls, key))]),
+    ...ofLink("all", (key) => readSysctl(sysctls, `conf.all.${key}`)),
+    ...links.flatMap(({ name }) => ofLink(name, (key) => linkSysctl(sysctls, name, key))),
+  ];
+}

@@ -1,0 +1,180 @@
+import { type Cluster, cached, groupBy, type HostId, roleOf } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { ALARM_KINDS } from "./event.js";
+import { type Difference, type Facts, findDifferences } from "./facts.js";
+import { type Finding, mentions, textOf } from "./finding.js";
+import { say } from "./messages.js";
+import type { Heard, Sight } from "./sight.js";
+import type { Wanted } from "./wanted.js";
+
+/** What is known of the hosts now, and what is wanted of them. */
+export interface StateQuestion {
+  readonly wanted: Wanted;
+  readonly clusters: readonly Cluster[];
+  readonly heard: ReadonlyMap<HostId, Heard>;
+  /** Links, addresses and settings that are not compared. */
+  readonly ignored: readonly string[];
+  /** The keys of open alarms. */
+  readonly open: ReadonlySet<string>;
+}
+
+interface Seen extends Sight {
+  readonly host: HostId;
+  readonly round: number;
+}
+
+/** As `conntrack-near-limit` of `check`; an alarm lasts until the table is well below that. */
+const TABLE_FULL = 0.8;
+const TABLE_FREE = 0.7;
+
+/** All that is wrong in what the hosts have said of themselves. Of a silent host that is its silence alone. */
+export function findInState(question: StateQuestion): readonly Finding[] {
+  const heard = [...question.heard];
+  const seen = heard.flatMap(([host, last]) =>
+    last.kind === "seen" ? [{ ...last.sight, host, round: last.round }] : [],
+  );
+  return [
+    ...heard.flatMap(([host, last]) =>
+      last.kind === "silent" ? [about("host", { host, round: null }, say.silent(host, last.why))] : [],
+    ),
+    ...findDrift(question),
+    ...findWrongVteps(seen),
+    ...findDuplicates(seen, question),
+    ...question.clusters.flatMap((cluster) => [
+      ...findHolders(cluster, seen, question),
+      ...findIllMembers(cluster, seen, question.wanted),
+    ]),
+    ...seen.flatMap((one) => findFullTable(one, question.open)),
+  ];
+}
+
+/** The members of a cluster's etcd that are wanted. */
+export function membersOf({ servers }: Cluster, { hosts }: Wanted): readonly HostId[] {
+  return hosts.flatMap(({ id, hasEtcd }) => (hasEtcd && servers.some(({ host }) => host === id) ? [id] : []));
+}
+
+function about(
+  kind: Finding["kind"],
+  { host, round }: { host: HostId; round: number | null },
+  text: string,
+): Finding {
+  return { key: `${kind}:${host}`, kind, id: kind, hosts: [host], text, round };
+}
+
+/** Most hosts say the same round after round, and then it is the same value. */
+const COMPARED = new WeakMap<Facts, WeakMap<Facts, readonly Difference[]>>();
+
+function findDrift({ wanted, heard, ignored }: StateQuestion): readonly Finding[] {
+  return wanted.hosts.flatMap(({ id: host, facts }) => {
+    const last = heard.get(host);
+    if (last?.kind !== "seen") return [];
+    const known = cached(COMPARED, facts, () => new WeakMap());
+    return cached(known, last.sight.network.facts, (found) => findDifferences(facts, found))
+      .filter((difference) => !mentions(textOf(difference), ignored))
+      .map((difference) => {
+        const { subject } = difference;
+        const kind = ALARM_KINDS.find((one) => subject.startsWith(`${one} `)) ?? "link";
+        const finding = about(kind, { host, round: last.round }, say.differs(host, difference));
+        return { ...finding, id: subject, difference };
+      });
+  });
+}
+
+/** One peer with a wrong entry is at fault itself; where several have one, the owner has changed. */
+function findWrongVteps(seen: readonly Seen[]): readonly Finding[] {
+  const ends = groupBy(
+    seen.flatMap((owner) => [...owner.network.tunnelEnds].map(([address, mac]) => ({ owner, address, mac }))),
+    ({ address }) => address,
+  );
+  const wrong = seen.flatMap((peer) =>
+    [...peer.network.tunnelPeers].flatMap(([address, held]) => {
+      const owners = ends.get(address);
+      // Two clusters may have the same pod network.
+      return owners === undefined || owners.some(({ mac }) => mac === held)
+        ? []
+        : [{ ...owners[0], peer, held }];
+    }),
+  );
+  return [...groupBy(wrong, ({ address }) => address).values()].flatMap((entries) =>
+    entries.map(({ owner, peer, address, held, mac }) => ({
+      key: `vtep:${address}`,
+      kind: "vtep" as const,
+      id: peer.host,
+      hosts: entries.length > 1 ? [owner.host, peer.host] : [peer.host, owner.host],
+      text: say.wrongVtep({ peer: peer.host, owner: owner.host, address }, held, mac),
+      round: Math.min(owner.round, peer.round),
+    })),
+  );
+}
+
+function held(kind: "vip" | "duplicate", address: string, among: readonly Seen[], text: string): Finding {
+  const hosts = among.map(({ host }) => host);
+  const round = Math.min(...among.map((one) => one.round));
+  return { key: `${kind}:${address}`, kind, id: hosts.join(), hosts, text, round };
+}
+
+/** Moving addresses that the fleet file does not name may be on any host or on none, but not on two. */
+function findDuplicates(seen: readonly Seen[], { clusters, ignored }: StateQuestion): readonly Finding[] {
+  const named = clusters.flatMap(({ vip }) => (vip === null ? [] : [formatIPv4(vip)]));
+  const moving = seen.flatMap(({ network }) =>
+    [...network.addresses].flatMap(([address, place]) => (place === "moving" ? [address] : [])),
+  );
+  return [...new Set(moving)].flatMap((address) => {
+    const holders = seen.filter((one) => isHolder(one, address));
+    if (holders.length < 2 || named.includes(address) || mentions(address, ignored)) return [];
+    return [held("duplicate", address, holders, say.holders(address, hostsOf(holders)))];
+  });
+}
+
+/** Whether a host answers ARP for an address as its own. */
+export function isHolder({ network }: Sight, address: string): boolean {
+  const place = network.addresses.get(address);
+  return place === "steady" || place === "moving";
+}
+
+function hostsOf(seen: readonly Seen[]): readonly HostId[] {
+  return seen.map(({ host }) => host);
+}
+
+/** A silent member may be the holder; where the address is announced by BGP, all have it on their loopback. */
+function findHolders(
+  cluster: Cluster,
+  seen: readonly Seen[],
+  { ignored }: StateQuestion,
+): readonly Finding[] {
+  const address = cluster.vip === null ? null : formatIPv4(cluster.vip);
+  if (address === null || mentions(address, ignored)) return [];
+  const holders = seen.filter((one) => isHolder(one, address));
+  if (holders.length > 1) return [held("vip", address, holders, say.holders(address, hostsOf(holders)))];
+  const servers = seen.filter(({ host }) => roleOf(cluster, host) === "server");
+  const isGone =
+    servers.length === cluster.servers.length && !seen.some(({ network }) => network.addresses.has(address));
+  return isGone && servers.length > 0 ? [held("vip", address, servers, say.noHolder(address))] : [];
+}
+
+function findIllMembers(cluster: Cluster, seen: readonly Seen[], wanted: Wanted): readonly Finding[] {
+  const ids = membersOf(cluster, wanted);
+  const members = seen.filter(({ host }) => ids.includes(host));
+  const others = members.filter(({ etcd }) => etcd !== null).length - 1;
+  const ill = members.flatMap((member): readonly Finding[] => {
+    const { host, etcd } = member;
+    if (etcd === null) return [{ ...about("etcd", member, say.noMember(host)), id: "down" }];
+    if (!etcd.hasLeader) return [{ ...about("etcd", member, say.noLeader(host)), id: "leader" }];
+    if (etcd.activePeers >= others) return [];
+    return [{ ...about("etcd", member, say.fewPeers(host, etcd.activePeers, others)), id: "peers" }];
+  });
+  // Members that are not seen may have a majority among themselves.
+  const isLost = 2 * members.length >= ids.length && members.every(({ etcd }) => etcd?.hasLeader !== true);
+  if (members.length === 0 || !isLost) return ill;
+  const round = Math.min(...members.map((member) => member.round));
+  const key = `quorum:${cluster.name}`;
+  const text = say.noQuorum(cluster.name);
+  return [...ill, { key, kind: "quorum", id: "quorum", hosts: hostsOf(members), text, round }];
+}
+
+function findFullTable(seen: Seen, open: ReadonlySet<string>): readonly Finding[] {
+  const { count = 0, limit = 0 } = seen.connections ?? {};
+  const share = open.has(`conntrack:${seen.host}`) ? TABLE_FREE : TABLE_FULL;
+  if (limit === 0 || count < share * limit) return [];
+  return [about("conntrack", seen, say.connections(seen.host, count, limit))];
+}

@@ -1,0 +1,209 @@
+import { groupBy } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { isHolder, membersOf } from "./find-in-state.js";
+import type { Finding } from "./finding.js";
+import type { RoundQuestion, Standing } from "./judge-round.js";
+import type { Family, Sample } from "./metrics-text.js";
+import type { Sight } from "./sight.js";
+
+/** The upper ends of the buckets of a round's length, in seconds. */
+export const ROUND_BUCKETS = [0.1, 0.25, 0.5, 1, 2.5, 5, 10] as const;
+
+/** What a watch has counted since its start. */
+export interface Counts {
+  /** For each of `ROUND_BUCKETS`, the rounds that were no longer. */
+  readonly buckets: readonly number[];
+  readonly rounds: number;
+  readonly seconds: number;
+  readonly overruns: number;
+  readonly probes: Readonly<Record<"delivered" | "lost" | "not-measured", number>>;
+  readonly failures: Readonly<Record<"disk" | "webhook" | "dropped", number>>;
+}
+
+/** A watch as of its last judgement. */
+export interface WatchView {
+  readonly fleet: string;
+  readonly version: string;
+  readonly question: RoundQuestion;
+  readonly standing: Standing;
+  readonly findings: readonly Finding[];
+  /** How many hosts were told to ask each target in the last round. */
+  readonly incoming: ReadonlyMap<string, number>;
+  readonly counts: Counts;
+  readonly outbox: number;
+  readonly intervalMs: number;
+}
+
+/** A fleet that fails whole must not flood whoever scrapes: `alarms` has the whole count. */
+const MOST_SERIES = 300;
+
+/** The metrics of a watch: four series for each host, and one for each thing that is wrong. Labels are names, since addresses change. */
+export function metricsOf(view: WatchView): readonly Family[] {
+  return [
+    gauge("build_info", "Which Pointsman watches which fleet.", [
+      [{ version: view.version, fleet: view.fleet }, 1],
+    ]),
+    ...alarmMetrics(view),
+    ...hostMetrics(view),
+    ...clusterMetrics(view),
+    ...ownMetrics(view),
+  ];
+}
+
+function gauge(name: string, help: string, samples: readonly Sample[]): Family {
+  return { name, type: "gauge", help, samples };
+}
+
+function alarmMetrics({ standing, findings, question }: WatchView): readonly Family[] {
+  const { open } = standing.alarms;
+  const loud = open.filter(({ isSilenced }) => !isSilenced);
+  const drift = groupBy(
+    findings.filter(({ difference }) => difference !== undefined),
+    ({ key }) => key,
+  );
+  const cells = groupBy(
+    findings.flatMap(({ flow }) => flow ?? []),
+    ({ from, to, probe }) => `${from} ${to} ${probe}`,
+  );
+  const first = <T>(all: Iterable<T>): readonly T[] => [...all].slice(0, MOST_SERIES);
+  const alarms = first([...loud, ...open.filter(({ isSilenced }) => isSilenced)]);
+  return [
+    gauge("alarms", "Open alarms.", [
+      [{ silenced: "false" }, loud.length],
+      [{ silenced: "true" }, open.length - loud.length],
+    ]),
+    gauge(
+      "alarm",
+      "One series for each open alarm.",
+      alarms.map(({ key, kind, isSilenced }) => [{ key, kind, silenced: String(isSilenced) }, 1]),
+    ),
+    gauge(
+      "drift_items",
+      "Facts of a host that are not as wanted; only where there are some.",
+      first(drift.values()).map((own) => [{ node: own[0].hosts[0] ?? "", kind: own[0].kind }, own.length]),
+    ),
+    gauge(
+      "pair_state",
+      "Pairs that are not as expected: 2 lost, 3 delivered and not to be.",
+      first(cells.values()).map(([{ from, to, probe, expected }]) => [
+        { src: from, dst: to, probe },
+        expected === "lost" ? 3 : 2,
+      ]),
+    ),
+    gauge("silences", "Silences that are in force, with those of runs.", [[{}, standing.silences.size]]),
+    gauge(
+      "change_phase",
+      "The phase of a run that is at work.",
+      question.runs.map(({ run, phase }) => [{ change: run }, phase]),
+    ),
+  ];
+}
+
+function sightsOf({ heard }: RoundQuestion): ReadonlyMap<string, Sight> {
+  return new Map([...heard].flatMap(([host, last]) => (last.kind === "seen" ? [[host, last.sight]] : [])));
+}
+
+function hostMetrics({ question, findings, incoming }: WatchView): readonly Family[] {
+  const sights = sightsOf(question);
+  const asked = groupBy([...question.ring.turns.values()].flat(), ([first]) => first?.from);
+  const lost = findings.flatMap(({ flow }) => (flow?.expected === "delivered" ? [flow] : []));
+  const missed = groupBy(lost, ({ from }) => from);
+  const reachable = question.hosts.flatMap((src): readonly Sample[] => {
+    const all = asked.get(src)?.length ?? 0;
+    const failing = new Set(missed.get(src)?.map(({ to }) => to)).size;
+    return all === 0 || !sights.has(src) || typeof question.blind.get(src)?.why === "string"
+      ? []
+      : [[{ src }, 1 - failing / all]];
+  });
+  const tables = [...sights].flatMap(([node, { connections }]): readonly Sample[] =>
+    connections === null ? [] : [[{ node }, connections.count / connections.limit]],
+  );
+  const pairs = [...groupBy(question.ring.byId.values(), ({ expected }) => expected)].map(
+    ([expected, own]): Sample => [{ expected }, own.length],
+  );
+  const up = [...question.heard.keys()].map((node): Sample => [{ node }, Number(sights.has(node))]);
+  return [
+    gauge("host_up", "Whether a host has told its state.", up),
+    gauge("probe_reachable_ratio", "The share of its peers that a host reaches in every way.", reachable),
+    gauge(
+      "peers_incoming",
+      "How many hosts were to ask this one in the last round.",
+      [...incoming].map(([dst, count]) => [{ dst }, count]),
+    ),
+    gauge("pairs", "Probes of the full matrix by what is expected; `open` ones have never arrived.", pairs),
+    gauge("conntrack_ratio", "How full the table of connections is.", tables),
+  ];
+}
+
+function clusterMetrics({ question }: WatchView): readonly Family[] {
+  const sights = sightsOf(question);
+  const holders = question.clusters.flatMap(({ name, vip }): readonly Sample[] =>
+    vip === null
+      ? []
+      : [[{ cluster: name }, [...sights.values()].filter((one) => isHolder(one, formatIPv4(vip))).length]],
+  );
+  const clusters = question.clusters
+    .map((cluster) => ({
+      cluster: cluster.name,
+      states: membersOf(cluster, question.wanted).map((host) => stateOf(sights.get(host))),
+    }))
+    .filter(({ states }) => states.length > 0);
+  const members = clusters.flatMap(({ cluster, states }) =>
+    ["healthy", "leaderless", "down", "unknown"].map(
+      (state): Sample => [{ cluster, state }, states.filter((one) => one === state).length],
+    ),
+  );
+  return [
+    gauge("vip_holders", "How many hosts have the virtual address of a cluster.", holders),
+    gauge("etcd_members", "Members of etcd by their state.", members),
+    gauge(
+      "etcd_has_leader",
+      "Whether a member has a leader.",
+      clusters.map(({ cluster, states }) => [{ cluster }, Number(states.includes("healthy"))]),
+    ),
+  ];
+}
+
+function stateOf(sight: Sight | undefined): string {
+  if (sight === undefined) return "unknown";
+  if (sight.etcd === null) return "down";
+  return sight.etcd.hasLeader ? "healthy" : "leaderless";
+}
+
+function ownMetrics({ counts, question, outbox, intervalMs }: WatchView): readonly Family[] {
+  const counter = (name: string, help: string, samples: readonly Sample[]): Family => ({
+    name,
+    type: "counter",
+    help,
+    samples,
+  });
+  const by = (label: string, values: Readonly<Record<string, number>>): readonly Sample[] =>
+    Object.entries(values).map(([name, count]) => [{ [label]: name }, count]);
+  const lengths: readonly Sample[] = [
+    ...ROUND_BUCKETS.map(
+      (end, index): Sample => [
+        { le: Number.isInteger(end) ? `${end}.0` : String(end) },
+        counts.buckets[index] ?? 0,
+        "_bucket",
+      ],
+    ),
+    [{ le: "+Inf" }, counts.rounds, "_bucket"],
+    [{}, counts.rounds, "_count"],
+    [{}, counts.seconds, "_sum"],
+  ];
+  return [
+    counter("probes", "Probes by their end.", by("result", counts.probes)),
+    { name: "round_duration_seconds", type: "histogram", help: "How long rounds take.", samples: lengths },
+    counter("round_overruns", "Rounds that a host did not finish within the interval.", [
+      [{}, counts.overruns],
+    ]),
+    gauge("round_interval_seconds", "From one round to the next.", [[{}, intervalMs / 1000]]),
+    gauge("last_round_timestamp_seconds", "When the last round was judged.", [[{}, question.nowMs / 1000]]),
+    gauge("webhook_queue_events", "Events that the webhook has not taken yet.", [[{}, outbox]]),
+    counter(
+      "watch_failures",
+      "Files not written, posts that failed, and events given up.",
+      by("what", counts.failures),
+    ),
+  ];
+}

@@ -1,0 +1,90 @@
+import { type Address, type Host, LOCAL_TABLE, type OwnedPart, ownedPart, type Route } from "#model/index.js";
+import { covers, formatIPv4 } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
+
+/** What a host alone does not say about which of its parts are to stay as they are. */
+export interface Lens {
+  /** Links that the wiring names: they count whatever they are called. */
+  readonly plugged: readonly string[];
+  /** Links that lead out of the fleet and get their address from there: it may change. */
+  readonly uplinks: readonly string[];
+  /** Addresses that its files give it. */
+  readonly stated: readonly string[];
+}
+
+/** Ends of pods and guests, as the bridge plug-in, Calico, Cilium, libvirt and Proxmox VE name them; devices that a module brings along. */
+const PASSING =
+  /^(?:veth|cali|lxc|tap|vnet|macvtap|fwbr|fwpr|fwln|ifb|(?:ip6)?(?:tnl|sit|gre|gretap|erspan|_?vti)0$)/;
+
+/** Other software keeps them, and they stay as they are for as long as the fleet does. */
+const LASTING = /^(?:flannel[.-]|wg)/;
+
+/** The lens of a host in this state of a network. */
+export function lensOf({ snapshot, configurations, booted }: Network, host: Host): Lens {
+  const linksIn = (segments: typeof snapshot.segments): readonly string[] =>
+    segments.flatMap(({ ports }) => ports.flatMap((port) => (port.host === host.id ? [port.link] : [])));
+  const inside = snapshot.segments.filter(({ ports }) => ports.some((port) => port.host !== host.id));
+  const plugged = linksIn(inside);
+  const dynamic = (configurations.get(host.id)?.dynamicLinks ?? []).map(({ link }) => link);
+  const leased = [
+    ...dynamic,
+    ...host.routes.flatMap(({ protocol, link }) => (protocol === "dhcp" && link !== null ? [link] : [])),
+    ...host.addresses.flatMap(({ peer, link }) => (peer !== null && link.startsWith("ppp") ? [link] : [])),
+  ];
+  const leadsInside = (name: string): boolean =>
+    plugged.includes(name) ||
+    host.links.some((link) => link.master === name && plugged.includes(link.name)) ||
+    host.addresses.some(({ link, ip }) => link === name && ip === host.owners?.announced?.ip);
+  return {
+    plugged,
+    uplinks: [...new Set(leased)].filter((name) => !leadsInside(name)),
+    stated: (booted?.hosts.get(host.id)?.addresses ?? []).map(({ ip }) => formatIPv4(ip)),
+  };
+}
+
+/** A host without what pods, guests, leases and daemons change all day. `owners` must be noted on it. */
+export function steadyPart(host: Host, lens: Lens): OwnedPart {
+  const owned = ownedPart(host);
+  const foreign = new Set<unknown>([...owned.links, ...owned.routes, ...owned.rules]);
+  const addressed = new Set(host.addresses.map(({ link }) => link));
+  const links = host.links.filter((link) => {
+    if (lens.plugged.includes(link.name) || LASTING.test(link.name)) return true;
+    return !foreign.has(link) && (addressed.has(link.name) || !PASSING.test(link.name));
+  });
+  const names = new Set<string>(links.map(({ name }) => name));
+  const addresses = host.addresses.filter(
+    (address) =>
+      names.has(address.link) && !lens.uplinks.includes(address.link) && !isMoving(address, host, lens),
+  );
+  const isOnOwnLink = ({ link }: Route): boolean => link === null || names.has(link);
+  return {
+    links,
+    addresses,
+    routes: host.routes.filter(
+      (route) =>
+        route.table !== LOCAL_TABLE && isOnOwnLink(route) && (!foreign.has(route) || isLasting(route, host)),
+    ),
+    rules: host.rules.filter((rule) => !foreign.has(rule)),
+    neighbours: host.neighbours.filter(
+      ({ link, state, isProxy }) => names.has(link) && (isProxy || state === "permanent"),
+    ),
+    fdb: host.fdb.filter(({ link, remote }) => names.has(link) && remote !== null),
+  };
+}
+
+/** A virtual address, or a /32 beside the address of an Ethernet link that no file states: so kube-vip and keepalived hold theirs. */
+export function isMoving({ ip, length, link }: Address, host: Host, lens: Lens): boolean {
+  if (host.owners?.virtualAddresses.includes(ip) === true) return true;
+  if (length !== 32 || lens.stated.includes(formatIPv4(ip))) return false;
+  const kind = host.links.find(({ name }) => name === link)?.type.kind;
+  if (kind === "loopback" || kind === "dummy" || kind === "vrf" || kind === "other") return false;
+  return host.addresses.some((other) => other.link === link && other.length < 32);
+}
+
+/** Routes of flannel in both back ends, and those of a lease. Routing daemons and Calico sign theirs otherwise. */
+function isLasting({ link, protocol, destination, gateway }: Route, { owners }: Host): boolean {
+  if (protocol === "dhcp") return true;
+  if (protocol !== "boot" && protocol !== "kernel" && protocol !== "static") return false;
+  if (LASTING.test(link ?? "")) return true;
+  return gateway !== null && (owners?.podNetworks ?? []).some((pods) => covers(pods, destination));
+}

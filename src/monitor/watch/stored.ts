@@ -1,0 +1,136 @@
+import { z } from "zod";
+import { hostId } from "#model/index.js";
+import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { ALARM_KINDS, eventSchema, type WatchEvent } from "./event.js";
+import type { Standing } from "./judge-round.js";
+import type { Silence } from "./silence.js";
+import type { Wanted } from "./wanted.js";
+
+/** What a watch keeps over its own restart. */
+export interface Memory {
+  readonly standing: Standing;
+  /** Of the last event. */
+  readonly seq: number;
+  /** Events that may not be in their file yet. */
+  readonly unwritten: readonly WatchEvent[];
+  /** Events that the webhook has not taken yet, the oldest first. */
+  readonly outbox: readonly WatchEvent[];
+}
+
+const version = z.literal(1);
+const host = z.string().transform(hostId);
+const words = z.array(z.string());
+const kind = z.enum(ALARM_KINDS);
+const byName = z.array(z.tuple([z.string(), z.string()])).transform((entries) => new Map(entries));
+
+const address = z.string().transform((text, context) => {
+  const parsed = parseIPv4(text);
+  if (parsed === null) context.addIssue({ code: "custom", message: "no address" });
+  return parsed ?? z.NEVER;
+});
+
+const probe = z.discriminatedUnion("kind", [
+  z.object({ kind: z.literal("echo") }),
+  z.object({ kind: z.literal("full-size"), bytes: z.int().min(28).max(65535) }),
+  z.object({ kind: z.literal("tcp"), port: z.int().min(1).max(65535) }),
+]);
+
+const wantedSchema = z.object({
+  version,
+  sinceMs: z.number(),
+  hosts: z.array(
+    z.object({
+      id: host,
+      lens: z.object({ plugged: words, uplinks: words, stated: words }),
+      facts: z.record(z.string(), z.string()),
+      hasEtcd: z.boolean(),
+    }),
+  ),
+  pairs: z.array(
+    z.object({
+      from: host,
+      to: address,
+      probe,
+      target: z.string(),
+      expected: z.enum(["delivered", "lost", "open"]),
+      isOwned: z.boolean(),
+    }),
+  ),
+});
+
+const alarm = z.object({
+  key: z.string(),
+  kind,
+  hosts: words,
+  summary: z.string(),
+  sinceMs: z.number(),
+  told: words,
+  hasRung: z.boolean(),
+  isSilenced: z.boolean(),
+});
+
+const memorySchema = z.object({
+  version,
+  seq: z.int().min(0),
+  alarms: z.array(alarm),
+  red: z.array(z.object({ id: z.string(), key: z.string(), why: z.string() })),
+  boots: byName,
+  silences: byName,
+  unwritten: z.array(eventSchema),
+  outbox: z.array(eventSchema),
+});
+
+const silenceSchema = z.object({
+  version,
+  id: z.string(),
+  untilMs: z.number(),
+  hosts: words,
+  kinds: z.array(kind),
+  summary: z.string(),
+});
+
+/** The text of `wanted.json`. */
+export function renderWanted({ pairs, ...rest }: Wanted): string {
+  return render({ ...rest, pairs: pairs.map((pair) => ({ ...pair, to: formatIPv4(pair.to) })) });
+}
+
+/** Reads `wanted.json`; null where the text is none. */
+export function parseWanted(text: string): Wanted | null {
+  return parse(wantedSchema, text);
+}
+
+/** The text of `memory.json`. What is only due is left out: a second look costs one round. */
+export function renderMemory({ standing, ...rest }: Memory): string {
+  const { alarms, red, boots, silences } = standing;
+  return render({ ...rest, alarms: alarms.open, red, boots: [...boots], silences: [...silences] });
+}
+
+/** Reads `memory.json`; null where the text is none. */
+export function parseMemory(text: string): Memory | null {
+  const read = parse(memorySchema, text);
+  if (read === null) return null;
+  const { seq, unwritten, outbox, alarms: open, red, boots, silences } = read;
+  return { seq, unwritten, outbox, standing: { alarms: { open, due: new Map() }, red, boots, silences } };
+}
+
+/** The text of a silence's file. */
+export function renderSilence(silence: Silence): string {
+  return render(silence);
+}
+
+/** Reads the file of a silence; null where the text is none. */
+export function parseSilence(text: string): Silence | null {
+  return parse(silenceSchema, text);
+}
+
+function render(value: object): string {
+  return `${JSON.stringify({ version: 1, ...value })}\n`;
+}
+
+function parse<T>(schema: z.ZodType<T>, text: string): T | null {
+  try {
+    return schema.safeParse(JSON.parse(text)).data ?? null;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,145 @@
+import type { JournalEntry } from "#apply/engine/index.js";
+import { type Cell, hostId, ownersOf, readCellTarget } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
+import type { ReadPlan } from "#plan/file/index.js";
+import { buildSnapshotWorld, judgeFlow } from "#simulate/dataplane/index.js";
+
+import type { ToldRun } from "../subjects/subjects.js";
+import { compare, type FlowSet, fails, fateOf, MEASURED, type ShownFlow, toneOf } from "./flow-set.js";
+import type { Hosts } from "./hosts.js";
+import { nameProbe } from "./network-flows.js";
+
+/** Phases in a row of which the same is to be shown. The flows are made when they are asked for: a long plan has millions. */
+export interface PhaseFlows {
+  readonly first: number;
+  readonly last: number;
+  readonly hasFailed: boolean;
+  readonly open: () => FlowSet;
+}
+
+/** What a plan expects while each phase runs, and after it. `failing` are the flows of the trouble that the report is about. */
+export function findPlanFlows(
+  read: ReadPlan,
+  hosts: Hosts,
+  failing: readonly ShownFlow[],
+): readonly PhaseFlows[] {
+  const { phases } = read.plan;
+  const isSame = (a: (typeof phases)[number], b: (typeof phases)[number]): boolean =>
+    isSameEach(a.expected, b.expected, ({ from, to, during, after }) => `${from} ${to} ${during} ${after}`);
+  const isMissed = findMissed(read, failing);
+  return joinRuns(phases, isSame).map(({ first, last, thing }) => ({
+    first: first + 1,
+    last: last + 1,
+    hasFailed: false,
+    open: () => ({
+      title: `${namePhases(first + 1, last + 1)}, as planned`,
+      label: ["during", "after"],
+      basis:
+        "During is the worst of all states of the phase. A loss is expected where the flow did not work before, or its address comes or goes.",
+      flows: thing.expected
+        .filter(({ to }) => hosts.ownerOf(to) !== to)
+        .map(({ from, to, count = 1, during, after }): ShownFlow => {
+          const [fates, worst] = [[fateOf(during), fateOf(after)], fateOf([...during, ...after])];
+          const tone = fails(worst) && !isMissed(from, to) ? "plain" : toneOf(worst);
+          return { from, to: hosts.ownerOf(to), address: to, probe: "ping", count, fates, tone };
+        }),
+    }),
+  }));
+}
+
+/** Whether somebody misses a flow that is lost: it is part of the trouble, or it worked before and its address stays. */
+function findMissed(
+  { before, after }: ReadPlan,
+  failing: readonly ShownFlow[],
+): (from: string, to: string) => boolean {
+  const trouble = new Set(failing.map(({ from, address }) => `${from} ${address}`));
+  const [world, later] = [buildSnapshotWorld(before), ownersOf(after)];
+  return (from, address) => {
+    const [host, to] = [world.indexOf.get(hostId(from)), parseIPv4(address)];
+    if (trouble.has(`${from} ${address}`) || host === undefined || to === null) return true;
+    return (
+      world.owners.has(to) && later.has(to) && !fails(fateOf(judgeFlow(world, { host, to }, false).verdicts))
+    );
+  };
+}
+
+type Gate = Extract<JournalEntry, { readonly kind: "gate" }>;
+
+/** What each gate that was reached expected and saw; phase 0 is the look before the change. */
+export function findRunFlows(run: ToldRun, hosts: Hosts): readonly PhaseFlows[] {
+  const { baseline, phases } = run.program;
+  const gates = new Map(
+    run.entries.flatMap((entry) => (entry.kind === "gate" ? [[entry.phase, entry] as const] : [])),
+  );
+  const reached = [{ number: 0, expected: baseline }, ...phases].flatMap(({ number, expected }) => {
+    const gate = gates.get(number);
+    return gate === undefined ? [] : [{ gate, expected }];
+  });
+  const isSame = (a: (typeof reached)[number], b: (typeof reached)[number]): boolean =>
+    a.gate.phase > 0 &&
+    a.gate.passed &&
+    b.gate.passed &&
+    isSameEach(a.expected, b.expected, ({ from, to, expected }) => `${from} ${to} ${expected}`);
+  return joinRuns(reached, isSame).map(({ last, thing: { gate, expected } }) => {
+    const end = reached[last]?.gate.phase ?? gate.phase;
+    return {
+      first: gate.phase,
+      last: end,
+      hasFailed: !gate.passed,
+      open: () => ({
+        title: `${namePhases(gate.phase, end)}, gate ${gate.passed ? "passed" : "failed"}`,
+        label: MEASURED,
+        basis: describeBasis(gate, run),
+        flows: observe(expected, gate, run).map((flow) => ({ ...flow, to: hosts.ownerOf(flow.address) })),
+      }),
+    };
+  });
+}
+
+function describeBasis(gate: Gate, { gates }: ToldRun): string {
+  if (gate.passed) return `The gate ${gate.what.join("; ")}.`;
+  return gates.has(gate.seq)
+    ? "Observed is the last measurement before the gate decided."
+    : "The run's `events.ndjson` does not have this measurement; the timeline names what disagreed.";
+}
+
+/** A gate tells only the cells that disagree: each other one of which something is expected was seen so. */
+function observe(cells: readonly Cell[], gate: Gate, { gates }: ToldRun): readonly Omit<ShownFlow, "to">[] {
+  const readings = gate.passed ? [] : gates.get(gate.seq);
+  const seen = new Map(readings?.map(({ cell, observed }) => [`${cell.from} ${cell.to}`, observed]));
+  return cells.map(({ from, to, expected: wanted }) => {
+    const expected = wanted === "any" ? "unknown" : wanted;
+    const isKept = readings !== undefined && wanted !== "any";
+    const observed = isKept ? (seen.get(`${from} ${to}`) ?? expected) : "not-measured";
+    const { address, probe: way } = readCellTarget(to);
+    const probe = nameProbe(way);
+    return { from, address, probe, count: 1, fates: [expected, observed], tone: compare(expected, observed) };
+  });
+}
+
+function namePhases(first: number, last: number): string {
+  if (first === 0) return "Before the change";
+  return first === last ? `Phase ${first}` : `Phases ${first} to ${last}`;
+}
+
+function isSameEach<T>(some: readonly T[], others: readonly T[], keyOf: (thing: T) => string): boolean {
+  const isSame = (one: T, other: T | undefined): boolean =>
+    one === other || (other !== undefined && keyOf(one) === keyOf(other));
+  return some.length === others.length && some.every((one, at) => isSame(one, others[at]));
+}
+
+interface Run<T> {
+  readonly first: number;
+  last: number;
+  readonly thing: T;
+}
+
+function joinRuns<T>(things: readonly T[], isSame: (a: T, b: T) => boolean): readonly Run<T>[] {
+  const runs: Run<T>[] = [];
+  for (const [place, thing] of things.entries()) {
+    const run = runs.at(-1);
+    if (run !== undefined && isSame(run.thing, thing)) run.last = place;
+    else runs.push({ first: place, last: place, thing });
+  }
+  return runs;
+}

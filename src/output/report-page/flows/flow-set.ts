@@ -1,0 +1,66 @@
+import type { Verdict } from "#simulate/dataplane/index.js";
+import { FATES, type Fate, type Tone } from "../document/page.js";
+
+/** One flow, or as many as it stands for. */
+export interface ShownFlow {
+  readonly from: string;
+  /** The host that has the address, or the address where none is known. */
+  readonly to: string;
+  readonly address: string;
+  /** Such as `ping` or `TCP 2380`. */
+  readonly probe: string;
+  readonly count: number;
+  /** One for each of the set's `label`. */
+  readonly fates: readonly Fate[];
+  /** `bad`: it fails or differs; `open`: not known. */
+  readonly tone: Tone;
+}
+
+/** The flows of one state or phase. */
+export interface FlowSet {
+  readonly title: string;
+  /** What the fates of a flow are, such as expected and observed. */
+  readonly label: readonly string[];
+  readonly flows: readonly ShownFlow[];
+  /** Where they come from, and what they leave out. */
+  readonly basis: string;
+  /** Only some of the flows were walked; missing: all. */
+  readonly isSample?: true;
+}
+
+/** Of a set in which something was measured. */
+export const MEASURED = ["expected", "observed"] as const;
+
+/** The worst of the verdicts of the model. */
+export function fateOf(verdicts: readonly Verdict[]): Fate {
+  const fates = verdicts.map((verdict) => (verdict === "lost-reply" ? "lost" : verdict));
+  return FATES.findLast((fate) => fates.some((each) => each === fate)) ?? "unknown";
+}
+
+/** Whether such a flow is known to fail. */
+export function fails(fate: Fate | undefined): boolean {
+  return fate === "lost" || fate === "loop";
+}
+
+/** The tone of a fate beside which nothing was measured. */
+export function toneOf(fate: Fate): Tone {
+  if (fate === "delivered") return "good";
+  return fails(fate) ? "bad" : "open";
+}
+
+/** The tone of a measurement: a loss that was expected is no surprise. */
+export function compare(expected: Fate, observed: Fate): Tone {
+  if (observed === "not-measured" || expected === "unknown") return "open";
+  if (fails(expected) !== fails(observed)) return "bad";
+  return fails(observed) ? "plain" : "good";
+}
+
+/** How many flows these stand for. */
+export function countFlows(flows: readonly ShownFlow[]): number {
+  return flows.reduce((sum, { count }) => sum + count, 0);
+}
+
+/** Those that fail or differ. */
+export function badFlows({ flows }: Pick<FlowSet, "flows">): readonly ShownFlow[] {
+  return flows.filter(({ tone }) => tone === "bad");
+}

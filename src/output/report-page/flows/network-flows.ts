@@ -1,0 +1,120 @@
+import type { Measurement, Probe, Snapshot } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import {
+  buildSnapshotWorld,
+  classifyHosts,
+  type FlowKey,
+  foldFlows,
+  judgeFlow,
+  ownedAddresses,
+  type World,
+} from "#simulate/dataplane/index.js";
+import { many, moment } from "../document/words.js";
+import { compare, type FlowSet, fails, fateOf, MEASURED, type ShownFlow, toneOf } from "./flow-set.js";
+import type { Hosts } from "./hosts.js";
+import { findWantedLosses } from "./wanted-losses.js";
+
+/** So many flows are walked one by one. */
+const MAX_WALKS = 40_000;
+
+/** What the model says of a network, beside what was measured in it, if anything was. */
+export function findNetworkFlows(network: Network, hosts: Hosts): FlowSet {
+  const { snapshot, measurement } = network;
+  const isWanted = findWantedLosses(network);
+  const world = buildSnapshotWorld(snapshot);
+  if (measurement !== undefined) return besideMeasurement(measurement, { world, hosts, isWanted });
+  const { asked, basis, ...sample } = chooseFlows(snapshot, world);
+  const flows = asked.map(({ key, count }): ShownFlow => {
+    const { from, to, verdicts } = judgeFlow(world, key, false);
+    const fate = fateOf(verdicts);
+    return {
+      from,
+      to: hosts.ownerOf(to),
+      address: to,
+      probe: "ping",
+      count,
+      fates: [fate],
+      tone: fate === "lost" && isWanted(from, key.to) ? "plain" : toneOf(fate),
+    };
+  });
+  return {
+    ...sample,
+    title: "The network, simulated",
+    label: ["simulated"],
+    flows,
+    basis: `${basis} Nothing was measured.`,
+  };
+}
+
+interface Choice {
+  readonly asked: readonly { readonly key: FlowKey; readonly count: number }[];
+  readonly basis: string;
+  readonly isSample?: true;
+}
+
+function chooseFlows(snapshot: Snapshot, world: World): Choice {
+  const addresses = ownedAddresses(snapshot.hosts.values());
+  const size = world.hosts.length;
+  const ring = (senders: number): Choice["asked"] =>
+    addresses.flatMap((to, at) =>
+      Array.from({ length: senders }, (_, step) => ({ key: { host: (at + step) % size, to }, count: 1 })),
+    );
+  const all = "A flow is a ping from a host to an address of the fleet, and its reply.";
+  if (size * addresses.length <= MAX_WALKS) return { asked: ring(size), basis: all };
+  const staged = [...snapshot.hosts.values()].map((host) => ({ id: host.id, stages: [host] }));
+  const classes = classifyHosts(staged, snapshot.segments);
+  if (new Set(classes.names).size ** 2 * (addresses.length / size) <= MAX_WALKS) {
+    const { kinds } = foldFlows({ world, classes, demandOf: () => true });
+    return { asked: kinds, basis: `${all} One was walked for all that are alike.` };
+  }
+  const senders = Math.max(1, Math.floor(MAX_WALKS / addresses.length));
+  return {
+    isSample: true,
+    asked: ring(senders),
+    basis: `This is a sample: each address is asked by ${many(senders, "host")}.`,
+  };
+}
+
+interface Model {
+  readonly world: World;
+  readonly hosts: Hosts;
+  readonly isWanted: ReturnType<typeof findWantedLosses>;
+}
+
+function besideMeasurement({ at, pairs }: Measurement, { world, hosts, isWanted }: Model): FlowSet {
+  const flows = pairs.map(({ from, to, probe, observed }): ShownFlow => {
+    const host = world.indexOf.get(from);
+    const verdicts =
+      host === undefined || !world.owners.has(to)
+        ? []
+        : judgeFlow(world, { host, to, ...packetsOf(probe) }, false).verdicts;
+    const expected = verdicts.length > 1 && verdicts.includes("delivered") ? "unknown" : fateOf(verdicts);
+    const address = formatIPv4(to);
+    // A flow that the state itself breaks is part of the trouble, though the model foresees it.
+    const tone =
+      observed === "lost" && fails(expected) && !isWanted(from, to) ? "bad" : compare(expected, observed);
+    const fates = [expected, observed] as const;
+    return { from, to: hosts.ownerOf(address), address, probe: nameProbe(probe), count: 1, fates, tone };
+  });
+  const basis = `Expected is what the model says of the snapshot; observed at ${moment(Date.parse(at))}.`;
+  return { title: "The network, measured", label: MEASURED, flows, basis };
+}
+
+function packetsOf(probe: Probe): Pick<FlowKey, "size" | "port"> {
+  if (probe.kind === "tcp") return { port: { protocol: "tcp", number: probe.port } };
+  return probe.kind === "full-size" ? { size: "full" } : {};
+}
+
+/** How a flow is asked, in the words of a table. */
+export function nameProbe(probe: Probe): string {
+  if (probe.kind === "tcp") return `TCP ${probe.port}`;
+  return probe.kind === "full-size" ? "full-size ping" : "ping";
+}
+
+/** The packets that such words stand for. */
+export function parseProbe(words: string): Pick<FlowKey, "size" | "port"> {
+  const port = /^TCP (\d+)$/.exec(words)?.[1];
+  if (port !== undefined) return packetsOf({ kind: "tcp", port: Number(port) });
+  return words.startsWith("full-size") ? { size: "full" } : {};
+}

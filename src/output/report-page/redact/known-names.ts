@@ -1,0 +1,73 @@
+import { hostId } from "#model/index.js";
+import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
+import { isWiringHost } from "#plan/search/index.js";
+import { findHosts } from "../flows/hosts.js";
+import type { Subjects } from "../subjects/subjects.js";
+
+const KINDS = ["host", "fleet", "cluster", "segment", "zone", "user", "domain", "path", "name"] as const;
+
+/** What a name is the name of; its stand-in says so. */
+export type NameKind = (typeof KINDS)[number];
+
+/** Where a sentence of another verb, or a line of a log, says what a name is the name of. */
+const TOLD = {
+  host: /(?<=^\w{3} +\d+ [\d:]{8} |^\d{4}-\d\d-\d\dT\S+ )[\w.-]+(?= \S+: )|(?<=\b(?:node|nodeName|hostname)(?:=| |": ?)\\?")[\w.-]+/gi,
+  fleet: /(?<=\b(?:fleet|hosts? of) `)[^`]+/gi,
+  cluster: /(?<=\bcluster `)[^`]+/gi,
+} as const;
+
+/** All names that the subjects know as such or that the page's texts tell, each with its kind, hosts first. */
+export function listNames(
+  subjects: Subjects,
+  texts: readonly string[],
+  more: readonly string[],
+): readonly (readonly [NameKind, string])[] {
+  const { network, plan, run, diagnosis, sources } = subjects;
+  const [fleet, file, causes] = [network?.fleet, plan?.plan, diagnosis?.causes ?? []];
+  const evidence = causes.flatMap((cause) => cause.evidence);
+  const logins = [
+    ...[...(fleet?.hosts ?? []), ...(file?.hosts ?? [])].flatMap(({ ssh }) => ssh ?? []),
+    ...(run?.entries ?? []).flatMap((entry) => ("by" in entry ? [entry.by] : [])),
+  ].map((login) => /^(?:ssh:\/\/)?(?:([^@]*)@)?([^:]*)/.exec(login) ?? []);
+  const told = (kind: keyof typeof TOLD): readonly string[] =>
+    texts.flatMap((text) => text.match(TOLD[kind]) ?? []);
+  const states = [network?.snapshot, plan?.before, plan?.after];
+  const names: Readonly<Record<NameKind, readonly (string | undefined)[]>> = {
+    host: [
+      ...findHosts(subjects).names.filter((host) => !isWiringHost(hostId(host))),
+      ...causes.flatMap(({ hosts, wayOut }) => [
+        ...hosts,
+        ...(wayOut?.commands ?? []).map(({ host }) => host),
+      ]),
+      ...evidence.map(({ host }) => host),
+      ...told("host"),
+      ...logins.map(([, , machine]) => (parseIPv4(machine ?? "") === null ? machine?.split(".")[0] : "")),
+    ],
+    fleet: [fleet?.name, file?.fleet, run?.program.fleet, ...told("fleet")],
+    cluster: [
+      ...[...(fleet?.clusters ?? []), ...(file?.clusters ?? [])].map(({ name }) => name),
+      ...told("cluster"),
+    ],
+    name: more,
+    segment: states.flatMap((state) => state?.segments.map(({ id }) => id) ?? []),
+    zone: (fleet?.zones ?? []).map(({ name }) => name),
+    user: logins.map(([, user]) => user),
+    domain: logins.map(([, , machine = ""]) => /^[^.]+\.(.*[a-z])$/i.exec(machine)?.[1]),
+    path: [
+      ...sources.map(({ path }) => path),
+      ...evidence.flatMap(({ file: path, line }) => (line > 0 ? [path] : [])),
+      ...[file?.from, file?.to, network?.directory],
+      ...(file?.files ?? []).map(({ path }) => path),
+    ],
+  };
+  return KINDS.flatMap((kind) =>
+    names[kind].flatMap((name) => (isName(name) ? [[kind, name] as const] : [])),
+  );
+}
+
+/** A paste calls a host by its address where it knows no name. */
+function isName(text: string | undefined): text is string {
+  return (
+    text !== undefined && /[\p{L}\p{N}]/u.test(text) && parseIPv4(text) === null && parseIPv6(text) === null
+  );
+}

@@ -1,0 +1,139 @@
+import { createHash } from "node:crypto";
+import { formatIPv4, formatIPv6, type IPv6, ipv4, parseIPv4, parseIPv6 } from "#model/ip/index.js";
+import { mapTexts } from "../document/map-texts.js";
+import type { Page } from "../document/page.js";
+import type { Subjects } from "../subjects/subjects.js";
+import { hideAddresses, isUniversal, type SeenAddress } from "./hide-addresses.js";
+import { listNames, type NameKind } from "./known-names.js";
+import { COMMON, SHAPES } from "./shapes.js";
+import { StandIns } from "./stand-ins.js";
+
+const NOTICE = "Names, addresses and paths are replaced; addresses that shared a prefix still do.";
+
+/**
+ * The page with stand-ins for names, addresses, paths and `more` words. The same thing gets the same one everywhere. The key of the addresses is a digest
+ * of the page as it was, which the reader of the redacted one does not have.
+ */
+export function redactPage(page: Page, subjects: Subjects, more: readonly string[]): Page {
+  const texts: string[] = [];
+  mapTexts(page, (text) => {
+    texts.push(text);
+    return text;
+  });
+  const names = listNames(subjects, texts, more);
+  const seen: SeenAddress[] = [];
+  const standIns = new StandIns(names, JSON.stringify(page));
+  const pattern = buildPattern(names);
+  const redact = (hide: (address: SeenAddress) => bigint): Page =>
+    mapTexts(page, (text) => redactText(text, { pattern, standIns, hide }));
+  // The first pass only learns the addresses: what one becomes depends on all others.
+  redact((address) => {
+    seen.push(address);
+    return address.bits;
+  });
+  const hidden = redact(hideAddresses(seen, createHash("sha256").update(JSON.stringify(page)).digest("hex")));
+  return { ...hidden, facts: [...hidden.facts, { label: "Redacted", text: NOTICE }] };
+}
+
+interface Redactor {
+  readonly pattern: RegExp;
+  readonly standIns: StandIns;
+  readonly hide: (address: SeenAddress) => bigint;
+}
+
+function buildPattern(names: readonly (readonly [NameKind, string])[]): RegExp {
+  const anyOf = (some: typeof names): string =>
+    some
+      .map(([, name]) => name.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&"))
+      .sort((a, b) => b.length - a.length)
+      .join("|") || "(?!)";
+  // A folder may be called `before`, and a host `router` or `1`.
+  const isWord = ([kind, name]: (typeof names)[number]): boolean =>
+    (kind !== "name" && (COMMON.has(name.toLowerCase()) || /^\d+$/.test(name))) ||
+    (kind === "path" && /^\p{L}+$/u.test(name));
+  const words = anyOf(names.filter(isWord));
+  const [paths, others] = [true, false].map((isPath) =>
+    anyOf(names.filter((each) => !isWord(each) && (each[0] === "path") === isPath)),
+  );
+  const parts = {
+    url: SHAPES.url,
+    file: String.raw`(?<![\p{L}\p{N}/._-])(?:${paths})(?![\p{L}\p{N}/_-]|\.[\p{L}\p{N}])`,
+    ...{ mac: SHAPES.mac, ipv6: SHAPES.ipv6, path: SHAPES.path, login: SHAPES.login, domain: SHAPES.domain },
+    name: String.raw`(?<![\p{L}\p{N}])(?:${others})(?![\p{L}\p{N}])|(?<=^|[\x60@])(?:${words})(?=$|[\x60:])`,
+    ipv4: SHAPES.ipv4,
+    machine: String.raw`(?<=[\p{L}\p{N}]@)(?!if\d|NONE|eth|en[opsx]|bond|br)\p{L}[\p{L}\p{N}-]*`,
+  };
+  return new RegExp(
+    Object.entries(parts)
+      .map(([name, source]) => `(?<${name}>${source})`)
+      .join("|"),
+    "giu",
+  );
+}
+
+function redactText(text: string, redactor: Redactor): string {
+  let [result, done] = ["", 0];
+  for (const { 0: found, index, groups = {} } of text.matchAll(redactor.pattern)) {
+    const shape = Object.keys(groups).find((name) => groups[name] !== undefined) ?? "";
+    result += text.slice(done, index) + replace(shape, found, redactor);
+    done = index + found.length;
+  }
+  return result + text.slice(done);
+}
+
+function replace(shape: string, found: string, redactor: Redactor): string {
+  const { standIns } = redactor;
+  switch (shape) {
+    case "url": {
+      const [, scheme, authority = "", rest = ""] = /^(.*?:\/\/)(?:[^/]*@)?([^/?#]*)(.*)$/.exec(found) ?? [];
+      const [, host = authority, port = ""] = /^(.*?)(:\d+[.,;]?)?$/.exec(authority) ?? [];
+      const hidden = /^[\d.]*$|^\[/.test(host) ? redactText(host, redactor) : standIns.ofDomain(host);
+      return `${scheme}${hidden}${port}${rest.length > 1 ? `/${standIns.of("path", rest)}` : rest}`;
+    }
+    case "file":
+    case "path": {
+      const path = found.replace(/(?<=[^./])\.$/, "");
+      return standIns.of("path", path) + found.slice(path.length);
+    }
+    case "mac":
+      return standIns.ofMacs(found);
+    case "login":
+      return `${standIns.of("user", found.slice(0, -1))}@`;
+    case "domain":
+      return standIns.ofDomain(found);
+    case "ipv4":
+    case "ipv6":
+      return replaceAddress(found, redactor);
+    default:
+      return standIns.of("host", found);
+  }
+}
+
+function replaceAddress(found: string, redactor: Redactor): string {
+  const mapped = /^::ffff:(?=\d+\.)/i.exec(found)?.[0];
+  if (mapped !== undefined) return mapped + replaceAddress(found.slice(mapped.length), redactor);
+  const [bare = "", length] = found.split("/");
+  const four = parseIPv4(bare);
+  const bits = four === null ? parseIPv6(bare) : BigInt(four);
+  if (bits === null) return replaceParts(found, redactor);
+  const address: SeenAddress = {
+    width: four === null ? 128 : 32,
+    bits,
+    length: length === undefined ? null : Number(length),
+  };
+  if (isUniversal(address)) return found;
+  const hidden = redactor.hide(address);
+  // Bits of an address with some of them flipped are an address.
+  const text = four === null ? formatIPv6(hidden as IPv6) : formatIPv4(ipv4(Number(hidden)));
+  return text + found.slice(bare.length);
+}
+
+/** What has the signs of an address and is none: one with a colon, a port or a number beside it, or a time of day, which stays. */
+function replaceParts(found: string, redactor: Redactor): string {
+  const cut = found.lastIndexOf(":");
+  if (cut < 0) return found;
+  const [before, after] = [found.slice(0, cut), replaceAddress(found.slice(cut + 1), redactor)];
+  if (parseIPv6(before) !== null) return `${replaceAddress(before, redactor)}:${after}`;
+  const first = found.indexOf(":") + 1;
+  return found.slice(0, first) + redactText(found.slice(first), redactor);
+}

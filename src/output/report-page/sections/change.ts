@@ -1,0 +1,95 @@
+import {
+  CAVEATS_ARE,
+  caveatLines,
+  describeHelper,
+  FINDINGS_ARE,
+  findingLines,
+  listPersonSteps,
+  nameMover,
+  renderPlanVerdict,
+  withIpv6,
+} from "#output/results/index.js";
+import type { PlanFile, ReadPlan } from "#plan/file/index.js";
+import type { Block } from "../document/page.js";
+import {
+  folded,
+  headed,
+  leftOut,
+  list,
+  many,
+  number,
+  paragraph,
+  sentence,
+  someOf,
+  table,
+  value,
+} from "../document/words.js";
+import { buildMatrix } from "../flows/build-matrix.js";
+import { showFiles, warnOfCheckout } from "./files.js";
+import { listEffects } from "./plan-effects.js";
+import type { Story } from "./story.js";
+
+const MAX_PHASES = 8;
+const MAX_STEPS = 4;
+
+/** What a plan changes and promises, with its commands. */
+export function describePlan(read: ReadPlan, story: Story): readonly Block[] {
+  const { plan } = read;
+  const effects = listEffects(read).map(({ text, hosts }) => [sentence(text).slice(0, -1), someOf(hosts)]);
+  return [
+    paragraph(renderPlanVerdict(plan)),
+    ...warnOfCheckout(story).map(paragraph),
+    ...table(["what changes", "on"], effects),
+    ...headed(CAVEATS_ARE, list(caveatLines(plan))),
+    ...headed(FINDINGS_ARE, list(findingLines(plan))),
+    ...headed("Steps of a person", list(listPersonSteps(plan))),
+    ...listCommands(plan),
+    ...folded("Helper stages, which are taken back at the end", list(plan.helpers.map(describeHelper))),
+    ...showFiles(plan, story),
+    ...folded("What the proof assumes", list(plan.assumptions)),
+  ];
+}
+
+function listCommands(plan: PlanFile): readonly Block[] {
+  const { phases } = withIpv6(plan);
+  const shown = phases
+    .slice(0, MAX_PHASES)
+    .flatMap(({ steps, proof }, place) =>
+      folded(
+        `Commands of phase ${place + 1}: ${steps.length === 1 ? value(nameMover(steps[0]?.host ?? "")) : `${many(steps.length, "host")}, in any order`}; ${countStates(proof.states)} proved`,
+        [
+          ...steps
+            .slice(0, MAX_STEPS)
+            .flatMap(({ host, operations, revert }) => [
+              paragraph(`On ${value(nameMover(host))}:`),
+              ...list(
+                [
+                  ...operations.map(({ command }) => command),
+                  ...revert.map((command) => `# back: ${command}`),
+                ],
+                "code",
+              ),
+            ]),
+          ...leftOut(steps.length - MAX_STEPS, "host"),
+        ],
+      ),
+    );
+  const rest = `The commands of ${many(phases.length - MAX_PHASES, "more phase")} are not shown; \`pointsman show\` prints all.`;
+  return phases.length > MAX_PHASES ? [...shown, { kind: "aside", text: rest }] : shown;
+}
+
+function countStates(states: string): string {
+  if (states.length > 12) return `more than 10^${states.length - 1} states`;
+  return `${number(BigInt(states))} state${states === "1" ? "" : "s"}`;
+}
+
+/** The matrix phase by phase. Of many, those with a failed gate stay, and the first and the last. */
+export function showPhases({ phases, hosts }: Story): readonly Block[] {
+  const ranked = [...phases.filter(({ hasFailed }) => hasFailed), ...phases.slice(-1), ...phases];
+  const shown = new Set([...new Set(ranked)].slice(0, MAX_PHASES));
+  const hidden = phases.reduce((sum, each) => sum + (shown.has(each) ? 0 : each.last - each.first + 1), 0);
+  return [
+    ...phases.flatMap((each) => (shown.has(each) ? buildMatrix(each.open(), hosts) : [])),
+    ...leftOut(hidden, "phase"),
+  ];
+}

@@ -1,0 +1,45 @@
+import { describeStaleFiles, renderDiff } from "#output/results/index.js";
+import type { PlanFile, PlannedText } from "#plan/file/index.js";
+import type { Block } from "../document/page.js";
+import { folded, leftOut, many, paragraph, table, value } from "../document/words.js";
+import type { Subjects } from "../subjects/subjects.js";
+
+const MAX_DIFFS = 30;
+const MAX_LINES = 200;
+
+type Checkout = Pick<Subjects, "checkout" | "hidesTexts">;
+
+/** The files that a plan writes, with their diffs where a checkout has the texts. */
+export function showFiles(
+  { files, result }: PlanFile,
+  { checkout, hidesTexts = false }: Checkout,
+): readonly Block[] {
+  if (files.length === 0) return [];
+  const rows = files.map(({ host, at, path }) => [value(host), value(at ?? path)]);
+  const texts = checkout?.ok === true && !hidesTexts ? checkout.value : [];
+  const fate =
+    result === "proved" ? "to write" : "with differences that are not judged, and that no plan writes";
+  return folded(`${many(files.length, "file")} ${fate}`, [
+    ...table(["host", "file"], rows),
+    ...texts.slice(0, MAX_DIFFS).flatMap(showDiff),
+    ...leftOut(texts.length - MAX_DIFFS, "diff"),
+  ]);
+}
+
+/** The warning that the checkout is not the one of the plan; nothing where it is, or nobody has looked. */
+export function warnOfCheckout({ checkout, hidesTexts = false }: Checkout): readonly string[] {
+  if (checkout === undefined) return [];
+  const warning = checkout.ok
+    ? describeStaleFiles(checkout.value)
+    : `The files of the plan were not found in the checkout. ${checkout.error.message}`;
+  if (warning === null) return [];
+  return [hidesTexts ? "The checkout does not fit the plan." : warning];
+}
+
+function showDiff({ file: { path }, before, after }: PlannedText): readonly Block[] {
+  if (before === null || after === null)
+    return [paragraph(`No diff of ${value(path)}: the checkout does not have both texts of the plan.`)];
+  if (before === after) return [paragraph(`${value(path)} changes only in secrets.`)];
+  const lines = renderDiff([{ path, before, after }]).trimEnd().split("\n");
+  return [{ kind: "code", lines: lines.slice(0, MAX_LINES) }, ...leftOut(lines.length - MAX_LINES, "line")];
+}

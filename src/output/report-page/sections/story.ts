@@ -1,0 +1,90 @@
+import type { Finding } from "#checks/index.js";
+import { hostId } from "#model/index.js";
+import { judgeNetwork } from "#plan/review/index.js";
+import { isWiringHost } from "#plan/search/index.js";
+import { findPlanFlows, findRunFlows, type PhaseFlows } from "../flows/change-flows.js";
+import { badFlows, type FlowSet, fails, type ShownFlow } from "../flows/flow-set.js";
+import { followFlow, type Way } from "../flows/follow-flow.js";
+import { findHosts, type Hosts } from "../flows/hosts.js";
+import { findNetworkFlows } from "../flows/network-flows.js";
+import { findReportedFlows, withSymptoms } from "../flows/reported-flows.js";
+import type { StoredCause } from "../subjects/parse-diagnosis.js";
+import { type Alarm, listAlarms } from "../subjects/parse-watch.js";
+import type { Subjects } from "../subjects/subjects.js";
+
+/** The subjects with all that several sections say of them. */
+export interface Story extends Subjects {
+  readonly hosts: Hosts;
+  /** The flows of the network, the diagnosis and the watch. */
+  readonly states: readonly FlowSet[];
+  /** The first of them in which flows fail. */
+  readonly trouble: FlowSet | null;
+  /** Of the run, or else of the plan. */
+  readonly phases: readonly PhaseFlows[];
+  readonly way: Way | null;
+  /** The likeliest one, with hosts in the place of their addresses. */
+  readonly cause: StoredCause | null;
+  readonly alarms: readonly Alarm[];
+  readonly findings: readonly Finding[];
+  /** The hosts that have a step in the change. */
+  readonly changing: readonly string[];
+}
+
+/** Computes it. */
+export function buildStory(subjects: Subjects): Story {
+  const { network, plan, run, diagnosis, watch } = subjects;
+  const hosts = findHosts(subjects);
+  const ofNetwork =
+    network === null ? [] : [withSymptoms(findNetworkFlows(network, hosts), diagnosis?.symptoms)];
+  const reported = findReportedFlows(subjects);
+  // What was seen goes before what is computed, and symptoms before other losses, which may be meant.
+  const isReported = network?.measurement === undefined || (diagnosis?.symptoms.length ?? 0) > 0;
+  const states = isReported ? [...reported, ...ofNetwork] : [...ofNetwork, ...reported];
+  const trouble = states.find((set) => badFlows(set).length > 0) ?? null;
+  const planned =
+    plan === null || run !== null
+      ? []
+      : findPlanFlows(plan, hosts, trouble === null ? [] : badFlows(trouble));
+  const phases = run === null ? planned : findRunFlows(run, hosts);
+  const first = diagnosis?.causes[0];
+  const cause =
+    first === undefined ? null : { ...first, hosts: [...new Set(first.hosts.map(hosts.ownerOf))] };
+  const steps =
+    (plan?.plan ?? run?.program)?.phases.flatMap((phase) => phase.steps.map(({ host }) => host)) ?? [];
+  const story = {
+    ...{ ...subjects, hosts, states, trouble, phases, cause },
+    alarms: listAlarms(watch ?? []),
+    findings: network === null ? [] : judgeNetwork(network),
+    changing: [...new Set(steps)].filter((host) => !isWiringHost(hostId(host))),
+  };
+  return { ...story, way: findWay(story) };
+}
+
+function findWay({ trouble, phases, hosts, cause, diagnosis, plan }: Omit<Story, "way">): Way | null {
+  const witnesses = new Set(diagnosis?.causes[0]?.evidence.map(({ host }) => host));
+  // A loop tells most; then a flow that a host of the evidence sends, or one to the cause.
+  const rank = ({ from, to, fates }: ShownFlow): number =>
+    (fates.includes("loop") ? 4 : 0) +
+    (witnesses.has(from) ? 2 : 0) +
+    (cause?.hosts.includes(to) === true ? 1 : 0);
+  const gate = phases.find(({ hasFailed }) => hasFailed);
+  const set = trouble ?? gate?.open();
+  const lost = set === undefined ? [] : badFlows(set).filter(({ fates }) => fails(fates.at(-1)));
+  const [head] = lost;
+  if (head === undefined) return null;
+  const flow = lost.reduce((best, each) => (rank(each) > rank(best) ? each : best), head);
+  if (trouble !== null) return followFlow(flow, hosts.snapshot);
+  // A plan file has the states of its two ends alone.
+  const end = gate?.last === plan?.plan.phases.length ? plan?.after : undefined;
+  return followFlow(flow, (gate?.first === 0 ? plan?.before : end) ?? null);
+}
+
+/** Whether the report looks back on something that went wrong. Nobody pastes output for a diagnosis without that. */
+export function isOutage({ diagnosis, alarms, notes }: Story): boolean {
+  return (
+    (diagnosis?.read?.lines ?? 0) > 0 ||
+    (notes?.items.get("Cause")?.length ?? 0) > 0 ||
+    (diagnosis?.causes.length ?? 0) + (diagnosis?.symptoms.length ?? 0) > 0 ||
+    alarms.some(({ raised }) => !raised.silenced)
+  );
+}

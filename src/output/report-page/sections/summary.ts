@@ -1,0 +1,199 @@
+import { renderPlanVerdict } from "#output/results/index.js";
+import type { Answer } from "../document/page.js";
+import { duration, many, moment, number, sentence, someOf, value } from "../document/words.js";
+import { describeFlows, describeShape } from "../flows/build-matrix.js";
+import { badFlows } from "../flows/flow-set.js";
+import type { Way } from "../flows/follow-flow.js";
+import { standOut } from "../flows/hosts.js";
+import { countCaveats, judgeCure, ofPlan, tellEffects } from "./plan-summary.js";
+import { describeOutcome } from "./run-outcome.js";
+import { isOutage, type Story } from "./story.js";
+
+/** What a reader has to know after a minute: three questions, each with its answer in the first line. */
+export function answerQuestions(story: Story): readonly Answer[] {
+  const { run, plan } = story;
+  const answers = isOutage(story)
+    ? [whatHappened(story), where(story), whatIsDone(story)]
+    : [
+        howItStands(story),
+        ...(run === null ? [] : [howItRan(story)]),
+        ...(plan === null ? [where(story)] : ofPlan(plan, story)),
+      ];
+  return answers.filter(({ lines }) => lines.length > 0);
+}
+
+function notesOn({ notes }: Story, heading: "Summary" | "Cause" | "Resolution"): readonly string[] {
+  return (notes?.items.get(heading) ?? []).slice(0, 3);
+}
+
+function whatHappened(story: Story): Answer {
+  const lines = [
+    ...notesOn(story, "Summary"),
+    ...tellAlarms(story),
+    ...tellFlows(story),
+    ...(story.way === null ? [] : [story.way.text]),
+  ];
+  const found = story.cause === null ? "" : `The diagnosis found ${value(story.cause.class)}. `;
+  const seen = `${found}Nothing that was given says which flows fail.`;
+  return { label: "What happened", tone: "bad", lines: lines.length === 0 ? [seen] : lines };
+}
+
+function tellFlows({ trouble, states }: Story): readonly string[] {
+  const set = trouble ?? states[0];
+  if (set === undefined) return [];
+  const model = set.isSample === true ? "In a sample of the model," : "In the model of the network,";
+  return [`${set.label.length === 1 ? model : "Measured:"} ${describeFlows(set)}`];
+}
+
+function tellAlarms({ watch, alarms }: Story): readonly string[] {
+  if (watch === null) return [];
+  const loud = alarms.filter(({ raised }) => !raised.silenced);
+  const silenced =
+    alarms.length === loud.length
+      ? ""
+      : ` ${many(alarms.length - loud.length, "alarm")} came while it was silenced.`;
+  const [first] = loud;
+  if (first === undefined) return [`The watch raised no alarm.${silenced}`];
+  const open = loud.filter(({ clearedMs }) => clearedMs === null).length;
+  const endMs = loud.reduce((latest, { clearedMs }) => Math.max(latest, clearedMs ?? 0), 0);
+  const end =
+    open > 0
+      ? `${number(open)} had not cleared when the events end`
+      : `the last one cleared ${duration(endMs - first.raised.atMs)} after that`;
+  return [
+    `The first alarm came at ${moment(first.raised.atMs)}: ${sentence(first.raised.summary)}`,
+    `The watch raised ${many(loud.length, "alarm")}; ${end}.${silenced}`,
+  ];
+}
+
+function locate({ text, failsAt, flow }: Way, story: Story): string {
+  // The report on an outage has told the way already.
+  if (!isOutage(story)) return text;
+  if (failsAt.length > 0) return `The flow fails at ${someOf(failsAt)}.`;
+  const shape = story.trouble === null ? "" : describeShape(badFlows(story.trouble));
+  return shape === ""
+    ? `Between ${someOf([flow.from, flow.to])}, among others.`
+    : `The flows that fail go${shape.slice(1)}.`;
+}
+
+function where(story: Story): Answer {
+  const { cause } = story;
+  const own = notesOn(story, "Cause");
+  if (own.length > 0) {
+    const found =
+      cause === null
+        ? []
+        : [
+            `The diagnosis names ${value(cause.class)}${cause.hosts.length === 0 ? "" : ` on ${someOf(cause.hosts)}`} as ${cause.sure}.`,
+          ];
+    return { label: "Where", tone: "bad", lines: [...own, ...found] };
+  }
+  if (cause === null) return { label: "Where", tone: "open", lines: narrowDown(story) };
+  const isCertain = cause.sure === "certain";
+  const place = cause.hosts.length === 0 ? "no known host" : someOf(cause.hosts);
+  const lines = [`The ${isCertain ? "" : `${cause.sure} `}cause is on ${place}.`, cause.summary];
+  return { label: "Where", tone: isCertain ? "bad" : "open", lines };
+}
+
+function narrowDown(story: Story): readonly string[] {
+  const { way, alarms, hosts, diagnosis } = story;
+  const alarmed = alarms.flatMap(({ raised }) => (raised.silenced ? [] : raised.hosts));
+  const most = standOut(alarmed, hosts.names.length);
+  const named = most.length > 0 ? `above all ${someOf(most)}` : someOf([...new Set(alarmed)]);
+  return [
+    ...(way === null ? [] : [locate(way, story)]),
+    ...(alarmed.length === 0 ? [] : [`The alarms name ${named}.`]),
+    ...(diagnosis === null ? [] : ["The diagnosis names no cause."]),
+  ];
+}
+
+const MAX_COMMANDS = 5;
+
+function tellWayOut(cause: Story["cause"]): readonly string[] {
+  if (cause?.wayOut == null) return [];
+  const { summary, change, commands } = cause.wayOut;
+  // Half of an order is no way out.
+  const isShort = change === null && commands.length <= MAX_COMMANDS;
+  const below = change === null ? `The ${many(commands.length, "command")} stand` : "The change file stands";
+  return [
+    `Way out: ${sentence(summary)}`,
+    ...(isShort
+      ? commands.map(({ host, command }) => `On ${value(host)}: ${value(command)}`)
+      : [`${below} below, under "The way out".`]),
+  ];
+}
+
+function whatIsDone(story: Story): Answer {
+  const { run, plan, cause } = story;
+  const ending = run === null ? null : describeOutcome(run.outcome);
+  const [effect, ...effects] = plan === null ? [] : tellEffects(plan);
+  const remains = plan === null ? null : judgeCure(plan, story);
+  const lines = [
+    ...(ending === null ? [] : [`${ending.text} ${ending.why}`.trim()]),
+    ...(effect === undefined ? [] : [`${effect} ${remains?.text ?? ""}`.trim()]),
+    ...tellWayOut(cause),
+    ...notesOn(story, "Resolution"),
+    ...(plan === null
+      ? []
+      : [
+          ...effects,
+          `Is the plan safe for what works now? ${renderPlanVerdict(plan.plan)}${countCaveats(plan)}`,
+        ]),
+  ];
+  if (lines.length === 0)
+    return {
+      label: "What is done about it",
+      tone: "open",
+      lines: ["No plan or run was given.", ...tellNext(story)],
+    };
+  return {
+    label: "What is done about it",
+    tone: remains?.isCured === false ? "open" : (ending?.tone ?? "plain"),
+    lines,
+  };
+}
+
+/** How to find the cause, unless it is known. */
+function tellNext(story: Story): readonly string[] {
+  const { cause, diagnosis } = story;
+  if (cause?.sure === "certain" || notesOn(story, "Cause").length > 0) return [];
+  if (diagnosis === null) return ["`pointsman diagnose` looks for the cause."];
+  const { missing, read } = diagnosis;
+  // Of a paste, `missing` is the deciding command less what was pasted already.
+  if (cause === null || (read?.lines ?? 0) > 0)
+    return missing.slice(0, 1).map((each) => sentence(`Missing to know more: ${each}`));
+  return [`This decides the cause: ${value(cause.decide.command)}`];
+}
+
+function howItStands(story: Story): Answer {
+  const { findings, network, trouble, states, run } = story;
+  const count = (wanted: string): number => findings.filter(({ severity }) => severity === wanted).length;
+  const error = findings.find(({ severity }) => severity === "error");
+  const checked = `The checks find ${many(count("error"), "error")} and ${many(count("warning"), "warning")}.${error === undefined ? "" : ` The first: ${error.message}`}`;
+  const lines = [
+    ...(run === null ? notesOn(story, "Summary") : []),
+    ...tellFlows(story),
+    ...(network === null ? [] : [checked]),
+    ...tellAlarms(story),
+  ];
+  const isOpen =
+    story.diagnosis !== null || states.some(({ flows }) => flows.some(({ tone }) => tone === "open"));
+  const calm = isOpen ? "open" : "good";
+  return {
+    label: "How the network stands",
+    tone: trouble !== null || error !== undefined ? "bad" : calm,
+    lines,
+  };
+}
+
+function howItRan(story: Story): Answer {
+  const { text, tone, why } = describeOutcome(story.run?.outcome ?? null);
+  const gate = story.phases.find(({ hasFailed }) => hasFailed)?.open();
+  const reason =
+    gate !== undefined && badFlows(gate).length > 0 ? `${gate.title}: ${describeFlows(gate)}` : why;
+  return {
+    label: "What happened",
+    tone,
+    lines: [text, ...(reason === "" ? [] : [reason]), ...notesOn(story, "Summary")],
+  };
+}

@@ -1,0 +1,21 @@
+import { cached } from "#model/index.js";
+import type { Gap } from "#plan/file/index.js";
+import { few } from "#plan/review/index.js";
+
+/** The gaps of a plan, which follow its verdict wherever that is shown. Those of one cause and length share a line. */
+export function gapLines({ gaps = [] }: { readonly gaps?: readonly Gap[] }): readonly string[] {
+  const groups = new Map<string, Gap[]>();
+  for (const gap of gaps)
+    cached(groups, `${gap.cause} ${gap.seconds} ${gap.phase === null}`, () => []).push(gap);
+  return [...groups.values()].flatMap(([first, ...later]) => {
+    if (first === undefined) return [];
+    return `Gap${first.phase === null ? "" : ` in phase ${first.phase}`}: ${first.message}${describeRepeats(later)}`;
+  });
+}
+
+function describeRepeats(gaps: readonly Gap[]): string {
+  const places = gaps.flatMap(({ hosts, phase }) =>
+    hosts.map((host) => `\`${host}\`${phase === null ? "" : ` in phase ${phase}`}`),
+  );
+  return places.length === 0 ? "" : ` The same goes for ${few(places)}.`;
+}

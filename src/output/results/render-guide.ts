@@ -1,0 +1,27 @@
+import type { Guide } from "#plan/review/index.js";
+import { PLAIN, type TextStyle } from "./style-text.js";
+
+/** The steps of a person, for a terminal. Commands are not indented: a here-document has to end at the start of a line. */
+export function renderGuideText({ title, warning, steps }: Guide, style: TextStyle = PLAIN): string {
+  const blocks = steps.map(({ title: what, text, commands, standsStill, wayBack }, index) =>
+    [
+      style.bold(`Step ${index + 1} of ${steps.length}: ${what}`),
+      `  ${text}`,
+      `  Stands still: ${standsStill}`,
+      `  Way back: ${wayBack}`,
+      ...(commands.length === 0 ? [] : ["", ...commands]),
+    ].join("\n"),
+  );
+  return [`${style.bold(title)}\n${warning}`, ...blocks].join("\n\n");
+}
+
+/** The same as a page of Markdown. */
+export function renderGuideRunbook({ title, warning, steps }: Guide): string {
+  const sections = steps.flatMap(({ title: what, text, commands, standsStill, wayBack }, index) => [
+    `## Step ${index + 1}: ${what}`,
+    text,
+    ...(commands.length === 0 ? [] : [["```bash", ...commands, "```"].join("\n")]),
+    `- **Stands still:** ${standsStill}\n- **Way back:** ${wayBack}`,
+  ]);
+  return `${[`# ${title}`, warning, ...sections].join("\n\n")}\n`;
+}

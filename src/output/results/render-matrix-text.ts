@@ -1,0 +1,182 @@
+import type { HostId } from "#model/index.js";
+import type { FlowResult, Verdict } from "#simulate/dataplane/index.js";
+import { PLAIN, type TextStyle } from "./style-text.js";
+import { describeVerdict, paintVerdict, verdictSymbol } from "./verdict-text.js";
+
+/** What there is to show of a matrix. Flows come host by host, each to all targets in their order. */
+export interface MatrixResult {
+  readonly hosts: readonly HostId[];
+  readonly withoutAddress: readonly HostId[];
+  readonly targets: readonly MatrixTarget[];
+  readonly flows: Iterable<FlowResult>;
+}
+
+/** A destination, and the hosts that own it. */
+export interface MatrixTarget {
+  readonly address: string;
+  readonly owners: readonly HostId[];
+}
+
+/** Columns that a person can still tell apart; beyond, each host gets a line in words. */
+const MAX_COLUMNS = 60;
+const MAX_FAILURES = 20;
+const MAX_NAMED = 5;
+const VERDICTS: readonly Verdict[] = ["delivered", "lost-reply", "lost", "loop", "unknown"];
+
+/** The matrix as a grid with a legend, in pieces; a large one as a line for each host. What is not delivered follows, with its cause. */
+export function* renderMatrixText(result: MatrixResult, style: TextStyle = PLAIN): Generator<string, void> {
+  const isGrid = result.targets.length <= MAX_COLUMNS;
+  const tally = newTally();
+  if (isGrid) yield renderHeader(result);
+  for (const row of rowsOf(result)) {
+    for (const flow of row.flows) count(tally, flow);
+    yield isGrid ? renderGridRow(row, result, style) : renderSummaryRow(row);
+  }
+  if (isGrid) yield `\n${renderLegend(style)}`;
+  yield renderFailures(tally);
+  yield renderFiltered(tally);
+  yield renderWithoutAddress(result);
+  yield `\n${renderTotals(tally)}\n`;
+}
+
+interface Row {
+  readonly host: HostId;
+  readonly flows: readonly FlowResult[];
+}
+
+function* rowsOf({ hosts, targets, flows }: MatrixResult): Generator<Row, void> {
+  const iterator = flows[Symbol.iterator]();
+  for (const host of hosts) {
+    const row: FlowResult[] = [];
+    while (row.length < targets.length) {
+      const next = iterator.next();
+      if (next.done === true) break;
+      row.push(next.value);
+    }
+    yield { host, flows: row };
+  }
+}
+
+function renderHeader({ hosts, targets }: MatrixResult): string {
+  const width = columnWidth(targets);
+  const columns = targets.map(
+    ({ address, owners }, index) =>
+      `  ${String(index + 1).padStart(width - 2)}  ${address}${owners.length > 0 ? `  ${owners.join(", ")}` : ""}\n`,
+  );
+  const numbers = targets.map((_, index) => String(index + 1).padStart(width)).join("");
+  return `${columns.join("")}\n${" ".repeat(marginOf(hosts))}${numbers}\n`;
+}
+
+function renderGridRow({ host, flows }: Row, { hosts, targets }: MatrixResult, style: TextStyle): string {
+  const width = columnWidth(targets);
+  const cells = flows.map((flow) => {
+    const routing =
+      flow.routing === undefined || flow.routing === "unknown" ? "" : verdictSymbol(flow.routing);
+    const symbol = `${verdictSymbol(flow.verdict)}${routing}${flow.verdicts.length > 1 ? "*" : ""}`;
+    return paintVerdict(flow.verdict, style)(symbol.padStart(width));
+  });
+  return `${host.padEnd(marginOf(hosts))}${cells.join("")}\n`;
+}
+
+function renderSummaryRow({ host, flows }: Row): string {
+  const failed = flows.filter((flow) => flow.verdict !== "delivered");
+  const named = failed.slice(0, MAX_NAMED).map((flow) => `${flow.to} ${flow.verdict}`);
+  const left = failed.length - named.length;
+  const rest = left > 0 ? [...named, `and ${left} more`] : named;
+  return `${host}: ${flows.length - failed.length} of ${flows.length} delivered${rest.length > 0 ? `; ${rest.join(", ")}` : ""}\n`;
+}
+
+function renderLegend(style: TextStyle): string {
+  const lines = VERDICTS.map(
+    (verdict) =>
+      `  ${paintVerdict(verdict, style)(verdictSymbol(verdict))}  ${verdict}: ${describeVerdict(verdict)}\n`,
+  );
+  return `${lines.join("")}  ?. unknown because of packet filters; the second sign is the verdict of routing alone\n  *  the kernel may decide in several ways: the worst is shown\n`;
+}
+
+interface Tally {
+  readonly totals: Map<Verdict, number>;
+  /** Flows that meet packet filters which nobody knows, by what routing alone gives, and the hosts of those. */
+  readonly filtered: Map<Verdict, number>;
+  readonly filters: Set<HostId>;
+  readonly reasons: Set<string>;
+  readonly failures: string[];
+  failed: number;
+}
+
+function newTally(): Tally {
+  return {
+    totals: new Map(),
+    filtered: new Map(),
+    filters: new Set(),
+    reasons: new Set(),
+    failures: [],
+    failed: 0,
+  };
+}
+
+function count(tally: Tally, flow: FlowResult): void {
+  tally.totals.set(flow.verdict, (tally.totals.get(flow.verdict) ?? 0) + 1);
+  if (flow.verdict === "delivered") return;
+  if (flow.routing !== undefined) {
+    tally.filtered.set(flow.routing, (tally.filtered.get(flow.routing) ?? 0) + 1);
+    for (const host of flow.filters ?? []) tally.filters.add(host);
+    for (const reason of flow.reasons ?? []) if (tally.reasons.size < MAX_NAMED) tally.reasons.add(reason);
+    return;
+  }
+  tally.failed += 1;
+  if (tally.failures.length < MAX_FAILURES) tally.failures.push(describeFailure(flow));
+}
+
+function describeFailure(flow: FlowResult): string {
+  const last =
+    (flow.verdict === "unknown" ? flow.hops.find(({ decision }) => decision === "unknown") : undefined) ??
+    flow.hops.at(-1);
+  const cause = last === undefined ? "" : `: \`${last.host}\` ${last.decision} by ${last.rule}, ${last.why}`;
+  return `  ${flow.from} to ${flow.to} ${flow.verdict}${cause}\n`;
+}
+
+function renderFailures({ failures, failed }: Tally): string {
+  if (failed === 0) return "";
+  const left = failed - failures.length;
+  const more = left > 0 ? `  and ${left} more; \`--json\` has them all\n` : "";
+  return `\nNot delivered:\n${failures.join("")}${more}`;
+}
+
+/** One paragraph for all of them: where rules were not read it is nearly every flow. */
+function renderFiltered({ filtered, filters, reasons }: Tally): string {
+  if (filtered.size === 0) return "";
+  const hosts = nameHosts([...filters]);
+  const all = [...filtered.values()].reduce((sum, one) => sum + one, 0);
+  const parts = VERDICTS.flatMap((verdict) =>
+    filtered.has(verdict) ? [`${filtered.get(verdict)} ${verdict}`] : [],
+  );
+  return `\nNot known: ${all} flows meet packet filters that are not judged (${hosts}). By routing alone: ${parts.join(", ")}.\n${[...reasons].map((reason) => `  ${reason}\n`).join("")}`;
+}
+
+function renderWithoutAddress({ withoutAddress }: MatrixResult): string {
+  if (withoutAddress.length === 0) return "";
+  return `\nNot judged: flows to ${nameHosts(withoutAddress)}, of which no address is known.\n`;
+}
+
+function nameHosts(hosts: readonly HostId[]): string {
+  const named = hosts.slice(0, MAX_NAMED).map((host) => `\`${host}\``);
+  const left = hosts.length - named.length;
+  return [...named, ...(left > 0 ? [`${left} more`] : [])].join(", ");
+}
+
+function renderTotals({ totals }: Tally): string {
+  const parts = VERDICTS.filter((verdict) => totals.has(verdict)).map(
+    (verdict) => `${totals.get(verdict)} ${verdict}`,
+  );
+  const all = [...totals.values()].reduce((sum, one) => sum + one, 0);
+  return `${all} flows: ${parts.join(", ") || "nothing to judge"}.`;
+}
+
+function columnWidth(targets: readonly MatrixTarget[]): number {
+  return String(targets.length).length + 2;
+}
+
+function marginOf(hosts: readonly HostId[]): number {
+  return Math.max(0, ...hosts.map((host) => host.length));
+}

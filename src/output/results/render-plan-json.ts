@@ -1,0 +1,32 @@
+import type { Finding } from "#checks/index.js";
+import type { Witness } from "#plan/proof/index.js";
+import type { CheckedChange } from "#plan/review/index.js";
+import { formatFlow } from "#simulate/dataplane/index.js";
+import type { NoPlanView } from "./plan-view.js";
+import { renderJson } from "./render-json.js";
+
+/** Why there is no plan, and what else the checks say, as one JSON document. */
+export function renderNoPlanJson(none: NoPlanView, checked: CheckedChange): string {
+  const tried = none.tried.map((each) => ({ ...each, witnesses: each.witnesses.map(witnessJson) }));
+  const told = new Set(none.findings.map(({ message }) => message));
+  const brought = new Set(checked.newFindings);
+  const otherFindings = checked.findings
+    .filter(({ message }) => !told.has(message))
+    .map((each) => ({ ...findingJson(each), isNew: brought.has(each) }));
+  const findings = none.findings.map(findingJson);
+  return renderJson({ ...none, findings, tried, otherFindings, measured: checked.measured.map(findingJson) });
+}
+
+/** Advice that nobody has tried is not printed. */
+function findingJson({ advice: _, ...finding }: Finding): object {
+  const { source } = finding;
+  if (source === null) return finding;
+  const path = source.file.replace(/ \(edited\)$/, "");
+  return { ...finding, source: { ...source, path, isEdited: path !== source.file } };
+}
+
+/** A witness with its addresses as text. */
+export function witnessJson(witness: Witness): object {
+  const { stages, flow, verdict, path, back, hops } = witness;
+  return { stages, flow: formatFlow(flow), verdict, path, back, hops };
+}

@@ -1,0 +1,224 @@
+import { formatSource } from "#model/index.js";
+import { LOSES_ROUTE, UNKNOWN_FLOWS } from "#plan/planner/index.js";
+import { describePackets } from "#simulate/dataplane/index.js";
+import { gapLines } from "./gap-text.js";
+import { commentHelper, describeHelped, describeHelper, HELPERS_ARE } from "./helper-stage-text.js";
+import { listHolderFiles } from "./holder-files.js";
+import { withIpv6 } from "./ipv6-steps.js";
+import { listPersonSteps } from "./person-steps.js";
+import {
+  CAVEATS_ARE,
+  caveatLines,
+  commitLines,
+  describeStrategy,
+  FINDINGS_ARE,
+  findingLines,
+  hasOtherHosts,
+  ONLY_OTHER_HOSTS,
+} from "./plan-headline.js";
+import type { NoPlanView, PhaseView, PlanView, StepView } from "./plan-view.js";
+import { renderGuideText } from "./render-guide.js";
+import { renderWitness } from "./render-witness-text.js";
+import { counted, PLAIN, type TextStyle } from "./style-text.js";
+import { listUnmodelledLines, listUnreadFiles } from "./unaccounted-text.js";
+import { isByHand, nameMover } from "./wiring-text.js";
+import { listWrittenFiles } from "./written-files.js";
+
+/** A plan with its phases, commands, proofs and gates. */
+export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): string {
+  const plan = withIpv6(given);
+  const title = `Plan for ${plan.fleet || "the fleet"}: ${plan.from} -> ${plan.to}`;
+  if (plan.result === "nothing-to-do")
+    return `${[style.bold(title), nothingToDo(plan, style), ...listUnreadFiles(plan, style)].join("\n\n")}\n`;
+  const blocks = [
+    style.bold(title),
+    renderPlanVerdict(plan, style),
+    ...list(CAVEATS_ARE, caveatLines(plan), style),
+    ...list(FINDINGS_ARE, findingLines(plan), style),
+    ...list("Steps of a person", listPersonSteps(plan), style),
+    ...listHolderFiles(plan).map(({ title, text }) => `${style.bold(title)}\n${text}`),
+    ...list(`Helper stages, ${HELPERS_ARE}`, plan.helpers.map(describeHelper), style),
+    ...plan.phases.map((phase, index) => renderPhase(phase, { index, plan, style })),
+    ...listWrittenFiles(plan, style),
+    ...listUnreadFiles(plan, style),
+    ...list("Assumed", plan.assumptions, style),
+    [...commitLines(plan), `Digest ${plan.digest}`].join("\n"),
+  ];
+  return `${blocks.join("\n\n")}\n`;
+}
+
+/** The verdict of a plan in one line, and in further ones that `apply` refuses it, its gaps, and which errors it leaves. */
+export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): string {
+  if (hasOtherHosts(plan) && plan.result === "nothing-to-do") return ONLY_OTHER_HOSTS;
+  if (plan.result === "nothing-to-do")
+    return plan.caveats?.some(({ kind }) => kind !== "dns")
+      ? `${ONLY_SETTINGS}.`
+      : (nothingToDo(plan, style).split("\n")[0] ?? "");
+  return [
+    `${style.green("Proved")}, strategy ${style.bold(plan.strategy ?? "")}: ${describeStrategy(plan)}`,
+    ...(plan.caveats ?? []).flatMap(({ kind, message }) =>
+      kind === "runbook-only" ? [style.yellow(message)] : [],
+    ),
+    ...gapLines(plan).map((line) => style.yellow(line)),
+    ...describeUnmended(plan.unmended ?? []).map((line) => style.yellow(line)),
+  ].join("\n");
+}
+
+/** "Proved" is easily read as "mended". */
+function describeUnmended(rules: readonly string[]): readonly string[] {
+  if (rules.length === 0) return [];
+  return [
+    `Not mended: the plan leaves ${counted(rules.length, "error")} of today (${[...new Set(rules)].join(", ")}); what fails by that still fails.`,
+  ];
+}
+
+const ONLY_SETTINGS = "No network command is needed, but the two sides differ";
+
+function nothingToDo(
+  { caveats = [], files = [], unreadFiles }: Pick<PlanView, "caveats" | "files" | "unreadFiles">,
+  style: TextStyle,
+): string {
+  if (caveats.length === 0 && files.length === 0)
+    return unreadFiles === undefined
+      ? "Nothing to do: both sides are the same."
+      : "Nothing to do in the files that were read. Other files differ, and were not checked.";
+  const names = files.map(({ host, path }) => `${path} of ${host}`);
+  const unjudged = list(
+    "These files differ in what is not judged, such as name servers; no plan writes them",
+    names,
+    style,
+  );
+  if (caveats.every(({ kind }) => kind === "dns")) {
+    const verdict =
+      unreadFiles === undefined
+        ? "Nothing to do: both sides hold the same network."
+        : "Nothing to do: the files that were read give the same network. Other files differ, and were not checked.";
+    return [verdict, ...unjudged, ...list(CAVEATS_ARE, caveatLines({ caveats }), style)].join("\n\n");
+  }
+  if (hasOtherHosts({ caveats }))
+    return [ONLY_OTHER_HOSTS, ...list(CAVEATS_ARE, caveatLines({ caveats }), style), ...unjudged].join(
+      "\n\n",
+    );
+  return list(
+    ONLY_SETTINGS,
+    caveats.map(({ message }) => message),
+    style,
+  ).join("");
+}
+
+/** Why there is no plan: the finding, the broken flows, or the witness of each strategy. */
+export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): string {
+  const caveats = (isOfRules: boolean): readonly string[] =>
+    (none.caveats ?? []).flatMap(({ kind, message }) => ((kind === "rules") === isOfRules ? [message] : []));
+  const blocks = [
+    renderNoPlanVerdict(none, style),
+    ...listUnmodelledLines(none, style),
+    ...list(none.why === UNKNOWN_FLOWS ? BESIDE_FLOWS : NOT_JUDGED, caveats(false), style),
+    ...list("Firewall rules", caveats(true), style),
+    ...none.findings.map((finding) =>
+      [
+        `${describePlace(finding)}${style.red(finding.severity)}: ${style.bold(finding.rule)}${finding.host === null ? "" : ` on ${finding.host}`}`,
+        `  ${finding.message}`,
+        `  Way out: ${finding.wayOut}`,
+      ].join("\n"),
+    ),
+    ...list(
+      "Flows; one may stand for others between hosts that are alike",
+      none.flows.map(
+        ({ from, guest, to, before, after, why, rule, ...packets }) =>
+          `${guest === undefined ? from : `guest ${from}/${guest}`} to ${to}${describePackets(packets)}: ${describeFate(before, after, why)}${rule === undefined ? "" : `\n      ${rule}`}`,
+      ),
+      style,
+    ),
+    ...(none.wayOut === undefined ? [] : [`${WAY_OUT}\n\n${none.wayOut}`]),
+    ...(none.guide === undefined ? [] : [renderGuideText(none.guide, style)]),
+    ...none.tried.map(({ strategy, outcome, why, witnesses, helped }) =>
+      [
+        `Strategy ${style.bold(strategy)}: ${outcome}${why === null ? "" : `, ${why}`}`,
+        ...(helped === null || outcome === "proved" ? [] : [describeHelped(helped)]),
+        ...witnesses.slice(0, 1).map((witness) => renderWitness(witness, style, "change")),
+      ].join("\n"),
+    ),
+  ];
+  return `${blocks.join("\n\n")}\n`;
+}
+
+const NOT_JUDGED = "The two sides differ in ways that cannot be judged";
+const BESIDE_FLOWS = "Also changed, and not the reason for this verdict";
+
+const WAY_OUT =
+  "Way out: correct the target. Or, if every flow that these lines name may end, write them into the fleet file. Pointsman tried them and found a plan:";
+
+/** The verdict in one line, where there is no plan. */
+export function renderNoPlanVerdict(none: NoPlanView, style: TextStyle = PLAIN): string {
+  return `${style.red(RESULT[none.result])} ${none.from} -> ${none.to}: ${none.why}`;
+}
+
+function describePlace({ source }: NoPlanView["findings"][number]): string {
+  return source === null ? "" : `${formatSource(source)}: `;
+}
+
+const RESULT: Readonly<Record<NoPlanView["result"], string>> = {
+  refused: "Refused:",
+  impossible: "Proved impossible:",
+  unknown: "Unknown:",
+  "gave-up": "Gave up:",
+};
+
+interface Place {
+  readonly index: number;
+  readonly plan: PlanView;
+  readonly style: TextStyle;
+}
+
+function renderPhase(phase: PhaseView, { index, plan, style }: Place): string {
+  const { states, flows, classes, walks } = phase.proof;
+  return [
+    style.bold(
+      `Phase ${index + 1} of ${plan.phases.length}: ${counted(phase.steps.length, phase.steps.some(isByHand) ? "step" : "host")}, in any order or all at once`,
+    ),
+    ...phase.steps.flatMap((step) => renderStep(step, style, plan.helpers)),
+    `  Proof: all ${states} states, ${counted(flows, "flow")}, ${classes} classes of hosts, ${counted(walks, "walk")}`,
+    `  Gate:  ${expectations(phase, plan)}, ${phase.gate.consecutive} times in a row over ${phase.gate.settleSeconds} s`,
+  ].join("\n");
+}
+
+function renderStep(
+  { host, operations, revert }: StepView,
+  style: TextStyle,
+  helpers: readonly PlanView["helpers"][number][],
+): readonly string[] {
+  return [
+    `  ${style.bold(nameMover(host))}`,
+    ...operations.map(
+      (operation) => `    ${operation.command}${style.faint(commentHelper(operation, helpers))}`,
+    ),
+    ...revert.map((command) => style.faint(`    back: ${command}`)),
+  ];
+}
+
+/** What the gate expects, in numbers. Behind packet filters that nobody has judged, what works is measured before the first phase. */
+export function expectations(phase: PhaseView, { caveats = [] }: Pick<PlanView, "caveats">): string {
+  let [delivered, open, lost] = [0, 0, 0];
+  for (const { after, count = 1 } of phase.expected) {
+    if (after.length === 1 && after[0] === "delivered") delivered += count;
+    else if (after.includes("unknown")) open += count;
+    else lost += count;
+  }
+  const unknown = open === 0 ? "" : `; nothing is expected of ${open} more`;
+  const hasFilter = caveats.some(({ kind }) => kind === "packet-filter");
+  const ofThem = hasFilter ? " where they are before the first phase," : "";
+  return `${counted(delivered, "flow")} delivered${ofThem} and ${lost} not, as expected cell by cell${unknown}`;
+}
+
+function list(title: string, lines: readonly string[], style: TextStyle): readonly string[] {
+  if (lines.length === 0) return [];
+  return [[style.bold(`${title} (${lines.length}):`), ...lines.map((line) => `  - ${line}`)].join("\n")];
+}
+
+/** Nobody answers outside the fleet, so what goes there is lost on both sides: only the reason tells what changes. */
+function describeFate(before: readonly string[], after: readonly string[], why: string | null): string {
+  const fate = `${before.join("/")} now, ${after.join("/")} after`;
+  if (why === null) return fate;
+  return fate === "lost now, lost after" && why === LOSES_ROUTE ? why : `${fate} (${why})`;
+}

@@ -1,0 +1,130 @@
+import type { HostId } from "#model/index.js";
+import { describePackets, type FlowResult, type Hop, type Verdict } from "#simulate/dataplane/index.js";
+import { PLAIN, type TextStyle } from "./style-text.js";
+import { describeFilters, describeVerdict, paintVerdict } from "./verdict-text.js";
+
+/** What there is to show of one flow. */
+export interface TraceResult {
+  readonly flow: FlowResult;
+  /** The host that the operator named, and its addresses that were not taken; null where an address was named. */
+  readonly target: { readonly host: HostId; readonly others: readonly string[] } | null;
+  /** Where it leaves for an address that no host has; null where one has it, or where it does not get so far. */
+  readonly exit: { readonly host: HostId; readonly link: string } | null;
+}
+
+/** One flow, hop by hop: the request, the reply, and what else the kernel may do. */
+export function renderTraceText({ flow, target, exit }: TraceResult, style: TextStyle = PLAIN): string {
+  const [request = [], reply = [], third = []] = splitHops(flow.hops);
+  const blocks = [
+    [headline(flow, { target, exit }, style), ...chosenAddress(target, flow.to), ...sentTo(flow)].join("\n"),
+    renderLeg("Request", flow.path, { hops: request, style }),
+    ...(reply.length > 0 ? [renderLeg("Reply", flow.back, { hops: reply, style })] : []),
+    ...(third.length > 0 ? [renderLeg("Then", null, { hops: third, style })] : []),
+    ...listed("Not known:", flow.reasons ?? []),
+    ...choices(flow),
+    ...listed("Seen on the way:", flow.findings),
+  ];
+  return `${blocks.join("\n\n")}\n`;
+}
+
+function listed(title: string, items: readonly string[]): readonly string[] {
+  return items.length === 0 ? [] : [[title, ...items.map((item) => `  - ${item}`)].join("\n")];
+}
+
+function sentTo({ endpoints = [] }: FlowResult): readonly string[] {
+  return endpoints.length === 0
+    ? []
+    : [`It is sent on to ${endpoints.length > 1 ? "one of " : ""}${endpoints.join(", ")}.`];
+}
+
+function headline(flow: FlowResult, { target, exit }: Omit<TraceResult, "flow">, style: TextStyle): string {
+  const from = style.bold(flow.pod === undefined ? flow.from : `Pod ${flow.pod} of ${flow.from}`);
+  if (exit !== null)
+    return `${from} to ${style.bold(flow.to)}${describeSize(flow)}: no known host has this address. The packet leaves by \`${exit.link}\` of \`${exit.host}\`, and what is behind that is not judged.`;
+  const name = target === null ? "" : ` (${target.host})`;
+  const verdict = paintVerdict(flow.verdict, style)(flow.verdict);
+  const why = describeFilters(flow) ?? describeVerdict(flow.verdict);
+  return `${from} to ${style.bold(flow.to)}${name}${describeSize(flow)}: ${verdict}, ${why}.`;
+}
+
+function describeSize({ size, bytes, port }: FlowResult): string {
+  if (port !== undefined) return describePackets({ port });
+  if (size === undefined) return "";
+  return bytes === undefined ? ` with ${size}-size packets` : ` with packets of ${bytes} bytes`;
+}
+
+function chosenAddress(target: TraceResult["target"], taken: string): readonly string[] {
+  if (target === null || target.others.length === 0) return [];
+  return [
+    `\`${target.host}\` has several addresses; this is its first, \`${taken}\`. The others: ${target.others.join(", ")}.`,
+  ];
+}
+
+interface Leg {
+  readonly hops: readonly DepthHop[];
+  readonly style: TextStyle;
+}
+
+function renderLeg(title: string, path: readonly HostId[] | null, { hops, style }: Leg): string {
+  const place = path?.length ? `at ${path.join(", ")}` : "nowhere";
+  const way = path === null ? "the connection is not established" : `arrives ${place}`;
+  const lines = hops.flatMap(({ hop, depth }, index) => {
+    const indent = "  ".repeat(depth);
+    const link = hop.link === null ? "" : ` ${hop.link}`;
+    return [
+      `  ${String(index + 1).padStart(2)}. ${indent}${style.bold(hop.host)}${link}: ${paintDecision(hop, style)} by ${hop.rule}`,
+      `      ${indent}${style.faint(hop.why)}`,
+    ];
+  });
+  return [`${style.bold(title)} ${way}`, ...lines].join("\n");
+}
+
+function paintDecision(hop: Hop, style: TextStyle): string {
+  switch (hop.decision) {
+    case "drop":
+      return style.red(hop.decision);
+    case "unknown":
+      return style.yellow(hop.decision);
+    case "accept":
+      return style.green(hop.decision);
+    case "send":
+    case "resolve":
+    case "receive":
+    case "forward":
+    case "translate":
+      return hop.decision;
+  }
+}
+
+interface DepthHop {
+  readonly hop: Hop;
+  /** 1 for the packet that carries this one through a tunnel. */
+  readonly depth: number;
+}
+
+const INTO_TUNNEL = new Set(["vxlan fdb", "wireguard peer", "ipip"]);
+
+/** A packet ends where a host accepts it; what a tunnel's own packet is accepted by does not count. */
+function splitHops(hops: readonly Hop[]): readonly (readonly DepthHop[])[] {
+  const legs: DepthHop[][] = [[]];
+  let depth = 0;
+  for (const hop of hops) {
+    legs.at(-1)?.push({ hop, depth });
+    if (hop.decision === "send" && INTO_TUNNEL.has(hop.rule)) depth += 1;
+    else if (hop.decision === "accept" && depth > 0) depth -= 1;
+    else if (hop.decision === "accept" && legs.length < 3) legs.push([]);
+  }
+  return legs;
+}
+
+function choices(flow: FlowResult): readonly string[] {
+  if (flow.verdicts.length < 2 && flow.paths.length < 2 && flow.backs.length < 2) return [];
+  const verdicts = flow.verdicts.map((verdict: Verdict) => `${verdict} (${describeVerdict(verdict)})`);
+  return [
+    [
+      `The kernel may decide in several ways: ${verdicts.join("; ")}. The worst is shown.`,
+      ...flow.paths.map((path) => `  - request by ${path.join(", ") || "nobody"}`),
+      ...flow.backs.map((path) => `  - reply by ${path.join(", ") || "nobody"}`),
+    ].join("\n"),
+  ];
+}

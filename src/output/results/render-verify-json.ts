@@ -1,0 +1,37 @@
+import { formatIPv4 } from "#model/ip/index.js";
+import type { JudgedPair } from "#monitor/verify/index.js";
+import type { VerifyView } from "./verify-view.js";
+
+/** Every probe with what was expected and what was seen, one a line, in pieces; see schemas/verify.schema.json. */
+export function* renderVerifyJson({ pairs, counts }: VerifyView, at: string): Generator<string, void> {
+  const summary = {
+    asExpected: counts["as-expected"],
+    differs: counts.differs,
+    nothingExpected: counts["nothing-expected"],
+    notMeasured: counts["not-measured"],
+  };
+  yield `{"schemaVersion": 1, "at": ${JSON.stringify(at)}, "counts": ${JSON.stringify(summary)}, "probes": [`;
+  let separator = "\n";
+  for (const pair of pairs) {
+    yield `${separator}${JSON.stringify(documentOf(pair))}`;
+    separator = ",\n";
+  }
+  yield "\n]}\n";
+}
+
+function documentOf({ from, to, owners, probe, ...judged }: JudgedPair): object {
+  const { kind, ...size } = probe;
+  const { expected, verdicts, observed, outcome, why } = judged;
+  return {
+    from,
+    to: formatIPv4(to),
+    owners,
+    probe: kind,
+    ...size,
+    expected,
+    verdicts,
+    observed,
+    outcome,
+    why,
+  };
+}

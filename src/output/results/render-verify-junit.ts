@@ -1,0 +1,54 @@
+import { formatIPv4 } from "#model/ip/index.js";
+import type { JudgedPair } from "#monitor/verify/index.js";
+import { escapeXml } from "./escape-xml.js";
+import type { VerifyView } from "./verify-view.js";
+
+/**
+ * A suite for each way of asking, a case for each pair. What differs has failed, what could not be measured is an error, and where nothing was
+ * expected the case is skipped and says what was seen.
+ */
+export function* renderVerifyJUnit({ pairs }: VerifyView): Generator<string, void> {
+  yield '<?xml version="1.0" encoding="UTF-8"?>\n';
+  yield `<testsuites name="pointsman" ${countsOf(pairs)}>\n`;
+  for (const kind of ["echo", "full-size", "tcp"] as const) {
+    const own = pairs.filter(({ probe }) => probe.kind === kind);
+    if (own.length === 0) continue;
+    yield `  <testsuite name="${kind}" ${countsOf(own)} skipped="${count(own, "nothing-expected")}">\n`;
+    for (const pair of own) yield renderCase(pair);
+    yield "  </testsuite>\n";
+  }
+  yield "</testsuites>\n";
+}
+
+function countsOf(pairs: readonly JudgedPair[]): string {
+  return `tests="${pairs.length}" failures="${count(pairs, "differs")}" errors="${count(pairs, "not-measured")}"`;
+}
+
+function count(pairs: readonly JudgedPair[], wanted: JudgedPair["outcome"]): number {
+  return pairs.filter(({ outcome }) => outcome === wanted).length;
+}
+
+function renderCase(pair: JudgedPair): string {
+  const { from, to, owners, probe } = pair;
+  const port = probe.kind === "tcp" ? `:${probe.port}` : "";
+  const size = probe.kind === "full-size" ? `, ${probe.bytes} bytes` : "";
+  const owner = owners.length === 0 ? "" : ` (${owners.join(", ")})`;
+  const name = escapeXml(`${from} -> ${formatIPv4(to)}${port}${owner}${size}`);
+  const head = `    <testcase classname="verify.${probe.kind}" name="${name}"`;
+  const body = bodyOf(pair);
+  return body === "" ? `${head}/>\n` : `${head}>${body}</testcase>\n`;
+}
+
+function bodyOf({ outcome, expected, observed, why }: JudgedPair): string {
+  const seen = escapeXml(`${observed}${why === "" ? "" : `: ${why}`}`);
+  switch (outcome) {
+    case "as-expected":
+      return "";
+    case "differs":
+      return `<failure type="differs" message="Expected ${expected}, found ${seen}"/>`;
+    case "not-measured":
+      return `<error type="not-measured" message="${escapeXml(why)}"/>`;
+    case "nothing-expected":
+      return `<skipped message="Nothing expected, found ${seen}"/>`;
+  }
+}

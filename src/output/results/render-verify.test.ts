@@ -1,0 +1,138 @@
+import { describe, expect, it } from "vitest";
+import { type HostId, hostId, type MeasuredPair } from "#model/index.js";
+import { type ExpectedPair, judgePairs } from "#monitor/verify/index.js";
+import { ip } from "../../../test/fleet-builder.js";
+import { renderVerifyJUnit } from "./render-verify-junit.js";
+import { renderVerifyText } from "./render-verify-text.js";
+import type { VerifyView } from "./verify-view.js";
+
+const HOSTS = ["n1", "n2", "n3"];
+
+type Given = Partial<ExpectedPair & MeasuredPair>;
+
+/** Each of three hosts asks each: what `seen` says of a pair counts, all else is as expected. */
+function viewOf(seen: (from: string, to: string) => Given, more: readonly Given[] = []): VerifyView {
+  const pair = (from: string, owner: string, given: Given): ExpectedPair & MeasuredPair => ({
+    from: hostId(from),
+    to: ip(`10.0.0.${owner.slice(1)}`),
+    probe: { kind: "echo" },
+    owners: [hostId(owner)],
+    expected: "delivered",
+    verdicts: ["delivered"],
+    observed: "delivered",
+    why: "",
+    ...given,
+  });
+  const matrix = HOSTS.flatMap((from) => HOSTS.map((to) => pair(from, to, seen(from, to))));
+  const senders: readonly HostId[] = HOSTS.map(hostId);
+  return { senders, ...judgePairs([...matrix, ...more.map((given) => pair("n1", "n2", given))]) };
+}
+
+const lost: Given = { observed: "lost", why: "no reply" };
+
+describe("A verification as text", () => {
+  it("is a line and a table where all is as expected", () => {
+    expect(renderVerifyText(viewOf(() => ({})))).toBe(`As expected: 9 of 9 probes.
+
+       1 2 3
+1  n1  . . .
+2  n2  . . .
+3  n3  . . .
+
+  .  as expected
+`);
+  });
+
+  it("names what differs, the host at fault first, and says the verdict again at its end", () => {
+    const view = viewOf(
+      (from, to) => (to === "n3" && from !== "n3" ? lost : {}),
+      [
+        { probe: { kind: "tcp", port: 6443 }, observed: "lost", why: "the connection was refused" },
+        { to: ip("10.9.0.2"), expected: "lost" },
+        { probe: { kind: "full-size", bytes: 1500 }, observed: "not-measured", why: "no ping" },
+      ],
+    );
+    expect(renderVerifyText(view)).toBe(`Not as expected: 4 of 12 probes. 1 could not be measured.
+
+       1 2 3
+1  n1  . X X
+2  n2  . . X
+3  n3  . . .
+
+  .  as expected
+  X  not as expected
+
+Expected to answer, and did not:
+  nobody reaches n3 at 10.0.0.3: no reply
+  n1 does not reach n2 at 10.0.0.2 (TCP 6443): the connection was refused
+
+Expected not to answer, and did:
+  n1 reaches n2 at 10.9.0.2
+
+Could not be measured:
+  1 probe of n1: no ping
+
+Not as expected: 4 of 12 probes. 1 could not be measured.
+`);
+  });
+
+  it("says of a host that reaches nobody just that", () => {
+    const view = viewOf((from, to) => (from === "n2" && to !== "n2" ? lost : {}));
+    expect(renderVerifyText(view)).toContain("\n  n2 does not reach anybody: no reply\n\n");
+  });
+
+  it("names hosts that one host alone does not reach, and how", () => {
+    const view = viewOf(
+      (from, to) => (from === "n1" && to === "n3" ? lost : {}),
+      [{ ...lost, probe: { kind: "tcp", port: 10250 } }],
+    );
+    expect(renderVerifyText(view)).toContain(`
+  n1 does not reach these: no reply
+    n3 at 10.0.0.3
+    n2 at 10.0.0.2 (TCP 10250)
+`);
+  });
+
+  it("calls nothing an agreement where nothing is expected", () => {
+    const view = viewOf((from) => ({ expected: "any", ...(from === "n1" ? lost : {}) }));
+    expect(renderVerifyText(view)).toContain(
+      "Nothing to compare: 9 probes. Nothing is expected of 9, whose way is not known: 6 answered, 3 did not.\n",
+    );
+    expect(renderVerifyText(view)).toContain("1  n1  x x x\n2  n2  o o o\n");
+  });
+
+  it("says of a large fleet only who has something to say", () => {
+    const many = Array.from({ length: 70 }, (_, index) => hostId(`h${index}`));
+    const pairs = viewOf(() => ({})).pairs.map((pair, index) => ({
+      ...pair,
+      from: many[0] ?? pair.from,
+      owners: [many[index] ?? pair.from],
+      ...(index === 5 ? lost : {}),
+    }));
+    const text = renderVerifyText({ senders: many, ...judgePairs(pairs) });
+    expect(text).toContain("\nh0: 8 . as expected; 1 X not as expected\n\n");
+    expect(text).not.toContain("h1:");
+  });
+});
+
+describe("A verification as JUnit XML", () => {
+  it("has failed, broken and skipped cases in a suite for each way of asking, with names as text", () => {
+    const view = viewOf(
+      (from, to) => (`${from} ${to}` === "n1 n3" ? { observed: "lost", why: "<no> & `x`" } : {}),
+      [
+        { probe: { kind: "tcp", port: 6443 }, expected: "any" },
+        { probe: { kind: "tcp", port: 2380 }, observed: "not-measured", why: "no session" },
+      ],
+    );
+    const xml = [...renderVerifyJUnit(view)].join("");
+    expect(xml).toContain('<testsuites name="pointsman" tests="11" failures="1" errors="1">');
+    expect(xml).toContain('  <testsuite name="echo" tests="9" failures="1" errors="0" skipped="0">');
+    expect(xml).toContain(
+      'name="n1 -&gt; 10.0.0.3 (n3)"><failure type="differs" message="Expected delivered, found lost: &lt;no&gt; &amp; `x`"/></testcase>',
+    );
+    expect(xml).toContain(
+      'name="n1 -&gt; 10.0.0.2:6443 (n2)"><skipped message="Nothing expected, found delivered"/></testcase>',
+    );
+    expect(xml).toContain('<error type="not-measured" message="no session"/>');
+  });
+});

@@ -1,0 +1,156 @@
+import { structuredPatch } from "diff";
+import type { ChangedFile } from "#plan/file/index.js";
+import type { PlanView } from "../plan-view.js";
+import type { NewText, RunbookFacts } from "./facts.js";
+import type { Logins } from "./logins.js";
+import { block, hereDocument, quote } from "./words.js";
+
+/** What the writing of files is told with. */
+export interface FileWriting {
+  readonly plan: PlanView;
+  readonly facts: RunbookFacts;
+  readonly logins: Logins;
+}
+
+/** Writes the files of a host as they are to be from now on, whole, the old ones kept beside; what has no text here is a line to tick off. */
+export function writeFiles(
+  { plan, facts, logins }: FileWriting,
+  host: PlanView["hosts"][number],
+): readonly string[] {
+  const parts = filesOf(plan, host).map((file) => {
+    const found: NewText = file.after === null ? { kind: "whole", text: "" } : facts.textOf(file);
+    if (file.at === null || found.kind === "missing") return toCopy(plan, file, found);
+    const at = quote(file.at);
+    const keep = file.before === null ? [] : [logins.runAsRoot(host, `cp -p ${at} ${keptAt(file.at)}`)];
+    if (found.kind === "marked")
+      return [...keep.map((line) => block([line])), toEdit(file, found)].join("\n\n");
+    if (file.after === null) return block([...keep, logins.runAsRoot(host, `rm ${at}`)]);
+    // A file that is there keeps its owner and mode.
+    const make =
+      file.before === null ? [logins.runAsRoot(host, `install -m ${modeOf(file)} /dev/null ${at}`)] : [];
+    if (found.kind === "secret") return `${toCopy(plan, file, found)}\n\n${block([...keep, ...make])}`;
+    const lines = found.text.replace(/\n$/, "").split("\n");
+    return block([...keep, ...make, ...hereDocument(logins.feedAsRoot(host, `tee ${at} >/dev/null`), lines)]);
+  });
+  return host.os === "nixos" && !parts.some(isToCopy)
+    ? [...parts, `- [ ] The configuration of \`${plan.to}\` is in place on \`${host.name}\`.`]
+    : parts;
+}
+
+/** What makes written files the network of the next cable and the next boot, without a lost packet. */
+export function takeFilesOver(
+  { plan, logins }: FileWriting,
+  host: PlanView["hosts"][number],
+): readonly string[] {
+  const dialects = new Set(filesOf(plan, host).map(({ dialect }) => dialect));
+  if (host.os === "nixos") return [block([NOT_SWITCH, logins.runAsRoot(host, "nixos-rebuild boot")])];
+  if (dialects.has("uci")) return [block([logins.runAsRoot(host, "ubus call network reload")])];
+  if (dialects.has("ifupdown") && host.os === "proxmox")
+    return [block([NOT_IFRELOAD, logins.runAsRoot(host, "ifquery --check -a")])];
+  if (dialects.has("networkmanager")) return [block(hereDocument(logins.rootShell(host), REAPPLY))];
+  if (!dialects.has("netplan") && !dialects.has("networkd")) return [];
+  const generate = dialects.has("netplan") ? ["netplan generate", ...IF_PROFILES] : [];
+  return [block(hereDocument(logins.rootShell(host), [...generate, ...READ_AGAIN]))];
+}
+
+/** Puts the files of before back. */
+export function restoreFiles(
+  { plan, logins }: FileWriting,
+  host: PlanView["hosts"][number],
+): readonly string[] {
+  if (host.os === "nixos") return [block([logins.runAsRoot(host, "nixos-rebuild boot --rollback")])];
+  const commands = filesOf(plan, host).flatMap(({ at, before }) => {
+    if (at === null) return [];
+    return [
+      logins.runAsRoot(host, before === null ? `rm -f ${quote(at)}` : `cp -p ${keptAt(at)} ${quote(at)}`),
+    ];
+  });
+  return commands.length === 0 ? [] : [block(commands)];
+}
+
+const NOT_SWITCH =
+  "# boot, not switch: the kernel holds the target already, and nothing of it is to be restarted";
+const NOT_IFRELOAD = "# not ifreload: it takes guests' ports that no file names out of their bridge";
+
+/** Flag 1, which `nmcli device reapply` lacks, leaves alone what others have added; NetworkManager 1.42 and later know it. */
+const REAPPLY: readonly string[] = [
+  "nmcli connection reload",
+  "for link in $(LC_ALL=C nmcli -t -f STATE,DEVICE device | sed -n 's/^connected://p'); do",
+  '  device=$(nmcli -g GENERAL.DBUS-PATH device show "$link")',
+  `  busctl call org.freedesktop.NetworkManager "$device" org.freedesktop.NetworkManager.Device Reapply 'a{sa{sv}}tu' 0 0 1`,
+  "done",
+];
+
+/** netplan may write for either daemon, or for both. */
+const IF_PROFILES: readonly string[] = [
+  "if ls /run/NetworkManager/system-connections/netplan-* >/dev/null 2>&1; then",
+  ...REAPPLY.map((line) => `  ${line}`),
+  "  systemctl is-active -q systemd-networkd || exit 0",
+  "fi",
+];
+
+/**
+ * networkd reads its files when it starts and takes over what it finds; with this setting it leaves alone what others have added, until the next
+ * boot (systemd.network(5)). `networkctl reload` would take the host's own addresses away for a moment, and `yes` would make a lease endless.
+ */
+const READ_AGAIN: readonly string[] = [
+  "umask 022",
+  "for file in /etc/systemd/network/*.network /run/systemd/network/*.network; do",
+  '  [ -e "$file" ] || continue',
+  '  keep="/run/systemd/network/$(basename "$file").d"',
+  '  mkdir -p "$keep"',
+  "  what=yes",
+  `  ! grep -qE '^DHCP *= *(yes|true|ipv4)' "$file" || what=static`,
+  `  printf '[Network]\\nKeepConfiguration=%s\\n' "$what" > "$keep/zz-pointsman.conf"`,
+  "done",
+  "if ip -4 addr show dynamic | grep -q inet; then",
+  "  mkdir -p /run/systemd/networkd.conf.d",
+  "  printf '[Network]\\nManageForeignRoutes=no\\nManageForeignRoutingPolicyRules=no\\n' > /run/systemd/networkd.conf.d/zz-pointsman.conf",
+  "fi",
+  "systemctl restart systemd-networkd",
+];
+
+function filesOf({ files = [] }: PlanView, { name }: PlanView["hosts"][number]): readonly ChangedFile[] {
+  return files.filter(({ host }) => host === name);
+}
+
+/** Passwords may stand in some; networkd reads its own as a user who is not root. */
+function modeOf({ dialect }: ChangedFile): string {
+  return dialect === "netplan" || dialect === "networkmanager" || dialect === "k3s" ? "0600" : "0644";
+}
+
+/** Outside the folders of the platforms: they would read it. */
+function keptAt(at: string): string {
+  return quote(`/root/before${at.replaceAll("/", "-")}`);
+}
+
+const TO_COPY = "- [ ] Bring `";
+
+function isToCopy(part: string): boolean {
+  return part.startsWith(TO_COPY);
+}
+
+/** The lines that change, for an editor on the host: the whole text would put marks in the place of its secrets. */
+function toEdit(
+  { host, at }: ChangedFile,
+  { mark, before, text }: Extract<NewText, { kind: "marked" }>,
+): string {
+  const lines = structuredPatch("", "", before, text, "", "", { context: 1 }).hunks.flatMap((hunk) => [
+    `@@ line ${hunk.oldStart}`,
+    ...hunk.lines,
+  ]);
+  return [
+    `- [ ] Edit \`${at}\` on \`${host}\` as follows. Where \`${mark}\` stands, the secret has to stay.`,
+    "",
+    ...["```diff", ...lines, "```"].map((line) => `  ${line}`),
+  ].join("\n");
+}
+
+function toCopy({ to }: PlanView, { host, path, at }: ChangedFile, text: NewText): string {
+  const secrets =
+    text.kind === "marked" ? ` Where \`${text.mark}\` stands, the secret of the old one has to stay.` : "";
+  const first = text.kind === "secret" && at !== null ? BY_HAND : "";
+  return `${TO_COPY}${path}\` of \`${to}\` to \`${host}\`${at === null ? "" : `, as \`${at}\``}. Keep the old one.${secrets}${first}`;
+}
+
+const BY_HAND = " Its secrets may differ from those on the host, and are not printed here. Run this first:";

@@ -1,0 +1,172 @@
+import { hostId } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { PhaseView, PlanView } from "../plan-view.js";
+import type { RunbookFacts } from "./facts.js";
+import { quote } from "./words.js";
+
+/** Commands that are carried out in one login. */
+export interface LoginPart {
+  /** Begins the script that reads them, as root. */
+  readonly shell: string;
+  readonly commands: readonly string[];
+  /** They end the login that they came by: the host has to go on by itself. */
+  readonly endsItself: boolean;
+}
+
+/** The addresses of a host around its commands of a phase; null: on the way back. */
+interface Move {
+  readonly before: ReadonlySet<string>;
+  readonly after: ReadonlySet<string>;
+  readonly phase: PhaseView | null;
+}
+
+const ADDRESS = /^ip addr (add|del) (\d+\.\d+\.\d+\.\d+)(\/\d+)?/;
+
+/** Nobody logs in by an address of the pod network. */
+const OF_PODS = /^(?:cni|flannel|veth|docker|cali|kube-)/;
+
+/**
+ * How a person logs in to the hosts, while the page goes on: by name, until a host gives an address up; from then on at one that it keeps, with the
+ * key of its name.
+ */
+export class Logins {
+  readonly #plan: PlanView;
+  readonly #first = new Map<string, ReadonlySet<string>>();
+  readonly #held = new Map<string, ReadonlySet<string>>();
+  readonly #at = new Map<string, string>();
+
+  constructor(plan: PlanView, { before }: RunbookFacts) {
+    this.#plan = plan;
+    for (const { name } of plan.hosts) {
+      const own = before?.hosts.get(hostId(name))?.addresses ?? [];
+      const held = new Set(
+        own
+          .filter(({ scope, link }) => scope === "global" && !OF_PODS.test(link))
+          .map(({ ip, length }) => `${formatIPv4(ip)}/${length}`),
+      );
+      this.#first.set(name, held);
+      this.#held.set(name, held);
+    }
+  }
+
+  /** One command of a host, as whoever logs in there. It reads nothing: else it would take the lines that are pasted behind it. */
+  run(host: PlanView["hosts"][number], command: string): string {
+    return this.#isHere(host) ? command : `${this.#ssh(host, "ssh -n")} ${asWord(command)}`;
+  }
+
+  /** One command of a host as root; of a pipe its first one. */
+  runAsRoot(host: PlanView["hosts"][number], command: string): string {
+    return this.run(host, `${this.#sudo(host)}${command}`);
+  }
+
+  /** The same for a command that reads what stands behind it. */
+  feedAsRoot(host: PlanView["hosts"][number], command: string): string {
+    const whole = `${this.#sudo(host)}${command}`;
+    return this.#isHere(host) ? whole : `${this.#ssh(host)} ${asWord(whole)}`;
+  }
+
+  /** Whether a host has moved away from where its name leads. */
+  movedTo({ name }: PlanView["hosts"][number]): string | null {
+    return this.#at.get(name) ?? null;
+  }
+
+  /** Takes commands of a host into account, in the logins that they need: where an address goes, the rest comes by another one. */
+  carryOut(
+    host: PlanView["hosts"][number],
+    commands: readonly string[],
+    phase: PhaseView | null,
+  ): readonly LoginPart[] {
+    const shell = this.rootShell(host);
+    const whole = [{ shell, commands, endsItself: false }];
+    const before = this.#held.get(host.name) ?? new Set();
+    const after = addressesAfter(before, commands);
+    this.#held.set(host.name, after);
+    const lost = [...ipsOf(before)].filter((ip) => !ipsOf(after).has(ip));
+    const isAtLost =
+      lost.length > 0 && (!this.#at.has(host.name) || lost.includes(this.#at.get(host.name) ?? ""));
+    if (this.#isHere(host) || !isAtLost) return whole;
+    const next = this.#choose({ before, after, phase });
+    if (next === null) return [{ shell, commands, endsItself: true }];
+    this.#move(host, next);
+    const removed = commands.findIndex((command) => lost.some((ip) => isOf(command, "del", ip)));
+    const added = commands.findIndex((command) => isOf(command, "add", next));
+    if (added > removed) return [{ shell, commands, endsItself: true }];
+    return [
+      { shell, commands: commands.slice(0, removed), endsItself: false },
+      { shell: this.rootShell(host), commands: commands.slice(removed), endsItself: false },
+    ];
+  }
+
+  /** A host that has all of its first addresses again is where its name leads. */
+  #move({ name }: PlanView["hosts"][number], next: string): void {
+    const now = ipsOf(this.#held.get(name) ?? new Set());
+    const isBack = [...ipsOf(this.#first.get(name) ?? new Set())].every((ip) => now.has(ip));
+    if (isBack) this.#at.delete(name);
+    else this.#at.set(name, next);
+  }
+
+  /** An address that the host keeps or gets, a new one first, and those first at which the operator's host is promised to reach it. */
+  #choose({ before, after, phase }: Move): string | null {
+    const { operator = null } = this.#plan;
+    const promised = (phase?.expected ?? []).filter(
+      ({ from, after: end }) => from === operator && String(end) === "delivered",
+    );
+    const [reached, known] = [new Set(promised.map(({ to }) => to)), ipsOf(before)];
+    const all = [...ipsOf(after)].sort((a, b) => Number(known.has(a)) - Number(known.has(b)));
+    return all.find((ip) => reached.has(ip)) ?? all[0] ?? null;
+  }
+
+  /** Begins a script of root, which it reads. */
+  rootShell(host: PlanView["hosts"][number]): string {
+    return `${this.#isHere(host) ? "" : `${this.#ssh(host)} `}${this.#sudo(host)}sh -e`;
+  }
+
+  #ssh({ name, ssh }: PlanView["hosts"][number], program = "ssh"): string {
+    const destination = ssh ?? name;
+    const at = this.#at.get(name);
+    if (at === undefined) return `${program} ${quote(destination)}`;
+    const [, host = destination, port] =
+      /^(?:ssh:\/\/)?(?:[^@]*@)?([^:/]+)(?::(\d+))?/.exec(destination) ?? [];
+    const alias = port === undefined ? host : `[${host}]:${port}`;
+    return `${program} -o HostName=${at} -o ${quote(`HostKeyAlias=${alias}`)} ${quote(destination)}`;
+  }
+
+  /** Who logs in is known where the fleet file says it; a name alone has to lead to root. */
+  #sudo(host: PlanView["hosts"][number]): string {
+    return this.#isHere(host) || !isRoot(host) ? "sudo " : "";
+  }
+
+  /** The machine that the page is followed on. */
+  #isHere({ name, ssh }: PlanView["hosts"][number]): boolean {
+    return ssh === null && name === this.#plan.operator;
+  }
+}
+
+/** Whether a login is one of root, as far as the fleet file says it. */
+export function isRoot({ ssh }: PlanView["hosts"][number]): boolean {
+  const user = /^(?:ssh:\/\/)?([^@]+)@/.exec(ssh ?? "")?.[1];
+  return user === undefined || user === "root";
+}
+
+function asWord(command: string): string {
+  return `'${command.replaceAll("'", "'\\''")}'`;
+}
+
+function addressesAfter(before: ReadonlySet<string>, commands: readonly string[]): ReadonlySet<string> {
+  const after = new Set(before);
+  for (const command of commands) {
+    const [, verb, ip = "", length = "/32"] = ADDRESS.exec(command) ?? [];
+    if (verb === "add") after.add(`${ip}${length}`);
+    if (verb === "del") after.delete(`${ip}${length}`);
+  }
+  return after;
+}
+
+function isOf(command: string, verb: "add" | "del", ip: string): boolean {
+  const [, found, address] = ADDRESS.exec(command) ?? [];
+  return found === verb && address === ip;
+}
+
+function ipsOf(addresses: ReadonlySet<string>): ReadonlySet<string> {
+  return new Set([...addresses].map((address) => address.slice(0, address.indexOf("/"))));
+}

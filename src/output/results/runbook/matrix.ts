@@ -1,0 +1,111 @@
+import { type Host, hostId, type LinkName, type Snapshot } from "#model/index.js";
+import { contains, parseIPv4, prefix } from "#model/ip/index.js";
+import type { PhaseView, PlanView } from "../plan-view.js";
+import type { RunbookFacts } from "./facts.js";
+import type { Logins } from "./logins.js";
+import { block } from "./words.js";
+
+/** What the measuring of a phase's end is told with. */
+export interface Measuring {
+  readonly plan: PlanView;
+  readonly facts: RunbookFacts;
+  readonly logins: Logins;
+}
+
+/** IPv4 and ICMP headers: what an echo request has besides its data. */
+const HEADER_BYTES = 28;
+
+/** A command for each host that asks all others, cells that must fail included; where MTUs change, once more with packets of full size. */
+export function measureMatrix({ plan, facts, logins }: Measuring, { expected }: PhaseView): string {
+  const asking = plan.hosts.filter(
+    ({ name, device }) => device !== true && expected.some(({ from }) => from === name),
+  );
+  const lines = asking.flatMap((host) => {
+    const own = expected.filter(({ from }) => from === host.name);
+    const [good, bad] = [own.filter(isDelivered), own.filter((flow) => !isDelivered(flow))];
+    const small = [
+      ...ping(
+        host,
+        good.map(({ to }) => to),
+        { options: "", good: "ok", bad: "FAILED" },
+      ),
+      ...ping(
+        host,
+        bad.map(({ to }) => to),
+        { options: "", good: "UNEXPECTED", bad: "ok, lost as expected" },
+      ),
+    ];
+    const large = [...bySize(plan, facts, host, good)].flatMap(([bytes, to]) =>
+      ping(host, to, {
+        options: `-M do -s ${bytes - HEADER_BYTES} `,
+        good: `ok, ${bytes} bytes`,
+        bad: `FAILED, ${bytes} bytes`,
+      }),
+    );
+    return [...small, ...large].map((command) => logins.run(host, command));
+  });
+  return block(lines);
+}
+
+function isDelivered({ after }: PhaseView["expected"][number]): boolean {
+  return String(after) === "delivered";
+}
+
+function ping(
+  { name }: PlanView["hosts"][number],
+  list: readonly string[],
+  { options, good, bad }: { readonly options: string; readonly good: string; readonly bad: string },
+): readonly string[] {
+  if (list.length === 0) return [];
+  return [
+    `for to in ${list.join(" ")}; do ping -c 1 -W 2 ${options}$to >/dev/null && echo "${good} ${name} -> $to" || echo "${bad} ${name} -> $to"; done`,
+  ];
+}
+
+/** The addresses on a link whose MTU changes, here or there, by the largest packet that both ends take. busybox's ping has no such packets. */
+function bySize(
+  { phases }: PlanView,
+  { before, after }: RunbookFacts,
+  host: PlanView["hosts"][number],
+  flows: readonly PhaseView["expected"][number][],
+): ReadonlyMap<number, readonly string[]> {
+  const sizes = new Map<number, string[]>();
+  const own = after?.hosts.get(hostId(host.name));
+  if (before === null || after === null || own === undefined || host.os === "openwrt" || phases.length === 0)
+    return sizes;
+  for (const { to } of flows) {
+    const ends = findEnds(after, own, to);
+    if (
+      ends === null ||
+      !ends.some(([end, link]) => mtuOf(end, link) !== mtuOf(before.hosts.get(end.id), link))
+    )
+      continue;
+    const bytes = Math.min(...ends.map(([end, link]) => mtuOf(end, link) ?? Number.POSITIVE_INFINITY));
+    if (Number.isFinite(bytes)) sizes.set(bytes, [...(sizes.get(bytes) ?? []), to]);
+  }
+  return sizes;
+}
+
+type End = readonly [host: Host, link: LinkName];
+
+/** Both ends of a flow that goes through no router; null where it does, or to itself. */
+function findEnds({ hosts }: Snapshot, from: Host, to: string): readonly [End, End] | null {
+  const ip = parseIPv4(to);
+  const near = from.addresses.find(
+    (own) => ip !== null && own.ip !== ip && contains(prefix(own.ip, own.length), ip),
+  );
+  const owner = [...hosts.values()].find(
+    (host) => host !== from && host.addresses.some((own) => own.ip === ip),
+  );
+  const far = owner?.addresses.find((own) => own.ip === ip);
+  return near === undefined || owner === undefined || far === undefined
+    ? null
+    : [
+        [from, near.link],
+        [owner, far.link],
+      ];
+}
+
+function mtuOf(host: Host | undefined, link: LinkName): number | undefined {
+  return host?.links.find(({ name }) => name === link)?.mtu;
+}

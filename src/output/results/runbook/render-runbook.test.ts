@@ -1,0 +1,193 @@
+import { describe, expect, it } from "vitest";
+import { buildSnapshot } from "../../../../test/fleet-builder.js";
+import type { OperationView, PlanView } from "../plan-view.js";
+import { renderPlanText } from "../render-plan-text.js";
+import { renderRunbook } from "./render-runbook.js";
+
+const PLAN: PlanView = {
+  fleet: "home",
+  from: "old",
+  to: "new",
+  result: "proved",
+  strategy: "rolling-stop",
+  assumptions: ["all ports are on one switch"],
+  caveats: [],
+  clusters: [{ name: "c", servers: ["n1"], agents: ["n2"] }],
+  hosts: [
+    { name: "n1", role: "node", os: "nixos", ssh: "root@n1.lan" },
+    { name: "n2", role: "node", os: "debian", ssh: null },
+    { name: "r", role: "router", os: "openwrt", ssh: "root@r" },
+  ],
+  helpers: [],
+  files: [],
+  operator: null,
+  phases: [
+    {
+      steps: [
+        {
+          host: "n1",
+          operations: [{ command: "ip route add 10.9.0.0/16 via 10.0.0.2 dev e0" }],
+          revert: ["ip route del 10.9.0.0/16"],
+        },
+        { host: "r", operations: [{ command: "ip addr add 10.9.0.1/16 dev e0" }], revert: [] },
+      ],
+      gate: { consecutive: 3, settleSeconds: 5, timeoutSeconds: 120 },
+      proof: { states: "4", flows: 9, classes: 3, walks: 12 },
+      expected: [
+        { from: "n1", to: "10.0.0.2", during: ["delivered"], after: ["delivered"] },
+        { from: "n1", to: "10.0.0.9", during: ["lost"], after: ["lost"] },
+      ],
+    },
+  ],
+  digest: "sha256:00",
+};
+
+describe("renderRunbook", () => {
+  const book = renderRunbook(PLAN);
+
+  it("stops and starts a member around its own commands under `rolling-stop`, with the way back laid before", () => {
+    expect(book).toContain(`ssh root@n1.lan sh -e <<'EOF'
+rm -f /var/run/way-back-*
+cat > /var/run/way-back-1 <<'BACK'
+systemctl stop k3s
+ip route del 10.9.0.0/16
+systemctl start k3s
+BACK
+(trap '' HUP; sleep 900; [ ! -e /var/run/way-back-1 ] || sh /var/run/way-back-1) </dev/null >/dev/null 2>&1 &
+systemctl stop k3s
+ip route add 10.9.0.0/16 via 10.0.0.2 dev e0
+systemctl start k3s
+EOF`);
+    expect(book).toContain("cat > /var/run/way-back-1 <<'BACK'\nreboot\nBACK");
+  });
+
+  it("has a line to tick off for what a person does for a host, between the scripts of its other commands", () => {
+    const [phase] = PLAN.phases;
+    if (phase === undefined) throw new RangeError("expected a phase");
+    const commands = ["ip link set dev e0 up", "# by hand: tell etcd", "ip link set dev e1 up"];
+    const steps = [{ host: "r", operations: commands.map((command) => ({ command })), revert: commands }];
+    const own = renderRunbook({ ...PLAN, phases: [{ ...phase, steps }] });
+    const expected =
+      "ip link set dev e0 up\nEOF\n```\n\n- [ ] For `r`: Tell etcd.\n\n```bash\nssh root@r sh -e <<'EOF'\nip link set dev e1 up\nEOF\n```";
+    expect(own.split(expected)).toHaveLength(3);
+  });
+
+  it("deletes an address on OpenWrt in the form in which busybox heeds its prefix length", () => {
+    const [phase] = PLAN.phases;
+    if (phase === undefined) throw new RangeError("expected a phase");
+    const change = (from: number, to: number): readonly string[] => [
+      `ip addr add 10.0.0.1/${to} dev e0`,
+      `ip addr del 10.0.0.1/${from} dev e0`,
+    ];
+    const step = { operations: change(24, 23).map((command) => ({ command })), revert: change(23, 24) };
+    const deletions = (host: string): ReadonlySet<string> => {
+      const own = renderRunbook({ ...PLAN, phases: [{ ...phase, steps: [{ ...step, host }] }] });
+      return new Set(own.match(/(?<=^ip addr del ).*/gm));
+    };
+    expect(deletions("r")).toEqual(
+      new Set(["10.0.0.1 peer 10.0.0.1/23 dev e0", "10.0.0.1 peer 10.0.0.1/24 dev e0"]),
+    );
+    expect(deletions("n2")).toEqual(new Set(["10.0.0.1/23 dev e0", "10.0.0.1/24 dev e0"]));
+  });
+
+  it("measures the cells that must fail as well", () => {
+    expect(book).toContain("for to in 10.0.0.2; do");
+    expect(book).toContain(
+      'for to in 10.0.0.9; do ping -c 1 -W 2 $to >/dev/null && echo "UNEXPECTED n1 -> $to"',
+    );
+  });
+
+  it("says so where no commands lead back", () => {
+    expect(book).toContain(
+      "No commands are known that lead `r` back: before Step 8 reboot it, after Step 8 use its platform's own way.",
+    );
+  });
+
+  it("reaches a host without a destination for ssh by its name", () => {
+    expect(book).toContain("ssh -n n2 'ip neigh flush all'");
+  });
+});
+
+describe("A runbook for a user who is not root", () => {
+  const hosts = [{ name: "n1", role: "node", os: "debian", ssh: "ssh://ops@n1.lan:2222" }];
+  const address = (command: string): OperationView => ({ command });
+  const [phase] = PLAN.phases;
+  if (phase === undefined) throw new RangeError("expected a phase");
+  const files: PlanView["files"] = [
+    { host: "n1", dialect: "netplan", path: "a.yaml", at: "/etc/netplan/a.yaml", before: "0", after: "1" },
+    {
+      host: "n1",
+      dialect: "networkd",
+      path: "b",
+      at: "/etc/systemd/network/b.network",
+      before: null,
+      after: "1",
+    },
+  ];
+  const plan: PlanView = { ...PLAN, strategy: "live", clusters: [], hosts, files };
+  const steps = [
+    {
+      host: "n1",
+      operations: ["ip addr del 10.0.0.1/24 dev e0", "ip addr add 10.0.0.2/24 dev e0"].map(address),
+      revert: ["ip addr add 10.0.0.1/24 dev e0", "ip addr del 10.0.0.2/24 dev e0"],
+    },
+  ];
+  const network = buildSnapshot({ n1: { links: { e0: { addresses: ["10.0.0.1/24"] } } } });
+
+  it("uses `sudo`, and writes whole texts: files keep their mode, new ones have that of their platform", () => {
+    const text = "EOF\nnetwork: {}\n";
+    const book = renderRunbook(plan, { before: null, after: null, textOf: () => ({ kind: "whole", text }) });
+    expect(book).toContain("ssh -n ssh://ops@n1.lan:2222 'sudo ip neigh flush all'");
+    expect(book).toContain(
+      "ssh ssh://ops@n1.lan:2222 'sudo tee /etc/netplan/a.yaml >/dev/null' <<'EOFF'\nEOF\nnetwork: {}\nEOFF\n",
+    );
+    expect(book).toContain("'sudo install -m 0644 /dev/null /etc/systemd/network/b.network'");
+  });
+
+  it("has a secret that is marked kept by the reader", () => {
+    const textOf = () =>
+      ({
+        kind: "marked",
+        mark: "no-secret",
+        before: "k: no-secret\nip: 1\n",
+        text: "k: no-secret\nip: 2\n",
+      }) as const;
+    expect(renderRunbook(plan, { before: null, after: null, textOf })).toContain(
+      "/root/before-etc-netplan-a.yaml'\n```\n\n- [ ] Edit `/etc/netplan/a.yaml` on `n1` as follows. Where `no-secret` stands, the secret has to stay.\n\n  ```diff\n  @@ line 1\n   k: no-secret\n  -ip: 1\n  +ip: 2\n  ```",
+    );
+  });
+
+  it("has a host go on alone whose login ends before there is another one, and goes on at the new address", () => {
+    const facts = { before: network, after: null, textOf: () => ({ kind: "missing" }) as const };
+    const book = renderRunbook({ ...plan, phases: [{ ...phase, steps }] }, facts);
+    expect(book).toContain("cat > /var/run/change <<'CHANGE'\nrm -f /var/run/way-back-*\n");
+    expect(book).toContain(
+      "ssh -n -o HostName=10.0.0.2 -o 'HostKeyAlias=[n1.lan]:2222' ssh://ops@n1.lan:2222 'sudo rm -f /var/run/way-back-*'",
+    );
+  });
+});
+
+describe("renderPlanText", () => {
+  it("has each step with its way back, the proof and the gate", () => {
+    expect(renderPlanText(PLAN).split("\n")).toEqual([
+      "Plan for home: old -> new",
+      "",
+      "Proved, strategy rolling-stop: the services of one member stand still at a time; all other flows keep working in every state.",
+      "",
+      "Phase 1 of 1: 2 hosts, in any order or all at once",
+      "  n1",
+      "    ip route add 10.9.0.0/16 via 10.0.0.2 dev e0",
+      "    back: ip route del 10.9.0.0/16",
+      "  r",
+      "    ip addr add 10.9.0.1/16 dev e0",
+      "  Proof: all 4 states, 9 flows, 3 classes of hosts, 12 walks",
+      "  Gate:  1 flow delivered and 1 not, as expected cell by cell, 3 times in a row over 5 s",
+      "",
+      "Assumed (1):",
+      "  - all ports are on one switch",
+      "",
+      "Digest sha256:00",
+      "",
+    ]);
+  });
+});

@@ -1,0 +1,14 @@
+import type { PlannedText } from "#plan/file/index.js";
+
+const MAX_NAMED = 6;
+
+/** The warning that a checkout no longer has the files of a plan; null where it has. */
+export function describeStaleFiles(
+  texts: readonly PlannedText[],
+  next = " Make the plan again, or check out what it was made from.",
+): string | null {
+  const paths = [...new Set(texts.flatMap(({ file, isStale }) => (isStale ? [`\`${file.path}\``] : [])))];
+  if (paths.length === 0) return null;
+  const more = paths.length > MAX_NAMED ? ` and ${paths.length - MAX_NAMED} more` : "";
+  return `The checkout does not fit the plan: it has another text of ${paths.slice(0, MAX_NAMED).join(", ")}${more}.${next}`;
+}

@@ -1,0 +1,37 @@
+import { describeLine } from "#plan/review/index.js";
+import type { NoPlanView, PlanView } from "./plan-view.js";
+import type { TextStyle } from "./style-text.js";
+
+const MAX_LINES = 30;
+
+/** The changed lines that stop a plan, as a block of its text; none where there is none. */
+export function listUnmodelledLines(
+  { unmodelledLines: lines = [] }: NoPlanView,
+  style: TextStyle,
+): readonly string[] {
+  if (lines.length === 0) return [];
+  const more = lines.length - MAX_LINES;
+  const block = [
+    style.bold(`Changed lines that are not modelled (${lines.length}):`),
+    ...lines.slice(0, MAX_LINES).map((line) => `  - ${describeLine(line)}`),
+    ...(more > 0 ? [`  - and ${more} more; \`--json\` lists all`] : []),
+    "  Fix: correct a key that is mistyped. Take the others out of this change, and deploy them separately.",
+  ];
+  return [block.join("\n")];
+}
+
+/** The files that differ and that no host's configuration reads, as a block; none where there is none. */
+export function listUnreadFiles(
+  { unreadFiles }: Pick<PlanView, "unreadFiles">,
+  style: TextStyle,
+): readonly string[] {
+  if (unreadFiles === undefined) return [];
+  const { count, paths } = unreadFiles;
+  const block = [
+    style.bold(`Files that differ and were not read (${count}):`),
+    ...paths.map((path) => `  - ${path.replace(/\p{Cc}/gu, "\uFFFD")}`),
+    ...(count > paths.length ? [`  - and ${count - paths.length} more`] : []),
+    "  No host's `configuration` includes them, so they are neither checked nor written.",
+  ];
+  return [block.join("\n")];
+}

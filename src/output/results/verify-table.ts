@@ -1,0 +1,109 @@
+import type { HostId } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { JudgedPair } from "#monitor/verify/index.js";
+import type { TextStyle } from "./style-text.js";
+import type { VerifyView } from "./verify-view.js";
+
+/** What one host saw of another one, the worst of all that it asked there; later ones count more. */
+const SYMBOLS = [".", "o", "x", "?", "X"] as const;
+type CellSymbol = (typeof SYMBOLS)[number];
+
+const LEGEND: Readonly<Record<CellSymbol, string>> = {
+  ".": "as expected",
+  o: "answers, nothing expected",
+  x: "no answer, nothing expected",
+  "?": "could not be measured",
+  X: "not as expected",
+};
+
+/** Columns that a person can still tell apart; beyond, only hosts that have something to say get a line. */
+const MAX_COLUMNS = 60;
+
+/** Rows are the hosts that ask, columns those that are asked; an address that no host of the network has is a column of its own. */
+export function renderVerifyTable({ senders, pairs }: VerifyView, style: TextStyle): readonly string[] {
+  const rows = new Map<HostId, Map<string, CellSymbol>>(senders.map((host) => [host, new Map()]));
+  const columns = new Set<string>(senders);
+  for (const pair of pairs) {
+    const column = columnOf(pair);
+    columns.add(column);
+    const row = rows.get(pair.from);
+    row?.set(column, worse(row.get(column), symbolOf(pair)));
+  }
+  const table: Table = { rows, columns: [...columns], style };
+  const lines = table.columns.length <= MAX_COLUMNS ? renderGrid(table) : renderRows(table);
+  return [...lines, ...(lines.length === 0 ? [] : [""]), ...renderLegend(rows, style)];
+}
+
+interface Table {
+  readonly rows: ReadonlyMap<HostId, ReadonlyMap<string, CellSymbol>>;
+  readonly columns: readonly string[];
+  readonly style: TextStyle;
+}
+
+/** An address of several hosts belongs to whoever asks, where it is one of them. */
+function columnOf({ from, to, owners }: JudgedPair): string {
+  return owners.includes(from) ? from : (owners[0] ?? formatIPv4(to));
+}
+
+function symbolOf({ outcome, observed }: JudgedPair): CellSymbol {
+  switch (outcome) {
+    case "as-expected":
+      return ".";
+    case "differs":
+      return "X";
+    case "not-measured":
+      return "?";
+    case "nothing-expected":
+      return observed === "delivered" ? "o" : "x";
+  }
+}
+
+function worse(one: CellSymbol | undefined, other: CellSymbol): CellSymbol {
+  return one !== undefined && SYMBOLS.indexOf(one) > SYMBOLS.indexOf(other) ? one : other;
+}
+
+function renderGrid({ rows, columns, style }: Table): readonly string[] {
+  const digits = String(columns.length).length;
+  const names = Math.max(...columns.map((column) => column.length));
+  const head = `${" ".repeat(digits + names + 3)}${columns.map((_, index) => String(index + 1).padStart(digits + 1)).join("")}`;
+  const lines = columns.map((column, index) => {
+    const row = [...rows].find(([host]) => host === column)?.[1];
+    const cells = columns.map((other) => {
+      const symbol = row?.get(other);
+      return " ".repeat(digits) + (symbol === undefined ? " " : paint(symbol, style));
+    });
+    return `${String(index + 1).padStart(digits)}  ${column.padEnd(names)} ${cells.join("")}`.trimEnd();
+  });
+  return [head, ...lines];
+}
+
+function renderRows({ rows, style }: Table): readonly string[] {
+  return [...rows].flatMap(([host, row]) => {
+    const seen = [...row.values()];
+    const parts = SYMBOLS.flatMap((symbol) => {
+      const count = seen.filter((one) => one === symbol).length;
+      return count === 0 ? [] : [`${count} ${paint(symbol, style)} ${LEGEND[symbol]}`];
+    });
+    return seen.every((symbol) => symbol === ".") ? [] : [`${host}: ${parts.join("; ")}`];
+  });
+}
+
+function renderLegend(rows: Table["rows"], style: TextStyle): readonly string[] {
+  const used = new Set([...rows.values()].flatMap((row) => [...row.values()]));
+  return SYMBOLS.filter((symbol) => used.has(symbol)).map(
+    (symbol) => `  ${paint(symbol, style)}  ${LEGEND[symbol]}`,
+  );
+}
+
+function paint(symbol: CellSymbol, style: TextStyle): string {
+  switch (symbol) {
+    case ".":
+      return style.green(symbol);
+    case "X":
+      return style.red(symbol);
+    case "o":
+    case "x":
+    case "?":
+      return style.yellow(symbol);
+  }
+}

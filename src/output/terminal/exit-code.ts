@@ -1,0 +1,43 @@
+import type { RunOutcome } from "#apply/engine/index.js";
+import type { FailureKind } from "#model/index.js";
+
+/** What the process ends with; the same for every verb. */
+export const EXIT = {
+  done: 0,
+  internal: 1,
+  hasChanges: 2,
+  refused: 3,
+  rolledBack: 4,
+  rollbackIncomplete: 5,
+  locked: 6,
+  altered: 7,
+  unknown: 8,
+  notMeasured: 9,
+  usage: 64,
+  interrupted: 130,
+} as const;
+
+/** One of the numbers of `EXIT`. */
+export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
+
+/** The exit code of a failure. */
+export const EXIT_OF_FAILURE: Readonly<Record<FailureKind, ExitCode>> = {
+  usage: EXIT.usage,
+  unreadable: EXIT.notMeasured,
+  refused: EXIT.refused,
+  altered: EXIT.altered,
+  locked: EXIT.locked,
+};
+
+/** The exit code of a run: never 0 where anything was taken back, be it as asked. */
+export const EXIT_OF_RUN: Readonly<Record<RunOutcome["kind"], ExitCode>> = {
+  done: EXIT.done,
+  "rolled-back": EXIT.rolledBack,
+  kept: EXIT.rolledBack,
+  "rollback-incomplete": EXIT.rollbackIncomplete,
+  unknown: EXIT.unknown,
+  refused: EXIT.refused,
+  locked: EXIT.locked,
+  "taken-over": EXIT.locked,
+  left: EXIT.interrupted,
+};

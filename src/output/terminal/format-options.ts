@@ -1,0 +1,46 @@
+import { type Command, Option } from "commander";
+import type { TextStyle } from "#output/results/index.js";
+import { usageFailure } from "./command-failure.js";
+import type { CommandContext } from "./context.js";
+
+/** The options that say how a result is printed, and where to. */
+export interface FormatOptions {
+  readonly json?: true;
+  readonly format?: string;
+  readonly output?: string;
+}
+
+/** Adds `--json`, `--format` and `-o` to a command that can write these formats. */
+export function addFormatOptions(command: Command, formats: Formats<never>): Command {
+  return command
+    .option("--json", "print one JSON document; the same as `--format json`")
+    .addOption(
+      new Option("--format <format>", "how to print the result (default: text)").choices(
+        Object.keys(formats),
+      ),
+    )
+    .option("-o, --output <file>", "write the result to a file, complete or not at all");
+}
+
+/** How a result is written in each format: whole, or in pieces where it may be long. `text` is the default. */
+export type Formats<T> = Readonly<Record<string, Render<T>>> & { readonly text: Render<T> };
+type Render<T> = (result: T, style: TextStyle, context: CommandContext) => string | Iterable<string>;
+
+/** Reads which format the options ask for, and where to; gives what prints a result so. */
+export function readPrinter<T>(
+  { json, format, output }: FormatOptions,
+  formats: Formats<T>,
+  context: CommandContext,
+): (result: T) => Promise<void> {
+  if (json === true && format !== undefined && format !== "json")
+    throw usageFailure(
+      `Expected one format, found \`--json\` and \`--format ${format}\`.`,
+      "Leave one of them out.",
+    );
+  const render = formats[json === true ? "json" : (format ?? "text")] ?? formats.text;
+  const file = output ?? null;
+  return (result) => {
+    const text = render(result, context.styleFor(file), context);
+    return context.print(typeof text === "string" ? [text] : text, file);
+  };
+}

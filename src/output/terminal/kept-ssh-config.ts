@@ -1,0 +1,72 @@
+import { hash } from "node:crypto";
+import { readFileSync, rmSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { makeFolder, replaceFile } from "#apply/prepare/index.js";
+import { FLEET_FILE } from "#workspace/index.js";
+import { usageFailure } from "./command-failure.js";
+import type { CommandContext } from "./context.js";
+import { stateFolder } from "./state-folder.js";
+
+interface Options {
+  readonly fleet?: string;
+  readonly sshConfig?: string;
+  readonly lab?: string;
+}
+
+type Notes = Pick<CommandContext, "note">;
+
+/**
+ * Keeps the SSH configuration that `init` was given, for the fleet file of the working folder; null forgets it. An SSH configuration runs
+ * commands, and others may write a fleet file: so this stands in the user's state folder, with the digest of the text.
+ */
+export function keepSshConfig(file: string | null, context: Notes): void {
+  const record = recordOf(FLEET_FILE);
+  const text = file === null ? null : readText(file);
+  try {
+    if (file === null || text === null) rmSync(record, { force: true });
+    else {
+      makeFolder(dirname(record));
+      replaceFile(record, `${digestOf(text)} ${resolve(file)}`);
+      context.note(`Verbs on \`${FLEET_FILE}\` now take \`--ssh-config ${file}\` by themselves.\n`);
+    }
+  } catch {
+    if (file !== null)
+      context.note(`\`${record}\` cannot be written: repeat \`--ssh-config\` with each verb.\n`);
+  }
+}
+
+/** The options with what `init` has kept for their fleet file, unless they say how hosts are reached. A file that has changed is refused. */
+export function withKeptSshConfig<Given extends Options>(options: Given, context: Notes): Given {
+  const { fleet = FLEET_FILE, sshConfig, lab } = options;
+  if (sshConfig !== undefined || lab !== undefined || readText(fleet) === null) return options;
+  const record = recordOf(fleet);
+  const [, digest, file] = /^(\S+) (.+)$/s.exec(readText(record) ?? "") ?? [];
+  if (file === undefined) return options;
+  const text = readText(file);
+  if (text === null || digestOf(text) !== digest)
+    throw usageFailure(
+      `Expected the SSH configuration as \`init\` took it, found ${text === null ? "none to read" : "that it has changed"}. No host was asked.`,
+      `It can run commands: read it, then name it with \`--ssh-config\`; \`init\` keeps it again. To use your own configuration, delete \`${record}\`.`,
+      file,
+    );
+  context.note(`Taken: \`--ssh-config ${file}\`, as given to \`init\`.\n`);
+  return { ...options, sshConfig: file };
+}
+
+/** The dot keeps it apart from the folders of fleets. */
+function recordOf(fleetFile: string): string {
+  return join(stateFolder({}), ".ssh-configs", digestOf(resolve(fleetFile)));
+}
+
+function digestOf(text: string): string {
+  return hash("sha256", text);
+}
+
+function readText(path: string): string | null {
+  try {
+    // A pipe, as that of `<(...)`, would give its text once, or never.
+    return statSync(path).isFile() ? readFileSync(path, "utf8") : null;
+  } catch {
+    return null;
+  }
+}

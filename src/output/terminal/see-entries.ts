@@ -1,0 +1,22 @@
+import { fileURLToPath } from "node:url";
+import type { Topic } from "#model/index.js";
+import type { CommandContext } from "./context.js";
+import type { FormatOptions } from "./format-options.js";
+
+/** The package has its manual two folders above dist/terminal. */
+const PAGE = fileURLToPath(new URL("../../../docs/troubleshooting.md", import.meta.url));
+
+/** Names the entries that explain a result, on the standard error: the result itself has no path of this machine. Only beside text. */
+export function seeEntries(
+  topics: Iterable<Topic>,
+  { json, format = "text" }: FormatOptions,
+  context: Pick<CommandContext, "note">,
+): void {
+  const text = renderEntries(topics);
+  if (text !== "" && json !== true && format === "text") context.note(text);
+}
+
+/** One line for each topic, however often it is given. */
+export function renderEntries(topics: Iterable<Topic>): string {
+  return [...new Set(topics)].map((topic) => `  See:   ${PAGE}#${topic}\n`).join("");
+}

@@ -1,0 +1,137 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { openNetwork } from "#commands/index.js";
+import { foldOverlays, hostId, writeOutSnapshot } from "#model/index.js";
+import { judgeNetwork } from "#plan/review/index.js";
+import {
+  controlPlane,
+  onServers,
+  outline,
+  reordered,
+  storedPlan,
+  withChange,
+} from "../../../test/control-plane.js";
+import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
+import { planFiles, withFiles } from "../../../test/plan-files.js";
+import { planBetween } from "../../../test/proved-plan.js";
+import { wordForPerson } from "./for-person.js";
+import { reprovePlan } from "./reprove.js";
+import { reproveWayBack } from "./reprove-way-back.js";
+
+const HOST_GW = { settings: onServers("flannel-backend: host-gw\n") };
+const THERE = storedPlan(planChangeFile(withChange("flannelBackend: host-gw")));
+const BACK = storedPlan(planChangeFile(withChange("flannelBackend: vxlan", HOST_GW)));
+const NODE_BY_NODE = ["a1", "s1!", "s2!", "s3!", "a1!", "s1 s2 s3 a1"];
+
+function expectedOf({ plan }: typeof THERE, from: string, to: string): readonly string[] {
+  return plan.phases.map(({ expected }) =>
+    String(expected.find((one) => one.from === from && one.to === to)?.after),
+  );
+}
+
+describe("The plan for another back end of flannel", () => {
+  it.each([
+    { name: "to host-gw", read: THERE },
+    { name: "to VXLAN", read: BACK },
+  ])(
+    "$name is live: servers one at a time, then agents, and pods reach each other all the way",
+    ({ read }) => {
+      expect([read.plan.strategy, ...outline(read)]).toEqual(["live", ...NODE_BY_NODE]);
+      expect(new Set(expectedOf(read, "s1", "10.42.3.1"))).toEqual(new Set(["delivered"]));
+      expect(new Set(expectedOf(read, "a1", "10.42.0.1"))).toEqual(new Set(["delivered"]));
+      expect(reprovePlan(read).kind).toBe("proved");
+      expect(reproveWayBack(read)).toEqual([]);
+    },
+  );
+
+  it("expects an answer of `flannel.1` from the restart that makes it, and after the one that leaves it behind", () => {
+    expect(expectedOf(THERE, "s1", "10.42.1.0").at(-1)).toBe("delivered");
+    expect(expectedOf(BACK, "s1", "10.42.1.0").indexOf("delivered")).toBe(2);
+  });
+
+  it("restarts an agent on the way back only when the servers have their old back end again", () => {
+    const waysBack = wordForPerson(THERE).phases.map(
+      ({ steps }) => steps.find(({ host }) => host === "a1")?.revert[0] ?? "",
+    );
+    expect(waysBack.map((words) => words.includes("systemctl restart k3s-agent")).indexOf(true)).toBe(0);
+    expect(waysBack[4]).toMatch(/^# by itself/);
+  });
+
+  it("says what the mixed cluster leans on, and what is left afterwards", () => {
+    const said = ({ plan }: typeof THERE) =>
+      plan.caveats?.filter(({ kind }) => kind === "backend").map(({ message }) => message);
+    expect(said(THERE)).toEqual([
+      expect.stringContaining("A node that reboots or joins"),
+      expect.stringContaining("`flannel.1` stays"),
+    ]);
+    expect(said(BACK)?.[1]).toContain("Make them anew");
+    expect(THERE.plan.caveats?.map(({ kind }) => kind)).not.toContain("setting");
+  });
+
+  it("has a restart on each of three servers whose flags stand in their units", () => {
+    const units = ["s1", "s2", "s3"].map((host) => [
+      `${host}.service`,
+      "[Service]\nExecStart=/usr/local/bin/k3s \\\n  server\n",
+    ]);
+    const files = withChange("flannelBackend: host-gw", { agents: 0 });
+    const fleet = files["pointsman.yaml"]?.replaceAll(/(k3s: s\d)\.yaml/g, "$1.service") ?? "";
+    const read = storedPlan(
+      planChangeFile({ ...files, ...Object.fromEntries(units), "pointsman.yaml": fleet }),
+    );
+    expect(outline(read)).toEqual(["s1!", "s2!", "s3!", "s1 s2 s3"]);
+    expect(read.plan.phases[0]?.steps[0]?.operations[0]?.command).toMatch(
+      /^# k3s: restarts with flannel's back end host-gw;/,
+    );
+    expect(wordForPerson(read).phases[0]?.steps[0]?.operations[0]?.command).toContain(
+      "systemctl daemon-reload && systemctl restart k3s",
+    );
+  });
+
+  it("is the same from what hosts hold", () => {
+    const phases = outline(storedPlan(planLiveChange(withChange("flannelBackend: host-gw"))));
+    expect(phases.slice(0, -1)).toEqual(NODE_BY_NODE.slice(0, -1));
+  });
+
+  it("leaves a state in which the tunnel is known to be left over, and nothing is wrong", () => {
+    const hosts = [...writeOutSnapshot(THERE.after).hosts].map(
+      ([id, { owners: _, ...host }]) => [id, host] as const,
+    );
+    const snapshot = { ...THERE.after, hosts: new Map(hosts) };
+    expect(foldOverlays(snapshot).hosts.get(hostId("s1"))?.overlay?.table.backend).toBe("host-gw");
+    const opened = withFiles(controlPlane(HOST_GW), (folder) =>
+      openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: folder, nix: "never" }),
+    );
+    const findings = opened.ok
+      ? judgeNetwork({ ...opened.value, snapshot, booted: opened.value.snapshot })
+      : [];
+    expect(findings.map(({ rule }) => rule)).toEqual(["single-control-plane-endpoint"]);
+    expect(planBetween(snapshot, snapshot)?.result).toBe("nothing-to-do");
+  });
+
+  it("stops the cluster under a strict reverse-path filter: the two nodes of a pair do not change their routes at once", () => {
+    const strict = { agents: 0, ofHosts: "sysctls: { net.ipv4.conf.all.rp_filter: 1 }" };
+    const { plan } = storedPlan(planChangeFile(withChange("flannelBackend: host-gw", strict)));
+    expect(plan.strategy).toBe("full-stop");
+  });
+
+  it("stops the cluster where the MTU changes too, or etcd cannot spare a member", () => {
+    const after = Object.entries(controlPlane(HOST_GW, "after")).map(([path, text]) => [
+      path,
+      path.endsWith(".network") ? `${text}[Link]\nMTUBytes=1400\n` : text,
+    ]);
+    expect(planFiles({ ...controlPlane({}, "before"), ...Object.fromEntries(after) }).file?.strategy).toBe(
+      "full-stop",
+    );
+    expect(
+      storedPlan(planChangeFile(withChange("flannelBackend: host-gw", { servers: 2 }))).plan.strategy,
+    ).toBe("full-stop");
+  });
+
+  it("is refuted where an agent restarts before the last server", () => {
+    expect(reprovePlan(reordered(THERE, [1, 2, 3, 5, 4, 6]))).toMatchObject({
+      kind: "refuted",
+      problem:
+        "`a1` restarts as an agent with its new settings in phase 4, and `s3` restarts as a server with its new settings only in phase 5; that has to be done before.",
+    });
+  });
+});

@@ -1,0 +1,119 @@
+import { createHash } from "node:crypto";
+import { originalTree } from "#formats/secrets/index.js";
+import { type ConfigurationTree, type Dialect, type FleetHost, placeOnHost } from "#model/index.js";
+import { type Network, readDialect, recordingTree } from "#simulate/boot/index.js";
+import type { ChangedFile } from "./schema.js";
+
+/** A changed file of a plan with its masked texts from a checkout: empty where there is no file, null where no text has the digest. */
+export interface PlannedText {
+  readonly file: ChangedFile;
+  readonly before: string | null;
+  readonly after: string | null;
+  /** The new text has a secret that is not in the old one, so its marks do not say what to write. */
+  readonly hasNewSecret?: boolean;
+  /** The checkout has another text than the plan was made from, or leads to another one. */
+  readonly isStale: boolean;
+}
+
+/** SHA-256 in hex of a text in UTF-8. */
+export function sha256Of(text: string): string {
+  return createHash("sha256").update(text, "utf8").digest("hex");
+}
+
+/**
+ * The configuration files whose text differs between two networks, host by host: those that the fleet names and those that are read
+ * with them. Empty where one of the two is a snapshot: then nobody knows the files.
+ */
+export function findChangedFiles(before: Network, after: Network): readonly ChangedFile[] {
+  if (before.tree === null || after.tree === null) return [];
+  const trees = [originalTree(before.tree), originalTree(after.tree)] as const;
+  const old = listFiles(before, trees[0]);
+  const young = listFiles(after, trees[1]);
+  const names = [...new Set([...old.keys(), ...young.keys()])].sort();
+  const read = names.flatMap((name) => {
+    const [was, is] = [old.get(name), young.get(name)];
+    const file = is ?? was;
+    if (file === undefined || was?.digest === is?.digest) return [];
+    const { host, dialect, path, at } = file;
+    return [{ host, dialect, path, at, before: was?.digest ?? null, after: is?.digest ?? null }];
+  });
+  const ofNix = (after.fleet?.hosts ?? [])
+    .filter(({ configuration }) => configuration.some(({ dialect }) => dialect === "nixos"))
+    .filter(
+      ({ id }) =>
+        JSON.stringify(before.configurations.get(id)) !== JSON.stringify(after.configurations.get(id)),
+    )
+    .flatMap((host) => findInputsOfNix(host, trees, read));
+  return [...read, ...ofNix];
+}
+
+/** What nix takes values from. */
+const OF_NIX = /\.(?:nix|json|toml)$|(?:^|\/)flake\.lock$/;
+
+/**
+ * Nix does not say which files it has read. Where the reader's own files do not account for the change of a host, each changed file that nix can
+ * read counts; a changed lock file always does.
+ */
+function findInputsOfNix(
+  host: FleetHost,
+  trees: readonly [ConfigurationTree, ConfigurationTree],
+  read: readonly ChangedFile[],
+): readonly ChangedFile[] {
+  const own = read.filter((file) => file.host === host.id);
+  const entries = host.configuration.filter(({ dialect }) => dialect === "nixos");
+  const issues = trees.flatMap((tree) => entries.flatMap((entry) => readDialect(tree, entry).issues));
+  const isOpen = own.length === 0 || issues.some(({ code }) => NOT_READ.includes(code));
+  const paths = isOpen
+    ? trees.flatMap((tree) => tree.list(".")).filter((path) => OF_NIX.test(path))
+    : entries.map(({ path }) => lockBeside(path));
+  return [...new Set(paths)].sort().flatMap((path) => {
+    const [before, after] = [digestOf(trees[0], path), digestOf(trees[1], path)];
+    if (before === after || own.some((file) => file.path === path)) return [];
+    return [{ host: host.id, dialect: "nixos", path, at: null, before, after }];
+  });
+}
+
+const NOT_READ: readonly string[] = ["nixos/host-not-found", "nixos/missing-import", "nixos/unknown-value"];
+
+function lockBeside(entry: string): string {
+  const folder = entry.split("/").filter((name) => name !== "" && name !== "." && !name.endsWith(".nix"));
+  return [...folder, "flake.lock"].join("/");
+}
+
+function digestOf(tree: ConfigurationTree, path: string): string | null {
+  const text = tree.read(path);
+  return text === null ? null : sha256Of(text);
+}
+
+interface ReadFile extends Pick<ChangedFile, "host" | "dialect" | "path" | "at"> {
+  readonly digest: string;
+}
+
+/**
+ * Proxmox VE puts its firewall files in force on all nodes as soon as they are written, an export is no file of its router, and dnsmasq has
+ * to be restarted by somebody who knows how it runs: those are left to a person.
+ */
+function isWritten(dialect: Dialect): dialect is ChangedFile["dialect"] {
+  return dialect !== "proxmox" && dialect !== "routeros" && dialect !== "dnsmasq";
+}
+
+/** Every file that says something of a host, by host and path; one that two entries read is placed by the line that names it, else by the first. */
+function listFiles({ fleet }: Network, tree: ConfigurationTree): ReadonlyMap<string, ReadFile> {
+  const files = new Map<string, ReadFile>();
+  const entries = (fleet?.hosts ?? []).flatMap((host) =>
+    host.configuration.map((entry) => ({ host, entry })),
+  );
+  for (const { host, entry } of entries) {
+    if (!isWritten(entry.dialect)) continue;
+    const recording = recordingTree(tree);
+    const { loadedFiles } = readDialect(recording, entry);
+    for (const path of recording.opened) {
+      const name = `${host.id}\0${path}`;
+      const digest = sha256Of(tree.read(path) ?? "");
+      const at = placeOnHost(host, entry, { path, isFolder: tree.read(entry.path) === null, loadedFiles });
+      if (!files.has(name) || loadedFiles?.has(path))
+        files.set(name, { host: host.id, dialect: entry.dialect, path, at, digest });
+    }
+  }
+  return files;
+}

@@ -1,0 +1,65 @@
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import type { ExpectedFlow } from "#plan/planner/index.js";
+import type { PlanFilePhase } from "./schema.js";
+import { isSameLine, nameFlow } from "./stored-matrices.js";
+
+type Claimed = PlanFilePhase["expected"];
+
+/** Says what is untrue of the matrix that a phase claims, or null. */
+export type CompareExpected = (claimed: Claimed, found: readonly ExpectedFlow[]) => string | null;
+
+/** Compares phase after phase; lines that both sides share with the last phase are not looked at again. */
+export function buildCompareExpected(outside: readonly IPv4[]): CompareExpected {
+  let last: Pairing | null = null;
+  return (claimed, found) => {
+    const next = { claimed, found, places: last?.places ?? [] };
+    const paired = isTrue(next, last) ? next : pair(claimed, found);
+    last = paired === next || isTrue(paired, null) ? paired : null;
+    return last === null ? compareByName(claimed, found, outside) : null;
+  };
+}
+
+/** Two matrices, and for each line that was found the place of its claim: a file has its hosts in another order. */
+interface Pairing {
+  readonly claimed: Claimed;
+  readonly found: readonly ExpectedFlow[];
+  readonly places: readonly number[];
+}
+
+function pair(claimed: Claimed, found: readonly ExpectedFlow[]): Pairing {
+  const places = new Map(claimed.map((line, at) => [nameFlow(line), at]));
+  return { claimed, found, places: found.map((line) => places.get(nameFlow(line)) ?? -1) };
+}
+
+function isTrue({ claimed, found, places }: Pairing, last: Pairing | null): boolean {
+  const isClaimed = (line: ExpectedFlow, at: number): boolean => {
+    const place = places[at] ?? -1;
+    return (
+      (line === last?.found[at] && claimed[place] === last.claimed[place]) || isSameLine(line, claimed[place])
+    );
+  };
+  return claimed.length === found.length && found.every(isClaimed);
+}
+
+function compareByName(
+  lines: Claimed,
+  found: readonly ExpectedFlow[],
+  outside: readonly IPv4[],
+): string | null {
+  // No gate asks these, and older plans have pods as lost.
+  const unasked = new Set(outside.map(formatIPv4));
+  const claimed = new Map(lines.map((flow) => [nameFlow(flow), flow]));
+  for (const flow of found) {
+    const claim = claimed.get(nameFlow(flow));
+    const isSame =
+      claim !== undefined &&
+      String(claim.during) === String(flow.during) &&
+      String(claim.after) === String(flow.after);
+    if (!isSame && !unasked.has(flow.to)) {
+      const said =
+        claim === undefined ? "nothing" : `${claim.during.join("/")}, then ${claim.after.join("/")}`;
+      return `the plan expects ${said} of the flow from \`${flow.from}\` to \`${flow.to}\`, and it is ${flow.during.join("/")}, then ${flow.after.join("/")}`;
+    }
+  }
+  return claimed.size === found.length ? null : "the plan expects flows that do not exist";
+}

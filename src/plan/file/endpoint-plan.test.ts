@@ -1,0 +1,158 @@
+import { describe, expect, it } from "vitest";
+import { parseAllDocuments } from "yaml";
+import { renderPlanText, renderRunbook } from "#output/results/index.js";
+import {
+  type ControlPlane,
+  controlPlane,
+  onServers,
+  outline,
+  reordered,
+  storedPlan,
+  withChange,
+} from "../../../test/control-plane.js";
+import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
+import { checkFiles, planFiles } from "../../../test/plan-files.js";
+import { wordForPerson } from "./for-person.js";
+import { reprovePlan } from "./reprove.js";
+import { reproveWayBack } from "./reprove-way-back.js";
+
+const VIP = storedPlan(planChangeFile(withChange("vip: 10.0.0.10")));
+const RESTARTS = ["s1!", "s2!", "s3!", "s2!", "s3!", "a1!"];
+
+function wordsOf(read: typeof VIP, phase: number): string {
+  return wordForPerson(read).phases[phase - 1]?.steps[0]?.operations[0]?.command ?? "";
+}
+
+function planTo(after: ControlPlane): ReturnType<typeof planFiles> {
+  return planFiles({ ...controlPlane({}, "before"), ...controlPlane(after, "after") });
+}
+
+describe("The plan for a virtual address", () => {
+  it("brings it up, then into each certificate, and only then has members join by it", () => {
+    expect([VIP.plan.strategy, ...outline(VIP)]).toEqual(["live", "s1 s2 s3", ...RESTARTS]);
+    expect(wordsOf(VIP, 3)).toMatch(
+      /^# by hand: write `tls-san\+: \["10.0.0.10"\]` to \S+zz-pointsman.yaml, run/,
+    );
+    expect(wordsOf(VIP, 5)).toContain("check that it has joined by https://10.0.0.10:6443");
+    expect(renderPlanText(VIP.plan)).toContain("# k3s: restarts with 10.0.0.10 in its certificate;");
+    expect(reprovePlan(VIP).kind).toBe("proved");
+    expect(reproveWayBack(VIP)).toEqual([]);
+  });
+
+  it("is the same from what hosts hold", () => {
+    expect(outline(storedPlan(planLiveChange(withChange("vip: 10.0.0.10"))))).toEqual(outline(VIP));
+  });
+
+  it("prints a configuration of keepalived for each server, with the others as its peers", () => {
+    const peers = [
+      ...renderPlanText(VIP.plan).matchAll(/unicast_src_ip (\S+)\s+unicast_peer \{\s+(\S+)\s+(\S+)/g),
+    ];
+    expect(peers.map((match) => match.slice(1).join(" ").replaceAll("10.0.0.", ""))).toEqual([
+      "11 12 13",
+      "12 11 13",
+      "13 11 12",
+    ]);
+  });
+
+  it("has a server's own files written in the runbook only after every certificate has the address", () => {
+    const page = renderRunbook(VIP.plan);
+    expect(page.indexOf("s2.yaml")).toBeGreaterThan(page.indexOf("### Phase 5 of 7"));
+    expect(page).toContain("/etc/keepalived/keepalived.conf for `s3`:");
+  });
+
+  it("has one step and one manifest for kube-vip", () => {
+    const read = storedPlan(planChangeFile(withChange("vip: 10.0.0.10, vipHolder: kube-vip")));
+    const manifest = /kube-vip.yaml for `s1`:\n(.*?)\n\n/s.exec(renderPlanText(read.plan))?.[1] ?? "";
+    const objects = parseAllDocuments(manifest).map((each) => each.toJS());
+    expect(outline(read)).toEqual(["s1", ...RESTARTS]);
+    expect(objects.map(({ kind }) => kind)).toEqual([
+      "ServiceAccount",
+      "ClusterRole",
+      "ClusterRoleBinding",
+      "DaemonSet",
+    ]);
+    expect(objects[3].spec.template.spec.containers[0].env).toContainEqual({
+      name: "address",
+      value: "10.0.0.10",
+    });
+  });
+
+  it("has only the restarts where the fleet file names the address already", () => {
+    expect(
+      outline(storedPlan(planChangeFile(withChange("vip: 10.0.0.10", { ofCluster: "vip: 10.0.0.10" })))),
+    ).toEqual(RESTARTS);
+  });
+
+  it.each([
+    {
+      name: "a member joins by it before the last certificate",
+      order: [1, 2, 3, 5, 4, 6, 7],
+      says: "`s3` gets new names into its certificate only in phase 5",
+    },
+    {
+      name: "an agent is first",
+      order: [7, 1, 2, 3, 4, 5, 6],
+      says: "`a1` restarts as an agent with its new settings in phase 1",
+    },
+    {
+      name: "a server restarts before it has its holder",
+      order: [2, 1, 3, 4, 5, 6, 7],
+      says: "its service has other settings where this step begins",
+    },
+  ])("is refuted where $name", ({ order, says }) => {
+    expect(reprovePlan(reordered(VIP, order))).toMatchObject({
+      kind: "refuted",
+      problem: expect.stringContaining(says),
+    });
+  });
+
+  it.each([
+    { entry: "vip: 10.0.0.12", says: "Expected a free address, found that `s2` has `10.0.0.12`" },
+    { entry: "vip: 10.0.1.10", says: "found that `10.0.1.10` is none on `s1`" },
+    { entry: "vip: 10.0.0.255", says: "found that `10.0.0.255` is none on `s1`" },
+    { entry: "vip: 10.0.0.10", given: { servers: 1 }, says: "Expected several servers of `c`" },
+    {
+      entry: "vip: 10.0.0.10",
+      given: { ofCluster: "vip: 10.0.0.9" },
+      says: "found `10.0.0.9` in the fleet file",
+    },
+    { entry: "vipHolder: kube-vip", says: "`vip`" },
+    {
+      entry: "vip: 10.0.0.10 }\n  - { hosts: all, mtu: 1400",
+      says: "the entry with `vip` alone in its change file",
+    },
+  ])("is not made for $entry", ({ entry, given, says }) => {
+    expect(planChangeFile(withChange(entry, given))).toContain(says);
+  });
+
+  it("is the way out of `single-control-plane-endpoint`, unless the servers cannot restart in turn", () => {
+    const wayOut = (given: ControlPlane) =>
+      checkFiles(controlPlane(given)).findings.find(({ rule }) => rule === "single-control-plane-endpoint")
+        ?.wayOut;
+    const [, changes = ""] = /`(changes: .*?)`/.exec(wayOut({}) ?? "") ?? [];
+    expect(changes).toBe("changes: [{ cluster: c, vip: 10.0.0.15 }]");
+    expect(
+      storedPlan(planChangeFile({ ...controlPlane(), "change.yaml": `version: 1\n${changes}\n` })).plan
+        .strategy,
+    ).toBe("live");
+    expect(wayOut({ servers: 2 })).not.toContain("changes:");
+  });
+});
+
+describe("The plan between two trees that hold the same network", () => {
+  it("restarts each server for another `tls-san`, and each member for another `server`", () => {
+    expect(outline(storedPlan(planTo({ settings: onServers("tls-san: api.lan\n") })))).toEqual([
+      "s1!",
+      "s2!",
+      "s3!",
+    ]);
+    expect(outline(storedPlan(planTo({ joinBy: "10.0.0.12" })))).toEqual(["s2!", "s3!", "a1!"]);
+  });
+
+  it("sends nobody to an address that no server has, and does not know where a name leads", () => {
+    expect(planTo({ joinBy: "10.0.0.99" }).outcome.kind).toBe("unknown");
+    expect(storedPlan(planTo({ joinBy: "api.lan" })).plan.caveats?.map(({ kind }) => kind)).toContain(
+      "setting",
+    );
+  });
+});

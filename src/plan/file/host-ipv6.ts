@@ -1,0 +1,179 @@
+import { ipv6Words, shellCommand } from "#formats/iproute2/index.js";
+import { IPV6_MTU } from "#formats/systemd/index.js";
+import { findIpv6Difference, findIpv6Steps, type Ipv6Side } from "#model/difference/index.js";
+import {
+  type HostConfiguration,
+  type HostId,
+  hostId,
+  type Ipv6Setting,
+  ipv6Settings,
+  isSameValue,
+  type LinkName,
+  linkOf,
+  type Snapshot,
+  topLinkOf,
+} from "#model/index.js";
+import { type HostChange, lastPhaseOf, type Phase } from "#plan/search/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import type { HostIpv6 } from "./ipv6-schema.js";
+import type { PlanFile } from "./schema.js";
+
+/** What the files of each host set of IPv6 before and after a change, with the commands between the two; hosts without IPv6 are left out. */
+export function findHostIpv6(before: Network, after: Network): readonly HostIpv6[] {
+  const ends = { before: before.snapshot, after: after.snapshot };
+  return [...after.configurations.keys()].flatMap((host) => {
+    const [old, now] = [settingsOf(host, before, after), settingsOf(host, after, before)];
+    if (old.length + now.length === 0) return [];
+    const settings = { host, before: old, after: now };
+    const { forward, revert } = ipv6Commands(settings, ends);
+    return [{ ...settings, commands: forward.map(shellCommand), revert: revert.map(shellCommand) }];
+  });
+}
+
+/**
+ * The kernel accepts router advertisements on an interface that a plan creates or brings up, so the plan turns that off where the files do.
+ * A port never sees one, and a NIC keeps the setting that both sides give it.
+ */
+function settingsOf(id: HostId, own: Network, other: Network): Ipv6Setting[] {
+  const [configuration, host] = [own.configurations.get(id), own.snapshot.hosts.get(id)];
+  const kept = linksWithoutRouters(other.configurations.get(id));
+  const quiet = [...linksWithoutRouters(configuration)].filter((name) => {
+    const link = host === undefined ? null : linkOf(host, name);
+    if (host === undefined || link === null || topLinkOf(host, name) !== name || link.mtu < IPV6_MTU)
+      return false;
+    return link.type.kind !== "ethernet" || !kept.has(name);
+  });
+  return [
+    ...ipv6Settings(configuration ?? { ipv6: [] }),
+    ...quiet.map((link) => ({ kind: "sysctl", key: "accept_ra", value: 0, link }) as const),
+    ...routingBridges(id, own, other).map(
+      (link) => ({ kind: "sysctl", key: "forwarding", value: 1, link }) as const,
+    ),
+  ];
+}
+
+/** The bridges that the other side lacks and on which ifupdown2 turns forwarding on: it does so for IPv4 and IPv6 at once. */
+function routingBridges(id: HostId, own: Network, other: Network): readonly LinkName[] {
+  const [host, old] = [own.snapshot.hosts.get(id), other.snapshot.hosts.get(id)];
+  if (host === undefined || old === undefined) return [];
+  const bridges = host.links.filter(
+    ({ name, type, mtu }) => type.kind === "bridge" && mtu >= IPV6_MTU && linkOf(old, name) === null,
+  );
+  if (bridges.length === 0) return [];
+  const keys = new Set(
+    own.configurations
+      .get(id)
+      ?.steps.flatMap(({ operation, habitOf }) =>
+        habitOf === "ifupdown2" && operation.kind === "sysctl" && operation.value === 1 ? operation.key : [],
+      ),
+  );
+  return bridges.flatMap(({ name }) =>
+    keys.has(`conf.${name.replaceAll(".", "/")}.forwarding`) ? name : [],
+  );
+}
+
+function linksWithoutRouters(configuration: HostConfiguration | undefined): ReadonlySet<LinkName> {
+  const switches = configuration?.ipv6Switches ?? [];
+  return new Set(
+    switches.flatMap(({ feature, isOn, link }) => (feature === "accept-ra" && !isOn ? link : [])),
+  );
+}
+
+/** The two networks of a plan: a setting of a link that is not there is not set. */
+interface Ends {
+  readonly before: Snapshot;
+  readonly after: Snapshot;
+}
+
+/** Commands as words, there and back. */
+export interface Ipv6Commands {
+  readonly forward: readonly (readonly [string, ...string[]])[];
+  readonly revert: readonly (readonly [string, ...string[]])[];
+}
+
+/** The commands that lead from the one end to the other, make before break on both ways. */
+export function ipv6Commands(
+  { host, before, after }: Pick<HostIpv6, "host" | "before" | "after">,
+  ends: Ends,
+): Ipv6Commands {
+  const sideOf = (snapshot: Snapshot, settings: readonly Ipv6Setting[]): Ipv6Side => ({
+    settings,
+    links: new Set(snapshot.hosts.get(hostId(host))?.links.map(({ name }) => name)),
+  });
+  const [old, now] = [sideOf(ends.before, before), sideOf(ends.after, after)];
+  return {
+    forward: findIpv6Difference(old, now).map(ipv6Words),
+    revert: findIpv6Difference(now, old).map(ipv6Words),
+  };
+}
+
+/** The steps of a plan as its proof has them. */
+export interface Ways {
+  readonly ends: Ends;
+  readonly changes: ReadonlyMap<HostId, HostChange>;
+  readonly phases: readonly Phase[];
+}
+
+/** The IPv6 commands of one step, there and back, and what the host holds after it. */
+export interface PhaseIpv6 extends Ipv6Commands {
+  /** Of its phase, from 0. */
+  readonly index: number;
+  readonly held: readonly Ipv6Setting[];
+}
+
+/** The IPv6 of each step of a host. One without a step has its commands in the last phase. */
+export function ipv6ByPhase(each: HostIpv6, { ends, changes, phases }: Ways): readonly PhaseIpv6[] {
+  const stages = changes.get(hostId(each.host))?.stages ?? [];
+  const own = phases.flatMap(({ steps }, index) => {
+    const step = stages.length === 0 ? undefined : steps.find(({ host }) => host === each.host);
+    return step === undefined ? [] : [{ index, stages: stages.slice(step.fromStage, step.toStage + 1) }];
+  });
+  if (own.length === 0) return [{ index: phases.length - 1, held: each.after, ...ipv6Commands(each, ends) }];
+  return findIpv6Steps(
+    each,
+    own.map((step) => step.stages),
+  ).map(({ forward, revert, held }, place) => ({
+    index: own[place]?.index ?? 0,
+    held,
+    forward: forward.map(ipv6Words),
+    revert: revert.map(ipv6Words),
+  }));
+}
+
+/** The IPv6 of a host as a plan file has it: with its steps, unless all its commands end the last one. */
+export function withIpv6Steps({ steps: _, ...each }: HostIpv6, ways: Ways): HostIpv6 {
+  const steps = ipv6ByPhase(each, ways)
+    .map(({ index, forward, revert }) => ({
+      phase: index + 1,
+      commands: forward.map(shellCommand),
+      revert: revert.map(shellCommand),
+    }))
+    .filter(({ commands, revert }) => commands.length + revert.length > 0);
+  const { commands, revert } = each;
+  const usual =
+    commands.length === 0 ? [] : [{ phase: lastPhaseOf(ways.phases, each.host) + 1, commands, revert }];
+  return isSameValue(steps, usual) ? each : { ...each, steps };
+}
+
+/** A host whose commands of IPv6 are not what its settings say, as a sentence; null where all are. Older versions stated no steps. */
+export function findUntrueIpv6({ ipv6 = [] }: Pick<PlanFile, "ipv6">, ways: Ways): string | null {
+  const wrong = ipv6.find((each) => {
+    const { forward, revert } = ipv6Commands(each, ways.ends);
+    const said = [each.commands, each.revert];
+    if (String(said) !== String([forward.map(shellCommand), revert.map(shellCommand)])) return true;
+    return each.steps !== undefined && !isSameValue(each.steps, withIpv6Steps(each, ways).steps);
+  });
+  return wrong === undefined ? null : `Host \`${wrong.host}\`: its IPv6 commands do not match its settings.`;
+}
+
+/** Where a host may be reached whose IPv6 changes: whoever came by an old address needs a new one. */
+export function changedIpv6Addresses({ ipv6 = [] }: Pick<PlanFile, "ipv6">, host: string): readonly string[] {
+  const changed = ipv6.filter((each) => each.host === host && changesIpv6([each]));
+  const settings = changed.flatMap(({ before, after }) => [...before, ...after]);
+  return [...new Set(settings.flatMap((each) => (each.kind === "address" ? each.address : [])))];
+}
+
+/** Whether a command of IPv6 is part of the change. */
+export function changesIpv6(hosts: readonly HostIpv6[]): boolean {
+  return hosts.some(({ commands }) => commands.length > 0);
+}

@@ -1,0 +1,36 @@
+/**
+ * A plan as a file: written, read, and proved again from its text.
+ *
+ * For: the format, its digest and its older versions.
+ * Not for: finding plans (`plan/planner`), or opening files.
+ * Law: a plan file stands alone, and nothing that it claims is trusted.
+ */
+
+export { findChangedFiles, type PlannedText, sha256Of } from "./changed-files.js";
+export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-ends.js";
+export { wordForPerson } from "./for-person.js";
+export type { Gap } from "./gaps.js";
+export { changedIpv6Addresses, changesIpv6, findHostIpv6, ipv6ByPhase, ipv6Commands } from "./host-ipv6.js";
+export type { HostIpv6 } from "./ipv6-schema.js";
+export { describePin, PIN_TIMES, type Pin, type PinGroup } from "./pins.js";
+export {
+  clustersOf,
+  invariantsOf,
+  measuredOf,
+  operatorOf,
+  parsePlanFile,
+  type ReadPlan,
+  sshPortsOf,
+} from "./read.js";
+export { replayPlan } from "./replay.js";
+export { type Reproof, reprovePlan } from "./reprove.js";
+export { reproveWayBack } from "./reprove-way-back.js";
+export {
+  type Caveat,
+  type ChangedFile,
+  type PlanFile,
+  type PlanFilePhase,
+  planFileSchema,
+} from "./schema.js";
+export { findUnlistedIpv6 } from "./unlisted-ipv6.js";
+export { buildPlanFile, digestOf, renderPlanFile } from "./write.js";

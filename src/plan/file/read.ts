@@ -1,0 +1,258 @@
+import { z } from "zod";
+import { readSnapshot } from "#formats/iproute2/index.js";
+import { withoutMark } from "#formats/reading/index.js";
+import {
+  type Cluster,
+  type ConfigurationTree,
+  type EtcdMember,
+  err,
+  type Failure,
+  type Fleet,
+  findSshPorts,
+  type Host,
+  type HostId,
+  hostId,
+  type Invariant,
+  type Issue,
+  linkName,
+  ok,
+  type Result,
+  type Snapshot,
+  type SshPorts,
+} from "#model/index.js";
+import { parseIPv4, parsePrefix } from "#model/ip/index.js";
+import type { MeasuredFlow } from "#plan/planner/index.js";
+import type { Json } from "./encode.js";
+import { say } from "./messages.js";
+import { type PlanFile, planFileSchema } from "./schema.js";
+import { completeMatrices } from "./stored-matrices.js";
+import { restoreOverlays } from "./stored-overlays.js";
+import { restoreRules } from "./stored-rules.js";
+import { digestOf } from "./write.js";
+
+/** A plan file with its networks and whether its digest is its own. */
+export interface ReadPlan {
+  readonly plan: PlanFile;
+  readonly before: Snapshot;
+  readonly after: Snapshot;
+  readonly isIntact: boolean;
+  /** Hosts that are wired and of which a network has no state; they are left out of the wiring. */
+  readonly missing: readonly HostId[];
+}
+
+/** Reads a plan file. Anything that is no plan file in form is `altered`: nothing can be said about it. */
+export function parsePlanFile(text: string, path: string): Result<ReadPlan, Failure> {
+  const json = parseJson(withoutMark(text));
+  if (json === undefined && /^\s*[^\s{]/.test(text)) return err(say.noPlan(path));
+  if (json === undefined) return err(say.damagedPlan(path, "its JSON is incomplete or broken"));
+  const parsed = planFileSchema.safeParse(json);
+  if (!parsed.success) return err(say.damagedPlan(path, describeIssue(parsed.error.issues[0])));
+  const phases = completeMatrices(parsed.data.phases);
+  if (!phases.ok) return err(say.damagedPlan(path, phases.error));
+  const plan = { ...parsed.data, phases: phases.value };
+  const before = readNetwork(plan, "before");
+  if (!before.ok) return err(say.damagedPlan(path, `its network before: ${before.error}`));
+  const after = readNetwork(plan, "after");
+  if (!after.ok) return err(say.damagedPlan(path, `its network after: ${after.error}`));
+  const missing = [plan.network.before, plan.network.after].flatMap((files) => findUnknownPorts(files));
+  return ok({
+    plan,
+    before: before.value,
+    after: after.value,
+    isIntact: digestOf(json) === plan.digest,
+    missing: [...new Set(missing)].map(hostId),
+  });
+}
+
+function describeIssue(
+  issue: { readonly path: readonly PropertyKey[]; readonly message: string } | undefined,
+): string {
+  const message = (issue?.message ?? "it does not fit").replace(/^Invalid input: /, "");
+  const place = issue?.path.map(String).join(".") ?? "";
+  return `${place === "" ? "at its top" : `at \`${place}\``}, ${message}`;
+}
+
+/** The same with its hosts in the order in which it was planned: a large matrix has lines for the first hosts of each class. */
+export function inWrittenOrder(read: ReadPlan): ReadPlan {
+  const names = Object.keys(read.plan.network.before).map((path) => path.split("/")[1]);
+  const places = new Map([...new Set(names)].map((name, place) => [name, place]));
+  const sorted = (snapshot: Snapshot): Snapshot => ({
+    ...snapshot,
+    hosts: new Map([...snapshot.hosts].sort(([a], [b]) => (places.get(a) ?? 0) - (places.get(b) ?? 0))),
+  });
+  return { ...read, before: sorted(read.before), after: sorted(read.after) };
+}
+
+/** The host that the operator works from, or null. */
+export function operatorOf({ operator }: PlanFile): HostId | null {
+  return operator === null ? null : hostId(operator);
+}
+
+/** The hosts whose SSH port is not 22. */
+export function sshPortsOf({ hosts }: PlanFile): SshPorts {
+  return findSshPorts(hosts.map(({ name, ssh }) => ({ id: hostId(name), ssh })));
+}
+
+/** The clusters as far as a plan file knows them. */
+export function clustersOf(plan: PlanFile): readonly Cluster[] {
+  const nowhere = { file: "", line: 1, column: 1 };
+  return plan.clusters.map(({ name, servers, agents, serviceCidr = "", etcd }): Cluster => {
+    const members = (names: readonly string[]): Cluster["servers"] =>
+      names.map((host) => ({ host: hostId(host), podCidr: null, source: nowhere }));
+    return {
+      name,
+      distribution: "other",
+      servers: members(servers),
+      agents: members(agents),
+      ...(etcd && { etcd: etcd.map(readEtcdMember) }),
+      backend: "none",
+      podCidr: { address: NO_ADDRESS, length: 32 },
+      serviceCidr: parsePrefix(serviceCidr) ?? { address: NO_ADDRESS, length: 32 },
+      vip: null,
+      source: nowhere,
+    };
+  });
+}
+
+function readEtcdMember({
+  host,
+  certified,
+}: NonNullable<PlanFile["clusters"][number]["etcd"]>[number]): EtcdMember {
+  return { host: hostId(host), certified: certified.flatMap((text) => parseIPv4(text) ?? []) };
+}
+
+const NO_ADDRESS = 0 as Cluster["podCidr"]["address"];
+
+/** The invariants of the fleet that the plan was made for. */
+export function invariantsOf(plan: PlanFile): Fleet["invariants"] {
+  return plan.invariants.flatMap(({ from, to, expect, why }): readonly Invariant[] => {
+    const source = readSource(from);
+    const target = readTarget(to);
+    return target === null
+      ? []
+      : [{ from: source, to: target, expect, why, source: { file: "", line: 1, column: 1 } }];
+  });
+}
+
+/** The flows that did not fare as modelled when the plan was made. */
+export function measuredOf({ measured = [] }: PlanFile): readonly MeasuredFlow[] {
+  return measured.flatMap(({ from, to: text, ...rest }) => {
+    const to = parseIPv4(text);
+    return to === null ? [] : [{ ...rest, from: hostId(from), to }];
+  });
+}
+
+function readSource(from: PlanFile["invariants"][number]["from"]): Invariant["from"] {
+  if (from.kind === "guests") return { kind: from.kind, of: hostId(from.of), link: linkName(from.link) };
+  return from.kind === "host" ? { kind: from.kind, host: hostId(from.host) } : { kind: "any" };
+}
+
+function readTarget(to: PlanFile["invariants"][number]["to"]): Invariant["to"] | null {
+  switch (to.kind) {
+    case "any":
+      return { kind: "any" };
+    case "host":
+      return { kind: "host", host: hostId(to.host) };
+    case "prefix": {
+      const prefix = parsePrefix(to.prefix);
+      return prefix === null ? null : { kind: "prefix", prefix };
+    }
+  }
+}
+
+function parseJson(text: string): Json | undefined {
+  // A list is no plan, whatever is in it: V8 would take half a minute for 100 MB of brackets.
+  if (/^\s*\[/.test(text)) return [];
+  try {
+    return JSON.parse(text) as Json;
+  } catch {
+    return undefined;
+  }
+}
+
+type Unmodelled = PlanFile["unmodelled"]["before"];
+
+function readNetwork(plan: PlanFile, end: "before" | "after"): Result<Snapshot, string> {
+  const [files, unmodelled, rules] = [plan.network[end], plan.unmodelled[end], restoreRules(plan.rules, end)];
+  if (rules === null) return err("its rules name lines that it does not have, or too many");
+  const texts = new Map(
+    Object.entries({ ...files, ...rules, ...knownWiring(files) }).map(([path, value]) => [
+      path,
+      typeof value === "string" ? value : JSON.stringify(value),
+    ]),
+  );
+  const tree: ConfigurationTree = {
+    read: (path) => texts.get(path) ?? null,
+    list: (folder) =>
+      [...texts.keys()].filter((path) => folder === "." || path.startsWith(`${folder}/`)).sort(),
+  };
+  const reading = readSnapshot(tree);
+  if (!reading.ok) return err(reading.error[0]?.message.replace(/[.]$/, "") ?? "it cannot be read");
+  const { hosts, segments } = reading.value.snapshot;
+  const marked = [...hosts.values()].map((host) => markUnmodelled(host, notedOf(unmodelled, host.id)));
+  return restoreOverlays(plan.overlays, end, {
+    hosts: new Map(marked.map((host) => [host.id, host])),
+    segments,
+  });
+}
+
+const wiringSchema = z.object({ segments: z.record(z.string(), z.array(z.tuple([z.string(), z.string()]))) });
+
+type Files = Readonly<Record<string, unknown>>;
+
+function findUnknownPorts(files: Files): readonly string[] {
+  const wiring = wiringSchema.safeParse(files["wiring.json"]);
+  if (!wiring.success) return [];
+  const hosts = Object.values(wiring.data.segments).flatMap((ports) => ports.map(([host]) => host));
+  const folders = new Set(Object.keys(files).map((path) => path.slice(0, path.lastIndexOf("/"))));
+  return [...new Set(hosts)].filter((host) => !folders.has(`hosts/${host}`));
+}
+
+/** The wiring without the ports of hosts that are gone: the rest of the plan can still be judged. Nothing where all is known. */
+function knownWiring(files: Files): Files {
+  const unknown = new Set(findUnknownPorts(files));
+  const wiring = wiringSchema.safeParse(files["wiring.json"]);
+  if (unknown.size === 0 || !wiring.success) return {};
+  const segments = Object.entries(wiring.data.segments).map(([name, ports]) => [
+    name,
+    ports.filter(([host]) => !unknown.has(host)),
+  ]);
+  return { "wiring.json": { segments: Object.fromEntries(segments) } };
+}
+
+/** A host may be called `constructor`, which every object answers to. */
+function notedOf(unmodelled: Unmodelled, host: HostId): Unmodelled[string] {
+  return Object.hasOwn(unmodelled, host) ? (unmodelled[host] ?? []) : [];
+}
+
+/** Reservations and packet filters stand among the notes: a plan that says nothing of filters was made as if there were none, and is judged so. */
+function markUnmodelled({ filter: _, ...bare }: Host, noted: Unmodelled[string]): Host {
+  const reserved = noted.flatMap(({ lease, message }) =>
+    lease?.kind === "reserved" ? { link: lease.link, message } : [],
+  );
+  const host = reserved.length === 0 ? bare : { ...bare, reserved };
+  const filter = noted.find(({ seesBridged }) => seesBridged !== undefined);
+  if (filter === undefined) return markUncertain(host, noted);
+  const { seesBridged = true, ...issue } = filter;
+  const others = noted.filter((each) => each !== filter);
+  return { ...markUncertain(host, others), filter: { issue: toIssue(issue), seesBridged } };
+}
+
+function toIssue(issue: Pick<Issue, "code" | "message">): Issue {
+  return { ...issue, severity: "unmodelled", source: null, hint: "" };
+}
+
+/** What the reader of the files found by itself stays. Older plans note routes of several next hops, which are followed now. */
+function markUncertain(host: Host, noted: Unmodelled[string]): Host {
+  const isKnown = new Set(host.unmodelled.map(({ code, message }) => `${code} ${message}`));
+  const issues = noted
+    .filter(({ code, message }) => code !== "iproute2/multipath" && !isKnown.has(`${code} ${message}`))
+    .flatMap(({ code, message, lease }): readonly Issue[] => {
+      if (lease === undefined) return [toIssue({ code, message })];
+      const { kind } = lease;
+      return kind === "reserved"
+        ? []
+        : [{ ...toIssue({ code, message }), concerns: "lease", lease: { ...lease, kind } }];
+    });
+  return issues.length === 0 ? host : { ...host, unmodelled: [...host.unmodelled, ...issues] };
+}

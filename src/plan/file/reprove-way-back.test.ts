@@ -1,0 +1,37 @@
+import { describe, expect, it } from "vitest";
+import { planBetween } from "../../../test/proved-plan.js";
+import { readScenario } from "../../../test/scenarios/scenario.js";
+import { parsePlanFile } from "./read.js";
+import { reproveWayBack } from "./reprove-way-back.js";
+import { renderPlanFile } from "./write.js";
+
+/** What is not proved of the way back of a scenario's plan. */
+function problemsOf(name: string): readonly string[] {
+  const { before, after } = readScenario(name);
+  const file = planBetween(before, after);
+  if (file === null) throw new Error(`expected a plan for ${name}`);
+  const read = parsePlanFile(renderPlanFile(file), "plan.json");
+  if (!read.ok) throw new Error(read.error.message);
+  return reproveWayBack(read.value);
+}
+
+describe("The way back of a plan file", () => {
+  it.each(["renumbered-router-is-named-by-routes-of-others", "ring-of-three-turns-its-default-round"])(
+    "is proved in all states where nothing that hosts learnt on the way there misleads them: %s",
+    (name) => {
+      expect(problemsOf(name)).toEqual([]);
+    },
+  );
+
+  it("is not where an address has to go for a moment, since it was the second one of its network", () => {
+    expect(problemsOf("gateway-gets-another-address-on-the-same-router")).toEqual([
+      "Taking phase 3 back may interrupt flows: the flow from `a` to `192.168.0.1` is lost for a moment.",
+    ]);
+  });
+
+  it("is not where hosts remember an address at the host that gives it back, until they have emptied their caches", () => {
+    expect(problemsOf("address-moves-to-another-host")).toEqual([
+      "Taking phase 1 back interrupts some flows until all hosts have emptied their caches, as `apply` has them do right behind it: the flow from `h` to `10.0.0.100` is lost meanwhile.",
+    ]);
+  });
+});

@@ -1,0 +1,296 @@
+import { withCurrentDropIn } from "#formats/iproute2/index.js";
+import { type Host, hostId, type Snapshot } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import {
+  buildProve,
+  expectFlows,
+  findBrokenFlows,
+  findCutGuests,
+  findRefusedPeer,
+  findToldPlan,
+  findUnknownFlows,
+  isWayBack,
+  podLifeUnder,
+  type RatedChange,
+  rateMeasured,
+  renderSteps,
+  tryLeases,
+} from "#plan/planner/index.js";
+import type { Effort, Witness } from "#plan/proof/index.js";
+import {
+  allowedStages,
+  askEnd,
+  buildDemands,
+  buildEndDemands,
+  checkTurns,
+  collectMembers,
+  type HostChange,
+  joinWiring,
+  type Phase,
+  wholeStages,
+  withPeers,
+} from "#plan/search/index.js";
+import { describePackets } from "#simulate/dataplane/index.js";
+import { buildCompareExpected } from "./compare-expected.js";
+import { findUntrueMark } from "./helper-stage-marks.js";
+import { findUntrueIpv6 } from "./host-ipv6.js";
+import {
+  clustersOf,
+  invariantsOf,
+  inWrittenOrder,
+  measuredOf,
+  operatorOf,
+  type ReadPlan,
+  sshPortsOf,
+} from "./read.js";
+import { replayPlan } from "./replay.js";
+import type { PlanFilePhase } from "./schema.js";
+
+/** What became of a plan file that was judged again from nothing but its own text. */
+export type Reproof =
+  | { readonly kind: "proved"; readonly phases: readonly Effort[] }
+  /** The plan says what does not hold: here is what, and the walk where a flow is the witness. */
+  | {
+      readonly kind: "refuted";
+      readonly problem: string;
+      readonly phase: number | null;
+      readonly witness: Witness | null;
+    }
+  | {
+      readonly kind: "unknown";
+      readonly problem: string;
+      readonly phase: number | null;
+      readonly witness: Witness | null;
+    }
+  | { readonly kind: "gave-up"; readonly problem: string }
+  /** The digest does not fit, and nothing that matters was found changed. */
+  | { readonly kind: "altered" };
+
+/** Carries the steps out, proves every phase, and compares everything that the file claims with what comes out. */
+export function reprovePlan(file: ReadPlan): Reproof {
+  const given = inWrittenOrder(file);
+  const read = { ...given, ...joinWiring(given.before, given.after), target: given.after };
+  const replay = replayPlan(read);
+  if (replay.kind === "stuck") return refuted(`Host \`${replay.host}\`: ${replay.problem}.`);
+  const proved = provePhases(read, replay.changes, replay.phases);
+  if (proved.kind !== "proved") return read.isIntact ? proved : nameTheEdit(given, proved);
+  const untrue = findUntrueClaim(read, replay.changes, replay.phases);
+  if (untrue !== null || read.isIntact) return untrue ?? proved;
+  const moved = findMovedStep(given);
+  return moved === null ? { kind: "altered" } : refuted(moved);
+}
+
+/** An edited file whose claims do not hold says less than the step that was moved: that is named first. */
+function nameTheEdit(read: ReadPlan, judged: Reproof): Reproof {
+  if (judged.kind !== "refuted" || judged.witness !== null) return judged;
+  const moved = findMovedStep(read);
+  return moved === null ? judged : { ...judged, problem: `${moved} ${judged.problem}` };
+}
+
+function refuted(problem: string, phase: number | null = null): Reproof {
+  return { kind: "refuted", problem, phase, witness: null };
+}
+
+/** A plan whose two networks are told in one wiring, with the network to come in its own. */
+interface JoinedPlan extends ReadPlan {
+  readonly target: Snapshot;
+}
+
+function provePhases(read: JoinedPlan, changes: readonly HostChange[], phases: readonly Phase[]): Reproof {
+  const { before, after, target } = read;
+  const clusters = clustersOf(read.plan);
+  const operator = operatorOf(read.plan);
+  const asked = {
+    before,
+    after,
+    target,
+    changes,
+    clusters,
+    operator,
+    sshPorts: sshPortsOf(read.plan),
+    invariants: invariantsOf(read.plan),
+    measured: measuredOf(read.plan),
+    pods: podLifeUnder([read.plan.strategy ?? "live"]),
+  };
+  const rated = rateMeasured(asked);
+  const strategy = read.plan.strategy ?? "live";
+  const claimed = { clusters, strategy, changes, phases, before };
+  const quorum = checkTurns(claimed) ?? findRefusedPeer(claimed);
+  if (quorum !== null) return refuted(`${quorum}.`);
+  const [cut] = findCutGuests(asked, asked.invariants);
+  if (cut !== undefined)
+    return refuted(`The guest at \`${cut.guest}\` on \`${cut.from}\` loses ${cut.to}: ${cut.why}.`);
+  const ends = judgeEnds(read, rated);
+  if (ends !== null) return ends;
+  const judge = buildJudge({ read, changes, phases, rated });
+  const efforts: Effort[] = [];
+  for (const index of phases.keys()) {
+    const judged = judge(index);
+    if (judged.kind !== "proved") return judged;
+    efforts.push(...judged.phases);
+  }
+  const end = judgeMemories({ read, changes, phases, rated });
+  if (end !== null) return end;
+  const risk = tryLeases(asked, { phases, strategy });
+  if (risk !== null) return { kind: "unknown", problem: risk.why, phase: null, witness: null };
+  return { kind: "proved", phases: efforts };
+}
+
+interface Judging {
+  readonly read: ReadPlan;
+  readonly changes: readonly HostChange[];
+  readonly phases: readonly Phase[];
+  readonly rated: RatedChange;
+}
+
+/** Judges one phase by its index: its states, and the matrix that the file claims for it. */
+function buildJudge({ read, changes, phases, rated }: Judging): (index: number) => Reproof {
+  const { segments } = read.before;
+  const hosts = [...read.before.hosts.values()];
+  const staged = [...hosts, ...changes.flatMap((change) => change.stages)];
+  const members = collectMembers(clustersOf(read.plan), staged, operatorOf(read.plan));
+  const strategy = read.plan.strategy ?? "live";
+  const demands = buildDemands(rated.rate, strategy, members);
+  const prove = withPeers(buildProve(rated), { clusters: clustersOf(read.plan), strategy, rate: rated.rate });
+  const whole = wholeStages({ hosts, changes });
+  const compareExpected = buildCompareExpected(rated.outside);
+  return (index) => {
+    const moving = new Set(phases[index]?.steps.map((step) => step.host));
+    const stages = allowedStages({ hosts, changes }, phases, index);
+    const answer = prove({ hosts: stages, segments, demandOf: demands(moving), moving, whole });
+    if (answer.kind === "gave-up") return { kind: "gave-up", problem: answer.why };
+    if (answer.kind !== "proved") return notProved(answer.kind, answer.witness, index);
+    const expected = expectFlows(answer.proof, stages, segments, measuredOf(read.plan));
+    const claim = compareExpected(read.plan.phases[index]?.expected ?? [], expected);
+    if (claim !== null) return refuted(`Phase ${index + 1}: ${claim}.`, index);
+    const size = compareEffort(read.plan.phases[index], answer.proof.effort);
+    if (size !== null) return refuted(`Phase ${index + 1}: ${size}.`, index);
+    return { kind: "proved", phases: [answer.proof.effort] };
+  };
+}
+
+/** The end with what caches may still remember of the way; null where it is good. */
+function judgeMemories({ read, changes, phases, rated }: Judging): Reproof | null {
+  const { hosts, segments } = read.before;
+  const staging = { hosts: [...hosts.values()], changes, segments };
+  const answer = buildProve(rated)(askEnd(staging, phases, buildEndDemands(rated.rate)));
+  if (answer.kind === "gave-up") return { kind: "gave-up", problem: answer.why };
+  return answer.kind === "proved" ? null : notProved(answer.kind, answer.witness, phases.length - 1);
+}
+
+function notProved(kind: "hazard" | "unknown", witness: Witness, phase: number): Reproof {
+  const problem = describeWitness(witness, phase);
+  return { kind: kind === "hazard" ? "refuted" : "unknown", problem, phase, witness };
+}
+
+function judgeEnds({ after }: { readonly after: Snapshot }, rated: RatedChange): Reproof | null {
+  const [broken] = findBrokenFlows(rated, after);
+  if (broken !== undefined) {
+    return refuted(
+      `The flow from \`${broken.from}\` to \`${broken.to}\`${describePackets(broken)} works before the plan and is ${broken.after.join(" or ")} after it.`,
+    );
+  }
+  const [unknown] = findUnknownFlows(rated);
+  if (unknown === undefined) return null;
+  const problem = `The flow from \`${unknown.from}\` to \`${unknown.to}\` depends on what is not modelled.`;
+  return { kind: "unknown", problem, phase: null, witness: null };
+}
+
+function describeWitness(witness: Witness, phase: number): string {
+  const stages = witness.stages.map(
+    ({ host, stage }) => `\`${host}\` after ${stage} of its operations of the phase`,
+  );
+  const state = stages.length === 0 ? "in every state" : `with ${stages.join(", ")}`;
+  return `Phase ${phase + 1}: ${state}, the flow from \`${witness.flow.from}\` to \`${formatIPv4(witness.flow.to)}\`${describePackets(witness.flow)} is ${witness.verdict}.`;
+}
+
+/** An older plan may have been proved for fewer flows than are protected today. */
+function compareEffort(phase: PlanFilePhase | undefined, { states, flows }: Effort): string | null {
+  const said = phase?.proof;
+  if (said?.states === states && said.flows <= flows) return null;
+  return `the plan was proved for ${said?.states ?? 0} states and ${said?.flows ?? 0} flows, and its text has ${states} states and ${flows} flows`;
+}
+
+/** Commands are for people and machines to run: they must say what the operations say. */
+function findUntrueClaim(
+  { plan, ...ends }: ReadPlan,
+  changes: readonly HostChange[],
+  phases: readonly Phase[],
+): Reproof | null {
+  const stages = new Map(changes.map((change) => [change.host, change]));
+  const mark = findUntrueMark(plan) ?? findUntrueIpv6(plan, { ends, changes: stages, phases });
+  if (mark !== null) return refuted(mark);
+  for (const [index, phase] of plan.phases.entries()) {
+    for (const [position, step] of phase.steps.entries()) {
+      const at = phases[index]?.steps[position];
+      const own =
+        stages.get(hostId(step.host))?.stages.slice(at?.fromStage ?? 0, (at?.toStage ?? 0) + 1) ?? [];
+      const wrong = findUntrueCommand(step, own[0]);
+      if (wrong !== null) return refuted(`Host \`${step.host}\`: ${wrong}`, index);
+      if (!isWayBack(step.revert, own, [ends.before, ends.after]))
+        return refuted(
+          `Host \`${step.host}\`: the way back of its step in phase ${index + 1} does not lead back.`,
+          index,
+        );
+    }
+  }
+  return null;
+}
+
+function findUntrueCommand(
+  { operations }: PlanFilePhase["steps"][number],
+  start: Host | undefined,
+): string | null {
+  if (start === undefined) return null;
+  const own = operations.map(({ operation }) => operation);
+  const [wanted, older] = [renderSteps(start, own), renderSteps(start, own, "older")];
+  const index = operations.findIndex(
+    ({ command }, at) => ![wanted[at], older[at]].includes(withCurrentDropIn(command)),
+  );
+  return index < 0
+    ? null
+    : `the command \`${operations[index]?.command ?? ""}\` is not what its operation says (\`${wanted[index] ?? ""}\`).`;
+}
+
+/** For a file whose digest does not fit: where its steps differ from those of a fresh plan for the same networks. */
+function findMovedStep({ plan, before, after }: ReadPlan): string | null {
+  const fresh = findToldPlan({
+    before,
+    after,
+    clusters: clustersOf(plan),
+    operator: operatorOf(plan),
+    sshPorts: sshPortsOf(plan),
+    invariants: invariantsOf(plan),
+    measured: measuredOf(plan),
+    strategies: [plan.strategy ?? "live"],
+  });
+  if (fresh.kind !== "proved") return null;
+  const changes = new Map(fresh.change.changes.map((change) => [change.host as string, change]));
+  const expected = fresh.phases.flatMap((phase, index) =>
+    phase.steps.flatMap(({ host, fromStage, toStage }) => {
+      const { stages = [], operations = [] } = changes.get(host) ?? {};
+      const start = stages[fromStage];
+      const commands = start === undefined ? [] : renderSteps(start, operations.slice(fromStage, toStage));
+      return commands.map((command) => ({ host: host as string, phase: index, command }));
+    }),
+  );
+  const found = plan.phases.flatMap((phase, index) =>
+    phase.steps.flatMap(({ host, operations }) =>
+      operations.map(({ command }) => ({ host, phase: index, command })),
+    ),
+  );
+  for (let position = 0; position < Math.max(expected.length, found.length); position += 1) {
+    const [want, have] = [expected[position], found[position]];
+    if (want?.host === have?.host && want?.phase === have?.phase && want?.command === have?.command) continue;
+    return `The file was edited: operation ${position + 1} is ${describeStep(have)}, and a fresh plan has ${describeStep(want)} there. Its altered steps hold, but they are not the plan that was made.`;
+  }
+  return null;
+}
+
+function describeStep(
+  step: { readonly host: string; readonly phase: number; readonly command: string } | undefined,
+): string {
+  return step === undefined
+    ? "nothing"
+    : `\`${step.command}\` on \`${step.host}\` in phase ${step.phase + 1}`;
+}

@@ -1,0 +1,33 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { readReadyPlan } from "#apply/prepare/index.js";
+import { ROOT } from "../../../test/repository/root.js";
+import { parsePlanFile } from "./read.js";
+import { reprovePlan } from "./reprove.js";
+
+/** Written by version 0.1.0, which took flannel's links and entries for the host's own; byte for byte. */
+const STORED = join(ROOT, "src/plan/file/fixtures/version-0.1.0-vxlan-to-host-gw.json");
+
+describe("A plan file that version 0.1.0 has stored", () => {
+  it("opens whole and is proved as it was then", () => {
+    const read = parsePlanFile(readFileSync(STORED, "utf8"), STORED);
+    if (!read.ok) throw new Error(read.error.message);
+    expect(read.value.isIntact).toBe(true);
+    expect(reprovePlan(read.value)).toMatchObject({
+      kind: "proved",
+      phases: [
+        { states: "343", flows: 39 },
+        { states: "8", flows: 30 },
+      ],
+    });
+  });
+
+  it("is not carried out where it commands what flannel owns", () => {
+    const ready = readReadyPlan(STORED);
+    expect(ready).toMatchObject({ ok: false, error: { kind: "refused" } });
+    const message = ready.ok ? "" : ready.error.message;
+    expect(message).toContain("Expected a plan that leaves alone what other software keeps on its hosts");
+    expect(message).toContain("`s1`: `ip route replace 10.42.1.0/24 via 192.168.88.12 dev eth0`");
+  });
+});

@@ -1,0 +1,27 @@
+import { readIpv6Addresses } from "#formats/iproute2/index.js";
+import { findDisturbedLinks } from "#model/difference/index.js";
+import { type ConfigurationTree, type Host, type Ipv6Setting, linkName } from "#model/index.js";
+
+/**
+ * The static IPv6 addresses in a snapshot that the way through these stages takes away and no command brings back, because the host's files do
+ * not set them; each in words.
+ */
+export function findUnlistedIpv6(
+  snapshot: ConfigurationTree,
+  stages: readonly Host[],
+  listed: readonly Ipv6Setting[],
+): readonly string[] {
+  const disturbed = findDisturbedLinks(stages);
+  const [start] = stages;
+  if (start === undefined || disturbed.size === 0) return [];
+  const known = new Set(
+    listed.flatMap((each) => (each.kind === "address" ? `${each.address}/${each.length}` : [])),
+  );
+  return [...(readIpv6Addresses(snapshot, start.id, "static") ?? [])].flatMap((text) => {
+    const [address = "", link = ""] = text.split(" ");
+    const isLost = disturbed.has(linkName(link)) && !known.has(address);
+    return isLost
+      ? `the change would cut off \`${address}\` on \`${link}\`, and no command sets this address again`
+      : [];
+  });
+}

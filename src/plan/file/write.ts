@@ -1,0 +1,242 @@
+import { createHash } from "node:crypto";
+import { renderSnapshot } from "#formats/iproute2/index.js";
+import {
+  type Fleet,
+  foldOverlays,
+  hasNoLogin,
+  type Operation,
+  type ReservedLease,
+  type Snapshot,
+  tellOwners,
+  type UnknownFilter,
+} from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import {
+  type MeasuredFlow,
+  type PlannedPhase,
+  type PlanOutcome,
+  renderSteps,
+  revertCommands,
+  settleEnds,
+} from "#plan/planner/index.js";
+import { encodeModel, type Json, writeCanonicalJson } from "./encode.js";
+import type { Gap } from "./gaps.js";
+import { markOf } from "./helper-stage-marks.js";
+import { withIpv6Steps } from "./host-ipv6.js";
+import type { HostIpv6 } from "./ipv6-schema.js";
+import {
+  type Caveat,
+  type ChangedFile,
+  type PlanFile,
+  type PlanFilePhase,
+  planFileSchema,
+} from "./schema.js";
+import { completeMatrices, markDifferences, shortenMatrices } from "./stored-matrices.js";
+import { buildOverlayWriter, type OverlayWriter } from "./stored-overlays.js";
+import { storeRules } from "./stored-rules.js";
+
+/** What a plan is made of besides the phases. */
+export interface PlanContext {
+  readonly version: string;
+  readonly fleet: Fleet | null;
+  readonly from: string;
+  readonly to: string;
+  readonly before: Snapshot;
+  readonly after: Snapshot;
+  readonly assumptions: readonly string[];
+  readonly caveats?: readonly Caveat[];
+  readonly gaps?: readonly Gap[];
+  readonly findings?: Readonly<NonNullable<PlanFile["findings"]>>;
+  readonly unmended?: readonly string[];
+  readonly commits?: PlanFile["commits"];
+  readonly readWith?: PlanFile["readWith"];
+  readonly fleetFile?: PlanFile["fleetFile"];
+  readonly unreadFiles?: PlanFile["unreadFiles"];
+  /** The changed configuration files; missing: none is known, as between snapshots. */
+  readonly files?: readonly ChangedFile[];
+  /** What files set of IPv6; missing: none is known, as between snapshots. */
+  readonly ipv6?: readonly HostIpv6[];
+}
+
+type ProvedOutcome = Extract<PlanOutcome, { readonly kind: "proved" }>;
+
+/** Makes the plan file of a plan, with its digest. */
+export function buildPlanFile(
+  outcome: Extract<PlanOutcome, { readonly kind: "proved" | "nothing-to-do" }>,
+  context: PlanContext,
+): PlanFile {
+  const isProved = outcome.kind === "proved";
+  const clusters = context.fleet?.clusters ?? [];
+  const ends = settleEnds(context);
+  const before = tellOwners(foldOverlays(ends.before), clusters);
+  const after = tellOwners(foldOverlays(ends.after), clusters);
+  const overlays = buildOverlayWriter(before, after);
+  const body = {
+    schemaVersion: 1,
+    tool: { name: "pointsman", version: context.version },
+    fleet: context.fleet?.name ?? "",
+    from: context.from,
+    to: context.to,
+    result: outcome.kind,
+    strategy: isProved ? outcome.strategy : null,
+    assumptions: context.assumptions,
+    ...encodeRemarks(context),
+    operator: context.fleet?.operator ?? null,
+    clusters: (context.fleet?.clusters ?? []).map(({ name, servers, agents, serviceCidr, etcd }) => ({
+      name,
+      servers: servers.map((member) => member.host),
+      agents: agents.map((member) => member.host),
+      serviceCidr: formatPrefix(serviceCidr),
+      ...(etcd && {
+        etcd: etcd.map(({ host, certified }) => ({ host, certified: certified.map(formatIPv4) })),
+      }),
+    })),
+    invariants: context.fleet?.invariants ?? [],
+    ...(isProved && outcome.change.measured.length > 0
+      ? { measured: outcome.change.measured.map(encodeMeasured) }
+      : {}),
+    hosts: (context.fleet?.hosts ?? []).map((host) => ({
+      name: host.id,
+      role: host.role,
+      os: host.os,
+      ssh: host.ssh,
+      ...(hasNoLogin(host) ? { device: true } : {}),
+    })),
+    helpers: isProved ? outcome.helpers.map(({ kind, host, why }) => ({ kind, host, why })) : [],
+    phases: isProved
+      ? shortenMatrices(markLongPlan(outcome)).map((phase) => encodePhase(phase, outcome, overlays))
+      : [],
+    files: context.files ?? [],
+    ...encodeIpv6(outcome, context),
+    network: { before: encodeSnapshot(before), after: encodeSnapshot(after) },
+    ...overlays.stored,
+    ...storeRules(before, after),
+    unmodelled: { before: encodeUnmodelled(before), after: encodeUnmodelled(after) },
+  };
+  return seal(encodePlan(body));
+}
+
+function encodeIpv6(outcome: PlanOutcome, { ipv6 = [], before, after }: PlanContext): object {
+  if (ipv6.length === 0) return {};
+  if (outcome.kind !== "proved") return { ipv6 };
+  const changes = new Map(outcome.change.changes.map((change) => [change.host, change]));
+  const ways = { ends: { before, after }, changes, phases: outcome.phases };
+  return { ipv6: ipv6.map((each) => withIpv6Steps(each, ways)) };
+}
+
+function encodeRemarks(context: PlanContext): object {
+  const { caveats, gaps = [], findings = [], unmended = [], commits = {}, readWith, fleetFile } = context;
+  return {
+    ...(caveats === undefined ? {} : { caveats }),
+    ...(gaps.length === 0 ? {} : { gaps }),
+    ...(findings.length === 0 ? {} : { findings }),
+    ...(unmended.length === 0 ? {} : { unmended }),
+    ...(Object.keys(commits).length === 0 ? {} : { commits }),
+    ...(readWith === undefined ? {} : { readWith }),
+    ...(fleetFile === undefined ? {} : { fleetFile }),
+    ...(context.unreadFiles === undefined ? {} : { unreadFiles: context.unreadFiles }),
+  };
+}
+
+/** Of all places in files, those of findings stay. */
+function encodePlan(plan: object): Json {
+  const kept = "findings" in plan ? { findings: plan.findings } : {};
+  return { ...(encodeModel(plan) as object), ...kept } as Json;
+}
+
+/** Scripts have always had the whole matrices of `rolling-stop`. */
+function markLongPlan({ strategy, phases }: ProvedOutcome): ReturnType<typeof markDifferences<PlannedPhase>> {
+  return strategy === "rolling-stop" ? phases : markDifferences(phases);
+}
+
+function seal(json: Json): PlanFile {
+  const stored = planFileSchema.parse({ ...(json as object), digest: digestOf(json) });
+  const phases = completeMatrices(stored.phases);
+  if (!phases.ok) throw new RangeError(`the plan cannot be stored: ${phases.error}`);
+  return { ...stored, phases: phases.value };
+}
+
+/** The text of a plan file. */
+export function renderPlanFile(plan: PlanFile): string {
+  return `${JSON.stringify(encodePlan({ ...plan, phases: shortenMatrices(plan.phases) }), null, 1)}\n`;
+}
+
+/** SHA-256 over the canonical JSON, without its own field and without what only the author's folder has: the place of the fleet file, and other files. */
+export function digestOf(json: Json): string {
+  const { digest: _, fleetFile: __, unreadFiles: ___, ...rest } = json as { readonly [key: string]: Json };
+  const hash = createHash("sha256");
+  writeCanonicalJson(rest, (piece) => hash.update(piece));
+  return `sha256:${hash.digest("hex")}`;
+}
+
+function encodeMeasured({ from, to, size, observed }: MeasuredFlow): object {
+  return { from, to: formatIPv4(to), ...(size === undefined ? {} : { size }), observed };
+}
+
+function encodePhase(
+  phase: PlannedPhase & Pick<PlanFilePhase, "expectedIsDifference">,
+  { change, helpers }: ProvedOutcome,
+  overlays: OverlayWriter,
+): object {
+  const changes = new Map(change.changes.map((each) => [each.host, each]));
+  return {
+    steps: phase.steps.map(({ host, fromStage, toStage }) => {
+      const own = changes.get(host);
+      const operations = (own?.operations ?? []).slice(fromStage, toStage);
+      const start = own?.stages[fromStage];
+      const commands = start === undefined ? [] : renderSteps(start, operations);
+      return {
+        host,
+        operations: operations.map((operation, index) => {
+          const helper = markOf(helpers, host, fromStage + index);
+          const command = commands[index] ?? "";
+          return { command, ...encodeOperation(operation, overlays), ...(helper === null ? {} : { helper }) };
+        }),
+        revert: revertCommands(own?.stages.slice(fromStage, toStage + 1) ?? []),
+      };
+    }),
+    gate: { consecutive: 3, settleSeconds: 5, timeoutSeconds: 120 },
+    proof: phase.effort,
+    expected: phase.expected.map(({ count, ...flow }) => (count === 1 ? flow : { ...flow, count })),
+    ...(phase.expectedIsDifference === true ? { expectedIsDifference: true } : {}),
+  };
+}
+
+function encodeOperation(operation: Operation, overlays: OverlayWriter): object {
+  if (operation.kind !== "owner-acts" || operation.expected.overlay === undefined) return { operation };
+  const { overlay, ...expected } = operation.expected;
+  return { operation: { ...operation, expected }, overlay: overlays.part(overlay) };
+}
+
+function encodeUnmodelled(snapshot: Snapshot): Record<string, readonly object[]> {
+  return Object.fromEntries(
+    [...snapshot.hosts.values()]
+      .filter((host) => host.unmodelled.length > 0 || (host.filter ?? host.reserved) !== undefined)
+      .map(({ id, unmodelled, filter, reserved = [] }) => [
+        id,
+        [
+          ...unmodelled.map(({ code, message, lease }) => ({ code, message, ...(lease && { lease }) })),
+          ...reserved.map(encodeReserved),
+          ...(filter === undefined ? [] : [encodeFilter(filter)]),
+        ],
+      ]),
+  );
+}
+
+function encodeReserved({ link, message }: ReservedLease): object {
+  return { code: "boot/dynamic-address", message, lease: { link, kind: "reserved", routes: [] } };
+}
+
+function encodeFilter({ issue: { code, message }, seesBridged }: UnknownFilter): object {
+  return { code, message, seesBridged };
+}
+
+const FILTER_FILES = /\/(?:iptables-nft|iptables-legacy|ipset|bridge|conntrack|ipvs|bpf)\.txt$|\/nft\.json$/;
+
+function encodeSnapshot(snapshot: Snapshot): Record<string, unknown> {
+  const hosts = new Map([...snapshot.hosts].map(([id, { overlay: _, ...host }]) => [id, host]));
+  // Rules and overlays stand apart; that a host has no packet filter is said by saying nothing of one.
+  const written = [...renderSnapshot({ ...snapshot, hosts })].filter(([path]) => !FILTER_FILES.test(path));
+  const files = written.map(([path, text]) => [path, path.endsWith(".json") ? JSON.parse(text) : text]);
+  return Object.fromEntries(files) as Record<string, unknown>;
+}

@@ -1,0 +1,20 @@
+import type { Strategy } from "#plan/search/index.js";
+import { findFailedStart } from "./find-failed-start.js";
+import type { PlanOutcome } from "./plan-outcome.js";
+
+/**
+ * Plans by the least disruptive strategy in whose plan k3s starts again each time. Where there is none, what stops the first one is what to
+ * mend, whatever is said of the others.
+ */
+export function avoidFailedStarts(
+  planBy: (strategies: readonly Strategy[]) => PlanOutcome,
+  strategies: readonly Strategy[],
+  files: Parameters<typeof findFailedStart>[1],
+): PlanOutcome {
+  const outcome = planBy(strategies);
+  const why = outcome.kind === "proved" ? findFailedStart(outcome, files) : null;
+  if (outcome.kind !== "proved" || why === null) return outcome;
+  const left = strategies.slice(strategies.indexOf(outcome.strategy) + 1);
+  const other = left.length === 0 ? null : avoidFailedStarts(planBy, left, files);
+  return other?.kind === "proved" ? other : { kind: "refused", why, findings: [], broken: [] };
+}

@@ -1,0 +1,98 @@
+import type { Demand, Flow, Host, HostId, Segment, Snapshot } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
+import { resolveWiring } from "#plan/search/index.js";
+import { buildSnapshotWorld, judgeFlow, packetsOf, type Verdict } from "#simulate/dataplane/index.js";
+import type { BrokenFlow, PlanOutcome } from "./plan-outcome.js";
+import type { PlanWitness } from "./proof.js";
+
+/** One state of the whole fleet in which a flow fares ill, and how each host came there. */
+export interface BadState {
+  /** Each host's states from the first to the one that it is in: at least one. */
+  readonly histories: ReadonlyMap<HostId, readonly Host[]>;
+  readonly segments: readonly Segment[];
+  readonly flow: Pick<Flow, "from" | "to" | "size" | "keptMtus">;
+  readonly verdict: Verdict;
+  /** Hosts at which the request arrives, as the witness has them. */
+  readonly path: readonly HostId[];
+  readonly demand: Demand;
+  /** Entries of caches, without which it is not bad. */
+  readonly memories: PlanWitness["memories"];
+  /** Hosts whose stage makes it so, with the number of operations that they have done; null for the target itself. */
+  readonly stages: readonly { readonly host: HostId; readonly done: number }[] | null;
+}
+
+/**
+ * The smallest witness of the least disruptive strategy that has one, as a whole state; for a target that breaks flows, the target
+ * itself. null where nothing was found to be bad, or only by rules of packet filters, which a script does not load.
+ */
+export function findBadState(outcome: PlanOutcome, target: Snapshot): BadState | null {
+  if (outcome.kind === "refused") {
+    const broken = outcome.broken.find(
+      ({ after, rule, port, keptMtus }) =>
+        !after.includes("delivered") && (rule ?? port) === undefined && canPing(keptMtus, after.at(-1)),
+    );
+    return broken === undefined ? null : targetState(broken, target);
+  }
+  if (!("tried" in outcome) || outcome.kind === "proved") return null;
+  const witness = outcome.tried
+    .flatMap((tried) => tried.witnesses)
+    .find(
+      ({ flow, hops, verdict }) =>
+        flow.port === undefined &&
+        canPing(flow.keptMtus, verdict) &&
+        hops.every(({ filter }) => filter === undefined),
+    );
+  return witness === undefined ? null : stateOf(witness);
+}
+
+/** A ping cannot ask for a reply that is larger than itself. */
+function canPing(keptMtus: Flow["keptMtus"], verdict: Verdict | undefined): boolean {
+  return keptMtus === undefined || verdict !== "lost-reply";
+}
+
+function targetState(
+  { from, to, pod: _, follows, ...packets }: BrokenFlow,
+  { hosts, segments }: Snapshot,
+): BadState | null {
+  const address = parseIPv4(follows?.addresses.at(-1) ?? to);
+  if (address === null) return null;
+  const world = buildSnapshotWorld({ hosts, segments });
+  const flow = { from, to: address, ...packetsOf(packets) };
+  const { verdict, path } = judgeFlow(world, { ...flow, host: world.indexOf.get(from) ?? 0 }, false);
+  return {
+    histories: new Map([...hosts].map(([id, host]) => [id, [host]])),
+    segments,
+    flow,
+    verdict,
+    path,
+    demand: "delivered",
+    memories: [],
+    stages: null,
+  };
+}
+
+function stateOf({ flow, verdict, path, demand, memories, stages, state }: PlanWitness): BadState {
+  const { histories, segments } = state();
+  const done = (host: HostId): number => (histories.get(host)?.length ?? 1) - 1;
+  return {
+    ...withoutParts(histories, segments),
+    flow,
+    verdict,
+    path,
+    demand,
+    memories,
+    stages: stages.map(({ host }) => ({ host, done: done(host) })),
+  };
+}
+
+/** Parts of the wiring that change are hosts to the planner; a script plugs its cables in where they are in this state. */
+function withoutParts(
+  histories: BadState["histories"],
+  segments: readonly Segment[],
+): Pick<BadState, "histories" | "segments"> {
+  const lasts = [...histories].flatMap(([id, history]) =>
+    history.slice(-1).map((last) => [id, last] as const),
+  );
+  const { hosts, segments: plain } = resolveWiring({ hosts: new Map(lasts), segments });
+  return { histories: new Map([...histories].filter(([id]) => hosts.has(id))), segments: plain };
+}

@@ -1,0 +1,125 @@
+import type { Flow, HostId, Snapshot } from "#model/index.js";
+import { formatFlow } from "#simulate/dataplane/index.js";
+import { followHost } from "./moving-hosts.js";
+import type { BrokenFlow } from "./plan-outcome.js";
+import { type EndVerdicts, isDelivered, isLost, type RatedChange } from "./rate-flows.js";
+
+/** Why a flow to an address of no host is broken, which nobody has asked for by name. */
+export const LOSES_ROUTE =
+  "the host loses its route to networks outside the fleet; the address is a made-up sample of them";
+
+/** Why a change with flows of `findUnknownFlows` is not proved. */
+export const UNKNOWN_FLOWS = "Some flows depend on what is not modelled.";
+
+/** Why a flow to an address of no host is broken where the route is there. */
+export const GETS_FILTERED = "this address stands for its network, and a rule drops what is sent there";
+
+/**
+ * Flows that work before and not after, to addresses that are still owned, where no invariant frees them; those whose end is
+ * not what an invariant wants; those that go in a circle after and not before; and those to the world outside that lose
+ * their route or come to be dropped by a rule; and those to a host that is reached at none of the addresses that it has afterwards.
+ */
+export function findBrokenFlows(rated: RatedChange, target: Snapshot): readonly BrokenFlow[] {
+  const owned = new Set(
+    [...target.hosts.values()].flatMap((host) => host.addresses.map((address) => address.ip)),
+  );
+  const isThere = ({ to, pod, isService }: Flow): boolean =>
+    isService === true || owned.has(to) || (pod !== undefined && rated.outside.includes(to));
+  const toAddresses = rated.kinds.flatMap(({ flow }) => {
+    const { stated } = rated.rate(flow);
+    const ends = rated.verdicts(flow);
+    const wanted = wantedAtEnd(rated, flow, isThere(flow));
+    if (ends === null || isKept(ends, wanted, stated !== null)) return [];
+    const filtered = ends.exits?.getsFiltered === true ? GETS_FILTERED : null;
+    const loss = ends.exits?.losesRoute === true ? LOSES_ROUTE : filtered;
+    const why = stated === null ? loss : (rated.invariantOf(flow)?.why ?? null);
+    const { before, after } = ends;
+    return [{ ...nameFlow(flow, rated), before, after, why }];
+  });
+  return [...toAddresses, ...findUnreachedHosts(rated).filter(({ after }) => !after.includes("unknown"))];
+}
+
+function wantedAtEnd(rated: RatedChange, flow: Flow, isThere: boolean): "delivered" | "lost" | "free" {
+  const { worksBefore, stated } = rated.rate(flow);
+  if (stated === null) return worksBefore && isThere ? "delivered" : "free";
+  // An invariant about a host asks nothing of an address that the host gives up.
+  const isGone = !isThere && rated.moves.byOldIp.has(flow.to);
+  return stated === "delivered" && isGone && rated.invariantOf(flow)?.to.kind !== "prefix" ? "free" : stated;
+}
+
+function findUnreachedHosts(rated: RatedChange): readonly BrokenFlow[] {
+  if (rated.moves.byOldIp.size === 0) return [];
+  return rated.kinds.flatMap((kind) => {
+    const found = followHost(rated, kind.flow);
+    if (found === null || isDelivered(found.after)) return [];
+    const { flow, after, successor } = found;
+    const { rule } = nameFlow(successor, rated);
+    const why = after.includes("unknown") ? sayDoubt(successor, rule, rated) : null;
+    return [
+      { ...formatFlow(flow), ...(rule === undefined ? {} : { rule }), before: ["delivered"], after, why },
+    ];
+  });
+}
+
+function isKept(
+  { before, after, exits }: EndVerdicts,
+  wanted: "delivered" | "lost" | "free",
+  isStated: boolean,
+): boolean {
+  if (after.includes("loop") && !before.includes("loop")) return false;
+  if (!isStated && (exits?.losesRoute || exits?.getsFiltered)) return false;
+  if (wanted === "free") return true;
+  return wanted === "delivered" ? isDelivered(after) : isLost(after);
+}
+
+/** Flows whose fate at one end is not known: a plan that rests on them is not proved. */
+export function findUnknownFlows(rated: RatedChange): readonly BrokenFlow[] {
+  const toAddresses = findUnknownAddresses(rated);
+  // Where flows to addresses are unknown too, they say more of the cause.
+  return toAddresses.length > 0
+    ? toAddresses
+    : findUnreachedHosts(rated).filter(({ after }) => after.includes("unknown"));
+}
+
+function findUnknownAddresses(rated: RatedChange): readonly BrokenFlow[] {
+  return rated.kinds.flatMap(({ flow }) => {
+    const ends = rated.verdicts(flow);
+    if (ends === null || rated.rate(flow).stated === "free") return [];
+    const { before, after, unread, touchedBy, exits } = ends;
+    const isUnknown = [...before, ...after].includes("unknown");
+    // What is outside never answers: a new filter on the way there matters all the same.
+    const isCutOff = exits !== null && unread.length > 0;
+    const isBroken = !isDelivered(before) && !before.includes("unknown") && !isCutOff;
+    if (!isUnknown || isBroken) return [];
+    const cause = touchedBy === undefined ? sayUnread(unread, rated) : sayUnexplained(touchedBy);
+    const why = isCutOff
+      ? `${cause}; the address is a made-up sample of the networks outside the fleet`
+      : cause;
+    const named = nameFlow(flow, rated);
+    return [{ ...named, before, after, why: why ?? sayDoubt(flow, named.rule, rated) }];
+  });
+}
+
+/** The reason of the walk, unless the flow's `rule` has it already. */
+function sayDoubt(flow: Flow, rule: string | undefined, { doubtOf }: RatedChange): string | null {
+  const doubt = doubtOf(flow);
+  return doubt === null || rule?.includes(doubt) === true ? null : doubt;
+}
+
+function sayUnexplained(host: HostId): string {
+  return `it was measured to work, the model has no way for it, and \`${host}\` would treat it otherwise: say in the fleet file what carries it`;
+}
+
+function sayUnread(unread: readonly HostId[], { alike }: RatedChange): string | null {
+  if (unread.length === 0) return null;
+  const hosts = unread.map((host) => `\`${host}\``).join(", ");
+  const isRead = alike.staged.every(
+    ({ id, stages }) => !unread.includes(id) || stages[0]?.filter === undefined,
+  );
+  return `it would meet the packet filters of ${hosts} in a new way: ${isRead ? "what they do then is not understood" : "their rules would have to be read"}`;
+}
+
+function nameFlow(flow: Flow, { ruleOf }: RatedChange): Omit<BrokenFlow, "before" | "after" | "why"> {
+  const rule = ruleOf(flow);
+  return { ...formatFlow(flow), ...(rule === null ? {} : { rule }) };
+}

@@ -1,0 +1,40 @@
+import type { Invariant, Snapshot } from "#model/index.js";
+import { type HostChange, resolveWiring } from "#plan/search/index.js";
+import { buildWire, type GuestLoss, watchGuests } from "./guests/guest-losses.js";
+import type { BrokenFlow } from "./plan-outcome.js";
+
+/** Why a change with flows of `findCutGuests` is refused. */
+export const CUTS_GUESTS = "The target cuts off running guests, and no invariant allows it.";
+
+interface GuestChange {
+  readonly before: Snapshot;
+  readonly changes: readonly HostChange[];
+}
+
+/** What unlisted guests reach now and not after the change, where no invariant allows it. */
+export function findCutGuests(change: GuestChange, invariants: readonly Invariant[]): readonly BrokenFlow[] {
+  return findLastingLosses(change)
+    .filter((loss) => !invariants.some((invariant) => allows(invariant, loss)))
+    .map(({ host, port, lost, why, size }) => ({
+      ...{ from: host, guest: port, to: lost, ...(size === undefined ? {} : { size }) },
+      ...{ before: ["delivered"], after: ["lost"], why },
+    }));
+}
+
+/** The losses at the end of a change. Guests go along where the switch port of their host is moved. */
+export function findLastingLosses({ before, changes }: GuestChange): readonly GuestLoss[] {
+  const ends = changes.flatMap(({ stages }) => stages.slice(-1).map((last) => [last.id, last] as const));
+  const now = resolveWiring(before);
+  const later = resolveWiring({ ...before, hosts: new Map([...before.hosts, ...ends]) });
+  const [wireNow, wireLater] = [buildWire(now.segments), buildWire(later.segments)];
+  return [...now.hosts.values()].flatMap((host) => {
+    const last = later.hosts.get(host.id);
+    if (last === undefined || (last === host && now.segments === later.segments)) return [];
+    return watchGuests(wireNow(host), later)?.(wireLater(last)) ?? [];
+  });
+}
+
+/** An invariant on the host's own flows says nothing of its guests. */
+function allows({ from }: Invariant, { host, port, bridge }: GuestLoss): boolean {
+  return from.kind === "guests" && from.of === host && (from.link === port || from.link === bridge);
+}

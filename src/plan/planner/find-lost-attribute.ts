@@ -1,0 +1,201 @@
+import { findDisturbedRoutes } from "#model/difference/index.js";
+import {
+  ATTRIBUTE_RULES,
+  attributeOf,
+  attributeText,
+  canSet,
+  type Host,
+  isDevice,
+  isOfPort,
+  type Link,
+  linkOf,
+  type Operation,
+  portsOfLink,
+  type Route,
+  routeOptions,
+  routeText,
+} from "#model/index.js";
+import { type HostChange, isWiringHost } from "#plan/search/index.js";
+
+/**
+ * The first thing that the commands of a change would do to an interface and that the proof does not cover or the rollback cannot restore, as
+ * a sentence; null where there is none. What a person does at a device is theirs to restore.
+ */
+export function findLostAttribute(changes: readonly HostChange[]): string | null {
+  for (const { host, operations, stages } of changes) {
+    const [start] = stages;
+    if (start === undefined || isDevice(start) || isWiringHost(host)) continue;
+    for (const [index, operation] of operations.entries()) {
+      const [before = start, after = start] = stages.slice(index, index + 2);
+      const [why] = judge(operation, { start, before, after, end: stages.at(-1) ?? start });
+      if (why !== undefined) return `On \`${host}\`, ${why}. Make this change by hand.`;
+    }
+  }
+  return findLostRouteOption(changes);
+}
+
+/** The same for a route that a change deletes or replaces, and whose options no command can set again. */
+export function findLostRouteOption(changes: readonly HostChange[]): string | null {
+  const isFragile = (route: Route): boolean =>
+    route.options !== undefined && routeOptions(route, "unsettable").length > 0;
+  for (const { host, stages } of changes) {
+    const route = stages[0]?.routes.some(isFragile) ? findDisturbedRoutes(stages).find(isFragile) : undefined;
+    if (route === undefined) continue;
+    const lost = quoted(routeOptions(route, "unsettable"));
+    return `On \`${host}\`, the route \`${routeText(route)}\` would be deleted or replaced, and a plan cannot set its ${lost} again. Make this change by hand.`;
+  }
+  return null;
+}
+
+/** A host at both ends of its change, and before and after one operation. */
+type Around = Readonly<Record<"start" | "before" | "after" | "end", Host>>;
+
+function judge(operation: Operation, around: Around): readonly string[] {
+  const { before } = around;
+  switch (operation.kind) {
+    case "link-add":
+      return [...judgeCreated(operation.link), ...judgeMinLinks(around.end, operation.link.name)];
+    case "link-set":
+      return [...judgeSet(operation, around), ...judgeMinLinks(around.end, operation.link)];
+    case "link-master":
+      return [...judgeJoined(operation, before), ...judgeLeft(around)];
+    case "link-delete":
+      return judgeLeft(around);
+    default:
+      return [];
+  }
+}
+
+/** A macvlan takes the frames of the interface below it, and only one may (net/core/dev.c, netdev_rx_handler_register). */
+function judgeJoined(
+  { link, master }: Extract<Operation, { kind: "link-master" }>,
+  host: Host,
+): readonly string[] {
+  const kind = master === null ? null : linkOf(host, master)?.type.kind;
+  if (kind !== "bridge" && kind !== "bond") return [];
+  const uppers = host.links.filter(
+    ({ type, attributes }) =>
+      attributes?.["link.link"] === link &&
+      (type.kind === "other" ? TAKES_FRAMES.test(type.name) : type.kind === "ethernet"),
+  );
+  return uppers.length === 0
+    ? []
+    : [
+        `the kernel does not let \`${link}\` join \`${master}\` while ${quoted(uppers.map(({ name }) => name))} is on it`,
+      ];
+}
+
+const TAKES_FRAMES = /^(?:(?:mac|ip)v(?:lan|tap)|macsec)$/;
+
+/** The interfaces that an operation deletes, or takes out of their master. */
+function judgeLeft({ before, after, end }: Around): readonly string[] {
+  return before.links.flatMap((link) => {
+    const left = linkOf(after, link.name);
+    if (left === null) return judgeDeleted(before, link);
+    if (link.master === null || link.master === left.master) return [];
+    return [
+      ...judgeReleased(before, link),
+      ...judgeMinLinks(end, link.master),
+      ...judgeSharedMac(end, link.name, link.master),
+    ];
+  });
+}
+
+function judgeCreated(link: Link): readonly string[] {
+  if (!isWhole(link)) return [`\`${link.name}\` is ${kindText(link)}, which a plan cannot create`];
+  return Object.entries(link.attributes ?? {}).flatMap(([attribute, value]) => {
+    const text = `\`${link.name}\` would get \`${attributeText(attribute, value)}\``;
+    if (!canSet(attribute, value)) return `${text}, which a plan cannot set`;
+    return ATTRIBUTE_RULES.get(attribute)?.isFilter ? `${text}, ${FILTERS}` : [];
+  });
+}
+
+const FILTERS = "and the proof does not cover which frames that blocks";
+
+function judgeSet(
+  { link, attribute, value }: Extract<Operation, { kind: "link-set" }>,
+  { start, before }: Around,
+): readonly string[] {
+  const text = `\`${link}\` would get \`${attributeText(attribute, value)}\``;
+  if (ATTRIBUTE_RULES.get(attribute)?.isFilter) return [`${text}, ${FILTERS}`];
+  const [first, now] = [linkOf(start, link), linkOf(before, link)];
+  const isNew = first === null || now === null || (isOfPort(attribute) && first.master !== now.master);
+  if (isNew || canSet(attribute, attributeOf(first, attribute))) return [];
+  return [
+    `${text}, and a rollback could not restore \`${attributeText(attribute, attributeOf(first, attribute))}\``,
+  ];
+}
+
+/** Below `min_links` an LACP bond has no carrier; drivers/net/bonding/bond_3ad.c, bond_3ad_set_carrier. */
+function judgeMinLinks(end: Host, name: Link["name"]): readonly string[] {
+  const bond = linkOf(end, name);
+  if (bond?.type.kind !== "bond" || bond.type.mode !== "802.3ad") return [];
+  const [least, ports] = [Number(attributeOf(bond, "bond.min_links")), portsOfLink(end, name).length];
+  return least > ports && ports > 0
+    ? [`\`${name}\` would have fewer ports than its \`min_links ${least}\`, and so no carrier`]
+    : [];
+}
+
+/** A bond keeps the MAC address of its first port when that port leaves; drivers/net/bonding/bond_main.c, __bond_release_one. */
+function judgeSharedMac(end: Host, name: Link["name"], master: Link["name"]): readonly string[] {
+  const [port, bond] = [linkOf(end, name), linkOf(end, master)];
+  if (bond?.type.kind !== "bond" || !port?.isUp || port.master === master) return [];
+  return port.mac !== null && port.mac === bond.mac
+    ? [
+        `\`${master}\` would keep the MAC address of \`${name}\`, which leaves it and stays up, and the \`macs\` of the fleet file give it no other`,
+      ]
+    : [];
+}
+
+function judgeDeleted(host: Host, link: Link): readonly string[] {
+  const start = `\`${link.name}\` would be deleted`;
+  if (!isWhole(link)) return [`${start}, and a rollback cannot create ${kindText(link)}`];
+  if (link.hasUnreadAttributes)
+    return [`${start}, and a rollback could not restore its options: the snapshot does not have them`];
+  if (link.isNoArp && link.type.kind !== "dummy" && link.type.kind !== "vrf")
+    return lostText(start, ["arp off"]);
+  const uppers = host.links.filter(({ attributes }) => attributes?.["link.link"] === link.name);
+  if (uppers.length > 0)
+    return [
+      `${start}, and with it ${quoted(uppers.map(({ name }) => name))}, which a rollback cannot create`,
+    ];
+  return lostText(
+    start,
+    unrestored(host, link, () => true),
+  );
+}
+
+function judgeReleased(host: Host, port: Link): readonly string[] {
+  return lostText(`\`${port.name}\` would leave \`${port.master}\``, unrestored(host, port, isOfPort));
+}
+
+function lostText(start: string, lost: readonly string[]): readonly string[] {
+  return lost.length === 0 ? [] : [`${start}, and a rollback could not restore its ${quoted(lost)}`];
+}
+
+/** Attributes that no command sets, and forwarding entries that were added by hand. */
+function unrestored({ fdb }: Host, link: Link, isLost: (attribute: string) => boolean): readonly string[] {
+  return [
+    ...Object.entries(link.attributes ?? {}).flatMap(([attribute, value]) =>
+      isLost(attribute) && !canSet(attribute, value) ? attributeText(attribute, value) : [],
+    ),
+    ...fdb.flatMap((entry) =>
+      entry.link === link.name && entry.master !== null && entry.isStatic ? `fdb ${entry.mac} static` : [],
+    ),
+  ];
+}
+
+/** Whether the model holds all that `ip link add` needs for it. */
+function isWhole({ type }: Link): boolean {
+  return type.kind !== "ethernet" && type.kind !== "other";
+}
+
+function kindText({ type }: Link): string {
+  return type.kind === "other"
+    ? `an interface of type \`${type.name}\``
+    : "a physical, tap, veth or macvlan interface";
+}
+
+function quoted(words: readonly string[]): string {
+  return words.map((word) => `\`${word}\``).join(", ");
+}

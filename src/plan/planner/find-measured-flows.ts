@@ -1,0 +1,28 @@
+import { modelEchoes } from "#checks/index.js";
+import { buildRelation } from "#plan/proof/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { buildWorld, type Verdict } from "#simulate/dataplane/index.js";
+import { isLost } from "./rate-flows.js";
+import type { MeasuredFlow } from "./rate-measured.js";
+
+/** A measured flow with what the model has of it. */
+export interface DifferingFlow extends MeasuredFlow {
+  readonly modelled: readonly Verdict[];
+}
+
+/** The flows that were measured and are not, or not surely, as the model has them now. What passes filters that nobody knows now is as modelled. */
+export function findMeasuredFlows({ snapshot, measurement }: Network): readonly DifferingFlow[] {
+  if (measurement === undefined) return [];
+  const hosts = [...snapshot.hosts.values()].map((host) => ({ id: host.id, stages: [host] }));
+  const world = buildWorld(hosts, snapshot.segments);
+  const relation = buildRelation(hosts, snapshot.segments);
+  return modelEchoes(measurement, { snapshot, world }).flatMap(({ from, to, key, observed, verdicts }) => {
+    const modelled = relation?.judge(world, key) ?? verdicts;
+    const size = key.size === undefined ? {} : { size: "full" as const };
+    return isAsModelled(observed, modelled) ? [] : [{ from, to, ...size, observed, modelled }];
+  });
+}
+
+function isAsModelled(observed: MeasuredFlow["observed"], modelled: readonly Verdict[]): boolean {
+  return observed === "lost" ? isLost(modelled) : modelled.join() === "delivered";
+}

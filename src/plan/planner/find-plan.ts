@@ -1,0 +1,285 @@
+import {
+  type Cluster,
+  foldOverlays,
+  type HostId,
+  type Invariant,
+  type Snapshot,
+  type SshPorts,
+  tellOwners,
+} from "#model/index.js";
+import {
+  allowedStages,
+  findChanges,
+  findOtherCni,
+  HELPER_KINDS,
+  type HelperKind,
+  joinWiring,
+  type ProvedPhase,
+  planChange,
+  type Strategy,
+  type Tried,
+} from "#plan/search/index.js";
+import { askFlow } from "./ask-flow.js";
+import {
+  findBrokenFlows,
+  findUnknownFlows,
+  GETS_FILTERED,
+  LOSES_ROUTE,
+  UNKNOWN_FLOWS,
+} from "./broken-flows.js";
+import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
+import { expectFlows } from "./expected-flows.js";
+import { findLostAttribute, findLostRouteOption } from "./find-lost-attribute.js";
+import { findRefusedPeer } from "./find-refused-peer.js";
+import { findUnknownCable } from "./find-unknown-cable.js";
+import { noteBackends } from "./note-backends.js";
+import type { BrokenFlow, Change, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
+import {
+  buildForesee,
+  buildProve,
+  inWholeChange,
+  newWalkBudget,
+  type PlanWitness,
+  type ProvedPhaseProof,
+} from "./proof.js";
+import type { RatedChange } from "./rate-flows.js";
+import { type MeasuredChange, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
+import { describeClusterLosses, isOfCluster, needsFullStop } from "./refuse-for-cluster.js";
+import { podLifeUnder } from "./running-pods.js";
+import { settleEnds } from "./settle-ends.js";
+import { findTouchedLease } from "./settle-leases.js";
+import { tryLeases } from "./try-leases.js";
+
+/** A change between two networks that both passed their checks. */
+export interface PlanTask {
+  readonly before: Snapshot;
+  readonly after: Snapshot;
+  readonly clusters: readonly Cluster[];
+  /** The host that the operator works from, where it is one of the fleet. */
+  readonly operator?: HostId | null;
+  /** The hosts whose SSH port is not 22. */
+  readonly sshPorts?: SshPorts;
+  readonly invariants: readonly Invariant[];
+  readonly strategies: readonly Strategy[];
+  /** The kinds of helper stages that may be used where no order is safe; missing: all of them. */
+  readonly helpers?: readonly HelperKind[];
+  /** Flows of the network as it is that were measured, and do not fare as the model has them; missing: none. */
+  readonly measured?: readonly MeasuredFlow[];
+  /** Something changes that is no part of the data plane: where nothing else does, there is a phase for it all the same. */
+  readonly changesBeside?: boolean;
+  /** Hears before each proof how many there were, with how many walks. */
+  readonly observe?: (proofs: number, walks: number) => void;
+}
+
+/**
+ * Finds the stages of the change, what its flows are worth at both ends, and then the phases in which all of them hold. What other software
+ * owns on the hosts is told to both networks first, so that no command touches it, and flannel's entries become its table, so that they
+ * follow their nodes.
+ */
+export function findPlan(task: PlanTask): PlanOutcome {
+  const { clusters } = task;
+  const { before, after } = noteBackends(settleEnds(task), clusters);
+  return findToldPlan({
+    ...task,
+    before: tellOwners(foldOverlays(before), clusters),
+    after: tellOwners(foldOverlays(after), clusters),
+  });
+}
+
+/** The same of networks as they are: without such a note, as in plan files of older versions, every fact counts as the host's own. */
+export function findToldPlan(task: PlanTask): PlanOutcome {
+  const { before, after } = joinWiring(task.before, task.after);
+  const found = findChanges(before, after);
+  if (found.kind === "mismatch")
+    return refused(
+      `Expected the same hosts on both sides: ${found.message}. Hosts that come or go are judged between two trees of files, with \`--own-fleets\` or \`--to-fleet\`.`,
+    );
+  if (found.kind === "not-found") {
+    const refusal = found.refusal === null ? "" : `; the kernel says \`${found.refusal}\``;
+    return refused(
+      `No sequence of kernel operations brings \`${found.host}\` to the target: ${found.remaining.slice(0, 3).join("; ")}${refusal}.`,
+    );
+  }
+  const touched =
+    findTouchedLease(task, found.changes) ??
+    findUnknownCable(before.segments, found.changes) ??
+    findLostAttribute(found.changes);
+  if (touched !== null) return unproved(touched);
+  if (found.changes.length === 0 && task.changesBeside !== true) return { kind: "nothing-to-do" };
+  const others = findOtherCni(found.changes);
+  if (others.length > 0) return refused(describeOtherCni(others));
+  const change: Change = { before, after, changes: found.changes, measured: task.measured ?? [] };
+  const pods = podLifeUnder(task.strategies);
+  const asked = { ...task, before, after, target: task.after, changes: found.changes, pods };
+  const rated = rateMeasured(asked);
+  const atEnds = refuseEnds(asked, rated);
+  if (atEnds !== null)
+    return needsFullStop(atEnds, asked) ? findToldPlan({ ...task, strategies: ["full-stop"] }) : atEnds;
+  const budget = newWalkBudget();
+  const all = budget.left;
+  let proofs = 0;
+  const observed =
+    (prove: ReturnType<typeof buildProve>): ReturnType<typeof buildProve> =>
+    (question) => {
+      task.observe?.(proofs++, all - budget.left);
+      return prove(question);
+    };
+  const tried = planChange({
+    ...task,
+    before,
+    changes: found.changes,
+    rate: rated.rate,
+    prove: observed(buildProve(rated, budget)),
+    foresee: buildForesee(rated),
+    helpers: {
+      after,
+      kinds: task.helpers ?? HELPER_KINDS,
+      judge: (changes) => {
+        const again = rateMeasured({ ...asked, changes });
+        return { rate: again.rate, prove: observed(buildProve(again, budget)) };
+      },
+      askFlow,
+      classOf: (host) => rated.labels.get(host) ?? host,
+    },
+  });
+  return admitRefusedPeer(admitTouchedLease(conclude(change, tried), asked), task.clusters);
+}
+
+/** What the two ends alone say against a change, or null. */
+function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | null {
+  const guests = findCutGuests(asked, asked.invariants);
+  if (guests.length > 0)
+    return { ...refused(CUTS_GUESTS), broken: [...guests, ...findBrokenFlows(rated, asked.after)] };
+  const unknown = findUnknownFlows(rated);
+  if (unknown.length > 0) return unproved(UNKNOWN_FLOWS, unknown);
+  const broken = findBrokenFlows(rated, asked.after);
+  if (broken.length > 0) return { ...refused(describeAll(broken, asked)), broken };
+  const risk = tryLeases(asked, null);
+  return risk === null ? null : unproved(risk.why, risk.flows);
+}
+
+/** Helper stages may touch what the change itself leaves alone. */
+function admitTouchedLease(outcome: PlanOutcome, asked: MeasuredChange): PlanOutcome {
+  if (outcome.kind !== "proved") return outcome;
+  const { changes } = outcome.change;
+  const why = findTouchedLease(outcome.change, changes) ?? findLostRouteOption(changes);
+  if (why !== null) return unproved(why);
+  const risk = tryLeases({ ...asked, changes }, outcome);
+  return risk === null ? outcome : unproved(risk.why, risk.flows);
+}
+
+function unproved(why: string, flows: readonly BrokenFlow[] = []): PlanOutcome {
+  return { kind: "unknown", why, flows, tried: [] };
+}
+
+function admitRefusedPeer(outcome: PlanOutcome, clusters: readonly Cluster[]): PlanOutcome {
+  const why = outcome.kind === "proved" ? findRefusedPeer({ ...outcome, ...outcome.change, clusters }) : null;
+  return why === null ? outcome : refused(`${why}.`);
+}
+
+function describeAll(broken: readonly BrokenFlow[], asked: MeasuredChange): string {
+  const ofHosts = broken.filter((flow) => !isOfCluster(flow));
+  const first = ofHosts.length === 0 ? [] : [describeBroken(ofHosts)];
+  return [...first, ...describeClusterLosses(broken, asked)].join(" ");
+}
+
+function describeBroken(broken: readonly BrokenFlow[]): string {
+  if (broken.some(({ why }) => why === null || why === GETS_FILTERED))
+    return "The target breaks flows that work today, and no invariant says that they may end.";
+  return broken.some(({ why }) => why === LOSES_ROUTE)
+    ? "The target takes away the route to networks outside the fleet, and no invariant says that it may go."
+    : "The target breaks an invariant of the fleet.";
+}
+
+/** What a change of the CNI means for whoever has pods there. */
+function describeOtherCni(hosts: readonly HostId[]): string {
+  const shown = hosts.slice(0, 6).map((host) => `\`${host}\``);
+  const more = hosts.length > shown.length ? ` and ${hosts.length - shown.length} more` : "";
+  return `The pod network of ${shown.join(", ")}${more} moves to another CNI: only one side uses flannel. No pod has a network until the next CNI gives it another one, and each pod has to start anew, after k3s has started again on its node. Go node by node, as the documentation of the next CNI describes; plan the rest of the change without this.`;
+}
+
+function refused(why: string): Extract<PlanOutcome, { readonly kind: "refused" }> {
+  return { kind: "refused", why, findings: [], broken: [] };
+}
+
+/** Nothing was searched, so nothing is known to be impossible. */
+function refuseAll(tried: readonly TriedStrategy[]): PlanOutcome {
+  const reasons = tried.map(({ strategy, why }) => `strategy \`${strategy}\`: ${why ?? ""}`);
+  return refused(`No strategy allows this change: ${reasons.join("; ")}.`);
+}
+
+/** What is impossible while the whole cluster stands still is so with less of it standing still. */
+function isImpossible(tried: readonly TriedStrategy[]): boolean {
+  const judged = tried.filter((each) => each.outcome !== "refused");
+  const fullStop = judged.find((each) => each.strategy === "full-stop");
+  if (fullStop !== undefined) return fullStop.outcome === "impossible";
+  return judged.every((each) => each.outcome === "impossible");
+}
+
+type TriedHere = Tried<ProvedPhaseProof, PlanWitness>;
+
+function conclude(change: Change, tried: readonly TriedHere[]): PlanOutcome {
+  const summary = tried.map(summarise);
+  const last = tried.at(-1);
+  if (last?.search?.kind === "proved") {
+    const proved = { ...change, changes: last.changes };
+    const phases = expectPhases(proved, last.search.phases);
+    const helpers = last.changes.flatMap((each) => each.helpers ?? []);
+    const { attempts } = last.search;
+    return {
+      kind: "proved",
+      change: proved,
+      strategy: last.strategy,
+      phases,
+      helpers,
+      attempts,
+      tried: summary,
+    };
+  }
+  if (summary.every((each) => each.outcome === "refused")) return refuseAll(summary);
+  const unknown = summary.find((each) => each.outcome === "unknown");
+  if (unknown !== undefined) {
+    return {
+      kind: "unknown",
+      why: "On the way some flows depend on what is not modelled.",
+      flows: [],
+      tried: summary,
+    };
+  }
+  return isImpossible(summary)
+    ? { kind: "impossible", change, tried: summary }
+    : { kind: "gave-up", tried: summary };
+}
+
+function summarise({ strategy, search, refusal, helped }: TriedHere): TriedStrategy {
+  if (search === null) return { strategy, outcome: "refused", why: refusal, witnesses: [], helped };
+  const tried = { strategy, why: null, witnesses: [], helped };
+  switch (search.kind) {
+    case "proved":
+      return { ...tried, outcome: "proved" };
+    case "impossible":
+      return { ...tried, outcome: "impossible", witnesses: search.witnesses.map(inWholeChange) };
+    case "unknown":
+      return { ...tried, outcome: "unknown", witnesses: [inWholeChange(search.witness)] };
+    case "gave-up":
+      return {
+        ...tried,
+        outcome: "gave-up",
+        why: search.why,
+        witnesses: search.witnesses.map(inWholeChange),
+      };
+  }
+}
+
+function expectPhases(
+  change: Change,
+  phases: readonly ProvedPhase<ProvedPhaseProof>[],
+): readonly PlannedPhase[] {
+  const { hosts, segments } = change.before;
+  const problem = { hosts: [...hosts.values()], changes: change.changes };
+  return phases.map((phase, index) => ({
+    ...phase,
+    expected: expectFlows(phase.proof, allowedStages(problem, phases, index), segments, change.measured),
+    effort: phase.proof.effort,
+  }));
+}

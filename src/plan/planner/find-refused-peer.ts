@@ -1,0 +1,67 @@
+import type { Cluster, Host, HostId, StagedHost } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { allowedStages, type ClaimedTurns, findEtcdMembers } from "#plan/search/index.js";
+import { compileHost, routeOutput } from "#simulate/dataplane/index.js";
+
+/**
+ * Where an etcd member dials another one from an address that its certificates do not name while servers are renumbered, as a sentence; else
+ * null. etcd refuses such a peer (pkg/transport/listener_tls.go, checkCertSAN), and no packet shows it. Those that move get both addresses by
+ * the plan; one that stays and has a leg in the new subnet dials from that leg.
+ */
+export function findRefusedPeer(claimed: ClaimedTurns): string | null {
+  if (!claimed.changes.some(({ stages }) => stages.some(({ etcdMove }) => etcdMove !== undefined)))
+    return null;
+  return (
+    claimed.clusters.map((cluster) => findInCluster(cluster, claimed)).find((why) => why !== null) ?? null
+  );
+}
+
+function findInCluster(cluster: Cluster, { before, changes, phases, strategy }: ClaimedTurns): string | null {
+  const members = findEtcdMembers(cluster, before);
+  const staging = {
+    hosts: members.flatMap((member) => before.hosts.get(member) ?? []),
+    changes: changes.filter(({ host }) => members.includes(host)),
+  };
+  const atFirst = listDials(staging.hosts.map((host) => ({ id: host.id, stages: [host] })));
+  // An address from which a member is heard today is in its certificates.
+  const isCertified = ({ from, source }: Dial): boolean =>
+    atFirst.some((dial) => dial.from === from && dial.source === source) ||
+    cluster.etcd?.some(({ host, certified }) => host === from && certified.includes(source)) === true ||
+    (staging.changes.find(({ host }) => host === from)?.stages ?? [before.hosts.get(from)]).some(
+      (stage) => stage?.etcdPeer === source,
+    );
+  for (let phase = 0; phase <= phases.length; phase += 1) {
+    // A member that stands still dials nobody until its phase is over.
+    const running = allowedStages(staging, phases, phase).map(({ id, stages }) => ({
+      id,
+      stages: strategy === "live" ? stages : stages.slice(0, 1),
+    }));
+    const refused = listDials(running).find((dial) => !isCertified(dial));
+    if (refused !== undefined) return describe(refused);
+  }
+  return null;
+}
+
+interface Dial {
+  readonly from: HostId;
+  readonly to: HostId;
+  readonly peer: IPv4;
+  readonly source: IPv4;
+}
+
+function listDials(members: readonly StagedHost[]): readonly Dial[] {
+  const peers = members.flatMap(({ id, stages }) =>
+    [...new Set(stages.flatMap(({ etcdPeer }) => etcdPeer ?? []))].map((peer) => ({ to: id, peer })),
+  );
+  const dialsOf = (host: Host): readonly Dial[] =>
+    peers.flatMap(({ to, peer }) => {
+      const route = to === host.id ? null : routeOutput(compileHost(host), null, peer);
+      return route?.kind === "out" ? [{ from: host.id, to, peer, source: route.source }] : [];
+    });
+  return members.flatMap(({ stages }) => stages.flatMap(dialsOf));
+}
+
+function describe({ from, to, peer, source }: Dial): string {
+  const address = `\`${formatIPv4(source)}\``;
+  return `The etcd member of \`${to}\` would refuse that of \`${from}\`, which dials \`${formatIPv4(peer)}\` from ${address}: its certificates do not name that address. Add ${address} to \`tls-san\` on \`${from}\` and restart it first`;
+}

@@ -1,0 +1,73 @@
+import { foldOverlays, type HostId, type Invariant, type Snapshot } from "#model/index.js";
+import { contains, formatIPv4, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { type CompiledHost, compileHost } from "#simulate/dataplane/index.js";
+import { findInvariant } from "./invariants.js";
+import { findMovedWays, type MovedWay, routeTo } from "./moved-ways.js";
+import { findOutsideAddresses } from "./outside-addresses.js";
+import type { BrokenFlow } from "./plan-outcome.js";
+
+/**
+ * Flows to the world outside that a change moves to a router of which people state what it forwards, and that are not among that. A default
+ * route stands for the internet alone: a network that has a route of its own today has to be named.
+ */
+export function findUnforwarded(
+  before: Network,
+  after: Network,
+  invariants: readonly Invariant[],
+): readonly BrokenFlow[] {
+  const moved = findMovedWays(before, after, () => outsideOf(before.snapshot, after.snapshot, invariants));
+  if (moved.length === 0) return [];
+  const owners = indexOwners(before.snapshot);
+  const lost = moved.flatMap((way): readonly BrokenFlow[] => {
+    const { from, to, router, was, wanted } = way;
+    const owner = owners.get(was.gateway);
+    const beyond = owner === undefined ? null : routeTo(owner.host, to);
+    const network = [was.destination, wanted, ...(beyond === null ? [] : [beyond.destination])].reduce(
+      longer,
+    );
+    const isFree = findInvariant(invariants, { from, to }, new Map())?.expect === "free";
+    if (isFree || isForwarded(network, way)) return [];
+    const why = sayUnforwarded(router, network, owner?.id ?? formatIPv4(was.gateway));
+    return [{ from, to: formatPrefix(network), before: ["delivered"], after: ["lost"], why }];
+  });
+  return [...new Map(lost.map((flow) => [`${flow.from} ${flow.to}`, flow])).values()];
+}
+
+function outsideOf(before: Snapshot, after: Snapshot, invariants: readonly Invariant[]): readonly IPv4[] {
+  const [old, young] = [foldOverlays(before), foldOverlays(after)];
+  // What flannel routes goes by no router.
+  const staged = [...old.hosts.values()].map((host) => ({
+    id: host.id,
+    stages: [host, young.hosts.get(host.id) ?? host].map(({ overlay: _, ...stage }) => stage),
+  }));
+  const named = invariants.flatMap(({ to }) => (to.kind === "prefix" ? [to.prefix] : []));
+  return findOutsideAddresses(staged, named);
+}
+
+interface Owner {
+  readonly id: HostId;
+  readonly host: CompiledHost;
+}
+
+function indexOwners({ hosts }: Snapshot): ReadonlyMap<IPv4, Owner> {
+  return new Map(
+    [...hosts.values()].flatMap((host) => {
+      const owner = { id: host.id, host: compileHost(host) };
+      return host.addresses.map(({ ip }) => [ip, owner] as const);
+    }),
+  );
+}
+
+function longer(one: Prefix, other: Prefix): Prefix {
+  return other.length > one.length ? other : one;
+}
+
+function isForwarded(network: Prefix, { to, stated }: MovedWay): boolean {
+  return stated.some((one) => contains(one, to) && (one.length > 0 || network.length === 0));
+}
+
+/** Why a flow is lost that an old next hop forwards and a new one is not said to. */
+function sayUnforwarded(router: IPv4, network: Prefix, old: string): string {
+  return `nobody states that \`${formatIPv4(router)}\` forwards \`${network.length === 0 ? "default" : formatPrefix(network)}\`, which goes by \`${old}\` now`;
+}

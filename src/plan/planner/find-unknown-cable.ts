@@ -1,0 +1,26 @@
+import { type Host, type LinkName, linkOf, linksBelow, type Segment, standsOnPorts } from "#model/index.js";
+import type { HostChange } from "#plan/search/index.js";
+
+/** Why a change cannot be proved that alters the ports of a bridge, bond or VLAN which the wiring names in their place. Else null. */
+export function findUnknownCable(
+  segments: readonly Segment[],
+  changes: readonly HostChange[],
+): string | null {
+  const stagesOf = new Map(changes.map(({ host, stages }) => [host, stages]));
+  const ports = segments.flatMap((segment) => segment.ports);
+  const wired = new Set(ports.map(({ host, link }) => `${host} ${link}`));
+  const found = ports.find(({ host, link }) => {
+    const shapes = (stagesOf.get(host) ?? []).map((stage) => portsOf(stage, link));
+    const isTold = shapes.flat().some((name) => wired.has(`${host} ${name}`));
+    return !isTold && new Set(shapes.map(String)).size > 1;
+  });
+  return found === undefined
+    ? null
+    : `The change alters what \`${found.link}\` of \`${found.host}\` stands on, and the wiring does not say which port has the cable. Name that port in \`segments\`.`;
+}
+
+function portsOf(host: Host, name: LinkName): readonly LinkName[] {
+  const link = linkOf(host, name);
+  const below = link !== null && standsOnPorts(link) ? linksBelow(host.links, link) : [];
+  return below.flatMap((lower) => (lower.isUp ? lower.name : []));
+}

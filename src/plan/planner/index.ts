@@ -1,0 +1,46 @@
+/**
+ * The search joined with the proof: from two networks to a proved plan, or to the reason why there is none.
+ *
+ * For: which flows must be kept, which strategy is tried, and the way back.
+ * Not for: ordering operations (`plan/search`), or judging the states of one phase (`plan/proof`).
+ * Law: only what `plan/proof` has proved is called a plan.
+ */
+
+export { buildStraightJudge } from "#plan/proof/index.js";
+export { avoidFailedStarts } from "./avoid-failed-starts.js";
+export { type BadState, findBadState } from "./bad-state.js";
+export {
+  findBrokenFlows,
+  findUnknownFlows,
+  GETS_FILTERED,
+  LOSES_ROUTE,
+  UNKNOWN_FLOWS,
+} from "./broken-flows.js";
+export { findCutGuests, findLastingLosses } from "./cut-guests.js";
+export { expectFlows } from "./expected-flows.js";
+export { type DifferingFlow, findMeasuredFlows } from "./find-measured-flows.js";
+export { findPlan, findToldPlan } from "./find-plan.js";
+export { findRefusedPeer } from "./find-refused-peer.js";
+export { findUnforwarded } from "./find-unforwarded.js";
+export { buildWire, type FindLosses, type GuestLoss, watchGuests } from "./guests/guest-losses.js";
+export { findInvariant, indexOwners } from "./invariants.js";
+export { findRule } from "./judge-at-end.js";
+export { keepFilters } from "./keep-filters.js";
+export { findTriedHosts } from "./lease-trials.js";
+export { findUnknownValue, withoutMadeUp } from "./made-up-values.js";
+export { routeTo } from "./moved-ways.js";
+export { ownAddresses } from "./moving-hosts.js";
+export { noteSettings } from "./note-endpoints.js";
+export { type PlanIntent, planIntent } from "./plan-intent.js";
+export type { BrokenFlow, ExpectedFlow, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
+export { buildProve, type PlanWitness } from "./proof.js";
+export { isDelivered, isLost, type RatedChange, rateFlows, stageHosts } from "./rate-flows.js";
+export { isExplained, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
+export { isOfCluster, LOWER_PODS_FIRST } from "./refuse-for-cluster.js";
+export { renderStep, renderSteps } from "./render-step.js";
+export { podLifeUnder } from "./running-pods.js";
+export { findOtherTreatment } from "./same-treatment.js";
+export { settleEnds } from "./settle-ends.js";
+export { tryLeases } from "./try-leases.js";
+export { isWayBack, revertCommands, revertOperations } from "./undo-step.js";
+export { describeBackProblem, judgeWayBack } from "./way-back.js";

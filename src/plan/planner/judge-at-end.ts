@@ -1,0 +1,134 @@
+import type { Flow, HostId, Segment } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import { type Bound, type Bounds, openBounds, type Relation } from "#plan/proof/index.js";
+import {
+  type FlowKey,
+  type FlowKind,
+  type FlowResult,
+  judgeFlow,
+  packetsOf,
+  sortVerdicts,
+  type Verdict,
+  type World,
+} from "#simulate/dataplane/index.js";
+import { memoiseExits, type OutsideEnds } from "./outside-ends.js";
+
+/** The two ends of a change. */
+export interface Ends {
+  /** What packet filters are asked is compared with the network as it is; null where none is unknown. */
+  readonly relation: Relation | null;
+  readonly before: World;
+  /** The end of the steps, and the target where that is not the same. */
+  readonly after: readonly World[];
+}
+
+/** What is known of flows at both ends. */
+export interface JudgedEnds {
+  readonly verdictsOf: (kind: FlowKind<true>) => Fates;
+  readonly exitsOf: (flow: Flow) => OutsideEnds | null;
+}
+
+/** What the kernel may decide for a flow at the two ends. */
+interface Fates {
+  readonly before: readonly Verdict[];
+  readonly after: readonly Verdict[];
+  readonly unread: readonly HostId[];
+}
+
+interface Asked {
+  readonly kinds: readonly FlowKind<true>[];
+  readonly isOutside: ReadonlySet<IPv4>;
+  readonly segments: readonly Segment[];
+}
+
+/** Graphs are asked about all kinds at once, end after end; what they leave open is walked when it is first asked for. */
+export function judgeEnds(ends: Ends, { kinds, isOutside, segments }: Asked): JudgedEnds {
+  const worlds = [ends.before, ...ends.after];
+  const bounded = worlds.map((world) => {
+    const { bounds } = openEnd(world, segments, kinds.length);
+    return bounds === null ? [] : kinds.map(({ key }) => bounds.of(key));
+  });
+  const places = new Map(kinds.map((kind, place) => [kind, place]));
+  const known: (Fates | undefined)[] = kinds.map(() => undefined);
+  const judge = ({ key }: FlowKind<true>, place: number): Fates => {
+    const [before = [], ...others] = worlds.map((world, end) =>
+      judgeBounded({ world, relation: ends.relation }, key, bounded[end]?.[place]),
+    );
+    const after = others.length === 1 ? (others[0] ?? []) : sortVerdicts(others.flat());
+    return {
+      before,
+      after,
+      unread: after.includes("unknown") ? findUnread(ends.relation, ends.after, key) : [],
+    };
+  };
+  const leaving = [...places].filter(
+    ([{ key }]) => isOutside.has(key.to) && (key.pod ?? key.port) === undefined,
+  );
+  const placeOf = new Map(leaving.map(([{ key }, place]) => [`${key.host} ${key.to}`, place]));
+  return {
+    verdictsOf: (kind) => {
+      const place = places.get(kind) ?? -1;
+      known[place] ??= judge(kind, place);
+      return known[place];
+    },
+    exitsOf: memoiseExits(ends, (world, { host, to }) => {
+      const bound = bounded[worlds.indexOf(world)]?.[placeOf.get(`${host} ${to}`) ?? -1];
+      return bound?.verdicts?.length === 1 && bound.exits.length === 1 ? (bound.exits[0] ?? null) : null;
+    }),
+  };
+}
+
+/** One state of the fleet, with its graphs where it has so many kinds of flows that they pay. */
+export interface End {
+  readonly world: World;
+  readonly bounds: Bounds | null;
+}
+
+/** Opens the graphs of a world in which each host has one stage and remembers nothing. */
+export function openEnd(world: World, segments: readonly Segment[], kinds: number): End {
+  return { world, bounds: kinds >= world.hosts.length ? openBounds({ world, hosts: [] }, segments) : null };
+}
+
+/** All that may become of a flow in one state: its bound where that is one verdict, else what walks show. */
+export function judgeBounded(
+  { world, relation }: { readonly world: World; readonly relation: Relation | null },
+  key: FlowKey,
+  bound: Bound | null | undefined,
+): readonly Verdict[] {
+  if (bound?.verdicts?.length === 1) return bound.verdicts;
+  return relation?.judge(world, key) ?? judgeFlow(world, key, false).verdicts;
+}
+
+/** The hosts whose packet filters would have to be read before it is known what becomes of a flow in these worlds. */
+function findUnread(relation: Relation | null, worlds: readonly World[], key: FlowKey): readonly HostId[] {
+  const hosts = worlds.flatMap((end) =>
+    (relation?.findUnread(end, key) ?? []).flatMap((host) => end.hosts[host]?.id ?? []),
+  );
+  return [...new Set(hosts)];
+}
+
+/** The host and rule that drop a flow in one of these worlds, or what is not known of rules on its way; null where it is no matter of rules. */
+export function findRule(worlds: readonly World[], flow: Flow): string | null {
+  for (const world of worlds.filter(({ hasRules }) => hasRules)) {
+    const { hops, reasons } = traceFlow(world, flow);
+    const drop = hops.findLast(({ decision, filter }) => decision === "drop" && filter !== undefined);
+    if (reasons?.[0] !== undefined) return reasons.join("; ");
+    if (drop !== undefined) return `${drop.host}: ${drop.rule}: ${drop.why}`;
+  }
+  return null;
+}
+
+/** The host and what is not known there, in the first of these worlds in which the walk of a flow meets such a thing; else null. */
+export function findDoubt(worlds: readonly World[], flow: Flow): string | null {
+  for (const world of worlds) {
+    const { hops, reasons } = traceFlow(world, flow);
+    const open = hops.find(({ rule }) => rule === "not modelled");
+    if (open !== undefined) return `${open.host}: ${open.why}`;
+    if (reasons?.[0] !== undefined) return reasons.join("; ");
+  }
+  return null;
+}
+
+function traceFlow(world: World, flow: Flow): FlowResult {
+  return judgeFlow(world, { host: world.indexOf.get(flow.from) ?? 0, to: flow.to, ...packetsOf(flow) }, true);
+}

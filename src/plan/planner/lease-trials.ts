@@ -1,0 +1,153 @@
+import {
+  addTo,
+  type Host,
+  type HostId,
+  type LinkName,
+  LOCAL_TABLE,
+  leasesOf,
+  type Snapshot,
+  type StagedHost,
+} from "#model/index.js";
+import { contains, formatPrefix, type IPv4, ipv4, type Prefix, prefix } from "#model/ip/index.js";
+import { buildWires, type Hearer } from "#simulate/boot/index.js";
+import { compileHost } from "#simulate/dataplane/index.js";
+
+/** What a lease may be. The address is made up: it stands for all that the routes and rules of the fleet treat alike. */
+export interface Sample {
+  readonly host: HostId;
+  readonly link: LinkName;
+  readonly ip: IPv4;
+  readonly length: number;
+  readonly router: IPv4 | null;
+}
+
+/** One sample for each lease that is tried. */
+export type Trial = readonly Sample[];
+
+/** Each trial costs as much as the proof of a plan. */
+const MAX_TRIALS = 32;
+
+/** For a wire on which no host has an address; RFC 2544. */
+const NOWHERE = prefix(ipv4(0xc6120000), 16);
+
+/** The hosts with a lease that a plan tries. */
+export function findTriedHosts({ hosts }: Snapshot): readonly HostId[] {
+  return [...hosts.values()].flatMap((host) => (triedLinks(host).length > 0 ? host.id : []));
+}
+
+/** Trials in which each lease has once each kind of address of its wire with each router there; null where that takes too many. */
+export function findTrials(before: Snapshot, staged: readonly StagedHost[]): readonly Trial[] | null {
+  const { hearersOf } = buildWires(before);
+  const stages = staged.flatMap((host) => host.stages);
+  const owned = new Set(stages.flatMap(({ addresses }) => addresses.map(({ ip }) => ip)));
+  const gateways = new Set(stages.flatMap(({ routes }) => routes.flatMap(({ gateway }) => gateway ?? [])));
+  const fleet = { before, owned, gateways, prefixes: distinct(stages.flatMap(prefixesOf)) };
+  const leases = staged.flatMap(({ id: host, stages: [now, ...later] }) =>
+    (now === undefined ? [] : triedLinks(now)).map((link) => {
+      const offers = findOffers(hearersOf(host, link), fleet, later.length > 0);
+      return { host, link, offers, left: new Set(offers) };
+    }),
+  );
+  const trials: Trial[] = [];
+  while (leases.some(({ left }) => left.size > 0)) {
+    if (trials.length === MAX_TRIALS) return null;
+    const taken = new Set<IPv4>();
+    const trial = leases.flatMap(({ host, link, offers, left }) => {
+      const isFree = (ip: IPv4): boolean => !taken.has(ip);
+      const offer = [...left, ...offers].find(({ addresses }) => addresses.some(isFree));
+      const ip = offer?.addresses.find(isFree);
+      if (offer === undefined || ip === undefined) return [];
+      left.delete(offer);
+      taken.add(ip);
+      return { host, link, ip, length: offer.length, router: offer.router };
+    });
+    trials.push(trial);
+  }
+  return trials.length === 0 ? [[]] : trials;
+}
+
+function triedLinks(host: Host): readonly LinkName[] {
+  return [...new Set(leasesOf(host).flatMap(({ link, isTried }) => (isTried ? link : [])))];
+}
+
+function prefixesOf({ routes, rules }: Host): readonly Prefix[] {
+  return [
+    ...routes.flatMap(({ table, destination }) => (table === LOCAL_TABLE ? [] : destination)),
+    ...rules.flatMap(({ from, to }) => [from ?? [], to ?? []].flat()),
+  ];
+}
+
+function distinct(prefixes: readonly Prefix[]): readonly Prefix[] {
+  return [...new Map(prefixes.map((each) => [formatPrefix(each), each])).values()];
+}
+
+interface Known {
+  readonly before: Snapshot;
+  readonly owned: ReadonlySet<IPv4>;
+  readonly gateways: ReadonlySet<IPv4>;
+  readonly prefixes: readonly Prefix[];
+}
+
+interface Offer extends Pick<Sample, "length" | "router"> {
+  readonly addresses: readonly IPv4[];
+}
+
+/** A host that changes may also be the gateway of which the fleet knows only the address. */
+function findOffers(hearers: readonly Hearer[], fleet: Known, isMoving: boolean): readonly Offer[] {
+  const heard = hearers.flatMap(({ addresses }) => addresses.filter(({ length }) => length < 31));
+  const networks = distinct(heard.map(({ ip, length }) => prefix(ip, length)));
+  return (networks.length === 0 ? [NOWHERE] : networks).flatMap((network) => {
+    const routers = network === NOWHERE ? [ipv4(NOWHERE.address + 1)] : findRouters(hearers, network, fleet);
+    const strangers = [...fleet.gateways].filter(
+      (ip) => isMoving && contains(network, ip) && !fleet.owned.has(ip) && !routers.includes(ip),
+    );
+    const kinds = [...splitNetwork(network, fleet), ...strangers.map((ip) => [ip])];
+    return kinds.flatMap((addresses) =>
+      (routers.length === 0 ? [null] : routers).map((router) => ({
+        addresses,
+        length: network.length,
+        router,
+      })),
+    );
+  });
+}
+
+/** The default gateways of the neighbours, and those of them that forward and have none there. */
+function findRouters(hearers: readonly Hearer[], network: Prefix, { before }: Known): readonly IPv4[] {
+  const found = hearers.flatMap(({ host: id, link, addresses }) => {
+    const host = before.hosts.get(id);
+    if (host === undefined) return [];
+    const used = host.routes.flatMap(({ destination, gateway }) =>
+      destination.length === 0 && gateway !== null && contains(network, gateway) ? gateway : [],
+    );
+    const isRouter = used.length === 0 && compileHost(host).linkByName.get(link)?.forwards === true;
+    return isRouter ? addresses.flatMap(({ ip }) => (contains(network, ip) ? ip : [])) : used;
+  });
+  return [...new Set(found)];
+}
+
+/** So many addresses of one range are enough for all leases of a wire. */
+const MAX_SAMPLES = 1024;
+
+/** The free addresses of a network, the highest first, in groups that lie in the same prefixes. */
+function splitNetwork(network: Prefix, { prefixes, owned, gateways }: Known): readonly (readonly IPv4[])[] {
+  const endOf = ({ address, length }: Prefix): number => address + 2 ** (32 - length);
+  const inner = prefixes.filter(
+    ({ address, length }) => length > network.length && contains(network, address),
+  );
+  const [low, high] = [network.address + 1, endOf(network) - 1];
+  const edges = inner.flatMap((each) => [each.address, endOf(each)]).filter((at) => at > low && at < high);
+  const cuts = [...new Set([low, high, ...edges])].sort((one, other) => other - one);
+  const groups = new Map<string, IPv4[]>();
+  for (const [index, start] of cuts.slice(1).entries()) {
+    const end = cuts[index] ?? start;
+    const key = inner
+      .filter((each) => contains(each, ipv4(start)))
+      .map(formatPrefix)
+      .join();
+    for (let at = end - 1; at >= Math.max(start, end - MAX_SAMPLES); at -= 1) {
+      if (!owned.has(ipv4(at)) && !gateways.has(ipv4(at))) addTo(groups, key, ipv4(at));
+    }
+  }
+  return [...groups.values()];
+}

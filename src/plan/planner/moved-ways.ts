@@ -1,0 +1,88 @@
+import type { Host, HostId, Route, Snapshot } from "#model/index.js";
+import { type IPv4, ipv4, type Prefix } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { type CompiledHost, compileHost, lookupRoute } from "#simulate/dataplane/index.js";
+
+/** What a host sends by a router after a change that it sends by another next hop before, where people state what that router forwards. */
+export interface MovedWay {
+  readonly from: HostId;
+  readonly to: IPv4;
+  readonly router: IPv4;
+  /** The networks that the router is stated to forward, its own among them. */
+  readonly stated: readonly Prefix[];
+  /** The route that the sender has today. */
+  readonly was: Route & { readonly gateway: IPv4 };
+  /** The destination of the route that it is to have. */
+  readonly wanted: Prefix;
+}
+
+/** Finds the moved ways to some addresses; none where no router is stated that is new to a host. */
+export function findMovedWays(
+  before: Network,
+  after: Network,
+  addressesOf: () => readonly IPv4[],
+): readonly MovedWay[] {
+  const routers = findStated(after);
+  const movers = findMovers(before.snapshot, after.snapshot, routers);
+  if (movers.length === 0) return [];
+  const addresses = addressesOf();
+  return movers.flatMap((mover) => addresses.flatMap((to) => moveOf(mover, to, routers) ?? []));
+}
+
+/** The route by which a host sends to an address, or null. */
+export function routeTo(host: CompiledHost, destination: IPv4): Route | null {
+  const found = lookupRoute(host, { source: ipv4(0), destination, incoming: null, outgoing: null });
+  return found.kind === "found" ? found.route : null;
+}
+
+/** The networks that each stated router forwards, by its addresses. */
+type Stated = ReadonlyMap<IPv4, readonly Prefix[]>;
+
+function findStated({ fleet }: Network): Stated {
+  const devices = (fleet?.hosts ?? []).flatMap(({ device }) => device ?? []);
+  return new Map(
+    devices
+      .filter(({ routes }) => routes.length > 0)
+      .flatMap(({ links, routes }) => {
+        const own = links.flatMap(({ addresses }) => addresses);
+        const networks = [
+          ...routes.map(({ destination }) => destination),
+          ...own.map(({ ip, length }) => ({ address: ip, length })),
+        ];
+        return own.map(({ ip }) => [ip, networks] as const);
+      }),
+  );
+}
+
+interface Mover {
+  readonly id: HostId;
+  readonly old: CompiledHost;
+  readonly young: CompiledHost;
+}
+
+/** Hosts that have a route by a stated router after the change and not before. */
+function findMovers(before: Snapshot, after: Snapshot, routers: Stated): readonly Mover[] {
+  if (routers.size === 0) return [];
+  const waysOf = ({ routes }: Host): readonly string[] =>
+    routes.flatMap(({ gateway, destination: { address, length } }) =>
+      gateway !== null && routers.has(gateway) ? [`${gateway} ${address}/${length}`] : [],
+    );
+  return [...after.hosts.values()].flatMap((young) => {
+    const old = before.hosts.get(young.id);
+    const known = new Set(old === undefined ? [] : waysOf(old));
+    const isMoving = old !== undefined && waysOf(young).some((way) => !known.has(way));
+    return isMoving ? [{ id: young.id, old: compileHost(old), young: compileHost(young) }] : [];
+  });
+}
+
+function moveOf({ id, old, young }: Mover, to: IPv4, routers: Stated): MovedWay | null {
+  const was = routeTo(old, to);
+  const is = routeTo(young, to);
+  if (!was?.gateway || !is?.gateway || was.gateway === is.gateway) return null;
+  const { gateway: router, destination: wanted } = is;
+  const stated = routers.get(router);
+  // Another address of the same router has the very same list.
+  return stated === undefined || stated === routers.get(was.gateway)
+    ? null
+    : { from: id, to, router, stated, wanted, was: { ...was, gateway: was.gateway } };
+}

@@ -1,0 +1,143 @@
+import {
+  type Address,
+  cached,
+  type Flow,
+  type Host,
+  type HostId,
+  isClusterLink,
+  linkOf,
+  ownerOfAddress,
+  ownerOfLink,
+  type StagedHost,
+} from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import type { RateFlow } from "#plan/search/index.js";
+import { type ConnectionsOf, sortVerdicts, type Verdict } from "#simulate/dataplane/index.js";
+
+/** An address that a host gives up. */
+export interface AddressMove {
+  readonly host: HostId;
+  readonly oldIp: IPv4;
+  /** Where others may find the host afterwards, the likeliest first: the new addresses of the same link, all new ones, all that it has. */
+  readonly successors: readonly (readonly IPv4[])[];
+}
+
+/** The addresses that hosts give up. */
+export interface AddressMoves {
+  readonly byOldIp: ReadonlyMap<IPv4, AddressMove>;
+  /** All moves of the hosts that have this address at either end. */
+  readonly byAnyIp: ReadonlyMap<IPv4, readonly AddressMove[]>;
+}
+
+/** Finds the addresses that hosts give up. One that two hosts have at the start names neither of them. */
+export function findAddressMoves(staged: readonly StagedHost[]): AddressMoves {
+  const holders = new Map<IPv4, number>();
+  for (const { stages } of staged)
+    for (const ip of new Set(stages[0]?.addresses.map(({ ip }) => ip)))
+      holders.set(ip, (holders.get(ip) ?? 0) + 1);
+  const byOldIp = new Map<IPv4, AddressMove>();
+  const byAnyIp = new Map<IPv4, readonly AddressMove[]>();
+  for (const { id, stages } of staged.filter(({ stages }) => stages.length > 1)) {
+    const [was, is] = [ownAddresses(stages[0]), ownAddresses(stages.at(-1))];
+    const added = missingIn(was, is);
+    const moves = missingIn(is, was)
+      .filter(({ ip }) => holders.get(ip) === 1)
+      .map(({ ip, link }): AddressMove => {
+        const groups = [added.filter((each) => each.link === link), added, is];
+        return { host: id, oldIp: ip, successors: groups.filter(({ length }) => length > 0).map(ipsOf) };
+      });
+    for (const move of moves) byOldIp.set(move.oldIp, move);
+    if (moves.length > 0)
+      for (const ip of ipsOf([...was, ...added])) byAnyIp.set(ip, [...(byAnyIp.get(ip) ?? []), ...moves]);
+  }
+  return { byOldIp, byAnyIp };
+}
+
+/** The addresses by which other hosts know a host: not those of pods, containers or a VPN, and no virtual address. */
+export function ownAddresses(host: Host | undefined): readonly Address[] {
+  if (host === undefined) return [];
+  return host.addresses.filter((address) => {
+    const link = linkOf(host, address.link);
+    if (link === null || address.scope !== "global") return false;
+    return !isClusterLink(link) && ownerOfLink(link) === null && ownerOfAddress(address, host) === null;
+  });
+}
+
+function missingIn(have: readonly Address[], asked: readonly Address[]): readonly Address[] {
+  const known = new Set(have.map(({ ip }) => ip));
+  return asked.filter(({ ip }) => !known.has(ip));
+}
+
+function ipsOf(addresses: readonly Address[]): readonly IPv4[] {
+  return [...new Set(addresses.map(({ ip }) => ip))];
+}
+
+/** What is needed of a rated change. */
+interface Rated {
+  readonly moves: AddressMoves;
+  readonly isSized: boolean;
+  readonly connectionsOf: ConnectionsOf | null;
+  readonly rate: RateFlow;
+  readonly verdicts: (flow: Flow) => { readonly after: readonly Verdict[] } | null;
+}
+
+/** A flow to a host whichever address it has, and its verdicts after the change. */
+export interface HostFlow {
+  readonly flow: Flow;
+  readonly after: readonly Verdict[];
+  /** The same packets to the address that stands for the host after the change. */
+  readonly successor: Flow;
+}
+
+/** For an echo to any address of a host: the flows of that sender, of each size and port, that reach the host before and after its moves. */
+export function findHostFlows(rated: Rated, { from, to }: Flow): readonly Flow[] {
+  const known = cached(HOST_FLOWS, rated.rate, () => new Map());
+  return (rated.moves.byAnyIp.get(to) ?? []).flatMap(({ oldIp }) =>
+    cached(known, `${from} ${oldIp}`, () => followAll(rated, { from, to: oldIp })),
+  );
+}
+
+/** Every phase of every plan that is tried asks again. */
+const HOST_FLOWS = new WeakMap<RateFlow, Map<string, readonly Flow[]>>();
+
+function followAll(rated: Rated, echo: Flow): readonly Flow[] {
+  const connections = (rated.connectionsOf?.(echo) ?? []).map(
+    (each): Flow => ({ ...echo, ...each, port: { protocol: "tcp", number: each.port } }),
+  );
+  return [echo, ...(rated.isSized ? [{ ...echo, size: "full" } as const] : []), ...connections]
+    .flatMap((flow) => followHost(rated, flow) ?? [])
+    .filter(({ after }) => after.length === 1 && after[0] === "delivered")
+    .map(({ flow }) => flow);
+}
+
+/**
+ * The flow to the host in the place of one that works today to an address which that host gives up. null where nothing is owed to it: an
+ * invariant frees the old or the new addresses, or the sender reaches the host at an address that stays.
+ */
+export function followHost({ moves, rate, verdicts }: Rated, flow: Flow): HostFlow | null {
+  const move = moves.byOldIp.get(flow.to);
+  if (move === undefined || move.host === flow.from) return null;
+  const isFreed = (to: IPv4): boolean => ["free", "lost"].includes(rate({ ...flow, to }).stated ?? "");
+  if (!rate(flow).worksBefore || isFreed(flow.to) || move.successors[0]?.every(isFreed) === true) return null;
+  const following = (ips: readonly IPv4[], after: readonly Verdict[]): HostFlow => ({
+    flow: { ...flow, follows: { host: move.host, addresses: [flow.to, ...ips] } },
+    after,
+    successor: { ...flow, to: ips[0] ?? flow.to },
+  });
+  for (const group of move.successors) {
+    const working = group.filter((to) => rate({ ...flow, to }).worksAfter);
+    const isKept = working.some(
+      (to) => !moves.byOldIp.has(to) && rate({ ...flow, to }).worksBefore && !isFreed(to),
+    );
+    if (working.length > 0) return isKept ? null : following(working, ["delivered"]);
+  }
+  const afterOf = (to: IPv4): readonly Verdict[] => verdicts({ ...flow, to })?.after ?? [];
+  const isUnknown = (to: IPv4): boolean => afterOf(to).includes("unknown");
+  const unknown = move.successors.flat().find(isUnknown);
+  if (unknown !== undefined) return following([unknown], ["unknown"]);
+  const [likeliest] = move.successors;
+  if (likeliest === undefined) return following([], ["lost"]);
+  const after = sortVerdicts(likeliest.flatMap(afterOf));
+  // No verdict: the new addresses are outside the proof.
+  return after.length === 0 ? null : following(likeliest, after);
+}

@@ -1,0 +1,70 @@
+import {
+  API_PORT,
+  type ClusterNode,
+  type HostId,
+  isClusterLink,
+  linkOf,
+  portsBetween,
+  SSH_PORT,
+  type SshPorts,
+  WORKLOAD_PORT,
+} from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import { type ConnectionsOf, podAt, somePodOf, type World } from "#simulate/dataplane/index.js";
+
+/**
+ * The connections that a change has to keep: the ports of a cluster between its nodes, at each address that a node may be known by; those of
+ * pods to the API and to each other; and the operator's SSH.
+ */
+export function findNeededConnections(
+  world: World,
+  nodes: ReadonlyMap<HostId, ClusterNode>,
+  { operator, sshPorts }: { readonly operator?: HostId | null; readonly sshPorts?: SshPorts },
+): ConnectionsOf {
+  const owners = indexOuterAddresses(world);
+  const endsOf = (id: HostId) =>
+    world.hosts[world.indexOf.get(id) ?? -1]?.stages.filter(
+      (_, stage, all) => stage === 0 || stage === all.length - 1,
+    ) ?? [];
+  const keepsPod = (id: HostId, address: IPv4): boolean =>
+    endsOf(id).every((state) => podAt(world, state, address) !== null);
+  const pods = new Map(
+    [...nodes.keys()].map((id) => [
+      id,
+      endsOf(id)
+        .flatMap((state) => somePodOf(world, state) ?? [])
+        .find((address) => keepsPod(id, address)),
+    ]),
+  );
+  const known = new Map<IPv4, boolean>();
+  const isPod = (address: IPv4): boolean => {
+    const found =
+      known.get(address) ??
+      (!world.owners.has(address) && [...nodes.keys()].some((id) => keepsPod(id, address)));
+    known.set(address, found);
+    return found;
+  };
+  return ({ from, to }) => {
+    const [owner, pod] = [owners.get(to), pods.get(from)];
+    if (owner === undefined) return pod !== undefined && isPod(to) ? [{ port: WORKLOAD_PORT, pod }] : [];
+    const ports = portsBetween(nodes.get(from), nodes.get(owner)).map(({ number }) => number);
+    return [
+      ...[...ports, ...(from === operator ? [sshPorts?.get(owner) ?? SSH_PORT] : [])].map((port) => ({
+        port,
+      })),
+      ...(pod !== undefined && ports.includes(API_PORT) ? [{ port: API_PORT, pod }] : []),
+    ];
+  };
+}
+
+function indexOuterAddresses({ hosts }: World): ReadonlyMap<IPv4, HostId> {
+  const owners = new Map<IPv4, HostId>();
+  for (const { host } of hosts.flatMap(({ stages }) => stages)) {
+    for (const { ip, link, scope } of host.addresses) {
+      const own = linkOf(host, link);
+      if (own !== null && scope === "global" && !isClusterLink(own) && !/^(?:docker|tunl)\d/.test(link))
+        owners.set(ip, host.id);
+    }
+  }
+  return owners;
+}

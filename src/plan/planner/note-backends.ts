@@ -1,0 +1,121 @@
+import {
+  type Cluster,
+  cached,
+  foldOverlays,
+  type Host,
+  type HostId,
+  linkOf,
+  type OverlayTable,
+  type OwnedPart,
+  ownedPart,
+  type Snapshot,
+  tellOwners,
+  withOwnedPart,
+} from "#model/index.js";
+import { samePrefix } from "#model/ip/index.js";
+import { findEtcdMembers } from "#plan/search/index.js";
+
+/** The two ends of a change. */
+export interface SnapshotEnds {
+  readonly before: Snapshot;
+  readonly after: Snapshot;
+}
+
+/**
+ * Both ends with flannel's back end noted on the members of each cluster that can change it node by node, and the target as restarts leave
+ * it, not a boot. The ends themselves where no cluster can, or it is noted already.
+ */
+export function noteBackends(ends: SnapshotEnds, clusters: readonly Cluster[]): SnapshotEnds {
+  const [before, after] = [ends.before, ends.after].map((end) => tellOwners(foldOverlays(end), clusters));
+  if (before === undefined || after === undefined) return ends;
+  const noted = clusters.flatMap((cluster) => noteCluster(cluster, { before, after }));
+  if (noted.length === 0) return ends;
+  return {
+    before: withHosts(
+      before,
+      noted.map(([old]) => old),
+    ),
+    after: withHosts(
+      after,
+      noted.map(([, next]) => next),
+    ),
+  };
+}
+
+/** The network with other states of some of its hosts. */
+export function withHosts(snapshot: Snapshot, hosts: readonly Host[]): Snapshot {
+  return {
+    ...snapshot,
+    hosts: new Map([...snapshot.hosts, ...hosts.map((host) => [host.id, host] as const)]),
+  };
+}
+
+type Pair = readonly [Host, Host];
+
+function noteCluster(cluster: Cluster, { before, after }: SnapshotEnds): readonly Pair[] {
+  const { servers, agents } = cluster;
+  const pairs = [...servers, ...agents].flatMap(({ host }): readonly Pair[] => {
+    const [old, next] = [before.hosts.get(host), after.hosts.get(host)];
+    return old === undefined || next === undefined ? [] : [[old, next]];
+  });
+  // A server without etcd compares its back end with that of another one at each start, and gives up; k3s, pkg/cluster/bootstrap.go.
+  const members = findEtcdMembers(cluster, before).length;
+  if ((members > 0 && members < servers.length) || !pairs.every(changesBackendAlone)) return [];
+  const isServer = new Set<HostId>(servers.map(({ host }) => host));
+  return pairs.map(([old, next]) => [
+    note(old, !isServer.has(old.id)),
+    note(withOwnedPart(next, withLeftOver(ownedPart(next), ownedPart(old))), !isServer.has(old.id)),
+  ]);
+}
+
+/** The old entries carry on only for nodes that stay what and where they are: nobody hears what a node of the other back end says. */
+function changesBackendAlone([old, next]: Pair): boolean {
+  const [from, to, at] = [old.overlay, next.overlay, old.owners?.announced];
+  if (from === undefined || to === undefined || !at || old.owners?.settings !== undefined) return false;
+  return (
+    from.table.backend !== to.table.backend &&
+    from.apart.length + to.apart.length === 0 &&
+    old.etcdPeer === next.etcdPeer &&
+    at.link === next.owners?.announced?.link &&
+    linkOf(old, at.link)?.mtu === linkOf(next, at.link)?.mtu &&
+    haveSameNodes(from.table, to.table)
+  );
+}
+
+const SAME_NODES = new WeakMap<OverlayTable, WeakMap<OverlayTable, boolean>>();
+
+function haveSameNodes(one: OverlayTable, other: OverlayTable): boolean {
+  const isSame = (): boolean =>
+    one.nodes.length === other.nodes.length &&
+    one.nodes.every(({ host, subnet, address }, index) => {
+      const twin = other.nodes[index];
+      return twin?.host === host && twin.address === address && samePrefix(twin.subnet, subnet);
+    });
+  return cached(
+    cached(SAME_NODES, one, () => new WeakMap()),
+    other,
+    isSame,
+  );
+}
+
+/** No restart removes `flannel.1`, and the bridge plug-in leaves `cni0` at its MTU (plugins/main/bridge, ensureBridge). */
+function withLeftOver(wanted: OwnedPart, held: OwnedPart): OwnedPart {
+  const isIn = ({ links }: OwnedPart, name: string | null): boolean => links.some((one) => one.name === name);
+  const left = held.links.filter(({ name }) => name === held.overlay?.link && !isIn(wanted, name));
+  const isLeft = ({ link }: { readonly link: string | null }): boolean =>
+    left.some(({ name }) => name === link);
+  const mtuOf = (name: string): number | undefined => held.links.find((link) => link.name === name)?.mtu;
+  return {
+    ...wanted,
+    links: [...left, ...wanted.links.map((link) => ({ ...link, mtu: mtuOf(link.name) ?? link.mtu }))],
+    addresses: [...held.addresses.filter(isLeft), ...wanted.addresses],
+    routes: [...held.routes.filter(isLeft), ...wanted.routes],
+  };
+}
+
+function note(host: Host, isAgent: boolean): Host {
+  const { owners, overlay } = host;
+  if (owners === undefined || overlay === undefined) return host;
+  const { backend } = overlay.table;
+  return { ...host, owners: { ...owners, settings: { kind: "backend", backend, isAgent } } };
+}

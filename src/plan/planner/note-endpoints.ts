@@ -1,0 +1,112 @@
+import { startSettingsSchema } from "#formats/iproute2/index.js";
+import {
+  type AddressHolder,
+  areSettingsSame,
+  type Cluster,
+  type EndpointSettings,
+  type Host,
+  type HostId,
+  joinPortOf,
+  type Snapshot,
+  tellOwners,
+} from "#model/index.js";
+import { contains, formatIPv4, parseIPv4, prefix } from "#model/ip/index.js";
+import { findChanges } from "#plan/search/index.js";
+import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
+import { noteBackends, type SnapshotEnds, withHosts } from "./note-backends.js";
+
+/** The two ends of a change, with their files. */
+interface NetworkEnds {
+  readonly before: Network;
+  readonly after: Network;
+}
+
+/**
+ * Both ends with the settings noted for which members restart: flannel's back end, or, where the network itself stays as it is, `tls-san`,
+ * `server` and who holds a new virtual address. The ends themselves where there are none.
+ */
+export function noteSettings(ends: NetworkEnds): NetworkEnds {
+  const { before, after } = ends;
+  const clusters = (after.fleet ?? before.fleet)?.clusters ?? [];
+  const plain = { before: before.snapshot, after: after.snapshot };
+  const noted = noteEndpoints(ends, clusters) ?? noteBackends(plain, clusters);
+  if (noted === plain) return ends;
+  return { before: { ...before, snapshot: noted.before }, after: { ...after, snapshot: noted.after } };
+}
+
+interface Noted {
+  readonly host: HostId;
+  readonly before: EndpointSettings;
+  readonly after: EndpointSettings;
+}
+
+function noteEndpoints(ends: NetworkEnds, clusters: readonly Cluster[]): SnapshotEnds | null {
+  const noted = clusters.flatMap((cluster) => noteCluster(cluster, ends));
+  if (noted.length === 0 || !noted.every((each) => canRestart(each, ends, clusters))) return null;
+  const [before, after] = [ends.before, ends.after].map(({ snapshot }) => tellOwners(snapshot, clusters));
+  if (before === undefined || after === undefined) return null;
+  const found = findChanges(before, after);
+  if (found.kind !== "found" || found.changes.length > 0) return null;
+  const note = (snapshot: Snapshot, end: "before" | "after"): Snapshot =>
+    withHosts(
+      snapshot,
+      noted.flatMap(({ host, [end]: settings }): readonly Host[] => {
+        const state = snapshot.hosts.get(host);
+        return state?.owners === undefined ? [] : [{ ...state, owners: { ...state.owners, settings } }];
+      }),
+    );
+  return { before: note(before, "before"), after: note(after, "after") };
+}
+
+function noteCluster(cluster: Cluster, { before, after }: NetworkEnds): readonly Noted[] {
+  if (cluster.distribution === "other") return [];
+  const holders = findHolders(cluster, after);
+  return [...cluster.servers, ...cluster.agents].flatMap(({ host }) => {
+    const [old, next] = [settingsOf(before, host, null), settingsOf(after, host, holders.get(host) ?? null)];
+    return old === null || next === null || areSettingsSame(old, next)
+      ? []
+      : { host, before: old, after: next };
+  });
+}
+
+function settingsOf(network: Network, host: HostId, holder: AddressHolder | null): EndpointSettings | null {
+  const k3s = network.configurations.get(host)?.k3s ?? null;
+  if (k3s === null) return null;
+  const tlsSans = [...new Set(k3s.tlsSans)].sort();
+  return { kind: "endpoint", tlsSans, earlySans: [], server: k3s.server, holder };
+}
+
+/** Nobody is sent to an address that no host has, and a member that joins by a URL is not left without one. */
+function canRestart(
+  { host, before, after }: Noted,
+  ends: NetworkEnds,
+  clusters: readonly Cluster[],
+): boolean {
+  if (![before, after].every((settings) => startSettingsSchema.safeParse(settings).success)) return false;
+  if (nodeAddressOf(ends.before, host) !== nodeAddressOf(ends.after, host)) return false;
+  if (before.server === after.server) return true;
+  if (after.server === null) return false;
+  const ip = parseIPv4(/^(?:https?:\/\/)?([^:/]+)/.exec(after.server)?.[1] ?? "");
+  const isHeld = ({ host: id }: Cluster["servers"][number]): boolean =>
+    ends.after.snapshot.hosts.get(id)?.addresses.some((address) => address.ip === ip) === true;
+  return ip === null || clusters.some(({ vip, servers }) => vip === ip || servers.some(isHeld));
+}
+
+/** keepalived is started on each server; kube-vip's pods are made for all of them from the first one. */
+function findHolders(cluster: Cluster, { snapshot }: Network): ReadonlyMap<HostId, AddressHolder> {
+  const { vip, newHolder: program, servers } = cluster;
+  if (vip === null || program === undefined) return new Map();
+  const places = servers.flatMap(({ host }) => {
+    const state = snapshot.hosts.get(host);
+    const address = state?.addresses.find(({ ip, length }) => contains(prefix(ip, length), vip));
+    return address === undefined ? [] : { host, link: address.link, own: formatIPv4(address.ip) };
+  });
+  const isShared = program === "keepalived" || places.every(({ link }) => link === places[0]?.link);
+  return new Map(
+    places.slice(0, program === "keepalived" ? undefined : 1).map(({ host, link, own }) => {
+      const peers = places.filter((other) => other.host !== host).map((other) => other.own);
+      const place = { link: isShared ? link : null, own, peers };
+      return [host, { program, address: formatIPv4(vip), port: joinPortOf(cluster), ...place }];
+    }),
+  );
+}

@@ -1,0 +1,63 @@
+import { type Exits, type Flow, isMereDoubt } from "#model/index.js";
+import { ipv4 } from "#model/ip/index.js";
+import {
+  type FlowKey,
+  isFilteredOut,
+  judgeExits,
+  lookupRoute,
+  type World,
+} from "#simulate/dataplane/index.js";
+
+/** What becomes of a flow to the world outside. */
+export interface OutsideEnds {
+  readonly before: Exits["exits"];
+  readonly after: Exits["exits"];
+  /** The sender has a route before and none after: a prefix that becomes on-link is no such loss. */
+  readonly losesRoute: boolean;
+  /** It leaves the sender before, and a rule drops it after. */
+  readonly getsFiltered: boolean;
+}
+
+interface Worlds {
+  readonly before: World;
+  readonly after: readonly World[];
+}
+
+/** The one host, by index, at which a request ends, where that is known without a walk; else null. */
+type OnlyExit = (world: World, key: FlowKey) => number | null;
+
+/** Of each flow for itself: exits are hosts by name, and those of a flow are not those of another one that it stands for. */
+export function memoiseExits(ends: Worlds, onlyExit: OnlyExit): (flow: Flow) => OutsideEnds | null {
+  const known = new Map<string, OutsideEnds>();
+  return ({ from, to }) => {
+    const host = ends.before.indexOf.get(from);
+    if (host === undefined) return null;
+    const name = `${host} ${to}`;
+    const exits = known.get(name) ?? exitsAtEnds(ends, { host, to }, onlyExit);
+    known.set(name, exits);
+    return exits;
+  };
+}
+
+function exitsAtEnds({ before, after }: Worlds, key: FlowKey, onlyExit: OnlyExit): OutsideEnds {
+  const exitsIn = (world: World): Exits["exits"] => {
+    const only = onlyExit(world, key);
+    const host = only === null ? undefined : world.hosts[only];
+    if (host === undefined) return judgeExits(world, key);
+    return [only === key.host ? "self" : host.id];
+  };
+  const isRouted = hasRoute(before, key);
+  return {
+    before: exitsIn(before),
+    after: [...new Set(after.flatMap(exitsIn))],
+    losesRoute: isRouted && !after.every((world) => hasRoute(world, key)),
+    getsFiltered: isRouted && after.some((world) => isFilteredOut(world, key)) && !isFilteredOut(before, key),
+  };
+}
+
+function hasRoute(world: World, { host, to }: FlowKey): boolean {
+  const state = world.hosts[host]?.stages[0];
+  const asked = { source: ipv4(0), destination: to, incoming: null, outgoing: null };
+  const found = state && lookupRoute(state, { ...asked, pick: ([first]) => first });
+  return found !== undefined && ("lease" in found ? !isMereDoubt(found.route) : found.kind === "found");
+}

@@ -1,0 +1,62 @@
+import type { HostId } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
+import type { Strategy } from "#plan/search/index.js";
+import { findBrokenFlows } from "./broken-flows.js";
+import type { BrokenFlow, PlanOutcome } from "./plan-outcome.js";
+import { type MeasuredChange, rateMeasured } from "./rate-measured.js";
+import { describeLostServices } from "./service-routes.js";
+
+/** What works where running pods are too large for the target. */
+export const LOWER_PODS_FIRST =
+  "First lower the MTU in the CNI's configuration and recreate the pods, then plan from a new snapshot.";
+
+/** Whether a flow is one of running pods, or to a Service: no invariant is offered to free such a one. */
+export function isOfCluster({ keptMtus, isService }: BrokenFlow): boolean {
+  return (keptMtus ?? isService) !== undefined;
+}
+
+/** What broken flows mean for pods and Services, each with what works instead. */
+export function describeClusterLosses(
+  broken: readonly BrokenFlow[],
+  change: MeasuredChange,
+): readonly string[] {
+  const service = parseIPv4(broken.find(({ isService }) => isService)?.to ?? "");
+  // Where small packets are lost too, the size is not the cause.
+  const cut = new Set(
+    broken.flatMap(({ from, to, size, port }) => ((size ?? port) === undefined ? `${from} ${to}` : [])),
+  );
+  const ofPods = broken.filter(
+    ({ from, to, keptMtus }) => keptMtus !== undefined && !cut.has(`${from} ${to}`),
+  );
+  return [
+    ...(ofPods.length === 0 ? [] : [describeDroppedPods(ofPods, change)]),
+    ...(service === null ? [] : [describeLostServices(change.clusters, service)]),
+  ];
+}
+
+/**
+ * Whether a refusal leaves a full stop to try: all nodes get a smaller MTU, and their pods lose only what larger hosts send them, until they are
+ * recreated. A target in which pods lose each other stays refused, unless a full stop alone is asked for.
+ */
+export function needsFullStop(
+  outcome: PlanOutcome,
+  change: MeasuredChange & { readonly strategies: readonly Strategy[] },
+): boolean {
+  if (outcome.kind !== "refused" || change.pods === "recreated" || !change.strategies.includes("full-stop"))
+    return false;
+  return outcome.broken.every(({ keptMtus }) => keptMtus?.to === null) && worksWithNewPods(change);
+}
+
+/** Whether the target breaks nothing once k3s has restarted and the pods are recreated. */
+function worksWithNewPods(change: MeasuredChange): boolean {
+  return findBrokenFlows(rateMeasured({ ...change, pods: "recreated" }), change.after).length === 0;
+}
+
+function describeDroppedPods(broken: readonly BrokenFlow[], change: MeasuredChange): string {
+  const mtu = broken.reduce((most, { keptMtus }) => Math.max(most, keptMtus?.from ?? 0), 0);
+  const nodes = [...new Set<HostId>(broken.map(({ from }) => from))].slice(0, 6).map((host) => `\`${host}\``);
+  const stop = worksWithNewPods(change)
+    ? " Or plan with `--strategy full-stop`, and recreate the pods afterwards."
+    : "";
+  return `The pods that run on ${nodes.join(", ")} keep their MTU of ${mtu}, and the target drops full-size packets from or to them silently. ${LOWER_PODS_FIRST}${stop}`;
+}

@@ -1,0 +1,86 @@
+import type { Flow, Host, HostId, StagedHost } from "#model/index.js";
+import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { isWiringHost } from "#plan/search/index.js";
+import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
+import { holdsTheSame } from "./same-host.js";
+
+/**
+ * Which host would treat a flow otherwise in some stage than now, whatever way the flow takes; null where none does. It is asked of flows that
+ * work though the model has no way for them: what nobody treats otherwise goes on. A host does the same while it keeps its links, addresses, rules
+ * and settings, and its routes lead to both ends of the flow by the same link and next hop; prefix lengths make no difference.
+ */
+export function findOtherTreatment(staged: readonly StagedHost[]): (flow: Flow) => HostId | null {
+  const moving = staged.flatMap(({ id, stages }) => followHost(id, stages) ?? []);
+  const addresses = new Map(staged.map(({ id, stages }) => [id, stages[0]?.addresses ?? []]));
+  return ({ from, to }) => {
+    const senders = (addresses.get(from) ?? []).filter(({ scope }) => scope !== "host").map(({ ip }) => ip);
+    const isOther = ({ stages: [now, ...later], isOfAll }: MovingHost): boolean =>
+      isOfAll ||
+      later.some((stage) =>
+        senders.some((own) => !leadsAlike(now, stage, own, to) || !leadsAlike(now, stage, to, own)),
+      );
+    return moving.find(isOther)?.id ?? null;
+  };
+}
+
+interface MovingHost {
+  readonly id: HostId;
+  readonly stages: readonly [Host, ...Host[]];
+  /** More than its routes changes, or more than addresses decides which of them is taken: it may treat any packet otherwise. */
+  readonly isOfAll: boolean;
+}
+
+/** null where a host stays as it is. */
+function followHost(id: HostId, [now, ...others]: readonly Host[]): MovingHost | null {
+  const later = others.filter((stage) => !holdsTheSame(now, stage));
+  if (now === undefined || later.length === 0) return null;
+  const isOfAll =
+    isWiringHost(id) ||
+    !hasPlainRules(now) ||
+    later.some(
+      (stage) =>
+        placesOf(now) !== placesOf(stage) || !holdsTheSame(withoutNetworks(now), withoutNetworks(stage)),
+    );
+  return { id, stages: [now, ...later], isOfAll };
+}
+
+function withoutNetworks(host: Host): Host {
+  return { ...host, addresses: [], routes: [] };
+}
+
+/** Its addresses by link, in the order in which the kernel takes one of them as a source. */
+function placesOf({ addresses }: Host): string {
+  return [...new Set(addresses.map(({ link, ip }) => `${link} ${ip}`))].join();
+}
+
+/** Whether no rule looks at more of a packet than its addresses. */
+function hasPlainRules({ rules }: Host): boolean {
+  return rules.every(
+    ({ incoming, outgoing, mark, action }) =>
+      incoming === null && outgoing === null && mark === null && action.kind !== "unmodelled",
+  );
+}
+
+/** A packet has no source yet where its sender looks for one. */
+function leadsAlike(now: Host, then: Host, source: IPv4, destination: IPv4): boolean {
+  return [ipv4(0), source].every((from) => {
+    const way = wayOf(now, from, destination);
+    return way !== null && way === wayOf(then, from, destination);
+  });
+}
+
+function wayOf(host: Host, source: IPv4, destination: IPv4): string | null {
+  const found = lookupRoute(compileHost(host), { source, destination, incoming: null, outgoing: null });
+  switch (found.kind) {
+    case "unknown":
+      return null;
+    case "found":
+      return [found.route, ...found.rivals]
+        .map(({ type, link, gateway, preferredSource }) => `${type} ${link} ${gateway} ${preferredSource}`)
+        .join();
+    case "refused":
+      return found.type;
+    case "none":
+      return "none";
+  }
+}

@@ -1,0 +1,149 @@
+import {
+  type Host,
+  type HostId,
+  type Issue,
+  isClusterLink,
+  type Lease,
+  type LeasedRoute,
+  type Link,
+  type LinkName,
+  leasesOf,
+  linkOf,
+  linksBelow,
+  MAIN_TABLE,
+} from "#model/index.js";
+import { formatPrefix } from "#model/ip/index.js";
+import type { HostChange } from "#plan/search/index.js";
+import { type SnapshotEnds, withHosts } from "./note-backends.js";
+
+const CHANGED: Issue = {
+  code: "plan/lease-changes",
+  severity: "unmodelled",
+  source: null,
+  message: "What this host gets by a lease changes, and no command can say when its client takes it.",
+  hint: "Change the lease by hand, apart from the rest.",
+};
+
+/**
+ * Both ends of a change as a plan may take them. An uplink that is the same at both is a way out of the fleet, like any gateway that is no host
+ * of it; one on a shared wire is tried. A host whose leases differ is unknown at the end: they are not Pointsman's to command.
+ */
+export function settleLeases({ before, after }: SnapshotEnds): SnapshotEnds {
+  const old: Host[] = [];
+  const young: Host[] = [];
+  for (const [id, now] of before.hosts) {
+    const then = after.hosts.get(id);
+    if (then === undefined || !(hasLease(now) || hasLease(then))) continue;
+    if (describe(now) === describe(then)) {
+      old.push(settle(now, then));
+      young.push(settle(then, now));
+    } else young.push({ ...then, unmodelled: [CHANGED, ...then.unmodelled] });
+  }
+  if (young.length === 0) return { before, after };
+  return { before: withHosts(before, old), after: withHosts(after, young) };
+}
+
+/** Why a change of settled ends cannot be proved: it alters a lease, or in some stage what a lease stands on. Else null. */
+export function findTouchedLease({ after }: SnapshotEnds, changes: readonly HostChange[]): string | null {
+  const hosts = new Set<HostId>([
+    ...[...after.hosts.values()]
+      .filter(({ unmodelled }) => unmodelled[0]?.code === CHANGED.code)
+      .map(({ id }) => id),
+    ...changes.filter(({ stages }) => isDisturbed(stages)).map(({ host }) => host),
+  ]);
+  if (hosts.size === 0) return null;
+  const names = [...hosts].slice(0, 6).map((host) => `\`${host}\``);
+  const more = hosts.size > names.length ? ` and ${hosts.size - names.length} more` : "";
+  return `The change alters a lease of ${names.join(", ")}${more}, or the link that has it, and no command can say when a client renews. ${CHANGED.hint}`;
+}
+
+function hasLease(host: Host): boolean {
+  return host.reserved !== undefined || leasesOf(host).length > 0;
+}
+
+/** Without the networks of a shared wire: they are the neighbours'. The routes that the files hang on a lease are in its message. */
+function describe({ unmodelled, reserved }: Host): string {
+  const own = ({ kind, routes }: Lease): readonly LeasedRoute[] =>
+    routes.filter(
+      ({ destination, metric, table }) =>
+        kind !== "wired" || destination.length === 0 || metric > 0 || table !== MAIN_TABLE,
+    );
+  return JSON.stringify([
+    reserved,
+    unmodelled.flatMap(({ lease, message }) =>
+      lease === undefined ? [] : [lease.kind, lease.link, lease.networkRule, own(lease), message],
+    ),
+  ]);
+}
+
+/** On a shared wire the networks of either end may be the leased one. */
+function settle(host: Host, other: Host): Host {
+  const settled = (lease: Lease): Lease => {
+    if (lease.kind === "uplink") return { ...lease, kind: "way-out" };
+    const routes = [host, other]
+      .flatMap(leasesOf)
+      .flatMap(({ link, routes }) => (link === lease.link ? routes : []));
+    const byText = new Map(
+      routes.map((route) => [`${route.table} ${formatPrefix(route.destination)} ${route.metric}`, route]),
+    );
+    const sorted = [...byText].sort(([one], [next]) => (one < next ? -1 : 1));
+    if (lease.kind !== "wired") return lease;
+    const isTried = lease.networkRule === undefined && !hasLeasedPods(host);
+    return { ...lease, routes: sorted.map(([, route]) => route), ...(isTried && { isTried }) };
+  };
+  const unmodelled = host.unmodelled.map(
+    (issue): Issue => (issue.lease === undefined ? issue : { ...issue, lease: settled(issue.lease) }),
+  );
+  return { ...host, unmodelled };
+}
+
+/** No stand-in for an address says what flannel makes of it. */
+function hasLeasedPods({ unmodelled }: Host): boolean {
+  return unmodelled.some(({ code }) => code === "overlay/leased-node-link");
+}
+
+/** Whether the links that leases stand on, their learnt routes, or the addresses that stay on them differ between stages. */
+function isDisturbed(stages: readonly Host[]): boolean {
+  const [first, last] = [stages[0], stages.at(-1)];
+  if (first === undefined || last === undefined || !hasLease(first)) return false;
+  const reserved = new Set(first.reserved?.map(({ link }) => link));
+  const names = [...new Set([...reserved, ...[first, last].flatMap(findBearers)])];
+  const kept = new Set(last.addresses.filter(({ link }) => reserved.has(link)).map(({ ip }) => ip));
+  const held = new Set(first.addresses.filter(({ ip }) => kept.has(ip)).map(({ ip }) => ip));
+  const describeStage = (stage: Host): string =>
+    JSON.stringify([
+      names
+        .map((name) => linkOf(stage, name))
+        .map((link) => link && [link.type, link.isUp, link.mac, link.master]),
+      stage.addresses.filter(({ ip, link }) => held.has(ip) && reserved.has(link)).length,
+      stage.routes
+        .filter(({ protocol }) => protocol === "dhcp")
+        .map(({ table, destination, gateway, metric }) => [
+          table,
+          formatPrefix(destination),
+          gateway,
+          metric,
+        ]),
+    ]);
+  return new Set(stages.map(describeStage)).size > 1;
+}
+
+/** The leased links, and below an uplink all that carries it: nobody follows its frames. */
+function findBearers(host: Host): readonly LinkName[] {
+  const withLower = (link: Link): readonly LinkName[] =>
+    [link, ...linksBelow(host.links, link)].map(({ name }) => name);
+  return leasesOf(host).flatMap(({ link: name, kind }) => {
+    const link = linkOf(host, name);
+    if (kind !== "way-out") return [name];
+    if (link && link.type.kind !== "other") return withLower(link);
+    // No reader says on which link a line is dialled: it is one that has no other use.
+    return [name, ...host.links.filter((each) => isSpare(host, each)).flatMap(withLower)];
+  });
+}
+
+function isSpare({ addresses, links }: Host, link: Link): boolean {
+  const isUsed =
+    addresses.some((each) => each.link === link.name) ||
+    links.some(({ type }) => type.kind === "vlan" && type.lower === link.name);
+  return link.master === null && !isUsed && !isClusterLink(link);
+}

@@ -1,0 +1,176 @@
+import {
+  applyOperation,
+  type Host,
+  type HostId,
+  type Issue,
+  isMereDoubt,
+  type LeasedRoute,
+  type Operation,
+  operation,
+  type Snapshot,
+} from "#model/index.js";
+import { formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
+import {
+  allowedStages,
+  askEnd,
+  buildDemands,
+  buildEndDemands,
+  collectMembers,
+  type Phase,
+  type Strategy,
+  wholeStages,
+} from "#plan/search/index.js";
+import { describePackets } from "#simulate/dataplane/index.js";
+import { findBrokenFlows, findUnknownFlows, UNKNOWN_FLOWS } from "./broken-flows.js";
+import { findTrials, findTriedHosts, type Sample, type Trial } from "./lease-trials.js";
+import type { BrokenFlow } from "./plan-outcome.js";
+import { buildProve } from "./proof.js";
+import { type RatedChange, stageHosts } from "./rate-flows.js";
+import { type MeasuredChange, rateMeasured } from "./rate-measured.js";
+
+/** Why a change may harm flows that its proof leaves out. */
+export interface LeaseRisk {
+  readonly why: string;
+  readonly flows: readonly BrokenFlow[];
+}
+
+interface Way {
+  readonly phases: readonly Phase[];
+  readonly strategy: Strategy;
+}
+
+const WAY_OUT = "Plan from a snapshot, which has the real leases, or free these flows by an invariant.";
+const TOO_MANY = `The leases on shared segments may be too many different ones to try them all. ${WAY_OUT}`;
+
+/**
+ * Judges a change once more for each thing that its tried leases may be: its ends, and its phases where they are given. Null where all flows hold in
+ * every trial. The samples stay in here, so that no command and no gate has one.
+ */
+export function tryLeases(change: MeasuredChange, way: Way | null): LeaseRisk | null {
+  if (change.changes.length === 0 || findTriedHosts(change.before).length === 0) return null;
+  const trials = findTrials(change.before, stageHosts(change.before, change.changes));
+  if (trials === null) return { why: TOO_MANY, flows: [] };
+  for (const trial of trials) {
+    const filled = fillChange(change, trial);
+    const rated = rateMeasured(filled);
+    const unknown = findUnknownFlows(rated);
+    if (unknown.length > 0) return { why: UNKNOWN_FLOWS, flows: unknown };
+    const broken = findBrokenFlows(rated, filled.after);
+    const [first] = broken;
+    const atEnds = first === undefined ? findStranded(rated, trial) : { ...first, what: BREAKS };
+    const harm = atEnds ?? (way && findHarm(filled, rated, way));
+    if (harm !== null) return { why: describe(trial, harm), flows: broken };
+  }
+  return null;
+}
+
+const BREAKS = "the target breaks flows that work today";
+
+function fillChange(change: MeasuredChange, trial: Trial): MeasuredChange {
+  const { before, after, target, changes } = change;
+  const heard = [before, after].flatMap(({ hosts }) => [...hosts.values()].flatMap((host) => host.addresses));
+  const networks = new Set(heard.map(({ ip, length }) => formatPrefix(prefix(ip, length))));
+  const fill = (host: Host): Host =>
+    withoutTried(
+      trial.filter((each) => each.host === host.id).reduce((all, each) => lease(all, each, networks), host),
+    );
+  const fillAll = (snapshot: Snapshot): Snapshot => ({
+    ...snapshot,
+    hosts: new Map([...snapshot.hosts].map(([id, host]) => [id, fill(host)])),
+  });
+  return {
+    ...change,
+    before: fillAll(before),
+    after: fillAll(after),
+    ...(target && { target: fillAll(target) }),
+    changes: changes.map((each) => ({ ...each, stages: each.stages.map(fill) })),
+  };
+}
+
+/** A host with a sample in the place of a lease. The routes that its files hang on the lease stay unknown. */
+function lease(host: Host, { link, ip, length, router }: Sample, networks: ReadonlySet<string>): Host {
+  const isOwn = (issue: Issue): boolean => issue.lease?.isTried === true && issue.lease.link === link;
+  const isHanging = ({ destination }: LeasedRoute): boolean =>
+    destination.length > 0 && !networks.has(formatPrefix(destination));
+  const defaults = host.unmodelled
+    .flatMap((issue) => (isOwn(issue) ? (issue.lease?.routes ?? []) : []))
+    .filter((route) => router !== null && route.destination.length === 0 && !isMereDoubt(route))
+    .map(
+      (route): Operation => ({
+        kind: "route-append",
+        route: operation.route({ ...route, link, gateway: router }),
+      }),
+    );
+  const address = operation.address({ link, ip, length });
+  const added = applyOperation(host, { kind: "address-add", address });
+  if (!added.ok) return host;
+  const routed = defaults.reduce((all, each) => {
+    const applied = applyOperation(all, each);
+    return applied.ok ? applied.value : all;
+  }, added.value);
+  const unmodelled = host.unmodelled.flatMap((issue) => {
+    if (issue.lease === undefined || !isOwn(issue)) return issue;
+    const routes = issue.lease.routes.filter(isHanging);
+    return routes.length === 0 ? [] : { ...issue, lease: { ...issue.lease, routes } };
+  });
+  return { ...routed, unmodelled };
+}
+
+/** What no sample stands for is as unknown as it was: a trial leaves nothing out. */
+function withoutTried(host: Host): Host {
+  if (!host.unmodelled.some((issue) => issue.lease?.isTried)) return host;
+  const unmodelled = host.unmodelled.map((issue): Issue => {
+    if (issue.lease === undefined) return issue;
+    const { isTried: _, ...open } = issue.lease;
+    return { ...issue, lease: open };
+  });
+  return { ...host, unmodelled };
+}
+
+interface Harm {
+  readonly what: string;
+  readonly from?: HostId;
+  readonly to?: string;
+}
+
+/** Files that name a gateway of no host mean it; a lease that keeps one is only out of date. */
+function findStranded({ kinds, verdicts, rate }: RatedChange, trial: Trial): Harm | null {
+  const tried = new Set(trial.map(({ host }) => host));
+  const found = kinds.find(({ flow }) => {
+    const exits = tried.has(flow.from) && rate(flow).stated !== "free" ? verdicts(flow)?.exits : null;
+    return exits?.after.includes("self") === true && !exits.before.includes("self");
+  });
+  return found === undefined ? null : { from: found.flow.from, what: "it loses its router until it renews" };
+}
+
+function findHarm(change: MeasuredChange, rated: RatedChange, { phases, strategy }: Way): Harm | null {
+  const { before, changes, clusters, operator } = change;
+  const staging = { hosts: [...before.hosts.values()], changes, segments: before.segments };
+  const staged = [...staging.hosts, ...changes.flatMap(({ stages }) => stages)];
+  const demands = buildDemands(rated.rate, strategy, collectMembers(clusters, staged, operator));
+  const whole = wholeStages(staging);
+  const questions = phases.map(({ steps }, index) => {
+    const moving = new Set(steps.map(({ host }) => host));
+    const hosts = allowedStages(staging, phases, index);
+    return { hosts, segments: before.segments, demandOf: demands(moving), moving, whole };
+  });
+  const prove = buildProve(rated);
+  for (const question of [...questions, askEnd(staging, phases, buildEndDemands(rated.rate))]) {
+    const answer = prove(question);
+    if (answer.kind === "proved") continue;
+    if (answer.kind === "gave-up") return { what: answer.why };
+    const { flow, verdict } = answer.witness;
+    const to = formatIPv4(flow.to);
+    const named = `the flow from \`${flow.from}\` to \`${to}\`${describePackets(flow)}`;
+    return { from: flow.from, to, what: `${named} is ${verdict} on the way that is safe for all others` };
+  }
+  return null;
+}
+
+function describe(trial: Trial, { what, from, to }: Harm): string {
+  const sample = trial.find(({ host, ip }) => host === from || formatIPv4(ip) === to) ?? trial[0];
+  if (sample === undefined) return UNKNOWN_FLOWS;
+  const { host, ip, length, router } = sample;
+  const by = router === null ? "" : ` with the router \`${formatIPv4(router)}\``;
+  return `If \`${host}\` has leased \`${formatIPv4(ip)}/${length}\`${by}, ${what}. ${WAY_OUT}`;
+}

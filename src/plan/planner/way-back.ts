@@ -1,0 +1,174 @@
+import { holdsTarget } from "#model/difference/index.js";
+import { applyOperation, type Cluster, type Host, type HostId, type Snapshot } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import {
+  allowedStages,
+  buildDemands,
+  collectMembers,
+  type HostChange,
+  type Phase,
+  type PhaseQuestion,
+  type Strategy,
+  wholeStages,
+  withPeers,
+} from "#plan/search/index.js";
+import { describePackets } from "#simulate/dataplane/index.js";
+import { buildProve, newWalkBudget, type PlanWitness } from "./proof.js";
+import type { RatedChange } from "./rate-flows.js";
+import { revertOperations } from "./undo-step.js";
+
+/** A proved plan, whose way back is asked for. */
+export interface ProvedWay {
+  readonly before: Snapshot;
+  readonly changes: readonly HostChange[];
+  readonly phases: readonly Phase[];
+  readonly clusters: readonly Cluster[];
+  readonly operator: HostId | null;
+  readonly strategy: Strategy;
+  readonly rated: RatedChange;
+}
+
+/** A phase of which it is not proved that it can be taken back without harm. */
+export interface BackProblem {
+  /** From 0. */
+  readonly phase: number;
+  readonly kind: "hazard" | "unknown" | "gave-up" | "stuck";
+  /** null where the proof gave up, or a host is stuck: the model of the kernel has no way back for it. */
+  readonly witness: PlanWitness | null;
+  /** Every state is good once its hosts have emptied their caches, as they do behind each phase that is taken back. */
+  readonly isBrief: boolean;
+}
+
+/**
+ * Judges the states of the way back from each phase: hosts go back through the stages of their own commands, and remember what they learnt on the
+ * way there. A phase that is taken back behind a later one has fewer such memories, since all caches are emptied in between.
+ */
+export function judgeWayBack(way: ProvedWay): readonly BackProblem[] {
+  const { before, changes, clusters, operator, strategy, rated } = way;
+  const staged = [...before.hosts.values(), ...changes.flatMap(({ stages }) => stages)];
+  const demands = buildDemands(rated.rate, strategy, collectMembers(clusters, staged, operator));
+  const budget = newWalkBudget();
+  return way.phases.flatMap((phase, index): readonly BackProblem[] => {
+    const staging = stageBack(way, index);
+    if (staging === null) return [{ phase: index, kind: "stuck", witness: null, isBrief: false }];
+    const question = askBack(staging, before);
+    const moving = new Set(phase.steps.map(({ host }) => host));
+    const alike = alikeBack(rated.alike, question.hosts);
+    const prove = withPeers(buildProve({ ...rated, alike, mayOverstate: true }, budget), {
+      clusters,
+      strategy,
+      rate: rated.rate,
+    });
+    const ask = (hosts: PhaseQuestion["hosts"]): ReturnType<typeof prove> =>
+      prove({ ...question, hosts, moving, demandOf: demands(moving) });
+    const answer = ask(question.hosts);
+    if (answer.kind === "proved") return [];
+    if (answer.kind === "gave-up")
+      return [{ phase: index, kind: answer.kind, witness: null, isBrief: false }];
+    const { kind, witness } = answer;
+    const isBrief =
+      witness.memories.length > 0 &&
+      ask(question.hosts.map(({ id, stages }) => ({ id, stages }))).kind === "proved";
+    return [{ phase: index, kind, witness, isBrief }];
+  });
+}
+
+function askBack(
+  staging: Staging,
+  { segments }: Snapshot,
+): Pick<PhaseQuestion, "hosts" | "segments" | "whole"> {
+  const steps = staging.changes.map(({ host, operations }) => ({
+    host,
+    fromStage: 0,
+    toStage: operations.length,
+  }));
+  return {
+    hosts: allowedStages(staging, [{ steps }], 0),
+    segments,
+    whole: wholeStages(staging),
+  };
+}
+
+/** What it means, in a sentence. */
+export function describeBackProblem({ phase, kind, witness, isBrief }: BackProblem): string {
+  if (kind === "stuck") return `No commands take phase ${phase + 1} back: a person has to.`;
+  const back = `Taking phase ${phase + 1} back`;
+  if (witness === null) return `${back} was too much to be proved.`;
+  const { flow, verdict } = witness;
+  const said = `the flow from \`${flow.from}\` to \`${formatIPv4(flow.to)}\`${describePackets(flow)}`;
+  if (verdict === "unknown") return `${back} is not proved: what becomes of ${said} is unknown.`;
+  return isBrief
+    ? `${back} interrupts some flows until all hosts have emptied their caches, as \`apply\` has them do right behind it: ${said} is ${verdict} meanwhile.`
+    : `${back} may interrupt flows: ${said} is ${verdict} for a moment.`;
+}
+
+/**
+ * Hosts that are alike in all stages of the change are so on a way back through the same stages. Where one goes back by another way, the proof
+ * compares them anew.
+ */
+function alikeBack(
+  { staged, classes }: RatedChange["alike"],
+  hosts: PhaseQuestion["hosts"],
+): RatedChange["alike"] {
+  const isSameWay = hosts.every(({ stages }, index) => {
+    const known = new Set(staged[index]?.stages);
+    return stages.every((stage) => known.has(stage));
+  });
+  const travelled = hosts.map(({ id, stages, way }) => ({ id, stages: [...(way?.left ?? []), ...stages] }));
+  return { staged: isSameWay ? travelled : [], classes };
+}
+
+type Staging = Parameters<typeof allowedStages>[0];
+
+/** From the end of a phase back to its beginning, with all that was done until then behind it; null where a host has no way. */
+function stageBack({ before, changes, phases }: ProvedWay, index: number): Staging | null {
+  const done = phases.slice(0, index + 1);
+  const reached = new Map(done.flatMap(({ steps }) => steps.map(({ host, toStage }) => [host, toStage])));
+  const lead = changes.flatMap((change) => {
+    const end = reached.get(change.host);
+    return end === undefined
+      ? []
+      : [
+          {
+            host: change.host,
+            operations: change.operations.slice(0, end),
+            stages: change.stages.slice(0, end + 1),
+          },
+        ];
+  });
+  const ends = new Map(lead.map(({ host, stages }) => [host, stages.at(-1)]));
+  const known = new Map(changes.map((change) => [change.host, change]));
+  const steps = phases[index]?.steps ?? [];
+  const back = steps.flatMap(
+    ({ host, fromStage, toStage }) =>
+      goBack(host, known.get(host)?.stages.slice(fromStage, toStage + 1) ?? []) ?? [],
+  );
+  if (back.length < steps.length) return null;
+  return {
+    hosts: [...before.hosts.values()].map((host) => ends.get(host.id) ?? host),
+    changes: back,
+    lead: { changes: lead, phases: done },
+  };
+}
+
+function goBack(host: HostId, forward: readonly Host[]): HostChange | null {
+  const operations = revertOperations(forward);
+  const stages = forward.slice(-1);
+  for (const operation of operations) {
+    const last = stages.at(-1);
+    const next = last === undefined ? null : applyOperation(last, operation);
+    if (next?.ok !== true) return null;
+    const seen = forward[forward.length - 1 - stages.length];
+    stages.push(seen !== undefined && isSame(next.value, seen) ? seen : next.value);
+  }
+  const [first, last] = [forward[0], stages.at(-1)];
+  const isBack = first !== undefined && last !== undefined && holdsTarget(last, first);
+  return isBack ? { host, operations, stages } : null;
+}
+
+/** The order of addresses decides with which one a host speaks. */
+function isSame(host: Host, other: Host): boolean {
+  const order = ({ addresses }: Host): string =>
+    addresses.map(({ link, ip, isSecondary }) => `${link} ${ip} ${isSecondary}`).join();
+  return order(host) === order(other) && holdsTarget(host, other);
+}

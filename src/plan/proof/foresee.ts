@@ -1,0 +1,93 @@
+import type { Demand, Flow, HostId, Segment, StagedHost } from "#model/index.js";
+import {
+  buildChooser,
+  buildWorld,
+  type FlowKey,
+  startWalk,
+  type World,
+  walkFlow,
+} from "#simulate/dataplane/index.js";
+import { buildGrade, isExit } from "./grade.js";
+import { findBadWays, type Passage } from "./graph/bad-ways.js";
+import type { Bound } from "./graph/bound.js";
+import { type Bounds, openBounds } from "./graph/bounds.js";
+import { isGoodBound } from "./judge-flow.js";
+
+/** Hosts, each in any of its stages `from` to `to`, that break a flow when they meet. */
+export type Foreseen = readonly { readonly host: HostId; readonly from: number; readonly to: number }[];
+
+/** A whole change, and the flows to look at. */
+export interface Outlook {
+  readonly hosts: readonly StagedHost[];
+  readonly segments: readonly Segment[];
+  readonly kinds: readonly { readonly flow: Flow; readonly key: FlowKey }[];
+  readonly demandOf: (flow: Flow) => Demand | null;
+}
+
+/**
+ * Reads from the graphs of a whole change, all at once, the shortest circles and dead ends that requests may meet; a walk has shown each of
+ * them. They are advice for a search and prove nothing: the list need not be complete.
+ */
+export function foreseeHazards({ hosts, segments, kinds, demandOf }: Outlook): readonly Foreseen[] {
+  const world = buildWorld(hosts, segments, []);
+  const bounds = openBounds({ world, hosts: [] }, segments);
+  const found = new Map<string, Foreseen>();
+  for (const { key, demand, bound } of bounds === null
+    ? []
+    : findDoubtful(bounds, { world, kinds, demandOf })) {
+    for (const way of findBadWays(bound.trail, key, judgeEnds(world, key, demand))) {
+      const ranges = rangesOf(hosts, way);
+      const name = JSON.stringify(ranges);
+      if (ranges.length > 1 && !found.has(name) && isBad(world, { key, demand }, way))
+        found.set(name, ranges);
+    }
+  }
+  return [...found.values()];
+}
+
+interface Doubtful {
+  readonly key: FlowKey;
+  readonly demand: Demand;
+  readonly bound: Bound;
+}
+
+/** Small flows that may end in several ways, not all of them good. */
+function findDoubtful(
+  bounds: Bounds,
+  { world, kinds, demandOf }: Pick<Outlook, "kinds" | "demandOf"> & { readonly world: World },
+): readonly Doubtful[] {
+  return kinds.flatMap(({ flow, key }) => {
+    const bound = key.size === undefined ? bounds.of(key) : null;
+    if (bound?.verdicts == null || bound.verdicts.length + bound.exits.length <= 2) return [];
+    const demand = demandOf(flow);
+    const isGood = demand === null || demand === "any" || isGoodBound(world, { key, demand }, bound);
+    return isGood ? [] : [{ key, demand, bound }];
+  });
+}
+
+/** Whether it is bad that the request is lost at a host. */
+function judgeEnds(world: World, key: FlowKey, demand: Demand): (host: number) => boolean {
+  if (typeof demand === "string") return () => demand === "delivered";
+  const isAllowed = isExit(world, key, demand);
+  return (host) => !isAllowed(host);
+}
+
+/** Hosts that may be in any stage have no part in it. */
+function rangesOf(hosts: readonly StagedHost[], way: readonly Passage[]): Foreseen {
+  return way
+    .toSorted((one, other) => one.host - other.host)
+    .flatMap(({ host, from, to }) => {
+      const own = hosts[host];
+      return own === undefined || to - from + 1 === own.stages.length ? [] : [{ host: own.id, from, to }];
+    });
+}
+
+function isBad(
+  world: World,
+  { key, demand }: { readonly key: FlowKey; readonly demand: Demand },
+  way: readonly Passage[],
+): boolean {
+  const walk = startWalk(world, buildChooser(), false);
+  for (const { host, from } of way) walk.stageOf[host] = from;
+  return buildGrade(world, key, demand)(walkFlow(walk, key)) === "bad";
+}

@@ -1,0 +1,82 @@
+import type { IPv4 } from "#model/ip/index.js";
+import {
+  buildChooser,
+  type Domain,
+  departPacket,
+  type Leg,
+  startWalk,
+  type World,
+} from "#simulate/dataplane/index.js";
+import type { Router } from "./router.js";
+import { type Exit, exitOf, treatmentOf } from "./treatment.js";
+
+/** The exits that a router may take for an address where it remembers a redirect; null where it can remember none. */
+export type RecallExits = (router: Router, address: IPv4, exits: readonly Exit[]) => readonly Exit[] | null;
+
+/**
+ * Asks the memory of a world, but only where somebody could have sent a redirect: in some stage of its life a host of the segment hands
+ * packets for the address back into it, and it or the one who asks has changed.
+ */
+export function buildRecall(world: World, routers: readonly Router[]): RecallExits {
+  if (world.memory === null) return () => null;
+  const isRewired = routers.some(hasChangedLinks);
+  const teachersOf = indexTeachers(routers);
+  const mayBeTaught = (router: Router, address: IPv4, { link }: Exit): boolean => {
+    const domain = world.layer2(() => 0).domainOf(router.host, link);
+    const teachers = domain === null ? [] : teachersOf(domain, address);
+    return teachers.some(({ life }) => life.length > 1 || router.life.length > 1);
+  };
+  return (router, address, exits) => {
+    if (!exits.some((exit) => isRewired || mayBeTaught(router, address, exit))) return null;
+    router.hasRecalled = true;
+    return recall(world, router, address);
+  };
+}
+
+function hasChangedLinks({ life: [first, ...others] }: Router): boolean {
+  return others.some(({ host }) => host.links !== first?.host.links || host.fdb !== first.host.fdb);
+}
+
+interface Segment {
+  readonly redirecting: readonly Leg[];
+  readonly teachers: Map<IPv4, readonly Router[]>;
+}
+
+function indexTeachers(routers: readonly Router[]): (domain: Domain, address: IPv4) => readonly Router[] {
+  const segments = new Map<Domain, Segment>();
+  const redirects = ({ host, link }: Leg): boolean =>
+    (routers[host]?.life ?? []).some(({ linkByName }) => {
+      const own = linkByName.get(link);
+      return own?.forwards === true && own.sendsRedirects;
+    });
+  const handsBack = ({ host, link }: Leg, address: IPv4): boolean =>
+    (routers[host]?.life ?? []).some((stage) => {
+      const { kind, exits } = treatmentOf(stage, address);
+      return kind === "odd" || exits.some((exit) => exit.link === link);
+    });
+  return (domain, address) => {
+    const segment = segments.get(domain) ?? {
+      redirecting: domain.legs.filter(redirects),
+      teachers: new Map(),
+    };
+    segments.set(domain, segment);
+    const teachers =
+      segment.teachers.get(address) ??
+      segment.redirecting.filter((leg) => handsBack(leg, address)).flatMap(({ host }) => routers[host] ?? []);
+    segment.teachers.set(address, teachers);
+    return teachers;
+  };
+}
+
+function recall(world: World, { host }: Router, destination: IPv4): readonly Exit[] | null {
+  const exits: Exit[] = [];
+  let hasMemories = false;
+  const chooser = buildChooser();
+  do {
+    const walk = startWalk(world, chooser, false);
+    const departure = departPacket(walk, { host, source: null, destination });
+    if (departure.kind === "leaves") exits.push(exitOf(departure));
+    hasMemories ||= walk.hasHadMemories;
+  } while (chooser.advance());
+  return hasMemories ? exits : null;
+}

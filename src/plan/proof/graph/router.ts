@@ -1,0 +1,206 @@
+import { type Host, isSameList, type LinkName, LOCAL_TABLE, type Route } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import type { CompiledHost } from "#simulate/dataplane/index.js";
+import type { Crossed, Handing } from "./crossing.js";
+import { type Exit, nameExit, type Treatment } from "./treatment.js";
+
+/** A host as the graphs have it: what any of its stages may do. Its ports and crossings stay the same objects from world to world. */
+export interface Router {
+  readonly host: number;
+  stages: readonly CompiledHost[];
+  /** The stages that it has left, and then those that it may be in. */
+  life: readonly CompiledHost[];
+  /** What its stages say besides routes and addresses, as a text. */
+  profile: string;
+  /** All stages of its life differ in routes alone. */
+  isSettled: boolean;
+  /** Some link takes redirects in some stage of its life. */
+  isLearner: boolean;
+  /** In some stage of its life it asks its routes before it answers ARP. */
+  isValidating: boolean;
+  /** It has been asked which redirects it remembers. */
+  hasRecalled: boolean;
+  readonly ports: Map<LinkName, Port>;
+  readonly cells: Map<string, Cell>;
+  readonly crossings: Map<string, Crossing>;
+  /** The number of the last packet that has met it. */
+  mark: number;
+}
+
+/** A link of a router, over all stages. */
+export interface Port {
+  readonly router: Router;
+  readonly link: LinkName;
+  mayForward: boolean;
+  mayNotForward: boolean;
+  leastMtu: number;
+  mostMtu: number;
+  /** The last packet that came in by it. */
+  last: Arrival | null;
+}
+
+/** Packets of some lengths that come in by a port, after so many hops of one spreading. */
+export interface Arrival {
+  readonly port: Port;
+  /** The first arrival that led to it. */
+  readonly before: Arrival | null;
+  readonly spreading: number;
+  readonly hops: number;
+  leastBytes: number;
+  mostBytes: number;
+}
+
+/** A node of the graph of one address: the treatments of all stages of a router together. */
+export interface Cell {
+  readonly isOdd: boolean;
+  readonly mayBeOwn: boolean;
+  readonly mayDrop: boolean;
+  /** An old redirect may choose its next hop. */
+  readonly isRecalled: boolean;
+  readonly edges: readonly Edge[];
+  readonly sources: readonly IPv4[];
+  /** Where packets from the address are refused, and whether in all stages; null: nowhere. */
+  readonly refusing: ReadonlyMap<LinkName, boolean> | null;
+}
+
+/** An exit of some stage. */
+export interface Edge extends Exit {
+  readonly out: Port;
+  /** Of packets that are forwarded, once it has been asked for. */
+  crossing: Crossing | null;
+  /** Of the host's own packets, by their source. */
+  readonly own: Map<IPv4, Crossing>;
+}
+
+/** One hop over a segment, and the ports of its landings in their order. */
+export interface Crossing {
+  readonly handing: Handing;
+  crossed: Crossed;
+  ports: readonly Port[];
+  /** The hosts that have the next hop in some stage. */
+  owners: readonly number[];
+}
+
+/** A router without stages. */
+export function buildRouter(host: number): Router {
+  return {
+    host,
+    stages: [],
+    life: [],
+    profile: "",
+    isSettled: true,
+    isLearner: false,
+    isValidating: false,
+    hasRecalled: false,
+    ports: new Map(),
+    cells: new Map(),
+    crossings: new Map(),
+    mark: 0,
+  };
+}
+
+/** Gives a router other stages; true where that changes more than its treatments. */
+export function restage(router: Router, stages: readonly CompiledHost[]): boolean {
+  const before = router.profile;
+  router.stages = stages;
+  router.profile = [...new Set(stages.map(profileOf))].sort().join("\n");
+  for (const port of router.ports.values()) Object.assign(port, measurePort(router, port.link));
+  return router.profile !== before;
+}
+
+const profiles = new WeakMap<CompiledHost, string>();
+
+/** What a packet meets in a stage besides its treatment. */
+export function profileOf(stage: CompiledHost): string {
+  const known =
+    profiles.get(stage) ??
+    `${stage.ignoresEcho} ${stage.links.map(({ name, forwards, link }) => `${name} ${forwards} ${link.mtu}`)}`;
+  profiles.set(stage, known);
+  return known;
+}
+
+/** The port of a link, made when it is first asked for. */
+export function portOf(router: Router, link: LinkName): Port {
+  const port = router.ports.get(link) ?? { router, link, last: null, ...measurePort(router, link) };
+  router.ports.set(link, port);
+  return port;
+}
+
+function measurePort({ stages }: Router, name: LinkName): Omit<Port, "router" | "link" | "last"> {
+  const links = stages.flatMap((stage) => stage.linkByName.get(name) ?? []);
+  const mtus = links.map(({ link }) => link.mtu);
+  return {
+    mayForward: links.some(({ forwards }) => forwards),
+    mayNotForward: links.some(({ forwards }) => !forwards),
+    leastMtu: Math.min(...mtus),
+    mostMtu: Math.max(...mtus),
+  };
+}
+
+/** The one cell of these treatments, with the exits that old redirects add; null where none is remembered. */
+export function cellOf(
+  router: Router,
+  treatments: readonly Treatment[],
+  recalled: readonly Exit[] | null,
+): Cell {
+  const [only] = treatments;
+  const own = treatments.length === 1 && only !== undefined ? only.name : nameAll(treatments);
+  const name = recalled === null ? own : `${own}\nrecalled ${recalled.map(nameExit)}`;
+  const known = router.cells.get(name);
+  if (known !== undefined) return known;
+  const exits = [...treatments.flatMap((treatment) => treatment.exits), ...(recalled ?? [])];
+  const distinct = [...new Map(exits.map((exit) => [nameExit(exit), exit])).values()];
+  const cell: Cell = {
+    isOdd: treatments.some(({ kind }) => kind === "odd"),
+    mayBeOwn: treatments.some(({ kind }) => kind === "own"),
+    mayDrop: treatments.some(({ kind }) => kind === "drop"),
+    isRecalled: recalled !== null,
+    edges: distinct.map(({ link, nextHop, source }) => {
+      return { link, nextHop, source, out: portOf(router, link), crossing: null, own: new Map() };
+    }),
+    sources: [...new Set(treatments.flatMap(({ sources }) => sources))],
+    refusing: refusingOf(treatments.map(({ refusing }) => refusing)),
+  };
+  router.cells.set(name, cell);
+  return cell;
+}
+
+type Refusers = readonly (readonly LinkName[])[];
+
+/** By the first list. All own addresses of a host have the same lists, and a host may have thousands of addresses and links. */
+const lastRefusing = new WeakMap<object, { readonly lists: Refusers; readonly refusing: Cell["refusing"] }>();
+
+function refusingOf(lists: Refusers): Cell["refusing"] {
+  const [first] = lists;
+  if (first === undefined || lists.every(({ length }) => length === 0)) return null;
+  const known = lastRefusing.get(first);
+  if (known !== undefined && isSameList(known.lists, lists)) return known.refusing;
+  const sets = lists.map((list) => new Set(list));
+  const refusing = new Map(lists.flat().map((link) => [link, sets.every((set) => set.has(link))]));
+  lastRefusing.set(first, { lists, refusing });
+  return refusing;
+}
+
+function nameAll(treatments: readonly Treatment[]): string {
+  return [...new Set(treatments.map(({ name }) => name))].sort().join("\n");
+}
+
+/** Whether stages are the same value but for routes to others: then they give ARP the same addresses, and have one layer 2. */
+export function differInRoutesAlone(stages: readonly CompiledHost[]): boolean {
+  const [first, ...others] = stages.map(({ host }) => host);
+  return first === undefined || others.every((other) => other === first || isSameButRoutes(first, other));
+}
+
+function isSameButRoutes(one: Host, other: Host): boolean {
+  const values = new Map(Object.entries(other));
+  const entries = Object.entries(one);
+  return (
+    entries.length === values.size &&
+    entries.every(([key, value]) => key === "routes" || values.get(key) === value) &&
+    isSameList(one.routes.filter(isLocal), other.routes.filter(isLocal))
+  );
+}
+
+function isLocal({ table, type }: Route): boolean {
+  return table === LOCAL_TABLE || type === "local";
+}

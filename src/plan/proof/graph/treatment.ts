@@ -1,0 +1,154 @@
+import { cached, type LinkName } from "#model/index.js";
+import { type IPv4, ipv4, isUnicastIPv4 } from "#model/ip/index.js";
+import {
+  buildChooser,
+  buildWorld,
+  type CompiledHost,
+  departPacket,
+  lookupRoute,
+  receivePacket,
+  startWalk,
+  type Walk,
+} from "#simulate/dataplane/index.js";
+
+/** All that one stage of a plain host does with packets to an address, and with packets from it. */
+export interface Treatment {
+  /** The same text for the same treatment. */
+  readonly name: string;
+  /** `odd`: nothing simple can be said. */
+  readonly kind: "own" | "drop" | "out" | "odd";
+  /** Several where a hash of the packet chooses. */
+  readonly exits: readonly Exit[];
+  /** The sources that the host gives its own packets. */
+  readonly sources: readonly IPv4[];
+  /** The links on which it refuses packets from the address. */
+  readonly refusing: readonly LinkName[];
+}
+
+/** A way out of a host, with the source that its own packets have there. */
+export interface Exit {
+  readonly link: LinkName;
+  readonly nextHop: IPv4;
+  readonly source: IPv4;
+}
+
+/**
+ * Asks a stage as a host that remembers nothing; the answer is kept for as long as the stage lives. A host is plain where the destination
+ * alone chooses its route, the same for its own packets and for those that it forwards, and where no filter sees them.
+ */
+export function treatmentOf(stage: CompiledHost, address: IPv4): Treatment {
+  const asked = askedStages.get(stage) ?? beginAsking(stage);
+  const known = asked.treatments.get(address);
+  if (known !== undefined) return known;
+  const found = asked.walk !== null && isUnicastIPv4(address) ? treat(asked.walk, stage, address) : ODD;
+  const shared = asked.byName.get(found.name) ?? found;
+  asked.byName.set(shared.name, shared);
+  asked.treatments.set(address, shared);
+  return shared;
+}
+
+/** One text for one exit. */
+export function nameExit({ link, nextHop, source }: Exit): string {
+  return `${link} ${nextHop} ${source}`;
+}
+
+interface Asked {
+  /** In a world of this stage alone; null where it is not plain. */
+  readonly walk: Walk | null;
+  readonly treatments: Map<IPv4, Treatment>;
+  readonly byName: Map<string, Treatment>;
+}
+
+const askedStages = new WeakMap<CompiledHost, Asked>();
+const ODD: Treatment = { name: "odd", kind: "odd", exits: [], sources: [], refusing: [] };
+
+function beginAsking(stage: CompiledHost): Asked {
+  const alone = isPlain(stage) ? buildWorld([{ id: stage.host.id, stages: [stage.host] }], []) : null;
+  const walk = alone && startWalk(alone, buildChooser(), false);
+  const asked = { walk, treatments: new Map(), byName: new Map() };
+  askedStages.set(stage, asked);
+  return asked;
+}
+
+function isPlain(stage: CompiledHost): boolean {
+  return (
+    !stage.isUncertain &&
+    !stage.host.unmodelled.some(({ concerns }) => concerns === "forwarding") &&
+    stage.leases.length === 0 &&
+    (stage.host.filter ?? stage.host.firewall) === undefined &&
+    !stage.needsFullSourceCheck &&
+    // The routes of a pod network depend on what other hosts announce.
+    stage.host.overlay === undefined &&
+    !hasRivalDefaults(stage) &&
+    stage.links.every((link) => !link.acceptsLocal && !link.routesLocalnet)
+  );
+}
+
+/** Whether two default routes have one metric: which of them a host takes depends on its cache. */
+export function hasRivalDefaults({ host }: CompiledHost): boolean {
+  const defaults = host.routes.filter((route) => route.destination.length === 0 && route.gateway !== null);
+  return new Set(defaults.map((route) => `${route.table} ${route.metric}`)).size < defaults.length;
+}
+
+function treat(walk: Walk, stage: CompiledHost, address: IPv4): Treatment {
+  const exits: Exit[] = [];
+  const ends: ReturnType<typeof departPacket>[] = [];
+  do {
+    walk.chosen = null;
+    const departure = departPacket(walk, { host: 0, source: null, destination: address });
+    if (departure.kind === "ended") ends.push(departure);
+    else exits.push(exitOf(departure));
+  } while (walk.chooser.advance());
+  const [end] = ends;
+  if (end?.kind === "ended" && end.way.end === "accepted") return own(stage, address, end.way.source);
+  const refusing = findRefusing(walk, stage, address);
+  if (refusing === null || (end !== undefined && !isUnrouted(stage, address))) return ODD;
+  const kind = end === undefined ? "out" : "drop";
+  const name = `${kind} ${exits.map(nameExit).join()} ${refusing.join()}`;
+  return { name, kind, exits, sources: exits.map(({ source }) => source), refusing };
+}
+
+/** The exit of a packet that leaves. */
+export function exitOf({
+  egress,
+  source,
+}: Extract<ReturnType<typeof departPacket>, { readonly kind: "leaves" }>): Exit {
+  return { link: egress.link.name, nextHop: egress.nextHop, source };
+}
+
+const allLinks = new WeakMap<CompiledHost, readonly LinkName[]>();
+
+/** An own address is a martian source on every link. */
+function own(stage: CompiledHost, address: IPv4, source: IPv4): Treatment {
+  if (!stage.ownAddresses.has(address)) return ODD;
+  const refusing = cached(allLinks, stage, ({ links }) => links.map(({ name }) => name));
+  return { name: `own ${source}`, kind: "own", exits: [], sources: [source], refusing };
+}
+
+/** A packet also ends in its sender where it is for a broadcast address, or for an own one without a loopback link. */
+function isUnrouted(stage: CompiledHost, destination: IPv4): boolean {
+  const { kind } = lookupRoute(stage, { source: ipv4(0), destination, incoming: null, outgoing: null });
+  return kind === "none" || kind === "refused";
+}
+
+/** Without policy rules the validation of a source does not depend on the destination: an own address stands for all. null: there is none. */
+function findRefusing(walk: Walk, stage: CompiledHost, source: IPv4): readonly LinkName[] | null {
+  const validating = stage.links.filter(
+    ({ rpFilter, link }) => rpFilter !== 0 && link.type.kind !== "loopback",
+  );
+  if (validating.length === 0) return [];
+  const destination = [...stage.ownAddresses].find((address) => treatsAsOwn(stage, address));
+  if (destination === undefined) return null;
+  const packet = { source, destination, isError: false };
+  const isRefused = (link: LinkName): boolean => {
+    const received = receivePacket(walk, { host: 0, link }, packet);
+    return received.kind !== "end" || received.end !== "accepted";
+  };
+  return validating.map(({ name }) => name).filter(isRefused);
+}
+
+function treatsAsOwn(stage: CompiledHost, destination: IPv4): boolean {
+  if (!isUnicastIPv4(destination)) return false;
+  const found = lookupRoute(stage, { source: ipv4(0), destination, incoming: null, outgoing: null });
+  return found.kind === "found" && found.route.type === "local";
+}

@@ -1,0 +1,45 @@
+import type { FlowKey } from "#simulate/dataplane/index.js";
+import type { Bound } from "./bound.js";
+import type { Bounds } from "./bounds.js";
+import type { Graphs } from "./graphs.js";
+
+/** Keeps the bounds of a list of flows from one world to the next, at the cost of those that change. */
+export class Watch {
+  readonly #keys: readonly FlowKey[];
+  #bounds: (Bound | null)[] = [];
+  #graphs: Graphs | null = null;
+  /** How many of the graphs' stale readers have been looked at. */
+  #heard = 0;
+  /** By the number of its trail; no flow is in the list twice. */
+  readonly #places = new Map<number, number>();
+
+  constructor(keys: readonly FlowKey[]) {
+    this.#keys = keys;
+  }
+
+  /** The bound of the flow at this place in the last world. */
+  at(place: number): Bound | null {
+    return this.#bounds[place] ?? null;
+  }
+
+  /** Goes on to a world, and gives the places of the flows whose bounds may be other ones there. */
+  update(bounds: Bounds | null): readonly number[] {
+    const graphs = bounds?.enter() ?? null;
+    const isSame = graphs !== null && graphs === this.#graphs;
+    const stale = isSame ? graphs.spoilt.slice(this.#heard) : [];
+    const changed = isSame ? stale.flatMap((trail) => this.#places.get(trail) ?? []) : [...this.#keys.keys()];
+    if (!isSame) {
+      this.#bounds = this.#keys.map(() => null);
+      this.#places.clear();
+    }
+    for (const place of changed) {
+      const key = this.#keys[place];
+      const bound = key === undefined ? null : (bounds?.of(key) ?? null);
+      this.#bounds[place] = bound;
+      if (bound !== null) this.#places.set(bound.trail.number, place);
+    }
+    this.#graphs = graphs;
+    this.#heard = graphs?.spoilt.length ?? 0;
+    return changed;
+  }
+}

@@ -1,0 +1,134 @@
+import type { Demand, Flow, HostId, StagedHost } from "#model/index.js";
+import {
+  buildWorld,
+  classifyHosts,
+  describeWay,
+  type FlowKind,
+  labelClasses,
+  sortVerdicts,
+  type World,
+} from "#simulate/dataplane/index.js";
+import type { Budget } from "./enumerate.js";
+import type { Bound } from "./graph/bound.js";
+import { type Bounds, openBounds } from "./graph/bounds.js";
+import { isShown } from "./host-flows.js";
+import { isGoodBound, type JudgedFlow, judgeFlowOverStates, type Related } from "./judge-flow.js";
+import type { Effort, PhaseProblem, PhaseProof, ProvedFlow } from "./phase.js";
+import { foldPhase, type PhaseFlows } from "./phase-flows.js";
+import { buildRelation } from "./relation.js";
+import { type RawWitness, reduceWitness } from "./witness.js";
+
+/**
+ * Proves that every obligation holds in every state of the phase, or gives the smallest witness that one does not.
+ * A hazard goes before an `unknown`, and an `unknown` before giving up: each of the three is a different answer.
+ */
+export function provePhase(problem: PhaseProblem): PhaseProof {
+  const world = buildWorld(problem.hosts, problem.segments);
+  const fleet = problem.classes ?? classifyHosts(problem.hosts.map(withPast), problem.segments);
+  const classes = labelClasses(fleet, problem.hosts, labelWays(problem));
+  const folded = foldPhase(problem, world, classes);
+  const budget: Budget = { left: problem.maxWalks };
+  const effort = (): Effort => ({
+    states: countStates(problem.hosts),
+    flows: folded.count,
+    classes: new Set(classes.names).size,
+    walks: problem.maxWalks - budget.left,
+  });
+  const relation = buildRelation(problem.hosts, problem.segments);
+  // Where most hosts are alike, their few flows cost less than the graphs of all hosts.
+  const isGraphed = folded.kinds.length >= world.hosts.length;
+  const bounds = isGraphed ? openBounds({ world, hosts: problem.hosts }, problem.segments) : null;
+  settle(folded, { world, bounds }, problem.mayOverstate === true);
+  const judged = judgeAll({ world, relation }, folded, budget);
+  const bad = judged.hazard ?? judged.unknown;
+  if (bad !== null) {
+    const witness = reduceWitness(problem, bad, alikeBy(problem.hosts, classes.names));
+    return { kind: judged.hazard === null ? "unknown" : "hazard", witness, effort: effort() };
+  }
+  if (judged.unfinished !== null) return { kind: "gave-up", flow: judged.unfinished.flow, effort: effort() };
+  const { flows } = judged;
+  const { placeOf } = folded;
+  const lookup = (flow: Flow): ProvedFlow | null => flows[placeOf(flow)] ?? null;
+  return { kind: "proved", flows, placeOf, lookup, effort: effort() };
+}
+
+/** Alike are only hosts that are so in the stages behind them too: others remember those. */
+function withPast(host: StagedHost): StagedHost {
+  return host.way === undefined ? host : { id: host.id, stages: [...host.way.left, ...host.stages] };
+}
+
+/** And that went through them in the same phases and forget the same: then exchanging them exchanges what is remembered, too. */
+function labelWays({ hosts, labels }: PhaseProblem): PhaseProblem["labels"] {
+  return new Map(
+    hosts.map(({ id, way }) => [id, `${labels.get(id) ?? ""} ${way === undefined ? "" : describeWay(way)}`]),
+  );
+}
+
+interface Judged {
+  readonly flows: readonly ProvedFlow[];
+  readonly hazard: RawWitness | null;
+  readonly unknown: RawWitness | null;
+  readonly unfinished: FlowKind<Demand> | null;
+}
+
+/** Flows that their bounds do not settle are walked, in the order of their kinds; then those to hosts that no single address settles. */
+function judgeAll(given: Related, folded: PhaseFlows, budget: Budget): Judged {
+  const { kinds, watch, proved, open, toHosts } = folded;
+  let unknown: RawWitness | null = null;
+  let unfinished: FlowKind<Demand> | null = null;
+  const flows = [...proved];
+  const judge = (kind: FlowKind<Demand>, bound: Bound | null): JudgedFlow => {
+    const judged = judgeFlowOverStates(given, { ...kind, bound }, budget);
+    unknown ??= judged.unknown;
+    if (!judged.isComplete) unfinished ??= kind;
+    return judged;
+  };
+  for (const place of [...open].sort((a, b) => a - b)) {
+    const kind = kinds[place];
+    if (kind === undefined) continue;
+    const { hazard, verdicts } = judge(kind, watch.at(place));
+    if (hazard !== null) return { flows, hazard, unknown, unfinished };
+    flows[place] = { flow: kind.flow, verdicts: sortVerdicts(verdicts), count: kind.count };
+  }
+  for (const kind of toHosts) {
+    const hazard = isShown(kind, flows) ? null : judge(kind, null).hazard;
+    if (hazard !== null) return { flows, hazard, unknown, unfinished };
+  }
+  return { flows, hazard: null, unknown, unfinished };
+}
+
+/** A bound of one verdict that meets the demand is the whole proof of a flow. */
+function settle(
+  { kinds, watch, proved, open }: PhaseFlows,
+  { world, bounds }: { readonly world: World; readonly bounds: Bounds | null },
+  mayOverstate: boolean,
+): void {
+  for (const place of watch.update(bounds)) {
+    const [kind, bound] = [kinds[place], watch.at(place)];
+    const isEnough = mayOverstate || bound?.verdicts?.length === 1;
+    if (kind !== undefined && bound?.verdicts != null && isEnough && isGoodBound(world, kind, bound)) {
+      proved[place] = { flow: kind.flow, verdicts: bound.verdicts, count: kind.count };
+      open.delete(place);
+    } else open.add(place);
+  }
+}
+
+function countStates(hosts: readonly StagedHost[]): string {
+  return hosts.reduce((product, host) => product * BigInt(host.stages.length), 1n).toString();
+}
+
+function alikeBy(
+  hosts: readonly StagedHost[],
+  classes: readonly string[],
+): (host: HostId) => readonly HostId[] {
+  const members = new Map<string, HostId[]>();
+  const own = new Map<HostId, HostId[]>();
+  hosts.forEach(({ id }, index) => {
+    const name = classes[index] ?? "";
+    const alike = members.get(name) ?? [];
+    members.set(name, alike);
+    alike.push(id);
+    own.set(id, alike);
+  });
+  return (id) => own.get(id) ?? [];
+}

@@ -1,0 +1,106 @@
+import { describe, expect, it } from "vitest";
+import { type HostId, hostId, type Segment, type StagedHost, type UnknownFilter } from "#model/index.js";
+import { buildSnapshot, type HostSketch, ip, type SnapshotSketch } from "../../../test/fleet-builder.js";
+import { provePhase } from "./index.js";
+
+const ISSUE = { code: "test", severity: "unmodelled", message: "rules", source: null, hint: "" } as const;
+const filter: UnknownFilter = { issue: ISSUE, seesBridged: true };
+
+/** The hosts of two networks as two stages, all with packet filters that nobody knows. */
+function change(
+  before: SnapshotSketch,
+  after: SnapshotSketch,
+): { readonly hosts: readonly StagedHost[]; readonly segments: readonly Segment[] } {
+  const [now, then] = [before, after].map(buildSnapshot);
+  const hosts = [...(now?.hosts.values() ?? [])].map((host) => ({
+    id: host.id,
+    stages: [host, then?.hosts.get(host.id) ?? host].map((stage) => ({ ...stage, filter })),
+  }));
+  return { hosts, segments: now?.segments ?? [] };
+}
+
+function verdictOf(network: ReturnType<typeof change>, from: string, to: string): readonly string[] {
+  const labels = new Map<HostId, string>(network.hosts.map(({ id }) => [id, id]));
+  const proof = provePhase({ ...network, demandOf: () => "any", labels, maxWalks: 1e6 });
+  if (proof.kind !== "proved") throw new Error(proof.kind);
+  return proof.lookup({ from: hostId(from), to: ip(to) })?.verdicts ?? [];
+}
+
+function node(number: number, length: number, routes: readonly string[] = []): HostSketch {
+  return {
+    links: { e0: { on: "main", addresses: [`10.0.0.${number}/${length}`] } },
+    routes,
+    sysctls: { ip_forward: 1 },
+  };
+}
+
+const FAR: HostSketch = {
+  links: { e0: { on: "far", addresses: ["10.9.0.9/24"] } },
+  routes: ["10.0.0.0/24 via 10.9.0.3"],
+};
+
+function router(number: number): HostSketch {
+  return {
+    links: {
+      e0: { on: "main", addresses: [`10.0.0.${number}/24`] },
+      e1: { on: "far", addresses: [`10.9.0.${number}/24`] },
+    },
+    sysctls: { ip_forward: 1 },
+  };
+}
+
+describe("Flows that meet packet filters which nobody knows", () => {
+  it("go on where a prefix or an unrelated route changes: no rule sees them", () => {
+    const [before, after] = [24, 16].map((length) => ({ a: node(1, length), b: node(2, length) }));
+    const wanted = { ...after, a: node(1, 16, ["10.7.0.0/16 via 10.0.0.2"]) };
+    expect(verdictOf(change(before ?? {}, wanted), "a", "10.0.0.2")).toEqual(["delivered"]);
+  });
+
+  it("are unknown where another host would have to forward them", () => {
+    const by = (gateway: number): SnapshotSketch => ({
+      a: node(1, 24, [`10.9.0.0/24 via 10.0.0.${gateway}`]),
+      r: router(3),
+      s: router(4),
+      b: FAR,
+    });
+    expect(verdictOf(change(by(3), by(3)), "a", "10.9.0.9")).toEqual(["delivered"]);
+    expect(verdictOf(change(by(3), by(4)), "a", "10.9.0.9")).toEqual(["delivered", "unknown"]);
+  });
+
+  it("are followed with the address that a router may give them, where only that works now", () => {
+    // Nobody told `b` of 10.0.0.0/24: it can answer only what `r` masquerades.
+    const toldOf = (more: readonly string[]): SnapshotSketch => ({
+      a: node(1, 24, ["10.9.0.0/24 via 10.0.0.3"]),
+      r: router(3),
+      b: { links: { e0: { on: "far", addresses: ["10.9.0.9/24"] } }, routes: more },
+    });
+    expect(verdictOf(change(toldOf([]), toldOf(["10.7.0.0/16 via 10.9.0.3"])), "a", "10.9.0.9")).toEqual([
+      "delivered",
+    ]);
+    // The way to `r`'s own address ends: what works now by it would not.
+    expect(verdictOf(change(toldOf([]), toldOf(["unreachable 10.9.0.3/32"])), "a", "10.9.0.9")).toEqual([
+      "delivered",
+      "unknown",
+    ]);
+  });
+
+  describe("and are lost now, whatever address a router gives them,", () => {
+    const answering = (route: string): SnapshotSketch => ({
+      a: node(1, 24, ["10.9.0.0/24 via 10.0.0.3"]),
+      r: router(3),
+      s: { links: { e0: { on: "far", addresses: ["10.9.0.4/24"] } } },
+      b: { links: { e0: { on: "far", addresses: ["10.9.0.9/24"] } }, routes: [route] },
+    });
+    const before = answering("unreachable 10.9.0.3/32");
+
+    it("stay lost where the reply to that address is lost at another host", () => {
+      const after = answering("10.9.0.3/32 via 10.9.0.4");
+      expect(verdictOf(change(before, after), "a", "10.9.0.9")).toEqual(["lost-reply"]);
+    });
+
+    it("are unknown where they would arrive with that address", () => {
+      const after = answering("unreachable 10.7.0.0/16");
+      expect(verdictOf(change(before, after), "a", "10.9.0.9")).toEqual(["unknown", "lost-reply"]);
+    });
+  });
+});

@@ -1,0 +1,18 @@
+import { buildCheckInput, type Finding, runChecks } from "#checks/index.js";
+import { buildStraightJudge } from "#plan/planner/index.js";
+import type { Network } from "#simulate/boot/index.js";
+
+/** What the rules say of a network, with places that can be opened from here, and with advice that nobody has tried yet. */
+export function judgeNetwork(network: Network, before?: Network): readonly Finding[] {
+  const { snapshot, fleet, configurations, issues, placeOf, measurement, booted = null } = network;
+  const measured = measurement === undefined ? {} : { measurement };
+  const today = before === undefined ? {} : { today: before.snapshot };
+  const input = buildCheckInput(
+    { snapshot, fleet, configurations, issues, booted, ...measured, ...today },
+    buildStraightJudge,
+  );
+  return runChecks(input).map((finding) => ({
+    ...finding,
+    source: finding.source === null ? null : placeOf(finding.source),
+  }));
+}

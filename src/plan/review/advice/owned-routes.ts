@@ -1,0 +1,54 @@
+import { type BootStep, type Host, ownedPart, type Route, routeText } from "#model/index.js";
+import { formatPrefix } from "#model/ip/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
+import type { Network } from "#simulate/boot/index.js";
+
+/**
+ * Refuses a plan that leaves a changed route of a node's own files to its cluster. Such a route looks like one of other software, by its
+ * protocol, interface or destination, so no command touches it, and the node's service knows nothing of it.
+ */
+export function refuseOwnedRoutes(outcome: PlanOutcome, before: Network, after: Network): PlanOutcome {
+  if (outcome.kind !== "proved") return outcome;
+  for (const { host, operations, stages } of outcome.change.changes) {
+    if (!operations.some((each) => each.kind === "owner-acts" && each.service !== null)) continue;
+    const [was, is] = [before, after].map(({ configurations }) =>
+      statedRoutes(configurations.get(host)?.steps),
+    );
+    const [had, has] = [ownedRoutes(stages[0]), ownedRoutes(stages.at(-1))];
+    const found = findOnlyIn(is, has, had) ?? findOnlyIn(was, had, has);
+    if (found === undefined) continue;
+    const why = `The route \`${routeText(found)}\` of \`${host}\` changes in its files, and no step would change it on the host: it looks like a route of the CNI, a VPN or a routing daemon. Change it by hand, and plan the rest without it.`;
+    return { kind: "refused", why, findings: [], broken: [] };
+  }
+  return outcome;
+}
+
+type Routes = ReadonlyMap<string, Route>;
+
+function findOnlyIn(stated: Routes | undefined, own: Routes, other: Routes): Route | undefined {
+  return [...(stated ?? [])].find(([name]) => own.has(name) && !other.has(name))?.[1];
+}
+
+function statedRoutes(steps: readonly BootStep[] = []): Routes {
+  return byName(
+    steps.flatMap(({ operation, habitOf }) => {
+      const { kind } = operation;
+      const isAdded = kind === "route-add" || kind === "route-append" || kind === "route-replace";
+      return isAdded && habitOf === undefined ? operation.route : [];
+    }),
+  );
+}
+
+function ownedRoutes(host: Host | undefined): Routes {
+  return byName(host === undefined ? [] : ownedPart(host).routes);
+}
+
+/** A file may leave the interface and the scope to the kernel. */
+function byName(routes: readonly Route[]): Routes {
+  return new Map(
+    routes.map((route) => [
+      `${route.table} ${formatPrefix(route.destination)} ${route.gateway} ${route.metric}`,
+      route,
+    ]),
+  );
+}

@@ -1,0 +1,39 @@
+import type { Cluster } from "#model/index.js";
+import { covers, formatPrefix, type Prefix } from "#model/ip/index.js";
+import { backendOf, type Network } from "#simulate/boot/index.js";
+
+/**
+ * Why a running cluster cannot take the pod network of the target, or null. A node's slice is fixed when it joins, and the controller
+ * manager ends k3s at its start if a slice lies outside (https://github.com/k3s-io/k3s/issues/2603).
+ */
+export function findLostPodNetwork(before: Network, after: Network): string | null {
+  for (const old of before.fleet?.clusters ?? []) {
+    const young = after.fleet?.clusters.find(({ name }) => name === old.name);
+    if (young === undefined || !["k3s", "rke2"].includes(young.distribution)) continue;
+    const [was, is] = [podNetworkOf(old, before), podNetworkOf(young, after)];
+    if (!covers(is, was))
+      return `The pod network of \`${old.name}\` goes from \`${formatPrefix(was)}\` to \`${formatPrefix(is)}\`: nodes keep their slices of the old one, and k3s then ends at its start. Keep it, or build the cluster anew; \`--override-check\` plans the network for that.`;
+  }
+  return null;
+}
+
+/** Why no plan leads to or from flannel's WireGuard, or null: the model has no pod network on that side. */
+export function findUnmodelledBackend(before: Network, after: Network): string | null {
+  for (const old of before.fleet?.clusters ?? []) {
+    const young = after.fleet?.clusters.find(({ name }) => name === old.name);
+    if (young === undefined || hasPodBridge(old, before) === hasPodBridge(young, after)) continue;
+    const was = backendOf({ cluster: old, configurations: before.configurations });
+    const is = backendOf({ cluster: young, configurations: after.configurations });
+    if (was !== is && [was, is].includes("wireguard-native") && ![was, is].includes("none"))
+      return `The \`flannel-backend\` of \`${old.name}\` goes from \`${was}\` to \`${is}\`. \`wireguard-native\` is not modelled, so nothing is proved of the way or of the pods' traffic. Change it by hand, as the documentation of k3s describes; plan the rest of the change without this.`;
+  }
+  return null;
+}
+
+function hasPodBridge({ servers }: Cluster, { snapshot }: Network): boolean {
+  return servers.some(({ host }) => snapshot.hosts.get(host)?.links.some(({ name }) => name === "cni0"));
+}
+
+function podNetworkOf({ servers, podCidr }: Cluster, { configurations }: Network): Prefix {
+  return servers.flatMap(({ host }) => configurations.get(host)?.k3s?.podCidr ?? [])[0] ?? podCidr;
+}

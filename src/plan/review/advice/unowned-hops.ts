@@ -1,0 +1,26 @@
+import type { Finding } from "#checks/index.js";
+import { isLost, type PlanOutcome } from "#plan/planner/index.js";
+import type { CheckedChange } from "./checked-change.js";
+
+const WAY_OUT =
+  "If the address is mistyped, correct it. Else give the router that address first and run `pointsman init` again, or add the address in the same change. If a router outside the fleet has it, state that under `routers:` of the change file, or as a device in the fleet file.";
+
+const LOST_BY_HOP = "The target has a next hop that nobody has, and loses flows that may work now.";
+
+/** The next hops that a change with broken flows brings and nobody has: they are to be mended before any flow is given up. */
+export function findUnownedHops(outcome: PlanOutcome, checked: CheckedChange): readonly Finding[] {
+  return outcome.kind === "refused" && outcome.broken.length > 0 ? findNewHops(checked) : [];
+}
+
+/** Where a change brings such a hop and flows are certainly lost after it, to learn how they fare now would not mend it. */
+export function refuseUnownedHops(outcome: PlanOutcome, checked: CheckedChange): PlanOutcome {
+  if (outcome.kind !== "unknown" || findNewHops(checked).length === 0) return outcome;
+  const broken = outcome.flows.filter(({ after }) => isLost(after));
+  return broken.length === 0 ? outcome : { kind: "refused", why: LOST_BY_HOP, findings: [], broken };
+}
+
+function findNewHops({ newFindings }: CheckedChange): readonly Finding[] {
+  return newFindings
+    .filter(({ rule, severity }) => rule === "next-hop-unowned" && severity !== "note")
+    .map((finding) => ({ ...finding, wayOut: WAY_OUT }));
+}

@@ -1,0 +1,192 @@
+import { describe, expect, it } from "vitest";
+import { planFiles } from "../../../../test/plan-files.js";
+
+/** A server and an agent on one segment; what differs between the sides is given. */
+function change(
+  before: Readonly<Record<string, string>>,
+  after: Readonly<Record<string, string>>,
+  fleet: { readonly cluster?: string; readonly more?: string } = {},
+) {
+  const host = (name: string): string =>
+    `  ${name}: { role: node, os: debian, configuration: [{ networkd: ${name}.network }, { k3s: ${name}.yaml }] }`;
+  const side = (tree: string, given: Readonly<Record<string, string>>) => {
+    const files = {
+      "n1.network": network("10.0.0.1/24"),
+      "n2.network": network("10.0.0.2/24"),
+      "n1.yaml": "cluster-init: true\n",
+      "n2.yaml": "server: https://10.0.0.1:6443\n",
+      ...given,
+    };
+    return Object.fromEntries(Object.entries(files).map(([path, text]) => [`${tree}/${path}`, text]));
+  };
+  return planFiles({
+    "pointsman.yaml": `version: 1
+name: t
+hosts:
+${host("n1")}
+${host("n2")}
+segments: { lan: { ports: [{ host: n1, link: eth0 }, { host: n2, link: eth0 }] } }
+clusters: { c: ${fleet.cluster ?? "{ servers: [n1], agents: [n2] }"} }
+${fleet.more ?? ""}`,
+    ...side("before", before),
+    ...side("after", after),
+  });
+}
+
+function network(address: string, gateway = "10.0.0.254"): string {
+  return `[Match]\nName=eth0\n[Network]\nAddress=${address}\nGateway=${gateway}\n`;
+}
+
+const messages = ({ caveats }: ReturnType<typeof change>): readonly string[] =>
+  caveats.map(({ kind, message }) => `${kind}: ${message}`);
+
+describe("two sides that hold the same network", () => {
+  it.each([
+    ["flannel-external-ip: true", "`--flannel-external-ip` becomes `true` on `n1`"],
+    ["cluster-domain: home.test", "`--cluster-domain` becomes `home.test` on `n1`"],
+    ["advertise-address: 10.0.0.9", "`--advertise-address` becomes `10.0.0.9` on `n1`"],
+  ])("are unknown where they differ in `%s`, with the restart that it needs", (line, said) => {
+    const result = change({}, { "n1.yaml": `cluster-init: true\n${line}\n` });
+    expect(result.outcome.kind).toBe("unknown");
+    expect(result.file).toBeNull();
+    expect(messages(result)).toEqual([
+      `setting: ${said}: it needs a restart (\`systemctl restart k3s\`), and what it does is unknown.`,
+    ]);
+  });
+
+  it("name a server URL that nobody has, and the unit of an agent", () => {
+    expect(messages(change({}, { "n2.yaml": "server: https://10.0.0.99:6443\n" }))).toEqual([
+      "setting: `--server` changes from `https://10.0.0.1:6443` to `https://10.0.0.99:6443` on `n2`: it needs a restart (`systemctl restart k3s-agent`), and what it does is unknown; no host of the fleet has `10.0.0.99`.",
+    ]);
+  });
+
+  it("never show the password of a datastore", () => {
+    const result = change({}, { "n1.yaml": "datastore-endpoint: postgres://k:hunter2@db/k\n" });
+    expect(messages(result).join()).toContain("`--datastore-endpoint` changes on `n1`");
+    expect(JSON.stringify(result.caveats)).not.toContain("hunter2");
+  });
+
+  it("are unknown where they differ in IPv6 that only a boot brings", () => {
+    const more = "[Address]\nAddress=fd00::2/64\nPreferredLifetime=0\n";
+    const result = change({}, { "n2.network": `${network("10.0.0.2/24")}${more}` });
+    expect(result.outcome.kind).toBe("unknown");
+    expect(result.unmodelledLines).toContainEqual(
+      expect.objectContaining({ hosts: ["n2"], file: "n2.network", key: "Address.Address", change: "added" }),
+    );
+  });
+
+  it("have nothing to do for a comment, and a plan for a name in a certificate", () => {
+    const comment = change({}, { "n1.yaml": "# ours\ncluster-init: true\n" });
+    expect([comment.outcome.kind, comment.caveats]).toEqual(["nothing-to-do", []]);
+    const name = change({}, { "n1.yaml": "cluster-init: true\ntls-san: [k.lan]\n" });
+    expect(name.outcome.kind).toBe("proved");
+    expect(name.caveats.map(({ kind }) => kind)).not.toContain("known-setting");
+  });
+});
+
+describe("a proved plan", () => {
+  const MOVED = { "n1.network": network("10.0.0.1/23") };
+
+  it("has no caveat where all was judged", () => {
+    const result = change({}, MOVED);
+    expect([result.outcome.kind, result.caveats]).toEqual(["proved", []]);
+  });
+
+  it("names the hosts whose packet filters are not judged", () => {
+    const interfaces = (gateway: string): string =>
+      `iface eth0 inet static\n  address 10.0.0.1/24\n  gateway ${gateway}\n  up ebtables -A INPUT -p tcp --dport 23 -j DROP\n`;
+    const result = planFiles({
+      "pointsman.yaml":
+        "version: 1\nname: t\nhosts: { n1: { role: node, os: debian, configuration: [{ ifupdown: interfaces }] } }\nsegments: { lan: { ports: [{ host: n1, link: eth0 }] } }\n",
+      "before/interfaces": `auto eth0\n${interfaces("10.0.0.254")}`,
+      "after/interfaces": `auto eth0\n${interfaces("10.0.0.253")}`,
+    });
+    expect(result.outcome.kind).toBe("proved");
+    expect(messages(result)).toEqual([
+      expect.stringMatching(/^packet-filter: The rules of packet filters on `n1` are not judged\./),
+      expect.stringMatching(/^outside: /),
+    ]);
+  });
+
+  it("leaves open where a new gateway leads that no host of the fleet has", () => {
+    const result = change({}, { "n1.network": network("10.0.0.1/24", "10.0.0.253") });
+    expect(messages(result)).toEqual([
+      "outside: What `n1` sends out of the fleet goes by `10.0.0.253` after the change: where that router leads is not judged. See before that it forwards for them, and that answers come back.",
+    ]);
+  });
+
+  it("says that a second route to a network has no effect, and nothing where it takes the place of the first", () => {
+    const [to, via] = ["[Route]\nDestination=10.9.0.0/16\nGateway=", network("10.0.0.1/24")];
+    const [old, next] = [`${to}10.0.0.252\n`, `${to}10.0.0.253\n`];
+    expect(messages(change({ "n1.network": via + old }, { "n1.network": via + old + next }))).toEqual([
+      "unused-route: `10.9.0.0/16 via 10.0.0.253 dev eth0` changes nothing on `n1`: the kernel goes on using `10.9.0.0/16 via 10.0.0.252 dev eth0`, which is there before it. Remove that one in the same change, or give the better one the smaller metric.",
+    ]);
+    expect(messages(change({ "n1.network": via + old }, { "n1.network": via + next }))).toEqual([]);
+  });
+
+  it("says of a cluster of another distribution that nobody knows what becomes of it", () => {
+    const result = change({}, MOVED, { cluster: "{ distribution: other, servers: [n1, n2] }" });
+    expect(result.outcome.kind).toBe("proved");
+    expect(result.file?.caveats?.map(({ kind }) => kind)).toEqual(["distribution"]);
+  });
+
+  it.each([
+    ["rke2", "RKE2", ["rke2-server", "rke2-agent"]],
+    ["kubeadm", "kubeadm", ["kubelet", "kubelet"]],
+  ])("knows the services of %s, and says that its pod network is not modelled", (key, name, services) => {
+    const result = change({}, MOVED, { cluster: `{ distribution: ${key}, servers: [n1], agents: [n2] }` });
+    const { outcome } = result;
+    const hosts = outcome.kind === "proved" ? [...outcome.change.before.hosts.values()] : [];
+    expect(hosts.map(({ owners }) => owners?.service)).toEqual(services);
+    expect(messages(result)).toEqual([
+      `distribution: Cluster \`c\` is ${name}: its pod network (canal, Cilium, Calico) is not modelled, and what becomes of the traffic of pods is unknown.`,
+    ]);
+  });
+
+  it("leaves nothing open of another node address that its own restart gives", () => {
+    const result = change({}, { "n2.network": network("10.0.0.3/24") });
+    expect(messages(result)).toEqual([
+      expect.stringContaining("pins: Nobody looked on the hosts"),
+      "pod-gap: Pod traffic of `n2` may stop for a moment when k3s restarts there, or another address is put first: the proof takes each as an instant, and covers the states before and after it.",
+    ]);
+  });
+
+  it("names the flows that an invariant lets fail, and members of a cluster among them", () => {
+    const free = "invariants: [{ flow: { from: any, to: any }, expect: free, why: window }]";
+    const plain = { "n1.yaml": "cluster-init: true\nflannel-backend: none\n" };
+    const wanted = { ...plain, "n2.network": network("10.1.0.2/24", "10.1.0.254") };
+    const result = change(plain, wanted, { more: free });
+    expect(result.outcome.kind).toBe("proved");
+    const said = messages(result);
+    expect(said).toContainEqual(expect.stringMatching(/^quorum: .*`n1` to `n2`/));
+    expect(said).toContainEqual(
+      expect.stringMatching(/^freed: The invariant "window" .*delivered now, lost/),
+    );
+  });
+});
+
+describe("a larger MTU", () => {
+  const sized = (mtu: number) => ({
+    "n1.network": `${network("10.0.0.1/24")}[Link]\nMTUBytes=${mtu}\n`,
+    "n2.network": `${network("10.0.0.2/24")}[Link]\nMTUBytes=${mtu}\n`,
+  });
+  const ofSwitches = (result: ReturnType<typeof change>) =>
+    messages(result).filter((line) => line.startsWith("mtu: The proof"));
+
+  it("names the switches of which nobody has said that they carry it", () => {
+    expect(ofSwitches(change({}, sized(9000)))).toEqual([
+      "mtu: The proof assumes that the switches of `lan`, and the bridges of hypervisors that the fleet file leaves out, carry an MTU of 9000. If you know that, state `mtu: 9000` for the segment.",
+    ]);
+  });
+
+  it("says that running pods keep theirs", () => {
+    expect(messages(change({}, sized(9000)))).toContain(
+      "mtu: Pods that run on `n1`, `n2` keep their old MTU: make them anew afterwards (`kubectl rollout restart`).",
+    );
+  });
+
+  it("names none up to the size that every Ethernet carries", () => {
+    const result = change(sized(1400), sized(1500));
+    expect([result.outcome.kind, ...ofSwitches(result)]).toEqual(["proved"]);
+  });
+});

@@ -1,0 +1,137 @@
+import { type Finding, isOfUnknownRule } from "#checks/index.js";
+import { hostId, type Snapshot } from "#model/index.js";
+import {
+  type Caveat,
+  changesIpv6,
+  clustersOf,
+  findHostIpv6,
+  invariantsOf,
+  type PlanFile,
+} from "#plan/file/index.js";
+import {
+  describeBackProblem,
+  findTriedHosts,
+  judgeWayBack,
+  type PlanIntent,
+  type PlanOutcome,
+  podLifeUnder,
+  rateMeasured,
+  renderSteps,
+} from "#plan/planner/index.js";
+import type { HostChange } from "#plan/search/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { findBackendCaveats } from "./backend.js";
+import { findFreedFlows } from "./freed-flows.js";
+import { findSettingCaveats } from "./k3s-settings.js";
+import { caveat } from "./messages.js";
+import { findMtuCaveats } from "./mtus.js";
+import { findRestartCaveats } from "./node-address.js";
+import { findOnLinkCaveats } from "./on-link.js";
+import { findOutsideCaveats } from "./outside.js";
+import { findRestarted, findRestartStepCaveats } from "./restarts.js";
+import { findAwayCaveats } from "./servers-away.js";
+import { findUnmodelledCaveats } from "./unmodelled.js";
+import { findUnusedRoutes } from "./unused-routes.js";
+
+/** What differs between two networks and no step of the outcome covers: other distributions, restarts, settings, and all that is not modelled. */
+export function compareEnds(before: Network, after: Network, outcome: PlanOutcome): readonly Caveat[] {
+  const restarted = findRestarted(outcome.kind === "proved" ? outcome.change.changes : []);
+  const clusters = (after.fleet ?? before.fleet)?.clusters ?? [];
+  return [
+    ...clusters.flatMap(({ name, distribution }) => {
+      if (distribution === "k3s") return [];
+      return distribution === "other" ? caveat.distribution(name) : caveat.podNetwork(name, distribution);
+    }),
+    ...findFilterCaveats(before),
+    ...findRestartCaveats(before, after, restarted),
+    ...findSettingCaveats(before, after, restarted),
+    ...findBackendCaveats(after),
+    ...findOutsideCaveats(before, after),
+    ...findOnLinkCaveats(before, after),
+    ...findUnusedRoutes(before, after),
+    ...(outcome.kind === "proved" ? findMtuCaveats(before, after) : []),
+    ...findIpv6Caveats(before, after),
+    ...findUnmodelledCaveats(before, after),
+  ];
+}
+
+function findIpv6Caveats(before: Network, after: Network): readonly Caveat[] {
+  const changed = findHostIpv6(before, after).filter((host) => changesIpv6([host]));
+  return changed.length === 0 ? [] : [caveat.ipv6(changed.map(({ host }) => hostId(host)))];
+}
+
+function findFilterCaveats({ snapshot }: Pick<Network, "snapshot">): readonly Caveat[] {
+  const hosts = [...snapshot.hosts.values()].flatMap(({ id, filter }) => (filter === undefined ? [] : [id]));
+  const ruled = [...snapshot.hosts.values()].flatMap(({ id, firewall }) =>
+    firewall?.tables.length ? [id] : [],
+  );
+  return [
+    ...(hosts.length === 0 ? [] : [caveat.packetFilter(hosts)]),
+    ...(ruled.length === 0 ? [] : [caveat.otherPorts(ruled)]),
+  ];
+}
+
+/** Rules that were read, and on which flows hang all the same; `findings` are those of the target. */
+export function findUnknownRules(findings: readonly Finding[]): readonly Caveat[] {
+  const found = findings.filter(isOfUnknownRule);
+  const hosts = [...new Set(found.flatMap(({ host }) => host ?? []))];
+  return found.slice(0, 1).map(({ message }) => caveat.unknownRules(hosts, message));
+}
+
+/** What the steps of a plan leave open: flows that invariants let go, and what a person has to do. */
+export function findStepCaveats(
+  outcome: Extract<PlanOutcome, { readonly kind: "proved" }>,
+  given: PlanIntent,
+): readonly Caveat[] {
+  const changes = new Map(outcome.change.changes.map((change) => [change.host, change]));
+  const byHand = outcome.phases
+    .flatMap(({ steps }) => steps)
+    .flatMap(({ host, fromStage, toStage }) => {
+      const { stages = [], operations = [] } = changes.get(host) ?? {};
+      const start = stages[fromStage];
+      return start === undefined ? [] : renderSteps(start, operations.slice(fromStage, toStage));
+    })
+    .flatMap((command) => (command.startsWith(BY_HAND) ? [command.slice(BY_HAND.length)] : []));
+  const [first] = byHand;
+  const tried = changes.size === 0 ? [] : findTriedHosts(outcome.change.before);
+  return [
+    ...(tried.length === 0 ? [] : [caveat.leases(tried)]),
+    ...findAwayCaveats({ ...outcome.change, clusters: given.clusters, strategy: outcome.strategy }),
+    ...findRestartStepCaveats(outcome.change.changes, outcome.strategy),
+    ...findFreedFlows(outcome, given),
+    ...(first === undefined ? [] : [caveat.byHand(byHand.length, first)]),
+    ...findBackProblems(outcome, given).map((problem) => caveat.wayBack(describeBackProblem(problem))),
+  ];
+}
+
+/** The caveats that follow from the start and the replayed steps of a plan file, whatever it lists; but for those of its way back, which need a proof. */
+export function findReplayedCaveats(
+  plan: PlanFile,
+  change: { readonly before: Snapshot; readonly changes: readonly HostChange[] },
+): readonly Caveat[] {
+  const [clusters, strategy] = [clustersOf(plan), plan.strategy ?? "live"];
+  return [
+    ...findFilterCaveats({ snapshot: change.before }),
+    ...findAwayCaveats({ ...change, clusters, strategy }),
+    ...findRestartStepCaveats(change.changes, strategy),
+    ...findFreedFlows({ change, phases: plan.phases }, { clusters, invariants: invariantsOf(plan) }),
+  ];
+}
+
+function findBackProblems(
+  { change, phases, strategy }: Extract<PlanOutcome, { readonly kind: "proved" }>,
+  { clusters, operator, sshPorts, invariants }: PlanIntent,
+): ReturnType<typeof judgeWayBack> {
+  const rated = rateMeasured({
+    ...change,
+    clusters,
+    operator,
+    sshPorts,
+    invariants,
+    pods: podLifeUnder([strategy]),
+  });
+  return judgeWayBack({ ...change, phases, strategy, clusters, operator, rated });
+}
+
+/** How a step begins that no shell can carry out. */
+const BY_HAND = "# by hand: ";

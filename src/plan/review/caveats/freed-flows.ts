@@ -1,0 +1,155 @@
+import {
+  type Cluster,
+  type Flow,
+  type HostId,
+  hostId,
+  type Invariant,
+  isDescribedByFacts,
+  type Segment,
+  type Snapshot,
+  type StagedHost,
+} from "#model/index.js";
+import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import {
+  type ExpectedFlow,
+  findInvariant,
+  indexOwners,
+  isDelivered,
+  stageHosts,
+} from "#plan/planner/index.js";
+import type { HostChange } from "#plan/search/index.js";
+import { findUnstatedFlows } from "#simulate/boot/index.js";
+import { buildSnapshotWorld, judgeFlow, ownedAddresses, type Verdict } from "#simulate/dataplane/index.js";
+import { caveat } from "./messages.js";
+
+/** As a plan file has it, too. */
+type Expected = Pick<ExpectedFlow, "to" | "during" | "after"> & { readonly from: string };
+
+interface FlowsOfPlan {
+  readonly change: { readonly before: Snapshot; readonly changes: readonly HostChange[] };
+  readonly phases: readonly { readonly expected: readonly Expected[] }[];
+}
+
+/** A flow that works now and that nothing holds the change to, with what becomes of it. */
+interface FreedFlow {
+  readonly from: HostId;
+  readonly owner: HostId | undefined;
+  /** Of the invariant that lets it go; null where it is left out of the proof, since it hangs on what is beyond a router. */
+  readonly why: string | null;
+  /** Its destination, with the host that owns it. */
+  readonly to: string;
+  /** What it is now, meanwhile and after. */
+  readonly fate: string;
+}
+
+/** Flows that work now, fail at some time of the change, and may do so by an invariant, or because the proof leaves them out: nobody is promised them. */
+export function findFreedFlows(
+  { change, phases }: FlowsOfPlan,
+  {
+    invariants,
+    clusters,
+  }: { readonly invariants: readonly Invariant[]; readonly clusters: readonly Cluster[] },
+): readonly Caveat[] {
+  const staged = stageHosts(change.before, change.changes);
+  const hasDevice = staged.some(({ stages }) => stages.some(isDescribedByFacts));
+  if (!hasDevice && !invariants.some(({ expect }) => expect === "free")) return [];
+  const ownerOf = indexOwners(staged);
+  const isLeftOut = findLeftOut(staged, change.before.segments);
+  const world = buildSnapshotWorld(change.before);
+  const worksNow = (from: HostId, to: IPv4): boolean => {
+    const host = world.indexOf.get(from);
+    return host !== undefined && isDelivered(judgeFlow(world, { host, to }, false).verdicts);
+  };
+  // A line that a phase shares with the one before says nothing new.
+  const news = phases.flatMap(({ expected }, index) => {
+    const last = phases[index - 1]?.expected ?? [];
+    return expected.filter((line, at) => line !== last[at]);
+  });
+  const freed = followFlows(news).flatMap((flow): readonly FreedFlow[] => {
+    const to = parseIPv4(flow.to);
+    if (to === null || flow.meanwhile.length === 0) return [];
+    const invariant = findInvariant(invariants, { from: flow.from, to }, ownerOf);
+    const isFree = invariant === null ? isLeftOut({ from: flow.from, to }) : invariant.expect === "free";
+    if (!isFree || !worksNow(flow.from, to)) return [];
+    const owner = ownerOf.get(to);
+    const fate = `delivered now, ${flow.meanwhile.join("/")} meanwhile, ${flow.after.join("/")} after`;
+    return [
+      {
+        from: flow.from,
+        owner,
+        why: invariant?.why ?? null,
+        to: `\`${flow.to}\`${owner === undefined ? "" : ` (\`${owner}\`)`}`,
+        fate,
+      },
+    ];
+  });
+  return [...clusters.flatMap((cluster) => partedMembers(cluster, freed)), ...byInvariant(freed)];
+}
+
+/** An address that the change takes away is not missed. */
+function findLeftOut(staged: readonly StagedHost[], segments: readonly Segment[]): (flow: Flow) => boolean {
+  const isUnstated = findUnstatedFlows(staged, segments);
+  const staying = new Set(ownedAddresses(staged.flatMap(({ stages }) => stages.slice(-1))));
+  return (flow) => staying.has(flow.to) && isUnstated(flow);
+}
+
+interface FollowedFlow extends Pick<ExpectedFlow, "from" | "to" | "after"> {
+  /** All that it may be but delivered, from the first phase to the last. */
+  readonly meanwhile: readonly Verdict[];
+}
+
+function followFlows(expected: readonly Expected[]): readonly FollowedFlow[] {
+  const flows = new Map<string, FollowedFlow>();
+  for (const { from, to, during, after } of expected) {
+    const known = flows.get(`${from} ${to}`)?.meanwhile ?? [];
+    const failing = during.filter((verdict) => verdict !== "delivered");
+    flows.set(`${from} ${to}`, {
+      from: hostId(from),
+      to,
+      after,
+      meanwhile: [...new Set([...known, ...failing])],
+    });
+  }
+  return [...flows.values()];
+}
+
+function partedMembers({ name, servers, agents }: Cluster, freed: readonly FreedFlow[]): readonly Caveat[] {
+  const members = new Set([...servers, ...agents].map(({ host }) => host));
+  const parted = freed.filter(
+    ({ from, owner, why }) =>
+      why !== null && members.has(from) && owner !== undefined && owner !== from && members.has(owner),
+  );
+  const pairs = [...new Set(parted.map(({ from, owner }) => `\`${from}\` to \`${owner}\``))];
+  return pairs.length === 0 ? [] : [caveat.quorum(name, pairs)];
+}
+
+function byInvariant(freed: readonly FreedFlow[]): readonly Caveat[] {
+  return [...new Set(freed.map(({ why }) => why))].map((reason) => {
+    const own = freed.filter(({ why }) => why === reason);
+    return reason === null ? caveat.farSide(foldFlows(own)) : caveat.freed(reason, foldFlows(own));
+  });
+}
+
+/** Senders whose flows fare alike stand together, and so do their destinations; what comes back stands first: it is an outage. */
+function foldFlows(freed: readonly FreedFlow[]): readonly string[] {
+  const senders = new Map<string, Set<string>>();
+  for (const { from, to, fate } of freed) addTo(senders, `${fate}\n${to}`, `\`${from}\``);
+  const targets = new Map<string, Set<string>>();
+  for (const [key, from] of senders) {
+    const [fate = "", to = ""] = key.split("\n");
+    addTo(targets, `${fate}\n${[...from].join(", ")}`, to);
+  }
+  const lines = [...targets].map(([key, to]) => {
+    const [fate = "", from = ""] = key.split("\n");
+    return `${from} to ${[...to].join(", ")}: ${fate}`;
+  });
+  const isOutage = (line: string): number => Number(!line.endsWith("delivered after"));
+  return lines.sort((a, b) => isOutage(a) - isOutage(b));
+}
+
+function addTo(groups: Map<string, Set<string>>, key: string, value: string): void {
+  const group = groups.get(key);
+  if (group === undefined) groups.set(key, new Set([value]));
+  else group.add(value);
+}

@@ -1,0 +1,156 @@
+import { readK3s } from "#formats/k3s/index.js";
+import { originalTree } from "#formats/secrets/index.js";
+import {
+  addTo,
+  groupBy,
+  type HostId,
+  type K3sConfiguration,
+  type K3sOpaque,
+  opaqueSetting,
+  valuesOfFlag,
+} from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
+
+/** One setting of k3s that a host has differently on the two sides. */
+export interface SettingChange {
+  readonly host: HostId;
+  /** Empty for a setting whose value is not kept. */
+  readonly flag: string;
+  /** As a message names it. */
+  readonly name: string;
+  /** Missing where the setting is not there, or its value is not kept. */
+  readonly from: string | undefined;
+  readonly to: string | undefined;
+  /** What becomes of it, ready for a sentence. */
+  readonly text: string;
+  /** The model has both values. */
+  readonly isModelled: boolean;
+  readonly changesIpv6: boolean;
+  /** The values differ only in IPv4 addresses, and each new one is on the host that had the old one. */
+  readonly followsHosts: boolean;
+}
+
+/** The settings that differ, host by host. Those that are known to leave the network alone are not among them. */
+export function findChangedSettings(before: Network, after: Network): readonly SettingChange[] {
+  const isMove = findMoves(before, after);
+  const [had, has] = [readSettings(before), readSettings(after)];
+  return [...has].flatMap(([host, young]) => {
+    const old = had.get(host) ?? new Map<string, Setting>();
+    return [...new Set([...old.keys(), ...young.keys()])].flatMap((name) => {
+      const [was, is] = [old.get(name), young.get(name)];
+      if (was?.value === is?.value && areAlike(was, is, (one, other) => one === other)) return [];
+      const flag = (is ?? was)?.flag ?? "";
+      const changesIpv6 = flag !== "tls-san" && ipv6Of(was) !== ipv6Of(is);
+      const isModelled = MODELLED.has(flag) && !changesIpv6;
+      const values = { from: was?.value, to: is?.value, text: describe(name, was, is) };
+      return [
+        { host, flag, name, ...values, isModelled, changesIpv6, followsHosts: areAlike(was, is, isMove) },
+      ];
+    });
+  });
+}
+
+const MODELLED: ReadonlySet<string> = new Set(
+  "node-ip flannel-backend flannel-iface cluster-cidr server tls-san cluster-init".split(" "),
+);
+
+interface Setting {
+  readonly flag: string;
+  readonly value?: string;
+  readonly parts: readonly K3sOpaque[];
+}
+
+/** Two values may differ only in what is masked, so checksums are also taken of the real text. Names come from the masked one. */
+function readSettings({
+  configurations,
+  fleet,
+  tree,
+}: Network): ReadonlyMap<HostId, ReadonlyMap<string, Setting>> {
+  const entries = new Map(fleet?.hosts.map(({ id, configuration }) => [id, configuration]));
+  return new Map(
+    [...configurations].map(([host, { k3s }]) => {
+      const real = (k3s?.opaque === undefined ? [] : (entries.get(host) ?? []))
+        .filter(({ dialect }) => dialect === "k3s")
+        .flatMap((entry) => (tree && readK3s(originalTree(tree), entry.path).k3s?.opaque) ?? []);
+      return [host, settingsOf(k3s, real)];
+    }),
+  );
+}
+
+/** Each setting by its name; one that is not set is missing. */
+function settingsOf(k3s: K3sConfiguration | null, real: readonly K3sOpaque[]): ReadonlyMap<string, Setting> {
+  if (k3s === null) return new Map();
+  const shown = [...flagsOf(k3s)].map(([flag, value]): [string, Setting] => [
+    `--${flag}`,
+    { flag, value, parts: [opaqueSetting(flag, value, k3s.source)] },
+  ]);
+  const hidden = [...groupBy(k3s.opaque ?? [], ({ name }) => name)].map(
+    ([name, parts]): [string, Setting] => [
+      name,
+      { flag: "", parts: [...parts, ...real.filter((each) => each.name === name)] },
+    ],
+  );
+  return new Map([...shown, ...hidden]);
+}
+
+function flagsOf(k3s: K3sConfiguration): ReadonlyMap<string, string> {
+  const { nodeIp, flannelBackend, flannelLink, podCidr, serviceCidr, server, tlsSans, isClusterInit } = k3s;
+  const values: readonly (readonly [string, string | null])[] = [
+    ["node-ip", nodeIp === null ? null : formatIPv4(nodeIp)],
+    ["flannel-backend", flannelBackend],
+    ["flannel-iface", flannelLink],
+    ["cluster-cidr", podCidr === null ? null : formatPrefix(podCidr)],
+    ["service-cidr", serviceCidr === null ? null : formatPrefix(serviceCidr)],
+    ["server", server],
+    ["tls-san", tlsSans.length === 0 ? null : [...tlsSans].sort().join(",")],
+    ["cluster-init", isClusterInit ? "true" : null],
+    ["config", k3s.start?.configFile?.path ?? null],
+  ];
+  const flags = new Map(values.flatMap(([flag, value]) => (value === null ? [] : [[flag, value] as const])));
+  for (const { key } of [...(k3s.dualStack ?? []), ...(k3s.otherSettings ?? [])])
+    flags.set(key, valuesOfFlag(k3s, key).join(","));
+  return flags;
+}
+
+type AreAlike = (from: string, to: string) => boolean;
+
+function areAlike(was: Setting | undefined, is: Setting | undefined, isAlike: AreAlike): boolean {
+  if (was === undefined || is === undefined || was.parts.length !== is.parts.length) return false;
+  return was.parts.every(({ checksum, addresses }, index) => {
+    const part = is.parts[index];
+    return (
+      part?.checksum === checksum && addresses.every((from, at) => isAlike(from, part.addresses[at] ?? ""))
+    );
+  });
+}
+
+/** Whether an address stays, or gives way to one that its host gets. */
+function findMoves(before: Network, after: Network): AreAlike {
+  const [had, has] = [before, after].map(({ snapshot }) => {
+    const owners = new Map<string, HostId[]>();
+    for (const { id, addresses } of snapshot.hosts.values())
+      for (const { ip } of addresses) addTo(owners, formatIPv4(ip), id);
+    return owners;
+  });
+  const isOn = (owners: typeof had, address: string, host: HostId): boolean =>
+    owners?.get(address)?.includes(host) === true;
+  return (from, to) =>
+    from === to || (had?.get(from) ?? []).some((host) => isOn(has, to, host) && !isOn(had, to, host));
+}
+
+/** The IPv6 addresses and networks in a setting. */
+function ipv6Of(setting: Setting | undefined): string {
+  const addresses = (setting?.parts ?? []).flatMap((part) => part.addresses);
+  const networks = setting?.flag.endsWith("-cidr") ? (setting.value?.split(",") ?? []) : [];
+  return [...addresses, ...networks].filter((text) => text.includes(":")).join();
+}
+
+/** The value of `datastore-endpoint` may hold a password: `postgres://user:secret@host`. */
+function describe(name: string, was: Setting | undefined, is: Setting | undefined): string {
+  const [old, young] = [was?.value, is?.value];
+  if (name === "--datastore-endpoint" || (old ?? young) === undefined) return `\`${name}\` changes`;
+  if (old === undefined) return `\`${name}\` becomes \`${young}\``;
+  if (young === undefined) return `\`${name}\` goes (it is \`${old}\`)`;
+  return `\`${name}\` changes from \`${old}\` to \`${young}\``;
+}

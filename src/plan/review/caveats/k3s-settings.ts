@@ -1,0 +1,125 @@
+import { cached, type Fleet, type Host, type HostId, type K3sConfiguration, roleOf } from "#model/index.js";
+import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
+import { findChangedSettings, type SettingChange } from "./k3s-differences.js";
+import { caveat } from "./messages.js";
+
+type Ends = Readonly<Record<"before" | "after", Network>>;
+
+interface Effect {
+  readonly isKnown: boolean;
+  readonly text: string;
+}
+
+/** Flags of k3s that differ between the sides: the kernel is told nothing of them, and k3s reads them only when it starts. */
+export function findSettingCaveats(
+  before: Network,
+  after: Network,
+  restarted: ReadonlySet<HostId>,
+): readonly Caveat[] {
+  const found = new Map<string, { change: SettingChange; unit: string; hosts: HostId[] }>();
+  for (const change of findUncovered({ before, after }, restarted)) {
+    const { host, text } = change;
+    const k3s = after.configurations.get(host)?.k3s ?? null;
+    const unit = after.snapshot.hosts.get(host)?.owners?.service ?? unitOf(after.fleet, host, k3s);
+    cached(found, `${text} ${unit}`, () => ({ change, unit, hosts: [] })).hosts.push(host);
+  }
+  return [...found.values()].map(({ hosts, change, unit }) => {
+    const [restart, what] = [`\`systemctl restart ${unit}\``, effectOf(change, after)];
+    return what.isKnown
+      ? caveat.harmless(hosts, change.text, restart, what.text)
+      : caveat.setting(hosts, change.text, restart, what.text);
+  });
+}
+
+/**
+ * The names of the changed settings of which a proof says nothing. One that only follows hosts to their new addresses is none of them,
+ * where the plan restarts its node.
+ */
+export function findUnprovedSettings(ends: Ends, restarted: ReadonlySet<HostId>): readonly string[] {
+  const unproved = findUncovered(ends, restarted).filter(
+    ({ host, isModelled, followsHosts }) =>
+      !isModelled && !(followsHosts && restarted.has(host)) && ends.before.configurations.get(host)?.k3s,
+  );
+  return [...new Set(unproved.map(({ name }) => name))];
+}
+
+function findUncovered({ before, after }: Ends, restarted: ReadonlySet<HostId>): readonly SettingChange[] {
+  const isCovered = ({ host, flag, to }: SettingChange): boolean =>
+    (flag === "node-ip" && nodeAddressOf(before, host) !== nodeAddressOf(after, host)) ||
+    isCarriedOut(flag, to, after.snapshot.hosts.get(host)) ||
+    (restarted.has(host) && followsAddresses({ host, flag, value: to }, after));
+  return findChangedSettings(before, after).filter(
+    (change) => change.changesIpv6 || !isCovered(change) || hasOtherPort(change),
+  );
+}
+
+/** Whether `--server` gets a port that is neither its old one nor that of k3s: nobody has said that something listens there. */
+function hasOtherPort({ flag, from, to }: SettingChange): boolean {
+  const [old, young] = [from, to].map((url) => /:(\d+)\/?$/.exec(url ?? "")?.[1]);
+  return flag === "server" && young !== undefined && young !== old && !["6443", "9345"].includes(young);
+}
+
+/** The plan has the restarts for it. Where the name in a URL leads nobody has looked. */
+function isCarriedOut(flag: string, value: string | undefined, host: Host | undefined): boolean {
+  const kind = host?.owners?.settings?.kind;
+  if (kind === "backend") return flag === "flannel-backend";
+  return (
+    kind === "endpoint" && (flag === "tls-san" || (flag === "server" && addressIn(value ?? "") !== null))
+  );
+}
+
+/** Whether a flag says no more than where the host itself, or a server of its cluster, is in the target. */
+function followsAddresses(
+  { host, flag, value }: { readonly host: HostId; readonly flag: string; readonly value: string | undefined },
+  after: Network,
+): boolean {
+  if (flag === "tls-san" || flag === "node-ip") return true;
+  const address = addressIn(value ?? "");
+  if (address === null) return false;
+  if (flag === "advertise-address") return address === nodeAddressOf(after, host);
+  const cluster = after.fleet?.clusters.find((each) => roleOf(each, host) !== null);
+  return (
+    flag === "server" &&
+    cluster?.servers.some((server) => nodeAddressOf(after, server.host) === address) === true
+  );
+}
+
+function addressIn(url: string): IPv4 | null {
+  return parseIPv4(/^(?:https?:\/\/)?([\d.]+)(?=[:/]|$)/.exec(url)?.[1] ?? "");
+}
+
+/** NixOS has one unit for both roles (nixos/modules/services/cluster/k3s); elsewhere the installer names that of an agent `k3s-agent`. */
+function unitOf(fleet: Fleet | null, host: HostId, k3s: K3sConfiguration | null): string {
+  const isListed = fleet?.clusters.some(({ agents }) => agents.some((agent) => agent.host === host)) ?? false;
+  const isNixos = fleet?.hosts.find(({ id }) => id === host)?.os === "nixos";
+  return (isListed || k3s?.role === "agent") && !isNixos ? "k3s-agent" : "k3s";
+}
+
+/** The network that these give is part of the target, as flannel lays it when k3s starts. */
+const MODELLED_FLAGS: ReadonlySet<string> = new Set(["flannel-backend", "flannel-iface", "cluster-cidr"]);
+
+function effectOf({ flag, to: value, changesIpv6 }: SettingChange, after: Network): Effect {
+  if (changesIpv6) return { isKnown: false, text: "unknown" };
+  if (flag === "tls-san")
+    return { isKnown: true, text: "its certificate has other names then, and no packet goes another way" };
+  if (flag === "node-ip") return { isKnown: true, text: "the node keeps its address" };
+  if (MODELLED_FLAGS.has(flag))
+    return { isKnown: false, text: "judged for the network alone, not for the cluster" };
+  const stranger = flag === "server" && value !== undefined ? unownedEndpoint(value, after) : null;
+  return {
+    isKnown: false,
+    text: stranger === null ? "unknown" : `unknown; no host of the fleet has \`${stranger}\``,
+  };
+}
+
+/** The address of a URL that no host has and no cluster has as its VIP. */
+function unownedEndpoint(url: string, { snapshot, fleet }: Network): string | null {
+  const address = addressIn(url);
+  if (address === null || fleet?.clusters.some(({ vip }) => vip === address)) return null;
+  const isOwned = [...snapshot.hosts.values()].some((host) =>
+    host.addresses.some(({ ip }) => ip === address),
+  );
+  return isOwned ? null : formatIPv4(address);
+}

@@ -1,0 +1,52 @@
+import type { Cluster } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import {
+  type DifferingFlow,
+  findInvariant,
+  indexOwners,
+  isExplained,
+  type PlanIntent,
+  stageHosts,
+} from "#plan/planner/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { say } from "./measured-messages.js";
+
+/** What a headline about "every flow that works now" does not cover, or covers without the model. */
+export function findMeasuredCaveats(
+  flows: readonly DifferingFlow[],
+  { snapshot }: Network,
+  { invariants, clusters }: Pick<PlanIntent, "invariants" | "clusters">,
+): readonly Caveat[] {
+  const ownerOf = indexOwners(stageHosts(snapshot, []));
+  const isFreed = (flow: DifferingFlow): boolean =>
+    findInvariant(invariants, flow, ownerOf)?.expect === "free";
+  const unexplained = flows.filter(
+    ({ observed, modelled }) => observed === "delivered" && !isExplained(modelled),
+  );
+  const lost = flows.filter(({ observed }) => observed === "lost");
+  const isWithin = ({ servers, agents }: Cluster, { from, to }: DifferingFlow): boolean => {
+    const members = new Set([...servers, ...agents].map(({ host }) => host));
+    const owner = ownerOf.get(to);
+    return owner !== undefined && members.has(from) && members.has(owner);
+  };
+  const groups = [
+    ...clusters.map((cluster) => ({
+      tell: (names: readonly string[]): Caveat => say.partedNow(cluster.name, names),
+      flows: lost.filter((flow) => isWithin(cluster, flow)),
+    })),
+    { tell: say.lostNow, flows: lost.filter((flow) => !clusters.some((cluster) => isWithin(cluster, flow))) },
+    { tell: say.unexplained, flows: unexplained.filter((flow) => !isFreed(flow)) },
+    { tell: say.unexplainedFree, flows: unexplained.filter(isFreed) },
+  ];
+  return groups.flatMap(({ tell, flows: own }) => (own.length === 0 ? [] : [tell(own.map(nameFlow))]));
+}
+
+/** From where it is known what works now. */
+export function assumeMeasured({ measurement }: Network): readonly string[] {
+  return measurement === undefined ? [] : [say.worksNow(measurement.at)];
+}
+
+function nameFlow({ from, to, size }: DifferingFlow): string {
+  return `\`${from}\` to \`${formatIPv4(to)}\`${size === undefined ? "" : " with full-size packets"}`;
+}

@@ -1,0 +1,33 @@
+import { type HostId, isClusterLink, type LinkName, linkOf } from "#model/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { caveat } from "./messages.js";
+
+const ETHERNET_MTU = 1500;
+
+/** What another MTU needs beside the steps of a plan: switches that carry it, and pods that are made anew. */
+export function findMtuCaveats(before: Network, after: Network): readonly Caveat[] {
+  const nodes = [...after.snapshot.hosts.values()].flatMap(({ id, links }) =>
+    links.some((link) => isClusterLink(link) && link.mtu !== (mtuOf(before, id, link.name) ?? link.mtu))
+      ? id
+      : [],
+  );
+  return [...findUnstatedSwitches(before, after), ...(nodes.length === 0 ? [] : [caveat.podMtu(nodes)])];
+}
+
+/** Where the fleet file states the MTU of a segment, `mtu-differs` holds it against the links. */
+function findUnstatedSwitches(before: Network, after: Network): readonly Caveat[] {
+  return (after.fleet?.segments ?? []).flatMap(({ id, mtu: stated, ports }) => {
+    if (stated !== null) return [];
+    const largest = ports.reduce((most, { host, link }) => {
+      const is = mtuOf(after, host, link) ?? 0;
+      return is > (mtuOf(before, host, link) ?? is) ? Math.max(most, is) : most;
+    }, 0);
+    return largest > ETHERNET_MTU ? caveat.switchMtu(id, largest) : [];
+  });
+}
+
+function mtuOf({ snapshot }: Network, id: HostId, link: LinkName): number | undefined {
+  const host = snapshot.hosts.get(id);
+  return host === undefined ? undefined : linkOf(host, link)?.mtu;
+}

@@ -1,0 +1,33 @@
+import { type Host, type HostId, isDefaultRoute } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { caveat } from "./messages.js";
+
+/** Hosts that send what leaves the fleet by another next hop than before, of which only a person knows where it leads. */
+export function findOutsideCaveats(before: Network, after: Network): readonly Caveat[] {
+  const users = new Map<IPv4, HostId[]>();
+  for (const host of after.snapshot.hosts.values()) {
+    const old = before.snapshot.hosts.get(host.id);
+    const known = new Set(old === undefined ? [] : defaultGateways(old));
+    for (const gateway of defaultGateways(host))
+      if (!known.has(gateway)) users.set(gateway, [...(users.get(gateway) ?? []), host.id]);
+  }
+  return [...users].flatMap(([gateway, hosts]) =>
+    isKnown(after, gateway) ? [] : [caveat.outside(hosts, formatIPv4(gateway))],
+  );
+}
+
+function defaultGateways({ routes }: Host): readonly IPv4[] {
+  return [...new Set(routes.filter(isDefaultRoute).flatMap(({ gateway }) => gateway ?? []))];
+}
+
+/** Whether a host has the address whose own routes were read, or are stated. */
+function isKnown({ snapshot, fleet }: Network, address: IPv4): boolean {
+  const described = new Set(
+    fleet?.hosts.flatMap(({ id, device }) => (device?.routes.length === 0 ? [id] : [])),
+  );
+  return [...snapshot.hosts.values()].some(
+    ({ id, addresses }) => !described.has(id) && addresses.some(({ ip }) => ip === address),
+  );
+}

@@ -1,0 +1,30 @@
+import { type HostId, isRestart, type Operation } from "#model/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import type { HostChange, Strategy } from "#plan/search/index.js";
+import { caveat } from "./messages.js";
+
+/** What the restarts among the steps of a plan mean for whoever carries it out. */
+export function findRestartStepCaveats(
+  changes: readonly HostChange[],
+  strategy: Strategy,
+): readonly Caveat[] {
+  // The other strategies promise the pods of a stopped node nothing.
+  const paused =
+    strategy === "live" ? changes.filter(({ operations }) => operations.some(laysPodNetwork)) : [];
+  return paused.length === 0 ? [] : [caveat.podGap(paused.map(({ host }) => host))];
+}
+
+/** The hosts that a step restarts with the files of the target. `etcd-peer` is none: it leaves the certificates to a person. */
+export function findRestarted(changes: readonly HostChange[]): ReadonlySet<HostId> {
+  const isTurn = (operation: Operation): boolean =>
+    isRestart(operation) && operation.kind !== "etcd-certificates";
+  const restarted = changes.filter(
+    ({ operations }) => operations.some(isTurn) && !operations.some(({ kind }) => kind === "etcd-peer"),
+  );
+  return new Set(restarted.map(({ host }) => host));
+}
+
+function laysPodNetwork(operation: Operation): boolean {
+  if (operation.kind !== "owner-acts" || operation.settings?.to.kind === "endpoint") return false;
+  return operation.isRestart && operation.announced !== null;
+}

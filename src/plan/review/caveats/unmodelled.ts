@@ -1,0 +1,78 @@
+import { KEPT_K3S_FLAGS } from "#formats/commands/index.js";
+import type { DhcpRange, DynamicLink, HostId, Issue } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { caveat } from "./messages.js";
+
+/** Something of a host that no command of a plan sets. */
+interface Fact {
+  /** Two facts are the same if this is. */
+  readonly identity: string;
+  readonly added: string;
+  readonly gone: string;
+}
+
+/**
+ * What two sides have differently and no command of a plan speaks of: DHCP clients, ranges and reservations, and what is not modelled of a
+ * host's state. The lines of its files are compared in `lines`.
+ */
+export function findUnmodelledCaveats(before: Network, after: Network): readonly Caveat[] {
+  const hostsOf = new Map<string, HostId[]>();
+  for (const host of after.snapshot.hosts.keys()) {
+    const [old, young] = [factsOf(before, host), factsOf(after, host)];
+    const differing = [
+      ...[...young].flatMap(([identity, { added }]) => (old.has(identity) ? [] : [added])),
+      ...[...old].flatMap(([identity, { gone }]) => (young.has(identity) ? [] : [gone])),
+    ];
+    const [first] = differing;
+    if (first === undefined) continue;
+    const rest = differing.length > 1 ? ` (and ${differing.length - 1} more)` : "";
+    const text = `${first.replace(/\.$/, "")}${rest}.`;
+    hostsOf.set(text, [...(hostsOf.get(text) ?? []), host]);
+  }
+  return [...hostsOf].map(([text, hosts]) => caveat.unmodelled(hosts, text));
+}
+
+function factsOf({ snapshot, configurations }: Network, id: HostId): ReadonlyMap<string, Fact> {
+  const { unmodelled = [], reserved = [] } = snapshot.hosts.get(id) ?? {};
+  const { issues = [], dynamicLinks = [], dhcpRanges = [] } = configurations.get(id) ?? {};
+  const ofFiles = new Set(issues.map(({ code }) => code));
+  const ofState = unmodelled.filter(
+    ({ code, lease }) => !ofFiles.has(code) && !dynamicLinks.some(({ link }) => link === lease?.link),
+  );
+  const facts = [
+    ...reserved.map(noteOf),
+    ...dynamicLinks.map(clientOf),
+    ...dhcpRanges.map(rangeOf),
+    ...[...ofState, ...issues.filter(isOfNoLine)]
+      .filter(({ severity }) => severity === "unmodelled")
+      .map(noteOf),
+  ];
+  return new Map(facts.map((fact) => [fact.identity, fact]));
+}
+
+/** Flags of k3s whose values are kept are compared by these. */
+function isOfNoLine({ code, message, source }: Issue): boolean {
+  const flag = code === "k3s/unmodelled-flag" ? (/`--([a-z-]+)`/.exec(message)?.[1] ?? "") : "";
+  return (source === null || /^(?:k3s|fleet)\//.test(code)) && !KEPT_K3S_FLAGS.has(flag);
+}
+
+function noteOf({ message }: { readonly message: string }): Fact {
+  return { identity: message, added: message, gone: `this holds today, and not in the target: ${message}` };
+}
+
+function clientOf({ source: _, ...client }: DynamicLink): Fact {
+  const metric = client.metric === undefined ? "" : ` with metric ${client.metric}`;
+  return thingOf(client, `a \`${client.protocol}\` client on \`${client.link}\`${metric}`);
+}
+
+function rangeOf({ link, first, last }: DhcpRange): Fact {
+  const place = link === null ? "" : ` on \`${link}\``;
+  const text = `a DHCP range from \`${formatIPv4(first)}\` to \`${formatIPv4(last)}\`${place}`;
+  return thingOf({ link, first, last }, text);
+}
+
+function thingOf(fields: object, text: string): Fact {
+  return { identity: JSON.stringify(fields), added: text, gone: `no longer ${text}` };
+}

@@ -1,0 +1,38 @@
+import { type HostId, type Route, routeKey, routeSlot, routeText } from "#model/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { caveat } from "./messages.js";
+
+/** New routes behind one in the same place of their table: the kernel goes on using the first. */
+export function findUnusedRoutes(before: Network, after: Network): readonly Caveat[] {
+  const found = new Map<string, { readonly hosts: HostId[]; readonly pair: HiddenRoute }>();
+  for (const { id, routes } of after.snapshot.hosts.values())
+    for (const pair of findHidden(before.snapshot.hosts.get(id)?.routes ?? [], routes)) {
+      const name = `${routeText(pair.route)}, ${routeText(pair.first)}`;
+      const known = found.get(name);
+      if (known === undefined) found.set(name, { hosts: [id], pair });
+      else known.hosts.push(id);
+    }
+  return [...found.values()].map(({ hosts, pair }) =>
+    caveat.unusedRoute(hosts, routeText(pair.route), routeText(pair.first)),
+  );
+}
+
+interface HiddenRoute {
+  readonly route: Route;
+  readonly first: Route;
+}
+
+function findHidden(old: readonly Route[], routes: readonly Route[]): readonly HiddenRoute[] {
+  if (old === routes) return [];
+  let known: ReadonlySet<string> | null = null;
+  const firsts = new Map<string, Route>();
+  return routes.flatMap((route) => {
+    const slot = routeSlot(route);
+    const first = firsts.get(slot);
+    if (first === undefined) firsts.set(slot, route);
+    if (first === undefined) return [];
+    known ??= new Set(old.map(routeKey));
+    return known.has(routeKey(route)) ? [] : [{ route, first }];
+  });
+}

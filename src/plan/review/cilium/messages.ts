@@ -1,0 +1,173 @@
+import { majorityOf } from "#plan/search/index.js";
+
+/** What a person does where there is no plan. */
+export interface Guide {
+  readonly title: string;
+  /** How far it can be trusted. */
+  readonly warning: string;
+  readonly steps: readonly GuideStep[];
+}
+
+/** One step of it. */
+interface GuideStep {
+  readonly title: string;
+  readonly text: string;
+  /** Lines for a shell. */
+  readonly commands: readonly string[];
+  readonly standsStill: string;
+  readonly wayBack: string;
+}
+
+/** What the steps have to know of a cluster. */
+interface Migration {
+  readonly cluster: string;
+  readonly servers: readonly string[];
+  readonly agents: readonly string[];
+  readonly etcdMembers: number;
+  readonly oldNetwork: string;
+  /** null: every candidate is in use. */
+  readonly newNetwork: string | null;
+}
+
+/** The order is that of docs.cilium.io, "Migrating a cluster to Cilium"; the folders are those of k3s, pkg/agent/config/config.go. */
+export function ciliumGuide(migration: Migration): Guide {
+  return {
+    title: `Steps of a person from flannel to Cilium, for cluster \`${migration.cluster}\``,
+    warning:
+      "Not proved, and `apply` does none of them. They follow Cilium's migration guide: both pod networks run side by side, and every pod gets a new address. Try them on a copy of the cluster first. Keep today's files of k3s until the step that names them.",
+    steps: [
+      install(migration),
+      SELECT,
+      moveNodes(migration),
+      MAKE_PRIMARY,
+      leaveFlannel(migration),
+      CLEAN_UP,
+    ],
+  };
+}
+
+const HELM = "--namespace kube-system cilium cilium/cilium";
+const LABEL = "io.cilium.migration/cilium-default";
+
+function install({ oldNetwork, newNetwork }: Migration): GuideStep {
+  const network =
+    newNetwork === null
+      ? "No private /16 was found that the fleet does not route: write a free one for `NEW_NETWORK`."
+      : `Its pods get \`${newNetwork}\`, into which no host of the fleet has a route; see that nobody else uses it.`;
+  return {
+    title: "Install Cilium beside flannel",
+    text: `${network} flannel keeps \`${oldNetwork}\`. Open UDP port 8473 between all nodes: 8472 is flannel's. Save and delete the NetworkPolicies, which would drop pods of the other network. The two folders are where k3s looks while it runs flannel; before v1.31.2 and the other releases of October 2024, \`binPath\` is \`/var/lib/rancher/k3s/data/current/bin\`. Go on when Cilium runs on all nodes and manages no pod.`,
+    commands: [
+      "cat > cilium.yaml <<'EOF'",
+      `ipam: { mode: cluster-pool, operator: { clusterPoolIPv4PodCIDRList: [${newNetwork ?? "NEW_NETWORK"}] } }`,
+      "tunnelPort: 8473",
+      "policyEnforcementMode: never",
+      "bpf: { hostLegacyRouting: true }",
+      "operator: { unmanagedPodWatcher: { restart: false } }",
+      "cni:",
+      "  customConf: true",
+      "  uninstall: false",
+      "  confPath: /var/lib/rancher/k3s/agent/etc/cni/net.d",
+      "  binPath: /var/lib/rancher/k3s/data/cni",
+      "EOF",
+      "helm repo add cilium https://helm.cilium.io/",
+      `helm install ${HELM} --values cilium.yaml`,
+      "cilium status --wait",
+    ],
+    standsStill: "No traffic. No NetworkPolicy is enforced until step 4.",
+    wayBack: "`helm uninstall --namespace kube-system cilium`, and apply the NetworkPolicies again.",
+  };
+}
+
+const SELECT: GuideStep = {
+  title: "Let a label hand a node to Cilium",
+  text: "No node has the label yet. Before Cilium 1.16 the version is `cilium.io/v2alpha1`.",
+  commands: [
+    "kubectl apply --server-side -f - <<'EOF'",
+    "apiVersion: cilium.io/v2",
+    "kind: CiliumNodeConfig",
+    "metadata: { namespace: kube-system, name: cilium-default }",
+    "spec:",
+    `  nodeSelector: { matchLabels: { ${LABEL}: "true" } }`,
+    "  defaults:",
+    '    custom-cni-conf: "false"',
+    '    cni-exclusive: "true"',
+    "    cni-chaining-mode: none",
+    "    write-cni-conf-when-ready: /host/etc/cni/net.d/05-cilium.conflist",
+    "EOF",
+  ],
+  standsStill: "Nothing.",
+  wayBack: "`kubectl delete --namespace kube-system ciliumnodeconfig cilium-default`.",
+};
+
+function moveNodes(migration: Migration): GuideStep {
+  const order = [...migration.agents, ...migration.servers];
+  return {
+    title: "Move one node after the other",
+    text: `Run \`move NAME\` in this order, with the names that \`kubectl get nodes\` prints: ${listed(order)}. Go on to the next one when a new pod on this one has an address of Cilium's network and reaches the API and the pods of other nodes.`,
+    commands: [
+      "move() {",
+      '  kubectl drain --ignore-daemonsets "$1" &&',
+      `  kubectl label node --overwrite "$1" ${LABEL}=true &&`,
+      '  kubectl --namespace kube-system delete pod -l k8s-app=cilium --field-selector "spec.nodeName=$1" &&',
+      "  kubectl --namespace kube-system rollout status daemonset/cilium &&",
+      '  echo "Reboot $1, and press Enter when it is back." && read -r answer &&',
+      '  cilium status --wait && kubectl uncordon "$1"',
+      "}",
+    ],
+    standsStill: `That node and its pods, which start anew elsewhere. ${describeServerAway(migration)}`,
+    wayBack:
+      "Drain the node, remove its label, delete its Cilium pod, remove `05-cilium.conflist` from `confPath`, reboot and uncordon it. k3s writes flannel's file again when it starts.",
+  };
+}
+
+const MAKE_PRIMARY: GuideStep = {
+  title: "Make Cilium the CNI of all nodes",
+  text: "Only when `cilium status` counts every pod as managed. This also puts Cilium's files into the usual folders, where k3s looks once flannel is off: see that `/etc/cni/net.d/05-cilium.conflist` is on every node. Then apply the NetworkPolicies again.",
+  commands: [
+    `helm upgrade ${HELM} --values cilium.yaml \\`,
+    "  --set cni.customConf=false,cni.confPath=/etc/cni/net.d,cni.binPath=/opt/cni/bin \\",
+    "  --set policyEnforcementMode=default,operator.unmanagedPodWatcher.restart=true",
+    "kubectl --namespace kube-system rollout restart daemonset/cilium",
+    "cilium status --wait",
+    "kubectl delete --namespace kube-system ciliumnodeconfig cilium-default",
+  ],
+  standsStill: "No new pod starts on a node while Cilium restarts there.",
+  wayBack: "`helm rollback --namespace kube-system cilium`, and step 2 again.",
+};
+
+function leaveFlannel(migration: Migration): GuideStep {
+  const { servers, agents } = migration;
+  const then =
+    agents.length === 0
+      ? ""
+      : ` Then restart k3s on ${listed(agents)}: agents take the setting from the servers.`;
+  return {
+    title: "Turn flannel off",
+    text: `On ${listed(servers)}, one at a time: put the files of the target in place, add \`disable-network-policy: true\`, restart k3s, and wait until the node is Ready.${then}`,
+    commands: [],
+    standsStill: `The k3s of one node; pods go on running. ${describeServerAway(migration)}`,
+    wayBack: "The old files, and the same restarts in the same order.",
+  };
+}
+
+const CLEAN_UP: GuideStep = {
+  title: "Remove what flannel has left",
+  text: "Its links, routes and iptables rules go with the next reboot of each node, which can wait. Write `backend: none` into the fleet file, and collect a new snapshot.",
+  commands: [],
+  standsStill: "One node at a time, as in step 3.",
+  wayBack: "None is needed.",
+};
+
+function describeServerAway({ servers, etcdMembers }: Migration): string {
+  const spare = etcdMembers - 1 - majorityOf(etcdMembers);
+  if (servers.length === 1 || (etcdMembers > 0 && spare < 0))
+    return "While a server is away, the API is down.";
+  return etcdMembers > 0 && spare === 0
+    ? "While a server is away, no second one may fail: etcd would lose its quorum."
+    : "While a server is away, the others serve the API.";
+}
+
+function listed(hosts: readonly string[]): string {
+  return hosts.map((host) => `\`${host}\``).join(", ");
+}

@@ -1,0 +1,147 @@
+import {
+  type Address,
+  findNodes,
+  type Host,
+  type HostId,
+  isClusterLink,
+  linkOf,
+  networkOf,
+  type Route,
+} from "#model/index.js";
+import { contains, covers, type IPv4, ipv4, type Prefix } from "#model/ip/index.js";
+import type { Gap } from "#plan/file/index.js";
+import { routeTo } from "#plan/planner/index.js";
+import { compileHost } from "#simulate/dataplane/index.js";
+import { masquerades } from "./masquerading.js";
+import { gap, type HostAddress } from "./messages.js";
+import { listEnds, listMoves, type Move, reverseMoves } from "./moves.js";
+import type { PlannedSteps } from "./planned-steps.js";
+
+/**
+ * The connections of an address that a host gives up hang. They survive if it is away for a moment, gets another prefix, or moves to another
+ * interface: a socket knows only the address. Those through a router hang earlier if the router leaves their network first.
+ */
+export function findRemovedAddressGaps(steps: PlannedSteps): readonly Gap[] {
+  const removals = listRemovals(steps);
+  if (removals.length === 0) return [];
+  const hosts = [...steps.before.hosts.values()];
+  const gateways = new Set(hosts.flatMap((host) => listOwnRoutes(host).map(({ gateway }) => gateway)));
+  const routers = new Set(
+    hosts.flatMap(({ id, addresses }) => (addresses.some(({ ip }) => gateways.has(ip)) ? id : [])),
+  );
+  const ofRouters = removals.filter(({ host }) => routers.has(host));
+  const phaseOf = ({ ip, phase }: Removal): number =>
+    Math.min(phase, ofRouters.find(({ network }) => contains(network, ip))?.phase ?? phase);
+  const phases = removals.map(phaseOf);
+  return [...new Set(phases)].map((phase) =>
+    gap.addressRemoved(
+      removals.filter((_, place) => phases[place] === phase),
+      phase,
+    ),
+  );
+}
+
+interface Removal extends HostAddress {
+  readonly network: Prefix;
+  readonly phase: number;
+}
+
+/** The addresses that go for good, in the order of their phases. */
+function listRemovals(steps: PlannedSteps): readonly Removal[] {
+  const ends = listEnds(steps);
+  return listMoves(steps).flatMap((moves, index) =>
+    moves.flatMap(({ host, first, last }) => {
+      const goes = (ip: IPv4): boolean =>
+        has(steps.before.hosts.get(host), ip) && !has(last, ip) && !has(ends.get(host), ip);
+      const own = first.addresses.filter((address) => isOwn(first, address) && goes(address.ip));
+      const networks = new Map(own.map((address) => [address.ip, networkOf(address)]));
+      return [...networks].map(([ip, network]) => ({ host, ip, network, phase: index + 1 }));
+    }),
+  );
+}
+
+/**
+ * The kernel forgets masqueraded connections when their address is deleted, even with another prefix left, when their interface goes down, and
+ * when their route takes another interface; net/netfilter/nf_nat_masquerade.c, and nf_nat_oif_changed.
+ */
+export function findMasqueradeGaps(steps: PlannedSteps): readonly Gap[] {
+  const { before, clusters } = steps;
+  const nodes = findNodes(before.hosts, clusters);
+  const fleet = [...before.hosts.values()].flatMap(({ addresses }) => addresses.map(({ ip }) => ip));
+  const findReset = (move: Move): readonly HostAddress[] => {
+    const { host, first, last } = move;
+    const isHit = (address: Address): boolean =>
+      has(before.hosts.get(host), address.ip) &&
+      has(last, address.ip) &&
+      masquerades(first, address.link, nodes.has(host));
+    const hit = [...listFlushed(move), ...listRerouted(move, fleet)].filter(isHit);
+    return [...new Set(hit.map(({ ip }) => ip))].map((ip) => ({ host, ip }));
+  };
+  const phases = listMoves(steps);
+  const forward = phases.map((moves) => moves.flatMap(findReset));
+  const named = new Set<HostId>(forward.flat().map(({ host }) => host));
+  const back = reverseMoves(phases)
+    .flat()
+    .filter(({ host }) => !named.has(host))
+    .flatMap(findReset);
+  return [
+    ...forward.flatMap((reset, index) => (reset.length === 0 ? [] : gap.masqueradeReset(reset, index + 1))),
+    ...(back.length === 0 ? [] : [gap.masqueradeRolledBack(back)]),
+  ];
+}
+
+/** Masquerading takes a primary address, but the kernel flushes by the address alone. */
+function listFlushed({ stages, operations }: Move): readonly Address[] {
+  return stages.flatMap((stage, index) => {
+    const [next, operation] = [stages[index + 1], operations[index]];
+    if (next === undefined) return [];
+    const isFlushed = ({ link, ip, length }: Address): boolean =>
+      (operation?.kind === "address-last" && operation.address.ip === ip) ||
+      !next.addresses.some((other) => other.link === link && other.ip === ip && other.length === length) ||
+      (linkOf(stage, link)?.isUp === true && linkOf(next, link)?.isUp !== true);
+    return stage.addresses.filter((address) => !address.isSecondary && isFlushed(address));
+  });
+}
+
+/** TEST-NET-2 stands for the internet; RFC 5737. */
+const INTERNET = ipv4(0xc6336401);
+
+/** The addresses of the interfaces that lose a destination to another one. A new connected network counts only if it holds a host today. */
+function listRerouted({ first, last }: Move, fleet: readonly IPv4[]): readonly Address[] {
+  if (first.routes === last.routes) return [];
+  const samples = [...listOnlyIn(first, last), ...listOnlyIn(last, first)].flatMap(
+    ({ destination, gateway }) => {
+      if (gateway === null) return fleet.find((ip) => contains(destination, ip) && !has(first, ip)) ?? [];
+      return destination.length === 0 ? INTERNET : destination.address;
+    },
+  );
+  const left = samples.flatMap((to) => {
+    const [old, next] = [first, last].map((stage) => routeTo(compileHost(stage), to)?.link ?? null);
+    return next !== null && old !== next ? (old ?? []) : [];
+  });
+  return first.addresses.filter(({ link, isSecondary }) => !isSecondary && left.includes(link));
+}
+
+function listOnlyIn(one: Host, other: Host): readonly Route[] {
+  const keyOf = ({ destination, link, metric }: Route): string =>
+    `${destination.address}/${destination.length} ${link} ${metric}`;
+  const known = new Set(other.routes.map(keyOf));
+  return listOwnRoutes(one).filter((route) => !known.has(keyOf(route)));
+}
+
+/** Without the routes to pods: what goes there is not masqueraded, and their next hops are no routers. */
+function listOwnRoutes({ routes, owners }: Host): readonly Route[] {
+  const pods = owners?.podNetworks ?? [];
+  return routes.filter(
+    ({ type, destination }) => type === "unicast" && !pods.some((network) => covers(network, destination)),
+  );
+}
+
+function has(host: Host | undefined, ip: IPv4): boolean {
+  return host?.addresses.some((address) => address.ip === ip) === true;
+}
+
+function isOwn(host: Host, { link: name }: Address): boolean {
+  const link = linkOf(host, name);
+  return link !== null && !isClusterLink(link);
+}

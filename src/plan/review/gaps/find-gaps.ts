@@ -1,0 +1,30 @@
+import type { Gap } from "#plan/file/index.js";
+import { findMasqueradeGaps, findRemovedAddressGaps } from "./address-gaps.js";
+import { findGuestGaps } from "./guest-gaps.js";
+import { findMtuGaps, findPodMtuGaps } from "./mtu-gaps.js";
+import { findNetifdGaps } from "./netifd-gaps.js";
+import type { PlannedSteps } from "./planned-steps.js";
+import { findStpGaps } from "./stp-gaps.js";
+
+/** One function for each cause. */
+const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
+  findMtuGaps,
+  findPodMtuGaps,
+  findRemovedAddressGaps,
+  findMasqueradeGaps,
+  findGuestGaps,
+  findNetifdGaps,
+  findStpGaps,
+];
+
+/** The losses that the steps of a plan bring, in the order of their phases. */
+export function findGaps(steps: PlannedSteps): readonly Gap[] {
+  const order = ({ phase }: Gap): number => phase ?? steps.phases.length + 1;
+  return FINDERS.flatMap((find) => find(steps)).toSorted((a, b) => order(a) - order(b));
+}
+
+/** The derived gaps, and the stated ones of other causes: those cannot be derived from a plan file. */
+export function joinGaps(stated: readonly Gap[], derived: readonly Gap[]): readonly Gap[] {
+  const causes = new Set(derived.map(({ cause }) => cause));
+  return [...derived, ...stated.filter(({ cause }) => !causes.has(cause))];
+}

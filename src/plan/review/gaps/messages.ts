@@ -1,0 +1,65 @@
+import type { HostId } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import type { Gap } from "#plan/file/index.js";
+import { few } from "../caveats/messages.js";
+
+/** An address of a host. */
+export interface HostAddress {
+  readonly host: HostId;
+  readonly ip: IPv4;
+}
+
+/** The gaps of open connections and running pods; each gives one gap. */
+export const gap = {
+  mtuShrinks: (hosts: readonly HostId[], phase: number): Gap => ({
+    ...ofHosts("mtu-shrinks", hosts, phase),
+    message: `Open connections to ${names(hosts)} hang on large packets once the MTU shrinks: their other ends keep the old size. New connections work, so restart the services that hold long ones (storage, databases).`,
+  }),
+  mtuShrinksInTurn: (hosts: readonly HostId[], phase: number): Gap => ({
+    ...ofHosts("mtu-shrinks-in-turn", hosts, phase),
+    message: `Open connections to ${names(hosts)} stall on large packets until this plan has lowered the MTU of their other ends too. Those from hosts outside the fleet may hang for good.`,
+  }),
+  mtuRolledBack: (hosts: readonly HostId[]): Gap => ({
+    ...ofHosts("mtu-rolled-back", hosts, null),
+    message: `Only in a rollback: connections to ${names(hosts)} that were opened with the larger MTU stall until both ends have the old one again.`,
+  }),
+  podsKeepMtu: (hosts: readonly HostId[], phase: number): Gap => ({
+    ...ofHosts("pods-keep-mtu", hosts, phase),
+    kind: "interruption",
+    message: `Running pods on ${names(hosts)} keep an MTU above that of their node. Large packets from hosts with a larger MTU do not reach them until you recreate them with a smaller one.`,
+  }),
+  addressRemoved: (addresses: readonly HostAddress[], phase: number): Gap => ({
+    ...ofAddresses("address-removed", addresses, phase),
+    message: `Open connections from and to ${place(addresses)} hang once the address is removed, and have to be opened again.`,
+  }),
+  masqueradeReset: (addresses: readonly HostAddress[], phase: number): Gap => ({
+    ...ofAddresses("masquerade-reset", addresses, phase),
+    message: `Open connections of pods or guests that are masqueraded as ${place(addresses)} are reset, and again in a rollback. New connections work.`,
+  }),
+  masqueradeRolledBack: (addresses: readonly HostAddress[]): Gap => ({
+    ...ofAddresses("masquerade-rolled-back", addresses, null),
+    message: `Only in a rollback: connections of pods or guests that are masqueraded as ${place(addresses)} are reset.`,
+  }),
+} as const;
+
+type Fields = Omit<Gap, "message">;
+
+function ofHosts(cause: string, hosts: readonly HostId[], phase: number | null): Fields {
+  return { kind: "open-connections", cause, hosts: [...new Set(hosts)], addresses: [], phase, seconds: null };
+}
+
+function ofAddresses(cause: string, addresses: readonly HostAddress[], phase: number | null): Fields {
+  const hosts = addresses.map(({ host }) => host);
+  return {
+    ...ofHosts(cause, hosts, phase),
+    addresses: [...new Set(addresses.map(({ ip }) => formatIPv4(ip)))],
+  };
+}
+
+function names(hosts: readonly HostId[]): string {
+  return few(hosts.map((host) => `\`${host}\``));
+}
+
+function place(addresses: readonly HostAddress[]): string {
+  return few(addresses.map(({ host, ip }) => `${formatIPv4(ip)} (\`${host}\`)`));
+}

@@ -1,0 +1,129 @@
+import {
+  cached,
+  findNodeLink,
+  findNodes,
+  findPodMtu,
+  type Host,
+  type HostId,
+  isClusterLink,
+  linkOf,
+  type Snapshot,
+} from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import type { Gap } from "#plan/file/index.js";
+import { TAG_BYTES } from "#simulate/dataplane/index.js";
+import { buildDropTest, type Shrunk } from "./dropped-segments.js";
+import { gap } from "./messages.js";
+import { listEnds, listMoves, type Move, reverseMoves } from "./moves.js";
+import type { PlannedSteps } from "./planned-steps.js";
+import { buildUnlistedTest } from "./unlisted-peers.js";
+
+/** TCP agrees on a segment size once, so open connections hang when the receiver no longer takes that size: in a phase, or in the rollback of a raise. */
+export function findMtuGaps(steps: PlannedSteps): readonly Gap[] {
+  const phases = listMoves(steps);
+  const after = { ...steps.before, hosts: listEnds(steps) };
+  const forward = findHangs(steps.before, phases);
+  const back = findHangs(after, reverseMoves(phases)).flat();
+  const isLasting = forward.flat().length === 0 ? () => false : buildLastingTest(after);
+  return [
+    ...forward.flatMap((hangs, index) => {
+      if (hangs.length === 0) return [];
+      return (hangs.some(isLasting) ? gap.mtuShrinks : gap.mtuShrinksInTurn)(hostsOf(hangs), index + 1);
+    }),
+    ...(back.length === 0 ? [] : [gap.mtuRolledBack(hostsOf(back))]),
+  ];
+}
+
+/** The proof of a `live` plan covers what the fleet's hosts send to running pods. It does not cover other senders, nor nodes that are stopped. */
+export function findPodMtuGaps(steps: PlannedSteps): readonly Gap[] {
+  const { before, clusters, strategy } = steps;
+  const nodes = findNodes(before.hosts, clusters);
+  const hasUnlisted = buildUnlistedTest(before);
+  const isHit = (move: Move): boolean => {
+    const node = nodes.get(move.host)?.host;
+    if (node === undefined || !shrinks(move)) return false;
+    const [old = 0, next = old] = [move.first, move.last].map((stage) => findNodeLink(stage)?.mtu);
+    return (
+      next < old && next + TAG_BYTES < (findPodMtu(node) ?? 0) && (strategy !== "live" || hasUnlisted(move))
+    );
+  };
+  return listMoves(steps).flatMap((moves, index) => {
+    const hit = moves.filter(isHit);
+    return hit.length === 0 ? [] : gap.podsKeepMtu(hostsOf(hit), index + 1);
+  });
+}
+
+/** Connections to a host that hang. `shrunk` is null where their other end is not in the fleet. */
+interface Hang {
+  readonly host: HostId;
+  readonly shrunk: Shrunk | null;
+}
+
+/** By phase. A bridge or VLAN may shrink in an earlier phase than the NIC below it, and only the NIC drops frames. */
+function findHangs(start: Snapshot, phases: readonly (readonly Move[])[]): readonly (readonly Hang[])[] {
+  if (!phases.some((moves) => moves.some(shrinks))) return [];
+  const state = new Map(start.hosts);
+  const agreed = new Map<HostId, Map<IPv4, number>>();
+  const hasUnlisted = buildUnlistedTest(start);
+  return phases.map((moves) => {
+    for (const { host, stages, last } of moves) {
+      noteMtus(
+        cached(agreed, host, () => new Map()),
+        stages,
+      );
+      state.set(host, last);
+    }
+    if (!moves.some(shrinks)) return [];
+    const firsts = new Map(moves.map(({ host, first }) => [host, first]));
+    const staged = [...state].map(([id, last]) => ({ id, stages: [firsts.get(id) ?? [], last].flat() }));
+    const hanging = [...agreed]
+      .flatMap(([id, mtus]) => listShrunk(state.get(id), mtus))
+      .filter(buildDropTest(staged, start.segments));
+    for (const { host, ip, mtu } of hanging) agreed.get(host)?.set(ip, mtu);
+    return [
+      ...hanging.map((shrunk) => ({ host: shrunk.host, shrunk })),
+      ...moves.filter(hasUnlisted).map(({ host }) => ({ host, shrunk: null })),
+    ];
+  });
+}
+
+/** Whether a link of the host's own gets a smaller MTU, or an address moves to such a link. */
+function shrinks({ first, last }: Move): boolean {
+  if (first.links === last.links && first.addresses === last.addresses) return false;
+  const old = new Map(listMtus(first));
+  return (
+    last.links.some((link) => !isClusterLink(link) && link.mtu < (linkOf(first, link.name)?.mtu ?? 0)) ||
+    listMtus(last).some(([ip, mtu]) => mtu < (old.get(ip) ?? 0))
+  );
+}
+
+function noteMtus(agreed: Map<IPv4, number>, stages: readonly Host[]): void {
+  for (const [ip, mtu] of stages.flatMap(listMtus)) agreed.set(ip, Math.max(mtu, agreed.get(ip) ?? 0));
+}
+
+function listShrunk(host: Host | undefined, agreed: ReadonlyMap<IPv4, number>): readonly Shrunk[] {
+  if (host === undefined) return [];
+  return listMtus(host).flatMap(([ip, mtu]) => {
+    const agreedMtu = agreed.get(ip) ?? 0;
+    return mtu < agreedMtu ? { host: host.id, ip, agreedMtu, mtu } : [];
+  });
+}
+
+function listMtus(host: Host): readonly (readonly [IPv4, number])[] {
+  return host.addresses.flatMap(({ ip, link: name }) => {
+    const link = linkOf(host, name);
+    return link === null || isClusterLink(link) ? [] : [[ip, link.mtu] as const];
+  });
+}
+
+function buildLastingTest({ hosts, segments }: Snapshot): (hang: Hang) => boolean {
+  const drops = buildDropTest(
+    [...hosts].map(([id, host]) => ({ id, stages: [host] })),
+    segments,
+  );
+  return ({ shrunk }) => shrunk === null || drops(shrunk);
+}
+
+function hostsOf(list: readonly { readonly host: HostId }[]): readonly HostId[] {
+  return [...new Set(list.map(({ host }) => host))];
+}

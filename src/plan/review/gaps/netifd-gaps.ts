@@ -1,0 +1,79 @@
+import { type Host, hostId, type LinkName, linkOf } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { Gap, HostIpv6 } from "#plan/file/index.js";
+import { few } from "../caveats/messages.js";
+import type { PlannedSteps } from "./planned-steps.js";
+
+/** Twice the longest restart in the recordings of OpenWrt 24.10, from the deletion of a bridge until the new one forwards. */
+const RESTART_SECONDS = 2;
+
+/**
+ * OpenWrt's netifd reads its file when a change is confirmed or rolled back. It then restarts each interface whose addresses, gateway or
+ * device differ from what it read last, whatever the kernel has (interface.c, interface_change_config). Routes change without a restart.
+ */
+export function findNetifdGaps({ before, changes, files, ipv6 = [] }: PlannedSteps): readonly Gap[] {
+  const routers = files.filter(({ dialect, at }) => dialect === "uci" && at === "/etc/config/network");
+  return routers.flatMap(({ host }) => {
+    const stages = changes.find((change) => change.host === host)?.stages ?? [];
+    const first = stages[0] ?? before.hosts.get(hostId(host));
+    if (first === undefined) return [];
+    const last = stages.at(-1) ?? first;
+    const ofIpv6 = ipv6.find((each) => each.host === host);
+    const isRestarted = (link: LinkName): boolean =>
+      settingsOf(first, link, ofIpv6?.before) !== settingsOf(last, link, ofIpv6?.after);
+    const links = last.links.map(({ name }) => name).filter(isRestarted);
+    const uplinks = links.filter((link) => gatewaysOf(last, link).length > 0);
+    return [
+      ...(links.length === 0 ? [] : [interruption(links, [first, last])]),
+      ...(uplinks.length === 0 ? [] : [lostMasquerade(uplinks, [first, last])]),
+    ];
+  });
+}
+
+/** What the sections `interface` and `device` say of a link, as one text. */
+function settingsOf(host: Host, link: LinkName, ipv6: HostIpv6["before"] = []): string {
+  const addresses = host.addresses.filter((address) => address.link === link);
+  const ofIpv6 = ipv6.filter(
+    (each) => each.link === link && (each.kind !== "route" || each.destination === "default"),
+  );
+  const { mtu, mac, type } = linkOf(host, link) ?? {};
+  return JSON.stringify([
+    addresses.map(({ ip, length, peer }) => `${ip}/${length} ${peer}`).sort(),
+    gatewaysOf(host, link),
+    ofIpv6,
+    [mtu, mac, type?.kind],
+  ]);
+}
+
+function gatewaysOf({ routes }: Host, link: LinkName): readonly string[] {
+  return routes
+    .filter((route) => route.link === link && route.destination.length === 0)
+    .map(({ gateway, metric, table }) => `${gateway} ${metric} ${table}`)
+    .sort();
+}
+
+type Ends = readonly [Host, Host];
+
+function interruption(links: readonly LinkName[], ends: Ends): Gap {
+  const message = `netifd on \`${ends[0].id}\` restarts ${quoted(links)} when the change is confirmed, and again in a rollback. Traffic there stops for up to ${RESTART_SECONDS} s.`;
+  return { kind: "interruption", ...placeOf(links, ends), seconds: RESTART_SECONDS, message };
+}
+
+/** The kernel forgets what it has masqueraded behind an address that is deleted (net/netfilter/nf_nat_masquerade.c, masq_inet_event). */
+function lostMasquerade(links: readonly LinkName[], ends: Ends): Gap {
+  const message = `Connections that \`${ends[0].id}\` masquerades on ${quoted(links)} may be reset when netifd restarts the interface.`;
+  return { kind: "open-connections", ...placeOf(links, ends), seconds: null, message };
+}
+
+function placeOf(
+  links: readonly LinkName[],
+  ends: Ends,
+): Pick<Gap, "cause" | "hosts" | "addresses" | "phase"> {
+  const held = ends.flatMap(({ addresses }) => addresses.filter(({ link }) => links.includes(link)));
+  const addresses = [...new Set(held.map(({ ip }) => formatIPv4(ip)))];
+  return { cause: "netifd-reload", hosts: [ends[0].id], addresses, phase: null };
+}
+
+function quoted(links: readonly LinkName[]): string {
+  return few(links.map((link) => `\`${link}\``));
+}

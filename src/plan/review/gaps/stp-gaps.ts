@@ -1,0 +1,71 @@
+import { attributeOf, type Host, type HostId, type Link, linkOf } from "#model/index.js";
+import type { Gap } from "#plan/file/index.js";
+import { few } from "../caveats/messages.js";
+import type { PlannedSteps } from "./planned-steps.js";
+
+/**
+ * Under STP a port listens and learns for twice the forward delay before it forwards (net/bridge/br_stp_timer.c). That is a gap where the port
+ * was in use before the change; in the rollback too.
+ */
+export function findStpGaps({ changes, phases }: PlannedSteps): readonly Gap[] {
+  const stagesOf = new Map(changes.map(({ host, stages }) => [host, stages]));
+  const forward = phases.flatMap(({ steps }, index) => {
+    const waits = steps.flatMap(({ host, fromStage, toStage }) => {
+      const stages = stagesOf.get(host) ?? [];
+      return findWaits(stages.slice(fromStage, toStage + 1), stages[0]);
+    });
+    return gapOf(waits, index + 1);
+  });
+  return [
+    ...forward,
+    ...gapOf(
+      changes.flatMap(({ stages }) => findWaits(stages.toReversed(), stages[0])),
+      null,
+    ),
+  ];
+}
+
+interface Wait {
+  readonly host: HostId;
+  readonly port: Link;
+  readonly seconds: number;
+}
+
+function findWaits(stages: readonly Host[], start: Host | undefined): readonly Wait[] {
+  return stages.slice(1).flatMap((stage, place) => {
+    const before = stages[place];
+    if (before === undefined || start === undefined || before.links === stage.links) return [];
+    return stage.links.flatMap((port): readonly Wait[] => {
+      const bridge = bridgeOf(stage, port);
+      if (bridge === null || attributeOf(bridge, "bridge.stp_state") === "0") return [];
+      const isNew = bridgeOf(before, linkOf(before, port.name))?.name !== bridge.name;
+      const seconds = Math.ceil(Number(attributeOf(bridge, "bridge.forward_delay")) / 50);
+      return isNew && isInUse(start, port, bridge) ? [{ host: stage.id, port, seconds }] : [];
+    });
+  });
+}
+
+/** The bridge that a port is enabled in. */
+function bridgeOf(host: Host, port: Link | null): Link | null {
+  const master = port?.master && port.isUp && port.hasCarrier ? linkOf(host, port.master) : null;
+  return master?.type.kind === "bridge" && master.isUp ? master : null;
+}
+
+/** It carried traffic before the change, or is new in a bridge that was there, as a bond in the place of a card. */
+function isInUse(start: Host, { name }: Link, bridge: Link): boolean {
+  const old = linkOf(start, name);
+  if (old === null) return linkOf(start, bridge.name) !== null;
+  return old.hasCarrier && (old.master !== null || start.addresses.some(({ link }) => link === name));
+}
+
+function gapOf(waits: readonly Wait[], phase: number | null): readonly Gap[] {
+  if (waits.length === 0) return [];
+  const hosts = [...new Set(waits.map(({ host }) => host))];
+  const seconds = waits.reduce((most, wait) => Math.max(most, wait.seconds), 0);
+  const ports = few([...new Set(waits.map(({ host, port }) => `\`${port.name}\` of \`${host}\``))]);
+  const when = phase === null ? "In a rollback, no" : "No";
+  const message = `${when} traffic passes ${ports} for ${seconds} s after it joins its bridge, while STP checks for loops.`;
+  return [
+    { kind: "interruption", cause: "stp-forward-delay", hosts, addresses: [], phase, seconds, message },
+  ];
+}

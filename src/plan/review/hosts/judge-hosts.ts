@@ -1,0 +1,79 @@
+import type { Finding } from "#checks/index.js";
+import { hostId } from "#model/index.js";
+import { type Caveat, findChangedFiles } from "#plan/file/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
+import type { OtherHosts } from "#simulate/boot/index.js";
+import { type CheckedChange, checkChange } from "../advice/checked-change.js";
+import { findLostPodNetwork } from "../advice/pod-network.js";
+import { judgeFlows, rateSides } from "./kept-flows.js";
+import { say } from "./messages.js";
+import { findNeededHosts } from "./needed-hosts.js";
+import { judgeNewMembers } from "./new-members.js";
+import { type Objection, refuse } from "./objection.js";
+
+/** The verdict on a change that adds or removes hosts. It has no steps, so it is never `proved`. */
+export interface JudgedHosts {
+  readonly outcome: PlanOutcome;
+  readonly checked: CheckedChange;
+  readonly caveats: readonly Caveat[];
+}
+
+/**
+ * Judges the two ends of a change that adds or removes hosts, and nothing between them. `ofStaying` is the plan for the hosts that stay: unless
+ * it has nothing to do, the change is refused. `overridesChecks` lets everything else pass but flows that break.
+ */
+export function judgeHosts(
+  change: OtherHosts,
+  ofStaying: PlanOutcome,
+  overridesChecks: boolean,
+): JudgedHosts {
+  const checked = checkChange(change.before, change.after, identify);
+  if (ofStaying.kind !== "nothing-to-do") return { outcome: refuseMix(change), checked, caveats: [] };
+  const sides = rateSides(change);
+  const ofChecks = (): readonly Objection[] => [
+    ...findNeededHosts(change),
+    ...refuseFindings(change, checked),
+    ...change.after.fleet.clusters.flatMap((cluster) => judgeNewMembers(cluster, change, sides.is)),
+  ];
+  const all = [...(overridesChecks ? [] : ofChecks()), ...judgeFlows(change, sides)];
+  const outcome = all.find(({ kind }) => kind === "refused") ?? all[0] ?? ofStaying;
+  return { outcome, checked, caveats: outcome === ofStaying ? findCaveats(change) : [] };
+}
+
+/** Findings count and list hosts, so that their words change with each host: a finding is the same while its addresses are. */
+function identify({ rule, severity, host, message }: Finding): string {
+  const addresses = message.match(/`\d[\d./]+`/g) ?? [];
+  return `${rule} ${severity} ${rule === "next-hop-unowned" ? "" : host} ${addresses.join()}`;
+}
+
+function refuseMix({ added, removed, staying }: OtherHosts): Objection {
+  const changed = new Set(findChangedFiles(staying.before, staying.after).map(({ host }) => host));
+  return refuse(say.mixed([...added, ...removed], [...changed].map(hostId)));
+}
+
+/** Only a risk where a host works with it today; nothing shows that a new host does. */
+const TYPING_ERRORS = ["next-hop-unowned", "prefix-length-differs", "join-address-unowned"];
+
+function refuseFindings(
+  { before, after, added }: OtherHosts,
+  { newFindings }: CheckedChange,
+): readonly Objection[] {
+  const isTyped = ({ rule, severity, host }: Finding): boolean =>
+    severity === "warning" && TYPING_ERRORS.includes(rule) && host !== null && added.has(host);
+  const findings = newFindings
+    .filter((finding) => finding.severity === "error" || isTyped(finding))
+    .map(({ advice: _, ...finding }) => finding);
+  const why = findings.length > 0 ? say.checked : findLostPodNetwork(before, after);
+  return why === null ? [] : [{ kind: "refused", why, findings, broken: [] }];
+}
+
+function findCaveats({ before, added, removed }: OtherHosts): readonly Caveat[] {
+  return [
+    ...(added.size === 0 ? [] : [say.added(added)]),
+    ...(removed.size === 0 ? [] : [say.removed(removed)]),
+    ...before.fleet.clusters.flatMap(({ name, servers, agents }) => {
+      const leaving = [...servers, ...agents].flatMap(({ host }) => (removed.has(host) ? host : []));
+      return leaving.length === 0 ? [] : say.leaving(name, leaving);
+    }),
+  ];
+}

@@ -1,0 +1,64 @@
+import type { Flow, HostId, Snapshot } from "#model/index.js";
+import { type BrokenFlow, isDelivered, isLost, type RatedChange, rateFlows } from "#plan/planner/index.js";
+import { keepPodSlices, type OtherHosts } from "#simulate/boot/index.js";
+import { formatFlow, ownedAddresses } from "#simulate/dataplane/index.js";
+import { say } from "./messages.js";
+import { doubt, type Objection, refuse } from "./objection.js";
+
+/** The flows of both sides, each rated as a change that changes nothing. */
+export interface RatedSides {
+  readonly was: RatedChange;
+  readonly is: RatedChange;
+  readonly target: Snapshot;
+}
+
+/** Rates both sides by the invariants of the target. No host is like one that comes or goes. */
+export function rateSides(change: OtherHosts): RatedSides {
+  const { before, after, added, removed } = change;
+  const shared = { changes: [], invariants: after.fleet.invariants, unlike: new Set([...added, ...removed]) };
+  const rate = (snapshot: Snapshot, { clusters, operator }: OtherHosts["after"]["fleet"]): RatedChange =>
+    rateFlows({ ...shared, before: snapshot, after: snapshot, clusters, operator });
+  const target = keepPodSlices(change);
+  return { was: rate(before.snapshot, before.fleet), is: rate(target, after.fleet), target };
+}
+
+/** Flows between the hosts that stay have to go on, invariants have to hold for new hosts too, and each new host has to reach somebody. */
+export function judgeFlows({ added }: OtherHosts, sides: RatedSides): readonly Objection[] {
+  const flows = [...sides.was.kinds, ...sides.is.kinds].map(({ flow }) => flow);
+  const found = flows.flatMap((flow) => findBroken(flow, sides));
+  const all = [...new Map(found.map((flow) => [JSON.stringify(flow), flow])).values()];
+  const unknown = all.filter(({ after }) => after.includes("unknown"));
+  const broken = all.filter(({ after }) => !after.includes("unknown"));
+  return [
+    ...(broken.length === 0 ? [] : [refuse(say.breaks, broken)]),
+    ...(unknown.length === 0 ? [] : [doubt(say.unknownFlows, unknown)]),
+    ...[...added].flatMap((host) => findAlone(host, sides)),
+  ];
+}
+
+/** A flow whose sender or address has gone has no verdict in the target. */
+function findBroken(flow: Flow, { was, is }: RatedSides): readonly BrokenFlow[] {
+  const ends = is.verdicts(flow);
+  if (ends === null) return [];
+  const { after } = ends;
+  const before = was.verdicts(flow)?.before;
+  const { stated } = is.rate(flow);
+  const wanted = stated ?? (isDelivered(before) && ends.exits === null ? "delivered" : "free");
+  if (wanted === "free") return [];
+  const holds = wanted === "delivered" ? isDelivered : isLost;
+  if (holds(after) || (before !== undefined && !holds(before))) return [];
+  const why = stated === null ? null : (is.invariantOf(flow)?.why ?? null);
+  return [{ ...formatFlow(flow), before: before ?? ["lost"], after, why }];
+}
+
+function findAlone(id: HostId, { is, target }: RatedSides): readonly Objection[] {
+  const hosts = [...target.hosts.values()];
+  const own = new Set(ownedAddresses(hosts.filter((host) => host.id === id)));
+  const verdicts = is.kinds
+    .filter(({ flow }) => (flow.from === id) !== own.has(flow.to) && !is.outside.includes(flow.to))
+    .flatMap(({ flow }) => is.verdicts(flow)?.after ?? []);
+  if (verdicts.includes("delivered")) return [];
+  if (verdicts.includes("unknown")) return [doubt(say.mayBeAlone(id))];
+  // A switch needs no address.
+  return own.size === 0 ? [] : [refuse(say.alone(id))];
+}

@@ -1,0 +1,95 @@
+import { type Cluster, type Flow, type HostId, joinPortOf } from "#model/index.js";
+import { isDelivered, type RatedChange } from "#plan/planner/index.js";
+import { nodeAddressOf, type OtherHosts, tellEtcdMembers } from "#simulate/boot/index.js";
+import { joinUrlOf, leadsTo } from "./join-url.js";
+import { say } from "./messages.js";
+import { doubt, type Objection, refuse } from "./objection.js";
+
+/** What keeps new hosts from joining a cluster of the target, whose flows are `rated`, or makes it another cluster. */
+export function judgeNewMembers(
+  cluster: Cluster,
+  change: OtherHosts,
+  rated: RatedChange,
+): readonly Objection[] {
+  const { after, added } = change;
+  const { name, vip } = cluster;
+  const holder = [...added].find((id) =>
+    after.snapshot.hosts.get(id)?.addresses.some(({ ip }) => ip === vip),
+  );
+  const isNewVip = !change.before.fleet.clusters.some((old) => old.vip === vip);
+  const joining = membersOf(cluster).filter((host) => added.has(host));
+  return [
+    ...(vip === null || holder === undefined || isNewVip || !joining.includes(holder)
+      ? []
+      : [refuse(say.takesVip(holder, vip, name))]),
+    ...judgeServers(cluster, change),
+    ...joining.flatMap((host) => [
+      ...judgeReach({ host, cluster }, change, rated),
+      ...judgeJoinUrl({ host, cluster }, change),
+    ]),
+  ];
+}
+
+interface Joining {
+  readonly host: HostId;
+  readonly cluster: Cluster;
+}
+
+function membersOf({ servers, agents }: Cluster): readonly HostId[] {
+  return [...servers, ...agents].map(({ host }) => host);
+}
+
+/** The settings of a cluster are those of its servers, so that one that comes or goes may change them for all. */
+function judgeServers(cluster: Cluster, { before, after, added }: OtherHosts): readonly Objection[] {
+  const old = before.fleet.clusters.find(({ name }) => name === cluster.name);
+  const first = cluster.servers.find(({ host }) => !added.has(host));
+  if (old === undefined || first === undefined) return [];
+  const [was, is] = [before, after].map(({ snapshot }) => snapshot.hosts.get(first.host)?.overlay?.table);
+  if (was?.backend !== is?.backend) return [refuse(say.otherBackend(cluster.name))];
+  const hasNoEtcd = tellEtcdMembers(old, before).etcd?.length === 0;
+  const needsEtcd = (tellEtcdMembers(cluster, after).etcd?.length ?? 0) > 0;
+  return cluster.servers.flatMap(({ host }) => {
+    if (!added.has(host)) return [];
+    if (hasNoEtcd && needsEtcd) return refuse(say.noEtcd(host, cluster.name));
+    const k3s = after.configurations.get(host)?.k3s;
+    return k3s?.isClusterInit && k3s.server === null ? refuse(say.ownCluster(host, cluster.name)) : [];
+  });
+}
+
+function judgeReach(
+  { host, cluster }: Joining,
+  { after }: OtherHosts,
+  rated: RatedChange,
+): readonly Objection[] {
+  const own = nodeAddressOf(after, host);
+  const others = membersOf(cluster).filter((other) => other !== host);
+  const pairs = others.flatMap((other) => [
+    { from: host, to: nodeAddressOf(after, other) },
+    { from: other, to: own },
+  ]);
+  const flows = pairs.flatMap(({ from, to }): Flow | [] => (to === null ? [] : { from, to }));
+  const joined = joinUrlOf(after, host)?.ip ?? null;
+  const isJudged = joined !== null && rated.verdicts({ from: host, to: joined })?.exits === null;
+  const judged = [...flows, ...(isJudged ? [{ from: host, to: joined }] : [])].map((flow) => ({
+    flow,
+    verdicts: rated.verdicts(flow)?.after ?? ["unknown" as const],
+  }));
+  const known = judged.filter(({ verdicts }) => !verdicts.includes("unknown"));
+  // A firewall may drop echoes alone; `cluster-port-closed` judges the ports.
+  const lost = known.find(({ flow, verdicts }) => !isDelivered(verdicts) && rated.ruleOf(flow) === null);
+  if (lost !== undefined) return [refuse(say.apart(cluster.name, lost.flow.from, lost.flow.to))];
+  const isKnown = flows.length === pairs.length && known.length === judged.length;
+  return isKnown ? [] : [doubt(say.mayBeApart(cluster.name, host))];
+}
+
+function judgeJoinUrl({ host, cluster }: Joining, { after, added }: OtherHosts): readonly Objection[] {
+  const url = joinUrlOf(after, host);
+  if (url === null) return [];
+  const isUsed = membersOf(cluster).some((id) => !added.has(id) && joinUrlOf(after, id)?.text === url.text);
+  const servers = cluster.servers.flatMap((server) => after.snapshot.hosts.get(server.host) ?? []);
+  const isServer =
+    (url.ip !== null && url.ip === cluster.vip) ||
+    servers.some((server) => server.id !== host && leadsTo(url, server));
+  const isKnown = isUsed || (isServer && url.port === joinPortOf(cluster));
+  return isKnown ? [] : [doubt(say.strangeServer(host, cluster.name))];
+}

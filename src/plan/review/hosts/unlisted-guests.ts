@@ -1,0 +1,24 @@
+import { linkOf } from "#model/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
+import type { Network } from "#simulate/boot/index.js";
+
+/** Files do not list the ports of guests. So from files alone it is not known what deleting a hypervisor's bridge cuts off; null where none is deleted. */
+export function findUnlistedGuests(before: Network, after: Network): PlanOutcome | null {
+  if (before.directory !== undefined) return null;
+  const hypervisors = (before.fleet?.hosts ?? []).filter(
+    ({ role, os }) => role === "hypervisor" || os === "proxmox",
+  );
+  for (const { id } of hypervisors) {
+    const target = after.snapshot.hosts.get(id);
+    const bridge = before.snapshot.hosts
+      .get(id)
+      ?.links.find(
+        ({ name, type, source }) =>
+          type.kind === "bridge" && source !== null && target && linkOf(target, name)?.type.kind !== "bridge",
+      );
+    if (bridge === undefined) continue;
+    const why = `The change deletes the bridge \`${bridge.name}\` of the hypervisor \`${id}\`, and its files do not say which guests are attached to it. Run \`pointsman collect\`, then plan with \`--snapshot\`.`;
+    return { kind: "unknown", why, flows: [], tried: [] };
+  }
+  return null;
+}

@@ -1,0 +1,64 @@
+import { groupBy, valuesOfFlag } from "#model/index.js";
+import { covers, formatIPv4, formatIPv6Network, formatPrefix, ipv4, parseIPv6Cidr } from "#model/ip/index.js";
+import { type Ends, type Member, membersOf } from "./members.js";
+import { refusal } from "./messages.js";
+
+/**
+ * Why a running cluster cannot take the networks of the target, or null. A Node gets its pod ranges and a Service its address once, when it
+ * is created (k3s-io/k3s issues 10726 and 3489). A server may take over a value that another one has already.
+ */
+export function findFixedNetwork({ before, after }: Ends): string | null {
+  const current = groupBy(membersOf(before).filter(isReadServer), ({ cluster }) => cluster.name);
+  for (const server of membersOf(after).filter(isReadServer)) {
+    const servers = current.get(server.cluster.name);
+    if (servers === undefined) continue;
+    for (const { read, isKept, why } of FIXED) {
+      if (!servers.some((old) => isKept?.(old, server) ?? read(old) === read(server)))
+        return why(server.cluster.name, read(servers[0]), read(server));
+    }
+  }
+  return null;
+}
+
+function isReadServer({ isServer, k3s }: Member): boolean {
+  return isServer && !k3s.unread?.some(({ flag }) => flag === null || flag === "config");
+}
+
+/** A setting that is fixed once a cluster runs. */
+interface Fixed {
+  /** Empty where the cluster has none. */
+  readonly read: (server: Member) => string;
+  /** Missing: only the same value keeps it. */
+  readonly isKept?: (old: Member, young: Member) => boolean;
+  readonly why: (cluster: string, from: string, to: string) => string;
+}
+
+const FIXED: readonly Fixed[] = [
+  { read: (server) => ipv6Half(server, "cluster-cidr"), why: refusal.podIpv6 },
+  {
+    read: (server) => formatPrefix(serviceNetworkOf(server)),
+    // The Service `kubernetes` has the first address.
+    isKept: (old, young) => {
+      const [was, is] = [serviceNetworkOf(old), serviceNetworkOf(young)];
+      return is.address === was.address && covers(is, was);
+    },
+    why: refusal.services,
+  },
+  { read: (server) => ipv6Half(server, "service-cidr"), why: refusal.services },
+  { read: dnsOf, why: refusal.dns },
+];
+
+function ipv6Half({ k3s }: Member, flag: string): string {
+  const networks = valuesOfFlag(k3s, flag).flatMap((text) => parseIPv6Cidr(text) ?? []);
+  return networks.map(formatIPv6Network).join();
+}
+
+function serviceNetworkOf({ k3s, cluster }: Member): Member["cluster"]["serviceCidr"] {
+  return k3s.serviceCidr ?? cluster.serviceCidr;
+}
+
+/** Without the flag k3s takes the tenth address of the Service network. */
+function dnsOf(server: Member): string {
+  const stated = valuesOfFlag(server.k3s, "cluster-dns").join();
+  return stated === "" ? formatIPv4(ipv4(serviceNetworkOf(server).address + 10)) : stated;
+}

@@ -1,0 +1,42 @@
+import { type Cluster, type HostId, type K3sConfiguration, staticIpv6Addresses } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
+
+/** The two ends of a change, with their files. */
+export interface Ends {
+  readonly before: Network;
+  readonly after: Network;
+}
+
+/** A member of a cluster, with what the files of one end say of its k3s. */
+export interface Member {
+  readonly host: HostId;
+  readonly cluster: Cluster;
+  readonly isServer: boolean;
+  readonly k3s: K3sConfiguration;
+}
+
+/** The members whose settings are among the files. */
+export function membersOf({ fleet, configurations }: Network): readonly Member[] {
+  return (fleet?.clusters ?? []).flatMap((cluster) =>
+    [...cluster.servers, ...cluster.agents].flatMap(({ host }, index) => {
+      const k3s = configurations.get(host)?.k3s ?? null;
+      return k3s === null ? [] : [{ host, cluster, isServer: index < cluster.servers.length, k3s }];
+    }),
+  );
+}
+
+/** The addresses of a host as canonical texts; of IPv6 those that its files state. */
+export function addressesOf({ snapshot, configurations }: Network, host: HostId): readonly string[] {
+  const configuration = configurations.get(host);
+  return [
+    ...(snapshot.hosts.get(host)?.addresses ?? []).map(({ ip }) => formatIPv4(ip)),
+    ...(configuration === undefined ? [] : staticIpv6Addresses(configuration)),
+  ];
+}
+
+/** The addresses that a host has before the change and not after it. */
+export function findRemoved({ before, after }: Ends, host: HostId): readonly string[] {
+  const kept = new Set(addressesOf(after, host));
+  return addressesOf(before, host).filter((address) => !kept.has(address));
+}

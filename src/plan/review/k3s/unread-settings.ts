@@ -1,0 +1,79 @@
+import { type Cluster, cached, type HostId, type K3sUnread, valuesOfFlag } from "#model/index.js";
+import type { HostChange } from "#plan/search/index.js";
+import { findRestarted } from "../caveats/restarts.js";
+import { type Ends, findRemoved, type Member, membersOf } from "./members.js";
+import { doubt } from "./messages.js";
+
+/**
+ * What a change depends on and the files do not give, a sentence each. It depends on the settings of a node that it restarts or that loses an
+ * address or an interface, and on the `server` of all members where a server loses an address.
+ */
+export function findUnreadSettings(ends: Ends, changes: readonly HostChange[]): readonly string[] {
+  const restarted = findRestarted(changes);
+  const certified = new Set(changes.filter(getsNames).map(({ host }) => host));
+  const moving = new Map<Cluster, readonly HostId[]>();
+  const { placeOf } = ends.after;
+  return membersOf(ends.after).flatMap((member) => {
+    const { host, cluster, k3s } = member;
+    const isTouched = restarted.has(host) || losesSomething(ends, host);
+    const servers = cached(moving, cluster, () => findMovingServers(ends, cluster));
+    const isServerMoved = servers.some((server) => server !== host);
+    const matters = (unread: K3sUnread): boolean => isTouched || (isServerMoved && hidesServer(unread));
+    const unread = [
+      ...(k3s.unread ?? []).filter(matters),
+      ...(isServerMoved ? findHiddenServer(member) : []),
+    ];
+    return [
+      ...unread.map((each) => doubt.unread(host, { ...each, source: placeOf(each.source) })),
+      ...(k3s.lateSans !== undefined && certified.has(host)
+        ? [doubt.lateSans(host, placeOf(k3s.lateSans))]
+        : []),
+    ];
+  });
+}
+
+function hidesServer({ flag }: K3sUnread): boolean {
+  return flag === null || flag === "config" || flag === "server";
+}
+
+/** Whether the run adds names to the certificates of a server, by its drop-in. */
+function getsNames({ operations, stages }: HostChange): boolean {
+  return (
+    operations.some(({ kind }) => kind === "etcd-certificates") ||
+    stages.some(({ owners }) => owners?.settings?.kind === "endpoint" && owners.settings.earlySans.length > 0)
+  );
+}
+
+function losesSomething(ends: Ends, host: HostId): boolean {
+  const links = new Set(ends.after.snapshot.hosts.get(host)?.links.map(({ name }) => name));
+  const old = ends.before.snapshot.hosts.get(host)?.links ?? [];
+  return findRemoved(ends, host).length > 0 || old.some(({ name }) => !links.has(name));
+}
+
+function findMovingServers(ends: Ends, { servers }: Cluster): readonly HostId[] {
+  return servers.map(({ host }) => host).filter((host) => findRemoved(ends, host).length > 0);
+}
+
+/** A member that has to join and names no server gets it from `K3S_URL`. A file that the unit can do without counts only for an agent. */
+function findHiddenServer({ k3s, isServer }: Member): readonly K3sUnread[] {
+  const isAlone = k3s.isClusterInit || valuesOfFlag(k3s, "datastore-endpoint").length > 0;
+  if (k3s.server !== null || k3s.unread?.some(hidesServer) || isAlone) return [];
+  const file = k3s.start?.missingEnvironment.findLast(({ isOptional }) => !(isOptional && isServer));
+  return file === undefined
+    ? []
+    : [{ flag: "server", why: doubt.environment(file.path), source: file.source }];
+}
+
+/** Nodes of a dual-stack cluster that chose their IPv6 address themselves, and lose one: no step restarts them for it. */
+export function findUnstatedIpv6(ends: Ends): readonly string[] {
+  const members = membersOf(ends.before);
+  const hasIpv6 = ({ k3s }: Member, flag: string): boolean =>
+    valuesOfFlag(k3s, flag).some((value) => value.includes(":"));
+  const dual = new Set(members.filter((each) => hasIpv6(each, "cluster-cidr")).map(({ cluster }) => cluster));
+  return members
+    .filter((member) => dual.has(member.cluster) && !hasIpv6(member, "node-ip"))
+    .flatMap(({ host }) => {
+      const address = findRemoved(ends, host).find((each) => each.includes(":"));
+      return address === undefined ? [] : [doubt.unstatedIpv6(host, address)];
+    });
+}

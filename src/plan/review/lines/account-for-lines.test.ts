@@ -1,0 +1,183 @@
+import { describe, expect, it } from "vitest";
+import { renderPlanText } from "#output/results/index.js";
+import { type Files, planFiles } from "../../../../test/plan-files.js";
+import { describeLine } from "./changed-line.js";
+
+/** Hosts `a` and `b` on one segment; unless it is said otherwise, each has a file of ifupdown. */
+function between(before: Files, after: Files, entries = ["ifupdown: a", "ifupdown: b"]) {
+  const side = (tree: string, files: Files) =>
+    Object.entries({ a: stanza(1), b: stanza(2), ...files }).map(([path, text]) => [`${tree}/${path}`, text]);
+  const result = planFiles({
+    "pointsman.yaml": `version: 1
+name: t
+hosts:
+  a: { role: node, os: debian, macs: { eth0: "02:00:00:00:00:01" }, configuration: [{ ${entries[0]} }] }
+  b: { role: node, os: debian, macs: { eth0: "02:00:00:00:00:02" }, configuration: [{ ${entries[1]} }] }
+segments: { lan: { ports: [{ host: a, link: eth0 }, { host: b, link: eth0 }] } }
+`,
+    ...Object.fromEntries([...side("before", before), ...side("after", after)]),
+  });
+  return { ...result, lines: result.unmodelledLines.map(describeLine) };
+}
+
+function stanza(number: number, ...lines: readonly string[]): string {
+  return ["auto eth0", "iface eth0 inet static", `address 10.0.0.${number}/24`, ...lines, ""].join("\n");
+}
+
+const NETPLAN = ["netplan: n", "ifupdown: b"];
+
+function netplan(device: string): string {
+  return `network:\n  ethernets:\n    eth0: ${device}\n`;
+}
+
+describe("The changed lines of a plan", () => {
+  it("are those of a file that comes or goes", () => {
+    const start = { "n/10.yaml": netplan("{ addresses: [10.0.0.1/24] }") };
+    const more = { ...start, "n/90.yaml": netplan("{ wakeonlan: true }") };
+    expect(between(start, more, NETPLAN).lines).toEqual([
+      "n/90.yaml:3: network.ethernets.eth0.wakeonlan (added)",
+    ]);
+    expect(between(more, start, NETPLAN).lines).toEqual([
+      "n/90.yaml:3: network.ethernets.eth0.wakeonlan (removed)",
+    ]);
+  });
+
+  it("are none where a setting moves to another file, in another order and spelling", () => {
+    const before = { "n/10.yaml": netplan("{ addresses: [10.0.0.1/24], wakeonlan: true }") };
+    const after = { "n/20.yaml": netplan(`{ wakeonlan: yes, "addresses": ['10.0.0.1/24'] }`) };
+    expect(between(before, after, NETPLAN)).toMatchObject({ outcome: { kind: "nothing-to-do" }, lines: [] });
+  });
+
+  it("are none where an address is written in another notation", () => {
+    const a = "auto eth0\niface eth0 inet static\naddress 10.0.0.1\nnetmask 255.255.255.0\n";
+    expect(between({}, { a })).toMatchObject({ outcome: { kind: "nothing-to-do" }, lines: [] });
+  });
+
+  it("are commands that change places", () => {
+    const [first, second] = ["up ethtool -K eth0 tso off", "up ethtool -K eth0 tso on"];
+    expect(between({ a: stanza(1, first, second) }, { a: stanza(1, second, first) }).lines).toContain(
+      "a:4: iface eth0 up (added)",
+    );
+  });
+
+  it("include a script that a boot runs only after the change", () => {
+    const spare = "iface eth1 inet manual\nup /usr/local/bin/routes\n";
+    const { lines } = between({ a: stanza(1) + spare }, { a: `${stanza(1)}auto eth1\n${spare}` });
+    expect(lines).toEqual(["a:6: iface eth1 up (affected by the change)"]);
+  });
+
+  it("include the MTU of a route that is installed again", () => {
+    const route = (metric: number): Files => ({
+      "n/10.yaml": netplan(
+        `\n      addresses: [10.0.0.1/24]\n      routes:\n      - to: 10.8.0.0/16\n        via: 10.0.0.2\n        metric: ${metric}\n        mtu: 1400`,
+      ),
+    });
+    expect(between(route(10), route(20), NETPLAN).lines).toEqual([
+      "n/10.yaml:9: network.ethernets.eth0.routes.mtu (affected by the change)",
+    ]);
+  });
+
+  it.each([
+    ["ifupdown: a", "a", stanza(1, "up ip route add 10.8.0.0/16 dev eth0 metric @ initcwnd 10"), 4],
+    [
+      "networkd: n",
+      "n/e.network",
+      "[Match]\nName=eth0\n[Network]\nAddress=10.0.0.1/24\n[Route]\nDestination=10.8.0.0/16\nMetric=@\nQuickAck=yes\n",
+      8,
+    ],
+  ])("include the TCP settings of a route that is installed again: %s", (entry, file, text, line) => {
+    const side = (metric: string): Files => ({ [file]: text.replace("@", metric) });
+    expect(between(side("10"), side("20"), [entry, "ifupdown: b"]).unmodelledLines).toMatchObject([
+      { file, line, change: "affected" },
+    ]);
+  });
+
+  it("include a command that only `ifup` would run for an interface that comes up", () => {
+    const spare = "iface eth1 inet manual\nmtu 1400\nup ethtool -K eth1 tso off\n";
+    const { lines } = between({ a: stanza(1) + spare }, { a: `${stanza(1)}auto eth1\n${spare}` });
+    expect(lines).toEqual(["a:7: iface eth1 up (affected by the change)"]);
+  });
+
+  it("include another renderer", () => {
+    const side = (more: string): Files => ({ "n/10.yaml": netplan(`{ addresses: [10.0.0.1/24]${more} }`) });
+    expect(between(side(""), side(", renderer: NetworkManager"), NETPLAN).lines).toEqual([
+      "n/10.yaml:3: network.ethernets.eth0.renderer (added)",
+    ]);
+  });
+
+  it("include a DHCP range, unless it moves with its network", () => {
+    const side = (network: number, offset: number): Files => ({
+      "n/e.network": "[Match]\nName=eth0\n[Network]\nAddress=10.0.0.1/24\n",
+      "n/f.network": `[Match]\nName=eth1\n[Network]\nAddress=10.${network}.0.1/24\nDHCPServer=yes\n[DHCPServer]\nPoolOffset=${offset}\n`,
+    });
+    const linesTo = (after: Files) => between(side(5, 100), after, ["networkd: n", "ifupdown: b"]).lines;
+    expect(linesTo(side(5, 20))).toEqual([expect.stringContaining("DHCP range (changed)")]);
+    expect(linesTo(side(6, 20))).toEqual([]);
+  });
+
+  it("are modelled in a shared file if they are for one of its hosts, and named once for all", () => {
+    const shared = (address: string, more: string): Files => ({
+      "n/10.yaml": `network:
+  ethernets:
+    one: { match: { macaddress: "02:00:00:00:00:01" }, addresses: [10.0.0.1/24] }
+    two: { match: { macaddress: "02:00:00:00:00:02" }, addresses: [${address}]${more} }
+`,
+    });
+    const result = between(shared("10.0.0.2/24", ""), shared("10.0.0.9/24", ", wakeonlan: true"), [
+      "netplan: n",
+      "netplan: n",
+    ]);
+    expect(result.unmodelledLines).toMatchObject([
+      { hosts: ["a", "b"], key: "network.ethernets.two.wakeonlan" },
+    ]);
+  });
+
+  it("name DNS settings under the verdict, with the time at which they take effect", () => {
+    const { outcome, caveats } = between({}, { a: stanza(9, "dns-nameservers 10.0.0.53") });
+    expect(outcome.kind).toBe("proved");
+    expect(caveats).toContainEqual({
+      kind: "dns",
+      message:
+        "DNS settings change, and name resolution is neither proved nor tested: a:4: iface eth0 dns-nameservers (added). They are written when the change is confirmed, and take effect at the next boot.",
+    });
+  });
+});
+
+describe("Files that differ and that no host reads", () => {
+  const before = { "sysctl.d/90.conf": "net.ipv4.ip_forward=1\n", same: "x" };
+  const after = { "sysctl.d/90.conf": "net.ipv4.ip_forward=0\n", same: "x", new: "" };
+
+  it("are listed where there is nothing to do, which is said of the other files alone", () => {
+    const { file } = between(before, after);
+    expect(file && renderPlanText(file)).toBe(`Plan for t: before -> after
+
+Nothing to do in the files that were read. Other files differ, and were not checked.
+
+Files that differ and were not read (2):
+  - sysctl.d/90.conf
+  - new
+  No host's \`configuration\` includes them, so they are neither checked nor written.
+`);
+  });
+
+  it("are listed with a plan, the first 20 of them, and leave its digest alone", () => {
+    const many = Object.fromEntries(Array.from({ length: 30 }, (_, index) => [`more/${index}`, ""]));
+    const { file } = between(before, { ...after, ...many, a: stanza(9) });
+    expect([file?.result, file?.unreadFiles?.count, file?.unreadFiles?.paths.length]).toEqual([
+      "proved",
+      32,
+      20,
+    ]);
+    expect(file?.digest).toBe(between({}, { a: stanza(9) }).file?.digest);
+  });
+
+  it("are no snapshots, plan files or packages", () => {
+    const own = {
+      "snapshots/1/hosts/a/addr.json": "[]",
+      "snapshots/1/segments.json": "{}",
+      "plan.json": '{\n "schemaVersion": 1,\n "tool": {}}',
+      "node_modules/x/index.js": "",
+    };
+    expect(between({}, own).file).not.toHaveProperty("unreadFiles");
+  });
+});

@@ -1,0 +1,127 @@
+import { DIALECTS, STATEMENT_PARSERS } from "#formats/index.js";
+import { listNixosStatements } from "#formats/nixos/index.js";
+import { parseLineStatements, type Statement } from "#formats/reading/index.js";
+import { originalTree } from "#formats/secrets/index.js";
+import {
+  addTo,
+  type ConfigurationFile,
+  type ConfigurationTree,
+  type Dialect,
+  type FleetHost,
+  groupBy,
+  type HostConfiguration,
+  type HostId,
+  mergeConfigurations,
+  withOwnMark,
+} from "#model/index.js";
+import { type Network, overlayTree, readDialect, recordingTree } from "#simulate/boot/index.js";
+
+/** The files of one dialect of one host, as one side has them. */
+export interface Reading {
+  readonly tree: ConfigurationTree;
+  readonly entries: readonly ConfigurationFile[];
+  /** The text of each file that the entries open. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** Of those the files of rules that a command loads. */
+  readonly loaded: ReadonlySet<string>;
+}
+
+/** A dialect of a host whose files differ between the sides. */
+export interface ChangedReading {
+  readonly host: FleetHost;
+  readonly dialect: Exclude<Dialect, "k3s">;
+  readonly before: Reading;
+  readonly after: Reading;
+  /** The files that differ, come or go. */
+  readonly paths: readonly string[];
+}
+
+/** A statement that any host which reads its file can read again with another value. */
+export interface TriedStatement extends Statement {
+  readonly read: (reading: Reading, value: string | null) => HostConfiguration;
+}
+
+/** What the hosts of both sides read differently. The files of k3s have their own comparison. */
+export function findChangedReadings(before: Network, after: Network): readonly ChangedReading[] {
+  const [old, young] = [openReadings(before), openReadings(after)];
+  return (after.fleet?.hosts ?? []).flatMap((host) => {
+    const [was, is] = [old.get(host.id), young.get(host.id)];
+    if (was === undefined || is === undefined) return [];
+    return [...new Set([...is.keys(), ...was.keys()])].flatMap((dialect): readonly ChangedReading[] => {
+      const sides = { before: was.get(dialect) ?? NOTHING, after: is.get(dialect) ?? NOTHING };
+      const paths = [...new Set([...sides.before.texts.keys(), ...sides.after.texts.keys()])].filter(
+        (path) => sides.before.texts.get(path) !== sides.after.texts.get(path),
+      );
+      return dialect === "k3s" || paths.length === 0 ? [] : [{ host, dialect, ...sides, paths }];
+    });
+  });
+}
+
+/** The files that some host reads. */
+export function listOpenedFiles(network: Network): readonly string[] {
+  const readings = [...openReadings(network).values()].flatMap((ofHost) => [...ofHost.values()]);
+  return readings.flatMap(({ texts }) => [...texts.keys()]);
+}
+
+const NOTHING: Reading = {
+  tree: { read: () => null, list: () => [] },
+  entries: [],
+  texts: new Map(),
+  loaded: new Set(),
+};
+
+/** With their secrets: two lines may differ in what is masked. Only the keys of statements are printed. */
+function openReadings({ fleet, tree }: Network): ReadonlyMap<HostId, ReadonlyMap<Dialect, Reading>> {
+  if (fleet === null || tree === null) return new Map();
+  return new Map(
+    fleet.hosts.map(({ id, configuration }) => {
+      const groups = [...groupBy(configuration, ({ dialect }) => dialect)];
+      return [
+        id,
+        new Map(groups.map(([dialect, entries]) => [dialect, openReading(originalTree(tree), entries)])),
+      ];
+    }),
+  );
+}
+
+function openReading(tree: ConfigurationTree, entries: readonly ConfigurationFile[]): Reading {
+  const recording = recordingTree(tree);
+  const loaded = entries.flatMap((entry) => [...(readDialect(recording, entry).loadedFiles?.keys() ?? [])]);
+  const texts = new Map([...recording.opened].map((path) => [path, withOwnMark(tree.read(path) ?? "")]));
+  return { tree: overlayTree(tree, texts), entries, texts, loaded: new Set(loaded) };
+}
+
+/** Puts the hosts together whose statements are the same because their changed files are. */
+export function groupReadings(changed: readonly ChangedReading[]): readonly (readonly ChangedReading[])[] {
+  const groups = new Map<string, ChangedReading[]>();
+  for (const each of changed) {
+    const { host, dialect, paths, before, after } = each;
+    const files = paths.map((path) => [path, before.texts.has(path), after.texts.has(path)]);
+    addTo(groups, JSON.stringify([dialect, dialect === "nixos" ? host.id : files]), each);
+  }
+  return [...groups.values()];
+}
+
+/** The statements of the changed files on one side; of NixOS those of the whole host. */
+export function listStatements(changed: ChangedReading, side: "before" | "after"): readonly TriedStatement[] {
+  const { dialect, paths, [side]: own } = changed;
+  if (dialect === "nixos")
+    return own.entries
+      .flatMap(({ path, host }) => listNixosStatements({ ...own.tree, host }, path))
+      .map((statement) => ({ ...statement, read: (_, value) => statement.read(value) }));
+  return paths.flatMap((path) => {
+    const text = own.texts.get(path);
+    const parse = own.loaded.has(path) ? parseLineStatements : STATEMENT_PARSERS[dialect];
+    return (text === undefined ? [] : parse(text, path)).map(({ write, ...statement }) => ({
+      ...statement,
+      read: (reading: Reading, value: string | null) => readWith(reading, path, write(value)),
+    }));
+  });
+}
+
+function readWith({ tree, entries }: Reading, path: string, text: string): HostConfiguration {
+  const edited = overlayTree(tree, new Map([[path, text]]));
+  return mergeConfigurations(
+    entries.map((entry) => DIALECTS[entry.dialect]({ ...edited, host: entry.host }, entry.path)),
+  );
+}

@@ -1,0 +1,74 @@
+import { type Host, type HostId, type Ipv6Switch, type LinkName, linkOf, topLinkOf } from "#model/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import type { ChangedLine } from "./changed-line.js";
+
+/** One side of a host. */
+interface Side {
+  readonly host: Host;
+  /** By link and feature. */
+  readonly switches: ReadonlyMap<string, Ipv6Switch>;
+}
+
+/** The line that makes the two sides differ. */
+export interface FlippedSwitch extends Ipv6Switch {
+  readonly side: "before" | "after";
+  readonly change: ChangedLine["change"];
+}
+
+const FEATURES = ["accept-ra", "link-local"] as const;
+
+/**
+ * The switches of IPv6 that differ between an interface in use and its successor. The host would gain or lose addresses and routes that no
+ * file names. An interface that only comes or goes has none that others rely on.
+ */
+export function findFlippedSwitches(id: HostId, start: Network, target: Network): readonly FlippedSwitch[] {
+  const [before, after] = [sideOf(id, start), sideOf(id, target)];
+  if (before === null || after === null || before.switches.size + after.switches.size === 0) return [];
+  return pairLinks(before.host, after.host).flatMap(([old, now]) =>
+    FEATURES.flatMap((feature) => {
+      if (isOn(before, old, feature) === isOn(after, now, feature)) return [];
+      const stated = ({ switches }: Side, link: LinkName) => switches.get(`${link} ${feature}`);
+      return blame(stated(before, old), stated(after, now), stated(after, old));
+    }),
+  );
+}
+
+type Stated = Ipv6Switch | undefined;
+
+/** `kept` is what the target still says of the old interface. */
+function blame(was: Stated, is: Stated, kept: Stated): readonly FlippedSwitch[] {
+  if (is !== undefined) return [{ ...is, side: "after", change: was === undefined ? "added" : "changed" }];
+  if (kept !== undefined) return [{ ...kept, side: "after", change: "affected" }];
+  return was === undefined ? [] : [{ ...was, side: "before", change: "removed" }];
+}
+
+function sideOf(id: HostId, { snapshot, configurations }: Network): Side | null {
+  const host = snapshot.hosts.get(id);
+  const stated = configurations.get(id)?.ipv6Switches ?? [];
+  const switches = new Map(stated.map((each) => [`${each.link} ${each.feature}`, each]));
+  return host === undefined ? null : { host, switches };
+}
+
+/** Each interface with its successors: itself, what takes over its place above a NIC, and what takes over one of its addresses. */
+function pairLinks(before: Host, after: Host): readonly (readonly [LinkName, LinkName])[] {
+  const byName = before.links.flatMap(({ name, isUp, master }) => {
+    const now = linkOf(after, name);
+    if (!isUp || now?.isUp !== true) return [];
+    const tops = [topLinkOf(before, name), topLinkOf(after, name)] as const;
+    return master !== null && now.master !== null ? [tops, [name, name] as const] : [tops];
+  });
+  const owners = new Map(after.addresses.map(({ ip, link }) => [ip, link]));
+  const byAddress = before.addresses.flatMap(({ ip, link }) => {
+    const owner = owners.get(ip);
+    return owner === undefined ? [] : [[link, owner] as const];
+  });
+  return [...byName, ...byAddress];
+}
+
+/** Undefined where systemd-networkd decides, by its version and by forwarding. A port sees no advertisements. */
+function isOn({ host, switches }: Side, link: LinkName, feature: Ipv6Switch["feature"]): boolean | undefined {
+  const isPort = topLinkOf(host, link) !== link;
+  const stated = switches.get(`${link} ${feature}`)?.isOn;
+  if (feature === "link-local") return stated ?? !isPort;
+  return isPort ? false : stated;
+}

@@ -1,0 +1,35 @@
+import { grouped } from "#model/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
+import { few } from "../caveats/messages.js";
+import type { AccountedLines } from "./account-for-lines.js";
+import { type ChangedLine, describeLine, isWritten } from "./changed-line.js";
+
+/** There is no plan while a changed line is not modelled. A refusal says more, and stays. */
+export function stopAtLines(outcome: PlanOutcome, { unmodelled }: AccountedLines): PlanOutcome {
+  const isPlan = outcome.kind === "proved" || outcome.kind === "nothing-to-do";
+  if (!isPlan || unmodelled.length === 0) return outcome;
+  const lines = unmodelled.length === 1 ? "1 changed line is" : `${unmodelled.length} changed lines are`;
+  const why = `${lines} not modelled, so the effect on the network is not known.`;
+  return { kind: "unknown", why, flows: [], tried: [] };
+}
+
+/** Names the DNS settings that change beside a plan, and when they take effect. */
+export function findDnsCaveats(outcome: PlanOutcome, { dns }: AccountedLines): readonly Caveat[] {
+  if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do") return [];
+  const changing = new Set(outcome.kind === "proved" ? outcome.change.changes.map(({ host }) => host) : []);
+  const whenOf = ({ dialect, hosts, key }: ChangedLine): string => {
+    if (outcome.kind !== "proved") return "No plan writes them alone: deploy them yourself.";
+    if (!isWritten(dialect)) return "`apply` does not write these files: deploy them yourself.";
+    if (!hosts.every((host) => changing.has(host)))
+      return "The plan has no step for some of their hosts: activate them there yourself.";
+    // OpenWrt reloads its network, and not dnsmasq.
+    return dialect === "ifupdown" || dialect === "nixos" || (dialect === "uci" && key.startsWith("dhcp."))
+      ? "They are written when the change is confirmed, and take effect at the next boot."
+      : "They are written and activated with the change.";
+  };
+  return grouped(dns, whenOf).map((lines) => ({
+    kind: "dns",
+    message: `DNS settings change, and name resolution is neither proved nor tested: ${few(lines.map(describeLine))}. ${whenOf(lines[0])}`,
+  }));
+}

@@ -1,0 +1,62 @@
+/**
+ * From the difference of two snapshots to phases of steps: stages of each host, constraints, strategies.
+ *
+ * For: proposing the shortest safe way; every proposal is judged by a proof that the caller gives.
+ * Not for: proving (`plan/proof`), carrying out (`apply/engine`), or wording (`output/results`).
+ * Law: what is not proved is never called safe; impossible, gave up and unknown are different answers.
+ */
+
+export type {
+  AskFlow,
+  FlowWalk,
+  HelperEffort,
+  HelperSearch,
+  WalkedWitness,
+} from "./helper-stages/helper-stage-search.js";
+export type { HostRange, HostStage, Layering, Mover, Precedence } from "./phases/constraints.js";
+export {
+  HELPER_KINDS,
+  type HelperKind,
+  type HelperStage,
+  type OperationRange,
+  type PlacedHelper,
+} from "./phases/helper-stage.js";
+export { lastPhaseOf } from "./phases/last-phase.js";
+export type {
+  DemandOf,
+  Foresee,
+  HostChange,
+  Phase,
+  PhaseAnswer,
+  PhaseQuestion,
+  PhaseWitness,
+  Prove,
+  ProvedPhase,
+  Search,
+  Step,
+  Strategy,
+} from "./phases/plan.js";
+export { allowedStages, askEnd, wholeStages } from "./phases/staging.js";
+export { type Changes, findChanges, type PlanProblem, planChange, type Tried } from "./plan-change.js";
+export { type ClaimedTurns, checkTurns } from "./strategies/check-turns.js";
+export {
+  buildDemands,
+  buildEndDemands,
+  collectMembers,
+  type FlowRating,
+  type Members,
+  type RateFlow,
+} from "./strategies/demands.js";
+export { peerInvariants, withPeers } from "./strategies/etcd-peers.js";
+export { findOtherCni } from "./strategies/pod-network.js";
+export {
+  findAway,
+  findEtcdMembers,
+  findLoneServer,
+  findTightClusters,
+  majorityOf,
+  type QuorumQuestion,
+} from "./strategies/quorum.js";
+export { agentsAtOnce } from "./strategies/turn-order.js";
+export { isWiringHost, type JoinedWiring, joinWiring, resolveWiring } from "./wiring/wiring.js";
+export { segmentOfLink, type WiringPart, wiringPartOf } from "./wiring/wiring-hosts.js";

@@ -1,0 +1,61 @@
+import { describe, expect, it } from "vitest";
+import { type Host, hostId } from "#model/index.js";
+import { buildHost } from "../../../../test/fleet-builder.js";
+import type { HostChange, PhaseAnswer, PhaseQuestion, PhaseWitness, Search } from "../phases/plan.js";
+import { searchPhases } from "./search.js";
+
+const [A, B] = [hostId("a"), hostId("b")];
+const start = (id: string): Host =>
+  buildHost(id, { links: { e0: { on: "lan", addresses: ["10.0.0.1/24"] } } });
+const end = (id: string): Host => buildHost(id, { links: { e0: { on: "lan", addresses: ["10.0.0.2/24"] } } });
+
+/** A change of two hosts by one operation each, with a proof that knows in which of the four states it has something to say. */
+function search(said: ReadonlyMap<string, "hazard" | "unknown">): Search<"safe", PhaseWitness> {
+  const hosts = [start("a"), start("b")];
+  const changes = [A, B].map(
+    (host): HostChange => ({
+      host,
+      operations: [{ kind: "sysctl", key: "ip_forward", value: 1 }],
+      stages: [start(host), end(host)],
+    }),
+  );
+  const prove = (question: PhaseQuestion): PhaseAnswer<"safe", PhaseWitness> => {
+    const stagesOf = (index: number): readonly number[] =>
+      (question.hosts[index]?.stages ?? []).map((stage) => Number(stage.addresses.some(({ ip }) => ip & 2)));
+    for (const [a, first] of stagesOf(0).entries())
+      for (const [b, second] of stagesOf(1).entries()) {
+        const kind = said.get(`${first}${second}`);
+        const stages = [
+          { host: A, stage: a },
+          { host: B, stage: b },
+        ];
+        if (kind !== undefined)
+          return { kind, witness: { stages, memories: [], conditions: [], alike: new Map() } };
+      }
+    return { kind: "proved", proof: "safe" };
+  };
+  const demands = () => () => "delivered" as const;
+  return searchPhases({
+    ...{ hosts, changes, segments: [], demands, prove },
+    ...{ given: [], minPhases: 1, atEnd: null },
+  });
+}
+
+describe("searchPhases, where a state is unknown", () => {
+  it("takes an order that never comes there", () => {
+    const found = search(new Map([["10", "unknown"]]));
+    expect(found.kind === "proved" && found.phases.map(({ steps }) => steps.map(({ host }) => host))).toEqual(
+      [[B], [A]],
+    );
+  });
+
+  it("is unknown and not impossible where the only other order fails", () => {
+    const found = search(
+      new Map([
+        ["10", "unknown"],
+        ["01", "hazard"],
+      ]),
+    );
+    expect(found).toMatchObject({ kind: "unknown", witness: { stages: [{ stage: 1 }, { stage: 0 }] } });
+  });
+});

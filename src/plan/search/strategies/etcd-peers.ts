@@ -1,0 +1,250 @@
+import {
+  type Cluster,
+  type Flow,
+  type Host,
+  type HostId,
+  type Invariant,
+  isRestart,
+  type Snapshot,
+} from "#model/index.js";
+import { hostPrefix, type IPv4 } from "#model/ip/index.js";
+import type { HostStage, Precedence } from "../phases/constraints.js";
+import type {
+  HostChange,
+  PhaseAnswer,
+  PhaseQuestion,
+  PhaseWitness,
+  Prove,
+  Strategy,
+} from "../phases/plan.js";
+import type { FlowRating, RateFlow } from "./demands.js";
+import { findRenumberings } from "./renumbering.js";
+import { allBefore, inSequence, orderRenumbering } from "./renumbering-turns.js";
+import { changesSettings, orderSettings } from "./settings-turns.js";
+import { agentsAtOnce, isLeader, leaderLast } from "./turn-order.js";
+
+/**
+ * What the members of an embedded etcd need while their peer addresses change: a member is dialled at its old address until its own
+ * update, and at the new one from then on. So for each both addresses have to be reached while it is updated, and only one member at a
+ * time is; etcd.io, "Runtime reconfiguration", update advertise peer URLs. A server whose k3s starts again is away for as long, too. The
+ * other nodes hear a moment later where its pods are: a gate stands behind each start. Where k3s servers are renumbered, `orderRenumbering` has the rest.
+ */
+export function takePeerTurns(
+  changes: readonly HostChange[],
+  clusters: readonly Cluster[],
+  strategy: Strategy,
+): readonly (readonly Precedence[])[] {
+  const renumberings = findRenumberings(changes, clusters);
+  const known = new Map(changes.map((change) => [change.host, change]));
+  const ordered = renumberings.flatMap((each) => orderRenumbering(each, { strategy, changes: known }));
+  const restarts = restartsOf(changes);
+  const alone = restarts.flatMap(({ host, first, last, end, isAtOnce }) => [
+    ...(isAtOnce && first > 1 ? [[before({ host, stage: first - 1 }, { host, stage: first })]] : []),
+    ...(last < end ? [[before({ host, stage: last }, { host, stage: last + 1 })]] : []),
+  ]);
+  const settled = clusters.filter((cluster) => changesSettings(cluster, changes));
+  const others = clusters.filter(
+    (each) => !settled.includes(each) && !renumberings.some(({ cluster }) => cluster === each.name),
+  );
+  const turns = others.flatMap((cluster) => orderRestarts(cluster, restarts, strategy));
+  return [
+    ...ordered.map((precedence) => [precedence]),
+    ...settled.flatMap((cluster) => orderSettings(cluster, changes)).map((precedence) => [precedence]),
+    ...alone,
+    ...(strategy === "live" ? changes.flatMap(gateBeforeAnnouncing) : []),
+    ...turns,
+  ];
+}
+
+/** Servers one by one, the leader last where nothing speaks against it; then, where no stop orders them, agents a few at a time. */
+function orderRestarts(
+  cluster: Cluster,
+  restarts: readonly Restart[],
+  strategy: Strategy,
+): readonly (readonly Precedence[])[] {
+  const among = (members: Cluster["servers"]): readonly Restart[] => {
+    const hosts = new Set(members.map(({ host }) => host));
+    return restarts.filter(({ host }) => hosts.has(host));
+  };
+  const servers = leaderLast(among(cluster.servers), ({ isLeader }) => isLeader);
+  const agents = strategy === "live" ? among(cluster.agents) : [];
+  const end = ({ host, last }: Restart): HostStage => ({ host, stage: last });
+  const starts = agents.map(({ host, first }) => ({ host, stage: first }));
+  const atOnce = agentsAtOnce(cluster);
+  return [
+    ...servers.flatMap((one, index) =>
+      servers.slice(index + 1).map((other) => inTurn(one, other, servers.length)),
+    ),
+    ...[
+      ...allBefore(servers.map(end), starts.slice(0, atOnce)),
+      ...inSequence(agents.map(end), starts, atOnce),
+    ].map((each) => [each]),
+  ];
+}
+
+/** Others hear later on the way back too: the address that a node announces does not come in the same phase. */
+function gateBeforeAnnouncing({ host, operations, stages }: HostChange): readonly (readonly Precedence[])[] {
+  return operations.flatMap((operation, index) => {
+    const ip = operation.kind === "owner-acts" ? (operation.nodeIp ?? operation.announced?.ip) : undefined;
+    if (ip === undefined || ip === stages[index]?.owners?.announced?.ip) return [];
+    const added = stages.findIndex(({ addresses }) => addresses.some((address) => address.ip === ip));
+    const prepared = operations.findLastIndex(({ kind }, at) => at < index && kind !== "address-last") + 1;
+    return added > 0 ? [[before({ host, stage: added }, { host, stage: prepared + 1 })]] : [];
+  });
+}
+
+/** Beyond this many members only the order of the fleet is tried. */
+const MAX_FREE_ORDER = 5;
+
+function inTurn(one: Restart, other: Restart, members: number): readonly Precedence[] {
+  const next = (a: Restart, b: Restart): Precedence =>
+    before({ host: a.host, stage: a.last }, { host: b.host, stage: b.first });
+  return members > MAX_FREE_ORDER ? [next(one, other)] : [next(one, other), next(other, one)];
+}
+
+function before(first: Precedence["first"], second: Precedence["second"]): Precedence {
+  return { first, second };
+}
+
+/** The operations, numbered from 1, between which a member is away for a moment, of so many. */
+interface Restart {
+  readonly host: HostId;
+  readonly first: number;
+  readonly last: number;
+  readonly end: number;
+  readonly isLeader: boolean;
+  /** Its peer address changes by one operation, `etcd-peer`. */
+  readonly isAtOnce: boolean;
+}
+
+function restartsOf(changes: readonly HostChange[]): readonly Restart[] {
+  return changes.flatMap((change) => {
+    const { host, operations } = change;
+    const stages = operations.flatMap((operation, index) => (isRestart(operation) ? [index + 1] : []));
+    const [first] = stages;
+    if (first === undefined) return [];
+    const isAtOnce = operations.some(({ kind }) => kind === "etcd-peer");
+    return [
+      {
+        host,
+        first,
+        last: stages.at(-1) ?? first,
+        end: operations.length,
+        isAtOnce,
+        isLeader: isLeader(change),
+      },
+    ];
+  });
+}
+
+/** At the end every member has to reach every other one at its new peer address: no address that nobody dials today would be missed. */
+export function peerInvariants(
+  clusters: readonly Cluster[],
+  { before: old, after }: { readonly before: Snapshot; readonly after: Snapshot },
+): readonly Invariant[] {
+  return clusters.flatMap(({ name, servers, source }) =>
+    servers.flatMap(({ host: member }) => {
+      const peer = after.hosts.get(member)?.etcdPeer;
+      if (peer === undefined || peer === old.hosts.get(member)?.etcdPeer) return [];
+      const others = servers.filter(({ host }) => host !== member);
+      return others.map(
+        ({ host }): Invariant => ({
+          from: { kind: "host", host },
+          to: { kind: "prefix", prefix: hostPrefix(peer) },
+          expect: "delivered",
+          why: `etcd of cluster \`${name}\`: its members dial \`${member}\` at this address`,
+          source,
+        }),
+      );
+    }),
+  );
+}
+
+interface Peering {
+  readonly clusters: readonly Cluster[];
+  readonly strategy: Strategy;
+  readonly rate: RateFlow;
+}
+
+/** The same proof, with the demand that members reach each other wherever they are dialled in some stage of the phase. */
+export function withPeers<P, W extends PhaseWitness & { readonly flow: Flow }>(
+  prove: Prove<P, W>,
+  { clusters, strategy, rate }: Peering,
+): Prove<P, W> {
+  if (strategy === "full-stop") return prove;
+  return (question) => {
+    const dialled = indexPeers(question);
+    if (dialled.size === 0) return prove(question);
+    const isPeered = ({ from, to }: Flow): boolean => {
+      const member = dialled.get(to);
+      return member !== undefined && areTogether(clusters, from, member);
+    };
+    const demandOf: typeof question.demandOf = (flow) => {
+      const demand = question.demandOf(flow);
+      if (
+        demand !== "free" ||
+        flow.follows !== undefined ||
+        !isPeered(flow) ||
+        isExcused(flow, dialled, { strategy, question })
+      )
+        return demand;
+      return hasWorked(rate(flow)) ? "delivered" : demand;
+    };
+    return tieToPeer(prove({ ...question, demandOf }), question, dialled);
+  };
+}
+
+function hasWorked({ worksBefore, worksAfter }: FlowRating): boolean {
+  return worksBefore || worksAfter;
+}
+
+/** Whose peer address an address is in some stage of the phase, where the whole change changes that member's. */
+function indexPeers({ hosts, whole }: PhaseQuestion): ReadonlyMap<IPv4, HostId> {
+  const peersOf = (stages: readonly Host[]): ReadonlySet<IPv4> =>
+    new Set(stages.flatMap(({ etcdPeer }) => (etcdPeer === undefined ? [] : [etcdPeer])));
+  const moving = new Set(whole.flatMap(({ id, stages }) => (peersOf(stages).size > 1 ? [id] : [])));
+  return new Map(
+    hosts
+      .filter(({ id }) => moving.has(id))
+      .flatMap(({ id, stages }) => [...peersOf(stages)].map((peer) => [peer, id] as const)),
+  );
+}
+
+function areTogether(clusters: readonly Cluster[], one: HostId, other: HostId): boolean {
+  const has = ({ servers }: Cluster, id: HostId): boolean => servers.some(({ host }) => host === id);
+  return one !== other && clusters.some((cluster) => has(cluster, one) && has(cluster, other));
+}
+
+/** Under `rolling-stop` the member that moves stands still, and nobody dials it. */
+function isExcused(
+  { from, to }: Flow,
+  dialled: ReadonlyMap<IPv4, HostId>,
+  { strategy, question }: { readonly strategy: Strategy; readonly question: PhaseQuestion },
+): boolean {
+  const member = dialled.get(to);
+  const isStopped = (host: HostId): boolean => strategy === "rolling-stop" && question.moving.has(host);
+  return isStopped(from) || (member !== undefined && isStopped(member));
+}
+
+/**
+ * A flow to a peer address is bad only while that member is dialled there. The update changes no packet's way, so the stages beside it
+ * are the same to the walk, and the witness names the one in which the address is dialled.
+ */
+function tieToPeer<P, W extends PhaseWitness & { readonly flow: Flow }>(
+  answer: PhaseAnswer<P, W>,
+  { hosts }: PhaseQuestion,
+  dialled: ReadonlyMap<IPv4, HostId>,
+): PhaseAnswer<P, W> {
+  if (answer.kind !== "hazard" || answer.witness.flow.follows !== undefined) return answer;
+  const { witness } = answer;
+  const member = dialled.get(witness.flow.to);
+  const stages = hosts.find(({ id }) => id === member)?.stages ?? [];
+  const isDialled = (index: number): boolean => stages[index]?.etcdPeer === witness.flow.to;
+  const named = witness.stages.find(({ host }) => host === member);
+  if (member === undefined || (named !== undefined && isDialled(named.stage))) return answer;
+  if (named === undefined && stages.every((_, index) => isDialled(index)))
+    return { kind: "hazard", witness: { ...witness, conditions: [...witness.conditions, member] } };
+  const near = stages.findIndex((_, index) => isDialled(index));
+  const others = witness.stages.filter(({ host }) => host !== member);
+  return { kind: "hazard", witness: { ...witness, stages: [...others, { host: member, stage: near }] } };
+}

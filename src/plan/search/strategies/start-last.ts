@@ -1,0 +1,59 @@
+import { holdsTarget } from "#model/difference/index.js";
+import { applyOperation, cached, isRestart, type Operation } from "#model/index.js";
+import type { HostChange } from "../phases/plan.js";
+
+const ARRANGED = new WeakMap<HostChange, HostChange>();
+
+/**
+ * The change of a member that stands still for it: etcd gets both URLs, all commands follow, and then it starts. A gate stands behind each
+ * start, and so finds the network of the target, not one in which an old address still draws the packets. Unchanged where the kernel does not
+ * come to the same end that way.
+ */
+export function startLast(change: HostChange): HostChange {
+  return cached(ARRANGED, change, () => arrange(change));
+}
+
+function arrange(change: HostChange): HostChange {
+  const { operations, helpers = [] } = change;
+  if (!operations.some(isStart)) return change;
+  const from = Math.max(0, ...helpers.map(({ made }) => made.to));
+  const to = Math.min(operations.length, ...helpers.map(({ unmade }) => unmade.from));
+  const sorted = operations.slice(from, to).toSorted((a, b) => rankOf(a) - rankOf(b));
+  const all = [...operations.slice(0, from), ...sorted, ...operations.slice(to)];
+  if (all.every((operation, index) => operation === operations[index])) return change;
+  // An address that goes before the start need not be put last; helper stages have their places by number.
+  const fewer =
+    helpers.length > 0
+      ? null
+      : carryOut(
+          change,
+          all.filter(({ kind }) => kind !== "address-last"),
+        );
+  return fewer ?? carryOut(change, all) ?? change;
+}
+
+function isStart(operation: Operation): boolean {
+  return isRestart(operation) && operation.kind !== "etcd-certificates" && operation.kind !== "etcd-peer";
+}
+
+function rankOf(operation: Operation): number {
+  if (operation.kind === "etcd-certificates") return 0;
+  if (operation.kind === "etcd-urls") return operation.names === "both" ? 1 : 4;
+  return isStart(operation) ? 3 : 2;
+}
+
+function carryOut(change: HostChange, operations: readonly Operation[]): HostChange | null {
+  const [first, end] = [change.stages[0], change.stages.at(-1)];
+  if (first === undefined || end === undefined) return null;
+  const stages = [first];
+  for (const operation of operations) {
+    const next = applyOperation(stages.at(-1) ?? first, operation);
+    if (!next.ok) return null;
+    stages.push(next.value);
+  }
+  const last = stages.at(-1) ?? first;
+  const order = ({ addresses }: typeof last): string =>
+    addresses.map(({ link, ip }) => `${link} ${ip}`).join();
+  const isSame = order(last) === order(end) && holdsTarget(last, end);
+  return isSame ? { ...change, operations, stages } : null;
+}

@@ -1,0 +1,129 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { check, type PlanResult, plan } from "#commands/index.js";
+import { renderPlanText, renderRunbook } from "#output/results/index.js";
+import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
+import { edit, type FleetSource } from "#workspace/index.js";
+
+/** A cluster on a home network: nobody can log in to its two routers and its NAS, and of the first router only the address is known. */
+const FLEET = `version: 1
+name: home
+hosts:
+${[1, 2, 3].map((n) => `  n${n}: { role: node, os: ubuntu, ssh: root@n${n}, configuration: [{ netplan: n${n}.yaml }] }`).join("\n")}
+  gw: { role: router, macs: { lan: "52:54:00:00:00:01" }, device: { links: { lan: [10.0.0.1/24] } } }
+  gw2: { role: router, device: { links: { lan: [10.0.0.3/24], wan: [203.0.113.2/30] }, routes: { default: 203.0.113.1 } } }
+  nas: { device: { links: { lan: [10.0.0.9/24] } } }
+segments:
+  main:
+    ports: [${["n1 eth0", "n2 eth0", "n3 eth0", "gw lan", "gw2 lan", "nas lan"].map((port) => `{ host: ${port.replace(" ", ", link: ")} }`).join(", ")}]
+clusters:
+  home: { servers: [n1, n2, n3] }
+`;
+
+const folder = mkdtempSync(join(tmpdir(), "pointsman-devices-"));
+
+function write(path: string, text: string): string {
+  const file = join(folder, path);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text);
+  return file;
+}
+
+let from: FleetSource;
+
+beforeAll(() => {
+  for (const n of [1, 2, 3])
+    write(
+      `n${n}.yaml`,
+      `network: { version: 2, ethernets: { eth0: { addresses: [10.0.0.1${n}/24], routes: [{ to: default, via: 10.0.0.1 }] } } }\n`,
+    );
+  from = { kind: "fleet", file: write("pointsman.yaml", FLEET), tree: folder, nix: "never" };
+});
+
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+function planFor(change: string): PlanResult & { readonly notes: readonly string[] } {
+  const edited = edit({ from, change: write("change.yaml", `version: 1\nchanges:\n${change}`) });
+  if (!edited.ok) throw new Error(JSON.stringify(edited.error));
+  const { before, after, notes, refusals } = edited.value;
+  expect(refusals).toEqual([]);
+  const made = plan({
+    from: { kind: "open", network: before },
+    to: { kind: "open", network: after ?? before },
+    names: { from: ".", to: "change.yaml" },
+    strategy: "auto",
+    version: "0.0.0",
+    overridesChecks: false,
+  });
+  if (!made.ok) throw new Error(JSON.stringify(made.error));
+  return { ...made.value, notes };
+}
+
+/** What each phase has each host do. */
+function stepsOf({ file, outcome }: PlanResult): unknown {
+  if (file === null) throw new Error(JSON.stringify(outcome));
+  return file.phases.map(({ steps }) =>
+    Object.fromEntries(steps.map(({ host, operations }) => [host, operations.map(({ command }) => command)])),
+  );
+}
+
+describe("A cluster behind a router that nobody can log in to", () => {
+  it("has no findings for it", () => {
+    const checked = check(from);
+    expect(checked.ok && checked.value.findings).toEqual([]);
+  });
+
+  it("gets another gateway by commands for the nodes and words for the routers, in the order that keeps it running", () => {
+    const made = planFor(
+      "  - { hosts: gw2, link: lan, renumber: { from: 10.0.0.3/32, to: 10.0.0.2/32 } }\n  - { hosts: role=node, gateway: 10.0.0.2 }\n",
+    );
+    const route = ["ip route replace default via 10.0.0.2 dev eth0 proto static"];
+    expect(stepsOf(made)).toEqual([
+      {
+        gw2: [
+          "# by hand: on `gw2`: give `lan` the address `10.0.0.2/24`",
+          "# by hand: on `gw2`: take the address `10.0.0.3/24` off `lan`",
+        ],
+      },
+      { n1: route, n2: route, n3: route },
+    ]);
+    expect(made.notes).toEqual([
+      "gw2: a person changes it. Once that is done, write into the fleet file: `device: { links: { lan: [ 10.0.0.2/24 ], wan: [ 203.0.113.2/30 ] }, routes: { default: 203.0.113.1 }, forwards: true, answers: true }`.",
+    ]);
+    if (made.file === null) throw new Error("no plan");
+    const text = renderPlanText(made.file);
+    expect(text).toContain(
+      "Steps of a person (2):\n  - Phase 1: On `gw2`: give `lan` the address `10.0.0.2/24`.\n",
+    );
+    const runbook = renderRunbook(made.file);
+    expect(runbook).toContain("- [ ] On `gw2`: give `lan` the address `10.0.0.2/24`.");
+    expect(runbook).toContain("- [ ] On `gw2`: give `lan` the address `10.0.0.3/24`.");
+    expect(runbook).not.toMatch(/ssh (?:\S+ )*(?:gw|nas)/);
+    const read = parsePlanFile(renderPlanFile(made.file), "plan.json");
+    expect(read.ok && reprovePlan(read.value).kind).toBe("proved");
+  });
+
+  it("gets another prefix length in the words of a person, with what to write down afterwards", () => {
+    const made = planFor("  - { hosts: segment=main, segment: main, prefix: 16 }\n");
+    expect(stepsOf(made)).toMatchObject([
+      {
+        gw: [
+          "# by hand: on `gw`: change the prefix length of `10.0.0.1` on `lan` from /24 to /16",
+          "# by hand: on `gw`: see that `10.0.0.1` on `lan` has the prefix length /16 alone, and not /24 any more",
+        ],
+        nas: [expect.stringContaining("/24 to /16"), expect.stringContaining("/16 alone")],
+      },
+    ]);
+    expect(made.notes).toHaveLength(3);
+  });
+
+  it("is told of an MTU that a device should have, which no fact states", () => {
+    const made = planFor("  - { hosts: nas, gateway: 10.0.0.1, mtu: 9000 }\n");
+    expect(stepsOf(made)).toEqual([{ nas: ["# by hand: on `nas`: add the default route by `10.0.0.1`"] }]);
+    expect(made.notes).toContain(
+      "nas: see that `lan` takes packets of 9000 bytes; the fleet file does not state that of a device, so it is not judged.",
+    );
+  });
+});

@@ -1,0 +1,98 @@
+import { describe, expect, it } from "vitest";
+import { parseFleet } from "#formats/fleet/index.js";
+import { type Fleet, hostId, type Snapshot } from "#model/index.js";
+import { judgeMatrix } from "#simulate/dataplane/index.js";
+import { readConfigurations } from "#workspace/index.js";
+import { deriveSnapshot } from "./snapshot.js";
+
+const FLEET = `version: 1
+name: home
+hosts:
+  n1: { role: node, configuration: [{ ifupdown: n1 }] }
+  n2: { role: node, configuration: [{ ifupdown: n2 }] }
+  gw:
+    role: router
+    macs: { lan: "52:54:00:00:00:01" }
+    device:
+      links: { lan: [10.0.0.1/24], dmz: [10.1.0.1/24], wan: [198.51.100.2/30] }
+      routes: { default: 198.51.100.1 }
+  nas: { device: { links: { lan: [10.0.0.9/24] } } }
+  printer: { device: { links: { lan: [10.0.0.8/24] }, routes: { default: 10.0.0.1 }, answers: false } }
+segments:
+  main: { ports: [{ host: n1, link: eth0 }, { host: gw, link: lan }, { host: nas, link: lan }, { host: printer, link: lan }] }
+  other: { ports: [{ host: n2, link: eth0 }, { host: gw, link: dmz }] }
+`;
+
+const FILES: Readonly<Record<string, string>> = {
+  n1: "auto eth0\niface eth0 inet static\n  address 10.0.0.5/24\n  gateway 10.0.0.1\n",
+  n2: "auto eth0\niface eth0 inet static\n  address 10.1.0.5/24\n  gateway 10.1.0.1\n",
+};
+
+function parse(text: string): Fleet {
+  const parsed = parseFleet(text, "pointsman.yaml");
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
+  return parsed.value.fleet;
+}
+
+function derive(fleet: Fleet): Snapshot {
+  const tree = { read: (path: string) => FILES[path] ?? null, list: () => [] };
+  const configurations = readConfigurations(fleet, tree);
+  if (!configurations.ok) throw new Error("the files of the test are there");
+  const derived = deriveSnapshot(fleet, configurations.value);
+  expect(derived.issues).toEqual([]);
+  return derived.snapshot;
+}
+
+/** The verdicts from one host to the others, by address. */
+function verdictsFrom(snapshot: Snapshot, from: string): Readonly<Record<string, string>> {
+  const flows = judgeMatrix(snapshot).filter((flow) => flow.from === from);
+  return Object.fromEntries(flows.map(({ to, verdict }) => [to, verdict]));
+}
+
+describe("A device of the fleet file", () => {
+  const fleet = parse(FLEET);
+  const snapshot = derive(fleet);
+
+  it("takes part in the matrix as its facts say", () => {
+    expect(verdictsFrom(snapshot, "n1")).toEqual({
+      "10.0.0.1": "delivered",
+      "10.1.0.1": "delivered",
+      "198.51.100.2": "delivered",
+      "10.0.0.5": "delivered",
+      "10.1.0.5": "delivered",
+      "10.0.0.9": "delivered",
+      "10.0.0.8": "lost-reply",
+    });
+  });
+
+  it("is unknown where it would need a route that nobody has stated, and nowhere else", () => {
+    expect(verdictsFrom(snapshot, "nas")).toMatchObject({ "10.0.0.5": "delivered", "10.1.0.5": "unknown" });
+    expect(verdictsFrom(snapshot, "n2")).toMatchObject({ "10.0.0.9": "unknown", "10.0.0.5": "delivered" });
+  });
+
+  it("says which route it lacks, and shows no link or route that nobody wrote", () => {
+    const flow = judgeMatrix(snapshot).find(({ from, to }) => from === "nas" && to === "10.1.0.5");
+    expect(flow?.reasons).toEqual([
+      "nas: this device states no route to `10.1.0.5`: add one to its `routes:` in the fleet file",
+    ]);
+    expect(flow?.hops.map(({ link, rule }) => [link, rule])).toEqual([
+      [null, "no stated route"],
+      [null, "not modelled"],
+    ]);
+  });
+
+  it("forwards nothing where it is no router, and a router that does not forward is none", () => {
+    const off = derive(parse(FLEET.replace("routes: { default: 198.51.100.1 }", "forwards: false")));
+    expect(verdictsFrom(off, "n1")).toMatchObject({ "10.0.0.1": "delivered", "10.1.0.5": "lost" });
+  });
+
+  it("has its stated links, and one for all that nobody states", () => {
+    expect(snapshot.hosts.get(hostId("gw"))?.links.map(({ name }) => name)).toEqual([
+      "lo",
+      "lan",
+      "dmz",
+      "wan",
+      "elsewhere",
+    ]);
+  });
+});

@@ -1,0 +1,55 @@
+import type { Cluster, EtcdMember, Host, HostId, K3sConfiguration, Snapshot } from "#model/index.js";
+import { parseIPv4 } from "#model/ip/index.js";
+import { type Members, nodeAddress } from "./overlay-nodes.js";
+
+/** The servers that have an etcd member, with the address at which it is dialled: `node-ip`, else that of the node; k3s, pkg/etcd. */
+export function deriveEtcdMembers({ cluster, hosts, configurations }: Members): ReadonlyMap<HostId, Host> {
+  if (cluster.distribution === "other") return new Map();
+  return new Map(
+    findServersWithEtcd(cluster, configurations).flatMap((id) => {
+      const [host, k3s] = [hosts.get(id), configurations.get(id)?.k3s ?? null];
+      const peer = host === undefined ? null : (k3s?.nodeIp ?? nodeAddress(host, k3s));
+      return host === undefined || peer === null ? [] : [[id, { ...host, etcdPeer: peer }] as const];
+    }),
+  );
+}
+
+/** The cluster with its etcd members, where the settings of its servers were read. A member that runs is one whatever they say. */
+export function tellEtcdMembers(
+  cluster: Cluster,
+  { configurations, snapshot }: Pick<Members, "configurations"> & { readonly snapshot: Snapshot },
+): Cluster {
+  const servers = cluster.servers.map(({ host }) => ({ host, k3s: configurations.get(host)?.k3s ?? null }));
+  if (cluster.distribution === "other" || servers.every(({ k3s }) => k3s === null)) return cluster;
+  const stated = findServersWithEtcd(cluster, configurations);
+  const etcd = servers
+    .filter(({ host }) => stated.includes(host) || snapshot.hosts.get(host)?.etcdPeer !== undefined)
+    .map(({ host, k3s }): EtcdMember => {
+      const names = [...(k3s?.tlsSans ?? []), settingOf(k3s, "advertise-address") ?? ""];
+      return { host, certified: names.flatMap((name) => parseIPv4(name) ?? []) };
+    });
+  return { ...cluster, etcd };
+}
+
+/**
+ * One server of k3s alone that was not begun with `cluster-init` keeps its state in SQLite; RKE2 and kubeadm begin with etcd. An external
+ * database takes the place of etcd, and a server with `disable-etcd` uses that of the others; k3s, pkg/cli/server/server.go.
+ */
+function findServersWithEtcd(cluster: Cluster, configurations: Members["configurations"]): readonly HostId[] {
+  const servers = cluster.servers.map(({ host }) => ({ host, k3s: configurations.get(host)?.k3s ?? null }));
+  const isEtcd =
+    cluster.distribution !== "k3s" ||
+    servers.length > 1 ||
+    servers.some(({ k3s }) => k3s?.isClusterInit === true);
+  if (!isEtcd || servers.some(({ k3s }) => settingOf(k3s, "datastore-endpoint") !== undefined)) return [];
+  return servers
+    .filter(({ k3s }) => !TRUE.test(settingOf(k3s, "disable-etcd") ?? "false"))
+    .map(({ host }) => host);
+}
+
+/** A flag without a value, and what Go's strconv.ParseBool takes for true. */
+const TRUE = /^(?:|1|t|true)$/i;
+
+function settingOf(k3s: K3sConfiguration | null, flag: string): string | undefined {
+  return k3s?.otherSettings?.findLast(({ key }) => key === flag)?.value;
+}

@@ -1,0 +1,78 @@
+import { loadRules, newRuleCache, readFirewall, ruleWord, unreadTest } from "#formats/netfilter/index.js";
+import {
+  type Cluster,
+  HOST_WORD,
+  type Host,
+  type HostConfiguration,
+  type HostId,
+  type Issue,
+  type RuleCommand,
+} from "#model/index.js";
+import { formatPrefix, prefix } from "#model/ip/index.js";
+import { deriveClusterRules } from "./cluster-rules.js";
+
+/** Gives booted hosts the rules of their files. Where no file of the fleet has any, the rules of clusters decide nothing and are left out. */
+export function deriveFirewalls(
+  booted: ReadonlyMap<HostId, Host>,
+  configurations: ReadonlyMap<HostId, HostConfiguration>,
+  clusters: readonly Cluster[],
+): { readonly hosts: ReadonlyMap<HostId, Host>; readonly issues: readonly Issue[] } {
+  if ([...configurations.values()].every(({ rules = [] }) => rules.length === 0))
+    return { hosts: booted, issues: [] };
+  const cache = newRuleCache();
+  const issues: Issue[] = [];
+  const withRules = (host: Host): Host => {
+    const cluster = clusters.find(({ servers, agents }) =>
+      [...servers, ...agents].some((each) => each.host === host.id),
+    );
+    const own = (configurations.get(host.id)?.rules ?? []).flatMap((rule) => fillIn(rule, host));
+    const loaded = loadRules([...own, ...(cluster === undefined ? [] : deriveClusterRules(cluster, host))]);
+    const [issue] = loaded.issues;
+    if (issue !== undefined) {
+      issues.push(issue);
+      return { ...host, filter: { issue, seesBridged: true } };
+    }
+    const read = (name: string): string | null => loaded.files.get(name) ?? null;
+    return {
+      ...host,
+      ...readFirewall({
+        folder: `hosts/${host.id}`,
+        read,
+        cache,
+        links: [],
+        filteredBridges: [],
+        hairpinPorts: [],
+      }),
+    };
+  };
+  // What was not understood may have taken any rule away, or put one before it.
+  const hosts = new Map(
+    [...booted].map(([id, host]) => [id, host.filter === undefined ? withRules(host) : host]),
+  );
+  return { hosts, issues };
+}
+
+/** Where the host has several of what a rule means one of, the rule may hold for each. */
+function fillIn(rule: RuleCommand, host: Host): readonly RuleCommand[] {
+  const word = Object.values(HOST_WORD).find((each) => rule.text.includes(each));
+  if (word === undefined) return [rule];
+  const wired = host.addresses.filter(({ link }) => isWired(host, link));
+  const addresses = wired.length > 0 ? wired : host.addresses.filter(({ scope }) => scope === "global");
+  const values = new Set(
+    addresses.map(({ link, ip, length }) =>
+      word === HOST_WORD.network ? formatPrefix(prefix(ip, length)) : link,
+    ),
+  );
+  const doubt =
+    values.size > 1 && word !== HOST_WORD.cable ? ` ${unreadTest(`which is the ${word.slice(1, -1)}`)}` : "";
+  return [...values].flatMap((value) =>
+    fillIn({ ...rule, text: rule.text.replaceAll(word, () => ruleWord(value)) + doubt }, host),
+  );
+}
+
+function isWired({ links }: Host, name: string): boolean {
+  return links.some(
+    (link) =>
+      (link.name === name || link.master === name) && ["ethernet", "vlan", "bond"].includes(link.type.kind),
+  );
+}

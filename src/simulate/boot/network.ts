@@ -1,0 +1,111 @@
+import { type MaskedTree, maskTree, originalColumn, SECRET_MARK } from "#formats/secrets/index.js";
+import {
+  attempt,
+  type ConfigurationTree,
+  cached,
+  err,
+  type Failure,
+  type Fleet,
+  failureOfIssues,
+  type HostConfiguration,
+  type HostId,
+  type Issue,
+  type Measurement,
+  ok,
+  type Result,
+  type Snapshot,
+  type Source,
+} from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import { nodeAddress } from "./overlay-nodes.js";
+import { type FileReader, readHosts } from "./read-configurations.js";
+import { deriveSnapshot } from "./snapshot.js";
+
+/** Turns the place of a fact into one that the operator can open from here. */
+export type PlaceSource = (source: Source) => Source;
+
+/** A fleet with what its reader had to say beside it. */
+export interface LoadedFleet {
+  readonly fleet: Fleet;
+  readonly issues: readonly Issue[];
+}
+
+/** A network as a verb works on it, wherever it came from. */
+export interface Network {
+  readonly snapshot: Snapshot;
+  /** What a cold boot of the configuration gives, where the snapshot is live and the configuration is known. */
+  readonly booted?: Snapshot;
+  /** What worked between the hosts in this state; missing where nothing was measured. */
+  readonly measurement?: Measurement;
+  /** The snapshot directory that the state was read from; missing where it follows from files. */
+  readonly directory?: string;
+  /** null for a snapshot directory. */
+  readonly fleet: Fleet | null;
+  /** Empty for a snapshot directory. */
+  readonly configurations: ReadonlyMap<HostId, HostConfiguration>;
+  /** Of edited files: those of before with the edits of rules that can be in force before the change; missing where there are none. */
+  readonly rulesFirst?: ReadonlyMap<HostId, HostConfiguration>;
+  /** The files that it was read from, without their secrets; null for a snapshot directory. */
+  readonly tree: MaskedTree | null;
+  readonly issues: readonly Issue[];
+  /** Of the issues those that say that a configuration file is damaged: what it would say is missing. */
+  readonly damage: readonly Issue[];
+  /** What was taken to be so because no file says it. */
+  readonly assumptions: readonly string[];
+  /** Where a fact of this network stands, as a path from here. */
+  readonly placeOf: PlaceSource;
+}
+
+/** The network that a fleet has with the configuration of a tree. */
+export function networkOf(
+  { fleet, issues }: LoadedFleet,
+  tree: ConfigurationTree,
+  { read, placeOf }: { readonly read: FileReader; readonly placeOf: PlaceSource },
+): Result<Network, Failure> {
+  const configurations = readHosts(fleet, tree, read);
+  if (!configurations.ok) return configurations;
+  const derived = deriveSnapshot(fleet, configurations.value);
+  const ofFiles = [...configurations.value.values()].flatMap((configuration) => configuration.issues);
+  return ok({
+    ...derived,
+    fleet,
+    tree: maskTree(tree),
+    issues: [...issues, ...derived.issues],
+    damage: ofFiles.filter((issue) => issue.severity === "error"),
+    placeOf: withOriginalColumns(tree, placeOf),
+  });
+}
+
+/** Readers count columns in the masked text, where a mark is longer or shorter than its secret. */
+export function withOriginalColumns(tree: ConfigurationTree, placeOf: PlaceSource): PlaceSource {
+  const known = new Map<string, ReturnType<typeof originalColumn>>();
+  return (source) => {
+    const { file, line, column } = source;
+    const place = placeOf(source);
+    if (column <= SECRET_MARK.length) return place;
+    const text = (): string => {
+      const read = attempt(() => ok(tree.read(file)));
+      return (read.ok ? read.value : null) ?? "";
+    };
+    return { ...place, column: cached(known, file, () => originalColumn(file, text()))(line, column) };
+  };
+}
+
+/** A network without damage, or the damage as a failure. */
+export function wholeNetwork(opened: Result<Network, Failure>): Result<Network, Failure> {
+  if (!opened.ok || opened.value.damage.length === 0) return opened;
+  const { damage, placeOf } = opened.value;
+  return err(
+    failureOfIssues(
+      damage.map((issue) => ({ ...issue, source: issue.source === null ? null : placeOf(issue.source) })),
+      "",
+    ),
+  );
+}
+
+/** The address that k3s gives its node when it starts: `--node-ip`, else that of the link it takes; null where nobody can tell. */
+export function nodeAddressOf({ snapshot, configurations }: Network, id: HostId): IPv4 | null {
+  const host = snapshot.hosts.get(id);
+  const k3s = configurations.get(id)?.k3s ?? null;
+  return k3s?.nodeIp ?? (host === undefined ? null : nodeAddress(host, k3s));
+}

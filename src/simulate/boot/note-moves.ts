@@ -1,0 +1,143 @@
+import {
+  type Cluster,
+  type Fleet,
+  type Host,
+  type HostId,
+  type NodeMove,
+  nodeAddressOf,
+  type Snapshot,
+  serviceOfRole,
+  tellOwners,
+  withoutPodNetwork,
+} from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import type { Network } from "./network.js";
+import { servicesOf } from "./services.js";
+
+/** Something of both ends of a change. */
+type Ends<T> = Readonly<Record<"before" | "after", T>>;
+
+/**
+ * Both ends of a change as a plan needs them where members of a cluster get other node addresses. Such a member has its address noted on both,
+ * so that only a restart leads from one to the other; where its etcd member or flannel has that address, they see to the restart already.
+ */
+export function noteMoves(ends: Ends<Network>): Ends<Network> {
+  const fleet = ends.after.fleet ?? ends.before.fleet;
+  if (fleet === null) return ends;
+  const tell = ({ snapshot }: Network): Snapshot =>
+    withConfigFiles(tellOwners(snapshot, fleet.clusters, servicesOf(fleet)), ends.after);
+  const told = { before: tell(ends.before), after: tell(ends.after) };
+  const noted = [
+    ...withOtherUnit(fleet, told),
+    ...fleet.clusters.flatMap((cluster) => noteCluster(cluster, findMoves(cluster, told, ends))),
+  ];
+  if (noted.length === 0) return ends;
+  return {
+    before: withHosts(
+      ends.before,
+      noted.map(({ before }) => before),
+    ),
+    after: withHosts(
+      ends.after,
+      noted.map(({ after }) => after),
+    ),
+  };
+}
+
+function withConfigFiles(snapshot: Snapshot, { configurations }: Network): Snapshot {
+  const hosts = [...snapshot.hosts].map(([id, host]): readonly [HostId, Host] => {
+    const configFile = configurations.get(id)?.k3s?.start?.configFile?.path;
+    if (host.owners === undefined || !configFile?.startsWith("/")) return [id, host];
+    return [id, { ...host, owners: { ...host.owners, configFile } }];
+  });
+  return { ...snapshot, hosts: new Map(hosts) };
+}
+
+/** Members whose unit or configuration file is not the usual one: the planner, which knows no files, could not tell them from live state. */
+function withOtherUnit(fleet: Fleet, told: Ends<Snapshot>): readonly Ends<Host>[] {
+  return fleet.clusters.flatMap(({ servers, agents, distribution }) =>
+    [...servers, ...agents].flatMap(({ host }, index) => {
+      const [before, after] = [told.before.hosts.get(host), told.after.hosts.get(host)];
+      const isUsual =
+        before?.owners?.configFile === undefined &&
+        (index < servers.length || before?.owners?.service === serviceOfRole(distribution, "agent"));
+      return before === undefined || after === undefined || isUsual ? [] : [{ before, after }];
+    }),
+  );
+}
+
+/** What was measured of addresses that are left out goes with them. */
+function withHosts(network: Network, noted: readonly Host[]): Network {
+  const { snapshot, measurement } = network;
+  const hosts = new Map([...snapshot.hosts, ...noted.map((host) => [host.id, host] as const)]);
+  const changed = { ...network, snapshot: { ...snapshot, hosts } };
+  if (measurement === undefined) return changed;
+  const [had, has] = [addressesOf(snapshot.hosts), addressesOf(hosts)];
+  const pairs = measurement.pairs.filter(({ to }) => has.has(to) || !had.has(to));
+  return { ...changed, measurement: { ...measurement, pairs } };
+}
+
+function addressesOf(hosts: Snapshot["hosts"]): ReadonlySet<IPv4> {
+  return new Set([...hosts.values()].flatMap(({ addresses }) => addresses.map(({ ip }) => ip)));
+}
+
+/** A member on both ends. */
+interface Member extends Ends<Host> {
+  /** null: it keeps its node address, or nobody can tell. */
+  readonly move: NodeMove | null;
+}
+
+function findMoves(cluster: Cluster, told: Ends<Snapshot>, files: Ends<Network>): readonly Member[] {
+  if (cluster.distribution === "other") return [];
+  return [...cluster.servers, ...cluster.agents].flatMap(({ host }) => {
+    const [before, after] = [told.before.hosts.get(host), told.after.hosts.get(host)];
+    if (before === undefined || after === undefined) return [];
+    const oldIp = addressOf(before, statedAddress(host, files.before, files.after));
+    const newIp = addressOf(after, statedAddress(host, files.after, files.before));
+    const isMoved = oldIp !== null && newIp !== null && oldIp !== newIp;
+    return [{ before, after, move: isMoved ? { oldIp, newIp } : null }];
+  });
+}
+
+/** A snapshot directory has no files: those of the other end speak for it. */
+function statedAddress(host: HostId, own: Network, other: Network): IPv4 | null {
+  return (own.configurations.get(host) ?? other.configurations.get(host))?.k3s?.nodeIp ?? null;
+}
+
+function addressOf(host: Host, stated: IPv4 | null): IPv4 | null {
+  return host.addresses.some(({ ip }) => ip === stated) ? stated : nodeAddressOf(host);
+}
+
+/** The members that are another host for the plan. The pod network of RKE2 and kubeadm is left out: it would stay at the old addresses. */
+function noteCluster({ distribution, servers }: Cluster, members: readonly Member[]): readonly Member[] {
+  const moved = members.filter(({ move }) => move !== null);
+  if (moved.length === 0) return [];
+  if (distribution === "k3s")
+    return moved.filter((member) => !isTold(member)).map((member) => noteMember(member, null));
+  const movedServers = servers.flatMap(
+    ({ host }) => moved.find(({ before }) => before.id === host)?.move ?? [],
+  );
+  const named = distribution === "kubeadm" ? movedServers : null;
+  return members.map(({ before, after, move }) =>
+    noteMember({ before: withoutPodNetwork(before), after: withoutPodNetwork(after), move }, named),
+  );
+}
+
+function isTold({ before, after, move }: Member): boolean {
+  return (
+    (before.etcdPeer === move?.oldIp && after.etcdPeer === move?.newIp) ||
+    (before.owners?.announced?.ip === move?.oldIp && after.owners?.announced?.ip === move?.newIp)
+  );
+}
+
+/** `servers`: those that move, where the commands of a person have to name them. */
+function noteMember(member: Member, servers: readonly NodeMove[] | null): Member {
+  const { before, after, move } = member;
+  if (move === null) return member;
+  const moves = servers === null ? {} : { moves: { own: move, servers } };
+  const note = (host: Host, nodeIp: IPv4): Host =>
+    host.owners === undefined
+      ? host
+      : { ...host, owners: { ...host.owners, ...moves, ...(isTold(member) ? {} : { nodeIp }) } };
+  return { before: note(before, move.oldIp), after: note(after, move.newIp), move };
+}

@@ -1,0 +1,71 @@
+import {
+  cached,
+  countBelow,
+  findPeer,
+  type Host,
+  linkName,
+  type Overlay,
+  type OverlayNode,
+  type OverlayTable,
+  peersOf,
+} from "#model/index.js";
+import { broadcastOf, type Prefix } from "#model/ip/index.js";
+import {
+  carryOut,
+  type LaidHost,
+  type Laying,
+  podBridge,
+  routeOf,
+  withOverlay,
+} from "./overlay-operations.js";
+
+/**
+ * Lays one node's end of flannel's host-gw: `cni0`, and for each other node a route by its address; the kernel refuses it where that
+ * address is not on-link; flannel, pkg/backend/hostgw/hostgw.go.
+ */
+export function layHostGateway(host: Host, { node, table, macOf }: Laying): LaidHost {
+  const bridge = podBridge(node, { mtu: node.mtu, mac: macOf(node.host, linkName("cni0")) });
+  const bridged = carryOut(host, node, bridge);
+  const overlay: Overlay = { table, link: node.link, apart: [], source: node.source };
+  const lay = (peers: readonly OverlayNode[]): LaidHost =>
+    carryOut(
+      bridged.host,
+      node,
+      peers.map((peer) => routeOf(overlay, peer)),
+    );
+  // A pod network that holds the node's address may decide about the routes after it.
+  if (findPeer(node.host, overlay, node.address) !== null) {
+    const routed = lay(peersOf(node.host, overlay));
+    return { host: routed.host, issues: [...bridged.issues, ...routed.issues] };
+  }
+  const refused = findRefused(bridged.host, table, (peer) => lay([peer]).issues.length > 0);
+  return {
+    host: withOverlay(bridged.host, { ...overlay, apart: refused.map((peer) => peer.host) }),
+    issues: [...bridged.issues, ...lay(refused).issues],
+  };
+}
+
+const BY_ADDRESS = new WeakMap<OverlayTable, readonly OverlayNode[]>();
+
+/** The kernel has one answer for all gateways between two bounds of the host's routes and rules: it is asked once for each such stretch. */
+function findRefused(
+  host: Host,
+  table: OverlayTable,
+  isRefused: (peer: OverlayNode) => boolean,
+): readonly OverlayNode[] {
+  const nodes = cached(BY_ADDRESS, table, () => [...table.nodes].sort((a, b) => a.address - b.address));
+  const networks = [...host.routes.map(({ destination }) => destination), ...host.rules.map(({ to }) => to)];
+  const bounds = networks
+    .flatMap(boundsOf)
+    .map((bound) => countBelow(nodes, ({ address }) => address, bound));
+  const cuts = [...new Set([0, ...bounds, nodes.length])].sort((a, b) => a - b);
+  const refused = cuts.flatMap((from, index) => {
+    const first = nodes[from];
+    return first !== undefined && isRefused(first) ? nodes.slice(from, cuts[index + 1]) : [];
+  });
+  return refused.filter((peer) => peer.host !== host.id).sort((a, b) => a.subnet.address - b.subnet.address);
+}
+
+function boundsOf(network: Prefix | null): readonly number[] {
+  return network === null ? [] : [network.address, broadcastOf(network.address, network.length) + 1];
+}

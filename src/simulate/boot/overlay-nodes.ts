@@ -1,0 +1,153 @@
+import {
+  type Cluster,
+  type Host,
+  type HostConfiguration,
+  type HostId,
+  type Issue,
+  isLeasedDefault,
+  type K3sConfiguration,
+  type LinkName,
+  leasesOf,
+  MAIN_TABLE,
+  type Route,
+  type Source,
+} from "#model/index.js";
+import { DEFAULT_PREFIX, type IPv4, type Prefix, samePrefix } from "#model/ip/index.js";
+import { hasLeaseSteps } from "#simulate/live/index.js";
+import { overlayIssue } from "./overlay-issues.js";
+import type { Lease } from "./pod-leases.js";
+
+/** A member as flannel sees it at its start. */
+export interface StartedNode extends Lease {
+  /** The link and address by which the other nodes reach it. */
+  readonly link: LinkName;
+  readonly address: IPv4;
+  readonly mtu: number;
+  readonly source: Source;
+}
+
+/** What is known of a cluster's hosts. */
+export interface Members {
+  readonly cluster: Cluster;
+  readonly hosts: ReadonlyMap<HostId, Host>;
+  readonly configurations: ReadonlyMap<HostId, HostConfiguration>;
+}
+
+/**
+ * Finds the link and address that flannel takes on each node: `flannel-iface`, else the link of the default route, and
+ * that link's first global address; k3s, pkg/agent/flannel (LookupExtInterface). `node-ip` has no say in it.
+ */
+export function findOverlayNodes(
+  members: Members,
+  leases: readonly Lease[],
+  podCidr: Prefix,
+): {
+  readonly nodes: readonly StartedNode[];
+  readonly issues: readonly Issue[];
+  readonly leased: readonly Host[];
+} {
+  const nodes: StartedNode[] = [];
+  const leased: Host[] = [];
+  const issues: Issue[] = [];
+  for (const lease of leases) {
+    const host = members.hosts.get(lease.host);
+    if (host === undefined) continue;
+    const configuration = members.configurations.get(lease.host);
+    const k3s = configuration?.k3s ?? null;
+    const isLive = (link: LinkName): boolean =>
+      configuration !== undefined && hasLeaseSteps(configuration, link);
+    const found = findNode(host, {
+      lease,
+      k3s,
+      podCidr,
+      isLive,
+      source: k3s?.source ?? members.cluster.source,
+    });
+    if ("node" in found) nodes.push(found.node);
+    if (found.issues.some((issue) => issue.lease !== undefined))
+      leased.push({ ...host, unmodelled: [...host.unmodelled, ...found.issues] });
+    // What a host seems to lack may stand in the file that could not be read.
+    const isDamaged = configuration?.issues.some(({ severity }) => severity === "error") === true;
+    issues.push(...found.issues.filter(({ severity }) => !isDamaged || severity !== "error"));
+  }
+  return { nodes, issues, leased };
+}
+
+type Found =
+  | { readonly node: StartedNode; readonly issues: readonly Issue[] }
+  | { readonly issues: readonly Issue[] };
+
+function findNode(
+  host: Host,
+  given: {
+    readonly lease: Lease;
+    readonly k3s: K3sConfiguration | null;
+    readonly source: Source;
+    readonly podCidr: Prefix;
+    readonly isLive: (link: LinkName) => boolean;
+  },
+): Found {
+  const { lease, k3s, source } = given;
+  const placeOf = (flag: string): Source => k3s?.flagSources?.[flag] ?? source;
+  const name = k3s?.flannelLink ?? defaultLink(host);
+  const leased = findLeasedLink(host, k3s, given.isLive);
+  if (leased !== null) return { issues: [overlayIssue.leasedNodeLink(host.id, leased, given)] };
+  const link = host.links.find((each) => each.name === name);
+  // That a link is named which is not there `flannel-link-ambiguous` says; a default route has no part in it.
+  if (link === undefined)
+    return { issues: (k3s?.flannelLink ?? null) === null ? [overlayIssue.noNodeLink(host.id, source)] : [] };
+  const address = host.addresses.find((each) => each.link === link.name && each.scope === "global")?.ip;
+  if (address === undefined)
+    return { issues: [overlayIssue.noNodeAddress(host.id, link.name, placeOf("flannel-iface"))] };
+  const nodeIp = k3s?.nodeIp ?? null;
+  return {
+    node: { ...lease, link: link.name, address, mtu: link.mtu, source },
+    issues:
+      nodeIp === null || nodeIp === address
+        ? []
+        : [overlayIssue.nodeIpElsewhere(host.id, nodeIp, address, placeOf("node-ip"))],
+  };
+}
+
+/** The first global address of the link that a node takes for itself, or null. */
+export function nodeAddress(host: Host, k3s: K3sConfiguration | null): IPv4 | null {
+  if (findLeasedLink(host, k3s) !== null) return null;
+  const name = k3s?.flannelLink ?? defaultLink(host);
+  return host.addresses.find((each) => each.link === name && each.scope === "global")?.ip ?? null;
+}
+
+/** The link that flannel takes, or may take, where its address there, or the route that makes it take it, is leased and not known. */
+function findLeasedLink(
+  host: Host,
+  k3s: K3sConfiguration | null,
+  isLive: (link: LinkName) => boolean = () => true,
+): LinkName | null {
+  const named = k3s?.flannelLink ?? null;
+  const metric = defaultRoute(host)?.metric ?? Number.POSITIVE_INFINITY;
+  const found = leasesOf(host).find(({ link, routes }) =>
+    named === null
+      ? routes.some((route) => isLeasedDefault(route) && route.metric <= metric)
+      : link === named,
+  );
+  if (found === undefined) return null;
+  const isTaken = (named ?? defaultLink(host)) === found.link || isLive(found.link);
+  return isTaken && host.addresses.some(({ link }) => link === found.link) ? null : found.link;
+}
+
+function defaultLink(host: Host): LinkName | null {
+  return defaultRoute(host)?.link ?? null;
+}
+
+/** The default route that the kernel prefers. */
+function defaultRoute(host: Host): Route | undefined {
+  const defaults = host.routes
+    .filter(
+      (route) =>
+        route.table === MAIN_TABLE &&
+        route.type === "unicast" &&
+        route.link !== null &&
+        samePrefix(route.destination, DEFAULT_PREFIX),
+    )
+    .sort((a, b) => a.metric - b.metric);
+  return defaults[0];
+}

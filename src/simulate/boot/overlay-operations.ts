@@ -1,0 +1,113 @@
+import {
+  applyOperation,
+  findPeer,
+  type Host,
+  type Issue,
+  linkName,
+  MAIN_TABLE,
+  type Operation,
+  type Overlay,
+  type OverlayNode,
+  type OverlayTable,
+  operation,
+  type Refusal,
+  type Route,
+  routeToPeer,
+} from "#model/index.js";
+import { formatPrefix, ipv4, type Mac } from "#model/ip/index.js";
+import type { MacSource } from "./mac.js";
+import { overlayIssue } from "./overlay-issues.js";
+import type { StartedNode } from "./overlay-nodes.js";
+
+/** One host with what flannel added, and what the kernel refused. */
+export interface LaidHost {
+  readonly host: Host;
+  readonly issues: readonly Issue[];
+}
+
+/** One node, and the table of all nodes of its cluster. */
+export interface Laying {
+  readonly node: StartedNode;
+  readonly table: OverlayTable;
+  readonly macOf: MacSource;
+}
+
+const BRIDGE = linkName("cni0");
+
+/** The bridge of a node's pods with the second address of its slice; containernetworking, plugins/main/bridge. */
+export function podBridge(
+  node: StartedNode,
+  { mtu, mac }: { readonly mtu: number; readonly mac: Mac },
+): readonly Operation[] {
+  const { source, subnet } = node;
+  return [
+    {
+      kind: "link-add",
+      link: {
+        name: BRIDGE,
+        type: { kind: "bridge", isVlanAware: false },
+        mac,
+        mtu,
+        isUp: false,
+        hasCarrier: true,
+        master: null,
+        isNoArp: false,
+        source,
+      },
+    },
+    {
+      kind: "address-add",
+      address: operation.address({
+        link: BRIDGE,
+        ip: ipv4(subnet.address + 1),
+        length: subnet.length,
+        source,
+      }),
+    },
+    { kind: "link-up", link: BRIDGE },
+  ];
+}
+
+/** What flannel asks of the kernel for the pods of a peer. */
+export function routeOf(overlay: Overlay, peer: OverlayNode): Operation {
+  return { kind: "route-replace", route: routeToPeer(overlay, peer) };
+}
+
+/** A host with the entries of its peers, where it has any: their routes replace its own to the same networks. */
+export function withOverlay(host: Host, overlay: Overlay): Host {
+  if (overlay.table.nodes.length < 2) return host;
+  const isReplaced = ({ table, metric, destination }: Route): boolean =>
+    table === MAIN_TABLE &&
+    metric === 0 &&
+    findPeer(host.id, overlay, destination.address)?.subnet.length === destination.length;
+  return { ...host, routes: host.routes.filter((route) => !isReplaced(route)), overlay };
+}
+
+/** Carries out operations one after the other; a refusal is an issue, and the rest goes on, as flannel does. */
+export function carryOut(host: Host, node: StartedNode, operations: readonly Operation[]): LaidHost {
+  const issues: Issue[] = [];
+  let current = host;
+  for (const each of operations) {
+    const applied = applyOperation(current, each);
+    if (applied.ok) current = applied.value;
+    else issues.push(refused(node, each, applied.error));
+  }
+  return { host: current, issues };
+}
+
+function refused(node: StartedNode, refusedOne: Operation, refusal: Refusal): Issue {
+  return overlayIssue.refused(node.host, { what: describe(refusedOne), refusal, source: node.source });
+}
+
+function describe(refusedOne: Operation): string {
+  switch (refusedOne.kind) {
+    case "link-add":
+      return `link \`${refusedOne.link.name}\``;
+    case "address-add":
+      return `address on \`${refusedOne.address.link}\``;
+    case "route-replace":
+      return `route to \`${formatPrefix(refusedOne.route.destination)}\``;
+    default:
+      return `operation \`${refusedOne.kind}\``;
+  }
+}

@@ -1,0 +1,68 @@
+import {
+  type Host,
+  type Link,
+  type LinkName,
+  linkName,
+  type Operation,
+  type Overlay,
+  operation,
+  peersOf,
+} from "#model/index.js";
+import type { Mac } from "#model/ip/index.js";
+import type { StartedNode } from "./overlay-nodes.js";
+import {
+  carryOut,
+  type LaidHost,
+  type Laying,
+  podBridge,
+  routeOf,
+  withOverlay,
+} from "./overlay-operations.js";
+
+/** flannel's own defaults on Linux; flannel, Documentation/backends.md. */
+export const VXLAN: LinkName = linkName("flannel.1");
+const NETWORK_IDENTIFIER = 1;
+const PORT = 8472;
+/** Outer Ethernet, IPv4, UDP and VXLAN headers; RFC 7348, section 5. */
+const OVERHEAD = 50;
+
+/**
+ * Lays one node's end of flannel's VXLAN: `flannel.1` with the first address of the node's slice, `cni0`, and the table of the other nodes;
+ * flannel, pkg/backend/vxlan (vxlan_network.go).
+ */
+export function layVxlan(host: Host, { node, table, macOf }: Laying): LaidHost {
+  const ends: readonly Operation[] = [
+    { kind: "link-add", link: vxlanLink(node, macOf(node.host, VXLAN)) },
+    {
+      kind: "address-add",
+      address: operation.address({ link: VXLAN, ip: node.subnet.address, length: 32, source: node.source }),
+    },
+    { kind: "link-up", link: VXLAN },
+    ...podBridge(node, { mtu: node.mtu - OVERHEAD, mac: macOf(node.host, linkName("cni0")) }),
+  ];
+  const laid = carryOut(host, node, ends);
+  const overlay: Overlay = { table, link: VXLAN, apart: [], source: node.source };
+  // The kernel is asked about one route; the others differ from it in nothing that it checks.
+  const first = table.nodes.find((peer) => peer.host !== node.host);
+  const { issues } = carryOut(laid.host, node, first === undefined ? [] : [routeOf(overlay, first)]);
+  const apart = issues.length === 0 ? [] : peersOf(node.host, overlay).map((peer) => peer.host);
+  return { host: withOverlay(laid.host, { ...overlay, apart }), issues: [...laid.issues, ...issues] };
+}
+
+function vxlanLink(node: StartedNode, mac: Mac): Link {
+  return operation.link({
+    name: VXLAN,
+    type: {
+      kind: "vxlan",
+      id: NETWORK_IDENTIFIER,
+      local: node.address,
+      lower: node.link,
+      port: PORT,
+      isLearning: false,
+    },
+    mac,
+    mtu: node.mtu - OVERHEAD,
+    hasCarrier: true,
+    source: node.source,
+  });
+}

@@ -1,0 +1,93 @@
+import {
+  buildOverlayTable,
+  type FlannelBackend,
+  type Host,
+  type HostId,
+  type Issue,
+  type K3sConfiguration,
+} from "#model/index.js";
+import type { Prefix } from "#model/ip/index.js";
+import { assume } from "./assumptions.js";
+import type { MacSource } from "./mac.js";
+import { layHostGateway } from "./overlay-host-gateway.js";
+import { overlayIssue } from "./overlay-issues.js";
+import { findOverlayNodes, type Members, type StartedNode } from "./overlay-nodes.js";
+import type { LaidHost } from "./overlay-operations.js";
+import { layVxlan, VXLAN } from "./overlay-vxlan.js";
+import { assignLeases } from "./pod-leases.js";
+
+/** The hosts of a cluster with the pod network that flannel makes when k3s starts. */
+export interface Overlay {
+  readonly hosts: ReadonlyMap<HostId, Host>;
+  readonly issues: readonly Issue[];
+  readonly assumptions: readonly string[];
+}
+
+/**
+ * Adds to booted hosts what flannel makes of their cluster: links and addresses as the kernel takes them, and one table for
+ * their routes, neighbours and forwarding entries. A member that has no address for it stays as it is. Hosts outside the cluster are not in the result.
+ */
+export function deriveOverlay(members: Members, macOf: MacSource): Overlay {
+  const { cluster } = members;
+  const none = (why: string, issues: readonly Issue[] = []): Overlay => ({
+    hosts: new Map(),
+    issues,
+    assumptions: [assume.noOverlay(cluster.name, why)],
+  });
+  if (cluster.distribution !== "k3s") return none("it is not k3s");
+  const [backend, podCidr] = [backendOf(members), podNetworkOf(members)];
+  if (backend === "none") return none("its flannel backend is `none`");
+  if (backend === "wireguard-native") {
+    return none("its flannel backend is `wireguard-native`", [overlayIssue.notModelled(cluster, backend)]);
+  }
+  const leases = assignLeases(cluster, podCidr);
+  const found = findOverlayNodes(members, leases.leases, podCidr);
+  const laid = layAll(members, { nodes: found.nodes, backend, macOf });
+  const doubts = found.issues.flatMap(overlayIssue.leasedPeer).slice(0, 1);
+  const withDoubt = (host: Host): Host =>
+    doubts.length === 0 ? host : { ...host, unmodelled: [...host.unmodelled, ...doubts] };
+  return {
+    hosts: new Map(
+      [...found.leased, ...laid.map(({ host }) => withDoubt(host))].map((host) => [host.id, host]),
+    ),
+    issues: [...leases.issues, ...found.issues, ...laid.flatMap((each) => each.issues)],
+    assumptions: [
+      ...(leases.isGuessed ? [assume.podLeases(cluster.name, leases.leases)] : []),
+      assume.podBridge(cluster.name),
+    ],
+  };
+}
+
+interface Laying {
+  readonly nodes: readonly StartedNode[];
+  readonly backend: "vxlan" | "host-gw";
+  readonly macOf: MacSource;
+}
+
+function layAll({ hosts }: Members, { backend, nodes, macOf }: Laying): readonly LaidHost[] {
+  const rows = nodes.map(({ host, subnet, address }) => {
+    return { host, subnet, mac: backend === "vxlan" ? macOf(host, VXLAN) : null, address };
+  });
+  const table = buildOverlayTable(backend, rows);
+  const lay = backend === "vxlan" ? layVxlan : layHostGateway;
+  return nodes.flatMap((node) => {
+    const host = hosts.get(node.host);
+    return host === undefined ? [] : [lay(host, { node, table, macOf })];
+  });
+}
+
+/** The network of a cluster's pods, as its servers or else the fleet file have it. */
+export function podNetworkOf({ cluster, configurations }: Omit<Members, "hosts">): Prefix {
+  const servers = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s ?? []);
+  return firstPodCidr(servers) ?? cluster.podCidr;
+}
+
+/** The same of flannel's back end, which agents take from the servers. Servers that differ are a finding of the checks. */
+export function backendOf({ cluster, configurations }: Omit<Members, "hosts">): FlannelBackend {
+  const [first] = cluster.servers.flatMap(({ host }) => configurations.get(host)?.k3s?.flannelBackend ?? []);
+  return first ?? cluster.backend;
+}
+
+function firstPodCidr(servers: readonly K3sConfiguration[]): Prefix | null {
+  return servers.find((k3s) => k3s.podCidr !== null)?.podCidr ?? null;
+}

@@ -1,0 +1,147 @@
+import {
+  type Address,
+  cached,
+  type DhcpReservation,
+  type DynamicLink,
+  groupBy,
+  type Host,
+  type HostConfiguration,
+  type HostId,
+  MAIN_TABLE,
+  type Operation,
+  operation,
+  type ReservedLease,
+  sayWay,
+} from "#model/index.js";
+import { contains, DEFAULT_PREFIX, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
+import { hasLeaseSteps, withLeaseSteps } from "#simulate/live/index.js";
+import type { Hearer, HearersOf } from "./leases.js";
+
+/** What DHCP servers of the fleet are known to give one host. */
+export interface Reserved {
+  /** Its configuration with those leases as steps of the boot. */
+  readonly configuration: HostConfiguration;
+  /** One for each lease, so that no change takes it for the host's own. */
+  readonly leases: readonly ReservedLease[];
+}
+
+interface Offer {
+  readonly server: HostId;
+  readonly reservation: DhcpReservation;
+  readonly length: number;
+  readonly gateway: IPv4 | null;
+}
+
+/**
+ * Finds for a booted host the reservations of the one DHCP server on each wire that it asks; null where it gets none. With two servers the first
+ * answer wins, and nobody knows which that is.
+ */
+export function buildReserve(
+  configurations: ReadonlyMap<HostId, HostConfiguration>,
+  hearersOf: HearersOf,
+): (host: Host) => Reserved | null {
+  const indexes = new Map<HostId, ReturnType<typeof indexReservations>>();
+  const isServer = ({ host, link, addresses }: Hearer): boolean => {
+    const { dhcpRanges = [], dhcpReservations = [] } = configurations.get(host) ?? {};
+    const isHere = (ip: IPv4): boolean => addresses.some((own) => contains(prefix(own.ip, own.length), ip));
+    return (
+      dhcpRanges.some((range) => range.link === link || isHere(range.first)) ||
+      dhcpReservations.some(({ ip }) => isHere(ip))
+    );
+  };
+  const findOffer = (host: Host, { link, protocol }: DynamicLink): Offer | null => {
+    const [server, ...others] = protocol === "dhcp" ? hearersOf(host.id, link).filter(isServer) : [];
+    if (server === undefined || others.length > 0) return null;
+    const index = cached(indexes, server.host, (id) => indexReservations(configurations.get(id)));
+    const mac = host.links.find(({ name }) => name === link)?.mac ?? "";
+    const kept = [mac, host.id.toLowerCase()].flatMap((key) => index.get(key) ?? []);
+    const [first, ...rest] = kept.filter(
+      ({ reservation }) => ownAddressFor(server, reservation) !== undefined,
+    );
+    // Which of several entries a server takes differs from one to the next.
+    const isOne =
+      first !== undefined && rest.every(({ reservation }) => reservation.ip === first.reservation.ip);
+    return isOne ? offerOf(server, first.reservation) : null;
+  };
+  return (host) => {
+    const configuration = configurations.get(host.id);
+    const offered = (configuration?.dynamicLinks ?? []).flatMap((dynamic) => {
+      const offer = findOffer(host, dynamic);
+      return offer === null ? [] : { dynamic, offer };
+    });
+    if (configuration === undefined) return null;
+    const given = offered.filter(({ dynamic }) => !hasLeaseSteps(configuration, dynamic.link));
+    // A live lease stays as it is; where the server would give another at the next renewal, a change has to hear of it.
+    const noted = offered.filter((each) => given.includes(each) || !holds(host, each.offer));
+    if (noted.length === 0) return null;
+    const leased = given.reduce(
+      (all, { dynamic, offer }) => withLeaseSteps(all, dynamic, operationsOf(dynamic, offer)),
+      configuration,
+    );
+    const dynamicLinks = leased.dynamicLinks.filter((each) => !given.some(({ dynamic }) => dynamic === each));
+    return {
+      configuration: { ...leased, dynamicLinks },
+      leases: noted.map(({ dynamic, offer }) => describeLease(dynamic, offer)),
+    };
+  };
+}
+
+/** By Ethernet address; by name only those that have none. */
+function indexReservations(
+  configuration: HostConfiguration | undefined,
+): ReadonlyMap<string, readonly { readonly reservation: DhcpReservation }[]> {
+  const keyed = (configuration?.dhcpReservations ?? []).flatMap((reservation) => {
+    const { macs, name } = reservation;
+    const keys: readonly string[] = macs.length > 0 || name === null ? macs : [name.toLowerCase()];
+    return keys.map((key) => ({ key, reservation }));
+  });
+  return groupBy(keyed, ({ key }) => key);
+}
+
+function ownAddressFor({ addresses }: Hearer, reservation: DhcpReservation): Address | undefined {
+  return addresses.find(({ ip, length }) => contains(prefix(ip, length), reservation.ip));
+}
+
+/** Whether a host has just the address that it is offered. */
+function holds({ addresses }: Host, { reservation, length }: Offer): boolean {
+  return addresses.some((address) => address.ip === reservation.ip && address.length === length);
+}
+
+function offerOf(server: Hearer, reservation: DhcpReservation): Offer | null {
+  const own = ownAddressFor(server, reservation);
+  if (own === undefined || reservation.routes === "unread") return null;
+  const { length = own.length, gateway = own.ip } = reservation;
+  return { server: server.host, reservation, length, gateway };
+}
+
+/** A client that gets classless routes takes no router: RFC 3442. */
+function operationsOf(dynamic: DynamicLink, { reservation, length, gateway }: Offer): readonly Operation[] {
+  const { link, metric = 0, table = MAIN_TABLE, source } = dynamic;
+  const { ip, routes = [] } = reservation;
+  const router = gateway === null ? [] : [{ destination: DEFAULT_PREFIX, gateway }];
+  const taken = (routes === "unread" || routes.length === 0 ? router : routes).filter(
+    ({ destination }) => destination.length > 0 || dynamic.hasNoDefault !== true,
+  );
+  return [
+    { kind: "address-add", address: operation.address({ link, ip, length, source: reservation.source }) },
+    ...taken.map((route): Operation => {
+      const isOnlink = route.gateway !== null && !contains(prefix(ip, length), route.gateway);
+      const made = operation.route({ ...route, link, metric, table, source });
+      return { kind: "route-append", route: { ...made, isOnlink, protocol: "dhcp" } };
+    }),
+  ];
+}
+
+function describeLease(
+  { link }: DynamicLink,
+  { server, reservation, length, gateway }: Offer,
+): ReservedLease {
+  const { routes = [] } = reservation;
+  const router = gateway === null ? "no router" : `the router \`${formatIPv4(gateway)}\``;
+  const by =
+    routes === "unread" || routes.length === 0 ? router : `the routes ${routes.map(sayWay).join(", ")}`;
+  return {
+    link,
+    message: `Link \`${link}\` gets \`${formatIPv4(reservation.ip)}/${length}\` and ${by} from a reservation of \`${server}\`.`,
+  };
+}

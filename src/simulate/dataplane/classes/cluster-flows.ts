@@ -1,0 +1,73 @@
+import type { Flow, HostId, KeptMtus } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import type { World } from "../walk/world.js";
+import type { FleetClasses } from "./classes.js";
+import type { FlowKind, FoldedFlows } from "./fold.js";
+
+/** What the nodes of a cluster need beside their flows as hosts. Neither function may tell hosts of one class apart. */
+export interface ClusterFlows {
+  /** The Service addresses that a host needs a route to. */
+  readonly servicesOf: (host: HostId) => readonly IPv4[];
+  /** The MTUs of the running pods at the ends of a flow; null where their packets fare like those of the hosts. */
+  readonly podMtusOf: (flow: Flow) => KeptMtus | null;
+}
+
+interface Fleet {
+  readonly world: World;
+  readonly classes: FleetClasses;
+}
+
+/** Any port would do: only the route is asked for. This is that of the Service `kubernetes`. */
+const TO_SERVICE = { port: { protocol: "tcp", number: 443 }, isService: true } as const;
+
+/** The same flows, with the full-size packets of running pods and each node's flows to Services besides. */
+export function addClusterFlows<D>(
+  { kinds, kindOf }: FoldedFlows<D>,
+  { servicesOf, podMtusOf, ...fleet }: ClusterFlows & Fleet,
+  demandOf: (flow: Flow) => D | null,
+): FoldedFlows<D> {
+  const ofPods = new Map<FlowKind<D> | null, FlowKind<D>>();
+  for (const kind of kinds) {
+    const keptMtus = (kind.flow.size ?? kind.flow.port) === undefined ? podMtusOf(kind.flow) : null;
+    if (keptMtus === null) continue;
+    const packets = { size: "full", keptMtus } as const;
+    const flow = { ...kind.flow, ...packets };
+    const demand = demandOf(flow);
+    if (demand !== null) ofPods.set(kind, { ...kind, flow, key: { ...kind.key, ...packets }, demand });
+  }
+  const toServices = foldServices(fleet, servicesOf, demandOf);
+  return {
+    kinds: [...kinds, ...ofPods.values(), ...toServices.values()],
+    kindOf: (flow) => {
+      if (flow.keptMtus !== undefined) return ofPods.get(kindOf({ from: flow.from, to: flow.to })) ?? null;
+      if (flow.isService === undefined) return kindOf(flow);
+      const name = fleet.classes.names[fleet.world.indexOf.get(flow.from) ?? -1];
+      return toServices.get(`${name} ${flow.to}`) ?? null;
+    },
+  };
+}
+
+/** By class and address; the first host of a class stands for it. */
+function foldServices<D>(
+  { world, classes }: Fleet,
+  servicesOf: ClusterFlows["servicesOf"],
+  demandOf: (flow: Flow) => D | null,
+): ReadonlyMap<string, FlowKind<D>> {
+  const firsts = new Map<string, { readonly from: HostId; readonly host: number; count: number }>();
+  world.hosts.forEach(({ id }, host) => {
+    const name = classes.names[host] ?? "";
+    const first = firsts.get(name);
+    if (first === undefined) firsts.set(name, { from: id, host, count: 1 });
+    else first.count += 1;
+  });
+  const kinds = new Map<string, FlowKind<D>>();
+  for (const [name, { from, host, count }] of firsts) {
+    for (const to of servicesOf(from)) {
+      const flow = { from, to, ...TO_SERVICE };
+      const demand = demandOf(flow);
+      if (demand !== null)
+        kinds.set(`${name} ${to}`, { flow, key: { host, to, ...TO_SERVICE }, demand, count });
+    }
+  }
+  return kinds;
+}

@@ -1,0 +1,85 @@
+import type { Flow, HostId } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import type { FlowKind, FoldedFlows } from "./fold.js";
+
+/** The TCP ports that are asked about between the two ends of a flow, by its host or by a pod of it. Must not tell hosts of one class apart. */
+export type ConnectionsOf = (flow: Flow) => readonly { readonly port: number; readonly pod?: IPv4 }[];
+
+/** The same flows with those connections besides: rules may tell them from an echo. */
+export function addConnections<D>(
+  { kinds, kindOf }: FoldedFlows<D>,
+  connectionsOf: ConnectionsOf,
+  demandOf: (flow: Flow) => D | null,
+): FoldedFlows<D> {
+  const twinsOf = (kind: FlowKind<D>): readonly FlowKind<D>[] =>
+    (kind.flow.size === undefined ? connectionsOf(kind.flow) : []).flatMap((connection) => {
+      const packets = { ...connection, port: { protocol: "tcp", number: connection.port } } as const;
+      const flow = { ...kind.flow, ...packets };
+      const demand = demandOf(flow);
+      return demand === null ? [] : [{ ...kind, flow, key: { ...kind.key, ...packets }, demand }];
+    });
+  const twins = new Map(kinds.map((kind) => [kind, twinsOf(kind)]));
+  const isLike = (one: Flow, other: Flow): boolean =>
+    one.port?.number === other.port?.number && (one.pod === undefined) === (other.pod === undefined);
+  return {
+    kinds: [...kinds, ...[...twins.values()].flat()],
+    kindOf: (flow) => {
+      const kind = kindOf(flow);
+      if (kind === null || flow.port === undefined) return kind;
+      return twins.get(kind)?.find((twin) => isLike(twin.flow, flow)) ?? null;
+    },
+  };
+}
+
+type Packets = Pick<Flow, "size" | "port" | "pod" | "keptMtus" | "isService" | "follows">;
+
+/** All of a flow but its sender and its address. */
+export function packetsOf({ size, port, pod, keptMtus, isService, follows }: Packets): Packets {
+  return {
+    ...(size === undefined ? {} : { size }),
+    ...(port === undefined ? {} : { port }),
+    ...(pod === undefined ? {} : { pod }),
+    ...(keptMtus === undefined ? {} : { keptMtus }),
+    ...(isService === undefined ? {} : { isService }),
+    ...(follows === undefined ? {} : { follows }),
+  };
+}
+
+/** A flow with its addresses as text. */
+export interface FormattedFlow extends Omit<Flow, "to" | "pod" | "follows"> {
+  readonly to: string;
+  readonly pod?: string;
+  readonly follows?: { readonly host: HostId; readonly addresses: readonly string[] };
+}
+
+/** Writes the addresses of a flow as text. */
+export function formatFlow(flow: Flow): FormattedFlow {
+  const { pod, follows, ...packets } = packetsOf(flow);
+  return {
+    from: flow.from,
+    to: formatIPv4(flow.to),
+    ...packets,
+    ...(pod === undefined ? {} : { pod: formatIPv4(pod) }),
+    ...(follows === undefined
+      ? {}
+      : { follows: { ...follows, addresses: follows.addresses.map(formatIPv4) } }),
+  };
+}
+
+/** The packets as words to put behind the destination; none for a small echo. */
+export function describePackets({
+  size,
+  port,
+  pod,
+  keptMtus,
+  isService,
+  follows,
+}: Packets | Pick<FormattedFlow, keyof Packets>): string {
+  const addresses = follows?.addresses.map((ip) => (typeof ip === "string" ? ip : formatIPv4(ip)));
+  const host = follows === undefined ? "" : ` (${follows.host}, at ${addresses?.join(" or ")})`;
+  if (isService) return " (a Service address)";
+  if (keptMtus !== undefined) return `${host} with full-size packets of running pods (MTU ${keptMtus.from})`;
+  if (port !== undefined)
+    return `${host} on ${port.protocol.toUpperCase()} port ${port.number}${pod === undefined ? "" : " from a pod"}`;
+  return size === undefined ? host : `${host} with full-size packets`;
+}

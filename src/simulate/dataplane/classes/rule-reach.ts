@@ -1,0 +1,111 @@
+import {
+  CLUSTER_PORTS,
+  type Element,
+  type Expression,
+  type Host,
+  type Pattern,
+  SSH_PORT,
+  type Statement,
+  WORKLOAD_PORT,
+} from "#model/index.js";
+import { ipv4, parseMac } from "#model/ip/index.js";
+import { fits } from "../netfilter/elements.js";
+import { SOURCE_PORT } from "../walk/header.js";
+import { type Name, networkName } from "./names.js";
+
+/** The single addresses and ports that packets between hosts have. */
+export interface Reach {
+  readonly addresses: Set<number>;
+  readonly ports: Set<number>;
+  isPlain: boolean;
+}
+
+/** Conntrack moves a source port up by one where it is taken. */
+const OWN_PORTS = [
+  SSH_PORT,
+  WORKLOAD_PORT,
+  ...CLUSTER_PORTS.map(({ number }) => number),
+  ...[0, 1, 2, 3].map((moved) => SOURCE_PORT + moved),
+];
+
+/** What these hosts send before any rule has translated it; `ports` are asked about besides the usual ones. */
+export function buildReach(hosts: readonly Host[], ports: readonly number[]): Reach {
+  return {
+    addresses: new Set(hosts.flatMap(addressesOf)),
+    ports: new Set([...OWN_PORTS, ...ports, ...hosts.flatMap(tunnelPortsOf)]),
+    isPlain: true,
+  };
+}
+
+function addressesOf({ addresses, routes, fdb, links }: Host): readonly number[] {
+  return [
+    ...addresses.map(({ ip }) => ip),
+    ...routes.flatMap(({ type, destination }) => (type === "local" ? [destination.address] : [])),
+    ...fdb.flatMap(({ remote }) => remote ?? []),
+    ...links.flatMap(({ type }) => (type.kind === "vxlan" ? (type.local ?? []) : [])),
+  ];
+}
+
+function tunnelPortsOf({ links, wireguard = [] }: Host): readonly number[] {
+  return [
+    ...links.flatMap(({ type }) => (type.kind === "vxlan" ? [type.port] : [])),
+    ...wireguard.map(({ port }) => port),
+  ];
+}
+
+/** Whether such a packet can come to the first action of a rule. */
+export function canAct(statements: readonly Statement[], reach: Reach): boolean {
+  for (const statement of statements) {
+    if (statement.kind !== "test") return true;
+    const { test } = statement;
+    if (
+      test.kind === "in" &&
+      !test.isNegated &&
+      !test.elements.some((element) => canFit(rolesOf(test.key), element, reach))
+    )
+      return false;
+  }
+  return false;
+}
+
+/** What one part of a key is. */
+export type Role = "address" | "port" | "mac" | "other";
+
+/** Those of a key. */
+export function rolesOf(key: Expression): readonly Role[] {
+  if (key.kind === "concat") return key.parts.flatMap(rolesOf);
+  if (key.kind !== "field") return ["other"];
+  if (key.field.endsWith("source") || key.field.endsWith("destination")) return ["address"];
+  if (key.field === "source-mac") return ["mac"];
+  return [key.field === "destination-port" ? "port" : "other"];
+}
+
+/** Whether such a packet can fit an element; a network may hold an address outside the fleet. */
+export function canFit(
+  roles: readonly Role[],
+  { key }: Element<unknown>,
+  { addresses, ports }: Reach,
+): boolean {
+  return key.every((pattern, index) => {
+    if (roles[index] === "port") return [...ports].some((port) => fits(pattern, port));
+    return (
+      roles[index] !== "address" ||
+      !("from" in pattern) ||
+      pattern.from !== pattern.to ||
+      addresses.has(pattern.from)
+    );
+  });
+}
+
+/** A range of addresses is the fewest networks that make it up. */
+export function namesIn(pattern: Pattern, role: Role | undefined): readonly Name[] {
+  if (!("from" in pattern)) return role === "mac" ? [parseMac(pattern.name) ?? []].flat() : [];
+  const names: Name[] = [];
+  for (let at = pattern.from; role === "address" && at <= Math.min(pattern.to, 0xffffffff); ) {
+    let size = 1;
+    while (at % (2 * size) === 0 && at + 2 * size - 1 <= pattern.to) size *= 2;
+    names.push(networkName({ address: ipv4(at), length: 32 - Math.log2(size) }));
+    at += size;
+  }
+  return names;
+}

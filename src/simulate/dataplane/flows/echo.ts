@@ -1,0 +1,134 @@
+import type { ServicePort } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { beginPacket } from "../hops/mtu.js";
+import { walkPacket } from "../hops/walk-packet.js";
+import type { CompiledLink } from "../routing/compiled-host.js";
+import { answerTo, ECHO_REQUEST, firstTo, type Header } from "../walk/header.js";
+import type { Packet, Way } from "../walk/packet.js";
+import { note, stateOf, type Walk } from "../walk/walk.js";
+
+/** What becomes of a flow; the worst stands last. */
+export type Verdict = "delivered" | "unknown" | "lost-reply" | "lost" | "loop";
+
+/** Who asks whom, hosts by index. */
+export interface Asking {
+  readonly host: number;
+  readonly to: IPv4;
+  /** A handshake of TCP, or a datagram of UDP and its answer, where somebody listens; missing: an echo. */
+  readonly port?: ServicePort;
+  /** The pod of that host which sends; missing: the host itself. */
+  readonly pod?: IPv4;
+}
+
+/** One request and its reply, as host indices, for one way through all choices. */
+export interface Echo {
+  readonly verdict: Verdict;
+  readonly path: readonly number[];
+  readonly back: readonly number[];
+  /** The links by which request and reply left; null where one did not leave, or there was none. */
+  readonly outs: readonly [request: CompiledLink | null, reply: CompiledLink | null];
+  /** The request as it was accepted. */
+  readonly accepted: Packet | null;
+}
+
+/** Walks request and reply of a new connection once, with the choices of the walk's chooser. */
+export function walkEcho(walk: Walk, asking: Asking): Echo {
+  const { host, to, port, pod } = asking;
+  const header = port === undefined ? ECHO_REQUEST : firstTo(port);
+  if (walk.connections.length > 0) walk.connections.length = walk.heardPeers.length = 0;
+  beginPacket(walk, "request");
+  const request = walkPacket(walk, { host, source: null, destination: to, header, pod });
+  const { path, out, at, packet: accepted = null } = request;
+  if (request.end !== "accepted" || at === null || accepted === null) {
+    return {
+      verdict: request.end === "accepted" ? "lost" : request.end,
+      path,
+      back: [],
+      outs: [out, null],
+      accepted: null,
+    };
+  }
+  if (port === undefined && request.pod === undefined && stateOf(walk, at.host).ignoresEcho) {
+    note(walk, at.host, {
+      link: null,
+      decision: "drop",
+      rule: "icmp_echo_ignore_all",
+      why: "the host answers no echo request",
+    });
+    return { verdict: "lost-reply", path, back: [], outs: [out, null], accepted };
+  }
+  beginPacket(walk, "reply");
+  const answer = answerTo(accepted.header ?? header);
+  const reply = walkPacket(walk, {
+    host: at.host,
+    source: accepted.destination,
+    destination: accepted.source,
+    header: answer,
+    pod: request.pod,
+    answering: at.link,
+  });
+  return {
+    verdict: conclude(walk, asking, { header, request, reply }),
+    path,
+    back: reply.path,
+    outs: [out, reply.out],
+    accepted,
+  };
+}
+
+interface Exchange {
+  readonly header: Header;
+  readonly request: Way;
+  readonly reply: Way;
+}
+
+/** A socket takes only what comes from where it sent to; ping(8) takes any reply with its identifier. */
+function conclude(walk: Walk, asking: Asking, exchange: Exchange): Verdict {
+  const { header, request, reply } = exchange;
+  const { end, at, packet } = reply;
+  if (end === "loop" || end === "unknown") return end;
+  if (end === "lost" || at?.host !== asking.host || reply.pod !== asking.pod || packet === undefined)
+    return "lost-reply";
+  const hasPorts =
+    packet.header?.sourcePort === header.destinationPort &&
+    packet.header.destinationPort === header.sourcePort;
+  const isExpected =
+    packet.source === asking.to && (asking.port === undefined || packet.destination === request.source);
+  if (hasPorts && isExpected)
+    return header.type === "syn" ? acknowledge(walk, asking, exchange) : "delivered";
+  const why = `the reply from \`${formatIPv4(packet.source)}\` has other ends than the request to \`${formatIPv4(asking.to)}\`: a translation was not undone`;
+  if (hasPorts && asking.port === undefined) {
+    walk.findings.add(`${why}; ping counts it, TCP would not`);
+    return "delivered";
+  }
+  note(walk, at.host, { link: at.link, decision: "drop", rule: "no such socket", why });
+  return "lost-reply";
+}
+
+/** The third packet goes the way of the first unless rules tell them apart; it is explained only where it does not arrive. */
+function acknowledge(walk: Walk, { host, to, pod }: Asking, { header, request }: Exchange): Verdict {
+  if (!walk.hasMetRules) return "delivered";
+  const explained = walk.hops?.length ?? 0;
+  beginPacket(walk, "request");
+  const { end, at, packet } = walkPacket(walk, {
+    host,
+    source: request.source,
+    destination: to,
+    header: { ...header, type: "ack" },
+    pod,
+  });
+  if (end !== "accepted" || at === null) return end === "accepted" ? "lost" : end;
+  const endsOf = (each: Packet | undefined): string =>
+    [each?.source, each?.destination, each?.header?.sourcePort, each?.header?.destinationPort].join();
+  if (at.host !== request.at?.host || endsOf(packet) !== endsOf(request.packet)) {
+    note(walk, at.host, {
+      link: at.link,
+      decision: "drop",
+      rule: "no such socket",
+      why: "the handshake's ACK has other ends than its SYN",
+    });
+    return "lost";
+  }
+  if (walk.hops !== null) walk.hops.length = explained;
+  return "delivered";
+}

@@ -1,0 +1,254 @@
+import { type HostId, hostId, type KeptMtus, type MovingHost, type ServicePort } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { isOpen, type Question } from "../walk/asked.js";
+import { buildChooser } from "../walk/chooser.js";
+import type { Hop } from "../walk/explanation.js";
+import type { Packet } from "../walk/packet.js";
+import { startWalk, type Walk } from "../walk/walk.js";
+import type { World } from "../walk/world.js";
+import { type Asking, type Verdict, walkEcho } from "./echo.js";
+import { walkToHost } from "./host-flow.js";
+import { walkToService } from "./service-route.js";
+import { type FlowSize, walkSized } from "./sized-flow.js";
+
+export type { Verdict };
+
+const SEVERITY: readonly Verdict[] = ["delivered", "unknown", "lost-reply", "lost", "loop"];
+
+/** One echo request and its reply, as host indices, for one way through all choices. */
+export interface FlowOutcome {
+  readonly verdict: Verdict;
+  readonly path: readonly number[];
+  readonly back: readonly number[];
+  /** What packet filters were asked that nobody knows; the rest is what happens if they let the packets pass as they are. */
+  readonly questions: readonly Question[];
+  /** The request as it was accepted. */
+  readonly accepted: Packet | null;
+  /** A rule dropped the request. */
+  readonly isFiltered: boolean;
+  /** How large the packets were in the end, where sizes are asked about. */
+  readonly bytes?: number;
+  /** The address that was tried, where the flow follows a host. */
+  readonly to?: IPv4;
+}
+
+/** The verdict of one flow in one state of the fleet: everything that the kernel may decide; its public form is docs/matrix.md. */
+export interface FlowResult {
+  readonly from: HostId;
+  readonly to: string;
+  /** The port that was asked, and the pod that asked; missing for an echo of the host. */
+  readonly port?: ServicePort;
+  readonly pod?: string;
+  /** Who may get the request, where translation makes that somebody else. */
+  readonly endpoints?: readonly string[];
+  /** What is not known, where a verdict is `unknown`: rules with their places, missing files. */
+  readonly reasons?: readonly string[];
+  /** The worst of `verdicts`. */
+  readonly verdict: Verdict;
+  readonly verdicts: readonly Verdict[];
+  /** What routing alone gives, where packet filters that nobody knows are on the way; else missing. */
+  readonly routing?: Verdict;
+  /** The hosts of those filters, in the order of the way. */
+  readonly filters?: readonly HostId[];
+  readonly path: readonly HostId[];
+  readonly back: readonly HostId[];
+  readonly paths: readonly (readonly HostId[])[];
+  readonly backs: readonly (readonly HostId[])[];
+  readonly hops: readonly Hop[];
+  readonly findings: readonly string[];
+  /** The size that was asked about; missing for small packets. */
+  readonly size?: FlowSize;
+  /** How large the packets of the shown way were in the end. */
+  readonly bytes?: number;
+}
+
+/** A flow from a host, by index, to an address, with small packets where no size is given. */
+export interface FlowKey extends Asking {
+  readonly size?: FlowSize;
+  readonly keptMtus?: KeptMtus;
+  readonly isService?: true;
+  /** What packet filters that nobody knows may do to the packets is followed too, as a choice. */
+  readonly followsFilters?: true;
+  readonly follows?: MovingHost;
+}
+
+/** Walks request and reply once, with the choices of the walk's chooser. */
+export function walkFlow(walk: Walk, key: FlowKey): FlowOutcome {
+  const { to, follows } = key;
+  if (follows === undefined) return walkToAddress(walk, key);
+  return walkToHost(walk, { to, follows }, (attempt, address) =>
+    walkToAddress(attempt, { ...key, to: address }),
+  );
+}
+
+function walkToAddress(walk: Walk, key: FlowKey): FlowOutcome {
+  const { size, followsFilters } = key;
+  walk.followsFilters = followsFilters === true;
+  const sized = size === undefined ? null : walkSized(walk, { ...key, size });
+  const { verdict, path, back, accepted } =
+    sized?.echo ?? (key.isService ? walkToService : walkEcho)(walk, key);
+  const { questions } = walk;
+  return {
+    verdict,
+    path,
+    back,
+    questions,
+    accepted,
+    isFiltered: accepted === null && walk.isDroppedByRule,
+    ...(typeof sized?.bytes === "number" ? { bytes: sized.bytes } : {}),
+  };
+}
+
+interface Walked {
+  readonly outcome: FlowOutcome;
+  readonly walk: Walk;
+}
+
+/** Judges one flow: all outcomes that the kernel may give, with the explanation of the worst. */
+export function judgeFlow(world: World, key: FlowKey, isTraced: boolean): FlowResult {
+  const outcomes: Walked[] = [];
+  const chooser = buildChooser();
+  do {
+    const walk = startWalk(world, chooser, isTraced);
+    outcomes.push({ outcome: walkFlow(walk, key), walk });
+  } while (chooser.advance());
+  const only = outcomes.length === 1 ? outcomes[0] : undefined;
+  return only !== undefined && isPlain(key, only.outcome)
+    ? summarisePlain(world, key, only)
+    : summarise(world, key, outcomes);
+}
+
+/** Most flows of a matrix: a small echo that goes one way, as it was sent, and meets nothing unknown. */
+function isPlain({ to, size, port, pod }: FlowKey, { verdict, questions, accepted }: FlowOutcome): boolean {
+  return (
+    (size ?? port ?? pod) === undefined &&
+    verdict !== "unknown" &&
+    questions.length === 0 &&
+    (accepted?.destination ?? to) === to
+  );
+}
+
+function summarisePlain(world: World, key: FlowKey, { outcome, walk }: Walked): FlowResult {
+  const name = (host: number): HostId => world.hosts[host]?.id ?? hostId("");
+  const { verdict } = outcome;
+  const path = outcome.path.map(name);
+  const back = outcome.back.map(name);
+  return {
+    from: name(key.host),
+    to: formatIPv4(key.to),
+    verdict,
+    verdicts: [verdict],
+    path,
+    back,
+    paths: [path],
+    backs: [back],
+    hops: walk.hops ?? [],
+    findings: [...walk.findings],
+  };
+}
+
+function summarise(world: World, key: FlowKey, outcomes: readonly Walked[]): FlowResult {
+  const name = (host: number): HostId => world.hosts[host]?.id ?? ("" as HostId);
+  const knownVerdict = findKnown(outcomes.map(({ outcome }) => outcome));
+  const verdicts = sortVerdicts(outcomes.map(({ outcome }) => knownVerdict(outcome)));
+  const verdict = verdicts.at(-1) ?? "unknown";
+  const candidates = outcomes.filter(({ outcome }) => knownVerdict(outcome) === verdict);
+  const routing = sortVerdicts(candidates.map(({ outcome }) => outcome.verdict)).at(-1);
+  const shown = candidates.find(({ outcome }) => outcome.verdict === routing);
+  const filters = [
+    ...new Set(outcomes.flatMap(({ outcome }) => outcome.questions.filter(isOpen).map(({ host }) => host))),
+  ];
+  return {
+    from: name(key.host),
+    to: formatIPv4(key.to),
+    ...describeEnds(key, outcomes),
+    verdict,
+    verdicts,
+    ...(verdicts.includes("unknown")
+      ? { reasons: [...new Set(outcomes.flatMap(({ walk }) => reasonsOf(walk)))] }
+      : {}),
+    ...(filters.length === 0 ? {} : { routing: routing ?? verdict, filters: filters.map(name) }),
+    path: (shown?.outcome.path ?? []).map(name),
+    back: (shown?.outcome.back ?? []).map(name),
+    paths: distinct(outcomes.map(({ outcome }) => outcome.path.map(name))),
+    backs: distinct(outcomes.map(({ outcome }) => outcome.back.map(name))),
+    hops: shown?.walk.hops ?? [],
+    findings: [...new Set(outcomes.flatMap(({ walk }) => [...walk.findings]))],
+    ...(key.size === undefined ? {} : { size: key.size }),
+    ...(shown?.outcome.bytes === undefined ? {} : { bytes: shown.outcome.bytes }),
+  };
+}
+
+/**
+ * What is certain of an outcome. A filter may drop a packet, and may lead it elsewhere as long as it is on its way: after the first one that
+ * nobody knows nothing is certain, neither arrival nor loss. Before it everything is: without a route no filter is asked.
+ * Rules of which each answer is followed matter only where the flow is delivered by one and not by another.
+ */
+function findKnown(outcomes: readonly FlowOutcome[]): (outcome: FlowOutcome) => Verdict {
+  const asked = outcomes.filter(({ questions }) => questions.length > 0);
+  const isSure = ({ verdict, questions }: FlowOutcome): boolean =>
+    verdict !== "unknown" &&
+    !questions.some(isOpen) &&
+    (verdict === "delivered") === (asked[0]?.verdict === "delivered");
+  const isMoot = asked.every(isSure);
+  return ({ verdict, questions }) => (isMoot || questions.length === 0 ? verdict : "unknown");
+}
+
+function describeEnds(
+  { to, port, pod }: FlowKey,
+  outcomes: readonly Walked[],
+): Pick<FlowResult, "port" | "pod" | "endpoints"> {
+  const endpoints = outcomes.flatMap(({ outcome: { accepted } }) => {
+    const number = port && accepted?.header?.destinationPort;
+    if (accepted === null || (accepted.destination === to && number === port?.number)) return [];
+    return [`${formatIPv4(accepted.destination)}${number === undefined ? "" : `:${number}`}`];
+  });
+  return {
+    ...(port === undefined ? {} : { port }),
+    ...(pod === undefined ? {} : { pod: formatIPv4(pod) }),
+    ...(endpoints.length === 0 ? {} : { endpoints: [...new Set(endpoints)] }),
+  };
+}
+
+function reasonsOf({ questions, hops }: Walk): readonly string[] {
+  const last = hops?.find(({ rule }) => rule === "not modelled");
+  return [
+    ...questions.map(({ state, reason }) => `${state.host.id}: ${reason}`),
+    ...(last === undefined ? [] : [`${last.host}: ${last.why}`]),
+  ];
+}
+
+/** Where the request of a flow may end, whatever the kernel chooses: the last host that it reached, `self` for the sender and where a rule drops it. */
+export function judgeExits(world: World, key: FlowKey): readonly (HostId | "self")[] {
+  const exits = new Set<HostId | "self">();
+  const chooser = buildChooser();
+  do {
+    const { path, isFiltered, questions } = walkFlow(startWalk(world, chooser, false), key);
+    if (isFiltered && questions.some(({ answer }) => answer)) continue;
+    const last = isFiltered ? undefined : path.at(-1);
+    const host = last === undefined || last === key.host ? undefined : world.hosts[last]?.id;
+    exits.add(host ?? "self");
+  } while (chooser.advance());
+  return [...exits];
+}
+
+/** Whether a rule may drop the request although all that is not known lets it pass. */
+export function isFilteredOut(world: World, key: FlowKey): boolean {
+  if (!world.hasRules) return false;
+  const chooser = buildChooser();
+  do {
+    const { isFiltered, questions } = walkFlow(startWalk(world, chooser, false), key);
+    if (isFiltered && !questions.some(({ answer }) => answer)) return true;
+  } while (chooser.advance());
+  return false;
+}
+
+/** The distinct verdicts, the worst last. */
+export function sortVerdicts(verdicts: Iterable<Verdict>): readonly Verdict[] {
+  const present = new Set(verdicts);
+  return SEVERITY.filter((verdict) => present.has(verdict));
+}
+
+function distinct(paths: readonly (readonly HostId[])[]): readonly (readonly HostId[])[] {
+  return [...new Map(paths.map((path) => [path.join(" "), path])).values()];
+}

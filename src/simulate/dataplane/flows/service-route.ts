@@ -1,0 +1,28 @@
+import { formatIPv4 } from "#model/ip/index.js";
+import { routeOwnPacket } from "../hops/depart.js";
+import { firstTo } from "../walk/header.js";
+import { note, stateOf, type Walk } from "../walk/walk.js";
+import type { Asking, Echo, Verdict } from "./echo.js";
+
+/**
+ * Whether a host can connect to a Service address. `connect` looks for a route before any rule of kube-proxy translates the address, and
+ * fails without one; net/ipv4/tcp_ipv4.c, tcp_v4_connect. Any route will do, since the packet is routed again to a pod.
+ */
+export function walkToService(walk: Walk, asking: Asking): Echo {
+  return { verdict: lookUp(walk, asking), path: [], back: [], outs: [null, null], accepted: null };
+}
+
+function lookUp(walk: Walk, { host, to, port = { protocol: "tcp", number: 443 } }: Asking): Verdict {
+  const { isUncertain, doubt } = stateOf(walk, host);
+  const route = isUncertain
+    ? ({ kind: "unknown", why: doubt } as const)
+    : routeOwnPacket(walk, { host, source: null, destination: to, header: firstTo(port) });
+  if (route.kind === "unknown") {
+    note(walk, host, { link: null, decision: "unknown", rule: "not modelled", why: route.why });
+    return "unknown";
+  }
+  if (route.kind !== "drop") return "delivered";
+  const why = `${route.why}, so kube-proxy never sees a packet for \`${formatIPv4(to)}\``;
+  note(walk, host, { link: null, decision: "drop", rule: route.rule, why });
+  return "lost";
+}

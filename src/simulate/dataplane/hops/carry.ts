@@ -1,0 +1,215 @@
+import { findPeer, type Host, isUnstatedWay, type OverlayNode, peersOf } from "#model/index.js";
+import { BROADCAST_MAC, formatIPv4, type IPv4, type Mac } from "#model/ip/index.js";
+import { VXLAN_BYTES } from "../layer2/domain-graph.js";
+import type { Domain } from "../layer2/layer2.js";
+import type { CompiledLink } from "../routing/compiled-host.js";
+import { isLocalAddress } from "../routing/route-lookup.js";
+import { firstTo } from "../walk/header.js";
+import type { Packet } from "../walk/packet.js";
+import { domainOf, note, stateOf, type Walk } from "../walk/walk.js";
+import { sendUnicast } from "./frame.js";
+import { hearAddress } from "./hear-peer.js";
+import { carryIpip, isOpenIpip } from "./ipip.js";
+import { dropsTooLong } from "./mtu.js";
+import { type Egress, ownLeg, resolveNeighbour } from "./resolve-neighbour.js";
+import { type Carried, type SendUnderlay, sendOuter } from "./tunnel.js";
+import { leavesFleet } from "./unstated-way.js";
+import { doubtTunnel } from "./vrf-doubts.js";
+import { carryWireguard } from "./wireguard.js";
+
+/** Brings a packet to the next hop: neighbour resolution, then the segment or the tunnel. */
+export function carry(walk: Walk, egress: Egress, packet: Packet, sendUnderlay: SendUnderlay): Carried {
+  const kind = egress.link.link.type.kind;
+  if (leavesFleet(walk, egress)) return { kind: "lost" };
+  if (kind === "other" && isWireguard(walk, egress))
+    return carryWireguard(walk, egress, sendUnderlay, packet);
+  if (isOpenIpip(egress.link.link)) return carryIpip(walk, egress, sendUnderlay);
+  if (kind === "other" || kind === "vrf") return { kind: "unknown", why: sayUnmodelled(egress) };
+  if (!egress.link.link.isUp || kind === "dummy" || kind === "loopback") {
+    return dropped(walk, egress, "no carrier", `nothing leaves by \`${egress.link.name}\``);
+  }
+  const unsure = unsureOfSize(walk, egress.link);
+  if (unsure !== null) return unsure;
+  if (kind === "vxlan")
+    return doubtTunnel(stateOf(walk, egress.host), egress.link) ?? carryVxlan(walk, egress, sendUnderlay);
+  const resolution = resolveNeighbour(walk, egress);
+  if (resolution.kind === "failed") return { kind: "lost" };
+  if (resolution.kind === "unknown") return resolution;
+  return deliverFrame(walk, egress, resolution.mac);
+}
+
+function sayUnmodelled({ link: { name, link }, nextHop }: Egress): string {
+  if (isUnstatedWay(link))
+    return `this device states no route to \`${formatIPv4(nextHop)}\`: add one to its \`routes:\` in the fleet file`;
+  return `${link.type.kind === "vrf" ? "a route into the VRF" : "link"} \`${name}\` is not modelled`;
+}
+
+/** One in user space is a `tun` that wg(8) lists. */
+function isWireguard(walk: Walk, { host, link: { name, link } }: Egress): boolean {
+  return (
+    (link.type.kind === "other" && link.type.name === "wireguard") ||
+    stateOf(walk, host).host.wireguard?.some((each) => each.name === name) === true
+  );
+}
+
+function deliverFrame(walk: Walk, egress: Egress, mac: Mac): Carried {
+  const domain = domainOf(walk, egress.host, egress.link.name);
+  if (domain === null)
+    return dropped(walk, egress, "no carrier", `\`${egress.link.name}\` is down or has no carrier`);
+  if (domain.unknown !== null) return { kind: "unknown", why: domain.unknown };
+  if (mac === BROADCAST_MAC)
+    return {
+      kind: "unknown",
+      why: "a unicast packet in a broadcast frame is not modelled",
+    };
+  const own = ownLeg(domain, egress.host, egress.link);
+  const takers = own === null ? [] : sendUnicast(walk, domain, own, mac);
+  const receiver = takers[walk.chooser.choose(takers.length)];
+  if (receiver === undefined) {
+    if (domain.fog !== null) return { kind: "unknown", why: domain.fog };
+    return dropped(walk, egress, "no such MAC", whyNobody(domain, mac));
+  }
+  const link = stateOf(walk, receiver.host).linkByName.get(receiver.link);
+  const unsure = link === undefined ? null : unsureOfSize(walk, link);
+  if (unsure !== null) return unsure;
+  if (own !== null && dropsTooLong(walk, domain, { from: own, to: receiver })) return { kind: "lost" };
+  return { kind: "arrived", host: receiver.host, link: receiver.link };
+}
+
+function whyNobody(domain: Domain, mac: Mac): string {
+  if (!domain.byMac.has(mac)) return `no link of the segment has ${mac}`;
+  return `frames for ${mac} do not reach its owner: a bridge's forwarding entry or another link with this address draws them away`;
+}
+
+/** Sizes are followed where they are the question; the small packet of other flows fits, or nobody knows what becomes of it. */
+function unsureOfSize(
+  walk: Walk,
+  { name, link }: CompiledLink,
+): Extract<Carried, { readonly kind: "unknown" }> | null {
+  if (link.mtu >= walk.packetBytes) return null;
+  if (walk.measured !== null) {
+    return link.mtu === 0 ? { kind: "unknown", why: `the MTU of \`${name}\` is not known` } : null;
+  }
+  const why = `a packet of ${walk.packetBytes} bytes does not fit the MTU of ${link.mtu} on \`${name}\`: fragments are not modelled`;
+  return { kind: "unknown", why };
+}
+
+/** The inner frame's address names the tunnel end (FDB), and the outer packet takes its own walk; drivers/net/vxlan/vxlan_core.c, vxlan_xmit. */
+function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Carried {
+  const { host, link, nextHop } = egress;
+  const type = link.link.type;
+  const peer = peerAt(stateOf(walk, host).host, link, nextHop);
+  const mac = stateOf(walk, host).neighbours.get(`${nextHop} ${link.name}`)?.mac ?? peer?.mac ?? null;
+  if (type.kind !== "vxlan") return { kind: "lost" };
+  if (mac === null) {
+    if (type.isLearning)
+      return {
+        kind: "unknown",
+        why: `\`${link.name}\` learns its peers: that is not modelled`,
+      };
+    return dropped(
+      walk,
+      egress,
+      "no neighbour",
+      `no entry for \`${formatIPv4(nextHop)}\`, and nobody hears a request on \`${link.name}\``,
+    );
+  }
+  const remote = remoteOf(walk, egress, mac, peer);
+  if (remote === null)
+    return dropped(walk, egress, "vxlan fdb", `no entry of \`${link.name}\` says where ${mac} is`);
+  if (type.local === null)
+    return {
+      kind: "unknown",
+      why: `\`${link.name}\` has no fixed local address`,
+    };
+  note(walk, host, {
+    link: link.name,
+    decision: "send",
+    rule: "vxlan fdb",
+    why: `${mac} is behind \`${formatIPv4(remote)}\`: the packet goes inside one from \`${formatIPv4(type.local)}\``,
+  });
+  // encap_bypass_if_local: what goes to an address of this host never leaves it, and no one looks at the inner MAC address.
+  if (isLocalAddress(stateOf(walk, host), remote)) return { kind: "arrived", host, link: link.name };
+  const header = firstTo({ protocol: "udp", number: type.port });
+  const outer = sendOuter(
+    walk,
+    sendUnderlay,
+    { host, source: type.local, destination: remote, header, tunnel: link, mark: egress.held?.mark ?? 0 },
+    VXLAN_BYTES,
+  );
+  if (outer.kind !== "arrived") return outer;
+  const port = outer.outer?.header?.destinationPort ?? type.port;
+  const inner = decapsulate(walk, egress, { host: outer.host, mac, sender: link, port });
+  return inner.kind === "arrived" && outer.mark ? { ...inner, mark: outer.mark } : inner;
+}
+
+/** The node of the overlay whose VXLAN link has this address, or null. */
+function peerAt({ id, overlay }: Host, link: CompiledLink, address: IPv4): OverlayNode | null {
+  const peer = overlay?.link === link.name ? findPeer(id, overlay, address) : null;
+  return peer?.subnet.address === address ? peer : null;
+}
+
+/** The host's own entries go before the table of its overlay, which also knows the peer whose address a wrong neighbour entry names. */
+function remoteOf(walk: Walk, { host, link }: Egress, mac: Mac, usual: OverlayNode | null): IPv4 | null {
+  const { id, fdb, overlay } = stateOf(walk, host).host;
+  const own = fdb.find((entry) => entry.link === link.name && entry.mac === mac && entry.remote !== null);
+  if (own !== undefined || overlay?.link !== link.name) return own?.remote ?? null;
+  const peer = usual?.mac === mac ? usual : peersOf(id, overlay).find((each) => each.mac === mac);
+  return peer === undefined ? null : hearAddress(walk, host, peer);
+}
+
+interface Inner {
+  readonly host: number;
+  readonly mac: Mac;
+  readonly sender: CompiledLink;
+  readonly port: number;
+}
+
+/** drivers/net/vxlan/vxlan_core.c, vxlan_rcv: the receiver needs a link of this port and network identifier. */
+function decapsulate(walk: Walk, egress: Egress, inner: Inner): Carried {
+  const sent = inner.sender.link.type;
+  const receiver = stateOf(walk, inner.host).links.find(
+    ({ link }) =>
+      link.type.kind === "vxlan" &&
+      sent.kind === "vxlan" &&
+      link.isUp &&
+      link.type.id === sent.id &&
+      link.type.port === inner.port,
+  );
+  if (receiver === undefined) {
+    const { links } = stateOf(walk, inner.host);
+    const other = links.find(({ link: { type } }) => type.kind === "other" && type.name === "vxlan");
+    if (other !== undefined) return { kind: "unknown", why: `link \`${other.name}\` is not modelled` };
+    return dropped(
+      walk,
+      { ...egress, host: inner.host },
+      "vxlan",
+      "no VXLAN link of this network identifier and port",
+    );
+  }
+  if (receiver.link.mac === inner.sender.link.mac) {
+    return dropped(
+      walk,
+      { ...egress, host: inner.host, link: receiver },
+      "vxlan",
+      "the frame has the receiver's own address as its source",
+    );
+  }
+  if (receiver.link.mac === inner.mac) return { kind: "arrived", host: inner.host, link: receiver.name };
+  return dropped(
+    walk,
+    { ...egress, host: inner.host, link: receiver },
+    "other host",
+    `the frame is for ${inner.mac}, the link has ${receiver.link.mac}`,
+  );
+}
+
+function dropped(walk: Walk, egress: Egress, rule: string, why: string): Carried {
+  note(walk, egress.host, {
+    link: egress.link.name,
+    decision: "drop",
+    rule,
+    why,
+  });
+  return { kind: "lost" };
+}

@@ -1,0 +1,95 @@
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import type { BridgePass, BridgePort } from "../netfilter/bridge.js";
+import { crossBridges, type Frame, findPasses } from "../netfilter/crossing.js";
+import { hold } from "../netfilter/hold.js";
+import { passLink } from "../netfilter/link-hooks.js";
+import type { Arrived, Packet, Place } from "../walk/packet.js";
+import { note, stateOf, type Walk } from "../walk/walk.js";
+import { carry } from "./carry.js";
+import { type Pod, podBehind } from "./pods.js";
+import type { Egress } from "./resolve-neighbour.js";
+import type { Carried, SendUnderlay } from "./tunnel.js";
+import { askBridges, askOfBridge, portsOnWay } from "./unread-filters.js";
+
+/** Where a packet is after one hop, and as what. */
+export type HandedOver =
+  | Exclude<Carried, { readonly kind: "arrived" }>
+  | ({ readonly kind: "arrived"; readonly packet: Packet } & Arrived)
+  | ({ readonly kind: "pod"; readonly packet: Packet; readonly pod: IPv4 } & Place);
+
+const LOST = { kind: "lost" } as const;
+
+/** From a host's IP layer to the next one, a host's or a pod's, through the rules of the links and bridges between. */
+export function handOver(walk: Walk, egress: Egress, packet: Packet, sendUnderlay: SendUnderlay): HandedOver {
+  const { host, link, nextHop, held = null } = egress;
+  if (held !== null && !passLink(walk, held, link, "egress")) return LOST;
+  const pod =
+    nextHop === packet.destination ? podBehind(walk.world, stateOf(walk, host), link, nextHop) : null;
+  if (pod !== null)
+    return reachPod(walk, host, pod, {
+      packet,
+      held,
+      sourceMac: link.link.mac,
+      passes: podPasses(host, null, pod),
+    });
+  const carried = carry(walk, egress, packet, sendUnderlay);
+  walk.concurrentFrom = Number.POSITIVE_INFINITY;
+  if (carried.kind !== "arrived") return carried;
+  askBridges(walk, { from: egress, to: carried, packet });
+  if (!walk.world.hasRules) return { kind: "arrived", host: carried.host, link: carried.link, packet };
+  const passes = findPasses(walk, portsOnWay(walk, egress, carried));
+  return reachHost(walk, carried, { packet, held, sourceMac: link.link.mac, passes });
+}
+
+/** A pod sends: to a neighbour on its bridge directly, all else to its node. */
+export function leavePod(walk: Walk, host: number, pod: Pod, packet: Packet): HandedOver {
+  const why = `\`${formatIPv4(packet.destination)}\` from \`${formatIPv4(packet.source)}\``;
+  note(walk, host, { link: pod.link.name, decision: "send", rule: "a pod", why });
+  const other = podBehind(walk.world, stateOf(walk, host), pod.link, packet.destination);
+  const passes = other?.address === pod.address ? [] : podPasses(host, pod, other);
+  const frame: Frame = { packet, held: null, sourceMac: "unknown", passes };
+  if (other !== null && passes.length > 0) askOfBridge(walk, host, packet, [pod.link.name]);
+  return other === null
+    ? reachHost(walk, { host, link: pod.link.name }, frame)
+    : reachPod(walk, host, other, frame);
+}
+
+function reachHost(
+  walk: Walk,
+  { host, link, mark }: Place & { readonly mark?: number },
+  frame: Frame,
+): HandedOver {
+  const crossed = crossBridges(walk, frame);
+  if (crossed === null) return LOST;
+  const { packet, taken, marked } = crossed;
+  if (taken !== null)
+    return {
+      kind: "arrived",
+      packet,
+      ...taken,
+      link: taken.host === host && !taken.held.isDiverted ? link : taken.link,
+    };
+  const held = hold(walk, host, packet, mark ?? (marked?.host === host ? marked.mark : 0));
+  if (held !== null) held.sourceMac = frame.sourceMac;
+  return { kind: "arrived", host, link, packet, held };
+}
+
+function reachPod(walk: Walk, host: number, { address, link }: Pod, frame: Frame): HandedOver {
+  const crossed = crossBridges(walk, frame);
+  if (crossed === null) return LOST;
+  const { packet, taken } = crossed;
+  if (taken !== null) return { kind: "arrived", packet, ...taken };
+  const isOwn = packet.source === address && (frame.held !== null || frame.passes.length > 0);
+  const why = isOwn
+    ? "the packet comes back to the pod with its own address as the source"
+    : `\`${formatIPv4(address)}\` is taken for a living pod`;
+  note(walk, host, { link: link.name, decision: isOwn ? "drop" : "accept", rule: "a pod", why });
+  return isOwn ? LOST : { kind: "pod", host, link: link.name, pod: address, packet };
+}
+
+function podPasses(host: number, from: Pod | null, to: Pod | null): readonly BridgePass[] {
+  const portOf = (pod: Pod | null): BridgePort | null =>
+    pod?.port == null ? null : { link: pod.port, isTagged: false, isStandIn: true };
+  const pod = from ?? to;
+  return pod?.port == null ? [] : [{ host, bridge: pod.link, incoming: portOf(from), outgoing: portOf(to) }];
+}

@@ -1,0 +1,145 @@
+import type { LinkName } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { ECHO_BYTES } from "../layer2/domain-graph.js";
+import type { Domain } from "../layer2/layer2.js";
+import type { Leg } from "../layer2/leg.js";
+import type { CompiledHost } from "../routing/compiled-host.js";
+import { errorAbout } from "../walk/header.js";
+import type { Packet, Place } from "../walk/packet.js";
+import { note, type Send, stateOf, type Walk } from "../walk/walk.js";
+import type { Egress } from "./resolve-neighbour.js";
+
+/** Frames may be this much longer than MTU and Ethernet header: room for a VLAN tag, used or not; include/linux/netdevice.h, is_skb_forwardable. */
+export const TAG_BYTES = 4;
+const IP_HEADER_BYTES = 20;
+
+/**
+ * Whether the packet in hand may leave by a link: whole, or cut to fragments where it may be cut. Where not, a host's own packet is
+ * refused to its sender, and a router says so to the source; net/ipv4/ip_output.c and ip_forward.c.
+ */
+export function fitLink(walk: Walk, { host, link }: Egress): boolean {
+  const { mtu } = link.link;
+  if (walk.measured === null || walk.packetBytes <= mtu || mtu === 0) return true;
+  if (!walk.mayFragment) {
+    const why = `a packet of ${walk.packetBytes} bytes that must not be cut does not fit the MTU of ${mtu}`;
+    note(walk, host, { link: link.name, decision: "drop", rule: "MTU", why });
+    return false;
+  }
+  const bytes = longestFragment(mtu);
+  const why = `${walk.packetBytes} bytes go in fragments of ${bytes}: the MTU is ${mtu}`;
+  note(walk, host, { link: link.name, decision: "send", rule: "fragments", why });
+  walk.packetBytes = bytes;
+  walk.isCut = true;
+  return true;
+}
+
+/** The payload of every fragment but the last is a multiple of eight bytes; RFC 791. */
+function longestFragment(mtu: number): number {
+  return IP_HEADER_BYTES + Math.floor((mtu - IP_HEADER_BYTES) / 8) * 8;
+}
+
+/** From one leg of a domain to another. */
+interface Crossing {
+  readonly from: Leg;
+  readonly to: Leg;
+}
+
+/**
+ * Whether a frame with the packet in hand is dropped on its way for its length, without a word: by a bridge's port, coming in or
+ * going out, or by the link that it is for. What a bridge takes for itself is measured by its port alone, what comes out of a
+ * tunnel or with a VLAN tag by the link below.
+ */
+export function dropsTooLong(walk: Walk, domain: Domain, { from, to }: Crossing): boolean {
+  if (walk.measured === null) return false;
+  const last = receivingLink(stateOf(walk, to.host), to.link);
+  const places: readonly Place[] = [...domain.portsBetween(from, to), { host: to.host, link: last }];
+  return places.some(({ host, link }) => isTooLong(walk, host, link));
+}
+
+function isTooLong(walk: Walk, host: number, name: LinkName): boolean {
+  const link = stateOf(walk, host).linkByName.get(name)?.link;
+  if (link === undefined || link.type.kind === "bridge" || link.mtu === 0) return false;
+  if (walk.packetBytes <= link.mtu + TAG_BYTES) return false;
+  const why = `a frame with ${walk.packetBytes} bytes is longer than \`${name}\` takes with an MTU of ${link.mtu}: nobody is told`;
+  note(walk, host, { link: name, decision: "drop", rule: "MTU", why });
+  return true;
+}
+
+function receivingLink(host: CompiledHost, name: LinkName): LinkName {
+  const type = host.linkByName.get(name)?.link.type;
+  return type?.kind === "vlan" ? receivingLink(host, type.lower) : name;
+}
+
+/**
+ * A router tells the source of a packet that does not fit (ICMP `fragmentation needed`, RFC 1191), which then sends shorter ones, if
+ * the word reaches it. The packet itself is lost; `unknown` where it is not known whether the word arrives.
+ */
+export function sayTooLong(
+  walk: Walk,
+  { host, link }: Egress,
+  packet: Packet,
+  send: Send,
+): "lost" | "unknown" {
+  const sending = {
+    host,
+    source: null,
+    destination: packet.source,
+    isError: true,
+    header: errorAbout("too-long", packet),
+  };
+  const way = aside(walk, () => send(walk, sending));
+  if (way.end === "unknown") return "unknown";
+  const isHeard = way.end === "accepted" && way.at?.host === walk.measured?.sender;
+  if (isHeard) learnPathMtu(walk, link.link.mtu);
+  const name = walk.world.hosts[host]?.id ?? "";
+  const source = formatIPv4(packet.source);
+  walk.findings.add(
+    isHeard
+      ? `\`${name}\` tells \`${source}\` that the path MTU is ${link.link.mtu}`
+      : `\`${name}\` tells \`${source}\` that the path MTU is ${link.link.mtu}, and the message does not arrive`,
+  );
+  return "lost";
+}
+
+/** An outer packet that does not fit tells the sender of the inner one, if it is this host; net/ipv4/ip_tunnel_core.c, skb_tunnel_check_pmtu. */
+export function noteTunnelMtu(
+  walk: Walk,
+  host: number,
+  { outerBytes, mtu }: { readonly outerBytes: number; readonly mtu: number },
+): void {
+  if (walk.measured?.sender === host && outerBytes > mtu)
+    learnPathMtu(walk, mtu - (walk.tunnels.at(-1) ?? 0));
+}
+
+function learnPathMtu(walk: Walk, mtu: number): void {
+  walk.pathMtu = Math.min(walk.pathMtu ?? mtu, mtu);
+}
+
+/** The most that an ICMP error takes, and its own headers before the packet that it quotes; net/ipv4/icmp.c, icmp_send. */
+const ERROR_BYTES = 576;
+const ERROR_HEADER_BYTES = 28;
+
+/** Walks an ICMP error about the packet in hand, which quotes its beginning: no part of the explanation. */
+export function aside<T>(walk: Walk, send: () => T): T {
+  const { hops, packetBytes, mayFragment, carrying, isCut } = walk;
+  walk.hops = null;
+  walk.isCut = false;
+  walk.carrying = "error";
+  if (walk.measured !== null) walk.packetBytes = Math.min(packetBytes + ERROR_HEADER_BYTES, ERROR_BYTES);
+  walk.mayFragment = true;
+  const result = send();
+  walk.hops = hops;
+  walk.isCut = isCut;
+  walk.packetBytes = packetBytes;
+  walk.mayFragment = mayFragment;
+  walk.carrying = carrying;
+  return result;
+}
+
+/** Sets out with the request of a flow, or with its reply, which may always be cut; net/ipv4/icmp.c, icmp_sk_init. */
+export function beginPacket(walk: Walk, kind: "request" | "reply"): void {
+  walk.carrying = kind;
+  walk.isCut = false;
+  walk.packetBytes = (kind === "reply" ? walk.measured?.replyBytes : walk.measured?.bytes) ?? ECHO_BYTES;
+  walk.mayFragment = kind === "reply" || walk.measured?.mayFragment !== false;
+}

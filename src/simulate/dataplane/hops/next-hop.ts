@@ -1,0 +1,32 @@
+import type { Route } from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { nextHopGateway, nextHopOf } from "../routing/source-address.js";
+import { chooseOnce, note, recallNextHop, stateOf, type Walk } from "../walk/walk.js";
+
+/**
+ * Whom the host hands a packet on this route: the route's next hop, or the one that a redirect put in its place. Routes that are looked up
+ * to validate a source or to send a redirect know nothing of it; net/ipv4/route.c, rt_set_nexthop and __mkroute_input.
+ */
+export function chooseNextHop(walk: Walk, host: number, route: Route, destination: IPv4): IPv4 {
+  const state = stateOf(walk, host);
+  const gateway = nextHopGateway(state, route);
+  if (gateway === null || route.link === null) return nextHopOf(state, route, destination);
+  const old = recallNextHop(walk, { host, link: route.link, gateway, destination });
+  if (old?.entry.kind !== "redirect") return gateway;
+  note(walk, host, {
+    link: route.link,
+    decision: "resolve",
+    rule: "old redirect",
+    why: `\`${old.of}\` once sent a redirect: \`${formatIPv4(destination)}\` is still sent to \`${formatIPv4(old.entry.nextHop)}\``,
+  });
+  return old.entry.nextHop;
+}
+
+/** A hash with a seed of the host's own chooses among several next hops: any may be it, and for one pair of addresses it is the same. */
+export function choosePath(
+  walk: Walk,
+  { host, source, destination }: { readonly host: number; readonly source: IPv4; readonly destination: IPv4 },
+  paths: readonly Route[],
+): Route | undefined {
+  return paths[chooseOnce(walk, `${host} ${source} ${destination} of ${paths.length}`, paths.length)];
+}

@@ -1,0 +1,80 @@
+import { POD_BRIDGE } from "#model/index.js";
+import { broadcastOf, contains, type IPv4, ipv4, type Prefix, prefix } from "#model/ip/index.js";
+import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
+import { lookupRoute } from "../routing/route-lookup.js";
+import type { World } from "../walk/world.js";
+
+/** A pod or container: no host of the fleet, but an address behind a link of one, where somebody without rules answers. */
+export interface Pod {
+  readonly address: IPv4;
+  /** The node's link to it: the bridge of all its pods, or the pod's own. */
+  readonly link: CompiledLink;
+  /** A port of that bridge, which stands for the pod's. */
+  readonly port: CompiledLink | null;
+}
+
+/** The bridges of Docker, Podman, libvirt, LXC and Incus. */
+const CONTAINERS = /^(?:docker0|br-[\da-f]{12}|(?:(?:cni-)?podman|(?:vir|lx[cd]|incus)br)\d+)$/;
+/** The links of Calico, Cilium, CNI's `ptp` and the CNIs of clouds, each with a route to its pod. */
+const POD_LINK = /^(?:cali|lxc|veth|eni|azv|gke)/;
+
+/** The pod that a node reaches by this link, or null. Any address of a pod bridge's network is taken for one as long as the bridge has a carrier. */
+export function podBehind(world: World, state: CompiledHost, link: CompiledLink, address: IPv4): Pod | null {
+  if (world.owners.has(address) || !isAlive(link)) return null;
+  const leadsOut = (each: CompiledLink): boolean =>
+    each.link.type.kind === "ethernet" && isAlive(each) && !world.isWired(state.host.id, each.name);
+  if (link.link.type.kind !== "bridge") {
+    const isRouted =
+      POD_LINK.test(link.name) &&
+      leadsOut(link) &&
+      state.host.routes.some(
+        (route) =>
+          route.link === link.name &&
+          route.destination.length === 32 &&
+          route.destination.address === address,
+      );
+    return isRouted ? { address, link, port: null } : null;
+  }
+  const isOfPods =
+    POD_BRIDGE.test(link.name) ||
+    CONTAINERS.test(link.name) ||
+    state.host.owners?.podNetworks.some((network) => contains(network, address)) === true;
+  const isInside = link.addresses.some(
+    ({ ip, length }) => address > prefix(ip, length).address && address < broadcastOf(ip, length),
+  );
+  if (!isOfPods || !isInside) return null;
+  const ports = state.links.filter((each) => each.link.master === link.name);
+  // Files know no single pod, and a plan leaves them out.
+  const port = ports.length === 0 && !CONTAINERS.test(link.name) ? link : ports.find(leadsOut);
+  return port === undefined ? null : { address, link, port };
+}
+
+/** The pod of a node that has this address, or null. */
+export function podAt(world: World, state: CompiledHost, address: IPv4): Pod | null {
+  const found = lookupRoute(state, { source: ipv4(0), destination: address, incoming: null, outgoing: null });
+  const link =
+    found.kind === "found" && found.route.link !== null ? state.linkByName.get(found.route.link) : undefined;
+  if (link?.name === "cilium_host" && found.kind === "found")
+    return ciliumPod(world, link, address, found.route.destination);
+  return link === undefined ? null : podBehind(world, state, link, address);
+}
+
+/** Cilium routes the pods of all nodes into its own link; those of this node are in the network of that link's address. */
+function ciliumPod(world: World, link: CompiledLink, address: IPv4, network: Prefix): Pod | null {
+  return !world.owners.has(address) && link.addresses.some(({ ip }) => contains(network, ip))
+    ? { address, link, port: null }
+    : null;
+}
+
+/** The address of some pod of a node, or null: on a bridge the last of its network, which is given out last and so named by no policy. */
+export function somePodOf(world: World, state: CompiledHost): IPv4 | null {
+  const candidates = state.host.routes.flatMap(({ type, link, destination: { address, length } }) => {
+    if (type !== "unicast" || CONTAINERS.test(link ?? "")) return [];
+    return [length === 32 ? address : ipv4(broadcastOf(address, length) - 1)];
+  });
+  return candidates.find((address) => podAt(world, state, address) !== null) ?? null;
+}
+
+function isAlive({ link }: CompiledLink): boolean {
+  return link.isUp && link.hasCarrier;
+}

@@ -1,0 +1,207 @@
+import type { Route } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import { passUp } from "../netfilter/bridge.js";
+import { hold, release } from "../netfilter/hold.js";
+import { passHook } from "../netfilter/hook.js";
+import { passLink } from "../netfilter/link-hooks.js";
+import type { CompiledLink } from "../routing/compiled-host.js";
+import { describeRoute } from "../routing/describe-route.js";
+import { type InputRoute, routeInput } from "../routing/input-route.js";
+import { isRedirecting } from "../routing/redirect-rules.js";
+import { isLocalAddress, type PickPath } from "../routing/route-lookup.js";
+import { nextHopGateway } from "../routing/source-address.js";
+import type { Held } from "../walk/held.js";
+import type { Arrived, Packet, Place } from "../walk/packet.js";
+import { note, stateOf, type Walk } from "../walk/walk.js";
+import { departBalanced } from "./depart.js";
+import { hearGateways } from "./hear-peer.js";
+import { chooseNextHop, choosePath } from "./next-hop.js";
+import type { Egress } from "./resolve-neighbour.js";
+import { ask, undoMasquerade } from "./unread-filters.js";
+import { doubtRules, doubtSocket } from "./vrf-doubts.js";
+
+/** What a host does with a packet that arrived. */
+export type Received =
+  | {
+      readonly kind: "end";
+      readonly end: "accepted" | "lost" | "unknown";
+      /** As the host's rules left it. */
+      readonly held?: Held;
+    }
+  | {
+      readonly kind: "forward";
+      readonly egress: Egress;
+      /** The packet as it goes on. */
+      readonly packet: Packet;
+      readonly isRedirecting: boolean;
+    };
+
+const LOST: Received = { kind: "end", end: "lost" };
+
+/** What the host does with a packet that arrived on one of its links: accepts, drops or forwards it. The route is that of what PREROUTING made of it. */
+export function receivePacket(walk: Walk, place: Arrived, arrived: Packet): Received {
+  const { host, link } = place;
+  const state = stateOf(walk, host);
+  const incoming = state.linkByName.get(link);
+  if (state.isUncertain || incoming === undefined)
+    return stop(walk, place, { kind: "unknown", why: state.doubt || "the link is not known" });
+  const doubt = doubtRules(state, incoming);
+  return doubt === null ? routePacket(walk, place, incoming, arrived) : stop(walk, place, doubt);
+}
+
+function routePacket(walk: Walk, place: Arrived, incoming: CompiledLink, arrived: Packet): Received {
+  const { host } = place;
+  const state = stateOf(walk, host);
+  let packet =
+    walk.translations.length === 0
+      ? arrived
+      : { ...arrived, destination: undoMasquerade(walk, host, arrived) };
+  const held = place.held ?? hold(walk, host, packet);
+  if (held !== null) {
+    if (packet !== arrived) held.tuple = { ...held.tuple, destination: packet.destination };
+    if (!passPrerouting(walk, held, incoming)) return LOST;
+    packet = release(held);
+  }
+  const { source, destination } = packet;
+  const pick: PickPath = (paths) => choosePath(walk, { host, source, destination }, paths);
+  const input = routeInput(state, {
+    incoming,
+    source,
+    destination,
+    isArp: false,
+    mark: held?.mark ?? 0,
+    pick,
+    hear: hearGateways(walk, host),
+  });
+  const bridged = held?.isDiverted === true ? bridgeOn(walk, held, incoming, input) : null;
+  if (bridged !== null) return bridged;
+  if (input.kind === "forward") return forwardPacket(walk, place, { packet, incoming, input, held });
+  ask(walk, host, { hook: "in", source, destination, incoming });
+  if (input.kind !== "local") return stop(walk, place, input);
+  const doubt = doubtSocket(state, incoming, packet);
+  return doubt === null
+    ? deliver(walk, host, { incoming, route: input.route, held })
+    : stop(walk, place, doubt);
+}
+
+function passPrerouting(walk: Walk, held: Held, incoming: CompiledLink): boolean {
+  if (!passLink(walk, held, incoming, "ingress")) return false;
+  return (
+    held.incomingPort !== null ||
+    passHook(walk, held, { family: "ip", hook: "prerouting", incoming, outgoing: null }) === "passed"
+  );
+}
+
+function stop(
+  walk: Walk,
+  { host, link }: Place,
+  input: Extract<InputRoute, { readonly why: string }>,
+): Received {
+  note(walk, host, {
+    link,
+    decision: input.kind,
+    rule: input.kind === "drop" ? input.rule : "not modelled",
+    why: input.why,
+  });
+  return input.kind === "drop" ? LOST : { kind: "end", end: "unknown" };
+}
+
+/** What DNAT leads back into its bridge stays a frame of it, and all else goes up to be routed; br_nf_pre_routing_finish. */
+function bridgeOn(walk: Walk, held: Held, bridge: CompiledLink, input: InputRoute): Received | null {
+  const { host, state, tuple } = held;
+  if (input.kind !== "forward" || input.out !== bridge) {
+    held.isDiverted = false;
+    return passUp(walk, held, state.links.find(({ name }) => name === held.incomingPort) ?? null)
+      ? null
+      : LOST;
+  }
+  ask(walk, host, { hook: "bridge", source: tuple.source, destination: tuple.destination, incoming: bridge });
+  const nextHop = chooseNextHop(walk, host, input.route, tuple.destination);
+  return {
+    kind: "forward",
+    packet: release(held),
+    isRedirecting: false,
+    egress: { host, link: bridge, nextHop, packetSource: tuple.source, held },
+  };
+}
+
+function deliver(
+  walk: Walk,
+  host: number,
+  { incoming, route, held }: Pick<Routed, "incoming" | "held"> & { readonly route: Route },
+): Received {
+  const result = held && passHook(walk, held, { family: "ip", hook: "input", incoming, outgoing: null });
+  if (result === "dropped") return LOST;
+  if (held !== null && result === "balanced" && !isLocalAddress(held.state, held.tuple.destination)) {
+    const departure = departBalanced(walk, held);
+    if (departure.kind === "leaves") return { ...departure, kind: "forward", isRedirecting: false };
+    return { kind: "end", end: departure.way.end === "unknown" ? "unknown" : "lost" };
+  }
+  if (walk.hops !== null)
+    note(walk, host, {
+      link: incoming.name,
+      decision: "accept",
+      rule: describeRoute(route),
+      why: "the destination is local",
+    });
+  return held === null ? { kind: "end", end: "accepted" } : { kind: "end", end: "accepted", held };
+}
+
+interface Routed {
+  readonly packet: Packet;
+  readonly incoming: CompiledLink;
+  readonly input: Extract<InputRoute, { readonly kind: "forward" }>;
+  readonly held: Held | null;
+}
+
+function forwardPacket(walk: Walk, place: Place, { packet, incoming, input, held }: Routed): Received {
+  const { route, isDirectSource, out } = input;
+  noteForward(walk, place, { packet, route, isDirectSource });
+  const nextHop = chooseNextHop(walk, place.host, route, packet.destination);
+  const passes = (hook: "forward" | "postrouting"): boolean =>
+    held === null ||
+    passHook(walk, held, { family: "ip", hook, incoming, outgoing: out, nextHop }) === "passed";
+  const isPassed = passes("forward") && passes("postrouting");
+  const sent = held === null ? packet : release(held);
+  const source = ask(walk, place.host, {
+    hook: "forward",
+    source: sent.source,
+    destination: sent.destination,
+    incoming,
+    outgoing: out,
+    nextHop,
+  });
+  if (!isPassed) return LOST;
+  const gateway = nextHopGateway(stateOf(walk, place.host), route);
+  return {
+    kind: "forward",
+    packet: source === sent.source ? sent : { ...sent, source },
+    isRedirecting: isDirectSource && isRedirecting(incoming, out, packet.source, gateway),
+    egress: { host: place.host, link: out, nextHop, packetSource: source, held },
+  };
+}
+
+interface Forwarding {
+  readonly packet: Packet;
+  readonly route: Route;
+  readonly isDirectSource: boolean;
+}
+
+/** Forwards, and says so where the kernel would send a redirect; net/ipv4/route.c, __mkroute_input and ip_rt_send_redirect. */
+function noteForward(walk: Walk, place: Place, { packet, route, isDirectSource }: Forwarding): void {
+  if (walk.hops === null) return;
+  note(walk, place.host, {
+    link: route.link,
+    decision: "forward",
+    rule: describeRoute(route),
+    why: `\`${formatIPv4(packet.destination)}\` from \`${formatIPv4(packet.source)}\` came in by \`${place.link}\``,
+  });
+  const incoming = stateOf(walk, place.host).linkByName.get(place.link);
+  if (route.link === place.link && isDirectSource && incoming?.sendsRedirects === true) {
+    const name = walk.world.hosts[place.host]?.id ?? "";
+    const better = formatIPv4(route.gateway ?? packet.destination);
+    walk.findings.add(
+      `\`${name}\` sends a redirect to \`${formatIPv4(packet.source)}\`: new next hop \`${better}\` for \`${formatIPv4(packet.destination)}\``,
+    );
+  }
+}

@@ -1,0 +1,44 @@
+import type { IPv4 } from "#model/ip/index.js";
+import { routeOutput } from "../routing/output-route.js";
+import { acceptsRedirect } from "../routing/redirect-rules.js";
+import { nextHopGateway } from "../routing/source-address.js";
+import { errorAbout } from "../walk/header.js";
+import { type Send, stateOf, type Walk } from "../walk/walk.js";
+import { hearGateways } from "./hear-peer.js";
+import { resolveNeighbour } from "./resolve-neighbour.js";
+
+interface Redirection {
+  readonly host: number;
+  readonly packet: { readonly source: IPv4; readonly destination: IPv4 };
+  readonly gateway: IPv4;
+}
+
+/**
+ * Sends a redirect to the packet's source and lets it act there. It changes no packet of this flow, but teaches neighbours: on its
+ * way, and because the source asks at once for its new next hop; net/ipv4/route.c, ip_rt_send_redirect and __ip_do_redirect.
+ */
+export function redirect(walk: Walk, { host, packet, gateway }: Redirection, send: Send): void {
+  const way = send(walk, {
+    host,
+    source: null,
+    destination: packet.source,
+    isError: true,
+    header: errorAbout("redirect", packet),
+  });
+  if (way.end !== "accepted" || way.at === null || way.isLocal || way.pod !== undefined) return;
+  const state = stateOf(walk, way.at.host);
+  const incoming = state.linkByName.get(way.at.link);
+  const route = routeOutput(state, packet.source, packet.destination, {
+    vrf: incoming?.vrf,
+    hear: hearGateways(walk, way.at.host),
+  });
+  if (incoming === undefined || route.kind !== "out") return;
+  if (nextHopGateway(state, route.route) !== way.source || gateway === way.source) return;
+  if (!acceptsRedirect(state, incoming, gateway, way.source)) return;
+  resolveNeighbour(walk, {
+    host: way.at.host,
+    link: route.out,
+    nextHop: gateway,
+    packetSource: 0 as IPv4,
+  });
+}

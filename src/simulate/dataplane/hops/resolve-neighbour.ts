@@ -1,0 +1,229 @@
+import { formatIPv4, type IPv4, type Mac } from "#model/ip/index.js";
+import type { Domain } from "../layer2/layer2.js";
+import type { Leg } from "../layer2/leg.js";
+import { type ArpAnswer, answerArp, arpSender } from "../routing/arp-answer.js";
+import type { CompiledLink } from "../routing/compiled-host.js";
+import type { Hop } from "../walk/explanation.js";
+import type { Held } from "../walk/held.js";
+import {
+  cachedMac,
+  domainOf,
+  isInFog,
+  learn,
+  note,
+  overheard,
+  recallNeighbour,
+  stateOf,
+  type Walk,
+} from "../walk/walk.js";
+import { sendBroadcast, sendUnicast } from "./frame.js";
+
+/** A packet about to leave: by which link, to which neighbour, and the source that an ARP request may carry. */
+export interface Egress {
+  readonly host: number;
+  readonly link: CompiledLink;
+  readonly nextHop: IPv4;
+  readonly packetSource: IPv4;
+  /** As the host has it in hand, where that has rules. */
+  readonly held?: Held | null;
+}
+
+export type Resolution =
+  | { readonly kind: "resolved"; readonly mac: Mac }
+  | { readonly kind: "failed" }
+  | { readonly kind: "unknown"; readonly why: string };
+
+/** Finds the Ethernet address of the next hop: from the cache, else by ARP, where the kernel may be free to take any of several answers. */
+export function resolveNeighbour(walk: Walk, egress: Egress): Resolution {
+  const { host, link, nextHop } = egress;
+  const cached = cachedMac(walk, host, link, nextHop);
+  if (cached !== null) {
+    noteCached(walk, egress, cached);
+    return { kind: "resolved", mac: cached };
+  }
+  if (link.link.isNoArp) return { kind: "unknown", why: `\`${link.name}\` resolves no neighbours` };
+  return askArp(walk, egress);
+}
+
+function noteCached(walk: Walk, { host, link, nextHop }: Egress, mac: Mac): void {
+  if (walk.hops === null) return;
+  const old = recallNeighbour(walk, { host, link: link.name, ip: nextHop });
+  const isOld = old?.entry.kind === "neighbour" && old.entry.mac === mac;
+  const why = `\`${formatIPv4(nextHop)}\` is at ${mac}`;
+  note(walk, host, {
+    link: link.name,
+    decision: "resolve",
+    rule: isOld ? "stale neighbour" : "neighbour cache",
+    why: isOld ? `${why} still: \`${old.of}\` had the address, and nothing was flushed since` : why,
+  });
+}
+
+interface Answer {
+  readonly mac: Mac;
+  readonly leg: Leg;
+  readonly as: "own" | "proxy";
+}
+
+function askArp(walk: Walk, egress: Egress): Resolution {
+  const { host, link, nextHop } = egress;
+  const domain = domainOf(walk, host, link.name);
+  const own = domain === null ? null : ownLeg(domain, host, link);
+  if (domain === null || own === null)
+    return failed(walk, egress, { why: `\`${link.name}\` is down or has no carrier` });
+  if (domain.unknown !== null) return { kind: "unknown", why: domain.unknown };
+  const sender = arpSender(stateOf(walk, host), link, nextHop, egress.packetSource);
+  sendBroadcast(walk, domain, own);
+  const heard = collectAnswers(walk, { domain, own, sender, target: nextHop });
+  if (heard.kind === "unknown") return heard;
+  const meanwhile = heard.answers.length === 0 ? overheard(walk, domain, nextHop) : null;
+  const isRepeated = heard.answers.length === 0 && meanwhile === null;
+  if (sender !== 0) {
+    walk.announcements.push({ domain, ip: sender, mac: own.mac, isRepeated, withheldBy: heard.withheldBy });
+  }
+  if (meanwhile !== null && meanwhile !== own.mac) {
+    learn(walk, host, link.name, { ip: nextHop, mac: meanwhile });
+    return { kind: "resolved", mac: meanwhile };
+  }
+  return chooseAnswer(walk, egress, { answers: heard.answers, domain, sender });
+}
+
+/** The link as a leg of its domain, with the link's own address. */
+export function ownLeg(domain: Domain, host: number, { name, link }: CompiledLink): Leg | null {
+  return domain.byHost.get(host)?.find((leg) => leg.link === name && leg.mac === link.mac) ?? null;
+}
+
+interface Heard {
+  readonly answers: readonly Answer[];
+  readonly domain: Domain;
+  readonly sender: IPv4;
+}
+
+/** The kernel takes the first answer, and any may be it. */
+function chooseAnswer(walk: Walk, egress: Egress, { answers, domain, sender }: Heard): Resolution {
+  const { host, link, nextHop } = egress;
+  const macs = [...new Set(answers.map((answer) => answer.mac))];
+  const mac = macs[walk.chooser.choose(macs.length)];
+  const chosen = answers.find((answer) => answer.mac === mac);
+  if (mac === undefined || chosen === undefined) {
+    if (domain.fog !== null) return { kind: "unknown", why: domain.fog };
+    const asked = formatIPv4(nextHop);
+    const tenant = walk.world.owners.has(nextHop) ? undefined : findTenant(walk, domain, host);
+    if (tenant !== undefined)
+      return { kind: "unknown", why: `\`${tenant}\` may have \`${asked}\` by a lease` };
+    const why = `nobody answered \`${formatIPv4(sender)}\` asking for \`${asked}\``;
+    return failed(walk, egress, { why, unanswered: asked });
+  }
+  describeAnswer(walk, egress, chosen, macs.length);
+  learn(walk, host, link.name, { ip: nextHop, mac });
+  return { kind: "resolved", mac };
+}
+
+/** Another host on the wire whose address there nobody knows. A plan tries that case apart. */
+function findTenant(walk: Walk, domain: Domain, asker: number): string | undefined {
+  const found = walk.world.tenants.find(
+    (host) =>
+      host !== asker &&
+      domain.byHost
+        .get(host)
+        ?.some((leg) =>
+          stateOf(walk, host).leases.some(({ link, isTried }) => link === leg.link && !isTried),
+        ),
+  );
+  return found === undefined ? undefined : walk.world.hosts[found]?.id;
+}
+
+interface Question {
+  readonly domain: Domain;
+  readonly own: Leg;
+  readonly sender: IPv4;
+  readonly target: IPv4;
+}
+
+type Answers =
+  | { readonly kind: "heard"; readonly answers: readonly Answer[]; readonly withheldBy: readonly Leg[] }
+  | { readonly kind: "unknown"; readonly why: string };
+
+/** The answers that come back to the asker. */
+function collectAnswers(walk: Walk, question: Question): Answers {
+  const { domain, target } = question;
+  const asked: Asked[] = [];
+  for (const candidate of candidates(walk, target)) {
+    const legs = domain.byHost.get(candidate) ?? [];
+    if (legs.length === 0 && domain.fog !== null && isInFog(walk, candidate)) {
+      return { kind: "unknown", why: domain.fog };
+    }
+    asked.push(...legs.map((leg) => ({ leg, as: answerOn(walk, leg, question) })));
+    if (asked.some(({ as }) => as === "unknown")) return unknownAnswer(walk, candidate, target);
+  }
+  const answers = asked.flatMap(({ leg, as }) =>
+    as === "own" || as === "proxy" ? [{ mac: leg.mac, leg, as }] : [],
+  );
+  return {
+    kind: "heard",
+    answers: answers.filter((answer) => isHeard(walk, question, answer)),
+    withheldBy: asked.flatMap(({ leg, as }) => (as === "withheld" ? [leg] : [])),
+  };
+}
+
+interface Asked {
+  readonly leg: Leg;
+  readonly as: ArpAnswer;
+}
+
+/** Whether the answer, a frame of its own, comes back to the asker; one from the asker's own address never does. */
+function isHeard(walk: Walk, { domain, own }: Question, { leg, mac }: Answer): boolean {
+  const takers = sendUnicast(walk, domain, leg, own.mac);
+  return mac !== own.mac && takers.includes(own);
+}
+
+function unknownAnswer(walk: Walk, asked: number, target: IPv4): Answers {
+  const { host, doubt } = stateOf(walk, asked);
+  const why = `whether \`${host.id}\` answers for \`${formatIPv4(target)}\` is not known`;
+  return { kind: "unknown", why: doubt === "" ? why : `${why}: ${doubt}` };
+}
+
+/** Asks one leg; a host that answers takes the sender into its cache. */
+function answerOn(walk: Walk, leg: Leg, { own, sender, target }: Question): ArpAnswer {
+  if (leg === own) return "silent";
+  const state = stateOf(walk, leg.host);
+  const link = state.linkByName.get(leg.link);
+  if (link === undefined || leg.mac !== link.link.mac) return "silent";
+  const known = state.hasUnknownSysctls ? "unknown" : answerArp(state, { link, sender, target });
+  // Whether a host answers hangs on its routes: where not all of it was understood nobody knows that it is silent.
+  const as = (known === "silent" || known === "withheld") && state.isUncertain ? "unknown" : known;
+  const hasAnswered = as === "own" || as === "proxy";
+  if (hasAnswered && sender !== 0) learn(walk, leg.host, leg.link, { ip: sender, mac: own.mac });
+  return as;
+}
+
+/** Only hosts that own the address in some stage, or may answer for others, can answer: nobody else is asked. */
+function candidates(walk: Walk, target: IPv4): Iterable<number> {
+  const owners = walk.world.owners.get(target) ?? [];
+  return walk.world.proxies.length === 0 ? owners : new Set([...owners, ...walk.world.proxies]);
+}
+
+function failed(walk: Walk, egress: Egress, cause: Pick<Hop, "why" | "unanswered">): Resolution {
+  note(walk, egress.host, {
+    link: egress.link.name,
+    decision: "drop",
+    rule: "no neighbour",
+    ...cause,
+  });
+  return { kind: "failed" };
+}
+
+function describeAnswer(walk: Walk, egress: Egress, answer: Answer, choices: number): void {
+  if (walk.hops === null) return;
+  const name = walk.world.hosts[answer.leg.host]?.id ?? "";
+  const target = formatIPv4(egress.nextHop);
+  const role = answer.as === "proxy" ? "as a proxy" : "as its owner";
+  const others = choices > 1 ? `, one of ${choices} answers that the kernel may take` : "";
+  note(walk, egress.host, {
+    link: egress.link.name,
+    decision: "resolve",
+    rule: answer.as === "proxy" ? "proxy ARP" : "ARP",
+    why: `\`${name}\` answers for \`${target}\` ${role} with ${answer.mac}${others}`,
+  });
+  if (answer.as === "proxy") walk.findings.add(`\`${name}\` answers ARP for \`${target}\` as a proxy`);
+  if (choices > 1) walk.findings.add(`${choices} hosts answer ARP for \`${target}\``);
+}

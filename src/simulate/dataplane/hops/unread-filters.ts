@@ -1,0 +1,106 @@
+import type { IPv4 } from "#model/ip/index.js";
+import type { PortOnWay } from "../layer2/port-paths.js";
+import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
+import { selectAddress } from "../routing/source-address.js";
+import type { Question } from "../walk/asked.js";
+import type { Packet, Place } from "../walk/packet.js";
+import { domainOf, note, stateOf, type Walk } from "../walk/walk.js";
+import { ownLeg } from "./resolve-neighbour.js";
+
+type Asked = Pick<Question, "hook" | "source" | "destination"> & Partial<Question>;
+
+/**
+ * A host's packet filters see the packet in hand: where nobody knows them, what they do with it is a question.
+ *
+ * @returns the source that the packet has from here on
+ */
+export function ask(walk: Walk, host: number, asked: Asked): IPv4 {
+  const state = stateOf(walk, host);
+  const { filter } = state.host;
+  if (filter === undefined) return asked.source;
+  const nowhere = { incoming: null, outgoing: null, nextHop: null, ports: [] };
+  const offered = offerMasquerade(walk, state, asked);
+  const isTranslated = offered !== null && walk.chooser.choose(2) === 1;
+  walk.questions.push({
+    ...nowhere,
+    ...asked,
+    host,
+    state,
+    carrying: walk.carrying,
+    offered,
+    isTranslated,
+    reason: filter.issue.message,
+  });
+  const link = asked.outgoing ?? asked.incoming;
+  const why = `${filter.issue.message} The packet is taken to pass as it is`;
+  note(walk, host, { link: link?.name ?? null, decision: "unknown", rule: "packet filter", why });
+  if (!isTranslated) return asked.source;
+  walk.translations.push({
+    host,
+    source: asked.source,
+    masquerade: offered,
+    destination: asked.destination,
+  });
+  return offered;
+}
+
+/**
+ * Where all that filters may do is followed, a request may leave with an address of the host that hands it on: of the outgoing link's primary
+ * ones the first whose subnet holds the next hop; net/netfilter/nf_nat_masquerade.c. Only the first packet of a flow is asked.
+ */
+function offerMasquerade(walk: Walk, state: CompiledHost, asked: Asked): IPv4 | null {
+  const { source, outgoing, nextHop } = asked;
+  const isNew = walk.followsFilters && walk.carrying === "request" && asked.hook !== "own";
+  if (!isNew || outgoing === undefined || outgoing === null) return null;
+  const own = selectAddress(state, outgoing, nextHop ?? null, "global");
+  return own === source || own === 0 ? null : own;
+}
+
+/** Whom a packet is for after the host has undone what it did to its request; conntrack does so before the route is looked up. */
+export function undoMasquerade(walk: Walk, host: number, { source, destination }: Packet): IPv4 {
+  if (walk.carrying !== "reply") return destination;
+  const done = walk.translations.find(
+    (each) => each.host === host && each.masquerade === destination && each.destination === source,
+  );
+  return done?.source ?? destination;
+}
+
+interface Crossing {
+  readonly from: { readonly host: number; readonly link: CompiledLink };
+  readonly to: Place;
+  readonly packet: Packet;
+}
+
+/** The same of bridges that a frame went through, where filters see what only passes them. */
+export function askBridges(walk: Walk, { from, to, packet }: Crossing): void {
+  if (!walk.world.hasFilteredBridges) return;
+  const ports = portsOnWay(walk, from, to);
+  for (const host of new Set(ports.map((port) => port.host))) {
+    askOfBridge(
+      walk,
+      host,
+      packet,
+      ports.filter((port) => port.host === host).map(({ link }) => link),
+    );
+  }
+}
+
+/** The same of one host's bridges. */
+export function askOfBridge(
+  walk: Walk,
+  host: number,
+  { source, destination }: Packet,
+  ports: Question["ports"],
+): void {
+  if (stateOf(walk, host).host.filter?.seesBridged === true)
+    ask(walk, host, { hook: "bridge", source, destination, ports });
+}
+
+/** The ports of bridges and bonds between two links of one domain. */
+export function portsOnWay(walk: Walk, { host, link }: Crossing["from"], to: Place): readonly PortOnWay[] {
+  const domain = domainOf(walk, host, link.name);
+  if (domain === null) return [];
+  const start = ownLeg(domain, host, link);
+  const end = domain.byHost.get(to.host)?.find((leg) => leg.link === to.link);
+  return start === null || end === undefined ? [] : domain.portsBetween(start, end);
+}

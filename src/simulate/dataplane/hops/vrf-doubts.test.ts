@@ -1,0 +1,40 @@
+import { describe, expect, it } from "vitest";
+import { DEFAULT_RULES, type Host, hostId, linkName, type Rule } from "#model/index.js";
+import { filtersOf } from "../../../../test/firewall-builder.js";
+import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { judgeOne } from "../flows/matrix.js";
+
+const OF_VRFS = DEFAULT_RULES.slice(0, 1).map((rule): Rule => ({ ...rule, action: { kind: "l3mdev" } }));
+
+/** Why it is not known whether `a` reaches the port of a VRF of `b`. */
+function reasons(change: (host: Host) => Host): readonly string[] | undefined {
+  const { hosts, segments } = buildSnapshot({
+    a: { links: { e0: { on: "s", addresses: ["10.0.0.1/24"] } } },
+    b: {
+      links: {
+        red: { type: { kind: "vrf", table: 7 } },
+        e0: { on: "s", addresses: ["10.0.0.2/24"], master: "red" },
+      },
+      rules: [...OF_VRFS, ...DEFAULT_RULES],
+    },
+  });
+  const changed = [...hosts].map(([id, host]) => [id, id === "b" ? change(host) : host] as const);
+  return judgeOne({ hosts: new Map(changed), segments }, hostId("a"), ip("10.0.0.2")).reasons;
+}
+
+describe("A packet in a VRF", () => {
+  it("is followed where nothing else is in doubt", () => {
+    expect(reasons((host) => host)).toBeUndefined();
+  });
+
+  it("is unknown where the host has packet filters", () => {
+    expect(reasons((host) => ({ ...host, ...filtersOf(host, ["-A INPUT -p tcp -j DROP"]) }))).toEqual([
+      "b: what packet filters do in the VRF `red` is not modelled",
+    ]);
+  });
+
+  it("is unknown where a rule names the VRF", () => {
+    const named = OF_VRFS.map((rule) => ({ ...rule, incoming: linkName("red") }));
+    expect(reasons((host) => ({ ...host, rules: [...named, ...host.rules] }))).toHaveLength(1);
+  });
+});

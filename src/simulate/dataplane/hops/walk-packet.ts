@@ -1,0 +1,217 @@
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { release } from "../netfilter/hold.js";
+import { neighbourKey } from "../routing/compiled-host.js";
+import { isBroadcastAddress } from "../routing/route-lookup.js";
+import { ECHO_REQUEST } from "../walk/header.js";
+import { ended, MAX_HOPS, type Packet, type Place, type Sending, type Way } from "../walk/packet.js";
+import { domainOf, note, type Send, stateOf, type Walk } from "../walk/walk.js";
+import { departPacket } from "./depart.js";
+import { type HandedOver, handOver, leavePod } from "./hand-over.js";
+import { aside, dropsTooLong, fitLink, noteTunnelMtu, sayTooLong } from "./mtu.js";
+import { podAt } from "./pods.js";
+import { type Received, receivePacket } from "./receive.js";
+import { redirect } from "./redirect.js";
+import { type Egress, ownLeg } from "./resolve-neighbour.js";
+import type { Carried } from "./tunnel.js";
+import { undoMasquerade } from "./unread-filters.js";
+
+/** Follows one packet from its sender to where it is accepted or ends. */
+export function walkPacket(walk: Walk, sending: Sending): Way {
+  if (sending.pod !== undefined) return walkFromPod(walk, sending, sending.pod);
+  const departure = departPacket(walk, sending);
+  if (departure.kind === "ended") return departure.way;
+  const { egress, packet, source } = departure;
+  if (!fitLink(walk, egress)) return { ...ended("lost"), source, out: egress.link };
+  return follow(walk, carryPacket(walk, egress, packet), {
+    source,
+    out: egress.link,
+    path: [],
+    seen: new Set(),
+  });
+}
+
+function walkFromPod(walk: Walk, { host, destination, header = ECHO_REQUEST }: Sending, source: IPv4): Way {
+  const pod = podAt(walk.world, stateOf(walk, host), source);
+  if (pod === null) {
+    note(walk, host, {
+      link: null,
+      decision: "drop",
+      rule: "a pod",
+      why: `no link of the host leads to a pod at \`${formatIPv4(source)}\``,
+    });
+    return ended("lost");
+  }
+  return follow(walk, leavePod(walk, host, pod, { source, destination, isError: false, header }), {
+    source,
+    out: pod.link,
+    path: [],
+    seen: new Set(),
+  });
+}
+
+/** Over the segment or tunnel to the next host; `heard` where it went in a broadcast frame and its owner took it. */
+export type CarriedPacket = HandedOver | ({ readonly kind: "heard"; readonly packet: Packet } & Place);
+
+/** The second half of a hop. */
+export function carryPacket(walk: Walk, egress: Egress, packet: Packet): CarriedPacket {
+  if (isBroadcastHop(walk, egress)) return hearBroadcast(walk, egress, packet);
+  const carried = handOver(walk, egress, packet, sendUnderlay);
+  if (carried.kind === "unknown")
+    note(walk, egress.host, {
+      link: egress.link.name,
+      decision: "unknown",
+      rule: "not modelled",
+      why: carried.why,
+    });
+  return carried;
+}
+
+/** How a packet set out, and the hops that it has behind it. */
+interface Travel extends Pick<Way, "source" | "out"> {
+  readonly path: number[];
+  readonly seen: Set<string>;
+}
+
+function follow(walk: Walk, first: CarriedPacket, travel: Travel): Way {
+  let at: CarriedPacket | Way = first;
+  while ("kind" in at) at = advance(walk, at, travel);
+  return at;
+}
+
+/** One host and the hop behind it, unless the packet ends here, or has been here before with nothing learnt since. */
+function advance(
+  walk: Walk,
+  carried: CarriedPacket,
+  { source, out, path, seen }: Travel,
+): CarriedPacket | Way {
+  const end = (kind: Way["end"]): Way => ({ end: kind, path, at: null, source, isLocal: false, out });
+  if (!("packet" in carried)) return end(carried.kind);
+  const place = { host: carried.host, link: carried.link };
+  const { packet } = carried;
+  const accept = (taken: Packet, mark = 0, pod?: IPv4): Way => ({
+    end: "accepted",
+    path,
+    at: place,
+    source,
+    isLocal: false,
+    out,
+    packet: taken,
+    mark,
+    pod,
+  });
+  if (carried.kind !== "pod" || path.length === 0) path.push(place.host);
+  if (carried.kind === "pod") return accept(packet, 0, carried.pod);
+  if (carried.kind === "heard") return accept(packet);
+  const received = receivePacket(walk, carried, packet);
+  if (received.kind === "end") {
+    if (received.end !== "accepted") return end(received.end);
+    return received.held === undefined
+      ? accept(undone(walk, place, packet))
+      : accept(release(received.held), received.held.mark);
+  }
+  const position = `${place.host} ${place.link} ${walk.version}`;
+  if (seen.has(position)) return end("loop");
+  seen.add(position);
+  if (path.length < MAX_HOPS) return forward(walk, place, packet, received);
+  note(walk, place.host, {
+    link: place.link,
+    decision: "drop",
+    rule: "TTL",
+    why: `the packet made ${MAX_HOPS} hops`,
+  });
+  return end("lost");
+}
+
+/** The packet after filters that nobody knows have turned back what they did to its request. */
+function undone(walk: Walk, { host }: Place, packet: Packet): Packet {
+  return walk.translations.length === 0
+    ? packet
+    : { ...packet, destination: undoMasquerade(walk, host, packet) };
+}
+
+function forward(
+  walk: Walk,
+  place: Place,
+  arrived: Packet,
+  { egress, packet, isRedirecting }: Extract<Received, { readonly kind: "forward" }>,
+): CarriedPacket {
+  if (!fitLink(walk, egress)) {
+    const end = sayTooLong(walk, egress, arrived, answerAt(place));
+    return end === "lost"
+      ? { kind: end }
+      : { kind: end, why: "it is not known whether the sender hears of the MTU" };
+  }
+  if (isRedirecting && !packet.isError)
+    sendRedirect(walk, place, { packet: arrived, gateway: egress.nextHop });
+  return carryPacket(walk, egress, packet);
+}
+
+/** An error is sent in the VRF of the link by which its cause came; net/ipv4/icmp.c, icmp_route_lookup. */
+function answerAt({ link }: Place): Send {
+  return (walk, sending) => walkPacket(walk, { ...sending, answering: link });
+}
+
+interface Redirecting {
+  readonly packet: Packet;
+  readonly gateway: IPv4;
+}
+
+/**
+ * What is asked on its behalf goes on while the packet itself waits for its neighbour. The redirect's own way is no part of the
+ * explanation: it is named among the findings.
+ */
+function sendRedirect(walk: Walk, place: Place, { packet, gateway }: Redirecting): void {
+  const from = walk.announcements.length;
+  const asked = walk.questions.length;
+  aside(walk, () => redirect(walk, { host: place.host, packet, gateway }, answerAt(place)));
+  // No packet of the flow depends on it: whether it gets through filters does not matter.
+  walk.questions.length = asked;
+  walk.concurrentFrom = from;
+}
+
+/** A next hop that is a broadcast address here is never asked for (net/ipv4/arp.c, arp_constructor); a permanent entry comes first. */
+function isBroadcastHop(walk: Walk, { host, link, nextHop }: Egress): boolean {
+  const state = stateOf(walk, host);
+  return isBroadcastAddress(state, nextHop, link) && !state.neighbours.has(neighbourKey(link.name, nextHop));
+}
+
+/** All of the segment hear it, none forwards it (net/ipv4/ip_forward.c), its owner accepts it. */
+function hearBroadcast(walk: Walk, egress: Egress, packet: Packet): CarriedPacket {
+  const domain = domainOf(walk, egress.host, egress.link.name);
+  const own = domain === null ? null : ownLeg(domain, egress.host, egress.link);
+  for (const leg of domain?.legs ?? []) {
+    if (leg.host === egress.host && leg.link === egress.link.name) continue;
+    if (domain !== null && own !== null && dropsTooLong(walk, domain, { from: own, to: leg })) continue;
+    const received = receivePacket(walk, leg, packet);
+    if (received.kind === "end" && received.end === "accepted")
+      return {
+        kind: "heard",
+        host: leg.host,
+        link: leg.link,
+        packet: received.held === undefined ? packet : release(received.held),
+      };
+  }
+  return { kind: "lost" };
+}
+
+/** The outer packet of a tunnel is local traffic of both ends: accepted means that it came out at the other end. */
+function sendUnderlay(walk: Walk, from: Sending): Carried {
+  const { packetBytes } = walk;
+  const way = walkPacket(walk, from);
+  if (way.out !== null) noteTunnelMtu(walk, from.host, { outerBytes: packetBytes, mtu: way.out.link.mtu });
+  if (
+    way.end === "accepted" &&
+    way.at !== null &&
+    way.packet !== undefined &&
+    !way.isLocal &&
+    way.pod === undefined
+  ) {
+    return { kind: "arrived", host: way.at.host, link: way.at.link, outer: way.packet, mark: way.mark ?? 0 };
+  }
+  if (way.end === "unknown")
+    return {
+      kind: "unknown",
+      why: "the tunnel's own packet cannot be followed",
+    };
+  return { kind: way.end === "loop" ? "loop" : "lost" };
+}

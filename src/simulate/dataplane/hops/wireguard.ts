@@ -1,0 +1,149 @@
+import type { LinkName, WireguardLink, WireguardPeer } from "#model/index.js";
+import { contains, formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { firstTo } from "../walk/header.js";
+import type { Packet } from "../walk/packet.js";
+import { note, stateOf, type Walk } from "../walk/walk.js";
+import { aside } from "./mtu.js";
+import type { Egress } from "./resolve-neighbour.js";
+import { type Carried, type SendUnderlay, sendOuter } from "./tunnel.js";
+
+/** IP, UDP, and WireGuard's header and tag. */
+const WIREGUARD_BYTES = 60;
+
+/** The destination alone names the peer, whatever the route's gateway is; drivers/net/wireguard/device.c, wg_xmit. */
+export function carryWireguard(
+  walk: Walk,
+  { host, link }: Egress,
+  send: SendUnderlay,
+  packet: Packet,
+): Carried {
+  const own = stateOf(walk, host).host.wireguard?.find(({ name }) => name === link.name);
+  if (own === undefined)
+    return {
+      kind: "unknown",
+      why: `the peers of \`${link.name}\` were not read: \`wireguard.txt\` is missing`,
+    };
+  const destination = formatIPv4(packet.destination);
+  const peer = peerFor(own, packet.destination);
+  if (peer === null)
+    return drop(walk, host, own.name, `no peer has \`${destination}\` among its allowed addresses`);
+  const heard =
+    walk.heardPeers.findLast((each) => each.peer === peer && each.host === host)?.outer ??
+    hearKeepalive(walk, send, { host, own, peer });
+  const endpoint =
+    heard === undefined ? peer.endpoint : { address: heard.source, port: heard.header?.sourcePort ?? 0 };
+  if (endpoint === null)
+    return drop(
+      walk,
+      host,
+      own.name,
+      `the peer of \`${destination}\` has no endpoint: it has to speak first`,
+    );
+  if (endpoint === "ipv6")
+    return { kind: "unknown", why: `the peer of \`${destination}\` is reached over IPv6` };
+  const at = `\`${formatIPv4(endpoint.address)}:${endpoint.port}\``;
+  note(walk, host, {
+    link: own.name,
+    decision: "send",
+    rule: "wireguard peer",
+    why: `\`${destination}\` is allowed to the peer at ${at}: the packet goes inside one to there`,
+  });
+  const header = firstTo({ protocol: "udp", number: endpoint.port }, own.port);
+  const outer = sendOuter(
+    walk,
+    send,
+    {
+      host,
+      source: heard?.destination ?? null,
+      destination: endpoint.address,
+      header,
+      tunnel: link,
+      mark: own.mark,
+    },
+    WIREGUARD_BYTES,
+  );
+  const received = outer.kind === "arrived" ? receive(walk, outer, { own, peer, packet }) : outer;
+  if (received.kind !== "lost" || heard !== undefined || !isBehindNat(walk, peer, endpoint.address))
+    return received;
+  return {
+    kind: "unknown",
+    why: `the peer has not the address of its endpoint ${at}: what leads there from it is not known`,
+  };
+}
+
+/** A peer's keepalive came before the flow, and has left its entries in every conntrack on the way. @returns it as it arrived */
+function hearKeepalive(
+  walk: Walk,
+  send: SendUnderlay,
+  { host, own, peer }: Omit<Sent, "packet"> & { readonly host: number },
+): Packet | undefined {
+  const holder = holderOf(walk, peer);
+  const other = walk.world.hosts[holder]?.stages[0]?.host.wireguard?.find(({ key }) => key === peer.key);
+  const endpoint =
+    other?.peers.find(({ key, isKeptAlive }) => key === own.key && isKeptAlive)?.endpoint ?? null;
+  if (other === undefined || endpoint === null || endpoint === "ipv6" || walk.tunnels.length > 0)
+    return undefined;
+  const header = firstTo({ protocol: "udp", number: endpoint.port }, other.port);
+  const sending = { host: holder, source: null, destination: endpoint.address, header, mark: other.mark };
+  const carried = aside(walk, () => sendOuter(walk, send, sending, WIREGUARD_BYTES));
+  return carried.kind === "arrived" && carried.host === host ? carried.outer : undefined;
+}
+
+function holderOf({ world }: Walk, { key }: WireguardPeer): number {
+  return world.hosts.findIndex(({ stages }) => stages[0]?.host.wireguard?.some((link) => link.key === key));
+}
+
+interface Sent {
+  readonly own: WireguardLink;
+  readonly peer: WireguardPeer;
+  readonly packet: Packet;
+}
+
+/** The source has to be allowed to the peer that sent it; drivers/net/wireguard/receive.c, wg_packet_consume_data_done. */
+function receive(
+  walk: Walk,
+  { host, link, outer }: Extract<Carried, { readonly kind: "arrived" }>,
+  { own, peer, packet }: Sent,
+): Carried {
+  const {
+    host: { wireguard, links },
+    linkByName,
+  } = stateOf(walk, host);
+  if (wireguard === undefined && links.some(({ type }) => type.kind === "other")) {
+    return { kind: "unknown", why: `\`wireguard.txt\` of \`${walk.world.hosts[host]?.id}\` is missing` };
+  }
+  const other = wireguard?.find(
+    ({ name, key, port }) =>
+      key === peer.key && port === outer?.header?.destinationPort && linkByName.get(name)?.link.isUp,
+  );
+  if (other === undefined || outer === undefined)
+    return drop(walk, host, link, "no link of WireGuard has this key and port");
+  const sender = peerFor(other, packet.source);
+  if (sender?.key !== own.key)
+    return drop(
+      walk,
+      host,
+      other.name,
+      `\`${formatIPv4(packet.source)}\` is not among the allowed addresses of the peer that sent it`,
+    );
+  walk.heardPeers.push({ host, peer: sender, outer });
+  return { kind: "arrived", host, link: other.name, mark: 0 };
+}
+
+/** A peer of the fleet that is known by another address is reached through a translation which its own packets keep alive. */
+function isBehindNat(walk: Walk, peer: WireguardPeer, address: IPv4): boolean {
+  const holder = holderOf(walk, peer);
+  return holder >= 0 && walk.world.owners.get(address)?.includes(holder) !== true;
+}
+
+function peerFor({ peers }: WireguardLink, address: IPv4): WireguardPeer | null {
+  const matches = peers.flatMap((peer) =>
+    peer.allowed.flatMap((network) => (contains(network, address) ? [{ peer, length: network.length }] : [])),
+  );
+  return matches.sort((a, b) => b.length - a.length)[0]?.peer ?? null;
+}
+
+function drop(walk: Walk, host: number, link: LinkName, why: string): Carried {
+  note(walk, host, { link, decision: "drop", rule: "wireguard", why });
+  return { kind: "lost" };
+}

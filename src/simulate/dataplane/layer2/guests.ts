@@ -1,0 +1,69 @@
+import { type FdbEntry, groupBy, type HostId, type Link, type LinkName } from "#model/index.js";
+import type { Mac } from "#model/ip/index.js";
+import type { DomainGraph, HostStates } from "./domain-graph.js";
+
+/** A host of the fleet that a bridge of another one has learnt, without a tag, on a port that no segment names: its tap. */
+interface Guest {
+  readonly hypervisor: number;
+  readonly tap: LinkName;
+  readonly host: number;
+  /** The guest's links with that MAC address. */
+  readonly links: readonly LinkName[];
+}
+
+/**
+ * Joins each guest's domain with that of its tap, where the segments leave them apart: they cannot say that a hypervisor puts a tag on a
+ * guest's frames, or that a guest is on a bridge without a cable. Only the first tap joins two domains, so the way of a frame between
+ * them is a guess.
+ *
+ * @returns the roots of the domains that were joined so.
+ */
+export function joinGuests(hosts: HostStates, graph: DomainGraph): ReadonlySet<string> {
+  const joined = findGuests(hosts, graph.isWired).flatMap(({ hypervisor, tap, host, links }) => {
+    const [plug, other] = links.flatMap((link) => graph.plugOf(host, link) ?? []);
+    const bridge = graph.edgesOf(graph.plugOf(hypervisor, tap) ?? "")[0]?.to;
+    if (plug === undefined || other !== undefined || bridge === undefined) return [];
+    if (graph.find(plug) === graph.find(bridge)) return [];
+    graph.join(bridge, plug, tap);
+    return [plug];
+  });
+  return new Set(joined.map((place) => graph.find(place)));
+}
+
+/** The guests among these hosts, by their indexes. The list may have holes. */
+export function findGuests(
+  hosts: HostStates,
+  isWired: (host: HostId, link: LinkName) => boolean,
+): readonly Guest[] {
+  const learnt = hosts.flatMap(({ host, linkByName }, hypervisor) =>
+    host.fdb
+      .filter((entry) => isOnTap(entry, linkByName.get(entry.link)?.link) && !isWired(host.id, entry.link))
+      .map(({ link, mac }) => ({ hypervisor, tap: link, mac })),
+  );
+  if (learnt.length === 0) return [];
+  const macs = new Set<Mac | null>(learnt.map(({ mac }) => mac));
+  const owners = groupBy(
+    hosts.flatMap(({ host: { links } }, host) =>
+      links.filter(({ mac }) => macs.has(mac)).map((link) => ({ host, link })),
+    ),
+    ({ link }) => link.mac,
+  );
+  return learnt.flatMap(({ hypervisor, tap, mac }) => {
+    const found = owners.get(mac) ?? [];
+    const host = found[0]?.host;
+    if (host === undefined || host === hypervisor || found.some((owner) => owner.host !== host)) return [];
+    return [
+      {
+        hypervisor,
+        tap,
+        host,
+        links: found.filter(({ link }) => link.master === null).map(({ link }) => link.name),
+      },
+    ];
+  });
+}
+
+function isOnTap({ master, isPermanent, vlan }: FdbEntry, port: Link | undefined): boolean {
+  if (master === null || isPermanent || port?.type.kind !== "ethernet") return false;
+  return vlan === null || vlan === port.bridgeVlans?.pvid;
+}

@@ -1,0 +1,108 @@
+import { cached, type LinkName } from "#model/index.js";
+import type { IPv4, Mac } from "#model/ip/index.js";
+import { answerArp, mayClaim } from "../routing/arp-answer.js";
+import type { CompiledHost } from "../routing/compiled-host.js";
+import { eachLocalAddress, mayAnswerForOthers } from "../routing/owners.js";
+import { isLocalAddress } from "../routing/route-lookup.js";
+import type { Ages, HostAge } from "./ages.js";
+import type { LinkOf } from "./past-layer2.js";
+
+/** A host that, in one of its stages, gives others its link's address for an address that they look for. */
+export interface Claim extends HostAge {
+  readonly link: LinkName;
+  readonly mac: Mac;
+  /** Its host and link: one value for the claims of all stages. */
+  readonly by: LinkOf;
+}
+
+/** What others may have learnt of an address. */
+export interface Claims {
+  /** All claims of all stages, of no matter which segment, as the host may have heard them; empty where they cannot have changed. */
+  readonly of: (asker: number, ip: IPv4) => readonly Claim[];
+  /** The same without a question of change. */
+  readonly all: (asker: number, ip: IPv4) => readonly Claim[];
+}
+
+/** Indexes who claims what; `isMoving`: links may have changed domains, so that any claim may be of another one. */
+export function buildClaims({ stages }: Ages, isMoving: boolean): Claims {
+  const owners = indexOwners(stages);
+  const proxies = stages.flatMap((own, host) => (own.some(mayAnswerForOthers) ? [host] : []));
+  const volatile = new Map<IPv4, boolean>();
+  const isVolatile = (ip: IPv4): boolean => {
+    const known =
+      volatile.get(ip) ?? (owners.get(ip) ?? []).some((host) => isClaimedInChange(stages[host] ?? [], ip));
+    volatile.set(ip, known);
+    return known;
+  };
+  const hasVaryingProxies = proxies.some((host) => (stages[host]?.length ?? 0) > 1);
+  const known = new Map<string, readonly Claim[]>();
+  const all = (asker: number, ip: IPv4): readonly Claim[] => {
+    // Without proxies nobody asks who asks.
+    const key = proxies.length === 0 ? String(ip) : `${asker} ${ip}`;
+    const found =
+      known.get(key) ??
+      collect(stages, { asker, ip, hosts: new Set([...(owners.get(ip) ?? []), ...proxies]) });
+    known.set(key, found);
+    const isOwn = ({ host }: Claim): boolean => host === asker;
+    return found.some(isOwn) ? found.filter((claim) => !isOwn(claim)) : found;
+  };
+  return {
+    all,
+    of: (asker, ip) => (isMoving || hasVaryingProxies || isVolatile(ip) ? all(asker, ip) : []),
+  };
+}
+
+interface Asked {
+  readonly asker: number;
+  readonly ip: IPv4;
+  readonly hosts: ReadonlySet<number>;
+}
+
+function collect(stages: Ages["stages"], { asker, ip, hosts }: Asked): readonly Claim[] {
+  if (hosts.size === 0) return [];
+  const senders = [...new Set((stages[asker] ?? []).flatMap(({ ownAddresses }) => [...ownAddresses]))];
+  const links = new Map<string, LinkOf>();
+  return [...hosts].flatMap((host) =>
+    (stages[host] ?? []).flatMap((state, stage) =>
+      state.links.flatMap((link): readonly Claim[] => {
+        const { mac } = link.link;
+        if (mac === null) return [];
+        const isProxy = (sender: IPv4): boolean => answerArp(state, { link, sender, target: ip }) === "proxy";
+        const isClaiming = mayClaim(state, link, ip) || senders.some(isProxy);
+        if (!isClaiming) return [];
+        const by = cached(links, `${host} ${link.name}`, () => ({ host, link: link.name }));
+        return [{ host, stage, link: link.name, mac, by }];
+      }),
+    ),
+  );
+}
+
+function indexOwners(stages: Ages["stages"]): ReadonlyMap<IPv4, readonly number[]> {
+  const owners = new Map<IPv4, number[]>();
+  stages.forEach((own, host) => {
+    eachLocalAddress(own, (address) => {
+      const list = owners.get(address);
+      if (list === undefined) owners.set(address, [host]);
+      else if (list.at(-1) !== host) list.push(host);
+    });
+  });
+  return owners;
+}
+
+/** Whether a host does not claim the address in the same way in all its stages. */
+function isClaimedInChange(stages: readonly CompiledHost[], ip: IPv4): boolean {
+  return (
+    stages.length > 1 && ip >>> 24 !== 127 && new Set(stages.map((stage) => claimOf(stage, ip))).size > 1
+  );
+}
+
+/** For stages that may announce any own address on any link, as by default; null for others. */
+const commonClaims = new WeakMap<CompiledHost, string | null>();
+
+function claimOf(stage: CompiledHost, ip: IPv4): string {
+  const own = (): string =>
+    stage.links.map((link) => (mayClaim(stage, link, ip) ? `${link.name} ${link.link.mac}` : "")).join();
+  if (!isLocalAddress(stage, ip)) return own();
+  const common = (): string | null => (stage.links.every((link) => link.arpAnnounce === 0) ? own() : null);
+  return cached(commonClaims, stage, common) ?? own();
+}

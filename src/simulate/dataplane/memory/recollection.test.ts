@@ -1,0 +1,57 @@
+import { describe, expect, it } from "vitest";
+import { hostId, linkName, type Operation, type Recollection, type StagedHost } from "#model/index.js";
+import { mac } from "#model/ip/index.js";
+import { buildSnapshot, type HostSketch, ip } from "../../../../test/fleet-builder.js";
+import { walkFlow } from "../flows/flow.js";
+import { buildChooser } from "../walk/chooser.js";
+import { startWalk } from "../walk/walk.js";
+import { buildWorld } from "../walk/world.js";
+import { narrow } from "./ages.js";
+
+const NOTHING: Operation = { kind: "sysctl", key: "conf.all.log_martians", value: 0 };
+const FLUSH: Operation = { kind: "neighbour-flush", link: null };
+
+/** What `h` has learnt between its two flushes, while `a` had the address of `b` too. */
+const OLD_OWNER: Recollection = {
+  host: hostId("h"),
+  learntIn: { from: 1, to: 2 },
+  until: 2,
+  of: hostId("a"),
+  stage: 1,
+  entry: { kind: "neighbour", link: linkName("e0"), ip: ip("10.0.0.100"), mac: mac([2, 0, 0, 0, 1, 1]) },
+};
+
+function plain(...addresses: readonly string[]): HostSketch {
+  return { links: { e0: { on: "lan", addresses } } };
+}
+
+/** What becomes of a flow of `h` to the address, with each host in the stage that is named. */
+function judged(at: Readonly<Record<string, number>>): string {
+  const layers = [[], ["10.0.0.100/32"], [], []].map((more) =>
+    buildSnapshot({ h: plain("10.0.0.9/24"), a: plain("10.0.0.1/24", ...more), b: plain("10.0.0.100/24") }),
+  );
+  const hosts = ["h", "a", "b"].map((name): StagedHost => {
+    const stages = layers.flatMap((layer) => layer.hosts.get(hostId(name)) ?? []);
+    const operations = name === "h" ? [FLUSH, NOTHING, FLUSH] : [NOTHING, NOTHING, NOTHING];
+    const whole: StagedHost = { id: hostId(name), stages, way: { operations, left: [], starts: [0] } };
+    return narrow(whole, at[name] ?? 0, at[name] ?? 0);
+  });
+  const walk = startWalk(buildWorld(hosts, layers[0]?.segments ?? [], [OLD_OWNER]), buildChooser(), false);
+  const { verdict } = walkFlow(walk, { host: 0, to: ip("10.0.0.100") });
+  return walk.isImpossible ? "impossible" : verdict;
+}
+
+describe("A neighbour entry that a witness names", () => {
+  it("can be there only between the flush before it was learnt and the next", () => {
+    expect([0, 1, 2, 3].map((h) => judged({ h, a: 2 }))).toEqual([
+      "impossible",
+      "lost",
+      "lost",
+      "impossible",
+    ]);
+  });
+
+  it("cannot be there before its owner had the address, and does harm once that has given it up", () => {
+    expect([0, 2, 3].map((a) => judged({ h: 1, a }))).toEqual(["impossible", "lost", "lost"]);
+  });
+});

@@ -1,0 +1,162 @@
+import { findPeer, type Route } from "#model/index.js";
+import { type IPv4, ipv4 } from "#model/ip/index.js";
+import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
+import { routeInput } from "../routing/input-route.js";
+import { routeOutput } from "../routing/output-route.js";
+import type { Hear } from "../routing/peer-route.js";
+import { acceptsRedirect, isRedirecting } from "../routing/redirect-rules.js";
+import { isLocalAddress, lookupRoute } from "../routing/route-lookup.js";
+import { nextHopGateway, nextHopOf } from "../routing/source-address.js";
+import type { HostAge } from "./ages.js";
+import type { Claim } from "./claims.js";
+import type { AskedNextHop, Known } from "./recollection.js";
+
+/** A redirect that a host would take in its stage `own` from a gateway in one of its stages. */
+export interface Lesson {
+  readonly own: number;
+  readonly teacher: Claim;
+  readonly nextHop: IPv4;
+  /** The node of a `host-gw` overlay, in a stage in which it announces this next hop to the teacher; missing: nobody does. */
+  readonly peer?: HostAge;
+}
+
+const lessons = new WeakMap<Known["ages"], Map<string, readonly Lesson[]>>();
+
+/**
+ * All that gateways may have taught the host for the destination, in all stages of both; who is on which segment is not asked. A next hop that was taught may teach the next one: the kernel takes a redirect from whom it sends to
+ * (net/ipv4/route.c, __ip_do_redirect).
+ */
+export function lessonsOf(known: Known, asked: AskedNextHop): readonly Lesson[] {
+  const mayLearn = known.ages.stages[asked.host]?.some((state) => isLearning(state, asked)) === true;
+  return mayLearn ? rememberLessons(known, asked) : [];
+}
+
+/** Nothing more is asked about the many links that take no redirect. */
+function isLearning(state: CompiledHost, { link }: AskedNextHop): boolean {
+  return state.linkByName.get(link)?.acceptsRedirects === true;
+}
+
+function rememberLessons(known: Known, asked: AskedNextHop): readonly Lesson[] {
+  const all = lessons.get(known.ages) ?? new Map<string, readonly Lesson[]>();
+  lessons.set(known.ages, all);
+  const key = `${asked.host} ${asked.link} ${asked.gateway} ${asked.destination}`;
+  const found = all.get(key) ?? collect(known, asked);
+  all.set(key, found);
+  return found;
+}
+
+function collect(known: Known, asked: AskedNextHop): readonly Lesson[] {
+  const found: Lesson[] = [];
+  const open = [asked.gateway];
+  const seen = new Set(open);
+  for (let current = open.pop(); current !== undefined; current = open.pop()) {
+    for (const lesson of taughtBy(known, asked, current)) {
+      found.push(lesson);
+      if (!seen.has(lesson.nextHop)) open.push(lesson.nextHop);
+      seen.add(lesson.nextHop);
+    }
+  }
+  return found;
+}
+
+/** The same, or nothing where neither the host nor who teaches it changes. */
+export function changingLessons(known: Known, asked: AskedNextHop): readonly Lesson[] {
+  const found = lessonsOf(known, asked);
+  const isFixed = (host: number): boolean => known.ages.stages[host]?.length === 1;
+  const isStill =
+    !known.past.isVarying &&
+    isFixed(asked.host) &&
+    found.every(({ teacher, peer }) => isFixed(teacher.host) && peer === undefined);
+  return isStill ? [] : found;
+}
+
+function taughtBy(known: Known, asked: AskedNextHop, by: IPv4): readonly Lesson[] {
+  const { ages, claims } = known;
+  const owners = claims.all(asked.host, by);
+  return (ages.stages[asked.host] ?? []).flatMap((state, own) => {
+    const incoming = state.linkByName.get(asked.link);
+    if (incoming?.acceptsRedirects !== true || !sendsBy(state, asked)) return [];
+    return owners.flatMap((teacher): readonly Lesson[] => {
+      const gateway = ages.stages[teacher.host]?.[teacher.stage];
+      if (gateway === undefined) return [];
+      const { destination } = asked;
+      return hearings(ages, gateway, destination).flatMap(({ hear, ...heard }) =>
+        taught({ state, incoming, gateway, on: teacher, by, destination, hear })
+          .filter((nextHop) => isFound(known, asked.host, nextHop))
+          .map((nextHop) => ({ own, teacher, nextHop, ...heard })),
+      );
+    });
+  });
+}
+
+interface Hearing extends Pick<Lesson, "peer"> {
+  readonly hear: Hear | undefined;
+}
+
+/** What a gateway may have heard of the node that has the destination among its pods: one thing for each stage of that node, where it moves. */
+function hearings(
+  ages: Known["ages"],
+  { host: { id, overlay } }: CompiledHost,
+  destination: IPv4,
+): readonly Hearing[] {
+  const node = overlay?.table.backend === "host-gw" ? findPeer(id, overlay, destination) : null;
+  const host = node === null ? -1 : ages.ids.indexOf(node.host);
+  const told = (ages.stages[host] ?? []).map(
+    (state) => state.host.owners?.announced?.ip ?? node?.address ?? null,
+  );
+  if (told.every((address) => address === node?.address)) return [{ hear: undefined }];
+  return told.map((address, stage) => ({ hear: () => address, peer: { host, stage } }));
+}
+
+function sendsBy(state: CompiledHost, { link, gateway, destination }: AskedNextHop): boolean {
+  const isThere = (route: Route): boolean => route.gateway === gateway && route.link === link;
+  const route = routeOutput(state, null, destination, {
+    select: (rivals) => rivals.find(isThere) ?? null,
+    pick: (paths) => paths.find(isThere),
+    hear: () => gateway,
+    vrf: state.linkByName.get(link)?.vrf,
+  });
+  return route.kind === "out" && route.out.name === link && nextHopGateway(state, route.route) === gateway;
+}
+
+interface Teaching {
+  readonly state: CompiledHost;
+  readonly incoming: CompiledLink;
+  readonly gateway: CompiledHost;
+  readonly on: Claim;
+  readonly by: IPv4;
+  readonly destination: IPv4;
+  readonly hear: Hear | undefined;
+}
+
+/** What the gateway answers to packets of the host, from any of its addresses. */
+function taught({ state, incoming, gateway, on, by, destination, hear }: Teaching): readonly IPv4[] {
+  const link = gateway.linkByName.get(on.link);
+  if (link === undefined || !mayTeach(gateway, link, destination) || !isLocalAddress(gateway, by, link))
+    return [];
+  const nextHops = [...state.ownAddresses].flatMap((source): readonly IPv4[] => {
+    const input = routeInput(gateway, { incoming: link, source, destination, isArp: false, hear });
+    if (input.kind !== "forward" || !input.isDirectSource) return [];
+    if (!isRedirecting(link, input.out, source, nextHopGateway(gateway, input.route))) return [];
+    const back = routeOutput(gateway, null, source, { vrf: link.vrf });
+    if (back.kind !== "out" || back.source !== by) return [];
+    const nextHop = nextHopOf(gateway, input.route, destination);
+    return nextHop !== by && acceptsRedirect(state, incoming, nextHop, by) ? [nextHop] : [];
+  });
+  return [...new Set(nextHops)];
+}
+
+/** Whether the packet may leave by the link that it comes in by; where no rule looks at sources, one look-up says so for all of them. */
+function mayTeach(gateway: CompiledHost, link: CompiledLink, destination: IPv4): boolean {
+  if (!link.sendsRedirects || !link.forwards) return false;
+  if (gateway.needsFullSourceCheck) return true;
+  const found = lookupRoute(gateway, { source: ipv4(0), destination, incoming: link, outgoing: null });
+  return found.kind === "found" && found.route.link === link.name;
+}
+
+/** A redirect is taken when the new next hop is a known neighbour; net/ipv4/route.c, __ip_do_redirect. */
+function isFound({ ages, claims }: Known, host: number, nextHop: IPv4): boolean {
+  const isSet =
+    ages.stages[host]?.some((state) => state.host.neighbours.some(({ ip }) => ip === nextHop)) === true;
+  return isSet || claims.all(host, nextHop).some((claim) => claim.host !== host);
+}

@@ -1,0 +1,21 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { runs } from "../../../../test/property-runs.js";
+import { findElement } from "./elements.js";
+
+it("The index of a set finds the element that a search from its start finds", () => {
+  const value = fc.oneof(fc.nat(300), fc.nat(0xffffffff));
+  const range = fc
+    .tuple(value, fc.oneof(fc.nat(9), value))
+    .map(([from, more]) => ({ from, to: Math.min(from + more, 0xffffffff) }));
+  fc.assert(
+    fc.property(fc.array(range, { minLength: 17, maxLength: 40 }), value, (ranges, asked) => {
+      const found = findElement(
+        ranges.map((each, place) => ({ key: [each], value: place })),
+        [asked],
+      );
+      expect(found?.value ?? -1).toBe(ranges.findIndex(({ from, to }) => from <= asked && asked <= to));
+    }),
+    { numRuns: runs(500) },
+  );
+});

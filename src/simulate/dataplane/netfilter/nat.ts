@@ -1,0 +1,69 @@
+import { CONNECTION_STATUS } from "#model/index.js";
+import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { selectAddress } from "../routing/source-address.js";
+import { isSameTuple, reverse, type Tuple } from "../walk/header.js";
+import type { Connection, Held, Station } from "../walk/held.js";
+import type { Walk } from "../walk/walk.js";
+import type { Binding } from "./apply-rule.js";
+
+type Side = Binding["side"];
+
+const LOCALHOST = ipv4(0x7f000001);
+
+/** Which end of a packet a hook may translate; include/net/netfilter/nf_nat.h, HOOK2MANIP. */
+export function sideAt({ hook }: Station): Side {
+  return hook === "postrouting" || hook === "input" ? "source" : "destination";
+}
+
+/** The address that masquerade and redirect take, or null: then the packet is dropped; nf_nat_masquerade.c and nf_nat_redirect.c. */
+export function ownAddressAt({ state }: Held, { hook, incoming, outgoing, nextHop }: Station): IPv4 | null {
+  if (hook === "output") return LOCALHOST;
+  if (outgoing === null) return incoming?.addresses[0]?.ip ?? null;
+  return selectAddress(state, outgoing, nextHop ?? null, "global") || null;
+}
+
+/** Settles one side of a new connection; a source port moves where answers could not be told from those of another. nf_nat_setup_info. */
+export function bindConnection(
+  walk: Walk,
+  connection: Connection,
+  side: Side,
+  to: { readonly address: IPv4 | null; readonly port: number | null },
+): void {
+  connection.isBound[side] = true;
+  let { reply } = connection;
+  if (to.address !== null || to.port !== null) {
+    const sent = reverse(reply);
+    reply = reverse(withEnd(sent, side, to.address ?? sent[side], to.port ?? sent[`${side}Port`]));
+  }
+  const isRival = (other: Connection): boolean =>
+    other !== connection &&
+    other.host === connection.host &&
+    (isSameTuple(other.reply, reply) || isSameTuple(other.original, reply));
+  while (side === "source" && walk.connections.some(isRival))
+    reply = { ...reply, destinationPort: reply.destinationPort + 1 };
+  if (isSameTuple(reply, connection.reply)) return;
+  connection.reply = reply;
+  connection.status |= side === "source" ? CONNECTION_STATUS.snat : CONNECTION_STATUS.dnat;
+  walk.version += 1;
+}
+
+/** Gives one end of the packet what its connection has for it (nf_nat_packet). @returns whether that changed it. */
+export function rewrite(held: Held, side: Side): boolean {
+  const { connection, isReply, tuple, about } = held;
+  if (connection === null) return false;
+  const other = isReply ? connection.original : connection.reply;
+  const address = side === "source" ? other.destination : other.source;
+  const port = side === "source" ? other.destinationPort : other.sourcePort;
+  const own = about ?? tuple;
+  if (own[side] === address && (side === "source" ? own.sourcePort : own.destinationPort) === port)
+    return false;
+  held.about = about && withEnd(about, side, address, port);
+  held.tuple = withEnd(tuple, side, address, about === null ? port : tuple[`${side}Port`]);
+  return true;
+}
+
+function withEnd(tuple: Tuple, side: Side, address: IPv4, port: number): Tuple {
+  return side === "source"
+    ? { ...tuple, source: address, sourcePort: port }
+    : { ...tuple, destination: address, destinationPort: port };
+}

@@ -1,0 +1,112 @@
+import {
+  isMereDoubt,
+  type Lease,
+  type LeasedRoute,
+  type LinkName,
+  type LinkType,
+  operation,
+  type Route,
+} from "#model/index.js";
+import { contains, type IPv4 } from "#model/ip/index.js";
+import type { CompiledHost } from "./compiled-host.js";
+import { type CompiledLink, compileLink } from "./compiled-link.js";
+
+/** A look-up that a lease decides. */
+export interface Leased {
+  readonly kind: "unknown";
+  readonly why: string;
+  readonly lease: Lease;
+  readonly route: LeasedRoute;
+  /** A route of the files, or of a lease on a shared wire, may win as well. */
+  readonly isContested: boolean;
+}
+
+interface Asked {
+  readonly table: number;
+  readonly destination: IPv4;
+  readonly outgoing: LinkName | null;
+  /** Routes of a shorter prefix do not count. */
+  readonly shortest: number;
+  /** What the table has by itself. */
+  readonly found: Route | null;
+}
+
+/** The lease whose route goes before the one that a table has, or may; else null. */
+export function findLeased(
+  { leases }: CompiledHost,
+  { table, destination, outgoing, shortest, found }: Asked,
+): Leased | null {
+  const fits = (route: LeasedRoute): boolean =>
+    route.table === table && route.destination.length >= shortest && contains(route.destination, destination);
+  const [best, ...others] = leases
+    .filter(({ link }) => (outgoing ?? link) === link)
+    .flatMap((lease) => lease.routes.filter(fits).map((route) => ({ lease, route })))
+    .sort((one, other) => compare(one.route, other.route));
+  if (best === undefined) return null;
+  const { lease, route } = best;
+  const order = found === null ? -1 : compare(route, found);
+  // A link that has an address of its own in the leased network reaches it either way.
+  const isSameWay =
+    found?.link === lease.link &&
+    found.gateway === null &&
+    route.destination.length > 0 &&
+    found.destination.length === route.destination.length;
+  if (order > 0 || isSameWay) return null;
+  const isTied = others.some(
+    (other) =>
+      other.lease.link !== lease.link && other.lease.kind === "wired" && compare(route, other.route) === 0,
+  );
+  return decidedBy(lease, route, order === 0 || isTied);
+}
+
+/** The lease whose own rule may take a packet for a network of its wire before the rule of this priority does; else null. */
+export function findLeasedRule({ leases }: CompiledHost, priority: number, destination: IPv4): Leased | null {
+  for (const lease of leases) {
+    const { networkRule: rule, kind, routes } = lease;
+    if (rule === undefined || rule.priority > priority || kind !== "wired") continue;
+    const networks = routes.filter((route) => route.table === rule.table && route.destination.length > 0);
+    const route = networks.find((each) => contains(each.destination, destination));
+    if (route !== undefined) return decidedBy(lease, route, true);
+  }
+  return null;
+}
+
+function decidedBy(lease: Lease, route: LeasedRoute, isContested: boolean): Leased {
+  const why = `the lease of \`${lease.link}\` decides the way, and is not in the files`;
+  return { kind: "unknown", why, lease, route, isContested };
+}
+
+/** The route and the link by which a packet leaves the fleet. */
+export interface WayOut {
+  readonly route: Route;
+  readonly out: CompiledLink;
+}
+
+/**
+ * What takes an uplink that no change touches meets the host's rules and has then left the fleet, as by any other gateway that is none of its
+ * hosts. Null where the look-up has no such end. A dialled link is not among the host's, so a stand-in takes the place of either kind.
+ */
+export function findWayOut(host: CompiledHost, found: Leased): WayOut | null {
+  if (found.lease.kind !== "way-out" || found.isContested || isMereDoubt(found.route)) return null;
+  const name = found.lease.link;
+  const link = operation.link({ ...host.linkByName.get(name)?.link, name, type: WAY_OUT });
+  const route = operation.route({ ...found.route, link: name, scope: "global" });
+  return { route: { ...route, protocol: "dhcp" }, out: compileLink(host.host, link) };
+}
+
+/** Whether a look-up ends at an uplink that brings no route for the address: a plan takes it that there is none. */
+export function isUnrouted({ lease, route, isContested }: Leased): boolean {
+  return lease.kind === "way-out" && !isContested && isMereDoubt(route);
+}
+
+/** Whether this is the stand-in of `findWayOut`. */
+export function isWayOut({ link }: CompiledLink): boolean {
+  return link.type === WAY_OUT;
+}
+
+const WAY_OUT: LinkType = { kind: "other", name: "uplink" };
+
+/** The longer prefix first, then the lower metric. */
+function compare(one: LeasedRoute, other: LeasedRoute): number {
+  return other.destination.length - one.destination.length || one.metric - other.metric;
+}

@@ -1,0 +1,139 @@
+import type { Link, Route } from "#model/index.js";
+import { type IPv4, ipv4, isMulticastIPv4 } from "#model/ip/index.js";
+import type { CompiledHost, CompiledLink } from "./compiled-host.js";
+import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
+import { type LookupKey, lookupRoute } from "./route-lookup.js";
+import { sourceFor } from "./source-address.js";
+
+export type OutputRoute =
+  | { readonly kind: "local"; readonly source: IPv4; readonly route: Route }
+  | {
+      readonly kind: "out";
+      readonly source: IPv4;
+      readonly route: Route;
+      readonly out: CompiledLink;
+    }
+  /** Only what the host answers of itself (a source is given) may go to a broadcast address. */
+  | {
+      readonly kind: "broadcast";
+      readonly source: IPv4;
+      readonly route: Route;
+      readonly out: CompiledLink;
+    }
+  | { readonly kind: "drop"; readonly rule: string; readonly why: string }
+  | { readonly kind: "unknown"; readonly why: string };
+
+/** What decides beside the addresses. */
+interface Choices extends Pick<LookupKey, "mark" | "pick" | "hear" | "vrf"> {
+  /** Among default routes of one metric. */
+  readonly select?: (rivals: readonly Route[]) => Route | null;
+}
+
+/** Where a packet of the host itself goes; net/ipv4/route.c, ip_route_output_key_hash_rcu. `source` null: the kernel chooses. */
+export function routeOutput(
+  host: CompiledHost,
+  source: IPv4 | null,
+  destination: IPv4,
+  { select, pick, hear, vrf, mark = 0 }: Choices = {},
+): OutputRoute {
+  const refusal = refuseOutput(host, source, destination, vrf);
+  if (refusal !== null) return refusal;
+  const found = lookupRoute(host, {
+    source: source ?? ipv4(0),
+    destination,
+    incoming: null,
+    outgoing: null,
+    vrf,
+    mark,
+    pick,
+    hear,
+  });
+  if (found.kind === "unknown") return "lease" in found ? followLease(host, found, source) : found;
+  if (found.kind === "refused") {
+    return {
+      kind: "drop",
+      rule: found.type,
+      why: `a route or rule of type ${found.type} matches the destination`,
+    };
+  }
+  if (found.kind === "none") return NO_ROUTE;
+  const route = select?.(found.rivals) ?? found.route;
+  return follow(host, route, source, destination);
+}
+
+function refuseOutput(
+  host: CompiledHost,
+  source: IPv4 | null,
+  destination: IPv4,
+  vrf: Choices["vrf"],
+): OutputRoute | null {
+  if (source !== null && !host.ownAddresses.has(source)) {
+    return {
+      kind: "drop",
+      rule: "source not own",
+      why: "the source address is no longer an address of this host",
+    };
+  }
+  if (destination === 0 || destination === 0xffffffff || isMulticastIPv4(destination)) {
+    return {
+      kind: "drop",
+      rule: "no unicast address",
+      why: "the destination is no unicast address",
+    };
+  }
+  return vrf?.isUp === false ? vrfIsDown(vrf) : null;
+}
+
+/** The end of a host's own packet in a VRF that is down. */
+export function vrfIsDown({ name }: Link): OutputRoute {
+  return { kind: "drop", rule: "no route", why: `the VRF \`${name}\` is down` };
+}
+
+const NO_ROUTE: OutputRoute = { kind: "drop", rule: "no route", why: "no route leads to the destination" };
+
+/** Nobody knows the leased address: another one of the host stands for it, as nothing comes back to either. */
+function followLease(host: CompiledHost, found: Leased, source: IPv4 | null): OutputRoute {
+  if (isUnrouted(found)) return NO_ROUTE;
+  const way = findWayOut(host, found);
+  if (way === null) return { kind: "unknown", why: found.why };
+  return { kind: "out", source: source ?? sourceFor(host, way.route, way.out), ...way };
+}
+
+function follow(host: CompiledHost, route: Route, source: IPv4 | null, destination: IPv4): OutputRoute {
+  if (route.type === "local") {
+    return {
+      kind: "local",
+      source: source ?? route.preferredSource ?? destination,
+      route,
+    };
+  }
+  const out = route.link === null ? undefined : host.linkByName.get(route.link);
+  if (route.type === "broadcast" && source !== null && out !== undefined)
+    return { kind: "broadcast", source, route, out };
+  if (route.type === "broadcast") {
+    return {
+      kind: "drop",
+      rule: "broadcast",
+      why: "the destination is a broadcast address here: a plain socket may not send to it",
+    };
+  }
+  if (route.type !== "unicast" || out === undefined) {
+    return {
+      kind: "unknown",
+      why: `a route of type ${route.type} is not modelled`,
+    };
+  }
+  if (source !== null && source >>> 24 === 127 && !out.routesLocalnet) {
+    return {
+      kind: "drop",
+      rule: "martian loopback",
+      why: "a loopback address may not leave by a link without `route_localnet`",
+    };
+  }
+  return {
+    kind: "out",
+    source: source ?? sourceFor(host, route, out),
+    route,
+    out,
+  };
+}

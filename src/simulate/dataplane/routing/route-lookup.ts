@@ -1,0 +1,223 @@
+import { type Link, LOCAL_TABLE, MAIN_TABLE, type Route, type Rule } from "#model/index.js";
+import { contains, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import type { CompiledHost, CompiledLink } from "./compiled-host.js";
+import { findLeased, findLeasedRule, type Leased } from "./leased-route.js";
+import { findPeerRoute, type Hear } from "./peer-route.js";
+import { doubtInVrf } from "./vrf-rules.js";
+
+/** What a look-up is asked for; `source` is 0.0.0.0 where a new packet has none yet. */
+export interface LookupKey {
+  readonly source: IPv4;
+  readonly destination: IPv4;
+  /** null for a packet of the host itself (the rules see `lo`). */
+  readonly incoming: CompiledLink | null;
+  /** Only routes out of this link, where it is given. */
+  readonly outgoing: CompiledLink | null;
+  /** The VRF in which it is asked; missing or null: that of the links. */
+  readonly vrf?: Link | null | undefined;
+  /** The mark of the packet; missing: none was set. */
+  readonly mark?: number;
+  /** Chooses among the next hops of a route that has several, each as a route of its own; missing: such a route is `unknown`. */
+  readonly pick?: PickPath | undefined;
+  /** Where the peers of a `host-gw` overlay are while a change runs; missing: where its table has them. */
+  readonly hear?: Hear | undefined;
+}
+
+/** One of these routes. */
+export type PickPath = (paths: readonly Route[]) => Route | undefined;
+
+/** Tests of the way back are content with any next hop on the link; net/ipv4/fib_frontend.c, fib_info_nh_uses_dev. */
+export function preferLink(link: CompiledLink | null): PickPath {
+  return (paths) => paths.find((path) => path.link === link?.name) ?? paths[0];
+}
+
+export type Lookup =
+  | {
+      readonly kind: "found";
+      readonly route: Route;
+      /** All default routes of this table, scope and metric that have a gateway, this one first; fewer than two where there is no choice. */
+      readonly rivals: readonly Route[];
+    }
+  | {
+      readonly kind: "refused";
+      readonly type: "blackhole" | "unreachable" | "prohibit";
+      readonly route: Route | null;
+    }
+  | { readonly kind: "none" }
+  | { readonly kind: "unknown"; readonly why: string }
+  | Leased;
+
+const NONE: Lookup = { kind: "none" };
+
+/** Rules in order of priority, then in each table the longest prefix; net/ipv4/fib_rules.c and fib_trie.c (fib_table_lookup). */
+export function lookupRoute(host: CompiledHost, key: LookupKey): Lookup {
+  // net/l3mdev/l3mdev.c, l3mdev_update_flow.
+  const vrf = key.vrf ?? (key.outgoing ?? key.incoming)?.vrf ?? null;
+  for (const rule of host.rules) {
+    const why = vrf === null ? null : doubtInVrf(host, rule, vrf);
+    if (why !== null) return { kind: "unknown", why };
+    if (!matchesRule(rule, key) || (vrf === null && isForVrfs(rule))) continue;
+    const found = findLeasedRule(host, rule.priority, key.destination) ?? followRule(host, rule, key, vrf);
+    if (found !== null) return found;
+  }
+  return NONE;
+}
+
+/** The type that the local table alone gives an address, or that of the link's VRF; net/ipv4/fib_frontend.c, inet_addr_type_dev_table. */
+export function isLocalAddress(host: CompiledHost, address: IPv4, link?: CompiledLink): boolean {
+  return routeInLocalTable(host, address, link)?.type === "local";
+}
+
+/** As `isLocalAddress`, for a broadcast address of some link. */
+export function isBroadcastAddress(host: CompiledHost, address: IPv4, link?: CompiledLink): boolean {
+  return routeInLocalTable(host, address, link)?.type === "broadcast";
+}
+
+/** What the local table alone has for an address, or that of the link's VRF. */
+export function routeInLocalTable(host: CompiledHost, address: IPv4, link?: CompiledLink): Route | null {
+  const type = link?.vrf?.type;
+  const found = lookupTable(host, type?.kind === "vrf" ? type.table : LOCAL_TABLE, {
+    source: address,
+    destination: address,
+    incoming: null,
+    outgoing: null,
+  });
+  return found?.kind === "found" ? found.route : null;
+}
+
+function matchesRule(rule: Rule, key: LookupKey): boolean {
+  const isMatch =
+    (rule.from === null || contains(rule.from, key.source)) &&
+    (rule.to === null || contains(rule.to, key.destination)) &&
+    (rule.incoming === null || rule.incoming === (key.incoming?.name ?? "lo")) &&
+    (rule.outgoing === null || rule.outgoing === key.outgoing?.name) &&
+    (rule.mark === null || isMarked(rule.mark, key.mark ?? 0));
+  return isMatch !== rule.isInverted;
+}
+
+/** Links that are in no VRF do not meet the rule of VRFs; net/l3mdev/l3mdev.c, l3mdev_fib_rule_match. */
+function isForVrfs({ action }: Rule): boolean {
+  return action.kind === "l3mdev" || (action.kind === "unmodelled" && action.isOfVrf === true);
+}
+
+/** include/net/fib_rules.h: the bits of the mask, of a packet without a mark all 0. */
+function isMarked({ value, mask }: NonNullable<Rule["mark"]>, mark: number): boolean {
+  return ((mark ^ value) & mask) === 0;
+}
+
+/** null: go on with the next rule. */
+function followRule(host: CompiledHost, rule: Rule, key: LookupKey, vrf: Link | null): Lookup | null {
+  switch (rule.action.kind) {
+    case "l3mdev":
+      return vrf?.type.kind === "vrf"
+        ? lookupLeased(host, { kind: "lookup", table: vrf.type.table, suppressPrefixLength: null }, key)
+        : null;
+    case "lookup":
+      return lookupLeased(host, rule.action, key);
+    case "blackhole":
+    case "unreachable":
+    case "prohibit":
+      return { kind: "refused", type: rule.action.kind, route: null };
+    case "unmodelled":
+      return {
+        kind: "unknown",
+        why: `rule ${rule.priority} is not modelled: \`${rule.action.text}\``,
+      };
+  }
+}
+
+/** A lease has a say where its route goes before that of the table, unless the rule wants no route so short. */
+function lookupLeased(
+  host: CompiledHost,
+  { table, suppressPrefixLength }: Extract<Rule["action"], { readonly kind: "lookup" }>,
+  key: LookupKey,
+): Lookup | null {
+  const own = lookupTable(host, table, key);
+  if (host.leases.length === 0 || own?.kind === "unknown") return suppress(own, suppressPrefixLength);
+  const found = own === null || own.kind === "none" ? null : own.route;
+  const asked = { table, found, destination: key.destination, outgoing: key.outgoing?.name ?? null };
+  return (
+    findLeased(host, { ...asked, shortest: (suppressPrefixLength ?? -1) + 1 }) ??
+    suppress(own, suppressPrefixLength)
+  );
+}
+
+function suppress(found: Lookup | null, length: number | null): Lookup | null {
+  if (found === null || length === null || found.kind !== "found") return found;
+  return found.route.destination.length <= length ? null : found;
+}
+
+/** The route to a peer's pods takes part in the longest match like one of the host's own. */
+function lookupTable(host: CompiledHost, table: number, key: LookupKey): Lookup | null {
+  const { overlay } = host.host;
+  const isAsked =
+    table === MAIN_TABLE && overlay !== undefined && (key.outgoing?.name ?? overlay.link) === overlay.link;
+  const peer = isAsked ? findPeerRoute(host.host, key.destination, key.hear) : null;
+  let result: Lookup | null = peer === null ? null : { kind: "found", route: peer, rivals: [] };
+  host.tables.get(table)?.search(key.destination, (routes) => {
+    for (const route of routes) {
+      if (peer !== null && isBehind(route, peer)) return true;
+      const match =
+        route.nextHops === undefined ? matchRoute(route, routes, key.outgoing) : matchPaths(host, route, key);
+      if (match === "next") continue;
+      result = match === "throw" ? null : match;
+      return true;
+    }
+    return false;
+  });
+  return result;
+}
+
+function isBehind({ destination, metric }: Route, other: Route): boolean {
+  const shorter = other.destination.length - destination.length;
+  return shorter > 0 || (shorter === 0 && metric > other.metric);
+}
+
+function matchRoute(
+  route: Route,
+  siblings: readonly Route[],
+  outgoing: CompiledLink | null,
+): Lookup | "next" | "throw" {
+  switch (route.type) {
+    case "blackhole":
+    case "unreachable":
+    case "prohibit":
+      return { kind: "refused", type: route.type, route };
+    case "throw":
+      return "throw";
+    default:
+      return outgoing !== null && route.link !== outgoing.name
+        ? "next"
+        : { kind: "found", route, rivals: rivalsOf(route, siblings) };
+  }
+}
+
+/** A next hop on a link that is down is dead; net/ipv4/fib_semantics.c, fib_rebalance. */
+function matchPaths(host: CompiledHost, route: Route, { outgoing, pick }: LookupKey): Lookup | "next" {
+  if (pick === undefined) return { kind: "unknown", why: severalHops(route) };
+  const alive = (route.nextHops ?? []).filter(
+    ({ link }) =>
+      link !== null &&
+      host.linkByName.get(link)?.link.isUp === true &&
+      (outgoing === null || link === outgoing.name),
+  );
+  const path = pick(alive.map((hop) => ({ ...route, ...hop })));
+  return path === undefined ? "next" : { kind: "found", route: path, rivals: [] };
+}
+
+function severalHops({ destination }: Route): string {
+  return `the route to \`${formatPrefix(destination)}\` has several next hops, and a hash of the packet chooses`;
+}
+
+/** net/ipv4/fib_semantics.c, fib_select_default: which routes it looks at. */
+function rivalsOf(route: Route, siblings: readonly Route[]): readonly Route[] {
+  if (route.destination.length > 0 || siblings.length < 2) return [];
+  const rivals = siblings.filter(
+    (other) =>
+      other.metric === route.metric &&
+      other.scope === route.scope &&
+      other.type === "unicast" &&
+      other.gateway !== null,
+  );
+  return rivals[0] === route ? rivals : [];
+}

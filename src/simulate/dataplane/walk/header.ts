@@ -1,0 +1,102 @@
+import { PROTOCOL, type ServicePort } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+
+/** What tells one flow from another above IP. An echo has its identifier as the port of who asks, and 0 as the other. */
+export interface Ports {
+  readonly protocol: number;
+  readonly sourcePort: number;
+  readonly destinationPort: number;
+}
+
+/** One direction of a connection. */
+export interface Tuple extends Ports {
+  readonly source: IPv4;
+  readonly destination: IPv4;
+}
+
+/** What follows the IP header. */
+export interface Header extends Ports {
+  readonly type:
+    | "echo-request"
+    | "echo-reply"
+    | "syn"
+    | "syn-ack"
+    | "ack"
+    | "datagram"
+    | "too-long"
+    | "redirect"
+    | "arp";
+  /** Of an ICMP error: what an answer to the packet that it quotes would be. */
+  readonly about: Tuple | null;
+}
+
+/** The port that stands for those which the kernel draws from `ip_local_port_range`. */
+export const SOURCE_PORT = 45678;
+
+export const ECHO_REQUEST: Header = {
+  type: "echo-request",
+  protocol: PROTOCOL.icmp,
+  sourcePort: SOURCE_PORT,
+  destinationPort: 0,
+  about: null,
+};
+
+/** The first packet to a port. */
+export function firstTo({ protocol, number }: ServicePort, sourcePort = SOURCE_PORT): Header {
+  return {
+    type: protocol === "tcp" ? "syn" : "datagram",
+    protocol: PROTOCOL[protocol],
+    sourcePort,
+    destinationPort: number,
+    about: null,
+  };
+}
+
+/** What answers a first packet. */
+export function answerTo({ type, protocol, sourcePort, destinationPort }: Header): Header {
+  const other = type === "syn" ? "syn-ack" : type;
+  return {
+    type: type === "echo-request" ? "echo-reply" : other,
+    protocol,
+    sourcePort: destinationPort,
+    destinationPort: sourcePort,
+    about: null,
+  };
+}
+
+/** An ICMP error that quotes a packet. */
+export function errorAbout(
+  type: "too-long" | "redirect",
+  quoted: { readonly source: IPv4; readonly destination: IPv4; readonly header?: Header },
+): Header {
+  const { source, destination, header = ECHO_REQUEST } = quoted;
+  return { ...ECHO_REQUEST, type, about: reverse({ ...header, source, destination }) };
+}
+
+/** The other direction. */
+export function reverse({ protocol, source, destination, sourcePort, destinationPort }: Tuple): Tuple {
+  return {
+    protocol,
+    source: destination,
+    destination: source,
+    sourcePort: destinationPort,
+    destinationPort: sourcePort,
+  };
+}
+
+/** Whether all five are equal. */
+export function isSameTuple(a: Tuple, b: Tuple): boolean {
+  return (
+    a.source === b.source &&
+    a.destination === b.destination &&
+    a.protocol === b.protocol &&
+    a.sourcePort === b.sourcePort &&
+    a.destinationPort === b.destinationPort
+  );
+}
+
+/** The port that a packet goes to; null for ICMP. */
+export function portOf({ protocol, destinationPort }: Ports): ServicePort | null {
+  if (protocol !== PROTOCOL.tcp && protocol !== PROTOCOL.udp) return null;
+  return { protocol: protocol === PROTOCOL.tcp ? "tcp" : "udp", number: destinationPort };
+}

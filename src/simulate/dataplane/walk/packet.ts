@@ -1,0 +1,69 @@
+import type { LinkName } from "#model/index.js";
+import { type IPv4, ipv4 } from "#model/ip/index.js";
+import type { CompiledLink } from "../routing/compiled-host.js";
+import type { Header } from "./header.js";
+import type { Held } from "./held.js";
+
+/** One way of a packet: where it ended, and the hosts on whose link it arrived. */
+export interface Way {
+  readonly end: "accepted" | "lost" | "loop" | "unknown";
+  readonly path: readonly number[];
+  /** The host and link that accepted it; the sender itself for an own address. */
+  readonly at: Place | null;
+  /** The source that its sender gave it. */
+  readonly source: IPv4;
+  readonly isLocal: boolean;
+  /** The link by which it left its sender, or null where it never did. */
+  readonly out: CompiledLink | null;
+  /** As it was accepted, with the mark that it had there. */
+  readonly packet?: Packet;
+  readonly mark?: number;
+  /** The pod behind that link which accepted it. */
+  readonly pod?: IPv4 | undefined;
+}
+
+/** The way of a packet that never left. */
+export function ended(end: "lost" | "loop" | "unknown"): Way {
+  return { end, path: [], at: null, source: ipv4(0), isLocal: false, out: null };
+}
+
+/** A link of a host. */
+export interface Place {
+  readonly host: number;
+  readonly link: LinkName;
+}
+
+/** Where a packet comes in, as the host has it in hand where that has rules. */
+export interface Arrived extends Place {
+  readonly held?: Held | null;
+}
+
+/** A packet to send: `source` null where the kernel chooses it. */
+export interface Sending {
+  readonly host: number;
+  readonly source: IPv4 | null;
+  readonly destination: IPv4;
+  /** An ICMP error: no redirect is sent about it. */
+  readonly isError?: boolean;
+  /** Missing: an echo request. */
+  readonly header?: Header;
+  readonly mark?: number;
+  /** The link by which the packet came that this one answers: the kernel answers in its VRF. */
+  readonly answering?: LinkName | undefined;
+  /** The tunnel whose outer packet it is. */
+  readonly tunnel?: CompiledLink;
+  /** The pod of the host that sends it. */
+  readonly pod?: IPv4 | undefined;
+}
+
+/** Hops that a packet with the usual TTL of 64 makes before a router drops it; net/ipv4/ip_forward.c. */
+export const MAX_HOPS = 64;
+
+/** A packet that is on its way. */
+export interface Packet {
+  readonly source: IPv4;
+  readonly destination: IPv4;
+  readonly isError: boolean;
+  /** Missing: an echo request. */
+  readonly header?: Header;
+}

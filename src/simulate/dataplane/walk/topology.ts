@@ -1,0 +1,67 @@
+import { addTo, cached, type Host, type Link, type LinkName, linkOf, type Snapshot } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import type { Domain } from "../layer2/layer2.js";
+import { buildSnapshotWorld, type World } from "./world.js";
+
+/** A host's link as a member of a broadcast domain. */
+export interface Member {
+  readonly host: Host;
+  readonly link: Link;
+}
+
+/** A snapshot by its wires: who hears whom, who owns what. */
+export interface Topology {
+  readonly world: World;
+  /** The members of each broadcast domain, in the order of hosts and links; a domain may have one member. */
+  readonly domains: readonly (readonly Member[])[];
+  /** The members that hear this link, itself included (the same array for each of them), or none where it is down, unplugged or no Ethernet link. */
+  readonly neighboursOf: (host: Host, link: LinkName) => readonly Member[];
+  /** Whether all who hear this link are known. */
+  readonly isClear: (host: Host, link: LinkName) => boolean;
+  readonly ownersOf: (address: IPv4) => readonly Host[];
+}
+
+const known = new WeakMap<Snapshot, Topology>();
+
+/** Indexes a snapshot once, for as long as the value lives. */
+export function topologyOf(snapshot: Snapshot): Topology {
+  return cached(known, snapshot, buildTopology);
+}
+
+function buildTopology(snapshot: Snapshot): Topology {
+  const world = buildSnapshotWorld(snapshot);
+  const layer2 = world.layer2(() => 0);
+  const members = new Map<Domain, Member[]>();
+  const domainByLink = new Map<Link, Domain>();
+  [...snapshot.hosts.values()].forEach((host, index) => {
+    for (const link of host.links) {
+      const domain = layer2.domainOf(index, link.name);
+      if (domain === null || !isLeg(domain, index, link)) continue;
+      addTo(members, domain, { host, link });
+      domainByLink.set(link, domain);
+    }
+  });
+  return {
+    world,
+    domains: [...members.values()],
+    neighboursOf: (host, name) => {
+      const link = linkOf(host, name);
+      const domain = link === null ? undefined : domainByLink.get(link);
+      return (domain === undefined ? undefined : members.get(domain)) ?? [];
+    },
+    isClear: ({ id }, name) => {
+      const domain = layer2.domainOf(world.indexOf.get(id) ?? -1, name);
+      return (domain?.fog ?? domain?.unknown ?? null) === null;
+    },
+    ownersOf: (address) =>
+      (world.owners.get(address) ?? []).flatMap((index) => {
+        const id = world.hosts[index]?.id;
+        return (id === undefined ? undefined : snapshot.hosts.get(id)) ?? [];
+      }),
+  };
+}
+
+/** Ports of a bridge hear frames but hold no layer 3 of their own. */
+function isLeg(domain: Domain, host: number, link: Link): boolean {
+  return (domain.byHost.get(host) ?? []).some((leg) => leg.link === link.name && leg.mac === link.mac);
+}

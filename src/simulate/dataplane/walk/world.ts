@@ -1,0 +1,102 @@
+import type { HostId, LinkName, Recollection, Segment, Snapshot, StagedHost } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
+import { type Layout, layOut } from "../layer2/lay-out.js";
+import { variesInLayer2 } from "../layer2/layer2.js";
+import { buildMemory, type Memory } from "../memory/memory.js";
+import { type CompiledHost, compileHost } from "../routing/compiled-host.js";
+import { eachLocalAddress, mayAnswerForOthers } from "../routing/owners.js";
+import { type Announced, indexAnnounced } from "./announced.js";
+
+/** Hosts with their possible states and an index of who may own or answer for what; shared by all walks through it. */
+export interface World {
+  readonly hosts: readonly WorldHost[];
+  readonly indexOf: ReadonlyMap<HostId, number>;
+  /** Hosts that have the address as a local one in some stage. */
+  readonly owners: ReadonlyMap<IPv4, readonly number[]>;
+  /** Hosts that have local networks (an address range of type local) or may answer ARP for others in some stage. */
+  readonly proxies: readonly number[];
+  /** Hosts that have, in some stage, an address by a lease that nobody knows. */
+  readonly tenants: readonly number[];
+  /** Hosts whose stages differ in what layer 2 is made of. */
+  readonly layer2Varying: readonly number[];
+  /** The broadcast domains with each varying host in the given stage (by host index). */
+  readonly layer2: Layout;
+  /** Some host has packet filters that see frames passing its bridges, and nobody knows them. */
+  readonly hasFilteredBridges: boolean;
+  /** Some host has rules that were read. */
+  readonly hasRules: boolean;
+  /** Whether the wiring names a link, and so says who is behind it. */
+  readonly isWired: (host: HostId, link: LinkName) => boolean;
+  /** What hosts may have kept in their caches on the way to their stages; null where none has a way behind it. */
+  readonly memory: Memory | null;
+  /** Where a host, by its index, tells the other nodes of its overlay that its pods are. */
+  readonly announced: (host: number) => Announced;
+}
+
+/** A host of the world. */
+export interface WorldHost {
+  readonly id: HostId;
+  readonly stages: readonly CompiledHost[];
+}
+
+/** The world of one snapshot. */
+export function buildSnapshotWorld(snapshot: Snapshot): World {
+  const hosts = [...snapshot.hosts.values()].map((host) => ({
+    id: host.id,
+    stages: [host],
+  }));
+  return buildWorld(hosts, snapshot.segments);
+}
+
+/** Indexes hosts, each with its possible states. Where `only` is given, they remember these entries and no others. */
+export function buildWorld(
+  staged: readonly StagedHost[],
+  segments: readonly Segment[],
+  only: readonly Recollection[] | null = null,
+): World {
+  const hosts = staged.map(({ id, stages }) => ({
+    id,
+    stages: stages.map(compileHost),
+  }));
+  const layer2Varying = hosts.flatMap((host, index) => (variesInLayer2(host.stages) ? [index] : []));
+  return {
+    hosts,
+    indexOf: new Map(hosts.map((host, index) => [host.id, index])),
+    owners: indexOwners(hosts),
+    proxies: hosts.flatMap((host, index) => (host.stages.some(mayAnswerForOthers) ? [index] : [])),
+    tenants: hosts.flatMap((host, index) =>
+      host.stages.some(({ leases }) => leases.length > 0) ? [index] : [],
+    ),
+    layer2Varying,
+    layer2: layOut(hosts, segments, layer2Varying),
+    hasFilteredBridges: hosts.some(({ stages }) => stages.some(filtersBridges)),
+    hasRules: staged.some(({ stages }) => stages.some(({ firewall }) => firewall !== undefined)),
+    isWired: indexWired(segments),
+    memory: buildMemory(staged, segments, only),
+    announced: indexAnnounced(staged),
+  };
+}
+
+function indexWired(segments: readonly Segment[]): World["isWired"] {
+  let wired: ReadonlySet<string> | null = null;
+  return (host, link) => {
+    wired ??= new Set(segments.flatMap(({ ports }) => ports.map((port) => `${port.host} ${port.link}`)));
+    return wired.has(`${host} ${link}`);
+  };
+}
+
+function filtersBridges({ host: { filter, links } }: CompiledHost): boolean {
+  return filter?.seesBridged === true && links.some(({ master }) => master !== null);
+}
+
+function indexOwners(hosts: readonly WorldHost[]): ReadonlyMap<IPv4, readonly number[]> {
+  const owners = new Map<IPv4, number[]>();
+  hosts.forEach(({ stages }, index) => {
+    eachLocalAddress(stages, (address) => {
+      const known = owners.get(address);
+      if (known === undefined) owners.set(address, [index]);
+      else if (known.at(-1) !== index) known.push(index);
+    });
+  });
+  return owners;
+}

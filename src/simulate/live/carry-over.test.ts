@@ -1,0 +1,135 @@
+import { describe, expect, it } from "vitest";
+import type { Host } from "#model/index.js";
+import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../test/fleet-builder.js";
+import { carryOver } from "./carry-over.js";
+
+/** A host with one uplink, and what it holds beside its files. */
+function node(address: string, routes: readonly string[], others: HostSketch["links"] = {}): HostSketch {
+  return { links: { eth0: { on: "lan", addresses: address.split(" and ") }, ...others }, routes };
+}
+
+function carry(live: HostSketch, was: HostSketch, is: HostSketch) {
+  return carryOver(buildSnapshot({ n: live }), {
+    before: buildSnapshot({ n: was }),
+    after: buildSnapshot({ n: is }),
+    describe: ({ kind }) => kind,
+  });
+}
+
+function factsOf(hosts: ReadonlyMap<unknown, Host>): readonly string[] {
+  const [host] = [...hosts.values()];
+  const addresses =
+    host?.addresses.map(({ ip, length, link }) => `${formatIPv4(ip)}/${length} ${link}`) ?? [];
+  const routes = host?.routes.filter(({ table }) => table === 254) ?? [];
+  return [
+    ...addresses.filter((text) => !text.endsWith(" lo")),
+    ...routes.map(({ destination, gateway, link }) =>
+      [formatPrefix(destination), gateway === null ? link : formatIPv4(gateway)].join(" via "),
+    ),
+  ].sort();
+}
+
+const docker = {
+  docker0: { type: { kind: "bridge", isVlanAware: false }, addresses: ["172.17.0.1/16"] },
+} as const;
+const GATEWAY = "default via 10.0.0.1";
+
+describe("carryOver", () => {
+  it("turns the default route, and leaves what the files do not have", () => {
+    const learnt = "10.9.0.0/16 via 10.0.0.7 proto bird";
+    const { hosts, conflicts } = carry(
+      node("10.0.0.5/24", [GATEWAY, learnt], docker),
+      node("10.0.0.5/24", [GATEWAY]),
+      node("10.0.0.5/24", ["default via 10.0.0.2"]),
+    );
+    expect(conflicts).toEqual([]);
+    expect(factsOf(hosts)).toEqual([
+      "0.0.0.0/0 via 10.0.0.2",
+      "10.0.0.0/24 via eth0",
+      "10.0.0.5/24 eth0",
+      "10.9.0.0/16 via 10.0.0.7",
+      "172.17.0.0/16 via docker0",
+      "172.17.0.1/16 docker0",
+    ]);
+  });
+
+  it("changes the prefix length of the host's own address, and keeps a virtual one of its network", () => {
+    const { hosts } = carry(
+      node("10.0.0.5/24 and 10.0.0.100/24", [GATEWAY]),
+      node("10.0.0.5/24", [GATEWAY]),
+      node("10.0.0.5/22", [GATEWAY]),
+    );
+    expect(factsOf(hosts)).toContain("10.0.0.5/22 eth0");
+    expect(factsOf(hosts)).toContain("10.0.0.100/24 eth0");
+    expect(factsOf(hosts)).not.toContain("10.0.0.5/24 eth0");
+  });
+
+  // Without promote_secondaries a kernel deletes 10.0.0.7 with 10.0.0.5, and the default route that prefers 10.0.0.5 as its source.
+  it("moves a host to another address of its network, whose default route had the old one for its source", () => {
+    const { hosts, conflicts } = carry(
+      node("10.0.0.5/24", [`${GATEWAY} src 10.0.0.5`]),
+      node("10.0.0.5/24", [GATEWAY]),
+      node("10.0.0.7/24", [GATEWAY]),
+    );
+    expect(conflicts).toEqual([]);
+    expect(factsOf(hosts)).toEqual(["0.0.0.0/0 via 10.0.0.1", "10.0.0.0/24 via eth0", "10.0.0.7/24 eth0"]);
+    expect([...hosts.values()][0]?.routes.map(({ preferredSource }) => preferredSource)).not.toContain(
+      ip("10.0.0.5"),
+    );
+  });
+
+  it("gives the very same host where its files do not change", () => {
+    const live = buildSnapshot({ n: node("10.0.0.9/24", ["default via 10.0.0.3"]) });
+    const files = buildSnapshot({ n: node("10.0.0.5/24", [GATEWAY]) });
+    const { hosts } = carryOver(live, { before: files, after: files, describe: String });
+    expect([...hosts.values()][0]).toBe([...live.hosts.values()][0]);
+  });
+
+  it("has nothing more to do where the host is as the new files say already", () => {
+    const done = node("10.0.0.5/24", ["default via 10.0.0.2"]);
+    const { hosts, conflicts } = carry(done, node("10.0.0.5/24", [GATEWAY]), done);
+    expect(conflicts).toEqual([]);
+    expect(factsOf(hosts)).toEqual(["0.0.0.0/0 via 10.0.0.2", "10.0.0.0/24 via eth0", "10.0.0.5/24 eth0"]);
+  });
+
+  it.each([
+    {
+      name: "another gateway",
+      live: node("10.0.0.5/24", ["default via 10.0.0.9"]),
+      is: node("10.0.0.5/24", ["default via 10.0.0.2"]),
+      reason: "its files say `default via 10.0.0.1 dev eth0`, and it has `default via 10.0.0.9 dev eth0`",
+    },
+    {
+      name: "the same gateway at another metric",
+      live: node("10.0.0.5/24", [`${GATEWAY} metric 100`]),
+      is: node("10.0.0.5/24", ["default via 10.0.0.2"]),
+      reason:
+        "its files say `default via 10.0.0.1 dev eth0`, and it has `default via 10.0.0.1 dev eth0 metric 100`",
+    },
+    {
+      name: "another address",
+      live: node("10.0.0.6/24", [GATEWAY]),
+      is: node("10.0.0.5/22", [GATEWAY]),
+      reason: "its files say `10.0.0.5/24 dev eth0`, and it has `10.0.0.6/24 dev eth0`",
+    },
+    {
+      name: "a route of somebody else in the place of the new one",
+      live: node("10.0.0.5/24", [GATEWAY, "10.9.0.0/16 via 10.0.0.7 proto bird"]),
+      is: node("10.0.0.5/24", [GATEWAY, "10.9.0.0/16 via 10.0.0.2"]),
+      reason: "`route-add`: RTNETLINK answers: File exists",
+    },
+  ])("refuses to guess where the host has $name", ({ live, is, reason }) => {
+    const { hosts, conflicts } = carry(live, node("10.0.0.5/24", [GATEWAY]), is);
+    expect(conflicts).toEqual([{ host: "n", reasons: [reason] }]);
+    expect([...hosts.values()][0]?.routes).toEqual(buildHost("n", live).routes);
+  });
+
+  it("says that a host was not collected, where its files change", () => {
+    const unmodelled = [
+      { code: "live/no-state", severity: "unmodelled", message: "", source: null, hint: "" },
+    ] as const;
+    const { conflicts } = carry({ unmodelled }, node("10.0.0.5/24", [GATEWAY]), node("10.0.0.5/24", []));
+    expect(conflicts).toEqual([{ host: "n", reasons: ["its state was not collected"] }]);
+  });
+});

@@ -1,0 +1,72 @@
+import { differingRoutes, groupBy, type Host, type Operation, type Route, routeKey } from "#model/index.js";
+import { formatPrefix, samePrefix } from "#model/ip/index.js";
+import { isSameRoute, isSet } from "./drift.js";
+
+/**
+ * The host in which each route that replaces a live one keeps what that had beside its files `was`: `initcwnd` and its like, `src`, `onlink`. What a
+ * DHCP client gave one of the `leased` routes is not passed on.
+ */
+export function keepRouteAttributes(host: Host, live: Host, was: Host, leased: readonly Route[]): Host {
+  const [old, now] = differingRoutes(live.routes, host.routes);
+  const gone = groupBy(without(old, now), purposeOf);
+  const stated = groupBy(gone.size === 0 ? [] : was.routes, purposeOf);
+  const kept = new Map(
+    without(now, old).flatMap((route) => {
+      const replaced = findReplaced(route, gone.get(purposeOf(route)) ?? []);
+      if (replaced === undefined || leased.some((one) => isSameRoute(one, replaced))) return [];
+      const inFiles = stated.get(purposeOf(route))?.find((one) => isSameRoute(one, replaced)) ?? replaced;
+      return [[route, inherit(route, { replaced, inFiles, host })] as const];
+    }),
+  );
+  return kept.size === 0 ? host : { ...host, routes: host.routes.map((route) => kept.get(route) ?? route) };
+}
+
+function without(routes: readonly Route[], others: readonly Route[]): readonly Route[] {
+  const known = new Set(others.map(routeKey));
+  return routes.filter((route) => !known.has(routeKey(route)));
+}
+
+function purposeOf(route: Route): string {
+  return `${route.table} ${route.type} ${isSet(route) ? formatPrefix(route.destination) : "connected"}`;
+}
+
+/** A connected route follows its address to another interface or to another network. Any other route keeps its destination. */
+function findReplaced(route: Route, gone: readonly Route[]): Route | undefined {
+  if (isSet(route)) return gone.find(({ metric }) => metric === route.metric) ?? gone[0];
+  return (
+    gone.find(({ destination }) => samePrefix(destination, route.destination)) ??
+    gone.find(({ link }) => link === route.link)
+  );
+}
+
+interface Inheritance {
+  readonly replaced: Route;
+  readonly inFiles: Route;
+  readonly host: Host;
+}
+
+function inherit(route: Route, { replaced, inFiles, host }: Inheritance): Route {
+  const { options, preferredSource, isOnlink } = replaced;
+  // An address of the old interface is no source for a route that has left it.
+  const isUsable = host.addresses.some(
+    ({ ip, link }) => ip === preferredSource && (link === route.link || link !== replaced.link),
+  );
+  const keepsSource = isUsable && inFiles.preferredSource === null && route.preferredSource === null;
+  return {
+    ...route,
+    ...(options && { options }),
+    ...(keepsSource && { preferredSource }),
+    ...(isOnlink && !inFiles.isOnlink && route.gateway !== null && { isOnlink }),
+  };
+}
+
+/** An address that moves to another interface keeps a broadcast address that it had beside its files. */
+export function withLiveBroadcast(operation: Operation, live: Host, was: Host): Operation {
+  if (operation.kind !== "address-add") return operation;
+  const { address } = operation;
+  const [held, stated] = [live, was].map(({ addresses }) =>
+    addresses.find(({ ip, length }) => ip === address.ip && length === address.length),
+  );
+  const isKept = held?.broadcast && stated?.broadcast === address.broadcast;
+  return isKept ? { ...operation, address: { ...address, broadcast: held.broadcast } } : operation;
+}

@@ -1,0 +1,78 @@
+import {
+  type Fleet,
+  groupBy,
+  type Host,
+  type HostId,
+  hasNoLogin,
+  isMadeUp,
+  isUnread,
+  type Link,
+  type Snapshot,
+  writeOut,
+} from "#model/index.js";
+import type { IPv4, Mac } from "#model/ip/index.js";
+import type { JoinedState } from "./join-state.js";
+
+/**
+ * Gives hosts of which nothing was read what the fleet has of them. A host that the fleet file describes by itself, without any files or by an
+ * export, is as it is described. For others their files are a hint: somebody is there and may answer for these addresses, and what meets them stays
+ * `unknown`. A MAC address is taken from the neighbour caches of others only where nothing speaks against it: a wrong entry may be why the host was not reached.
+ */
+export function fillUnread({ snapshot, issues }: JoinedState, fleet: Fleet, booted: Snapshot): JoinedState {
+  const unread = [...snapshot.hosts.values()].filter(isUnread);
+  if (unread.length === 0) return { snapshot, issues };
+  const learnt = learntMacs(
+    snapshot,
+    unread.flatMap(({ id }) => booted.hosts.get(id) ?? []),
+  );
+  const withoutFiles = new Set(
+    fleet.hosts.flatMap(({ id, configuration }) => (configuration.length === 0 ? [id] : [])),
+  );
+  const withoutLogin = new Set(fleet.hosts.filter(hasNoLogin).map(({ id }) => id));
+  const hosts = new Map(snapshot.hosts);
+  const described = new Set<HostId>();
+  for (const host of unread) {
+    const expected = booted.hosts.get(host.id);
+    const isExported = withoutLogin.has(host.id) && !withoutFiles.has(host.id);
+    if (expected === undefined || !(isExported || expected.addresses.some(({ scope }) => scope !== "host")))
+      continue;
+    const isDescribed = isExported || (withoutFiles.has(host.id) && expected.unmodelled.length === 0);
+    if (isDescribed) described.add(host.id);
+    const unmodelled = [...(isDescribed ? [] : host.unmodelled), ...expected.unmodelled];
+    hosts.set(host.id, { ...withMacs(writeOut(expected), learnt, isDescribed), unmodelled });
+  }
+  const settled = new Set(unread.filter(({ id }) => described.has(id)).flatMap((host) => host.unmodelled));
+  return { snapshot: { ...snapshot, hosts }, issues: issues.filter((issue) => !settled.has(issue)) };
+}
+
+/** What all caches say of an address of these hosts, unless that MAC address is another host's or stands for several of them. */
+function learntMacs({ hosts }: Snapshot, unread: readonly Host[]): ReadonlyMap<IPv4, Mac> {
+  const entries = [...hosts.values()]
+    .flatMap(({ neighbours }) => neighbours)
+    .filter(({ mac, isProxy }) => mac !== null && !isProxy);
+  const byIp = groupBy(entries, ({ ip }) => ip);
+  const learnt = unread.flatMap(({ id, addresses }) =>
+    addresses.flatMap(({ ip }) => {
+      const [mac = null, other] = new Set(byIp.get(ip)?.map((entry) => entry.mac));
+      return mac === null || other !== undefined ? [] : [{ id, ip, mac }];
+    }),
+  );
+  const held = [...hosts.values(), ...unread].flatMap(({ id, links }) =>
+    links.map(({ mac }) => ({ id, mac })),
+  );
+  const claims = groupBy([...held, ...learnt], ({ mac }) => mac);
+  return new Map(
+    learnt
+      .filter(({ id, mac }) => claims.get(mac)?.every((claim) => claim.id === id))
+      .map(({ ip, mac }) => [ip, mac]),
+  );
+}
+
+/** A device may have been replaced since the fleet file was written. A host that should answer and does not keeps the address that is stated. */
+function withMacs(host: Host, learnt: ReadonlyMap<IPv4, Mac>, isDescribed: boolean): Host {
+  const isOpen = ({ mac, type }: Link): boolean =>
+    isDescribed || mac === null || isMadeUp(mac) || type.kind !== "ethernet";
+  const macOf = ({ name, mac }: Link): Mac | null =>
+    host.addresses.filter(({ link }) => link === name).flatMap(({ ip }) => learnt.get(ip) ?? [])[0] ?? mac;
+  return { ...host, links: host.links.map((link) => (isOpen(link) ? { ...link, mac: macOf(link) } : link)) };
+}

@@ -1,0 +1,36 @@
+import { describe, expect, it } from "vitest";
+import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
+import { findUnheld } from "./find-unheld.js";
+
+function unheld(live: HostSketch, files: HostSketch): readonly string[] {
+  const booted = buildSnapshot({ n: { ...files, file: "n.yaml" } });
+  return findUnheld(buildSnapshot({ n: live }), booted).flatMap(({ reasons }) => reasons);
+}
+
+function node(address: string, routes: readonly string[], mtu = 1500): HostSketch {
+  return { links: { e0: { on: "lan", addresses: [address], mtu } }, routes };
+}
+
+const GATEWAY = "default via 10.0.0.1";
+
+describe("findUnheld", () => {
+  it("names address, route and MTU of the files that the host holds otherwise", () => {
+    const files = node("10.0.0.5/20", ["default via 10.0.0.2"], 9000);
+    expect(unheld(node("10.0.0.5/24", [GATEWAY]), files)).toEqual([
+      "its files say `10.0.0.5/20 dev e0`, and it has `10.0.0.5/24` there",
+      "its files say `default via 10.0.0.2 dev e0`, and it has no such route",
+      "its files give `e0` MTU 9000, and it has 1500",
+    ]);
+  });
+
+  it("names a default route that is in no file", () => {
+    expect(unheld(node("10.0.0.5/24", [GATEWAY]), node("10.0.0.5/24", []))).toEqual([
+      "it has `default via 10.0.0.1 dev e0`, and its files have no default route",
+    ]);
+  });
+
+  it("has nothing to say where only a metric differs, or where the host holds more than its files", () => {
+    const live = node("10.0.0.5/24", [`${GATEWAY} metric 100`, "10.9.0.0/16 via 10.0.0.7"]);
+    expect(unheld(live, node("10.0.0.5/24", [GATEWAY]))).toEqual([]);
+  });
+});

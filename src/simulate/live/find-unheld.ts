@@ -1,0 +1,71 @@
+import {
+  addressText,
+  type Host,
+  isUnread,
+  MAIN_TABLE,
+  type OwnedPart,
+  routeText,
+  type Snapshot,
+  withOwnedPart,
+} from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
+import type { Conflict } from "./carry-over.js";
+import { isOneWay, isSet } from "./drift.js";
+
+/**
+ * What hosts hold otherwise than a boot of their files gives: addresses, static routes, MTUs, and a default route that no file has. What
+ * other software owns is its own; the metric of a route makes no difference here, nor does what else a host holds beside its files.
+ */
+export function findUnheld(live: Snapshot, booted: Snapshot): readonly Conflict[] {
+  return [...live.hosts.values()].flatMap((host) => {
+    const whole = booted.hosts.get(host.id);
+    if (whole === undefined || isUnread(host)) return [];
+    const files = withOwnedPart(whole, NOTHING);
+    const reasons = [
+      ...unheldAddresses(host, files),
+      ...unheldRoutes(host, files),
+      ...otherMtus(host, files),
+    ];
+    return reasons.length === 0 ? [] : [{ host: host.id, reasons }];
+  });
+}
+
+const NOTHING: OwnedPart = { links: [], addresses: [], routes: [], rules: [], neighbours: [], fdb: [] };
+
+function unheldAddresses(host: Host, files: Host): readonly string[] {
+  const links = new Set(host.links.map(({ name }) => name));
+  const held = new Set(host.addresses.map(addressText));
+  return files.addresses
+    .filter(
+      (address) => address.source !== null && links.has(address.link) && !held.has(addressText(address)),
+    )
+    .map((address) => {
+      const others = host.addresses.filter(({ link, scope }) => link === address.link && scope === "global");
+      const found = others.map(({ ip, length }) => `${formatIPv4(ip)}/${length}`).join("`, `");
+      return `its files say \`${addressText(address)}\`, and it has ${found === "" ? "no address" : `\`${found}\``} there`;
+    });
+}
+
+function unheldRoutes(host: Host, files: Host): readonly string[] {
+  const stated = files.routes.filter(
+    (route) => isSet(route) && route.source !== null && route.table === MAIN_TABLE,
+  );
+  const missing = stated.filter((route) => !host.routes.some((one) => isOneWay(one, route)));
+  const hasDefault = files.routes.some(({ destination }) => destination.length === 0);
+  const besides = host.routes.filter(
+    (route) => !hasDefault && route.table === MAIN_TABLE && route.destination.length === 0,
+  );
+  return [
+    ...missing.map((route) => `its files say \`${routeText(route)}\`, and it has no such route`),
+    ...besides.map((route) => `it has \`${routeText(route)}\`, and its files have no default route`),
+  ];
+}
+
+function otherMtus(host: Host, files: Host): readonly string[] {
+  return files.links.flatMap(({ name, mtu, source }) => {
+    const found = host.links.find((link) => link.name === name);
+    return source === null || found === undefined || found.mtu === mtu
+      ? []
+      : [`its files give \`${name}\` MTU ${mtu}, and it has ${found.mtu}`];
+  });
+}

@@ -1,0 +1,158 @@
+import {
+  type BootStep,
+  type DynamicLink,
+  type Host,
+  type HostConfiguration,
+  type HostId,
+  isOfIpv4,
+  type LinkName,
+  MAIN_TABLE,
+  type Operation,
+  operation,
+  type Route,
+  type Snapshot,
+} from "#model/index.js";
+import { hostPrefix, prefix, samePrefix } from "#model/ip/index.js";
+
+/**
+ * Configurations in which links with addresses from elsewhere (DHCP) have those that the hosts hold now: what hangs on a lease, such
+ * as a static route by its network, can then be followed from the files. What `running`, by which the hosts run now, states is no part of a lease.
+ */
+export function seedConfigurations(
+  configurations: ReadonlyMap<HostId, HostConfiguration>,
+  live: Snapshot,
+  running = configurations,
+): ReadonlyMap<HostId, HostConfiguration> {
+  return new Map(
+    [...configurations].map(([id, configuration]) => {
+      const host = live.hosts.get(id);
+      return [id, host === undefined ? configuration : seed(configuration, host, running.get(id))];
+    }),
+  );
+}
+
+function seed(configuration: HostConfiguration, host: Host, running = configuration): HostConfiguration {
+  // One link may have several: `DHCP=yes` is one lease of IPv4 and one of IPv6.
+  const links = new Map(configuration.dynamicLinks.filter(isOfIpv4).map((each) => [each.link, each]));
+  return [...links.values()].reduce((all, each) => {
+    const isRunning = running.dynamicLinks.some((one) => one.link === each.link && isOfIpv4(one));
+    const stated = [...all.steps, ...(isRunning ? running.steps : [])].map(({ operation }) => operation);
+    return withLeaseSteps(all, each, learntOperations(host, each, stated));
+  }, configuration);
+}
+
+/** A configuration in which a link gets what a lease brings as soon as it is made and up. */
+export function withLeaseSteps(
+  configuration: HostConfiguration,
+  dynamic: DynamicLink,
+  operations: readonly Operation[],
+): HostConfiguration {
+  const { link, source } = dynamic;
+  const { steps } = configuration;
+  const place = steps.findLastIndex(({ operation }) => isAboutLink(operation, link)) + 1;
+  const learnt = operations
+    .flatMap((each) => [each, ...followersOf(each, dynamic)])
+    .map((operation): BootStep => ({ operation, source, unit: unitOf(link), onRefusal: "continue" }));
+  return { ...configuration, steps: steps.toSpliced(place, 0, ...learnt) };
+}
+
+/** Whether a link has its lease among the steps already. */
+export function hasLeaseSteps({ steps }: HostConfiguration, link: LinkName): boolean {
+  return steps.some(({ unit }) => unit === unitOf(link));
+}
+
+/** What comes with a leased address whose network has a table of its own; netifd's interface-ip.c, interface_update_proto_addr. */
+function followersOf(given: Operation, dynamic: DynamicLink): readonly Operation[] {
+  const { link, table = MAIN_TABLE, metric = 0, rulePriorities, source } = dynamic;
+  if (given.kind !== "address-add" || rulePriorities === undefined) return [];
+  const { ip, length, peer } = given.address;
+  const action = { kind: "lookup", table, suppressPrefixLength: null } as const;
+  const rule = {
+    isInverted: false,
+    from: null,
+    to: null,
+    incoming: null,
+    outgoing: null,
+    mark: null,
+    action,
+  };
+  const rules: readonly Operation[] = [
+    { kind: "rule-add", rule: { ...rule, priority: rulePriorities.from, from: hostPrefix(ip) } },
+    { kind: "rule-add", rule: { ...rule, priority: rulePriorities.to, to: prefix(ip, length) } },
+  ];
+  if (length === 32) return rules;
+  const destination = prefix(peer ?? ip, length);
+  const key = { table: MAIN_TABLE, destination, type: null, gateway: null, link, metric: 0, scope: null };
+  const moved = operation.route({ destination, link, table, metric, protocol: "static", source });
+  return [{ kind: "route-delete", route: key }, { kind: "route-replace", route: moved }, ...rules];
+}
+
+function unitOf(link: LinkName): string {
+  return `lease of ${link}`;
+}
+
+function isAboutLink(operation: Operation, link: LinkName): boolean {
+  switch (operation.kind) {
+    case "link-add":
+      return operation.link.name === link;
+    case "link-up":
+    case "link-mtu":
+    case "link-mac":
+    case "link-master":
+    case "link-set":
+      return operation.link === link;
+    default:
+      return false;
+  }
+}
+
+function learntOperations(
+  host: Host,
+  dynamic: DynamicLink,
+  stated: readonly Operation[],
+): readonly Operation[] {
+  const { link, table = MAIN_TABLE, rulePriorities } = dynamic;
+  const ips = new Set(stated.flatMap((each) => (each.kind === "address-add" ? each.address.ip : [])));
+  const addresses = host.addresses.filter((address) => address.link === link && !ips.has(address.ip));
+  const near = host.routes.filter((route) => route.link === link && route.table === table);
+  const signed = near.filter(({ protocol }) => LEARNT.has(protocol));
+  const isFollower = ({ destination, gateway }: Route): boolean =>
+    rulePriorities !== undefined &&
+    gateway === null &&
+    addresses.some(({ ip, peer, length }) => samePrefix(destination, prefix(peer ?? ip, length)));
+  const routes =
+    signed.length > 0 || addresses.length === 0
+      ? signed
+      : findUnsigned(near, stated).filter((route) => !isFollower(route));
+  // A gateway may be reached by a route of the same lease alone.
+  const inOrder = [...routes].sort((a, b) => Number(a.gateway !== null) - Number(b.gateway !== null));
+  return [
+    ...addresses.map((address) => ({ kind: "address-add", address }) as const),
+    ...inOrder.map((route) => ({ kind: "route-append", route }) as const),
+  ];
+}
+
+/** Protocols of routes that come with an address from elsewhere; /etc/iproute2/rt_protos. */
+const LEARNT: ReadonlySet<string> = new Set(["dhcp", "ra"]);
+
+/**
+ * The routes of a client that signs as configuration does, which no file states. netifd has `static` for all. The script of dhclient has `boot`, as
+ * people and flannel have: of those only the default route counts, with the way to its gateway.
+ */
+function findUnsigned(near: readonly Route[], stated: readonly Operation[]): readonly Route[] {
+  const own = stated.flatMap((each) => ("route" in each && each.kind !== "route-delete" ? each.route : []));
+  const isStated = ({ table, destination, gateway, metric }: Route): boolean =>
+    own.some(
+      (one) =>
+        one.table === table &&
+        one.gateway === gateway &&
+        one.metric === metric &&
+        samePrefix(one.destination, destination),
+    );
+  const routers = new Set(
+    near.flatMap(({ destination, gateway }) => (destination.length === 0 ? gateway : [])),
+  );
+  const isOfScript = ({ protocol, destination: { address, length } }: Route): boolean =>
+    protocol === "boot" && (length === 0 || (length === 32 && routers.has(address)));
+  return near.filter((route) => (route.protocol === "static" || isOfScript(route)) && !isStated(route));
+}

@@ -1,0 +1,76 @@
+import {
+  cached,
+  type Fleet,
+  type Host,
+  type HostConfiguration,
+  type HostId,
+  isMadeUp,
+  type Link,
+  type OverlayTable,
+  type Snapshot,
+} from "#model/index.js";
+import type { Mac } from "#model/ip/index.js";
+
+/**
+ * A network that was derived from files, with the MAC addresses that its links really have. Those that no file states were made up or
+ * guessed for it, and a host that is reached must never hear of them. One that a file sets stays: it may be what changes.
+ */
+export function useLiveMacs(
+  derived: Snapshot,
+  live: Snapshot,
+  files: { readonly fleet: Fleet; readonly configurations: ReadonlyMap<HostId, HostConfiguration> },
+): Snapshot {
+  const ofNics = new Set(files.fleet.hosts.flatMap(({ macs }) => [...macs.values()]));
+  const real = new Map<Mac, Mac>();
+  const stated = new Set<Link>();
+  for (const host of derived.hosts.values()) {
+    const links = new Map(live.hosts.get(host.id)?.links.map((link) => [link.name, link.mac]));
+    const set = findSetMacs(files.configurations.get(host.id));
+    const values = new Set(set.values());
+    for (const link of host.links) {
+      const [{ name, mac }, found = null] = [link, links.get(link.name)];
+      if (mac === null) continue;
+      // It may have the address from the link above or below it, unless it was there with that of a NIC.
+      const isInherited = values.has(mac) && (found === null || !ofNics.has(mac));
+      if (set.has(name) || isInherited) stated.add(link);
+      else if (found !== null) real.set(mac, found);
+    }
+  }
+  const tables = new Map<OverlayTable, OverlayTable>();
+  const hosts = [...derived.hosts.values()].map((host) => translate(host, { real, stated, tables }));
+  return { ...derived, hosts: new Map(hosts.map((host) => [host.id, host])) };
+}
+
+/** By the name of the link. */
+function findSetMacs(configuration: HostConfiguration | undefined): ReadonlyMap<string, Mac> {
+  const set = (configuration?.steps ?? []).flatMap(({ operation }) => {
+    if (operation.kind === "link-mac") return [[operation.link, operation.mac] as const];
+    const { name = "", mac = null } = operation.kind === "link-add" ? operation.link : {};
+    return mac === null ? [] : [[name, mac] as const];
+  });
+  return new Map(set.filter(([, mac]) => !isMadeUp(mac)));
+}
+
+interface Translation {
+  readonly real: ReadonlyMap<Mac, Mac>;
+  readonly stated: ReadonlySet<Link>;
+  readonly tables: Map<OverlayTable, OverlayTable>;
+}
+
+function translate(host: Host, { real, stated, tables }: Translation): Host {
+  const swap = <T extends { readonly mac: Mac | null }>(fact: T): T => {
+    const mac = fact.mac === null ? undefined : real.get(fact.mac);
+    return mac === undefined || mac === fact.mac ? fact : { ...fact, mac };
+  };
+  const { overlay } = host;
+  const translated = (table: OverlayTable): OverlayTable => ({ ...table, nodes: table.nodes.map(swap) });
+  return {
+    ...host,
+    ...(overlay === undefined
+      ? {}
+      : { overlay: { ...overlay, table: cached(tables, overlay.table, translated) } }),
+    links: host.links.map((link) => (stated.has(link) ? link : swap(link))),
+    neighbours: host.neighbours.map(swap),
+    fdb: host.fdb.map(swap),
+  };
+}

@@ -1,0 +1,40 @@
+import { describe, expect, it } from "vitest";
+import { hostId } from "#model/index.js";
+import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { withoutPods } from "./without-pods.js";
+
+describe("withoutPods", () => {
+  it("leaves the ends of pods' links out with all that hangs on them, and keeps every other link", () => {
+    const bridge = { kind: "bridge", isVlanAware: false } as const;
+    const live = buildSnapshot({
+      n: {
+        links: {
+          eth0: { on: "lan", addresses: ["10.0.0.5/24"] },
+          cni0: { type: bridge, addresses: ["10.42.0.1/24"] },
+          veth1: { master: "cni0" },
+          "cali1.x": {},
+          veth2: { on: "lan" },
+          veth3: { addresses: ["10.9.0.1/24"] },
+          vmbr0: { type: bridge },
+          eth1: { on: "lan", master: "vmbr0" },
+          veth100i0: { master: "vmbr0" },
+        },
+        routes: ["10.42.0.9/32 dev cali1.x"],
+        sysctls: { "conf.cali1/x.rp_filter": 1, "conf.eth0.rp_filter": 1 },
+      },
+    });
+    const pruned = withoutPods(live).hosts.get(hostId("n"));
+    expect(pruned?.links.map(({ name }) => name)).toEqual([
+      "lo",
+      "eth0",
+      "cni0",
+      "veth2",
+      "veth3",
+      "vmbr0",
+      "eth1",
+      "veth100i0",
+    ]);
+    expect(pruned?.routes.filter(({ link }) => link === "cali1.x")).toEqual([]);
+    expect([...(pruned?.sysctls.keys() ?? [])]).toEqual(["conf.eth0.rp_filter"]);
+  });
+});

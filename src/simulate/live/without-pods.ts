@@ -1,0 +1,75 @@
+import {
+  findLeftOvers,
+  findLeftRoutes,
+  findPodLinkMtu,
+  findSlices,
+  type Host,
+  type LinkName,
+  linkName,
+  type Snapshot,
+} from "#model/index.js";
+import { covers, type Prefix } from "#model/ip/index.js";
+
+/** The ends of pods' links on their host, as bridge, Calico and Cilium name them. */
+const POD_LINK = /^(?:veth|cali|lxc)/;
+
+/**
+ * Live state without the links of single pods, which come and go while a change is made, and without what an earlier pod network has left,
+ * which nothing keeps up to date. What hangs on such a link goes with it. Routes count as left over only within `podNetworks`.
+ */
+export function withoutPods({ hosts, segments }: Snapshot, podNetworks: readonly Prefix[] = []): Snapshot {
+  const plugged = new Set(segments.flatMap(({ ports }) => ports.map(({ host, link }) => `${host} ${link}`)));
+  const slices = findSlices(hosts.values());
+  const pruned = [...hosts.values()].map((host) => {
+    const pods = findPodLinks(host, (link) => plugged.has(`${host.id} ${link}`));
+    const left = findLeftRoutes(host, slices).filter(({ destination }) =>
+      podNetworks.some((each) => covers(each, destination)),
+    );
+    const routed =
+      left.length === 0 ? host : { ...host, routes: host.routes.filter((route) => !left.includes(route)) };
+    return prune(routed, new Set([...pods, ...findLeftOvers(host, slices)]));
+  });
+  return { segments, hosts: new Map(pruned.map((host) => [host.id, host])) };
+}
+
+/** Notes on each node of a snapshot without pods the MTU that they have in the whole one. */
+export function notePodMtus(bare: Snapshot, whole: Snapshot): Snapshot {
+  const note = (host: Host): Host => {
+    const podMtu = findPodLinkMtu(whole.hosts.get(host.id) ?? host);
+    return podMtu === null || !host.owners?.podNetworks.length
+      ? host
+      : { ...host, owners: { ...host.owners, podMtu } };
+  };
+  return { ...bare, hosts: new Map([...bare.hosts].map(([id, host]) => [id, note(host)])) };
+}
+
+/** A veth on a bridge with another kind of port is a guest's, such as a container of Proxmox VE. The bridges of pods have no uplink. */
+function findPodLinks(host: Host, isPlugged: (link: LinkName) => boolean): readonly LinkName[] {
+  const addressed = new Set(host.addresses.map(({ link }) => link));
+  const withUplink = new Set(
+    host.links.flatMap(({ name, master }) => (POD_LINK.test(name) ? [] : (master ?? []))),
+  );
+  return host.links
+    .filter(({ name }) => POD_LINK.test(name) && !isPlugged(name) && !addressed.has(name))
+    .flatMap(({ name, master }) => (master !== null && withUplink.has(master) ? [] : [name]));
+}
+
+function prune(host: Host, pods: ReadonlySet<LinkName>): Host {
+  if (pods.size === 0) return host;
+  const stays = ({ link }: { readonly link: LinkName | null }): boolean => link === null || !pods.has(link);
+  return {
+    ...host,
+    links: host.links.filter(({ name }) => !pods.has(name)),
+    addresses: host.addresses.filter(stays),
+    routes: host.routes.filter(stays),
+    neighbours: host.neighbours.filter(stays),
+    fdb: host.fdb.filter(stays),
+    sysctls: new Map([...host.sysctls].filter(([key]) => !isOfLink(key, pods))),
+  };
+}
+
+/** `conf.LINK.name`, where a dot in the name of a link is written as a slash. */
+function isOfLink(key: string, links: ReadonlySet<LinkName>): boolean {
+  const name = /^(?:conf|neigh)[.](.+)[.][^.]+$/.exec(key)?.[1]?.replaceAll("/", ".");
+  return name !== undefined && links.has(linkName(name));
+}
