@@ -3,65 +3,60 @@
  * `npm run check:arrows` checks them, test/repository/arrows.test.ts proves that violations are seen.
  */
 
-const { PURE, SYNTAXES, ARROWS, PACKAGES } = require("./.arrows.cjs");
+const { readdirSync } = require("node:fs");
+const { dirname, join } = require("node:path");
+const { PURE, SYNTAXES, FOLDERS, NARROWER, PACKAGES } = require("./.arrows.cjs");
 
 const TEST = "[.]test[.]ts$";
-const IN_ORDER = Object.keys(ARROWS);
+const below = (folders) => folders.map((name) => `^src/${name}/`);
+
+/** The folders that have an index.ts. */
+const PARTS = readdirSync(join(__dirname, "src"), { recursive: true })
+  .filter((path) => /^[^/]+\/(?:[^/]+\/)?index[.]ts$/.test(path))
+  .map(dirname)
+  // That index is the list of the checks.
+  .filter((folder) => folder !== "checks/rules");
 
 module.exports = {
   forbidden: [
-    ...IN_ORDER.map((folder) => ({
+    ...Object.entries({ ...FOLDERS, ...NARROWER }).map(([folder, { to, why }]) => ({
       name: `arrows-of-${folder}`,
-      comment: `${ARROWS[folder].why} ${folder} may import ${ARROWS[folder].to.join(", ") || "nothing"}.`,
+      comment: `${why} ${folder} may import ${to.join(", ") || "nothing"}.`,
       severity: "error",
       from: { path: `^src/${folder}/`, pathNot: TEST },
-      to: { path: "^src/", pathNot: [folder, ...ARROWS[folder].to].map((name) => `^src/${name}/`) },
+      to: { path: "^src/", pathNot: below([folder, ...to]) },
     })),
     {
       name: "only-known-folders",
       comment: "A new folder needs its arrows written here first: otherwise nothing would hold for it.",
       severity: "error",
       from: {},
-      to: { path: "^src/", pathNot: IN_ORDER.map((name) => `^src/${name}/`) },
+      to: { path: "^src/", pathNot: below(Object.keys(FOLDERS)) },
     },
     {
       name: "unknown-folders-import-nothing",
       comment: "A new folder needs its arrows written here first: otherwise nothing would hold for it.",
       severity: "error",
-      from: { path: "^src/", pathNot: IN_ORDER.map((name) => `^src/${name}/`) },
+      from: { path: "^src/", pathNot: below(Object.keys(FOLDERS)) },
       to: {},
     },
     {
       name: "pure-folders-have-no-io",
-      comment: `What ${PURE[0]} to ${PURE.at(-1)} say must follow from their arguments alone: no files, clock, processes or randomness.`,
+      comment:
+        "What they say must follow from their arguments alone: no files, clock, processes or randomness.",
       severity: "error",
       from: { path: `^src/(?:${PURE.join("|")})/`, pathNot: TEST },
       // A digest follows from its text alone; source-conventions.test.ts lets nothing else of `crypto` pass.
       to: { dependencyTypes: ["core"], pathNot: "^(?:node:)?crypto$" },
     },
-    {
-      name: "through-the-index",
-      comment: "A folder is free to change its files: others see only what its index.ts offers.",
-      severity: "error",
-      from: { path: "^src/([^/]+)/" },
-      to: {
-        path: "^src/",
-        pathNot: [
-          "^src/$1/",
-          "^src/app/[^/]+/command[.]ts$",
-          "^src/[^/]+/index[.]ts$",
-          "^src/formats/[^/]+/index[.]ts$",
-        ],
-      },
-    },
-    {
-      name: "tests-through-the-index",
+    ...PARTS.map((part) => ({
+      name: `through-the-index-of-${part}`,
       comment:
-        "Tests of the whole, benches and tools use what users of a folder use; a folder's own tests stand beside its files.",
+        "A folder is free to change its files: others, and tests of the whole, see only what its index.ts offers.",
       severity: "error",
-      from: { path: "^(?:test|bench|tools)/" },
-      to: { path: "^src/", pathNot: ["^src/[^/]+/index[.]ts$", "^src/formats/[^/]+/index[.]ts$"] },
-    },
+      from: { pathNot: `^src/${part}/` },
+      to: { path: `^src/${part}/`, pathNot: PARTS.map((name) => `^src/${name}/index[.]ts$`) },
+    })),
     {
       name: "dialects-stand-alone",
       comment:
@@ -94,25 +89,18 @@ module.exports = {
       },
     },
     {
-      name: "formats-index-through-the-index",
-      comment: "The registry of dialects sees of each dialect what everyone sees.",
-      severity: "error",
-      from: { path: "^src/formats/[^/]+[.]ts$" },
-      to: { path: "^src/formats/[^/]+/", pathNot: "/index[.]ts$" },
-    },
-    {
       name: "one-way-to-run-a-process",
       comment: "Time limits, process groups and pipes that stay open are handled in one place.",
       severity: "error",
-      from: { path: "^src/", pathNot: [TEST, "^src/process/"] },
+      from: { path: "^src/", pathNot: [TEST, "^src/hosts/process/"] },
       to: { path: "^(?:node:)?child_process$" },
     },
     {
       name: "library-without-terminal",
       comment: "The function of a verb serves programs too: only its command parses arguments and prints.",
       severity: "error",
-      from: { path: "^src/app/index[.]ts$" },
-      to: { path: "^src/terminal/", reachable: true },
+      from: { path: "^src/commands/index[.]ts$" },
+      to: { path: "^src/output/terminal/", reachable: true },
     },
     {
       name: "src-without-tests",
@@ -121,16 +109,23 @@ module.exports = {
       from: { path: "^src/", pathNot: TEST },
       to: { path: `^(?:test|bench|tools)/|${TEST}` },
     },
-    ...IN_ORDER.map((folder) => ({
-      name: `packages-of-${folder}`,
-      comment: `Each package has its place, so that replacing it touches one folder. ${folder} may use ${(PACKAGES[folder] ?? []).join(", ") || "none"}.`,
+    ...Object.entries(PACKAGES).map(([name, folders]) => ({
+      name: `place-of-${name}`,
+      comment: `Each package has its place, so that replacing it touches few folders: ${folders.join(", ")}.`,
       severity: "error",
-      from: { path: `^src/${folder}/`, pathNot: TEST },
+      from: { path: "^src/", pathNot: [TEST, ...below(folders)] },
+      to: { path: `node_modules/${name}/` },
+    })),
+    {
+      name: "only-known-packages",
+      comment: "A new package needs its place written in .arrows.cjs first.",
+      severity: "error",
+      from: { path: "^src/", pathNot: TEST },
       to: {
         dependencyTypes: ["npm", "npm-dev", "npm-optional", "npm-peer", "npm-no-pkg", "npm-unknown"],
-        pathNot: (PACKAGES[folder] ?? []).map((name) => `node_modules/${name.replace(".", "[.]")}/`),
+        pathNot: Object.keys(PACKAGES).map((name) => `node_modules/${name}/`),
       },
-    })),
+    },
     {
       name: "no-cycles",
       comment: "Two files that need each other are one file, or three.",

@@ -28,10 +28,10 @@ function place(path: string, file: ts.SourceFile, node: ts.Node): string {
 }
 
 describe("Each folder of src/", () => {
-  it("has an index.ts", () => {
-    const folders = new Set(FILES.map((path) => path.split("/").slice(0, 2).join("/")));
-    const missing = [...folders].filter((folder) => !INDEXES.includes(`${folder}/index.ts`));
-    expect(missing.filter((folder) => folder !== "src/formats")).toEqual([]);
+  it("has an index.ts, or consists of folders that have one", () => {
+    const indexesAbove = (path: string): readonly string[] =>
+      [2, 3].map((depth) => `${path.split("/").slice(0, depth).join("/")}/index.ts`);
+    expect(FILES.filter((path) => !indexesAbove(path).some((index) => INDEXES.includes(index)))).toEqual([]);
   });
 
   it("has an index.ts for each dialect of formats/", () => {
@@ -90,9 +90,7 @@ describe("Each shipped file", () => {
 
   it("leaves randomness to its caller in the pure folders", () => {
     const pure = FILES.filter((path) =>
-      /^src\/(?:ip|model|formats|dataplane|checks|plan|prove|verify|discover|live|derive|planning|plan-file|review|rule-changes|pins|change|diagnose|watch)\//.test(
-        path,
-      ),
+      /^src\/(?:model|formats|simulate|checks|plan|edit|monitor|hosts\/discover)\//.test(path),
     );
     const random = /Math\.random|(?<!import \{ createHash \} from )"(?:node:)?crypto"/;
     expect(pure.filter((path) => random.test(readFileSync(join(ROOT, path), "utf8")))).toEqual([]);
