@@ -4,6 +4,11 @@
  * For: findings about a snapshot, from configuration or live, alone or as the target of a change.
  * Not for: what happens between two snapshots (`plan/proof`).
  * Law: a rule is a pure function of its input; what is not known is a note or silence, never an error.
+ *
+ * Folders:
+ * - `rules`: one file for each check.
+ * - `facts`: what several checks need to know.
+ * - `findings`: the form of a rule and of its evidence.
  */
 export { buildCheckInput } from "./check-input.js";
 export { findUnmetNeeds } from "./facts/cluster-needs.js";

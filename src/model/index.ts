@@ -5,6 +5,12 @@
  * For: every folder that reads or changes a network as a value.
  * Not for: packets (`simulate/dataplane`), files (`formats`), or anything that does I/O.
  * Law: a value is never mutated; `applyOperation` gives a new host that shares what did not change, or the kernel's refusal.
+ *
+ * Folders:
+ * - `kernel`: what the kernel does with one command or a whole boot, and when it refuses.
+ * - `compare`: the one comparison of two hosts. Every field counts unless the caller ignores it.
+ * - `flannel`: the table that stands for the entries of all nodes; finds it in live state, and writes it out.
+ * - `owners`: which parts of a host belong to other software.
  */
 
 export { ownersOf } from "./address-owners.js";

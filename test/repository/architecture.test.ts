@@ -43,7 +43,7 @@ function circles(all: readonly (readonly string[])[]): readonly string[] {
 describe("The architecture", () => {
   it("has no circle between folders, at any depth", () => {
     expect(circles(arrows())).toEqual([]);
-    expect(circles([...arrows(), ["ip", "model"]])).toContain("model > ip");
+    expect(circles([...arrows(), ["model", "formats"]])).toContain("formats > model");
   });
 
   it("is drawn with every import pointing down", () => {
@@ -55,13 +55,17 @@ describe("The architecture", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("gives each folder a purpose", () => {
+  it("gives each folder a purpose, or the index.ts above it does", () => {
     const items = PAGE.split(/^- /m);
     const missing = shippedFiles()
       .map(foldersOf)
       .filter(([top, ...below]) => {
         const item = items.find((each) => each.startsWith(`\`${top}\`: `));
-        return item === undefined || (top !== "app" && below.some((name) => !item.includes(`\`${name}\``)));
+        const indexes = [`src/${top}/index.ts`, `src/${top}/${below[0]}/index.ts`];
+        const text = [item, ...indexes.filter((path) => existsSync(join(ROOT, path))).map(readPage)].join();
+        return (
+          item === undefined || (top !== "commands" && below.some((name) => !text.includes(`\`${name}\``)))
+        );
       });
     expect(missing).toEqual([]);
   });

@@ -5,6 +5,20 @@
  * Not for: opening connections, files or terminals (`hosts/transport`, `commands`), measuring (`hosts/probe`), deciding whether a change is safe (`plan/proof`).
  * Law: intent before each action and result after it; nothing is done whose intent is not on disk; whoever resumes observes and never assumes;
  * a host that is not confirmed takes its change back by itself.
+ *
+ * Folders:
+ * - `forward`: arms, switches and confirms a phase.
+ * - `gates`: measures and decides after a phase.
+ * - `cluster`: what a phase waits for where members stop or restart, and what its gate asks of etcd.
+ * - `take-back`: takes phases back while the controller lives.
+ * - `kubernetes`: looks at nodes that have restarted, makes their pods anew, and drains them.
+ * - `rounds`: what both directions share, such as claims and waiting for dead-men.
+ * - `host-client`: calls the host program.
+ * - `host-program`: writes the host program's input and parses its answers.
+ * - `journal`: the entries of a journal, and what they say after a crash.
+ * - `ports`: the interfaces to hosts, clock and disk.
+ * - `terms`: the types that these parts share.
+ * - `wording`: their messages.
  */
 
 export { contradictions } from "./compare-with-hosts.js";

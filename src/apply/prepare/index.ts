@@ -4,6 +4,14 @@
  * For: `apply` and the verbs that watch, continue or take back a run.
  * Not for: when to arm, switch, confirm or take back (`apply/engine`).
  * Law: whatever can refuse a run does so before the first host changes.
+ *
+ * Folders:
+ * - `program`: turns a plan into commands, gates and the lengths of deadlines.
+ * - `preflight`: looks at the hosts before a run; `checks` has one file for each question.
+ * - `health`: judges etcd, Kubernetes and services.
+ * - `hooks`: the operator's commands, webhooks and maintenance windows.
+ * - `store`: the folder of a run: journal, locks and requests.
+ * - `systems`: builds and copies NixOS systems.
  */
 
 export { attemptRun } from "./attempt-run.js";

@@ -5,6 +5,11 @@
  * what a person wrote in it.
  * Not for: reaching hosts or writing files (`commands`), or reading a dialect (`formats`).
  * Law: files are masked as they are read; what was guessed has a comment; what a person wrote stays.
+ *
+ * Folders:
+ * - `survey`: the questions to a host, and its answers.
+ * - `pins`: the scripts that look for what else names addresses, and their answers.
+ * - `fleet-file`: updates `pointsman.yaml` in place.
  */
 export { realMacs, withPorts } from "./cables.js";
 export { chooseNames } from "./choose-name.js";

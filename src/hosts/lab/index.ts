@@ -6,6 +6,10 @@
  * Not for: deciding what the hosts are (that follows from a snapshot, in `commands`) or what a change does to them.
  * Law: only addresses inside the lab's own namespaces are touched; whatever is made carries the lab's label, and is found and removed
  * by it also after the process that made it is gone.
+ *
+ * Folders:
+ * - `platforms`: the files of a lab host, for each operating system.
+ * - `root`: the root file systems that lab hosts share.
  */
 
 export { type Cable, type Direction, labCut, labHeal, labLoss, labSlow } from "./impair.js";

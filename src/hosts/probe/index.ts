@@ -6,6 +6,9 @@
  * Not for: opening connections (`hosts/transport`), deciding what is expected (`plan/proof`), or what follows from a disagreement (`apply/engine`).
  * Law: never throws and always ends; what could not be measured says why and is never taken for lost or delivered;
  * a lost answer is asked for once more; a reply from another address than the one that was asked is none; no word of a fleet becomes shell text.
+ *
+ * Folders:
+ * - `state`: prints the network state of a host.
  */
 
 export { askArpPrograms } from "./arp-programs.js";

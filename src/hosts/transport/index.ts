@@ -6,6 +6,9 @@
  * Not for: what is run (`apply/engine`, `hosts/probe`, `commands`), files of the fleet, deciding what an answer means for a run.
  * Law: no word and no input is ever shell text of its own; what was not answered whole is `lost`, never guessed; a host key that is not known
  * is refused unless the caller accepts new ones, one that has changed always; no session, command or process outlives its time.
+ *
+ * Folders:
+ * - `ssh`: does so with OpenSSH.
  */
 export { type LabStartWords, openLabReach } from "./open-lab-reach.js";
 export { openLocalReach } from "./open-local-reach.js";

@@ -4,6 +4,14 @@
  * For: reading what `ip`, `ping`, `tcpdump` and daemons print, with the rules that explain it; hypotheses that the simulator weighs.
  * Not for: asking hosts, or what is wrong in a network that works (`checks`).
  * Law: every cause shows its evidence and names a rival; what is not certain says what is missing; a way out has passed check and plan.
+ *
+ * Folders:
+ * - `paste`: splits a paste at its prompts, and reads its lines as facts.
+ * - `rules`: one rule for each class of fault, in files by subject.
+ * - `likeness`: the words in which each class is met, for guesses and for the order of causes.
+ * - `scene`: a fleet as it was found, and its symptoms.
+ * - `hypotheses`: what may be the matter there, in files by subject.
+ * - `fleet`: weighs them with the simulator, chooses the causes, and tries ways out.
  */
 
 export { diagnosePaste } from "./diagnose.js";

@@ -4,6 +4,14 @@
  * For: reading what other verbs have stored, one document of bounded size made of it, its redaction, and its two formats.
  * Not for: opening files, reaching hosts, or judging a plan or an outage anew.
  * Law: a page says only what its subjects say; the same subjects give the same bytes; text of users stays text.
+ *
+ * Folders:
+ * - `subjects`: reads what other verbs have stored, and a person's notes.
+ * - `flows`: the flows of a state or phase, their matrix, and the way of one.
+ * - `sections`: what each section says.
+ * - `document`: the page before it has a format.
+ * - `redact`: stand-ins for names, addresses and paths.
+ * - `render`: Markdown, and HTML with its template and drawings.
  */
 
 export { buildPage } from "./build-page.js";

@@ -4,6 +4,11 @@
  * For: whatever shows a result to a person or to another program.
  * Not for: producing results, files, terminals or the choice of colours.
  * Law: a renderer is a function of its result alone, ends with a newline, and its JSON fits the published schema.
+ *
+ * Folders:
+ * - `run`: progress, status and the audit of a run.
+ * - `runbook`: a plan as a page for a person.
+ * - `witness-script`: a script that shows a witness on a real kernel.
  */
 export { type CheckResult, countFindings } from "./check-result.js";
 export { escapeXml } from "./escape-xml.js";

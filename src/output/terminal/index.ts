@@ -4,6 +4,9 @@
  * For: the `command.ts` of each verb in `commands`.
  * Not for: what a verb does, or how a result reads (`output/results`).
  * Law: an output file is complete or not there.
+ *
+ * Folders:
+ * - `run`: those of the verbs that work on a run.
  */
 
 export { CommandFailure, orFail, renderFailure, usageFailure } from "./command-failure.js";

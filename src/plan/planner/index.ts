@@ -4,6 +4,9 @@
  * For: which flows must be kept, which strategy is tried, and the way back.
  * Not for: ordering operations (`plan/search`), or judging the states of one phase (`plan/proof`).
  * Law: only what `plan/proof` has proved is called a plan.
+ *
+ * Folders:
+ * - `guests`: what the unlisted guests of a host reach, and lose by a change.
  */
 
 export { buildStraightJudge } from "#plan/proof/index.js";

@@ -5,6 +5,9 @@
  * Not for: finding plans (`plan/search` gets `provePhase` as a parameter) or judging one state (`simulate/dataplane`).
  * Law: the answer equals that of brute force over all states and all choices of the kernel, flow by flow; what is not modelled
  * gives `unknown`, what is too large gives `gave-up`, and neither is ever `proved`.
+ *
+ * Folders:
+ * - `graph`: one graph for each destination, which bounds what may become of a flow in all states.
  */
 export type { WitnessInChange } from "./conditions.js";
 export { findConditions } from "./conditions.js";

@@ -4,6 +4,15 @@
  * For: all that stands under the headline of a plan or of a refusal.
  * Not for: the proof itself, or firewall rules (`edit/firewall`).
  * Law: advice is given only after check and plan have let it pass.
+ *
+ * Folders:
+ * - `advice`: tries each suggested way out before it is printed.
+ * - `caveats`: what the verdict does not cover.
+ * - `gaps`: the open connections and traffic that the steps of a plan break.
+ * - `lines`: compares files statement by statement, and asks the readers which changes the model holds.
+ * - `k3s`: the settings of k3s that stop a plan: unread, changed, or naming a removed address.
+ * - `hosts`: judges hosts that come or go, for which there are no steps.
+ * - `cilium`: the steps of a person from flannel to Cilium, for which there is no plan.
  */
 
 export { type CheckedChange, checkChange } from "./advice/checked-change.js";

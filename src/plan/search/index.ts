@@ -4,6 +4,13 @@
  * For: proposing the shortest safe way; every proposal is judged by a proof that the caller gives.
  * Not for: proving (`plan/proof`), carrying out (`apply/engine`), or wording (`output/results`).
  * Law: what is not proved is never called safe; impossible, gave up and unknown are different answers.
+ *
+ * Folders:
+ * - `phases`: the types of a plan, and the solver that puts stages into phases.
+ * - `search`: proposes phases, and learns from the proof's witnesses.
+ * - `helper-stages`: finds temporary facts that make an order possible.
+ * - `strategies`: what each strategy demands, and the turns of cluster members.
+ * - `wiring`: models changes of cables and switch ports as hosts.
  */
 
 export type {
