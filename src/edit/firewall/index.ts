@@ -2,7 +2,7 @@
  * The firewall rules that a change touches: found, judged, and edited.
  *
  * For: rules that name an old address, ports that the new network needs, rules that differ between both ends.
- * Not for: reading rules (`formats/netfilter`), or leading a packet through them (`dataplane/netfilter`).
+ * Not for: reading rules (`formats/netfilter`), or leading a packet through them (`simulate/dataplane/netfilter`).
  * Law: no plan relies on a rule that is not in force yet.
  */
 

@@ -50,7 +50,7 @@ describe("A diagnosis", () => {
   it("has a case and a place in the manual for each class", () => {
     const classes = RULES.map((rule) => rule.class);
     expect(new Set(CASES.map(({ name }) => name))).toEqual(new Set(classes));
-    const page = read("../../docs/diagnose-paste.md");
+    const page = read("../../../docs/diagnose-paste.md");
     expect(classes.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
   });
 

@@ -2,7 +2,7 @@
  * What a watch asks in a round, and what of the answers is an alarm.
  *
  * For: the wanted state, the ring of peers, findings, alarms, silences, and the texts of events and metrics.
- * Not for: asking hosts, keeping time, files and sockets (`app/watch`).
+ * Not for: asking hosts, keeping time, files and sockets (`commands/watch`).
  * Law: an alarm opens and clears on evidence alone: a host that says nothing clears none; what pods and daemons keep is not compared.
  */
 export type { Alarm } from "./alarms.js";

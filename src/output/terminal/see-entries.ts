@@ -3,7 +3,7 @@ import type { Topic } from "#model/index.js";
 import type { CommandContext } from "./context.js";
 import type { FormatOptions } from "./format-options.js";
 
-/** The package has its manual two folders above dist/terminal. */
+/** The package has its manual three folders above dist/output/terminal. */
 const PAGE = fileURLToPath(new URL("../../../docs/troubleshooting.md", import.meta.url));
 
 /** Names the entries that explain a result, on the standard error: the result itself has no path of this machine. Only beside text. */

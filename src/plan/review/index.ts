@@ -9,7 +9,7 @@
  * - `advice`: tries each suggested way out before it is printed.
  * - `caveats`: what the verdict does not cover.
  * - `gaps`: the open connections and traffic that the steps of a plan break.
- * - `lines`: compares files statement by statement, and asks the readers which changes the model holds.
+ * - `changed-lines`: compares files statement by statement, and asks the readers which changes the model holds.
  * - `k3s`: the settings of k3s that stop a plan: unread, changed, or naming a removed address.
  * - `hosts`: judges hosts that come or go, for which there are no steps.
  * - `cilium`: the steps of a person from flannel to Cilium, for which there is no plan.
@@ -42,7 +42,7 @@ export { judgeHosts } from "./hosts/judge-hosts.js";
 export { findUnknownMac } from "./hosts/unknown-mac.js";
 export { findUnlistedGuests } from "./hosts/unlisted-guests.js";
 export { admitK3sDoubts, findK3sRefusal } from "./k3s/judge-k3s.js";
-export { accountForLines } from "./lines/account-for-lines.js";
-export { type ChangedLine, describeLine } from "./lines/changed-line.js";
-export { findDnsCaveats, stopAtLines } from "./lines/judge-lines.js";
-export { findUnreadFiles } from "./lines/unread-files.js";
+export { accountForLines } from "./changed-lines/account-for-lines.js";
+export { type ChangedLine, describeLine } from "./changed-lines/changed-line.js";
+export { findDnsCaveats, stopAtLines } from "./changed-lines/judge-lines.js";
+export { findUnreadFiles } from "./changed-lines/unread-files.js";

@@ -7,7 +7,7 @@ import { begun, did, exampleProgram, journal, LOST_CELL, RUN } from "../../../..
 import { renderEventLine, renderRunJson, renderStatusJson } from "./render-run-json.js";
 
 function schema(name: string): z.ZodType {
-  const file = new URL(`../../../schemas/${name}.schema.json`, import.meta.url);
+  const file = new URL(`../../../../schemas/${name}.schema.json`, import.meta.url);
   return z.fromJSONSchema(JSON.parse(readFileSync(file, "utf8")));
 }
 

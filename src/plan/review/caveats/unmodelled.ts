@@ -15,7 +15,7 @@ interface Fact {
 
 /**
  * What two sides have differently and no command of a plan speaks of: DHCP clients, ranges and reservations, and what is not modelled of a
- * host's state. The lines of its files are compared in `lines`.
+ * host's state. The lines of its files are compared in `changed-lines`.
  */
 export function findUnmodelledCaveats(before: Network, after: Network): readonly Caveat[] {
   const hostsOf = new Map<string, HostId[]>();
