@@ -43,6 +43,7 @@ const NARROWER = {
     why: "The proof must be readable without the search.",
   },
   "hosts/discover": { to: ["model", "formats"], why: "It reads answers; others ask the hosts." },
+  "hosts/process": { to: ["model"], why: "How a program is started does not depend on what it is for." },
   "hosts/transport": { to: ["model", "hosts/process"], why: "A session does not know who asks, or why." },
   "apply/engine": {
     to: ["model", "plan/search", "plan/proof"],

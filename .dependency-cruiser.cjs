@@ -58,6 +58,13 @@ module.exports = {
       to: { path: `^src/${part}/`, pathNot: PARTS.map((name) => `^src/${name}/index[.]ts$`) },
     })),
     {
+      name: "cli-only-lists-commands",
+      comment: "It sees of a command only how it is registered.",
+      severity: "error",
+      from: { path: "^src/commands/cli/", pathNot: TEST },
+      to: { path: "^src/commands/", pathNot: ["^src/commands/cli/", "/(?:command|index)[.]ts$"] },
+    },
+    {
       name: "dialects-stand-alone",
       comment:
         "A dialect can be read, changed and removed alone; what two of them share is a syntax without meaning, or belongs to model.",

@@ -1,5 +1,4 @@
 import { CommanderError } from "commander";
-import { readPackageVersion } from "#commands/index.js";
 import { COLOURED, PLAIN } from "#output/results/index.js";
 import {
   type CommandContext,
@@ -17,6 +16,7 @@ import {
   topicsOfFailure,
   writeOutputFile,
 } from "#output/terminal/index.js";
+import { readPackageVersion } from "../index.js";
 import { buildProgram } from "./program.js";
 
 /** Cannot be opened by name where it is a socket. */

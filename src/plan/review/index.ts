@@ -34,6 +34,10 @@ export {
 } from "./caveats/find-caveats.js";
 export { assumeMeasured, findMeasuredCaveats } from "./caveats/measured-caveats.js";
 export { few } from "./caveats/messages.js";
+export { accountForLines } from "./changed-lines/account-for-lines.js";
+export { type ChangedLine, describeLine } from "./changed-lines/changed-line.js";
+export { findDnsCaveats, stopAtLines } from "./changed-lines/judge-lines.js";
+export { findUnreadFiles } from "./changed-lines/unread-files.js";
 export { guideToCilium } from "./cilium/guide.js";
 export type { Guide } from "./cilium/messages.js";
 export { findGaps, joinGaps } from "./gaps/find-gaps.js";
@@ -42,7 +46,3 @@ export { judgeHosts } from "./hosts/judge-hosts.js";
 export { findUnknownMac } from "./hosts/unknown-mac.js";
 export { findUnlistedGuests } from "./hosts/unlisted-guests.js";
 export { admitK3sDoubts, findK3sRefusal } from "./k3s/judge-k3s.js";
-export { accountForLines } from "./changed-lines/account-for-lines.js";
-export { type ChangedLine, describeLine } from "./changed-lines/changed-line.js";
-export { findDnsCaveats, stopAtLines } from "./changed-lines/judge-lines.js";
-export { findUnreadFiles } from "./changed-lines/unread-files.js";
