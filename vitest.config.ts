@@ -53,6 +53,13 @@ const LONG = [
   "host-program/taking-back.lab.test.ts",
   "lab-hosts/systemd.lab.test.ts",
   "host-program/verbs.lab.test.ts",
+  "run/apply.lab.test.ts",
+  "rehearse/rehearse.lab.test.ts",
+  "rollout/host-program-contract.lab.test.ts",
+  "test/ipv6/ipv6.lab.test.ts",
+  "transport/sessions.lab.test.ts",
+  "host-program/races.lab.test.ts",
+  "rollout-lab/way-back.lab.test.ts",
 ];
 
 /** Begins with the long files: a run ends with its last one, and the size of a file, by which vitest goes, does not tell how long it takes. */
