@@ -1,0 +1,41 @@
+/** "a, b, c", or "a, b and 1 more" if there are more than `most`. */
+export function list(items: readonly string[], most = items.length): string {
+  const shown = items.slice(0, most).join(", ");
+  return items.length > most ? `${shown} and ${items.length - most} more` : shown;
+}
+
+/** A `list` of names, each in backticks. */
+export function quoted(names: readonly string[], most = names.length): string {
+  return list(
+    names.map((name) => `\`${name}\``),
+    most,
+  );
+}
+
+/** As `quoted`, with "and" before the last name; "nothing" for none. */
+export function quotedAnd(names: readonly string[], most = names.length): string {
+  if (names.length < 2 || names.length > most) return quoted(names, most) || "nothing";
+  return `${quoted(names.slice(0, -1))} and ${quoted(names.slice(-1))}`;
+}
+
+/** "1 host", "2 hosts". */
+export function plural(count: number, one: string, many = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`;
+}
+
+/** The first `length` characters, and "..." if there are more. */
+export function truncate(text: string, length = 120): string {
+  return text.length > length ? `${text.slice(0, length)}...` : text;
+}
+
+/** The text with its first letter in upper case. */
+export function capitalize(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+}
+
+/** The text with a capital letter and a full stop. A first word such as `eth0` or `k3s` is a name and stays as it is. */
+export function sentence(text: string): string {
+  const trimmed = text.trim();
+  const begun = /^[a-z]+[,:]?(?: |$)/.test(trimmed) ? capitalize(trimmed) : trimmed;
+  return /[.!?:]$/.test(trimmed) ? begun : `${begun}.`;
+}
