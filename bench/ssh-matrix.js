@@ -157,7 +157,7 @@ async function measure(size) {
 function isNeeded({ from, to, probe }) {
   const isServer = (/** @type {number} */ number) => number <= SERVERS;
   if (probe.kind !== "tcp" || probe.port === 10250) return true;
-  return isServer(to & 255) && (probe.port === 6443 || isServer(Number(from.slice(1))));
+  return isServer(Number(to) & 255) && (probe.port === 6443 || isServer(Number(from.slice(1))));
 }
 
 /**

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import type { Host, Operation, Segment, StagedHost } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import { type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
 import { type HostSketch, ip, type LinkSketch } from "./fleet-builder.js";
 import { buildStaged } from "./random-network.js";
 
@@ -32,7 +32,7 @@ export function reroutedNetwork(seed: number): Rerouted {
   const owned = whole.flatMap(({ stages }) =>
     stages.flatMap(({ addresses }) => addresses.map(({ ip }) => ip)),
   );
-  const targets = [...new Set(owned.filter((address) => address >>> 24 !== 127)), OUTSIDE];
+  const targets = [...new Set(owned.filter((address) => !isLoopbackIPv4(address))), OUTSIDE];
   return { segments: staged.segments, whole, phases: cutPhases(whole, roll), targets };
 }
 

@@ -1,3 +1,4 @@
+import { compareIps } from "#model/ip/index.js";
 import type { Route } from "./host.js";
 import { optionsKey } from "./route-options.js";
 
@@ -8,7 +9,7 @@ import { optionsKey } from "./route-options.js";
 export function compareRoutes(a: Route, b: Route): number {
   return (
     a.table - b.table ||
-    a.destination.address - b.destination.address ||
+    compareIps(a.destination.address, b.destination.address) ||
     b.destination.length - a.destination.length ||
     a.metric - b.metric
   );

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { describeDifference } from "#model/difference/index.js";
 import { foldOverlays, type Host, hostId, linkName, type Snapshot, writeOutSnapshot } from "#model/index.js";
-import { ipv4 } from "#model/ip/index.js";
+import { ipv4, offsetIp } from "#model/ip/index.js";
 import { classifyHosts, judgeMatrix } from "#simulate/dataplane/index.js";
 import { runs } from "../property-runs.js";
 import { renumberedCluster } from "../renumbered-cluster.js";
@@ -76,7 +76,7 @@ function classCount(snapshot: Snapshot): number {
 
 describe("flannel's table in place of the entries of live hosts", () => {
   it("gives every flow the verdict and the hops that it has with them, also to pods that nobody has", () => {
-    const extra = [...NODES.keys(), 9].map((each) => ipv4(podsOf(each) + 77));
+    const extra = [...NODES.keys(), 9].map((each) => offsetIp(podsOf(each), 77));
     fc.assert(
       fc.property(damaged, (live) => {
         expect(judgeMatrix(foldOverlays(live), { extra })).toEqual(judgeMatrix(live, { extra }));

@@ -1,5 +1,5 @@
 import { compareRoutes, type Host, linkSysctl, type Operation, readSysctl } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { bitsOf, formatIPv4, formatPrefix } from "#model/ip/index.js";
 
 /** The state of a host as lines in an order of their own, so that two states are equal when their lines are. */
 export function comparable(host: Host): readonly string[] {
@@ -67,7 +67,7 @@ function rules(host: Host): string[] {
 /** 224.0.0.0/4 and the like come and go by themselves. */
 function neighbours(host: Host): string[] {
   return host.neighbours
-    .filter((entry) => entry.ip >>> 24 === 10)
+    .filter((entry) => bitsOf(entry.ip) >>> 24 === 10)
     .map(
       (entry) =>
         `neighbour ${entry.link} ${formatIPv4(entry.ip)} ${entry.mac} ${entry.state} proxy ${entry.isProxy}`,

@@ -11,7 +11,15 @@ import {
   type Route,
   type Rule,
 } from "#model/index.js";
-import { broadcastOf, type IPv4, type Mac, parseIPv4, parseMac, parsePrefix } from "#model/ip/index.js";
+import {
+  bitsOf,
+  broadcastOf,
+  type IPv4,
+  type Mac,
+  parseIPv4,
+  parseMac,
+  parsePrefix,
+} from "#model/ip/index.js";
 
 /** A source of numbers in [0, 1) that a seed decides. */
 export type Random = () => number;
@@ -276,7 +284,7 @@ function neighbourChange(random: Random, host: Host): Operation {
   const draw = random();
   if (draw < 0.15) return { kind: "neighbour-flush", link: random() < 0.7 ? one(random, LINKS) : null };
   if (draw < 0.2) return { kind: "route-cache-flush" };
-  const known = host.neighbours.filter((entry) => entry.ip >>> 24 === 10);
+  const known = host.neighbours.filter((entry) => bitsOf(entry.ip) >>> 24 === 10);
   if (draw < 0.35 && known.length > 0) {
     const { link, ip: address, isProxy } = one(random, known);
     return { kind: "neighbour-delete", link, ip: address, isProxy };

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { type Host, hostId, type Snapshot } from "#model/index.js";
-import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { parseIPv4, UNSPECIFIED } from "#model/ip/index.js";
 import { buildRelation } from "#plan/proof/index.js";
 import { buildWorld, judgeFlow, type World } from "#simulate/dataplane/index.js";
 import { allQuestions, type FlowQuestion } from "./fleet-specification.js";
@@ -124,7 +124,7 @@ function judgeChange(before: Snapshot, after: Snapshot, asked: readonly KernelFl
   const [now, then] = [worldOf(0), worldOf(1)];
   const relation = buildRelation(staged, before.segments);
   return asked.map(({ from, to, verdict }) => {
-    const key = { host: now.indexOf.get(hostId(from)) ?? 0, to: parseIPv4(to) ?? (0 as IPv4) };
+    const key = { host: now.indexOf.get(hostId(from)) ?? 0, to: parseIPv4(to) ?? UNSPECIFIED };
     const { verdicts } = judgeFlow(now, key, false);
     const isDefinite = !verdicts.includes("unknown");
     const kept = relation?.judge(then, key) ?? judgeFlow(then, key, false).verdicts;

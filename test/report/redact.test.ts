@@ -19,7 +19,7 @@ function redactLines(lines: readonly string[], hides: readonly string[] = []): r
 }
 
 function sharedBits(texts: readonly string[]): readonly number[] {
-  const bits = texts.map((text) => parseIPv6(text) ?? BigInt(parseIPv4(text) ?? -1));
+  const bits = texts.map((text) => parseIPv6(text) ?? BigInt(Number(parseIPv4(text) ?? -1)));
   return bits.flatMap((one) => bits.map((other) => (one === other ? 0 : (one ^ other).toString(2).length)));
 }
 

@@ -1,5 +1,5 @@
 import type { Host } from "#model/index.js";
-import { contains, type IPv4, ipv4, type Prefix } from "#model/ip/index.js";
+import { contains, type IPv4, ipv4, offsetIp, type Prefix } from "#model/ip/index.js";
 import { withEntries } from "../flannel-entries.js";
 
 /**
@@ -29,6 +29,6 @@ function placesIn({ address, length }: Prefix): readonly IPv4[] {
   if (length === 0) return [ipv4(0xcb007107), ipv4(0xc6336407)];
   const size = 2 ** (32 - length);
   return [0.9, 0.7, 0.55, 0.4, 0.3, 0.15, 0].map((part) =>
-    ipv4(address + Math.min(size - 1, Math.floor(size * part) + 3)),
+    offsetIp(address, Math.min(size - 1, Math.floor(size * part) + 3)),
   );
 }

@@ -12,7 +12,7 @@ import {
   operation,
   type Snapshot,
 } from "#model/index.js";
-import { DEFAULT_PREFIX, formatIPv4, type IPv4, ipv4, prefix } from "#model/ip/index.js";
+import { DEFAULT_PREFIX, formatIPv4, type IPv4, ipv4, offsetIp, prefix } from "#model/ip/index.js";
 import { deriveSnapshot, readDialect } from "#simulate/boot/index.js";
 import { buildSnapshotWorld, judgeFlow } from "#simulate/dataplane/index.js";
 
@@ -84,7 +84,7 @@ function isReached(found: string, { links }: Host): boolean {
 function lansOf(host: Host): readonly Lan[] {
   const stated = host.addresses.flatMap(({ ip, length, peer, link }): readonly Lan[] => {
     if (!hasCable(host, link)) return [];
-    const first = prefix(ip, length).address + (length < 31 ? 1 : 0);
+    const first = offsetIp(prefix(ip, length).address, length < 31 ? 1 : 0);
     const gateway = host.routes.find((route) => route.link === link && route.gateway !== null)?.gateway;
     const other = peer ?? (length === 32 ? gateway : findFree(host, first));
     return other === null || other === undefined ? [] : [{ own: ip, other, length }];
@@ -92,8 +92,8 @@ function lansOf(host: Host): readonly Lan[] {
   return [...(leasesOf(host).length > 0 ? [LEASED] : []), ...stated.slice(0, 4)];
 }
 
-function findFree(host: Host, from: number): IPv4 {
-  return host.addresses.some(({ ip }) => ip === from) ? findFree(host, from + 1) : ipv4(from);
+function findFree(host: Host, from: IPv4): IPv4 {
+  return host.addresses.some(({ ip }) => ip === from) ? findFree(host, offsetIp(from, 1)) : from;
 }
 
 function hasCable({ links }: Host, name: string): boolean {

@@ -1,5 +1,5 @@
 import { type HostId, isClusterLink, type Route } from "#model/index.js";
-import { contains, type IPv4, ipv4, parseIPv4 } from "#model/ip/index.js";
+import { contains, type IPv4, parseIPv4, UNSPECIFIED } from "#model/ip/index.js";
 import {
   compileHost,
   type FlowResult,
@@ -69,7 +69,7 @@ export function severityOfLoss(flows: readonly FailedFlow[]): FindingSeverity {
 export function unicastRoute(input: CheckInput, from: HostId, to: IPv4): Route | null {
   const host = input.snapshot.hosts.get(from);
   if (host === undefined) return null;
-  const key = { source: ipv4(0), destination: to, incoming: null, outgoing: null };
+  const key = { source: UNSPECIFIED, destination: to, incoming: null, outgoing: null };
   const found = lookupRoute(compileHost(host), key);
   return found.kind === "found" && found.route.type === "unicast" ? found.route : null;
 }

@@ -1,5 +1,12 @@
 import type { Host, K3sConfiguration } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import {
+  formatIPv4,
+  type IPv4,
+  isLinkLocalIPv4,
+  isLoopbackIPv4,
+  isMulticastIPv4,
+  UNSPECIFIED,
+} from "#model/ip/index.js";
 
 /**
  * Why k3s does not start on a host in this state, or null: with `--flannel-iface` and without `--node-ip` the link has to have exactly
@@ -15,7 +22,6 @@ export function whyK3sDoesNotStart(host: Host, k3s: K3sConfiguration): string | 
 }
 
 /** As net.IP.IsGlobalUnicast of Go has it: private addresses count; loopback, link-local and multicast ones do not. */
-function isGlobalUnicast(ip: number): boolean {
-  const first = ip >>> 24;
-  return ip !== 0 && first !== 127 && ip >>> 16 !== 0xa9fe && first >>> 4 !== 14;
+function isGlobalUnicast(ip: IPv4): boolean {
+  return ip !== UNSPECIFIED && !isLoopbackIPv4(ip) && !isLinkLocalIPv4(ip) && !isMulticastIPv4(ip);
 }

@@ -7,7 +7,7 @@ import {
   type Route,
   type Snapshot,
 } from "#model/index.js";
-import { contains, formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
+import { compareIps, contains, formatIPv4, formatPrefix, type IPv4 } from "#model/ip/index.js";
 import { compileHost, topologyOf } from "#simulate/dataplane/index.js";
 import { addressesOf } from "./topology.js";
 
@@ -82,7 +82,7 @@ export function alternatives(snapshot: Snapshot, host: Host, instead: IPv4): rea
       .map((placed) => ({ address: placed.address.ip, owner: placed.host })),
   );
   const isPreferred = (one: Alternative): number => (owners.has(one.owner.id) ? 0 : 1);
-  return found.sort((a, b) => isPreferred(a) - isPreferred(b) || a.address - b.address);
+  return found.sort((a, b) => isPreferred(a) - isPreferred(b) || compareIps(a.address, b.address));
 }
 
 /** Whether the host forwards what arrives on the link. */

@@ -1,5 +1,14 @@
 import { type Address, type Group, type HostId, networkOf, type Operation, operation } from "#model/index.js";
-import { contains, formatIPv4, type IPv4, ipv4, overlaps, type Prefix, prefix } from "#model/ip/index.js";
+import {
+  broadcastOf,
+  contains,
+  formatIPv4,
+  type IPv4,
+  offsetIp,
+  overlaps,
+  type Prefix,
+  prefix,
+} from "#model/ip/index.js";
 import type { Advice } from "../findings/rule.js";
 import type { Placed } from "./topology.js";
 
@@ -70,17 +79,16 @@ function addressAdd(
   ip: IPv4,
   length: number,
 ): Operation {
-  const network = prefix(ip, length);
-  const last = ipv4((network.address | (0xffffffff >>> length)) >>> 0);
+  const last = broadcastOf(ip, length);
   const address = operation.address({ link, ip, length, broadcast: broadcast === null ? null : last });
   return { kind: "address-add", address };
 }
 
 /** The first address of a network that none of these has; null where the first few are taken. */
 function freeAddress(network: Prefix, taken: readonly Placed[]): IPv4 | null {
-  const owned = new Set<number>(taken.map(({ address }) => address.ip));
+  const owned = new Set(taken.map(({ address }) => address.ip));
   for (let offset = 1; offset < 255; offset++) {
-    const candidate = ipv4((network.address + offset) >>> 0);
+    const candidate = offsetIp(network.address, offset);
     if (contains(network, candidate) && !owned.has(candidate)) return candidate;
   }
   return null;

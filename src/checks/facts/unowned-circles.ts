@@ -1,5 +1,5 @@
 import { type Host, type HostId, rowOf } from "#model/index.js";
-import { type IPv4, ipv4, type Prefix } from "#model/ip/index.js";
+import { addressCount, type IPv4, ipv4, offsetIp, type Prefix } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { unicastRoute } from "./flow-cause.js";
@@ -36,9 +36,9 @@ export function unownedCircles(input: CheckInput): readonly Circle[] {
 /** TEST-NET-1 (RFC 5737) for the default route, else the highest free host address among the last few. */
 function strangerOf(network: Prefix, isFree: (address: IPv4) => boolean): IPv4 | null {
   if (network.length === 0) return ipv4(0xc0000201);
-  const size = 2 ** (32 - network.length);
+  const size = addressCount(network.length);
   for (let offset = size - 2; offset > 0 && offset > size - 18; offset--) {
-    const candidate = ipv4(network.address + offset);
+    const candidate = offsetIp(network.address, offset);
     if (isFree(candidate)) return candidate;
   }
   return null;

@@ -1,5 +1,5 @@
 import { type Address, type Host, isClusterLink, type Link, networkOf, vrfOf } from "#model/index.js";
-import { formatPrefix, overlaps, samePrefix } from "#model/ip/index.js";
+import { compareIps, formatPrefix, overlaps, samePrefix } from "#model/ip/index.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
 /** Two links of one host whose networks share addresses. */
@@ -28,7 +28,7 @@ function checkHost(host: Host): readonly Found[] {
 function overlappingPairs(addresses: readonly Address[]): readonly (readonly [Address, Address])[] {
   const placed = addresses.map((address, place) => ({ address, place, network: networkOf(address) }));
   const sorted = placed.toSorted(
-    (a, b) => a.network.address - b.network.address || a.network.length - b.network.length,
+    (a, b) => compareIps(a.network.address, b.network.address) || a.network.length - b.network.length,
   );
   const pairs: (readonly [(typeof placed)[number], (typeof placed)[number]])[] = [];
   let around: typeof placed = [];

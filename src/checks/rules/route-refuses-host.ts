@@ -1,5 +1,5 @@
 import { addTo, type Host, isClusterLink, type Route } from "#model/index.js";
-import { formatIPv4, formatPrefix, ipv4 } from "#model/ip/index.js";
+import { formatIPv4, formatPrefix, UNSPECIFIED } from "#model/ip/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";
 import { allAddresses, type Placed } from "../facts/topology.js";
@@ -40,7 +40,7 @@ function checkHost(input: CheckInput, host: Host, targets: readonly Placed[]): r
 }
 
 function refusingRoute(host: Host, { address }: Placed): Route | null {
-  const key = { source: ipv4(0), destination: address.ip, incoming: null, outgoing: null };
+  const key = { source: UNSPECIFIED, destination: address.ip, incoming: null, outgoing: null };
   const found = lookupRoute(compileHost(host), key);
   return found.kind === "refused" ? found.route : null;
 }

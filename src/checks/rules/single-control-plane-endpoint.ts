@@ -1,5 +1,15 @@
 import { grouped, nodeAddressOf } from "#model/index.js";
-import { broadcastOf, contains, formatIPv4, type IPv4, ipv4, parseIPv4, prefix } from "#model/ip/index.js";
+import {
+  broadcastOf,
+  compareIps,
+  contains,
+  formatIPv4,
+  type IPv4,
+  offsetIp,
+  parseIPv4,
+  prefix,
+  UNSPECIFIED,
+} from "#model/ip/index.js";
 import { type ClusterView, clustersOf, endpointOf, type MemberView } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { type Advice, type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -83,8 +93,12 @@ function adviseVip(
     !taken.has(ip) &&
     !ranges.some(({ first, last }) => first <= ip && ip <= last) &&
     own.every((one) => contains(prefix(one.ip, one.length), ip) && ip !== broadcastOf(one.ip, one.length));
-  const last = Math.max(...own.map(({ ip }) => ip));
-  const ip = Array.from({ length: MAX_DISTANCE }, (_, index) => ipv4(last + index + 1)).find(isFree);
+  const last =
+    own
+      .map(({ ip }) => ip)
+      .sort(compareIps)
+      .at(-1) ?? UNSPECIFIED;
+  const ip = Array.from({ length: MAX_DISTANCE }, (_, index) => offsetIp(last, index + 1)).find(isFree);
   if (ip === undefined) return [];
   const words = `Give the control plane a virtual address: write \`changes: [{ cluster: ${name}, vip: ${formatIPv4(ip)} }]\` into a change file, for \`pointsman plan --change\`. No host of the fleet has that address; see that nobody else does.`;
   return [{ words, steps: [], virtualAddress: { cluster: name, ip } }];

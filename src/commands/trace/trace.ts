@@ -10,7 +10,7 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIPv4, type IPv4, isLoopbackIPv4, parseIPv4 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import {
   buildSnapshotWorld,
@@ -126,7 +126,7 @@ function findTarget(snapshot: Snapshot, world: World, name: string): Result<Targ
 
 /** The first global address: what the others have in their tables and name servers. */
 function addressOf(host: Host): Result<Target, Failure> {
-  const own = host.addresses.filter((address) => address.ip >>> 24 !== 127);
+  const own = host.addresses.filter((address) => !isLoopbackIPv4(address.ip));
   const chosen = own.find((address) => address.scope === "global") ?? own[0];
   if (chosen === undefined) return err(say.noAddress(host.id));
   const others = own.filter((address) => address.ip !== chosen.ip).map((address) => formatIPv4(address.ip));

@@ -11,7 +11,7 @@ import {
   MAIN_TABLE,
   type Route,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, type IPv4, ipv4, maskOf, type Prefix } from "#model/ip/index.js";
+import { formatIPv4, formatPrefix, hostPart, type IPv4, offsetIp, type Prefix } from "#model/ip/index.js";
 
 /** A host on the way from what its files say to what they should say; the wishes of a change file are carried out on it. */
 export interface HostAim {
@@ -150,5 +150,5 @@ export function aimedText({ ip, length, link }: AimedAddress): string {
 
 /** The address that keeps its host part when its network changes. */
 export function movedInto(ip: IPv4, from: Prefix, to: Prefix): IPv4 {
-  return ipv4(to.address | (ip & ~maskOf(from.length)));
+  return offsetIp(to.address, hostPart(ip, from.length));
 }

@@ -1,6 +1,16 @@
 import { parseAddresses } from "#formats/netfilter/index.js";
 import { type Address, type Host, type HostId, isClusterLink, type Snapshot } from "#model/index.js";
-import { formatIPv4, formatPrefix, type IPv4, ipv4, prefix } from "#model/ip/index.js";
+import {
+  addressCount,
+  bitsOf,
+  formatIPv4,
+  formatPrefix,
+  hostPart,
+  type IPv4,
+  ipDistance,
+  ipv4,
+  prefix,
+} from "#model/ip/index.js";
 import type { Span } from "./held-rules.js";
 
 /** An address that a host gives up. */
@@ -32,7 +42,7 @@ export function findRenumbering(before: Snapshot, after: Snapshot): Renumbering 
       const onLink = got.filter(({ link }) => link === address.link);
       const isAlone = gone.filter(({ link }) => link === address.link).length === 1;
       const choices = [
-        onLink.filter(({ ip }) => ip % 256 === address.ip % 256),
+        onLink.filter(({ ip }) => hostPart(ip, 24) === hostPart(address.ip, 24)),
         isAlone ? onLink : [],
         gone.length === 1 ? got : [],
       ];
@@ -55,7 +65,7 @@ function without(all: readonly Address[], others: readonly Address[]): readonly 
 
 /** Whether an address is among these. */
 export function holds(spans: readonly Span[], ip: IPv4 | null): boolean {
-  return ip !== null && spans.some(({ from, to }) => from <= ip && ip <= to);
+  return ip !== null && spans.some(({ from, to }) => from <= bitsOf(ip) && bitsOf(ip) <= to);
 }
 
 /** What stands for the hosts that leave an address or network: the network that they move into together, never a wider one, else each new address. */
@@ -66,8 +76,8 @@ export function successorsOf(word: string, { moves }: Renumbering): readonly str
     to !== null && holds([span], from) && !holds([span], to) ? [{ from, to, length }] : [],
   );
   const length = 32 - Math.log2(span.to - span.from + 1);
-  const [start, ...others] = new Set(leaving.map(({ from, to }) => to - (from - span.from)));
-  const isWhole = start !== undefined && others.length === 0 && start % 2 ** (32 - length) === 0;
+  const [start, ...others] = new Set(leaving.map(({ from, to }) => span.from + ipDistance(from, to)));
+  const isWhole = start !== undefined && others.length === 0 && start % addressCount(length) === 0;
   return isWhole && word.includes("/") && leaving.every((move) => move.length <= length)
     ? [formatPrefix(prefix(ipv4(start), length))]
     : leaving.map(({ to }) => formatIPv4(to));

@@ -50,10 +50,7 @@ export function findFollowers(hosts: readonly Host[], renumbering: Renumbering):
 /** An address without a successor counts where no host is left in what the rule names. */
 function leaving(spans: readonly Span[], { moves, held }: Renumbering): readonly Move[] {
   return moves.filter(({ from, to }) =>
-    spans.some(
-      (span) =>
-        span.from <= from && from <= span.to && !(to === null ? held : [to]).some((ip) => holds([span], ip)),
-    ),
+    spans.some((span) => holds([span], from) && !(to === null ? held : [to]).some((ip) => holds([span], ip))),
   );
 }
 

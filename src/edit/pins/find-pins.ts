@@ -87,6 +87,7 @@ function indexEdits({ files, tree }: Changed): (host: HostId | null, place: stri
 }
 
 function withSuccessor(word: string, { moves }: Losses): Pin["names"][number] {
-  const next = moves.get(parseIPv4(word) ?? -1)?.to ?? null;
+  const ip = parseIPv4(word);
+  const next = ip === null ? null : (moves.get(ip)?.to ?? null);
   return next === null ? { old: word } : { old: word, new: formatIPv4(next) };
 }

@@ -1,7 +1,7 @@
 import { findRenumbering, type Move } from "#edit/firewall/index.js";
 import { parseAddresses } from "#formats/netfilter/index.js";
 import { cached, type HostId } from "#model/index.js";
-import { broadcastOf, type IPv4, parseIPv4, prefix } from "#model/ip/index.js";
+import { bitsOf, type IPv4, ipv4, parseIPv4, prefix, spanOf } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 interface Span {
@@ -19,7 +19,7 @@ interface LeftSubnet extends Span {
 /** What a change takes away. */
 export interface Losses {
   /** By old address. One that merely goes over to another host is not among them. */
-  readonly moves: ReadonlyMap<number, Move>;
+  readonly moves: ReadonlyMap<IPv4, Move>;
   /** Whether an address, network or range, as a file writes it, stops being right. */
   readonly isLost: (word: string) => boolean;
   /** The same for what has to lie in a subnet of its host, such as a virtual address; null stands for any host. */
@@ -33,7 +33,7 @@ export function findLosses(before: Network, after: Network): Losses {
   const virtual = new Set(before.fleet?.clusters.map(({ vip }) => vip));
   const held = renumbering.held.filter((ip) => !virtual.has(ip));
   const stays = new Set(renumbering.held);
-  const moves = new Map<number, Move>(
+  const moves = new Map<IPv4, Move>(
     renumbering.moves
       .filter(({ from, to }) => to !== null || !stays.has(from))
       .map((move) => [move.from, move]),
@@ -41,12 +41,12 @@ export function findLosses(before: Network, after: Network): Losses {
   const subnets = findLeftSubnets([...moves.values()], { before, after }, held);
   const losesMove = (span: Span): boolean =>
     span.from === span.to
-      ? moves.has(span.from)
+      ? moves.has(ipv4(span.from))
       : [...moves.values()].some(
           ({ from, to }) => holds(span, from) && !(to === null ? held : [to]).some((ip) => holds(span, ip)),
         );
   const around = (span: Span): readonly LeftSubnet[] =>
-    subnets.filter((subnet) => holds(subnet, span.from) && holds(subnet, span.to));
+    subnets.filter((subnet) => holds(subnet, ipv4(span.from)) && holds(subnet, ipv4(span.to)));
   const loses = (span: Span | null): boolean =>
     span !== null && (losesMove(span) || around(span).some(({ isEmpty }) => isEmpty));
   const known = new Map<string, boolean>();
@@ -70,7 +70,7 @@ function findLeftSubnets(
   const isHeld = new Set(held);
   for (const { host, from } of moves) {
     const length = before.snapshot.hosts.get(host)?.addresses.find(({ ip }) => ip === from)?.length ?? 32;
-    const span = { from: prefix(from, length).address, to: broadcastOf(from, length) };
+    const span = spanOf(prefix(from, length));
     const kept = after.snapshot.hosts.get(host)?.addresses ?? [];
     if (length === 32 || kept.some(({ ip }) => isHeld.has(ip) && holds(span, ip))) continue;
     cached(subnets, `${span.from}/${length}`, () => ({
@@ -84,9 +84,9 @@ function findLeftSubnets(
 /** `10.0.0.9/24` is one address here, and `10.0.0.16/28` a pool. */
 function parseOnLink(word: string): Span | null {
   const [span, ip] = [parseAddresses(word), parseIPv4(word.split("/")[0] ?? "")];
-  return span === null || ip === null || ip === span.from ? span : { from: ip, to: ip };
+  return span === null || ip === null || bitsOf(ip) === span.from ? span : spanOf(prefix(ip, 32));
 }
 
-function holds({ from, to }: Span, ip: number): boolean {
-  return from <= ip && ip <= to;
+function holds({ from, to }: Span, ip: IPv4): boolean {
+  return from <= bitsOf(ip) && bitsOf(ip) <= to;
 }

@@ -1,5 +1,6 @@
 import { parseIpCommand } from "#formats/commands/index.js";
 import { type Issue, MAIN_TABLE, type Source } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import type { Wish } from "./change.js";
 import { message } from "./messages.js";
 
@@ -21,8 +22,8 @@ export function convertNewRoute(text: string, source: Source): Wish | Issue {
 function whyNotPlain(route: {
   readonly type: string;
   readonly table: number;
-  readonly preferredSource: number | null;
-  readonly gateway: number | null;
+  readonly preferredSource: IPv4 | null;
+  readonly gateway: IPv4 | null;
   readonly isOnlink: boolean;
 }): string | null {
   if (route.type !== "unicast") return `a route of type \`${route.type}\` is written by hand`;

@@ -1,6 +1,6 @@
 import { keySourceAt, type ParsedDocument, sourceAt } from "#formats/document/index.js";
 import type { Issue } from "#model/index.js";
-import { formatPrefix, parseCidr, parseIPv4 } from "#model/ip/index.js";
+import { formatPrefix, type IPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { ForwardedNetwork, StatedRouter } from "./change.js";
 import { parseForwarded } from "./forwarded-network.js";
 import { message } from "./messages.js";
@@ -11,7 +11,7 @@ export function convertRouters(
   { document, tree }: ParsedDocument<ChangeDocument>,
   issues: Issue[],
 ): readonly StatedRouter[] {
-  const addresses = new Set<number>();
+  const addresses = new Set<IPv4>();
   return Object.entries(document.routers ?? {}).flatMap(([text, router]) => {
     const source = keySourceAt(tree, ["routers", text]);
     const cidr = parseCidr(text);

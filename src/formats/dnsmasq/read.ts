@@ -6,7 +6,7 @@ import {
   type HostConfiguration,
   type Issue,
 } from "#model/index.js";
-import { formatIPv4, prefix } from "#model/ip/index.js";
+import { formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
 import { type Client, parseClient, parseOption, parseRange, type Range } from "./entries.js";
 import { loadSettings } from "./files.js";
 import { say } from "./messages.js";
@@ -40,7 +40,7 @@ export function readDnsmasq(tree: ConfigurationTree, path: string): HostConfigur
 }
 
 function readClients(settings: readonly Setting[], issues: Issue[]): readonly Client[] {
-  const taken = new Set<number>();
+  const taken = new Set<IPv4>();
   return settings.flatMap((setting) => {
     const client = parseClient(setting, issues);
     if (client === null || client.ip === null) return client ?? [];

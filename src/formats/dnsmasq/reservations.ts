@@ -1,5 +1,6 @@
 import { addTo, type DhcpReservation, type Issue } from "#model/index.js";
 import {
+  commonLength,
   contains,
   formatIPv4,
   type IPv4,
@@ -7,6 +8,7 @@ import {
   parseIPv4,
   parseNetmask,
   prefix,
+  UNSPECIFIED,
 } from "#model/ip/index.js";
 import type { Client, Option, Range } from "./entries.js";
 import { say } from "./messages.js";
@@ -54,7 +56,7 @@ function nameOf({ name }: Client): readonly string[] {
 function rangesOf({ ranges }: Server, ip: IPv4): readonly Range[] {
   const masked = ranges.filter(({ first, length }) => length !== null && contains(prefix(first, length), ip));
   const shared = ({ first, last }: Range): number =>
-    Math.max(Math.clz32(first ^ ip), Math.clz32((last ?? first) ^ ip));
+    Math.max(commonLength(first, ip), commonLength(last ?? first, ip));
   const near = ranges.filter(
     (range) => range.length === null && (isWithin(range, ip) || shared(range) >= 24),
   );
@@ -134,7 +136,7 @@ function routerOf(option: Option | null): Offer {
   if (text === undefined) return { gateway: null };
   const gateway = parseIPv4(text);
   if (gateway === null) return { routes: "unread" };
-  return gateway === 0 ? {} : { gateway };
+  return gateway === UNSPECIFIED ? {} : { gateway };
 }
 
 function routesOf(option: Option | null): NonNullable<Offer["routes"]> {

@@ -10,7 +10,7 @@ import {
   routeText,
   type Source,
 } from "#model/index.js";
-import { broadcastOf, formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { broadcastOf, formatIPv4, type IPv4, ipDistance, LIMITED_BROADCAST } from "#model/ip/index.js";
 import { companionSteps } from "./address-companions.js";
 import { FLAGS } from "./flags.js";
 
@@ -92,7 +92,9 @@ export function addressText(address: Address): string {
 /** None, that of the network, or what netifd gives an address of a network without one (/31 and /32). */
 export function isUsualBroadcast({ broadcast, ip, length }: Address): boolean {
   return (
-    broadcast === null || broadcast === broadcastOf(ip, length) || (length >= 31 && broadcast === 0xffffffff)
+    broadcast === null ||
+    broadcast === broadcastOf(ip, length) ||
+    (length >= 31 && broadcast === LIMITED_BROADCAST)
   );
 }
 
@@ -137,8 +139,8 @@ export function fingerprint(fact: unknown): string {
 
 /** A range moves with its network; what the file says is where in it the range lies. */
 function rangeText({ link, network, first, last }: DhcpRange): string {
-  const start = network === null ? formatIPv4(first) : `+${first - network.address}`;
-  return `DHCP range of ${last - first + 1} from ${start} on ${link ?? "no link"}`;
+  const start = network === null ? formatIPv4(first) : `+${ipDistance(network.address, first)}`;
+  return `DHCP range of ${ipDistance(first, last) + 1} from ${start} on ${link ?? "no link"}`;
 }
 
 function k3sTexts(k3s: K3sConfiguration | null): readonly string[] {

@@ -9,7 +9,7 @@ import {
   type Operation,
   type Route,
 } from "#model/index.js";
-import { hostPrefix, samePrefix } from "#model/ip/index.js";
+import { hostPrefix, type IPv4, samePrefix } from "#model/ip/index.js";
 import type { AddressChange, RouteChange } from "./change.js";
 import type { EditedRoute } from "./configuration-edit.js";
 import { addressOfStep, mtusOf, routeOfStep } from "./configuration-facts.js";
@@ -42,9 +42,9 @@ function routeSteps({ steps }: HostConfiguration, route: EditedRoute): readonly 
   return plain.length > 0 ? plain : ofMetric(route.metric);
 }
 
-const byDestination = new WeakMap<readonly BootStep[], ReadonlyMap<number | null, readonly BootStep[]>>();
+const byDestination = new WeakMap<readonly BootStep[], ReadonlyMap<IPv4 | null, readonly BootStep[]>>();
 
-function indexRoutes(steps: readonly BootStep[]): ReadonlyMap<number | null, readonly BootStep[]> {
+function indexRoutes(steps: readonly BootStep[]): ReadonlyMap<IPv4 | null, readonly BootStep[]> {
   return groupBy(steps, ({ operation }) =>
     "route" in operation ? operation.route.destination.address : null,
   );

@@ -1,4 +1,3 @@
-import type { IPv4 } from "#model/ip/index.js";
 import type { IfaceStanza, InterfaceOption } from "./document.js";
 import type { Flavour } from "./draft.js";
 import { canonicalName, optionOf } from "./interfaces.js";
@@ -12,13 +11,6 @@ export interface AddressDetails {
 }
 
 type Detail = keyof AddressDetails;
-
-/** The length of the class that an address was in before CIDR (RFC 791). */
-export function classfulLength(ip: IPv4): number {
-  const first = ip >>> 24;
-  if (first < 128) return 8;
-  return first < 192 ? 16 : 24;
-}
 
 /**
  * The details of each `address` line of some stanzas. Debian's ifupdown has one address in a stanza, and all lines are for it. ifupdown2

@@ -1,8 +1,17 @@
 import { parseLength } from "#formats/reading/index.js";
 import type { Scope, Source } from "#model/index.js";
 import { linkName, operation } from "#model/index.js";
-import { broadcastOf, DEFAULT_PREFIX, type IPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
-import { type AddressDetails, addressDetails, classfulLength } from "./address-details.js";
+import {
+  broadcastOf,
+  classfulLength,
+  DEFAULT_PREFIX,
+  type IPv4,
+  isLoopbackIPv4,
+  parseCidr,
+  parseIPv4,
+  UNSPECIFIED,
+} from "#model/ip/index.js";
+import { type AddressDetails, addressDetails } from "./address-details.js";
 import type { IfaceStanza, InterfaceOption } from "./document.js";
 import { addStep, type Draft } from "./draft.js";
 import { optionOf } from "./interfaces.js";
@@ -80,7 +89,7 @@ function addAddress(
   const { netmask, broadcast, scope, pointopoint } = place.details;
   const cidr = readAddress(netmask, option, draft);
   // The kernel takes 0.0.0.0 and adds nothing.
-  if (cidr === null || cidr.ip === 0) return;
+  if (cidr === null || cidr.ip === UNSPECIFIED) return;
   const { ip } = cidr;
   // With a peer the length is the peer's.
   const peer =
@@ -94,7 +103,7 @@ function addAddress(
     peer: peer?.address ?? readIPv4(pointopoint, draft),
     broadcast: readBroadcast(broadcast, cidr, draft),
     scope:
-      scope === null && ip >>> 24 === 127 && draft.flavour === "ifupdown" ? "host" : readScope(scope, draft),
+      scope === null && isLoopbackIPv4(ip) && draft.flavour === "ifupdown" ? "host" : readScope(scope, draft),
     source,
   });
   addStep(draft, { kind: "address-add", address: added }, { unit: place.unit, source });

@@ -1,7 +1,14 @@
 import { parseIpCommand } from "#formats/commands/index.js";
 import { err, type LinkName, linkName, type Operation, ok, operation, type Result } from "#model/index.js";
-import { broadcastOf, type IPv4, parseCidr, parseIPv4, parseNetmask, prefix } from "#model/ip/index.js";
-import { classfulLength } from "./address-details.js";
+import {
+  broadcastOf,
+  classfulLength,
+  type IPv4,
+  parseCidr,
+  parseIPv4,
+  parseNetmask,
+  prefix,
+} from "#model/ip/index.js";
 import { switchArp } from "./arp.js";
 import { deleteAddresses, prependRoute, type Reading, withState } from "./command-context.js";
 import type { Draft } from "./draft.js";

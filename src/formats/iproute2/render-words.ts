@@ -10,7 +10,7 @@ import {
   routeOptions,
   type Scope,
 } from "#model/index.js";
-import { broadcastOf, formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { broadcastOf, formatIPv4, formatPrefix, isLoopbackIPv4 } from "#model/ip/index.js";
 
 type Words = readonly (string | number)[];
 
@@ -35,7 +35,7 @@ function broadcastWords(address: Address): Words {
 
 /** What `ip addr add` takes where no scope is given (ip/ipaddress.c, default_scope). */
 function defaultAddressScope(address: Address): Scope {
-  return address.ip >>> 24 === 127 ? "host" : "global";
+  return isLoopbackIPv4(address.ip) ? "host" : "global";
 }
 
 /** What follows `ip route add`, `append` and `replace`. */

@@ -6,17 +6,25 @@ import {
   type Pattern,
   TCP_FLAG,
 } from "#model/index.js";
-import { parseIPv4, parseMac } from "#model/ip/index.js";
+import { parseMac } from "#model/ip/index.js";
 import { exactly } from "./build.js";
 import { fieldsOf, listOf, textOf, unwrap } from "./nft-json.js";
-import { named, parseAddresses, parseIcmp, parseNumber, parsePort, parseProtocol } from "./values.js";
+import {
+  named,
+  parseAddressBits,
+  parseAddresses,
+  parseIcmp,
+  parseNumber,
+  parsePort,
+  parseProtocol,
+} from "./values.js";
 
 /** How the words that an expression is compared with are read. */
 export type ValueType = keyof typeof WORDS;
 
 const WORDS = {
   number: parseNumber,
-  address: parseIPv4,
+  address: parseAddressBits,
   port: parsePort,
   mac: parseMac,
   // Any other name is of no protocol that is followed.

@@ -1,4 +1,4 @@
-import { broadcastOf, parseIPv4, parseNetmask, prefix } from "#model/ip/index.js";
+import { bitsOf, parseIPv4, parseNetmask, prefix, spanOf } from "#model/ip/index.js";
 
 /** Numbers from and to, both included. */
 export interface Range {
@@ -24,12 +24,18 @@ export function parseMasked(text: string): { readonly value: number; readonly ma
 
 /** `A`, `A/24`, `A/255.255.255.0` or `A-B`. */
 export function parseAddresses(text: string): Range | null {
-  if (text.includes("-")) return toRange(text.split("-").map(parseIPv4));
+  if (text.includes("-")) return toRange(text.split("-").map(parseAddressBits));
   const [first = "", mask = "32"] = text.split("/");
   const address = parseIPv4(first);
   const length = mask.includes(".") ? parseNetmask(mask) : parseNumber(mask);
   if (address === null || length === null || length > 32) return null;
-  return { from: prefix(address, length).address, to: broadcastOf(address, length) };
+  return spanOf(prefix(address, length));
+}
+
+/** One address as the number that rules compare. */
+export function parseAddressBits(text: string): number | null {
+  const address = parseIPv4(text);
+  return address === null ? null : bitsOf(address);
 }
 
 /** `80`, `80:90`, `80-90`, `:90` or `80:`. */

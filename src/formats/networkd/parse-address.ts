@@ -1,7 +1,7 @@
 import { ipv6SettingOf, parseScope } from "#formats/reading/index.js";
 import { type DeclaredAddress, type DeclaredIpv6, type Placed, readBoolean } from "#formats/systemd/index.js";
 import { readIpv6Address, type Scope, type Source } from "#model/index.js";
-import { type IPv4, isZeroIPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
+import { classfulLength, type IPv4, isZeroIPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { NetworkAddress } from "./document.js";
 import { ADDRESS_KEYS } from "./known-keys.js";
 import { listSections } from "./list-sections.js";
@@ -110,7 +110,7 @@ function lengthOf({ value: { ip, length, text }, source }: Placed<End>, { host, 
   if (length !== null) return length;
   const isHostLength =
     hasRelease(host, RELEASE.hostLength) ?? (host === undefined || host.os === "nixos" ? true : null);
-  const ofClass = [8, 8, 16, 24][ip >>> 30] ?? 32;
+  const ofClass = classfulLength(ip);
   if (isHostLength === null) issues.push(networkdIssue("length-by-release", source, text, String(ofClass)));
   else issues.push(networkdIssue("no-prefix-length", source, text, String(isHostLength ? 32 : ofClass)));
   return isHostLength === false ? ofClass : 32;

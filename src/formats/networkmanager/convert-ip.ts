@@ -8,6 +8,7 @@ import {
   DEFAULT_PREFIX,
   hostPrefix,
   ipv4,
+  LOCALHOST,
   prefix,
 } from "#model/ip/index.js";
 import { stepOf } from "./convert-links.js";
@@ -15,7 +16,6 @@ import type { ProfileRoute } from "./profile.js";
 import type { Activation } from "./select.js";
 
 /** The kernel has given the loopback this one. */
-const LOCALHOST = ipv4(0x7f000001);
 
 /** An activation with the metric that its routes have unless they name one. */
 export interface Ranked extends Activation {

@@ -1,18 +1,26 @@
 import type { Placed } from "#formats/systemd/index.js";
 import type { DhcpRange, LinkName, RuleCommand } from "#model/index.js";
-import { type Cidr, formatPrefix, ipv4, prefix } from "#model/ip/index.js";
+import {
+  addressCount,
+  type Cidr,
+  formatPrefix,
+  hostPart,
+  networkPart,
+  offsetIp,
+  prefix,
+} from "#model/ip/index.js";
 
 /** What dnsmasq hands out on a shared link: the larger side of the address within its /24, less a few next to it; nm-dnsmasq-utils.c. */
 export function sharedRange(link: LinkName, { value, source }: Placed<Cidr>): readonly DhcpRange[] {
   if (value.length > 30) return [];
   const length = Math.max(value.length, 24);
-  const lowest = prefix(value.address, length).address + 1;
-  const highest = lowest + 2 ** (32 - length) - 3;
-  const own = Math.min(Math.max(value.address, lowest), highest);
+  const base = networkPart(value.address, length);
+  const [lowest, highest] = [1, addressCount(length) - 2];
+  const own = Math.min(Math.max(hostPart(value.address, length), lowest), highest);
   const gap = (room: number): number => 1 + Math.min(Math.floor(room / 10), 8);
   const isHigh = own > (lowest + highest) / 2;
-  const first = ipv4(isHigh ? lowest : own + gap(highest - own));
-  const last = ipv4(isHigh ? own - gap(own - lowest) : highest);
+  const first = offsetIp(base, isHigh ? lowest : own + gap(highest - own));
+  const last = offsetIp(base, isHigh ? own - gap(own - lowest) : highest);
   return [{ link, network: prefix(value.address, value.length), first, last, source }];
 }
 

@@ -7,7 +7,7 @@ import {
   type Issue,
   lookUpGateway,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix, hostPrefix } from "#model/ip/index.js";
+import { formatIPv4, formatPrefix, hostPrefix, type IPv4 } from "#model/ip/index.js";
 import { habitStep, type IpSteps, type PlacedRoute, type Ranked, routeStep } from "./convert-ip.js";
 import { stepOf } from "./convert-links.js";
 import { keyfileIssue } from "./messages.js";
@@ -40,7 +40,7 @@ export function findDoubtfulRoutes(links: readonly Configured[]): readonly Issue
 }
 
 function findForeignSources(links: readonly Configured[]): readonly Issue[] {
-  const has = ({ ranked }: Configured, ip: number | null): boolean =>
+  const has = ({ ranked }: Configured, ip: IPv4 | null): boolean =>
     ranked.profile.ipv4.addresses.some(({ value }) => value.address === ip);
   return links.flatMap((link) =>
     link.ranked.profile.ipv4.routes.flatMap(({ preferredSource: ip, source }) => {

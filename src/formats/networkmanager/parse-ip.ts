@@ -1,7 +1,7 @@
 import { MAX_U32, wordSet } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import type { Issue } from "#model/index.js";
-import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
+import { parseIPv4, parseIPv6, UNSPECIFIED } from "#model/ip/index.js";
 import { keyfileIssue } from "./messages.js";
 import { entriesOfList, type Family, type Item, parseList, splitItem } from "./parse-list.js";
 import { parseRoute } from "./parse-route.js";
@@ -38,7 +38,7 @@ export function parseIpv4(setting: Setting, usual: string, gaps: Issue[]): Ipv4S
       value: { address: ip, length },
       source: entry.source,
     })),
-    gateway: gateway?.value === 0 ? null : gateway,
+    gateway: gateway?.value === UNSPECIFIED ? null : gateway,
     routes: parseList(setting, "route", V4).map((item) => parseRoute(setting, item, gaps)),
     rules: entriesOfList(setting, "routing-rule").flatMap((entry) => parseRule(setting, entry, gaps) ?? []),
     metric: metric === -1 ? null : metric,

@@ -1,5 +1,5 @@
 import type { DhcpReservation } from "#model/index.js";
-import { type IPv4, ipv4, parseIPv4, prefix } from "#model/ip/index.js";
+import { bitsOf, type IPv4, ipv4, parseIPv4, prefix } from "#model/ip/index.js";
 import { type ExportDocument, enabledIn, type Item, listOf, textOf } from "./document.js";
 
 type Routes = NonNullable<DhcpReservation["routes"]>;
@@ -27,7 +27,7 @@ export function routesOf(
 
 /** A value is a row of `0x0a00`, `'10.0.0.1'` and `$(NETWORK_GATEWAY)`; anything else leaves a sign that is no digit. */
 function toHex(value: string, gateway: IPv4 | null): string {
-  const digits = (ip: IPv4 | null): string => (ip === null ? "?" : (ip >>> 0).toString(16).padStart(8, "0"));
+  const digits = (ip: IPv4 | null): string => (ip === null ? "?" : bitsOf(ip).toString(16).padStart(8, "0"));
   return value.replace(
     /0x((?:(?!0x)[\da-f]{2})+)|'([\d.]+)'|(\$\(NETWORK_GATEWAY\))|./gis,
     (_, hex, dotted, own) => String(hex ?? digits(own === undefined ? parseIPv4(String(dotted)) : gateway)),

@@ -12,7 +12,14 @@ import {
   readIpv6Route,
   type Scope,
 } from "#model/index.js";
-import { broadcastOf, type IPv4, ipv4 } from "#model/ip/index.js";
+import {
+  addressCount,
+  broadcastOf,
+  type IPv4,
+  isLoopbackIPv4,
+  networkPart,
+  offsetIp,
+} from "#model/ip/index.js";
 import type { DeclaredAddress, DeclaredIpv6, DeclaredRoute, Placed } from "./declared-link.js";
 
 /** The longest prefix for which networkd sets a broadcast address. */
@@ -30,7 +37,7 @@ export function networkdAddress(given: DeclaredAddress, link: LinkName): Address
     ...given,
     link,
     broadcast: typeof broadcast === "number" ? broadcast : ownBroadcast,
-    scope: given.scope ?? (ip >>> 24 === 127 ? "host" : "global"),
+    scope: given.scope ?? (isLoopbackIPv4(ip) ? "host" : "global"),
   });
 }
 
@@ -82,13 +89,13 @@ export function networkdPool(given: {
   readonly offset: number;
   readonly size: number;
 }): { readonly first: IPv4; readonly last: IPv4 } | null {
-  const hostCount = 2 ** (32 - given.length);
-  const network = ipv4(given.ip - (given.ip % hostCount));
+  const hostCount = addressCount(given.length);
+  const network = networkPart(given.ip, given.length);
   const offset = Math.max(given.offset, 1);
   const roomLeft = hostCount - 1 - offset;
   const size = given.size === 0 ? roomLeft : given.size;
   if (roomLeft < 1 || size > roomLeft) return null;
-  return { first: ipv4(network + offset), last: ipv4(network + offset + size - 1) };
+  return { first: offsetIp(network, offset), last: offsetIp(network, offset + size - 1) };
 }
 
 /** RFC 8200; networkd does not go below it on a link with IPv6 (networkd-setlink.c, link_request_to_set_mtu). */

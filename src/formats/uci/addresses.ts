@@ -5,7 +5,7 @@ import {
   type Cidr,
   formatPrefix,
   type IPv4,
-  ipv4,
+  LIMITED_BROADCAST,
   type Prefix,
   parseCidr,
   parseIPv4,
@@ -131,5 +131,5 @@ function parseAddressWithMask(text: string): Cidr | null {
 
 /** netifd's interface-ip.c, interface_update_proto_addr: /31 and /32 get 255.255.255.255. */
 function defaultBroadcast(ip: IPv4, length: number): IPv4 {
-  return length >= 31 ? ipv4(0xffffffff) : broadcastOf(ip, length);
+  return length >= 31 ? LIMITED_BROADCAST : broadcastOf(ip, length);
 }

@@ -1,6 +1,14 @@
 import { matchesGlob } from "#formats/reading/index.js";
 import type { DhcpReservation } from "#model/index.js";
-import { type IPv4, type Mac, parseCidr, parseIPv4, parseNetmask, prefix } from "#model/ip/index.js";
+import {
+  type IPv4,
+  type Mac,
+  parseCidr,
+  parseIPv4,
+  parseNetmask,
+  prefix,
+  UNSPECIFIED,
+} from "#model/ip/index.js";
 import { optionValue, optionValues, type UciSection } from "./document.js";
 
 /** What a lease brings beside its address. */
@@ -113,7 +121,7 @@ function toLease(sent: ReadonlyMap<number, readonly string[]>): LeaseOptions {
   return {
     ...(length === undefined || length === null ? {} : { length }),
     // dnsmasq(8): 0.0.0.0 stands for the server itself.
-    ...(gateway === 0 ? {} : { gateway }),
+    ...(gateway === UNSPECIFIED ? {} : { gateway }),
     ...(routes === undefined ? {} : { routes }),
   };
 }
@@ -130,7 +138,7 @@ function routesOf(sent: ReadonlyMap<number, readonly string[]>): LeaseOptions["r
     if (network === null || gateway === null) return "unread";
     routes.push({
       destination: prefix(network.address, network.length),
-      gateway: gateway === 0 ? null : gateway,
+      gateway: gateway === UNSPECIFIED ? null : gateway,
     });
   }
   return routes;

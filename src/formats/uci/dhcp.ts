@@ -1,6 +1,6 @@
 import { type Draft, newDraft, parseUnsigned } from "#formats/reading/index.js";
 import type { DhcpRange, HostConfiguration, HostFacts } from "#model/index.js";
-import { broadcastOf, contains, ipv4, maskOf, parseIPv4, prefix } from "#model/ip/index.js";
+import { addressCount, hostPart, offsetIp, parseIPv4, prefix } from "#model/ip/index.js";
 import { readReservations } from "./dhcp-hosts.js";
 import { buildPool, isServed, type Pool, type ServerAddress } from "./dhcp-pools.js";
 import { isFalse, optionValue, type UciDocument, type UciSection } from "./document.js";
@@ -55,7 +55,7 @@ function rangeFacts(section: UciSection): string {
 function addRange({ section, server, length }: Pool, draft: Draft): void {
   const bounds = boundsOf(section);
   const dotted = parseIPv4(bounds.start);
-  const start = dotted === null ? parseUnsigned(bounds.start) : (dotted & ~maskOf(length)) >>> 0;
+  const start = dotted === null ? parseUnsigned(bounds.start) : hostPart(dotted, length);
   const limit = parseUnsigned(bounds.limit);
   const range = start === null || limit === null ? null : rangeOf({ ...server, length }, start, limit);
   const { source } = optionValue(section, "start") ?? section;
@@ -70,13 +70,12 @@ function rangeOf(
   limit: number,
 ): Pick<DhcpRange, "network" | "first" | "last"> | null {
   const network = prefix(server.ip, server.length);
-  const base = network.address >>> 0;
-  const highest = (broadcastOf(server.ip, server.length) >>> 0) - 1;
-  const offset = server.length === 0 ? start : start & ~maskOf(server.length);
-  let first = Math.max(base + (offset >>> 0), base + 1);
-  if (first === server.ip >>> 0) first += 1;
+  const own = hostPart(server.ip, server.length);
+  const highest = addressCount(server.length) - 2;
+  let first = Math.max(start, 1);
+  if (first === own) first += 1;
   let last = Math.min(first + limit - 1, highest);
-  if (last === server.ip >>> 0) last -= 1;
-  const isInside = start <= highest - base && first <= last && contains(network, ipv4(first));
-  return isInside ? { network, first: ipv4(first), last: ipv4(last) } : null;
+  if (last === own) last -= 1;
+  if (first > last) return null;
+  return { network, first: offsetIp(network.address, first), last: offsetIp(network.address, last) };
 }

@@ -1,6 +1,6 @@
 import type { Draft } from "#formats/reading/index.js";
 import { type LinkName, MAIN_TABLE, operation } from "#model/index.js";
-import { hostPrefix, prefix } from "#model/ip/index.js";
+import { hostPrefix, isLoopbackIPv4, prefix } from "#model/ip/index.js";
 import type { InterfaceAddress } from "./addresses.js";
 import type { UciSection } from "./document.js";
 import { addStep } from "./draft.js";
@@ -32,7 +32,7 @@ export function addRoute(up: Interface, given: GivenRoute, draft: Draft): void {
 /** Adds addresses with the routes and rules that come with them. */
 export function addAddresses(up: Interface, addresses: readonly InterfaceAddress[], draft: Draft): void {
   for (const address of addresses) {
-    if (up.link === "lo" && address.ip >>> 24 === 127) continue;
+    if (up.link === "lo" && isLoopbackIPv4(address.ip)) continue;
     const added = operation.address({ link: up.link, ...address });
     addStep(draft, up.unit, { kind: "address-add", address: added }, address.source);
     if (up.metric !== 0 || up.table !== MAIN_TABLE) moveSubnetRoute(up, address, draft);

@@ -1,6 +1,6 @@
 import type { Draft } from "#formats/reading/index.js";
 import { type LinkName, linkName, MAIN_TABLE, type Operation } from "#model/index.js";
-import { DEFAULT_PREFIX } from "#model/ip/index.js";
+import { DEFAULT_PREFIX, UNSPECIFIED } from "#model/ip/index.js";
 import { addressFacts, readAddresses, readIPv4, readNumber } from "./addresses.js";
 import { findDevice } from "./device.js";
 import { readSettings } from "./devices.js";
@@ -124,7 +124,11 @@ function addStatic(up: Interface, { links: { draft }, defaults }: Boot): void {
   const first = defaults.get(key);
   if (first !== undefined) draft.issues.push(sameDefaultIssue(source, first, up.unit));
   defaults.set(key, up.unit);
-  addRoute(up, { destination: DEFAULT_PREFIX, gateway: gateway === 0 ? null : gateway, source }, draft);
+  addRoute(
+    up,
+    { destination: DEFAULT_PREFIX, gateway: gateway === UNSPECIFIED ? null : gateway, source },
+    draft,
+  );
 }
 
 function addLease({ section, link, metric, table }: Interface, draft: Draft): void {

@@ -1,6 +1,6 @@
 import { type Draft, hasNoLink, parseRouteType } from "#formats/reading/index.js";
 import { type Route, routeMtuIssue, type Source } from "#model/index.js";
-import { formatIPv4, formatPrefix, parseIPv4 } from "#model/ip/index.js";
+import { formatIPv4, formatPrefix, parseIPv4, UNSPECIFIED } from "#model/ip/index.js";
 import { optionReader, readIPv4, readNetwork, readNumber } from "./addresses.js";
 import { isTrue, optionValue, type UciSection } from "./document.js";
 import { missingOptionIssue, unmodelledOptionIssue } from "./messages.js";
@@ -33,7 +33,7 @@ export function readRoute(section: UciSection, tables: Tables, draft: Draft): St
   const isBad = type === null || (written === null && optionValue(section, "gateway") !== null);
   const place = readPlace(section, tables, draft);
   if (target === null || destination === null || isBad || place === null) return null;
-  const gateway = written === 0 ? null : written;
+  const gateway = written === UNSPECIFIED ? null : written;
   reportUnmodelled(section, draft);
   const route = {
     destination,

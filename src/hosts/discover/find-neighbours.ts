@@ -1,5 +1,13 @@
 import { type Address, type Host, isDefaultRoute, type LinkName } from "#model/index.js";
-import { contains, formatIPv4, type IPv4, isMulticastIPv4, type Mac, prefix } from "#model/ip/index.js";
+import {
+  bitsOf,
+  contains,
+  formatIPv4,
+  type IPv4,
+  isMulticastIPv4,
+  type Mac,
+  prefix,
+} from "#model/ip/index.js";
 import { cablesBelow, cablesOf } from "./cables.js";
 import type { FoundDevice, FoundHost } from "./found.js";
 import { isPrivate } from "./private-network.js";
@@ -59,7 +67,7 @@ export function findStrangers(hosts: readonly Seen[], answered: ReadonlySet<stri
 }
 
 function lowest({ addresses }: Stranger): number {
-  return Math.min(...addresses.map(({ ip }) => ip));
+  return Math.min(...addresses.map(({ ip }) => bitsOf(ip)));
 }
 
 function strangersOf(host: Seen, answered: ReadonlySet<string>): readonly Stranger[] {

@@ -1,4 +1,4 @@
-import { buildLongestPrefixMatch, type IPv4, type LongestPrefixMatch } from "#model/ip/index.js";
+import { buildLongestPrefixMatch, compareIps, type IPv4, type LongestPrefixMatch } from "#model/ip/index.js";
 import type { FdbEntry, Neighbour, Route } from "../host.js";
 import type { HostId, LinkName } from "../identifiers.js";
 import { cached } from "../maps.js";
@@ -10,7 +10,7 @@ export function buildOverlayTable(
   backend: OverlayTable["backend"],
   nodes: readonly OverlayNode[],
 ): OverlayTable {
-  return { backend, nodes: [...nodes].sort((a, b) => a.subnet.address - b.subnet.address) };
+  return { backend, nodes: [...nodes].sort((a, b) => compareIps(a.subnet.address, b.subnet.address)) };
 }
 
 /** The row of a host, or null. */

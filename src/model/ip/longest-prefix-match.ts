@@ -1,4 +1,4 @@
-import { type IPv4, ipv4, maskOf } from "./ipv4.js";
+import { bitsOf, type IPv4, ipv4, maskOf } from "./ipv4.js";
 import type { Prefix } from "./prefix.js";
 
 /** An immutable table from prefixes to values, one map for each prefix length in use. */
@@ -12,7 +12,7 @@ export interface LongestPrefixMatch<T> {
 interface Level<T> {
   readonly length: number;
   readonly mask: number;
-  readonly networks: Map<number, T[]>;
+  readonly networks: Map<IPv4, T[]>;
 }
 
 /** Builds the table. A look-up costs one map access for each prefix length in use (at most 33). */
@@ -30,7 +30,7 @@ export function buildLongestPrefixMatch<T>(
   const levels = [...byLength.values()].sort((a, b) => b.length - a.length);
   const search: LongestPrefixMatch<T>["search"] = (address, visit) => {
     for (const level of levels) {
-      const values = level.networks.get(ipv4(address & level.mask));
+      const values = level.networks.get(ipv4(bitsOf(address) & level.mask));
       if (values !== undefined && visit(values, level.length)) return;
     }
   };
@@ -38,7 +38,7 @@ export function buildLongestPrefixMatch<T>(
 }
 
 function newLevel<T>(length: number): Level<T> {
-  return { length, mask: maskOf(length), networks: new Map() };
+  return { length, mask: bitsOf(maskOf(length)), networks: new Map() };
 }
 
 function firstMatch<T>(search: LongestPrefixMatch<T>["search"], address: IPv4): readonly T[] | null {

@@ -1,4 +1,16 @@
-import { formatIPv4, type IPv4, ipv4, maskOf, parseIPv4 } from "./ipv4.js";
+import {
+  addressCount,
+  bitsOf,
+  broadcastOf,
+  commonLength,
+  formatIPv4,
+  type IPv4,
+  ipv4,
+  networkPart,
+  offsetIp,
+  parseIPv4,
+  UNSPECIFIED,
+} from "./ipv4.js";
 
 /** A network: `address` has no bit set below `length` (0 to 32). */
 export interface Prefix {
@@ -14,7 +26,7 @@ export interface Cidr {
 
 /** The network of `length` bits that holds `address`; host bits are cleared. */
 export function prefix(address: IPv4, length: number): Prefix {
-  return { address: ipv4(address & maskOf(length)), length };
+  return { address: networkPart(address, length), length };
 }
 
 /** The /32 of one address. */
@@ -23,7 +35,7 @@ export function hostPrefix(address: IPv4): Prefix {
 }
 
 /** 0.0.0.0/0. */
-export const DEFAULT_PREFIX: Prefix = { address: ipv4(0), length: 0 };
+export const DEFAULT_PREFIX: Prefix = { address: UNSPECIFIED, length: 0 };
 
 const CIDR = /^([0-9.]+)\/(\d{1,2})$/;
 
@@ -60,7 +72,7 @@ export function formatPrefix(network: Prefix | Cidr): string {
 
 /** Whether the address lies in the network. */
 export function contains(network: Prefix, address: IPv4): boolean {
-  return ((address ^ network.address) & maskOf(network.length)) === 0;
+  return commonLength(address, network.address) >= network.length;
 }
 
 /** Whether every address of `inner` lies in `outer`. */
@@ -76,4 +88,24 @@ export function overlaps(a: Prefix, b: Prefix): boolean {
 /** Whether the two are the same network. */
 export function samePrefix(a: Prefix, b: Prefix): boolean {
   return a.length === b.length && a.address === b.address;
+}
+
+/** A number below 2^38 that only this network has: a key for maps. */
+export function prefixKey({ address, length }: Prefix): number {
+  return bitsOf(address) * 64 + length;
+}
+
+/** The inverse of `prefixKey`. */
+export function prefixOfKey(key: number): Prefix {
+  return { address: ipv4(Math.floor(key / 64)), length: key % 64 };
+}
+
+/** The `bitsOf` its first and its last address. */
+export function spanOf({ address, length }: Prefix): { readonly from: number; readonly to: number } {
+  return { from: bitsOf(address), to: bitsOf(broadcastOf(address, length)) };
+}
+
+/** The addresses between the network's own and its broadcast address, the highest first. */
+export function* hostsDownward({ address, length }: Prefix): Generator<IPv4, void> {
+  for (let place = addressCount(length) - 2; place > 0; place -= 1) yield offsetIp(address, place);
 }

@@ -1,4 +1,4 @@
-import { broadcastOf, type IPv4, ipv4, isZeroIPv4, maskOf, type Prefix, prefix } from "#model/ip/index.js";
+import { broadcastOf, commonLength, type IPv4, isZeroIPv4, type Prefix, prefix } from "#model/ip/index.js";
 import type { Address } from "../host.js";
 
 /** ifa_address of the kernel: the peer where there is one, else the address itself. */
@@ -13,7 +13,7 @@ export function networkOf(address: Address): Prefix {
 
 /** inet_ifa_match and equal masks: the two share one network, and the later one is secondary. */
 export function isSameNetwork(a: Address, b: Address): boolean {
-  return a.length === b.length && ((farEnd(a) ^ farEnd(b)) & maskOf(a.length)) === 0;
+  return a.length === b.length && commonLength(farEnd(a), farEnd(b)) >= a.length;
 }
 
 /** The highest address of the network. */
@@ -26,6 +26,3 @@ export function hasNetwork(address: Address): boolean {
   const network = networkOf(address);
   return !isZeroIPv4(network.address) && (network.address !== address.ip || address.length < 32);
 }
-
-/** 255.255.255.255 is never a route of its own. */
-export const LIMITED_BROADCAST: IPv4 = ipv4(maskOf(32));

@@ -1,16 +1,10 @@
-import { hostPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import { hostPrefix, type IPv4, LIMITED_BROADCAST, type Prefix } from "#model/ip/index.js";
 import { type Address, LOCAL_TABLE, MAIN_TABLE, type Route, type RouteType } from "../host.js";
 import type { Link } from "../link.js";
 import { groupBy, grouped } from "../maps.js";
 import { compareRoutes, isSameRoute } from "../route-order.js";
 import { vrfTableOf } from "../vrf.js";
-import {
-  hasNetwork,
-  isSameNetwork,
-  LIMITED_BROADCAST,
-  networkBroadcast,
-  networkOf,
-} from "./address-network.js";
+import { hasNetwork, isSameNetwork, networkBroadcast, networkOf } from "./address-network.js";
 
 /** A route as the kernel itself makes it for an address (net/ipv4/fib_frontend.c, fib_magic). */
 export function magicRoute(given: {

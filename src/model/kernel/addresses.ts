@@ -1,4 +1,4 @@
-import { type IPv4, prefix } from "#model/ip/index.js";
+import { type IPv4, prefix, UNSPECIFIED } from "#model/ip/index.js";
 import type { Address } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import type { Link } from "../link.js";
@@ -21,7 +21,7 @@ export function addAddress(draft: Draft, given: Address): Refusal | null {
   const onLink = addressesOn(draft, given.link);
   const network = onLink.filter((other) => isSameNetwork(other, given));
   if (network.some((other) => other.ip === given.ip)) return refuse.addressExists();
-  if (given.ip === 0) return null;
+  if (given.ip === UNSPECIFIED) return null;
   if (network.some((other) => other.scope !== given.scope)) return refuse.addressScope();
   const address = { ...given, isSecondary: network.length > 0 };
   insertAddress(draft, address, placeAmong(onLink, address));

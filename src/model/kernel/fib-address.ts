@@ -1,4 +1,4 @@
-import { hostPrefix, type IPv4 } from "#model/ip/index.js";
+import { hostPrefix, type IPv4, isZeroIPv4 } from "#model/ip/index.js";
 import { type Address, LOCAL_TABLE, MAIN_TABLE } from "../host.js";
 import type { Link } from "../link.js";
 import { hasNetwork, isSameNetwork, networkBroadcast, networkOf } from "./address-network.js";
@@ -98,7 +98,7 @@ function note(needed: Needed, address: Address, other: Address): void {
   needed.broadcast ||= address.broadcast === other.broadcast;
   needed.networkBroadcast ||= high === other.broadcast;
   needed.networkAddress ||= low === other.broadcast;
-  if (other.isSecondary || other.length >= 31 || networkOf(other).address >>> 24 === 0) return;
+  if (other.isSecondary || other.length >= 31 || isZeroIPv4(networkOf(other).address)) return;
   const own = [networkBroadcast(other), networkOf(other).address];
   needed.broadcast ||= address.broadcast !== null && own.includes(address.broadcast);
   needed.networkBroadcast ||= own.includes(high);

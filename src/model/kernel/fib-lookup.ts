@@ -1,4 +1,11 @@
-import { contains, type IPv4, ipv4, isMulticastIPv4, isZeroIPv4 } from "#model/ip/index.js";
+import {
+  contains,
+  type IPv4,
+  isMulticastIPv4,
+  isZeroIPv4,
+  LIMITED_BROADCAST,
+  UNSPECIFIED,
+} from "#model/ip/index.js";
 import {
   DEFAULT_RULES,
   DEFAULT_TABLE,
@@ -109,7 +116,7 @@ function lookUpVrf(draft: Draft, query: FibQuery): Outcome {
 
 function matches(rule: Rule, query: FibQuery): boolean {
   const isMatch =
-    (rule.from === null || contains(rule.from, ipv4(0))) &&
+    (rule.from === null || contains(rule.from, UNSPECIFIED)) &&
     (rule.to === null || contains(rule.to, query.address)) &&
     (rule.incoming === null || rule.incoming === "lo") &&
     (rule.outgoing === null || rule.outgoing === query.link) &&
@@ -124,7 +131,7 @@ function hasCustomRules(rules: readonly Rule[]): boolean {
 
 /** What an address is to this host by one table, `local` unless another is named (net/ipv4/fib_frontend.c, inet_addr_type_table). */
 export function addressType(draft: Draft, address: IPv4, table: number = LOCAL_TABLE): RouteType {
-  if (isZeroIPv4(address) || address === 0xffffffff) return "broadcast";
+  if (isZeroIPv4(address) || address === LIMITED_BROADCAST) return "broadcast";
   if (isMulticastIPv4(address)) return "multicast";
   const found = lookUpTable(draft, table, { address, scope: 0, link: null });
   return found === null || found === "error" ? "unicast" : found.type;

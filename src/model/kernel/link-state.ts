@@ -1,4 +1,4 @@
-import { ipv4 } from "#model/ip/index.js";
+import { LOCALHOST } from "#model/ip/index.js";
 import type { Address } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import type { Link } from "../link.js";
@@ -32,7 +32,7 @@ export function setLinkUp(draft: Draft, name: LinkName): Refusal | null {
 function loopbackAddress(link: Link): Address {
   return {
     link: link.name,
-    ip: ipv4(0x7f000001),
+    ip: LOCALHOST,
     length: 8,
     peer: null,
     broadcast: null,

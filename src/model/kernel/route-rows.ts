@@ -1,4 +1,4 @@
-import { type IPv4, maskOf } from "#model/ip/index.js";
+import { compareIps, type IPv4, networkPart } from "#model/ip/index.js";
 import type { Route } from "../host.js";
 import { compareRoutes, isSameDestination } from "../route-order.js";
 import type { Draft } from "./draft.js";
@@ -16,9 +16,9 @@ export function routesTo({ routes }: Draft, key: Pick<Route, "table" | "destinat
 export function routesAround({ routes }: Draft, tables: readonly number[], address: IPv4): readonly Route[] {
   if (!canHalve(routes, compareRoutes)) return routes.list;
   const found: Route[] = [];
-  let last = -1;
+  let last: IPv4 | null = null;
   for (let length = 0; length <= 32; length += 1) {
-    const network = (address & maskOf(length)) >>> 0;
+    const network = networkPart(address, length);
     if (network === last) continue;
     last = network;
     for (const table of tables)
@@ -27,9 +27,9 @@ export function routesAround({ routes }: Draft, tables: readonly number[], addre
   return found;
 }
 
-function startingAt(routes: readonly Route[], table: number, address: number): readonly Route[] {
+function startingAt(routes: readonly Route[], table: number, address: IPv4): readonly Route[] {
   const distance = (route: Route | undefined): number =>
-    route === undefined ? 1 : route.table - table || route.destination.address - address;
+    route === undefined ? 1 : route.table - table || compareIps(route.destination.address, address);
   const start = firstPlace(routes, (route) => distance(route) >= 0);
   let end = start;
   while (distance(routes[end]) === 0) end += 1;

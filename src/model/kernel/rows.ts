@@ -1,3 +1,5 @@
+import type { IPv4 } from "#model/ip/index.js";
+
 import { addTo, cached } from "../maps.js";
 
 /**
@@ -17,7 +19,7 @@ export interface Rows<T> {
 
 /** A way to name rows; an index is kept for each such function, so it has to be a constant. */
 type KeyOf<T> = (row: T) => Key | null;
-type Key = string | number;
+type Key = string | number | IPv4;
 
 /** About as many scans as it takes to make an index. */
 const FEW_QUESTIONS = 24;

@@ -20,7 +20,7 @@ import {
   type Snapshot,
   type SshPorts,
 } from "#model/index.js";
-import { parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { parseIPv4, parsePrefix, UNSPECIFIED } from "#model/ip/index.js";
 import type { MeasuredFlow } from "#plan/planner/index.js";
 import type { Json } from "./encode.js";
 import { say } from "./messages.js";
@@ -106,8 +106,8 @@ export function clustersOf(plan: PlanFile): readonly Cluster[] {
       agents: members(agents),
       ...(etcd && { etcd: etcd.map(readEtcdMember) }),
       backend: "none",
-      podCidr: { address: NO_ADDRESS, length: 32 },
-      serviceCidr: parsePrefix(serviceCidr) ?? { address: NO_ADDRESS, length: 32 },
+      podCidr: { address: UNSPECIFIED, length: 32 },
+      serviceCidr: parsePrefix(serviceCidr) ?? { address: UNSPECIFIED, length: 32 },
       vip: null,
       source: nowhere,
     };
@@ -120,8 +120,6 @@ function readEtcdMember({
 }: NonNullable<PlanFile["clusters"][number]["etcd"]>[number]): EtcdMember {
   return { host: hostId(host), certified: certified.flatMap((text) => parseIPv4(text) ?? []) };
 }
-
-const NO_ADDRESS = 0 as Cluster["podCidr"]["address"];
 
 /** The invariants of the fleet that the plan was made for. */
 export function invariantsOf(plan: PlanFile): Fleet["invariants"] {

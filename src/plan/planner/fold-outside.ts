@@ -1,5 +1,5 @@
 import type { Host, Route, StagedHost } from "#model/index.js";
-import { buildLongestPrefixMatch, hostPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import { buildLongestPrefixMatch, hostPrefix, type IPv4, type Prefix, prefixKey } from "#model/ip/index.js";
 
 /** An address of no host, and the network that it stands for. */
 export interface Inside {
@@ -50,7 +50,7 @@ type SaidOf = ReadonlyMap<number, { readonly prefix: Prefix; readonly value: Sai
 function collectSaid(staged: readonly StagedHost[], named: readonly Prefix[]): SaidOf {
   const said = new Map<number, { readonly prefix: Prefix; readonly value: Said }>();
   const say = (prefix: Prefix, text: string): void => {
-    const key = prefix.address * 64 + prefix.length;
+    const key = prefixKey(prefix);
     const known = said.get(key) ?? { prefix, value: { text: "" } };
     said.set(key, known);
     known.value.text += text;

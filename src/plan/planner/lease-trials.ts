@@ -8,7 +8,16 @@ import {
   type Snapshot,
   type StagedHost,
 } from "#model/index.js";
-import { contains, formatPrefix, type IPv4, ipv4, type Prefix, prefix } from "#model/ip/index.js";
+import {
+  contains,
+  formatPrefix,
+  type IPv4,
+  ipv4,
+  offsetIp,
+  type Prefix,
+  prefix,
+  spanOf,
+} from "#model/ip/index.js";
 import { buildWires, type Hearer } from "#simulate/boot/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
 
@@ -97,7 +106,8 @@ function findOffers(hearers: readonly Hearer[], fleet: Known, isMoving: boolean)
   const heard = hearers.flatMap(({ addresses }) => addresses.filter(({ length }) => length < 31));
   const networks = distinct(heard.map(({ ip, length }) => prefix(ip, length)));
   return (networks.length === 0 ? [NOWHERE] : networks).flatMap((network) => {
-    const routers = network === NOWHERE ? [ipv4(NOWHERE.address + 1)] : findRouters(hearers, network, fleet);
+    const routers =
+      network === NOWHERE ? [offsetIp(NOWHERE.address, 1)] : findRouters(hearers, network, fleet);
     const strangers = [...fleet.gateways].filter(
       (ip) => isMoving && contains(network, ip) && !fleet.owned.has(ip) && !routers.includes(ip),
     );
@@ -131,12 +141,14 @@ const MAX_SAMPLES = 1024;
 
 /** The free addresses of a network, the highest first, in groups that lie in the same prefixes. */
 function splitNetwork(network: Prefix, { prefixes, owned, gateways }: Known): readonly (readonly IPv4[])[] {
-  const endOf = ({ address, length }: Prefix): number => address + 2 ** (32 - length);
   const inner = prefixes.filter(
     ({ address, length }) => length > network.length && contains(network, address),
   );
-  const [low, high] = [network.address + 1, endOf(network) - 1];
-  const edges = inner.flatMap((each) => [each.address, endOf(each)]).filter((at) => at > low && at < high);
+  const [low, high] = [spanOf(network).from + 1, spanOf(network).to];
+  const edges = inner
+    .map(spanOf)
+    .flatMap(({ from, to }) => [from, to + 1])
+    .filter((at) => at > low && at < high);
   const cuts = [...new Set([low, high, ...edges])].sort((one, other) => other - one);
   const groups = new Map<string, IPv4[]>();
   for (const [index, start] of cuts.slice(1).entries()) {

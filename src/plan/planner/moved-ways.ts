@@ -1,5 +1,5 @@
 import type { Host, HostId, Route, Snapshot } from "#model/index.js";
-import { type IPv4, ipv4, type Prefix } from "#model/ip/index.js";
+import { type IPv4, type Prefix, UNSPECIFIED } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type CompiledHost, compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 
@@ -31,7 +31,7 @@ export function findMovedWays(
 
 /** The route by which a host sends to an address, or null. */
 export function routeTo(host: CompiledHost, destination: IPv4): Route | null {
-  const found = lookupRoute(host, { source: ipv4(0), destination, incoming: null, outgoing: null });
+  const found = lookupRoute(host, { source: UNSPECIFIED, destination, incoming: null, outgoing: null });
   return found.kind === "found" ? found.route : null;
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { StagedHost } from "#model/index.js";
-import { contains, formatIPv4, type IPv4, type Prefix, parsePrefix } from "#model/ip/index.js";
+import { bitsOf, contains, formatIPv4, type IPv4, type Prefix, parsePrefix } from "#model/ip/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 
@@ -20,7 +20,7 @@ describe("findOutsideAddresses", () => {
     expect(found.filter((address) => isIn(address, "10.11.0.0/16"))).toHaveLength(1);
     expect(found.filter((address) => isIn(address, "10.10.0.0/16"))).toHaveLength(0);
     expect(
-      found.every((address) => address >>> 24 < 224),
+      found.every((address) => bitsOf(address) >>> 24 < 224),
       found.map(formatIPv4).join(),
     ).toBe(true);
   });

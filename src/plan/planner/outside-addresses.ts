@@ -9,12 +9,17 @@ import {
   type StagedHost,
 } from "#model/index.js";
 import {
+  addressCount,
   buildLongestPrefixMatch,
   type IPv4,
   ipv4,
   isUnicastIPv4,
   type LongestPrefixMatch,
+  offsetIp,
   type Prefix,
+  prefixKey,
+  spanOf,
+  UNSPECIFIED,
 } from "#model/ip/index.js";
 import { foldOutside, type Inside } from "./fold-outside.js";
 
@@ -62,7 +67,7 @@ function collectNetworks(staged: readonly StagedHost[]): Networks {
   for (const stage of staged.flatMap(({ stages }) => stages)) {
     for (const { ip } of stage.addresses) owned.add(ip);
     for (const { type, destination, gateway } of [...routesOf(stage, tables), ...waysOut(stage)]) {
-      const key = keyOf(destination);
+      const key = prefixKey(destination);
       // A route to one address says nothing of its neighbours: it must not be the one that stands for them.
       if (destination.length === 32) owned.add(destination.address);
       else if (type === "unicast") networks.set(key, networks.get(key) ?? destination);
@@ -78,7 +83,7 @@ function waysOut(host: Host): readonly Pick<Route, "type" | "destination" | "gat
   return leasesOf(host)
     .flatMap(({ kind, routes }) => (kind === "way-out" ? routes : []))
     .filter((route) => !isMereDoubt(route))
-    .map(({ destination }) => ({ type: "unicast", destination, gateway: ipv4(0) }));
+    .map(({ destination }) => ({ type: "unicast", destination, gateway: UNSPECIFIED }));
 }
 
 /** The routes to all nodes of a table come with the first host that holds it; `met` takes the table. */
@@ -88,19 +93,15 @@ function routesOf({ routes, overlay }: Host, met: Set<OverlayTable>): readonly R
   return [...routes, ...overlay.table.nodes.map((node) => routeToPeer(overlay, node))].sort(compareRoutes);
 }
 
-function keyOf({ address, length }: Prefix): number {
-  return address * 64 + length;
-}
-
 /** An address that this network is the longest for; first the middle and the ends are looked at, where most networks have room. */
 function pickInside(
   prefix: Prefix,
   owned: ReadonlySet<IPv4>,
   table: LongestPrefixMatch<Prefix>,
 ): IPv4 | null {
-  const size = 2 ** (32 - prefix.length);
+  const size = addressCount(prefix.length);
   const offsets = [0.93, 0.77, 0.61, 0.5, 0.37, 0.21, 0.09].map((part) => Math.floor(size * part) | 1);
-  const candidates = offsets.map((offset) => ipv4(prefix.address + offset));
+  const candidates = offsets.map((offset) => offsetIp(prefix.address, offset));
   const isOwn = (address: IPv4): boolean => table.lookup(address)?.[0] === prefix;
   const found = candidates.find((address) => isUnicastIPv4(address) && !owned.has(address) && isOwn(address));
   return found ?? findRoom(prefix, owned, table);
@@ -108,18 +109,14 @@ function pickInside(
 
 /** The first address of the network that no longer one holds and nobody has; null where there is none. */
 function findRoom(prefix: Prefix, owned: ReadonlySet<IPv4>, table: LongestPrefixMatch<Prefix>): IPv4 | null {
-  const end = endOf(prefix);
-  for (let at: number = prefix.address; at < end; ) {
+  const { from, to } = spanOf(prefix);
+  for (let at = from; at <= to; ) {
     const address = ipv4(at);
     const longest = table.lookup(address)?.[0] ?? prefix;
-    if (longest !== prefix) at = endOf(longest);
+    if (longest !== prefix) at = spanOf(longest).to + 1;
     else if (!isUnicastIPv4(address)) at = (Math.floor(at / 2 ** 24) + 1) * 2 ** 24;
     else if (owned.has(address)) at += 1;
     else return address;
   }
   return null;
-}
-
-function endOf({ address, length }: Prefix): number {
-  return address + 2 ** (32 - length);
 }

@@ -1,5 +1,5 @@
 import { type Exits, type Flow, isMereDoubt } from "#model/index.js";
-import { ipv4 } from "#model/ip/index.js";
+import { UNSPECIFIED } from "#model/ip/index.js";
 import {
   type FlowKey,
   isFilteredOut,
@@ -57,7 +57,7 @@ function exitsAtEnds({ before, after }: Worlds, key: FlowKey, onlyExit: OnlyExit
 
 function hasRoute(world: World, { host, to }: FlowKey): boolean {
   const state = world.hosts[host]?.stages[0];
-  const asked = { source: ipv4(0), destination: to, incoming: null, outgoing: null };
+  const asked = { source: UNSPECIFIED, destination: to, incoming: null, outgoing: null };
   const found = state && lookupRoute(state, { ...asked, pick: ([first]) => first });
   return found !== undefined && ("lease" in found ? !isMereDoubt(found.route) : found.kind === "found");
 }

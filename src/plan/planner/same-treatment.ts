@@ -1,5 +1,5 @@
 import type { Flow, Host, HostId, StagedHost } from "#model/index.js";
-import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { holdsTheSame } from "./same-host.js";
@@ -63,7 +63,7 @@ function hasPlainRules({ rules }: Host): boolean {
 
 /** A packet has no source yet where its sender looks for one. */
 function leadsAlike(now: Host, then: Host, source: IPv4, destination: IPv4): boolean {
-  return [ipv4(0), source].every((from) => {
+  return [UNSPECIFIED, source].every((from) => {
     const way = wayOf(now, from, destination);
     return way !== null && way === wayOf(then, from, destination);
   });

@@ -1,11 +1,12 @@
 import type { Cluster, Host, HostId, Invariant } from "#model/index.js";
 import {
   broadcastOf,
+  compareIps,
   contains,
   covers,
   formatPrefix,
   type IPv4,
-  ipv4,
+  offsetIp,
   type Prefix,
 } from "#model/ip/index.js";
 import type { PlanIntent } from "./plan-intent.js";
@@ -32,10 +33,10 @@ export function sampleServices(network: Prefix, stages: readonly Host[]): readon
       ...rules.flatMap(({ to }) => to ?? []),
     ])
     .filter((part) => covers(network, part));
-  const starts = parts.flatMap(({ address, length }) => [address, broadcastOf(address, length) + 1]);
+  const starts = parts.flatMap(({ address, length }) => [address, offsetIp(broadcastOf(address, length), 1)]);
   const last = broadcastOf(network.address, network.length);
   const inside = starts.filter((start) => start > network.address && start < last);
-  return [...new Set([network.address + 1, ...inside])].sort((a, b) => a - b).map(ipv4);
+  return [...new Set([offsetIp(network.address, 1), ...inside])].sort(compareIps);
 }
 
 /** Only an invariant that names Service addresses and no others speaks of them: one that frees the internet does not. */

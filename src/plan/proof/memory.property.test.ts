@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Flow, Host, HostId, LinkName, Neighbour, StagedHost } from "#model/index.js";
-import { type IPv4, ipv4, type Mac } from "#model/ip/index.js";
+import { type IPv4, ipv4, isLoopbackIPv4, type Mac } from "#model/ip/index.js";
 import { buildWorld, compileHost, judgeFlow, lookupRoute, type Verdict } from "#simulate/dataplane/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { type RememberingNetwork, rememberingNetwork } from "../../../test/remembering-network.js";
@@ -89,7 +89,7 @@ function bruteForce(given: RememberingNetwork): Expected | null {
       );
       for (const [host, { id }] of network.hosts.entries()) {
         for (const to of targets) {
-          if (to >>> 24 === 127) continue;
+          if (isLoopbackIPv4(to)) continue;
           const key = `${id} ${to}`;
           const verdicts = results.get(key) ?? new Set();
           results.set(key, verdicts);
@@ -169,7 +169,7 @@ function claimsIn(
           if (other === host || segmentOf(network, owner.id, port.name) !== segment || port.mac === null)
             continue;
           for (const ip of all) {
-            if (ip >>> 24 === 127 || !mayTeach({ owner, link: port.name, ip, asker: network.hosts[host] }))
+            if (isLoopbackIPv4(ip) || !mayTeach({ owner, link: port.name, ip, asker: network.hosts[host] }))
               continue;
             const name = `${host} ${link} ${ip}`;
             const found = claims.get(name) ?? { place: { host, link, ip }, macs: new Set() };
@@ -208,7 +208,7 @@ function isProxied({ owner, link, ip, asker }: Teaching): boolean {
     ({ addresses }) => addresses,
   );
   const own = new Set(owner.addresses.map((address) => address.ip));
-  const isAnswered = senders.some((sender) => sender.ip >>> 24 !== 127 && !own.has(sender.ip));
+  const isAnswered = senders.some((sender) => !isLoopbackIPv4(sender.ip) && !own.has(sender.ip));
   const zero = ipv4(0);
   const route = lookupRoute(compileHost(owner), {
     source: zero,
@@ -250,5 +250,5 @@ function combine<T>(choices: readonly (readonly T[])[]): readonly (readonly T[])
 
 function parseKey(key: string): Flow {
   const [from, to] = key.split(" ");
-  return { from: (from ?? "") as HostId, to: Number(to) as IPv4 };
+  return { from: (from ?? "") as HostId, to: ipv4(Number(to)) };
 }

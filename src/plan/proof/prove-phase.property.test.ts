@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Flow, HostId } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import { ipv4, isLoopbackIPv4 } from "#model/ip/index.js";
 import { buildWorld, judgeFlow, type Verdict } from "#simulate/dataplane/index.js";
 import { runs } from "../../../test/property-runs.js";
 import { type StagedNetwork, stagedNetwork } from "../../../test/random-network.js";
@@ -84,7 +84,7 @@ function bruteForceStates(network: StagedNetwork): ReadonlyMap<string, readonly 
         stages.flatMap((stage) => stage.addresses.map((address) => address.ip)),
       ),
     ),
-  ].filter((ip) => ip >>> 24 !== 127);
+  ].filter((ip) => !isLoopbackIPv4(ip));
   for (const state of combinations(network)) {
     const world = buildWorld(state.hosts, state.segments);
     for (const [host, { id }] of network.hosts.entries()) {
@@ -109,5 +109,5 @@ function combinations(network: StagedNetwork): readonly StagedNetwork[] {
 
 function parseKey(key: string): Flow {
   const [from, to] = key.split(" ");
-  return { from: (from ?? "") as HostId, to: Number(to) as IPv4 };
+  return { from: (from ?? "") as HostId, to: ipv4(Number(to)) };
 }

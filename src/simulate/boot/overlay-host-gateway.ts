@@ -9,7 +9,7 @@ import {
   type OverlayTable,
   peersOf,
 } from "#model/index.js";
-import { broadcastOf, type Prefix } from "#model/ip/index.js";
+import { bitsOf, compareIps, type Prefix, spanOf } from "#model/ip/index.js";
 import {
   carryOut,
   type LaidHost,
@@ -53,19 +53,23 @@ function findRefused(
   table: OverlayTable,
   isRefused: (peer: OverlayNode) => boolean,
 ): readonly OverlayNode[] {
-  const nodes = cached(BY_ADDRESS, table, () => [...table.nodes].sort((a, b) => a.address - b.address));
+  const nodes = cached(BY_ADDRESS, table, () =>
+    [...table.nodes].sort((a, b) => compareIps(a.address, b.address)),
+  );
   const networks = [...host.routes.map(({ destination }) => destination), ...host.rules.map(({ to }) => to)];
   const bounds = networks
     .flatMap(boundsOf)
-    .map((bound) => countBelow(nodes, ({ address }) => address, bound));
+    .map((bound) => countBelow(nodes, ({ address }) => bitsOf(address), bound));
   const cuts = [...new Set([0, ...bounds, nodes.length])].sort((a, b) => a - b);
   const refused = cuts.flatMap((from, index) => {
     const first = nodes[from];
     return first !== undefined && isRefused(first) ? nodes.slice(from, cuts[index + 1]) : [];
   });
-  return refused.filter((peer) => peer.host !== host.id).sort((a, b) => a.subnet.address - b.subnet.address);
+  return refused
+    .filter((peer) => peer.host !== host.id)
+    .sort((a, b) => compareIps(a.subnet.address, b.subnet.address));
 }
 
 function boundsOf(network: Prefix | null): readonly number[] {
-  return network === null ? [] : [network.address, broadcastOf(network.address, network.length) + 1];
+  return network === null ? [] : [spanOf(network).from, spanOf(network).to + 1];
 }

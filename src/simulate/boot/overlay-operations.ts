@@ -14,7 +14,7 @@ import {
   type Route,
   routeToPeer,
 } from "#model/index.js";
-import { formatPrefix, ipv4, type Mac } from "#model/ip/index.js";
+import { formatPrefix, type Mac, offsetIp } from "#model/ip/index.js";
 import type { MacSource } from "./mac.js";
 import { overlayIssue } from "./overlay-issues.js";
 import type { StartedNode } from "./overlay-nodes.js";
@@ -59,7 +59,7 @@ export function podBridge(
       kind: "address-add",
       address: operation.address({
         link: BRIDGE,
-        ip: ipv4(subnet.address + 1),
+        ip: offsetIp(subnet.address, 1),
         length: subnet.length,
         source,
       }),

@@ -1,5 +1,5 @@
 import type { Cluster, ClusterMember, HostId, Issue } from "#model/index.js";
-import { covers, ipv4, type Prefix, prefix } from "#model/ip/index.js";
+import { addressCount, covers, type IPv4, offsetIp, type Prefix, prefix } from "#model/ip/index.js";
 import { overlayIssue } from "./overlay-issues.js";
 
 /** The slice of the pod network that one node has. */
@@ -43,12 +43,11 @@ export function assignLeases(cluster: Cluster, podCidr: Prefix): Leases {
   return { leases, isGuessed, issues };
 }
 
-function* freeSubnets(podCidr: Prefix, taken: ReadonlySet<number>): Generator<Prefix, void> {
+function* freeSubnets(podCidr: Prefix, taken: ReadonlySet<IPv4>): Generator<Prefix, void> {
   const length = Math.max(NODE_LENGTH, podCidr.length);
-  const size = 2 ** (32 - length);
-  const end = podCidr.address + 2 ** (32 - podCidr.length);
-  for (let address: number = podCidr.address; address < end; address += size) {
-    const subnet = prefix(ipv4(address), length);
+  const size = addressCount(length);
+  for (let place = 0; place < addressCount(podCidr.length); place += size) {
+    const subnet = prefix(offsetIp(podCidr.address, place), length);
     if (!taken.has(subnet.address)) yield subnet;
   }
 }

@@ -6,7 +6,7 @@ import {
   type Segment,
   type StagedHost,
 } from "#model/index.js";
-import { ipv4 } from "#model/ip/index.js";
+import { UNSPECIFIED } from "#model/ip/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { findFarAddresses } from "./outside-addresses.js";
 
@@ -32,7 +32,7 @@ export function findUnstatedFlows(
 }
 
 function leavesUnstated(host: Host, to: Flow["to"]): boolean {
-  const asked = { source: ipv4(0), destination: to, incoming: null, outgoing: null };
+  const asked = { source: UNSPECIFIED, destination: to, incoming: null, outgoing: null };
   const found = lookupRoute(compileHost(host), asked);
   const out = found.kind === "found" ? found.route.link : null;
   return host.links.some((link) => link.name === out && isUnstatedWay(link));

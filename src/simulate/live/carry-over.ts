@@ -20,6 +20,7 @@ import {
   type Snapshot,
   withCardsOf,
 } from "#model/index.js";
+import type { IPv4 } from "#model/ip/index.js";
 import { findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
 import { keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
 import { findDrift, isSameAddress, isSameRoute, isSet } from "./drift.js";
@@ -196,7 +197,7 @@ function bringBack(host: Host, live: Host, { was, is }: Pick<HostChange, "was" |
   const [known, held] = [was, host].map(({ addresses }) => new Set(addresses.map(addressText)));
   const isNew = (address: Address): boolean =>
     known?.has(addressText(address)) === false && held?.has(addressText(address)) === false;
-  const byAddress = new Map<Host, ReadonlyMap<number, readonly Route[]>>();
+  const byAddress = new Map<Host, ReadonlyMap<IPv4, readonly Route[]>>();
   const has = (holder: Host, route: Route): boolean =>
     cached(byAddress, holder, ({ routes }) => groupBy(routes, ({ destination }) => destination.address))
       .get(route.destination.address)

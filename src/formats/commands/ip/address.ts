@@ -1,5 +1,5 @@
 import { err, linkName, type Operation, ok, operation, type Result, type Scope } from "#model/index.js";
-import { broadcastOf, type IPv4 } from "#model/ip/index.js";
+import { broadcastOf, type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 import { parseAddressWord, parseGatewayWord, parseScopeWord } from "./network.js";
 
@@ -113,5 +113,5 @@ function readBroadcast(text: string | undefined, base: IPv4, length: number): Re
 
 /** iproute2's ip/ipaddress.c, default_scope: 127.0.0.0/8 is of scope host. */
 function defaultScope(ip: IPv4): Scope {
-  return ip >>> 24 === 127 ? "host" : "global";
+  return isLoopbackIPv4(ip) ? "host" : "global";
 }

@@ -1,6 +1,6 @@
 import { parseLength, parseScope, parseTableName, parseUnsigned } from "#formats/reading/index.js";
 import { err, ok, type Result, type Scope } from "#model/index.js";
-import { DEFAULT_PREFIX, type IPv4, ipv4, maskOf, type Prefix, parseIPv4 } from "#model/ip/index.js";
+import { DEFAULT_PREFIX, hostPart, type IPv4, type Prefix, parseIPv4 } from "#model/ip/index.js";
 
 /** Reads an address with or without length; a bare one has 32. iproute2 fills missing octets on the right: `10/8`. */
 export function parseAddressWord(text: string): Result<Prefix, string> {
@@ -17,7 +17,7 @@ export function parseNetworkWord(text: string): Result<Prefix, string> {
   const parsed = parseAddressWord(text);
   if (!parsed.ok) return parsed;
   const { address, length } = parsed.value;
-  const hasHostBits = (address & ~maskOf(length)) !== 0;
+  const hasHostBits = hostPart(address, length) !== 0;
   return hasHostBits
     ? err(
         `\`${text}\` has bits set below its length, which the kernel refuses (\`Invalid prefix for given prefix length\`)`,
@@ -49,8 +49,7 @@ function parsePadded(text: string): IPv4 | null {
   const parts = text.split(".", 5);
   if (parts.length > 4 || text === "") return null;
   while (parts.length < 4) parts.push("0");
-  const address = parseIPv4(parts.join("."));
-  return address === null ? null : ipv4(address);
+  return parseIPv4(parts.join("."));
 }
 
 function notAnAddress(text: string): string {

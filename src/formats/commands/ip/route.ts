@@ -14,7 +14,7 @@ import {
   type RouteType,
   type Scope,
 } from "#model/index.js";
-import { DEFAULT_PREFIX } from "#model/ip/index.js";
+import { DEFAULT_PREFIX, UNSPECIFIED } from "#model/ip/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
 import { parseGatewayWord, parseNetworkWord, parseScopeWord, parseTableWord } from "./network.js";
 
@@ -99,7 +99,7 @@ function readRoute(
   const route = operation.route({
     ...place,
     // The kernel takes `via 0.0.0.0` for no gateway; `ip` has chosen the scope by then.
-    gateway: place.gateway === 0 ? null : place.gateway,
+    gateway: place.gateway === UNSPECIFIED ? null : place.gateway,
     type,
     metric: metric ?? 0,
     scope: scope ?? defaultScope(type, key.gateway !== null),

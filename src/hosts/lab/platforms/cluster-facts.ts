@@ -11,8 +11,8 @@ import {
   formatIPv4,
   formatPrefix,
   type IPv4,
-  ipv4,
   type Mac,
+  offsetIp,
   type Prefix,
   prefix,
   samePrefix,
@@ -96,7 +96,7 @@ function overlayLines(cluster: Cluster, state: Host, snapshot: Snapshot): readon
     `subnet ${formatPrefix(bridge.subnet)}`,
     ...(vtep === null ? [] : [`vtep ${vtep}`]),
     `bridge ${cidr(bridge.address, bridge.subnet)} ${bridge.mac}`,
-    `pod ${cidr(ipv4(bridge.address + 1), bridge.subnet)}`,
+    `pod ${cidr(offsetIp(bridge.address, 1), bridge.subnet)}`,
     ...peers.flatMap(({ subnet, remote, mac }) => {
       if (remote === null) return [];
       return [`peer ${formatPrefix(subnet)} ${formatIPv4(remote)}${mac === null ? "" : ` ${mac}`}`];

@@ -1,4 +1,4 @@
-import { type IPv4, parseCidr, parseIPv4, parseNetmask, prefix } from "#model/ip/index.js";
+import { type IPv4, parseCidr, parseIPv4, parseNetmask, prefix, UNSPECIFIED } from "#model/ip/index.js";
 import type { NetworkFact } from "./links.js";
 import type { Line, Piece } from "./pieces.js";
 
@@ -53,6 +53,6 @@ export function parseGateways({ command, lines }: Piece): readonly GatewayFact[]
     const ip = parseIPv4(
       (GATEWAY.exec(withPlainKey(line.text)) ?? (index === 0 ? GATEWAY.exec(command) : null))?.[1] ?? "",
     );
-    return ip === null || ip === 0 ? [] : [{ line, ip }];
+    return ip === null || ip === UNSPECIFIED ? [] : [{ line, ip }];
   });
 }

@@ -1,4 +1,4 @@
-import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { formatIPv4, type IPv4, isLoopbackIPv4, parseIPv4 } from "#model/ip/index.js";
 import type { Line, Piece } from "./pieces.js";
 import { addressesIn, hostAddressesIn } from "./words.js";
 
@@ -68,7 +68,7 @@ export function parseFailures({ command, lines, isTold }: Piece): readonly Failu
       port = /\d[: ](\d{2,5})(?:\/|$)/.exec(command)?.[1] ?? null,
     ] = DIALLED.map((each) => each.exec(line.text)).find((found) => found !== null) ?? [];
     const ip = parseIPv4(address);
-    return ip === null || ip >>> 24 === 127 ? [] : [{ line, ip, port }];
+    return ip === null || isLoopbackIPv4(ip) ? [] : [{ line, ip, port }];
   });
 }
 

@@ -1,4 +1,14 @@
-import { type IPv4, type Mac, type Prefix, parseIPv4, parseMac, parsePrefix } from "#model/ip/index.js";
+import {
+  commonLength,
+  type IPv4,
+  LIMITED_BROADCAST,
+  type Mac,
+  type Prefix,
+  parseIPv4,
+  parseMac,
+  parsePrefix,
+  UNSPECIFIED,
+} from "#model/ip/index.js";
 
 /** The word behind a keyword, as `ip` prints its attributes. */
 export function behind(keyword: string, text: string): string | null {
@@ -16,7 +26,9 @@ export function addressesIn(text: string): readonly IPv4[] {
 
 /** The same without those that stand for a network or a mask. */
 export function hostAddressesIn(text: string): readonly IPv4[] {
-  return addressesIn(text.replace(/\.\d+\/\d+/g, "")).filter((ip) => ip !== 0 && ip >>> 24 !== 255);
+  return addressesIn(text.replace(/\.\d+\/\d+/g, "")).filter(
+    (ip) => ip !== UNSPECIFIED && commonLength(ip, LIMITED_BROADCAST) < 8,
+  );
 }
 
 /** The networks of a text that are written with a length. */

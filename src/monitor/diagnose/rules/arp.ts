@@ -1,5 +1,5 @@
 import { type Group, groupBy } from "#model/index.js";
-import { contains } from "#model/ip/index.js";
+import { contains, isLinkLocalIPv4 } from "#model/ip/index.js";
 import { described, type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
 import { kindOfLink, type LinkFact, type NetworkFact } from "../paste/links.js";
 import type { NeighbourFact } from "../paste/neighbours.js";
@@ -98,7 +98,7 @@ export const arpFlux: Rule = {
     const isGuarded = settingsOf(evidence, /arp_(?:ignore|filter)$/, /^[12]$/).length > 0;
     const wired = suspect(evidence.networks).filter(
       ({ link, prefix }) =>
-        link !== "" && kindOfLink(link) === "wire" && prefix.length < 31 && prefix.address >>> 16 !== 0xa9fe,
+        link !== "" && kindOfLink(link) === "wire" && prefix.length < 31 && !isLinkLocalIPv4(prefix.address),
     );
     const twice = conflicts(wired, (each) => `${hostOf(each)} ${named(each.prefix)}`, by("link"));
     const links = groupBy(evidence.links, by("mac"));

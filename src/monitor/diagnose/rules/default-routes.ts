@@ -1,5 +1,5 @@
 import { type Group, grouped } from "#model/index.js";
-import { contains, type IPv4, parseIPv4, prefix } from "#model/ip/index.js";
+import { contains, type IPv4, isLinkLocalIPv4, isLoopbackIPv4, parseIPv4, prefix } from "#model/ip/index.js";
 import { type AddressFact, type Evidence, logged } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import { isWhole } from "../paste/pieces.js";
@@ -152,7 +152,7 @@ export const unusableSource: Rule = {
 type Way = Pick<RouteFact, "line" | "via" | "link" | "source">;
 
 function whyUnusable({ line, link: own }: Way, source: IPv4 | undefined, link: string): string | null {
-  const isLocal = source !== undefined && (source >>> 16 === 0xa9fe || source >>> 24 === 127);
+  const isLocal = source !== undefined && (isLinkLocalIPv4(source) || isLoopbackIPv4(source));
   if (isLocal || /docker|pods|tunnel/.test(kindOfLink(link)) || /ipvs|nodelocal/.test(link))
     return `its packets have the source ${named(source)}${naming(" of", [link])}`;
   if (/docker|pods/.test(kindOfLink(own)))

@@ -1,5 +1,5 @@
 import { groupBy } from "#model/index.js";
-import { contains, formatIPv4, type IPv4, ipv4, prefix } from "#model/ip/index.js";
+import { contains, formatIPv4, type IPv4, isLoopbackIPv4, LOCALHOST, prefix } from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import { ownerOf } from "../paste/owners.js";
@@ -70,7 +70,7 @@ const ALL = /\b(?:all|every|both|three|addresses|IPs)\b/i;
 /** A member publishes its client URL at each start, and never its peer URL. Those whose two differ, unless all do. */
 function findUneven(members: readonly Member[]): readonly Member[] {
   const uneven = members.filter(({ line, ip }) =>
-    hostAddressesIn(line.text).some((each) => each !== ip && each >>> 24 !== 127),
+    hostAddressesIn(line.text).some((each) => each !== ip && !isLoopbackIPv4(each)),
   );
   return uneven.length < members.length ? uneven : [];
 }
@@ -131,7 +131,7 @@ export const quorumLost: Rule = {
         ...logged(evidence, /node-ip|listen-peer-urls/),
       ].flatMap(({ text }) => addressesIn(text).slice(-1)),
     ]);
-    held.delete(ipv4(0x7f_00_00_01));
+    held.delete(LOCALHOST);
     const moved = findMoves(evidence);
     const stale = findMembers(evidence).filter(({ now }) => now.length > 0);
     const rejected = logged(evidence, /rejected connection/, /does not match any of DNSNames|is not a valid/);

@@ -1,5 +1,5 @@
 import { type Group, grouped } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import { type IPv4, isLinkLocalIPv4, isLoopbackIPv4 } from "#model/ip/index.js";
 import { type AddressFact, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
@@ -43,7 +43,7 @@ export function findAnnouncements(evidence: Evidence): readonly Announcement[] {
 export function findShared({ addresses }: Evidence): readonly Group<AddressFact>[] {
   const wired = suspect(addresses).filter(
     ({ link, cidr }) =>
-      kindOfLink(link) === "wire" && cidr.address >>> 24 !== 127 && cidr.address >>> 16 !== 0xa9fe,
+      kindOfLink(link) === "wire" && !isLoopbackIPv4(cidr.address) && !isLinkLocalIPv4(cidr.address),
   );
   return conflicts(wired, ({ cidr }) => cidr.address, hostOf);
 }

@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import { type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
 import { described, type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
@@ -36,7 +36,7 @@ export const nodeAddressChanged: Rule = {
     ).filter(
       ({ text }) =>
         moves.length + restarts.length > 0 &&
-        !addressesIn(text).some((ip) => ip >>> 24 === 127 || held.includes(ip)),
+        !addressesIn(text).some((ip) => isLoopbackIPv4(ip) || held.includes(ip)),
     );
     const old = [...stale.map(by("ip")), ...gathered(unreached.slice(0, 1), addressesIn)];
     const kept = [...linesOf(stale), ...unreached];

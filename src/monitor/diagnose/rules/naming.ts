@@ -26,5 +26,5 @@ export function naming(before: string, values: readonly Named[]): string {
 
 function textOf(value: string | IPv4 | Prefix): string {
   if (typeof value === "string") return value || "a link";
-  return typeof value === "number" ? formatIPv4(value) : formatPrefix(value);
+  return typeof value === "object" && "length" in value ? formatPrefix(value) : formatIPv4(value);
 }

@@ -1,5 +1,5 @@
 import { type Group, groupBy, grouped } from "#model/index.js";
-import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { commonLength, type IPv4, ipv4, networkPart } from "#model/ip/index.js";
 import { type AddressFact, described, type Evidence, logged, settingsOf } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { NodeFact } from "../paste/nodes.js";
@@ -43,7 +43,8 @@ export const wrongNodeAddress: Rule = {
     const isDoubted = (ip: IPv4): boolean =>
       failing.has(ip) ||
       around.doubted.length > 0 ||
-      (around.advertised.length > 0 && !around.advertised.some((each) => each >>> bits === ip >>> bits));
+      (around.advertised.length > 0 &&
+        !around.advertised.some((each) => commonLength(each, ip) >= 32 - bits));
     return [
       ...conflicts(nodes, by("ip"), by("name")).map(
         (all): Suspicion => ({
@@ -82,7 +83,7 @@ interface Surroundings {
 
 function buildSurroundings(evidence: Evidence): Surroundings {
   const nodes = distinct(evidence.nodes, by("ip"));
-  const most = grouped(nodes, ({ ip }) => ip >>> 8).find(
+  const most = grouped(nodes, ({ ip }) => networkPart(ip, 24)).find(
     ({ length }) => length > 1 && length * 2 > nodes.length,
   );
   return {
@@ -103,7 +104,7 @@ function buildSurroundings(evidence: Evidence): Surroundings {
 
 /** The node has a link in the network of the others and has not taken it, or has taken a NAT link that is its alone. */
 function isOutside({ name, ip }: NodeFact, { usual, addresses }: Surroundings): boolean {
-  const isUsual = (each: IPv4): boolean => usual !== undefined && each >>> 8 === usual >>> 8;
+  const isUsual = (each: IPv4): boolean => usual !== undefined && commonLength(each, usual) >= 24;
   const own = addresses.get(name)?.slice(0, 8) ?? [];
   return !isUsual(ip) && (ip === GUEST_NAT || own.some(({ cidr }) => isUsual(cidr.address)));
 }

@@ -1,5 +1,5 @@
 import { type Group, grouped } from "#model/index.js";
-import { contains, covers, overlaps, prefix } from "#model/ip/index.js";
+import { commonLength, contains, covers, overlaps, prefix } from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import { isWhole } from "../paste/pieces.js";
@@ -184,7 +184,7 @@ const MAX_TABLES = 200;
 export function toPods(table: readonly RouteFact[]): readonly RouteFact[] {
   const own = table.find(({ via, link }) => via === null && kindOfLink(link) === "pods")?.to;
   return table.filter(({ to, via, link, line }) => {
-    const isAlike = own?.length === to.length && own.address >>> 16 === to.address >>> 16;
+    const isAlike = own?.length === to.length && commonLength(own.address, to.address) >= 16;
     return (
       via !== null &&
       to.length > 0 &&

@@ -1,5 +1,5 @@
 import { grouped } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import { type IPv4, networkPart } from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { isWhole, type Line } from "../paste/pieces.js";
 import type { PolicyFact } from "../paste/routes.js";
@@ -90,14 +90,14 @@ function findNeededTables(evidence: Evidence): readonly Pick<PolicyFact, "line" 
 /** Where a CNI makes a rule for each pod, the addresses beside theirs that fail, or that it logs a rule for, and that have none. */
 function findUnruled(rules: readonly PolicyFact[], evidence: Evidence): readonly { line: Line; ip: IPv4 }[] {
   const ruled = new Set(rules.flatMap(({ selector }) => hostAddressesIn(selector)));
-  const networks = new Set([...ruled].map((ip) => ip >>> 16));
+  const networks = new Set([...ruled].map((ip) => networkPart(ip, 16)));
   const announced = logged(evidence, /Added \w+ rule for/).flatMap((line) =>
     addressesIn(line.text).map((ip) => ({ line, ip })),
   );
   return rules.filter(({ selector }) => /to [\d.]+$/.test(selector)).length < 2
     ? []
     : [...evidence.failures, ...announced]
-        .filter(({ ip }) => !ruled.has(ip) && networks.has(ip >>> 16))
+        .filter(({ ip }) => !ruled.has(ip) && networks.has(networkPart(ip, 16)))
         .slice(0, 3);
 }
 

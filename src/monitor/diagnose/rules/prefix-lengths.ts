@@ -1,5 +1,7 @@
 import { groupBy } from "#model/index.js";
 import {
+  classfulLength,
+  commonLength,
   contains,
   covers,
   formatIPv4,
@@ -9,6 +11,7 @@ import {
   parseNetmask,
   prefix,
   samePrefix,
+  UNSPECIFIED,
 } from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink, type NetworkFact } from "../paste/links.js";
@@ -142,12 +145,12 @@ function findClassful(evidence: Evidence): readonly Suspicion[] {
     /Host Unreachable|no route to host/i.test(line.text),
   );
   return suspect(findWired(evidence))
-    .filter(({ prefix: { address, length } }) => length === (address >>> 31 === 0 ? 8 : 16))
+    .filter(({ prefix: { address, length } }) => length === Math.min(classfulLength(address), 16))
     .slice(0, MAX_PAIRS)
     .flatMap((held) =>
       given(
         within(held.prefix, unanswered).filter(
-          (each) => hostOf(each) === hostOf(held) && each.ip >>> 8 !== (held.own ?? 0) >>> 8,
+          (each) => hostOf(each) === hostOf(held) && commonLength(each.ip, held.own ?? UNSPECIFIED) < 24,
         ),
         ({ line, ip }) => ({
           basis: "sign",
@@ -163,7 +166,7 @@ function findImplausible(evidence: Evidence): readonly Suspicion[] {
   const routes = new Set(linesOf(evidence.routes));
   return suspect([...findWired(evidence), ...evidence.declared]).flatMap((held): readonly Suspicion[] => {
     const { line, own, prefix: network } = held;
-    if (own === null || own === 0 || routes.has(line)) return [];
+    if (own === null || own === UNSPECIFIED || routes.has(line)) return [];
     const widest = PRIVATE.find((block) => contains(block, own))?.length ?? 8;
     return given(network.length < widest ? [line] : [], () => ({
       basis: network.length < 8 ? "fault" : "sign",

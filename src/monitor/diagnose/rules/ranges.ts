@@ -1,5 +1,15 @@
 import { grouped } from "#model/index.js";
-import { covers, type IPv4, overlaps, type Prefix, prefix, samePrefix } from "#model/ip/index.js";
+import {
+  covers,
+  type IPv4,
+  ipDistance,
+  isLinkLocalIPv4,
+  isLoopbackIPv4,
+  overlaps,
+  type Prefix,
+  prefix,
+  samePrefix,
+} from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink, type NetworkFact } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
@@ -232,7 +242,7 @@ export const dockerOverlapsRoute: Rule = {
       const others = all.map(([, other]) => other);
       // The first addresses of a bridge are those of its containers.
       const isForeign = others.some(
-        (each) => surely.has(each) || each.prefix.address - bridge.prefix.address > 255,
+        (each) => surely.has(each) || ipDistance(bridge.prefix.address, each.prefix.address) > 255,
       );
       const finding: Suspicion = {
         basis: isForeign && shown.length > 0 ? "fault" : "sign",
@@ -251,7 +261,7 @@ export const dockerOverlapsRoute: Rule = {
 export function findWired(evidence: Evidence): readonly NetworkFact[] {
   return evidence.networks.filter(
     ({ link, prefix }) =>
-      kindOfLink(link) === "wire" && prefix.address >>> 24 !== 127 && prefix.address >>> 16 !== 0xa9fe,
+      kindOfLink(link) === "wire" && !isLoopbackIPv4(prefix.address) && !isLinkLocalIPv4(prefix.address),
   );
 }
 

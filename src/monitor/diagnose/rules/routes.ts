@@ -1,5 +1,5 @@
 import { grouped } from "#model/index.js";
-import { contains, covers } from "#model/ip/index.js";
+import { contains, covers, isLinkLocalIPv4 } from "#model/ip/index.js";
 import { described, type Evidence, logged } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import { targetOf } from "../paste/replies.js";
@@ -54,7 +54,7 @@ export const dhcpRoute: Rule = {
       );
       const harmful = leased
         .slice(0, 20)
-        .filter(({ to }) => to.address >>> 16 === 0xa9fe || [...failing].some((ip) => contains(to, ip)));
+        .filter(({ to }) => isLinkLocalIPv4(to.address) || [...failing].some((ip) => contains(to, ip)));
       return given([...harmful, ...leased], (route) => ({
         basis: harmful.length > 0 ? "fault" : "sign",
         summary: `DHCP on ${named(route.link)} has brought a route to ${named(route.to)}${naming(" via", [route.via]) || " without a gateway"}. It wins over the default route${naming(" on", [usual?.link])} at any metric.`,

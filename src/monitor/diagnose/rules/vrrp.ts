@@ -1,4 +1,5 @@
 import { grouped } from "#model/index.js";
+import { isMulticastIPv4 } from "#model/ip/index.js";
 import { described, logged, said } from "../paste/evidence.js";
 import type { Line } from "../paste/pieces.js";
 import { addressesIn, behind } from "../paste/words.js";
@@ -112,7 +113,7 @@ export const vridCollision: Rule = {
         : "fault",
       summary: `Another VRRP group on the segment uses the same VRID${naming(", `virtual_router_id`", numbered.slice(0, 1))}. keepalived hears advertisements that are not of its own group${naming(" on", captured(foreign, /received on (\S+)/))}${naming(", for its instance", captured(foreign, /(?:Instance| )\(([\w.-]+)\)/))}${naming(
         ", about",
-        gathered([...foreign, ...clashing], addressesIn).filter((ip) => ip >>> 24 !== 224),
+        gathered([...foreign, ...clashing], addressesIn).filter((ip) => !isMulticastIPv4(ip)),
       )}.`,
       lines,
     }));

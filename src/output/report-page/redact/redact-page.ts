@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { formatIPv4, formatIPv6, type IPv6, ipv4, parseIPv4, parseIPv6 } from "#model/ip/index.js";
+import { bitsOf, formatIPv4, formatIPv6, type IPv6, ipv4, parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { mapTexts } from "../document/map-texts.js";
 import type { Page } from "../document/page.js";
 import type { Subjects } from "../subjects/subjects.js";
@@ -114,7 +114,7 @@ function replaceAddress(found: string, redactor: Redactor): string {
   if (mapped !== undefined) return mapped + replaceAddress(found.slice(mapped.length), redactor);
   const [bare = "", length] = found.split("/");
   const four = parseIPv4(bare);
-  const bits = four === null ? parseIPv6(bare) : BigInt(four);
+  const bits = four === null ? parseIPv6(bare) : BigInt(bitsOf(four));
   if (bits === null) return replaceParts(found, redactor);
   const address: SeenAddress = {
     width: four === null ? 128 : 32,

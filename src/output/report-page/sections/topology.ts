@@ -1,5 +1,5 @@
 import { hostId } from "#model/index.js";
-import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import { bitsOf, formatIPv4, type IPv4, isLoopbackIPv4, parseIPv4 } from "#model/ip/index.js";
 import type { Block, Box, Tone } from "../document/page.js";
 import { folded, groupBy, someOf, table, value } from "../document/words.js";
 import { groupHosts, type HostGroup, placesOf } from "../flows/hosts.js";
@@ -53,11 +53,11 @@ function describeGroup({ hosts: names }: HostGroup, story: Story): string {
 /** Those of pods last, and else the nearest to the flow that fails first. */
 function addressesOf(host: string, { hosts, way }: Story): readonly string[] {
   const target = parseIPv4(way?.flow.address ?? "");
-  const distance = (ip: number): number => (target === null ? 0 : (ip ^ target) >>> 0);
+  const distance = (ip: IPv4): number => (target === null ? 0 : (bitsOf(ip) ^ bitsOf(target)) >>> 0);
   const addresses = hosts.snapshot?.hosts.get(hostId(host))?.addresses ?? [];
   const isOfPods = (link: string): number => Number(isPodLink(link));
   return addresses
-    .filter(({ ip }) => ip >>> 24 !== 127)
+    .filter(({ ip }) => !isLoopbackIPv4(ip))
     .sort((a, b) => isOfPods(a.link) - isOfPods(b.link) || distance(a.ip) - distance(b.ip))
     .map(({ ip, length }) => `${formatIPv4(ip)}/${length}`);
 }

@@ -153,10 +153,10 @@ function mtusBelow(world: World, place: Place): readonly number[] {
   });
 }
 
-const broadcasts = new WeakMap<readonly Route[], ReadonlySet<number>>();
+const broadcasts = new WeakMap<readonly Route[], ReadonlySet<IPv4>>();
 
-function findBroadcasts(routes: readonly Route[]): ReadonlySet<number> {
-  const found = new Set<number>();
+function findBroadcasts(routes: readonly Route[]): ReadonlySet<IPv4> {
+  const found = new Set<IPv4>();
   for (const { type, destination } of routes) if (type === "broadcast") found.add(destination.address);
   return found;
 }

@@ -1,5 +1,5 @@
 import { isSameList, type StagedHost } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
 import { compileHost, type World } from "#simulate/dataplane/index.js";
 import { cross, type Handing } from "./crossing.js";
 import { buildRecall, type RecallExits } from "./old-redirects.js";
@@ -213,7 +213,7 @@ export class Graphs {
       Object.assign(crossing, this.#cross(handing));
       if (crossing.crossed.name === crossed.name) continue;
       const isHere = (host: number): boolean => host === router.host;
-      const graph = handing.source === 0 ? null : this.graphOf(handing.source);
+      const graph = handing.source === UNSPECIFIED ? null : this.graphOf(handing.source);
       if (graph === null) this.#spoilAll(isHere);
       else graph.senders = this.#spoil(graph.senders, isHere);
     }

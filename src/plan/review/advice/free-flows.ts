@@ -1,16 +1,17 @@
 import { stringify } from "yaml";
 import type { HostId, Invariant, Snapshot } from "#model/index.js";
 import {
+  commonLength,
   DEFAULT_PREFIX,
   formatIPv4,
   formatPrefix,
   hostPrefix,
   type IPv4,
-  ipv4,
   type Prefix,
   parseCidr,
   parseIPv4,
   prefix,
+  UNSPECIFIED,
 } from "#model/ip/index.js";
 import {
   type BrokenFlow,
@@ -118,9 +119,9 @@ function explainSample(freeing: Invariant, lost: readonly BrokenFlow[], { hosts 
 }
 
 function smallestCover(addresses: readonly IPv4[]): Prefix {
-  const [first = ipv4(0)] = addresses;
-  const differing = addresses.reduce((bits, address) => bits | (address ^ first), 0);
-  return prefix(first, Math.clz32(differing));
+  const [first = UNSPECIFIED] = addresses;
+  const length = addresses.reduce((least, address) => Math.min(least, commonLength(address, first)), 32);
+  return prefix(first, length);
 }
 
 /** The key `invariants` with one line each, as docs/formats/fleet.md has it. */

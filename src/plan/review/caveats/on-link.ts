@@ -1,11 +1,10 @@
 import { type Address, type Host, type HostId, isDescribedByFacts, type Snapshot } from "#model/index.js";
 import {
-  broadcastOf,
   contains,
   formatIPv4,
   formatPrefix,
+  hostsDownward,
   type IPv4,
-  ipv4,
   type Prefix,
   prefix,
 } from "#model/ip/index.js";
@@ -87,9 +86,7 @@ function findNetworks({ hosts }: Snapshot, sockets: Sockets): readonly FarNetwor
 }
 
 function findStranger(network: Prefix, owned: ReadonlySet<IPv4>): IPv4 | null {
-  const last = broadcastOf(network.address, network.length) - 1;
-  for (let address = last; address > network.address; address -= 1)
-    if (!owned.has(ipv4(address))) return ipv4(address);
+  for (const address of hostsDownward(network)) if (!owned.has(address)) return address;
   return null;
 }
 

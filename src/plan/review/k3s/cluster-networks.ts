@@ -1,5 +1,12 @@
 import { groupBy, valuesOfFlag } from "#model/index.js";
-import { covers, formatIPv4, formatIPv6Network, formatPrefix, ipv4, parseIPv6Cidr } from "#model/ip/index.js";
+import {
+  covers,
+  formatIPv4,
+  formatIPv6Network,
+  formatPrefix,
+  offsetIp,
+  parseIPv6Cidr,
+} from "#model/ip/index.js";
 import { type Ends, type Member, membersOf } from "./members.js";
 import { refusal } from "./messages.js";
 
@@ -60,5 +67,5 @@ function serviceNetworkOf({ k3s, cluster }: Member): Member["cluster"]["serviceC
 /** Without the flag k3s takes the tenth address of the Service network. */
 function dnsOf(server: Member): string {
   const stated = valuesOfFlag(server.k3s, "cluster-dns").join();
-  return stated === "" ? formatIPv4(ipv4(serviceNetworkOf(server).address + 10)) : stated;
+  return stated === "" ? formatIPv4(offsetIp(serviceNetworkOf(server).address, 10)) : stated;
 }

@@ -1,5 +1,5 @@
 import { type Address, type Host, type HostId, type LinkName, operation } from "#model/index.js";
-import { broadcastOf, formatIPv4, formatPrefix, type IPv4, ipv4, type Prefix } from "#model/ip/index.js";
+import { formatIPv4, formatPrefix, hostsDownward, type IPv4, type Prefix } from "#model/ip/index.js";
 import type { HelperProposal } from "../phases/helper-stage.js";
 import { type Ask, decisionsOf, hostsOf, type Propose } from "./ask.js";
 import { forwards, type Leg, networkOf, routeTo, type Surroundings } from "./surroundings.js";
@@ -86,11 +86,10 @@ function hasAddressIn(end: Host, link: LinkName, subnet: Prefix): boolean {
 
 /** From the top of the subnet, a different one for each host. */
 function pickFree({ hosts, ownersOf }: Surroundings, host: HostId, subnet: Prefix): IPv4 | null {
-  const last = broadcastOf(subnet.address, subnet.length);
   let rank = hosts.indexOf(host);
-  for (let address = last - 1; address > subnet.address; address -= 1) {
-    if (ownersOf(ipv4(address)).length > 0) continue;
-    if (rank === 0) return ipv4(address);
+  for (const address of hostsDownward(subnet)) {
+    if (ownersOf(address).length > 0) continue;
+    if (rank === 0) return address;
     rank -= 1;
   }
   return null;

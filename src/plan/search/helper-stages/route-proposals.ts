@@ -1,10 +1,12 @@
 import { type Host, type LinkName, MAIN_TABLE, operation } from "#model/index.js";
 import {
+  addressCount,
   contains,
   formatIPv4,
   formatPrefix,
   hostPrefix,
   type IPv4,
+  offsetIp,
   type Prefix,
   prefix,
 } from "#model/ip/index.js";
@@ -126,7 +128,7 @@ function shapeOfNetwork(network: Prefix, { place }: Decision): string {
 
 function halve({ address, length }: Prefix): readonly Prefix[] {
   if (length >= 31) return [];
-  const upper = (address + 2 ** (31 - length)) as IPv4;
+  const upper = offsetIp(address, addressCount(length + 1));
   return [prefix(address, length + 1), prefix(upper, length + 1)];
 }
 

@@ -10,7 +10,7 @@ import {
   type Segment,
   type Snapshot,
 } from "#model/index.js";
-import { contains, type IPv4, type Prefix, prefix } from "#model/ip/index.js";
+import { contains, type IPv4, isLoopbackIPv4, type Prefix, prefix } from "#model/ip/index.js";
 import { wiringPartOf } from "../wiring/wiring-hosts.js";
 
 /** The fleet at both ends of the change, as far as proposals need it. They may be wrong about it: the proof is not. */
@@ -82,7 +82,7 @@ export function survey(
 
 function ownAddresses(ends: readonly Host[]): readonly IPv4[] {
   const all = ends.flatMap((end) => end.addresses.map(({ ip }) => ip));
-  return [...new Set(all)].filter((ip) => ip >>> 24 !== 127);
+  return [...new Set(all)].filter((ip) => !isLoopbackIPv4(ip));
 }
 
 type DomainOf = (host: Host, link: Link) => string | null;

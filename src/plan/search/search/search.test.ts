@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId } from "#model/index.js";
+import { bitsOf } from "#model/ip/index.js";
 import { buildHost } from "../../../../test/fleet-builder.js";
 import type { HostChange, PhaseAnswer, PhaseQuestion, PhaseWitness, Search } from "../phases/plan.js";
 import { searchPhases } from "./search.js";
@@ -21,7 +22,9 @@ function search(said: ReadonlyMap<string, "hazard" | "unknown">): Search<"safe",
   );
   const prove = (question: PhaseQuestion): PhaseAnswer<"safe", PhaseWitness> => {
     const stagesOf = (index: number): readonly number[] =>
-      (question.hosts[index]?.stages ?? []).map((stage) => Number(stage.addresses.some(({ ip }) => ip & 2)));
+      (question.hosts[index]?.stages ?? []).map((stage) =>
+        Number(stage.addresses.some(({ ip }) => bitsOf(ip) & 2)),
+      );
     for (const [a, first] of stagesOf(0).entries())
       for (const [b, second] of stagesOf(1).entries()) {
         const kind = said.get(`${first}${second}`);

@@ -1,14 +1,15 @@
 import { everyStage, type Host, leasesOf, type StagedHost } from "#model/index.js";
 import {
   buildLongestPrefixMatch,
-  hostPrefix,
+  type IPv4,
   ipv4,
   type LongestPrefixMatch,
   type Prefix,
   prefix,
+  UNSPECIFIED,
 } from "#model/ip/index.js";
 import type { Homes } from "./homes.js";
-import { type Name, networkName, networkOfName } from "./names.js";
+import { type Name, networkName, networkOfName, prefixOfName } from "./names.js";
 
 /** The networks that keep their place whatever hosts are exchanged: an address is told from another by the narrowest of them that holds it. */
 export type FixedNetworks = LongestPrefixMatch<Name>;
@@ -36,8 +37,8 @@ export function findFixedNetworks(
 }
 
 /** The narrowest fixed network that holds the name's address or network; 0 where none does. */
-export function narrowestAround(fixed: FixedNetworks, name: number): Name {
-  const { address, length } = networkOfName(name) ?? hostPrefix(ipv4(name));
+export function narrowestAround(fixed: FixedNetworks, name: IPv4 | number): Name {
+  const { address, length } = prefixOfName(name);
   let narrowest: Name = 0;
   fixed.search(address, ([found], foundLength) => {
     if (found === undefined || foundLength > length) return false;
@@ -49,7 +50,7 @@ export function narrowestAround(fixed: FixedNetworks, name: number): Name {
 
 /** 0.0.0.0/8, loopback and multicast: RFC 6890 and RFC 5771. */
 const SPECIAL: readonly Prefix[] = [
-  { address: ipv4(0), length: 8 },
+  { address: UNSPECIFIED, length: 8 },
   { address: ipv4(0x7f000000), length: 8 },
   { address: ipv4(0xe0000000), length: 4 },
 ];

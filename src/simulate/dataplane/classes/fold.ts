@@ -1,5 +1,5 @@
 import type { Flow, HostId } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import { type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
 import type { FlowKey } from "../flows/flow.js";
 import type { World } from "../walk/world.js";
 import type { FleetClasses } from "./classes.js";
@@ -106,7 +106,7 @@ function nameTargets(
   outside: ReadonlySet<IPv4>,
 ): (to: IPv4) => Target | null {
   const name = (to: IPv4): Target | null => {
-    if ((!world.owners.has(to) && !outside.has(to)) || to >>> 24 === 127) return null;
+    if ((!world.owners.has(to) && !outside.has(to)) || isLoopbackIPv4(to)) return null;
     const home = homes.homeOf(addressName(to));
     if (home === null) return { to, group: `address ${to}`, owner: null, class: null };
     const own = names[home.host] ?? "";

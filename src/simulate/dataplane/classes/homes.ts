@@ -1,15 +1,20 @@
 import { countBelow, everyStage, type Host, rowOf, type StagedHost } from "#model/index.js";
 import {
+  bitsOf,
   broadcastOf,
   buildLongestPrefixMatch,
-  hostPrefix,
   type IPv4,
-  ipv4,
+  ipDistance,
+  isLoopbackIPv4,
+  isUnicastIPv4,
+  LIMITED_BROADCAST,
   type LongestPrefixMatch,
   type Prefix,
   prefix,
+  spanOf,
+  UNSPECIFIED,
 } from "#model/ip/index.js";
-import { addressName, type Name, networkName, networkOfName } from "./names.js";
+import { addressName, type Name, networkName, networkOfName, prefixOfName } from "./names.js";
 
 /** The host that a name belongs to, by index, and which of that host's names it is. */
 export interface Home {
@@ -107,9 +112,9 @@ function claimLinks({ links }: Host, claim: (name: Name) => void): void {
 
 function claimAddresses({ addresses }: Host, claim: (name: Name) => void): void {
   for (const { ip, length, broadcast } of addresses) {
-    if (ip >>> 24 === 127 || ip === 0) continue;
+    if (isLoopbackIPv4(ip) || ip === UNSPECIFIED) continue;
     claim(addressName(ip));
-    if (broadcast !== null && broadcast !== 0xffffffff) claim(addressName(broadcast));
+    if (broadcast !== null && broadcast !== LIMITED_BROADCAST) claim(addressName(broadcast));
     if (length >= 32) continue;
     const network = prefix(ip, length);
     claim(networkName(network));
@@ -157,8 +162,7 @@ function keepOwnNetworks(claims: ReadonlyMap<Name, Claim>): OwnNetworks | null {
 
 /** Wider ones, and those of special use, hold addresses that mean something wherever they stand; RFC 6890. */
 function isOrdinary({ address, length }: Prefix): boolean {
-  const first = address >>> 24;
-  return length >= 8 && first > 0 && first < 224 && first !== 127;
+  return length >= 8 && isUnicastIPv4(address);
 }
 
 interface AddressIndex {
@@ -178,9 +182,9 @@ function indexAddresses(claims: ReadonlyMap<Name, Claim>): AddressIndex {
   }
   return {
     areAllOf: (host, network) => {
-      const at = countBelow(sorted, ({ name }) => name, network.address);
+      const at = countBelow(sorted, ({ name }) => name, bitsOf(network.address));
       const first = sorted[at];
-      const last = lastOf(network);
+      const last = spanOf(network).to;
       if (first === undefined || first.name > last) return true;
       const next = sorted[(stretchEnds[at] ?? 0) + 1];
       return first.host === host && (next === undefined || next.name > last);
@@ -191,7 +195,7 @@ function indexAddresses(claims: ReadonlyMap<Name, Claim>): AddressIndex {
 /** The widest homed network that holds the name, and the name's place in it: the same distance in the network of another host is the same place. */
 function lieIn(networks: OwnNetworks, name: Name): { readonly home: Claim; readonly place: string } | null {
   if (typeof name === "string") return null;
-  const { address, length } = networkOfName(name) ?? hostPrefix(ipv4(name));
+  const { address, length } = prefixOfName(name);
   let widest: OwnNetwork | null = null;
   networks.search(address, ([own], ownLength) => {
     if (own !== undefined && ownLength <= length) widest = own;
@@ -206,5 +210,5 @@ function inNetwork(
   address: IPv4,
   length: number,
 ): { readonly home: Claim; readonly place: string } {
-  return { home, place: `${home.place}+${address - network.address}/${length}` };
+  return { home, place: `${home.place}+${ipDistance(network.address, address)}/${length}` };
 }

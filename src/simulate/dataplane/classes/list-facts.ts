@@ -19,7 +19,7 @@ interface ListKind<T> {
   readonly areOneSlot: (a: T, b: T) => boolean;
   /** The order in which items of one slot stand side by side, where such lists have one. */
   readonly compare: ((a: T, b: T) => number) | null;
-  readonly slot: (item: T) => string | number;
+  readonly slot: (item: T) => Name | string;
 }
 
 /** The facts of one list: those that name nobody else as one text, and whom the others name, by the number of what they say. */
@@ -203,7 +203,7 @@ function areSingleSlots<T>({ compare, areOneSlot }: ListKind<T>, items: readonly
 }
 
 function countSlots<T>({ slot }: ListKind<T>, items: readonly T[]): readonly number[] {
-  const seen = new Map<string | number, number>();
+  const seen = new Map<Name | string, number>();
   return items.map((item) => {
     const key = slot(item);
     const count = seen.get(key) ?? 0;

@@ -1,12 +1,20 @@
-import { type IPv4, ipv4, type Mac, type Prefix } from "#model/ip/index.js";
+import {
+  hostPrefix,
+  type IPv4,
+  ipv4,
+  type Mac,
+  type Prefix,
+  prefixKey,
+  prefixOfKey,
+} from "#model/ip/index.js";
 
 /**
  * An address, a network or an Ethernet address of a fleet as one key: equal exactly where the facts that they stand for are. An address and
  * the network that holds it alone are one name.
  */
-export type Name = number | Mac;
+export type Name = IPv4 | number | Mac;
 
-/** Addresses are below, networks from here on: `address * 64 + length`. */
+/** Addresses are below, networks from here on: by `prefixKey`. */
 const NETWORKS = 2 ** 40;
 
 /** The name of an address. */
@@ -15,13 +23,16 @@ export function addressName(address: IPv4): Name {
 }
 
 /** The name of a network. */
-export function networkName({ address, length }: Prefix): Name {
-  return length === 32 ? address : NETWORKS + address * 64 + length;
+export function networkName(network: Prefix): Name {
+  return network.length === 32 ? network.address : NETWORKS + prefixKey(network);
 }
 
 /** The network that a name stands for; null for an address or a MAC. */
 export function networkOfName(name: Name): Prefix | null {
-  if (typeof name !== "number" || name < NETWORKS) return null;
-  const key = name - NETWORKS;
-  return { address: ipv4(Math.floor(key / 64)), length: key % 64 };
+  return typeof name === "number" && name >= NETWORKS ? prefixOfKey(name - NETWORKS) : null;
+}
+
+/** The network that a name stands for, or the one that holds its address alone. */
+export function prefixOfName(name: Exclude<Name, Mac>): Prefix {
+  return networkOfName(name) ?? hostPrefix(ipv4(Number(name)));
 }

@@ -8,7 +8,7 @@ import {
   type Statement,
   WORKLOAD_PORT,
 } from "#model/index.js";
-import { ipv4, parseMac } from "#model/ip/index.js";
+import { bitsOf, ipv4, parseMac } from "#model/ip/index.js";
 import { fits } from "../netfilter/elements.js";
 import { SOURCE_PORT } from "../walk/header.js";
 import { type Name, networkName } from "./names.js";
@@ -43,7 +43,7 @@ function addressesOf({ addresses, routes, fdb, links }: Host): readonly number[]
     ...routes.flatMap(({ type, destination }) => (type === "local" ? [destination.address] : [])),
     ...fdb.flatMap(({ remote }) => remote ?? []),
     ...links.flatMap(({ type }) => (type.kind === "vxlan" ? (type.local ?? []) : [])),
-  ];
+  ].map(bitsOf);
 }
 
 function tunnelPortsOf({ links, wireguard = [] }: Host): readonly number[] {

@@ -1,5 +1,5 @@
 import type { Host, HostId, Snapshot } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
+import { compareIps, type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
 import { buildSnapshotWorld, type World } from "../walk/world.js";
 import { type FlowResult, judgeFlow } from "./flow.js";
 import type { FlowSize } from "./sized-flow.js";
@@ -33,8 +33,8 @@ export function ownedAddresses(hosts: Iterable<Host>): readonly IPv4[] {
   const owned = new Set<IPv4>();
   for (const host of hosts) {
     for (const address of host.addresses) {
-      if (address.ip >>> 24 !== 127) owned.add(address.ip);
+      if (!isLoopbackIPv4(address.ip)) owned.add(address.ip);
     }
   }
-  return [...owned].sort((a, b) => a - b);
+  return [...owned].sort(compareIps);
 }

@@ -1,5 +1,5 @@
 import { PROTOCOL } from "#model/index.js";
-import { formatIPv4, type IPv4, ipv4 } from "#model/ip/index.js";
+import { formatIPv4, type IPv4, UNSPECIFIED } from "#model/ip/index.js";
 import { hold, release } from "../netfilter/hold.js";
 import { passHook } from "../netfilter/hook.js";
 import { askAboutSocket, passLink } from "../netfilter/link-hooks.js";
@@ -64,7 +64,7 @@ function findRoute(walk: Walk, { host, source, destination, answering, mark = 0 
     vrf: answering === undefined ? null : state.linkByName.get(answering)?.vrf,
     mark,
     select: (rivals) => selectDefault(walk, host, rivals),
-    pick: (paths) => choosePath(walk, { host, source: source ?? ipv4(0), destination }, paths),
+    pick: (paths) => choosePath(walk, { host, source: source ?? UNSPECIFIED, destination }, paths),
     hear: hearGateways(walk, host),
   });
   if (!("source" in found)) return found;

@@ -1,5 +1,13 @@
 import { POD_BRIDGE } from "#model/index.js";
-import { broadcastOf, contains, type IPv4, ipv4, type Prefix, prefix } from "#model/ip/index.js";
+import {
+  broadcastOf,
+  contains,
+  type IPv4,
+  offsetIp,
+  type Prefix,
+  prefix,
+  UNSPECIFIED,
+} from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { lookupRoute } from "../routing/route-lookup.js";
 import type { World } from "../walk/world.js";
@@ -51,7 +59,12 @@ export function podBehind(world: World, state: CompiledHost, link: CompiledLink,
 
 /** The pod of a node that has this address, or null. */
 export function podAt(world: World, state: CompiledHost, address: IPv4): Pod | null {
-  const found = lookupRoute(state, { source: ipv4(0), destination: address, incoming: null, outgoing: null });
+  const found = lookupRoute(state, {
+    source: UNSPECIFIED,
+    destination: address,
+    incoming: null,
+    outgoing: null,
+  });
   const link =
     found.kind === "found" && found.route.link !== null ? state.linkByName.get(found.route.link) : undefined;
   if (link?.name === "cilium_host" && found.kind === "found")
@@ -70,7 +83,7 @@ function ciliumPod(world: World, link: CompiledLink, address: IPv4, network: Pre
 export function somePodOf(world: World, state: CompiledHost): IPv4 | null {
   const candidates = state.host.routes.flatMap(({ type, link, destination: { address, length } }) => {
     if (type !== "unicast" || CONTAINERS.test(link ?? "")) return [];
-    return [length === 32 ? address : ipv4(broadcastOf(address, length) - 1)];
+    return [length === 32 ? address : offsetIp(broadcastOf(address, length), -1)];
   });
   return candidates.find((address) => podAt(world, state, address) !== null) ?? null;
 }

@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
 import { routeOutput } from "../routing/output-route.js";
 import { acceptsRedirect } from "../routing/redirect-rules.js";
 import { nextHopGateway } from "../routing/source-address.js";
@@ -39,6 +39,6 @@ export function redirect(walk: Walk, { host, packet, gateway }: Redirection, sen
     host: way.at.host,
     link: route.out,
     nextHop: gateway,
-    packetSource: 0 as IPv4,
+    packetSource: UNSPECIFIED,
   });
 }

@@ -1,4 +1,4 @@
-import { formatIPv4, type IPv4, type Mac } from "#model/ip/index.js";
+import { formatIPv4, type IPv4, type Mac, UNSPECIFIED } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import { type ArpAnswer, answerArp, arpSender } from "../routing/arp-answer.js";
@@ -77,7 +77,7 @@ function askArp(walk: Walk, egress: Egress): Resolution {
   if (heard.kind === "unknown") return heard;
   const meanwhile = heard.answers.length === 0 ? overheard(walk, domain, nextHop) : null;
   const isRepeated = heard.answers.length === 0 && meanwhile === null;
-  if (sender !== 0) {
+  if (sender !== UNSPECIFIED) {
     walk.announcements.push({ domain, ip: sender, mac: own.mac, isRepeated, withheldBy: heard.withheldBy });
   }
   if (meanwhile !== null && meanwhile !== own.mac) {
@@ -192,7 +192,7 @@ function answerOn(walk: Walk, leg: Leg, { own, sender, target }: Question): ArpA
   // Whether a host answers hangs on its routes: where not all of it was understood nobody knows that it is silent.
   const as = (known === "silent" || known === "withheld") && state.isUncertain ? "unknown" : known;
   const hasAnswered = as === "own" || as === "proxy";
-  if (hasAnswered && sender !== 0) learn(walk, leg.host, leg.link, { ip: sender, mac: own.mac });
+  if (hasAnswered && sender !== UNSPECIFIED) learn(walk, leg.host, leg.link, { ip: sender, mac: own.mac });
   return as;
 }
 

@@ -1,4 +1,4 @@
-import type { IPv4 } from "#model/ip/index.js";
+import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
 import type { PortOnWay } from "../layer2/port-paths.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { selectAddress } from "../routing/source-address.js";
@@ -53,7 +53,7 @@ function offerMasquerade(walk: Walk, state: CompiledHost, asked: Asked): IPv4 | 
   const isNew = walk.followsFilters && walk.carrying === "request" && asked.hook !== "own";
   if (!isNew || outgoing === undefined || outgoing === null) return null;
   const own = selectAddress(state, outgoing, nextHop ?? null, "global");
-  return own === source || own === 0 ? null : own;
+  return own === source || own === UNSPECIFIED ? null : own;
 }
 
 /** Whom a packet is for after the host has undone what it did to its request; conntrack does so before the route is looked up. */

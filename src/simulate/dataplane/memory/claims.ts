@@ -1,5 +1,5 @@
 import { cached, type LinkName } from "#model/index.js";
-import type { IPv4, Mac } from "#model/ip/index.js";
+import { type IPv4, isLoopbackIPv4, type Mac } from "#model/ip/index.js";
 import { answerArp, mayClaim } from "../routing/arp-answer.js";
 import type { CompiledHost } from "../routing/compiled-host.js";
 import { eachLocalAddress, mayAnswerForOthers } from "../routing/owners.js";
@@ -92,7 +92,7 @@ function indexOwners(stages: Ages["stages"]): ReadonlyMap<IPv4, readonly number[
 /** Whether a host does not claim the address in the same way in all its stages. */
 function isClaimedInChange(stages: readonly CompiledHost[], ip: IPv4): boolean {
   return (
-    stages.length > 1 && ip >>> 24 !== 127 && new Set(stages.map((stage) => claimOf(stage, ip))).size > 1
+    stages.length > 1 && !isLoopbackIPv4(ip) && new Set(stages.map((stage) => claimOf(stage, ip))).size > 1
   );
 }
 

@@ -1,5 +1,5 @@
 import { findPeer, type Route } from "#model/index.js";
-import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { routeInput } from "../routing/input-route.js";
 import { routeOutput } from "../routing/output-route.js";
@@ -150,7 +150,7 @@ function taught({ state, incoming, gateway, on, by, destination, hear }: Teachin
 function mayTeach(gateway: CompiledHost, link: CompiledLink, destination: IPv4): boolean {
   if (!link.sendsRedirects || !link.forwards) return false;
   if (gateway.needsFullSourceCheck) return true;
-  const found = lookupRoute(gateway, { source: ipv4(0), destination, incoming: link, outgoing: null });
+  const found = lookupRoute(gateway, { source: UNSPECIFIED, destination, incoming: link, outgoing: null });
   return found.kind === "found" && found.route.link === link.name;
 }
 

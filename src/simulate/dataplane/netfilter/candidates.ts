@@ -1,4 +1,5 @@
 import type { FilterRule, FilterValue, Pattern } from "#model/index.js";
+import { bitsOf } from "#model/ip/index.js";
 import type { Tuple } from "../walk/header.js";
 
 /** A short chain is read faster than its index is found. */
@@ -18,8 +19,8 @@ export function findCandidates(
     places = buildPlaces(rules.map(onlyAddressOf));
     indexes.set(rules, places);
   }
-  const to = places.single.get(destination);
-  const from = source === destination ? undefined : places.single.get(source);
+  const to = places.single.get(bitsOf(destination));
+  const from = source === destination ? undefined : places.single.get(bitsOf(source));
   return (to ?? from) === undefined
     ? places.others
     : [...(to ?? []), ...(from ?? []), ...places.others].sort((a, b) => a - b);

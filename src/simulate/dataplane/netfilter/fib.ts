@@ -1,5 +1,5 @@
 import type { Expression, RouteQuestion } from "#model/index.js";
-import { isMulticastIPv4 } from "#model/ip/index.js";
+import { isMulticastIPv4, LIMITED_BROADCAST, UNSPECIFIED } from "#model/ip/index.js";
 import { lookupRoute, preferLink, routeInLocalTable } from "../routing/route-lookup.js";
 import type { Inspection } from "../walk/held.js";
 import { type Reading, unknown } from "./fields.js";
@@ -10,7 +10,7 @@ export function readAddressType(
   { of, link }: Extract<Expression, { readonly kind: "address-type" }>,
 ): Reading {
   const address = held.tuple[of];
-  if (address === 0 || address === 0xffffffff) return "broadcast";
+  if (address === UNSPECIFIED || address === LIMITED_BROADCAST) return "broadcast";
   if (isMulticastIPv4(address)) return "multicast";
   const route = routeInLocalTable(held.state, address);
   const only = link === null ? null : station[link];

@@ -6,6 +6,7 @@ import {
   PROTOCOL,
   TCP_FLAG,
 } from "#model/index.js";
+import { bitsOf } from "#model/ip/index.js";
 import type { Header } from "../walk/header.js";
 import type { Inspection } from "../walk/held.js";
 
@@ -43,8 +44,8 @@ const ICMP_TYPES: ByType = { "echo-request": 8, "echo-reply": 0, "too-long": 3, 
 const ICMP_CODES: ByType = { "echo-request": 0, "echo-reply": 0, "too-long": 4, redirect: 1 };
 
 const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => Reading>> = {
-  source: ({ held }) => held.tuple.source,
-  destination: ({ held }) => held.tuple.destination,
+  source: ({ held }) => bitsOf(held.tuple.source),
+  destination: ({ held }) => bitsOf(held.tuple.destination),
   protocol: ({ held }) => held.tuple.protocol,
   // nft's `th` reads the same bytes of ICMP: type and code, then the checksum, for which the identifier stands.
   "source-port": ({ held: { tuple, type } }) =>
@@ -76,12 +77,12 @@ const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => Reading>>
   status: ({ held }) => held.connection?.status ?? null,
   direction: ({ held }) => held.connection && Number(held.isReply),
   "connection-mark": ({ held, marks }) => held.connection && marks.connectionMark,
-  "original-source": ({ held }) => held.connection?.original.source ?? null,
-  "original-destination": ({ held }) => held.connection?.original.destination ?? null,
+  "original-source": ({ held }) => held.connection && bitsOf(held.connection.original.source),
+  "original-destination": ({ held }) => held.connection && bitsOf(held.connection.original.destination),
   "original-source-port": ({ held }) => held.connection?.original.sourcePort ?? null,
   "original-destination-port": ({ held }) => held.connection?.original.destinationPort ?? null,
-  "reply-source": ({ held }) => held.connection?.reply.source ?? null,
-  "reply-destination": ({ held }) => held.connection?.reply.destination ?? null,
+  "reply-source": ({ held }) => held.connection && bitsOf(held.connection.reply.source),
+  "reply-destination": ({ held }) => held.connection && bitsOf(held.connection.reply.destination),
   "reply-source-port": ({ held }) => held.connection?.reply.sourcePort ?? null,
   "reply-destination-port": ({ held }) => held.connection?.reply.destinationPort ?? null,
 };

@@ -1,5 +1,5 @@
 import { CONNECTION_STATUS } from "#model/index.js";
-import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { type IPv4, LOCALHOST } from "#model/ip/index.js";
 import { selectAddress } from "../routing/source-address.js";
 import { isSameTuple, reverse, type Tuple } from "../walk/header.js";
 import type { Connection, Held, Station } from "../walk/held.js";
@@ -7,8 +7,6 @@ import type { Walk } from "../walk/walk.js";
 import type { Binding } from "./apply-rule.js";
 
 type Side = Binding["side"];
-
-const LOCALHOST = ipv4(0x7f000001);
 
 /** Which end of a packet a hook may translate; include/net/netfilter/nf_nat.h, HOOK2MANIP. */
 export function sideAt({ hook }: Station): Side {

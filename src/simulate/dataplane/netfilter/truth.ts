@@ -1,4 +1,5 @@
 import { type FilterValue, PROTOCOL, type Test, WRITTEN_IPSETS } from "#model/index.js";
+import { bitsOf } from "#model/ip/index.js";
 import type { Inspection } from "../walk/held.js";
 import { findElement, fits } from "./elements.js";
 import { readValue, readValues } from "./expression.js";
@@ -91,7 +92,7 @@ function readDimension(
     held: { tuple },
     station,
   } = inspection;
-  if (dimension === "address") return [tuple[side]];
+  if (dimension === "address") return [bitsOf(tuple[side])];
   if (dimension === "link") return [station[side === "source" ? "incoming" : "outgoing"]?.name ?? ""];
   if (tuple.protocol === PROTOCOL.icmp)
     return dimension === "port" ? [tuple.protocol, Number(readField(inspection, "source-port"))] : [""];

@@ -1,4 +1,4 @@
-import { type IPv4, isMulticastIPv4 } from "#model/ip/index.js";
+import { type IPv4, isLoopbackIPv4, isMulticastIPv4, UNSPECIFIED } from "#model/ip/index.js";
 import { type CompiledHost, type CompiledLink, neighbourKey } from "./compiled-host.js";
 import { routeInput } from "./input-route.js";
 import { routeOutput } from "./output-route.js";
@@ -32,8 +32,9 @@ function isOfMacvlan({ links }: CompiledHost, target: IPv4): boolean {
 function answerOnLink(host: CompiledHost, request: ArpRequest): ArpAnswer {
   const { link, sender, target } = request;
   if (link.link.isNoArp || isMulticastIPv4(target)) return "silent";
-  if (target >>> 24 === 127 && !link.routesLocalnet) return "silent";
-  if (sender === 0) return isLocalAddress(host, target, link) && !ignores(host, request) ? "own" : "silent";
+  if (isLoopbackIPv4(target) && !link.routesLocalnet) return "silent";
+  if (sender === UNSPECIFIED)
+    return isLocalAddress(host, target, link) && !ignores(host, request) ? "own" : "silent";
   const input = routeInput(host, {
     incoming: link,
     source: sender,
@@ -60,7 +61,7 @@ function answerOnLink(host: CompiledHost, request: ArpRequest): ArpAnswer {
 export function mayClaim(host: CompiledHost, link: CompiledLink, address: IPv4): boolean {
   if (link.link.isNoArp || link.link.mac === null || !isOwnOn(host, link, address)) return false;
   return (
-    !ignores(host, { link, sender: 0 as IPv4, target: address }) ||
+    !ignores(host, { link, sender: UNSPECIFIED, target: address }) ||
     link.arpAnnounce === 0 ||
     link.addresses.some(({ ip }) => ip === address)
   );
@@ -99,7 +100,7 @@ function ignores(host: CompiledHost, { link, sender, target }: ArpRequest): bool
 function confirmsAddress(link: CompiledLink, peer: IPv4 | null, local: IPv4, limit: number): boolean {
   const isHere = link.addresses.some((address) => address.ip === local && localScope(address, link) <= limit);
   const isSame = link.addresses.some(
-    (address) => matches(address, local) && (peer === null || peer === 0 || matches(address, peer)),
+    (address) => matches(address, local) && (peer === null || peer === UNSPECIFIED || matches(address, peer)),
   );
   return isHere && isSame;
 }

@@ -10,7 +10,13 @@ import {
   type Rule,
   readSysctl,
 } from "#model/index.js";
-import { buildLongestPrefixMatch, type IPv4, type LongestPrefixMatch, type Mac } from "#model/ip/index.js";
+import {
+  buildLongestPrefixMatch,
+  type IPv4,
+  isLoopbackIPv4,
+  type LongestPrefixMatch,
+  type Mac,
+} from "#model/ip/index.js";
 import { type CompiledLink, compileLink, isProxyLink } from "./compiled-link.js";
 
 export type { CompiledLink };
@@ -158,7 +164,7 @@ class LazyHost implements CompiledHost {
 
 function isLocalNetwork({ type, table, destination }: Route): boolean {
   const isOneAddress = destination.length === 32 && table === LOCAL_TABLE;
-  return type === "local" && !isOneAddress && destination.address >>> 24 !== 127;
+  return type === "local" && !isOneAddress && !isLoopbackIPv4(destination.address);
 }
 
 function compileTables(host: Host): ReadonlyMap<number, LongestPrefixMatch<Route>> {

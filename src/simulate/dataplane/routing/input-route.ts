@@ -1,5 +1,11 @@
 import { isLeasedDefault, type Route } from "#model/index.js";
-import { type IPv4, isMulticastIPv4, isZeroIPv4 } from "#model/ip/index.js";
+import {
+  type IPv4,
+  isLoopbackIPv4,
+  isMulticastIPv4,
+  isZeroIPv4,
+  LIMITED_BROADCAST,
+} from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
 import { type Lookup, type LookupKey, lookupRoute, preferLink } from "./route-lookup.js";
@@ -68,11 +74,11 @@ function routeLeased(host: CompiledHost, arrival: Arrival, found: Leased): Input
 /** Martian sources and destinations; net/ipv4/route.c. */
 function checkMartian(arrival: Arrival): InputRoute | null {
   const { source, destination, incoming } = arrival;
-  const isLoopback = (address: IPv4): boolean => address >>> 24 === 127;
-  if (isMulticastIPv4(source) || source === 0xffffffff || isZeroIPv4(source)) {
+  const isLoopback = (address: IPv4): boolean => isLoopbackIPv4(address);
+  if (isMulticastIPv4(source) || source === LIMITED_BROADCAST || isZeroIPv4(source)) {
     return drop("martian source", "the source is a multicast, broadcast or zero address");
   }
-  if (isZeroIPv4(destination) || isMulticastIPv4(destination) || destination === 0xffffffff) {
+  if (isZeroIPv4(destination) || isMulticastIPv4(destination) || destination === LIMITED_BROADCAST) {
     return drop("martian destination", "the destination is no unicast address");
   }
   if ((isLoopback(destination) || isLoopback(source)) && !incoming.routesLocalnet) {

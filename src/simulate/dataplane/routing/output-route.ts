@@ -1,5 +1,11 @@
 import type { Link, Route } from "#model/index.js";
-import { type IPv4, ipv4, isMulticastIPv4 } from "#model/ip/index.js";
+import {
+  type IPv4,
+  isLoopbackIPv4,
+  isMulticastIPv4,
+  LIMITED_BROADCAST,
+  UNSPECIFIED,
+} from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
 import { type LookupKey, lookupRoute } from "./route-lookup.js";
@@ -39,7 +45,7 @@ export function routeOutput(
   const refusal = refuseOutput(host, source, destination, vrf);
   if (refusal !== null) return refusal;
   const found = lookupRoute(host, {
-    source: source ?? ipv4(0),
+    source: source ?? UNSPECIFIED,
     destination,
     incoming: null,
     outgoing: null,
@@ -74,7 +80,7 @@ function refuseOutput(
       why: "the source address is no longer an address of this host",
     };
   }
-  if (destination === 0 || destination === 0xffffffff || isMulticastIPv4(destination)) {
+  if (destination === UNSPECIFIED || destination === LIMITED_BROADCAST || isMulticastIPv4(destination)) {
     return {
       kind: "drop",
       rule: "no unicast address",
@@ -123,7 +129,7 @@ function follow(host: CompiledHost, route: Route, source: IPv4 | null, destinati
       why: `a route of type ${route.type} is not modelled`,
     };
   }
-  if (source !== null && source >>> 24 === 127 && !out.routesLocalnet) {
+  if (source !== null && isLoopbackIPv4(source) && !out.routesLocalnet) {
     return {
       kind: "drop",
       rule: "martian loopback",

@@ -1,5 +1,5 @@
 import type { Address, LinkName, Route, Scope } from "#model/index.js";
-import { type IPv4, ipv4, maskOf } from "#model/ip/index.js";
+import { commonLength, type IPv4, UNSPECIFIED } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 
 /** include/uapi/linux/rtnetlink.h, enum rt_scope_t: larger is nearer. */
@@ -10,8 +10,6 @@ const SCOPE: Readonly<Record<Scope, number>> = {
   host: 254,
   nowhere: 255,
 };
-
-const ANY = ipv4(0);
 
 /** The source of a new packet on this route: its `src`, else a choice among the link's addresses; net/ipv4/fib_semantics.c, fib_result_prefsrc. */
 export function sourceFor(host: CompiledHost, route: Route, out: CompiledLink): IPv4 {
@@ -33,7 +31,7 @@ export function selectAddress(
   let first: IPv4 | null = null;
   for (const address of out.addresses) {
     if (address.isSecondary || localScope(address, out) > limit) continue;
-    if (target === null || target === 0 || matches(address, target)) return address.ip;
+    if (target === null || target === UNSPECIFIED || matches(address, target)) return address.ip;
     first ??= address.ip;
   }
   return first ?? selectElsewhere(host, out, limit);
@@ -42,13 +40,13 @@ export function selectAddress(
 /** net/ipv4/devinet.c, inet_addr_onlink: whether one address of the link has both in its network. */
 export function isOnlink(link: CompiledLink, a: IPv4, b: IPv4 | null): boolean {
   return link.addresses.some(
-    (address) => matches(address, a) && (b === null || b === 0 || matches(address, b)),
+    (address) => matches(address, a) && (b === null || b === UNSPECIFIED || matches(address, b)),
   );
 }
 
 /** net/ipv4/devinet.c, inet_ifa_match: the network of an address with a peer is the peer's. */
 export function matches(address: Address, other: IPv4): boolean {
-  return (((address.peer ?? address.ip) ^ other) & maskOf(address.length)) === 0;
+  return commonLength(address.peer ?? address.ip, other) >= address.length;
 }
 
 /** The scope of an address for a choice on this link: `route_localnet` makes host addresses usable on it. */
@@ -91,5 +89,5 @@ function selectElsewhere(host: CompiledHost, { vrf }: CompiledLink, limit: numbe
       if (!address.isSecondary && scope !== SCOPE.link && scope <= limit) return address.ip;
     }
   }
-  return ANY;
+  return UNSPECIFIED;
 }

@@ -1,5 +1,5 @@
 import type { LinkName } from "#model/index.js";
-import { type IPv4, ipv4 } from "#model/ip/index.js";
+import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import type { Header } from "./header.js";
 import type { Held } from "./held.js";
@@ -24,7 +24,7 @@ export interface Way {
 
 /** The way of a packet that never left. */
 export function ended(end: "lost" | "loop" | "unknown"): Way {
-  return { end, path: [], at: null, source: ipv4(0), isLocal: false, out: null };
+  return { end, path: [], at: null, source: UNSPECIFIED, isLocal: false, out: null };
 }
 
 /** A link of a host. */
