@@ -15,7 +15,6 @@ export { findUnmetNeeds } from "./facts/cluster-needs.js";
 export { whyK3sDoesNotStart } from "./facts/k3s-start.js";
 export { modelEchoes } from "./facts/measured-echoes.js";
 export { addressesOf, type Placed } from "./facts/topology.js";
-export { listed } from "./findings/evidence.js";
 export type { Advice, CheckInput, Finding, FindingSeverity, Rule } from "./findings/rule.js";
 export { isOfMeasurement } from "./rules/measured-differs.js";
 export { isOfUnknownRule } from "./rules/rule-not-understood.js";

@@ -1,3 +1,5 @@
+import { plural } from "#model/text/index.js";
+
 /** A folder of `snapshots/` says in its name when it was collected: `20261219T191500Z`, in UTC. */
 const NAME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 
@@ -28,5 +30,5 @@ export function renderAge(ageMs: number): string {
   if (seconds < 0) return "from the future by this machine's clock";
   const unit = UNITS.find((one) => seconds >= one.seconds) ?? UNITS[3];
   const count = Math.floor(seconds / unit.seconds);
-  return `${count} ${unit.name}${count === 1 ? "" : "s"} old`;
+  return `${plural(count, unit.name)} old`;
 }

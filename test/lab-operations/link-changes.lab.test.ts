@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { buildRunProgram, type ReadyPlan, readReadyPlan } from "#apply/prepare/index.js";
-import { operationCommands, shellCommand } from "#formats/iproute2/index.js";
+import { operationCommands } from "#formats/iproute2/index.js";
 import { findDifference } from "#model/difference/index.js";
 import {
   bootHost,
@@ -14,6 +14,7 @@ import {
   hostId,
   ok,
 } from "#model/index.js";
+import { shellCommand } from "#model/text/index.js";
 import { ipv6Commands } from "#plan/file/index.js";
 import { loadSnapshot } from "#workspace/index.js";
 import { CARDS, LINK_CHANGES, planLinkChange } from "../link-changes.js";

@@ -1,3 +1,4 @@
+import { capitalize } from "#model/text/index.js";
 import type { Speaker } from "./host-client/host-client.js";
 import { claimedHosts, controllersIn, whereItStood } from "./journal/where-it-stood.js";
 import type { RunPorts } from "./ports/ports.js";
@@ -51,10 +52,10 @@ async function takeBackIfItCanBeSaid(run: RunContext, cause: JournalLost): Promi
   const standing = whereItStood(run.ports.journal.entries());
   const why = cause.message;
   if (standing === null || standing.claims.size === 0) {
-    return { kind: "refused", why: messages.capital(why), hint: messages.journalHint() };
+    return { kind: "refused", why: capitalize(why), hint: messages.journalHint() };
   }
   try {
-    return await wayBack(run, halt(messages.capital(why)));
+    return await wayBack(run, halt(capitalize(why)));
   } catch (again) {
     if (!(again instanceof JournalLost)) return stop(run, again);
     return {

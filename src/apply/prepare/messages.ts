@@ -1,6 +1,7 @@
 import type { JournalProblem, PreflightCheck, RunOutcome } from "#apply/engine/index.js";
 import type { CollectedHost } from "#hosts/collect/index.js";
 import { type Failure, failure, type HostId } from "#model/index.js";
+import { plural, quoted } from "#model/text/index.js";
 import type { Misfit } from "./live-fit.js";
 import { list, MAX_LINES, MAX_NAMED, NOTHING_CHANGED } from "./program/messages.js";
 import type { LockAnswer } from "./store/file-lock.js";
@@ -52,7 +53,7 @@ export const say = {
     ),
   unknownCheck: (name: string, known: readonly string[]): Failure =>
     failure("usage", `Expected the name of a check after \`--skip-check\`, found \`${name}\`.`, {
-      hint: `There are ${known.map((each) => `\`${each}\``).join(", ")}.`,
+      hint: `There are ${quoted(known)}.`,
     }),
   locked: (fleet: string, { holder, isSeenRunning, file }: TakenLock): Failure =>
     failure(
@@ -168,8 +169,7 @@ export const say = {
       },
     );
   },
-  looksAtHosts: (hosts: number): string =>
-    `Reading the live state of ${hosts === 1 ? "1 host" : `${hosts} hosts`}.`,
+  looksAtHosts: (hosts: number): string => `Reading the live state of ${plural(hosts, "host")}.`,
   looksBefore: (): string => "Running the pre-flight checks.",
   notBegun: {
     why: "Nobody said yes.",

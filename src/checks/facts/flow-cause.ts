@@ -1,5 +1,6 @@
 import { type HostId, isClusterLink, type Route } from "#model/index.js";
 import { contains, type IPv4, parseIPv4, UNSPECIFIED } from "#model/ip/index.js";
+import { quoted } from "#model/text/index.js";
 import {
   compileHost,
   type FlowResult,
@@ -78,7 +79,7 @@ export function unicastRoute(input: CheckInput, from: HostId, to: IPv4): Route |
 export function flowLine(input: CheckInput, flow: FlowResult): string {
   const to = parseIPv4(flow.to);
   const owners = to === null ? [] : topologyOf(input.snapshot).ownersOf(to);
-  const owner = owners.length === 0 ? "" : ` of \`${owners.map((host) => host.id).join("`, `")}\``;
+  const owner = owners.length === 0 ? "" : ` of ${quoted(owners.map((host) => host.id))}`;
   return `\`${flow.from}\` to \`${flow.to}\`${owner}`;
 }
 

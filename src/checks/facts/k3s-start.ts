@@ -7,6 +7,7 @@ import {
   isMulticastIPv4,
   UNSPECIFIED,
 } from "#model/ip/index.js";
+import { quoted } from "#model/text/index.js";
 
 /**
  * Why k3s does not start on a host in this state, or null: with `--flannel-iface` and without `--node-ip` the link has to have exactly
@@ -17,7 +18,7 @@ export function whyK3sDoesNotStart(host: Host, k3s: K3sConfiguration): string | 
   if (flannelLink === null || nodeIp !== null) return null;
   const addresses = host.addresses.filter(({ link, ip }) => link === flannelLink && isGlobalUnicast(ip));
   if (addresses.length < 2) return null;
-  const found = addresses.map(({ ip }) => `\`${formatIPv4(ip)}\``).join(", ");
+  const found = quoted(addresses.map(({ ip }) => formatIPv4(ip)));
   return `\`--flannel-iface\` names \`${flannelLink}\`, which has ${addresses.length} addresses (${found}), and no \`--node-ip\` says which is the node's`;
 }
 

@@ -9,6 +9,7 @@ import {
   type Prefix,
   prefix,
 } from "#model/ip/index.js";
+import { quoted } from "#model/text/index.js";
 import type { Advice } from "../findings/rule.js";
 import type { Placed } from "./topology.js";
 
@@ -58,7 +59,7 @@ export function adviseLongerPrefix(
       networks.every((network) => !overlaps(prefix(ip, length), network)),
     );
     if (!isApart) continue;
-    const hosts = nodes.map(({ host }) => `\`${host}\``).join(", ");
+    const hosts = quoted(nodes.map(({ host }) => host));
     const steps = nodes.map(({ host, address }) => ({ host, operations: changeLength({ address }, length) }));
     return [{ words: `Give ${hosts} the prefix length /${length} in one planned change.`, steps }];
   }

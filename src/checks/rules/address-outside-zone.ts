@@ -1,7 +1,7 @@
 import { type Fleet, type HostRole, isClusterLink, type Zone } from "#model/index.js";
 import { contains, covers, formatPrefix, overlaps, prefix, samePrefix } from "#model/ip/index.js";
+import { quotedAnd } from "#model/text/index.js";
 import { allAddresses, type Placed } from "../facts/topology.js";
-import { listed } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Addresses that lie in a zone of other roles, or whose network reaches into one. */
@@ -52,7 +52,7 @@ function inForeignZone(
     severity: "warning",
     message: `\`${cidr(placed)}\` of \`${placed.host.id}\` lies in zone \`${zones.foreign.name}\`, which is not for role \`${zones.role}\`.`,
     evidence: [zoneLine(zones.foreign), ...zones.own.map(zoneLine)],
-    wayOut: `Give the host an address in ${listed(zones.own.map((zone) => zone.name))}, or add the role to the zone in the fleet file.`,
+    wayOut: `Give the host an address in ${quotedAnd(zones.own.map((zone) => zone.name))}, or add the role to the zone in the fleet file.`,
   };
 }
 
@@ -71,7 +71,7 @@ function reachesOut(placed: Placed, home: Zone, reached: readonly Zone[]): Found
   return {
     ...base(placed),
     severity: "warning",
-    message: `\`${cidr(placed)}\` of \`${placed.host.id}\` reaches beyond zone \`${home.name}\` into ${listed(reached.map((zone) => zone.name))}.`,
+    message: `\`${cidr(placed)}\` of \`${placed.host.id}\` reaches beyond zone \`${home.name}\` into ${quotedAnd(reached.map((zone) => zone.name))}.`,
     evidence: [zoneLine(home), ...reached.map(zoneLine)],
     wayOut: `Plan the prefix length /${home.prefix.length} of its zone together with a route to the others through the router: \`pointsman plan\` says whether every flow survives it.`,
   };
@@ -86,5 +86,5 @@ function cidr({ address }: Placed): string {
 }
 
 function zoneLine(zone: Zone): string {
-  return `zone \`${zone.name}\`: \`${formatPrefix(zone.prefix)}\` for ${listed(zone.roles)}`;
+  return `zone \`${zone.name}\`: \`${formatPrefix(zone.prefix)}\` for ${quotedAnd(zone.roles)}`;
 }

@@ -1,7 +1,8 @@
 import { type Group, grouped, type HostId } from "#model/index.js";
+import { quotedAnd } from "#model/text/index.js";
 import type { FlowResult } from "#simulate/dataplane/index.js";
 import { flowLine } from "../facts/flow-cause.js";
-import { fewLines, listed } from "../findings/evidence.js";
+import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Flows whose reply takes another way than the request. */
@@ -47,7 +48,7 @@ function describe(input: CheckInput, group: Group<OneSided>): Found {
     evidence: [
       half.length === 0
         ? "the same hosts in another order"
-        : `${listed(half)} ${half.length === 1 ? "sees" : "see"} one direction only`,
+        : `${quotedAnd(half)} ${half.length === 1 ? "sees" : "see"} one direction only`,
       ...fewLines(group.map((one) => flowLine(input, one.flow))),
     ],
     wayOut:
@@ -56,5 +57,5 @@ function describe(input: CheckInput, group: Group<OneSided>): Found {
 }
 
 function way(hosts: readonly HostId[]): string {
-  return hosts.length === 0 ? "directly" : `through ${listed(hosts)}`;
+  return hosts.length === 0 ? "directly" : `through ${quotedAnd(hosts)}`;
 }

@@ -8,8 +8,8 @@ import {
   type Route,
 } from "#model/index.js";
 import { formatIPv4, samePrefix } from "#model/ip/index.js";
+import { quotedAnd } from "#model/text/index.js";
 import { describeRoute } from "#simulate/dataplane/index.js";
-import { listed } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** What configuration files give and the live host does not hold. */
@@ -37,7 +37,7 @@ function missingAddresses(host: Host, expected: Host): readonly Found[] {
     .filter((wanted) => !host.addresses.some((one) => isSame(one, wanted)))
     .map((wanted) => {
       const held = host.addresses.filter(({ link }) => link === wanted.link).map(text);
-      const found = held.length === 0 ? "no address there" : listed(held);
+      const found = held.length === 0 ? "no address there" : quotedAnd(held);
       return describe(host, wanted, `\`${text(wanted)}\` on \`${wanted.link}\``, `the host has ${found}`);
     });
 }

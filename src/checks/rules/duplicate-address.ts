@@ -1,8 +1,8 @@
 import { type Group, grouped, type Snapshot } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
+import { quotedAnd } from "#model/text/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { addressesOf, type Placed } from "../facts/topology.js";
-import { listed } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** One address on two hosts. */
@@ -39,7 +39,7 @@ function checkAddress(placed: Group<Heard>, today: Snapshot | undefined): readon
   return [
     {
       severity: isOnOneSegment ? "error" : "warning",
-      message: `\`${ip}\` is an address of ${listed(owners)}${isOnOneSegment ? " on one segment" : ", on different segments"}.`,
+      message: `\`${ip}\` is an address of ${quotedAnd(owners)}${isOnOneSegment ? " on one segment" : ", on different segments"}.`,
       host: blamed.host.id,
       source: blamed.address.source,
       evidence: placed.map(

@@ -1,6 +1,6 @@
 import { grouped } from "#model/index.js";
+import { quotedAnd } from "#model/text/index.js";
 import { type Member, topologyOf } from "#simulate/dataplane/index.js";
-import { listed } from "../findings/evidence.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
 /** One Ethernet address on links of two hosts in one broadcast domain. */
@@ -24,7 +24,7 @@ function checkDomain(members: readonly Member[]): readonly Found[] {
 function describe(group: readonly Member[], hosts: readonly string[], { host, link }: Member): Found {
   return {
     severity: "error",
-    message: `${link.mac} is the MAC address of ${listed(hosts)} on one segment.`,
+    message: `${link.mac} is the MAC address of ${quotedAnd(hosts)} on one segment.`,
     host: host.id,
     source: link.source,
     evidence: group.map((member) => `\`${member.host.id}\`: ${member.link.mac} on \`${member.link.name}\``),

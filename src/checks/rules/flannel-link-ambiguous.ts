@@ -1,5 +1,6 @@
 import { distributionOfService, type LinkName } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
+import { quotedAnd } from "#model/text/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { whyK3sDoesNotStart } from "../facts/k3s-start.js";
 import {
@@ -9,7 +10,7 @@ import {
   withoutSpecial,
 } from "../facts/node-candidates.js";
 import { privateAddresses } from "../facts/private-links.js";
-import { fewLines, listed } from "../findings/evidence.js";
+import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Nodes with several links of which none is named for flannel. */
@@ -66,7 +67,7 @@ function unable(member: MemberView, why: string, candidates: NodeCandidates): Fo
 function ambiguous({ host, source }: MemberView, links: readonly LinkName[]): Found {
   return {
     severity: "warning",
-    message: `\`${host.id}\` has addresses on ${listed(links)}, and no \`--flannel-iface\` tells flannel which link to use.`,
+    message: `\`${host.id}\` has addresses on ${quotedAnd(links)}, and no \`--flannel-iface\` tells flannel which link to use.`,
     host: host.id,
     source,
     evidence: ["neither `--flannel-iface` nor `--node-ip` is set"],
@@ -81,7 +82,7 @@ function missing(member: MemberView, wanted: string, links: readonly LinkName[])
     message: `\`${host.id}\` is set to run flannel on \`${wanted}\`, but it has no such link.`,
     host: host.id,
     source: placeOfFlag(member, "flannel-iface"),
-    evidence: [`links with addresses: ${listed(links)}`],
+    evidence: [`links with addresses: ${quotedAnd(links)}`],
     wayOut: "Correct `--flannel-iface`, or give the link that name.",
   };
 }

@@ -1,5 +1,6 @@
 import { type Group, grouped, type HostId, type Source } from "#model/index.js";
 import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { quotedWith } from "#model/text/index.js";
 import type { FlowResult } from "#simulate/dataplane/index.js";
 import { unicastRoute } from "../facts/flow-cause.js";
 import { type Circle, unownedCircles } from "../facts/unowned-circles.js";
@@ -92,7 +93,7 @@ function describeUnowned(input: CheckInput, circles: Group<Circle>): Found {
 }
 
 function round(hosts: readonly HostId[]): string {
-  return [...hosts, ...hosts.slice(0, 1)].map((host) => `\`${host}\``).join(" -> ");
+  return quotedWith([...hosts, ...hosts.slice(0, 1)], " -> ");
 }
 
 function sourceOf(input: CheckInput, [start]: readonly HostId[], to: IPv4): Source | null {

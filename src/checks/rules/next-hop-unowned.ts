@@ -1,9 +1,10 @@
 import { type Group, grouped } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
+import { quotedAnd } from "#model/text/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { type GatewayRoute, gatewayRoutes, routeText } from "../facts/next-hop.js";
 import { isWayOut } from "../facts/ways-out.js";
-import { fewLines, listed } from "../findings/evidence.js";
+import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Gateways that are no host's address. */
@@ -35,7 +36,7 @@ function describe(input: CheckInput, routes: Group<GatewayRoute>): Found {
   const gateway = formatIPv4(first.gateway);
   return {
     severity: isAmongOthers ? "warning" : "note",
-    message: `No host of the fleet owns the next hop \`${gateway}\` of ${listed(hosts.slice(0, 4))}${hosts.length > 4 ? ` and ${hosts.length - 4} more` : ""}.`,
+    message: `No host of the fleet owns the next hop \`${gateway}\` of ${quotedAnd(hosts.slice(0, 4))}${hosts.length > 4 ? ` and ${hosts.length - 4} more` : ""}.`,
     host: first.host.id,
     source: first.route.source,
     evidence: fewLines(

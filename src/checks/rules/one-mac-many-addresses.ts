@@ -1,5 +1,6 @@
 import { grouped, type Host, type Neighbour } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
+import { quoted } from "#model/text/index.js";
 import { compileHost, type Member, topologyOf } from "#simulate/dataplane/index.js";
 import { isInUse } from "../facts/neighbour-state.js";
 import { fewLines } from "../findings/evidence.js";
@@ -44,9 +45,9 @@ function checkMac(input: CheckInput, host: Host, entries: readonly Neighbour[]):
         ...fewLines(
           owned.map(
             (entry) =>
-              `\`${formatIPv4(entry.ip)}\` is an address of \`${ownersOf(entry.ip)
-                .map((owner) => owner.id)
-                .join("`, `")}\``,
+              `\`${formatIPv4(entry.ip)}\` is an address of ${quoted(
+                ownersOf(entry.ip).map((owner) => owner.id),
+              )}`,
           ),
         ),
         ...(holder === undefined || answerer !== "program"

@@ -1,8 +1,9 @@
 import type { DhcpRange, Host } from "#model/index.js";
 import { contains, formatIPv4, prefix } from "#model/ip/index.js";
+import { quotedAnd } from "#model/text/index.js";
 import { type Member, topologyOf } from "#simulate/dataplane/index.js";
 import { addressesOf } from "../facts/topology.js";
-import { fewLines, listed } from "../findings/evidence.js";
+import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Several hosts lease addresses on one segment. */
@@ -47,7 +48,7 @@ function describe(served: readonly Served[]): readonly Found[] {
   return [
     {
       severity: "warning",
-      message: `${listed(servers)} lease addresses on one segment: ${overlaps ? "one address can be leased twice, and " : ""}a client takes the gateway of whichever answers first.`,
+      message: `${quotedAnd(servers)} lease addresses on one segment: ${overlaps ? "one address can be leased twice, and " : ""}a client takes the gateway of whichever answers first.`,
       host: last.host.id,
       source: last.range.source,
       evidence: fewLines(

@@ -1,5 +1,6 @@
 import type { Host } from "#model/index.js";
-import { fewLines, listed } from "../findings/evidence.js";
+import { quotedAnd } from "#model/text/index.js";
+import { fewLines } from "../findings/evidence.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
 /** Hosts with rules in iptables-legacy and in nftables. */
@@ -19,13 +20,13 @@ function checkHost({ id, firewall }: Host): readonly Found[] {
   return [
     {
       severity: "warning",
-      message: `\`${id}\` has rules in two back ends at once, ${listed(backEnds)}: a packet has to pass both.`,
+      message: `\`${id}\` has rules in two back ends at once, ${quotedAnd(backEnds)}: a packet has to pass both.`,
       host: id,
       source: older.bases[0]?.source ?? null,
       evidence: fewLines(
         tables.map(
           (table) =>
-            `${table.backEnd}, table \`${table.name}\`: ${listed(table.bases.map((base) => base.name))}`,
+            `${table.backEnd}, table \`${table.name}\`: ${quotedAnd(table.bases.map((base) => base.name))}`,
         ),
       ),
       wayOut:

@@ -1,6 +1,6 @@
 import { type Failure, failure } from "#model/index.js";
+import { capitalize, few } from "#model/text/index.js";
 import { describeStaleFiles } from "#output/results/index.js";
-import { few } from "#plan/review/index.js";
 import type { Comparison } from "../prove/compare-checkout.js";
 import { describeDifference } from "../prove/messages.js";
 
@@ -19,7 +19,7 @@ export const say = {
           ...fit.differences.map((each) => `In the checkout, ${describeDifference(each)}.`),
           describeStaleFiles(texts ?? [], "") ?? [],
         ].flat(),
-        hint: `${next.charAt(0).toUpperCase()}${next.slice(1)}`,
+        hint: capitalize(next),
       },
     );
   },

@@ -1,4 +1,5 @@
 import { CommanderError } from "commander";
+import { capitalize } from "#model/text/index.js";
 import { COLOURED, PLAIN } from "#output/results/index.js";
 import {
   type CommandContext,
@@ -102,9 +103,7 @@ function explainUsage(error: CommanderError, stderr: NodeJS.WriteStream): ExitCo
   if (error.code === "commander.help") return EXIT.usage;
   const [first = "", ...rest] = error.message.replace(/^error: /, "").split("\n");
   const suggestion = rest.join(" ").replace(/^\(|\)$/g, "");
-  const message = `${first.charAt(0).toUpperCase()}${first.slice(1)}`
-    .replaceAll("'", "`")
-    .replace(/[.]?$/, ".");
+  const message = capitalize(first).replaceAll("'", "`").replace(/[.]?$/, ".");
   const hint = `${suggestion === "" ? "" : `${suggestion} `}See \`pointsman --help\`, or \`--help\` after a verb.`;
   stderr.write(terminalText(renderFailure({ kind: "usage", message, where: null, hint, more: [] })));
   return EXIT.usage;

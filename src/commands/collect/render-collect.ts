@@ -1,6 +1,7 @@
 import type { CollectedHost } from "#hosts/collect/index.js";
 import { formatSource } from "#model/index.js";
-import { counted, PLAIN, renderJson, type TextStyle } from "#output/results/index.js";
+import { plural } from "#model/text/index.js";
+import { PLAIN, renderJson, type TextStyle } from "#output/results/index.js";
 import { renderFailure } from "#output/terminal/index.js";
 import type { CollectResult } from "./collect.js";
 
@@ -19,7 +20,7 @@ export function renderCollectText(view: CollectResult, folder: string, style: Te
   const notes = [
     ...(unknown === 0
       ? []
-      : [`${counted(unknown, "fact")} unknown: \`pointsman check --snapshot\` names them.`]),
+      : [`${plural(unknown, "fact")} unknown: \`pointsman check --snapshot\` names them.`]),
     ...searchLines(view),
     ...unreadableLines(view, style),
     `Written to ${folder}.`,
@@ -46,7 +47,7 @@ function hostLine(
 function searchLines({ partlySearched = [] }: CollectResult): readonly string[] {
   if (partlySearched.length === 0) return [];
   return [
-    `On ${counted(partlySearched.length, "host")}, not all that may name an address could be read: see \`unread\` in \`hosts/${partlySearched[0]}/pins.json\`.`,
+    `On ${plural(partlySearched.length, "host")}, not all that may name an address could be read: see \`unread\` in \`hosts/${partlySearched[0]}/pins.json\`.`,
   ];
 }
 

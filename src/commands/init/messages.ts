@@ -1,10 +1,11 @@
 import { type Failure, failure, topicOfSilence } from "#model/index.js";
+import { plural } from "#model/text/index.js";
 
 /** All that this folder says. */
 export const say = {
   asking: (names: readonly string[]): string => `Asking ${names.join(", ")} ...`,
   pinging: (count: number): string =>
-    `${count === 1 ? "1 host pings" : `${count} hosts ping`} the neighbours in ${count === 1 ? "its" : "their"} own tables ...`,
+    `${plural(count, "host pings", "hosts ping")} the neighbours in ${count === 1 ? "its" : "their"} own tables ...`,
   noSurvey: "its answer was cut off",
   noWay: "there is no way to it",
   askedNext: "it was not asked: only a neighbour knew of it. The next `init` asks it.",

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import type { Lab, LabSummary } from "#hosts/lab/index.js";
+import { plural } from "#model/text/index.js";
 import { renderJson } from "#output/results/index.js";
 import {
   addSourceOptions,
@@ -145,7 +146,7 @@ async function runExec(
 }
 
 function describeLab({ name, hosts, operator, sshConfig }: Lab): string {
-  const lines = [`Lab \`${name}\` stands: ${hosts.length} host${hosts.length === 1 ? "" : "s"}.`];
+  const lines = [`Lab \`${name}\` stands: ${plural(hosts.length, "host")}.`];
   if (sshConfig !== null && operator !== null)
     lines.push(`SSH:   pointsman lab exec ${name} operator -- ssh -F ${sshConfig} HOST`);
   lines.push(`Shell: pointsman lab exec ${name} HOST -- sh`, `Down:  pointsman lab down ${name}`);

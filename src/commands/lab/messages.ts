@@ -1,8 +1,5 @@
 import { type Failure, failure, type HostId } from "#model/index.js";
-
-function list(hosts: readonly HostId[]): string {
-  return hosts.map((host) => `\`${host}\``).join(", ");
-}
+import { quoted } from "#model/text/index.js";
 
 /** The texts of what keeps a fleet from being a lab, or a lab from taking new systems. */
 export const say = {
@@ -24,7 +21,7 @@ export const say = {
   notInLab: (lab: string, hosts: readonly HostId[]): Failure =>
     failure(
       "usage",
-      `Expected the NixOS hosts of the fleet in the lab \`${lab}\`, found none named ${list(hosts)}.`,
+      `Expected the NixOS hosts of the fleet in the lab \`${lab}\`, found none named ${quoted(hosts)}.`,
       {
         hint: "Name the fleet file that the lab was built from; `pointsman lab list` shows the hosts of each lab.",
       },
@@ -32,13 +29,13 @@ export const say = {
   noStore: (lab: string, hosts: readonly HostId[]): Failure =>
     failure(
       "usage",
-      `Expected hosts with systemd in the lab \`${lab}\`, found namespaces without a store: ${list(hosts)}.`,
+      `Expected hosts with systemd in the lab \`${lab}\`, found namespaces without a store: ${quoted(hosts)}.`,
       { hint: "Try the plan there with `--persist never`, or build the lab with `lab up --systemd`." },
     ),
   noPower: (lab: string, hosts: readonly HostId[]): Failure =>
     failure(
       "usage",
-      `Expected the NixOS hosts of the lab \`${lab}\` to run, found ${list(hosts)} without power.`,
+      `Expected the NixOS hosts of the lab \`${lab}\` to run, found ${quoted(hosts)} without power.`,
       { hint: `Start each: \`pointsman lab start ${lab} ${hosts[0] ?? "HOST"}\`.` },
     ),
   notInstalled: (lab: string, host: HostId, said: string): Failure =>

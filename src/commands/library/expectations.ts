@@ -1,5 +1,6 @@
 import { inspect } from "node:util";
 import { nearestNames } from "#model/index.js";
+import { quoted } from "#model/text/index.js";
 
 /** Says what is wrong with the value at a place of an argument, as `request.source.kind`; null where nothing is. */
 export type Expectation = (value: unknown, place: string) => string | null;
@@ -14,7 +15,7 @@ export function ofType(...types: readonly string[]): Expectation {
 
 /** One of these words. */
 export function oneOf(...words: readonly string[]): Expectation {
-  const wanted = `one of ${words.map((word) => `\`${word}\``).join(", ")}`;
+  const wanted = `one of ${quoted(words)}`;
   return (value, place) => (words.some((word) => word === value) ? null : misfit(wanted, value, place));
 }
 

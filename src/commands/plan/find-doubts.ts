@@ -1,8 +1,8 @@
 import { findRuleFaults } from "#edit/firewall/index.js";
 import { findStalePins } from "#edit/pins/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import { isClusterJudged } from "#output/results/index.js";
 import { describePin, type PlanFile } from "#plan/file/index.js";
-import { few } from "#plan/review/index.js";
 import { openLooks } from "#workspace/index.js";
 import type { PlanResult } from "./plan-request.js";
 
@@ -33,6 +33,6 @@ function nameWarnings({ findings = [] }: PlanFile): readonly string[] {
 
 function nameStalePins({ before, after, outcome }: PlanResult, { files }: PlanFile): readonly string[] {
   return findStalePins({ before, after, outcome, files }, openLooks)
-    .map((pin) => describePin(pin, (hosts) => few(hosts.map((host) => `\`${host}\``))))
+    .map((pin) => describePin(pin, (hosts) => fewQuoted(hosts)))
     .map((pin) => `${pin}, which the change takes away. Correct or remove it.`);
 }

@@ -1,7 +1,6 @@
 import { type Failure, failure } from "#model/index.js";
-import { counted } from "#output/results/index.js";
+import { fewQuoted, plural, quotedWith } from "#model/text/index.js";
 import type { PartDifference, PlanFile, PlanPart } from "#plan/file/index.js";
-import { few } from "#plan/review/index.js";
 import type { FleetFit } from "./compare-checkout.js";
 
 const DIFFERS: Readonly<Record<PlanPart, string>> = {
@@ -23,7 +22,7 @@ export function describeDifferences(differences: readonly PartDifference[]): str
 
 /** One part in which a checkout differs from a plan. */
 export function describeDifference({ part, names }: PartDifference): string {
-  return `${DIFFERS[part]}: ${few(names.map((name) => `\`${name}\``))}`;
+  return `${DIFFERS[part]}: ${fewQuoted(names)}`;
 }
 
 const SAME_VERSION = "and use the author's version of Pointsman. Or have the plan made again.";
@@ -33,7 +32,10 @@ const IF_CHANGED =
 /** Why a checkout does not fit, each with what to do. */
 export const misfit = {
   missingCommits: (commits: readonly string[]): string =>
-    `This repository lacks the plan's commit ${commits.map((each) => `\`${each.slice(0, 12)}\``).join(" and ")}, so \`HEAD\` stood in.\n  Next: run \`git fetch\`, and prove again. If the commit is gone, have the plan made again.`,
+    `This repository lacks the plan's commit ${quotedWith(
+      commits.map((each) => each.slice(0, 12)),
+      " and ",
+    )}, so \`HEAD\` stood in.\n  Next: run \`git fetch\`, and prove again. If the commit is gone, have the plan made again.`,
   atNeitherEnd:
     "The working files are at neither end of the plan, and `apply` would write the files of its commit.\n  Next: if the fleet has changed since, have the branch rebased and the plan made again. Else bring the checkout up to date.",
   otherFleetFile: `The fleet file is not the one that the plan was made with.\n  Next: ${IF_CHANGED}`,
@@ -48,7 +50,7 @@ export const misfit = {
 /** What the approver has to take from the file. `fit`: null without a checkout. */
 export function listUnchecked(plan: PlanFile, fit: FleetFit | null): readonly string[] {
   const files =
-    plan.files.length === 0 ? "" : `, and the ${counted(plan.files.length, "file")} that it writes`;
+    plan.files.length === 0 ? "" : `, and the ${plural(plan.files.length, "file")} that it writes`;
   const networks = fit?.compared.includes("invariants") ? "networks" : "networks and invariants";
   return [
     ...(fit === null
@@ -69,7 +71,7 @@ export function listUnchecked(plan: PlanFile, fit: FleetFit | null): readonly st
 export function describeFit({ files, readWith = {} }: PlanFile, { compared }: FleetFit): readonly string[] {
   if (compared.length === 0) return [];
   const networks = compared.includes("start") ? ", its starting network and its target" : "";
-  const texts = `The checkout fits the ${counted(files.length, "file")} that the plan writes`;
+  const texts = `The checkout fits the ${plural(files.length, "file")} that the plan writes`;
   const other = readWith.ownFleets ? "the one in its tree" : readWith.toFleet && `\`${readWith.toFleet}\``;
   const target = other ? ` The fleet file of the target is ${other}.` : "";
   return [`${texts}, its hosts, clusters and invariants${networks}.${target}`];

@@ -1,3 +1,4 @@
+import { plural } from "#model/text/index.js";
 import { renderJson, type TextStyle } from "#output/results/index.js";
 import type { RehearsalView, RehearsedRunView } from "./rehearsal-view.js";
 
@@ -64,7 +65,7 @@ function closing({ runs, hosts, wasInterrupted }: RehearsalView, style: TextStyl
   if (runs.length === 0) return `${style.yellow("Interrupted")} before the first run had ended.`;
   const unknown = wasInterrupted ? `\n${style.yellow("Interrupted")}: more runs were to come.` : "";
   const broken = runs.filter((run) => !run.isAsPromised).length;
-  const counted = `${runs.length} run${runs.length === 1 ? "" : "s"} of the plan on a twin of its ${hosts} host${hosts === 1 ? "" : "s"}`;
+  const counted = `${plural(runs.length, "run")} of the plan on a twin of its ${plural(hosts, "host")}`;
   return broken === 0
     ? `${style.green("As promised")}: ${counted}; every fleet ended whole, as its exit code says.${unknown}`
     : `${style.red("Not as promised")}: ${broken} of ${counted}. Do not apply this plan before you know why.${unknown}`;

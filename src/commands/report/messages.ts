@@ -1,4 +1,5 @@
 import { type Failure, failure } from "#model/index.js";
+import { quoted } from "#model/text/index.js";
 import type { PlanFile } from "#plan/file/index.js";
 
 type Ends = Pick<PlanFile, "from" | "to">;
@@ -35,15 +36,11 @@ export const say = {
   noCheckout: ({ message }: Failure, plan: Ends): string =>
     `The report has no diffs: the files of the plan were not found. ${message} ${whereTextsAre(plan)}`,
   noDiffs: (paths: readonly string[], plan: Ends): string =>
-    `The report has no diff of ${named(paths)}: the checkout does not have both texts of the plan. ${whereTextsAre(plan)}`,
+    `The report has no diff of ${quoted(paths, 1)}: the checkout does not have both texts of the plan. ${whereTextsAre(plan)}`,
   otherTree: (paths: readonly string[], { from, to }: Ends): string =>
-    `The network in the report is at neither end of the plan: its tree has another text of ${named(paths)}. Name \`${from}\` with \`--tree\`, or make the plan to \`${to}\` again.`,
+    `The network in the report is at neither end of the plan: its tree has another text of ${quoted(paths, 1)}. Name \`${from}\` with \`--tree\`, or make the plan to \`${to}\` again.`,
 };
 
 function whereTextsAre({ from, to }: Ends): string {
   return `Diffs come from \`${from}\` and \`${to}\`, not from \`--tree\`: run \`report\` in the checkout that the plan was made from, or make the plan again.`;
-}
-
-function named([first, ...others]: readonly string[]): string {
-  return `\`${first}\`${others.length === 0 ? "" : ` and ${others.length} more`}`;
 }

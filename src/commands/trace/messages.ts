@@ -1,4 +1,5 @@
 import { type Failure, failure, nearestNames } from "#model/index.js";
+import { quotedWith } from "#model/text/index.js";
 
 /** What is wrong with the ends or the packet that somebody asks about. */
 export const say = {
@@ -6,7 +7,7 @@ export const say = {
     failure("usage", `Expected a host or an IPv4 address as the destination, found \`${name}\`.`, {
       hint:
         nearest.length > 0
-          ? `Did you mean ${nearest.map((one) => `\`${one}\``).join(" or ")}?`
+          ? `Did you mean ${quotedWith(nearest, " or ")}?`
           : "Write an address as `10.0.0.1`, or the name of a host as the fleet has it.",
     }),
   noAddress: (name: string): Failure =>
@@ -58,7 +59,7 @@ export function unknownHost(name: string, names: readonly string[]): Failure {
   return failure("usage", `Expected one of the ${names.length} hosts, found \`${name}\`.`, {
     hint:
       nearest.length > 0
-        ? `Did you mean ${nearest.map((one) => `\`${one}\``).join(" or ")}?`
+        ? `Did you mean ${quotedWith(nearest, " or ")}?`
         : "Run `pointsman matrix` to see the names of all hosts.",
   });
 }

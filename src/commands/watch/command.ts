@@ -1,4 +1,5 @@
 import { type Command, Option } from "commander";
+import { plural } from "#model/text/index.js";
 import {
   addHostOptions,
   addSelectionOptions,
@@ -13,7 +14,6 @@ import {
   usageFailure,
 } from "#output/terminal/index.js";
 import { acceptState } from "./accept.js";
-import { say } from "./messages.js";
 import { readDuration, readKinds, readList, readListen, readPeers } from "./read-options.js";
 import { renderAccepted, renderEvent, renderStatus } from "./render-watch.js";
 import { silenceWatch, unsilenceWatch, watchStatus } from "./silence.js";
@@ -98,7 +98,7 @@ function registerParts(parent: Command, context: CommandContext): void {
     .action((time: string, _, command: Command) => runSilence(time, command.optsWithGlobals(), context));
   part("unsilence", "end all silences").action(async (_, command: Command) => {
     const ended = orFail(await unsilenceWatch(readPlace(command.optsWithGlobals())));
-    await context.print([`Ended ${say.counted(ended.length, "silence")}.\n`], null);
+    await context.print([`Ended ${plural(ended.length, "silence")}.\n`], null);
   });
   part("status", "the open alarms and the silences").action(async (_, command: Command) => {
     const options = command.optsWithGlobals<DaemonOptions>();

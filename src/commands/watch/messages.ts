@@ -1,13 +1,8 @@
 import type { LockAnswer } from "#apply/prepare/index.js";
 import type { CollectedHost } from "#hosts/collect/index.js";
 import { type Failure, type Fleet, failure } from "#model/index.js";
-import { type Difference, sayOfWatch } from "#monitor/watch/index.js";
-
-const { names } = sayOfWatch;
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
-}
+import { plural, quoted } from "#model/text/index.js";
+import type { Difference } from "#monitor/watch/index.js";
 
 function codeOf(error: unknown): string {
   return error instanceof Error && "code" in error ? String(error.code) : String(error);
@@ -15,17 +10,16 @@ function codeOf(error: unknown): string {
 
 /** What a watch says of itself. */
 export const say = {
-  counted,
   notWhole: "its answer is incomplete",
-  unread: (files: readonly string[]): string => `it could not give ${names(files)}`,
+  unread: (files: readonly string[]): string => `it could not give ${quoted(files)}`,
   overdue: (ms: number): string => `no answer within ${Math.floor(ms / 1000)} s`,
   started: ({ name, hosts }: Fleet, intervalMs: number): string =>
-    `Watching ${counted(hosts.length, "host")} of \`${name}\`, a round every ${intervalMs / 1000} s.`,
-  stopped: (alarms: number): string => `Stopped with ${counted(alarms, "open alarm")}.`,
+    `Watching ${plural(hosts.length, "host")} of \`${name}\`, a round every ${intervalMs / 1000} s.`,
+  stopped: (alarms: number): string => `Stopped with ${plural(alarms, "open alarm")}.`,
   places: (events: string, url: string | null): string =>
     `Events: \`${events}\`.${url === null ? "" : ` Metrics: ${url}`}`,
   firstState: (hosts: number): string =>
-    `No state was wanted yet: from now on it is the one of ${counted(hosts, "host")} as they are.`,
+    `No state was wanted yet: from now on it is the one of ${plural(hosts, "host")} as they are.`,
   accepted: "A state that was accepted is wanted from now on.",
   adopted: (runs: readonly string[], hosts: readonly string[]): string =>
     `Wanted from now on: ${[
@@ -37,7 +31,7 @@ export const say = {
     `Expected to write to \`${folder}\`, found \`${codeOf(error)}\`. The watch goes on, and tries again in each round.`,
   notPosted: (why: string): string => `The webhook did not take an event: ${why}. The watch goes on.`,
   silenced: (what: readonly string[], until: string, why: string): string =>
-    `Silenced${what.length === 0 ? "" : ` for ${names(what)}`} until ${until}${why === "" ? "" : `: ${why}`}`,
+    `Silenced${what.length === 0 ? "" : ` for ${quoted(what)}`} until ${until}${why === "" ? "" : `: ${why}`}`,
   changedFact: (host: string, { subject, wanted, found }: Difference): string =>
     `\`${host}\`: ${subject}: ${wanted ?? "none"} -> ${found ?? "none"}`,
   changedPair: (pair: string, observed: string): string =>
@@ -53,7 +47,7 @@ export const say = {
       hint: "Check the logins with `pointsman verify`.",
     }),
   noStateOf: (hosts: readonly string[]): Failure =>
-    failure("unreadable", `Expected the state of ${names(hosts.slice(0, 5))}, found none.`, {
+    failure("unreadable", `Expected the state of ${quoted(hosts.slice(0, 5))}, found none.`, {
       hint: "Check the logins with `pointsman verify`, or name a snapshot of this fleet.",
     }),
   noWatch: (fleet: string, folder: string): Failure =>

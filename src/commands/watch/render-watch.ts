@@ -1,6 +1,6 @@
-import { sayOfWatch, type WatchEvent } from "#monitor/watch/index.js";
+import { plural, quoted } from "#model/text/index.js";
+import type { WatchEvent } from "#monitor/watch/index.js";
 import type { Accepted } from "./accept.js";
-import { say } from "./messages.js";
 import type { WatchStatus } from "./silence.js";
 
 const MOST_LINES = 50;
@@ -15,16 +15,16 @@ export function renderEvent({ at, event, summary, silenced, details = [] }: Watc
 export function renderAccepted({ hosts, missing, changes }: Accepted): string {
   const more = changes.length - MOST_LINES;
   return linesOf([
-    `Accepted the state of ${say.counted(hosts.length, "host")}, with ${say.counted(changes.length, "difference")}.`,
+    `Accepted the state of ${plural(hosts.length, "host")}, with ${plural(changes.length, "difference")}.`,
     ...changes.slice(0, MOST_LINES).map(indent),
     ...(more > 0 ? [indent(`and ${more} more`)] : []),
-    ...(missing.length > 0 ? [`No state of ${sayOfWatch.names(missing)}: what was wanted there stays.`] : []),
+    ...(missing.length > 0 ? [`No state of ${quoted(missing)}: what was wanted there stays.`] : []),
   ]);
 }
 
 /** What `watch status` prints. */
 export function renderStatus({ fleet, pid, alarms, silences }: WatchStatus): string {
-  const open = say.counted(alarms.length, "open alarm");
+  const open = plural(alarms.length, "open alarm");
   return linesOf([
     pid === null
       ? `No watch of \`${fleet}\` runs; the last one left ${open}.`

@@ -1,5 +1,6 @@
 import type { ConfigurationEdit } from "#formats/editing/index.js";
 import { formatSource, type HostId, type Issue, nearestNames, type Source } from "#model/index.js";
+import { quoted } from "#model/text/index.js";
 
 function issue(code: string, source: Source, message: string, hint: string): Issue {
   return { code: `change/${code}`, severity: "error", message, source, hint };
@@ -7,8 +8,7 @@ function issue(code: string, source: Source, message: string, hint: string): Iss
 
 /** Names in backticks: the first of them, and how many more there are. */
 export function listed(names: readonly string[]): string {
-  const shown = names.slice(0, 12).map((name) => `\`${name}\``);
-  return `${shown.join(", ")}${names.length > shown.length ? ` and ${names.length - shown.length} more` : ""}`;
+  return quoted(names, 12);
 }
 
 function meant(name: string, known: readonly string[], otherwise: string): string {

@@ -1,6 +1,7 @@
 import type { ChangeScope } from "#formats/change/index.js";
 import { type Fleet, type Issue, isUnstatedWay, type LinkName, type Source } from "#model/index.js";
 import { contains, type IPv4 } from "#model/ip/index.js";
+import { quoted } from "#model/text/index.js";
 import type { AimedAddress, HostAim } from "./host-aim.js";
 import { mistake } from "./messages.js";
 
@@ -69,7 +70,7 @@ export function scopeText(
 ): string {
   const parts = [
     ...(scope.within === null ? [] : [`in \`${network(scope.within)}\``]),
-    ...(scope.links === null ? [] : [`on \`${scope.links.names.join("`, `")}\``]),
+    ...(scope.links === null ? [] : [`on ${quoted(scope.links.names)}`]),
     ...(scope.segment === null ? [] : [`on segment \`${scope.segment.name}\``]),
   ];
   return parts.length === 0 ? "to change" : parts.join(" ");

@@ -1,6 +1,6 @@
 import type { HostId, OperatingSystem, Source } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
-import { few } from "#plan/review/index.js";
+import { few, fewQuoted } from "#model/text/index.js";
 import type { ClosedPort } from "./closed-ports.js";
 import type { RuleDifference } from "./differences.js";
 import type { LostFlows } from "./lost-flows.js";
@@ -85,7 +85,7 @@ function place({ file, line }: Source): string {
 }
 
 function names(all: readonly string[]): string {
-  return few([...new Set(all)].map((name) => `\`${name}\``));
+  return fewQuoted([...new Set(all)]);
 }
 
 function whoseSsh(hasOperator: boolean): string {

@@ -1,7 +1,7 @@
 import type { PinKind, UnreadPlace } from "#formats/pins/index.js";
 import { cached, type HostId } from "#model/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import { describePin, PIN_TIMES, type Pin, type PinGroup } from "#plan/file/index.js";
-import { few } from "#plan/review/index.js";
 
 type Advice = Pick<PinGroup, "what" | "when" | "advice">;
 
@@ -146,5 +146,5 @@ export const say = {
 } as const;
 
 function names(all: readonly string[]): string {
-  return few([...new Set(all)].map((name) => `\`${name}\``));
+  return fewQuoted([...new Set(all)]);
 }

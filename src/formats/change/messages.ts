@@ -1,4 +1,10 @@
-import { didYouMean, documentMessages, EXPECTED_VALUES, quoted, showValue } from "#formats/document/index.js";
+import {
+  choiceList,
+  didYouMean,
+  documentMessages,
+  EXPECTED_VALUES,
+  showValue,
+} from "#formats/document/index.js";
 import type { Issue, Source } from "#model/index.js";
 
 /** What a value should have been, as the sentence `Expected ..., found ...` says it. */
@@ -39,7 +45,7 @@ export const message = {
     ]),
   noAction: (source: Source): Issue =>
     issue("error", "no-action", source, [
-      `Expected one of ${quoted(ACTIONS)} in the entry, found none.`,
+      `Expected one of ${choiceList(ACTIONS)} in the entry, found none.`,
       "Say what should change on these hosts, or remove the entry.",
     ]),
   noHosts: (source: Source): Issue =>
@@ -59,7 +65,7 @@ export const message = {
     ]),
   wrongRole: (source: Source, role: string, known: readonly string[]): Issue =>
     issue("error", "wrong-selector", source, [
-      `Expected one of the roles ${quoted(known)}, found ${showValue(role)}.`,
+      `Expected one of the roles ${choiceList(known)}, found ${showValue(role)}.`,
       didYouMean(role, known, "Write the role as the fleet file has it."),
     ]),
   unequalNetworks: (source: Source, from: string, to: string): Issue =>

@@ -8,11 +8,11 @@
 export { keySourceAt, nodeAt, type PathStep, plainValue, sourceAt } from "./located-value.js";
 export { withLookAlikes } from "./look-alikes.js";
 export {
+  choiceList,
   type DocumentMessages,
   didYouMean,
   documentMessages,
   EXPECTED_VALUES,
-  quoted,
   showValue,
 } from "./messages.js";
 export { parseNetwork } from "./network-text.js";

@@ -1,5 +1,6 @@
-import { clip, issueBuilder } from "#formats/reading/index.js";
+import { issueBuilder } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
+import { quoted, truncate } from "#model/text/index.js";
 import { nearest } from "./nearest.js";
 
 /** What a value should have been, as the sentence `Expected ..., found ...` says it. */
@@ -57,7 +58,7 @@ function valueMessages(issue: Build) {
   return {
     unknownKey: (source: Source, key: string, known: readonly string[]): Issue =>
       issue("error", "unknown-key", source, [
-        `Expected one of the keys ${quoted(known)}, found ${showValue(key)}.`,
+        `Expected one of the keys ${choiceList(known)}, found ${showValue(key)}.`,
         didYouMean(key, known, "Remove the key or correct it."),
       ]),
     missingKey: (source: Source, key: string, where: string): Issue =>
@@ -72,7 +73,7 @@ function valueMessages(issue: Build) {
       ]),
     wrongChoice: (source: Source, choices: readonly string[], value: unknown): Issue =>
       issue("error", "wrong-value", source, [
-        `Expected ${choices.length === 1 ? "" : "one of "}${quoted(choices)}, found ${showValue(value)}.`,
+        `Expected ${choices.length === 1 ? "" : "one of "}${choiceList(choices)}, found ${showValue(value)}.`,
         didYouMean(
           typeof value === "string" ? value : "",
           choices,
@@ -93,10 +94,8 @@ function valueMessages(issue: Build) {
 }
 
 /** Names for a message: the first 20 in backticks, and how many more there are. */
-export function quoted(names: readonly string[]): string {
-  const shown = names.slice(0, 20).map((one) => `\`${one}\``);
-  const rest = names.length - shown.length;
-  return `${shown.join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
+export function choiceList(names: readonly string[]): string {
+  return quoted(names, 20);
 }
 
 /** A hint that begins with the name that was probably meant, where there is one. */
@@ -113,7 +112,7 @@ export function showValue(value: unknown): string {
   const text = String(value)
     .replaceAll(/\p{Cc}/gu, "\uFFFD")
     .replaceAll("`", "'");
-  return `\`${clip(text, 60)}\``;
+  return `\`${truncate(text, 60)}\``;
 }
 
 function hintFor(expected: string, value: unknown): string {

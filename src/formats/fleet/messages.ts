@@ -1,4 +1,10 @@
-import { didYouMean, documentMessages, EXPECTED_VALUES, quoted, showValue } from "#formats/document/index.js";
+import {
+  choiceList,
+  didYouMean,
+  documentMessages,
+  EXPECTED_VALUES,
+  showValue,
+} from "#formats/document/index.js";
 import type { Invariant, Issue, Source } from "#model/index.js";
 
 /** What a value should have been, as the sentence `Expected ..., found ...` says it. */
@@ -38,7 +44,7 @@ export const message = {
     ]),
   unknownDeviceLink: (source: Source, link: string, given: NamedDevice): Issue =>
     issue("error", "unknown-device-link", source, [
-      `Expected one of the links of \`${given.host}\` (${given.links.length === 0 ? "it has none" : quoted(given.links)}), found ${showValue(link)}.`,
+      `Expected one of the links of \`${given.host}\` (${given.links.length === 0 ? "it has none" : choiceList(given.links)}), found ${showValue(link)}.`,
       didYouMean(
         link,
         given.links,
@@ -72,7 +78,7 @@ export const message = {
     readonly known: readonly string[];
   }): Issue =>
     issue("error", `unknown-${given.kind}`, given.source, [
-      `Expected one of the hosts ${quoted(given.known)}, found ${showValue(given.name)}.`,
+      `Expected one of the hosts ${choiceList(given.known)}, found ${showValue(given.name)}.`,
       didYouMean(given.name, given.known, "Add it to `hosts` or correct the name."),
     ]),
   reservedHost: (source: Source): Issue =>
@@ -98,7 +104,7 @@ export const message = {
   wrongFlowEnd: (source: Source, expected: string, text: string, known: readonly string[]): Issue =>
     issue("error", "wrong-flow", source, [
       `Expected ${expected}, found ${showValue(text)}.`,
-      didYouMean(text, known, `The hosts are ${quoted(known)}.`),
+      didYouMean(text, known, `The hosts are ${choiceList(known)}.`),
     ]),
   guestsOnlyFree: (source: Source): Issue =>
     issue("error", "wrong-flow", source, [

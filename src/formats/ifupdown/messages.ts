@@ -1,6 +1,7 @@
 import { isFilterCommand } from "#formats/commands/index.js";
-import { clip, issueBuilder, startOf } from "#formats/reading/index.js";
+import { issueBuilder, startOf } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
+import { truncate } from "#model/text/index.js";
 import type { InterfaceOption, Word } from "./document.js";
 import { showInvisible } from "./tool-messages.js";
 
@@ -8,7 +9,7 @@ const issue = issueBuilder("ifupdown");
 
 /** Messages quote no more of a word than a line can hold. */
 function shorten(text: string): string {
-  return showInvisible(clip(text, 200));
+  return showInvisible(truncate(text, 200));
 }
 
 export function missingFileIssue(file: string): Issue {
@@ -105,7 +106,7 @@ export function inheritsIssue(name: Word, other: string): Issue {
 }
 
 export function commandIssue(option: InterfaceOption, why: string): Issue {
-  const text = clip(option.value.text, 300);
+  const text = truncate(option.value.text, 300);
   const found = issue("unmodelled", "command", option.value.source, [
     `Expected a command that is modelled, found \`${shorten(text)}\`: ${why}.`,
     "What it does to the network is not known; check it by hand.",

@@ -1,5 +1,6 @@
-import { clip, issueTable } from "#formats/reading/index.js";
+import { issueTable } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
+import { truncate } from "#model/text/index.js";
 
 const TEXTS = {
   "empty-file": [
@@ -153,7 +154,7 @@ const build = issueTable<keyof typeof TEXTS>("ifupdown", TEXTS);
 
 /** What the two tools refuse, ignore or leave to the hardware; `values` fill the message in order. */
 export function say(code: keyof typeof TEXTS, source: Source, ...values: readonly string[]): Issue {
-  const issue = build(code, source, ...values.map((value) => showInvisible(clip(value))));
+  const issue = build(code, source, ...values.map((value) => showInvisible(truncate(value))));
   return code === "table-name" ? { ...issue, concerns: "rule" } : issue;
 }
 

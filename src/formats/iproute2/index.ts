@@ -18,4 +18,3 @@ export { type Doer, isDoneByApply, renderNodeStep } from "./render-node.js";
 export { operationCommands, operationWords, renderOperation } from "./render-operation.js";
 export { renderSnapshot } from "./render-snapshot.js";
 export { startSettingsSchema } from "./settings-schema.js";
-export { shellCommand } from "./shell-quote.js";

@@ -1,6 +1,6 @@
 import { issueBuilder, startOf } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
-import { shellCommand } from "./shell-quote.js";
+import { quoted, shellCommand } from "#model/text/index.js";
 
 const issue = issueBuilder("iproute2");
 
@@ -107,7 +107,7 @@ export const say = {
   ): Issue =>
     issue("error", "unknown-link", source, [
       `Expected a link of host \`${port.host}\`, found \`${port.link}\`.`,
-      `Its links are ${known.map((name) => `\`${name}\``).join(", ") || "none"}; correct wiring.json or collect the host again.`,
+      `Its links are ${quoted(known) || "none"}; correct wiring.json or collect the host again.`,
     ]),
   portTwice: (source: Source, port: { readonly host: string; readonly link: string }, first: string): Issue =>
     issue("error", "port-twice", source, [
@@ -126,7 +126,7 @@ export const say = {
     ]),
   ipv6: (source: Source, texts: readonly string[]): Issue =>
     issue("unmodelled", "ipv6", source, [
-      `Found IPv6 addresses (${texts.map((text) => `\`${text}\``).join(", ")}), which are not modelled.`,
+      `Found IPv6 addresses (${quoted(texts)}), which are not modelled.`,
       "Verdicts are about IPv4 only; check IPv6 by other means.",
     ]),
   unknownScope: (source: Source, scope: string): Issue =>
@@ -171,12 +171,12 @@ export const say = {
     ]),
   mainTableOnly: (source: Source, tables: readonly number[]): Issue =>
     issue("unmodelled", "main-table-only", source, [
-      `Rules look into table ${tables.map((table) => `\`${table}\``).join(", ")}, but the routes are of table \`main\` only.`,
+      `Rules look into table ${quoted(tables.map(String))}, but the routes are of table \`main\` only.`,
       "Collect them with `ip -j -d route show table all`.",
     ]),
   missingPortVlans: (folder: string, bridges: readonly string[]): Issue =>
     issue("unmodelled", "missing-port-vlans", startOf(`${folder}/vlan.json`), [
-      `Expected \`${folder}/vlan.json\` for the VLAN-aware bridge ${bridges.map((name) => `\`${name}\``).join(", ")}, found no such file; which VLANs its ports carry is unknown.`,
+      `Expected \`${folder}/vlan.json\` for the VLAN-aware bridge ${quoted(bridges)}, found no such file; which VLANs its ports carry is unknown.`,
       "Run `bridge -j vlan show` on the host and keep its output there; until then flows through the bridge are unknown.",
     ]),
   notWireguard: (source: Source): Issue =>

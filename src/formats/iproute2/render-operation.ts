@@ -7,11 +7,11 @@ import {
   type Operation,
 } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { shellCommand } from "#model/text/index.js";
 import { describeMove, describeOlderEtcdStep } from "./render-etcd.js";
 import { linkAddWords, linkSetWords } from "./render-link.js";
 import { describeSettingsStep } from "./render-settings.js";
 import { addressWords, routeKeyWords, routeWords, ruleWords } from "./render-words.js";
-import { shellCommand } from "./shell-quote.js";
 
 type Words = readonly (string | number)[];
 

@@ -1,4 +1,5 @@
 import type { Issue, Source } from "#model/index.js";
+import { quoted } from "#model/text/index.js";
 
 const UNKNOWN = "what packet filters do on this host is unknown";
 
@@ -25,7 +26,7 @@ export const say = {
     code: "iproute2/packet-filter-not-read",
     severity: "unmodelled",
     source,
-    message: `Expected ${files.map((file) => `\`${file}\``).join(", ")}, found no such file: ${UNKNOWN}.`,
+    message: `Expected ${quoted(files)}, found no such file: ${UNKNOWN}.`,
     hint: "Collect this host again, as root and with `nft` installed there; an empty file says that there are no rules.",
   }),
   notSaved: (source: Source, line: string): Issue =>

@@ -1,5 +1,6 @@
 import { isPattern } from "#formats/reading/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
+import { quoted } from "#model/text/index.js";
 import type { DeviceKind } from "./document.js";
 import { entriesOf, parseBoolean } from "./fields.js";
 import { ADDRESSES, ROUTES, RULES } from "./grammar-addressing.js";
@@ -39,7 +40,7 @@ export function checkGrammar(tree: YamlTree, judge: Judge): void {
   const keys = entriesOf(tree).map(({ key }) => key);
   if (tree.kind !== "map") report(judge, "no-network", tree.source, describeTree(tree));
   else if (keys.length > 0 && !keys.includes("network"))
-    report(judge, "no-network", tree.source, `the keys \`${keys.join("`, `")}\``);
+    report(judge, "no-network", tree.source, `the keys ${quoted(keys)}`);
   for (const { key, source, value } of keys.includes("network") ? entriesOf(tree) : []) {
     if (key === "network") NETWORK(value, { judge, path: [], isSecret: false });
     else if (key.includes("\u00a0")) report(judge, "no-break-space", source);

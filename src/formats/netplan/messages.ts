@@ -1,6 +1,7 @@
 import { type IssueText, issueTable } from "#formats/reading/index.js";
 import type { YamlTree } from "#formats/yaml/index.js";
 import type { Issue } from "#model/index.js";
+import { quoted, quotedWith } from "#model/text/index.js";
 
 const REFUSED = "netplan refuses all files of the host as they are.";
 const UNKNOWN_EFFECT = "Verdicts that depend on it stay unknown; remove it or check it on the live host.";
@@ -223,6 +224,5 @@ export function describeTree(tree: YamlTree): string {
 
 /** Lists the words that a key takes. */
 export function oneOf(words: readonly string[]): string {
-  const quoted = words.map((word) => `\`${word}\``);
-  return quoted.length === 2 ? quoted.join(" or ") : `one of ${quoted.join(", ")}`;
+  return words.length === 2 ? quotedWith(words, " or ") : `one of ${quoted(words)}`;
 }

@@ -9,6 +9,7 @@ import {
 } from "#formats/systemd/index.js";
 import type { Issue, Source } from "#model/index.js";
 import { type Mac, parseMac } from "#model/ip/index.js";
+import { quoted } from "#model/text/index.js";
 import { networkdIssue } from "./messages.js";
 import { hasRelease, type Platform } from "./platform.js";
 
@@ -122,7 +123,7 @@ export function takeChoice<T extends string>(
   key: string,
   words: readonly T[],
 ): Placed<T> | null {
-  const expected = `one of \`${words.join("`, `")}\``;
+  const expected = `one of ${quoted(words)}`;
   return takeParsed(settings, key, expected, (text) => words.find((word) => word === text) ?? null);
 }
 

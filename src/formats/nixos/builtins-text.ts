@@ -1,3 +1,4 @@
+import { singleQuote } from "#model/text/index.js";
 import { builtin, type Caller, costing, type FunctionTable, withTexts } from "./functions.js";
 import { concatenate, toText, wholeText } from "./text.js";
 import {
@@ -130,5 +131,5 @@ function converting({ session }: Caller): FunctionTable {
 }
 
 function shellQuoted(whole: string): string {
-  return /^[\w,._+:@%/-]+$/.test(whole) ? whole : `'${whole.replaceAll("'", "'\\''")}'`;
+  return /^[\w,._+:@%/-]+$/.test(whole) ? whole : singleQuote(whole);
 }

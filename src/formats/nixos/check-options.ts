@@ -1,4 +1,5 @@
 import type { Source } from "#model/index.js";
+import { quotedWith } from "#model/text/index.js";
 import {
   child,
   children,
@@ -141,7 +142,7 @@ function testOf(value: Value, type: Exclude<OptionType, string>): readonly [bool
     case "pattern":
       return [isOpenText || (isText && type.pattern.test(value.text)), type.what];
     case "one-of":
-      return [isOpenText || isAmong(value, type.words), type.words.map((word) => `\`${word}\``).join(" or ")];
+      return [isOpenText || isAmong(value, type.words), quotedWith(type.words.map(String), " or ")];
     default:
       return [value.kind === "attributes" || (isText && "text" in type), "an attribute set"];
   }

@@ -10,6 +10,7 @@ import {
 } from "#formats/editing/index.js";
 import { cached, type HostConfiguration, isDefaultRoute, type Source } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { truncate } from "#model/text/index.js";
 import { NETWORKD_UNIT } from "./boot-plan.js";
 import { readFiles } from "./edit-files.js";
 import {
@@ -66,7 +67,7 @@ const LONGEST_QUOTE = 100;
 function quoteOf(near: NixPiece | null): string | null {
   if (near === null || near.end <= near.start) return null;
   const text = near.source.text.slice(near.start, near.end).replaceAll(/\s+/g, " ").replaceAll("`", "'");
-  return text.length > LONGEST_QUOTE ? `${text.slice(0, LONGEST_QUOTE)}...` : text;
+  return truncate(text, LONGEST_QUOTE);
 }
 
 function waysTo(work: Work): Iterable<Proposal> {

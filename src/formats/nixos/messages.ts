@@ -1,5 +1,6 @@
-import { clip, issueBuilder, startOf } from "#formats/reading/index.js";
+import { issueBuilder, startOf } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
+import { quotedWith, truncate } from "#model/text/index.js";
 import type { ParseFailure } from "./parser-state.js";
 
 const issue = issueBuilder("nixos");
@@ -16,17 +17,17 @@ export function syntaxIssue(failure: ParseFailure, source: Source): Issue {
   switch (failure.kind) {
     case "syntax":
       return issue("error", "syntax", source, [
-        `Expected ${failure.expected}, found ${UNSEEN.get(failure.found) ?? `\`${clip(failure.found)}\``}.`,
+        `Expected ${failure.expected}, found ${UNSEEN.get(failure.found) ?? `\`${truncate(failure.found)}\``}.`,
         "Nothing of this file was read; correct it and check it with `nix-instantiate --parse`.",
       ]);
     case "duplicate":
       return issue("error", "duplicate-attribute", source, [
-        `Expected each attribute once, found \`${clip(failure.found)}\` a second time.`,
+        `Expected each attribute once, found \`${truncate(failure.found)}\` a second time.`,
         "Nothing of this file was read; remove one of the two definitions.",
       ]);
     case "too-deep":
       return issue("unmodelled", "too-deep", source, [
-        `Expected an expression of at most 300 nested levels, found a deeper one at \`${clip(failure.found)}\`.`,
+        `Expected an expression of at most 300 nested levels, found a deeper one at \`${truncate(failure.found)}\`.`,
         "Nothing of this file was read; split the expression, or evaluate the module with `nix`.",
       ]);
     default:
@@ -90,7 +91,7 @@ export function wrongTypeIssue(
   source: Source | null,
 ): Issue {
   return issue("error", "wrong-type", source, [
-    `Expected ${expected} for \`${option}\`, found \`${clip(found)}\`.`,
+    `Expected ${expected} for \`${option}\`, found \`${truncate(found)}\`.`,
     "NixOS would refuse this configuration; correct the value.",
   ]);
 }
@@ -98,7 +99,10 @@ export function wrongTypeIssue(
 /** Two definitions of one option that cannot both hold. */
 export function conflictIssue(option: string, found: readonly string[], source: Source | null): Issue {
   return issue("error", "conflicting-definitions", source, [
-    `Expected one value for \`${option}\`, found ${found.map((text) => `\`${clip(text)}\``).join(" and ")} of the same priority.`,
+    `Expected one value for \`${option}\`, found ${quotedWith(
+      found.map((text) => truncate(text)),
+      " and ",
+    )} of the same priority.`,
     "Remove one of the definitions, or give one of them `lib.mkForce`.",
   ]);
 }
@@ -193,7 +197,7 @@ export function systemFailedIssue(
   { file, host }: { readonly file: string; readonly host: string },
   complaint: string,
 ): Issue {
-  const message = `Expected \`nix-instantiate\` to evaluate the system \`${host}\`, it said: ${clip(complaint, 300)}`;
+  const message = `Expected \`nix-instantiate\` to evaluate the system \`${host}\`, it said: ${truncate(complaint, 300)}`;
   return REFUSAL.test(complaint)
     ? issue("error", "refused", startOf(file), [message, "NixOS refuses this configuration; correct it."])
     : issue("warning", "not-evaluated", startOf(file), [

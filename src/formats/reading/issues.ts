@@ -1,4 +1,5 @@
 import type { Issue, Severity, Source } from "#model/index.js";
+import { truncate } from "#model/text/index.js";
 
 type Build = (
   severity: Severity,
@@ -28,15 +29,10 @@ export function issueTable<Code extends string>(
 ): (code: Code, source: Source, ...values: readonly string[]) => Issue {
   return (code, source, ...values) => {
     const [severity, message, hint] = texts[code];
-    const left = values.map((value) => clip(value.replace(/[\p{Cc}\u2028\u2029]/gu, "\uFFFD")));
+    const left = values.map((value) => truncate(value.replace(/[\p{Cc}\u2028\u2029]/gu, "\uFFFD")));
     const fill = (text: string): string => text.replaceAll("%s", () => left.shift() ?? "");
     return issueBuilder(dialect)(severity, code, source, [fill(message), fill(hint)]);
   };
-}
-
-/** Cuts a long value: a message is for a person. */
-export function clip(text: string, length = 120): string {
-  return text.length > length ? `${text.slice(0, length)}...` : text;
 }
 
 /** Enough to correct the files; what has more is no configuration. */

@@ -1,5 +1,6 @@
 import { type Host, type LinkName, MAIN_TABLE, type Operation, type Rule } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
+import { quotedWith } from "#model/text/index.js";
 import { stepCommands, tableCommands } from "./commands.js";
 import { renderValue } from "./parse.js";
 import { indexNames, type RouterNames } from "./router-names.js";
@@ -26,7 +27,7 @@ export function describeRouterosStep(
   const names = indexNames(before.routeros);
   const { first, last } = tableCommands(before, after, names);
   const run = (some: readonly string[]): readonly string[] =>
-    some.length === 0 ? [] : [`run ${some.map((command) => `\`${command}\``).join(", then ")}`];
+    some.length === 0 ? [] : [`run ${quotedWith(some, ", then ")}`];
   const commands = stepCommands(states, operation, names);
   if (commands !== null)
     return run([...first, ...commands, ...last])[0] ?? "nothing to type, only the simulation needs this step";

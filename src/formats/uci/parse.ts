@@ -1,4 +1,5 @@
 import type { Issue, Source } from "#model/index.js";
+import { truncate } from "#model/text/index.js";
 import type { UciDocument, UciOption, UciSection, UciValue } from "./document.js";
 import { type LexCommand, lexUci, type Word } from "./lex.js";
 import { commentInWordIssue, markIssue, syntaxIssue, tooManyIssue } from "./messages.js";
@@ -196,13 +197,8 @@ function sourceOf(parser: Parser, word: Word): Source {
 
 function refuse(parser: Parser, complaint: Complaint, keyword?: Word): void {
   const word = complaint.word ?? keyword;
-  const found = complaint.word ? `\`${shorten(complaint.word.text)}\`` : "less";
+  const found = complaint.word ? `\`${truncate(complaint.word.text, 60)}\`` : "less";
   if (word !== undefined) complain(parser, syntaxIssue(sourceOf(parser, word), complaint.expected, found));
-}
-
-/** Messages quote no more of a word than a line can hold. */
-function shorten(text: string): string {
-  return text.length <= 60 ? text : `${text.slice(0, 60)}...`;
 }
 
 function complain(parser: Parser, issue: Issue): void {

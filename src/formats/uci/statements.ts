@@ -1,4 +1,5 @@
 import { effectTable, parseLineStatements, type WrittenStatement } from "#formats/reading/index.js";
+import { singleQuote } from "#model/text/index.js";
 import type { UciSection, UciValue } from "./document.js";
 import { parseUci } from "./parse.js";
 
@@ -47,13 +48,12 @@ export function parseUciStatements(text: string, file: string): readonly Written
 }
 
 function render(sections: readonly UciSection[], replaced: UciValue | null, other: string | null): string {
-  const quote = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`;
   const lines = sections.flatMap(({ type, name, options }) => [
-    `config ${type} ${name === null ? "" : quote(name)}`,
+    `config ${type} ${name === null ? "" : singleQuote(name)}`,
     ...options.flatMap((option) =>
       option.values
         .flatMap((value) => (value === replaced ? (other ?? []) : value.text))
-        .map((text) => `${option.isList ? "list" : "option"} ${option.name} ${quote(text)}`),
+        .map((text) => `${option.isList ? "list" : "option"} ${option.name} ${singleQuote(text)}`),
     ),
   ]);
   return `${lines.join("\n")}\n`;

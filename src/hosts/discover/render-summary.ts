@@ -1,4 +1,5 @@
 import { formatIPv4 } from "#model/ip/index.js";
+import { plural } from "#model/text/index.js";
 import { chooseConfiguration } from "./choose-configuration.js";
 import { type FoundCluster, findClusters } from "./find-clusters.js";
 import type { DescribedFleet } from "./fleet-file/described.js";
@@ -147,8 +148,7 @@ function table(rows: readonly Row[]): readonly string[] {
 
 function clusterLine({ distribution, version, servers, agents, cni }: FoundCluster): string {
   const kind = distribution === "unknown" ? "Kubernetes" : distribution;
-  const count = (number: number, word: string): string => `${number} ${word}${number === 1 ? "" : "s"}`;
-  return `Cluster: ${`${kind} ${version}`.trim()}, ${count(servers.length, "server")}, ${count(agents.length, "agent")}; pod network: ${cni}`;
+  return `Cluster: ${`${kind} ${version}`.trim()}, ${plural(servers.length, "server")}, ${plural(agents.length, "agent")}; pod network: ${cni}`;
 }
 
 const SIGNS = { added: "+", changed: "~", removed: "-", kept: "=", missing: "?" } as const;

@@ -1,4 +1,4 @@
-import { shellCommand } from "#formats/iproute2/index.js";
+import { shellCommand } from "#model/text/index.js";
 
 type Words = readonly string[];
 

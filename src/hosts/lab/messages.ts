@@ -1,3 +1,4 @@
+import { quoted } from "#model/text/index.js";
 import { LabError } from "./lab-error.js";
 
 /** The texts of what can go wrong with a lab. */
@@ -9,7 +10,7 @@ export const say = {
     }),
   missingCommands: (commands: readonly string[]): LabError =>
     new LabError("not-possible", {
-      message: `Expected the commands that a lab needs, found none named ${list(commands)}.`,
+      message: `Expected the commands that a lab needs, found none named ${quoted(commands)}.`,
       hint: "Install them: `apt-get install iproute2 util-linux nftables systemd-container openssh-client`.",
     }),
   noControlGroups: (): LabError =>
@@ -70,7 +71,7 @@ export const say = {
     }),
   unknownLink: (host: string, link: string, known: readonly string[]): LabError =>
     new LabError("usage", {
-      message: `Expected a cable of \`${host}\`, found \`${link}\`; it has ${list(known)}.`,
+      message: `Expected a cable of \`${host}\`, found \`${link}\`; it has ${quoted(known)}.`,
       hint: "Name a link that has a cable: bridges and VLANs have none of their own.",
     }),
   refused: (what: string, words: string, state: string): LabError =>
@@ -95,7 +96,7 @@ export const say = {
     }),
   stillThere: (name: string, left: readonly string[]): LabError =>
     new LabError("failed", {
-      message: `Expected nothing of the lab \`${name}\` to be left, found ${list(left)}.`,
+      message: `Expected nothing of the lab \`${name}\` to be left, found ${quoted(left)}.`,
       hint: "Run `pointsman lab down` again; if one of your processes still uses the lab, end it first.",
     }),
   fromInside: (name: string): LabError =>
@@ -109,7 +110,3 @@ export const say = {
       hint: "Write a whole number, such as `30`.",
     }),
 } as const;
-
-function list(words: readonly string[]): string {
-  return words.map((word) => `\`${word}\``).join(", ");
-}

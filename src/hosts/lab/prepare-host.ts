@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { shellCommand } from "#formats/iproute2/index.js";
+import { shellCommand } from "#model/text/index.js";
 import { commandScript } from "./command-script.js";
 import type { LabRecord } from "./lab.js";
 import { placeFiles } from "./place-files.js";

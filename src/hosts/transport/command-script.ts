@@ -1,4 +1,4 @@
-import { quoteWord } from "./quote-word.js";
+import { singleQuote } from "#model/text/index.js";
 
 /** One command as the shell of a session gets it. */
 export interface ScriptedCommand {
@@ -14,7 +14,7 @@ const PIECE = 16_384;
 
 /** The text that starts a command in a shell which has read `HELLO`. It comes back at once: the shell stays free to end the command. */
 export function renderCommand({ words, input, mark, limitSeconds }: ScriptedCommand): string {
-  const quoted = words.map(quoteWord).join(" ");
+  const quoted = words.map(singleQuote).join(" ");
   const body =
     input === null || input === ""
       ? `pm_do ${mark} pm_go ${quoted}`
@@ -29,7 +29,7 @@ function renderInput(input: string): string {
     if (index > 0) pieces.push("printf '\\000'\n");
     for (let at = 0; at < part.length; ) {
       const end = endOfPiece(part, at);
-      pieces.push(`printf %s ${quoteWord(part.slice(at, end))}\n`);
+      pieces.push(`printf %s ${singleQuote(part.slice(at, end))}\n`);
       at = end;
     }
   }

@@ -1,4 +1,5 @@
 import { formatIPv4, formatPrefix, type Prefix } from "#model/ip/index.js";
+import { list, quoted } from "#model/text/index.js";
 import type { BootStep, DynamicLink } from "../configuration.js";
 import type { Route } from "../host.js";
 import type { Issue, Severity, Source } from "../issue.js";
@@ -28,12 +29,7 @@ export const sayOfBoot = {
   dynamicAddress: ({ link, protocol, source }: DynamicLink, hanging: readonly Route[]): Issue =>
     issue("unmodelled", "boot/dynamic-address", source, [
       `Found link \`${link}\` configured by \`${protocol}\`: its addresses and the routes that come with them are not in the files.${
-        hanging.length === 0
-          ? ""
-          : ` These routes hang on them: ${hanging
-              .slice(0, 8)
-              .map(sayWay)
-              .join(", ")}${hanging.length > 8 ? ` and ${hanging.length - 8} more` : ""}.`
+        hanging.length === 0 ? "" : ` These routes hang on them: ${list(hanging.map(sayWay), 8)}.`
       }`,
       "Flows that take this link are unknown, others are not. To know them, use a live snapshot (`--snapshot`), or name the link in `macs` and add the files of its DHCP server, with a reservation.",
     ]),
@@ -46,7 +42,7 @@ export function sayWay({ destination, gateway }: Pick<Route, "destination" | "ga
 
 /** What to do about a gateway that is no neighbour. */
 export function gatewayHint(connected: readonly Prefix[], gateway: string): string {
-  const names = connected.map((network) => `\`${formatPrefix(network)}\``).join(", ");
+  const names = quoted(connected.map((network) => formatPrefix(network)));
   const inside =
     names === "" ? "give the link an address first" : `use a gateway inside a connected prefix (${names})`;
   return `Gateway \`${gateway}\` is in no connected prefix: ${inside}, or add \`onlink\` if it answers ARP on that link all the same.`;

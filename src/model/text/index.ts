@@ -6,4 +6,15 @@
  * Law: text goes in and comes out; nothing here decides anything by it.
  */
 export { shellCommand, shellQuote, singleQuote } from "./shell.js";
-export { capitalize, list, plural, quoted, quotedAnd, sentence, truncate } from "./words.js";
+export {
+  capitalize,
+  few,
+  fewQuoted,
+  list,
+  plural,
+  quoted,
+  quotedAnd,
+  quotedWith,
+  sentence,
+  truncate,
+} from "./words.js";

@@ -1,3 +1,5 @@
+const FEW = 6;
+
 /** "a, b, c", or "a, b and 1 more" if there are more than `most`. */
 export function list(items: readonly string[], most = items.length): string {
   const shown = items.slice(0, most).join(", ");
@@ -10,6 +12,21 @@ export function quoted(names: readonly string[], most = names.length): string {
     names.map((name) => `\`${name}\``),
     most,
   );
+}
+
+/** A `list` that is short enough for the middle of a sentence. */
+export function few(items: readonly string[]): string {
+  return list(items, FEW);
+}
+
+/** As `few`, each name in backticks. */
+export function fewQuoted(names: readonly string[]): string {
+  return quoted(names, FEW);
+}
+
+/** All names in backticks, with a separator such as " or " between them. */
+export function quotedWith(names: readonly string[], separator: string): string {
+  return names.map(inBackticks).join(separator);
 }
 
 /** As `quoted`, with "and" before the last name; "nothing" for none. */
@@ -36,6 +53,10 @@ export function capitalize(text: string): string {
 /** The text with a capital letter and a full stop. A first word such as `eth0` or `k3s` is a name and stays as it is. */
 export function sentence(text: string): string {
   const trimmed = text.trim();
-  const begun = /^[a-z]+[,:]?(?: |$)/.test(trimmed) ? capitalize(trimmed) : trimmed;
+  const begun = /^[a-z]+(?: |$)/.test(trimmed) ? capitalize(trimmed) : trimmed;
   return /[.!?:]$/.test(trimmed) ? begun : `${begun}.`;
+}
+
+function inBackticks(name: string): string {
+  return `\`${name}\``;
 }

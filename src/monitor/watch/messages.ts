@@ -1,11 +1,9 @@
+import { quoted } from "#model/text/index.js";
 import type { EventFlow } from "./event.js";
 import type { Difference } from "./facts.js";
 
-const names = (hosts: readonly string[]): string => hosts.map((host) => `\`${host}\``).join(", ");
-
 /** What is wrong, in words. */
 export const say = {
-  names,
   differs: (host: string, { subject, wanted, found }: Difference): string => {
     if (found === null) return `\`${host}\`: ${subject} is missing, wanted \`${wanted}\``;
     return `\`${host}\`: ${subject} is \`${found}\`, wanted ${wanted === null ? "none" : `\`${wanted}\``}`;
@@ -22,7 +20,7 @@ export const say = {
     `\`${ends.peer}\` has ${held} for the VTEP ${ends.address} of \`${ends.owner}\`, which has ${real}`,
   noHolder: (address: string): string => `The virtual address ${address} is on no host`,
   holders: (address: string, hosts: readonly string[]): string =>
-    `The address ${address} is on ${hosts.length} hosts: ${names(hosts)}`,
+    `The address ${address} is on ${hosts.length} hosts: ${quoted(hosts)}`,
   noMember: (host: string): string => `The etcd member of \`${host}\` does not answer`,
   noLeader: (host: string): string => `The etcd member of \`${host}\` has no leader`,
   fewPeers: (host: string, peers: number, others: number): string =>

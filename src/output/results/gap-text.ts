@@ -1,6 +1,6 @@
 import { cached } from "#model/index.js";
+import { few } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
-import { few } from "#plan/review/index.js";
 
 /** The gaps of a plan, which follow its verdict wherever that is shown. Those of one cause and length share a line. */
 export function gapLines({ gaps = [] }: { readonly gaps?: readonly Gap[] }): readonly string[] {

@@ -1,6 +1,6 @@
+import { plural } from "#model/text/index.js";
 import type { HelperEffort } from "#plan/search/index.js";
 import type { OperationView, PlanView } from "./plan-view.js";
-import { counted } from "./style-text.js";
 
 /** What helper stages are, over their list. */
 export const HELPERS_ARE = "made before the change, taken back when every host is done";
@@ -25,7 +25,7 @@ export function commentHelper(
 
 /** What was tried beyond the order of the steps. */
 export function describeHelped({ kinds, sets, proposals, isCut }: HelperEffort): string {
-  const judged = `${counted(proposals, "proposal")} of its witnesses looked at, ${counted(sets, "whole plan")} judged`;
+  const judged = `${plural(proposals, "proposal")} of its witnesses looked at, ${plural(sets, "whole plan")} judged`;
   const end = isCut ? "more are left" : "none helps";
   return kinds.length === 0
     ? `Other orders of a host's own operations: ${judged}, ${end}. Helper stages: not allowed.`

@@ -62,7 +62,7 @@ export { renderStatus } from "./run/render-status-text.js";
 export type { NewText } from "./runbook/facts.js";
 export { renderRunbook } from "./runbook/render-runbook.js";
 export { describeStaleFiles } from "./stale-files.js";
-export { COLOURED, counted, PLAIN, type TextStyle } from "./style-text.js";
+export { COLOURED, PLAIN, type TextStyle } from "./style-text.js";
 export type { VerifyView } from "./verify-view.js";
 export { nameMover } from "./wiring-text.js";
 export { renderWitnessScript } from "./witness-script/render-script.js";

@@ -1,7 +1,8 @@
 import type { Finding, FindingSeverity } from "#checks/index.js";
 import { formatSource } from "#model/index.js";
+import { plural } from "#model/text/index.js";
 import { type CheckResult, countFindings } from "./check-result.js";
-import { counted, PLAIN, type TextStyle } from "./style-text.js";
+import { PLAIN, type TextStyle } from "./style-text.js";
 
 /** What a check says, one block for each finding, with what was assumed below. */
 export function renderCheckText(result: CheckResult, style: TextStyle = PLAIN): string {
@@ -16,9 +17,9 @@ export function renderCheckText(result: CheckResult, style: TextStyle = PLAIN): 
 /** `4 hosts: 2 errors, 1 warning, 0 notes.` */
 export function summarise(result: CheckResult): string {
   const counts = countFindings(result.findings);
-  const hosts = counted(result.hosts.length, "host");
+  const hosts = plural(result.hosts.length, "host");
   if (result.findings.length === 0) return `${hosts}: no findings.`;
-  return `${hosts}: ${counted(counts.error, "error")}, ${counted(counts.warning, "warning")}, ${counted(counts.note, "note")}.${admitGaps(result)}`;
+  return `${hosts}: ${plural(counts.error, "error")}, ${plural(counts.warning, "warning")}, ${plural(counts.note, "note")}.${admitGaps(result)}`;
 }
 
 /** No rule finds an error in what was not read. */

@@ -1,4 +1,5 @@
 import { grouped } from "#model/index.js";
+import { plural } from "#model/text/index.js";
 import type { Cause, Diagnosis, Symptom } from "#monitor/diagnose/index.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 
@@ -36,7 +37,7 @@ function renderNoCause(diagnosis: Diagnosis): string {
   );
   const barred = diagnosis.intended?.length ?? 0;
   if (barred > 0)
-    return `No known fault shows, but rules keep out ${barred} ${barred === 1 ? "flow" : "flows"}. Read: ${counts.join(", ")}.`;
+    return `No known fault shows, but rules keep out ${plural(barred, "flow")}. Read: ${counts.join(", ")}.`;
   const works =
     symptoms?.length === 0 && (at === undefined || missing.length === 0)
       ? `, and nothing that should work ${at === undefined ? "is lost in the model" : "was lost"}`

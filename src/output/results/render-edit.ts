@@ -2,9 +2,10 @@ import type { HostRefusal } from "#edit/change-file/index.js";
 import { type ConfigurationEdit, formatRoute } from "#formats/editing/index.js";
 import { formatSource, type HostId } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
+import { plural } from "#model/text/index.js";
 import { type ChangedFile, renderDiff } from "./render-diff.js";
 import { renderJson } from "./render-json.js";
-import { counted, PLAIN, type TextStyle } from "./style-text.js";
+import { PLAIN, type TextStyle } from "./style-text.js";
 
 /** The edits that a change file needs, as they are shown. */
 export interface EditView {
@@ -62,11 +63,11 @@ function notes(view: EditView): readonly string[] {
 }
 
 function verdict({ files, refusals, hosts, isPlanned }: EditView, style: TextStyle): string {
-  const count = `${counted(files.length, "file")} of ${counted(hosts.length, "host")}`;
+  const count = `${plural(files.length, "file")} of ${plural(hosts.length, "host")}`;
   if (isPlanned) return `The edited files (${count}) mean this change and nothing else. Whether it is safe:`;
   if (refusals.length === 0)
     return `${style.green("Proved")}: the edited files (${count}) mean this change and nothing else.`;
-  const refused = counted(new Set(refusals.map(({ host }) => host)).size, "host");
+  const refused = plural(new Set(refusals.map(({ host }) => host)).size, "host");
   const rest = files.length === 0 ? "" : " The diff above is proved without them.";
   return `${style.red("Refused")} for ${refused}: their files are left as they are.${rest}`;
 }

@@ -1,4 +1,5 @@
 import { formatSource } from "#model/index.js";
+import { plural } from "#model/text/index.js";
 import { LOSES_ROUTE, UNKNOWN_FLOWS } from "#plan/planner/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { gapLines } from "./gap-text.js";
@@ -19,7 +20,7 @@ import {
 import type { NoPlanView, PhaseView, PlanView, StepView } from "./plan-view.js";
 import { renderGuideText } from "./render-guide.js";
 import { renderWitness } from "./render-witness-text.js";
-import { counted, PLAIN, type TextStyle } from "./style-text.js";
+import { PLAIN, type TextStyle } from "./style-text.js";
 import { listUnmodelledLines, listUnreadFiles } from "./unaccounted-text.js";
 import { isByHand, nameMover } from "./wiring-text.js";
 import { listWrittenFiles } from "./written-files.js";
@@ -68,7 +69,7 @@ export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): str
 function describeUnmended(rules: readonly string[]): readonly string[] {
   if (rules.length === 0) return [];
   return [
-    `Not mended: the plan leaves ${counted(rules.length, "error")} of today (${[...new Set(rules)].join(", ")}); what fails by that still fails.`,
+    `Not mended: the plan leaves ${plural(rules.length, "error")} of today (${[...new Set(rules)].join(", ")}); what fails by that still fails.`,
   ];
 }
 
@@ -175,10 +176,10 @@ function renderPhase(phase: PhaseView, { index, plan, style }: Place): string {
   const { states, flows, classes, walks } = phase.proof;
   return [
     style.bold(
-      `Phase ${index + 1} of ${plan.phases.length}: ${counted(phase.steps.length, phase.steps.some(isByHand) ? "step" : "host")}, in any order or all at once`,
+      `Phase ${index + 1} of ${plan.phases.length}: ${plural(phase.steps.length, phase.steps.some(isByHand) ? "step" : "host")}, in any order or all at once`,
     ),
     ...phase.steps.flatMap((step) => renderStep(step, style, plan.helpers)),
-    `  Proof: all ${states} states, ${counted(flows, "flow")}, ${classes} classes of hosts, ${counted(walks, "walk")}`,
+    `  Proof: all ${states} states, ${plural(flows, "flow")}, ${classes} classes of hosts, ${plural(walks, "walk")}`,
     `  Gate:  ${expectations(phase, plan)}, ${phase.gate.consecutive} times in a row over ${phase.gate.settleSeconds} s`,
   ].join("\n");
 }
@@ -208,7 +209,7 @@ export function expectations(phase: PhaseView, { caveats = [] }: Pick<PlanView, 
   const unknown = open === 0 ? "" : `; nothing is expected of ${open} more`;
   const hasFilter = caveats.some(({ kind }) => kind === "packet-filter");
   const ofThem = hasFilter ? " where they are before the first phase," : "";
-  return `${counted(delivered, "flow")} delivered${ofThem} and ${lost} not, as expected cell by cell${unknown}`;
+  return `${plural(delivered, "flow")} delivered${ofThem} and ${lost} not, as expected cell by cell${unknown}`;
 }
 
 function list(title: string, lines: readonly string[], style: TextStyle): readonly string[] {

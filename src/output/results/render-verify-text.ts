@@ -1,6 +1,7 @@
 import { formatIPv4 } from "#model/ip/index.js";
+import { plural } from "#model/text/index.js";
 import { type Destination, groupPairs, type JudgedPair, type PairGroup } from "#monitor/verify/index.js";
-import { counted, PLAIN, type TextStyle } from "./style-text.js";
+import { PLAIN, type TextStyle } from "./style-text.js";
 import { renderVerifyTable } from "./verify-table.js";
 import type { VerifyView } from "./verify-view.js";
 
@@ -34,7 +35,7 @@ function isReachedWrongly({ outcome, observed }: JudgedPair): boolean {
 
 /** How many probes are as expected, in one line. */
 export function renderVerifyVerdict({ pairs, counts }: VerifyView, style: TextStyle = PLAIN): string {
-  const all = counted(pairs.length, "probe");
+  const all = plural(pairs.length, "probe");
   const unmeasured = counts["not-measured"];
   const free = counts["nothing-expected"];
   const answered = pairs.filter(
@@ -154,7 +155,7 @@ function renderNotMeasured({ pairs }: VerifyView): readonly string[] {
   if (reasons.size === 0) return [];
   const lines = [...reasons].map(([key, count]) => {
     const [from, why] = key.split("\n");
-    return `  ${counted(count, "probe")} of ${from}: ${why}`;
+    return `  ${plural(count, "probe")} of ${from}: ${why}`;
   });
   return ["Could not be measured:", ...lines, ""];
 }

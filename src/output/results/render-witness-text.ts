@@ -1,4 +1,5 @@
 import { formatIPv4 } from "#model/ip/index.js";
+import { plural } from "#model/text/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import type { WitnessView } from "./plan-view.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
@@ -42,6 +43,6 @@ function describeStages({ stages }: WitnessView, whole: "phase" | "change"): rea
     const host = nameMover(mover);
     if (stage === 0) return `  While ${host} has not begun`;
     const command = last == null ? "" : `, the last of them \`${last}\``;
-    return `  While ${host} has done ${stage} operation${stage === 1 ? "" : "s"} of the ${whole}${command}`;
+    return `  While ${host} has done ${plural(stage, "operation")} of the ${whole}${command}`;
   });
 }

@@ -1,3 +1,4 @@
+import { list } from "#model/text/index.js";
 import type { PlannedText } from "#plan/file/index.js";
 
 const MAX_NAMED = 6;
@@ -9,6 +10,5 @@ export function describeStaleFiles(
 ): string | null {
   const paths = [...new Set(texts.flatMap(({ file, isStale }) => (isStale ? [`\`${file.path}\``] : [])))];
   if (paths.length === 0) return null;
-  const more = paths.length > MAX_NAMED ? ` and ${paths.length - MAX_NAMED} more` : "";
-  return `The checkout does not fit the plan: it has another text of ${paths.slice(0, MAX_NAMED).join(", ")}${more}.${next}`;
+  return `The checkout does not fit the plan: it has another text of ${list(paths, MAX_NAMED)}.${next}`;
 }

@@ -24,8 +24,3 @@ export const COLOURED: TextStyle = {
   yellow: (text) => `\u001b[33m${text}\u001b[39m`,
   green: (text) => `\u001b[32m${text}\u001b[39m`,
 };
-
-/** `1 host`, `2 hosts`. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
-}

@@ -1,3 +1,4 @@
+import { quoted } from "#model/text/index.js";
 import type { FlowResult, Verdict } from "#simulate/dataplane/index.js";
 import type { TextStyle } from "./style-text.js";
 
@@ -20,7 +21,7 @@ export function describeVerdict(verdict: Verdict): string {
 /** What is not known of a flow that meets packet filters, and what routing alone gives; null where nothing of it is asked. */
 export function describeFilters({ routing, filters = [] }: FlowResult): string | null {
   if (routing === undefined) return null;
-  const hosts = filters.map((host) => `\`${host}\``).join(", ");
+  const hosts = quoted(filters);
   return `what the packet filters of ${hosts} do is not known; by routing alone it is ${routing}`;
 }
 

@@ -1,4 +1,5 @@
 import { hostId } from "#model/index.js";
+import { capitalize } from "#model/text/index.js";
 import { wiringPartOf } from "#plan/search/index.js";
 
 /** A step of a plan file, as far as it says who carries it out. */
@@ -52,5 +53,5 @@ export function isInstruction(command: string): boolean {
 /** One thing to do by hand, without the mark that keeps a shell from running it. */
 export function instruction(command: string): string {
   const text = isInstruction(command) ? command.slice(BY_HAND.length) : command;
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+  return `${capitalize(text)}.`;
 }

@@ -1,4 +1,4 @@
-import { ipv6Words, shellCommand } from "#formats/iproute2/index.js";
+import { ipv6Words } from "#formats/iproute2/index.js";
 import { IPV6_MTU } from "#formats/systemd/index.js";
 import { findIpv6Difference, findIpv6Steps, type Ipv6Side } from "#model/difference/index.js";
 import {
@@ -13,6 +13,7 @@ import {
   type Snapshot,
   topLinkOf,
 } from "#model/index.js";
+import { shellCommand } from "#model/text/index.js";
 import { type HostChange, lastPhaseOf, type Phase } from "#plan/search/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { HostIpv6 } from "./ipv6-schema.js";

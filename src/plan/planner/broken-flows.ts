@@ -1,4 +1,5 @@
 import type { Flow, HostId, Snapshot } from "#model/index.js";
+import { quoted } from "#model/text/index.js";
 import { formatFlow } from "#simulate/dataplane/index.js";
 import { followHost } from "./moving-hosts.js";
 import type { BrokenFlow } from "./plan-outcome.js";
@@ -112,7 +113,7 @@ function sayUnexplained(host: HostId): string {
 
 function sayUnread(unread: readonly HostId[], { alike }: RatedChange): string | null {
   if (unread.length === 0) return null;
-  const hosts = unread.map((host) => `\`${host}\``).join(", ");
+  const hosts = quoted(unread);
   const isRead = alike.staged.every(
     ({ id, stages }) => !unread.includes(id) || stages[0]?.filter === undefined,
   );

@@ -15,6 +15,7 @@ import {
   routeOptions,
   routeText,
 } from "#model/index.js";
+import { quoted } from "#model/text/index.js";
 import { type HostChange, isWiringHost } from "#plan/search/index.js";
 
 /**
@@ -194,8 +195,4 @@ function kindText({ type }: Link): string {
   return type.kind === "other"
     ? `an interface of type \`${type.name}\``
     : "a physical, tap, veth or macvlan interface";
-}
-
-function quoted(words: readonly string[]): string {
-  return words.map((word) => `\`${word}\``).join(", ");
 }

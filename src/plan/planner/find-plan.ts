@@ -7,6 +7,7 @@ import {
   type SshPorts,
   tellOwners,
 } from "#model/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import {
   allowedStages,
   findChanges,
@@ -193,9 +194,7 @@ function describeBroken(broken: readonly BrokenFlow[]): string {
 
 /** What a change of the CNI means for whoever has pods there. */
 function describeOtherCni(hosts: readonly HostId[]): string {
-  const shown = hosts.slice(0, 6).map((host) => `\`${host}\``);
-  const more = hosts.length > shown.length ? ` and ${hosts.length - shown.length} more` : "";
-  return `The pod network of ${shown.join(", ")}${more} moves to another CNI: only one side uses flannel. No pod has a network until the next CNI gives it another one, and each pod has to start anew, after k3s has started again on its node. Go node by node, as the documentation of the next CNI describes; plan the rest of the change without this.`;
+  return `The pod network of ${fewQuoted(hosts)} moves to another CNI: only one side uses flannel. No pod has a network until the next CNI gives it another one, and each pod has to start anew, after k3s has started again on its node. Go node by node, as the documentation of the next CNI describes; plan the rest of the change without this.`;
 }
 
 function refused(why: string): Extract<PlanOutcome, { readonly kind: "refused" }> {

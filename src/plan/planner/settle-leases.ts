@@ -13,6 +13,7 @@ import {
   MAIN_TABLE,
 } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { type SnapshotEnds, withHosts } from "./note-backends.js";
 
@@ -52,9 +53,7 @@ export function findTouchedLease({ after }: SnapshotEnds, changes: readonly Host
     ...changes.filter(({ stages }) => isDisturbed(stages)).map(({ host }) => host),
   ]);
   if (hosts.size === 0) return null;
-  const names = [...hosts].slice(0, 6).map((host) => `\`${host}\``);
-  const more = hosts.size > names.length ? ` and ${hosts.size - names.length} more` : "";
-  return `The change alters a lease of ${names.join(", ")}${more}, or the link that has it, and no command can say when a client renews. ${CHANGED.hint}`;
+  return `The change alters a lease of ${fewQuoted([...hosts])}, or the link that has it, and no command can say when a client renews. ${CHANGED.hint}`;
 }
 
 function hasLease(host: Host): boolean {

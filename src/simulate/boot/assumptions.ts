@@ -1,5 +1,6 @@
 import type { Fleet, HostId } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
+import { quoted } from "#model/text/index.js";
 import type { Lease } from "./pod-leases.js";
 
 const WHY_FORWARDING = {
@@ -50,7 +51,5 @@ export const assume = {
 const MAX_LISTED = 6;
 
 function list(names: readonly string[]): string {
-  const shown = names.slice(0, MAX_LISTED).map((name) => `\`${name}\``);
-  const left = names.length - shown.length;
-  return left > 0 ? `${shown.join(", ")} and ${left} more hosts` : shown.join(", ");
+  return `${quoted(names, MAX_LISTED)}${names.length > MAX_LISTED ? " hosts" : ""}`;
 }

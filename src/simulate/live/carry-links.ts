@@ -16,6 +16,7 @@ import {
   sysctlValue,
   withAttributes,
 } from "#model/index.js";
+import { list } from "#model/text/index.js";
 
 /** A host as cold boots of its old and new files give it. */
 export interface BootedEnds {
@@ -70,10 +71,9 @@ export function findUnlisted(live: Host, { was, is }: BootedEnds): readonly stri
       ...portsOfLink(live, name).filter((port) => linkOf(was, port.name)?.master !== name),
       ...uppersOf(name).filter((upper) => linkOf(was, upper.name) === null),
     ].map((link) => `\`${link.name}\``);
-    const many = lost.length > MOST_NAMED ? ` and ${lost.length - MOST_NAMED} more` : "";
     return lost.length === 0
       ? []
-      : `the change deletes \`${name}\`, which would cut off ${lost.slice(0, MOST_NAMED).join(", ")}${many}: no file lists ${lost.length === 1 ? "it" : "them"}`;
+      : `the change deletes \`${name}\`, which would cut off ${list(lost, MOST_NAMED)}: no file lists ${lost.length === 1 ? "it" : "them"}`;
   });
 }
 

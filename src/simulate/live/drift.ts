@@ -10,6 +10,7 @@ import {
   routeText,
 } from "#model/index.js";
 import { samePrefix } from "#model/ip/index.js";
+import { quoted } from "#model/text/index.js";
 
 /** Whether two addresses are one on a link; flags and scope make no difference. */
 export function isSameAddress(a: Address, b: Address): boolean {
@@ -72,7 +73,7 @@ function findLacking(host: Host, wanted: HostLists): Pick<Host, "addresses" | "r
 
 function describeAddress(address: Address, live: Host): string {
   const held = live.addresses.filter(({ link, scope }) => link === address.link && scope === "global");
-  const found = held.length === 0 ? "no address there" : `\`${held.map(addressText).join("`, `")}\``;
+  const found = held.length === 0 ? "no address there" : quoted(held.map(addressText));
   return `its files say \`${addressText(address)}\`, and it has ${found}`;
 }
 

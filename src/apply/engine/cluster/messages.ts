@@ -1,4 +1,5 @@
 import type { HostId } from "#model/index.js";
+import { quotedWith } from "#model/text/index.js";
 import type { HealthReading } from "../ports/ports.js";
 import type { NodeRestart } from "../terms/cluster-turn.js";
 
@@ -47,5 +48,5 @@ export const say = {
 } as const;
 
 function quoted(words: readonly string[]): string {
-  return words.length === 0 ? "nothing" : words.map((word) => `\`${word}\``).join(" and ");
+  return words.length === 0 ? "nothing" : quotedWith(words, " and ");
 }

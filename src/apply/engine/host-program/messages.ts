@@ -1,3 +1,5 @@
+import { quoted } from "#model/text/index.js";
+
 /** Of an answer that is not as the protocol says. */
 export function expected(what: string, found: string | undefined): string {
   const shown = found === undefined || found === "" ? "nothing" : `\`${found.slice(0, 200)}\``;
@@ -6,7 +8,7 @@ export function expected(what: string, found: string | undefined): string {
 
 /** Of a program that the host program does not carry out. */
 export function unknownProgram(line: number, programs: readonly string[], found: string): string {
-  return `Command ${line}: expected one of ${programs.map((name) => `\`${name}\``).join(", ")}, found \`${found}\`.`;
+  return `Command ${line}: expected one of ${quoted(programs)}, found \`${found}\`.`;
 }
 
 /** Of a word that a line of the host program cannot hold. */

@@ -1,3 +1,5 @@
+import { plural } from "#model/text/index.js";
+
 const short = (hash: string): string => `\`${hash.slice(0, 12)}\``;
 
 /** What is said of a journal that is refused. */
@@ -20,7 +22,7 @@ export const journalMessages = {
   rewritten: (): string =>
     "has the same content, but not the bytes that were written. The file was rewritten by another program.",
   torn: (entry: number, bytes: number): string =>
-    `Entry ${entry}: expected a whole line, found ${bytes} ${bytes === 1 ? "byte" : "bytes"} without a line feed: the controller ended while it wrote.`,
+    `Entry ${entry}: expected a whole line, found ${plural(bytes, "byte")} without a line feed: the controller ended while it wrote.`,
   tornHint: (entry: number): string =>
     `Nothing that entry ${entry} announces was done. \`pointsman resume --repair-journal\` cuts it off and goes on from the entry before.`,
   alteredHint: (): string =>

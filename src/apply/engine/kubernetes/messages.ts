@@ -1,3 +1,4 @@
+import { quoted, quotedWith } from "#model/text/index.js";
 import type { NodeRestart } from "../terms/cluster-turn.js";
 import type { KubePod } from "./parse-objects.js";
 
@@ -13,7 +14,7 @@ export const messages = {
   noAnswer: (servers: readonly (readonly [host: string, why: string | null])[]): string =>
     `No API server has answered as expected (${servers.map(([host, why]) => `\`${host}\`: ${why ?? "no kubectl"}`).join("; ")})`,
   noNode: ({ host, before, after }: NodeRestart): string =>
-    `No Node is called \`${host}\` or has the address ${quoted([...new Set([before.address, after.address])], " or ")}`,
+    `No Node is called \`${host}\` or has the address ${quotedWith([...new Set([before.address, after.address])], " or ")}`,
   serverWithoutNode: (host: string): string =>
     `The server \`${host}\` has no Node, as with \`disable-agent\`: only the endpoints of \`kubernetes\` are measured`,
   startUnknown: (host: string, why: string): string =>
@@ -44,10 +45,8 @@ export const messages = {
 };
 
 function named(pods: readonly Named[], most = MOST_NAMED): string {
-  const names = quoted(pods.slice(0, most).map(({ namespace, name }) => `${namespace}/${name}`));
-  return pods.length > most ? `${names} and ${pods.length - most} more` : names;
-}
-
-function quoted(words: readonly string[], between = ", "): string {
-  return words.map((word) => `\`${word}\``).join(between);
+  return quoted(
+    pods.map(({ namespace, name }) => `${namespace}/${name}`),
+    most,
+  );
 }

@@ -1,4 +1,5 @@
 import type { CellReading } from "#model/index.js";
+import { capitalize, plural, quoted } from "#model/text/index.js";
 import type { HandworkQuestion } from "../journal/handwork.js";
 import type { HealthReading } from "../ports/ports.js";
 import type { HostRecord } from "../terms/host-record.js";
@@ -36,7 +37,7 @@ export const messages = {
   notClaimedHint: (): string =>
     "Make sure that the host answers and that its state directory can be written, then apply again.",
   stillClaimed: (hosts: readonly string[]): string =>
-    `${list(hosts)} did not answer and may still be claimed; \`pointsman resume\` releases them.`,
+    `${quoted(hosts)} did not answer and may still be claimed; \`pointsman resume\` releases them.`,
   notObserved: (host: string, reply: Failure): string =>
     `\`${host}\` does not report its state: ${said(reply)}`,
   foreignRecord: (host: string, record: HostRecord): string =>
@@ -63,7 +64,7 @@ export const messages = {
   notTakenBack: (host: string, reply: Failure): string =>
     `\`${host}\` did not take its change back: ${said(reply)}`,
   notCarried: (hosts: readonly string[]): string =>
-    `${list(hosts)} took the change back by themselves each time before they were confirmed`,
+    `${quoted(hosts)} took the change back by themselves each time before they were confirmed`,
   refusesConfirm: (host: string, why: string): string =>
     `\`${host}\` refuses to be confirmed: ${why || "no reason given"}`,
   notAsSwitched: (host: string, record: HostRecord): string =>
@@ -75,9 +76,9 @@ export const messages = {
   textMissing: (path: string): string =>
     `the text of \`${path}\` is not available, and the journal keeps only digests`,
   servicesLeft: (hosts: readonly string[]): string =>
-    `${list(hosts)} did not say that their services are started; their dead-men start them`,
+    `${quoted(hosts)} did not say that their services are started; their dead-men start them`,
   servicesStarted: (hosts: readonly string[]): string =>
-    `The services of ${list(hosts)} may have been started by their dead-men`,
+    `The services of ${quoted(hosts)} may have been started by their dead-men`,
   askedFor: (host: string): string => `whether \`${host}\` may be next`,
   askedToConfirm: (phase: number): string => `the confirmation of phase ${phase}`,
   nobodyAnswered: (after: number): string => `Nobody answered within ${after} s`,
@@ -96,12 +97,12 @@ export const messages = {
   aborted: (): string => "Aborted by the operator",
   gatePassed: (phase: number): string => `The gate of phase ${phase} was passed`,
   gateAgain: (hosts: readonly string[]): string =>
-    `The gate was passed once more, with ${list(hosts)} switched again`,
+    `The gate was passed once more, with ${quoted(hosts)} switched again`,
   gateFailed: (phase: number, what: readonly string[]): string =>
     `The gate of phase ${phase} was not passed: ${what.join("; ")}`,
   tooLateToConfirm: (left: number, margin: number): string =>
     `The first dead-man fires in ${Math.round(left)} s; nobody is confirmed later than ${margin} s before that`,
-  deadMen: (hosts: readonly string[]): string => `the dead-men of ${list(hosts)}`,
+  deadMen: (hosts: readonly string[]): string => `the dead-men of ${quoted(hosts)}`,
   work: (host: string): string => `\`${host}\`, which is still working on the last request`,
   watchCut: (watched: number, wanted: number): string =>
     `ended by the operator after ${watched} of ${wanted} s`,
@@ -127,7 +128,7 @@ export const messages = {
     why: string,
     armed: readonly { readonly host: string; readonly secondsLeft: number }[],
   ): string =>
-    `${messages.capital(why)}. The run starts nothing more. ${
+    `${capitalize(why)}. The run starts nothing more. ${
       armed.length === 0
         ? "No dead-man is known to run."
         : `Dead-men take back: ${armed.map(({ host, secondsLeft }) => `\`${host}\` within ${secondsLeft} s`).join(", ")}.`
@@ -139,13 +140,13 @@ export const messages = {
   clusterAsBefore: (phase: number): string => `etcd and the nodes are as before phase ${phase}`,
   backIncomplete: (why: string, what: string): string => `${why}. Not everything was taken back: ${what}.`,
   backUnknown: (why: string, hosts: readonly string[]): string =>
-    `${why}. All others are taken back, but ${list(hosts)} did not answer, even after their deadlines. \`pointsman resume\` finishes when they do.`,
+    `${why}. All others are taken back, but ${quoted(hosts)} did not answer, even after their deadlines. \`pointsman resume\` finishes when they do.`,
   backUnmeasured: (why: string, what: readonly string[]): string =>
     `${why}. Every host says that it took its change back, but the network could not be measured: ${what.join("; ")}`,
   backDiffers: (why: string, what: readonly string[]): string =>
     `${why}. Every host says that it took its change back, but the network is not as before: ${what.join("; ")}`,
   backButIll: (why: string, ill: string, kept: number): string =>
-    `${why}. ${kept === 0 ? "The network is as before" : `${kept === 1 ? "1 confirmed phase stays" : `${kept} confirmed phases stay`}, as the policy says`}. ${ill}`,
+    `${why}. ${kept === 0 ? "The network is as before" : `${plural(kept, "confirmed phase stays", "confirmed phases stay")}, as the policy says`}. ${ill}`,
   leftUndecided: (phase: number): string => `The controller ended before phase ${phase} was decided`,
   rollbackAsked: (): string => ROLLBACK_ASKED,
   noRun: (): string => "Expected the journal of a run, found none that has begun.",
@@ -162,7 +163,6 @@ export const messages = {
     `According to the journal, \`${host}\` has the record \`${id}\`, but it does not.`,
   strangeHint: (): string =>
     "The journal lacks its end, somebody worked on the host by hand, or it keeps its state in memory and has rebooted. Nothing was done. Bring back the whole journal; or `pointsman rollback` takes back whatever hosts hold of this run.",
-  capital: (text: string): string => text.charAt(0).toUpperCase() + text.slice(1),
   agreed: (times: number): string => `agreed ${times === 1 ? "once" : `${times} times in a row`}`,
   tooLate: (): string => "agreed, but not often enough before the time was over",
   noReading: (): string => "no reading came back",
@@ -190,10 +190,6 @@ function whyNot(outcome: RunOutcome): string {
 
 function seconds(ms: number): string {
   return `${Math.round(ms / 100) / 10} s`;
-}
-
-function list(hosts: readonly string[]): string {
-  return hosts.map((host) => `\`${host}\``).join(", ");
 }
 
 /** Refused, failed, unknown and unreachable are different things to whoever reads it. */

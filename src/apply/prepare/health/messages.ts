@@ -1,3 +1,5 @@
+import { plural, quoted } from "#model/text/index.js";
+
 /** All that this folder says. */
 export const say = {
   noTool: "the host has none of curl, wget and etcdctl",
@@ -55,7 +57,7 @@ export const say = {
   apiServer: (cluster: string, why: string): string =>
     `The API server of cluster \`${cluster}\`, which answered before, could not be asked: ${why}`,
   distress: (host: string, words: string, count: number): string =>
-    `On \`${host}\` the journal of k3s has ${count === 1 ? "1 line" : `${count} lines`} with \`${words}\`.`,
+    `On \`${host}\` the journal of k3s has ${plural(count, "line")} with \`${words}\`.`,
   logs: (host: string, why: string): string => `The journal of \`${host}\` could not be read: ${why}`,
   noServices: "no host runs units of k3s",
   noStart: "its clock has not been read yet, so the start time for its journal is unknown",
@@ -65,7 +67,5 @@ const MAX_NAMED = 5;
 
 /** `a`, `b` and 3 more. */
 export function named(names: readonly string[]): string {
-  const shown = names.slice(0, MAX_NAMED).map((name) => `\`${name}\``);
-  const left = names.length - shown.length;
-  return left > 0 ? `${shown.join(", ")} and ${left} more` : shown.join(", ");
+  return quoted(names, MAX_NAMED);
 }

@@ -1,5 +1,6 @@
 import type { Handwork } from "#apply/engine/index.js";
 import { type HostId, hostId, isDevice, type Snapshot } from "#model/index.js";
+import { capitalize } from "#model/text/index.js";
 import { isWiringHost, type Step } from "#plan/search/index.js";
 import { expectCells, type MeasuredPair } from "./expected-cells.js";
 import type { ReadyPlan } from "./ready-plan.js";
@@ -59,5 +60,5 @@ export function afterHandwork(ready: ReadyPlan, index: number): Snapshot {
 /** A line of a plan without the mark that keeps a shell from running it; `login`: the host on which it is done, where the line does not say so. */
 function sentence(command: string, login: string | null): string {
   const text = command.startsWith("#") ? command.replace(/^# by hand: /, "") : `run \`${command}\``;
-  return login === null ? `${text.charAt(0).toUpperCase()}${text.slice(1)}.` : `On \`${login}\`: ${text}.`;
+  return login === null ? `${capitalize(text)}.` : `On \`${login}\`: ${text}.`;
 }

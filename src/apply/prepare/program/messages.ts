@@ -1,4 +1,5 @@
 import { type Failure, failure, type HostId } from "#model/index.js";
+import { quoted } from "#model/text/index.js";
 import type { ChangedFile } from "#plan/file/index.js";
 
 /** Hosts and lines named in one message. */
@@ -11,9 +12,7 @@ export const NOTHING_CHANGED = "Nothing was changed.";
 const PLAN_AGAIN = "Make the plan again with `pointsman plan -o FILE`.";
 
 export function list(hosts: readonly string[]): string {
-  const named = hosts.slice(0, MAX_NAMED).map((host) => `\`${host}\``);
-  const left = hosts.length - named.length;
-  return `${named.join(", ")}${left > 0 ? ` and ${left} more` : ""}`;
+  return quoted(hosts, MAX_NAMED);
 }
 
 const REFUSES = "`pointsman apply` refuses this plan";

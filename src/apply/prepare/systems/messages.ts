@@ -1,4 +1,5 @@
 import type { Failure } from "#model/index.js";
+import { plural, quoted } from "#model/text/index.js";
 
 const NOTHING_CHANGED = "Nothing was changed.";
 const OTHER_WAYS =
@@ -15,17 +16,13 @@ function refused(message: string, hint: string, more: readonly string[] = []): F
   };
 }
 
-function list(hosts: readonly string[]): string {
-  return hosts.map((host) => `\`${host}\``).join(", ");
-}
-
 /** The texts of building and copying NixOS systems. */
 export const say = {
   otherCommit: (commit: string): string =>
     `The systems are built from commit ${commit}, which is not the one that is checked out. \`--configuration git:HEAD\` builds that one, if it has the new files.`,
   builds: (host: string): string => `Building the new NixOS system of \`${host}\`.`,
   copies: (host: string, paths: number, bytes: number): string =>
-    `Copying the new NixOS system to \`${host}\`: ${paths} ${paths === 1 ? "path" : "paths"}, ${mebibytes(bytes)}.`,
+    `Copying the new NixOS system to \`${host}\`: ${plural(paths, "path")}, ${mebibytes(bytes)}.`,
   marked: (path: string): Failure =>
     refused(
       `Expected modules that a system can be built from, found \`secret-not-copied\` in \`${path}\`.`,
@@ -38,7 +35,7 @@ export const say = {
     ),
   noBuilder: (hosts: readonly string[]): Failure =>
     refused(
-      `Expected a \`flake.nix\` or \`hive.nix\` in the new configuration tree, or above it, to build the new NixOS system of ${list(hosts)}, found none.`,
+      `Expected a \`flake.nix\` or \`hive.nix\` in the new configuration tree, or above it, to build the new NixOS system of ${quoted(hosts)}, found none.`,
       `Either ${OTHER_WAYS}`,
     ),
   noTool: (host: string, program: string): Failure =>

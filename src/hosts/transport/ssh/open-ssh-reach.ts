@@ -1,9 +1,9 @@
 import { lookup } from "node:dns/promises";
 import { availableParallelism } from "node:os";
 import type { CommandWords, HostId, Result, Unreachable } from "#model/index.js";
+import { singleQuote } from "#model/text/index.js";
 import type { Connection } from "../connection.js";
 import { openReach } from "../open-reach.js";
-import { quoteWord } from "../quote-word.js";
 import type { Opened, Reach } from "../reach.js";
 import { Door } from "./door.js";
 import { findWay, type Way } from "./find-way.js";
@@ -108,7 +108,7 @@ export function openSshReach(options: SshReachOptions): SshReach {
     if ("why" in way) return { ok: false, error: way.why };
     const { before, destination, settings, addresses } = way;
     const hops = [...before, { destination, settings, address: addresses[0] ?? null }];
-    const said = command.map((word) => quoteWord(word)).join(" ");
+    const said = command.map((word) => singleQuote(word)).join(" ");
     // The proxy's command is written for a POSIX shell.
     return { ok: true, value: ["env", "SHELL=/bin/sh", ...prefix, ...sshCommandWords(hops, ssh, said)] };
   };

@@ -1,4 +1,4 @@
-import { quoteWord } from "../quote-word.js";
+import { singleQuote } from "#model/text/index.js";
 import { knownAs, type SshSettings } from "./settings.js";
 
 /** One host on the way to another, the last one included. */
@@ -96,5 +96,5 @@ function proxy(hops: readonly Hop[], options: SshOptions): readonly string[] {
   if (last === undefined || target === undefined) return [];
   const end = `[${target.address ?? target.settings.hostname}]:${target.settings.port}`;
   const words = [...connectionWords(before, options), "-W", end, "--", last.destination];
-  return [`ProxyCommand=${words.map((word) => quoteWord(word.replaceAll("%", "%%"))).join(" ")}`];
+  return [`ProxyCommand=${words.map((word) => singleQuote(word.replaceAll("%", "%%"))).join(" ")}`];
 }

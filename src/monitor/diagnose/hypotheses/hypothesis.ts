@@ -1,5 +1,3 @@
-import { listed } from "#checks/index.js";
-import { shellCommand } from "#formats/iproute2/index.js";
 import {
   applyOperation,
   grouped,
@@ -9,6 +7,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
+import { quoted, quotedAnd, shellCommand } from "#model/text/index.js";
 import type { Fact } from "../scene/fact.js";
 import type { Flow } from "../scene/flows.js";
 import type { Scene } from "../scene/scene.js";
@@ -93,5 +92,5 @@ export function word(name: string): string {
 /** The first few in backticks, each once. */
 export function some(names: readonly string[]): string {
   const all = [...new Set(names)];
-  return all.length <= 4 ? listed(all) : `\`${all.slice(0, 3).join("`, `")}\` and ${all.length - 3} more`;
+  return all.length <= 4 ? quotedAnd(all) : quoted(all, 3);
 }

@@ -1,5 +1,5 @@
-import { listed } from "#checks/index.js";
 import { formatIPv4, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import { quotedAnd } from "#model/text/index.js";
 
 const MAX_NAMED = 6;
 
@@ -15,7 +15,7 @@ export function named(value: Named): string {
 export function namedAll(values: readonly Named[]): string {
   const all = [...new Set(values.flatMap((each) => each ?? []).map(textOf))];
   if (all.length === 0) return "";
-  return `${listed(all.slice(0, MAX_NAMED))}${all.length > MAX_NAMED ? ` (and ${all.length - MAX_NAMED} more)` : ""}`;
+  return `${quotedAnd(all.slice(0, MAX_NAMED))}${all.length > MAX_NAMED ? ` (and ${all.length - MAX_NAMED} more)` : ""}`;
 }
 
 /** A part of a sentence that names values, or nothing where there are none. */

@@ -1,3 +1,4 @@
+import { capitalize } from "#model/text/index.js";
 import type { Block, TableRow } from "./page.js";
 
 /** A value in a text. */
@@ -24,7 +25,7 @@ export function many(count: number, noun: string): string {
 
 /** The text as a sentence: it begins with a capital and has an end. */
 export function sentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? "" : "."}`;
+  return `${capitalize(text)}${/[.!?]$/.test(text) ? "" : "."}`;
 }
 
 /** `2026-11-23 03:15:00 UTC`. */

@@ -1,6 +1,6 @@
+import { plural } from "#model/text/index.js";
 import type { PlanView } from "../plan-view.js";
 import { restarted } from "../runbook/restarts.js";
-import { counted } from "../style-text.js";
 import { isByHand } from "../wiring-text.js";
 
 /** Changes the default route of a host, in one of its two spellings. */
@@ -17,14 +17,14 @@ export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
   );
   const restarts = plan.strategy === "full-stop" ? 0 : restarted(plan).length;
   return [
-    `${hosts.size} of ${counted(fleetSize, "host")}`,
+    `${hosts.size} of ${plural(fleetSize, "host")}`,
     ...plan.clusters.map(({ name, servers }) => {
       const changed = servers.filter((server) => hosts.has(server));
       return `${changed.length} of ${servers.length} etcd members${plan.clusters.length > 1 ? ` of ${name}` : ""}`;
     }),
-    ...(gateways.size === 0 ? [] : [`gateway changes on ${counted(gateways.size, "host")}`]),
+    ...(gateways.size === 0 ? [] : [`gateway changes on ${plural(gateways.size, "host")}`]),
     restarts > 0
-      ? `restarts on ${counted(restarts, "node")}, one server at a time`
+      ? `restarts on ${plural(restarts, "node")}, one server at a time`
       : (STILL[plan.strategy ?? "live"] ?? ""),
   ].join(", ");
 }

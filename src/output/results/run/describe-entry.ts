@@ -1,5 +1,5 @@
 import type { HostVerb, JournalEntry, NewJournalEntry } from "#apply/engine/index.js";
-import { counted } from "../style-text.js";
+import { plural } from "#model/text/index.js";
 import { outcomeWord } from "./outcome-word.js";
 import { phaseOfRecord } from "./run-story.js";
 
@@ -8,7 +8,7 @@ export function describeEntry(entry: NewJournalEntry | JournalEntry): string {
   switch (entry.kind) {
     case "begin": {
       const { program } = entry;
-      return `Run ${program.runId} of ${program.fleet} begins: plan ${program.planDigest}, strategy ${program.strategy}, ${counted(program.phases.length, "phase")}`;
+      return `Run ${program.runId} of ${program.fleet} begins: plan ${program.planDigest}, strategy ${program.strategy}, ${plural(program.phases.length, "phase")}`;
     }
     case "resume":
       return "Run is continued";

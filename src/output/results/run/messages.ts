@@ -5,6 +5,7 @@ import {
   type RunReport,
   type WorkLeft,
 } from "#apply/engine/index.js";
+import { quoted, sentence } from "#model/text/index.js";
 
 /** The first sentence of a report: how it ended, and the state that the hosts are left in. */
 export function outcomeSentence(outcome: RunOutcome, { policy, phases }: RunProgram): string {
@@ -23,10 +24,10 @@ export function outcomeSentence(outcome: RunOutcome, { policy, phases }: RunProg
     case "rollback-incomplete":
       if (outcome.hosts.length === 0)
         return `${sentence(outcome.why)} No host is left half changed; the cluster needs a person.`;
-      return `${sentence(outcome.why)} Not every host could be brought back: a person is needed on ${quoted(outcome.hosts)}.`;
+      return `${sentence(outcome.why)} Not every host could be brought back: a person is needed on ${hostList(outcome.hosts)}.`;
     case "unknown":
       if (outcome.hosts.length === 0) return sentence(outcome.why);
-      return `${sentence(outcome.why)} Nothing is known for certain of ${quoted(outcome.hosts)}: an armed host takes its change back by itself at its deadline.`;
+      return `${sentence(outcome.why)} Nothing is known for certain of ${hostList(outcome.hosts)}: an armed host takes its change back by itself at its deadline.`;
     case "refused":
       return `${sentence(outcome.why.replace(/ No host was changed\.$/, ""))} Nothing was changed.`;
     case "locked":
@@ -44,7 +45,7 @@ export function outcomeSentence(outcome: RunOutcome, { policy, phases }: RunProg
 
 /** What a way back leaves on purpose: without them, the next restart of networkd would take the pod network's routes away. */
 export function dropInsLeft(hosts: readonly string[]): string {
-  return `Left on purpose where systemd-networkd runs (${quoted(hosts)}): drop-ins \`zz-pointsman.conf\` under \`/run/systemd\`, which make it keep the routes and addresses of other software. The next boot or \`pointsman uninstall\` removes them.`;
+  return `Left on purpose where systemd-networkd runs (${hostList(hosts)}): drop-ins \`zz-pointsman.conf\` under \`/run/systemd\`, which make it keep the routes and addresses of other software. The next boot or \`pointsman uninstall\` removes them.`;
 }
 
 const WORK: Readonly<Record<WorkLeft, string>> = {
@@ -137,16 +138,7 @@ export function byHandCommands(
   ];
 }
 
-/** Text as a sentence of its own. A first word that may be a name, with more than letters, stays as it is. */
-function sentence(text: string): string {
-  const trimmed = text.trim();
-  const begun = /^[a-z]+(?: |$)/.test(trimmed)
-    ? `${trimmed.charAt(0).toUpperCase()}${trimmed.slice(1)}`
-    : trimmed;
-  return `${begun}${/[.!?:]$/.test(trimmed) ? "" : "."}`;
-}
-
 /** Names in backticks. */
-function quoted(names: readonly string[]): string {
-  return names.length === 0 ? "no host" : names.map((name) => `\`${name}\``).join(", ");
+function hostList(names: readonly string[]): string {
+  return quoted(names) || "no host";
 }

@@ -1,6 +1,7 @@
 import { type JournalEntry, stateFolderOf } from "#apply/engine/index.js";
 import { grouped, STATE_FOLDER } from "#model/index.js";
-import { counted, PLAIN, type TextStyle } from "../style-text.js";
+import { plural } from "#model/text/index.js";
+import { PLAIN, type TextStyle } from "../style-text.js";
 import { byHandCommands } from "./messages.js";
 import { type HostStory, hasFailedBack, tellRecords } from "./run-story.js";
 
@@ -49,7 +50,7 @@ export function renderByHand(open: readonly OpenRecord[], style: TextStyle = PLA
   if (open.length === 0) return "";
   const places = grouped(open, (one) => `${one.record} ${one.folder} ${hasDeadMan(one)}`);
   const lines = [
-    style.bold(`Open on ${counted(new Set(open.map(({ host }) => host)).size, "host")}:`),
+    style.bold(`Open on ${plural(new Set(open.map(({ host }) => host)).size, "host")}:`),
     ...open.map((one) => `  ${one.host}  ${one.state}, ${describeLeft(one)} (${one.record})`),
     style.bold("By hand, as root on the console of each of them, without Pointsman:"),
     ...places.flatMap((place) => [

@@ -5,7 +5,8 @@ import {
   type RunOutcome,
   type RunReport,
 } from "#apply/engine/index.js";
-import { counted, PLAIN, type TextStyle } from "../style-text.js";
+import { plural } from "#model/text/index.js";
+import { PLAIN, type TextStyle } from "../style-text.js";
 import { dropInsLeft, nextLines, outcomeSentence, workLeftLines } from "./messages.js";
 import { outcomeWord } from "./outcome-word.js";
 import { type OpenRecord, openRecords, renderByHand } from "./render-by-hand.js";
@@ -124,7 +125,7 @@ function describeNotes({ entries, notes, checks }: RunReport): readonly string[]
       : [],
   );
   const all = [...journaled, ...notes];
-  return all.length === 0 ? [] : [`${counted(all.length, "note")}:`, ...all.map((note) => `  ${note}`)];
+  return all.length === 0 ? [] : [`${plural(all.length, "note")}:`, ...all.map((note) => `  ${note}`)];
 }
 
 function isOpenEnded({ kind }: RunOutcome): boolean {

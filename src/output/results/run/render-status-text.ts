@@ -6,7 +6,8 @@ import {
   type RunStatus,
   stateFolderOf,
 } from "#apply/engine/index.js";
-import { counted, PLAIN, type TextStyle } from "../style-text.js";
+import { plural } from "#model/text/index.js";
+import { PLAIN, type TextStyle } from "../style-text.js";
 import { nextLines, nextWhereHostsDiffer, outcomeSentence } from "./messages.js";
 import { outcomeWord } from "./outcome-word.js";
 import { type OpenRecord, openRecords, renderByHand } from "./render-by-hand.js";
@@ -70,7 +71,7 @@ function describeHost({ host, status, why }: HostNow, style: TextStyle): string 
         ...(note === "" ? [] : [note]),
       ].join(", ")}`,
   );
-  const kept = records.length === 0 ? "no records" : counted(records.length, "record");
+  const kept = records.length === 0 ? "no records" : plural(records.length, "record");
   return [`${style.bold(host)}: ${claim}, ${kept}`, ...records].join("\n");
 }
 

@@ -1,9 +1,10 @@
 import { structuredPatch } from "diff";
+import { shellQuote } from "#model/text/index.js";
 import type { ChangedFile } from "#plan/file/index.js";
 import type { PlanView } from "../plan-view.js";
 import type { NewText, RunbookFacts } from "./facts.js";
 import type { Logins } from "./logins.js";
-import { block, hereDocument, quote } from "./words.js";
+import { block, hereDocument } from "./words.js";
 
 /** What the writing of files is told with. */
 export interface FileWriting {
@@ -20,7 +21,7 @@ export function writeFiles(
   const parts = filesOf(plan, host).map((file) => {
     const found: NewText = file.after === null ? { kind: "whole", text: "" } : facts.textOf(file);
     if (file.at === null || found.kind === "missing") return toCopy(plan, file, found);
-    const at = quote(file.at);
+    const at = shellQuote(file.at);
     const keep = file.before === null ? [] : [logins.runAsRoot(host, `cp -p ${at} ${keptAt(file.at)}`)];
     if (found.kind === "marked")
       return [...keep.map((line) => block([line])), toEdit(file, found)].join("\n\n");
@@ -62,7 +63,10 @@ export function restoreFiles(
   const commands = filesOf(plan, host).flatMap(({ at, before }) => {
     if (at === null) return [];
     return [
-      logins.runAsRoot(host, before === null ? `rm -f ${quote(at)}` : `cp -p ${keptAt(at)} ${quote(at)}`),
+      logins.runAsRoot(
+        host,
+        before === null ? `rm -f ${shellQuote(at)}` : `cp -p ${keptAt(at)} ${shellQuote(at)}`,
+      ),
     ];
   });
   return commands.length === 0 ? [] : [block(commands)];
@@ -121,7 +125,7 @@ function modeOf({ dialect }: ChangedFile): string {
 
 /** Outside the folders of the platforms: they would read it. */
 function keptAt(at: string): string {
-  return quote(`/root/before${at.replaceAll("/", "-")}`);
+  return shellQuote(`/root/before${at.replaceAll("/", "-")}`);
 }
 
 const TO_COPY = "- [ ] Bring `";

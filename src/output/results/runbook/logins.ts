@@ -1,8 +1,8 @@
 import { hostId } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
+import { shellQuote, singleQuote } from "#model/text/index.js";
 import type { PhaseView, PlanView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
-import { quote } from "./words.js";
 
 /** Commands that are carried out in one login. */
 export interface LoginPart {
@@ -51,7 +51,7 @@ export class Logins {
 
   /** One command of a host, as whoever logs in there. It reads nothing: else it would take the lines that are pasted behind it. */
   run(host: PlanView["hosts"][number], command: string): string {
-    return this.#isHere(host) ? command : `${this.#ssh(host, "ssh -n")} ${asWord(command)}`;
+    return this.#isHere(host) ? command : `${this.#ssh(host, "ssh -n")} ${singleQuote(command)}`;
   }
 
   /** One command of a host as root; of a pipe its first one. */
@@ -62,7 +62,7 @@ export class Logins {
   /** The same for a command that reads what stands behind it. */
   feedAsRoot(host: PlanView["hosts"][number], command: string): string {
     const whole = `${this.#sudo(host)}${command}`;
-    return this.#isHere(host) ? whole : `${this.#ssh(host)} ${asWord(whole)}`;
+    return this.#isHere(host) ? whole : `${this.#ssh(host)} ${singleQuote(whole)}`;
   }
 
   /** Whether a host has moved away from where its name leads. */
@@ -124,11 +124,11 @@ export class Logins {
   #ssh({ name, ssh }: PlanView["hosts"][number], program = "ssh"): string {
     const destination = ssh ?? name;
     const at = this.#at.get(name);
-    if (at === undefined) return `${program} ${quote(destination)}`;
+    if (at === undefined) return `${program} ${shellQuote(destination)}`;
     const [, host = destination, port] =
       /^(?:ssh:\/\/)?(?:[^@]*@)?([^:/]+)(?::(\d+))?/.exec(destination) ?? [];
     const alias = port === undefined ? host : `[${host}]:${port}`;
-    return `${program} -o HostName=${at} -o ${quote(`HostKeyAlias=${alias}`)} ${quote(destination)}`;
+    return `${program} -o HostName=${at} -o ${shellQuote(`HostKeyAlias=${alias}`)} ${shellQuote(destination)}`;
   }
 
   /** Who logs in is known where the fleet file says it; a name alone has to lead to root. */
@@ -146,10 +146,6 @@ export class Logins {
 export function isRoot({ ssh }: PlanView["hosts"][number]): boolean {
   const user = /^(?:ssh:\/\/)?([^@]+)@/.exec(ssh ?? "")?.[1];
   return user === undefined || user === "root";
-}
-
-function asWord(command: string): string {
-  return `'${command.replaceAll("'", "'\\''")}'`;
 }
 
 function addressesAfter(before: ReadonlySet<string>, commands: readonly string[]): ReadonlySet<string> {

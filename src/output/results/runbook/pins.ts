@@ -1,3 +1,4 @@
+import { quoted } from "#model/text/index.js";
 import { describePin, PIN_TIMES, type PinGroup } from "#plan/file/index.js";
 import type { PlanView } from "../plan-view.js";
 
@@ -17,6 +18,7 @@ export function listPins({ caveats = [] }: Pick<PlanView, "caveats">): readonly 
 }
 
 function listGroup({ what, advice, places }: PinGroup): string {
-  const all = (hosts: readonly string[]): string => hosts.map((host) => `\`${host}\``).join(", ");
-  return [`**${what}**: ${advice}`, "", ...places.map((pin) => `- [ ] ${describePin(pin, all)}`)].join("\n");
+  return [`**${what}**: ${advice}`, "", ...places.map((pin) => `- [ ] ${describePin(pin, quoted)}`)].join(
+    "\n",
+  );
 }

@@ -1,3 +1,4 @@
+import { plural, quoted } from "#model/text/index.js";
 import { gapLines } from "../gap-text.js";
 import { withIpv6 } from "../ipv6-steps.js";
 import { reachableHosts } from "../person-steps.js";
@@ -78,7 +79,7 @@ function introduction(plan: PlanView): string {
     ...(findings.length > 0 ? ["", `${FINDINGS_ARE}:`, ""] : []),
     ...findings.map((finding) => `- ${finding}`),
     "",
-    `Proved for every state on the way (${states} states in ${plan.phases.length} phase${plan.phases.length === 1 ? "" : "s"}). Plan digest: \`${plan.digest}\`.`,
+    `Proved for every state on the way (${states} states in ${plural(plan.phases.length, "phase")}). Plan digest: \`${plan.digest}\`.`,
     ...(plan.assumptions.length > 0 ? ["", "It holds as long as these assumptions do:", ""] : []),
     ...plan.assumptions.map((assumption) => `- ${assumption}`),
     "",
@@ -115,7 +116,7 @@ function preflight({ plan, logins }: Page): string {
     ...(unnamed.length === 0
       ? []
       : [
-          `- [ ] \`ssh\` leads to \`root\` on ${unnamed.map(({ name }) => `\`${name}\``).join(", ")}: the second line says so.`,
+          `- [ ] \`ssh\` leads to \`root\` on ${quoted(unnamed.map(({ name }) => name))}: the second line says so.`,
         ]),
     "",
     block([

@@ -1,8 +1,3 @@
-/** A word for a shell; as it stands where it means nothing to one. */
-export function quote(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}
-
 /** Lines that are pasted into a shell. */
 export function block(lines: readonly string[]): string {
   return ["```bash", ...lines, "```"].join("\n");

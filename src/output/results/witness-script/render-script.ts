@@ -1,6 +1,7 @@
-import { renderOperation, shellCommand } from "#formats/iproute2/index.js";
+import { renderOperation } from "#formats/iproute2/index.js";
 import { err, type Host, type HostId, type Link, ok, type Result, writeOut } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { plural, shellCommand } from "#model/text/index.js";
 import type { BadState } from "#plan/planner/index.js";
 import { isHardware, operationsToReach } from "#simulate/boot/index.js";
 import { buildSnapshotWorld, describePackets, judgeFlow, type Verdict } from "#simulate/dataplane/index.js";
@@ -62,7 +63,7 @@ function whereLines(stages: BadState["stages"]): readonly string[] {
   const lines = stages.map(({ host, done }) =>
     done === 0
       ? `#   ${comment(host)} has not begun`
-      : `#   ${comment(host)} has done ${done} operation${done === 1 ? "" : "s"}`,
+      : `#   ${comment(host)} has done ${plural(done, "operation")}`,
   );
   return ["# While:", ...lines];
 }

@@ -1,3 +1,5 @@
+import { quotedWith } from "#model/text/index.js";
+
 export function interruptedOnce(): string {
   return "Interrupted: the run stops after this gate. It first confirms or takes back the current phase; after the last one, it only finishes its checks. Press Ctrl-C again to leave at once: what is armed then stays armed, and its hosts take it back by themselves.";
 }
@@ -71,7 +73,7 @@ export function drainLoses(): string {
 }
 
 export function noSpare(clusters: readonly string[]): string {
-  const names = clusters.map((name) => `\`${name}\``).join(" and ");
+  const names = quotedWith(clusters, " and ");
   return `No second member may fail meanwhile: while one server is away, etcd of ${names} has a bare majority. A server is taken away only while the others are well.`;
 }
 

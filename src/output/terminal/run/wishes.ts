@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { RunControl } from "#apply/engine/index.js";
+import { quotedWith } from "#model/text/index.js";
 import type { Signal, Terminal } from "../terminal.js";
 import {
   answerWanted,
@@ -137,7 +138,7 @@ export class TerminalWishes implements RunControl {
       if (answer === null) return null;
       const meant = answers.get(answer.toLowerCase());
       if (meant !== undefined) return meant;
-      this.#options.progress.say(answerWanted([...answers.keys()].map((word) => `\`${word}\``).join(" or ")));
+      this.#options.progress.say(answerWanted(quotedWith([...answers.keys()], " or ")));
     }
   }
 

@@ -1,5 +1,5 @@
+import { few } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { few } from "./messages.js";
 
 /** What a plan makes of a measurement. */
 export const say = {

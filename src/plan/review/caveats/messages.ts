@@ -1,4 +1,5 @@
 import type { HostId } from "#model/index.js";
+import { few, fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 
 const MAX_LISTED = 6;
@@ -19,39 +20,39 @@ export const caveat = {
   }),
   setting: (hosts: readonly HostId[], change: string, restart: string, what: string): Caveat => ({
     kind: "setting",
-    message: `${change} on ${names(hosts)}: it needs a restart (${restart}), and what it does is ${what}.`,
+    message: `${change} on ${fewQuoted(hosts)}: it needs a restart (${restart}), and what it does is ${what}.`,
   }),
   harmless: (hosts: readonly HostId[], change: string, restart: string, what: string): Caveat => ({
     kind: "known-setting",
-    message: `${change} on ${names(hosts)}: it needs a restart (${restart}); ${what}.`,
+    message: `${change} on ${fewQuoted(hosts)}: it needs a restart (${restart}); ${what}.`,
   }),
   unmodelled: (hosts: readonly HostId[], what: string): Caveat => ({
     kind: "unmodelled",
-    message: `The sides differ on ${names(hosts)} in what is not modelled, and what that does is unknown: ${what}`,
+    message: `The sides differ on ${fewQuoted(hosts)} in what is not modelled, and what that does is unknown: ${what}`,
   }),
   leases: (hosts: readonly HostId[]): Caveat => ({
     kind: "lease",
-    message: `Flows that take a lease of ${names(hosts)} are not proved: the files do not say what it is. They held with sample addresses from each network of the segment, and with each router there. See that no lease has an address that the change gives out.`,
+    message: `Flows that take a lease of ${fewQuoted(hosts)} are not proved: the files do not say what it is. They held with sample addresses from each network of the segment, and with each router there. See that no lease has an address that the change gives out.`,
   }),
   ipv6: (hosts: readonly HostId[]): Caveat => ({
     kind: "ipv6",
-    message: `IPv6 changes on ${names(hosts)}, and the proof is about IPv4 alone: the addresses of IPv6 are measured when the plan is applied, and taken back with the rest.`,
+    message: `IPv6 changes on ${fewQuoted(hosts)}, and the proof is about IPv4 alone: the addresses of IPv6 are measured when the plan is applied, and taken back with the rest.`,
   }),
   otherPorts: (hosts: readonly HostId[]): Caveat => ({
     kind: "packet-filter",
-    message: `Through the firewalls of ${names(hosts)} echoes and the connections of the cluster are judged, no other port: \`pointsman matrix --tcp PORT\` asks for one.`,
+    message: `Through the firewalls of ${fewQuoted(hosts)} echoes and the connections of the cluster are judged, no other port: \`pointsman matrix --tcp PORT\` asks for one.`,
   }),
   unknownRules: (hosts: readonly HostId[], first: string): Caveat => ({
     kind: "packet-filter",
-    message: `Some rules or programs on ${names(hosts)} are not understood; what works now goes on only because they are asked the same in every state. ${first}`,
+    message: `Some rules or programs on ${fewQuoted(hosts)} are not understood; what works now goes on only because they are asked the same in every state. ${first}`,
   }),
   packetFilter: (hosts: readonly HostId[]): Caveat => ({
     kind: "packet-filter",
-    message: `The rules of packet filters on ${names(hosts)} are not judged. What works now is taken to pass them, and goes on only because they are asked the same in every state.`,
+    message: `The rules of packet filters on ${fewQuoted(hosts)} are not judged. What works now is taken to pass them, and goes on only because they are asked the same in every state.`,
   }),
   outside: (hosts: readonly HostId[], gateway: string): Caveat => ({
     kind: "outside",
-    message: `What ${names(hosts)} sends out of the fleet goes by \`${gateway}\` after the change: where that router leads is not judged. See before that it forwards for them, and that answers come back.`,
+    message: `What ${fewQuoted(hosts)} sends out of the fleet goes by \`${gateway}\` after the change: where that router leads is not judged. See before that it forwards for them, and that answers come back.`,
   }),
   farSide: (flows: readonly string[]): Caveat => ({
     kind: "outside",
@@ -59,11 +60,11 @@ export const caveat = {
   }),
   onLink: (hosts: readonly HostId[], network: string, by: { owner: HostId; gateway: string }): Caveat => ({
     kind: "outside",
-    message: `${names(hosts)} will look for \`${network}\` on ${hosts.length === 1 ? "its" : "their"} own link, and \`${by.owner}\` has it on another one: who is there and not in the fleet is lost. Keep the way by \`routes: { add: [${network} via ${by.gateway}] }\`.`,
+    message: `${fewQuoted(hosts)} will look for \`${network}\` on ${hosts.length === 1 ? "its" : "their"} own link, and \`${by.owner}\` has it on another one: who is there and not in the fleet is lost. Keep the way by \`routes: { add: [${network} via ${by.gateway}] }\`.`,
   }),
   unusedRoute: (hosts: readonly HostId[], route: string, first: string): Caveat => ({
     kind: "unused-route",
-    message: `\`${route}\` changes nothing on ${names(hosts)}: the kernel goes on using \`${first}\`, which is there before it. Remove that one in the same change, or give the better one the smaller metric.`,
+    message: `\`${route}\` changes nothing on ${fewQuoted(hosts)}: the kernel goes on using \`${first}\`, which is there before it. Remove that one in the same change, or give the better one the smaller metric.`,
   }),
   switchMtu: (segment: string, mtu: number): Caveat => ({
     kind: "mtu",
@@ -71,7 +72,7 @@ export const caveat = {
   }),
   podMtu: (hosts: readonly HostId[]): Caveat => ({
     kind: "mtu",
-    message: `Pods that run on ${names(hosts)} keep their old MTU: make them anew afterwards (\`kubectl rollout restart\`).`,
+    message: `Pods that run on ${fewQuoted(hosts)} keep their old MTU: make them anew afterwards (\`kubectl rollout restart\`).`,
   }),
   freed: (why: string, flows: readonly string[]): Caveat => ({
     kind: "freed",
@@ -110,7 +111,7 @@ export const caveat = {
   }),
   podGap: (hosts: readonly HostId[]): Caveat => ({
     kind: "pod-gap",
-    message: `Pod traffic of ${names(hosts)} may stop for a moment when k3s restarts there, or another address is put first: the proof takes each as an instant, and covers the states before and after it.`,
+    message: `Pod traffic of ${fewQuoted(hosts)} may stop for a moment when k3s restarts there, or another address is put first: the proof takes each as an instant, and covers the states before and after it.`,
   }),
   mixedBackends: (cluster: string): Caveat => ({
     kind: "backend",
@@ -131,16 +132,7 @@ export const caveat = {
 
 /** rancher/rke2#6270, kubernetes/kubeadm#3299. The start that fails without the old address is k3s-io/k3s#12639. */
 function unsupported(cluster: string, servers: readonly HostId[]): string {
-  return `Upstream does not support other addresses for servers with etcd, as ${names(servers)} of cluster \`${cluster}\` ${servers.length === 1 ? "gets" : "get"}.`;
-}
-
-function names(hosts: readonly HostId[]): string {
-  return few(hosts.map((host) => `\`${host}\``));
-}
-
-/** The first of them, and how many more there are. */
-export function few(texts: readonly string[]): string {
-  return `${texts.slice(0, MAX_LISTED).join(", ")}${more(texts)}`;
+  return `Upstream does not support other addresses for servers with etcd, as ${fewQuoted(servers)} of cluster \`${cluster}\` ${servers.length === 1 ? "gets" : "get"}.`;
 }
 
 function more(texts: readonly string[]): string {

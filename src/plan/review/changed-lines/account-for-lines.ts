@@ -1,5 +1,6 @@
-import { clip, type Statement } from "#formats/reading/index.js";
+import type { Statement } from "#formats/reading/index.js";
 import { cached, emptyConfiguration, grouped, type Source } from "#model/index.js";
+import { truncate } from "#model/text/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -200,7 +201,7 @@ function lineOf(
   { source: { file, line }, key }: { readonly source: Source; readonly key: string },
   change: ChangedLine["change"],
 ): ChangedLine {
-  return { hosts: [host.id], dialect, file, line, key: clip(key.replace(/\p{Cc}/gu, "\uFFFD")), change };
+  return { hosts: [host.id], dialect, file, line, key: truncate(key.replace(/\p{Cc}/gu, "\uFFFD")), change };
 }
 
 function joinHosts(lines: readonly ChangedLine[]): readonly ChangedLine[] {

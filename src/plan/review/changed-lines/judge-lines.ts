@@ -1,7 +1,7 @@
 import { grouped } from "#model/index.js";
+import { few, plural } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
-import { few } from "../caveats/messages.js";
 import type { AccountedLines } from "./account-for-lines.js";
 import { type ChangedLine, describeLine, isWritten } from "./changed-line.js";
 
@@ -9,7 +9,7 @@ import { type ChangedLine, describeLine, isWritten } from "./changed-line.js";
 export function stopAtLines(outcome: PlanOutcome, { unmodelled }: AccountedLines): PlanOutcome {
   const isPlan = outcome.kind === "proved" || outcome.kind === "nothing-to-do";
   if (!isPlan || unmodelled.length === 0) return outcome;
-  const lines = unmodelled.length === 1 ? "1 changed line is" : `${unmodelled.length} changed lines are`;
+  const lines = plural(unmodelled.length, "changed line is", "changed lines are");
   const why = `${lines} not modelled, so the effect on the network is not known.`;
   return { kind: "unknown", why, flows: [], tried: [] };
 }

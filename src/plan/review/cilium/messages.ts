@@ -1,3 +1,4 @@
+import { quoted } from "#model/text/index.js";
 import { majorityOf } from "#plan/search/index.js";
 
 /** What a person does where there is no plan. */
@@ -104,7 +105,7 @@ function moveNodes(migration: Migration): GuideStep {
   const order = [...migration.agents, ...migration.servers];
   return {
     title: "Move one node after the other",
-    text: `Run \`move NAME\` in this order, with the names that \`kubectl get nodes\` prints: ${listed(order)}. Go on to the next one when a new pod on this one has an address of Cilium's network and reaches the API and the pods of other nodes.`,
+    text: `Run \`move NAME\` in this order, with the names that \`kubectl get nodes\` prints: ${quoted(order)}. Go on to the next one when a new pod on this one has an address of Cilium's network and reaches the API and the pods of other nodes.`,
     commands: [
       "move() {",
       '  kubectl drain --ignore-daemonsets "$1" &&',
@@ -141,10 +142,10 @@ function leaveFlannel(migration: Migration): GuideStep {
   const then =
     agents.length === 0
       ? ""
-      : ` Then restart k3s on ${listed(agents)}: agents take the setting from the servers.`;
+      : ` Then restart k3s on ${quoted(agents)}: agents take the setting from the servers.`;
   return {
     title: "Turn flannel off",
-    text: `On ${listed(servers)}, one at a time: put the files of the target in place, add \`disable-network-policy: true\`, restart k3s, and wait until the node is Ready.${then}`,
+    text: `On ${quoted(servers)}, one at a time: put the files of the target in place, add \`disable-network-policy: true\`, restart k3s, and wait until the node is Ready.${then}`,
     commands: [],
     standsStill: `The k3s of one node; pods go on running. ${describeServerAway(migration)}`,
     wayBack: "The old files, and the same restarts in the same order.",
@@ -166,8 +167,4 @@ function describeServerAway({ servers, etcdMembers }: Migration): string {
   return etcdMembers > 0 && spare === 0
     ? "While a server is away, no second one may fail: etcd would lose its quorum."
     : "While a server is away, the others serve the API.";
-}
-
-function listed(hosts: readonly string[]): string {
-  return hosts.map((host) => `\`${host}\``).join(", ");
 }

@@ -1,4 +1,5 @@
 import { cached, type HostId } from "#model/index.js";
+import { few } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
 import {
   buildWire,
@@ -8,7 +9,6 @@ import {
   watchGuests,
 } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
-import { few } from "../caveats/messages.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** An allowance for the commands of one step, and for a NIC that has to come up again. */

@@ -1,7 +1,7 @@
 import type { HostId } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { few, fewQuoted } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
-import { few } from "../caveats/messages.js";
 
 /** An address of a host. */
 export interface HostAddress {
@@ -13,20 +13,20 @@ export interface HostAddress {
 export const gap = {
   mtuShrinks: (hosts: readonly HostId[], phase: number): Gap => ({
     ...ofHosts("mtu-shrinks", hosts, phase),
-    message: `Open connections to ${names(hosts)} hang on large packets once the MTU shrinks: their other ends keep the old size. New connections work, so restart the services that hold long ones (storage, databases).`,
+    message: `Open connections to ${fewQuoted(hosts)} hang on large packets once the MTU shrinks: their other ends keep the old size. New connections work, so restart the services that hold long ones (storage, databases).`,
   }),
   mtuShrinksInTurn: (hosts: readonly HostId[], phase: number): Gap => ({
     ...ofHosts("mtu-shrinks-in-turn", hosts, phase),
-    message: `Open connections to ${names(hosts)} stall on large packets until this plan has lowered the MTU of their other ends too. Those from hosts outside the fleet may hang for good.`,
+    message: `Open connections to ${fewQuoted(hosts)} stall on large packets until this plan has lowered the MTU of their other ends too. Those from hosts outside the fleet may hang for good.`,
   }),
   mtuRolledBack: (hosts: readonly HostId[]): Gap => ({
     ...ofHosts("mtu-rolled-back", hosts, null),
-    message: `Only in a rollback: connections to ${names(hosts)} that were opened with the larger MTU stall until both ends have the old one again.`,
+    message: `Only in a rollback: connections to ${fewQuoted(hosts)} that were opened with the larger MTU stall until both ends have the old one again.`,
   }),
   podsKeepMtu: (hosts: readonly HostId[], phase: number): Gap => ({
     ...ofHosts("pods-keep-mtu", hosts, phase),
     kind: "interruption",
-    message: `Running pods on ${names(hosts)} keep an MTU above that of their node. Large packets from hosts with a larger MTU do not reach them until you recreate them with a smaller one.`,
+    message: `Running pods on ${fewQuoted(hosts)} keep an MTU above that of their node. Large packets from hosts with a larger MTU do not reach them until you recreate them with a smaller one.`,
   }),
   addressRemoved: (addresses: readonly HostAddress[], phase: number): Gap => ({
     ...ofAddresses("address-removed", addresses, phase),
@@ -54,10 +54,6 @@ function ofAddresses(cause: string, addresses: readonly HostAddress[], phase: nu
     ...ofHosts(cause, hosts, phase),
     addresses: [...new Set(addresses.map(({ ip }) => formatIPv4(ip)))],
   };
-}
-
-function names(hosts: readonly HostId[]): string {
-  return few(hosts.map((host) => `\`${host}\``));
 }
 
 function place(addresses: readonly HostAddress[]): string {

@@ -1,7 +1,7 @@
 import { type Host, hostId, type LinkName, linkOf } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import type { Gap, HostIpv6 } from "#plan/file/index.js";
-import { few } from "../caveats/messages.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** Twice the longest restart in the recordings of OpenWrt 24.10, from the deletion of a bridge until the new one forwards. */
@@ -55,13 +55,13 @@ function gatewaysOf({ routes }: Host, link: LinkName): readonly string[] {
 type Ends = readonly [Host, Host];
 
 function interruption(links: readonly LinkName[], ends: Ends): Gap {
-  const message = `netifd on \`${ends[0].id}\` restarts ${quoted(links)} when the change is confirmed, and again in a rollback. Traffic there stops for up to ${RESTART_SECONDS} s.`;
+  const message = `netifd on \`${ends[0].id}\` restarts ${fewQuoted(links)} when the change is confirmed, and again in a rollback. Traffic there stops for up to ${RESTART_SECONDS} s.`;
   return { kind: "interruption", ...placeOf(links, ends), seconds: RESTART_SECONDS, message };
 }
 
 /** The kernel forgets what it has masqueraded behind an address that is deleted (net/netfilter/nf_nat_masquerade.c, masq_inet_event). */
 function lostMasquerade(links: readonly LinkName[], ends: Ends): Gap {
-  const message = `Connections that \`${ends[0].id}\` masquerades on ${quoted(links)} may be reset when netifd restarts the interface.`;
+  const message = `Connections that \`${ends[0].id}\` masquerades on ${fewQuoted(links)} may be reset when netifd restarts the interface.`;
   return { kind: "open-connections", ...placeOf(links, ends), seconds: null, message };
 }
 
@@ -72,8 +72,4 @@ function placeOf(
   const held = ends.flatMap(({ addresses }) => addresses.filter(({ link }) => links.includes(link)));
   const addresses = [...new Set(held.map(({ ip }) => formatIPv4(ip)))];
   return { cause: "netifd-reload", hosts: [ends[0].id], addresses, phase: null };
-}
-
-function quoted(links: readonly LinkName[]): string {
-  return few(links.map((link) => `\`${link}\``));
 }

@@ -1,6 +1,6 @@
 import { attributeOf, type Host, type HostId, type Link, linkOf } from "#model/index.js";
+import { few } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
-import { few } from "../caveats/messages.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /**

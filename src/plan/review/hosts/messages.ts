@@ -1,7 +1,7 @@
 import type { HostId } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { few } from "../caveats/messages.js";
 
 type Hosts = Iterable<HostId>;
 
@@ -57,5 +57,5 @@ export const say = {
 } as const;
 
 function names(hosts: Hosts): string {
-  return few([...hosts].map((host) => `\`${host}\``));
+  return fewQuoted([...hosts]);
 }

@@ -1,5 +1,5 @@
 import { formatSource, type HostId, K3S_DROP_IN, type K3sUnread, type Source } from "#model/index.js";
-import { few } from "../caveats/messages.js";
+import { few, fewQuoted } from "#model/text/index.js";
 
 /** A setting that names an address which the target removes. */
 export interface Stale {
@@ -40,7 +40,7 @@ export const doubt = {
   unstatedIpv6: (host: HostId, address: string): string =>
     `The target removes \`${address}\` from \`${host}\`. Its \`node-ip\` names no IPv6 address, so k3s may be using that one. State both addresses in \`node-ip\` first.`,
   changed: (names: readonly string[]): string =>
-    `The effect of these k3s settings is not modelled, and they change: ${few(names.map((name) => `\`${name}\``))}. Plan the network without them, and change them separately.`,
+    `The effect of these k3s settings is not modelled, and they change: ${fewQuoted(names)}. Plan the network without them, and change them separately.`,
 } as const;
 
 /** The first reasons, and how many more there are. */

@@ -1,5 +1,6 @@
 import { type Address, type Host, type HostId, type LinkName, operation } from "#model/index.js";
 import { formatIPv4, formatPrefix, hostsDownward, type IPv4, type Prefix } from "#model/ip/index.js";
+import { quoted } from "#model/text/index.js";
 import type { HelperProposal } from "../phases/helper-stage.js";
 import { type Ask, decisionsOf, hostsOf, type Propose } from "./ask.js";
 import { forwards, type Leg, networkOf, routeTo, type Surroundings } from "./surroundings.js";
@@ -122,7 +123,7 @@ function holdersOf({ around }: Ask, asking: Leg, gateway: IPv4): readonly Helper
       kind: "gateway-address",
       host,
       make: [addAddress(link.name, gateway, length)],
-      why: `the gateway \`${formatIPv4(gateway)}\`${held.length === 0 ? "" : ` of \`${held.join("`, `")}\``} stands on it as well`,
+      why: `the gateway \`${formatIPv4(gateway)}\`${held.length === 0 ? "" : ` of ${quoted(held)}`} stands on it as well`,
       shape: `${formatIPv4(gateway)} on ${link.name}`,
     }));
 }

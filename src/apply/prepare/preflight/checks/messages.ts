@@ -1,14 +1,15 @@
 import { CONCERNS_NO_HOST } from "#apply/engine/index.js";
+import { plural, quoted, quotedAnd } from "#model/text/index.js";
 /** All that the checks before a run say: what was found, and what to do next. A reason may be a sentence of its own. */
 export const say = {
   noSession: (host: string, purpose: string, why: string): string =>
     `Expected a session for ${purpose} on \`${host}\`, found none: ${clause(why)}.`,
-  sessions: (hosts: number): string => `${count(hosts, "host")} can be reached for probes and for changes.`,
+  sessions: (hosts: number): string => `${plural(hosts, "host")} can be reached for probes and for changes.`,
   noProgram: (hosts: readonly string[], why: string): string =>
-    `Expected the host program to answer on ${hosts.map((host) => `\`${host}\``).join(", ")}, found that it does not: ${clause(why)}.`,
+    `Expected the host program to answer on ${quoted(hosts)}, found that it does not: ${clause(why)}.`,
   noProgramHint:
     "It needs a shell as root, or sudo for it (`pointsman init --sudoers USER`), and a folder for its state that can be written to.",
-  program: (hosts: number): string => `The host program answers on ${count(hosts, "host")}.`,
+  program: (hosts: number): string => `The host program answers on ${plural(hosts, "host")}.`,
   noClocks: (host: string): string =>
     `Expected a boot id and a monotonic clock that goes forward on \`${host}\`, found none.`,
   noClocksHint:
@@ -53,7 +54,7 @@ export const say = {
   stagedHint: "Apply or revert the pending change in the web interface of Proxmox first.",
   noStaged: "No Proxmox host has a pending change of its network.",
   uciChanges: (host: string, changes: number): string =>
-    `Expected no uncommitted settings on \`${host}\`, found ${count(changes, "line")} in \`uci changes\`.`,
+    `Expected no uncommitted settings on \`${host}\`, found ${plural(changes, "line")} in \`uci changes\`.`,
   uciHint:
     "Look at them, then `uci commit` or `uci revert` them: they would be committed together with the plan's.",
   noUci: (host: string): string => `Expected uci on \`${host}\`, found none.`,
@@ -72,7 +73,7 @@ export const say = {
     "Where other files configure the link, name it in `unmanaged-devices` of NetworkManager.conf; else name its keyfiles in the fleet file, as `networkmanager: PATH`.",
   sshAddressWell: "No SSH server is seen to listen only on addresses that the plan removes.",
   sshAddress: (host: string, addresses: readonly string[]): string =>
-    `The SSH server of \`${host}\` listens only on \`${addresses.join("`, `")}\`, which the change takes away: nobody could log in after it.`,
+    `The SSH server of \`${host}\` listens only on ${quoted(addresses)}, which the change takes away: nobody could log in after it.`,
   sshAddressHint: "Take `ListenAddress` out of its sshd_config, and start it again.",
   keepalivedWell: "keepalived runs on no host that loses an address.",
   keepalived: (host: string): string =>
@@ -121,28 +122,21 @@ export const say = {
   consoles: "A console is noted for each host that changes.",
   noFleet: "This check needs the fleet file.",
   disagrees: (differing: number, cells: number, first: string): string =>
-    `Expected the matrix as the plan has it before it begins, found ${count(differing, "difference")} in ${count(cells, "cell")}: ${clause(first)}.`,
+    `Expected the matrix as the plan has it before it begins, found ${plural(differing, "difference")} in ${plural(cells, "cell")}: ${clause(first)}.`,
   disagreesHint:
     "The network does not match the plan. See `pointsman collect` and `pointsman trace`, heal it or plan again.",
   unmeasured: (missing: number, cells: number, first: string): string =>
-    `Expected to measure ${count(cells, "cell")}, found that ${missing} could not be: ${clause(first)}.`,
+    `Expected to measure ${plural(cells, "cell")}, found that ${missing} could not be: ${clause(first)}.`,
   unmeasuredHint:
     "Each host of the fleet has to be able to send echo requests: it needs fping or ping, and the right to use it.",
-  agrees: (cells: number): string => `The matrix is as expected: ${count(cells, "cell")} measured.`,
+  agrees: (cells: number): string => `The matrix is as expected: ${plural(cells, "cell")} measured.`,
 } as const;
 
 const MAX_NAMED = 4;
 
 /** `a`, `b` and 3 more. */
 export function named(names: readonly string[]): string {
-  const shown = names.slice(0, MAX_NAMED).map((name) => `\`${name}\``);
-  const left = names.length - shown.length;
-  const last = left > 0 ? [`${left} more`] : shown.splice(-1);
-  return [shown.join(", "), ...last].filter((part) => part !== "").join(" and ");
-}
-
-function count(number: number, noun: string): string {
-  return number === 1 ? `1 ${noun}` : `${number} ${noun}s`;
+  return quotedAnd(names, MAX_NAMED);
 }
 
 function clause(text: string): string {
