@@ -38,17 +38,12 @@ export { buildRunProgram } from "./program/build-run-program.js";
 export { touchesNodes } from "./program/cluster-turns.js";
 export { deadlineBudget } from "./program/deadline.js";
 export { expectCells } from "./program/expected-cells.js";
+export { expectProbed, findGateProbes } from "./program/gate-probes.js";
 export { isOfPerson } from "./program/handwork.js";
-export { expectIpv6, findIpv6Cells } from "./program/ipv6-cells.js";
-export { expectKept, findOpenCells } from "./program/kept-cells.js";
 export { judgeLiveFilters } from "./program/live-filters.js";
-export { findKeptFlows } from "./program/measured-cells.js";
-export { expectNewVips } from "./program/new-vip.js";
 export { DEFAULT_POLICY } from "./program/policy.js";
-export { expectPorts, findPortCells } from "./program/port-cells.js";
 export { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
 export { findRunbookOnly } from "./program/runbook-only.js";
-export { expectSizes, findSizeCells } from "./program/size-cells.js";
 export type {
   ApplyRequest,
   ContinueRequest,

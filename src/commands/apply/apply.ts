@@ -8,17 +8,9 @@ import {
   checkWindow,
   copySystem,
   createRunFolder,
-  expectIpv6,
-  expectKept,
-  expectNewVips,
-  expectPorts,
-  expectSizes,
-  findIpv6Cells,
-  findKeptFlows,
-  findOpenCells,
-  findPortCells,
+  expectProbed,
+  findGateProbes,
   findRunAtWork,
-  findSizeCells,
   fitFiles,
   HEALTH_NOTE,
   judgeLiveFilters,
@@ -170,17 +162,10 @@ async function begin(
   const { prepared, hosts, checks } = given;
   const { clusters, ready } = prepared;
   const { sessionOf } = hosts;
-  const kept = findKeptFlows(ready);
-  const open = findOpenCells(prepared.program, ready.states, kept);
-  const asked = [
-    ...open,
-    ...findIpv6Cells(ready, prepared.program),
-    ...findPortCells(ready, prepared.program),
-    ...findSizeCells(ready, prepared.program),
-  ];
+  const probes = findGateProbes(ready, prepared.program);
+  const asked = probes.flatMap((probe) => probe.baseline);
   const readings = asked.length === 0 ? [] : await hosts.measure(asked);
-  const echoes = expectIpv6(expectKept(prepared.program, ready.states, readings, kept), ready, readings);
-  const program = expectNewVips(expectPorts(expectSizes(echoes, ready, readings), ready, readings), ready);
+  const program = expectProbed(prepared.program, probes, readings);
   const health = watchHealth({ clusters, sessionOf, services: program.services, baseline: null });
   const baseline = await health.takeBaseline();
   const folder = createRunFolder(

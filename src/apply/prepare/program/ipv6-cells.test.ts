@@ -4,7 +4,8 @@ import { type Cell, hostId, ok } from "#model/index.js";
 import { planFiles } from "../../../../test/plan-files.js";
 import { makeScratch, writePlan } from "../../../../test/run/incident-plan.js";
 import { buildRunProgram } from "./build-run-program.js";
-import { expectIpv6, findIpv6Cells } from "./ipv6-cells.js";
+import { expectProbed, findGateProbes } from "./gate-probes.js";
+import { probeIpv6 } from "./ipv6-cells.js";
 import { type ReadyPlan, readReadyPlan } from "./ready-plan.js";
 
 const HOSTS = ["a", "b", "c"] as const;
@@ -64,6 +65,8 @@ describe("A change of IPv6 alone", () => {
     ),
   );
   const program = programOf(ready);
+  const probes = findGateProbes(ready, program);
+  const asked = probes.flatMap(({ baseline }) => baseline);
 
   it("is a step of the host that has it, there and back", () => {
     expect(program.phases.map(({ steps }) => steps)).toEqual([
@@ -85,7 +88,6 @@ describe("A change of IPv6 alone", () => {
   });
 
   it("is measured from hosts with IPv6: what answered, what is new, and what is gone", () => {
-    const asked = findIpv6Cells(ready, program);
     expect(ofIpv6(asked)).toEqual({
       "a fd00::1": "any",
       "b fd00::1": "any",
@@ -93,7 +95,7 @@ describe("A change of IPv6 alone", () => {
       "b fd00::2": "any",
     });
     const readings = asked.map((cell) => ({ cell, observed: "delivered", why: "" }) as const);
-    const expected = expectIpv6(program, ready, readings);
+    const expected = expectProbed(program, probes, readings);
     expect(ofIpv6(expected.baseline)).toEqual({
       ...{ "a fd00::1": "delivered", "b fd00::1": "delivered" },
       ...{ "a fd00::2": "delivered", "b fd00::2": "delivered" },
@@ -107,10 +109,10 @@ describe("A change of IPv6 alone", () => {
   });
 
   it("expects nothing of what did not answer before, nor of a host that answered nobody", () => {
-    const readings = findIpv6Cells(ready, program).map(
+    const readings = asked.map(
       (cell) => ({ cell, observed: cell.to === "fd00::1" ? "delivered" : "lost", why: "" }) as const,
     );
-    const expected = expectIpv6(program, ready, readings);
+    const expected = expectProbed(program, probes, readings);
     expect(ofIpv6(expected.phases[0]?.expected)).toMatchObject({
       "a fd00::1": "delivered",
       "a fd00::9": "any",
@@ -122,6 +124,6 @@ it("leaves a fleet without IPv6 as it is", () => {
   const ready = readyOf(planOf([], ["Address=10.0.0.9/24\n"]));
   const program = programOf(ready);
   expect(program.hosts).toEqual(HOSTS.map(hostId));
-  expect(findIpv6Cells(ready, program)).toEqual([]);
-  expect(expectIpv6(program, ready, [])).toBe(program);
+  expect(probeIpv6(ready, program)).toBeNull();
+  expect(expectProbed(program, findGateProbes(ready, program), [])).toEqual(program);
 });

@@ -1,19 +1,9 @@
 import type { RunProgram } from "#apply/engine/index.js";
-import {
-  type Cell,
-  type CellReading,
-  cached,
-  type HostId,
-  hostId,
-  type Ipv6Setting,
-  type Snapshot,
-} from "#model/index.js";
+import { type Cell, type HostId, hostId, type Ipv6Setting, type Snapshot } from "#model/index.js";
 import { formatIPv6Network, isLinkLocalIPv6, parseIPv6Cidr } from "#model/ip/index.js";
-import { type HostIpv6, ipv6ByPhase } from "#plan/file/index.js";
+import { ipv6ByPhase } from "#plan/file/index.js";
+import type { CellEnds, GateProbe } from "./gates.js";
 import type { ReadyPlan } from "./ready-plan.js";
-
-/** What of a plan says which addresses of IPv6 there are when. */
-type Ipv6Plan = Pick<ReadyPlan, "plan" | "ends" | "changes" | "phases" | "states">;
 
 /** A static address that can be asked, and the network in which it can be without a router. */
 interface OwnAddress {
@@ -26,56 +16,32 @@ interface OwnAddress {
 const MAX_PAIRS = 20_000;
 
 /**
- * The addresses of IPv6 that hosts have before the change, each asked by the hosts that have one themselves: what is measured before the
- * first phase, since no model says what works.
+ * Pings the static IPv6 addresses, for which there is no model. An address that answered before answers after, a new one answers its
+ * neighbours, and a removed one is silent. During the change only neighbours have to reach each other: a router may be behind or ahead.
  */
-export function findIpv6Cells(ready: Ipv6Plan, { hosts }: Pick<RunProgram, "hosts">): readonly Cell[] {
-  const now = new Set(addressesAt(ready, 0).map(({ address }) => address));
-  return choosePairs(ready, hosts)
-    .filter(({ to }) => now.has(to))
-    .map((pair) => ({ ...pair, expected: "any" }));
-}
-
-/**
- * Adds them to what the gates expect: what answered before answers after, a new address answers to its neighbours, and one that is gone to
- * nobody. On the way only neighbours are expected to reach each other: a router may be behind or ahead.
- */
-export function expectIpv6(
-  program: RunProgram,
-  ready: Ipv6Plan,
-  readings: readonly CellReading[],
-): RunProgram {
-  const pairs = choosePairs(ready, program.hosts);
-  if (pairs.length === 0) return program;
-  const worked = new Set(
-    readings.flatMap(({ cell, observed }) => (observed === "delivered" ? [`${cell.from} ${cell.to}`] : [])),
-  );
-  const expect = buildExpectation(ready, worked);
-  const cellsAt = (phase: number): readonly Cell[] =>
-    pairs.map((pair) => ({ ...pair, expected: expect(pair, phase) }));
+export function probeIpv6(ready: ReadyPlan, { hosts }: RunProgram): GateProbe | null {
+  const states = addressesByPhase(ready);
+  const pairs = choosePairs(states.flat(), hosts);
+  if (pairs.length === 0) return null;
+  const now = new Set(states[0]?.map(({ address }) => address));
   return {
-    ...program,
-    baseline: [...program.baseline, ...cellsAt(0)],
-    phases: program.phases.map((phase) => ({
-      ...phase,
-      expected: [...phase.expected, ...cellsAt(phase.number)],
-    })),
+    baseline: pairs.filter(({ to }) => now.has(to)).map((pair) => ({ ...pair, expected: "any" })),
+    gates: ["start", "phase"],
+    expect: ({ phase, cells }, worked) => {
+      const expect = buildExpectation(states, worked);
+      return [...cells, ...pairs.map((pair) => ({ ...pair, expected: expect(pair, phase) }))];
+    },
   };
 }
 
-type Pair = Pick<Cell, "from" | "to">;
-
 function buildExpectation(
-  ready: Ipv6Plan,
-  worked: ReadonlySet<string>,
-): (pair: Pair, phase: number) => Cell["expected"] {
-  const states = Array.from({ length: ready.plan.phases.length + 1 }, (_, phase) =>
-    addressesAt(ready, phase),
-  );
+  states: readonly (readonly OwnAddress[])[],
+  worked: (pair: CellEnds) => boolean,
+): (pair: CellEnds, phase: number) => Cell["expected"] {
   const old = new Map((states[0] ?? []).map((own) => [own.address, own]));
   const reaches = (from: HostId, host: HostId): boolean => {
     const known = [...old.values()].filter((own) => own.host === host);
-    return known.length === 0 || known.some(({ address }) => worked.has(`${from} ${address}`));
+    return known.length === 0 || known.some(({ address }) => worked({ from, to: address }));
   };
   return ({ from, to }, phase) => {
     const own = states[phase] ?? [];
@@ -84,27 +50,25 @@ function buildExpectation(
     const isNear = own.some(({ host, network }) => host === from && network === owner.network);
     if (!old.has(to)) return isNear && reaches(from, owner.host) ? "delivered" : "any";
     const isSettled = isNear || phase === 0 || phase === states.length - 1;
-    return isSettled && worked.has(`${from} ${to}`) ? "delivered" : "any";
+    return isSettled && worked({ from, to }) ? "delivered" : "any";
   };
 }
 
-/** What hosts have once so many phases are over; what is on a link without a cable answers to nobody. */
-function addressesAt(ready: Ipv6Plan, phase: number): readonly OwnAddress[] {
-  return (ready.plan.ipv6 ?? []).flatMap((each) => {
-    const host = hostId(each.host);
-    const steps = cached(STEPS, each, () => ipv6ByPhase(each, ready));
-    const done = steps.findLast(({ index }) => index < phase);
-    const { before, after } = ready.ends;
-    const snapshot = done === undefined ? before : done === steps.at(-1) ? after : ready.states[phase];
-    const links = workingLinks(snapshot ?? after, host);
-    return (done?.held ?? each.before).flatMap((setting) =>
-      links.has(setting.link) ? readOwn(host, setting) : [],
-    );
-  });
+/** The addresses before the first phase and after each, without those on a link that has no carrier. */
+function addressesByPhase(ready: ReadyPlan): readonly (readonly OwnAddress[])[] {
+  const { before, after } = ready.ends;
+  const hosts = (ready.plan.ipv6 ?? []).map((each) => ({ each, steps: ipv6ByPhase(each, ready) }));
+  return ready.states.map((state, phase) =>
+    hosts.flatMap(({ each, steps }) => {
+      const host = hostId(each.host);
+      const done = steps.findLast(({ index }) => index < phase);
+      const links = workingLinks(done === undefined ? before : done === steps.at(-1) ? after : state, host);
+      return (done?.held ?? each.before).flatMap((setting) =>
+        links.has(setting.link) ? readOwn(host, setting) : [],
+      );
+    }),
+  );
 }
-
-/** They are asked for once for each phase. */
-const STEPS = new WeakMap<HostIpv6, ReturnType<typeof ipv6ByPhase>>();
 
 function workingLinks(snapshot: Snapshot, host: HostId): ReadonlySet<string> {
   const links = snapshot.hosts.get(host)?.links ?? [];
@@ -119,10 +83,7 @@ function readOwn(host: HostId, setting: Ipv6Setting): readonly OwnAddress[] {
 }
 
 /** Hosts without IPv6 of their own are not asked: theirs may be switched off. */
-function choosePairs(ready: Ipv6Plan, hosts: readonly HostId[]): readonly Pair[] {
-  const all = Array.from({ length: ready.plan.phases.length + 1 }, (_, phase) =>
-    addressesAt(ready, phase),
-  ).flat();
+function choosePairs(all: readonly OwnAddress[], hosts: readonly HostId[]): readonly CellEnds[] {
   const owners = new Map(all.map(({ address, host }) => [address, host]));
   const having = new Set(owners.values());
   const askers = hosts.filter((host) => having.has(host));

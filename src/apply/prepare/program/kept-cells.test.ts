@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { type Cell, type CellReading, hostId, type Snapshot } from "#model/index.js";
 import { buildSnapshot } from "../../../../test/fleet-builder.js";
 import { programWith } from "../../../../test/run-examples.js";
-import { expectKept, findOpenCells } from "./kept-cells.js";
+import { expectProbed } from "./gate-probes.js";
+import { probeOpenCells } from "./kept-cells.js";
 
 const FILTER = {
   issue: { code: "t/filter", severity: "unmodelled", message: "rules", source: null, hint: "" },
@@ -38,7 +39,8 @@ function phasesAfter(after: Snapshot, readings: readonly CellReading[]): readonl
     baseline: cells,
     phases: [{ number: 1, steps: [], gate, expected: cells }],
   });
-  const settled = expectKept(program, [network(PLAIN), after], readings);
+  const probe = probeOpenCells([network(PLAIN), after], program, new Set());
+  const settled = expectProbed(program, probe === null ? [] : [probe], readings);
   return settled.phases.flatMap(({ expected }) => expected.map((one) => one.expected));
 }
 
@@ -58,8 +60,8 @@ describe("Cells behind packet filters that nobody has judged", () => {
   it("are those that are measured before the run; without filters there are none", () => {
     const now = network(PLAIN);
     const program = programWith({ baseline: [cell("10.0.0.2"), { ...cell("10.0.0.9"), expected: "lost" }] });
-    expect(findOpenCells(program, [now])).toEqual([cell("10.0.0.2")]);
+    expect(probeOpenCells([now], program, new Set())?.baseline).toEqual([cell("10.0.0.2")]);
     const hosts = [...now.hosts].map(([id, { filter: _, ...host }]) => [id, host] as const);
-    expect(findOpenCells(program, [{ ...now, hosts: new Map(hosts) }])).toEqual([]);
+    expect(probeOpenCells([{ ...now, hosts: new Map(hosts) }], program, new Set())).toBeNull();
   });
 });

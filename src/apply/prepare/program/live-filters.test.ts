@@ -6,8 +6,9 @@ import { findPlan } from "#plan/planner/index.js";
 import { type RulesSketch, twoRouters, withRules } from "../../../../test/firewall-builder.js";
 import { withFiles } from "../../../../test/plan-files.js";
 import { buildRunProgram } from "./build-run-program.js";
+import { expectProbed, findGateProbes } from "./gate-probes.js";
 import { judgeLiveFilters } from "./live-filters.js";
-import { expectPorts, findPortCells } from "./port-cells.js";
+import { probePorts } from "./port-cells.js";
 import { readReadyPlan } from "./ready-plan.js";
 
 const network = (router: "r" | "s", rules: Readonly<Record<string, RulesSketch>> = {}) =>
@@ -69,16 +70,16 @@ describe("The rules that hosts have when a plan is applied", () => {
 describe("The gates of a run", () => {
   it("expect those connections of the cluster that came about before it", () => {
     const { ready, program } = prepared();
-    const cells = findPortCells(ready, program);
+    const cells = probePorts(ready, program)?.baseline ?? [];
     const readings = cells.map(
       (cell) => ({ cell, observed: cell.to === "10.0.2.2:6443" ? "delivered" : "lost", why: "" }) as const,
     );
     expect(cells).toHaveLength(10);
     expect(
-      expectPorts(program, ready, readings).phases.flatMap(({ expected }) =>
+      expectProbed(program, findGateProbes(ready, program), readings).phases.flatMap(({ expected }) =>
         expected.filter(({ to }) => to.includes(":")),
       ),
     ).toEqual([{ from: "a", to: "10.0.2.2:6443", expected: "delivered" }]);
-    expect(findPortCells(ready, { ...program, strategy: "full-stop" })).toEqual([]);
+    expect(probePorts(ready, { ...program, strategy: "full-stop" })).toBeNull();
   });
 });

@@ -21,8 +21,9 @@ import {
 import { allowedStages, buildDemands, collectMembers, wholeStages } from "#plan/search/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { expectCells } from "./expected-cells.js";
+import { mapGates, nameOfCell } from "./gates.js";
 import { afterHandwork } from "./handwork.js";
-import { nameOfCell, openMeasured } from "./measured-cells.js";
+import { openMeasured } from "./measured-cells.js";
 import { say } from "./messages.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
@@ -40,20 +41,9 @@ export function judgeLiveFilters(given: Judged, live: Snapshot): Result<Judged, 
   if (ready === given.ready) return ok(given);
   const problems = findProblems(ready);
   if (problems.length > 0) return err(say.otherRules(problems));
-  const { baseline, phases } = given.program;
-  const program = {
-    ...given.program,
-    baseline: expectAgain(baseline, ready.states[0]),
-    phases: phases.map(({ handwork, ...phase }, index) => ({
-      ...phase,
-      ...(handwork === undefined
-        ? {}
-        : {
-            handwork: { ...handwork, expected: expectAgain(handwork.expected, afterHandwork(ready, index)) },
-          }),
-      expected: expectAgain(phase.expected, ready.states[phase.number]),
-    })),
-  };
+  const program = mapGates(given.program, ({ kind, phase, cells }) =>
+    expectAgain(cells, kind === "manual" ? afterHandwork(ready, phase - 1) : ready.states[phase]),
+  );
   return ok({ ready, program: openMeasured(program, ready) });
 }
 

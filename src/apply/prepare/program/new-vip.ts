@@ -1,5 +1,5 @@
-import type { RunProgram } from "#apply/engine/index.js";
 import { type AddressHolder, type Cell, type Host, hostId } from "#model/index.js";
+import type { GateProbe } from "./gates.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** The part of a host in keeping an address that the plan has brought up by then, or null. */
@@ -17,7 +17,7 @@ export function findNewVips({ changes }: Pick<ReadyPlan, "changes">): readonly s
  * Nobody may answer for a new virtual address before the run. Once it is up, it has to answer each member that its first server does: no host
  * has it in the model, which so expects nothing of it.
  */
-export function expectNewVips(program: RunProgram, { plan, states }: ReadyPlan): RunProgram {
+export function probeNewVips({ plan, states }: ReadyPlan): GateProbe {
   const cellsAt = (phase: number, known: readonly Cell[]): readonly Cell[] =>
     plan.clusters.flatMap(({ servers: [first = ""], servers, agents }) => {
       const holder = holderOf(states.at(-1)?.hosts.get(hostId(first)));
@@ -30,19 +30,9 @@ export function expectNewVips(program: RunProgram, { plan, states }: ReadyPlan):
         )
         .map(({ from }): Cell => ({ from, to: holder.address, expected: isUp ? "delivered" : "lost" }));
     });
-  const add = (phase: number, cells: readonly Cell[]): readonly Cell[] => [
-    ...cells,
-    ...cellsAt(phase, cells),
-  ];
   return {
-    ...program,
-    baseline: add(0, program.baseline),
-    phases: program.phases.map(({ handwork, ...phase }) => ({
-      ...phase,
-      ...(handwork === undefined
-        ? {}
-        : { handwork: { ...handwork, expected: add(phase.number, handwork.expected) } }),
-      expected: add(phase.number, phase.expected),
-    })),
+    baseline: [],
+    gates: ["start", "manual", "phase"],
+    expect: ({ phase, cells }) => [...cells, ...cellsAt(phase, cells)],
   };
 }

@@ -1,7 +1,6 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import {
   type Cell,
-  type CellReading,
   findNodes,
   type Host,
   type HostId,
@@ -12,11 +11,9 @@ import {
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import { clustersOf } from "#plan/file/index.js";
 import { isLost } from "#plan/planner/index.js";
-import { buildSnapshotWorld, judgeFlow } from "#simulate/dataplane/index.js";
-import { nameDelivered, nameOfCell } from "./measured-cells.js";
+import { buildSnapshotWorld, judgeFlow, type World } from "#simulate/dataplane/index.js";
+import type { GateProbe } from "./gates.js";
 import type { ReadyPlan } from "./ready-plan.js";
-
-type PortsPlan = Pick<ReadyPlan, "plan" | "states">;
 
 interface Connection {
   readonly from: HostId;
@@ -24,47 +21,30 @@ interface Connection {
   readonly port: number;
 }
 
-/** The connections that a cluster needs, to be measured before the first phase: no model says who listens. */
-export function findPortCells(ready: PortsPlan, program: RunProgram): readonly Cell[] {
-  return chooseConnections(ready, program).map((connection) => cellOf(connection, "any"));
+/** Tries the connections that a cluster needs: no model knows who listens. Those that work have to go on, unless the plan loses them. */
+export function probePorts(ready: ReadyPlan, program: RunProgram): GateProbe | null {
+  const connections = chooseConnections(ready, program);
+  if (connections.length === 0) return null;
+  return {
+    baseline: connections.map((each) => cellOf(each, "any")),
+    gates: ["phase"],
+    expect: ({ phase, cells }, worked) => {
+      const world = buildSnapshotWorld(ready.states[phase] ?? ready.states[0]);
+      const kept = connections.filter((each) => worked(cellOf(each, "any")) && !isLostIn(world, each));
+      return [...cells, ...kept.map((each) => cellOf(each, "delivered"))];
+    },
+  };
 }
 
-/** Adds those that came about to what each gate expects, unless the plan has them lost there. */
-export function expectPorts(
-  program: RunProgram,
-  ready: PortsPlan,
-  readings: readonly CellReading[],
-): RunProgram {
-  const worked = nameDelivered(readings);
-  const kept = chooseConnections(ready, program).filter((connection) =>
-    worked.has(nameOfCell(cellOf(connection, "any"))),
-  );
-  if (kept.length === 0) return program;
-  const cellsAt = (phase: number): readonly Cell[] => {
-    const world = buildSnapshotWorld(ready.states[phase] ?? ready.states[0]);
-    return kept
-      .filter(({ from, to, port }) => {
-        const { verdicts, routing } = judgeFlow(
-          world,
-          { host: world.indexOf.get(from) ?? 0, to, port: { protocol: "tcp", number: port } },
-          false,
-        );
-        return ![...verdicts, routing ?? "unknown"].some((verdict) => isLost([verdict]));
-      })
-      .map((connection) => cellOf(connection, "delivered"));
-  };
-  return {
-    ...program,
-    phases: program.phases.map((phase) => ({
-      ...phase,
-      expected: [...phase.expected, ...cellsAt(phase.number)],
-    })),
-  };
+function isLostIn(world: World, { from, to, port }: Connection): boolean {
+  const flow = { host: world.indexOf.get(from) ?? 0, to, port: { protocol: "tcp", number: port } } as const;
+  const { verdicts, routing } = judgeFlow(world, flow, false);
+  return [...verdicts, routing ?? "unknown"].some((verdict) => isLost([verdict]));
 }
 
 /** Where services are stopped nobody listens, and a node with another address listens elsewhere: the cluster's health speaks of those. */
 function chooseConnections(
-  { plan, states }: PortsPlan,
+  { plan, states }: ReadyPlan,
   { hosts, strategy }: RunProgram,
 ): readonly Connection[] {
   if (strategy !== "live") return [];

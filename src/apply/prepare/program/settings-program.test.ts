@@ -7,7 +7,7 @@ import { withChange } from "../../../../test/control-plane.js";
 import { planChangeFile } from "../../../../test/plan-change-file.js";
 import { withFiles } from "../../../../test/plan-files.js";
 import { buildRunProgram } from "./build-run-program.js";
-import { expectNewVips } from "./new-vip.js";
+import { expectProbed, findGateProbes } from "./gate-probes.js";
 import { readReadyPlan } from "./ready-plan.js";
 
 function programOf(entry: string): RunProgram {
@@ -30,7 +30,7 @@ function programOf(entry: string): RunProgram {
     systems: new Map(),
   });
   if (!built.ok) throw new Error(built.error.message);
-  return expectNewVips(built.value, ready.value);
+  return expectProbed(built.value, findGateProbes(ready.value, built.value), []);
 }
 
 function nodeLines({ phases }: RunProgram, phase: number, way: "forward" | "revert"): readonly string[] {

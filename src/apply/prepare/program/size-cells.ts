@@ -1,7 +1,6 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import {
   type Cell,
-  type CellReading,
   type Host,
   isClusterLink,
   linkOf,
@@ -11,10 +10,8 @@ import {
 } from "#model/index.js";
 import { contains, type IPv4, parseIPv4 } from "#model/ip/index.js";
 import { buildSnapshotWorld, judgeFlow, type World } from "#simulate/dataplane/index.js";
-import { nameDelivered, nameOfCell } from "./measured-cells.js";
+import { type GateProbe, nameOfCell } from "./gates.js";
 import type { ReadyPlan } from "./ready-plan.js";
-
-type SizesPlan = Pick<ReadyPlan, "states">;
 
 /** An echo of this size passes any link; it shows that a host can forbid cutting, and gets an answer. */
 const TRIAL_BYTES = 1280;
@@ -26,38 +23,26 @@ interface Growth {
   readonly bytes: number;
 }
 
-/** Where a link grows, the echoes that must not be cut, to be tried before the first phase: not every `ping` can send them. */
-export function findSizeCells(ready: SizesPlan, program: RunProgram): readonly Cell[] {
-  const trials = findGrowths(ready, program).map(({ cell }) =>
-    sizedCell({ ...cell, expected: "any" }, TRIAL_BYTES),
-  );
-  return [...new Map(trials.map((cell) => [nameOfCell(cell), cell])).values()];
-}
-
-/** Adds echoes of the new size to what each gate expects, unless their trial failed: no file says what a switch carries. */
-export function expectSizes(
-  program: RunProgram,
-  ready: SizesPlan,
-  readings: readonly CellReading[],
-): RunProgram {
-  const worked = nameDelivered(readings);
-  const kept = findGrowths(ready, program).filter(({ cell }) =>
-    worked.has(nameOfCell(sizedCell(cell, TRIAL_BYTES))),
-  );
-  if (kept.length === 0) return program;
-  const cellsAt = (number: number): readonly Cell[] =>
-    kept.flatMap(({ phase, cell, bytes }) => (phase === number ? sizedCell(cell, bytes) : []));
+/**
+ * Expects pings of the new size where an MTU grows: no file says what a switch carries. Not every `ping` can forbid fragmentation, so a pair
+ * whose trial fails is left out.
+ */
+export function probeSizes(ready: ReadyPlan, program: RunProgram): GateProbe | null {
+  const growths = findGrowths(ready, program);
+  if (growths.length === 0) return null;
+  const trialOf = ({ cell }: Growth): Cell => sizedCell({ ...cell, expected: "any" }, TRIAL_BYTES);
   return {
-    ...program,
-    phases: program.phases.map((phase) => ({
-      ...phase,
-      expected: [...phase.expected, ...cellsAt(phase.number)],
-    })),
+    baseline: [...new Map(growths.map(trialOf).map((cell) => [nameOfCell(cell), cell])).values()],
+    gates: ["phase"],
+    expect: ({ phase, cells }, worked) => {
+      const kept = growths.filter((each) => each.phase === phase && worked(trialOf(each)));
+      return [...cells, ...kept.map(({ cell, bytes }) => sizedCell(cell, bytes))];
+    },
   };
 }
 
 /** Only neighbours are asked: beyond a router or in a tunnel, a host may remember the old size of the path for ten minutes. */
-function findGrowths({ states }: SizesPlan, { phases }: RunProgram): readonly Growth[] {
+function findGrowths({ states }: ReadyPlan, { phases }: RunProgram): readonly Growth[] {
   const [start] = states;
   return phases.flatMap(({ number, expected }) => {
     const state = states[number] ?? start;

@@ -1,0 +1,37 @@
+import type { RunProgram } from "#apply/engine/index.js";
+import type { CellReading } from "#model/index.js";
+import { type CellEnds, type GateProbe, mapGates, nameOfCell } from "./gates.js";
+import { probeIpv6 } from "./ipv6-cells.js";
+import { probeOpenCells } from "./kept-cells.js";
+import { findKeptFlows } from "./measured-cells.js";
+import { probeNewVips } from "./new-vip.js";
+import { probePorts } from "./port-cells.js";
+import type { ReadyPlan } from "./ready-plan.js";
+import { probeSizes } from "./size-cells.js";
+
+/** The probes that have something to check in this run. Each sees the cells that the earlier ones expect. */
+export function findGateProbes(ready: ReadyPlan, program: RunProgram): readonly GateProbe[] {
+  return [
+    probeOpenCells(ready.states, program, findKeptFlows(ready)),
+    probeIpv6(ready, program),
+    probeSizes(ready, program),
+    probePorts(ready, program),
+    probeNewVips(ready),
+  ].filter((probe) => probe !== null);
+}
+
+/** Gives each gate what the probes expect, from the readings of their baselines. */
+export function expectProbed(
+  program: RunProgram,
+  probes: readonly GateProbe[],
+  readings: readonly CellReading[],
+): RunProgram {
+  const delivered = readings.filter(({ observed }) => observed === "delivered");
+  const names = new Set(delivered.map(({ cell }) => nameOfCell(cell)));
+  const worked = (cell: CellEnds): boolean => names.has(nameOfCell(cell));
+  return probes.reduce(
+    (run, { gates, expect }) =>
+      mapGates(run, (gate) => (gates.includes(gate.kind) ? expect(gate, worked) : gate.cells)),
+    program,
+  );
+}
