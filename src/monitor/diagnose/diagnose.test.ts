@@ -128,6 +128,23 @@ describe("A diagnosis", () => {
     ]);
   });
 
+  it("lists the addresses and interfaces of its evidence in fields", () => {
+    expect(diagnose(caseOf("wrong-prefix-length")).causes[0]).toMatchObject({
+      addresses: ["10.0.0.0/8", "10.1.0.3", "10.1.0.1/24", "10.1.0.2"],
+      interfaces: ["eth0"],
+    });
+    expect(diagnose(caseOf("rp-filter-drop")).causes[0]?.interfaces).toEqual(["eth1"]);
+  });
+
+  it.each([
+    "two switches with spanning tree, a bond and a bridge",
+    "pods cannot start, the disk is full and images are not pulled",
+    "all servers have no leader after their peers moved",
+    "since a second cable joins the switches the whole network stops, and all lights blink",
+  ])("guesses no cause from the words: %s", (told) => {
+    expect(diagnose(`# n1, seen: ${told}`).causes).toEqual([]);
+  });
+
   it("names JSON that it cannot read", () => {
     expect(diagnose('n1$ ip -j route\n[{"dst":"default","gatew').missing[0]).toContain("JSON is cut");
   });
@@ -183,9 +200,9 @@ db$ ip n
     );
   });
 
-  it("what the state shows goes before what only shares words", () => {
+  it("a keyword adds no cause", () => {
     const { causes } = diagnose(`${chat}# told: they are nodes with host-gw`);
-    expect(causes.map((cause) => cause.class)).toEqual(["wrong-prefix-length", "hostgw-dead-gateway"]);
+    expect(causes.map((cause) => cause.class)).toEqual(["wrong-prefix-length"]);
   });
 
   it("the host is compared with the segment that has its address", () => {

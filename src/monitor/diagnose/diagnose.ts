@@ -2,20 +2,20 @@ import { maskOutput } from "#formats/secrets/index.js";
 import { grouped } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
 import { type Cause, type Diagnosis, type Quote, SURE } from "./diagnosis.js";
-import { resemble } from "./likeness/resemble.js";
 import { findLostPings } from "./lost-pings.js";
 import { findMissing, findPasted } from "./missing.js";
-import { buildEvidence } from "./paste/evidence.js";
+import { buildEvidence, type Evidence } from "./paste/evidence.js";
 import { ownerOf } from "./paste/owners.js";
 import { type Line, type PastedText, parsePieces } from "./paste/pieces.js";
-import { inOrder, rank, type Weighed, weigh } from "./rank.js";
+import { behind, cidrsIn } from "./paste/words.js";
+import { inOrder, type Weighed, weigh } from "./rank.js";
 import { RULES } from "./rules/all.js";
-import { distinct, linesOf } from "./rules/rule.js";
+import { distinct } from "./rules/rule.js";
 
 const MAX_OF_CLASS = 3;
 const MAX_QUOTES = 8;
 
-/** The causes that the rules find in a paste, the likeliest first; where they find none that is likely, also what it reads like. */
+/** The causes that the rules find in a paste, the likeliest first. */
 export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
   const evidence = buildEvidence(
     texts.flatMap((each) => parsePieces({ ...each, text: maskOutput(each.text) })),
@@ -26,8 +26,7 @@ export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
     ).slice(0, MAX_OF_CLASS),
   );
   const { lines, addresses, routes, policy, neighbours } = evidence;
-  const state = new Set(linesOf([...addresses, ...routes, ...policy, ...neighbours]));
-  const ordered = rank(causes, resemble(evidence), state).map((each) => ({
+  const ordered = inOrder(causes).map((each) => ({
     ...each,
     hosts: distinct(each.hosts.map((host) => ownerOf(evidence, parseIPv4(host)) ?? host)),
   }));
@@ -40,21 +39,26 @@ export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
     neighbours: neighbours.length,
   };
   return {
-    causes: ordered.map((each) => causeOf(each, findPasted(each, evidence))),
+    causes: ordered.map((each) => causeOf(each, evidence)),
     missing: findMissing(ordered[0], evidence, symptoms),
     read,
     ...(symptoms.length === 0 ? {} : { symptoms }),
   };
 }
 
-function causeOf({ rule, suspicion, hosts, doubt }: Weighed, pasted: readonly string[]): Cause {
+function causeOf(cause: Weighed, evidence: Evidence): Cause {
+  const { rule, suspicion, hosts, doubt } = cause;
+  const pasted = findPasted(cause, evidence);
+  const lines = chooseLines(suspicion.lines);
   const [command, shows] = rule.decide;
   return {
     class: rule.class,
     hosts,
+    addresses: distinct(lines.flatMap(({ text }) => cidrsIn(text))),
+    interfaces: findInterfaces(lines, evidence),
     sure: SURE[doubt] ?? "possible",
     summary: `${suspicion.basis === "sign" ? "A guess: " : ""}${suspicion.summary}`,
-    evidence: chooseLines(suspicion.lines).map(quote),
+    evidence: lines.map(quote),
     rival: { summary: rule.rival, against: suspicion.against ?? null },
     decide: { command: suspicion.command ?? command, shows, ...(pasted.length === 0 ? {} : { pasted }) },
   };
@@ -68,6 +72,16 @@ function chooseLines(lines: readonly Line[]): readonly Line[] {
   );
   const chosen = turns.sort((one, other) => one.turn - other.turn).slice(0, MAX_QUOTES);
   return all.filter((line) => chosen.some((each) => each.line === line));
+}
+
+/** The interfaces that the lines were parsed for, or that follow `dev` in them. */
+function findInterfaces(lines: readonly Line[], evidence: Evidence): readonly string[] {
+  const { links, routes, neighbours, declared, drops } = evidence;
+  const parsed = [links, routes, neighbours, declared, drops].flatMap((facts) =>
+    facts.filter(({ line }) => lines.includes(line)).map(({ link }) => link),
+  );
+  const printed = lines.flatMap(({ text, piece }) => (piece.isTold ? [] : (behind("dev", text) ?? [])));
+  return distinct([...parsed, ...printed]).filter((name) => name !== "");
 }
 
 function quote({ file, number, text, piece }: Line): Quote {

@@ -23,6 +23,10 @@ interface IntendedLoss extends Pick<Symptom, "from" | "to" | "address" | "probe"
 export interface Cause {
   readonly class: string;
   readonly hosts: readonly string[];
+  /** Of a paste: the IPv4 addresses and networks in its evidence. */
+  readonly addresses?: readonly string[];
+  /** Of a paste: the interfaces in its evidence. */
+  readonly interfaces?: readonly string[];
   readonly sure: (typeof SURE)[number];
   readonly summary: string;
   readonly evidence: readonly Quote[];

@@ -8,7 +8,6 @@
  * Folders:
  * - `paste`: splits a paste at its prompts, and reads its lines as facts.
  * - `rules`: one rule for each class of fault, in files by subject.
- * - `likeness`: the words in which each class is met, for guesses and for the order of causes.
  * - `scene`: a fleet as it was found, and its symptoms.
  * - `hypotheses`: what may be the matter there, in files by subject.
  * - `fleet`: weighs them with the simulator, chooses the causes, and tries ways out.

@@ -31,6 +31,14 @@ export function hostAddressesIn(text: string): readonly IPv4[] {
   );
 }
 
+/** The addresses and networks of a text as they are written, without masks, broadcast addresses and 0.0.0.0. */
+export function cidrsIn(text: string): readonly string[] {
+  const found = text.match(
+    /(?<![\d.]|brd |broadcast )(?!0\.|255\.)\d{1,3}(?:\.\d{1,3}){3}(?:\/\d\d?)?(?!\d)/g,
+  );
+  return (found ?? []).filter((each) => addressesIn(each).length > 0);
+}
+
 /** The networks of a text that are written with a length. */
 export function prefixesIn(text: string): readonly Prefix[] {
   return (text.match(/(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}/g) ?? []).flatMap(

@@ -14,7 +14,7 @@ const CLUSTER_PORT = new RegExp(`^(?:${PORTS})$`);
 const DIALS_CLUSTER = new RegExp(`(?::|port )(?:${PORTS})\\b`);
 
 /** A connection from the pod network that k3s or flannel has by default. */
-const FROM_POD = /\b10\.(?:42|244)\.\d+\.\d+:\d+->/;
+const FROM_POD = /\b(10\.(?:42|244)\.\d+\.\d+):\d+->/;
 
 /** Pods speak to their node through its INPUT chain. */
 export const firewallDropsPods: Rule = {
@@ -63,7 +63,7 @@ export const firewallDropsPods: Rule = {
     const lost = evidence.failures.filter(({ line }) => complaints.includes(line));
     return given(lines, () => ({
       basis: dropped.length + unopened.length > 0 || isRejected || isApiOpen ? "fault" : "sign",
-      summary: `The host's firewall${nameFirewall(evidence)} ${isRejected ? "rejects" : "does not accept"} packets of the pod network${naming("", [...gathered(unopened, prefixesIn), ...ranges])}${naming(" from", dropped.map(by("from")))}${naming(
+      summary: `The host's firewall${nameFirewall(evidence)} ${isRejected ? "rejects" : "does not accept"} packets of the pod network${naming("", [...gathered(unopened, prefixesIn), ...ranges])}${naming(" from", [...dropped.map(by("from")), ...captured(complaints, FROM_POD)])}${naming(
         " on",
         dropped.flatMap(({ link, onward }) => [link, onward]),
       )}${naming(" to", [...dropped.map(endOf), ...lost.map(by("ip"))].slice(0, 2))}${naming(": its chain INPUT ends in", captured(closed, /INPUT (?:-j |\(policy )?(REJECT|DROP)/))}.`,
