@@ -67,6 +67,7 @@ export {
   isUnstatedWay,
   UNSTATED_WAY,
 } from "./device.js";
+export { canonicalJson, sha256Of, sha256OfJson } from "./digest.js";
 export { distributionOfService, serviceOfRole } from "./distribution.js";
 export {
   type Failure,
@@ -242,6 +243,7 @@ export { joinRouterosNames, type RouterosNames } from "./routeros-names.js";
 export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
 export { ruleText } from "./rule-text.js";
 export { withCardsOf } from "./same-hardware.js";
+export { parseServerUrl, type ServerUrl } from "./server-url.js";
 export type { Port, Segment, Snapshot } from "./snapshot.js";
 export { findSshPorts, type SshPorts } from "./ssh-ports.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";

@@ -1,6 +1,6 @@
-import { createHash } from "node:crypto";
 import { existsSync, realpathSync } from "node:fs";
 import { join } from "node:path";
+import { sha256Of } from "#model/index.js";
 
 /** The digits of Nix's base 32. */
 const DIGITS = "0123456789abcdfghijklmnpqrsvwxyz";
@@ -32,7 +32,7 @@ export function findChannels(): readonly string[] {
 /** The Nix manual, "Complete Store Path Calculation": a fetched tree is of the type and name `source`. */
 function storePathOf(store: string, base64: string): string {
   const inner = Buffer.from(base64, "base64").toString("hex");
-  const digest = createHash("sha256").update(`source:sha256:${inner}:${store}:source`).digest();
+  const digest = Buffer.from(sha256Of(`source:sha256:${inner}:${store}:source`), "hex");
   const folded = digest.reduce((sum, byte, at) => sum ^ (BigInt(byte) << BigInt(8 * (at % HASH_BYTES))), 0n);
   const digits = [...folded.toString(32).padStart(32, "0")].map(
     (digit) => DIGITS[Number.parseInt(digit, 32)],

@@ -6,8 +6,9 @@ import {
   ok,
   type Result,
   type Snapshot,
+  sha256Of,
 } from "#model/index.js";
-import { type ChangedFile, type PlanFile, type PlannedText, sha256Of } from "#plan/file/index.js";
+import type { ChangedFile, PlanFile, PlannedText } from "#plan/file/index.js";
 import { locateEnds } from "./locate-ends.js";
 import { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
 import { openTree } from "./tree-reference.js";

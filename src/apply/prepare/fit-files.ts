@@ -7,8 +7,7 @@ import {
   SECRET_MARK,
 } from "#formats/secrets/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
-import { err, type Failure, type HostId, ok, type Result } from "#model/index.js";
-import { sha256Of } from "#plan/file/index.js";
+import { err, type Failure, type HostId, ok, type Result, sha256Of } from "#model/index.js";
 import { type FileMisfit, say } from "./messages.js";
 
 type FileItem = Extract<PersistItem, { readonly path: string }>;

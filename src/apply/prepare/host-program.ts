@@ -1,7 +1,7 @@
-import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { sha256Of } from "#model/index.js";
 
 /** Beside src/ and dist/ alike. */
 const PARTS = fileURLToPath(new URL("../../../host", import.meta.url));
@@ -13,5 +13,5 @@ export function readHostProgram(): { readonly text: string; readonly sha256: str
     .sort()
     .map((name) => readFileSync(join(PARTS, name), "utf8"))
     .join("");
-  return { text, sha256: createHash("sha256").update(text, "utf8").digest("hex") };
+  return { text, sha256: sha256Of(text) };
 }

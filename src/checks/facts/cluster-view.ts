@@ -10,6 +10,7 @@ import {
   type K3sConfiguration,
   type Link,
   linksInUse,
+  parseServerUrl,
   type Source,
   sourceOfFlag,
 } from "#model/index.js";
@@ -162,7 +163,7 @@ export function placeOfFlag({ k3s, source }: MemberView, flag: string): Source |
 
 /** The host part of `--server https://10.10.0.2:6443`. */
 export function endpointOf({ k3s }: MemberView): string | null {
-  return /^(?:https?:\/\/)?([^:/]+)/.exec(k3s?.server ?? "")?.[1] ?? null;
+  return parseServerUrl(k3s?.server)?.name ?? null;
 }
 
 /** Whether a cold boot gives a node no link or address by which flannel reaches the others, or another one than its `node-ip`. */

@@ -18,9 +18,9 @@ import {
   PREFLIGHT_CHECKS,
 } from "#apply/prepare/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
-import { err, type Failure, ok, type Result, type Snapshot } from "#model/index.js";
+import { err, type Failure, ok, type Result, type Snapshot, sha256Of } from "#model/index.js";
 import { renderRunText } from "#output/results/index.js";
-import { type ChangedFile, sha256Of } from "#plan/file/index.js";
+import type { ChangedFile } from "#plan/file/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
 import { renderLivePlan } from "../../../test/proved-plan.js";
 import {

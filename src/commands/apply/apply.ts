@@ -32,8 +32,7 @@ import {
   withStateFolders,
 } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
-import { err, type Failure, ok, type Result } from "#model/index.js";
-import { sha256Of } from "#plan/file/index.js";
+import { err, type Failure, ok, type Result, sha256Of } from "#model/index.js";
 import { checkApproved } from "./check-approved.js";
 
 /**

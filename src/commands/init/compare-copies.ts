@@ -1,7 +1,7 @@
-import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { maskSecrets } from "#formats/secrets/index.js";
+import { sha256Of } from "#model/index.js";
 
 /** The copy of one configuration file, relative to the working folder. */
 export interface CopiedFile {
@@ -37,7 +37,7 @@ export function compareCopies(
     const current = readHere(folder, copy.path);
     const forms = current === null ? [] : [current, maskSecrets(copy.path, current)];
     if (forms.includes(copy.text)) continue;
-    const isEdited = current !== null && !forms.some((text) => digestOf(text) === digests[copy.path]);
+    const isEdited = current !== null && !forms.some((text) => sha256Of(text) === digests[copy.path]);
     notes.push({ kind: current === null ? "added" : isEdited ? "kept" : "changed", path: copy.path });
     if (!isEdited) written.push(copy);
   }
@@ -45,18 +45,13 @@ export function compareCopies(
   const held = new Set(copies.map(({ path }) => path));
   const removed = Object.keys(digests).filter((path) => {
     const current = held.has(path) || !hosts.has(hostOf(path)) ? null : readHere(folder, path);
-    return current !== null && digestOf(current) === digests[path];
+    return current !== null && sha256Of(current) === digests[path];
   });
   return {
     written,
     removed,
     notes: [...notes, ...removed.map((path): CopyNote => ({ kind: "removed", path }))],
   };
-}
-
-/** The digest by which a copy is known again. */
-export function digestOf(text: string): string {
-  return createHash("sha256").update(text).digest("hex");
 }
 
 function hostOf(path: string): string {

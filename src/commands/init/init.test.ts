@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Failure, Result } from "#model/index.js";
-import { compareCopies, digestOf } from "./compare-copies.js";
+import { type Failure, type Result, sha256Of } from "#model/index.js";
+import { compareCopies } from "./compare-copies.js";
 import { isSpoilt } from "./fleet-problems.js";
 import { type InitResult, initFleet } from "./init.js";
 
@@ -65,7 +65,7 @@ describe("Copies of hosts' files", () => {
   it("are new, changed or gone as on their hosts, and kept where a person has edited them", () => {
     const paths = ["same", "changed", "edited", "gone"].map((name) => `f${name}`);
     for (const path of paths) writeFileSync(join(folder, path), path === "fedited" ? "mine" : "old");
-    const digests = Object.fromEntries(paths.map((path) => [path, digestOf("old")]));
+    const digests = Object.fromEntries(paths.map((path) => [path, sha256Of("old")]));
     const copies = [
       { path: "fsame", text: "old" },
       { path: "fchanged", text: "new" },
@@ -93,7 +93,7 @@ describe("A copy with a secret in the place of its mark", () => {
     });
     const [old, moved] = [copyAt("10.0.0.1"), copyAt("10.1.0.1")];
     writeFileSync(join(folder, old.path), old.text.replace("secret-not-copied", "hush"));
-    const digests = { [old.path]: digestOf(old.text) };
+    const digests = { [old.path]: sha256Of(old.text) };
     expect(compareCopies(folder, [old], digests).notes).toEqual([]);
     expect(compareCopies(folder, [moved], digests).written).toEqual([moved]);
   });

@@ -17,9 +17,9 @@ import {
   renderSummary,
   stoppedUnitOf,
 } from "#hosts/discover/index.js";
-import { err, type Failure, ok, type Result } from "#model/index.js";
+import { err, type Failure, ok, type Result, sha256Of } from "#model/index.js";
 import { FLEET_FILE, readNamedFile } from "#workspace/index.js";
-import { type CopiedFile, compareCopies, digestOf } from "./compare-copies.js";
+import { type CopiedFile, compareCopies } from "./compare-copies.js";
 import { buildIsExported } from "./exported-routers.js";
 import { findFleet, type SearchResult } from "./find-fleet.js";
 import { readLastFindings, renderFindings } from "./findings.js";
@@ -136,7 +136,7 @@ export function write(
   // What is known of a host outlives a run in which it is silent.
   const digests = Object.fromEntries([
     ...Object.entries(known).filter(([path]) => !removed.includes(path)),
-    ...[...copies, example].map((one) => [one.path, digestOf(one.text)] as const),
+    ...[...copies, example].map((one) => [one.path, sha256Of(one.text)] as const),
   ]);
   const seen = Object.fromEntries(fleet.hosts.map((host) => [host.id, describeState(host)]));
   const states = { ...last?.states, ...seen };

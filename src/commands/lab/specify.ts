@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { operationWords } from "#formats/iproute2/index.js";
 import type { LabLink, LabSegment, LabSpecification, NamespaceHost } from "#hosts/lab/index.js";
 import {
@@ -9,6 +8,7 @@ import {
   ok,
   type Result,
   type Snapshot,
+  sha256Of,
 } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { isHardware, operationsToReach } from "#simulate/boot/index.js";
@@ -51,7 +51,7 @@ export function specifyLinks(host: Host): readonly LabLink[] {
 
 /** Locally administered, and the same each time: a port of which nobody knows its address gets one that no vendor gave. */
 function unknownMac(host: HostId, link: string): string {
-  const digest = createHash("sha256").update(`${host}\n${link}`).digest("hex");
+  const digest = sha256Of(`${host}\n${link}`);
   return `02:70:6d:${digest.slice(0, 2)}:${digest.slice(2, 4)}:${digest.slice(4, 6)}`;
 }
 

@@ -1,5 +1,14 @@
 import { dirname } from "node:path";
-import { attempt, err, type Failure, type Fleet, ok, type Result, type Snapshot } from "#model/index.js";
+import {
+  attempt,
+  err,
+  type Failure,
+  type Fleet,
+  ok,
+  type Result,
+  type Snapshot,
+  sha256Of,
+} from "#model/index.js";
 import {
   buildPlanFile,
   comparePlanParts,
@@ -9,7 +18,6 @@ import {
   type PlannedText,
   type PlanPart,
   type ReadPlan,
-  sha256Of,
 } from "#plan/file/index.js";
 import { noteSettings } from "#plan/planner/index.js";
 import { findOtherHosts, forgetLeaving, type Network, noteMoves, shareCards } from "#simulate/boot/index.js";

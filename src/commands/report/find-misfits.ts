@@ -1,8 +1,8 @@
 import type { MaskedTree } from "#formats/secrets/index.js";
-import { attempt, ok } from "#model/index.js";
+import { attempt, ok, sha256Of } from "#model/index.js";
 import type { Subjects } from "#output/report-page/index.js";
 import { describeStaleFiles } from "#output/results/index.js";
-import { type ChangedFile, sha256Of } from "#plan/file/index.js";
+import type { ChangedFile } from "#plan/file/index.js";
 import { say } from "./messages.js";
 
 /** What a report on a plan lacks, or shows of other files, because the checkout or the tree is not that of the plan. */

@@ -1,5 +1,12 @@
 import type { Change, ChangeEntry } from "#formats/change/index.js";
-import { type Cluster, type Fleet, type HostId, type Issue, joinPortOf } from "#model/index.js";
+import {
+  type Cluster,
+  type Fleet,
+  type HostId,
+  type Issue,
+  joinPortOf,
+  parseServerUrl,
+} from "#model/index.js";
 import { broadcastOf, contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
 import type { HostAim } from "./host-aim.js";
 import { note, vipMistake } from "./messages.js";
@@ -24,7 +31,8 @@ export function applyVip({ aims, issues, notes }: Granted, cluster: Cluster, ent
   for (const aim of cluster.servers.flatMap(({ host }) => aims.get(host) ?? []))
     aim.newSan = aim.configuration.k3s?.tlsSans.includes(address) === true ? null : address;
   for (const aim of [...cluster.servers, ...cluster.agents].flatMap(({ host }) => aims.get(host) ?? []))
-    if (aim.server !== null) aim.server = `https://${address}:${portOf(aim.server) ?? joinPortOf(cluster)}`;
+    if (aim.server !== null)
+      aim.server = `https://${address}:${parseServerUrl(aim.server)?.port ?? joinPortOf(cluster)}`;
   if (cluster.vip === null) notes.push(note.fleetVip(cluster.name, address));
 }
 
@@ -69,8 +77,4 @@ function isOnLink(aim: HostAim | undefined, ip: IPv4): boolean {
       scope === "global" && contains(network, ip) && ip !== network.address && ip !== broadcastOf(own, length)
     );
   });
-}
-
-function portOf(url: string): string | null {
-  return /:(\d+)\/?$/.exec(url)?.[1] ?? null;
 }

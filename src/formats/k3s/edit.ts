@@ -7,7 +7,7 @@ import {
   lineCount,
   type Proposal,
 } from "#formats/editing/index.js";
-import { type ConfigurationTree, err } from "#model/index.js";
+import { type ConfigurationTree, err, parseServerUrl } from "#model/index.js";
 import { notOfK3s } from "./messages.js";
 import { readK3s, readNode } from "./read.js";
 
@@ -40,7 +40,8 @@ function propose(tree: ConfigurationTree, path: string, change: FlagChange): rea
 
 /** The address in a URL may stand in a variable of its own. */
 function onlyAddress({ flag, from, to }: FlagChange): readonly FlagChange[] {
-  const [old, next] = [from, to].map((url) => /^https?:\/\/([^:/]+)/.exec(url ?? "")?.[1]);
+  if (!from?.includes("://")) return [];
+  const [old, next] = [from, to].map((url) => parseServerUrl(url)?.name);
   return old === undefined || next === undefined ? [] : [{ flag, from: old, to: next }];
 }
 

@@ -5,6 +5,7 @@ import {
   type HostId,
   type K3sConfiguration,
   mergeConfigurations,
+  parseServerUrl,
 } from "#model/index.js";
 import { covers, type IPv4, type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
 import { chooseConfiguration } from "./choose-configuration.js";
@@ -216,10 +217,7 @@ function vipOf(
       );
     })
     .map(({ ip }) => ip);
-  const dialled = settings.flatMap(({ server, tlsSans }) => [
-    ...tlsSans,
-    ...(server === null ? [] : [/^[a-z]+:\/\/([^:/]+)/.exec(server)?.[1] ?? ""]),
-  ]);
+  const dialled = settings.flatMap(({ server, tlsSans }) => [...tlsSans, parseServerUrl(server)?.name ?? ""]);
   const sure = extra.find((ip) => dialled.some((text) => parseIPv4(text) === ip));
   return { ip: sure ?? extra[0] ?? null, isGuess: sure === undefined && extra.length > 0 };
 }

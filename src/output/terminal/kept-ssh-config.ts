@@ -1,7 +1,7 @@
-import { hash } from "node:crypto";
 import { readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { makeFolder, replaceFile } from "#apply/prepare/index.js";
+import { sha256Of } from "#model/index.js";
 import { FLEET_FILE } from "#workspace/index.js";
 import { usageFailure } from "./command-failure.js";
 import type { CommandContext } from "./context.js";
@@ -26,7 +26,7 @@ export function keepSshConfig(file: string | null, context: Notes): void {
     if (file === null || text === null) rmSync(record, { force: true });
     else {
       makeFolder(dirname(record));
-      replaceFile(record, `${digestOf(text)} ${resolve(file)}`);
+      replaceFile(record, `${sha256Of(text)} ${resolve(file)}`);
       context.note(`Verbs on \`${FLEET_FILE}\` now take \`--ssh-config ${file}\` by themselves.\n`);
     }
   } catch {
@@ -43,7 +43,7 @@ export function withKeptSshConfig<Given extends Options>(options: Given, context
   const [, digest, file] = /^(\S+) (.+)$/s.exec(readText(record) ?? "") ?? [];
   if (file === undefined) return options;
   const text = readText(file);
-  if (text === null || digestOf(text) !== digest)
+  if (text === null || sha256Of(text) !== digest)
     throw usageFailure(
       `Expected the SSH configuration as \`init\` took it, found ${text === null ? "none to read" : "that it has changed"}. No host was asked.`,
       `It can run commands: read it, then name it with \`--ssh-config\`; \`init\` keeps it again. To use your own configuration, delete \`${record}\`.`,
@@ -55,11 +55,7 @@ export function withKeptSshConfig<Given extends Options>(options: Given, context
 
 /** The dot keeps it apart from the folders of fleets. */
 function recordOf(fleetFile: string): string {
-  return join(stateFolder({}), ".ssh-configs", digestOf(resolve(fleetFile)));
-}
-
-function digestOf(text: string): string {
-  return hash("sha256", text);
+  return join(stateFolder({}), ".ssh-configs", sha256Of(resolve(fleetFile)));
 }
 
 function readText(path: string): string | null {

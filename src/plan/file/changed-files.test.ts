@@ -1,10 +1,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { sha256Of } from "#model/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { makeScratch, planIncident } from "../../../test/run/incident-plan.js";
-import { findChangedFiles, sha256Of } from "./changed-files.js";
+import { findChangedFiles } from "./changed-files.js";
 
 const SECRET = "token: k3s-secret\n";
 

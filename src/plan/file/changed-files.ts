@@ -1,6 +1,5 @@
-import { createHash } from "node:crypto";
 import { originalTree } from "#formats/secrets/index.js";
-import { type ConfigurationTree, type Dialect, type FleetHost, placeOnHost } from "#model/index.js";
+import { type ConfigurationTree, type Dialect, type FleetHost, placeOnHost, sha256Of } from "#model/index.js";
 import { type Network, readDialect, recordingTree } from "#simulate/boot/index.js";
 import type { ChangedFile } from "./schema.js";
 
@@ -13,11 +12,6 @@ export interface PlannedText {
   readonly hasNewSecret?: boolean;
   /** The checkout has another text than the plan was made from, or leads to another one. */
   readonly isStale: boolean;
-}
-
-/** SHA-256 in hex of a text in UTF-8. */
-export function sha256Of(text: string): string {
-  return createHash("sha256").update(text, "utf8").digest("hex");
 }
 
 /**

@@ -6,7 +6,7 @@
  * Law: a plan file stands alone, and nothing that it claims is trusted.
  */
 
-export { findChangedFiles, type PlannedText, sha256Of } from "./changed-files.js";
+export { findChangedFiles, type PlannedText } from "./changed-files.js";
 export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-ends.js";
 export { wordForPerson } from "./for-person.js";
 export type { Gap } from "./gaps.js";

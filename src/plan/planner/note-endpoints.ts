@@ -7,10 +7,11 @@ import {
   type Host,
   type HostId,
   joinPortOf,
+  parseServerUrl,
   type Snapshot,
   tellOwners,
 } from "#model/index.js";
-import { contains, formatIPv4, parseIPv4, prefix } from "#model/ip/index.js";
+import { contains, formatIPv4, prefix } from "#model/ip/index.js";
 import { findChanges } from "#plan/search/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { noteBackends, type SnapshotEnds, withHosts } from "./note-backends.js";
@@ -86,7 +87,7 @@ function canRestart(
   if (nodeAddressOf(ends.before, host) !== nodeAddressOf(ends.after, host)) return false;
   if (before.server === after.server) return true;
   if (after.server === null) return false;
-  const ip = parseIPv4(/^(?:https?:\/\/)?([^:/]+)/.exec(after.server)?.[1] ?? "");
+  const ip = parseServerUrl(after.server)?.ip ?? null;
   const isHeld = ({ host: id }: Cluster["servers"][number]): boolean =>
     ends.after.snapshot.hosts.get(id)?.addresses.some((address) => address.ip === ip) === true;
   return ip === null || clusters.some(({ vip, servers }) => vip === ip || servers.some(isHeld));

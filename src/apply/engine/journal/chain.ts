@@ -1,5 +1,4 @@
-import { createHash } from "node:crypto";
-import { canonicalJson } from "./canonical-json.js";
+import { canonicalJson, sha256OfJson } from "#model/index.js";
 import type { JournalEntry, NewJournalEntry } from "./entry.js";
 
 /** `previous` of the first entry. */
@@ -18,7 +17,7 @@ export function sealEntry(previous: JournalEntry | null, entry: NewJournalEntry,
 /** SHA-256 in hex over the canonical JSON of an entry, its field `hash` left out. */
 export function hashOf(entry: object): string {
   const { hash: _, ...rest } = { hash: "", ...entry };
-  return createHash("sha256").update(canonicalJson(rest)).digest("hex");
+  return sha256OfJson(rest);
 }
 
 /** The line of an entry in the journal's file, with its line feed. */

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256Of } from "#model/index.js";
 import type { PersistItem, RunProgram } from "../terms/run-program.js";
 
 const DIGEST = /^sha256:([0-9a-f]{64})$/;
@@ -55,8 +55,4 @@ function mapItems(program: RunProgram, change: (item: PersistItem) => PersistIte
       steps: phase.steps.map((step) => ({ ...step, persist: step.persist.map(change) })),
     })),
   };
-}
-
-function sha256Of(text: string): string {
-  return createHash("sha256").update(text).digest("hex");
 }

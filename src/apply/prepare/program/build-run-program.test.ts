@@ -2,8 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
-import { hostId, ok, UTF_16_MARK } from "#model/index.js";
-import { sha256Of } from "#plan/file/index.js";
+import { hostId, ok, sha256Of, UTF_16_MARK } from "#model/index.js";
 import { loadFleet, openFolderTree } from "#workspace/index.js";
 import {
   INCIDENT,

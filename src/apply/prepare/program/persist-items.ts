@@ -7,8 +7,9 @@ import {
   isFromUtf16,
   ok,
   type Result,
+  sha256Of,
 } from "#model/index.js";
-import { type ChangedFile, sha256Of } from "#plan/file/index.js";
+import type { ChangedFile } from "#plan/file/index.js";
 import { say } from "./messages.js";
 
 /** What is needed to say what is written to a host. */

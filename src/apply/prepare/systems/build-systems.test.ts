@@ -3,8 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type CommandWords, hostId } from "#model/index.js";
-import { sha256Of } from "#plan/file/index.js";
+import { type CommandWords, hostId, sha256Of } from "#model/index.js";
 import { buildSystems } from "./build-systems.js";
 
 const H1 = hostId("h1");

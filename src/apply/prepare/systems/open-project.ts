@@ -10,8 +10,9 @@ import {
   InputError,
   ok,
   type Result,
+  sha256Of,
 } from "#model/index.js";
-import { type ChangedFile, sha256Of } from "#plan/file/index.js";
+import type { ChangedFile } from "#plan/file/index.js";
 import {
   askGit,
   isChangeFile,

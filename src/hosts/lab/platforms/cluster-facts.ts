@@ -1,10 +1,10 @@
-import { createHash } from "node:crypto";
 import {
   type Cluster,
   type Host,
   type HostId,
   type K3sConfiguration,
   type Snapshot,
+  sha256Of,
   writeOut,
 } from "#model/index.js";
 import {
@@ -80,7 +80,7 @@ function etcdLines({ servers }: Cluster, state: Host, snapshot: Snapshot): reado
 
 /** As k3s names a member: the host and eight hex digits. No resolver knows it. */
 function memberName(host: HostId): string {
-  return `${host.replace(/[^\w.-]/g, "_")}-${createHash("sha256").update(host).digest("hex").slice(0, 8)}`;
+  return `${host.replace(/[^\w.-]/g, "_")}-${sha256Of(host).slice(0, 8)}`;
 }
 
 function overlayLines(cluster: Cluster, state: Host, snapshot: Snapshot): readonly string[] {

@@ -1,6 +1,6 @@
-import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { sha256Of } from "#model/index.js";
 import type { RootKind } from "../platforms/platform-files.js";
 import { makeBusyboxRoot } from "./busybox-root.js";
 import { debianSteps, type RootStep } from "./debian-root.js";
@@ -33,7 +33,7 @@ export async function ensureRoot(kind: RootKind = "debian", cache = cacheFolder(
 
 /** Twelve hex digits that change with the recipe. */
 function recipeDigest(): string {
-  return createHash("sha256").update(JSON.stringify(RECIPE)).digest("hex").slice(0, 12);
+  return sha256Of(JSON.stringify(RECIPE)).slice(0, 12);
 }
 
 function cacheFolder(): string {

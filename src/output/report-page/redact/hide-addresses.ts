@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256Of } from "#model/index.js";
 
 /** An address as it stands in a text. */
 export interface SeenAddress {
@@ -71,8 +71,7 @@ function buildFlipper(key: string, fixed: ReadonlySet<string>): (address: SeenAd
     let hidden = bits;
     for (let depth = width === 32 ? 0 : isLinkLocal ? 64 : 8; depth < width - 8; depth++) {
       const place = placeOf(address, depth);
-      const flip =
-        flips.get(place) ?? (createHash("sha256").update(`${key} ${place}`).digest()[0] ?? 0) > 127;
+      const flip = flips.get(place) ?? Number.parseInt(sha256Of(`${key} ${place}`).slice(0, 2), 16) > 127;
       flips.set(place, flip);
       if (flip) hidden ^= 1n << BigInt(width - 1 - depth);
     }

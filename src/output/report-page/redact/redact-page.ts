@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256Of } from "#model/index.js";
 import { bitsOf, formatIPv4, formatIPv6, type IPv6, ipv4, parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { mapTexts } from "../document/map-texts.js";
 import type { Page } from "../document/page.js";
@@ -31,7 +31,7 @@ export function redactPage(page: Page, subjects: Subjects, more: readonly string
     seen.push(address);
     return address.bits;
   });
-  const hidden = redact(hideAddresses(seen, createHash("sha256").update(JSON.stringify(page)).digest("hex")));
+  const hidden = redact(hideAddresses(seen, sha256Of(JSON.stringify(page))));
   return { ...hidden, facts: [...hidden.facts, { label: "Redacted", text: NOTICE }] };
 }
 

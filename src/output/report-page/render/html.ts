@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256Of } from "#model/index.js";
 import type { Answer, Block, Page, TableCell } from "../document/page.js";
 import { drawMatrix, drawTimeline } from "./draw-grids.js";
 import { drawTopology } from "./draw-topology.js";
@@ -7,7 +7,7 @@ import { html, inline, type Markup, scrolling } from "./template.js";
 
 /** The page as one file without a script. Its policy lets the browser load nothing, and apply no style but its own. */
 export function renderHtml({ subject, title, facts, sections }: Page): string {
-  const policy = `default-src 'none'; style-src 'sha256-${createHash("sha256").update(STYLE).digest("base64")}'; base-uri 'none'; form-action 'none'`;
+  const policy = `default-src 'none'; style-src 'sha256-${sha256Of(STYLE, "base64")}'; base-uri 'none'; form-action 'none'`;
   const idOf = (label: string): string => label.toLowerCase().replace(/\W+/g, "-");
   return html`<!doctype html>
     <html lang="en">

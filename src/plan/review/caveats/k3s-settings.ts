@@ -1,5 +1,13 @@
-import { cached, type Fleet, type Host, type HostId, type K3sConfiguration, roleOf } from "#model/index.js";
-import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
+import {
+  cached,
+  type Fleet,
+  type Host,
+  type HostId,
+  type K3sConfiguration,
+  parseServerUrl,
+  roleOf,
+} from "#model/index.js";
+import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { findChangedSettings, type SettingChange } from "./k3s-differences.js";
@@ -57,8 +65,8 @@ function findUncovered({ before, after }: Ends, restarted: ReadonlySet<HostId>):
 
 /** Whether `--server` gets a port that is neither its old one nor that of k3s: nobody has said that something listens there. */
 function hasOtherPort({ flag, from, to }: SettingChange): boolean {
-  const [old, young] = [from, to].map((url) => /:(\d+)\/?$/.exec(url ?? "")?.[1]);
-  return flag === "server" && young !== undefined && young !== old && !["6443", "9345"].includes(young);
+  const [old, young] = [from, to].map((url) => parseServerUrl(url)?.port);
+  return flag === "server" && typeof young === "number" && young !== old && ![6443, 9345].includes(young);
 }
 
 /** The plan has the restarts for it. Where the name in a URL leads nobody has looked. */
@@ -87,7 +95,7 @@ function followsAddresses(
 }
 
 function addressIn(url: string): IPv4 | null {
-  return parseIPv4(/^(?:https?:\/\/)?([\d.]+)(?=[:/]|$)/.exec(url)?.[1] ?? "");
+  return parseServerUrl(url)?.ip ?? null;
 }
 
 /** NixOS has one unit for both roles (nixos/modules/services/cluster/k3s); elsewhere the installer names that of an agent `k3s-agent`. */

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { canonicalJson } from "./canonical-json.js";
+import { canonicalJson, sha256Of, sha256OfJson } from "./digest.js";
 
 describe("Canonical JSON", () => {
   it("sorts keys at every depth and leaves out what is undefined", () => {
@@ -15,6 +15,11 @@ describe("Canonical JSON", () => {
         expect(JSON.parse(canonicalJson(value))).toEqual(JSON.parse(JSON.stringify(value)));
       }),
     );
+  });
+
+  it("has the same digest when it is hashed in chunks", () => {
+    const value = Array.from({ length: 5000 }, (_, index) => ({ name: "é😀", index }));
+    expect(sha256OfJson(value)).toBe(sha256Of(canonicalJson(value)));
   });
 
   it("has no word for what JSON has none for", () => {

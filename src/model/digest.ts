@@ -1,0 +1,62 @@
+import { createHash } from "node:crypto";
+
+/** The SHA-256 of a text in UTF-8. */
+export function sha256Of(text: string, encoding: "hex" | "base64" = "hex"): string {
+  return createHash("sha256").update(text).digest(encoding);
+}
+
+/** Characters that are hashed at once. */
+const CHUNK = 16_384;
+
+/** `sha256Of(canonicalJson(value))`, without holding the whole text: that of a plan can have hundreds of megabytes. */
+export function sha256OfJson(value: unknown): string {
+  const hash = createHash("sha256");
+  let pending = "";
+  writeJson(value, (piece) => {
+    pending += piece;
+    if (pending.length < CHUNK) return;
+    hash.update(pending);
+    pending = "";
+  });
+  return hash.update(pending).digest("hex");
+}
+
+/**
+ * JSON with sorted keys and without space: equal values have equal text, so that a digest of it is one of the value. Keys whose value is
+ * `undefined` are left out, as `JSON.stringify` does (ECMA-262, SerializeJSONObject).
+ *
+ * @throws TypeError for what JSON has no word for (functions, symbols, numbers that are not finite).
+ * @example canonicalJson({ b: 1, a: [true, null] }) // {"a":[true,null],"b":1}
+ */
+export function canonicalJson(value: unknown): string {
+  const pieces: string[] = [];
+  writeJson(value, (piece) => pieces.push(piece));
+  return pieces.join("");
+}
+
+function writeJson(value: unknown, write: (piece: string) => void): void {
+  if (value === null || typeof value !== "object") write(renderScalar(value));
+  else if (Array.isArray(value)) {
+    write("[");
+    value.forEach((item, index) => {
+      if (index > 0) write(",");
+      writeJson(item, write);
+    });
+    write("]");
+  } else {
+    const keys = Object.keys(value).filter((key) => Reflect.get(value, key) !== undefined);
+    write("{");
+    keys.sort().forEach((key, index) => {
+      write(`${index > 0 ? "," : ""}${JSON.stringify(key)}:`);
+      writeJson(Reflect.get(value, key), write);
+    });
+    write("}");
+  }
+}
+
+function renderScalar(value: unknown): string {
+  if (typeof value === "number" && !Number.isFinite(value)) throw new TypeError(`JSON has no ${value}`);
+  const text = JSON.stringify(value);
+  if (text === undefined) throw new TypeError(`JSON has no ${typeof value}`);
+  return text;
+}
