@@ -1,7 +1,6 @@
 declare const brand: unique symbol;
 
-interface IPv4Brand {
-  readonly [brand]: "IPv4";
+interface Opaque {
   /** @internal */
   readonly isOpaque?: true;
 }
@@ -12,7 +11,7 @@ interface IPv4Brand {
  * At run time it is an unsigned 32-bit number (10.0.0.1 is 0x0a000001). Programs that use the package rely on that, so the
  * published declarations, from which `stripInternal` removes `isOpaque`, still say so.
  */
-export type IPv4 = "isOpaque" extends keyof IPv4Brand ? IPv4Brand : number & IPv4Brand;
+export type IPv4 = ("isOpaque" extends keyof Opaque ? Opaque : number) & { readonly [brand]: "IPv4" };
 
 /** Brands an unsigned 32-bit number; the caller vouches for the range (it is folded into it). */
 export function ipv4(value: number): IPv4 {
