@@ -9,7 +9,7 @@ import {
   type Source,
 } from "#model/index.js";
 import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
-import { describeRoute, topologyOf } from "#simulate/dataplane/index.js";
+import { describeRoute, HOP_RULE, topologyOf } from "#simulate/dataplane/index.js";
 import { type FailedFlow, failedFlows, flowLine, severityOfLoss, unicastRoute } from "../facts/flow-cause.js";
 import { adviseOnStranger } from "../facts/stranger.js";
 import { fewLines } from "../findings/evidence.js";
@@ -112,11 +112,11 @@ function wayOut({ flow, drop }: FailedFlow, isReply: boolean, dead: DeadLink | u
     return `Check whether ${drop.rule} should drop it, or whether the route should use another host; ${trace}.`;
   if (dead !== undefined)
     return `Check whether \`${dead.link}\` is the right link of \`${dead.host}\`: it is down or has no cable; ${trace}.`;
-  if (drop.rule === "no route")
+  if (drop.rule === HOP_RULE.noRoute)
     return `Check whether \`${drop.host}\` should have a route ${isReply ? "back" : "there"}, or whether the packet should take another path; ${trace}.`;
-  if (drop.rule === "no neighbour")
+  if (drop.rule === HOP_RULE.noNeighbour)
     return `Check whether the next hop is the right one, is up, and is plugged into that segment; ${trace}.`;
-  if (drop.rule === "not local")
+  if (drop.rule === HOP_RULE.notLocal)
     return `Check whether \`${drop.host}\` should forward, or whether the packet should use another host; ${trace}.`;
   return `Find out why \`${drop.host}\` does this with the packet (\`${drop.rule}\`); ${trace}.`;
 }

@@ -1,5 +1,5 @@
 import { grouped } from "#model/index.js";
-import { topologyOf } from "#simulate/dataplane/index.js";
+import { HOP_RULE, topologyOf } from "#simulate/dataplane/index.js";
 import { unmetNeeds } from "../facts/cluster-needs.js";
 import { flowLine } from "../facts/flow-cause.js";
 import { fewLines } from "../findings/evidence.js";
@@ -20,7 +20,7 @@ export function isOfUnknownRule({ rule }: Finding): boolean {
 }
 
 /** Other checks speak of these. */
-const NO_RULES = new Set(["packet filter", "not modelled"]);
+const NO_RULES = new Set<string>([HOP_RULE.unreadFilter, HOP_RULE.notModelled]);
 
 function check(input: CheckInput): readonly Found[] {
   if (!topologyOf(input.snapshot).world.hasRules) return [];

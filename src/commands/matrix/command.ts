@@ -56,9 +56,9 @@ async function runMatrix(options: MatrixOptions, context: CommandContext): Promi
 }
 
 /** Flows are judged while they are printed, and only once. */
-function* noteTopics({ flows, network }: Matrix, topics: Set<Topic>): Matrix["flows"] {
+function* noteTopics({ flows }: Matrix, topics: Set<Topic>): Matrix["flows"] {
   for (const flow of flows) {
-    for (const topic of topicsOfFlow(flow, network.snapshot)) topics.add(topic);
+    for (const topic of topicsOfFlow(flow)) topics.add(topic);
     yield flow;
   }
 }

@@ -42,7 +42,7 @@ async function runTrace(
   const print = readPrinter(options, FORMATS, context);
   const result = orFail(trace({ source: readSource(options, context), from, to, ...readPackets(options) }));
   await print(result);
-  if (result.exit === null) seeEntries(topicsOfFlow(result.flow, result.network.snapshot), options, context);
+  if (result.exit === null) seeEntries(topicsOfFlow(result.flow), options, context);
 }
 
 const EXAMPLES = `

@@ -1,6 +1,6 @@
 import { formatIPv4 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import type { FlowResult } from "#simulate/dataplane/index.js";
+import { type FlowResult, HOP_RULE } from "#simulate/dataplane/index.js";
 import { say } from "./messages.js";
 
 /** No file says which host holds a cluster's virtual address: where a packet comes as far as to ask for it, its fate is unknown. */
@@ -10,6 +10,6 @@ export function doubtVip({ fleet, booted }: Network, flow: FlowResult): FlowResu
   const cluster = fleet?.clusters.find(({ vip }) => vip !== null && formatIPv4(vip) === flow.to);
   if (cluster === undefined) return flow;
   const why = say.vipOfFiles(flow.to, cluster.name);
-  const hops = flow.hops.with(-1, { ...last, decision: "unknown", rule: "not modelled", why });
+  const hops = flow.hops.with(-1, { ...last, decision: "unknown", rule: HOP_RULE.notModelled, why });
   return { ...flow, verdict: "unknown", verdicts: ["unknown"], reasons: [why], hops };
 }

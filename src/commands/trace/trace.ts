@@ -16,6 +16,7 @@ import {
   buildSnapshotWorld,
   compileHost,
   type FlowResult,
+  HOP_RULE,
   judgeFlow,
   podAt,
   somePodOf,
@@ -77,7 +78,9 @@ function findExit({ hosts }: Snapshot, address: IPv4, { hops, verdicts, routing 
   );
   const last = hops.at(-1);
   if (isOwned || isLedElsewhere || routing !== undefined || verdicts.join() !== "lost") return null;
-  return last?.rule !== "no neighbour" || last.link === null ? null : { host: last.host, link: last.link };
+  return last?.rule !== HOP_RULE.noNeighbour || last.link === null
+    ? null
+    : { host: last.host, link: last.link };
 }
 
 const POD_OF = "pod@";

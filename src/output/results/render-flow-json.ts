@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import type { FlowResult } from "#simulate/dataplane/index.js";
+import type { FlowResult, Hop } from "#simulate/dataplane/index.js";
 import { renderJson } from "./render-json.js";
 
 /** One destination of a matrix. */
@@ -31,7 +31,7 @@ interface MatrixFlows extends MatrixHosts {
 
 /** One flow as `trace --json` prints it; the fields are those of the matrix. */
 export function renderTraceJson(flow: FlowResult): string {
-  return renderJson(flow);
+  return renderJson(flowJson(flow));
 }
 
 /** The matrix as `matrix --json` prints it, one flow a line, in pieces: it may be too long for one string. */
@@ -43,8 +43,19 @@ export function* renderMatrixJson(matrix: MatrixFlows): Generator<string, void> 
   yield `{"schemaVersion": 1, ${head}, "flows": [`;
   let separator = "\n";
   for (const flow of flows) {
-    yield `${separator}${JSON.stringify(flow).slice(0, -1)},"target":${written.get(flow.to)}}`;
+    yield `${separator}${JSON.stringify(flowJson(flow)).slice(0, -1)},"target":${written.get(flow.to)}}`;
     separator = ",\n";
   }
   yield "\n]}\n";
+}
+
+/** Most flows have no internal field, and are not copied. */
+function flowJson(flow: FlowResult): object {
+  if (flow.redirects === undefined && flow.hops.every(({ cause }) => cause === undefined)) return flow;
+  return { ...flow, hops: flow.hops.map(hopJson), redirects: undefined };
+}
+
+/** A hop without its internal field. */
+export function hopJson({ cause: _, ...hop }: Hop): object {
+  return hop;
 }

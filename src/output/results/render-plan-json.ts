@@ -3,6 +3,7 @@ import type { Witness } from "#plan/proof/index.js";
 import type { CheckedChange } from "#plan/review/index.js";
 import { formatFlow } from "#simulate/dataplane/index.js";
 import type { NoPlanView } from "./plan-view.js";
+import { hopJson } from "./render-flow-json.js";
 import { renderJson } from "./render-json.js";
 
 /** Why there is no plan, and what else the checks say, as one JSON document. */
@@ -14,7 +15,9 @@ export function renderNoPlanJson(none: NoPlanView, checked: CheckedChange): stri
     .filter(({ message }) => !told.has(message))
     .map((each) => ({ ...findingJson(each), isNew: brought.has(each) }));
   const findings = none.findings.map(findingJson);
-  return renderJson({ ...none, findings, tried, otherFindings, measured: checked.measured.map(findingJson) });
+  const flows = none.flows.map(({ outsideLoss: _, ...flow }) => flow);
+  const measured = checked.measured.map(findingJson);
+  return renderJson({ ...none, findings, flows, tried, otherFindings, measured });
 }
 
 /** Advice that nobody has tried is not printed. */
@@ -28,5 +31,5 @@ function findingJson({ advice: _, ...finding }: Finding): object {
 /** A witness with its addresses as text. */
 export function witnessJson(witness: Witness): object {
   const { stages, flow, verdict, path, back, hops } = witness;
-  return { stages, flow: formatFlow(flow), verdict, path, back, hops };
+  return { stages, flow: formatFlow(flow), verdict, path, back, hops: hops.map(hopJson) };
 }

@@ -1,6 +1,6 @@
 import { formatSource } from "#model/index.js";
 import { plural } from "#model/text/index.js";
-import { LOSES_ROUTE, UNKNOWN_FLOWS } from "#plan/planner/index.js";
+import type { BrokenFlow } from "#plan/planner/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { gapLines } from "./gap-text.js";
 import { commentHelper, describeHelped, describeHelper, HELPERS_ARE } from "./helper-stage-text.js";
@@ -114,7 +114,7 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
   const blocks = [
     renderNoPlanVerdict(none, style),
     ...listUnmodelledLines(none, style),
-    ...list(none.why === UNKNOWN_FLOWS ? BESIDE_FLOWS : NOT_JUDGED, caveats(false), style),
+    ...list(hasUnknownFlows(none) ? BESIDE_FLOWS : NOT_JUDGED, caveats(false), style),
     ...list("Firewall rules", caveats(true), style),
     ...none.findings.map((finding) =>
       [
@@ -125,10 +125,7 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
     ),
     ...list(
       "Flows; one may stand for others between hosts that are alike",
-      none.flows.map(
-        ({ from, guest, to, before, after, why, rule, ...packets }) =>
-          `${guest === undefined ? from : `guest ${from}/${guest}`} to ${to}${describePackets(packets)}: ${describeFate(before, after, why)}${rule === undefined ? "" : `\n      ${rule}`}`,
-      ),
+      none.flows.map(describeFlow),
       style,
     ),
     ...(none.wayOut === undefined ? [] : [`${WAY_OUT}\n\n${none.wayOut}`]),
@@ -217,9 +214,19 @@ function list(title: string, lines: readonly string[], style: TextStyle): readon
   return [[style.bold(`${title} (${lines.length}):`), ...lines.map((line) => `  - ${line}`)].join("\n")];
 }
 
+function hasUnknownFlows({ result, flows }: NoPlanView): boolean {
+  return result === "unknown" && flows.some(({ before, after }) => [...before, ...after].includes("unknown"));
+}
+
+function describeFlow(flow: BrokenFlow): string {
+  const { from, guest, to, rule } = flow;
+  return `${guest === undefined ? from : `guest ${from}/${guest}`} to ${to}${describePackets(flow)}: ${describeFate(flow)}${rule === undefined ? "" : `\n      ${rule}`}`;
+}
+
 /** Nobody answers outside the fleet, so what goes there is lost on both sides: only the reason tells what changes. */
-function describeFate(before: readonly string[], after: readonly string[], why: string | null): string {
+function describeFate({ before, after, why, outsideLoss }: BrokenFlow): string {
   const fate = `${before.join("/")} now, ${after.join("/")} after`;
   if (why === null) return fate;
-  return fate === "lost now, lost after" && why === LOSES_ROUTE ? why : `${fate} (${why})`;
+  const isLost = [...before, ...after].every((verdict) => verdict === "lost");
+  return isLost && outsideLoss === "route" ? why : `${fate} (${why})`;
 }

@@ -1,5 +1,11 @@
 import type { HostId } from "#model/index.js";
-import { describePackets, type FlowResult, type Hop, type Verdict } from "#simulate/dataplane/index.js";
+import {
+  describePackets,
+  type FlowResult,
+  HOP_RULE,
+  type Hop,
+  type Verdict,
+} from "#simulate/dataplane/index.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 import { describeFilters, describeVerdict, paintVerdict } from "./verdict-text.js";
 
@@ -102,7 +108,7 @@ interface DepthHop {
   readonly depth: number;
 }
 
-const INTO_TUNNEL = new Set(["vxlan fdb", "wireguard peer", "ipip"]);
+const INTO_TUNNEL = new Set([HOP_RULE.vxlan, HOP_RULE.wireguard, "ipip"]);
 
 /** A packet ends where a host accepts it; what a tunnel's own packet is accepted by does not count. */
 function splitHops(hops: readonly Hop[]): readonly (readonly DepthHop[])[] {

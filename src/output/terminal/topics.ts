@@ -1,16 +1,8 @@
 import { ROLLBACK_ASKED, type RunOutcome } from "#apply/engine/index.js";
 import type { CollectedHost } from "#hosts/collect/index.js";
-import {
-  type Failure,
-  findLoginTopic,
-  hostId,
-  type Issue,
-  type Snapshot,
-  type Topic,
-  topicOfSilence,
-} from "#model/index.js";
+import { type Failure, findLoginTopic, type Topic, topicOfSilence } from "#model/index.js";
 import type { NoPlanView, VerifyView } from "#output/results/index.js";
-import type { FlowResult, Hop } from "#simulate/dataplane/index.js";
+import { type FlowResult, HOP_RULE, type Hop } from "#simulate/dataplane/index.js";
 
 /** The entries for a failure; a login that failed goes before what it has led to. */
 export function topicsOfFailure({ topic, message, more }: Failure): readonly Topic[] {
@@ -35,27 +27,22 @@ export function topicsOfProbes({ pairs }: Pick<VerifyView, "pairs">): readonly T
 }
 
 /** The entries for what makes a flow `unknown`; none for any other verdict. */
-export function topicsOfFlow({ verdicts, hops }: FlowResult, snapshot: Snapshot): readonly Topic[] {
+export function topicsOfFlow({ verdicts, hops }: FlowResult): readonly Topic[] {
   if (!verdicts.includes("unknown")) return [];
   const open = hops.filter(({ decision }) => decision === "unknown");
-  return open.length === 0 ? ["unknown-not-modelled"] : open.map((hop) => topicOfHop(hop, snapshot));
+  return open.length === 0 ? ["unknown-not-modelled"] : open.map(topicOfHop);
 }
 
-function topicOfHop({ host, rule, why }: Hop, { hosts }: Snapshot): Topic {
-  if (rule !== "not modelled") return "unknown-packet-filters";
-  // Where a neighbour's answer is not known, the cause is the neighbour's.
-  const doubted = /^whether `([^`]+)` answers /.exec(why)?.[1] ?? host;
-  const issue = hosts.get(hostId(doubted))?.unmodelled.find(({ message }) => why.endsWith(message));
-  if (issue !== undefined) return topicOfIssue(issue);
-  return /\b(?:a|the) lease\b/.test(why) ? "unknown-a-lease" : "unknown-not-modelled";
-}
-
-function topicOfIssue({ code, concerns, hint }: Issue): Topic {
-  if (hint.includes("`versions:")) return "unknown-the-version";
-  if (concerns === "lease") return "unknown-a-lease";
-  const isMissing = code === "iproute2/missing-file" || code === "fleet/no-configuration";
+function topicOfHop({ rule, cause = "" }: Hop): Topic {
+  if (rule !== HOP_RULE.notModelled) return "unknown-packet-filters";
+  if (cause === "lease") return "unknown-a-lease";
+  if (NEEDS_VERSION.test(cause)) return "unknown-the-version";
+  const isMissing = cause === "iproute2/missing-file" || cause === "fleet/no-configuration";
   return isMissing ? "unknown-state-is-missing" : "unknown-not-modelled";
 }
+
+/** The codes of issues that `versions` in the fleet file resolves. */
+const NEEDS_VERSION = /\/(?:(?:needs|route|script)-version|(?:length|forwarding)-by-release)$/;
 
 /** The entry for why there is no plan. */
 export function topicOfNoPlan({ result, findings, flows }: NoPlanView): Topic {

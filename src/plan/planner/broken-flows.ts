@@ -6,14 +6,13 @@ import type { BrokenFlow } from "./plan-outcome.js";
 import { type EndVerdicts, isDelivered, isLost, type RatedChange } from "./rate-flows.js";
 
 /** Why a flow to an address of no host is broken, which nobody has asked for by name. */
-export const LOSES_ROUTE =
-  "the host loses its route to networks outside the fleet; the address is a made-up sample of them";
+const OUTSIDE_LOSSES = {
+  route: "the host loses its route to networks outside the fleet; the address is a made-up sample of them",
+  filter: "this address stands for its network, and a rule drops what is sent there",
+};
 
 /** Why a change with flows of `findUnknownFlows` is not proved. */
 export const UNKNOWN_FLOWS = "Some flows depend on what is not modelled.";
-
-/** Why a flow to an address of no host is broken where the route is there. */
-export const GETS_FILTERED = "this address stands for its network, and a rule drops what is sent there";
 
 /**
  * Flows that work before and not after, to addresses that are still owned, where no invariant frees them; those whose end is
@@ -26,16 +25,17 @@ export function findBrokenFlows(rated: RatedChange, target: Snapshot): readonly 
   );
   const isThere = ({ to, pod, isService }: Flow): boolean =>
     isService === true || owned.has(to) || (pod !== undefined && rated.outside.includes(to));
-  const toAddresses = rated.kinds.flatMap(({ flow }) => {
+  const toAddresses = rated.kinds.flatMap(({ flow }): readonly BrokenFlow[] => {
     const { stated } = rated.rate(flow);
     const ends = rated.verdicts(flow);
     const wanted = wantedAtEnd(rated, flow, isThere(flow));
     if (ends === null || isKept(ends, wanted, stated !== null)) return [];
-    const filtered = ends.exits?.getsFiltered === true ? GETS_FILTERED : null;
-    const loss = ends.exits?.losesRoute === true ? LOSES_ROUTE : filtered;
-    const why = stated === null ? loss : (rated.invariantOf(flow)?.why ?? null);
-    const { before, after } = ends;
-    return [{ ...nameFlow(flow, rated), before, after, why }];
+    const { before, after, exits } = ends;
+    const broken = { ...nameFlow(flow, rated), before, after, why: null };
+    if (stated !== null) return [{ ...broken, why: rated.invariantOf(flow)?.why ?? null }];
+    if (!exits?.losesRoute && !exits?.getsFiltered) return [broken];
+    const outsideLoss = exits.losesRoute ? "route" : "filter";
+    return [{ ...broken, why: OUTSIDE_LOSSES[outsideLoss], outsideLoss }];
   });
   return [...toAddresses, ...findUnreachedHosts(rated).filter(({ after }) => !after.includes("unknown"))];
 }

@@ -21,13 +21,7 @@ import {
   type Tried,
 } from "#plan/search/index.js";
 import { askFlow } from "./ask-flow.js";
-import {
-  findBrokenFlows,
-  findUnknownFlows,
-  GETS_FILTERED,
-  LOSES_ROUTE,
-  UNKNOWN_FLOWS,
-} from "./broken-flows.js";
+import { findBrokenFlows, findUnknownFlows, UNKNOWN_FLOWS } from "./broken-flows.js";
 import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
 import { expectFlows } from "./expected-flows.js";
 import { findLostAttribute, findLostRouteOption } from "./find-lost-attribute.js";
@@ -185,9 +179,9 @@ function describeAll(broken: readonly BrokenFlow[], asked: MeasuredChange): stri
 }
 
 function describeBroken(broken: readonly BrokenFlow[]): string {
-  if (broken.some(({ why }) => why === null || why === GETS_FILTERED))
+  if (broken.some(({ why, outsideLoss }) => why === null || outsideLoss === "filter"))
     return "The target breaks flows that work today, and no invariant says that they may end.";
-  return broken.some(({ why }) => why === LOSES_ROUTE)
+  return broken.some(({ outsideLoss }) => outsideLoss === "route")
     ? "The target takes away the route to networks outside the fleet, and no invariant says that it may go."
     : "The target breaks an invariant of the fleet.";
 }

@@ -15,9 +15,6 @@ export { type BadState, findBadState } from "./bad-state.js";
 export {
   findBrokenFlows,
   findUnknownFlows,
-  GETS_FILTERED,
-  LOSES_ROUTE,
-  UNKNOWN_FLOWS,
 } from "./broken-flows.js";
 export { findCutGuests, findLastingLosses } from "./cut-guests.js";
 export { expectFlows } from "./expected-flows.js";

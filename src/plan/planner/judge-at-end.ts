@@ -5,6 +5,7 @@ import {
   type FlowKey,
   type FlowKind,
   type FlowResult,
+  HOP_RULE,
   judgeFlow,
   packetsOf,
   sortVerdicts,
@@ -122,7 +123,7 @@ export function findRule(worlds: readonly World[], flow: Flow): string | null {
 export function findDoubt(worlds: readonly World[], flow: Flow): string | null {
   for (const world of worlds) {
     const { hops, reasons } = traceFlow(world, flow);
-    const open = hops.find(({ rule }) => rule === "not modelled");
+    const open = hops.find(({ rule }) => rule === HOP_RULE.notModelled);
     if (open !== undefined) return `${open.host}: ${open.why}`;
     if (reasons?.[0] !== undefined) return reasons.join("; ");
   }

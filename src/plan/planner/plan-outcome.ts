@@ -64,6 +64,8 @@ export interface BrokenFlow extends Pick<Flow, "keptMtus" | "isService"> {
   readonly after: readonly Verdict[];
   /** The reason of the invariant that speaks of it, or null where it is the default one; of an unknown flow, what `rule` does not say of the cause. */
   readonly why: string | null;
+  /** Of a flow that leaves the fleet: it loses its route, or a filter drops it. Not in JSON output. */
+  readonly outsideLoss?: "route" | "filter";
 }
 
 /** The answer of `plan`. Only `proved` and `nothing-to-do` are plans. */

@@ -56,6 +56,7 @@ export { type CompiledHost, type CompiledLink, compileHost } from "./routing/com
 export { describeRoute } from "./routing/describe-route.js";
 export { routeOutput } from "./routing/output-route.js";
 export { lookupRoute } from "./routing/route-lookup.js";
+export { HOP_RULE } from "./routing/stop.js";
 export { isOpen, type Question } from "./walk/asked.js";
 export { buildChooser, type Chooser } from "./walk/chooser.js";
 export type { Hop } from "./walk/explanation.js";

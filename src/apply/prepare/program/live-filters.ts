@@ -11,13 +11,7 @@ import {
 } from "#model/index.js";
 import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
 import { clustersOf, invariantsOf, measuredOf, operatorOf, sshPortsOf } from "#plan/file/index.js";
-import {
-  buildProve,
-  findBrokenFlows,
-  GETS_FILTERED,
-  podLifeUnder,
-  rateMeasured,
-} from "#plan/planner/index.js";
+import { buildProve, findBrokenFlows, podLifeUnder, rateMeasured } from "#plan/planner/index.js";
 import { allowedStages, buildDemands, collectMembers, wholeStages } from "#plan/search/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { expectCells } from "./expected-cells.js";
@@ -92,7 +86,7 @@ function findProblems({ plan, states, phases, changes: byHost }: ReadyPlan): rea
   const broken = findBrokenFlows(rated, after).filter(
     (flow) =>
       (!flow.after.includes("unknown") && String(flow.before) !== String(flow.after)) ||
-      flow.why === GETS_FILTERED,
+      flow.outsideLoss === "filter",
   );
   if (broken.length > 0)
     return broken.map((flow) =>

@@ -1,6 +1,6 @@
 import { hostId, type Snapshot } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
-import { buildSnapshotWorld, type Hop, judgeFlow } from "#simulate/dataplane/index.js";
+import { buildSnapshotWorld, HOP_RULE, type Hop, judgeFlow } from "#simulate/dataplane/index.js";
 import type { Tone } from "../document/page.js";
 import { sentence, value } from "../document/words.js";
 import { fails, fateOf, type ShownFlow } from "./flow-set.js";
@@ -107,6 +107,6 @@ function describeVisit(hops: readonly Hop[], to: string | null): Step {
 function explainHop({ decision, rule, why }: Hop, to: string | null): readonly string[] {
   if (decision === "accept") return [];
   if (decision === "send" || decision === "forward") return [`Route: ${value(rule)}.`];
-  const end = rule === "neighbour cache" && to !== null ? `, which leads to ${value(to)}` : "";
+  const end = rule === HOP_RULE.neighbourCache && to !== null ? `, which leads to ${value(to)}` : "";
   return [`${sentence(rule).slice(0, -1)}: ${why}${end}.`];
 }

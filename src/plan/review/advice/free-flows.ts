@@ -15,9 +15,7 @@ import {
 } from "#model/ip/index.js";
 import {
   type BrokenFlow,
-  GETS_FILTERED,
   isOfCluster,
-  LOSES_ROUTE,
   type PlanIntent,
   type PlanOutcome,
   routeTo,
@@ -106,8 +104,8 @@ function explainSample(freeing: Invariant, lost: readonly BrokenFlow[], { hosts 
   const { from, to } = freeing;
   if (from.kind !== "host" || to.kind !== "prefix" || to.prefix.length !== 32) return freeing;
   const sample = formatIPv4(to.prefix.address);
-  const { why } = lost.find((flow) => flow.from === from.host && flow.to === sample) ?? {};
-  const host = why === LOSES_ROUTE || why === GETS_FILTERED ? hosts.get(from.host) : undefined;
+  const { outsideLoss } = lost.find((flow) => flow.from === from.host && flow.to === sample) ?? {};
+  const host = outsideLoss === undefined ? undefined : hosts.get(from.host);
   const route = host === undefined ? null : routeTo(compileHost(host), to.prefix.address);
   if (route === null) return freeing;
   const way =

@@ -1,6 +1,8 @@
 import {
   type Cluster,
   type Flow,
+  groupBy,
+  grouped,
   type HostId,
   hostId,
   type Invariant,
@@ -10,6 +12,7 @@ import {
   type StagedHost,
 } from "#model/index.js";
 import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+import { quoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import {
   type ExpectedFlow,
@@ -41,6 +44,7 @@ interface FreedFlow {
   readonly to: string;
   /** What it is now, meanwhile and after. */
   readonly fate: string;
+  readonly comesBack: boolean;
 }
 
 /** Flows that work now, fail at some time of the change, and may do so by an invariant, or because the proof leaves them out: nobody is promised them. */
@@ -81,6 +85,7 @@ export function findFreedFlows(
         why: invariant?.why ?? null,
         to: `\`${flow.to}\`${owner === undefined ? "" : ` (\`${owner}\`)`}`,
         fate,
+        comesBack: isDelivered(flow.after),
       },
     ];
   });
@@ -125,31 +130,18 @@ function partedMembers({ name, servers, agents }: Cluster, freed: readonly Freed
 }
 
 function byInvariant(freed: readonly FreedFlow[]): readonly Caveat[] {
-  return [...new Set(freed.map(({ why }) => why))].map((reason) => {
-    const own = freed.filter(({ why }) => why === reason);
-    return reason === null ? caveat.farSide(foldFlows(own)) : caveat.freed(reason, foldFlows(own));
-  });
+  return [...groupBy(freed, ({ why }) => why)].map(([why, own]) =>
+    why === null ? caveat.farSide(foldFlows(own)) : caveat.freed(why, foldFlows(own)),
+  );
 }
 
 /** Senders whose flows fare alike stand together, and so do their destinations; what comes back stands first: it is an outage. */
 function foldFlows(freed: readonly FreedFlow[]): readonly string[] {
-  const senders = new Map<string, Set<string>>();
-  for (const { from, to, fate } of freed) addTo(senders, `${fate}\n${to}`, `\`${from}\``);
-  const targets = new Map<string, Set<string>>();
-  for (const [key, from] of senders) {
-    const [fate = "", to = ""] = key.split("\n");
-    addTo(targets, `${fate}\n${[...from].join(", ")}`, to);
-  }
-  const lines = [...targets].map(([key, to]) => {
-    const [fate = "", from = ""] = key.split("\n");
-    return `${from} to ${[...to].join(", ")}: ${fate}`;
-  });
-  const isOutage = (line: string): number => Number(!line.endsWith("delivered after"));
-  return lines.sort((a, b) => isOutage(a) - isOutage(b));
-}
-
-function addTo(groups: Map<string, Set<string>>, key: string, value: string): void {
-  const group = groups.get(key);
-  if (group === undefined) groups.set(key, new Set([value]));
-  else group.add(value);
+  const targets = grouped(freed, ({ fate, to }) => `${fate} ${to}`).map((flows) => ({
+    ...flows[0],
+    senders: quoted(flows.map(({ from }) => from)),
+  }));
+  return grouped(targets, ({ fate, senders }) => `${fate} ${senders}`)
+    .toSorted(([a], [b]) => Number(b.comesBack) - Number(a.comesBack))
+    .map((alike) => `${alike[0].senders} to ${alike.map(({ to }) => to).join(", ")}: ${alike[0].fate}`);
 }

@@ -1,8 +1,9 @@
 import { type HostId, hostId, type KeptMtus, type MovingHost, type ServicePort } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { HOP_RULE } from "../routing/stop.js";
 import { isOpen, type Question } from "../walk/asked.js";
 import { buildChooser } from "../walk/chooser.js";
-import type { Hop } from "../walk/explanation.js";
+import type { Hop, SentRedirect } from "../walk/explanation.js";
 import type { Packet } from "../walk/packet.js";
 import { startWalk, type Walk } from "../walk/walk.js";
 import type { World } from "../walk/world.js";
@@ -56,6 +57,8 @@ export interface FlowResult {
   readonly backs: readonly (readonly HostId[])[];
   readonly hops: readonly Hop[];
   readonly findings: readonly string[];
+  /** The ICMP redirects among the findings; missing if there are none. Not in JSON output. */
+  readonly redirects?: readonly SentRedirect[];
   /** The size that was asked about; missing for small packets. */
   readonly size?: FlowSize;
   /** How large the packets of the shown way were in the end. */
@@ -144,6 +147,7 @@ function summarisePlain(world: World, key: FlowKey, { outcome, walk }: Walked): 
     backs: [back],
     hops: walk.hops ?? [],
     findings: [...walk.findings],
+    ...(walk.redirects.length > 0 && { redirects: walk.redirects }),
   };
 }
 
@@ -155,6 +159,7 @@ function summarise(world: World, key: FlowKey, outcomes: readonly Walked[]): Flo
   const candidates = outcomes.filter(({ outcome }) => knownVerdict(outcome) === verdict);
   const routing = sortVerdicts(candidates.map(({ outcome }) => outcome.verdict)).at(-1);
   const shown = candidates.find(({ outcome }) => outcome.verdict === routing);
+  const redirects = outcomes.flatMap(({ walk }) => walk.redirects);
   const filters = [
     ...new Set(outcomes.flatMap(({ outcome }) => outcome.questions.filter(isOpen).map(({ host }) => host))),
   ];
@@ -174,6 +179,7 @@ function summarise(world: World, key: FlowKey, outcomes: readonly Walked[]): Flo
     backs: distinct(outcomes.map(({ outcome }) => outcome.back.map(name))),
     hops: shown?.walk.hops ?? [],
     findings: [...new Set(outcomes.flatMap(({ walk }) => [...walk.findings]))],
+    ...(redirects.length > 0 && { redirects }),
     ...(key.size === undefined ? {} : { size: key.size }),
     ...(shown?.outcome.bytes === undefined ? {} : { bytes: shown.outcome.bytes }),
   };
@@ -211,7 +217,7 @@ function describeEnds(
 }
 
 function reasonsOf({ questions, hops }: Walk): readonly string[] {
-  const last = hops?.find(({ rule }) => rule === "not modelled");
+  const last = hops?.find(({ rule }) => rule === HOP_RULE.notModelled);
   return [
     ...questions.map(({ state, reason }) => `${state.host.id}: ${reason}`),
     ...(last === undefined ? [] : [`${last.host}: ${last.why}`]),

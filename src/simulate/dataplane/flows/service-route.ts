@@ -1,7 +1,8 @@
 import { formatIPv4 } from "#model/ip/index.js";
 import { routeOwnPacket } from "../hops/depart.js";
 import { firstTo } from "../walk/header.js";
-import { note, stateOf, type Walk } from "../walk/walk.js";
+import { noteStop } from "../walk/note-stop.js";
+import { stateOf, type Walk } from "../walk/walk.js";
 import type { Asking, Echo, Verdict } from "./echo.js";
 
 /**
@@ -13,16 +14,15 @@ export function walkToService(walk: Walk, asking: Asking): Echo {
 }
 
 function lookUp(walk: Walk, { host, to, port = { protocol: "tcp", number: 443 } }: Asking): Verdict {
-  const { isUncertain, doubt } = stateOf(walk, host);
-  const route = isUncertain
-    ? ({ kind: "unknown", why: doubt } as const)
-    : routeOwnPacket(walk, { host, source: null, destination: to, header: firstTo(port) });
+  const route =
+    stateOf(walk, host).doubt ??
+    routeOwnPacket(walk, { host, source: null, destination: to, header: firstTo(port) });
   if (route.kind === "unknown") {
-    note(walk, host, { link: null, decision: "unknown", rule: "not modelled", why: route.why });
+    noteStop(walk, host, null, route);
     return "unknown";
   }
   if (route.kind !== "drop") return "delivered";
   const why = `${route.why}, so kube-proxy never sees a packet for \`${formatIPv4(to)}\``;
-  note(walk, host, { link: null, decision: "drop", rule: route.rule, why });
+  noteStop(walk, host, null, { ...route, why });
   return "lost";
 }

@@ -4,6 +4,7 @@ import { VXLAN_BYTES } from "../layer2/domain-graph.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { isLocalAddress } from "../routing/route-lookup.js";
+import { HOP_RULE } from "../routing/stop.js";
 import { firstTo } from "../walk/header.js";
 import type { Packet } from "../walk/packet.js";
 import { domainOf, note, stateOf, type Walk } from "../walk/walk.js";
@@ -110,13 +111,13 @@ function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Car
     return dropped(
       walk,
       egress,
-      "no neighbour",
+      HOP_RULE.noNeighbour,
       `no entry for \`${formatIPv4(nextHop)}\`, and nobody hears a request on \`${link.name}\``,
     );
   }
   const remote = remoteOf(walk, egress, mac, peer);
   if (remote === null)
-    return dropped(walk, egress, "vxlan fdb", `no entry of \`${link.name}\` says where ${mac} is`);
+    return dropped(walk, egress, HOP_RULE.vxlan, `no entry of \`${link.name}\` says where ${mac} is`);
   if (type.local === null)
     return {
       kind: "unknown",
@@ -125,7 +126,7 @@ function carryVxlan(walk: Walk, egress: Egress, sendUnderlay: SendUnderlay): Car
   note(walk, host, {
     link: link.name,
     decision: "send",
-    rule: "vxlan fdb",
+    rule: HOP_RULE.vxlan,
     why: `${mac} is behind \`${formatIPv4(remote)}\`: the packet goes inside one from \`${formatIPv4(type.local)}\``,
   });
   // encap_bypass_if_local: what goes to an address of this host never leaves it, and no one looks at the inner MAC address.

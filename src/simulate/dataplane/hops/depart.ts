@@ -8,6 +8,7 @@ import { describeRoute } from "../routing/describe-route.js";
 import { type OutputRoute, routeOutput, vrfIsDown } from "../routing/output-route.js";
 import { ECHO_REQUEST } from "../walk/header.js";
 import type { Held, Station } from "../walk/held.js";
+import { noteStop } from "../walk/note-stop.js";
 import { ended, type Packet, type Sending, type Way } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
 import { selectDefault } from "./default-route.js";
@@ -33,7 +34,7 @@ type Usable = Extract<OutputRoute, { readonly source: IPv4 }>;
 export function departPacket(walk: Walk, sending: Sending): Departure {
   const { host, destination, header = ECHO_REQUEST, mark = 0 } = sending;
   const sender = stateOf(walk, host);
-  if (sender.isUncertain) return stop(walk, host, { kind: "unknown", why: sender.doubt });
+  if (sender.doubt !== null) return stop(walk, host, sender.doubt);
   const route = routeOwnPacket(walk, sending);
   if (!("source" in route)) return stop(walk, host, route);
   const packet = { source: route.source, destination, isError: sending.isError ?? false, header };
@@ -200,12 +201,7 @@ function loopbackOf({ links }: CompiledHost): CompiledLink | null {
 }
 
 function stop(walk: Walk, host: number, route: Exclude<OutputRoute, Usable>): Departure {
-  note(walk, host, {
-    link: null,
-    decision: route.kind,
-    rule: route.kind === "drop" ? route.rule : "not modelled",
-    why: route.why,
-  });
+  noteStop(walk, host, null, route);
   return route.kind === "drop" ? lost() : { kind: "ended", way: ended("unknown") };
 }
 

@@ -10,7 +10,9 @@ import { type InputRoute, routeInput } from "../routing/input-route.js";
 import { isRedirecting } from "../routing/redirect-rules.js";
 import { isLocalAddress, type PickPath } from "../routing/route-lookup.js";
 import { nextHopGateway } from "../routing/source-address.js";
+import type { Dropped, UnknownWay } from "../routing/stop.js";
 import type { Held } from "../walk/held.js";
+import { noteStop } from "../walk/note-stop.js";
 import type { Arrived, Packet, Place } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
 import { departBalanced } from "./depart.js";
@@ -44,7 +46,7 @@ export function receivePacket(walk: Walk, place: Arrived, arrived: Packet): Rece
   const state = stateOf(walk, host);
   const incoming = state.linkByName.get(link);
   if (state.isUncertain || incoming === undefined)
-    return stop(walk, place, { kind: "unknown", why: state.doubt || "the link is not known" });
+    return stop(walk, place, state.doubt ?? { kind: "unknown", why: "the link is not known" });
   const doubt = doubtRules(state, incoming);
   return doubt === null ? routePacket(walk, place, incoming, arrived) : stop(walk, place, doubt);
 }
@@ -92,17 +94,8 @@ function passPrerouting(walk: Walk, held: Held, incoming: CompiledLink): boolean
   );
 }
 
-function stop(
-  walk: Walk,
-  { host, link }: Place,
-  input: Extract<InputRoute, { readonly why: string }>,
-): Received {
-  note(walk, host, {
-    link,
-    decision: input.kind,
-    rule: input.kind === "drop" ? input.rule : "not modelled",
-    why: input.why,
-  });
+function stop(walk: Walk, { host, link }: Place, input: Dropped | UnknownWay): Received {
+  noteStop(walk, host, link, input);
   return input.kind === "drop" ? LOST : { kind: "end", end: "unknown" };
 }
 
@@ -198,10 +191,10 @@ function noteForward(walk: Walk, place: Place, { packet, route, isDirectSource }
   });
   const incoming = stateOf(walk, place.host).linkByName.get(place.link);
   if (route.link === place.link && isDirectSource && incoming?.sendsRedirects === true) {
-    const name = walk.world.hosts[place.host]?.id ?? "";
+    const name = stateOf(walk, place.host).host.id;
     const better = formatIPv4(route.gateway ?? packet.destination);
-    walk.findings.add(
-      `\`${name}\` sends a redirect to \`${formatIPv4(packet.source)}\`: new next hop \`${better}\` for \`${formatIPv4(packet.destination)}\``,
-    );
+    const text = `\`${name}\` sends a redirect to \`${formatIPv4(packet.source)}\`: new next hop \`${better}\` for \`${formatIPv4(packet.destination)}\``;
+    walk.findings.add(text);
+    walk.redirects.push({ host: name, text });
   }
 }

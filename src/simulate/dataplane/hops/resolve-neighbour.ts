@@ -3,6 +3,7 @@ import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import { type ArpAnswer, answerArp, arpSender } from "../routing/arp-answer.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
+import { HOP_RULE, type UnknownWay } from "../routing/stop.js";
 import type { Hop } from "../walk/explanation.js";
 import type { Held } from "../walk/held.js";
 import {
@@ -31,7 +32,7 @@ export interface Egress {
 export type Resolution =
   | { readonly kind: "resolved"; readonly mac: Mac }
   | { readonly kind: "failed" }
-  | { readonly kind: "unknown"; readonly why: string };
+  | UnknownWay;
 
 /** Finds the Ethernet address of the next hop: from the cache, else by ARP, where the kernel may be free to take any of several answers. */
 export function resolveNeighbour(walk: Walk, egress: Egress): Resolution {
@@ -53,7 +54,7 @@ function noteCached(walk: Walk, { host, link, nextHop }: Egress, mac: Mac): void
   note(walk, host, {
     link: link.name,
     decision: "resolve",
-    rule: isOld ? "stale neighbour" : "neighbour cache",
+    rule: isOld ? "stale neighbour" : HOP_RULE.neighbourCache,
     why: isOld ? `${why} still: \`${old.of}\` had the address, and nothing was flushed since` : why,
   });
 }
@@ -109,7 +110,7 @@ function chooseAnswer(walk: Walk, egress: Egress, { answers, domain, sender }: H
     const asked = formatIPv4(nextHop);
     const tenant = walk.world.owners.has(nextHop) ? undefined : findTenant(walk, domain, host);
     if (tenant !== undefined)
-      return { kind: "unknown", why: `\`${tenant}\` may have \`${asked}\` by a lease` };
+      return { kind: "unknown", why: `\`${tenant}\` may have \`${asked}\` by a lease`, cause: "lease" };
     const why = `nobody answered \`${formatIPv4(sender)}\` asking for \`${asked}\``;
     return failed(walk, egress, { why, unanswered: asked });
   }
@@ -141,7 +142,7 @@ interface Question {
 
 type Answers =
   | { readonly kind: "heard"; readonly answers: readonly Answer[]; readonly withheldBy: readonly Leg[] }
-  | { readonly kind: "unknown"; readonly why: string };
+  | UnknownWay;
 
 /** The answers that come back to the asker. */
 function collectAnswers(walk: Walk, question: Question): Answers {
@@ -179,7 +180,7 @@ function isHeard(walk: Walk, { domain, own }: Question, { leg, mac }: Answer): b
 function unknownAnswer(walk: Walk, asked: number, target: IPv4): Answers {
   const { host, doubt } = stateOf(walk, asked);
   const why = `whether \`${host.id}\` answers for \`${formatIPv4(target)}\` is not known`;
-  return { kind: "unknown", why: doubt === "" ? why : `${why}: ${doubt}` };
+  return doubt?.why ? { ...doubt, why: `${why}: ${doubt.why}` } : { kind: "unknown", why };
 }
 
 /** Asks one leg; a host that answers takes the sender into its cache. */
@@ -206,7 +207,7 @@ function failed(walk: Walk, egress: Egress, cause: Pick<Hop, "why" | "unanswered
   note(walk, egress.host, {
     link: egress.link.name,
     decision: "drop",
-    rule: "no neighbour",
+    rule: HOP_RULE.noNeighbour,
     ...cause,
   });
   return { kind: "failed" };

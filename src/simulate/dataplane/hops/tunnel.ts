@@ -1,4 +1,5 @@
 import type { LinkName } from "#model/index.js";
+import type { UnknownWay } from "../routing/stop.js";
 import type { Packet, Sending } from "../walk/packet.js";
 import type { Walk } from "../walk/walk.js";
 
@@ -14,7 +15,7 @@ export type Carried =
     }
   | { readonly kind: "lost" }
   | { readonly kind: "loop" }
-  | { readonly kind: "unknown"; readonly why: string };
+  | UnknownWay;
 
 /** How a packet of an own address reaches another one; the walk gives itself, so that a tunnel can send its outer packet. */
 export type SendUnderlay = (walk: Walk, from: Sending) => Carried;

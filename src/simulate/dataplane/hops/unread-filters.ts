@@ -2,6 +2,7 @@ import { type IPv4, UNSPECIFIED } from "#model/ip/index.js";
 import type { PortOnWay } from "../layer2/port-paths.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { selectAddress } from "../routing/source-address.js";
+import { HOP_RULE } from "../routing/stop.js";
 import type { Question } from "../walk/asked.js";
 import type { Packet, Place } from "../walk/packet.js";
 import { domainOf, note, stateOf, type Walk } from "../walk/walk.js";
@@ -33,7 +34,7 @@ export function ask(walk: Walk, host: number, asked: Asked): IPv4 {
   });
   const link = asked.outgoing ?? asked.incoming;
   const why = `${filter.issue.message} The packet is taken to pass as it is`;
-  note(walk, host, { link: link?.name ?? null, decision: "unknown", rule: "packet filter", why });
+  note(walk, host, { link: link?.name ?? null, decision: "unknown", rule: HOP_RULE.unreadFilter, why });
   if (!isTranslated) return asked.source;
   walk.translations.push({
     host,

@@ -3,6 +3,7 @@ import { release } from "../netfilter/hold.js";
 import { neighbourKey } from "../routing/compiled-host.js";
 import { isBroadcastAddress } from "../routing/route-lookup.js";
 import { ECHO_REQUEST } from "../walk/header.js";
+import { noteStop } from "../walk/note-stop.js";
 import { ended, MAX_HOPS, type Packet, type Place, type Sending, type Way } from "../walk/packet.js";
 import { domainOf, note, type Send, stateOf, type Walk } from "../walk/walk.js";
 import { departPacket } from "./depart.js";
@@ -56,13 +57,7 @@ export type CarriedPacket = HandedOver | ({ readonly kind: "heard"; readonly pac
 export function carryPacket(walk: Walk, egress: Egress, packet: Packet): CarriedPacket {
   if (isBroadcastHop(walk, egress)) return hearBroadcast(walk, egress, packet);
   const carried = handOver(walk, egress, packet, sendUnderlay);
-  if (carried.kind === "unknown")
-    note(walk, egress.host, {
-      link: egress.link.name,
-      decision: "unknown",
-      rule: "not modelled",
-      why: carried.why,
-    });
+  if (carried.kind === "unknown") noteStop(walk, egress.host, egress.link.name, carried);
   return carried;
 }
 

@@ -1,5 +1,6 @@
 import type { LinkName, WireguardLink, WireguardPeer } from "#model/index.js";
 import { contains, formatIPv4, type IPv4 } from "#model/ip/index.js";
+import { HOP_RULE } from "../routing/stop.js";
 import { firstTo } from "../walk/header.js";
 import type { Packet } from "../walk/packet.js";
 import { note, stateOf, type Walk } from "../walk/walk.js";
@@ -45,7 +46,7 @@ export function carryWireguard(
   note(walk, host, {
     link: own.name,
     decision: "send",
-    rule: "wireguard peer",
+    rule: HOP_RULE.wireguard,
     why: `\`${destination}\` is allowed to the peer at ${at}: the packet goes inside one to there`,
   });
   const header = firstTo({ protocol: "udp", number: endpoint.port }, own.port);

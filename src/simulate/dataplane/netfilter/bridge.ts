@@ -58,6 +58,7 @@ function enterBridge(
   if (isSeen === false || (isSeen === null && outgoing === null)) return true;
   if (isSeen === null) {
     const answer = walk.chooser.choose(2);
+    held.isMacInDoubt = true;
     askAbout(
       { walk, held, station },
       {

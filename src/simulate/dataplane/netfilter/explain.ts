@@ -49,6 +49,9 @@ export function noteFate(
   });
 }
 
+/** How nft names the link-layer header and its types, in an expression that is not modelled. */
+const NFT_ETHER = /\bether/;
+
 /** Something decides here that is not known. With an `answer` all its answers are followed, and this is that of the walk. */
 export function askAbout(
   passage: Passage,
@@ -79,7 +82,7 @@ export function askAbout(
       mark,
       tracked,
       connection?.mark,
-      /ether/i.test(what) ? sourceMac : null,
+      held.isMacInDoubt || NFT_ETHER.test(what) ? sourceMac : null,
     ]),
     ...(answer === undefined ? {} : { answer }),
   });

@@ -62,9 +62,9 @@ const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => Reading>>
   mark: ({ marks }) => marks.mark,
   "source-mac": (inspection) => {
     const { sourceMac } = inspection.held;
-    return sourceMac === "unknown" || isMadeUp(sourceMac)
-      ? unknown(inspection, "the sender's Ethernet address is not known")
-      : sourceMac;
+    if (sourceMac !== "unknown" && !isMadeUp(sourceMac)) return sourceMac;
+    inspection.held.isMacInDoubt = true;
+    return unknown(inspection, "the sender's Ethernet address is not known");
   },
   incoming: ({ station }) => station.incoming?.name ?? "",
   outgoing: ({ station }) => station.outgoing?.name ?? "",

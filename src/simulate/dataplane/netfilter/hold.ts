@@ -32,6 +32,7 @@ export function hold(
     hasOwner: false,
     tunnel: null,
     sourceMac: null,
+    isMacInDoubt: false,
     incomingPort: null,
     outgoingPort: null,
     isDiverted: false,

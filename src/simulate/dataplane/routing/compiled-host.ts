@@ -18,6 +18,7 @@ import {
   type Mac,
 } from "#model/ip/index.js";
 import { type CompiledLink, compileLink, isProxyLink } from "./compiled-link.js";
+import { stopAtIssue, type UnknownWay } from "./stop.js";
 
 export type { CompiledLink };
 
@@ -37,8 +38,8 @@ export interface CompiledHost {
   readonly ignoresEcho: boolean;
   /** Whether something about this host is not modelled. */
   readonly isUncertain: boolean;
-  /** Why, in words; empty where it is not. */
-  readonly doubt: string;
+  /** Why it is uncertain, or null. */
+  readonly doubt: UnknownWay | null;
   readonly leases: readonly Lease[];
   /** Whether its sysctls are not known at all, so that it may even be a proxy. */
   readonly hasUnknownSysctls: boolean;
@@ -141,8 +142,9 @@ class LazyHost implements CompiledHost {
     return this.host.unmodelled.some(({ concerns }) => concerns === undefined);
   }
 
-  get doubt(): string {
-    return this.host.unmodelled.find(({ concerns }) => concerns === undefined)?.message ?? "";
+  get doubt(): UnknownWay | null {
+    const issue = this.host.unmodelled.find(({ concerns }) => concerns === undefined);
+    return issue === undefined ? null : stopAtIssue(issue);
   }
 
   get hasUnknownSysctls(): boolean {

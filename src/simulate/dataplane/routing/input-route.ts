@@ -10,6 +10,7 @@ import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
 import { type Lookup, type LookupKey, lookupRoute, preferLink } from "./route-lookup.js";
 import { isDirect } from "./source-address.js";
+import { type Dropped, HOP_RULE, stopAtIssue, type UnknownWay } from "./stop.js";
 
 /** A packet, or an ARP request seen as one: from the asking address to the address asked for. */
 export interface Arrival extends Pick<LookupKey, "mark" | "pick" | "hear"> {
@@ -28,8 +29,8 @@ export type InputRoute =
       /** Whether the source is a direct neighbour on the incoming link: a redirect may be sent. */
       readonly isDirectSource: boolean;
     }
-  | { readonly kind: "drop"; readonly rule: string; readonly why: string }
-  | { readonly kind: "unknown"; readonly why: string };
+  | Dropped
+  | UnknownWay;
 
 /** What a host does with a packet that arrives; net/ipv4/route.c, ip_route_input_slow and __mkroute_input. */
 export function routeInput(host: CompiledHost, arrival: Arrival): InputRoute {
@@ -66,7 +67,7 @@ function routeLeased(host: CompiledHost, arrival: Arrival, found: Leased): Input
   if (isUnrouted(found) || (found.lease.kind !== "wired" && !incoming.forwards))
     return dropUnrouted(found, incoming);
   const way = findWayOut(host, found);
-  if (way === null) return { kind: "unknown", why: found.why };
+  if (way === null) return found;
   const validated = validateSource(host, arrival, way.out);
   return validated.kind === "valid" ? { kind: "forward", ...way, isDirectSource: false } : validated;
 }
@@ -89,10 +90,10 @@ function checkMartian(arrival: Arrival): InputRoute | null {
 
 function dropUnrouted(found: Lookup, incoming: CompiledLink): InputRoute {
   if (!incoming.forwards)
-    return drop("not local", `\`${incoming.name}\` does not forward and the destination is not local`);
+    return drop(HOP_RULE.notLocal, `\`${incoming.name}\` does not forward and the destination is not local`);
   if (found.kind === "refused")
     return drop(found.type, `a route or rule of type ${found.type} matches the destination`);
-  return drop("no route", "no route leads to the destination");
+  return drop(HOP_RULE.noRoute, "no route leads to the destination");
 }
 
 function acceptLocal(host: CompiledHost, arrival: Arrival, route: Route): InputRoute {
@@ -104,9 +105,9 @@ function acceptLocal(host: CompiledHost, arrival: Arrival, route: Route): InputR
 function forward(host: CompiledHost, arrival: Arrival, route: Route): InputRoute {
   if (!arrival.incoming.forwards) {
     const doubt = host.host.unmodelled.find(({ concerns }) => concerns === "forwarding");
-    if (doubt !== undefined) return { kind: "unknown", why: doubt.message };
+    if (doubt !== undefined) return stopAtIssue(doubt);
     return drop(
-      "not local",
+      HOP_RULE.notLocal,
       `\`${arrival.incoming.name}\` does not forward and the destination is not local`,
     );
   }
@@ -181,7 +182,7 @@ function validateLoosely(host: CompiledHost, byLink: Lookup, out: CompiledLink |
 function validateLeased(host: CompiledHost, incoming: CompiledLink, back: Leased): Validation {
   const { link } = back.lease;
   const isSure = incoming.rpFilter === 0 || (isLeasedDefault(back.route) && !isLeased(host, incoming));
-  if (link === incoming.name || back.isContested || !isSure) return { kind: "unknown", why: back.why };
+  if (link === incoming.name || back.isContested || !isSure) return back;
   if (hasNoAddress(host, incoming)) return lastResort(incoming, "the link has no address");
   if (incoming.rpFilter !== 1) return { kind: "valid", isDirect: false };
   return drop("rp_filter 1", `the route back to the source leaves by \`${link}\`, not \`${incoming.name}\``);

@@ -10,11 +10,10 @@ import {
 import { contains, type IPv4 } from "#model/ip/index.js";
 import type { CompiledHost } from "./compiled-host.js";
 import { type CompiledLink, compileLink } from "./compiled-link.js";
+import type { UnknownWay } from "./stop.js";
 
 /** A look-up that a lease decides. */
-export interface Leased {
-  readonly kind: "unknown";
-  readonly why: string;
+export interface Leased extends UnknownWay {
   readonly lease: Lease;
   readonly route: LeasedRoute;
   /** A route of the files, or of a lease on a shared wire, may win as well. */
@@ -73,7 +72,7 @@ export function findLeasedRule({ leases }: CompiledHost, priority: number, desti
 
 function decidedBy(lease: Lease, route: LeasedRoute, isContested: boolean): Leased {
   const why = `the lease of \`${lease.link}\` decides the way, and is not in the files`;
-  return { kind: "unknown", why, lease, route, isContested };
+  return { kind: "unknown", why, cause: "lease", lease, route, isContested };
 }
 
 /** The route and the link by which a packet leaves the fleet. */

@@ -10,6 +10,7 @@ import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findWayOut, isUnrouted, type Leased } from "./leased-route.js";
 import { type LookupKey, lookupRoute } from "./route-lookup.js";
 import { sourceFor } from "./source-address.js";
+import { type Dropped, HOP_RULE, type UnknownWay } from "./stop.js";
 
 export type OutputRoute =
   | { readonly kind: "local"; readonly source: IPv4; readonly route: Route }
@@ -26,8 +27,8 @@ export type OutputRoute =
       readonly route: Route;
       readonly out: CompiledLink;
     }
-  | { readonly kind: "drop"; readonly rule: string; readonly why: string }
-  | { readonly kind: "unknown"; readonly why: string };
+  | Dropped
+  | UnknownWay;
 
 /** What decides beside the addresses. */
 interface Choices extends Pick<LookupKey, "mark" | "pick" | "hear" | "vrf"> {
@@ -92,16 +93,20 @@ function refuseOutput(
 
 /** The end of a host's own packet in a VRF that is down. */
 export function vrfIsDown({ name }: Link): OutputRoute {
-  return { kind: "drop", rule: "no route", why: `the VRF \`${name}\` is down` };
+  return { kind: "drop", rule: HOP_RULE.noRoute, why: `the VRF \`${name}\` is down` };
 }
 
-const NO_ROUTE: OutputRoute = { kind: "drop", rule: "no route", why: "no route leads to the destination" };
+const NO_ROUTE: OutputRoute = {
+  kind: "drop",
+  rule: HOP_RULE.noRoute,
+  why: "no route leads to the destination",
+};
 
 /** Nobody knows the leased address: another one of the host stands for it, as nothing comes back to either. */
 function followLease(host: CompiledHost, found: Leased, source: IPv4 | null): OutputRoute {
   if (isUnrouted(found)) return NO_ROUTE;
   const way = findWayOut(host, found);
-  if (way === null) return { kind: "unknown", why: found.why };
+  if (way === null) return found;
   return { kind: "out", source: source ?? sourceFor(host, way.route, way.out), ...way };
 }
 

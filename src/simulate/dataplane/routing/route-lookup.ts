@@ -3,6 +3,7 @@ import { contains, formatPrefix, type IPv4 } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "./compiled-host.js";
 import { findLeased, findLeasedRule, type Leased } from "./leased-route.js";
 import { findPeerRoute, type Hear } from "./peer-route.js";
+import type { UnknownWay } from "./stop.js";
 import { doubtInVrf } from "./vrf-rules.js";
 
 /** What a look-up is asked for; `source` is 0.0.0.0 where a new packet has none yet. */
@@ -44,7 +45,7 @@ export type Lookup =
       readonly route: Route | null;
     }
   | { readonly kind: "none" }
-  | { readonly kind: "unknown"; readonly why: string }
+  | UnknownWay
   | Leased;
 
 const NONE: Lookup = { kind: "none" };

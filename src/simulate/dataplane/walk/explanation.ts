@@ -8,10 +8,18 @@ export interface Hop {
   readonly decision: "send" | "resolve" | "receive" | "forward" | "translate" | "accept" | "drop" | "unknown";
   readonly rule: string;
   readonly why: string;
+  /** Of an unknown way: `lease`, or the code of the issue that is to blame. Not in JSON output. */
+  readonly cause?: string;
   /** The address that the host asked for on its link, where nobody answered. */
   readonly unanswered?: string;
   /** Where a rule or policy of a packet filter decided: its place, and the packet as it saw it. */
   readonly filter?: FilterHop;
+}
+
+/** An ICMP redirect: who sends it, and its line among the findings of the flow. */
+export interface SentRedirect {
+  readonly host: HostId;
+  readonly text: string;
 }
 
 /** A decision of a packet filter. */

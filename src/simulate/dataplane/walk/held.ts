@@ -24,6 +24,8 @@ export interface Held {
   tunnel: CompiledLink | null;
   /** Of the frame that brought it; null where none did. */
   sourceMac: Mac | "unknown" | null;
+  /** An unknown answer of its rules may depend on `sourceMac`. */
+  isMacInDoubt: boolean;
   /** Ports of a bridge that hands its frames to the IP hooks. With an incoming one PREROUTING is behind it. */
   incomingPort: LinkName | null;
   outgoingPort: LinkName | null;

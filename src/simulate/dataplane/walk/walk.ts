@@ -7,7 +7,7 @@ import type { Recalled } from "../memory/recollection.js";
 import { type CompiledHost, type CompiledLink, neighbourKey } from "../routing/compiled-host.js";
 import type { Carrying, Question, Translation } from "./asked.js";
 import type { Chooser } from "./chooser.js";
-import { asUnstated, type Hop } from "./explanation.js";
+import { asUnstated, type Hop, type SentRedirect } from "./explanation.js";
 import type { Connection } from "./held.js";
 import type { Packet, Sending, Way } from "./packet.js";
 import type { World } from "./world.js";
@@ -74,6 +74,7 @@ export interface Walk {
   /** null where no explanation is wanted. */
   hops: Hop[] | null;
   readonly findings: Set<string>;
+  readonly redirects: SentRedirect[];
   layer2: Layer2 | null;
   /** Grows with each thing learnt: two equal positions of a packet are a loop only if nothing was learnt between them. */
   version: number;
@@ -139,6 +140,7 @@ export function startWalk(world: World, chooser: Chooser, isTraced: boolean): Wa
     chosen: null,
     hops: isTraced ? [] : null,
     findings: new Set(),
+    redirects: [],
     layer2: null,
     version: 0,
   };

@@ -1,0 +1,33 @@
+import type { Issue } from "#model/index.js";
+
+/** The values of a hop's `rule` that code decides by. JSON output has them, so they do not change. */
+export const HOP_RULE = {
+  notModelled: "not modelled",
+  unreadFilter: "packet filter",
+  noRoute: "no route",
+  noNeighbour: "no neighbour",
+  notLocal: "not local",
+  neighbourCache: "neighbour cache",
+  vxlan: "vxlan fdb",
+  wireguard: "wireguard peer",
+} as const;
+
+/** The kernel drops the packet. */
+export interface Dropped {
+  readonly kind: "drop";
+  readonly rule: string;
+  readonly why: string;
+}
+
+/** The packet cannot be followed any further. */
+export interface UnknownWay {
+  readonly kind: "unknown";
+  readonly why: string;
+  /** `lease`, or the code of the issue that is to blame. */
+  readonly cause?: string;
+}
+
+/** Stops at something that a reader could not model. */
+export function stopAtIssue({ message, code }: Issue): UnknownWay {
+  return { kind: "unknown", why: message, cause: code };
+}
