@@ -47,11 +47,9 @@ it.each(HEALTHY)("Nothing is likely where %s", (_, text = "") => {
 describe("A diagnosis", () => {
   const caseOf = (name: string): string => CASES.find((each) => each.name === name)?.fault ?? "";
 
-  it("has a case and a place in the manual for each class", () => {
-    const classes = RULES.map((rule) => rule.class);
+  it("has a case for each class", () => {
+    const classes = RULES.map(([name]) => name);
     expect(new Set(CASES.map(({ name }) => name))).toEqual(new Set(classes));
-    const page = read("../../../docs/diagnose-paste.md");
-    expect(classes.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
   });
 
   it("misses the deciding command, unless it is certain", () => {

@@ -1,6 +1,7 @@
 import { maskOutput } from "#formats/secrets/index.js";
 import { grouped } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
+import { FAULTS } from "./catalog/faults.js";
 import { type Cause, type Diagnosis, type Quote, SURE } from "./diagnosis.js";
 import { findLostPings } from "./lost-pings.js";
 import { findMissing, findPasted } from "./missing.js";
@@ -20,8 +21,8 @@ export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
   const evidence = buildEvidence(
     texts.flatMap((each) => parsePieces({ ...each, text: maskOutput(each.text) })),
   );
-  const causes = RULES.flatMap((rule) =>
-    distinct(inOrder(rule.find(evidence).map((each) => weigh(rule, each))), ({ hosts }) =>
+  const causes = RULES.flatMap(([fault, find]) =>
+    distinct(inOrder(find(evidence).map((each) => weigh(fault, each))), ({ hosts }) =>
       hosts.toSorted().join(),
     ).slice(0, MAX_OF_CLASS),
   );
@@ -47,20 +48,22 @@ export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
 }
 
 function causeOf(cause: Weighed, evidence: Evidence): Cause {
-  const { rule, suspicion, hosts, doubt } = cause;
+  const { fault, command, suspicion, hosts, doubt } = cause;
   const pasted = findPasted(cause, evidence);
   const lines = chooseLines(suspicion.lines);
-  const [command, shows] = rule.decide;
+  const { title, checks = [], rival, decide } = FAULTS[fault];
   return {
-    class: rule.class,
+    class: fault,
+    title,
+    checks,
     hosts,
     addresses: distinct(lines.flatMap(({ text }) => cidrsIn(text))),
     interfaces: findInterfaces(lines, evidence),
     sure: SURE[doubt] ?? "possible",
     summary: `${suspicion.basis === "sign" ? "A guess: " : ""}${suspicion.summary}`,
     evidence: lines.map(quote),
-    rival: { summary: rule.rival, against: suspicion.against ?? null },
-    decide: { command: suspicion.command ?? command, shows, ...(pasted.length === 0 ? {} : { pasted }) },
+    rival: { summary: rival, against: suspicion.against ?? null },
+    decide: { command, shows: decide[1], ...(pasted.length === 0 ? {} : { pasted }) },
   };
 }
 

@@ -22,6 +22,10 @@ interface IntendedLoss extends Pick<Symptom, "from" | "to" | "address" | "probe"
 /** One explanation. */
 export interface Cause {
   readonly class: string;
+  /** The class in words. */
+  readonly title?: string;
+  /** The names under which `check` reports this class of fault, or the risk of it. */
+  readonly checks?: readonly string[];
   readonly hosts: readonly string[];
   /** Of a paste: the IPv4 addresses and networks in its evidence. */
   readonly addresses?: readonly string[];

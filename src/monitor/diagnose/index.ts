@@ -6,6 +6,7 @@
  * Law: every cause shows its evidence and names a rival; what is not certain says what is missing; a way out has passed check and plan.
  *
  * Folders:
+ * - `catalog`: every class of fault, with its title, checks, alternative cause and confirming command.
  * - `paste`: splits a paste at its prompts, and reads its lines as facts.
  * - `rules`: one rule for each class of fault, in files by subject.
  * - `scene`: a fleet as it was found, and its symptoms.

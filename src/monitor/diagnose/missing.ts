@@ -42,11 +42,11 @@ interface Deciding {
   readonly lacking: readonly string[];
 }
 
-function lookForAnswers({ rule, hosts, suspicion }: Weighed, { pieces }: Evidence): readonly Deciding[] {
-  const quoted = new Set(suspicion.lines.map(({ piece }) => piece));
-  return (suspicion.command ?? rule.decide[0]).split("; ").map((command) => {
+function lookForAnswers(cause: Weighed, { pieces }: Evidence): readonly Deciding[] {
+  const quoted = new Set(cause.suspicion.lines.map(({ piece }) => piece));
+  return cause.command.split("; ").map((command) => {
     const having = pieces.filter((piece) => answers(piece, command, quoted.has(piece)));
-    const lacking = hosts.filter((host) => !having.some((piece) => piece.host === host));
+    const lacking = cause.hosts.filter((host) => !having.some((piece) => piece.host === host));
     return { command, lacking, isPasted: having.length > 0 && lacking.length === 0 };
   });
 }

@@ -1,9 +1,12 @@
+import { FAULTS, type FaultClass } from "./catalog/faults.js";
 import { isOfNobody } from "./paste/pieces.js";
-import { distinct, type Rule, type Suspicion } from "./rules/rule.js";
+import { distinct, type Suspicion } from "./rules/rule.js";
 
 /** What a rule has found, with how sure it is. */
 export interface Weighed {
-  readonly rule: Rule;
+  readonly fault: FaultClass;
+  /** The command that would confirm it. */
+  readonly command: string;
   readonly suspicion: Suspicion;
   readonly hosts: readonly string[];
   readonly doubt: number;
@@ -11,14 +14,15 @@ export interface Weighed {
 }
 
 /** What was only told is one step less sure. */
-export function weigh(rule: Rule, suspicion: Suspicion): Weighed {
+export function weigh(fault: FaultClass, suspicion: Suspicion): Weighed {
   const pieces = distinct(suspicion.lines.map(({ piece }) => piece));
   const blamed = suspicion.lines.filter(({ piece }) => !piece.isGood);
   const placed = blamed.filter((line) => !isOfNobody(line));
   const hosts = suspicion.hosts ?? (placed.length > 0 ? placed : blamed).map(({ piece }) => piece.host);
   const hearsay = pieces.every(({ isTold }) => isTold) ? 1 : 0;
   const doubt = { proof: 0, fault: 1, sign: 2 }[suspicion.basis] + hearsay;
-  return { rule, suspicion, hosts: distinct(hosts), doubt, pieces: pieces.length };
+  const command = suspicion.command ?? FAULTS[fault].decide[0];
+  return { fault, command, suspicion, hosts: distinct(hosts), doubt, pieces: pieces.length };
 }
 
 /** By how sure they are, then by how many pieces of the paste they explain. */

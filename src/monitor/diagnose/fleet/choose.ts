@@ -1,4 +1,5 @@
 import type { Cause } from "../diagnosis.js";
+import { faultOf } from "../hypotheses/hypothesis.js";
 import { type Flow, flowText } from "../scene/flows.js";
 import type { Weighed } from "./weigh.js";
 
@@ -91,7 +92,7 @@ function howSure(cause: Weighed, rival: Weighed | undefined): Cause["sure"] {
 
 function describeRival(cause: Weighed, rival: Weighed | undefined): Cause["rival"] {
   if (rival === undefined)
-    return { summary: cause.hypothesis.rival, against: cause.hypothesis.shown ?? null };
+    return { summary: faultOf(cause.hypothesis).rival, against: cause.hypothesis.shown ?? null };
   const { summary } = rival.hypothesis;
   const [working] = rival.against;
   if (working !== undefined)

@@ -3,7 +3,7 @@ import { formatIPv4 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { Cause, Diagnosis, Quote, Symptom } from "../diagnosis.js";
 import { SUSPECTS } from "../hypotheses/all.js";
-import { some } from "../hypotheses/hypothesis.js";
+import { faultOf, some } from "../hypotheses/hypothesis.js";
 import type { Fact } from "../scene/fact.js";
 import { type Flow, flowText, probeText } from "../scene/flows.js";
 import { buildScene, type Scene } from "../scene/scene.js";
@@ -32,19 +32,22 @@ export function diagnoseNetwork({ network, answers, tryChange }: Findings): Diag
   const intended = barred.map(([flow, rule]) => ({ ...nameFlow(flow), rule: quoteOf(rule) }));
   const hypotheses = SUSPECTS.flatMap((suspect) => suspect(scene, observed));
   const chosen = choose(weigh(scene.snapshot, hypotheses, observed), symptoms);
-  const causes = chosen.map(
-    ({ hypothesis, sure, rival, explained }, place): Cause => ({
+  const causes = chosen.map(({ hypothesis, sure, rival, explained }, place): Cause => {
+    const { title, checks, decide } = faultOf(hypothesis);
+    return {
       class: hypothesis.class,
+      title,
+      checks,
       hosts: hypothesis.hosts,
       sure,
       summary: printable(hypothesis.summary),
       evidence: hypothesis.evidence.slice(0, MAX_EVIDENCE).map(quoteOf),
       rival: { ...rival, summary: printable(rival.summary) },
-      decide: { command: hypothesis.decide[0], shows: hypothesis.decide[1] },
+      decide: { command: decide[0], shows: decide[1] },
       explains: { symptoms: explained.length, of: symptoms.length },
       ...(place < MAX_WAYS_OUT ? findWayOut(network, hypothesis, tryChange) : { wayOut: null }),
-    }),
-  );
+    };
+  });
   const count = (list: (host: Host) => readonly unknown[]): number =>
     scene.hosts.reduce((sum, host) => sum + list(host).length, 0);
   return {
@@ -137,7 +140,7 @@ function findUnexplained(
   return [
     ...(first === undefined || first.sure === "certain"
       ? []
-      : [`the output of \`${first.hypothesis.decide[0]}\``]),
+      : [`the output of \`${faultOf(first.hypothesis).decide[0]}\``]),
     ...left
       .slice(0, 1)
       .map(

@@ -10,11 +10,12 @@ import {
   type Operation,
 } from "#model/index.js";
 import { broadcastOf, contains, formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
+import { shellQuote } from "#model/text/index.js";
 import { isSet } from "#simulate/live/index.js";
 import type { Fact } from "../scene/fact.js";
 import { dependsOn } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Hypothesis, majority, type Step, type Suspect, some, word } from "./hypothesis.js";
+import { type Hypothesis, majority, type Step, type Suspect, some } from "./hypothesis.js";
 
 /** Another prefix length, an address that is gone, and one that two hosts have. */
 export const suspectAddresses: Suspect = (scene) => [
@@ -88,8 +89,6 @@ function otherPrefix(scene: Scene, placed: Placed, { length, fact, isDrift }: Ri
     standing: isDrift ? "drift" : "oddity",
     summary: `\`${host.id}\` has ${addressText(address)}, and ${isDrift ? "its files say" : "its neighbours have"} /${length}. It takes ${mistake}.`,
     evidence: [factOf(placed), fact],
-    rival: "The prefix is meant, and a route or proxy that went with it is gone.",
-    decide: [`ip -4 route show dev ${word(address.link)}`, `a route of the kernel for /${address.length}`],
     mend: [{ host: host.id, operations }],
   };
 }
@@ -117,11 +116,8 @@ function double(scene: Scene, holders: Group<Placed>): Hypothesis {
     standing: "fault",
     summary: `${some(ordered)} have ${isVirtual ? "the virtual address " : ""}${formatIPv4(ip)} in one segment, so whoever answers ARP gets its traffic.${owner}`,
     evidence: holders.map(factOf),
-    rival: isVirtual
-      ? "The address was moving while the hosts were read."
-      : "They are in different segments, and the wiring of the fleet file is wrong.",
     decide: [
-      `arping -D -c 2 -I ${word(link)} ${formatIPv4(ip)}`,
+      `arping -D -c 2 -I ${shellQuote(link)} ${formatIPv4(ip)}`,
       `on \`${holders[0].host.id}\` an answer of another host`,
     ],
     shown: scene.answers.heard.some((heard) => heard.ip === ip && heard.macs.length > 1)
@@ -165,11 +161,7 @@ function findGone(scene: Scene, host: Host): readonly Hypothesis[] {
         [host.id, "configuration", addressText(address)],
         ...held.map((each) => factOf({ host, address: each })),
       ],
-      rival: "The files were edited, and are not in force yet.",
-      decide: [
-        `journalctl -b --grep ${formatIPv4(address.ip)}`,
-        "that the host had the address, and who took it away",
-      ],
+      values: { ADDRESS: formatIPv4(address.ip) },
       mend: [
         {
           host: host.id,
@@ -194,11 +186,6 @@ function findOrphans(scene: Scene): readonly Hypothesis[] {
       evidence: scene.hosts.flatMap(({ id }): readonly Fact[] =>
         hosts.includes(id) ? [[id, "ip address", `no ${formatIPv4(vip)}`]] : [],
       ),
-      rival: "A load balancer outside the fleet has it, and is down.",
-      decide: [
-        "journalctl -u keepalived -n 30",
-        "that no server is MASTER (kube-vip: see the log of its pods)",
-      ],
       loses: ({ to }) => to === vip,
     } satisfies Hypothesis;
   });

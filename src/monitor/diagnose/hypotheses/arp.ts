@@ -12,11 +12,12 @@ import {
   readSysctl,
 } from "#model/index.js";
 import { formatIPv4, type Mac } from "#model/ip/index.js";
+import { shellQuote } from "#model/text/index.js";
 import { answerArp, compileHost } from "#simulate/dataplane/index.js";
 import type { Fact } from "../scene/fact.js";
 import { dependsOn, touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Hypothesis, mended, type Step, type Suspect, some, word } from "./hypothesis.js";
+import { type Hypothesis, mended, type Step, type Suspect, some } from "./hypothesis.js";
 
 /** Who else answers for an address, and entries of neighbour tables that lead elsewhere. */
 export const suspectArp: Suspect = (scene) =>
@@ -135,7 +136,7 @@ function addressesText(astray: readonly Astray[]): string {
 }
 
 function ask({ owner: { link, address } }: Pick<Astray, "owner">): string {
-  return `arping -b -c 3 -I ${word(link.name)} ${formatIPv4(address.ip)}`;
+  return `arping -b -c 3 -I ${shellQuote(link.name)} ${formatIPv4(address.ip)}`;
 }
 
 interface Proxy extends Placed {
@@ -230,7 +231,7 @@ function stranger(astray: Group<Astray>): Hypothesis {
     evidence: evidenceOf(astray),
     rival: "The entries are from a machine that had the address before.",
     decide: [
-      `arping -D -c 2 -I ${word(owner.link.name)} ${formatIPv4(owner.address.ip)}`,
+      `arping -D -c 2 -I ${shellQuote(owner.link.name)} ${formatIPv4(owner.address.ip)}`,
       `on \`${owner.host.id}\` an answer of ${mac}; the switch knows its port`,
     ],
     shown: shownBy(astray),
@@ -247,8 +248,7 @@ function foreign(astray: Group<Astray>): Hypothesis {
     standing: "fault",
     summary: `On ${some(holders)} the ${entry?.state === "permanent" ? "permanent " : ""}entry for ${formatIPv4(owner.address.ip)} leads to ${mac}, which is not \`${owner.host.id}\`.`,
     evidence: evidenceOf(astray),
-    rival: `Somebody answers ARP with ${mac} now and then, and the entry comes back.`,
-    decide: [ask(astray[0]), `answers of \`${owner.host.id}\` alone`],
+    values: { LINK: owner.link.name, ADDRESS: formatIPv4(owner.address.ip), HOST: owner.host.id, MAC: mac },
     mend: forget(astray),
   };
 }
@@ -282,11 +282,7 @@ function findClones(lan: readonly Placed[]): readonly Hypothesis[] {
       standing: "fault",
       summary: `${some(hosts)} have the Ethernet address ${same[0].link.mac} in one segment: the switch moves it to the port of whoever spoke last.`,
       evidence: same.map(({ host, link }): Fact => [host.id, "ip link", `${link.name} has ${link.mac}`]),
-      rival: "They are in different segments, and the wiring of the fleet file is wrong.",
-      decide: [
-        `bridge monitor fdb | grep ${same[0].link.mac}`,
-        "on the switch or hypervisor that the address changes its port",
-      ],
+      values: { MAC: String(same[0].link.mac) },
       mayLose: (flow) => hosts.some((host) => touches(flow, host)),
     } satisfies Hypothesis;
   });

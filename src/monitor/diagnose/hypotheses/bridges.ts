@@ -1,6 +1,7 @@
 import { addressesOfLink, type Host, isClusterLink, type Link, portsOfLink } from "#model/index.js";
+import { shellQuote } from "#model/text/index.js";
 import type { Scene } from "../scene/scene.js";
-import { type Hypothesis, type Suspect, word } from "./hypothesis.js";
+import type { Hypothesis, Suspect } from "./hypothesis.js";
 
 /** Ports that have left their bridge or are narrower than its others, and entries that lead to the wrong one. */
 export const suspectBridges: Suspect = (scene, { symptoms }) =>
@@ -34,8 +35,7 @@ function leftBridge({ id }: Host, port: Link, bridge: Link): Hypothesis {
     standing: "oddity",
     summary: `\`${port.name}\` of \`${id}\` is in no bridge, and in \`${bridge.name}\` it would carry what is lost. A bridge that is made anew loses the ports of guests.`,
     evidence: [[id, "ip link", `${port.name} has no master`]],
-    rival: "The port belongs to a bridge that is gone.",
-    decide: [`journalctl -k --grep ${word(port.name)}`, "that it left the bridge when the outage began"],
+    values: { LINK: port.name },
     mend: [{ host: id, operations: [{ kind: "link-master", link: port.name, master: bridge.name }] }],
   };
 }
@@ -52,7 +52,7 @@ function findNarrowPorts({ id }: Host, ports: readonly Link[]): readonly Hypothe
       summary: `The port \`${port.name}\` of \`${id}\` has the MTU ${port.mtu}, and \`${widest.name}\` of the same bridge ${widest.mtu}: larger frames are dropped there.`,
       evidence: [port, widest].map(({ name, mtu }) => [id, "ip link", `${name} mtu ${mtu}`] as const),
       rival: "The MTU is meant, and the host behind the port has not got it.",
-      decide: [`ip -s -s link show ${word(port.name)}`, "dropped frames that grow"],
+      decide: [`ip -s -s link show ${shellQuote(port.name)}`, "dropped frames that grow"],
       mend: [{ host: id, operations: [{ kind: "link-mtu", link: port.name, mtu: widest.mtu }] }],
     }));
 }
@@ -71,8 +71,7 @@ function findBridgeEntries({ lans }: Scene, { id, fdb }: Host): readonly Hypothe
       standing: "oddity",
       summary: `The bridge \`${entry.master}\` of \`${id}\` sends frames for \`${owner.host.id}\` (${entry.mac}) to the port \`${entry.link}\`, where it is not.`,
       evidence: [[id, "bridge fdb", `${entry.mac} dev ${entry.link} master ${entry.master} static`]],
-      rival: "The host is behind that port, and the wiring of the fleet file is wrong.",
-      decide: [`tcpdump -eni any ether src ${entry.mac}`, "its frames at another port"],
+      values: { MAC: entry.mac },
       mend: [{ host: id, operations: [{ kind: "fdb-delete", entry }] }],
     } satisfies Hypothesis;
   });

@@ -25,7 +25,7 @@ interface Drop extends NonNullable<Hop["filter"]> {
   readonly flow: Flow;
 }
 
-function classOf({ carrying, hook }: Drop): string {
+function classOf({ carrying, hook }: Drop): Hypothesis["class"] {
   if (carrying === "tunnel") return "vxlan-port-blocked";
   return hook === "forward" ? "forward-drop" : "host-firewall-drops-cluster-ports";
 }

@@ -38,8 +38,6 @@ function otherGateway(
       [id, "ip route", routeText(route)],
       [model.host.id, "ip route", routeText(model.route)],
     ],
-    rival: "The gateway is meant, and is down.",
-    decide: ["ip neigh", "no entry for the gateway, or that of a host which does not route"],
     mend: [
       {
         host: id,

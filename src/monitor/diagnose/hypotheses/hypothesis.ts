@@ -7,7 +7,8 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
-import { quoted, quotedAnd, shellCommand } from "#model/text/index.js";
+import { quoted, quotedAnd, shellQuote } from "#model/text/index.js";
+import { FAULTS, type Fault, type FaultClass } from "../catalog/faults.js";
 import type { Fact } from "../scene/fact.js";
 import type { Flow } from "../scene/flows.js";
 import type { Scene } from "../scene/scene.js";
@@ -15,7 +16,7 @@ import type { Observed } from "../scene/symptoms.js";
 
 /** Something that may be the matter, in a form that the simulator can judge. */
 export interface Hypothesis {
-  readonly class: string;
+  readonly class: FaultClass;
   readonly hosts: readonly HostId[];
   /**
    * `fault`: it was seen, and is wrong whatever works. `drift`: it was seen, and the host's files say otherwise. `oddity`: it was seen, and
@@ -24,9 +25,11 @@ export interface Hypothesis {
   readonly standing: "fault" | "drift" | "oddity" | "guess";
   readonly summary: string;
   readonly evidence: readonly Fact[];
-  /** Another cause with the same symptoms, for where no other hypothesis is one. */
-  readonly rival: string;
-  readonly decide: readonly [command: string, shows: string];
+  /** These replace the catalogue's, if the collected state already answers those or calls for more specific ones. */
+  readonly rival?: Fault["rival"];
+  readonly decide?: Fault["decide"];
+  /** Values for the placeholders in the catalogue's texts. */
+  readonly values?: Readonly<Record<string, string>>;
   /** The command that decides was run, and showed it: that speaks against the rival, in these words. */
   readonly shown?: string | undefined;
   /** Of what is in the state: what takes it out. */
@@ -52,6 +55,14 @@ export interface Step {
 
 /** Finds the hypotheses of one subject. */
 export type Suspect = (scene: Scene, observed: Observed) => readonly Hypothesis[];
+
+/** The catalogue's entry for a hypothesis, with its values filled in. */
+export function faultOf(hypothesis: Hypothesis): Required<Fault> {
+  const { title, checks = [], rival, decide, values } = { ...FAULTS[hypothesis.class], ...hypothesis };
+  const fill = (text: string): string =>
+    text.replace(/\b[A-Z]+\b/g, (name) => shellQuote(values?.[name] ?? name));
+  return { title, checks, rival: fill(rival), decide: [fill(decide[0]), fill(decide[1])] };
+}
 
 /** The state with one host otherwise. */
 export function withHost(snapshot: Snapshot, id: HostId, change: (host: Host) => Host): Snapshot {
@@ -82,11 +93,6 @@ export function mended(
 /** The value that more than half have, or null. */
 export function majority<T>(values: readonly T[]): T | null {
   return grouped(values, (value) => value).find(({ length }) => length > values.length / 2)?.[0] ?? null;
-}
-
-/** A name as one word of a command. */
-export function word(name: string): string {
-  return shellCommand([name]);
 }
 
 /** The first few in backticks, each once. */

@@ -1,9 +1,10 @@
 import type { Placed } from "#checks/index.js";
 import { grouped, type Host, isClusterLink, type Link, linkOf, readSysctl } from "#model/index.js";
+import { shellQuote } from "#model/text/index.js";
 import type { Fact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Hypothesis, majority, type Suspect, withHost, word } from "./hypothesis.js";
+import { type Hypothesis, majority, type Suspect, withHost } from "./hypothesis.js";
 
 /** Links that are down, do no ARP or have another MTU, and settings that drop packets. */
 export const suspectLinks: Suspect = (scene, { symptoms }) => {
@@ -34,7 +35,7 @@ function findMtus({ files }: Scene, lan: readonly Placed[]): readonly Hypothesis
       evidence: shown.map((leg): Fact => [leg.host.id, "ip link", `${leg.link.name} mtu ${leg.link.mtu}`]),
       rival: "The MTU is meant, and the others of the segment have not got it yet.",
       decide: [
-        `ip -s -s link show ${word(link.name)}`,
+        `ip -s -s link show ${shellQuote(link.name)}`,
         "dropped or too long frames that grow, here or on its neighbours",
       ],
       mend: [{ host: host.id, operations: [{ kind: "link-mtu", link: link.name, mtu }] }],
@@ -54,7 +55,7 @@ function findNoArp(lan: readonly Placed[]): readonly Hypothesis[] {
       summary: `\`${link.name}\` of \`${host.id}\` neither asks for neighbours nor answers them.`,
       evidence: [[host.id, "ip link", `${link.name} has the flag NOARP`]],
       rival: "It is meant, and permanent entries of neighbours are missing.",
-      decide: [`ip neigh show nud all dev ${word(link.name)}`, "entries with the link's own address"],
+      decide: [`ip neigh show nud all dev ${shellQuote(link.name)}`, "entries with the link's own address"],
       mayLose: (flow) => touches(flow, host.id),
     }));
 }
@@ -76,8 +77,7 @@ function findDead({ snapshot, files }: Scene, host: Host): readonly Hypothesis[]
         standing: isStated && !isClusterLink(link) ? "drift" : "oddity",
         summary: `\`${link.name}\` of \`${host.id}\` ${link.isUp ? "has no carrier" : "is down"}.`,
         evidence: [[host.id, "ip link", `${link.name} state ${link.isUp ? "NO-CARRIER" : "DOWN"}`]],
-        rival: "The link is not in use, and the fleet file still names it.",
-        decide: [`journalctl -k --grep ${word(link.name)}`, "that it went down when the outage began"],
+        values: { LINK: link.name },
         // Its routes went with it.
         takeOut: (state) =>
           withHost(state, host.id, (now) => ({
@@ -117,7 +117,6 @@ function findSettings({ nodes, files, gateways }: Scene, host: Host): readonly H
     summary: `\`${id}\` drops packets that come in by another link than its route back, since \`rp_filter\` is strict.`,
     evidence: strict.map((key): Fact => [id, "sysctl", `net.ipv4.${key} = 1`]),
     rival: "The route back is wrong, and the filter right.",
-    decide: ["nstat -az TcpExtIPReversePathFilter", "a count that grows"],
     mend: [{ host: id, operations: [{ kind: "sysctl", key: "conf.all.rp_filter", value: 2 }] }],
   };
   const deaf = [...sysctls].filter(([key, value]) => /\.arp_(?:ignore|filter)$/.test(key) && value !== 0);
@@ -127,8 +126,6 @@ function findSettings({ nodes, files, gateways }: Scene, host: Host): readonly H
     standing: "oddity",
     summary: `\`${id}\` is set not to answer some ARP requests for its addresses.`,
     evidence: deaf.map(([key, value]): Fact => [id, "sysctl", `net.ipv4.${key} = ${value}`]),
-    rival: "It is meant, and whoever should answer in its place does not.",
-    decide: ["tcpdump -ni any arp", "requests for its address, and no reply"],
     mend: [{ host: id, operations: deaf.map(([key]) => ({ kind: "sysctl", key, value: 0 })) }],
   };
   const isLoose = readSysctl(sysctls, "conf.all.rp_filter") === 2;

@@ -10,10 +10,11 @@ import {
   routeText,
 } from "#model/index.js";
 import { formatIPv4, formatPrefix, type IPv4, type Prefix, prefix, samePrefix } from "#model/ip/index.js";
+import { shellQuote } from "#model/text/index.js";
 import type { Fact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Hypothesis, mended, type Suspect, some, word } from "./hypothesis.js";
+import { type Hypothesis, mended, type Suspect, some } from "./hypothesis.js";
 
 /** What flannel should have laid on each node for each other one, and has not. */
 export const suspectPodNetwork: Suspect = (scene) =>
@@ -180,7 +181,7 @@ function describe(culprit: Host, gaps: Group<Gap>): Hypothesis {
       evidence: [...own, ...gaps.map(({ fact }) => fact)],
       rival: "The node was starting while the hosts were read.",
       decide: [
-        `kubectl get node ${word(peer.host.id)} -o yaml | grep flannel`,
+        `kubectl get node ${shellQuote(peer.host.id)} -o yaml | grep flannel`,
         culprit === peer.host
           ? "another `VtepMAC` or `public-ip` than the node has"
           : "what the node has, so that the entries are the ones that are wrong",
@@ -204,11 +205,6 @@ function lacksTunnel({ id }: Host, others: readonly End[]): Hypothesis {
     standing: "fault",
     summary: `\`${id}\` has no \`${name}\` with an address, as ${some(others.map(({ host }) => host.id))} have: flannel has not laid it, or it went with the link below.`,
     evidence: [[id, "ip address", `no ${name}`]],
-    rival: "The host is no longer a node of this cluster.",
-    decide: [
-      "journalctl -b --grep flannel",
-      "what flannel waits for, such as a webhook that rejects the node, or that it lost its link",
-    ],
     mayLose: (flow) =>
       touches(flow, id) && flow.probe.kind !== "tcp" && !others.some(({ address }) => address === flow.to),
   };

@@ -12,10 +12,11 @@ import {
 } from "#model/index.js";
 import { contains, formatIPv4, formatPrefix, type IPv4, samePrefix } from "#model/ip/index.js";
 import { isSameRoute, isSet } from "#simulate/live/index.js";
+import { FAULTS } from "../catalog/faults.js";
 import { sample, walk } from "../scene/flows.js";
 import type { Scene } from "../scene/scene.js";
 import type { Observed } from "../scene/symptoms.js";
-import { type Hypothesis, mended, type Suspect, withHost, word } from "./hypothesis.js";
+import { type Hypothesis, mended, type Suspect, withHost } from "./hypothesis.js";
 
 /** Routes and policy rules that are gone, and those that may win over the right ones. */
 export const suspectRoutes: Suspect = (scene, observed) => {
@@ -131,11 +132,9 @@ function gone({ id, routes }: Host, route: Route): Hypothesis {
         instead === undefined ? `no route to ${formatPrefix(route.destination)}` : routeText(instead),
       ],
     ],
-    rival: "The files were edited, and are not in force yet.",
-    decide: [
-      `journalctl -b --grep ${word(route.link ?? "route")}`,
-      "when the link went down or was set up anew, if no person changed the route",
-    ],
+    rival: FAULTS["route-missing"].rival,
+    decide: FAULTS["route-missing"].decide,
+    values: { LINK: route.link ?? "route" },
     mend: [{ host: id, operations: [{ kind: "route-replace", route }] }],
   };
 }
@@ -172,7 +171,6 @@ function shadowing(
     standing: "oddity",
     summary: `On \`${id}\` the route \`${routeText(route)}\` takes packets for ${formatIPv4(end)}, which would arrive without it.${origin}`,
     evidence: [[id, "ip route", `${routeText(route)} proto ${protocol}`]],
-    rival: "The route is meant, and what it leads to is down.",
     decide: [`ip route get ${formatIPv4(end)}`, "this route"],
     ...(isOfDaemon ? { takeOut: (snapshot) => mended(snapshot, { mend }) } : { mend }),
     ...(isStated ? { change: { hosts: id, routes: { remove: [formatPrefix(destination)] } } } : {}),
@@ -187,7 +185,6 @@ function ruleGone({ id }: Host, rule: Rule): Hypothesis {
     summary: `\`${id}\` lacks the policy rule \`${ruleText(rule)}\`.`,
     evidence: [[id, "ip rule", `no rule ${ruleText(rule)}`]],
     rival: "A VPN or CNI has put the rule elsewhere on purpose.",
-    decide: ["ip rule", "no rule that leads to that table"],
     mend: [{ host: id, operations: [{ kind: "rule-add", rule }] }],
   };
 }

@@ -104,7 +104,6 @@ function findSilentMembers(
     standing: "fault",
     summary: `\`${id}\` gives no answer, and the other members of etcd do not hear it either.`,
     evidence: members.flatMap(healthOf),
-    rival: "The host runs, and nobody reaches it.",
     decide: ["journalctl -n 50", `at the console of \`${id}\` that it hangs, or that its service has ended`],
   }));
 }
@@ -120,8 +119,6 @@ function findLeaderless(members: readonly Host[]): readonly Hypothesis[] {
       standing: "drift",
       summary: `On ${some(hosts)} etcd runs and has no leader, so the API there takes no writes.`,
       evidence: members.flatMap(healthOf),
-      rival: "An election was under way while the hosts were read.",
-      decide: ["curl -s http://127.0.0.1:2381/metrics | grep has_leader", "0, also a minute later"],
     },
   ];
 }
@@ -138,8 +135,6 @@ function findStopped({ unusedPorts }: Scene, { host, isServer }: ClusterNode): r
       standing: "oddity",
       summary: `Nothing listens on ${closed.join(" and ")} of \`${host.id}\`: the service of the node does not run, and what it lays may be out of date.`,
       evidence: [[host.id, "ss -ltn", `nothing listens on ${closed.join(", ")}`]],
-      rival: "The node was restarting while the hosts were read.",
-      decide: ["systemctl status 'k3s*' 'rke2*' kubelet", "that the service has ended"],
       loses: toClosedPort(host),
     },
   ];

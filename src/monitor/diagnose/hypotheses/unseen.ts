@@ -1,9 +1,10 @@
 import { grouped, type Host, type HostId, type Link, nodeAddressOf, type Snapshot } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
+import { shellQuote } from "#model/text/index.js";
 import type { Fact } from "../scene/fact.js";
 import { type Flow, flowText, touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Hypothesis, type Suspect, withHost, word } from "./hypothesis.js";
+import { type Hypothesis, type Suspect, withHost } from "./hypothesis.js";
 import { endOf } from "./pod-network.js";
 
 /** Silent hosts, and then those that are an end of most symptoms, get a guess of each kind. */
@@ -72,11 +73,7 @@ function cutOff(scene: Scene, host: Host, flows: readonly Flow[]): Hypothesis {
     standing: "guess",
     summary: `\`${id}\` is ${isRead(host) ? "" : "off, or "}cut off from its segment: by its cable, or by the port or VLAN at the switch.`,
     evidence: factsOf(flows),
-    rival: "A firewall or another address on the host keeps everybody out.",
-    decide: [
-      `arping -c 3 ${address === null ? word(id) : formatIPv4(address)}`,
-      "on a neighbour that nobody answers",
-    ],
+    values: { ADDRESS: address === null ? id : formatIPv4(address) },
     putIn: (snapshot) => ({
       ...snapshot,
       segments: snapshot.segments.map((segment) => ({
@@ -106,7 +103,7 @@ function noWayBack({ lans }: Scene, host: Host, flows: readonly Flow[]): readonl
     loses: ({ from, owners }: Flow) => owners.includes(id) && !near.has(from),
   } as const;
   const start = `\`${id}\` answers its neighbours, and nobody behind a router:`;
-  const look = `ssh -J NEIGHBOUR ${word(id)} ip -4 route`;
+  const look = `ssh -J NEIGHBOUR ${shellQuote(id)} ip -4 route`;
   return [
     {
       ...shared,
@@ -160,7 +157,6 @@ function noTunnel(host: Host, flows: readonly Flow[]): readonly Hypothesis[] {
       standing: "guess",
       summary: `UDP ${type.port} does not pass to or from \`${host.id}\`, dropped by ${unread(host)}: the nodes reach each other, and their pods do not.`,
       evidence: factsOf(flows),
-      rival: "The network card writes wrong checksums into VXLAN packets (`tx-checksum-ip-generic`).",
       decide: [
         `tcpdump -ni any udp port ${type.port}`,
         "packets that leave one node and are not answered, or not seen, on the other",

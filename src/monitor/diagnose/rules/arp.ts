@@ -21,32 +21,24 @@ import {
 } from "./rule.js";
 
 /** One Ethernet address stands for other hosts. */
-export const hostAnswersForOthers: Rule = {
-  class: "host-answers-for-others",
-  rival: "flannel's VXLAN makes the router learn wrong Ethernet addresses.",
-  decide: [
-    "sysctl -a -r proxy_arp; ip neigh show proxy; ss -0p; kubectl get svc -A",
-    "a `proxy_arp` of 1, an entry, or a program with an ARP socket and a Service with a node's address",
-  ],
-  find: (evidence) => {
-    const cached = findRealNeighbours(evidence).filter(
-      ({ mac, link }) => mac !== null && kindOfLink(link) === "wire",
-    );
-    const harm = [...linesOf(evidence.redirects), ...logged(evidence, /Time to live exceeded/)].slice(0, 2);
-    const holders = new Map(evidence.addresses.map((each) => [each.cidr.address, hostOf(each)]));
-    return conflicts(cached, by("mac"), by("ip")).flatMap((entries) => {
-      const owner = evidence.links.find(({ mac }) => mac === entries[0].mac);
-      const hosts = new Set([
-        ...entries.flatMap(({ ip }) => holders.get(ip) ?? []),
-        ...(owner === undefined ? [] : [hostOf(owner)]),
-      ]);
-      // A holder of virtual addresses answers for several too: those are on no other host.
-      const isKnown = owner !== undefined && entries.some(({ ip }) => holders.get(ip) === hostOf(owner));
-      return hosts.size > 1 || (harm.length > 0 && !isKnown)
-        ? [describeAnswers(evidence, { entries, owner, harm })]
-        : [];
-    });
-  },
+export const hostAnswersForOthers: Rule = (evidence) => {
+  const cached = findRealNeighbours(evidence).filter(
+    ({ mac, link }) => mac !== null && kindOfLink(link) === "wire",
+  );
+  const harm = [...linesOf(evidence.redirects), ...logged(evidence, /Time to live exceeded/)].slice(0, 2);
+  const holders = new Map(evidence.addresses.map((each) => [each.cidr.address, hostOf(each)]));
+  return conflicts(cached, by("mac"), by("ip")).flatMap((entries) => {
+    const owner = evidence.links.find(({ mac }) => mac === entries[0].mac);
+    const hosts = new Set([
+      ...entries.flatMap(({ ip }) => holders.get(ip) ?? []),
+      ...(owner === undefined ? [] : [hostOf(owner)]),
+    ]);
+    // A holder of virtual addresses answers for several too: those are on no other host.
+    const isKnown = owner !== undefined && entries.some(({ ip }) => holders.get(ip) === hostOf(owner));
+    return hosts.size > 1 || (harm.length > 0 && !isKnown)
+      ? [describeAnswers(evidence, { entries, owner, harm })]
+      : [];
+  });
 };
 
 /** Without the entries that have a gateway's Ethernet address: the network of a cloud answers for everybody. */
@@ -87,36 +79,28 @@ function describeAnswers(evidence: Evidence, { entries, owner, harm }: Answers):
 }
 
 /** Linux answers ARP for any of its addresses on any link: ip-sysctl.rst, `arp_ignore`. */
-export const arpFlux: Rule = {
-  class: "arp-flux-same-subnet",
-  rival: "Two hosts have the same address.",
-  decide: [
-    "ip -br link; ip -br address; sysctl -a -r 'arp_(ignore|filter)'",
-    "both Ethernet addresses on one host, and settings of 0",
-  ],
-  find: (evidence) => {
-    const isGuarded = settingsOf(evidence, /arp_(?:ignore|filter)$/, /^[12]$/).length > 0;
-    const wired = suspect(evidence.networks).filter(
-      ({ link, prefix }) =>
-        link !== "" && kindOfLink(link) === "wire" && prefix.length < 31 && !isLinkLocalIPv4(prefix.address),
-    );
-    const twice = conflicts(wired, (each) => `${hostOf(each)} ${named(each.prefix)}`, by("link"));
-    const links = groupBy(evidence.links, by("mac"));
-    return [
-      ...findRivalAnswers(evidence)
-        .filter((answers) => areOfOneHost(answers, evidence))
-        .map(
-          (answers): Suspicion => ({
-            basis: "fault",
-            summary: `${named(answers[0].ip)} is answered by ${namedAll(answers.map(by("mac")))}: links of one host in one segment${naming(",", [...answers.map(({ mac }) => links.get(mac)?.[0].link), ...twice.flat().map(by("link"))])}, which all answer ARP unless \`arp_ignore\` is set.`,
-            lines: linesOf([...answers, ...twice.flat()]),
-            against: "The Ethernet addresses are those of one machine, or follow each other.",
-          }),
-        ),
-      ...(isGuarded ? [] : twice).map((own) => describeFlux(own, evidence)),
-      ...(isGuarded ? [] : findToldFlux(evidence)),
-    ];
-  },
+export const arpFlux: Rule = (evidence) => {
+  const isGuarded = settingsOf(evidence, /arp_(?:ignore|filter)$/, /^[12]$/).length > 0;
+  const wired = suspect(evidence.networks).filter(
+    ({ link, prefix }) =>
+      link !== "" && kindOfLink(link) === "wire" && prefix.length < 31 && !isLinkLocalIPv4(prefix.address),
+  );
+  const twice = conflicts(wired, (each) => `${hostOf(each)} ${named(each.prefix)}`, by("link"));
+  const links = groupBy(evidence.links, by("mac"));
+  return [
+    ...findRivalAnswers(evidence)
+      .filter((answers) => areOfOneHost(answers, evidence))
+      .map(
+        (answers): Suspicion => ({
+          basis: "fault",
+          summary: `${named(answers[0].ip)} is answered by ${namedAll(answers.map(by("mac")))}: links of one host in one segment${naming(",", [...answers.map(({ mac }) => links.get(mac)?.[0].link), ...twice.flat().map(by("link"))])}, which all answer ARP unless \`arp_ignore\` is set.`,
+          lines: linesOf([...answers, ...twice.flat()]),
+          against: "The Ethernet addresses are those of one machine, or follow each other.",
+        }),
+      ),
+    ...(isGuarded ? [] : twice).map((own) => describeFlux(own, evidence)),
+    ...(isGuarded ? [] : findToldFlux(evidence)),
+  ];
 };
 
 /** A person says that two links are in one segment, or only that there are two while one Ethernet address answers for both. */
@@ -192,38 +176,33 @@ export function areOfOneHost(answers: readonly NeighbourFact[], { links }: Evide
 }
 
 /** kube-proxy's mode `ipvs` puts every Service's address on each node. */
-export const arpAnsweredByAll: Rule = {
-  class: "arp-answered-by-all-nodes",
-  rival: "The load balancer moves the address from node to node.",
-  decide: ["ip -br address show kube-ipvs0; sysctl net.ipv4.conf.all.arp_ignore", "the address, and 0"],
-  find: (evidence) => {
-    const lax = [
-      ...logged(evidence, /strict.?ARP\W+(?:is )?(?:false|off|not)/i),
-      ...linesOf(settingsOf(evidence, /all\.arp_ignore$/, /^0$/)),
-    ];
-    const ipvs = said(evidence, /ipvs/i);
-    const dummies = new Set(
-      evidence.addresses.filter(({ link }) => kindOfLink(link) === "local").map(({ cidr }) => cidr.address),
-    );
-    const answers = findRivalAnswers(evidence).filter(
-      (all) => all.length > 2 || ipvs.length > 0 || dummies.has(all[0].ip),
-    );
-    const near = findWired(evidence).slice(0, 20);
-    const exposed = [...dummies].filter((ip) => near.some((each) => contains(each.prefix, ip)));
-    const told = [
-      ...described(
-        evidence,
-        /\b(?:all|every|each|several|multiple)\b.{0,30}\b(?:answer|repl|respond)\w* .{0,20}\bARP/i,
-      ),
-      ...described(evidence, /conflict|duplicate|\bMACs?\b/i).filter(({ text }) =>
-        addressesIn(text).some((ip) => dummies.has(ip)),
-      ),
-    ];
-    const signs = [...(ipvs.length + exposed.length > 0 ? lax : []), ...linesOf(answers.flat()), ...told];
-    return given(signs, () => ({
-      basis: answers.length > 0 || (lax.length > 0 && told.length + exposed.length > 0) ? "fault" : "sign",
-      summary: `Every node answers ARP${naming(" for", [...answers.flat().map(by("ip")), ...exposed, ...gathered(told, hostAddressesIn)])}${naming(", with", answers.flat().map(by("mac")))}: kube-proxy in mode \`ipvs\` puts the addresses of Services on \`kube-ipvs0\`, and without \`strictARP\` (\`arp_ignore\`) the kernel answers for them on every link.`,
-      lines: [...signs, ...ipvs.slice(0, 2)],
-    }));
-  },
+export const arpAnsweredByAll: Rule = (evidence) => {
+  const lax = [
+    ...logged(evidence, /strict.?ARP\W+(?:is )?(?:false|off|not)/i),
+    ...linesOf(settingsOf(evidence, /all\.arp_ignore$/, /^0$/)),
+  ];
+  const ipvs = said(evidence, /ipvs/i);
+  const dummies = new Set(
+    evidence.addresses.filter(({ link }) => kindOfLink(link) === "local").map(({ cidr }) => cidr.address),
+  );
+  const answers = findRivalAnswers(evidence).filter(
+    (all) => all.length > 2 || ipvs.length > 0 || dummies.has(all[0].ip),
+  );
+  const near = findWired(evidence).slice(0, 20);
+  const exposed = [...dummies].filter((ip) => near.some((each) => contains(each.prefix, ip)));
+  const told = [
+    ...described(
+      evidence,
+      /\b(?:all|every|each|several|multiple)\b.{0,30}\b(?:answer|repl|respond)\w* .{0,20}\bARP/i,
+    ),
+    ...described(evidence, /conflict|duplicate|\bMACs?\b/i).filter(({ text }) =>
+      addressesIn(text).some((ip) => dummies.has(ip)),
+    ),
+  ];
+  const signs = [...(ipvs.length + exposed.length > 0 ? lax : []), ...linesOf(answers.flat()), ...told];
+  return given(signs, () => ({
+    basis: answers.length > 0 || (lax.length > 0 && told.length + exposed.length > 0) ? "fault" : "sign",
+    summary: `Every node answers ARP${naming(" for", [...answers.flat().map(by("ip")), ...exposed, ...gathered(told, hostAddressesIn)])}${naming(", with", answers.flat().map(by("mac")))}: kube-proxy in mode \`ipvs\` puts the addresses of Services on \`kube-ipvs0\`, and without \`strictARP\` (\`arp_ignore\`) the kernel answers for them on every link.`,
+    lines: [...signs, ...ipvs.slice(0, 2)],
+  }));
 };

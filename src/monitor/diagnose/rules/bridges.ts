@@ -4,30 +4,25 @@ import { namedAll, naming } from "./naming.js";
 import { by, captured, conflicts, gathered, given, type Rule, type Suspicion } from "./rule.js";
 
 /** A bridge learns one Ethernet address at two ports in turn. */
-export const layer2Loop: Rule = {
-  class: "l2-loop-mac-flap",
-  rival: "Two machines have the same Ethernet address, or a guest has moved.",
-  decide: ["tcpdump -Q in -eni UPLINK ether src MAC", "the host's own frames coming back"],
-  find: (evidence) => {
-    const reflected = logged(evidence, /with own address as source|is flapping between|MAC.?(?:FLAP|move)/i);
-    const ports = gathered(
-      reflected,
-      (text) => text.match(/(?<=packet on |(?:between|and) port |moved from |moved from \S+ to )\S+/g) ?? [],
-    );
-    return [
-      ...given(reflected, () => ({
-        basis: "fault",
-        summary: `Frames${naming(" of", gathered(reflected, macsIn))} come back to the bridge${naming("", captured(reflected, /([\w.-]+): received packet/))} that sent them${naming(", on", ports)}: a loop or a wrong bond outside of the host.`,
-        lines: reflected,
-      })),
-      ...findMovingEntries(evidence),
-      ...given(logged(evidence, /icmp_seq.*\(DUP!\)/), (line) => ({
-        basis: "sign",
-        summary: `Replies${naming(" from", addressesIn(line.text))} arrive several times, as where frames go round in a loop between bridges.`,
-        lines: [line, ...described(evidence, /\bSTP\b|spanning|\bloop\b|storm/i)],
-      })),
-    ];
-  },
+export const layer2Loop: Rule = (evidence) => {
+  const reflected = logged(evidence, /with own address as source|is flapping between|MAC.?(?:FLAP|move)/i);
+  const ports = gathered(
+    reflected,
+    (text) => text.match(/(?<=packet on |(?:between|and) port |moved from |moved from \S+ to )\S+/g) ?? [],
+  );
+  return [
+    ...given(reflected, () => ({
+      basis: "fault",
+      summary: `Frames${naming(" of", gathered(reflected, macsIn))} come back to the bridge${naming("", captured(reflected, /([\w.-]+): received packet/))} that sent them${naming(", on", ports)}: a loop or a wrong bond outside of the host.`,
+      lines: reflected,
+    })),
+    ...findMovingEntries(evidence),
+    ...given(logged(evidence, /icmp_seq.*\(DUP!\)/), (line) => ({
+      basis: "sign",
+      summary: `Replies${naming(" from", addressesIn(line.text))} arrive several times, as where frames go round in a loop between bridges.`,
+      lines: [line, ...described(evidence, /\bSTP\b|spanning|\bloop\b|storm/i)],
+    })),
+  ];
 };
 
 function findMovingEntries(evidence: Evidence): readonly Suspicion[] {

@@ -15,118 +15,93 @@ import {
 } from "./rule.js";
 
 /** No new connection fits: net/netfilter/nf_conntrack_core.c. */
-export const conntrackFull: Rule = {
-  class: "conntrack-full",
-  rival: "The table was full some time ago, and today's fault is another.",
-  decide: [
-    "sysctl net.netfilter.nf_conntrack_count net.netfilter.nf_conntrack_max",
-    "a count near the limit",
-  ],
-  find: (evidence) => {
-    const full = logged(evidence, /conntrack.{0,12}table (?:is )?full/i);
-    const limits = byHost(settingsOf(evidence, /conntrack_max$/, /^\d+$/));
-    const counts = settingsOf(evidence, /conntrack_count$/, /^\d+$/).flatMap((count) => {
-      const [limit] = limits.get(count.line.piece.host) ?? [];
-      return limit !== undefined && Number(count.value) >= 0.95 * Number(limit.value)
-        ? [{ count, limit }]
-        : [];
-    });
-    return [
-      ...counts.map(
-        ({ count, limit }): Suspicion => ({
-          basis: full.length > 0 ? "proof" : "fault",
-          summary: `The table of connections is full: \`nf_conntrack_count\` is ${count.value}, \`nf_conntrack_max\` ${limit.value}. The kernel drops packets of new connections.`,
-          lines: [count.line, limit.line, ...full],
-          against: "The count is at the limit now.",
-        }),
-      ),
-      ...given(full, () => ({
-        basis: "fault",
-        summary: `The kernel says \`nf_conntrack: table full\`, and drops packets of new connections. The limit is \`nf_conntrack_max\`${naming(",", [...[...limits.values()].flat().map(by("value")), ...captured(logged(evidence, /conntrack_max/), /conntrack_max'? to (\d+)/)])}.`,
-        lines: full,
-      })),
-    ];
-  },
+export const conntrackFull: Rule = (evidence) => {
+  const full = logged(evidence, /conntrack.{0,12}table (?:is )?full/i);
+  const limits = byHost(settingsOf(evidence, /conntrack_max$/, /^\d+$/));
+  const counts = settingsOf(evidence, /conntrack_count$/, /^\d+$/).flatMap((count) => {
+    const [limit] = limits.get(count.line.piece.host) ?? [];
+    return limit !== undefined && Number(count.value) >= 0.95 * Number(limit.value) ? [{ count, limit }] : [];
+  });
+  return [
+    ...counts.map(
+      ({ count, limit }): Suspicion => ({
+        basis: full.length > 0 ? "proof" : "fault",
+        summary: `The table of connections is full: \`nf_conntrack_count\` is ${count.value}, \`nf_conntrack_max\` ${limit.value}. The kernel drops packets of new connections.`,
+        lines: [count.line, limit.line, ...full],
+        against: "The count is at the limit now.",
+      }),
+    ),
+    ...given(full, () => ({
+      basis: "fault",
+      summary: `The kernel says \`nf_conntrack: table full\`, and drops packets of new connections. The limit is \`nf_conntrack_max\`${naming(",", [...[...limits.values()].flat().map(by("value")), ...captured(logged(evidence, /conntrack_max/), /conntrack_max'? to (\d+)/)])}.`,
+      lines: full,
+    })),
+  ];
 };
 
 /** conntrack that sees one direction only takes the rest of a connection for invalid. */
-export const asymmetricInvalid: Rule = {
-  class: "asymmetric-routing-conntrack-invalid",
-  rival: "The invalid packets are strays, and the connections fail for another reason.",
-  decide: [
-    "iptables-save -c | grep INVALID; conntrack -S; tcpdump -ni any host ADDRESS",
-    "counters that grow, and only one direction of the connection",
-  ],
-  find: (evidence) => {
-    const rules = logged(evidence, /INVALID|state invalid/, /DROP|drop/);
-    const counted = rules.filter(({ text }) =>
-      /^(?:\d+ )?[1-9]\d*[KMG]? \d+[KMG]? DROP|^\[[1-9]|packets [1-9]|IN=/.test(text),
-    );
-    const complaints = logged(evidence, /nf_ct_(?:proto_6|tcp):|STATE_INVALID_DROP/).concat(
-      linesOf(evidence.drops.filter(({ line, onward }) => onward !== "" && / ACK SYN /.test(line.text))),
-    );
-    const oneWay = [
-      ...logged(evidence, /SYN_(?:SENT|RECV) .*(?:UNREPLIED|src=)/),
-      ...described(
-        evidence,
-        /asymmetr|(?:repl(?:y|ies)|return|SYN.?ACK).{0,60}\b(?:another|different|other|directly|bypass)/i,
-      ),
-    ];
-    const onlyTcp =
-      rules.length > 0
-        ? logged(
-            evidence,
-            /\b(?:ping|icmp)\w*\b.{0,40}\b(?:good|works?|ok|fine|pass|succe).{0,60}\b(?:curl|tcp|ssh|http)/i,
-          )
-        : [];
-    const lines = [
-      ...counted,
-      ...onlyTcp,
-      ...complaints,
-      ...(rules.length > 0 || said(evidence, /conntrack|invalid/i).length > 0 ? oneWay : []),
-    ];
-    return given(lines, () => ({
-      basis:
-        oneWay.length + complaints.length > 0 || (counted.length > 0 && onlyTcp.length > 0)
-          ? "fault"
-          : "sign",
-      summary: `Requests and replies${naming(" between", [...captured(lines, /SRC=(\S+)/i), ...captured(lines, /DST=(\S+)/i), ...evidence.failures.slice(0, 2).map(by("ip"))])} take different ways (asymmetric routing), so conntrack sees one direction only and takes packets for INVALID. Firewalls drop those, and so does kube-proxy's chain \`KUBE-FORWARD\`.`,
-      lines: [...lines, ...rules],
-    }));
-  },
+export const asymmetricInvalid: Rule = (evidence) => {
+  const rules = logged(evidence, /INVALID|state invalid/, /DROP|drop/);
+  const counted = rules.filter(({ text }) =>
+    /^(?:\d+ )?[1-9]\d*[KMG]? \d+[KMG]? DROP|^\[[1-9]|packets [1-9]|IN=/.test(text),
+  );
+  const complaints = logged(evidence, /nf_ct_(?:proto_6|tcp):|STATE_INVALID_DROP/).concat(
+    linesOf(evidence.drops.filter(({ line, onward }) => onward !== "" && / ACK SYN /.test(line.text))),
+  );
+  const oneWay = [
+    ...logged(evidence, /SYN_(?:SENT|RECV) .*(?:UNREPLIED|src=)/),
+    ...described(
+      evidence,
+      /asymmetr|(?:repl(?:y|ies)|return|SYN.?ACK).{0,60}\b(?:another|different|other|directly|bypass)/i,
+    ),
+  ];
+  const onlyTcp =
+    rules.length > 0
+      ? logged(
+          evidence,
+          /\b(?:ping|icmp)\w*\b.{0,40}\b(?:good|works?|ok|fine|pass|succe).{0,60}\b(?:curl|tcp|ssh|http)/i,
+        )
+      : [];
+  const lines = [
+    ...counted,
+    ...onlyTcp,
+    ...complaints,
+    ...(rules.length > 0 || said(evidence, /conntrack|invalid/i).length > 0 ? oneWay : []),
+  ];
+  return given(lines, () => ({
+    basis:
+      oneWay.length + complaints.length > 0 || (counted.length > 0 && onlyTcp.length > 0) ? "fault" : "sign",
+    summary: `Requests and replies${naming(" between", [...captured(lines, /SRC=(\S+)/i), ...captured(lines, /DST=(\S+)/i), ...evidence.failures.slice(0, 2).map(by("ip"))])} take different ways (asymmetric routing), so conntrack sees one direction only and takes packets for INVALID. Firewalls drop those, and so does kube-proxy's chain \`KUBE-FORWARD\`.`,
+    lines: [...lines, ...rules],
+  }));
 };
 
 /** The larger of `all` and the link's own value counts: ip-sysctl.rst. */
-export const sourceValidation: Rule = {
-  class: "rp-filter-drop",
-  rival: "Requests and replies take the same link, so the setting drops nothing.",
-  decide: ["nstat -az TcpExtIPReversePathFilter", "a counter that grows"],
-  find: (evidence) => {
-    const on = settingsOf(evidence, /\brp_filter$/, /^[12]$/);
-    const good = new Map(
-      evidence.settings.filter(({ line }) => line.piece.isGood).map((each) => [each.key, each]),
-    );
-    const raised = on.flatMap((each) => (good.get(each.key)?.value === "0" ? [each] : []));
-    const martians = logged(
-      evidence,
-      /martian source (?![\d.]+\.255 )|IPReversePathFilter:? [1-9]|^\[?[1-9].* rpfilter .*invert/,
-    ).concat(described(evidence, /^#.*\bmartians?\b/));
-    const isAsked = ({ piece }: Line): boolean => /conf\.(?!all|default)\S+\.rp_filter$/.test(piece.command);
-    const strict = on.filter(
-      ({ key, value, line }) => value === "1" || /lxc|cilium/.test(key) || isAsked(line),
-    );
-    const shown = [...raised, ...strict, ...(martians.length > 0 ? on : [])];
-    const values = distinct(shown, by("key"))
-      .filter(({ key }) => !/\.(?:lo|default)\./.test(key))
-      .slice(0, 3)
-      .map(({ key, value }) => `${named(key)} is ${value}. `);
-    return given([...martians, ...linesOf(shown)], () => ({
-      basis: martians.length + raised.length > 0 ? "fault" : "sign",
-      summary: `\`rp_filter\` drops packets whose source has no route back by the same link${naming(", such as those between", gathered(martians.slice(0, 1), addressesIn))}${naming(" on", captured(martians, /on dev (\S+)/))}. ${values.join("")}The larger of \`all\` and the link's own value counts.`,
-      lines: [
-        ...martians.slice(0, 3),
-        ...linesOf([...shown, ...raised.flatMap(({ key }) => good.get(key) ?? [])]),
-      ],
-    }));
-  },
+export const sourceValidation: Rule = (evidence) => {
+  const on = settingsOf(evidence, /\brp_filter$/, /^[12]$/);
+  const good = new Map(
+    evidence.settings.filter(({ line }) => line.piece.isGood).map((each) => [each.key, each]),
+  );
+  const raised = on.flatMap((each) => (good.get(each.key)?.value === "0" ? [each] : []));
+  const martians = logged(
+    evidence,
+    /martian source (?![\d.]+\.255 )|IPReversePathFilter:? [1-9]|^\[?[1-9].* rpfilter .*invert/,
+  ).concat(described(evidence, /^#.*\bmartians?\b/));
+  const isAsked = ({ piece }: Line): boolean => /conf\.(?!all|default)\S+\.rp_filter$/.test(piece.command);
+  const strict = on.filter(
+    ({ key, value, line }) => value === "1" || /lxc|cilium/.test(key) || isAsked(line),
+  );
+  const shown = [...raised, ...strict, ...(martians.length > 0 ? on : [])];
+  const values = distinct(shown, by("key"))
+    .filter(({ key }) => !/\.(?:lo|default)\./.test(key))
+    .slice(0, 3)
+    .map(({ key, value }) => `${named(key)} is ${value}. `);
+  return given([...martians, ...linesOf(shown)], () => ({
+    basis: martians.length + raised.length > 0 ? "fault" : "sign",
+    summary: `\`rp_filter\` drops packets whose source has no route back by the same link${naming(", such as those between", gathered(martians.slice(0, 1), addressesIn))}${naming(" on", captured(martians, /on dev (\S+)/))}. ${values.join("")}The larger of \`all\` and the link's own value counts.`,
+    lines: [
+      ...martians.slice(0, 3),
+      ...linesOf([...shown, ...raised.flatMap(({ key }) => good.get(key) ?? [])]),
+    ],
+  }));
 };

@@ -5,39 +5,34 @@ import { namedAll, naming } from "./naming.js";
 import { by, given, linesOf, type Rule } from "./rule.js";
 
 /** networkd.conf(5), `ManageForeignRoutes` and `ManageForeignRoutingPolicyRules`. */
-export const networkdFlushed: Rule = {
-  class: "networkd-flushed-foreign-config",
-  rival: "The link went down, and the kernel removed the routes.",
-  decide: ["ip monitor route rule", "deletions when networkd restarts or `netplan apply` runs"],
-  find: (evidence) => {
-    const removed = said(
+export const networkdFlushed: Rule = (evidence) => {
+  const removed = said(
+    evidence,
+    /networkd/,
+    /Remov\w+ (?:foreign )?(?:route|routing policy rule|rule|address)|Forgetting foreign|deleted ip rules/i,
+  );
+  const restarts = logged(evidence, RESTART);
+  const isRestarted = restarts.length > 0 || evidence.pieces.some(({ command }) => RESTART.test(command));
+  const gone = [
+    ...findGone(evidence),
+    ...logged(evidence, /^Deleted /),
+    ...described(
       evidence,
-      /networkd/,
-      /Remov\w+ (?:foreign )?(?:route|routing policy rule|rule|address)|Forgetting foreign|deleted ip rules/i,
-    );
-    const restarts = logged(evidence, RESTART);
-    const isRestarted = restarts.length > 0 || evidence.pieces.some(({ command }) => RESTART.test(command));
-    const gone = [
-      ...findGone(evidence),
-      ...logged(evidence, /^Deleted /),
-      ...described(
-        evidence,
-        /\b(?:routes?|rules?|address|VIP)\b.*\b(?:gone|disappear\w*|vanish\w*|removed|deleted|missing|lost|flushed|wiped)\b|\b(?:remov|delet|flush|wip|los)es\b.{0,30}\b(?:routes?|rules?|address|VIP)\b/i,
-      ),
-    ];
-    const manages = linesOf(settingsOf(evidence, /^ManageForeign/, /yes|true/));
-    const mentions = said(evidence, /networkd/).filter(({ piece }) => piece.isTold);
-    const lines = [...removed, ...(isRestarted || mentions.length > 0 ? gone : [])];
-    return given([...lines, ...(isRestarted ? manages : [])], () => ({
-      basis: lines.length > 0 ? "fault" : "sign",
-      summary: `\`systemd-networkd\` removes routes, rules and addresses that its files do not name when it restarts or configures a link again (\`ManageForeignRoutes\`, \`ManageForeignRoutingPolicyRules\`, \`KeepConfiguration\`)${naming(
-        ". Gone:",
-        lines.flatMap(({ text }) => text.match(/(?:\d+\.){3}\d+(?:\/\d+)?|lookup \S+|(?<=dev )\S+/g) ?? []),
-      )}.`,
-      lines: [...lines, ...restarts, ...mentions, ...manages],
-      hosts: [...lines, ...manages].map(({ piece }) => piece.host),
-    }));
-  },
+      /\b(?:routes?|rules?|address|VIP)\b.*\b(?:gone|disappear\w*|vanish\w*|removed|deleted|missing|lost|flushed|wiped)\b|\b(?:remov|delet|flush|wip|los)es\b.{0,30}\b(?:routes?|rules?|address|VIP)\b/i,
+    ),
+  ];
+  const manages = linesOf(settingsOf(evidence, /^ManageForeign/, /yes|true/));
+  const mentions = said(evidence, /networkd/).filter(({ piece }) => piece.isTold);
+  const lines = [...removed, ...(isRestarted || mentions.length > 0 ? gone : [])];
+  return given([...lines, ...(isRestarted ? manages : [])], () => ({
+    basis: lines.length > 0 ? "fault" : "sign",
+    summary: `\`systemd-networkd\` removes routes, rules and addresses that its files do not name when it restarts or configures a link again (\`ManageForeignRoutes\`, \`ManageForeignRoutingPolicyRules\`, \`KeepConfiguration\`)${naming(
+      ". Gone:",
+      lines.flatMap(({ text }) => text.match(/(?:\d+\.){3}\d+(?:\/\d+)?|lookup \S+|(?<=dev )\S+/g) ?? []),
+    )}.`,
+    lines: [...lines, ...restarts, ...mentions, ...manages],
+    hosts: [...lines, ...manages].map(({ piece }) => piece.host),
+  }));
 };
 
 const RESTART =
@@ -61,35 +56,27 @@ function findGone({ routes, policy, addresses, pieces, lines }: Evidence): reado
 }
 
 /** NetworkManager takes links that it is not told to leave: NetworkManager.conf(5), `unmanaged-devices`. */
-export const managerTakesCni: Rule = {
-  class: "nm-manages-cni",
-  rival: "NetworkManager only shows the link, and the CNI itself has failed.",
-  decide: [
-    "nmcli device status",
-    "a link of the CNI that is neither `unmanaged` nor `connected (externally)`",
-  ],
-  find: (evidence) => {
-    const link =
-      /\b(?:flannel[.\w-]*|cni0|cali[\da-f]+|tunl0|vxlan[.\w-]+|cilium_\w+|lxc[\da-f]+|weave|kube-bridge|kube-ipvs0|nodelocaldns|antrea-\w+|eni[\da-f]{11}|veth\w+)/;
-    const managed = said(evidence, /NetworkManager|nmcli|\bdevice \(/i, link).filter(
-      ({ text }) =>
-        link.test(text) && !/externally|'external'|unmanaged(?: --|$|-devices)|-> unmanaged/.test(text),
-    );
-    const acting = managed.filter(({ text }) =>
-      /state change|dhcp|(?<!link |\S)(?:dis)?connect(?:ed|ing)|Activation|Wired connection|assum|\bmanag(?:es|ed|ing)\b/i.test(
-        text,
-      ),
-    );
-    const runs = described(evidence, /NetworkManager/)
-      .filter(({ text }) => !/inactive|disabled|stopped|unmanaged/.test(text))
-      .slice(0, 1);
-    const harmed =
-      runs.length > 0 ? described(evidence, link, /\b(?:down|los[et]s?|disappears?|removed|gone)\b/) : [];
-    const lines = acting.length > 0 ? acting : [...harmed, ...runs];
-    return given([...acting, ...harmed], () => ({
-      basis: acting.length > 0 ? "fault" : "sign",
-      summary: `NetworkManager manages ${namedAll(lines.flatMap(({ text }) => link.exec(text)?.[0] ?? []))} of the CNI. On links that are not among its \`unmanaged-devices\` it can remove addresses and routes.`,
-      lines,
-    }));
-  },
+export const managerTakesCni: Rule = (evidence) => {
+  const link =
+    /\b(?:flannel[.\w-]*|cni0|cali[\da-f]+|tunl0|vxlan[.\w-]+|cilium_\w+|lxc[\da-f]+|weave|kube-bridge|kube-ipvs0|nodelocaldns|antrea-\w+|eni[\da-f]{11}|veth\w+)/;
+  const managed = said(evidence, /NetworkManager|nmcli|\bdevice \(/i, link).filter(
+    ({ text }) =>
+      link.test(text) && !/externally|'external'|unmanaged(?: --|$|-devices)|-> unmanaged/.test(text),
+  );
+  const acting = managed.filter(({ text }) =>
+    /state change|dhcp|(?<!link |\S)(?:dis)?connect(?:ed|ing)|Activation|Wired connection|assum|\bmanag(?:es|ed|ing)\b/i.test(
+      text,
+    ),
+  );
+  const runs = described(evidence, /NetworkManager/)
+    .filter(({ text }) => !/inactive|disabled|stopped|unmanaged/.test(text))
+    .slice(0, 1);
+  const harmed =
+    runs.length > 0 ? described(evidence, link, /\b(?:down|los[et]s?|disappears?|removed|gone)\b/) : [];
+  const lines = acting.length > 0 ? acting : [...harmed, ...runs];
+  return given([...acting, ...harmed], () => ({
+    basis: acting.length > 0 ? "fault" : "sign",
+    summary: `NetworkManager manages ${namedAll(lines.flatMap(({ text }) => link.exec(text)?.[0] ?? []))} of the CNI. On links that are not among its \`unmanaged-devices\` it can remove addresses and routes.`,
+    lines,
+  }));
 };

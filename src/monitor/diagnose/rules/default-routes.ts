@@ -20,132 +20,117 @@ import {
 } from "./rule.js";
 
 /** Kubernetes needs one even without an uplink: for the node's address, and for Services before they are translated. */
-export const noDefaultRoute: Rule = {
-  class: "no-default-route",
-  rival: "The default route is in another table, or was left out of the paste.",
-  decide: ["ip route show table all default", "nothing"],
-  find: (evidence) => {
-    const complaints = logged(
-      evidence,
-      /\bno default (?:route|gateway)|(?:unable to|cannot|could not|couldn't|failed to) (?:find|get|determine) (?:a |the )?default (?:route|interface|gateway)|select an IP from default routes|default (?:route|gateway) not found/i,
-      /^(?!.*\bI?P?v6\b)/i,
-    );
-    const unreachable = logged(evidence, /network is unreachable/i, /^(?!.*\[[\da-f:]+\]:\d)/);
-    const lost = evidence.failures.filter(({ line }) => unreachable.includes(line));
-    const tables = grouped(suspect(evidence.routes), ({ line }) => line.piece).filter(
-      (routes) =>
-        isWhole(routes[0].line.piece, "route") &&
-        routes.every(({ to, table }) => to.length > 0 || table !== "main") &&
-        !routes[0].line.piece.lines.some(({ text }) => /^default (?!.* table )/.test(text)),
-    );
-    const summary = (host: string, routes: readonly RouteFact[] = []): string =>
-      `${named(host)} has no default route${naming(", and so none to", lost.map(by("ip")))}${naming("; its routes are on", routes.map(by("link")))}. Kubernetes finds no address for the node without one, and packets for Services have no route before they are translated.`;
-    return [
-      ...tables.map(
-        (routes): Suspicion => ({
-          basis: complaints.length + unreachable.length > 0 ? "fault" : "sign",
-          summary: summary(hostOf(routes[0]), routes),
-          lines: [...complaints.slice(0, 2), ...unreachable.slice(0, 1), ...linesOf(routes)],
-          hosts: [hostOf(routes[0])],
-        }),
-      ),
-      ...given(complaints, (line) => ({
-        basis: "fault",
-        summary: summary(line.piece.host),
-        lines: complaints,
-      })),
-      ...given(evidence.routes.length === 0 ? lost : [], (first) => ({
-        basis: "sign",
-        summary: summary(hostOf(first)),
-        lines: [first.line],
-      })),
-    ];
-  },
+export const noDefaultRoute: Rule = (evidence) => {
+  const complaints = logged(
+    evidence,
+    /\bno default (?:route|gateway)|(?:unable to|cannot|could not|couldn't|failed to) (?:find|get|determine) (?:a |the )?default (?:route|interface|gateway)|select an IP from default routes|default (?:route|gateway) not found/i,
+    /^(?!.*\bI?P?v6\b)/i,
+  );
+  const unreachable = logged(evidence, /network is unreachable/i, /^(?!.*\[[\da-f:]+\]:\d)/);
+  const lost = evidence.failures.filter(({ line }) => unreachable.includes(line));
+  const tables = grouped(suspect(evidence.routes), ({ line }) => line.piece).filter(
+    (routes) =>
+      isWhole(routes[0].line.piece, "route") &&
+      routes.every(({ to, table }) => to.length > 0 || table !== "main") &&
+      !routes[0].line.piece.lines.some(({ text }) => /^default (?!.* table )/.test(text)),
+  );
+  const summary = (host: string, routes: readonly RouteFact[] = []): string =>
+    `${named(host)} has no default route${naming(", and so none to", lost.map(by("ip")))}${naming("; its routes are on", routes.map(by("link")))}. Kubernetes finds no address for the node without one, and packets for Services have no route before they are translated.`;
+  return [
+    ...tables.map(
+      (routes): Suspicion => ({
+        basis: complaints.length + unreachable.length > 0 ? "fault" : "sign",
+        summary: summary(hostOf(routes[0]), routes),
+        lines: [...complaints.slice(0, 2), ...unreachable.slice(0, 1), ...linesOf(routes)],
+        hosts: [hostOf(routes[0])],
+      }),
+    ),
+    ...given(complaints, (line) => ({
+      basis: "fault",
+      summary: summary(line.piece.host),
+      lines: complaints,
+    })),
+    ...given(evidence.routes.length === 0 ? lost : [], (first) => ({
+      basis: "sign",
+      summary: summary(hostOf(first)),
+      lines: [first.line],
+    })),
+  ];
 };
 
 /** Of routes with one metric the kernel takes the first: net/ipv4/fib_trie.c. */
-export const defaultRouteTie: Rule = {
-  class: "default-route-metric-tie",
-  rival: "Rules by source address give each link its own table, so the order does not matter.",
-  decide: ["ip rule; ip route get 192.0.2.1 from ADDRESS", "another link than the one that has the address"],
-  find: (evidence) => [
-    ...grouped(defaults(evidence), ({ line }) => line.piece)
-      .flatMap((own) => conflicts(own, by("metric"), ({ link, via }) => `${link} ${via}`))
-      .map(
-        (routes): Suspicion => ({
-          basis: "fault",
-          summary: `${namedAll(routes.map(by("link")))} each have a default route with metric ${routes[0].metric}${naming(", via", routes.map(by("via")))}${naming(", from", routes.map(by("source")))}. Whichever came first is used, now ${named(routes[0].link)}, also for replies from the other's address.`,
-          lines: linesOf(routes),
-        }),
-      ),
-    ...conflicts(
-      logged(evidence, /^default via [\da-f]+:\S+ dev .*metric/),
-      ({ text, piece }) => `${piece.host} ${behind("metric", text)}`,
-      ({ text }) => behind("dev", text),
-    ).map(
-      (lines): Suspicion => ({
-        basis: "sign",
-        summary: `${namedAll(captured(lines, /dev (\S+)/))} each have an IPv6 default route with metric ${behind("metric", lines[0].text)}, so packets may leave by a link that does not have their source address.`,
-        lines,
+export const defaultRouteTie: Rule = (evidence) => [
+  ...grouped(defaults(evidence), ({ line }) => line.piece)
+    .flatMap((own) => conflicts(own, by("metric"), ({ link, via }) => `${link} ${via}`))
+    .map(
+      (routes): Suspicion => ({
+        basis: "fault",
+        summary: `${namedAll(routes.map(by("link")))} each have a default route with metric ${routes[0].metric}${naming(", via", routes.map(by("via")))}${naming(", from", routes.map(by("source")))}. Whichever came first is used, now ${named(routes[0].link)}, also for replies from the other's address.`,
+        lines: linesOf(routes),
       }),
     ),
-    ...given(
-      logged(evidence, /^nexthop via /).filter(({ piece }) =>
-        /^default (?!via|dev)/.test(piece.lines[0]?.text ?? ""),
-      ),
-      ({ piece }) => ({
-        basis: "sign",
-        summary: `One default route leads by ${namedAll(captured(piece.lines.slice(1, 3), /dev (\S+)/))} at once, so packets may leave by a link that does not have their source address.`,
-        lines: piece.lines.slice(0, 3),
-      }),
+  ...conflicts(
+    logged(evidence, /^default via [\da-f]+:\S+ dev .*metric/),
+    ({ text, piece }) => `${piece.host} ${behind("metric", text)}`,
+    ({ text }) => behind("dev", text),
+  ).map(
+    (lines): Suspicion => ({
+      basis: "sign",
+      summary: `${namedAll(captured(lines, /dev (\S+)/))} each have an IPv6 default route with metric ${behind("metric", lines[0].text)}, so packets may leave by a link that does not have their source address.`,
+      lines,
+    }),
+  ),
+  ...given(
+    logged(evidence, /^nexthop via /).filter(({ piece }) =>
+      /^default (?!via|dev)/.test(piece.lines[0]?.text ?? ""),
     ),
-    ...given(logged(evidence, /Conflicting default route declarations/), (line) => ({
-      basis: "fault",
-      summary: `netplan has default routes with one metric${naming(" on", line.text.match(/(?<=(?:declared|also) in )[\w.-]+/g) ?? [])}. Whichever comes first is used.`,
-      lines: [line],
-    })),
-  ],
-};
+    ({ piece }) => ({
+      basis: "sign",
+      summary: `One default route leads by ${namedAll(captured(piece.lines.slice(1, 3), /dev (\S+)/))} at once, so packets may leave by a link that does not have their source address.`,
+      lines: piece.lines.slice(0, 3),
+    }),
+  ),
+  ...given(logged(evidence, /Conflicting default route declarations/), (line) => ({
+    basis: "fault",
+    summary: `netplan has default routes with one metric${naming(" on", line.text.match(/(?<=(?:declared|also) in )[\w.-]+/g) ?? [])}. Whichever comes first is used.`,
+    lines: [line],
+  })),
+];
 
 /** The default route is there, and packets by it have a source that nobody answers. */
-export const unusableSource: Rule = {
-  class: "default-route-unusable-source",
-  rival: "The gateway does not forward.",
-  decide: ["ip route get 192.0.2.1", "a `src` that the gateway has no way back to"],
-  find: (evidence) => {
-    const addresses = byHost(suspect(evidence.addresses));
-    const shown = new Set(
-      evidence.links
-        .filter(({ line }) => /^(?:ip (?:-\w+ )*a|ifconfig)/.test(line.piece.command))
-        .map((each) => `${hostOf(each)} ${each.link}`),
-    );
-    const looked = byHost(
-      logged(evidence, /^[\d.]+ via \S+ dev \S+ src [\d.]+/).flatMap((line) => {
-        const [via = null, source = null] = ["via", "src"].map((key) =>
-          parseIPv4(behind(key, line.text) ?? ""),
-        );
-        return isWhole(line.piece, "route")
-          ? []
-          : [{ line, via, source, link: behind("dev", line.text) ?? "" }];
-      }),
-    );
-    const usual = byHost(defaults(evidence).toSorted((a, b) => a.metric - b.metric));
-    return [...new Map<string, Group<Way>>([...looked, ...usual])].flatMap(([host, [route, next]]) => {
-      const held = addresses.get(host) ?? [];
-      const own = held.filter(({ link }) => link === route.link);
-      const chosen = (looked.get(host) ?? []).filter(({ link }) => link === route.link);
-      const source = chosen[0]?.source ?? route.source ?? own[0]?.cidr.address;
-      const holder = held.find(({ cidr }) => cidr.address === source);
-      const isBare = source === undefined && shown.has(`${host} ${route.link}`);
-      const why = isBare ? "the link has no IPv4 address" : whyUnusable(route, source, holder?.link ?? "");
-      const doubt = why ?? whyDoubtful(route, { source, next, own });
-      return given(doubt === null ? [] : [doubt], () => ({
-        basis: why === null ? "sign" : "fault",
-        summary: `The default route of ${named(host)} leads by ${named(route.link)}${naming(" via", [route.via])}, but ${doubt}, so no answer comes${naming(". It wins over the one on", usual.has(host) ? [next?.link] : [])}.`,
-        lines: linesOf([route, ...chosen, ...(holder === undefined ? own : [holder])]),
-      }));
-    });
-  },
+export const unusableSource: Rule = (evidence) => {
+  const addresses = byHost(suspect(evidence.addresses));
+  const shown = new Set(
+    evidence.links
+      .filter(({ line }) => /^(?:ip (?:-\w+ )*a|ifconfig)/.test(line.piece.command))
+      .map((each) => `${hostOf(each)} ${each.link}`),
+  );
+  const looked = byHost(
+    logged(evidence, /^[\d.]+ via \S+ dev \S+ src [\d.]+/).flatMap((line) => {
+      const [via = null, source = null] = ["via", "src"].map((key) =>
+        parseIPv4(behind(key, line.text) ?? ""),
+      );
+      return isWhole(line.piece, "route")
+        ? []
+        : [{ line, via, source, link: behind("dev", line.text) ?? "" }];
+    }),
+  );
+  const usual = byHost(defaults(evidence).toSorted((a, b) => a.metric - b.metric));
+  return [...new Map<string, Group<Way>>([...looked, ...usual])].flatMap(([host, [route, next]]) => {
+    const held = addresses.get(host) ?? [];
+    const own = held.filter(({ link }) => link === route.link);
+    const chosen = (looked.get(host) ?? []).filter(({ link }) => link === route.link);
+    const source = chosen[0]?.source ?? route.source ?? own[0]?.cidr.address;
+    const holder = held.find(({ cidr }) => cidr.address === source);
+    const isBare = source === undefined && shown.has(`${host} ${route.link}`);
+    const why = isBare ? "the link has no IPv4 address" : whyUnusable(route, source, holder?.link ?? "");
+    const doubt = why ?? whyDoubtful(route, { source, next, own });
+    return given(doubt === null ? [] : [doubt], () => ({
+      basis: why === null ? "sign" : "fault",
+      summary: `The default route of ${named(host)} leads by ${named(route.link)}${naming(" via", [route.via])}, but ${doubt}, so no answer comes${naming(". It wins over the one on", usual.has(host) ? [next?.link] : [])}.`,
+      lines: linesOf([route, ...chosen, ...(holder === undefined ? own : [holder])]),
+    }));
+  });
 };
 
 /** A default route, or what `ip route get` prints. */

@@ -9,53 +9,47 @@ import { findMoves } from "./moved-nodes.js";
 import { named, namedAll, naming } from "./naming.js";
 import { by, distinct, gathered, given, hostOf, linesOf, type Rule, type Suspicion } from "./rule.js";
 
-const MEMBERS = "etcdctl member list; ip -br address";
 const NO_QUORUM =
   /no leader|is starting a new election|became (?:pre-)?candidate|failed to publish local member|publish error|etcdserver: request timed out|ReadIndex response took too long|lost leader|failed to get etcd MemberList/i;
 
 /** k3s compares its address with the member list, and never updates it: pkg/etcd/etcd.go, Test(). */
-export const peerUrlStale: Rule = {
-  class: "etcd-peer-url-stale",
-  rival: "The server has taken the address of another link; its old one is still there.",
-  decide: [MEMBERS, "a peer URL that is on no link of its server"],
-  find: (evidence) => {
-    const { dials, dialled } = findDials(evidence);
-    const members = findMembers(evidence);
-    const stale = members.filter(({ now }) => now.length > 0);
-    const refused = logged(
-      evidence,
-      /unmatched member while checking PeerURLs|missing from --initial-advertise-peer-urls|tls: \S+ does not match any of DNSNames/,
-    );
-    return [
-      ...logged(evidence, /not a member of the etcd cluster/).map(describeNoMember),
-      ...given(
-        stale.length > 1 && stale.length * 2 >= members.length ? [] : stale,
-        ({ line, name, ip, now }) => ({
-          basis: "fault",
-          summary: `etcd's member list has the peer URL at ${named(ip)} for ${named(name)}, but the server is at ${namedAll(now.map(by("ip")))} now.`,
-          lines: [line, ...linesOf(now)],
-        }),
-      ),
-      ...given(findSingleMove(evidence), () => ({
+export const peerUrlStale: Rule = (evidence) => {
+  const { dials, dialled } = findDials(evidence);
+  const members = findMembers(evidence);
+  const stale = members.filter(({ now }) => now.length > 0);
+  const refused = logged(
+    evidence,
+    /unmatched member while checking PeerURLs|missing from --initial-advertise-peer-urls|tls: \S+ does not match any of DNSNames/,
+  );
+  return [
+    ...logged(evidence, /not a member of the etcd cluster/).map(describeNoMember),
+    ...given(
+      stale.length > 1 && stale.length * 2 >= members.length ? [] : stale,
+      ({ line, name, ip, now }) => ({
         basis: "fault",
-        summary: `etcd's members dial the peer URL at ${namedAll(dialled)}, port 2380, but that server has another address now${naming(
-          ",",
-          gathered(findMoves(evidence), hostAddressesIn).filter((ip) => !dialled.includes(ip)),
-        )}.`,
-        lines: [...dials, ...findSingleMove(evidence)],
-      })),
-      ...given(findUneven(members), ({ line, name, ip }) => ({
-        basis: "sign",
-        summary: `etcd's member list has the peer URL at ${named(ip)} for ${named(name)}, but that member says that it is at ${namedAll(addressesIn(line.text).slice(1))}.`,
-        lines: [line],
-      })),
-      ...given(refused, (line) => ({
-        basis: "sign",
-        summary: `etcd refuses a member whose address is not that of its peer URL in the member list${naming(": it names", [...addressesIn(line.text).toReversed(), ...dialled])}.`,
-        lines: refused,
-      })),
-    ];
-  },
+        summary: `etcd's member list has the peer URL at ${named(ip)} for ${named(name)}, but the server is at ${namedAll(now.map(by("ip")))} now.`,
+        lines: [line, ...linesOf(now)],
+      }),
+    ),
+    ...given(findSingleMove(evidence), () => ({
+      basis: "fault",
+      summary: `etcd's members dial the peer URL at ${namedAll(dialled)}, port 2380, but that server has another address now${naming(
+        ",",
+        gathered(findMoves(evidence), hostAddressesIn).filter((ip) => !dialled.includes(ip)),
+      )}.`,
+      lines: [...dials, ...findSingleMove(evidence)],
+    })),
+    ...given(findUneven(members), ({ line, name, ip }) => ({
+      basis: "sign",
+      summary: `etcd's member list has the peer URL at ${named(ip)} for ${named(name)}, but that member says that it is at ${namedAll(addressesIn(line.text).slice(1))}.`,
+      lines: [line],
+    })),
+    ...given(refused, (line) => ({
+      basis: "sign",
+      summary: `etcd refuses a member whose address is not that of its peer URL in the member list${naming(": it names", [...addressesIn(line.text).toReversed(), ...dialled])}.`,
+      lines: refused,
+    })),
+  ];
 };
 
 /** A person says that an address has changed, one member is dialled in vain, and the others have a leader. */
@@ -118,72 +112,58 @@ function findMembers(evidence: Evidence): readonly Member[] {
 }
 
 /** Members dial the addresses of the member list, whatever the hosts have now. */
-export const quorumLost: Rule = {
-  class: "etcd-quorum-lost-renumber",
-  rival: "The other members are down, or a firewall blocks port 2380.",
-  decide: [MEMBERS, "peer URLs that no server has any more"],
-  find: (evidence) => {
-    const { dials, dialled } = findDials(evidence);
-    const held = new Set([
-      ...evidence.addresses.filter(({ link }) => kindOfLink(link) === "wire").map(({ cidr }) => cidr.address),
-      ...[
-        ...described(evidence, /\bnew\b|\bnow\b/i),
-        ...logged(evidence, /node-ip|listen-peer-urls/),
-      ].flatMap(({ text }) => addressesIn(text).slice(-1)),
-    ]);
-    held.delete(LOCALHOST);
-    const moved = findMoves(evidence);
-    const stale = findMembers(evidence).filter(({ now }) => now.length > 0);
-    const rejected = logged(evidence, /rejected connection/, /does not match any of DNSNames|is not a valid/);
-    const stuck = logged(evidence, NO_QUORUM);
-    const near = [...evidence.networks.map(by("prefix")), ...[...held].map((ip) => prefix(ip, 24))];
-    const isStale =
-      held.size > 0 && dialled.length > 1 && !dialled.some((ip) => near.some((each) => contains(each, ip)));
-    // One member that has moved leaves the others their quorum.
-    const isOne = stale.length === 1 || findSingleMove(evidence).length > 0;
-    const isMoved = isStale || (!isOne && moved.length + rejected.length > 0);
-    const shown = [
-      ...(isMoved ? [...dials, ...stuck.slice(0, 2)] : []),
-      ...linesOf(stale.length > 1 ? stale : []),
-    ];
-    const told = said(evidence, /etcd/i).length > 0 ? moved.filter(({ text }) => ALL.test(text)) : [];
-    const old = [...dialled, ...stale.map(by("ip"))];
-    return given([...shown, ...told], () => ({
-      basis: shown.length > 0 ? "fault" : "sign",
-      summary: `etcd has no quorum since its servers have other addresses: the members still dial the old peer URLs${naming(" at", old)}${naming(
-        ", while hosts have",
-        [...held, ...stale.flatMap(({ now }) => now.map(by("ip")))].filter((ip) => !old.includes(ip)),
-      )}.`,
-      lines: [...shown, ...moved, ...rejected, ...linesOf(evidence.addresses.slice(0, 2))],
-    }));
-  },
+export const quorumLost: Rule = (evidence) => {
+  const { dials, dialled } = findDials(evidence);
+  const held = new Set([
+    ...evidence.addresses.filter(({ link }) => kindOfLink(link) === "wire").map(({ cidr }) => cidr.address),
+    ...[...described(evidence, /\bnew\b|\bnow\b/i), ...logged(evidence, /node-ip|listen-peer-urls/)].flatMap(
+      ({ text }) => addressesIn(text).slice(-1),
+    ),
+  ]);
+  held.delete(LOCALHOST);
+  const moved = findMoves(evidence);
+  const stale = findMembers(evidence).filter(({ now }) => now.length > 0);
+  const rejected = logged(evidence, /rejected connection/, /does not match any of DNSNames|is not a valid/);
+  const stuck = logged(evidence, NO_QUORUM);
+  const near = [...evidence.networks.map(by("prefix")), ...[...held].map((ip) => prefix(ip, 24))];
+  const isStale =
+    held.size > 0 && dialled.length > 1 && !dialled.some((ip) => near.some((each) => contains(each, ip)));
+  // One member that has moved leaves the others their quorum.
+  const isOne = stale.length === 1 || findSingleMove(evidence).length > 0;
+  const isMoved = isStale || (!isOne && moved.length + rejected.length > 0);
+  const shown = [
+    ...(isMoved ? [...dials, ...stuck.slice(0, 2)] : []),
+    ...linesOf(stale.length > 1 ? stale : []),
+  ];
+  const told = said(evidence, /etcd/i).length > 0 ? moved.filter(({ text }) => ALL.test(text)) : [];
+  const old = [...dialled, ...stale.map(by("ip"))];
+  return given([...shown, ...told], () => ({
+    basis: shown.length > 0 ? "fault" : "sign",
+    summary: `etcd has no quorum since its servers have other addresses: the members still dial the old peer URLs${naming(" at", old)}${naming(
+      ", while hosts have",
+      [...held, ...stale.flatMap(({ now }) => now.map(by("ip")))].filter((ip) => !old.includes(ip)),
+    )}.`,
+    lines: [...shown, ...moved, ...rejected, ...linesOf(evidence.addresses.slice(0, 2))],
+  }));
 };
 
 /** The symptom of many causes, and sometimes the cause itself. */
-export const memberDown: Rule = {
-  class: "etcd-member-down",
-  rival: "The member runs, and the network to it is broken.",
-  decide: [
-    "systemctl status k3s; ss -ltn sport = 2380",
-    "on the server that is dialled, that nothing listens",
-  ],
-  find: (evidence) => {
-    const all = findDials(evidence);
-    const sockets = logged(evidence, /\bLISTEN\b/, /:2380 /);
-    const dialled = all.dialled.slice(0, MAX_DIALLED).filter((ip) => !listensAt(ip, sockets, evidence));
-    const dials = all.dials.filter(({ text }) =>
-      dialled.some((ip) => text.includes(`dial tcp ${formatIPv4(ip)}:`)),
-    );
-    const owners = dialled.map((ip) => ownerOf(evidence, ip));
-    const isRefused = dials.some(({ text }) => text.includes("connection refused"));
-    return given(dials, () => ({
-      basis: isRefused ? "fault" : "sign",
-      summary: `The etcd member at ${namedAll(dialled)}${naming(" of", owners)} does not answer on port 2380.`,
-      lines: dials,
-      hosts: dialled.map(formatIPv4),
-      ...(isRefused ? { against: "Its host answers, and refuses the connection." } : {}),
-    }));
-  },
+export const memberDown: Rule = (evidence) => {
+  const all = findDials(evidence);
+  const sockets = logged(evidence, /\bLISTEN\b/, /:2380 /);
+  const dialled = all.dialled.slice(0, MAX_DIALLED).filter((ip) => !listensAt(ip, sockets, evidence));
+  const dials = all.dials.filter(({ text }) =>
+    dialled.some((ip) => text.includes(`dial tcp ${formatIPv4(ip)}:`)),
+  );
+  const owners = dialled.map((ip) => ownerOf(evidence, ip));
+  const isRefused = dials.some(({ text }) => text.includes("connection refused"));
+  return given(dials, () => ({
+    basis: isRefused ? "fault" : "sign",
+    summary: `The etcd member at ${namedAll(dialled)}${naming(" of", owners)} does not answer on port 2380.`,
+    lines: dials,
+    hosts: dialled.map(formatIPv4),
+    ...(isRefused ? { against: "Its host answers, and refuses the connection." } : {}),
+  }));
 };
 
 const MAX_DIALLED = 20;

@@ -17,117 +17,101 @@ const DIALS_CLUSTER = new RegExp(`(?::|port )(?:${PORTS})\\b`);
 const FROM_POD = /\b(10\.(?:42|244)\.\d+\.\d+):\d+->/;
 
 /** Pods speak to their node through its INPUT chain. */
-export const firewallDropsPods: Rule = {
-  class: "host-firewall-drops-pod-cidr",
-  rival: "`bridge-nf-call-iptables` is off, so replies on one bridge are not translated back.",
-  decide: [
-    "iptables-save -c; nft list ruleset",
-    "a counter that grows at a rule that refuses packets from the pods' link",
-  ],
-  find: (evidence) => {
-    const ranges = [
-      ...rangesOf(evidence, "pods"),
-      ...evidence.networks.filter(({ link }) => kindOfLink(link) === "pods"),
-    ]
-      .slice(0, 3)
-      .map(by("prefix"));
-    const dropped = evidence.drops.filter(
-      ({ link, from }) =>
-        /pods|tunnel/.test(kindOfLink(link)) ||
-        addressesIn(from).some((ip) => ranges.some((each) => contains(each, ip))),
+export const firewallDropsPods: Rule = (evidence) => {
+  const ranges = [
+    ...rangesOf(evidence, "pods"),
+    ...evidence.networks.filter(({ link }) => kindOfLink(link) === "pods"),
+  ]
+    .slice(0, 3)
+    .map(by("prefix"));
+  const dropped = evidence.drops.filter(
+    ({ link, from }) =>
+      /pods|tunnel/.test(kindOfLink(link)) ||
+      addressesIn(from).some((ip) => ranges.some((each) => contains(each, ip))),
+  );
+  const unopened = described(
+    evidence,
+    /firewall|\bufw\b|nixos-fw|INPUT/i,
+    /\b(?:no|not|without)\b.{0,30}(?:accept|allow|trust|rule)/i,
+  ).filter(({ text }) => prefixesIn(text).length > 0 || /cni0|\bpods?\b/.test(text));
+  // A pod that does not reach the API's Service may as well miss port 6443, unless that is open or on its own node.
+  const isApiOpen =
+    isListed(evidence, "6443") ||
+    described(evidence, /single.node|one (?:\S+ ){0,2}(?:node|machine)|microk8s/i).length > 0;
+  const complaints = said(
+    evidence,
+    /\bpods?\b|coredns|kubectl exec|kube-controllers|metrics-server/i,
+    /no route to host|host is unreachable|i\/o timeout|deadline exceeded|trouble connecting|can(?:not|'t) (?:reach|connect)/i,
+  )
+    .concat(logged(evidence, FROM_POD, /no route to host/i))
+    .filter(
+      ({ text }) =>
+        !DIALS_CLUSTER.test(text) &&
+        !(text.startsWith("#") && APART.test(text)) &&
+        (isApiOpen || !/:443\b/.test(text)),
     );
-    const unopened = described(
-      evidence,
-      /firewall|\bufw\b|nixos-fw|INPUT/i,
-      /\b(?:no|not|without)\b.{0,30}(?:accept|allow|trust|rule)/i,
-    ).filter(({ text }) => prefixesIn(text).length > 0 || /cni0|\bpods?\b/.test(text));
-    // A pod that does not reach the API's Service may as well miss port 6443, unless that is open or on its own node.
-    const isApiOpen =
-      isListed(evidence, "6443") ||
-      described(evidence, /single.node|one (?:\S+ ){0,2}(?:node|machine)|microk8s/i).length > 0;
-    const complaints = said(
-      evidence,
-      /\bpods?\b|coredns|kubectl exec|kube-controllers|metrics-server/i,
-      /no route to host|host is unreachable|i\/o timeout|deadline exceeded|trouble connecting|can(?:not|'t) (?:reach|connect)/i,
-    )
-      .concat(logged(evidence, FROM_POD, /no route to host/i))
-      .filter(
-        ({ text }) =>
-          !DIALS_CLUSTER.test(text) &&
-          !(text.startsWith("#") && APART.test(text)) &&
-          (isApiOpen || !/:443\b/.test(text)),
-      );
-    const closed = complaints.length > 0 ? evidence.firewalls.slice(0, 4) : [];
-    const isRejected = complaints.some(({ text }) => /no route|unreachable/i.test(text));
-    const lines = [...linesOf(dropped), ...unopened, ...closed];
-    const lost = evidence.failures.filter(({ line }) => complaints.includes(line));
-    return given(lines, () => ({
-      basis: dropped.length + unopened.length > 0 || isRejected || isApiOpen ? "fault" : "sign",
-      summary: `The host's firewall${nameFirewall(evidence)} ${isRejected ? "rejects" : "does not accept"} packets of the pod network${naming("", [...gathered(unopened, prefixesIn), ...ranges])}${naming(" from", [...dropped.map(by("from")), ...captured(complaints, FROM_POD)])}${naming(
-        " on",
-        dropped.flatMap(({ link, onward }) => [link, onward]),
-      )}${naming(" to", [...dropped.map(endOf), ...lost.map(by("ip"))].slice(0, 2))}${naming(": its chain INPUT ends in", captured(closed, /INPUT (?:-j |\(policy )?(REJECT|DROP)/))}.`,
-      lines: [...lines, ...complaints.slice(0, 3)],
-    }));
-  },
+  const closed = complaints.length > 0 ? evidence.firewalls.slice(0, 4) : [];
+  const isRejected = complaints.some(({ text }) => /no route|unreachable/i.test(text));
+  const lines = [...linesOf(dropped), ...unopened, ...closed];
+  const lost = evidence.failures.filter(({ line }) => complaints.includes(line));
+  return given(lines, () => ({
+    basis: dropped.length + unopened.length > 0 || isRejected || isApiOpen ? "fault" : "sign",
+    summary: `The host's firewall${nameFirewall(evidence)} ${isRejected ? "rejects" : "does not accept"} packets of the pod network${naming("", [...gathered(unopened, prefixesIn), ...ranges])}${naming(" from", [...dropped.map(by("from")), ...captured(complaints, FROM_POD)])}${naming(
+      " on",
+      dropped.flatMap(({ link, onward }) => [link, onward]),
+    )}${naming(" to", [...dropped.map(endOf), ...lost.map(by("ip"))].slice(0, 2))}${naming(": its chain INPUT ends in", captured(closed, /INPUT (?:-j |\(policy )?(REJECT|DROP)/))}.`,
+    lines: [...lines, ...complaints.slice(0, 3)],
+  }));
 };
 
 /** firewalld rejects with "host prohibited", which programs report as "no route to host". */
-export const firewallDropsPorts: Rule = {
-  class: "host-firewall-drops-cluster-ports",
-  rival: "The other host is down, and nobody answers ARP for it.",
-  decide: [
-    "ping -c 1 ADDRESS; nc -vz ADDRESS PORT",
-    "an answer to the first, and none or `No route to host` to the second",
-  ],
-  find: (evidence) => {
-    // What strangers send is dropped on purpose.
-    const near = evidence.networks.slice(0, 100).map(by("prefix"));
-    const dropped = evidence.drops.filter(
-      ({ port, from }) =>
-        CLUSTER_PORT.test(port) &&
-        addressesIn(from).some((ip) => near.length === 0 || near.some((each) => contains(each, ip))),
-    );
-    const rejected = logged(
-      evidence,
-      /^(?!ssh: ).*(?:(?:dial tcp|connect|:\d+).*no route to host|admin(?:istratively)? prohibited)/i,
-    );
-    const { firewalls } = evidence;
-    const silent =
-      firewalls.length > 0
-        ? [
-            ...said(
-              evidence,
-              DIALS_CLUSTER,
-              /time.?out(?!=)|timed out|deadline exceeded|Failed to request cluster/i,
-              /^(?!.*127\.0\.0\.1)/,
-            ),
-            ...logged(evidence, /BGP not established/),
-            ...(isListed(evidence, "6443") ? [] : logged(evidence, /failed to get CA certs/)),
-          ]
-        : [];
-    const failed = [...linesOf(dropped), ...rejected, ...silent];
-    const ends = [...dropped.map(endOf), ...[...rejected, ...silent].flatMap(dialledBy)];
-    const pinged = logged(evidence, /bytes from [\d.]+:/).filter(({ text }) =>
-      ends.some((end) => text.includes(` ${end.split(":")[0]}:`)),
-    );
-    const lists = said(evidence, /\bufw\b|firewall-cmd/, /\bALLOW\b|^ports:/);
-    const isClosed =
-      firewalls.length > 0 && !isListed(evidence, "6443") && said(evidence, /k3s|rke2|kube/i).length > 0;
-    return [
-      ...given(failed, () => ({
-        basis: dropped.length + firewalls.length + pinged.length > 0 ? "fault" : "sign",
-        summary: `A host's firewall${nameFirewall(evidence)} refuses connections of the cluster${naming(" to", ends)}${naming(" from", dropped.map(by("from")))}.${rejected.length > 0 ? " A rule with REJECT shows as `no route to host` at once." : ""}`,
-        lines: [...failed.slice(0, 4), ...firewalls, ...pinged.slice(0, 1)],
-      })),
-      ...findUnsent(evidence),
-      ...given(isClosed ? lists : [], () => ({
-        basis: "sign",
-        summary: `The host's firewall${nameFirewall(evidence)} is on, and its list of ports lacks the API server's 6443.`,
-        lines: [...firewalls, ...lists],
-      })),
-    ];
-  },
+export const firewallDropsPorts: Rule = (evidence) => {
+  // What strangers send is dropped on purpose.
+  const near = evidence.networks.slice(0, 100).map(by("prefix"));
+  const dropped = evidence.drops.filter(
+    ({ port, from }) =>
+      CLUSTER_PORT.test(port) &&
+      addressesIn(from).some((ip) => near.length === 0 || near.some((each) => contains(each, ip))),
+  );
+  const rejected = logged(
+    evidence,
+    /^(?!ssh: ).*(?:(?:dial tcp|connect|:\d+).*no route to host|admin(?:istratively)? prohibited)/i,
+  );
+  const { firewalls } = evidence;
+  const silent =
+    firewalls.length > 0
+      ? [
+          ...said(
+            evidence,
+            DIALS_CLUSTER,
+            /time.?out(?!=)|timed out|deadline exceeded|Failed to request cluster/i,
+            /^(?!.*127\.0\.0\.1)/,
+          ),
+          ...logged(evidence, /BGP not established/),
+          ...(isListed(evidence, "6443") ? [] : logged(evidence, /failed to get CA certs/)),
+        ]
+      : [];
+  const failed = [...linesOf(dropped), ...rejected, ...silent];
+  const ends = [...dropped.map(endOf), ...[...rejected, ...silent].flatMap(dialledBy)];
+  const pinged = logged(evidence, /bytes from [\d.]+:/).filter(({ text }) =>
+    ends.some((end) => text.includes(` ${end.split(":")[0]}:`)),
+  );
+  const lists = said(evidence, /\bufw\b|firewall-cmd/, /\bALLOW\b|^ports:/);
+  const isClosed =
+    firewalls.length > 0 && !isListed(evidence, "6443") && said(evidence, /k3s|rke2|kube/i).length > 0;
+  return [
+    ...given(failed, () => ({
+      basis: dropped.length + firewalls.length + pinged.length > 0 ? "fault" : "sign",
+      summary: `A host's firewall${nameFirewall(evidence)} refuses connections of the cluster${naming(" to", ends)}${naming(" from", dropped.map(by("from")))}.${rejected.length > 0 ? " A rule with REJECT shows as `no route to host` at once." : ""}`,
+      lines: [...failed.slice(0, 4), ...firewalls, ...pinged.slice(0, 1)],
+    })),
+    ...findUnsent(evidence),
+    ...given(isClosed ? lists : [], () => ({
+      basis: "sign",
+      summary: `The host's firewall${nameFirewall(evidence)} is on, and its list of ports lacks the API server's 6443.`,
+      lines: [...firewalls, ...lists],
+    })),
+  ];
 };
 
 function isListed(evidence: Evidence, port: string): boolean {

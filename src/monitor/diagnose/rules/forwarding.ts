@@ -7,49 +7,41 @@ import { named, naming } from "./naming.js";
 import { by, byHost, distinct, given, hostOf, linesOf, type Rule, type Suspicion } from "./rule.js";
 
 /** Docker and ufw set the policy of FORWARD to DROP. */
-export const forwardDrop: Rule = {
-  class: "forward-drop",
-  rival: "The host has nothing to forward, or a rule accepts the packets before the chain ends.",
-  decide: [
-    "iptables -nvL FORWARD; sysctl net.ipv4.ip_forward",
-    "`ip_forward = 0`, or a growing counter of the policy or of a rejecting rule",
-  ],
-  find: (evidence) => {
-    const hostsOf = (lines: readonly Line[]): ReadonlySet<string> =>
-      new Set(lines.map(({ piece }) => piece.host));
-    const open = hostsOf(
-      logged(evidence, /-A (?:FLANNEL-FWD|FORWARD) -[sd] \S+ .*-j ACCEPT|-A cali-FORWARD|-A CILIUM_FORWARD/),
-    );
-    const ends = [...logged(evidence, FORWARD_ENDS), ...findListedRejects(evidence)];
-    const name = nameFirewall(evidence);
-    const docker = hostsOf(said(evidence, /docker/i));
-    const targets = evidence.failures.slice(0, 2).map(by("ip"));
-    const bridges = distinct(evidence.networks.map(by("link")))
-      .filter((link) => /pods|tunnel|docker/.test(kindOfLink(link)))
-      .slice(0, 3);
-    const forwarded = evidence.drops.filter(
-      ({ link, onward, line }) => link !== "" && onward !== "" && !/INVALID| ACK /.test(line.text),
-    );
-    return [
-      ...given(forwarded, ({ from, to, link, onward }) => ({
-        basis: "fault",
-        summary: `The chain FORWARD of the firewall${name} drops packets from ${named(from)} on ${named(link)} to ${named(to)} on ${named(onward)}.`,
-        lines: linesOf(forwarded),
-        against: "The firewall has logged them.",
-      })),
-      ...ends
-        .filter(({ text, piece }) => COUNTED.test(text) || !open.has(piece.host))
-        .map(
-          (line): Suspicion => ({
-            basis: "fault",
-            summary: `The chain FORWARD of the firewall${name} ends in ${line.text.includes("REJECT") ? "REJECT" : "DROP"}${docker.has(line.piece.host) ? ", as Docker sets it" : ""}. What the host forwards${naming(" to", targets)}${naming(", as by", bridges)} is lost unless a rule accepts it before.`,
-            lines: [line],
-            ...(COUNTED.test(line.text) ? { against: "Its counter is not 0." } : {}),
-          }),
-        ),
-      ...findSwitchedOff(evidence),
-    ];
-  },
+export const forwardDrop: Rule = (evidence) => {
+  const hostsOf = (lines: readonly Line[]): ReadonlySet<string> =>
+    new Set(lines.map(({ piece }) => piece.host));
+  const open = hostsOf(
+    logged(evidence, /-A (?:FLANNEL-FWD|FORWARD) -[sd] \S+ .*-j ACCEPT|-A cali-FORWARD|-A CILIUM_FORWARD/),
+  );
+  const ends = [...logged(evidence, FORWARD_ENDS), ...findListedRejects(evidence)];
+  const name = nameFirewall(evidence);
+  const docker = hostsOf(said(evidence, /docker/i));
+  const targets = evidence.failures.slice(0, 2).map(by("ip"));
+  const bridges = distinct(evidence.networks.map(by("link")))
+    .filter((link) => /pods|tunnel|docker/.test(kindOfLink(link)))
+    .slice(0, 3);
+  const forwarded = evidence.drops.filter(
+    ({ link, onward, line }) => link !== "" && onward !== "" && !/INVALID| ACK /.test(line.text),
+  );
+  return [
+    ...given(forwarded, ({ from, to, link, onward }) => ({
+      basis: "fault",
+      summary: `The chain FORWARD of the firewall${name} drops packets from ${named(from)} on ${named(link)} to ${named(to)} on ${named(onward)}.`,
+      lines: linesOf(forwarded),
+      against: "The firewall has logged them.",
+    })),
+    ...ends
+      .filter(({ text, piece }) => COUNTED.test(text) || !open.has(piece.host))
+      .map(
+        (line): Suspicion => ({
+          basis: "fault",
+          summary: `The chain FORWARD of the firewall${name} ends in ${line.text.includes("REJECT") ? "REJECT" : "DROP"}${docker.has(line.piece.host) ? ", as Docker sets it" : ""}. What the host forwards${naming(" to", targets)}${naming(", as by", bridges)} is lost unless a rule accepts it before.`,
+          lines: [line],
+          ...(COUNTED.test(line.text) ? { against: "Its counter is not 0." } : {}),
+        }),
+      ),
+    ...findSwitchedOff(evidence),
+  ];
 };
 
 const FORWARD_ENDS =

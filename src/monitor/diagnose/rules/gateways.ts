@@ -7,105 +7,90 @@ import { named, namedAll, naming } from "./naming.js";
 import { by, byHost, captured, given, linesOf, type Rule, suspect } from "./rule.js";
 
 /** The kernel takes a gateway only from a network that it has on the link, or with `onlink`. */
-export const gatewayNotOnLink: Rule = {
-  class: "gateway-not-onlink",
-  rival: "The link was down or had no address yet when the route was added.",
-  decide: ["ip route get GATEWAY", "`Network is unreachable`, or a `via`"],
-  find: (evidence) => {
-    if (settingsOf(evidence, /on-?link$/i, /yes|true/i).length > 0) return [];
-    const networks = byHost(
-      [...evidence.networks, ...evidence.declared].filter(
-        ({ link }) => !/docker|local/.test(kindOfLink(link)),
-      ),
+export const gatewayNotOnLink: Rule = (evidence) => {
+  if (settingsOf(evidence, /on-?link$/i, /yes|true/i).length > 0) return [];
+  const networks = byHost(
+    [...evidence.networks, ...evidence.declared].filter(({ link }) => !/docker|local/.test(kindOfLink(link))),
+  );
+  const refused = [
+    ...logged(
+      evidence,
+      /Nexthop has invalid gateway|Could not set (?:\w+ )?route.*(?:unreachable|No route)|SIOCADDRT: (?:Network is|No such process)/i,
+    ),
+    ...said(
+      evidence,
+      /\br\w* (?:add|replace) .*\b(?:via|gw) /,
+      /RTNETLINK answers: (?:Network is|No route|No such process)/,
+    ),
+  ];
+  const unreachable = logged(evidence, /network is unreachable/i).slice(0, 3);
+  const outside = [...byHost(suspect(evidence.gateways))].slice(0, 50).flatMap(([host, gateways]) => {
+    const own: readonly NetworkFact[] = networks.get(host) ?? [];
+    return given(
+      own.length === 0
+        ? []
+        : gateways.slice(0, 8).filter(({ ip }) => !own.some((each) => contains(each.prefix, ip))),
+      (gateway) => ({
+        basis: "fault",
+        summary: `The gateway ${named(gateway.ip)} is outside of ${namedAll(own.map(by("prefix")))}${naming(" on", own.map(by("link")))}, and its route does not say \`onlink\` (\`on-link\`, \`GatewayOnLink\`), so the kernel refuses it.`,
+        lines: [gateway.line, ...linesOf(own), ...refused, ...unreachable],
+      }),
     );
-    const refused = [
-      ...logged(
-        evidence,
-        /Nexthop has invalid gateway|Could not set (?:\w+ )?route.*(?:unreachable|No route)|SIOCADDRT: (?:Network is|No such process)/i,
-      ),
-      ...said(
-        evidence,
-        /\br\w* (?:add|replace) .*\b(?:via|gw) /,
-        /RTNETLINK answers: (?:Network is|No route|No such process)/,
-      ),
-    ];
-    const unreachable = logged(evidence, /network is unreachable/i).slice(0, 3);
-    const outside = [...byHost(suspect(evidence.gateways))].slice(0, 50).flatMap(([host, gateways]) => {
-      const own: readonly NetworkFact[] = networks.get(host) ?? [];
-      return given(
-        own.length === 0
-          ? []
-          : gateways.slice(0, 8).filter(({ ip }) => !own.some((each) => contains(each.prefix, ip))),
-        (gateway) => ({
-          basis: "fault",
-          summary: `The gateway ${named(gateway.ip)} is outside of ${namedAll(own.map(by("prefix")))}${naming(" on", own.map(by("link")))}, and its route does not say \`onlink\` (\`on-link\`, \`GatewayOnLink\`), so the kernel refuses it.`,
-          lines: [gateway.line, ...linesOf(own), ...refused, ...unreachable],
-        }),
-      );
-    });
-    const asked = [...refused, ...said(evidence, /gateway|via/i)]
-      .map(({ text, piece }) => `${text} ${piece.command}`)
-      .join(" ");
-    return [
-      ...outside,
-      ...given(refused, () => ({
-        basis: "sign",
-        summary: `The kernel refuses a route because its gateway${naming("", /(?:via|gw|gateway\d?)\W+([\da-f]*[.:][\da-f.:]+[\da-f])/i.exec(asked)?.slice(1) ?? [])} is in no network of the link${naming("", captured(refused, /(\S+): Could not set/).concat(behind("dev", asked) ?? []))}, and the route does not say \`onlink\` (\`on-link\`, \`GatewayOnLink\`).`,
-        lines: refused,
-      })),
-    ];
-  },
+  });
+  const asked = [...refused, ...said(evidence, /gateway|via/i)]
+    .map(({ text, piece }) => `${text} ${piece.command}`)
+    .join(" ");
+  return [
+    ...outside,
+    ...given(refused, () => ({
+      basis: "sign",
+      summary: `The kernel refuses a route because its gateway${naming("", /(?:via|gw|gateway\d?)\W+([\da-f]*[.:][\da-f.:]+[\da-f])/i.exec(asked)?.slice(1) ?? [])} is in no network of the link${naming("", captured(refused, /(\S+): Could not set/).concat(behind("dev", asked) ?? []))}, and the route does not say \`onlink\` (\`on-link\`, \`GatewayOnLink\`).`,
+      lines: refused,
+    })),
+  ];
 };
 
 /** With forwarding on, only an `accept_ra` of 2 hears routers: ip-sysctl.rst. */
-export const advertisementsIgnored: Rule = {
-  class: "ipv6-ra-ignored-forwarding",
-  rival: "networkd or NetworkManager hears the routers in the kernel's place, or no router advertises.",
-  decide: [
-    "ip -6 route show default; sysctl -a -r 'ipv6.*(forwarding|accept_ra)$'",
-    "no route or one that expires, 1 for `forwarding`, and no 2 for `accept_ra`",
-  ],
-  find: (evidence) => {
-    const forwarding = [
-      ...linesOf(settingsOf(evidence, /ipv6\.conf\..*forwarding$/, /^1$/)),
-      ...logged(evidence, /IPv6.?forwarding|IPForward/i, /\b(?:on|enabl\w+|yes|true)\b/i),
-      ...logged(evidence, /ipv6\/conf\/all\/forwarding' to 1/),
-    ];
-    const accepting = settingsOf(evidence, /conf\.(?!lo\.|default\.).*accept_ra$|^accept_ra$/);
-    const lost = [
-      ...said(
-        evidence,
-        /ipv6|ip -6|ping6|ping -6|\[[\da-f:]+\]:\d/i,
-        /network is unreachable|proto ra .*expires/i,
-      ),
-      ...described(
-        evidence,
-        /ipv6|ip -6/i,
-        /no default|default (?:route|gateway)|SLAAC|disappear|\blos[et]s?\b|\bgone\b/i,
-      ),
-      ...findTablesWithoutRouter(evidence),
-      ...logged(evidence, /RA routes without accept_ra|Unable to find default v6 route/),
-    ];
-    // Docker, libvirt and every CNI turn it on for a network with IPv6.
-    const routers =
-      lost.length > 0 ? described(evidence, /docker|libvirt|lxd|podman|k3s|kube|cni|wireguard|forward/i) : [];
-    const heard = evidence.lines.filter(({ text }) => /^default via fe80.* proto ra/.test(text));
-    const plain = accepting.filter(({ value }) => value === "1");
-    if (
-      accepting.some(
-        ({ key, value }) =>
-          (value === "2" && (!key.includes(".all.") || plain.length === 0)) ||
-          (value === "0" && !key.includes(".all.") && plain.every((each) => each.key.includes(".all."))),
-      ) ||
-      forwarding.length + routers.length === 0
-    )
-      return [];
-    return given([...linesOf(plain), ...lost], () => ({
-      basis: lost.length > 0 && forwarding.length > 0 ? "fault" : "sign",
-      summary: `IPv6 \`forwarding\` is on and \`accept_ra\` is not 2${naming(" in", plain.map(by("key")))}, so the kernel ignores router advertisements, and the IPv6 default route${naming(" on", captured(heard, /dev (\S+)/))}${naming(" via", captured(heard, /via (\S+)/))} goes.`,
-      lines: [...[...forwarding, ...routers].slice(0, 2), ...linesOf(plain).slice(0, 3), ...lost],
-    }));
-  },
+export const advertisementsIgnored: Rule = (evidence) => {
+  const forwarding = [
+    ...linesOf(settingsOf(evidence, /ipv6\.conf\..*forwarding$/, /^1$/)),
+    ...logged(evidence, /IPv6.?forwarding|IPForward/i, /\b(?:on|enabl\w+|yes|true)\b/i),
+    ...logged(evidence, /ipv6\/conf\/all\/forwarding' to 1/),
+  ];
+  const accepting = settingsOf(evidence, /conf\.(?!lo\.|default\.).*accept_ra$|^accept_ra$/);
+  const lost = [
+    ...said(
+      evidence,
+      /ipv6|ip -6|ping6|ping -6|\[[\da-f:]+\]:\d/i,
+      /network is unreachable|proto ra .*expires/i,
+    ),
+    ...described(
+      evidence,
+      /ipv6|ip -6/i,
+      /no default|default (?:route|gateway)|SLAAC|disappear|\blos[et]s?\b|\bgone\b/i,
+    ),
+    ...findTablesWithoutRouter(evidence),
+    ...logged(evidence, /RA routes without accept_ra|Unable to find default v6 route/),
+  ];
+  // Docker, libvirt and every CNI turn it on for a network with IPv6.
+  const routers =
+    lost.length > 0 ? described(evidence, /docker|libvirt|lxd|podman|k3s|kube|cni|wireguard|forward/i) : [];
+  const heard = evidence.lines.filter(({ text }) => /^default via fe80.* proto ra/.test(text));
+  const plain = accepting.filter(({ value }) => value === "1");
+  if (
+    accepting.some(
+      ({ key, value }) =>
+        (value === "2" && (!key.includes(".all.") || plain.length === 0)) ||
+        (value === "0" && !key.includes(".all.") && plain.every((each) => each.key.includes(".all."))),
+    ) ||
+    forwarding.length + routers.length === 0
+  )
+    return [];
+  return given([...linesOf(plain), ...lost], () => ({
+    basis: lost.length > 0 && forwarding.length > 0 ? "fault" : "sign",
+    summary: `IPv6 \`forwarding\` is on and \`accept_ra\` is not 2${naming(" in", plain.map(by("key")))}, so the kernel ignores router advertisements, and the IPv6 default route${naming(" on", captured(heard, /dev (\S+)/))}${naming(" via", captured(heard, /via (\S+)/))} goes.`,
+    lines: [...[...forwarding, ...routers].slice(0, 2), ...linesOf(plain).slice(0, 3), ...lost],
+  }));
 };
 
 function findTablesWithoutRouter({ pieces }: Evidence): readonly Line[] {

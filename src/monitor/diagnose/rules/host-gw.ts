@@ -7,36 +7,28 @@ import { toPods } from "./pod-routes.js";
 import { by, byHost, captured, given, linesOf, type Rule, type Suspicion, suspect, within } from "./rule.js";
 
 /** host-gw routes through each node's own address, which has to be a neighbour. */
-export const deadGateway: Rule = {
-  class: "hostgw-dead-gateway",
-  rival: "The other node is reached, and does not forward to its pods.",
-  decide: [
-    "ip route get GATEWAY; ping -c 1 GATEWAY; kubectl get nodes -o wide",
-    "a gateway that is no neighbour, or no node's address any more",
-  ],
-  find: (evidence) => {
-    const refused = logged(
-      evidence,
-      /Error adding route to (?!.*exists)|failed to (?:add|inject) route.*(?:unreachable|no such process|invalid gateway)|contains gateway .*must be directly reachable/i,
-    );
-    const kept =
-      logged(evidence, /Error deleting route to/).length > 0
-        ? logged(evidence, /Replacing existing route to/)
-        : [];
-    return [
-      ...given(refused, ({ text }) => ({
-        basis: "fault",
-        summary: `A CNI without a tunnel (host-gw) cannot add its route${naming(" to", prefixesIn(text))}${naming(" via", captured(refused, /(?:via|Gw:|destination) ([\d.]+)/))}: that gateway is no neighbour. The node is in another segment, or has announced an old address.`,
-        lines: refused,
-      })),
-      ...given(kept, ({ text }) => ({
-        basis: "fault",
-        summary: `flannel's host-gw could not replace its route${naming(" to", prefixesIn(text))}, which still leads${naming(" via the old node", captured(kept, /via ([\d.]+)/))}${naming(", not", captured(kept, /with \S+ via ([\d.]+\d)/))}.`,
-        lines: kept,
-      })),
-      ...findSilentGateways(evidence),
-    ];
-  },
+export const deadGateway: Rule = (evidence) => {
+  const refused = logged(
+    evidence,
+    /Error adding route to (?!.*exists)|failed to (?:add|inject) route.*(?:unreachable|no such process|invalid gateway)|contains gateway .*must be directly reachable/i,
+  );
+  const kept =
+    logged(evidence, /Error deleting route to/).length > 0
+      ? logged(evidence, /Replacing existing route to/)
+      : [];
+  return [
+    ...given(refused, ({ text }) => ({
+      basis: "fault",
+      summary: `A CNI without a tunnel (host-gw) cannot add its route${naming(" to", prefixesIn(text))}${naming(" via", captured(refused, /(?:via|Gw:|destination) ([\d.]+)/))}: that gateway is no neighbour. The node is in another segment, or has announced an old address.`,
+      lines: refused,
+    })),
+    ...given(kept, ({ text }) => ({
+      basis: "fault",
+      summary: `flannel's host-gw could not replace its route${naming(" to", prefixesIn(text))}, which still leads${naming(" via the old node", captured(kept, /via ([\d.]+)/))}${naming(", not", captured(kept, /with \S+ via ([\d.]+\d)/))}.`,
+      lines: kept,
+    })),
+    ...findSilentGateways(evidence),
+  ];
 };
 
 function findSilentGateways(evidence: Evidence): readonly Suspicion[] {

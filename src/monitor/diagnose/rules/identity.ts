@@ -22,37 +22,32 @@ import {
 const SAME = /(?<!not (?:the )?)\b(?:identical|same|equal)\b/i;
 
 /** networkd makes its DHCP client identifier of it, and udev the Ethernet address of a virtual link: machine-id(5), systemd.link(5). */
-export const duplicateMachineId: Rule = {
-  class: "duplicate-machine-id",
-  rival: "The address was given to both hosts by hand, or by a reservation.",
-  decide: ["cat /etc/machine-id", "the same on each host"],
-  find: (evidence) => [
-    ...findOneLease(evidence),
-    ...sharing(evidence, /machine.?id/i, /\b[\da-f]{32}\b/).map(
-      (twins): Suspicion => ({
-        basis: "fault",
-        summary: `${distinct(twins, hostOf).length > 1 ? namedAll(twins.map(hostOf)) : "Several nodes"} have the same \`/etc/machine-id\`, ${named(twins[0]?.value)}, so DHCP takes them for one client${naming(
-          " at",
-          findShared(evidence).map(([{ cidr }]) => cidr.address),
-        )}, and their virtual links get the same Ethernet addresses.`,
-        lines: linesOf(twins),
-      }),
-    ),
-    ...sharedMacs(evidence, "tunnel").map(
-      (twins): Suspicion => ({
-        basis: "fault",
-        summary: `${named(twins[0].link)} has the Ethernet address ${named(twins[0].mac)} on ${namedAll(twins.map(hostOf))}. udev derives it from \`/etc/machine-id\`, which clones share.`,
-        lines: linesOf(twins),
-      }),
-    ),
-    ...given(said(evidence, /machine.?id/i, SAME), (line) => ({
+export const duplicateMachineId: Rule = (evidence) => [
+  ...findOneLease(evidence),
+  ...sharing(evidence, /machine.?id/i, /\b[\da-f]{32}\b/).map(
+    (twins): Suspicion => ({
       basis: "fault",
-      summary:
-        "Several hosts have the same `/etc/machine-id`, so DHCP takes them for one client and gives them one address.",
-      lines: [line],
-    })),
-  ],
-};
+      summary: `${distinct(twins, hostOf).length > 1 ? namedAll(twins.map(hostOf)) : "Several nodes"} have the same \`/etc/machine-id\`, ${named(twins[0]?.value)}, so DHCP takes them for one client${naming(
+        " at",
+        findShared(evidence).map(([{ cidr }]) => cidr.address),
+      )}, and their virtual links get the same Ethernet addresses.`,
+      lines: linesOf(twins),
+    }),
+  ),
+  ...sharedMacs(evidence, "tunnel").map(
+    (twins): Suspicion => ({
+      basis: "fault",
+      summary: `${named(twins[0].link)} has the Ethernet address ${named(twins[0].mac)} on ${namedAll(twins.map(hostOf))}. udev derives it from \`/etc/machine-id\`, which clones share.`,
+      lines: linesOf(twins),
+    }),
+  ),
+  ...given(said(evidence, /machine.?id/i, SAME), (line) => ({
+    basis: "fault",
+    summary:
+      "Several hosts have the same `/etc/machine-id`, so DHCP takes them for one client and gives them one address.",
+    lines: [line],
+  })),
+];
 
 /** Hosts with Ethernet addresses of their own get one address from DHCP. */
 function findOneLease(evidence: Evidence): readonly Suspicion[] {
@@ -91,52 +86,44 @@ function findOneLease(evidence: Evidence): readonly Suspicion[] {
 }
 
 /** Two nodes that the cluster takes for one. */
-export const duplicateNodeIdentity: Rule = {
-  class: "duplicate-node-identity",
-  rival: "One host stands in the paste under two names, or was installed anew under its old name.",
-  decide: [
-    "hostname; cat /sys/class/dmi/id/product_uuid; ip -br link",
-    "a name, a UUID or an Ethernet address on two hosts",
-  ],
-  find: (evidence) => {
-    const twins: readonly (readonly Shared[])[] = [
-      ...sharing(evidence, /Our name is/, /(?:[\da-f]{2}:){5}[\da-f]{2}/),
-      ...sharing(
-        evidence,
-        /^(?:hostname(?: -\w)?|uname -[an]|cat \/etc\/hostname)$/,
-        /^(?!hostname$)[\w.-]+$|(?<=^Linux )\S+/,
-      ),
-      ...sharing(evidence, /^(?:Static hostname|node-name): /, /\S+$/),
-      ...sharing(evidence, /product_uuid|system.?uuid/i, /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/i),
-      ...sharedMacs(evidence, "wire").map((all) => all.map(({ line, mac }) => ({ line, value: mac ?? "" }))),
-    ];
-    const refused = logged(
+export const duplicateNodeIdentity: Rule = (evidence) => {
+  const twins: readonly (readonly Shared[])[] = [
+    ...sharing(evidence, /Our name is/, /(?:[\da-f]{2}:){5}[\da-f]{2}/),
+    ...sharing(
       evidence,
-      /peer names collision|cannot connect to ourself.*Peer|Peer.*cannot connect to ourself|Node password rejected|duplicate (?:host|node) ?name|Node with name .* already exists|node \S+ hash does not match/i,
-    );
-    return [
-      ...twins.map(
-        (all): Suspicion => ({
-          basis: "fault",
-          summary: `${distinct(all, hostOf).length > 1 ? namedAll(all.map(hostOf)) : "Several nodes"} share the hostname or identity ${namedAll(all.map(by("value")))}, as clones of one machine do.`,
-          lines: [...linesOf(all), ...refused],
-        }),
-      ),
-      ...given(refused, ({ text }) => ({
+      /^(?:hostname(?: -\w)?|uname -[an]|cat \/etc\/hostname)$/,
+      /^(?!hostname$)[\w.-]+$|(?<=^Linux )\S+/,
+    ),
+    ...sharing(evidence, /^(?:Static hostname|node-name): /, /\S+$/),
+    ...sharing(evidence, /product_uuid|system.?uuid/i, /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/i),
+    ...sharedMacs(evidence, "wire").map((all) => all.map(({ line, mac }) => ({ line, value: mac ?? "" }))),
+  ];
+  const refused = logged(
+    evidence,
+    /peer names collision|cannot connect to ourself.*Peer|Peer.*cannot connect to ourself|Node password rejected|duplicate (?:host|node) ?name|Node with name .* already exists|node \S+ hash does not match/i,
+  );
+  return [
+    ...twins.map(
+      (all): Suspicion => ({
         basis: "fault",
-        summary: `The cluster refuses a node because another one has its ${macsIn(text).length > 0 ? `name ${namedAll(macsIn(text))}` : "hostname"}${naming(",", captured(refused, /(?:with name \W*|for node '?)([\w.-]+)/i))}.`,
-        lines: refused,
-      })),
-      ...given(
-        described(evidence, SAME, /\b(?:same|identical) (?:host ?name|node ?name|product.uuid)/i),
-        (line) => ({
-          basis: "fault",
-          summary: `Several nodes have the same hostname or UUID${naming(",", evidence.nodes.map(by("name")))}, so the cluster takes them for one.`,
-          lines: [line],
-        }),
-      ),
-    ];
-  },
+        summary: `${distinct(all, hostOf).length > 1 ? namedAll(all.map(hostOf)) : "Several nodes"} share the hostname or identity ${namedAll(all.map(by("value")))}, as clones of one machine do.`,
+        lines: [...linesOf(all), ...refused],
+      }),
+    ),
+    ...given(refused, ({ text }) => ({
+      basis: "fault",
+      summary: `The cluster refuses a node because another one has its ${macsIn(text).length > 0 ? `name ${namedAll(macsIn(text))}` : "hostname"}${naming(",", captured(refused, /(?:with name \W*|for node '?)([\w.-]+)/i))}.`,
+      lines: refused,
+    })),
+    ...given(
+      described(evidence, SAME, /\b(?:same|identical) (?:host ?name|node ?name|product.uuid)/i),
+      (line) => ({
+        basis: "fault",
+        summary: `Several nodes have the same hostname or UUID${naming(",", evidence.nodes.map(by("name")))}, so the cluster takes them for one.`,
+        lines: [line],
+      }),
+    ),
+  ];
 };
 
 interface Shared {

@@ -15,38 +15,33 @@ const MAX_OF_HOST = 20;
 const WIDEST_SEGMENT = 22;
 
 /** A route in `main` takes a part of the host's own segment elsewhere. The bridges of Docker and of pods have their own classes. */
-export const routeShadows: Rule = {
-  class: "route-shadows",
-  rival: "The route is meant, and a firewall drops the packets.",
-  decide: ["ip route get ADDRESS", "another way than the segment's own link for a neighbour"],
-  find: (evidence) => {
-    const wired = findWired(evidence).filter((each) => each.own !== null && each.prefix.length < 32);
-    const segments = byHost(wired);
-    const lookups = readRoutes(evidence, /^([\d.]+) (?:via \S+ )?dev \S+ (?:src \S+ )?uid \d/);
-    const routes = [
-      ...suspect(evidence.routes).filter(({ table }) => table === "main"),
-      ...readRoutes(
-        evidence,
-        /^(?:blackhole|unreachable|prohibit) (\S+)(?!.*(?:table|proto (?:bird|80)))(?: |$)/,
-      ),
-    ];
-    const tables = byHost(routes);
-    const shadowsOf = (route: RouteFact): readonly Shadow[] => {
-      const own = segments.get(hostOf(route))?.slice(0, MAX_OF_HOST) ?? [];
-      // Of networks that lie in each other, the narrowest counts.
-      const [segment] = own
-        .filter((each) => covers(each.prefix, route.to) && !isConnected(route, each))
-        .sort((one, other) => other.prefix.length - one.prefix.length);
-      const table = tables.get(hostOf(route)) ?? [];
-      return segment !== undefined && leadsAway(route, segment, table) ? [{ route, segment, table }] : [];
-    };
-    const listed = routes.flatMap(shadowsOf).slice(0, MAX_ROUTES);
-    const unlisted = lookups
-      .filter((each) => kindOfLink(each.link) === "vpn" && !listed.some(({ route }) => confirms(each, route)))
-      .slice(0, MAX_ROUTES)
-      .flatMap(shadowsOf);
-    return [...listed, ...unlisted].flatMap((shadow) => judge(shadow, { evidence, wired, lookups }));
-  },
+export const routeShadows: Rule = (evidence) => {
+  const wired = findWired(evidence).filter((each) => each.own !== null && each.prefix.length < 32);
+  const segments = byHost(wired);
+  const lookups = readRoutes(evidence, /^([\d.]+) (?:via \S+ )?dev \S+ (?:src \S+ )?uid \d/);
+  const routes = [
+    ...suspect(evidence.routes).filter(({ table }) => table === "main"),
+    ...readRoutes(
+      evidence,
+      /^(?:blackhole|unreachable|prohibit) (\S+)(?!.*(?:table|proto (?:bird|80)))(?: |$)/,
+    ),
+  ];
+  const tables = byHost(routes);
+  const shadowsOf = (route: RouteFact): readonly Shadow[] => {
+    const own = segments.get(hostOf(route))?.slice(0, MAX_OF_HOST) ?? [];
+    // Of networks that lie in each other, the narrowest counts.
+    const [segment] = own
+      .filter((each) => covers(each.prefix, route.to) && !isConnected(route, each))
+      .sort((one, other) => other.prefix.length - one.prefix.length);
+    const table = tables.get(hostOf(route)) ?? [];
+    return segment !== undefined && leadsAway(route, segment, table) ? [{ route, segment, table }] : [];
+  };
+  const listed = routes.flatMap(shadowsOf).slice(0, MAX_ROUTES);
+  const unlisted = lookups
+    .filter((each) => kindOfLink(each.link) === "vpn" && !listed.some(({ route }) => confirms(each, route)))
+    .slice(0, MAX_ROUTES)
+    .flatMap(shadowsOf);
+  return [...listed, ...unlisted].flatMap((shadow) => judge(shadow, { evidence, wired, lookups }));
 };
 
 interface Shadow {

@@ -7,60 +7,55 @@ import { namedAll, naming } from "./naming.js";
 import { by, gathered, given, hostOf, linesOf, type Rule, suspect } from "./rule.js";
 
 /** Flags, manifests and certificates keep the address of the first start. */
-export const nodeAddressChanged: Rule = {
-  class: "node-ip-changed",
-  rival: "The service started before the link had its address.",
-  decide: ["ip -br address", "that the address is on no link"],
-  find: (evidence) => {
-    const unbound = logged(
-      evidence,
-      /bind: cannot assign requested address|failed to find interface with specified node ip|not found in the host's network interfaces|NodeIPs changed|no interface with given IP/i,
-    );
-    const uncertified = logged(evidence, /certificate is valid for .*\d, not \d/);
-    const held = [
-      ...evidence.addresses
-        .filter(({ link }) => kindOfLink(link) === "wire")
-        .slice(0, 50)
-        .map(({ cidr }) => cidr.address),
-      ...gathered(said(evidence, /^hostname -I/), addressesIn).slice(0, 1),
-    ];
-    const who = said(evidence, /etcd/i).length > 0 ? "etcd" : "The node";
-    const moves = findMoves(evidence);
-    const told = gathered(moves, hostAddressesIn);
-    const stale = findStaleSettings(evidence);
-    const restarts = held.length === 0 ? [] : described(evidence, /reboot|restart|dhcp|wi-?fi/i).slice(0, 1);
-    const unreached = logged(
-      evidence,
-      /\d:(?:1?6443|10250|2379)\b/,
-      /no route|time.?out|timed out|unreachable|refused/i,
-    ).filter(
-      ({ text }) =>
-        moves.length + restarts.length > 0 &&
-        !addressesIn(text).some((ip) => isLoopbackIPv4(ip) || held.includes(ip)),
-    );
-    const old = [...stale.map(by("ip")), ...gathered(unreached.slice(0, 1), addressesIn)];
-    const kept = [...linesOf(stale), ...unreached];
-    return [
-      ...given(unbound, () => ({
-        basis: "fault",
-        summary: `${who} is set to an address that no link has any more${naming(",", gathered(unbound, addressesIn))}. The host's address has changed, as by a new DHCP lease${naming(", to", [...held, ...told])}.`,
-        lines: [...unbound, ...moves],
-      })),
-      ...given(uncertified, ({ text }) => ({
-        basis: moves.length > 0 ? "fault" : "sign",
-        summary: `The host is reached at ${namedAll(addressesIn(/, not .*/.exec(text)?.[0] ?? "").slice(0, 1))}, but its certificate was made for ${namedAll(addressesIn(/valid for .*, not/.exec(text)?.[0] ?? ""))}: its address has changed since.`,
-        lines: [...uncertified, ...moves],
-      })),
-      ...given([...kept, ...(said(evidence, /kube|k3s|rke2|k8s/i).length > 0 ? moves : [])], () => ({
-        basis: kept.length > 0 && moves.length > 0 ? "fault" : "sign",
-        summary: `The node's address has changed${naming(
-          " to",
-          [...held, ...told].filter((ip) => !old.includes(ip)),
-        )}, and flags, manifests, kubeconfig and certificates keep the old one${naming(",", old)}.`,
-        lines: [...kept, ...moves, ...restarts],
-      })),
-    ];
-  },
+export const nodeAddressChanged: Rule = (evidence) => {
+  const unbound = logged(
+    evidence,
+    /bind: cannot assign requested address|failed to find interface with specified node ip|not found in the host's network interfaces|NodeIPs changed|no interface with given IP/i,
+  );
+  const uncertified = logged(evidence, /certificate is valid for .*\d, not \d/);
+  const held = [
+    ...evidence.addresses
+      .filter(({ link }) => kindOfLink(link) === "wire")
+      .slice(0, 50)
+      .map(({ cidr }) => cidr.address),
+    ...gathered(said(evidence, /^hostname -I/), addressesIn).slice(0, 1),
+  ];
+  const who = said(evidence, /etcd/i).length > 0 ? "etcd" : "The node";
+  const moves = findMoves(evidence);
+  const told = gathered(moves, hostAddressesIn);
+  const stale = findStaleSettings(evidence);
+  const restarts = held.length === 0 ? [] : described(evidence, /reboot|restart|dhcp|wi-?fi/i).slice(0, 1);
+  const unreached = logged(
+    evidence,
+    /\d:(?:1?6443|10250|2379)\b/,
+    /no route|time.?out|timed out|unreachable|refused/i,
+  ).filter(
+    ({ text }) =>
+      moves.length + restarts.length > 0 &&
+      !addressesIn(text).some((ip) => isLoopbackIPv4(ip) || held.includes(ip)),
+  );
+  const old = [...stale.map(by("ip")), ...gathered(unreached.slice(0, 1), addressesIn)];
+  const kept = [...linesOf(stale), ...unreached];
+  return [
+    ...given(unbound, () => ({
+      basis: "fault",
+      summary: `${who} is set to an address that no link has any more${naming(",", gathered(unbound, addressesIn))}. The host's address has changed, as by a new DHCP lease${naming(", to", [...held, ...told])}.`,
+      lines: [...unbound, ...moves],
+    })),
+    ...given(uncertified, ({ text }) => ({
+      basis: moves.length > 0 ? "fault" : "sign",
+      summary: `The host is reached at ${namedAll(addressesIn(/, not .*/.exec(text)?.[0] ?? "").slice(0, 1))}, but its certificate was made for ${namedAll(addressesIn(/valid for .*, not/.exec(text)?.[0] ?? ""))}: its address has changed since.`,
+      lines: [...uncertified, ...moves],
+    })),
+    ...given([...kept, ...(said(evidence, /kube|k3s|rke2|k8s/i).length > 0 ? moves : [])], () => ({
+      basis: kept.length > 0 && moves.length > 0 ? "fault" : "sign",
+      summary: `The node's address has changed${naming(
+        " to",
+        [...held, ...told].filter((ip) => !old.includes(ip)),
+      )}, and flags, manifests, kubeconfig and certificates keep the old one${naming(",", old)}.`,
+      lines: [...kept, ...moves, ...restarts],
+    })),
+  ];
 };
 
 /** Where a person says that addresses have changed. */

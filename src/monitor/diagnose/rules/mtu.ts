@@ -17,52 +17,44 @@ import {
 } from "./rule.js";
 
 /** Small packets pass and full ones do not. */
-export const mtuMismatch: Rule = {
-  class: "mtu-mismatch",
-  rival: "The other end is overloaded, or a proxy holds the connection.",
-  decide: [
-    "ip link; ping -c 1 -M do -s $((MTU - 28)) PEER",
-    "different MTUs on the way, or no answer while a plain `ping` gets one",
-  ],
-  find: (evidence) => {
-    const stalls = findStalls(evidence);
-    const isStalled = stalls.length > 0;
-    const sizes = distinct(
-      evidence.links.flatMap(({ line, link, mtu }) =>
-        mtu === null || mtu > 16_000 ? [] : [{ line, link, mtu }],
-      ),
-      (each) => `${hostOf(each)} ${each.link}`,
-    );
-    const wires = sizes.filter(({ link }) => kindOfLink(link) === "wire").sort((a, b) => b.mtu - a.mtu);
-    const told = isStalled ? findToldSizes(evidence) : [];
-    const tunnels = sizes.filter(({ link }) => VXLAN_LINK.test(link));
-    const uneven = [
-      distinct(wires, hostOf),
-      distinct(tunnels, hostOf),
-      isStalled && sizes.length <= MAX_CHOSEN ? [...told, ...sizes] : told,
-    ]
-      .map((all) => distinct(all, by("mtu")))
-      .filter(({ length }) => length > 1);
-    const describe = (all: readonly Size[], basis: Suspicion["basis"]): Suspicion => ({
-      basis,
-      summary: `The MTUs do not fit each other: ${all.slice(0, 4).map(describeSize).join(", ")}. Small packets pass and full ones are lost, so connections open and then hang.`,
-      lines: [...linesOf(all), ...stalls.slice(0, 2)],
-    });
-    const narrow = isStalled ? findNarrowEnds(evidence, wires, stalls) : [];
-    const found = [
-      ...findTight(evidence, sizes).map((pair) => describe(pair, "fault")),
-      ...findStacked(evidence, sizes, isStalled).map((pair) => describe(pair, isStalled ? "fault" : "sign")),
-      ...(narrow.length > 0 ? narrow : uneven.map((all) => describe(all, isStalled ? "fault" : "sign"))),
-    ];
-    return [
-      ...found,
-      ...given(found.length > 0 ? [] : stalls, () => ({
-        basis: "sign",
-        summary: `Small packets pass and full ones do not, as where a link on the way has a smaller MTU${naming(":", told.map(describeSize))}.`,
-        lines: stalls,
-      })),
-    ];
-  },
+export const mtuMismatch: Rule = (evidence) => {
+  const stalls = findStalls(evidence);
+  const isStalled = stalls.length > 0;
+  const sizes = distinct(
+    evidence.links.flatMap(({ line, link, mtu }) =>
+      mtu === null || mtu > 16_000 ? [] : [{ line, link, mtu }],
+    ),
+    (each) => `${hostOf(each)} ${each.link}`,
+  );
+  const wires = sizes.filter(({ link }) => kindOfLink(link) === "wire").sort((a, b) => b.mtu - a.mtu);
+  const told = isStalled ? findToldSizes(evidence) : [];
+  const tunnels = sizes.filter(({ link }) => VXLAN_LINK.test(link));
+  const uneven = [
+    distinct(wires, hostOf),
+    distinct(tunnels, hostOf),
+    isStalled && sizes.length <= MAX_CHOSEN ? [...told, ...sizes] : told,
+  ]
+    .map((all) => distinct(all, by("mtu")))
+    .filter(({ length }) => length > 1);
+  const describe = (all: readonly Size[], basis: Suspicion["basis"]): Suspicion => ({
+    basis,
+    summary: `The MTUs do not fit each other: ${all.slice(0, 4).map(describeSize).join(", ")}. Small packets pass and full ones are lost, so connections open and then hang.`,
+    lines: [...linesOf(all), ...stalls.slice(0, 2)],
+  });
+  const narrow = isStalled ? findNarrowEnds(evidence, wires, stalls) : [];
+  const found = [
+    ...findTight(evidence, sizes).map((pair) => describe(pair, "fault")),
+    ...findStacked(evidence, sizes, isStalled).map((pair) => describe(pair, isStalled ? "fault" : "sign")),
+    ...(narrow.length > 0 ? narrow : uneven.map((all) => describe(all, isStalled ? "fault" : "sign"))),
+  ];
+  return [
+    ...found,
+    ...given(found.length > 0 ? [] : stalls, () => ({
+      basis: "sign",
+      summary: `Small packets pass and full ones do not, as where a link on the way has a smaller MTU${naming(":", told.map(describeSize))}.`,
+      lines: stalls,
+    })),
+  ];
 };
 
 /** So few links were chosen by somebody, and lie on the way. */

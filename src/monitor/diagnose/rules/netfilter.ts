@@ -4,51 +4,39 @@ import { naming } from "./naming.js";
 import { captured, given, linesOf, type Rule } from "./rule.js";
 
 /** The kernel runs the rules of both back ends, and each tool shows only its own. */
-export const backendMix: Rule = {
-  class: "iptables-backend-mix",
-  rival: "The other back end has only empty tables.",
-  decide: ["iptables-legacy-save | grep -c ^-A; iptables-nft-save | grep -c ^-A", "rules in both"],
-  find: (evidence) => {
-    const warned = logged(evidence, /iptables-legacy tables present|is incompatible, use 'nft' tool/);
-    const refused = logged(evidence, /can't initialize ip6?tables table/, /legacy|\bv1\.[4-6]\./);
-    const [legacy = [], nft = []] = [
-      /legacy|\bv1\.[4-6]\.\d/i,
-      /\bnft\b|nf_tables|nftables|xtables-save/i,
-    ].map((backend) =>
+export const backendMix: Rule = (evidence) => {
+  const warned = logged(evidence, /iptables-legacy tables present|is incompatible, use 'nft' tool/);
+  const refused = logged(evidence, /can't initialize ip6?tables table/, /legacy|\bv1\.[4-6]\./);
+  const [legacy = [], nft = []] = [/legacy|\bv1\.[4-6]\.\d/i, /\bnft\b|nf_tables|nftables|xtables-save/i].map(
+    (backend) =>
       said(evidence, /ip6?tables|xtables/i, backend).filter(
         ({ text }) => backend.test(text) || /^(?:\[\S+ )?(?:-A |[1-9]\d*$|Chain (?:KUBE|cali))/.test(text),
       ),
-    );
-    const isMixed = legacy.some((line) => !nft.includes(line)) && nft.some((line) => !legacy.includes(line));
-    const lines = [...warned, ...(isMixed ? [...legacy.slice(0, 2), ...nft.slice(0, 2)] : [])];
-    return given([...lines, ...refused], () => ({
-      basis: lines.length > 0 ? "fault" : "sign",
-      summary:
-        "Some programs of the host write their iptables rules with `iptables-legacy` and others with `iptables-nft` (`nf_tables`). Both sets are in force, and a packet that one accepts can be dropped by the other.",
-      lines: [...lines, ...refused],
-    }));
-  },
+  );
+  const isMixed = legacy.some((line) => !nft.includes(line)) && nft.some((line) => !legacy.includes(line));
+  const lines = [...warned, ...(isMixed ? [...legacy.slice(0, 2), ...nft.slice(0, 2)] : [])];
+  return given([...lines, ...refused], () => ({
+    basis: lines.length > 0 ? "fault" : "sign",
+    summary:
+      "Some programs of the host write their iptables rules with `iptables-legacy` and others with `iptables-nft` (`nf_tables`). Both sets are in force, and a packet that one accepts can be dropped by the other.",
+    lines: [...lines, ...refused],
+  }));
 };
 
 /** Without it a reply between two pods of one bridge is not translated back. */
-export const bridgeCallOff: Rule = {
-  class: "bridge-nf-call-off",
-  rival: "The CNI routes between pods and has no bridge, so the setting does not matter.",
-  decide: ["sysctl net.bridge.bridge-nf-call-iptables", "0, or that there is no such file"],
-  find: (evidence) => {
-    const off = [
-      ...linesOf(settingsOf(evidence, /bridge-nf-call-iptables$/, /^0$/)),
-      ...said(
-        evidence,
-        /bridge-nf-call-iptables|br[_-]netfilter/,
-        /no such file|not (?:set|loaded|exist|found)|disabled|failed to check|no output|nothing|empty/i,
-      ),
-    ];
-    const replies = logged(evidence, /reply from unexpected source/);
-    return given([...off, ...replies], () => ({
-      basis: off.slice(0, 20).some((line) => mayHavePods(evidence, line)) ? "fault" : "sign",
-      summary: `\`net.bridge.bridge-nf-call-iptables\` is 0, or \`br_netfilter\` is not loaded. A reply between two pods on one bridge then keeps its source${naming("", captured(replies, /source: ([\d.]+)/))} in place of the Service's address${naming("", captured(replies, /expected ([\d.]+)/))}.`,
-      lines: [...off, ...replies],
-    }));
-  },
+export const bridgeCallOff: Rule = (evidence) => {
+  const off = [
+    ...linesOf(settingsOf(evidence, /bridge-nf-call-iptables$/, /^0$/)),
+    ...said(
+      evidence,
+      /bridge-nf-call-iptables|br[_-]netfilter/,
+      /no such file|not (?:set|loaded|exist|found)|disabled|failed to check|no output|nothing|empty/i,
+    ),
+  ];
+  const replies = logged(evidence, /reply from unexpected source/);
+  return given([...off, ...replies], () => ({
+    basis: off.slice(0, 20).some((line) => mayHavePods(evidence, line)) ? "fault" : "sign",
+    summary: `\`net.bridge.bridge-nf-call-iptables\` is 0, or \`br_netfilter\` is not loaded. A reply between two pods on one bridge then keeps its source${naming("", captured(replies, /source: ([\d.]+)/))} in place of the Service's address${naming("", captured(replies, /expected ([\d.]+)/))}.`,
+    lines: [...off, ...replies],
+  }));
 };

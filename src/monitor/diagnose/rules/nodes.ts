@@ -25,48 +25,39 @@ import {
 export const GUEST_NAT = ipv4(0x0a_00_02_0f);
 
 /** Without `node-ip` the kubelet takes the address of the default route's link. */
-export const wrongNodeAddress: Rule = {
-  class: "wrong-node-ip",
-  rival: "The address is meant, and a firewall blocks the kubelet's port.",
-  decide: [
-    "kubectl get nodes -o wide; ip -br address",
-    "an INTERNAL-IP that is not on the link between the nodes",
-  ],
-  find: (evidence) => {
-    const nodes = suspect(evidence.nodes);
-    const around = buildSurroundings(evidence);
-    const failing = new Set(
-      gathered(logged(evidence, /:10250\b/, /timed? ?out|refused|no route/i), addressesIn),
-    );
-    // A single node is taken for the server, which is in the network of its own API.
-    const bits = nodes.length === 1 ? 8 : 16;
-    const isDoubted = (ip: IPv4): boolean =>
-      failing.has(ip) ||
-      around.doubted.length > 0 ||
-      (around.advertised.length > 0 &&
-        !around.advertised.some((each) => commonLength(each, ip) >= 32 - bits));
-    return [
-      ...conflicts(nodes, by("ip"), by("name")).map(
-        (all): Suspicion => ({
-          basis: "fault",
-          summary: `${namedAll(all.map(by("name")))} have the same InternalIP ${describeChoice(all[0], around)}`,
-          lines: linesOf(all),
-          hosts: all.map(by("name")),
-        }),
-      ),
-      ...nodes.flatMap((node) => {
-        const holders = distinct(around.holders.get(node.ip)?.slice(0, 8) ?? [], hostOf);
-        const isOdd = holders.length > 1 || holders.some(isSecond) || isOutside(node, around);
-        return given(isOdd || isDoubted(node.ip) ? [node.line] : [], (line) => ({
-          basis: isOdd ? "fault" : "sign",
-          summary: `The others do not reach ${named(node.name)} at its InternalIP ${describeChoice(node, around)}`,
-          lines: [line, ...linesOf(holders), ...around.doubted],
-          hosts: [node.name],
-        }));
+export const wrongNodeAddress: Rule = (evidence) => {
+  const nodes = suspect(evidence.nodes);
+  const around = buildSurroundings(evidence);
+  const failing = new Set(
+    gathered(logged(evidence, /:10250\b/, /timed? ?out|refused|no route/i), addressesIn),
+  );
+  // A single node is taken for the server, which is in the network of its own API.
+  const bits = nodes.length === 1 ? 8 : 16;
+  const isDoubted = (ip: IPv4): boolean =>
+    failing.has(ip) ||
+    around.doubted.length > 0 ||
+    (around.advertised.length > 0 && !around.advertised.some((each) => commonLength(each, ip) >= 32 - bits));
+  return [
+    ...conflicts(nodes, by("ip"), by("name")).map(
+      (all): Suspicion => ({
+        basis: "fault",
+        summary: `${namedAll(all.map(by("name")))} have the same InternalIP ${describeChoice(all[0], around)}`,
+        lines: linesOf(all),
+        hosts: all.map(by("name")),
       }),
-      ...findMisdetected(evidence),
-    ];
-  },
+    ),
+    ...nodes.flatMap((node) => {
+      const holders = distinct(around.holders.get(node.ip)?.slice(0, 8) ?? [], hostOf);
+      const isOdd = holders.length > 1 || holders.some(isSecond) || isOutside(node, around);
+      return given(isOdd || isDoubted(node.ip) ? [node.line] : [], (line) => ({
+        basis: isOdd ? "fault" : "sign",
+        summary: `The others do not reach ${named(node.name)} at its InternalIP ${describeChoice(node, around)}`,
+        lines: [line, ...linesOf(holders), ...around.doubted],
+        hosts: [node.name],
+      }));
+    }),
+    ...findMisdetected(evidence),
+  ];
 };
 
 interface Surroundings {
@@ -145,29 +136,21 @@ function findMisdetected(evidence: Evidence): readonly Suspicion[] {
 }
 
 /** k3s wants the same families in its ranges and in `node-ip`. */
-export const dualStack: Rule = {
-  class: "dual-stack-node-ip",
-  rival: "The IPv6 ranges are a mistake, and the cluster is to have IPv4 alone.",
-  decide: [
-    "ip -br address; grep -r -e node-ip -e cidr /etc/rancher",
-    "ranges of a family that `node-ip` lacks",
-  ],
-  find: (evidence) => {
-    const refused = logged(
-      evidence,
-      /must share the same IP version|dual-?stack.{0,60}(?:node.?ip|no IPv6)|no IPv6 (?:address|was found)|failed to (?:find|get) (?:default )?(?:IPv6|v6)|IP family .* must match|failed to validate secondaryNodeIP|node.?ips?\b.{0,60}(?:dual-?stack|IP famil)/i,
-    );
-    const ranges = settingsOf(
-      evidence,
-      /^(?:(?:cluster|service|pod-network)-cidr|(?:pod|service)Subnet)$/,
-      /\d\/\d+,[\da-f]*:|:.*,\d+\./,
-    );
-    const single = settingsOf(evidence, /^node-ip$/, /^(?:[\d.]+|[\da-f]*:[\da-f:]+)$/);
-    const lines = [...refused, ...(ranges.length > 0 ? linesOf(single) : [])];
-    return given(lines, () => ({
-      basis: ranges.length > 0 && refused.some(({ text }) => text.includes("must share")) ? "proof" : "fault",
-      summary: `The cluster's ranges${naming("", gathered([...refused, ...linesOf(ranges)], (text) => text.match(/(?<![\w.:])[\da-f]+[.:][\da-f.:]+\/\d+/g) ?? []).slice(0, 2))} and \`node-ip\`${naming("", captured(lines, /node-ip\W+([\da-f]+[.:][\da-f.:]+)/))} do not have the same IP families: dual-stack ranges need an IPv4 and an IPv6 address on each node.`,
-      lines: [...lines, ...linesOf(ranges)],
-    }));
-  },
+export const dualStack: Rule = (evidence) => {
+  const refused = logged(
+    evidence,
+    /must share the same IP version|dual-?stack.{0,60}(?:node.?ip|no IPv6)|no IPv6 (?:address|was found)|failed to (?:find|get) (?:default )?(?:IPv6|v6)|IP family .* must match|failed to validate secondaryNodeIP|node.?ips?\b.{0,60}(?:dual-?stack|IP famil)/i,
+  );
+  const ranges = settingsOf(
+    evidence,
+    /^(?:(?:cluster|service|pod-network)-cidr|(?:pod|service)Subnet)$/,
+    /\d\/\d+,[\da-f]*:|:.*,\d+\./,
+  );
+  const single = settingsOf(evidence, /^node-ip$/, /^(?:[\d.]+|[\da-f]*:[\da-f:]+)$/);
+  const lines = [...refused, ...(ranges.length > 0 ? linesOf(single) : [])];
+  return given(lines, () => ({
+    basis: ranges.length > 0 && refused.some(({ text }) => text.includes("must share")) ? "proof" : "fault",
+    summary: `The cluster's ranges${naming("", gathered([...refused, ...linesOf(ranges)], (text) => text.match(/(?<![\w.:])[\da-f]+[.:][\da-f.:]+\/\d+/g) ?? []).slice(0, 2))} and \`node-ip\`${naming("", captured(lines, /node-ip\W+([\da-f]+[.:][\da-f.:]+)/))} do not have the same IP families: dual-stack ranges need an IPv4 and an IPv6 address on each node.`,
+    lines: [...lines, ...linesOf(ranges)],
+  }));
 };

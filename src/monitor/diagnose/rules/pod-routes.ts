@@ -22,65 +22,57 @@ import {
 } from "./rule.js";
 
 /** A link that goes down takes its routes along, and flannel does not notice. */
-export const cniRoutesMissing: Rule = {
-  class: "cni-routes-missing",
-  rival: "The other nodes have left the cluster, or the output was cut.",
-  decide: [
-    "ip route; kubectl get nodes -o custom-columns=:metadata.name,:spec.podCIDR",
-    "a node's pod range without a route",
-  ],
-  find: (evidence) => {
-    const tables = grouped(
-      evidence.routes.filter(({ table }) => table === "main"),
-      ({ line }) => line.piece,
-    ).filter(([{ line }]) => !/\||dev |match/.test(line.piece.command));
-    const ranges = evidence.networks.filter(
-      ({ link, prefix }) => kindOfLink(link) === "pods" && prefix.length < 32,
-    );
-    const addresses = byHost(evidence.addresses);
-    const known = distinct(tables.flatMap(toPods), ({ to }) => named(to));
-    const wanted = distinct(
-      [...known, ...ranges.map((each) => ({ ...each, to: each.prefix, via: null }))],
-      ({ to }) => named(to),
-    );
-    const ofCluster = (table: readonly RouteFact[]): boolean =>
-      table.some(({ link }) => /pods|tunnel/.test(kindOfLink(link)));
-    const members = new Set(tables.filter(ofCluster).map(([first]) => hostOf(first)));
-    const compared = tables
-      .filter(([first]) => !first.line.piece.isGood && members.has(hostOf(first)))
-      .slice(0, MAX_TABLES)
-      .flatMap((table) => {
-        const held = new Set(table.map(({ to }) => named(to)));
-        const discarded = new Set(captured(table[0].line.piece.lines, /^blackhole (\S+)/).map(named));
-        const wide = table
-          .filter(({ link, to }) => /pods|tunnel/.test(kindOfLink(link)) && to.length <= 16)
-          .slice(0, 8);
-        // A node's own range has a route only once it has a pod, and with Calico one to `blackhole`.
-        const own = new Set([
-          ...(addresses.get(hostOf(table[0])) ?? []).map(({ cidr }) => cidr.address),
-          ...table.map(by("source")),
-        ]);
-        const lacking = wanted.filter(
-          ({ to, via }) =>
-            !held.has(named(to)) &&
-            !discarded.has(named(to)) &&
-            (via === null || !own.has(via)) &&
-            !wide.some((each) => contains(each.to, to.address)),
-        );
-        return given(lacking, () => ({
-          basis: "fault",
-          summary: `${named(hostOf(table[0]))} lacks the routes to the pods in ${namedAll(lacking.map(by("to")))}${naming(", via", lacking.map(by("via")))}${naming(" on", lacking.map(by("link")))}. ${NOT_PUT_BACK}`,
-          lines: linesOf([...lacking, ...table]),
-          hosts: [hostOf(table[0])],
-        }));
-      });
-    return [
-      ...compared,
-      ...(compared.length > 0 ? [] : findLoneTables(tables, evidence)),
-      ...findRefusedRoutes(evidence),
-      ...findStrayPods(evidence),
-    ];
-  },
+export const cniRoutesMissing: Rule = (evidence) => {
+  const tables = grouped(
+    evidence.routes.filter(({ table }) => table === "main"),
+    ({ line }) => line.piece,
+  ).filter(([{ line }]) => !/\||dev |match/.test(line.piece.command));
+  const ranges = evidence.networks.filter(
+    ({ link, prefix }) => kindOfLink(link) === "pods" && prefix.length < 32,
+  );
+  const addresses = byHost(evidence.addresses);
+  const known = distinct(tables.flatMap(toPods), ({ to }) => named(to));
+  const wanted = distinct(
+    [...known, ...ranges.map((each) => ({ ...each, to: each.prefix, via: null }))],
+    ({ to }) => named(to),
+  );
+  const ofCluster = (table: readonly RouteFact[]): boolean =>
+    table.some(({ link }) => /pods|tunnel/.test(kindOfLink(link)));
+  const members = new Set(tables.filter(ofCluster).map(([first]) => hostOf(first)));
+  const compared = tables
+    .filter(([first]) => !first.line.piece.isGood && members.has(hostOf(first)))
+    .slice(0, MAX_TABLES)
+    .flatMap((table) => {
+      const held = new Set(table.map(({ to }) => named(to)));
+      const discarded = new Set(captured(table[0].line.piece.lines, /^blackhole (\S+)/).map(named));
+      const wide = table
+        .filter(({ link, to }) => /pods|tunnel/.test(kindOfLink(link)) && to.length <= 16)
+        .slice(0, 8);
+      // A node's own range has a route only once it has a pod, and with Calico one to `blackhole`.
+      const own = new Set([
+        ...(addresses.get(hostOf(table[0])) ?? []).map(({ cidr }) => cidr.address),
+        ...table.map(by("source")),
+      ]);
+      const lacking = wanted.filter(
+        ({ to, via }) =>
+          !held.has(named(to)) &&
+          !discarded.has(named(to)) &&
+          (via === null || !own.has(via)) &&
+          !wide.some((each) => contains(each.to, to.address)),
+      );
+      return given(lacking, () => ({
+        basis: "fault",
+        summary: `${named(hostOf(table[0]))} lacks the routes to the pods in ${namedAll(lacking.map(by("to")))}${naming(", via", lacking.map(by("via")))}${naming(" on", lacking.map(by("link")))}. ${NOT_PUT_BACK}`,
+        lines: linesOf([...lacking, ...table]),
+        hosts: [hostOf(table[0])],
+      }));
+    });
+  return [
+    ...compared,
+    ...(compared.length > 0 ? [] : findLoneTables(tables, evidence)),
+    ...findRefusedRoutes(evidence),
+    ...findStrayPods(evidence),
+  ];
 };
 
 const NOT_PUT_BACK =

@@ -8,51 +8,46 @@ import { namedAll, naming } from "./naming.js";
 import { by, byHost, distinct, given, hostOf, linesOf, type Rule, type Suspicion, suspect } from "./rule.js";
 
 /** The kernel's own rules can be deleted like any other, and a table counts only where a rule leads to it. */
-export const policyRulesMissing: Rule = {
-  class: "policy-rules-missing",
-  rival: "The output was cut.",
-  decide: ["ip rule", "no rule for the table"],
-  find: (evidence) => {
-    const lists = grouped(evidence.policy, ({ line }) => line.piece).filter(([{ line }]) =>
-      isWhole(line.piece, "rule"),
-    );
-    const good = lists.find(([{ line }]) => line.piece.isGood)?.slice(0, MAX_RULES) ?? [];
-    const needed = byHost(findNeededTables(evidence));
-    // Where networkd has removed them, that is the cause.
-    const compared = said(evidence, /networkd/).length > 0 ? [] : good;
-    return suspect(lists.map((rules) => ({ rules, line: rules[0].line })))
-      .slice(0, MAX_RULES)
-      .flatMap(({ rules, line }) => {
-        const tables = new Set(rules.map(({ table }) => TABLES[table] ?? table));
-        const unused = [...(needed.get(line.piece.host) ?? []), ...compared].filter(
-          ({ table }) => !tables.has(TABLES[table] ?? table),
-        );
-        const isOwn = [...tables].some((table) => !/^(?:local|main|default)$/.test(table));
-        const unruled = findUnruled(rules, evidence);
-        const lacking = [
-          ...(tables.has("local") ? [] : ["0: from all lookup local"]),
-          ...(tables.has("main") ? [] : ["32766: from all lookup main"]),
-        ];
-        const what = [
-          namedAll(lacking),
-          naming("a rule for table", unused.map(by("table"))) +
-            naming(
-              ", with",
-              unused.flatMap(
-                ({ line: { text } }) => text.match(/\b(?:from|to|dev|src|fwmark) (?!all)\S+/g) ?? [],
-              ),
+export const policyRulesMissing: Rule = (evidence) => {
+  const lists = grouped(evidence.policy, ({ line }) => line.piece).filter(([{ line }]) =>
+    isWhole(line.piece, "rule"),
+  );
+  const good = lists.find(([{ line }]) => line.piece.isGood)?.slice(0, MAX_RULES) ?? [];
+  const needed = byHost(findNeededTables(evidence));
+  // Where networkd has removed them, that is the cause.
+  const compared = said(evidence, /networkd/).length > 0 ? [] : good;
+  return suspect(lists.map((rules) => ({ rules, line: rules[0].line })))
+    .slice(0, MAX_RULES)
+    .flatMap(({ rules, line }) => {
+      const tables = new Set(rules.map(({ table }) => TABLES[table] ?? table));
+      const unused = [...(needed.get(line.piece.host) ?? []), ...compared].filter(
+        ({ table }) => !tables.has(TABLES[table] ?? table),
+      );
+      const isOwn = [...tables].some((table) => !/^(?:local|main|default)$/.test(table));
+      const unruled = findUnruled(rules, evidence);
+      const lacking = [
+        ...(tables.has("local") ? [] : ["0: from all lookup local"]),
+        ...(tables.has("main") ? [] : ["32766: from all lookup main"]),
+      ];
+      const what = [
+        namedAll(lacking),
+        naming("a rule for table", unused.map(by("table"))) +
+          naming(
+            ", with",
+            unused.flatMap(
+              ({ line: { text } }) => text.match(/\b(?:from|to|dev|src|fwmark) (?!all)\S+/g) ?? [],
             ),
-          naming("a rule, as the other pods have, for", unruled.map(by("ip"))),
-        ].filter((each) => each !== "");
-        if (what.length === 0) return rules.length > 3 ? [] : findUnroutedReplies(line, evidence);
-        return given(what, () => ({
-          // People who show a rule of their own leave out the first line, which every host has.
-          basis: what.length === 1 && lacking.length === 1 && tables.has("main") && isOwn ? "sign" : "fault",
-          summary: `\`ip rule\` lacks ${what.join(" and ")}, so the kernel never looks at those routes.`,
-          lines: linesOf([...rules.slice(0, 4), ...unused, ...unruled]),
-        }));
-      });
-  },
+          ),
+        naming("a rule, as the other pods have, for", unruled.map(by("ip"))),
+      ].filter((each) => each !== "");
+      if (what.length === 0) return rules.length > 3 ? [] : findUnroutedReplies(line, evidence);
+      return given(what, () => ({
+        // People who show a rule of their own leave out the first line, which every host has.
+        basis: what.length === 1 && lacking.length === 1 && tables.has("main") && isOwn ? "sign" : "fault",
+        summary: `\`ip rule\` lacks ${what.join(" and ")}, so the kernel never looks at those routes.`,
+        lines: linesOf([...rules.slice(0, 4), ...unused, ...unruled]),
+      }));
+    });
 };
 
 /** A host with several links has only the kernel's rules, and a person has seen replies take the wrong one. */

@@ -22,17 +22,12 @@ import { findWired, rangesOf } from "./ranges.js";
 import { by, distinct, given, hostOf, linesOf, type Rule, type Suspicion, suspect, within } from "./rule.js";
 
 /** A host takes more or fewer addresses for its neighbours than they are. */
-export const wrongPrefixLength: Rule = {
-  class: "wrong-prefix-length",
-  rival: "The prefix is as it was meant, and the other hosts or the cluster's ranges are wrong.",
-  decide: ["ip -br address", "another length than on the gateway and on the other hosts of the segment"],
-  find: (evidence) => [
-    ...findOtherThanMeant(evidence),
-    ...findOddLengths(evidence),
-    ...findClassful(evidence),
-    ...findImplausible(evidence),
-  ],
-};
+export const wrongPrefixLength: Rule = (evidence) => [
+  ...findOtherThanMeant(evidence),
+  ...findOddLengths(evidence),
+  ...findClassful(evidence),
+  ...findImplausible(evidence),
+];
 
 /** A link has another length than its file, a DHCP server or a person has for the network of that address. */
 function findOtherThanMeant(evidence: Evidence): readonly Suspicion[] {

@@ -37,50 +37,45 @@ interface Range {
 }
 
 /** The pods' network hides one that the hosts need. */
-export const podsOverlapLan: Rule = {
-  class: "pod-cidr-overlaps-lan",
-  rival: "The ranges overlap, but no address that is in use lies in both.",
-  decide: ["ip route get ADDRESS", "a link of the pod network for an address of the site"],
-  find: (evidence) => {
-    const pods = [
-      ...findPodRanges(evidence),
-      ...evidence.routes
-        .filter(
-          ({ link, via, to }) =>
-            to.length > 0 && (kindOfLink(link) === "tunnel" || (via !== null && kindOfLink(link) === "pods")),
-        )
-        .map(({ line, link, to }) => ({ line, link, prefix: to })),
-    ];
-    // A route for a pod range on a wire is host-gw's.
-    const hosts = findWired(evidence).filter(
-      ({ own, line }) => !isInPod(line) && (own !== null || / U \d/.test(line.text)),
-    );
-    const sites = [
-      ...rangesOf(evidence, "site"),
-      ...hosts,
-      ...networksOf(evidence, "vpn").filter(({ own }) => own !== null),
-      ...findNodeAddresses(evidence),
-    ];
-    const failing = findFailing(evidence);
-    const pairs = [...findReportedOverlaps(evidence), ...findOverlaps<Range, Range>(pods, sites)];
+export const podsOverlapLan: Rule = (evidence) => {
+  const pods = [
+    ...findPodRanges(evidence),
+    ...evidence.routes
+      .filter(
+        ({ link, via, to }) =>
+          to.length > 0 && (kindOfLink(link) === "tunnel" || (via !== null && kindOfLink(link) === "pods")),
+      )
+      .map(({ line, link, to }) => ({ line, link, prefix: to })),
+  ];
+  // A route for a pod range on a wire is host-gw's.
+  const hosts = findWired(evidence).filter(
+    ({ own, line }) => !isInPod(line) && (own !== null || / U \d/.test(line.text)),
+  );
+  const sites = [
+    ...rangesOf(evidence, "site"),
+    ...hosts,
+    ...networksOf(evidence, "vpn").filter(({ own }) => own !== null),
+    ...findNodeAddresses(evidence),
+  ];
+  const failing = findFailing(evidence);
+  const pairs = [...findReportedOverlaps(evidence), ...findOverlaps<Range, Range>(pods, sites)];
 
-    const presumed = pods.length > 0 ? [] : findOverlaps(findDefaults(evidence, DEFAULT_PODS), sites);
-    return grouped<readonly [Range, Range]>([...pairs, ...presumed], ([pod]) => pod).map((all) => {
-      const [[pod]] = all;
-      const needed = all.map(([, site]) => site);
-      const lost = failing
-        .filter(
-          (each) =>
-            covers(pod.prefix, each.prefix) && !needed.some((site) => samePrefix(site.prefix, each.prefix)),
-        )
-        .slice(0, 2);
-      return {
-        basis: pairs.length > 0 ? "fault" : "sign",
-        summary: `The pod network ${named(pod.prefix)}${naming(" on", [pod.link])} overlaps ${namedAll(needed.map(by("prefix")))}${naming(" of", needed.map(by("link")))}, which the hosts need${naming(" for", [...needed.map(by("own")), ...lost.map((each) => each.prefix.address)])}. Packets for it stay in the pod network.`,
-        lines: linesOf([pod, ...needed]),
-      };
-    });
-  },
+  const presumed = pods.length > 0 ? [] : findOverlaps(findDefaults(evidence, DEFAULT_PODS), sites);
+  return grouped<readonly [Range, Range]>([...pairs, ...presumed], ([pod]) => pod).map((all) => {
+    const [[pod]] = all;
+    const needed = all.map(([, site]) => site);
+    const lost = failing
+      .filter(
+        (each) =>
+          covers(pod.prefix, each.prefix) && !needed.some((site) => samePrefix(site.prefix, each.prefix)),
+      )
+      .slice(0, 2);
+    return {
+      basis: pairs.length > 0 ? "fault" : "sign",
+      summary: `The pod network ${named(pod.prefix)}${naming(" on", [pod.link])} overlaps ${namedAll(needed.map(by("prefix")))}${naming(" of", needed.map(by("link")))}, which the hosts need${naming(" for", [...needed.map(by("own")), ...lost.map((each) => each.prefix.address)])}. Packets for it stay in the pod network.`,
+      lines: linesOf([pod, ...needed]),
+    };
+  });
 };
 
 /** The pools that a CNI or a distribution has unless it is told another. */
@@ -186,75 +181,63 @@ function findServices(evidence: Evidence): readonly Range[] {
 }
 
 /** One address is a pod's and a Service's. */
-export const servicesOverlapPods: Rule = {
-  class: "service-cidr-overlaps-pod-cidr",
-  rival: "kube-proxy has not written the rules of the Service.",
-  decide: ["kubectl get pods,svc -A -o wide", "addresses of pods and of Services in the same range"],
-  find: (evidence) => {
-    const services = [
-      ...findServices(evidence),
-      ...findBehind(evidence, / ClusterIP \d|^clusterDNS: |cluster-dns[=: ]/),
-    ];
-    const nodes = new Set(evidence.nodes.map(by("ip")));
-    const running = findBehind(evidence, /\d\/\d+ Running /).filter(
-      (each) => !nodes.has(each.prefix.address),
-    );
-    const pairs = findOverlaps(services, [...findPodRanges(evidence), ...running]);
-    if (pairs.length === 0) return findIpv6Overlap(evidence);
-    return given(pairs, () => ({
-      basis: "fault",
-      summary: `The service range ${namedAll(pairs.slice(0, 4).map(([each]) => each.prefix))} overlaps the pod range ${namedAll(pairs.slice(0, 4).map(([, each]) => each.prefix))}, so one address can be a Service's and a pod's.`,
-      lines: linesOf(pairs.slice(0, 4).flat()),
-    }));
-  },
+export const servicesOverlapPods: Rule = (evidence) => {
+  const services = [
+    ...findServices(evidence),
+    ...findBehind(evidence, / ClusterIP \d|^clusterDNS: |cluster-dns[=: ]/),
+  ];
+  const nodes = new Set(evidence.nodes.map(by("ip")));
+  const running = findBehind(evidence, /\d\/\d+ Running /).filter((each) => !nodes.has(each.prefix.address));
+  const pairs = findOverlaps(services, [...findPodRanges(evidence), ...running]);
+  if (pairs.length === 0) return findIpv6Overlap(evidence);
+  return given(pairs, () => ({
+    basis: "fault",
+    summary: `The service range ${namedAll(pairs.slice(0, 4).map(([each]) => each.prefix))} overlaps the pod range ${namedAll(pairs.slice(0, 4).map(([, each]) => each.prefix))}, so one address can be a Service's and a pod's.`,
+    lines: linesOf(pairs.slice(0, 4).flat()),
+  }));
 };
 
 /** Docker picks its networks without knowing the site's. */
-export const dockerOverlapsRoute: Rule = {
-  class: "docker-bridge-overlaps-route",
-  rival: "The way beyond the gateway is broken.",
-  decide: ["ip route get ADDRESS", "Docker's bridge for an address of the site"],
-  find: (evidence) => {
-    const shown = [...networksOf(evidence, "docker"), ...rangesOf(evidence, "docker")];
-    const bridges: readonly Range[] =
-      shown.length > 0
-        ? shown
-        : findDefaults(evidence, [[/docker|^From 172\.17\.0\.1 /i, "172.17.0.0/16"]]).map((each) => ({
-            ...each,
-            link: "docker0",
-          }));
-    const routed = suspect(evidence.routes)
-      .filter(({ to, link }) => to.length > 8 && !/docker|pods|tunnel/.test(kindOfLink(link)))
-      .map((route) => ({ ...route, prefix: route.to }));
-    const needed: readonly Range[] = [
-      ...[...routed, ...findWired(evidence), ...networksOf(evidence, "vpn")].filter(
-        ({ line }) => !isInPod(line),
-      ),
-      ...rangesOf(evidence, "site"),
-      ...findNodeAddresses(evidence),
-    ];
-    const pairs = findOverlaps(bridges, [...needed, ...findFailing(evidence)]).filter(
-      ([bridge, other]) => other.link === undefined || hostOf(bridge) === hostOf(other) || shown.length === 0,
+export const dockerOverlapsRoute: Rule = (evidence) => {
+  const shown = [...networksOf(evidence, "docker"), ...rangesOf(evidence, "docker")];
+  const bridges: readonly Range[] =
+    shown.length > 0
+      ? shown
+      : findDefaults(evidence, [[/docker|^From 172\.17\.0\.1 /i, "172.17.0.0/16"]]).map((each) => ({
+          ...each,
+          link: "docker0",
+        }));
+  const routed = suspect(evidence.routes)
+    .filter(({ to, link }) => to.length > 8 && !/docker|pods|tunnel/.test(kindOfLink(link)))
+    .map((route) => ({ ...route, prefix: route.to }));
+  const needed: readonly Range[] = [
+    ...[...routed, ...findWired(evidence), ...networksOf(evidence, "vpn")].filter(
+      ({ line }) => !isInPod(line),
+    ),
+    ...rangesOf(evidence, "site"),
+    ...findNodeAddresses(evidence),
+  ];
+  const pairs = findOverlaps(bridges, [...needed, ...findFailing(evidence)]).filter(
+    ([bridge, other]) => other.link === undefined || hostOf(bridge) === hostOf(other) || shown.length === 0,
+  );
+  const surely = new Set(needed);
+  return grouped(pairs, ([bridge]) => bridge).map((all) => {
+    const [[bridge]] = all;
+    const others = all.map(([, other]) => other);
+    // The first addresses of a bridge are those of its containers.
+    const isForeign = others.some(
+      (each) => surely.has(each) || ipDistance(bridge.prefix.address, each.prefix.address) > 255,
     );
-    const surely = new Set(needed);
-    return grouped(pairs, ([bridge]) => bridge).map((all) => {
-      const [[bridge]] = all;
-      const others = all.map(([, other]) => other);
-      // The first addresses of a bridge are those of its containers.
-      const isForeign = others.some(
-        (each) => surely.has(each) || ipDistance(bridge.prefix.address, each.prefix.address) > 255,
-      );
-      const finding: Suspicion = {
-        basis: isForeign && shown.length > 0 ? "fault" : "sign",
-        summary: `Docker's bridge${naming("", [bridge.link])} has ${named(bridge.prefix)}, and ${namedAll(others.map(by("prefix")))} is needed elsewhere${naming(", via", captured(linesOf(others), /via (\S+)/))}${naming(" on", others.map(by("link")))}. Packets for it can end at the bridge.`,
-        lines: linesOf([bridge, ...others]),
-      };
-      const ip = others.find((each) => each.prefix.length === 32)?.prefix.address;
-      return ip === undefined
-        ? finding
-        : withLookup(finding, evidence, { host: hostOf(bridge), link: bridge.link, ip });
-    });
-  },
+    const finding: Suspicion = {
+      basis: isForeign && shown.length > 0 ? "fault" : "sign",
+      summary: `Docker's bridge${naming("", [bridge.link])} has ${named(bridge.prefix)}, and ${namedAll(others.map(by("prefix")))} is needed elsewhere${naming(", via", captured(linesOf(others), /via (\S+)/))}${naming(" on", others.map(by("link")))}. Packets for it can end at the bridge.`,
+      lines: linesOf([bridge, ...others]),
+    };
+    const ip = others.find((each) => each.prefix.length === 32)?.prefix.address;
+    return ip === undefined
+      ? finding
+      : withLookup(finding, evidence, { host: hostOf(bridge), link: bridge.link, ip });
+  });
 };
 
 /** The networks on links that lead to other hosts. */

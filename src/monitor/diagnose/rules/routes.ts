@@ -21,98 +21,88 @@ import {
 } from "./rule.js";
 
 /** A lease brings routes too (option 121), and a longer prefix wins at any metric. */
-export const dhcpRoute: Rule = {
-  class: "dhcp-route-blackhole",
-  rival: "The route is meant, and the destination itself is down.",
-  decide: ["ping -c 1 ADDRESS; ping -c 1 -I DEFAULT-LINK ADDRESS", "an answer only to the second"],
-  find: (evidence) => {
-    const failing = new Set([
-      ...evidence.failures.map(by("ip")),
-      ...described(evidence, /time.?out|timed out|unreachable|no route|\bfails?\b|cannot/i).flatMap(
-        ({ text }) => addressesIn(text),
-      ),
-    ]);
-    // `route -n` does not say where a route is from.
-    const isLeased = described(evidence, /dhcp|option 121|classless/i).length > 0;
-    return [...byHost(suspect(evidence.routes)).values()].flatMap((routes) => {
-      const usual = routes.find(({ to }) => to.length === 0);
-      const near = routes
-        .filter(({ via, to, line }) => via === null && to.length < 32 && /proto kernel| U \d/.test(line.text))
-        .slice(0, 20);
-      const gateways = new Set(routes.map(by("via")));
-      // Without a gateway, the host asks its own segment for what is in another.
-      const isAstray = ({ to, via, link }: RouteFact): boolean =>
-        via === null
-          ? !gateways.has(to.address) && near.length > 0 && !near.some((each) => covers(each.to, to))
-          : usual !== undefined && link !== usual.link;
-      const leased = routes.filter(
-        (route) =>
-          (route.line.text.includes("proto dhcp") ||
-            (isLeased && / U[GH]/.test(route.line.text) && kindOfLink(route.link) === "wire")) &&
-          route.to.length > 0 &&
-          isAstray(route),
-      );
-      const harmful = leased
-        .slice(0, 20)
-        .filter(({ to }) => isLinkLocalIPv4(to.address) || [...failing].some((ip) => contains(to, ip)));
-      return given([...harmful, ...leased], (route) => ({
-        basis: harmful.length > 0 ? "fault" : "sign",
-        summary: `DHCP on ${named(route.link)} has brought a route to ${named(route.to)}${naming(" via", [route.via]) || " without a gateway"}. It wins over the default route${naming(" on", [usual?.link])} at any metric.`,
-        lines: linesOf(usual === undefined ? [route] : [route, usual]),
-      }));
-    });
-  },
+export const dhcpRoute: Rule = (evidence) => {
+  const failing = new Set([
+    ...evidence.failures.map(by("ip")),
+    ...described(evidence, /time.?out|timed out|unreachable|no route|\bfails?\b|cannot/i).flatMap(
+      ({ text }) => addressesIn(text),
+    ),
+  ]);
+  // `route -n` does not say where a route is from.
+  const isLeased = described(evidence, /dhcp|option 121|classless/i).length > 0;
+  return [...byHost(suspect(evidence.routes)).values()].flatMap((routes) => {
+    const usual = routes.find(({ to }) => to.length === 0);
+    const near = routes
+      .filter(({ via, to, line }) => via === null && to.length < 32 && /proto kernel| U \d/.test(line.text))
+      .slice(0, 20);
+    const gateways = new Set(routes.map(by("via")));
+    // Without a gateway, the host asks its own segment for what is in another.
+    const isAstray = ({ to, via, link }: RouteFact): boolean =>
+      via === null
+        ? !gateways.has(to.address) && near.length > 0 && !near.some((each) => covers(each.to, to))
+        : usual !== undefined && link !== usual.link;
+    const leased = routes.filter(
+      (route) =>
+        (route.line.text.includes("proto dhcp") ||
+          (isLeased && / U[GH]/.test(route.line.text) && kindOfLink(route.link) === "wire")) &&
+        route.to.length > 0 &&
+        isAstray(route),
+    );
+    const harmful = leased
+      .slice(0, 20)
+      .filter(({ to }) => isLinkLocalIPv4(to.address) || [...failing].some((ip) => contains(to, ip)));
+    return given([...harmful, ...leased], (route) => ({
+      basis: harmful.length > 0 ? "fault" : "sign",
+      summary: `DHCP on ${named(route.link)} has brought a route to ${named(route.to)}${naming(" via", [route.via]) || " without a gateway"}. It wins over the default route${naming(" on", [usual?.link])} at any metric.`,
+      lines: linesOf(usual === undefined ? [route] : [route, usual]),
+    }));
+  });
 };
 
 /** Packets go round until their TTL ends. */
-export const routingLoop: Rule = {
-  class: "routing-loop",
-  rival: "The packets were sent with a small TTL, as `traceroute` does.",
-  decide: ["traceroute -n ADDRESS", "the same hops again and again"],
-  find: (evidence) => {
-    const expired = logged(
-      evidence,
-      /\bfrom .*Time to live exceeded|TTL expired in transit|^From .*Time exceeded: Hop limit/i,
-    ).filter(({ piece }) => !/ -t ?\d/.test(piece.command));
-    const hops = grouped(logged(evidence, /^\d+[:.]? .*\d ?ms|^\d+\.(?:\|--)? .*%/), by("piece")).flatMap(
-      (lines) => {
-        const path = lines.flatMap((line) =>
-          addressesIn(line.text)
-            .slice(0, 1)
-            .map((ip) => ({ line, ip, ttl: Number.parseInt(line.text, 10) })),
-        );
-        const turns = distinct(path, by("ttl"));
-        const again = turns.findIndex(
-          ({ ip }, at) => turns.findIndex((each) => each.ip === ip) < at - 1 && turns[at - 1]?.ip !== ip,
-        );
-        return again < 0
-          ? []
-          : [
-              linesOf(
-                turns.slice(
-                  turns.findIndex(({ ip }) => ip === turns[again]?.ip),
-                  again + 1,
-                ),
+export const routingLoop: Rule = (evidence) => {
+  const expired = logged(
+    evidence,
+    /\bfrom .*Time to live exceeded|TTL expired in transit|^From .*Time exceeded: Hop limit/i,
+  ).filter(({ piece }) => !/ -t ?\d/.test(piece.command));
+  const hops = grouped(logged(evidence, /^\d+[:.]? .*\d ?ms|^\d+\.(?:\|--)? .*%/), by("piece")).flatMap(
+    (lines) => {
+      const path = lines.flatMap((line) =>
+        addressesIn(line.text)
+          .slice(0, 1)
+          .map((ip) => ({ line, ip, ttl: Number.parseInt(line.text, 10) })),
+      );
+      const turns = distinct(path, by("ttl"));
+      const again = turns.findIndex(
+        ({ ip }, at) => turns.findIndex((each) => each.ip === ip) < at - 1 && turns[at - 1]?.ip !== ip,
+      );
+      return again < 0
+        ? []
+        : [
+            linesOf(
+              turns.slice(
+                turns.findIndex(({ ip }) => ip === turns[again]?.ip),
+                again + 1,
               ),
-            ];
-      },
-    );
-    return [
-      ...findFallingTtl(evidence),
-      ...[...hops, expired].flatMap((lines) =>
-        given(lines, (line) => {
-          const routers = distinct(captured(lines, /((?:\d+\.){3}\d+|(?<=^From )[\da-f]+:[\da-f:]+)/));
-          return {
-            basis: "fault",
-            summary: `Packets${naming(" for", [targetOf(line)])} go round in a routing loop through ${namedAll(routers)}: one hop sends them back, as a host does with an address that is routed to it and that it neither holds nor discards.`,
-            lines,
-            hosts: routers,
-            against: lines === expired ? "The command sets no TTL." : "The hops repeat.",
-          };
-        }),
-      ),
-    ];
-  },
+            ),
+          ];
+    },
+  );
+  return [
+    ...findFallingTtl(evidence),
+    ...[...hops, expired].flatMap((lines) =>
+      given(lines, (line) => {
+        const routers = distinct(captured(lines, /((?:\d+\.){3}\d+|(?<=^From )[\da-f]+:[\da-f:]+)/));
+        return {
+          basis: "fault",
+          summary: `Packets${naming(" for", [targetOf(line)])} go round in a routing loop through ${namedAll(routers)}: one hop sends them back, as a host does with an address that is routed to it and that it neither holds nor discards.`,
+          lines,
+          hosts: routers,
+          against: lines === expired ? "The command sets no TTL." : "The hops repeat.",
+        };
+      }),
+    ),
+  ];
 };
 
 /** One packet passes a capture again and again, each time with a smaller TTL. */
@@ -135,21 +125,16 @@ function findFallingTtl(evidence: Evidence): readonly Suspicion[] {
 }
 
 /** A gateway sends a packet back into the segment that it came from. */
-export const suboptimalNextHop: Rule = {
-  class: "suboptimal-next-hop",
-  rival: "The redirects do no harm, and packets are lost elsewhere.",
-  decide: ["ip route get ADDRESS", "the gateway that redirects, not the next hop that it names"],
-  find: (evidence) => {
-    const gateways = new Set(captured(logged(evidence, / via /), /via (\S+)/));
-    const redirected = evidence.redirects.map(
-      ({ line, from, nextHop, target }): Suspicion => ({
-        basis: target !== nextHop || gateways.has(from) ? "fault" : "sign",
-        summary: `${named(line.piece.host)} sends packets for ${named(target)} to ${named(from)}, which answers with an ICMP redirect to ${named(nextHop)} in the same segment. The host lacks that route, so requests and replies take different ways.`,
-        lines: [line],
-      }),
-    );
-    return [...redirected, ...findDetours(evidence), ...findNearHops(evidence)];
-  },
+export const suboptimalNextHop: Rule = (evidence) => {
+  const gateways = new Set(captured(logged(evidence, / via /), /via (\S+)/));
+  const redirected = evidence.redirects.map(
+    ({ line, from, nextHop, target }): Suspicion => ({
+      basis: target !== nextHop || gateways.has(from) ? "fault" : "sign",
+      summary: `${named(line.piece.host)} sends packets for ${named(target)} to ${named(from)}, which answers with an ICMP redirect to ${named(nextHop)} in the same segment. The host lacks that route, so requests and replies take different ways.`,
+      lines: [line],
+    }),
+  );
+  return [...redirected, ...findDetours(evidence), ...findNearHops(evidence)];
 };
 
 /** Routes through a gateway to an address that is a neighbour. */

@@ -3,15 +3,8 @@ import { contains, type IPv4, type Prefix } from "#model/ip/index.js";
 import type { Evidence } from "../paste/evidence.js";
 import type { Line } from "../paste/pieces.js";
 
-/** One class of fault, and how it shows. */
-export interface Rule {
-  readonly class: string;
-  /** Another cause with the same symptoms. */
-  readonly rival: string;
-  /** The command that tells the two apart, and what it shows if this class is the cause. */
-  readonly decide: readonly [command: string, shows: string];
-  readonly find: (evidence: Evidence) => readonly Suspicion[];
-}
+/** Finds one class of fault in a paste. */
+export type Rule = (evidence: Evidence) => readonly Suspicion[];
 
 /** What a rule has found. */
 export interface Suspicion {
@@ -26,7 +19,7 @@ export interface Suspicion {
   readonly hosts?: readonly string[];
   /** The fact that speaks against the rival. */
   readonly against?: string;
-  /** The rule's deciding command with the values of this paste. */
+  /** The catalogue's confirming command with the values of this paste. */
   readonly command?: string;
 }
 
@@ -37,9 +30,9 @@ export interface Suspicion {
 export function bringing(cause: Rule, ...effects: readonly Rule[]): Rule {
   const hostsOf = ({ hosts, lines }: Suspicion): readonly string[] =>
     hosts ?? distinct(lines.flatMap(({ piece }) => (piece.isGood ? [] : piece.host)));
-  const find: Rule["find"] = (evidence) => {
-    const own = cause.find(evidence);
-    const brought = own.length === 0 ? [] : effects.flatMap((each) => each.find(evidence).slice(0, 3));
+  return (evidence) => {
+    const own = cause(evidence);
+    const brought = own.length === 0 ? [] : effects.flatMap((each) => each(evidence).slice(0, 3));
     const shown = brought.map((each) => ({
       hosts: new Set(hostsOf(each)),
       lines: distinct(each.lines, by("piece")).slice(0, 8),
@@ -50,7 +43,6 @@ export function bringing(cause: Rule, ...effects: readonly Rule[]): Rule {
       return { ...each, hosts, lines: [...each.lines, ...more.flatMap(by("lines"))] };
     });
   };
-  return { ...cause, find };
 }
 
 interface Fact {

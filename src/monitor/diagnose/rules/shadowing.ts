@@ -21,46 +21,38 @@ import {
 } from "./rule.js";
 
 /** A rule in front of `main` leads to a table with a default route. */
-export const policyShadowsMain: Rule = {
-  class: "policy-rule-shadows-main",
-  rival: "A firewall rule or `rp_filter` drops the packets.",
-  decide: [
-    "ip rule; ip route show table all; ip route get POD from NODE",
-    "a rule before 32766 whose table lacks the pod's route",
-  ],
-  find: (evidence) => {
-    const tables = groupBy(evidence.routes, (route) => `${hostOf(route)} ${route.table}`);
-    // The unit of k3s only asks whether it is on.
-    const agent = said(evidence, /nm-cloud-setup/)
-      .filter(({ text }) => !/ExecStartPre|--quiet|disabled|inactive/.test(text))
-      .slice(0, 1);
-    // wg-quick lets `main` go first for all but its default route.
-    const spared = new Map(
-      evidence.policy
-        .filter(({ line }) => line.text.includes("main suppress_prefixlength"))
-        .map(({ line, priority }) => [line.piece, priority]),
-    );
-    const early = suspect(evidence.policy).filter(
-      ({ line, priority, table, selector }) =>
-        priority < (spared.get(line.piece) ?? 32_766) &&
-        !/^(?:local|main|default|25[345])$/.test(table) &&
-        /^(?:not .*|from \S+)$/.test(selector),
-    );
-    const shadows = distinct(early, (rule) => `${hostOf(rule)} ${rule.table}`)
-      .slice(0, MAX_RULES)
-      .flatMap((rule) => {
-        const [own = [], main = []] = [rule.table, "main"].map((table) =>
-          tables.get(`${hostOf(rule)} ${table}`),
-        );
-        return describeShadow(rule, { own, main, agent });
-      });
-    return [
-      ...shadows,
-      ...findHiddenNetworks(evidence),
-      ...findDivertedNeighbours(evidence),
-      ...findUnheardReplies(evidence),
-    ];
-  },
+export const policyShadowsMain: Rule = (evidence) => {
+  const tables = groupBy(evidence.routes, (route) => `${hostOf(route)} ${route.table}`);
+  // The unit of k3s only asks whether it is on.
+  const agent = said(evidence, /nm-cloud-setup/)
+    .filter(({ text }) => !/ExecStartPre|--quiet|disabled|inactive/.test(text))
+    .slice(0, 1);
+  // wg-quick lets `main` go first for all but its default route.
+  const spared = new Map(
+    evidence.policy
+      .filter(({ line }) => line.text.includes("main suppress_prefixlength"))
+      .map(({ line, priority }) => [line.piece, priority]),
+  );
+  const early = suspect(evidence.policy).filter(
+    ({ line, priority, table, selector }) =>
+      priority < (spared.get(line.piece) ?? 32_766) &&
+      !/^(?:local|main|default|25[345])$/.test(table) &&
+      /^(?:not .*|from \S+)$/.test(selector),
+  );
+  const shadows = distinct(early, (rule) => `${hostOf(rule)} ${rule.table}`)
+    .slice(0, MAX_RULES)
+    .flatMap((rule) => {
+      const [own = [], main = []] = [rule.table, "main"].map((table) =>
+        tables.get(`${hostOf(rule)} ${table}`),
+      );
+      return describeShadow(rule, { own, main, agent });
+    });
+  return [
+    ...shadows,
+    ...findHiddenNetworks(evidence),
+    ...findDivertedNeighbours(evidence),
+    ...findUnheardReplies(evidence),
+  ];
 };
 
 /** Each is compared with the routes of its host. */

@@ -20,19 +20,11 @@ import {
 } from "./rule.js";
 
 /** Neighbours keep the Ethernet address of who announced an address last. */
-export const staleNeighbour: Rule = {
-  class: "stale-neighbour-after-failover",
-  rival: "Two hosts hold the address at once.",
-  decide: [
-    "ip neigh; arping -c 3 -I LINK ADDRESS",
-    "on a client, another Ethernet address in the cache than in the answers",
-  ],
-  find: (evidence) => [
-    ...findStaleEntries(evidence),
-    ...findLastAnnouncer(evidence),
-    ...findUnannounced(evidence),
-  ],
-};
+export const staleNeighbour: Rule = (evidence) => [
+  ...findStaleEntries(evidence),
+  ...findLastAnnouncer(evidence),
+  ...findUnannounced(evidence),
+];
 
 function findStaleEntries(evidence: Evidence): readonly Suspicion[] {
   const { neighbours, addresses, links } = evidence;

@@ -22,62 +22,51 @@ import {
 } from "./rule.js";
 
 /** flannel writes permanent entries from each node's annotation, and never compares them with the link. */
-export const vtepMismatch: Rule = {
-  class: "vtep-mac-mismatch",
-  rival: "The tunnel's UDP port is blocked.",
-  decide: [
-    "ip link show type vxlan; kubectl get node NODE -o yaml | grep -i -e VtepMAC -e TunnelMAC",
-    "two different Ethernet addresses, or another one in the peers' `ip neigh`",
-  ],
-  find: (evidence) => {
-    const entries = latest(evidence.neighbours.filter(isOfTunnel), ({ ip }) => ip);
-    const byAddress = groupBy(
-      distinct(entries, ({ ip, mac }) => `${ip} ${mac}`),
-      by("ip"),
+export const vtepMismatch: Rule = (evidence) => {
+  const entries = latest(evidence.neighbours.filter(isOfTunnel), ({ ip }) => ip);
+  const byAddress = groupBy(
+    distinct(entries, ({ ip, mac }) => `${ip} ${mac}`),
+    by("ip"),
+  );
+  const ends = latest(evidence.links.filter(isOfTunnel), by("link"));
+  const addresses = new Map(
+    evidence.addresses.map((each) => [`${hostOf(each)} ${each.link}`, each.cidr.address]),
+  );
+  const annotations = logged(evidence, /VtepMAC|VXLANTunnelMACAddr/i).flatMap((line) =>
+    macsIn(line.text).map((mac) => ({ line, mac })),
+  );
+  const published = new Set(annotations.map(by("mac")));
+  const real = new Set(ends.map(by("mac")));
+  const orphans = annotations.filter(({ mac }) => !real.has(mac));
+  const wrong = ends.flatMap((end) => {
+    const held = addresses.get(`${hostOf(end)} ${end.link}`);
+    const cached = (held === undefined ? [] : (byAddress.get(held)?.slice(0, 4) ?? [])).filter(
+      ({ mac }) => mac !== end.mac,
     );
-    const ends = latest(evidence.links.filter(isOfTunnel), by("link"));
-    const addresses = new Map(
-      evidence.addresses.map((each) => [`${hostOf(each)} ${each.link}`, each.cidr.address]),
-    );
-    const annotations = logged(evidence, /VtepMAC|VXLANTunnelMACAddr/i).flatMap((line) =>
-      macsIn(line.text).map((mac) => ({ line, mac })),
-    );
-    const published = new Set(annotations.map(by("mac")));
-    const real = new Set(ends.map(by("mac")));
-    const orphans = annotations.filter(({ mac }) => !real.has(mac));
-    const wrong = ends.flatMap((end) => {
-      const held = addresses.get(`${hostOf(end)} ${end.link}`);
-      const cached = (held === undefined ? [] : (byAddress.get(held)?.slice(0, 4) ?? [])).filter(
-        ({ mac }) => mac !== end.mac,
-      );
-      // flannel also logs the annotations of all other nodes.
-      const isOwn = ({ line: { text, piece } }: { readonly line: Line }): boolean =>
-        !text.includes("PublicIP") &&
-        (ends.length === 1 || `${piece.command} ${text}`.split(/[\s",]+/).includes(hostOf(end)));
-      const others = [
-        ...(end.mac !== null && published.has(end.mac) ? [] : orphans.filter(isOwn)),
-        ...cached,
-      ];
-      return given(others, ({ mac }) => ({
-        basis: cached.length > 0 ? "proof" : "fault",
-        summary: `${named(end.link)} of ${named(hostOf(end))} has ${named(end.mac)}${naming(" at", [held])}, but the cluster knows it as ${named(mac)}. The node discards the frames that its peers send there.`,
-        lines: linesOf([end, ...others]),
-        hosts: [hostOf(end)],
-        against: "The Ethernet addresses differ, whatever the port does.",
-      }));
-    });
-    return [
-      ...wrong,
-      ...findStaleForwarding(evidence, ends),
-      ...conflicts(entries, by("ip"), by("mac")).map(
-        (all): Suspicion => ({
-          basis: "fault",
-          summary: `The nodes disagree about the tunnel end ${named(all[0].ip)}: they have ${namedAll(all.map(by("mac")))} for it. At most one is right.`,
-          lines: linesOf(all),
-        }),
-      ),
-    ];
-  },
+    // flannel also logs the annotations of all other nodes.
+    const isOwn = ({ line: { text, piece } }: { readonly line: Line }): boolean =>
+      !text.includes("PublicIP") &&
+      (ends.length === 1 || `${piece.command} ${text}`.split(/[\s",]+/).includes(hostOf(end)));
+    const others = [...(end.mac !== null && published.has(end.mac) ? [] : orphans.filter(isOwn)), ...cached];
+    return given(others, ({ mac }) => ({
+      basis: cached.length > 0 ? "proof" : "fault",
+      summary: `${named(end.link)} of ${named(hostOf(end))} has ${named(end.mac)}${naming(" at", [held])}, but the cluster knows it as ${named(mac)}. The node discards the frames that its peers send there.`,
+      lines: linesOf([end, ...others]),
+      hosts: [hostOf(end)],
+      against: "The Ethernet addresses differ, whatever the port does.",
+    }));
+  });
+  return [
+    ...wrong,
+    ...findStaleForwarding(evidence, ends),
+    ...conflicts(entries, by("ip"), by("mac")).map(
+      (all): Suspicion => ({
+        basis: "fault",
+        summary: `The nodes disagree about the tunnel end ${named(all[0].ip)}: they have ${namedAll(all.map(by("mac")))} for it. At most one is right.`,
+        lines: linesOf(all),
+      }),
+    ),
+  ];
 };
 
 /** A peer's `bridge fdb` or flannel's log there has another Ethernet address for a node, or the one entry of any family that was asked for has. */
@@ -131,55 +120,47 @@ function latest<T extends LinkFact | NeighbourFact>(
 }
 
 /** flannel takes the first address of the default route's link, unless it is told another link. */
-export const wrongTunnelSource: Rule = {
-  class: "vxlan-wrong-source",
-  rival: "The tunnel's UDP port is blocked on the right link.",
-  decide: [
-    "ip -d link show type vxlan; tcpdump -ni any udp port 8472",
-    "a `local` or source address that the other nodes do not reach",
-  ],
-  find: (evidence) => {
-    const ends = logged(
-      evidence,
-      /vxlan id \d+ local |Using interface with name|Using \S+ as external interface|public-ip"?[:=]|will be used by flannel/,
-    ).flatMap((line) =>
-      addressesIn(line.text)
+export const wrongTunnelSource: Rule = (evidence) => {
+  const ends = logged(
+    evidence,
+    /vxlan id \d+ local |Using interface with name|Using \S+ as external interface|public-ip"?[:=]|will be used by flannel/,
+  ).flatMap((line) =>
+    addressesIn(line.text)
+      .slice(0, 1)
+      .map((ip) => ({ line, ip, link: /(?:dev|with name|The interface) (\S+)/.exec(line.text)?.[1] })),
+  );
+  const wanted = byHost(
+    logged(evidence, /node-ip|InternalIP|internal-ip| -i \d/).flatMap((line) =>
+      addressesIn(/(?:node-ip|InternalIP|internal-ip| -i ).*/.exec(line.text)?.[0] ?? "")
         .slice(0, 1)
-        .map((ip) => ({ line, ip, link: /(?:dev|with name|The interface) (\S+)/.exec(line.text)?.[1] })),
-    );
-    const wanted = byHost(
-      logged(evidence, /node-ip|InternalIP|internal-ip| -i \d/).flatMap((line) =>
-        addressesIn(/(?:node-ip|InternalIP|internal-ip| -i ).*/.exec(line.text)?.[0] ?? "")
-          .slice(0, 1)
-          .map((ip) => ({ line, ip })),
-      ),
-    );
-    const shared = conflicts(ends, by("ip"), ({ line }) =>
-      line.text.includes("public-ip") ? line : line.piece.host,
-    );
-    return [
-      ...shared.map(
-        (all): Suspicion => ({
-          basis: "fault",
-          summary: `flannel uses ${named(all[0].ip)}${naming(" of", all.map(by("link")))} on several nodes: the default route's link, such as a NAT of a virtual machine, not the one between the nodes (\`--iface\`, \`flannel-iface\`).`,
-          lines: linesOf(all),
-        }),
-      ),
-      ...ends.slice(-50).flatMap((end) => {
-        const own = [
-          ...(wanted.get(hostOf(end)) ?? []),
-          ...evidence.nodes.filter(({ name }) => name === hostOf(end)),
-        ];
-        return given(own.some(({ ip }) => ip === end.ip) ? [] : own, (node) => ({
-          basis: "fault",
-          summary: `flannel sends VXLAN from ${named(end.ip)}${naming(" on", [end.link])}, but the node's address is ${named(node.ip)}${naming(" on", [evidence.addresses.find(({ cidr }) => cidr.address === node.ip)?.link])} (\`flannel-iface\`).`,
-          lines: [end.line, node.line],
-        }));
+        .map((ip) => ({ line, ip })),
+    ),
+  );
+  const shared = conflicts(ends, by("ip"), ({ line }) =>
+    line.text.includes("public-ip") ? line : line.piece.host,
+  );
+  return [
+    ...shared.map(
+      (all): Suspicion => ({
+        basis: "fault",
+        summary: `flannel uses ${named(all[0].ip)}${naming(" of", all.map(by("link")))} on several nodes: the default route's link, such as a NAT of a virtual machine, not the one between the nodes (\`--iface\`, \`flannel-iface\`).`,
+        lines: linesOf(all),
       }),
-      ...findUnfitEnds(evidence, ends),
-      ...findOtherLink(evidence),
-    ];
-  },
+    ),
+    ...ends.slice(-50).flatMap((end) => {
+      const own = [
+        ...(wanted.get(hostOf(end)) ?? []),
+        ...evidence.nodes.filter(({ name }) => name === hostOf(end)),
+      ];
+      return given(own.some(({ ip }) => ip === end.ip) ? [] : own, (node) => ({
+        basis: "fault",
+        summary: `flannel sends VXLAN from ${named(end.ip)}${naming(" on", [end.link])}, but the node's address is ${named(node.ip)}${naming(" on", [evidence.addresses.find(({ cidr }) => cidr.address === node.ip)?.link])} (\`flannel-iface\`).`,
+        lines: [end.line, node.line],
+      }));
+    }),
+    ...findUnfitEnds(evidence, ends),
+    ...findOtherLink(evidence),
+  ];
 };
 
 /** The tunnel's own address is a guest's NAT address, a virtual one or a container bridge's. */

@@ -10,61 +10,53 @@ const TUNNEL_LINK = /flannel\.\d+|vxlan\.calico|cilium_vxlan/;
 const VXLAN = /vxlan|flannel|canal|\bOTV\b|\b(?:8472|4789)\b/i;
 
 /** The tunnel's packets leave one node and do not arrive. */
-export const vxlanBlocked: Rule = {
-  class: "vxlan-port-blocked",
-  rival: "The packets arrive, and are discarded for a wrong checksum or a wrong tunnel end.",
-  decide: [
-    "tcpdump -ni any udp port 8472 or udp port 4789",
-    "packets that leave one node, and do not arrive at the other or at its tunnel link",
-  ],
-  find: (evidence) => {
-    const port = /\b(?:8472|4789|8285|6081)\b/;
-    const dropped = [
-      ...logged(
-        evidence,
-        port,
-        /DPT=(?:8472|4789|8285|6081)\b|dport \d+\b.*(?:DROP|REJECT|drop|reject)|unreachable|prohibited|\/udp (?:closed|filtered)/,
-      ),
-      ...said(evidence, /tcpdump/, /ICMP .*prohibited/).filter(({ piece }) =>
-        piece.lines.slice(0, 20).some(({ text }) => port.test(text) || /OTV|VXLAN/.test(text)),
-      ),
-    ];
-    const apart = said(evidence, VXLAN).length > 0 ? findApart(evidence) : [];
-    const unlisted = findOpenPorts(evidence);
-    const unopened = described(evidence, port, /\b(?:no|not|none|only|closed|blocked|missing)\b/i).filter(
-      ({ text }) => !/\[none\]|no cksum|nolearning/.test(text),
-    );
-    const sent = said(evidence, /tcpdump|capture/i, VXLAN).filter(({ text }) =>
-      / > |\b(?:leaves?|leaving|sent|goes out)\b/.test(text),
-    );
-    const senders = new Set(sent.map(({ piece }) => piece.host));
-    const silent = findSilentCaptures(evidence).filter(({ piece }) => !senders.has(piece.host));
-    const lost = sent.length > 0 && silent.length > 0 ? [...sent.slice(0, 2), ...silent] : [];
-    const tunnelled = evidence.routes.filter(({ link }) => kindOfLink(link) === "tunnel").slice(0, 50);
-    const unreached =
-      unlisted.length === 0
-        ? []
-        : [
-            ...findSilentCaptures(evidence),
-            ...linesOf(tunnelled.flatMap(({ to }) => within(to, evidence.failures))),
-          ];
-    const lines = [...dropped, ...unopened, ...lost, ...unlisted, ...unreached];
-    const usual =
-      said(evidence, /calico/i).length > 0 && said(evidence, /flannel|canal/i).length === 0 ? "4789" : "8472";
-    const number =
-      [...lines, ...evidence.lines]
-        .map(({ text }) => port.exec(text)?.[0])
-        .find((each) => each !== undefined) ?? usual;
-    const ends = gathered([...dropped, ...lost].slice(0, 1), hostAddressesIn).slice(0, 2);
-    return given([...lines, ...apart], () => ({
-      basis:
-        dropped.length + lost.length > 0 || (apart.length + unreached.length > 0 && unlisted.length > 0)
-          ? "fault"
-          : "sign",
-      summary: `VXLAN (UDP ${number})${lines.some(({ text }) => /IPv6|IP6/.test(text)) ? " over IPv6" : ""} is blocked between the nodes${naming("", ends)}, by a host's firewall${nameFirewall(evidence)} or by a security group on the way. Pods reach only those of their own node.`,
-      lines: lines.length > 0 ? [...lines, ...apart] : apart,
-    }));
-  },
+export const vxlanBlocked: Rule = (evidence) => {
+  const port = /\b(?:8472|4789|8285|6081)\b/;
+  const dropped = [
+    ...logged(
+      evidence,
+      port,
+      /DPT=(?:8472|4789|8285|6081)\b|dport \d+\b.*(?:DROP|REJECT|drop|reject)|unreachable|prohibited|\/udp (?:closed|filtered)/,
+    ),
+    ...said(evidence, /tcpdump/, /ICMP .*prohibited/).filter(({ piece }) =>
+      piece.lines.slice(0, 20).some(({ text }) => port.test(text) || /OTV|VXLAN/.test(text)),
+    ),
+  ];
+  const apart = said(evidence, VXLAN).length > 0 ? findApart(evidence) : [];
+  const unlisted = findOpenPorts(evidence);
+  const unopened = described(evidence, port, /\b(?:no|not|none|only|closed|blocked|missing)\b/i).filter(
+    ({ text }) => !/\[none\]|no cksum|nolearning/.test(text),
+  );
+  const sent = said(evidence, /tcpdump|capture/i, VXLAN).filter(({ text }) =>
+    / > |\b(?:leaves?|leaving|sent|goes out)\b/.test(text),
+  );
+  const senders = new Set(sent.map(({ piece }) => piece.host));
+  const silent = findSilentCaptures(evidence).filter(({ piece }) => !senders.has(piece.host));
+  const lost = sent.length > 0 && silent.length > 0 ? [...sent.slice(0, 2), ...silent] : [];
+  const tunnelled = evidence.routes.filter(({ link }) => kindOfLink(link) === "tunnel").slice(0, 50);
+  const unreached =
+    unlisted.length === 0
+      ? []
+      : [
+          ...findSilentCaptures(evidence),
+          ...linesOf(tunnelled.flatMap(({ to }) => within(to, evidence.failures))),
+        ];
+  const lines = [...dropped, ...unopened, ...lost, ...unlisted, ...unreached];
+  const usual =
+    said(evidence, /calico/i).length > 0 && said(evidence, /flannel|canal/i).length === 0 ? "4789" : "8472";
+  const number =
+    [...lines, ...evidence.lines]
+      .map(({ text }) => port.exec(text)?.[0])
+      .find((each) => each !== undefined) ?? usual;
+  const ends = gathered([...dropped, ...lost].slice(0, 1), hostAddressesIn).slice(0, 2);
+  return given([...lines, ...apart], () => ({
+    basis:
+      dropped.length + lost.length > 0 || (apart.length + unreached.length > 0 && unlisted.length > 0)
+        ? "fault"
+        : "sign",
+    summary: `VXLAN (UDP ${number})${lines.some(({ text }) => /IPv6|IP6/.test(text)) ? " over IPv6" : ""} is blocked between the nodes${naming("", ends)}, by a host's firewall${nameFirewall(evidence)} or by a security group on the way. Pods reach only those of their own node.`,
+    lines: lines.length > 0 ? [...lines, ...apart] : apart,
+  }));
 };
 
 /** Where a person says that pods of different nodes do not reach each other. */
@@ -103,52 +95,44 @@ function findOpenPorts(evidence: Evidence): readonly Line[] {
 }
 
 /** With NAT in front of the tunnel some kernels and cards send a wrong outer checksum. */
-export const checksumOffload: Rule = {
-  class: "vxlan-checksum-offload",
-  rival: "A capture on the sender shows wrong checksums that the card still fills in; the port is blocked.",
-  decide: [
-    "ethtool -k LINK | grep tx-checksum-ip-generic; nstat -az UdpInCsumErrors",
-    "`on` for the sender's tunnel link, and a counter that grows on the receiver",
-  ],
-  find: (evidence) => {
-    // A SYN is sent again after 1, 2, 4, 8, 16 and 32 s.
-    const delayed = said(
-      evidence,
-      /curl|wget|connect|answer|\breal\b|delay|request|^#/i,
-      /(?<![\d.])6[34](?:\.\d+)? ?s(?:ec\w*)?\b|\b1 ?m(?:in\w* (?:and )?)?0?3 ?[.s]|\b1:03\b/,
-    );
-    const bad = logged(
-      evidence,
-      /bad udp cksum|(?:Udp)?InCsumErrors:? [1-9]|(?:bad|incorrect|wrong|invalid) (?:UDP )?checksum/i,
-    );
-    const offloaded = logged(evidence, /tx-checksum-ip-generic:? on|vmxnet3|tx-udp_tnl\S* on/);
-    const cured = described(
-      evidence,
-      /ethtool (?:-K|--offload)|offload/i,
-      /\boff\b|disabl/i,
-      /\b(?:fix|works|solve|helps|cure)/i,
-    );
-    const vxlan = said(evidence, VXLAN).slice(0, 1);
-    const links = said(evidence, TUNNEL_LINK).flatMap(
-      ({ text, piece }) => TUNNEL_LINK.exec(`${piece.command} ${text}`)?.[0] ?? [],
-    );
-    // The checksum is wrong only in what NAT has changed, and ICMP has none that is offloaded.
-    const partly = described(
-      evidence,
-      /\b(?:ping|ICMP|pod IPs?)\b.{0,40}\b(?:works?|fine|ok)\b/i,
-      /\b(?:service|cluster.?IP|TCP|UDP|DNS|curl)/i,
-    );
-    const hints = [...partly, ...(findApart(evidence).length > 0 ? offloaded : [])];
-    // A sender's capture shows checksums that the card has yet to fill in.
-    const isReceived = bad.length > 0 && findSilentCaptures(evidence).length === 0;
-    const [port] = captured(bad, /[.:](8472|4789)\b/);
-    return given(vxlan.length === 0 ? [] : [...delayed, ...bad, ...cured, ...hints], () => ({
-      basis:
-        isReceived || delayed.length + cured.length > 0 || (partly.length > 0 && offloaded.length > 0)
-          ? "fault"
-          : "sign",
-      summary: `VXLAN packets${naming(" to UDP port", [port])} leave with a wrong UDP checksum when its offload (\`tx-checksum-ip-generic\`) is on for the tunnel's link${naming("", links)}${naming(" or for the card", captured(offloaded, /(vmxnet3|tx-udp_tnl[\w-]*)/))}, and the receiver drops them${delayed.length > 0 ? ". A delay of 63 s is that of six repeated SYNs" : ""}.`,
-      lines: [...delayed, ...bad.slice(0, 3), ...cured, ...partly, ...offloaded, ...vxlan],
-    }));
-  },
+export const checksumOffload: Rule = (evidence) => {
+  // A SYN is sent again after 1, 2, 4, 8, 16 and 32 s.
+  const delayed = said(
+    evidence,
+    /curl|wget|connect|answer|\breal\b|delay|request|^#/i,
+    /(?<![\d.])6[34](?:\.\d+)? ?s(?:ec\w*)?\b|\b1 ?m(?:in\w* (?:and )?)?0?3 ?[.s]|\b1:03\b/,
+  );
+  const bad = logged(
+    evidence,
+    /bad udp cksum|(?:Udp)?InCsumErrors:? [1-9]|(?:bad|incorrect|wrong|invalid) (?:UDP )?checksum/i,
+  );
+  const offloaded = logged(evidence, /tx-checksum-ip-generic:? on|vmxnet3|tx-udp_tnl\S* on/);
+  const cured = described(
+    evidence,
+    /ethtool (?:-K|--offload)|offload/i,
+    /\boff\b|disabl/i,
+    /\b(?:fix|works|solve|helps|cure)/i,
+  );
+  const vxlan = said(evidence, VXLAN).slice(0, 1);
+  const links = said(evidence, TUNNEL_LINK).flatMap(
+    ({ text, piece }) => TUNNEL_LINK.exec(`${piece.command} ${text}`)?.[0] ?? [],
+  );
+  // The checksum is wrong only in what NAT has changed, and ICMP has none that is offloaded.
+  const partly = described(
+    evidence,
+    /\b(?:ping|ICMP|pod IPs?)\b.{0,40}\b(?:works?|fine|ok)\b/i,
+    /\b(?:service|cluster.?IP|TCP|UDP|DNS|curl)/i,
+  );
+  const hints = [...partly, ...(findApart(evidence).length > 0 ? offloaded : [])];
+  // A sender's capture shows checksums that the card has yet to fill in.
+  const isReceived = bad.length > 0 && findSilentCaptures(evidence).length === 0;
+  const [port] = captured(bad, /[.:](8472|4789)\b/);
+  return given(vxlan.length === 0 ? [] : [...delayed, ...bad, ...cured, ...hints], () => ({
+    basis:
+      isReceived || delayed.length + cured.length > 0 || (partly.length > 0 && offloaded.length > 0)
+        ? "fault"
+        : "sign",
+    summary: `VXLAN packets${naming(" to UDP port", [port])} leave with a wrong UDP checksum when its offload (\`tx-checksum-ip-generic\`) is on for the tunnel's link${naming("", links)}${naming(" or for the card", captured(offloaded, /(vmxnet3|tx-udp_tnl[\w-]*)/))}, and the receiver drops them${delayed.length > 0 ? ". A delay of 63 s is that of six repeated SYNs" : ""}.`,
+    lines: [...delayed, ...bad.slice(0, 3), ...cured, ...partly, ...offloaded, ...vxlan],
+  }));
 };

@@ -31,135 +31,117 @@ import {
 } from "./rule.js";
 
 /** A split of keepalived or kube-vip. */
-export const vipOnTwoHosts: Rule = {
-  class: "vip-on-two-hosts",
-  rival: "The address moved between the two looks.",
-  decide: ["ip -br address", "the address on two hosts at the same moment"],
-  find: (evidence) => {
-    const masters = findMasters(evidence);
-    const virtual = said(evidence, VIRTUAL).slice(0, 1);
-    const answered =
-      virtual.length === 0 || said(evidence, /ipvs/i).length > 0 ? [] : findRivalAnswers(evidence);
-    const told = described(evidence, VIRTUAL, SPLIT);
-    return [
-      ...grouped(findSharedVirtual(evidence), (all) => all.map(hostOf).join()).map(
-        (groups): Suspicion => ({
-          basis: "fault",
-          summary: `${namedAll(groups[0].map(hostOf))} each hold ${namedAll(groups.map(([{ cidr }]) => cidr.address))}${naming(" on", groups[0].map(by("link")))}, so clients reach whichever answered ARP last.`,
-          lines: linesOf(groups.flat()),
-        }),
-      ),
-      ...answered
-        .filter((all) => all.length === 2 && !areOfOneHost(all, evidence))
-        .map(
-          (all): Suspicion => ({
-            basis: "fault",
-            summary: `Two hosts answer ARP for the virtual address ${named(all[0].ip)}, with ${namedAll(all.map(by("mac")))}.`,
-            lines: [...linesOf(all), ...virtual],
-          }),
-        ),
-      ...conflicts(
-        logged(evidence, /^inet6 \S+\/128 scope global/),
-        ({ text }) => behind("inet6", text),
-        ({ piece }) => piece.host,
-      ).map(
-        (lines): Suspicion => ({
-          basis: virtual.length > 0 ? "fault" : "sign",
-          summary: `${namedAll(lines.map(({ piece }) => piece.host))} each hold ${named(behind("inet6", lines[0].text))}.`,
-          lines,
-        }),
-      ),
-      ...conflicts(findAnnouncements(evidence), by("ip"), hostOf).map(
+export const vipOnTwoHosts: Rule = (evidence) => {
+  const masters = findMasters(evidence);
+  const virtual = said(evidence, VIRTUAL).slice(0, 1);
+  const answered =
+    virtual.length === 0 || said(evidence, /ipvs/i).length > 0 ? [] : findRivalAnswers(evidence);
+  const told = described(evidence, VIRTUAL, SPLIT);
+  return [
+    ...grouped(findSharedVirtual(evidence), (all) => all.map(hostOf).join()).map(
+      (groups): Suspicion => ({
+        basis: "fault",
+        summary: `${namedAll(groups[0].map(hostOf))} each hold ${namedAll(groups.map(([{ cidr }]) => cidr.address))}${naming(" on", groups[0].map(by("link")))}, so clients reach whichever answered ARP last.`,
+        lines: linesOf(groups.flat()),
+      }),
+    ),
+    ...answered
+      .filter((all) => all.length === 2 && !areOfOneHost(all, evidence))
+      .map(
         (all): Suspicion => ({
-          basis: "sign",
-          summary: `${namedAll(all.map(hostOf))} each announce ${named(all[0].ip)}, and none has said that it gave the address up.`,
-          lines: linesOf(all),
+          basis: "fault",
+          summary: `Two hosts answer ARP for the virtual address ${named(all[0].ip)}, with ${namedAll(all.map(by("mac")))}.`,
+          lines: [...linesOf(all), ...virtual],
         }),
       ),
-      ...given([...masters.slice(1), ...told], () => ({
+    ...conflicts(
+      logged(evidence, /^inet6 \S+\/128 scope global/),
+      ({ text }) => behind("inet6", text),
+      ({ piece }) => piece.host,
+    ).map(
+      (lines): Suspicion => ({
+        basis: virtual.length > 0 ? "fault" : "sign",
+        summary: `${namedAll(lines.map(({ piece }) => piece.host))} each hold ${named(behind("inet6", lines[0].text))}.`,
+        lines,
+      }),
+    ),
+    ...conflicts(findAnnouncements(evidence), by("ip"), hostOf).map(
+      (all): Suspicion => ({
         basis: "sign",
-        summary: `Several hosts${naming(
-          ",",
-          masters.map(({ piece }) => piece.host),
-        )} take themselves for MASTER, so each holds the virtual address${naming("", gathered(told, hostAddressesIn))}.`,
-        lines: [...masters, ...told],
-      })),
-    ];
-  },
+        summary: `${namedAll(all.map(hostOf))} each announce ${named(all[0].ip)}, and none has said that it gave the address up.`,
+        lines: linesOf(all),
+      }),
+    ),
+    ...given([...masters.slice(1), ...told], () => ({
+      basis: "sign",
+      summary: `Several hosts${naming(
+        ",",
+        masters.map(({ piece }) => piece.host),
+      )} take themselves for MASTER, so each holds the virtual address${naming("", gathered(told, hostAddressesIn))}.`,
+      lines: [...masters, ...told],
+    })),
+  ];
 };
 
 /** Two owners of an ordinary address. */
-export const duplicateAddress: Rule = {
-  class: "duplicate-address",
-  rival: "The hosts are in separate networks that use the same numbers.",
-  decide: ["arping -c 3 -I LINK ADDRESS", "answers from two Ethernet addresses, when a third host asks"],
-  find: (evidence) => [
-    ...findShared(evidence)
-      .filter((all) => !all.some(isVirtual))
-      .map(
-        (all): Suspicion => ({
-          basis: "sign",
-          summary: `${namedAll(all.map(hostOf))} each have the address ${named(all[0].cidr.address)}.`,
-          lines: linesOf(all),
-        }),
-      ),
-    ...findRivalAnswers(evidence)
-      .filter((answers) => !areOfOneHost(answers, evidence))
-      .map(
-        (answers): Suspicion => ({
-          basis: "fault",
-          summary: `${named(answers[0].ip)} has several owners: ${namedAll(answers.map(by("mac")))} answer ARP for it.`,
-          lines: linesOf(answers),
-          hosts: [],
-          against: "One host hears all the answers.",
-          // These answers are what the deciding command would show, whatever its options were.
-          command:
-            /^arping [\w .:-]+$/.exec(answers[0].line.piece.command)?.[0] ??
-            `arping -c 3 -I LINK ${formatIPv4(answers[0].ip)}`,
-        }),
-      ),
-  ],
-};
+export const duplicateAddress: Rule = (evidence) => [
+  ...findShared(evidence)
+    .filter((all) => !all.some(isVirtual))
+    .map(
+      (all): Suspicion => ({
+        basis: "sign",
+        summary: `${namedAll(all.map(hostOf))} each have the address ${named(all[0].cidr.address)}.`,
+        lines: linesOf(all),
+      }),
+    ),
+  ...findRivalAnswers(evidence)
+    .filter((answers) => !areOfOneHost(answers, evidence))
+    .map(
+      (answers): Suspicion => ({
+        basis: "fault",
+        summary: `${named(answers[0].ip)} has several owners: ${namedAll(answers.map(by("mac")))} answer ARP for it.`,
+        lines: linesOf(answers),
+        hosts: [],
+        against: "One host hears all the answers.",
+        // These answers are what the deciding command would show, whatever its options were.
+        command:
+          /^arping [\w .:-]+$/.exec(answers[0].line.piece.command)?.[0] ??
+          `arping -c 3 -I LINK ${formatIPv4(answers[0].ip)}`,
+      }),
+    ),
+];
 
 /** A host gets packets for an address of its own segment, and forwards them back. */
-export const vipNotOnAnnouncingNode: Rule = {
-  class: "vip-not-on-announcing-node",
-  rival: "The sender's prefix is too long, so it uses a gateway for a neighbour.",
-  decide: [
-    "ip -br address; ip neigh",
-    "the address on no link of the host that the neighbour entry leads to",
-  ],
-  find: (evidence) => {
-    const virtual = said(evidence, VIRTUAL).slice(0, 1);
-    const gateways = new Set(captured(logged(evidence, / via /), /via (\S+)/));
-    const redirected = evidence.redirects
-      .filter(({ target, nextHop }) => target === nextHop)
-      .map(
-        ({ line, from, target }): Suspicion => ({
-          basis: virtual.length > 0 && !gateways.has(from) ? "fault" : "sign",
-          summary: `Packets for ${named(target)} arrive at ${named(from)}, which does not hold that address and redirects them to the address itself. It has announced the address, and lost it or never took it.`,
-          lines: [line, ...virtual],
-          hosts: [from],
-        }),
+export const vipNotOnAnnouncingNode: Rule = (evidence) => {
+  const virtual = said(evidence, VIRTUAL).slice(0, 1);
+  const gateways = new Set(captured(logged(evidence, / via /), /via (\S+)/));
+  const redirected = evidence.redirects
+    .filter(({ target, nextHop }) => target === nextHop)
+    .map(
+      ({ line, from, target }): Suspicion => ({
+        basis: virtual.length > 0 && !gateways.has(from) ? "fault" : "sign",
+        summary: `Packets for ${named(target)} arrive at ${named(from)}, which does not hold that address and redirects them to the address itself. It has announced the address, and lost it or never took it.`,
+        lines: [line, ...virtual],
+        hosts: [from],
+      }),
+    );
+  const addresses = byHost(suspect(evidence.addresses));
+  // MetalLB answers ARP itself, and puts the address on no link.
+  const unheld = [...findAnnouncements(evidence), ...findLeaders(evidence)]
+    .filter(({ line }) => !/serviceAnnounced/.test(line.text))
+    .slice(-20)
+    .flatMap(({ line, ip, link }) => {
+      const own = addresses.get(line.piece.host) ?? [];
+      const isShown = own.some(
+        (each) => link === undefined || each.link === link || isWhole(each.line.piece, "address"),
       );
-    const addresses = byHost(suspect(evidence.addresses));
-    // MetalLB answers ARP itself, and puts the address on no link.
-    const unheld = [...findAnnouncements(evidence), ...findLeaders(evidence)]
-      .filter(({ line }) => !/serviceAnnounced/.test(line.text))
-      .slice(-20)
-      .flatMap(({ line, ip, link }) => {
-        const own = addresses.get(line.piece.host) ?? [];
-        const isShown = own.some(
-          (each) => link === undefined || each.link === link || isWhole(each.line.piece, "address"),
-        );
-        return given(isShown && !own.some(({ cidr }) => cidr.address === ip) ? own : [], (other) => ({
-          basis: "fault",
-          summary: `${named(line.piece.host)} announces the virtual address ${named(ip)}${naming(" on", [link])}, and has it on no link.`,
-          lines: [line, other.line],
-        }));
-      });
-    return [...redirected, ...unheld];
-  },
+      return given(isShown && !own.some(({ cidr }) => cidr.address === ip) ? own : [], (other) => ({
+        basis: "fault",
+        summary: `${named(line.piece.host)} announces the virtual address ${named(ip)}${naming(" on", [link])}, and has it on no link.`,
+        lines: [line, other.line],
+      }));
+    });
+  return [...redirected, ...unheld];
 };
 
 /** A master or leader stands for the one virtual address that a person or keepalived's file names. */

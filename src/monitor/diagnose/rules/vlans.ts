@@ -18,63 +18,55 @@ import {
 } from "./rule.js";
 
 /** Tagged and untagged frames of one VLAN do not meet. */
-export const vlanTagMismatch: Rule = {
-  class: "vlan-tag-mismatch",
-  rival: "A firewall drops the packets, or DHCP does not answer in this VLAN.",
-  decide: [
-    "bridge vlan show; tcpdump -eni UPLINK arp",
-    "requests with a tag that the answers or the uplink do not have",
-  ],
-  find: (evidence) => {
-    const about = findVlans(evidence);
-    const frames = logged(evidence, /ethertype (?:ARP|802\.1Q)/, /Request who-has|Reply /).flatMap((line) => {
-      const tag = /vlan (\d+)/.exec(line.text)?.[1] ?? "none";
-      const [ip] = addressesIn(line.text);
-      return [{ line, tag, ip, isReply: line.text.includes("Reply") }];
-    });
-    const untagged = new Map<IPv4 | undefined, AddressFact>(
-      evidence.addresses
-        .filter(({ link }) => /^(?:eth|en)\w+$/.test(link))
-        .map((each) => [each.cidr.address, each]),
-    );
-    const uneven = grouped(frames, (each) => `${hostOf(each)} ${each.ip}`).flatMap((all) => {
-      const [request, reply] = [false, true].map((wanted) => all.find(({ isReply }) => isReply === wanted));
-      return request === undefined || reply === undefined || request.tag === reply.tag
-        ? []
-        : [[request, reply]];
-    });
-    return [
-      ...conflicts(about, by("id"), by("isNative")).map(
-        (ends): Suspicion => ({
-          basis: "fault",
-          summary: `VLAN ${ends[0].id} is native (untagged) at one end of the port and tagged at the other${naming(", by", ends.map(by("link")))}.`,
-          lines: linesOf(ends),
-        }),
-      ),
-      ...uneven.map(
-        (pair): Suspicion => ({
-          basis: "fault",
-          summary: `An ARP request${naming(" for", pair.map(by("ip")))} and its reply have different VLAN tags, ${pair.map(({ tag }) => (tag === "none" ? "none" : `VLAN ${tag}`)).join(" and ")}: one end has the VLAN native, the other tagged.`,
-          lines: linesOf(pair),
-        }),
-      ),
-      ...given(
-        frames.filter(({ tag, ip, isReply }) => tag !== "none" && !isReply && untagged.has(ip)),
-        ({ line, tag, ip }) => ({
-          basis: "sign",
-          summary: `ARP requests for ${named(ip)} arrive tagged with VLAN ${tag}, but that address is on ${named(untagged.get(ip)?.link)}, which takes only untagged (native) frames.`,
-          lines: [line, ...linesOf([untagged.get(ip) ?? { line }])],
-        }),
-      ),
-      ...findUncarried(evidence),
-      ...findUnlisted(evidence),
-      ...given(logged(evidence, /^#.*vlan/i, /\b(?:un)?tag|native|trunk|pvid|access port/i), (line) => ({
+export const vlanTagMismatch: Rule = (evidence) => {
+  const about = findVlans(evidence);
+  const frames = logged(evidence, /ethertype (?:ARP|802\.1Q)/, /Request who-has|Reply /).flatMap((line) => {
+    const tag = /vlan (\d+)/.exec(line.text)?.[1] ?? "none";
+    const [ip] = addressesIn(line.text);
+    return [{ line, tag, ip, isReply: line.text.includes("Reply") }];
+  });
+  const untagged = new Map<IPv4 | undefined, AddressFact>(
+    evidence.addresses
+      .filter(({ link }) => /^(?:eth|en)\w+$/.test(link))
+      .map((each) => [each.cidr.address, each]),
+  );
+  const uneven = grouped(frames, (each) => `${hostOf(each)} ${each.ip}`).flatMap((all) => {
+    const [request, reply] = [false, true].map((wanted) => all.find(({ isReply }) => isReply === wanted));
+    return request === undefined || reply === undefined || request.tag === reply.tag
+      ? []
+      : [[request, reply]];
+  });
+  return [
+    ...conflicts(about, by("id"), by("isNative")).map(
+      (ends): Suspicion => ({
+        basis: "fault",
+        summary: `VLAN ${ends[0].id} is native (untagged) at one end of the port and tagged at the other${naming(", by", ends.map(by("link")))}.`,
+        lines: linesOf(ends),
+      }),
+    ),
+    ...uneven.map(
+      (pair): Suspicion => ({
+        basis: "fault",
+        summary: `An ARP request${naming(" for", pair.map(by("ip")))} and its reply have different VLAN tags, ${pair.map(({ tag }) => (tag === "none" ? "none" : `VLAN ${tag}`)).join(" and ")}: one end has the VLAN native, the other tagged.`,
+        lines: linesOf(pair),
+      }),
+    ),
+    ...given(
+      frames.filter(({ tag, ip, isReply }) => tag !== "none" && !isReply && untagged.has(ip)),
+      ({ line, tag, ip }) => ({
         basis: "sign",
-        summary: `The ends of a port may not agree on whether the VLAN${naming("", about.map(by("id")))} is tagged or native (untagged)${naming(", as on", about.map(by("link")))}.`,
-        lines: [line, ...linesOf(about)],
-      })),
-    ];
-  },
+        summary: `ARP requests for ${named(ip)} arrive tagged with VLAN ${tag}, but that address is on ${named(untagged.get(ip)?.link)}, which takes only untagged (native) frames.`,
+        lines: [line, ...linesOf([untagged.get(ip) ?? { line }])],
+      }),
+    ),
+    ...findUncarried(evidence),
+    ...findUnlisted(evidence),
+    ...given(logged(evidence, /^#.*vlan/i, /\b(?:un)?tag|native|trunk|pvid|access port/i), (line) => ({
+      basis: "sign",
+      summary: `The ends of a port may not agree on whether the VLAN${naming("", about.map(by("id")))} is tagged or native (untagged)${naming(", as on", about.map(by("link")))}.`,
+      lines: [line, ...linesOf(about)],
+    })),
+  ];
 };
 
 /** The VLANs that a line calls native or tagged; a VLAN link tags what it sends. */
