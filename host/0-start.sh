@@ -35,6 +35,8 @@ verb=${1:-} unwritable='' unchecked=''
 say() { printf '%s\n' "$*"; }
 plain() { printf '%s' "$*" | tr '\n\t' '  ' | tr -d '\000-\037\177'; }
 refuse() { say "why $(plain "$*")"; exit 3; }
+# `reason CODE [WORD]` stands before a refusal that the controller acts on. The text of `why` is for people only.
+reason() { say "reason $(plain "$*")"; }
 fail() { say "why $(plain "$*")"; exit 4; }
 usage() { say "why $(plain "$*")"; exit 64; }
 pause() { sleep 0.1 2>/dev/null || sleep 1; } # not every busybox sleeps for less than a second

@@ -62,7 +62,7 @@ lock() { # in folder $1, within 5 s
     try_lock && { heard && return; }
     [ $? = 1 ] || refuse "the state directory \`$S\` cannot be written: no space, or read-only"
     now
-    [ "$up" -lt "$until" ] || at_whole || refuse "busy: process $holder is at work on it; ask again, or \`revert\`, which does not wait for it"
+    [ "$up" -lt "$until" ] || at_whole || { reason busy; refuse "busy: process $holder is at work on it; ask again, or \`revert\`, which does not wait for it"; }
     pause
   done
 }
@@ -120,8 +120,10 @@ has_systemd() { [ "${POINTSMAN_TIMER:-systemd}" = systemd ] && [ -d /run/systemd
 heard() {
   case $verb:$by in claim:* | *:) return ;; esac
   last=$(readlink "$S/claims/last") || return 0
-  [ "${last#*@}" = "$by" ] || refuse "taken over by $last"
+  [ "${last#*@}" = "$by" ] || refuse_taken_over "$last"
 }
+refuse_taken_over() { reason taken-over "$1"; refuse "taken over by $1"; }
+refuse_claimed() { reason claimed "$1"; refuse "claimed by $1"; }
 # Taking back goes before all else: what hangs is killed, and where nothing can be written it goes on without.
 lock_by_force() {
   L=$R

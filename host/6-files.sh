@@ -140,7 +140,7 @@ put_back() {
   esac
   return 0
 }
-# Whether a file has its old text or the one that was written. Sets s. The controller knows the failure by its words.
+# Whether a file has its old text or the one that was written. Sets s.
 unedited() {
   want=-
   case $kind in file) sum_of "$text" && want=$s ;; file-delete) ;; *) return 0 ;; esac

@@ -91,7 +91,7 @@ arm() {
     settle_boot
     case $state in armed | switching | switched) give_up 'already armed' ;; *) give_up "record $ID is $state" ;; esac
   fi
-  claim=$(readlink "$S/claim" 2>/dev/null) && case $ID in "$claim"-*) ;; *) give_up "claimed by $claim" ;; esac
+  claim=$(readlink "$S/claim" 2>/dev/null) && case $ID in "$claim"-*) ;; *) rm -rf "$S/staged/$ID"; refuse_claimed "$claim" ;; esac
   [ -f "$S/staged/$ID/forward" ] && [ -f "$S/staged/$ID/revert" ] || refuse "nothing is staged for $ID: expected at least \`forward\` and \`revert\`"
   R=$S/arming.$ID
   mv "$S/staged/$ID" "$R" 2>/dev/null || refuse "the state directory \`$S\` cannot be written"

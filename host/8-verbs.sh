@@ -74,7 +74,7 @@ recall() {
   persisted_of
   edits=''
   [ "$persisted" = no ] || each_item note_edit
-  [ -z "$edits" ] || refuse "$edits"
+  [ -z "$edits" ] || { reason edited; refuse "$edits"; }
   say "recalled $ID"
 }
 recall_it() {
@@ -149,11 +149,13 @@ claim() {
   lock "$S/claims"
   last=$(readlink "$S/claims/last") || last=''
   case $last in
-    "$ID@"*) case " $by $* " in '  '* | *" ${last#*@} "* | *' any '*) ;; *) refuse "taken over by $last" ;; esac ;;
+    "$ID@"*) case " $by $* " in '  '* | *" ${last#*@} "* | *' any '*) ;; *) refuse_taken_over "$last" ;; esac ;;
   esac
   # A symbolic link is made at once with its content, or not at all.
-  ln -s "$ID" "$S/claim" 2>/dev/null || [ "$(readlink "$S/claim")" = "$ID" ] ||
-    refuse "$([ -h "$S/claim" ] && say "claimed by $(readlink "$S/claim")" || say "the state directory \`$S\` cannot be written: no space, or read-only")"
+  ln -s "$ID" "$S/claim" 2>/dev/null || [ "$(readlink "$S/claim")" = "$ID" ] || {
+    [ ! -h "$S/claim" ] || refuse_claimed "$(readlink "$S/claim")"
+    refuse "the state directory \`$S\` cannot be written: no space, or read-only"
+  }
   if [ -n "$by" ]; then
     rm -f "$S/claims/new"
     { ln -s "$ID@$by" "$S/claims/new" && mv -f "$S/claims/new" "$S/claims/last"; } 2>/dev/null || refuse "the state directory \`$S\` cannot be written"
@@ -175,7 +177,7 @@ release() {
 # What makes a NixOS host keep its new network until it boots is part of that network, and stays.
 uninstall() {
   lock "$S"
-  claim=$(readlink "$S/claim" 2>/dev/null) && refuse "claimed by $claim"
+  claim=$(readlink "$S/claim" 2>/dev/null) && refuse_claimed "$claim"
   for other in $(names "$S" arming.); do (disarm "$other"); done
   for ID in $(names "$S/records" ''); do
     R=$S/records/$ID
@@ -217,7 +219,12 @@ status() {
       armed | switching | switched | reverting)
         L=$R at_work=''
         [ "$state" != reverting ] || ! held || at_work=1 persisted=no
-        if timer_lives; then left=$(($(cat "$R/deadline") - up)); elif [ -z "$at_work" ]; then note="${note:+$note; }the dead-man is not alive: revert"; fi ;;
+        if timer_lives; then
+          left=$(($(cat "$R/deadline") - up))
+        elif [ -z "$at_work" ]; then
+          note="${note:+$note; }the dead-man is not alive: revert"
+          note="[no-timer] $note" # inside the note: earlier controllers reject any other line or field
+        fi ;;
       confirmed)
         L=$R
         if held; then [ "$persisted" = yes ] || persisted=no; else over || { persisted=failed && note=${note:-'not all of it is written: confirm again, or revert'}; }; fi ;;

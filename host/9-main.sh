@@ -36,7 +36,7 @@ case $verb in
   unclaim)
     lock "$S/claims"
     claim=$(readlink "$S/claim" 2>/dev/null) || claim=$ID
-    [ "$claim" = "$ID" ] || refuse "claimed by $claim"
+    [ "$claim" = "$ID" ] || refuse_claimed "$claim"
     rm -f "$S/claim" || refuse "the state directory \`$S\` cannot be written"
     for n in $(names "$S/staged" "$ID-"); do rm -rf "$S/staged/$ID-$n"; done # sent, and never armed
     say "unclaimed $ID" ;;

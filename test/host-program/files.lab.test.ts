@@ -120,6 +120,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Files under $name", (shell) => {
     const [, copy = ""] = /`cp -p (\S+) /.exec(asked.stdout) ?? [];
     const why = `\`${path}\` was changed by somebody else after it was written, and is left as it is: keep a copy elsewhere, then put the old text back with \`cp -p ${copy} ${path}\``;
     expect([asked.code, whyOf(asked.stdout)]).toEqual([3, why]);
+    expect(asked.stdout).toMatch(/^reason edited\n/);
     const answer = await host.run(["revert", "run-p1"]);
     expect(answer.code).toBe(4);
     expect(whyOf(answer.stdout)).toBe(

@@ -162,6 +162,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name", (shell) => {
         state: "armed",
         secondsLeft: null,
         note: "the dead-man is not alive: revert",
+        reason: "no-timer",
       });
       expect(whyOf((await host.run(["switch", "dead-p1"])).stdout)).toBe(
         "the dead-man of dead-p1 is not alive: nothing would take the change back; nothing was changed",

@@ -63,7 +63,7 @@ describe("A process that is at work", () => {
   it.each(["recall run-p1", "uninstall"])("on the records holds `%s` off", (words) => {
     const host = new StandInHost();
     host.link(`${STATE}/lock.1`, `${LIVING}:arm`);
-    expect(host.run(words)).toContain(`3 why busy: process ${process.pid} is at work on it`);
+    expect(host.run(words)).toContain(`3 reason busy\nwhy busy: process ${process.pid} is at work on it`);
   });
 
   it.each([
@@ -81,7 +81,7 @@ describe("A process that is at work", () => {
     host.bring(ROUTE);
     rmSync(host.at("timers/pointsman-run-p1.timer"));
     host.link(`${STATE}/records/run-p1/lock.1`, `${LIVING}:switch`);
-    expect(host.run("status")).toMatch(/ armed .* note the dead-man is not alive: revert$/);
+    expect(host.run("status")).toMatch(/ armed .* note \[no-timer\] the dead-man is not alive: revert$/);
     rmSync(host.at(`${STATE}/records/run-p1/state.armed`));
     host.write(`${STATE}/records/run-p1/state.reverting`, "");
     expect(host.run("status")).toMatch(/ reverting .* note$/);
@@ -150,7 +150,7 @@ describe("The verb `within`", () => {
   it("answers as the verb behind its seconds does", () => {
     const host = new StandInHost();
     expect(host.run("within 300 claim one")).toBe("0 claimed one");
-    expect(host.run("within 300 claim two")).toBe("3 why claimed by one");
+    expect(host.run("within 300 claim two")).toBe("3 reason claimed one\nwhy claimed by one");
     expect(host.run("within claim two")).toBe("64 why expected seconds, found `claim`");
   });
 });

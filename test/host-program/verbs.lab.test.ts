@@ -38,6 +38,11 @@ describe.each(SHELLS)("The host program under $name", (shell) => {
   }
 
   const words = (...line: string[]): readonly string[] => line;
+  const claimedBy = (run: string): object => ({
+    code: 3,
+    stdout: `reason claimed ${run}\nwhy claimed by ${run}\n`,
+    stderr: "",
+  });
   const refusal = (why: string): object => ({ code: 3, stdout: `why ${why}\n`, stderr: "" });
 
   it("says its version, and what it expects of a call", async () => {
@@ -58,10 +63,10 @@ describe.each(SHELLS)("The host program under $name", (shell) => {
     const host = await open();
     expect((await host.run(["claim", "a"])).code).toBe(0);
     expect((await host.run(["claim", "a"])).code).toBe(0);
-    expect(await host.run(["claim", "b"])).toEqual(refusal("claimed by a"));
-    expect(await host.run(["unclaim", "b"])).toEqual(refusal("claimed by a"));
+    expect(await host.run(["claim", "b"])).toEqual(claimedBy("a"));
+    expect(await host.run(["unclaim", "b"])).toEqual(claimedBy("a"));
     await host.stage("b-p1", WIDEN);
-    expect(await host.run(["arm", "b-p1", "60"])).toEqual(refusal("claimed by a"));
+    expect(await host.run(["arm", "b-p1", "60"])).toEqual(claimedBy("a"));
     expect((await host.run(["unclaim", "a"])).code).toBe(0);
     expect((await host.run(["unclaim", "a"])).code).toBe(0);
     expect((await host.run(["claim", "b"])).code).toBe(0);
@@ -174,7 +179,7 @@ describe.each(SHELLS)("The host program under $name", (shell) => {
     expect(staged()).toEqual([]);
     await host.run(["claim", "run"]);
     await host.stage("other-p1", WIDEN);
-    expect(await host.run(["arm", "other-p1", "60"])).toEqual(refusal("claimed by run"));
+    expect(await host.run(["arm", "other-p1", "60"])).toEqual(claimedBy("run"));
     expect(staged()).toEqual([]);
     for (const id of ["run-p2", "run-p2-r1", "runner-p1"]) await host.stage(id, WIDEN);
     await host.run(["unclaim", "run"]);

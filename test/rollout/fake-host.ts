@@ -113,7 +113,7 @@ export class FakeHost {
     this.onVerb(verb, first);
     if (verb === "claim") return this.#claimFor(first, controller, args.slice(2));
     if (controller !== "" && this.lastClaim !== null && !this.lastClaim.endsWith(`@${controller}`))
-      return refused(`taken over by ${this.lastClaim}`);
+      return refused(`taken over by ${this.lastClaim}`, `taken-over ${this.lastClaim}`);
     switch (verb) {
       case "version":
         return done(`pointsman-host 2 ${this.program.slice(0, 12)}`);
@@ -176,7 +176,7 @@ export class FakeHost {
     );
     return edited === undefined
       ? done(`recalled ${id}`)
-      : refused(`\`${edited.path}\` was changed by somebody else after it was written`);
+      : refused(`\`${edited.path}\` was changed by somebody else after it was written`, "edited");
   }
 
   #status(): readonly string[] {
@@ -200,8 +200,10 @@ export class FakeHost {
     const [lastRun, last = ""] = this.lastClaim?.split("@") ?? [];
     const mayTake =
       controller === "" || [controller, ...predecessors].some((who) => who === last || who === "any");
-    if (lastRun === run && !mayTake) return refused(`taken over by ${this.lastClaim}`);
-    if (this.claim !== null && this.claim !== run) return refused(`claimed by ${this.claim}`);
+    if (lastRun === run && !mayTake)
+      return refused(`taken over by ${this.lastClaim}`, `taken-over ${this.lastClaim}`);
+    if (this.claim !== null && this.claim !== run)
+      return refused(`claimed by ${this.claim}`, `claimed ${this.claim}`);
     this.claim = run;
     if (controller !== "") this.lastClaim = `${run}@${controller}`;
     return done();
@@ -219,7 +221,8 @@ export class FakeHost {
     if (same !== undefined) {
       return refused(LIVE.includes(same.state) ? "already armed" : `record ${id} is ${same.state}`);
     }
-    if (this.claim !== null && !id.startsWith(`${this.claim}-`)) return refused(`claimed by ${this.claim}`);
+    if (this.claim !== null && !id.startsWith(`${this.claim}-`))
+      return refused(`claimed by ${this.claim}`, `claimed ${this.claim}`);
     const texts = this.#staged.get(id);
     if (texts?.get("forward") === undefined || texts.get("revert") === undefined)
       return refused(`nothing is staged for ${id}`);
@@ -411,6 +414,6 @@ function done(...lines: readonly string[]): FakeAnswer {
   return { code: 0, stdout: lines.map((line) => `${line}\n`).join("") };
 }
 
-function refused(why: string): FakeAnswer {
-  return { code: 3, stdout: `why ${why}\n` };
+function refused(why: string, reason?: string): FakeAnswer {
+  return { code: 3, stdout: `${reason === undefined ? "" : `reason ${reason}\n`}why ${why}\n` };
 }

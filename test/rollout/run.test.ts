@@ -129,7 +129,7 @@ describe("Before anything is changed, a run", () => {
     const disk: JournalEntry[] = [];
     expect(await start(fleet, second, { disk })).toMatchObject({
       kind: "refused",
-      why: "`h2` has the record `first-p1` of another run, and it is confirmed, but not all of it is written. No host was changed.",
+      why: "`h2` has the record `first-p1` of another run, and it is confirmed, but not all of it is written.",
     });
     expect(intents(disk).some((intent) => intent.startsWith("arm"))).toBe(false);
   });
@@ -171,7 +171,7 @@ describe("Before anything is changed, a run", () => {
     fleet.host("h3").isDead = true;
     expect(await start(fleet, program)).toMatchObject({
       kind: "refused",
-      why: "Expected to install the host program on `h3`, found: out of reach (it does not answer). No host was changed.",
+      why: "Expected to install the host program on `h3`, found: out of reach (it does not answer).",
     });
     expect(isAllOld(fleet, program)).toBe(true);
   });
@@ -525,7 +525,7 @@ describe("Rolling back", () => {
     fleet.host("h2").kernel.set("net.test.p1", "newer");
     expect(await rollback(fleet)).toMatchObject({
       kind: "refused",
-      why: "`h2` has put the record `20260101T000000Z-test-p2` away and cannot take it back: refused (the network has changed since 20260101T000000Z-test-p2 was confirmed; nothing was changed). No host was changed.",
+      why: "`h2` has put the record `20260101T000000Z-test-p2` away and cannot take it back: refused (the network has changed since 20260101T000000Z-test-p2 was confirmed; nothing was changed).",
     });
     expect(newHosts(fleet, program, 2)).toEqual(program.hosts);
     expect(program.hosts.map((host) => fleet.host(host).claim)).toEqual(program.hosts.map(() => null));

@@ -26,18 +26,19 @@ export { HostClient, type HostClientOptions } from "./host-client/host-client.js
 export { type Armed, parseArmed, parseStatus, whyOf } from "./host-program/parse-answers.js";
 export { renderCommands, type StagedPersist, stagePersist } from "./host-program/stage-text.js";
 export { renderEntry, sealEntry } from "./journal/chain.js";
-export type { HostVerb, JournalEntry, NewJournalEntry } from "./journal/entry.js";
-export { type HandworkQuestion, readQuestion } from "./journal/handwork.js";
+export type { HostVerb, JournalEntry, JournalNote, NewJournalEntry } from "./journal/entry.js";
+export { type HandworkQuestion, readAnswer, readQuestion } from "./journal/handwork.js";
 export { openPause, openQuestion } from "./journal/open-question.js";
-export {
-  CONCERNS_NO_HOST,
-  type HostNow,
-  type PreflightCheck,
-  type RunReport,
-  type RunStatus,
-  type WorkLeft,
+export { withoutReleasedEnding } from "./journal/released-notes.js";
+export type {
+  HostNow,
+  PreflightCheck,
+  RunReport,
+  RunStatus,
+  WorkLeft,
 } from "./journal/run-report.js";
 export { type JournalProblem, verifyJournal } from "./journal/verify.js";
+export { isRollbackAsked } from "./journal/where-it-stood.js";
 export type {
   Clock,
   HealthReading,
@@ -70,4 +71,3 @@ export type {
   RunProgram,
 } from "./terms/run-program.js";
 export { stateFolderOf } from "./terms/state-folder.js";
-export { ROLLBACK_ASKED, WATCHING_LOGS } from "./wording/messages.js";

@@ -9,6 +9,7 @@ import type { JournalEntry } from "./journal/entry.js";
 import { withTexts } from "./journal/texts.js";
 import {
   claimedHosts,
+  isRollbackAsked,
   type PhaseStanding,
   type Standing,
   TAKE_ALL_BACK,
@@ -16,7 +17,7 @@ import {
 } from "./journal/where-it-stood.js";
 import type { RunPorts } from "./ports/ports.js";
 import { claimHosts, giveBack, takeOver } from "./rounds/claims.js";
-import { append, endRun, type RunContext, speakTo, standingOf, whoWorks } from "./rounds/context.js";
+import { append, endRun, note, type RunContext, speakTo, standingOf, whoWorks } from "./rounds/context.js";
 import { halt } from "./rounds/halt.js";
 import { noTrouble, takeBackPhase } from "./take-back/take-back.js";
 import { wayBack } from "./take-back/way-back.js";
@@ -116,14 +117,15 @@ export async function stayAsItWas(
   outcome: RunOutcome,
 ): Promise<RunOutcome> {
   if (phases.size === 0) return endRun(run, outcome);
-  await append(run, { kind: "note", what: "attempt", detail: messages.attemptEnded(outcome) });
+  await note(run, "attempt", messages.attemptEnded(outcome));
   if (ended !== null) await endRun(run, ended);
   return outcome;
 }
 
 async function goOn(run: RunContext, standing: Standing): Promise<RunOutcome> {
   const all = standing.notes.get(TAKE_ALL_BACK);
-  if (all !== undefined) return wayBack(run, { why: all, scope: "all" });
+  const isAsked = isRollbackAsked(run.ports.journal.entries());
+  if (all !== undefined) return wayBack(run, { why: all, scope: "all", isAsked });
   const begun = [...standing.phases.values()].sort((a, b) => a.number - b.number);
   const back = begun.find(({ decision }) => decision === "take-back");
   if (back !== undefined) return wayBack(run, halt(back.why));
@@ -145,7 +147,7 @@ async function beginAgain(run: RunContext, phase: RunPhase, stood: PhaseStanding
   if (stood.hasFailedGate) return wayBack(run, halt(messages.gateFailed(phase.number, [stood.why])));
   const why = messages.leftUndecided(phase.number);
   // No decision: whoever resumes after this controller is to begin the phase again, too.
-  await append(run, { kind: "note", what: "begins-again", detail: why });
+  await note(run, "begins-again", why);
   const trouble = noTrouble();
   await takeBackPhase(run, phase.number, trouble);
   if (trouble.failed.size > 0 || trouble.silent.size > 0) return wayBack(run, halt(why));
@@ -162,6 +164,6 @@ async function differsFrom(run: RunContext, number: number, phase: RunPhase): Pr
     withQuorum: run.program.strategy !== "full-stop",
     endsOnAbort: true,
   });
-  await append(run, { kind: "note", what: "matrix-at-resume", detail: answer.what.join("; ") });
+  await note(run, "matrix-at-resume", answer.what.join("; "));
   return answer.passed ? null : messages.resumeDiffers(number, answer.what);
 }

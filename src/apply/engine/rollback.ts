@@ -1,6 +1,6 @@
 import type { HostId } from "#model/index.js";
 import { conduct } from "./conduct.js";
-import { findEdits, isOfEdit, recall, revert } from "./host-client/verbs.js";
+import { findEdits, recall, revert } from "./host-client/verbs.js";
 import type { JournalEntry } from "./journal/entry.js";
 import { type HostWords, type Standing, whereItStood } from "./journal/where-it-stood.js";
 import type { RunPorts } from "./ports/ports.js";
@@ -9,6 +9,7 @@ import { giveBack, takeOver } from "./rounds/claims.js";
 import { append, type RunContext, speakTo, standingOf, whoWorks } from "./rounds/context.js";
 import { goRound } from "./rounds/round.js";
 import { wayBack } from "./take-back/way-back.js";
+import { isRefusedAs } from "./terms/host-reply.js";
 import type { RunOutcome } from "./terms/outcome.js";
 import { placeOf } from "./terms/record-id.js";
 import { messages } from "./wording/messages.js";
@@ -35,7 +36,7 @@ async function takeAllBack(run: RunContext, standing: Standing): Promise<RunOutc
   const notHad = (await takeOver(run)) ?? (await claimMissing(run)) ?? (await recallAll(run, standing));
   if (notHad !== null) return stayAsItWas(run, standing, notHad);
   await takeBackUnknown(run);
-  return wayBack(run, { why: messages.rollbackAsked(), scope: "all" });
+  return wayBack(run, { why: messages.rollbackAsked(), scope: "all", isAsked: true });
 }
 
 /**
@@ -51,7 +52,7 @@ async function recallAll(run: RunContext, { ended, records }: Standing): Promise
     const last = kept.at(-1);
     if (last === undefined) continue;
     const reply = await recall(speakTo(run, host), last);
-    if (reply.kind !== "done" && !isOfEdit(reply.why))
+    if (reply.kind !== "done" && !isRefusedAs(reply, "edited"))
       return refuse(run, messages.notRecalled(host, last, reply), messages.notRecalledHint());
     for (const edit of await findEdits(speakTo(run, host), kept)) edits.push(messages.edited(host, edit));
   }

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { Clock, Journal } from "#apply/engine/index.js";
+import type { Clock, Journal, JournalNote } from "#apply/engine/index.js";
 import type { OpenJournal } from "./request.js";
 import { continueFileJournal, createFileJournal } from "./store/file-journal.js";
 import { JournalError } from "./store/journal-error.js";
@@ -19,10 +19,7 @@ export function openFileJournals(clock: Pick<Clock, "now">): OpenJournal {
 }
 
 /** A journal that has notes to write before its second entry: the first one is the beginning of the run. */
-export function withNotes(
-  journal: Journal,
-  notes: readonly { readonly what: string; readonly detail: string }[],
-): Journal {
+export function withNotes(journal: Journal, notes: readonly JournalNote[]): Journal {
   let waiting = notes;
   return {
     entries: journal.entries,

@@ -1,5 +1,11 @@
 import { resolve } from "node:path";
-import { type PreflightCheck, type RunProgram, type RunReport, runProgram } from "#apply/engine/index.js";
+import {
+  type JournalNote,
+  type PreflightCheck,
+  type RunProgram,
+  type RunReport,
+  runProgram,
+} from "#apply/engine/index.js";
 import {
   type ApplyRequest,
   attemptRun,
@@ -220,13 +226,13 @@ function absoluteReach(reach: ApplyRequest["reach"]): NamedReach | null {
 function noteOf(
   { name, outcome, detail }: PreflightCheck,
   skipped: readonly string[],
-): readonly { what: string; detail: string }[] {
+): readonly JournalNote[] {
   const isTold = outcome === "warning" || outcome === "failed" || skipped.includes(name);
-  return isTold ? [{ what: `check ${name}: ${outcome}`, detail }] : [];
+  return isTold ? [{ what: `check ${name}: ${outcome}`, detail, data: { kind: "check" } }] : [];
 }
 
 /** Files are written with the steps of their hosts, so a plan without steps leaves them as they are. */
-function noteOfUnwritten({ program, ready }: PreparedRun): readonly { what: string; detail: string }[] {
+function noteOfUnwritten({ program, ready }: PreparedRun): readonly JournalNote[] {
   const names = ready.plan.files.map(({ host, at, path }) => `\`${at ?? path}\` of \`${host}\``);
   if (program.phases.length > 0 || names.length === 0) return [];
   const detail = `${names.join(", ")}. Change them on the hosts by hand, then run \`pointsman init\`.`;

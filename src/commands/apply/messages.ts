@@ -2,14 +2,12 @@ import { type Failure, failure } from "#model/index.js";
 import { capitalize, few } from "#model/text/index.js";
 import { describeStaleFiles } from "#output/results/index.js";
 import type { Comparison } from "../prove/compare-checkout.js";
-import { describeDifference } from "../prove/messages.js";
+import { describeDifference, type Misfit } from "../prove/messages.js";
 
 /** What `apply --digest` says of the checkout. */
 export const say = {
-  /** `explained`: the cause, and behind `Next:` what to do. */
-  misfit: (path: string, { texts, fit }: Comparison, explained: string): Failure => {
-    const [cause = "", next = ""] = explained.split("\n  Next: ");
-    return failure(
+  misfit: (path: string, { texts, fit }: Comparison, [cause, next]: Misfit): Failure =>
+    failure(
       "altered",
       "Expected a checkout that fits the approved plan, found one that does not. Nothing was changed.",
       {
@@ -21,8 +19,7 @@ export const say = {
         ].flat(),
         hint: capitalize(next),
       },
-    );
-  },
+    ),
   notCompared: (why: string): string =>
     `Warning: the plan's networks were not compared with a checkout: ${why}.`,
   otherSsh: (

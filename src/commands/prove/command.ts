@@ -146,7 +146,7 @@ function headline(
   if (fit === null || fleetFile === undefined || warnings.length === 0)
     return `${style.green("Proved")}: ${name}`;
   return [
-    `${style.red("Does not fit")}: ${name}\n  ${explainMisfit(plan, fleetFile, { texts, fit })}`,
+    `${style.red("Does not fit")}: ${name}\n  ${explainMisfit(plan, fleetFile, { texts, fit }).join("\n  Next: ")}`,
     ...warnings,
     "The steps hold only for the networks in the plan file:",
   ].join("\n\n");

@@ -31,21 +31,38 @@ const IF_CHANGED =
 
 /** Why a checkout does not fit, each with what to do. */
 export const misfit = {
-  missingCommits: (commits: readonly string[]): string =>
+  missingCommits: (commits: readonly string[]): Misfit => [
     `This repository lacks the plan's commit ${quotedWith(
       commits.map((each) => each.slice(0, 12)),
       " and ",
-    )}, so \`HEAD\` stood in.\n  Next: run \`git fetch\`, and prove again. If the commit is gone, have the plan made again.`,
-  atNeitherEnd:
-    "The working files are at neither end of the plan, and `apply` would write the files of its commit.\n  Next: if the fleet has changed since, have the branch rebased and the plan made again. Else bring the checkout up to date.",
-  otherFleetFile: `The fleet file is not the one that the plan was made with.\n  Next: ${IF_CHANGED}`,
-  editedSince: `Files that the plan writes have been edited since, and \`apply\` would undo that.\n  Next: ${IF_CHANGED}`,
-  otherChange: (file: string): string =>
-    `The plan's target comes from the change file \`${file}\`, and yours gives another one.\n  Next: get the \`${file}\` that this plan was made from, ${SAME_VERSION}`,
-  otherFolder: (folder: string): string =>
-    `The plan's target is the folder \`${folder}\` as its author had it, not a commit.\n  Next: check out the branch with the author's new files, ${SAME_VERSION}`,
-  otherInputs: `The plan was made from other files, or by another version.\n  Next: check out what it was made from, ${SAME_VERSION}`,
+    )}, so \`HEAD\` stood in.`,
+    "run `git fetch`, and prove again. If the commit is gone, have the plan made again.",
+  ],
+  atNeitherEnd: [
+    "The working files are at neither end of the plan, and `apply` would write the files of its commit.",
+    "if the fleet has changed since, have the branch rebased and the plan made again. Else bring the checkout up to date.",
+  ],
+  otherFleetFile: ["The fleet file is not the one that the plan was made with.", IF_CHANGED],
+  editedSince: [
+    "Files that the plan writes have been edited since, and `apply` would undo that.",
+    IF_CHANGED,
+  ],
+  otherChange: (file: string): Misfit => [
+    `The plan's target comes from the change file \`${file}\`, and yours gives another one.`,
+    `get the \`${file}\` that this plan was made from, ${SAME_VERSION}`,
+  ],
+  otherFolder: (folder: string): Misfit => [
+    `The plan's target is the folder \`${folder}\` as its author had it, not a commit.`,
+    `check out the branch with the author's new files, ${SAME_VERSION}`,
+  ],
+  otherInputs: [
+    "The plan was made from other files, or by another version.",
+    `check out what it was made from, ${SAME_VERSION}`,
+  ],
 } as const;
+
+/** Why a checkout does not fit, and what to do next. */
+export type Misfit = readonly [cause: string, next: string];
 
 /** What the approver has to take from the file. `fit`: null without a checkout. */
 export function listUnchecked(plan: PlanFile, fit: FleetFit | null): readonly string[] {

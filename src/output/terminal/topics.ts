@@ -1,4 +1,4 @@
-import { ROLLBACK_ASKED, type RunOutcome } from "#apply/engine/index.js";
+import type { RunOutcome } from "#apply/engine/index.js";
 import type { CollectedHost } from "#hosts/collect/index.js";
 import { type Failure, findLoginTopic, type Topic, topicOfSilence } from "#model/index.js";
 import type { NoPlanView, VerifyView } from "#output/results/index.js";
@@ -70,7 +70,6 @@ export function topicsOfRun(outcome: RunOutcome): readonly Topic[] {
     case "taken-over":
       return ["another-run-holds-the-fleet"];
     case "rolled-back":
-      return outcome.why === ROLLBACK_ASKED ? [] : ["the-run-was-taken-back"];
     case "kept":
       return ["the-run-was-taken-back"];
     case "rollback-incomplete":

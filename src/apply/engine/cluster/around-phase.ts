@@ -1,7 +1,7 @@
 import type { HostId } from "#model/index.js";
 import { drainNodes, uncordonNodes } from "../kubernetes/drain-nodes.js";
 import { renewCilium, renewPods } from "../kubernetes/renew-pods.js";
-import { append, type RunContext, speakTo } from "../rounds/context.js";
+import { note, type RunContext, speakTo } from "../rounds/context.js";
 import { waitForAll } from "../rounds/keep-trying.js";
 import { stoppedIn } from "../rounds/services.js";
 import { type ClusterTurn, isMove, type TurnSide } from "../terms/cluster-turn.js";
@@ -65,7 +65,7 @@ export async function settleAfterWayBack(run: RunContext, phase: RunPhase): Prom
   if (ill !== null && (await lookAtTurns(run, withRestartsOf(phase, isServer), "before")).length > 0)
     return say.notAsBefore(phase.number, ill);
   const left = ill ?? (await renewAfterPhase(run, phase, "before"));
-  if (left !== null) await append(run, { kind: "note", what: "pods-left", detail: left });
+  if (left !== null) await note(run, "pods-left", left);
   return null;
 }
 

@@ -1,7 +1,7 @@
 import type { HostId } from "#model/index.js";
 import { arm, switchOver } from "../host-client/verbs.js";
 import { pathWithoutText } from "../journal/texts.js";
-import { append, deadlineKey, type RunContext, standingOf } from "../rounds/context.js";
+import { deadlineKey, note, type RunContext, standingOf } from "../rounds/context.js";
 import { type Halt, halt } from "../rounds/halt.js";
 import { waitForPerson } from "../rounds/people.js";
 import { failuresOf, goRound } from "../rounds/round.js";
@@ -86,7 +86,7 @@ async function mayTake(run: RunContext, trial: Trial, next: HostId): Promise<Hal
     run.program.strategy === "full-stop" ? ({ kind: "healthy" } as const) : await health("quorum");
   if (quorum.kind !== "healthy") return halt(messages.noQuorum(quorum));
   if (!run.program.policy.pauses) return null;
-  await append(run, { kind: "note", what: "asked", detail: messages.askedFor(next) });
+  await note(run, "asked", messages.askedFor(next));
   const answer = await waitForPerson(run, trial, {
     for: messages.askedFor(next),
     ask: () => control.mayGoOn(next),

@@ -3,7 +3,7 @@ import { expectedBefore } from "../gates/gate.js";
 import { awaitHealth, confirmHealth, lookAtHealth, watchLogs } from "../gates/health.js";
 import { agreeOnce, type GateAnswer, patienceOf, type SingleAsk } from "../gates/measure.js";
 import { clearForeignRecords, giveBack } from "../rounds/claims.js";
-import { append, endRun, leaveIfWished, type RunContext, standingOf } from "../rounds/context.js";
+import { append, endRun, leaveIfWished, note, type RunContext, standingOf } from "../rounds/context.js";
 import { type Halt, halt } from "../rounds/halt.js";
 import { servicesHeld, startServices } from "../rounds/services.js";
 import { wayBack } from "../take-back/way-back.js";
@@ -84,7 +84,7 @@ async function finish(run: RunContext): Promise<Halt | null> {
   const cells = last?.expected ?? expectedBefore(run, 1);
   const withinSeconds = patienceOf(last);
   const answer = await measureWhole(run, { phase: last?.number ?? 0, cells, withinSeconds });
-  await append(run, { kind: "note", what: "final-matrix", detail: answer.what.join("; ") });
+  await note(run, "final-matrix", answer.what.join("; "));
   if (run.ports.control.wish() === "abort") return { why: messages.aborted(), scope: "all" };
   return answer.passed ? null : halt(messages.finalDiffers(answer.what));
 }

@@ -2,7 +2,7 @@ import { lookAtTurns } from "../cluster/look-at-turns.js";
 import { type GateAnswer, passGate } from "../gates/measure.js";
 import { isHandworkDone } from "../journal/handwork.js";
 import { askForIt } from "../rounds/ask-by-hand.js";
-import { append, type RunContext } from "../rounds/context.js";
+import { append, note, type RunContext } from "../rounds/context.js";
 import { type Halt, halt } from "../rounds/halt.js";
 import type { Handwork, RunPhase } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
@@ -56,6 +56,6 @@ async function measureIt(
   // A failed gate would end the phase for whoever resumes; here somebody mends it.
   if (answer.passed && phase.steps.length === 0)
     await append(run, { kind: "gate", phase: phase.number, passed: true, what: answer.what });
-  else await append(run, { kind: "note", what: "matrix-by-hand", detail: answer.what.join("; ") });
+  else await note(run, "matrix-by-hand", answer.what.join("; "));
   return answer;
 }

@@ -6,6 +6,7 @@ import { ASKED_TO_CONFIRM } from "../journal/open-question.js";
 import {
   append,
   deadlineKey,
+  note,
   type RunContext,
   secondsToFirst,
   speakTo,
@@ -61,7 +62,7 @@ async function askPerson(run: RunContext, trial: Trial): Promise<Halt | null> {
   const isDecided = standingOf(run).phases.get(trial.phase.number)?.decision === "confirm";
   if (!run.program.policy.awaitsConfirmation || isDecided) return null;
   const question = messages.askedToConfirm(trial.phase.number);
-  await append(run, { kind: "note", what: ASKED_TO_CONFIRM, detail: question });
+  await note(run, ASKED_TO_CONFIRM, question);
   const answer = await waitForPerson(run, trial, {
     for: question,
     ask: (withinMs) => run.ports.control.isConfirmed(trial.phase, withinMs),

@@ -1,6 +1,8 @@
+import { notesIn } from "../journal/where-it-stood.js";
 import type { RunControl } from "../ports/ports.js";
-import { append, leaveIfWished, type RunContext, standingOf } from "../rounds/context.js";
-import { messages, WATCHING_LOGS } from "../wording/messages.js";
+import type { RunEvent } from "../ports/run-event.js";
+import { leaveIfWished, note, type RunContext } from "../rounds/context.js";
+import { messages } from "../wording/messages.js";
 
 const LOOK_MS = 2000;
 
@@ -18,7 +20,7 @@ export async function lookAtHealth(run: RunContext): Promise<string | null> {
   const all = await run.ports.health("all");
   if (all.kind === "unhealthy") return messages.unhealthy(all.what);
   const detail = all.kind === "healthy" ? "healthy" : `not measured: ${all.why}`;
-  await append(run, { kind: "note", what: HEALTH_BEFORE, detail });
+  await note(run, HEALTH_BEFORE, detail, { kind: HEALTH_BEFORE, isMeasured: all.kind === "healthy" });
   return null;
 }
 
@@ -31,7 +33,7 @@ export async function lookAtHealth(run: RunContext): Promise<string | null> {
 export async function awaitHealth(run: RunContext, way: "forward" | "back"): Promise<string | null> {
   const { clock, health, emit, control } = run.ports;
   const untilMs = clock.monotonicMs() + run.program.policy.healthTimeoutSeconds * 1000;
-  const wasMeasured = standingOf(run).notes.get(HEALTH_BEFORE) === "healthy";
+  const wasMeasured = notesIn(run.ports.journal.entries(), HEALTH_BEFORE).at(-1)?.isMeasured === true;
   for (;;) {
     leaveIfWished(run);
     const reading = await health("all");
@@ -58,17 +60,18 @@ export async function watchLogs(run: RunContext): Promise<void> {
   const logs = isHopeless ? first : await health("logs");
   const detail =
     logs.kind === "healthy" ? "nothing" : logs.kind === "unhealthy" ? logs.what.join("; ") : logs.why;
-  await append(run, { kind: "note", what: `logs-${logs.kind}`, detail });
+  await note(run, `logs-${logs.kind}`, detail);
 }
 
 /** False: the operator wants everything taken back. A wish to stop ends the watch early: no gate is left to stop after. */
 async function waitForLogs(run: RunContext): Promise<boolean> {
   const { clock, control } = run.ports;
   const [startedMs, seconds] = [clock.monotonicMs(), run.program.policy.logWatchSeconds];
-  if (await waitUntil(run, startedMs + seconds * 1000, WATCHING_LOGS, ["abort", "after-gate"])) return true;
+  const what = { for: messages.watchingLogs(), reason: "log-watch" } as const;
+  if (await waitUntil(run, startedMs + seconds * 1000, what, ["abort", "after-gate"])) return true;
   if (control.wish() === "abort") return false;
   const detail = messages.watchCut(Math.round((clock.monotonicMs() - startedMs) / 1000), seconds);
-  await append(run, { kind: "note", what: "log-watch", detail });
+  await note(run, "log-watch", detail);
   return true;
 }
 
@@ -85,21 +88,23 @@ export async function confirmHealth(run: RunContext, sinceMs: number): Promise<s
   if (reading.kind !== "healthy") return awaitHealth(run, "forward");
   const untilMs = sinceMs + (reading.lagSeconds ?? 0) * 1000;
   if (askedMs >= untilMs) return null;
-  return (await waitUntil(run, untilMs, messages.outlastingLag())) ? awaitHealth(run, "forward") : null;
+  return (await waitUntil(run, untilMs, { for: messages.outlastingLag() }))
+    ? awaitHealth(run, "forward")
+    : null;
 }
 
 /** False: the operator has one of the wishes that end it. */
 async function waitUntil(
   run: RunContext,
   untilMs: number,
-  what: string,
+  what: Pick<Extract<RunEvent, { kind: "waiting" }>, "for" | "reason">,
   endedBy: readonly ReturnType<RunControl["wish"]>[] = ["abort"],
 ): Promise<boolean> {
   const { clock, emit, control } = run.ports;
   for (let leftMs = untilMs - clock.monotonicMs(); leftMs > 0; leftMs = untilMs - clock.monotonicMs()) {
     leaveIfWished(run);
     if (endedBy.includes(control.wish())) return false;
-    emit({ kind: "waiting", for: what, secondsLeft: Math.round(leftMs / 1000) });
+    emit({ kind: "waiting", ...what, secondsLeft: Math.round(leftMs / 1000) });
     await clock.sleep(Math.min(LOOK_MS, leftMs));
   }
   return true;

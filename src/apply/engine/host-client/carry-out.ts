@@ -1,6 +1,6 @@
 import type { Clock } from "../ports/ports.js";
 import type { HostStatus } from "../terms/host-record.js";
-import { type HostReply, successorIn } from "../terms/host-reply.js";
+import { type HostReply, isRefusedAs } from "../terms/host-reply.js";
 import { messages } from "../wording/messages.js";
 import type { Effect } from "./effects.js";
 import type { HostClient } from "./host-client.js";
@@ -60,7 +60,7 @@ async function sendOnce(client: HostClient, order: Order, clock: Clock): Promise
     return { kind: "done", value: { kind: "answered", stdout: reply.value, sentMs } };
   }
   if (reply.kind === "failed") return reply;
-  if (reply.kind === "refused" && (order.looksBehindRefusal !== true || successorIn(reply) !== null))
+  if (reply.kind === "refused" && (order.looksBehindRefusal !== true || isRefusedAs(reply, "taken-over")))
     return reply;
   const seen = await observeEffect(client, order, clock);
   if (seen.kind !== "to-do" && seen.kind !== "unseen") return seen;

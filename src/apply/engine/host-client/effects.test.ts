@@ -83,7 +83,7 @@ describe("What a status says of a request whose answer was lost", () => {
   });
 
   it("revert: so is one of a confirmed record without files, which has ended with its request", () => {
-    const cut = record("reverting", { note: "the dead-man is not alive: revert" });
+    const cut = record("reverting", { reason: "no-timer" });
     expect(effectOfRevert(cut, true).kind).toBe("to-do");
   });
 

@@ -1,4 +1,5 @@
 import type { HostRecord, HostStatus } from "../terms/host-record.js";
+import type { HostReply } from "../terms/host-reply.js";
 import { messages } from "../wording/messages.js";
 
 /**
@@ -9,10 +10,7 @@ export type Effect =
   | { readonly kind: "done" }
   | { readonly kind: "to-do" }
   | { readonly kind: "under-way" }
-  | { readonly kind: "refused" | "failed"; readonly why: string };
-
-/** What the host program notes of a live record that has neither a dead-man nor a process at work. */
-const NOBODY_AT_IT = "the dead-man is not alive: revert";
+  | Extract<HostReply<never>, { kind: "refused" | "failed" }>;
 
 const DONE: Effect = { kind: "done" };
 const TO_DO: Effect = { kind: "to-do" };
@@ -20,9 +18,12 @@ const UNDER_WAY: Effect = { kind: "under-way" };
 
 /** Whether it was this controller that claimed the host for its run, the host does not show; it may be said again. */
 export function effectOfClaim(status: HostStatus, run: string): Effect {
-  return status.claim === null || status.claim === run
-    ? TO_DO
-    : { kind: "refused", why: `claimed by ${status.claim}` };
+  return status.claim === null || status.claim === run ? TO_DO : claimedBy(status.claim);
+}
+
+/** What a host answers that another run has claimed. */
+export function claimedBy(run: string): Extract<Effect, { kind: "refused" }> {
+  return { kind: "refused", why: messages.claimedBy(run), reason: { code: "claimed", by: run } };
 }
 
 /** See `Effect`. */
@@ -105,8 +106,8 @@ export function effectOfRevert(record: HostRecord | null, mustBeThere: boolean):
 }
 
 /** A take-back that was cut off goes on with the dead-man, where one runs; what has been written counts as such while nobody is at it. */
-function isAtIt({ hasRebooted, secondsLeft, persisted, note }: HostRecord): boolean {
-  return secondsLeft !== null || (!hasRebooted && persisted === "no" && !note.endsWith(NOBODY_AT_IT));
+function isAtIt({ hasRebooted, secondsLeft, persisted, reason }: HostRecord): boolean {
+  return secondsLeft !== null || (!hasRebooted && persisted === "no" && reason !== "no-timer");
 }
 
 /** See `Effect`. */

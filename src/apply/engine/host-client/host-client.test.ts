@@ -110,7 +110,11 @@ describe("install, where another text of the host program answers,", () => {
 
   it("refuses to replace it while another run has claimed the host and works with it", async () => {
     const { client, laid } = clientOfClaimed("run-b");
-    expect(await client.install()).toEqual({ kind: "refused", why: "claimed by run-a" });
+    expect(await client.install()).toEqual({
+      kind: "refused",
+      why: "claimed by run-a",
+      reason: { code: "claimed", by: "run-a" },
+    });
     expect(laid()).toBe(false);
   });
 

@@ -5,11 +5,12 @@ import {
   type HostSession,
   STATE_FOLDER,
 } from "#model/index.js";
-import { parseStatus, whyOf } from "../host-program/parse-answers.js";
+import { parseStatus, reasonOf, whyOf } from "../host-program/parse-answers.js";
 import type { HostProgram } from "../ports/ports.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
 import { messages } from "../wording/messages.js";
+import { claimedBy } from "./effects.js";
 import { INSTALL } from "./install-script.js";
 
 /** What shells end with that do not find the text they are to run: POSIX says 127, and 2 is dash's and busybox's before. */
@@ -101,9 +102,7 @@ export class HostClient {
     const found = asked.kind === "done" ? asked.value.trim() : null;
     if (found === wanted || asked.kind === "unreachable") return asked;
     const holder = found === null ? null : await this.#holder();
-    if (holder !== null && holder !== speaker?.run) {
-      return speaker === undefined ? asked : { kind: "refused", why: messages.claimedBy(holder) };
-    }
+    if (holder !== null && holder !== speaker?.run) return speaker === undefined ? asked : claimedBy(holder);
     const words = ["sh", "-c", INSTALL, "pointsman-install", this.#folder(), sha256] as const;
     const laid = await this.#run(words, text);
     if (!isRefusedBySudo(laid)) return replyOf(laid);
@@ -195,7 +194,8 @@ function replyOf(answer: HostAnswer): HostReply<string> {
   const why =
     whyOf(answer.stdout) || answer.stderr.trim().split("\n").at(-1) || messages.noWords(answer.code);
   if (answer.code === 0) return { kind: "done", value: answer.stdout };
-  if (answer.code === 3 || answer.code === 64) return { kind: "refused", why };
+  const reason = reasonOf(answer.stdout);
+  if (answer.code === 3 || answer.code === 64) return { kind: "refused", why, ...(reason && { reason }) };
   if (answer.code === 4) return { kind: "failed", why };
   return { kind: "unknown", why: messages.strangeCode(answer.code, why) };
 }

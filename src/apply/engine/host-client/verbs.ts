@@ -158,14 +158,9 @@ export async function findEdits(to: Speaking, records: readonly string[]): Promi
   for (const { id, persisted } of status.kind === "done" ? status.value.records : []) {
     if (persisted === "no" || !records.includes(id)) continue;
     const reply = await to.client.tell(["recall", id]);
-    if (reply.kind === "refused" && isOfEdit(reply.why)) edits.push(reply.why);
+    if (reply.kind === "refused" && reply.reason?.code === "edited") edits.push(reply.why);
   }
   return edits;
-}
-
-/** Whether the host program's reason is a file that was edited after the record wrote it. */
-export function isOfEdit(why: string): boolean {
-  return why.includes("was changed by somebody else after it was written");
 }
 
 /** Puts a finished record away. */

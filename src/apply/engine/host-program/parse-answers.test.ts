@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseArmed, parseStatus, whyOf } from "./parse-answers.js";
+import { parseArmed, parseStatus, reasonOf, whyOf } from "./parse-answers.js";
 
 const HEAD = "host pointsman-host 2\nboot 1b-2c\nuptime 120\n";
 
@@ -89,4 +89,43 @@ describe("The reason of a refusal", () => {
     expect(whyOf("")).toBe("");
     expect(whyOf("whynot\n")).toBe("");
   });
+});
+
+describe("The code of a refusal", () => {
+  it.each([
+    ["taken-over r@c", "taken over by r@c", { code: "taken-over", by: "r@c" }],
+    ["claimed r", "claimed by r", { code: "claimed", by: "r" }],
+    [
+      "busy",
+      "busy: process 7 is at work on it; ask again, or `revert`, which does not wait for it",
+      { code: "busy" },
+    ],
+    [
+      "edited",
+      "`/etc/a` was changed by somebody else after it was written, and is left as it is: keep a copy elsewhere, then remove it, as it was not there before",
+      { code: "edited" },
+    ],
+  ])("is `%s`, from its line or from the text of a released host program", (line, released, reason) => {
+    expect(reasonOf(`reason ${line}\nwhy in any words\n`)).toEqual(reason);
+    expect(reasonOf(`why ${released}\n`)).toEqual(reason);
+  });
+
+  it.each([
+    "",
+    "why `/etc/a` was changed by somebody else\n",
+    "reason claimed\n",
+    "reason new\nwhy busy: x\n",
+  ])("is missing in %j", (answer) => {
+    expect(reasonOf(answer)).toBeNull();
+  });
+});
+
+it.each([
+  ["[no-timer] in any words", "in any words"],
+  ["x; the dead-man is not alive: revert", "x; the dead-man is not alive: revert"],
+])("reads the note `%s` as a record without a rollback timer", (text, note) => {
+  const status = parseStatus(
+    `${HEAD}claim -\nrecord a reverting rebooted no left - persisted no note ${text}\n`,
+  );
+  expect(status).toMatchObject({ value: { records: [{ note, reason: "no-timer" }] } });
 });

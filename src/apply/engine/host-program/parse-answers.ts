@@ -1,6 +1,8 @@
 import { err, ok, type Result } from "#model/index.js";
 import type { HostRecord, HostStatus, RecordState } from "../terms/host-record.js";
+import type { RefusalReason } from "../terms/host-reply.js";
 import { expected } from "./messages.js";
+import { isReleasedNoTimer, releasedReason } from "./released-answers.js";
 
 /** What a host says when it is armed. */
 export interface Armed {
@@ -17,7 +19,7 @@ const UPTIME = new RegExp(`^uptime ${SECONDS}$`);
 const CLAIM = new RegExp(`^claim (-|${NAME})$`);
 const ARMED = new RegExp(`^armed ${NAME} deadline ${SECONDS} boot ${BOOT_ID}$`, "m");
 const RECORD = new RegExp(
-  `^record (${NAME}) (\\S+) rebooted (yes|no) left (-|-?\\d{1,12}) persisted (no|yes|failed) note(?: (.*))?$`,
+  `^record (${NAME}) (\\S+) rebooted (yes|no) left (-|-?\\d{1,12}) persisted (no|yes|failed) note( \\[no-timer\\])?(?: (.*))?$`,
 );
 
 const STATES: ReadonlyMap<string, RecordState> = new Map(
@@ -64,7 +66,7 @@ function parseRecords(lines: readonly string[]): Result<readonly HostRecord[], s
 }
 
 function parseRecord(line: string): HostRecord | null {
-  const [, id, word, rebooted, left, persisted, note] = RECORD.exec(line) ?? [];
+  const [, id, word, rebooted, left, persisted, noTimer, note = ""] = RECORD.exec(line) ?? [];
   const state = STATES.get(word ?? "");
   if (id === undefined || state === undefined) return null;
   return {
@@ -73,7 +75,8 @@ function parseRecord(line: string): HostRecord | null {
     hasRebooted: rebooted === "yes",
     secondsLeft: left === undefined || left === "-" ? null : Number(left),
     persisted: persisted === "yes" || persisted === "failed" ? persisted : "no",
-    note: note ?? "",
+    note,
+    ...(noTimer !== undefined || isReleasedNoTimer(note) ? { reason: "no-timer" } : {}),
   };
 }
 
@@ -88,6 +91,17 @@ export function parseArmed(stdout: string): Result<Armed, string> {
 
 /** The reason that a refused or failed verb gave: the text of its last line `why`, empty where there is none. Never throws. */
 export function whyOf(stdout: string): string {
-  const why = stdout.split("\n").findLast((line) => line.startsWith("why "));
-  return why === undefined ? "" : why.slice("why ".length).trim();
+  return lastLine(stdout, "why") ?? "";
+}
+
+/** The line `reason CODE [WORD]` of a refusal; null if there is none, or its code is unknown. Never throws. */
+export function reasonOf(stdout: string): RefusalReason | null {
+  const [code, by] = lastLine(stdout, "reason")?.split(" ") ?? releasedReason(whyOf(stdout));
+  if (code === "busy" || code === "edited") return { code };
+  return (code === "taken-over" || code === "claimed") && by !== undefined ? { code, by } : null;
+}
+
+function lastLine(stdout: string, key: string): string | undefined {
+  const line = stdout.split("\n").findLast((each) => each.startsWith(`${key} `));
+  return line?.slice(key.length).trim();
 }

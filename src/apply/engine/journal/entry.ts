@@ -1,6 +1,7 @@
 import type { HostId } from "#model/index.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import type { RunProgram } from "../terms/run-program.js";
+import type { NoteData } from "./note-data.js";
 
 /** What a host is told to do; see the host program. */
 export type HostVerb =
@@ -19,6 +20,13 @@ interface Beginning {
   readonly by: string;
   /** What hosts know this controller by; missing in journals of older versions. */
   readonly controller?: string;
+}
+
+/** Something that happened beside the requests to hosts. */
+export interface JournalNote {
+  readonly what: string;
+  readonly detail: string;
+  readonly data?: NoteData;
 }
 
 /** What is said before something is done, and what came of it. An `intent` without its `result` may have happened or not. */
@@ -54,7 +62,7 @@ export type NewJournalEntry =
       readonly passed: boolean;
       readonly what: readonly string[];
     }
-  | { readonly kind: "note"; readonly what: string; readonly detail: string }
+  | (JournalNote & { readonly kind: "note" })
   | { readonly kind: "end"; readonly outcome: RunOutcome };
 
 /** An entry with its place in the chain. */

@@ -13,10 +13,9 @@ export interface PreflightCheck {
   readonly detail: string;
   /** What to do next; empty where all is well. */
   readonly hint: string;
+  /** `no-host`: skipped because it is about hosts of a kind that the plan does not change. */
+  readonly reason?: "no-host";
 }
-
-/** How the detail of a check begins that was skipped because it is about hosts of a kind that the plan does not change. */
-export const CONCERNS_NO_HOST = "No host that changes";
 
 /** Work that a plan names and no run does, by the kind of its caveat. */
 export type WorkLeft = "mtu" | "backend" | "pins" | "rules";

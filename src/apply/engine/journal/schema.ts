@@ -1,6 +1,7 @@
 import { z } from "zod";
-import type { HostId } from "#model/index.js";
+import { err, type HostId, ok, type Result } from "#model/index.js";
 import type { JournalEntry } from "./entry.js";
+import { noteData } from "./note-data.js";
 
 const host = z
   .string()
@@ -151,16 +152,20 @@ const entry = z.discriminatedUnion("kind", [
     what: z.array(z.string()),
     ...place,
   }),
-  z.object({ kind: z.literal("note"), what: z.string(), detail: z.string(), ...place }),
+  z.object({
+    kind: z.literal("note"),
+    what: z.string(),
+    detail: z.string(),
+    data: noteData.exactOptional(),
+    ...place,
+  }),
   z.object({ kind: z.literal("end"), outcome, ...place }),
 ]);
 
 /** Reads a value as an entry of a journal, or says in words what is not as expected. */
-export function parseEntry(
-  value: unknown,
-): { readonly ok: true; readonly value: JournalEntry } | { readonly ok: false; readonly error: string } {
+export function parseEntry(value: unknown): Result<JournalEntry, string> {
   const parsed = entry.safeParse(value);
-  if (parsed.success) return { ok: true, value: parsed.data };
+  if (parsed.success) return ok(parsed.data);
   const [first] = parsed.error.issues;
-  return { ok: false, error: `\`${first?.path.join(".") ?? ""}\`: ${first?.message ?? "not an entry"}` };
+  return err(`\`${first?.path.join(".") ?? ""}\`: ${first?.message ?? "not an entry"}`);
 }

@@ -4,6 +4,8 @@ import { placeOf } from "../terms/record-id.js";
 import type { RunProgram } from "../terms/run-program.js";
 import type { HostVerb, JournalEntry } from "./entry.js";
 import { readAnswer } from "./handwork.js";
+import type { NoteData } from "./note-data.js";
+import { releasedData } from "./released-notes.js";
 
 /** What the journal knows of one request to one host: `sent` is an intent without its result. */
 export type Said = "sent" | Extract<JournalEntry, { kind: "result" }>["hosts"][number]["result"];
@@ -201,4 +203,19 @@ export function claimedHosts(standing: Standing): readonly HostId[] {
       return claimed !== "refused" && claimed !== "unreachable" && words.get("unclaim") !== "done";
     })
     .map(([host]) => host);
+}
+
+/** The data of all notes of one kind, oldest first, whichever release wrote them. */
+export function notesIn<Kind extends NoteData["kind"]>(
+  entries: readonly JournalEntry[],
+  kind: Kind,
+): readonly (NoteData & { readonly kind: Kind })[] {
+  return entries
+    .map((entry) => (entry.kind === "note" ? (entry.data ?? releasedData(entry.what, entry.detail)) : null))
+    .filter((data): data is NoteData & { readonly kind: Kind } => data?.kind === kind);
+}
+
+/** Whether the run is rolled back by `pointsman rollback`, and not after a failure or an abort. */
+export function isRollbackAsked(entries: readonly JournalEntry[]): boolean {
+  return notesIn(entries, TAKE_ALL_BACK).at(-1)?.isAsked === true;
 }

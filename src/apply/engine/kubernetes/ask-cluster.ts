@@ -1,12 +1,11 @@
 import { err, type HostId, ok, type Result } from "#model/index.js";
-import { append, leaveIfWished, type RunContext, speakTo } from "../rounds/context.js";
-import { TakenOver } from "../rounds/stopped.js";
+import { notesIn } from "../journal/where-it-stood.js";
+import { leaveIfWished, note, type RunContext, speakTo } from "../rounds/context.js";
+import { stopIfTakenOver } from "../rounds/stopped.js";
 import type { ClusterTurn, ClusterUnit } from "../terms/cluster-turn.js";
-import { successorIn } from "../terms/host-reply.js";
 import { messages } from "./messages.js";
 import { type KubeNodes, type KubePod, parseNodes, parsePods } from "./parse-objects.js";
 
-const NOT_MEASURED = "kubernetes-not-measured";
 /** What a host answers that has no kubectl. */
 const ABSENT = "absent";
 
@@ -18,13 +17,14 @@ export async function askNodes(
   run: RunContext,
   turn: ClusterTurn,
 ): Promise<Result<KubeNodes | null, string>> {
-  const detail = messages.noKubectl(turn.servers.map(({ host }) => host));
-  if (hasNote(run, NOT_MEASURED, detail)) return ok(null);
+  const servers = turn.servers.map(({ host }) => host);
+  const noted = notesIn(run.ports.journal.entries(), "no-kubectl");
+  if (noted.some((each) => String(each.servers) === String(servers))) return ok(null);
   const answer = await askInTurn(run, turn, ["nodes"]);
   if (answer.ok) return ok(parseNodes(answer.value));
   const isAbsent = answer.error.length > 0 && answer.error.every(([, why]) => why === null);
   if (!isAbsent) return err(messages.noAnswer(answer.error));
-  await noteOnce(run, NOT_MEASURED, detail);
+  await note(run, "kubernetes-not-measured", messages.noKubectl(servers), { kind: "no-kubectl", servers });
   return ok(null);
 }
 
@@ -80,18 +80,12 @@ export async function askHost(
 ): Promise<Result<string, string>> {
   leaveIfWished(run);
   const reply = await speakTo(run, host).client.tell(["kube", run.program.runId, unit, ...words]);
-  const successor = successorIn(reply);
-  if (successor !== null) throw new TakenOver(successor);
+  stopIfTakenOver(reply);
   return reply.kind === "done" ? ok(reply.value) : err(reply.why);
 }
 
-/** Writes a note unless the journal has the same one. */
+/** Writes a note unless the journal has the same one. This only spares readers a repetition: no decision depends on it. */
 export async function noteOnce(run: RunContext, what: string, detail: string): Promise<void> {
-  if (!hasNote(run, what, detail)) await append(run, { kind: "note", what, detail });
-}
-
-function hasNote(run: RunContext, what: string, detail: string): boolean {
-  return run.ports.journal
-    .entries()
-    .some((entry) => entry.kind === "note" && entry.what === what && entry.detail === detail);
+  const notes = run.ports.journal.entries().filter((entry) => entry.kind === "note");
+  if (!notes.some((each) => each.what === what && each.detail === detail)) await note(run, what, detail);
 }

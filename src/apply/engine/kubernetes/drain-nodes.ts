@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "#model/index.js";
-import { append, type RunContext, standingOf } from "../rounds/context.js";
+import { note, type RunContext, standingOf } from "../rounds/context.js";
 import { keepTrying, waitFor } from "../rounds/keep-trying.js";
 import type { ClusterTurn } from "../terms/cluster-turn.js";
 import { askCluster, askNodes, askPods } from "./ask-cluster.js";
@@ -49,7 +49,7 @@ export async function uncordonNodes(run: RunContext, turn: ClusterTurn): Promise
     for (const { name } of ours) {
       const answer = await askCluster(run, turn, ["uncordon", name]);
       if (!answer.ok) return messages.notUncordoned(name, answer.error);
-      await append(run, { kind: "note", what: "uncordoned", detail: name });
+      await note(run, "uncordoned", name);
     }
     return null;
   });
@@ -70,10 +70,10 @@ async function podsToEvict(
 }
 
 async function cordon(run: RunContext, turn: ClusterTurn, node: string): Promise<string | null> {
-  await append(run, { kind: "note", what: CORDONING, detail: node });
+  await note(run, CORDONING, node);
   const answer = await keepTrying(run, "forward", () => askCluster(run, turn, ["cordon", node]));
   if (!answer.ok) return answer.error;
-  await append(run, { kind: "note", what: "cordoned", detail: node });
+  await note(run, "cordoned", node);
   return null;
 }
 

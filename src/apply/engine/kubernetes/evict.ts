@@ -1,4 +1,4 @@
-import { append, type RunContext } from "../rounds/context.js";
+import { note, type RunContext } from "../rounds/context.js";
 import type { ClusterTurn } from "../terms/cluster-turn.js";
 import { askCluster, noteOnce } from "./ask-cluster.js";
 import { messages } from "./messages.js";
@@ -15,7 +15,7 @@ export async function evict(run: RunContext, turn: ClusterTurn, pod: KubePod): P
   const answer = await askCluster(run, turn, ["evict", pod.namespace, pod.name, pod.uid]);
   if (!answer.ok) return messages.notEvicted(pod, answer.error);
   const word = answer.value.trim();
-  if (word === "evicted") await append(run, { kind: "note", what: "evicted", detail: messages.evicted(pod) });
+  if (word === "evicted") await note(run, "evicted", messages.evicted(pod));
   return word === "later" ? messages.budgetForbids(pod) : null;
 }
 

@@ -4,7 +4,8 @@ import { FakeCluster, type FakeNode } from "../../../../test/kubernetes/fake-clu
 import { Controller, type ControllerOptions, FakeFleet } from "../../../../test/rollout/fake-fleet.js";
 import { programWith } from "../../../../test/run-examples.js";
 import { renewAfterPhase } from "../cluster/around-phase.js";
-import { sealEntry } from "../journal/chain.js";
+import { renderEntry, sealEntry } from "../journal/chain.js";
+import { verifyJournal } from "../journal/verify.js";
 import type { RunEvent } from "../ports/run-event.js";
 import { openRun, type RunContext } from "../rounds/context.js";
 import { RunLeft, TakenOver } from "../rounds/stopped.js";
@@ -255,6 +256,27 @@ describe("Renewing pods", () => {
     }
   });
 
+  it("goes on from a journal on disk whose notes have other words", async () => {
+    const world = withPods();
+    const { disk } = world.fleet;
+    const reword = (): void => {
+      for (const entry of disk.splice(0)) {
+        const other = entry.kind === "note" ? { ...entry, what: "other", detail: "words" } : entry;
+        disk.push(sealEntry(disk.at(-1) ?? null, other, entry.time));
+      }
+      expect(verifyJournal(disk.map(renderEntry).join(""))).toEqual({ ok: true, value: disk });
+    };
+    world.cluster.readyAfterMs = 1e9;
+    const why = await world.work(renew);
+    reword();
+    expect([await world.work(renew), world.evicted]).toEqual([why, ["typha"]]);
+    world.cluster.readyAfterMs = 7000;
+    world.cluster.pods.pop();
+    await world.work(renew);
+    reword();
+    expect([await world.work(renew), world.evicted]).toEqual([null, ["typha", "calico", "ingress", "svclb"]]);
+  });
+
   it("gives up on a budget in the policy's time, and goes on when it is resumed", async () => {
     const world = withPods();
     const why = "The disruption budget of pod `ns/typha` allows no eviction";
@@ -297,7 +319,7 @@ describe("Renewing pods", () => {
   it("stops at once where the operator leaves, or another controller has the run", async () => {
     const world = withPods();
     await expect(world.work(renew, { control: { wish: () => "leave" } })).rejects.toThrow(RunLeft);
-    world.cluster.answers.set("s2", { code: 3, stdout: "why taken over by run@c9\n" });
+    world.cluster.answers.set("s2", { code: 3, stdout: "reason taken-over run@c9\nwhy in any words\n" });
     await expect(world.work(renew)).rejects.toThrow(TakenOver);
     expect(world.evicted).toEqual([]);
   });

@@ -220,7 +220,9 @@ describe("With the host program and a real API server,", () => {
     expect(await drainNodes(run, TURN)).toBeNull();
     expect(notes("evicted").at(-1)).toBe("`default/web` on `one.example`, with what its emptyDir held");
     expect(await kube(["other", "k3s", "uncordon", "one.example"])).toMatch(/^4 why kubectl: /);
-    expect(await kube(["run@replaced", "k3s", "uncordon", "one.example"])).toBe("3 why taken over by run@c1");
+    expect(await kube(["run@replaced", "k3s", "uncordon", "one.example"])).toBe(
+      "3 reason taken-over run@c1\nwhy taken over by run@c1",
+    );
     expect(await kubectl(cordon)).toBe("true/run");
     expect(await uncordonNodes(run, TURN)).toBeNull();
     expect(await kubectl(cordon)).toBe("/");

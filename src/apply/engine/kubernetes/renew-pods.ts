@@ -1,4 +1,5 @@
-import { append, type RunContext, standingOf } from "../rounds/context.js";
+import { notesIn } from "../journal/where-it-stood.js";
+import { note, type RunContext } from "../rounds/context.js";
 import { keepTrying, type Way } from "../rounds/keep-trying.js";
 import { type ClusterTurn, isMove, type TurnSide } from "../terms/cluster-turn.js";
 import { askNodes, askPods, noteOnce } from "./ask-cluster.js";
@@ -63,11 +64,10 @@ export async function renewCilium(
   for (const pod of pods.value.filter(
     (each) => each.app === "cilium" && comesBack(each) && !hasEnded(each),
   )) {
-    const what = `${noteOf(pod)} at the end`;
-    if (standingOf(run).notes.get(what) === way) continue;
+    if (renewedFor(run, "cilium-renewed", pod) === way) continue;
     const why = await replacePod(run, turn, way, pod);
     if (why !== null) return why;
-    await append(run, { kind: "note", what, detail: way });
+    await noteRenewed(run, "cilium-renewed", pod, way);
   }
   return null;
 }
@@ -75,19 +75,19 @@ export async function renewCilium(
 async function renewOn(run: RunContext, turn: ClusterTurn, way: Way, move: Move): Promise<string | null> {
   const pods = await keepTrying(run, way, () => askPods(run, turn));
   if (!pods.ok) return pods.error;
-  const { notes } = standingOf(run);
   const stale = pods.value
     .filter((pod) => pod.node === move.node && !hasEnded(pod))
     .filter(
       (pod) =>
-        pod.hostAddresses.includes(move.from) || (isAlwaysStale(pod) && notes.get(noteOf(pod)) !== move.to),
+        pod.hostAddresses.includes(move.from) ||
+        (isAlwaysStale(pod) && renewedFor(run, "pod-renewed", pod) !== move.to),
     );
   const left = stale.filter((pod) => !comesBack(pod));
   if (left.length > 0) await noteOnce(run, "pods-left", messages.podsLeft(left, move.from));
   for (const pod of stale.filter(comesBack).toSorted((one, other) => rankOf(one) - rankOf(other))) {
     const why = await replacePod(run, turn, way, pod);
     if (why !== null) return why;
-    if (isAlwaysStale(pod)) await append(run, { kind: "note", what: noteOf(pod), detail: move.to });
+    if (isAlwaysStale(pod)) await noteRenewed(run, "pod-renewed", pod, move.to);
   }
   return null;
 }
@@ -97,8 +97,21 @@ function isAlwaysStale(pod: KubePod): boolean {
   return pod.isServiceLb || NETWORK_APPS.includes(pod.app);
 }
 
-function noteOf({ controller, node }: KubePod): string {
-  return `renewed ${controller?.kind} ${controller?.uid} on ${node}`;
+type Renewal = "pod-renewed" | "cilium-renewed";
+
+function renewedFor(run: RunContext, kind: Renewal, pod: KubePod): string | undefined {
+  const notes = notesIn(run.ports.journal.entries(), kind);
+  return notes.findLast(({ owner, node }) => owner === pod.controller?.uid && node === pod.node)?.for;
+}
+
+function noteRenewed(
+  run: RunContext,
+  kind: Renewal,
+  { controller, node }: KubePod,
+  to: string,
+): Promise<void> {
+  const what = `renewed ${controller?.kind} ${controller?.uid} on ${node}${kind === "cilium-renewed" ? " at the end" : ""}`;
+  return note(run, what, to, { kind, owner: controller?.uid ?? "", node, for: to });
 }
 
 function comesBack(pod: KubePod): boolean {

@@ -1,4 +1,5 @@
-import { append, type RunContext, standingOf } from "../rounds/context.js";
+import { notesIn } from "../journal/where-it-stood.js";
+import { note, type RunContext } from "../rounds/context.js";
 import { keepTrying, type Way, waitFor } from "../rounds/keep-trying.js";
 import type { ClusterTurn } from "../terms/cluster-turn.js";
 import { askPods } from "./ask-cluster.js";
@@ -6,9 +7,8 @@ import { evict } from "./evict.js";
 import { messages } from "./messages.js";
 import type { KubePod } from "./parse-objects.js";
 
-/** The note of the pod whose replacement is awaited, and what it says when none is. */
+/** The note of the pod whose replacement is awaited. */
 const AWAITED = "awaited-pod";
-const NONE = "none";
 
 /** A pod that is to be replaced. */
 type Replaced = Pick<KubePod, "namespace" | "name" | "uid" | "node" | "controller">;
@@ -30,7 +30,7 @@ export async function replacePod(
   const current = before.value.find(({ uid }) => uid === pod.uid);
   if (current === undefined) return null;
   const wanted = siblingsOf(pod, before.value).filter(isWell).length;
-  await append(run, { kind: "note", what: AWAITED, detail: renderAwaited(pod, wanted) });
+  await noteAwaited(run, pod, wanted);
   const refusal = await waitFor(run, way, () => evict(run, turn, current));
   if (refusal !== null) return refusal;
   return awaitPods(run, turn, way, {
@@ -44,7 +44,7 @@ export async function replacePod(
  * scaled its controller down since, so it is enough that none of its pods is unready.
  */
 export async function finishReplacing(run: RunContext, turn: ClusterTurn, way: Way): Promise<string | null> {
-  const awaited = parseAwaited(standingOf(run).notes.get(AWAITED) ?? NONE);
+  const awaited = notesIn(run.ports.journal.entries(), AWAITED).at(-1)?.awaited ?? null;
   if (awaited === null) return null;
   const { pod, wanted } = awaited;
   const judge = (pods: readonly KubePod[]): string | null => {
@@ -65,7 +65,7 @@ async function awaitPods(
     const pods = await askPods(run, turn, wish.namespace);
     return pods.ok ? wish.judge(pods.value) : pods.error;
   });
-  if (why === null) await append(run, { kind: "note", what: AWAITED, detail: NONE });
+  if (why === null) await note(run, AWAITED, "none", { kind: AWAITED, awaited: null });
   return why;
 }
 
@@ -86,13 +86,9 @@ function isWell({ state }: KubePod): boolean {
   return state === "ready" || state === "succeeded";
 }
 
-function renderAwaited({ namespace, name, uid, node, controller }: Replaced, wanted: number): string {
-  return `${namespace}/${name} ${uid} on ${node}, of ${controller?.kind} ${controller?.uid} with ${wanted} ready`;
-}
-
-function parseAwaited(detail: string): { readonly pod: Replaced; readonly wanted: number } | null {
-  const found = /^(\S+)\/(\S+) (\S+) on (\S+), of (\S+) (\S+) with (\d+) ready$/.exec(detail);
-  if (found === null) return null;
-  const [, namespace = "", name = "", uid = "", node = "", kind = "", owner = "", wanted] = found;
-  return { pod: { namespace, name, uid, node, controller: { kind, uid: owner } }, wanted: Number(wanted) };
+function noteAwaited(run: RunContext, replaced: Replaced, wanted: number): Promise<void> {
+  const { namespace, name, uid, node, controller } = replaced;
+  const detail = `${namespace}/${name} ${uid} on ${node}, of ${controller?.kind} ${controller?.uid} with ${wanted} ready`;
+  const pod = { namespace, name, uid, node, controller };
+  return note(run, AWAITED, detail, { kind: AWAITED, awaited: { pod, wanted } });
 }

@@ -20,4 +20,10 @@ export type RunEvent =
       readonly disagreements: readonly CellReading[];
       readonly secondsLeft: number;
     }
-  | { readonly kind: "waiting"; readonly for: string; readonly secondsLeft: number };
+  /** `for` is for people. `log-watch`: the wait after the last phase. */
+  | {
+      readonly kind: "waiting";
+      readonly for: string;
+      readonly secondsLeft: number;
+      readonly reason?: "log-watch";
+    };

@@ -1,6 +1,6 @@
 import { answerName, type HandworkQuestion, questionName } from "../journal/handwork.js";
 import { messages } from "../wording/messages.js";
-import { append, leaveIfWished, type RunContext } from "./context.js";
+import { leaveIfWished, note, type RunContext } from "./context.js";
 import { extendServices, servicesHeld } from "./services.js";
 
 /** Nothing is armed while a person walks to a device: a day is enough for everybody. */
@@ -11,13 +11,9 @@ const LOOK_MS = 500;
 /** Asks a person to do or undo something, with question and answer in the journal; whether it is said to be done. */
 export async function askForIt(run: RunContext, question: HandworkQuestion): Promise<boolean> {
   const detail = messages.askedByHand(question);
-  await append(run, { kind: "note", what: questionName(question), detail });
+  await note(run, questionName(question), detail);
   if (!(await waitForIt(run, question, detail))) return false;
-  await append(run, {
-    kind: "note",
-    what: answerName(question.phase, question.way),
-    detail: run.ports.by ?? "",
-  });
+  await note(run, answerName(question.phase, question.way), run.ports.by ?? "");
   return true;
 }
 

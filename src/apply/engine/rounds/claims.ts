@@ -2,14 +2,12 @@ import type { HostId } from "#model/index.js";
 import { claim, flush, release, unclaim } from "../host-client/verbs.js";
 import { claimedHosts } from "../journal/where-it-stood.js";
 import type { HostRecord } from "../terms/host-record.js";
-import { type HostReply, successorIn } from "../terms/host-reply.js";
+import { holderIn } from "../terms/host-reply.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import { messages } from "../wording/messages.js";
-import { append, type RunContext, speakTo, standingOf } from "./context.js";
+import { note, type RunContext, speakTo, standingOf } from "./context.js";
 import { learnDeadMen } from "./dead-men.js";
 import { failuresOf, goRound, type HostFailure } from "./round.js";
-
-const CLAIMED_BY = /claimed by (\S+)/;
 
 /**
  * Lays the host program on these hosts and claims them one after the other in sorted order, so that of two runs that meet one wins. Where one
@@ -36,8 +34,8 @@ export async function claimHosts(run: RunContext, hosts: readonly HostId[]): Pro
 }
 
 function refusedBy({ host, reply }: HostFailure, say: typeof messages.notClaimed): RunOutcome {
-  const other = reply.kind === "refused" ? CLAIMED_BY.exec(reply.why)?.[1] : undefined;
-  return other === undefined
+  const other = holderIn(reply, "claimed");
+  return other === null
     ? { kind: "refused", why: say(host, reply), hint: messages.notClaimedHint() }
     : { kind: "locked", by: other };
 }
@@ -49,11 +47,11 @@ function refusedBy({ host, reply }: HostFailure, say: typeof messages.notClaimed
  * @returns null, or that another controller was there first.
  */
 export async function takeOver(run: RunContext): Promise<RunOutcome | null> {
-  const take = (host: HostId): Promise<HostReply<unknown>> => claim(speakTo(run, host), run.program.runId);
+  const take = async (host: HostId): Promise<string | null> =>
+    holderIn(await claim(speakTo(run, host), run.program.runId), "taken-over");
   const [first, ...others] = await answering(run, [...claimedHosts(standingOf(run))].sort());
   if (first === undefined) return null;
-  const by =
-    successorIn(await take(first)) ?? (await Promise.all(others.map(take))).map(successorIn).find(isSaid);
+  const by = (await take(first)) ?? (await Promise.all(others.map(take))).find((each) => each !== null);
   return by === undefined ? null : { kind: "taken-over", by };
 }
 
@@ -63,10 +61,6 @@ async function answering(run: RunContext, hosts: readonly HostId[]): Promise<rea
   );
   for (const [host, reply] of replies) if (reply.kind === "done") learnDeadMen(run, host, reply.value);
   return replies.filter(([, { kind }]) => kind === "done").map(([host]) => host);
-}
-
-function isSaid(successor: string | null): successor is string {
-  return successor !== null;
 }
 
 async function installOn(run: RunContext, hosts: readonly HostId[]): Promise<RunOutcome | null> {
@@ -88,7 +82,7 @@ export async function giveBack(run: RunContext, among: readonly HostId[] = run.p
   });
   const kept = failuresOf(replies).map(({ host }) => host);
   if (kept.length > 0) {
-    await append(run, { kind: "note", what: "still-claimed", detail: messages.stillClaimed(kept) });
+    await note(run, "still-claimed", messages.stillClaimed(kept));
   }
 }
 

@@ -2,6 +2,7 @@ import type { HostId } from "#model/index.js";
 import { HostClient, type Speaker } from "../host-client/host-client.js";
 import type { Deadline, Speaking } from "../host-client/verbs.js";
 import type { NewJournalEntry } from "../journal/entry.js";
+import type { NoteData } from "../journal/note-data.js";
 import { holders, type Standing, whereItStood } from "../journal/where-it-stood.js";
 import type { RunPorts } from "../ports/ports.js";
 import type { RunOutcome } from "../terms/outcome.js";
@@ -66,6 +67,11 @@ export async function append(run: RunContext, entry: NewJournalEntry): Promise<v
   }
   const written = journal.entries().at(-1);
   if (written !== undefined) emit({ kind: "journal", entry: written });
+}
+
+/** Writes a note, as `append` does. Whatever is read again later belongs in `data`. */
+export function note(run: RunContext, what: string, detail: string, data?: NoteData): Promise<void> {
+  return append(run, { kind: "note", what, detail, ...(data && { data }) });
 }
 
 /** What the journal has of a controller that begins to work. */

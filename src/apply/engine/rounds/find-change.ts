@@ -1,8 +1,7 @@
 import { look } from "../host-client/verbs.js";
-import { successorIn } from "../terms/host-reply.js";
 import { messages } from "../wording/messages.js";
 import { type RunContext, speakTo, standingOf } from "./context.js";
-import { TakenOver } from "./stopped.js";
+import { stopIfTakenOver } from "./stopped.js";
 
 /**
  * Asks all hosts that are switched by a record whether they still are as they were switched: a daemon may put its old state back, or somebody
@@ -18,9 +17,9 @@ export async function findChange(run: RunContext, record: string): Promise<strin
     switched.map(async (host) => ({ host, reply: await look(speakTo(run, host), record) })),
   );
   for (const { host, reply } of replies) {
-    const successor = successorIn(reply);
-    if (successor !== null) throw new TakenOver(successor);
-    if (reply.kind === "refused" && !/^busy: /.test(reply.why)) return messages.notLeftAlone(host, reply.why);
+    stopIfTakenOver(reply);
+    if (reply.kind === "refused" && reply.reason?.code !== "busy")
+      return messages.notLeftAlone(host, reply.why);
   }
   return null;
 }

@@ -2,6 +2,8 @@
 export interface Halt {
   readonly why: string;
   readonly scope: "policy" | "all";
+  /** By `pointsman rollback`; missing: not. */
+  readonly isAsked?: boolean;
 }
 
 /** A halt by which the policy decides about confirmed phases. */

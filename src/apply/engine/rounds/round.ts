@@ -2,10 +2,10 @@ import type { HostId } from "#model/index.js";
 import type { Speaking } from "../host-client/verbs.js";
 import type { HostVerb } from "../journal/entry.js";
 import type { RecordState } from "../terms/host-record.js";
-import { type HostReply, successorIn } from "../terms/host-reply.js";
+import type { FailedReply, HostReply } from "../terms/host-reply.js";
 import { placeOf } from "../terms/record-id.js";
 import { append, deadlineKey, leaveIfWished, OVER, type RunContext, speakTo } from "./context.js";
-import { TakenOver } from "./stopped.js";
+import { stopIfTakenOver } from "./stopped.js";
 
 /** One verb for some hosts at the same time. */
 export interface RoundOrder<T> {
@@ -42,17 +42,14 @@ export async function goRound<T>(run: RunContext, order: RoundOrder<T>): Promise
     record,
     hosts: replies.map(([host, reply]) => ({ host, result: reply.kind, note: noteOf(reply) })),
   });
-  for (const [, reply] of replies) {
-    const successor = successorIn(reply);
-    if (successor !== null) throw new TakenOver(successor);
-  }
+  for (const [, reply] of replies) stopIfTakenOver(reply);
   return new Map(replies);
 }
 
 /** A host that did not do what it was told. */
 export interface HostFailure {
   readonly host: HostId;
-  readonly reply: Exclude<HostReply<unknown>, { kind: "done" }>;
+  readonly reply: FailedReply;
 }
 
 /** Hosts of a round that did not do it, each with why. */

@@ -5,7 +5,7 @@ import { servicesRecord } from "../terms/record-id.js";
 import type { HostServices, HostStep, RunPhase } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
 import { releaseRecord } from "./claims.js";
-import { append, deadlineKey, type RunContext, standingOf } from "./context.js";
+import { deadlineKey, note, type RunContext, standingOf } from "./context.js";
 import { failuresOf, goRound } from "./round.js";
 
 /** Services outlive the dead-men of the phase beside them: the network is as it was before they are started by themselves. */
@@ -145,7 +145,7 @@ export async function startServices(run: RunContext): Promise<string | null> {
     );
   }
   if (left.length === 0) return null;
-  await append(run, { kind: "note", what: "services-left", detail: messages.servicesLeft(left) });
+  await note(run, "services-left", messages.servicesLeft(left));
   return messages.servicesLeft(left);
 }
 

@@ -1,3 +1,5 @@
+import { type HostReply, holderIn } from "../terms/host-reply.js";
+
 /** The run is left, to be resumed: whatever is armed fires by itself. */
 export class RunLeft extends Error {
   readonly code = "run-left";
@@ -16,6 +18,12 @@ export class TakenOver extends Error {
   constructor(readonly by: string) {
     super(`the run was taken over by ${by}`);
   }
+}
+
+/** @throws TakenOver if the host refused because another controller has the run. */
+export function stopIfTakenOver(reply: HostReply<unknown>): void {
+  const successor = holderIn(reply, "taken-over");
+  if (successor !== null) throw new TakenOver(successor);
 }
 
 /** The journal takes no more entries: nothing more may be begun. */

@@ -3,7 +3,7 @@ import { clearForWayBack, isServer, settleAfterWayBack, withRestartsOf } from ".
 import { isHandworkDone } from "../journal/handwork.js";
 import { confirmedHosts } from "../journal/where-it-stood.js";
 import { askForIt } from "../rounds/ask-by-hand.js";
-import { append, type RunContext, standingOf } from "../rounds/context.js";
+import { note, type RunContext, standingOf } from "../rounds/context.js";
 import type { RunPhase } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
 import { type Trouble, takeBackPhase } from "./take-back.js";
@@ -32,7 +32,7 @@ export async function leavePhase(run: RunContext, number: number, trouble: Troub
     run,
     withRestartsOf(phase, (host) => !troubled.has(host)),
   );
-  if (ill === null) await append(run, { kind: "note", what, detail: messages.clusterAsBefore(number) });
+  if (ill === null) await note(run, what, messages.clusterAsBefore(number));
   return ill;
 }
 

@@ -1,7 +1,7 @@
 import { expectedBefore } from "../gates/gate.js";
 import { awaitHealth } from "../gates/health.js";
 import { agreeOnce } from "../gates/measure.js";
-import { append, type RunContext, standingOf } from "../rounds/context.js";
+import { note, type RunContext, standingOf } from "../rounds/context.js";
 import { messages } from "../wording/messages.js";
 import type { Trouble } from "./take-back.js";
 
@@ -32,7 +32,7 @@ export async function paceBack(run: RunContext, number: number, pace: Pace, trou
   const what = [...(ill === null ? [] : [ill]), ...(answer.passed ? [] : answer.what)];
   pace.opens &&= what.length === 0;
   const detail = what.length === 0 ? answer.what.join("; ") : messages.backGoesOn(number, what);
-  await append(run, { kind: "note", what: `matrix-on-way-back-${number}`, detail });
+  await note(run, `matrix-on-way-back-${number}`, detail);
 }
 
 /** A rollback that was interrupted may have reached an earlier phase: then the state between these two is past. */

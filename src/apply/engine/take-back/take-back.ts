@@ -1,7 +1,7 @@
 import type { HostId } from "#model/index.js";
 import { revert } from "../host-client/verbs.js";
 import { confirmedHosts, holders, type RecordStanding } from "../journal/where-it-stood.js";
-import { append, type RunContext, standingOf } from "../rounds/context.js";
+import { note, type RunContext, standingOf } from "../rounds/context.js";
 import { waitForDeadMen } from "../rounds/dead-men.js";
 import { failuresOf, goRound } from "../rounds/round.js";
 import { holdServices, startServices, stoppedIn } from "../rounds/services.js";
@@ -30,7 +30,7 @@ export async function takeBackPhase(run: RunContext, number: number, trouble: Tr
   if (phase === undefined) return;
   if (confirmedHosts(standingOf(run), number).size > 0) {
     const running = await holdServices(run, stoppedIn(run, phase));
-    if (running !== null) await append(run, { kind: "note", what: "services-run", detail: running });
+    if (running !== null) await note(run, "services-run", running);
   }
   const records = standingOf(run).records.filter((record) => record.phase === number);
   for (const record of records.toReversed()) await takeBackRecord(run, record, trouble);
@@ -56,7 +56,7 @@ async function forgetPhase(run: RunContext, number: number, trouble: Trouble): P
   const failures = failuresOf(replies);
   for (const { host } of failures) trouble.unflushed.add(host);
   const detail = failures.map(({ host, reply }) => messages.notFlushed(host, reply)).join("; ");
-  if (failures.length > 0) await append(run, { kind: "note", what: "not-flushed", detail });
+  if (failures.length > 0) await note(run, "not-flushed", detail);
 }
 
 async function takeBackRecord(run: RunContext, record: RecordStanding, trouble: Trouble): Promise<void> {

@@ -5,7 +5,7 @@ import { awaitHealth } from "../gates/health.js";
 import { agreeOnce, type GateAnswer, patienceOf } from "../gates/measure.js";
 import { confirmedHosts, type Standing, TAKE_ALL_BACK } from "../journal/where-it-stood.js";
 import { giveBack, releaseRecord } from "../rounds/claims.js";
-import { append, endRun, type RunContext, standingOf } from "../rounds/context.js";
+import { append, endRun, note, type RunContext, standingOf } from "../rounds/context.js";
 import type { Halt } from "../rounds/halt.js";
 import { servicesHeld, startServices } from "../rounds/services.js";
 import type { RunOutcome } from "../terms/outcome.js";
@@ -22,7 +22,8 @@ import { noTrouble, type Trouble } from "./take-back.js";
 export async function wayBack(run: RunContext, reason: Halt): Promise<RunOutcome> {
   await uncordonNext(run);
   const halted = reason.scope === "policy" && isAborted(run) ? ABORTED : reason;
-  if (halted.scope === "all") await append(run, { kind: "note", what: TAKE_ALL_BACK, detail: halted.why });
+  if (halted.scope === "all")
+    await note(run, TAKE_ALL_BACK, halted.why, { kind: TAKE_ALL_BACK, isAsked: halted.isAsked === true });
   const standing = standingOf(run);
   const numbers = phasesToTakeBack(standing);
   const hadServices = standing.records.some(({ phase }) => phase === null);
@@ -52,7 +53,7 @@ async function leavePhases(run: RunContext, { numbers, trouble }: Back): Promise
 async function uncordonNext(run: RunContext): Promise<void> {
   const next = run.program.phases[standingOf(run).phases.size];
   const left = next === undefined ? null : await uncordon(run, next);
-  if (left !== null) await append(run, { kind: "note", what: "pods-left", detail: left });
+  if (left !== null) await note(run, "pods-left", left);
 }
 
 /** What could be taken back is; the rest waits for `resume`. */
@@ -127,7 +128,7 @@ async function measureOld(run: RunContext, { numbers, trouble }: Back): Promise<
     withQuorum: false,
     endsOnAbort: false,
   });
-  await append(run, { kind: "note", what: "matrix-after-take-back", detail: answer.what.join("; ") });
+  await note(run, "matrix-after-take-back", answer.what.join("; "));
   return answer;
 }
 

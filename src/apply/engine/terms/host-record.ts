@@ -25,6 +25,8 @@ export interface HostRecord {
   readonly persisted: "no" | "yes" | "failed";
   /** What the host program says of it, one line, or empty. */
   readonly note: string;
+  /** `no-timer`: it is not finished, and neither a rollback timer nor a running rollback will finish it. */
+  readonly reason?: "no-timer";
 }
 
 /** What a host says of itself. */

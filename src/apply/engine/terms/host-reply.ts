@@ -5,15 +5,28 @@
 export type HostReply<T> =
   | { readonly kind: "done"; readonly value: T }
   /** Nothing was changed. */
-  | { readonly kind: "refused"; readonly why: string }
+  | { readonly kind: "refused"; readonly why: string; readonly reason?: RefusalReason }
   /** The host takes the change back by itself, or a person is needed: its status says. */
   | { readonly kind: "failed"; readonly why: string }
   | { readonly kind: "unknown"; readonly why: string }
   | { readonly kind: "unreachable"; readonly why: string };
 
-const TAKEN_OVER = /^taken over by (\S+)/;
+/** A reply other than `done`. */
+export type FailedReply = Exclude<HostReply<unknown>, { kind: "done" }>;
 
-/** Who works on the run now, as `RUN@CONTROLLER`, where a host refused because it no longer hears who asked; else null. */
-export function successorIn(reply: HostReply<unknown>): string | null {
-  return reply.kind === "refused" ? (TAKEN_OVER.exec(reply.why)?.[1] ?? null) : null;
+/** The refusals that a controller tells apart. */
+export type RefusalReason =
+  /** Another controller (`RUN@CONTROLLER`) has the run, or another run has the host. */
+  | { readonly code: "taken-over" | "claimed"; readonly by: string }
+  /** Another process holds the lock, or a file was edited after the record wrote it. */
+  | { readonly code: "busy" | "edited" };
+
+/** The run or controller that has the host, if the host refused with that code; else null. */
+export function holderIn(reply: HostReply<unknown>, code: "taken-over" | "claimed"): string | null {
+  return reply.kind === "refused" && reply.reason?.code === code ? reply.reason.by : null;
+}
+
+/** Whether the host refused with that code. */
+export function isRefusedAs(reply: HostReply<unknown>, code: RefusalReason["code"]): boolean {
+  return reply.kind === "refused" && reply.reason?.code === code;
 }

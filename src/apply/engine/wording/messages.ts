@@ -3,16 +3,8 @@ import { capitalize, plural, quoted } from "#model/text/index.js";
 import type { HandworkQuestion } from "../journal/handwork.js";
 import type { HealthReading } from "../ports/ports.js";
 import type { HostRecord } from "../terms/host-record.js";
-import type { HostReply } from "../terms/host-reply.js";
+import type { FailedReply } from "../terms/host-reply.js";
 import type { RunOutcome } from "../terms/outcome.js";
-
-type Failure = Exclude<HostReply<unknown>, { kind: "done" }>;
-
-/** Why a run was taken back in which nothing has failed. */
-export const ROLLBACK_ASKED = "Taken back as the operator asked";
-
-/** What a run waits for after its last phase. */
-export const WATCHING_LOGS = "what services say in their logs (`--log-watch`)";
 
 /** What a run says; see also `journal/messages.ts`. */
 export const messages = {
@@ -30,20 +22,20 @@ export const messages = {
     "the host has lost this record: its confirmed change stays until you restore its files by hand",
   stands: (record: HostRecord): string =>
     `its record is ${record.state}${record.hasRebooted ? " after a reboot" : ""}${record.note === "" ? "" : ` (${record.note})`}`,
-  notClaimed: (host: string, reply: Failure): string =>
-    `Expected to claim \`${host}\`, found: ${said(reply)}. No host was changed.`,
-  notInstalled: (host: string, reply: Failure): string =>
-    `Expected to install the host program on \`${host}\`, found: ${said(reply)}. No host was changed.`,
+  notClaimed: (host: string, reply: FailedReply): string =>
+    `Expected to claim \`${host}\`, found: ${said(reply)}.`,
+  notInstalled: (host: string, reply: FailedReply): string =>
+    `Expected to install the host program on \`${host}\`, found: ${said(reply)}.`,
   notClaimedHint: (): string =>
     "Make sure that the host answers and that its state directory can be written, then apply again.",
   stillClaimed: (hosts: readonly string[]): string =>
     `${quoted(hosts)} did not answer and may still be claimed; \`pointsman resume\` releases them.`,
-  notObserved: (host: string, reply: Failure): string =>
+  notObserved: (host: string, reply: FailedReply): string =>
     `\`${host}\` does not report its state: ${said(reply)}`,
   foreignRecord: (host: string, record: HostRecord): string =>
-    `\`${host}\` has the record \`${record.id}\` of another run, and it is ${record.state}${record.persisted === "failed" ? ", but not all of it is written" : ""}. No host was changed.`,
-  notRecalled: (host: string, id: string, reply: Failure): string =>
-    `\`${host}\` has put the record \`${id}\` away and cannot take it back: ${said(reply)}. No host was changed.`,
+    `\`${host}\` has the record \`${record.id}\` of another run, and it is ${record.state}${record.persisted === "failed" ? ", but not all of it is written" : ""}.`,
+  notRecalled: (host: string, id: string, reply: FailedReply): string =>
+    `\`${host}\` has put the record \`${id}\` away and cannot take it back: ${said(reply)}.`,
   notRecalledHint: (): string =>
     "First take back the later changes of that host with `pointsman rollback`. If that is not possible, `pointsman-host revert` on each other host takes this run back by hand.",
   edited: (host: string, why: string): string => `On \`${host}\`, ${why}.`,
@@ -52,16 +44,16 @@ export const messages = {
   attemptEnded: (outcome: RunOutcome): string => `It was not carried out: ${whyNot(outcome)}`,
   foreignHint: (): string =>
     "Finish that run with `pointsman resume`, or take it back with `pointsman rollback`, then apply again.",
-  notFlushed: (host: string, reply: Failure): string =>
+  notFlushed: (host: string, reply: FailedReply): string =>
     `\`${host}\` did not empty its caches: ${said(reply)}`,
-  notArmed: (host: string, reply: Failure): string => `\`${host}\` was not armed: ${said(reply)}`,
-  notStopped: (host: string, reply: Failure): string =>
+  notArmed: (host: string, reply: FailedReply): string => `\`${host}\` was not armed: ${said(reply)}`,
+  notStopped: (host: string, reply: FailedReply): string =>
     `The services of \`${host}\` did not stop: ${said(reply)}`,
-  notSwitched: (host: string, reply: Failure): string => `\`${host}\` did not switch: ${said(reply)}`,
-  notExtended: (host: string, reply: Failure): string =>
+  notSwitched: (host: string, reply: FailedReply): string => `\`${host}\` did not switch: ${said(reply)}`,
+  notExtended: (host: string, reply: FailedReply): string =>
     `The dead-man of \`${host}\` could not be given more time: ${said(reply)}`,
-  notConfirmed: (host: string, reply: Failure): string => `\`${host}\` was not confirmed: ${said(reply)}`,
-  notTakenBack: (host: string, reply: Failure): string =>
+  notConfirmed: (host: string, reply: FailedReply): string => `\`${host}\` was not confirmed: ${said(reply)}`,
+  notTakenBack: (host: string, reply: FailedReply): string =>
     `\`${host}\` did not take its change back: ${said(reply)}`,
   notCarried: (hosts: readonly string[]): string =>
     `${quoted(hosts)} took the change back by themselves each time before they were confirmed`,
@@ -148,7 +140,8 @@ export const messages = {
   backButIll: (why: string, ill: string, kept: number): string =>
     `${why}. ${kept === 0 ? "The network is as before" : `${plural(kept, "confirmed phase stays", "confirmed phases stay")}, as the policy says`}. ${ill}`,
   leftUndecided: (phase: number): string => `The controller ended before phase ${phase} was decided`,
-  rollbackAsked: (): string => ROLLBACK_ASKED,
+  rollbackAsked: (): string => "Taken back as the operator asked",
+  watchingLogs: (): string => "what services say in their logs (`--log-watch`)",
   noRun: (): string => "Expected the journal of a run, found none that has begun.",
   noRunHint: (): string => "Nothing was done. Name another run.",
   claimGone: (host: string, other: string | null): string =>
@@ -193,7 +186,7 @@ function seconds(ms: number): string {
 }
 
 /** Refused, failed, unknown and unreachable are different things to whoever reads it. */
-function said({ kind, why }: Failure): string {
+function said({ kind, why }: FailedReply): string {
   switch (kind) {
     case "refused":
       return `refused (${why})`;

@@ -31,9 +31,9 @@ const DISTRESS: readonly string[] = [
 const LOGS_SCRIPT = `
 ${TOOL_PATH}
 since=$1; shift
-command -v journalctl >/dev/null 2>&1 || { echo 'no journalctl'; exit 0; }
+command -v journalctl >/dev/null 2>&1 || { echo 'no-journalctl'; exit 0; }
 case $(journalctl --no-pager -n 0 2>&1) in
-  *"insufficient permissions"*|*"not seeing messages from other users"*) echo 'no right'; exit 0 ;;
+  *"insufficient permissions"*|*"not seeing messages from other users"*) echo 'no-right'; exit 0 ;;
 esac
 said=$(journalctl -q --no-pager -o cat -u 'k3s*.service' -u 'rke2-*.service' --since "@$since" 2>&1); code=$?
 [ "$code" -eq 0 ] || { echo 'failed'; exit 0; }
@@ -43,7 +43,7 @@ for words do
 done
 `;
 
-const HOPELESS: readonly string[] = ["no journalctl", "no right"];
+const HOPELESS: readonly string[] = ["no-journalctl", "no-right"];
 
 const LOGS_MS = 30_000;
 

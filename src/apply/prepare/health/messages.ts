@@ -16,9 +16,9 @@ export const say = {
   noSystemctl: "the host has no systemctl",
   noLogs: (head: string): string => {
     switch (head) {
-      case "no journalctl":
+      case "no-journalctl":
         return "the host has no journalctl";
-      case "no right":
+      case "no-right":
         return "the user may not read the journal; members of the group `systemd-journal` may";
       default:
         return "journalctl gave no answer";

@@ -27,7 +27,7 @@ describe("Units of a host", () => {
   });
 
   it.each([
-    ["clock 1\nno systemctl\n", "the host has no systemctl"],
+    ["clock 1\nno-systemctl\n", "the host has no systemctl"],
     ["", "the host's answer was not understood"],
   ])("are not measured: %j", (stdout, why) => {
     expect(parseUnits(stdout)).toEqual({ kind: "not-measured", why });
@@ -114,8 +114,8 @@ describe("The journal of a host", () => {
   });
 
   it.each([
-    ["no journalctl\n", "the host has no journalctl", true],
-    ["no right\n", "the user may not read the journal; members of the group `systemd-journal` may", true],
+    ["no-journalctl\n", "the host has no journalctl", true],
+    ["no-right\n", "the user may not read the journal; members of the group `systemd-journal` may", true],
     ["failed\n", "journalctl gave no answer", false],
     ["", "journalctl gave no answer", false],
   ])("is not measured: %j", (stdout, why, isHopeless) => {

@@ -17,7 +17,7 @@ export type HostUnits =
 const UNITS_SCRIPT = `
 ${TOOL_PATH}
 echo "clock $(date +%s)"
-command -v systemctl >/dev/null 2>&1 || { echo 'no systemctl'; exit 0; }
+command -v systemctl >/dev/null 2>&1 || { echo 'no-systemctl'; exit 0; }
 systemctl list-units --all --plain --no-legend --no-pager 'k3s*.service' 'rke2-*.service' kubelet.service 2>/dev/null | while read -r unit load active rest; do
   echo "unit $active $unit"
 done
@@ -40,7 +40,7 @@ export async function askUnits(
 /** Reads what the host said. Pure. */
 export function parseUnits(stdout: string): HostUnits {
   const lines = stdout.split("\n");
-  if (lines.includes("no systemctl")) return { kind: "not-measured", why: say.noSystemctl };
+  if (lines.includes("no-systemctl")) return { kind: "not-measured", why: say.noSystemctl };
   const clock = Number(/^clock (\d+)$/.exec(lines[0] ?? "")?.[1] ?? Number.NaN);
   if (Number.isNaN(clock)) return { kind: "not-measured", why: say.noAnswer };
   const states = new Map(

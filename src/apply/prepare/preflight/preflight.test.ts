@@ -290,7 +290,7 @@ describe("Before a run", () => {
       "uci\nnetwork.lan.netmask='255.0.0.0'\n",
       "failed: Expected no uncommitted settings on `h1`, found 1 line in `uci changes`. Look at them, then `uci commit` or `uci revert` them: they would be committed together with the plan's.",
     ],
-    ["uci-changes", "{ os: openwrt }", "no uci\n", "failed: Expected uci on `h1`, found none."],
+    ["uci-changes", "{ os: openwrt }", "no-uci\n", "failed: Expected uci on `h1`, found none."],
     [
       "ifupdown2",
       "{ configuration: [{ ifupdown: i }] }",

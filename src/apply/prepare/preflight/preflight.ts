@@ -53,17 +53,8 @@ function told(
   findings: readonly Finding[],
 ): readonly PreflightCheck[] {
   const own = findings.filter((finding) => finding.outcome === outcome);
-  if (own.length === 0) return [];
-  return [
-    {
-      name,
-      outcome,
-      detail: unique(own.map(({ detail }) => detail)).join(" "),
-      hint: unique(own.map(({ hint }) => hint)).join(" "),
-    },
-  ];
-}
-
-function unique(texts: readonly string[]): readonly string[] {
-  return [...new Set(texts.filter((text) => text !== ""))];
+  const [first] = own;
+  const joined = (key: "detail" | "hint"): string =>
+    [...new Set(own.flatMap((finding) => finding[key] || []))].join(" ");
+  return first === undefined ? [] : [{ name, ...first, detail: joined("detail"), hint: joined("hint") }];
 }

@@ -1,9 +1,9 @@
 import {
-  ROLLBACK_ASKED,
   type RunOutcome,
   type RunProgram,
   type RunReport,
   type WorkLeft,
+  withoutReleasedEnding,
 } from "#apply/engine/index.js";
 import { quoted, sentence } from "#model/text/index.js";
 
@@ -29,7 +29,7 @@ export function outcomeSentence(outcome: RunOutcome, { policy, phases }: RunProg
       if (outcome.hosts.length === 0) return sentence(outcome.why);
       return `${sentence(outcome.why)} Nothing is known for certain of ${hostList(outcome.hosts)}: an armed host takes its change back by itself at its deadline.`;
     case "refused":
-      return `${sentence(outcome.why.replace(/ No host was changed\.$/, ""))} Nothing was changed.`;
+      return `${sentence(withoutReleasedEnding(outcome.why))} Nothing was changed.`;
     case "locked":
       return `Run \`${outcome.by}\` has the fleet or one of its hosts. Nothing was changed.`;
     case "taken-over":
@@ -63,13 +63,12 @@ export function workLeftLines({ workLeft = [], folder }: RunReport): readonly st
 }
 
 /** What to do next, one line each. */
-export function nextLines(outcome: RunOutcome, runId: string): readonly string[] {
+export function nextLines(outcome: RunOutcome, runId: string, isRollbackAsked = false): readonly string[] {
   switch (outcome.kind) {
     case "done":
       return [`\`pointsman rollback ${runId}\` takes it back.`];
     case "rolled-back":
-      if (outcome.why === ROLLBACK_ASKED)
-        return ["`pointsman init` asks the hosts for their state as it is now."];
+      if (isRollbackAsked) return ["`pointsman init` asks the hosts for their state as it is now."];
       return [
         "Fix the cause, then apply the same plan again. If the plan is the cause, make a new one with `pointsman plan`.",
       ];

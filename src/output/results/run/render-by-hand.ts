@@ -3,7 +3,7 @@ import { grouped, STATE_FOLDER } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 import { PLAIN, type TextStyle } from "../style-text.js";
 import { byHandCommands } from "./messages.js";
-import { type HostStory, hasFailedBack, tellRecords } from "./run-story.js";
+import { type HostStory, tellRecords } from "./run-story.js";
 
 /** A record that a host still keeps open, and how long. */
 export interface OpenRecord {
@@ -34,7 +34,7 @@ export function openRecords(
 
 /** A host that was confirmed stays so until it is heard to have gone back. */
 function stateOf(story: HostStory, entries: readonly JournalEntry[]): string {
-  if (hasFailedBack(story)) return "failed";
+  if (story.reason === "revert-failed") return "failed";
   const wasConfirmed = entries.some(
     (entry) =>
       entry.kind === "result" &&

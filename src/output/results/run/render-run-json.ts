@@ -1,4 +1,11 @@
-import type { JournalEntry, RunEvent, RunReport, RunStatus } from "#apply/engine/index.js";
+import type {
+  HostNow,
+  JournalEntry,
+  RunEvent,
+  RunProgram,
+  RunReport,
+  RunStatus,
+} from "#apply/engine/index.js";
 import { renderJson } from "../render-json.js";
 import { tellPhases } from "./run-story.js";
 
@@ -13,8 +20,8 @@ export function renderRunJson(run: RunReport): string {
     persist: program.policy.persist,
     folder,
     outcome,
-    phases: tellPhases(program, entries),
-    checks,
+    phases: publicPhases(program, entries),
+    checks: checks.map(withoutCodes),
     notes,
   });
 }
@@ -32,8 +39,8 @@ export function renderStatusJson(status: RunStatus): string {
     outcome,
     controller,
     lastEntry: last === undefined ? null : { seq: last.seq, time: last.time },
-    phases: tellPhases(program, entries),
-    hosts,
+    phases: publicPhases(program, entries),
+    hosts: hosts.map(publicHost),
   });
 }
 
@@ -45,13 +52,28 @@ export function renderEventLine(
   return `${JSON.stringify({ ...at, ...publicEvent(event) })}\n`;
 }
 
+function publicPhases(program: RunProgram, entries: readonly JournalEntry[]): readonly object[] {
+  return tellPhases(program, entries).map((phase) => ({ ...phase, hosts: phase.hosts.map(withoutCodes) }));
+}
+
+function publicHost({ host, status, why }: HostNow): object {
+  return { host, status: status && { ...status, records: status.records.map(withoutCodes) }, why };
+}
+
+/** `reason` and `data` are what the program itself decides by; the schemas do not have them. */
+function withoutCodes(value: object): object {
+  return { ...value, reason: undefined, data: undefined };
+}
+
 function publicEvent(event: RunEvent): object {
-  return event.kind === "journal" ? { kind: event.kind, entry: publicEntry(event.entry) } : event;
+  return event.kind === "journal"
+    ? { kind: event.kind, entry: publicEntry(event.entry) }
+    : withoutCodes(event);
 }
 
 /** The first entry has the whole program, with the texts of configuration files. */
 function publicEntry(entry: JournalEntry): object {
-  if (entry.kind !== "begin") return entry;
+  if (entry.kind !== "begin") return withoutCodes(entry);
   const { program, ...rest } = entry;
   const { fleet, planDigest, strategy, policy } = program;
   const phases = program.phases.map(({ number, steps }) => ({

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import type { NewJournalEntry, PreflightCheck, RunOutcome, RunPolicy } from "#apply/engine/index.js";
-import { ROLLBACK_ASKED } from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
 import {
   announced,
@@ -105,7 +104,7 @@ describe("The report of a run", () => {
   });
 
   it("has no cause to fix where the operator took it back", () => {
-    expect(nextLines({ kind: "rolled-back", why: ROLLBACK_ASKED }, RUN)).toEqual([
+    expect(nextLines({ kind: "rolled-back", why: "It was asked for" }, RUN, true)).toEqual([
       "`pointsman init` asks the hosts for their state as it is now.",
     ]);
   });
@@ -160,7 +159,7 @@ describe("The report of a run", () => {
       })),
     };
     const entries = journal(begun(), ...WHOLE, ...did("revert", P1, "n1", "n2"));
-    const outcome = { kind: "rolled-back", why: ROLLBACK_ASKED } as const;
+    const outcome = { kind: "rolled-back", why: "Taken back as the operator asked" } as const;
     expect(
       renderRunText({ runId: RUN, folder: "", program, outcome, checks: [], notes: [], entries }),
     ).toContain(
@@ -252,7 +251,13 @@ describe("The report of a run", () => {
           hint: "Note one in the fleet file.",
         },
         { name: "git", outcome: "skipped", detail: "as --skip-check asks", hint: "" },
-        { name: "old-system", outcome: "skipped", detail: "No host that changes is a NixOS host.", hint: "" },
+        {
+          name: "old-system",
+          outcome: "skipped",
+          detail: "No host that changes is a NixOS host.",
+          hint: "",
+          reason: "no-host",
+        },
       ],
       entries: [{ kind: "note", what: "hook-before", detail: "ended with 0" }],
       notes: ["The webhook was not told."],
@@ -273,7 +278,13 @@ describe("The report of a run", () => {
   it("is preceded by the checks that were missed, and then the warnings", () => {
     const checks = [
       { name: "console", outcome: "warning", detail: "None for n1.", hint: "" },
-      { name: "old-system", outcome: "skipped", detail: "No host that changes is a NixOS host.", hint: "" },
+      {
+        name: "old-system",
+        outcome: "skipped",
+        detail: "No host that changes is a NixOS host.",
+        hint: "",
+        reason: "no-host",
+      },
       { name: "etcd-members", outcome: "skipped", detail: "No member listens.", hint: "" },
     ] as const;
     expect(describeChecks(checks, PLAIN)).toEqual([

@@ -1,5 +1,5 @@
 import {
-  CONCERNS_NO_HOST,
+  isRollbackAsked,
   type PersistItem,
   type PreflightCheck,
   type RunOutcome,
@@ -7,10 +7,11 @@ import {
 } from "#apply/engine/index.js";
 import { plural } from "#model/text/index.js";
 import { PLAIN, type TextStyle } from "../style-text.js";
+import { describeEntry } from "./describe-entry.js";
 import { dropInsLeft, nextLines, outcomeSentence, workLeftLines } from "./messages.js";
 import { outcomeWord } from "./outcome-word.js";
 import { type OpenRecord, openRecords, renderByHand } from "./render-by-hand.js";
-import { type HostStory, hasFailedBack, type PhaseStory, tellPhases, tellRecords } from "./run-story.js";
+import { type HostStory, type PhaseStory, tellPhases, tellRecords } from "./run-story.js";
 
 /** How a run ended, what happened in each phase, and what to do next. */
 export function renderRunText(run: RunReport, style: TextStyle = PLAIN): string {
@@ -25,7 +26,9 @@ export function renderRunText(run: RunReport, style: TextStyle = PLAIN): string 
     ...(isOpenEnded(outcome) ? block([renderByHand(openOf(run), style).trimEnd()]) : []),
     ...block([
       ...(run.folder === "" ? [] : [`Journal: ${run.folder}`]),
-      ...[...workLeftLines(run), ...nextLines(outcome, runId)].map((line) => `Next: ${line}`),
+      ...[...workLeftLines(run), ...nextLines(outcome, runId, isRollbackAsked(entries))].map(
+        (line) => `Next: ${line}`,
+      ),
     ]),
   ];
   return `${blocks.join("\n\n")}\n`;
@@ -78,7 +81,8 @@ const STATES: Readonly<Record<HostStory["state"], string>> = {
 };
 
 function describeStates(hosts: readonly HostStory[]): string {
-  const wordsOf = (story: HostStory): string => (hasFailedBack(story) ? "not all back" : STATES[story.state]);
+  const wordsOf = (story: HostStory): string =>
+    story.reason === "revert-failed" ? "not all back" : STATES[story.state];
   return [...new Set(hosts.map(wordsOf))]
     .map((state) => {
       const names = hosts.filter((host) => wordsOf(host) === state).map(({ host }) => host);
@@ -103,8 +107,8 @@ function recallChecks(checks: readonly PreflightCheck[], style: TextStyle): read
   ];
 }
 
-function isMissed({ outcome, detail }: PreflightCheck): boolean {
-  return outcome === "skipped" && !detail.startsWith(CONCERNS_NO_HOST);
+function isMissed({ outcome, reason }: PreflightCheck): boolean {
+  return outcome === "skipped" && reason !== "no-host";
 }
 
 function describeCheck({ name, outcome, detail, hint }: PreflightCheck, style: TextStyle): readonly string[] {
@@ -114,14 +118,10 @@ function describeCheck({ name, outcome, detail, hint }: PreflightCheck, style: T
 }
 
 /** What was not fine before the run stands in the journal as a note, and in the report as a check. */
-function isCheck(what: string): boolean {
-  return what.startsWith("check ");
-}
-
 function describeNotes({ entries, notes, checks }: RunReport): readonly string[] {
   const journaled = entries.flatMap((entry) =>
-    entry.kind === "note" && !(checks.length > 0 && isCheck(entry.what))
-      ? [`${entry.what}${entry.detail === "" ? "" : `: ${entry.detail}`}`]
+    entry.kind === "note" && !(checks.length > 0 && entry.data?.kind === "check")
+      ? [describeEntry(entry)]
       : [],
   );
   const all = [...journaled, ...notes];

@@ -1,6 +1,7 @@
 import {
   contradictions,
   type HostNow,
+  isRollbackAsked,
   openPause,
   openQuestion,
   type RunStatus,
@@ -46,7 +47,7 @@ function next(status: RunStatus): readonly string[] {
     return [...waitsFor(status), `\`pointsman abort ${runId}\` takes it back.`];
   const [strange] = outcome === null || outcome.kind === "left" ? contradictions(entries, hosts) : [];
   if (strange !== undefined) return nextWhereHostsDiffer(strange, runId);
-  return nextLines(outcome ?? { kind: "left", armed: [] }, runId);
+  return nextLines(outcome ?? { kind: "left", armed: [] }, runId, isRollbackAsked(entries));
 }
 
 function waitsFor({ runId, entries }: RunStatus): readonly string[] {

@@ -12,6 +12,8 @@ export interface HostStory {
   readonly record: string | null;
   /** Why it is unclear, or what the host said to its last refusal; else empty. */
   readonly note: string;
+  /** `revert-failed`: the host said that it could not restore everything. Its record is `failed`, which no rollback timer touches. */
+  readonly reason?: "revert-failed";
 }
 
 /** What the journal says of one phase. */
@@ -43,11 +45,6 @@ export function tellPhases(program: RunProgram, entries: readonly JournalEntry[]
 export function phaseOfRecord(record: string): number | null {
   const found = /-p(\d+)(?:-r\d+)?$/.exec(record)?.[1];
   return found === undefined ? null : Number(found);
-}
-
-/** Whether the host said itself that it could not take everything back: its record is `failed`, which no dead-man touches. */
-export function hasFailedBack({ state, note }: HostStory): boolean {
-  return state === "unclear" && note.startsWith("`revert` failed");
 }
 
 function phaseOf(entry: JournalEntry): number | null {
@@ -111,7 +108,9 @@ function follow({ story, known }: Told, entry: JournalEntry): Told {
     case "unknown":
     case "unreachable": {
       const note = `\`${entry.verb}\` ${answer.result}${answer.note === "" ? "" : `: ${answer.note}`}`;
-      return { story: { host, state: "unclear", record, note }, known };
+      const unclear = { host, state: "unclear", record, note } as const;
+      const hasFailed = entry.verb === "revert" && answer.result === "failed";
+      return { story: hasFailed ? { ...unclear, reason: "revert-failed" } : unclear, known };
     }
   }
 }

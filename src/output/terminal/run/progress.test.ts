@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { WATCHING_LOGS } from "#apply/engine/index.js";
 import type { RunEvent } from "#commands/index.js";
 import { hostId } from "#model/index.js";
 import { TestTerminal } from "../../../../test/cli/test-terminal.js";
@@ -31,7 +30,13 @@ describe("The watch of the logs", () => {
     ["a terminal that counts down", true, 118],
   ])("is explained once on %s", (_, canRedraw, last) => {
     open(canRedraw);
-    for (const secondsLeft of [120, 118]) progress.show({ kind: "waiting", for: WATCHING_LOGS, secondsLeft });
+    for (const secondsLeft of [120, 118])
+      progress.show({
+        kind: "waiting",
+        for: "what services say in their logs (`--log-watch`)",
+        reason: "log-watch",
+        secondsLeft,
+      });
     const lines = terminal.text().trimEnd().split("\n");
     expect(lines.filter((line) => line.includes("confirmed"))).toEqual([
       "Every phase is confirmed, and no host takes the change back by itself any more. The run now watches the logs for 120 s, then checks the cluster and the network once more. One Ctrl-C ends the watch early and goes on to that check; `--log-watch SECONDS` sets its length.",

@@ -1,4 +1,4 @@
-import { type RunEvent, WATCHING_LOGS } from "#apply/engine/index.js";
+import type { RunEvent } from "#apply/engine/index.js";
 import { describeGate, type HostProgress, renderEventText, renderHostLines } from "#output/results/index.js";
 import type { Terminal } from "../terminal.js";
 import { watchingLogs } from "./messages.js";
@@ -79,10 +79,8 @@ function isWorthALine(event: RunEvent): boolean {
 }
 
 /** The longest wait of most runs, and the only one in which nothing is at stake: it is explained when it begins. */
-function isLogWatch(
-  event: RunEvent | null,
-): event is RunEvent & { kind: "waiting"; for: typeof WATCHING_LOGS } {
-  return event?.kind === "waiting" && event.for === WATCHING_LOGS;
+function isLogWatch(event: RunEvent | null): event is RunEvent & { kind: "waiting"; reason: "log-watch" } {
+  return event?.kind === "waiting" && event.reason === "log-watch";
 }
 
 class PlainProgress implements Progress {

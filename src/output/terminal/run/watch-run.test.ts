@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ROLLBACK_ASKED } from "#apply/engine/index.js";
+import { sealEntry } from "#apply/engine/index.js";
 import type { RunEvent, RunReport } from "#commands/index.js";
 import { hostId } from "#model/index.js";
 import { PLAIN } from "#output/results/index.js";
@@ -117,9 +117,11 @@ describe("The report of a run", () => {
 
   it.each([
     { why: "A gate failed", isNamed: true },
-    { why: ROLLBACK_ASKED, isNamed: false },
+    { why: "It was asked for", isNamed: false },
   ])("names the entry on failed runs ($isNamed) after: $why", async ({ why, isNamed }) => {
-    await printReport({ ...REPORT, outcome: { kind: "rolled-back", why } }, {}, context());
+    const data = { kind: "take-all-back", isAsked: !isNamed } as const;
+    const entries = [sealEntry(null, { kind: "note", what: data.kind, detail: why, data }, "")];
+    await printReport({ ...REPORT, entries, outcome: { kind: "rolled-back", why } }, {}, context());
     expect(noted.includes("#the-run-was-taken-back")).toBe(isNamed);
   });
 

@@ -1,5 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Clock, JournalEntry, RunEvent, RunReport } from "#apply/engine/index.js";
+import {
+  type Clock,
+  isRollbackAsked,
+  type JournalEntry,
+  type RunEvent,
+  type RunReport,
+  readAnswer,
+} from "#apply/engine/index.js";
 import type { RunSurroundings } from "#apply/prepare/index.js";
 import type { Topic } from "#model/index.js";
 import { openRecords, renderByHand, renderRunJson, renderRunText } from "#output/results/index.js";
@@ -102,7 +109,7 @@ export class Watch {
     if (event.kind === "journal") {
       this.#entries.push(event.entry);
       // A question has its answer, be it from another terminal.
-      if (event.entry.kind === "decision" || isAnswerByHand(event.entry)) this.#wishes.dropQuestion();
+      if (event.entry.kind === "decision" || readAnswer(event.entry) !== null) this.#wishes.dropQuestion();
     }
     this.progress.show(event);
     this.#events?.write(event);
@@ -117,10 +124,6 @@ export class Watch {
   }
 }
 
-function isAnswerByHand(entry: JournalEntry): boolean {
-  return entry.kind === "note" && entry.what.startsWith("by-hand-");
-}
-
 /** Prints what became of a run: one document, or text, which makes room where events have the standard output. */
 export async function printReport(
   report: RunReport,
@@ -131,5 +134,6 @@ export async function printReport(
   if (json === true) return context.print([renderRunJson(report)], null);
   if (events === "-") context.note(renderRunText(report, context.terminal.style));
   else await context.print([renderRunText(report, context.styleFor(null))], null);
-  seeEntries(topics, {}, context);
+  const isAsAsked = report.outcome.kind === "rolled-back" && isRollbackAsked(report.entries);
+  seeEntries(isAsAsked ? [] : topics, {}, context);
 }

@@ -45,8 +45,4 @@ export interface Check {
 }
 
 /** What a check found on one host, or at all; those of a check are told together, the worst first. */
-export interface Finding {
-  readonly outcome: PreflightCheck["outcome"];
-  readonly detail: string;
-  readonly hint: string;
-}
+export type Finding = Omit<PreflightCheck, "name">;

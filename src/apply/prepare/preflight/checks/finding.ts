@@ -66,7 +66,7 @@ const QUESTION_MS = 20_000;
 export async function askAll(context: PreflightContext, question: HostQuestion): Promise<readonly Finding[]> {
   const { hosts, script, what, judge } = question;
   if (hosts === null) return [passedOver(say.noFleet)];
-  if (hosts.length === 0) return [passedOver(say.onlyOthers(question.kind))];
+  if (hosts.length === 0) return [{ ...passedOver(say.onlyOthers(question.kind)), reason: "no-host" }];
   const found = await inParallel(hosts, 16, async (host) => {
     const answer = await askHost(context.sessionOf, host, {
       script: `${TOOL_PATH}\n${script}`,

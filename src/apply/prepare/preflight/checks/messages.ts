@@ -1,4 +1,3 @@
-import { CONCERNS_NO_HOST } from "#apply/engine/index.js";
 import { plural, quoted, quotedAnd } from "#model/text/index.js";
 /** All that the checks before a run say: what was found, and what to do next. A reason may be a sentence of its own. */
 export const say = {
@@ -37,7 +36,7 @@ export const say = {
     `Expected the configuration in \`${folder}\` to be under version control, found no git repository.`,
   committed: "The configuration is committed.",
   noFolder: "The plan names no folder of new files.",
-  onlyOthers: (what: string): string => `${CONCERNS_NO_HOST} ${what}.`,
+  onlyOthers: (what: string): string => `No host that changes ${what}.`,
   notRead: (host: string, what: string, why: string): string =>
     `${what} of \`${host}\` could not be read: ${clause(why)}.`,
   noOldSystem: (host: string): string =>

@@ -23,7 +23,7 @@ export const uciChanges: Check = {
   look: (context) =>
     askAll(context, {
       hosts: changedHostsThat(context, ({ os }) => os === "openwrt"),
-      script: "command -v uci >/dev/null 2>&1 || { echo 'no uci'; exit 0; }; echo uci; uci changes",
+      script: "command -v uci >/dev/null 2>&1 || { echo no-uci; exit 0; }; echo uci; uci changes",
       what: "The pending settings",
       kind: "is an OpenWrt host",
       well: say.uci,

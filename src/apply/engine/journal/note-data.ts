@@ -1,0 +1,31 @@
+import { z } from "zod";
+
+const pod = z.object({
+  namespace: z.string(),
+  name: z.string(),
+  uid: z.string(),
+  node: z.string(),
+  controller: z.object({ kind: z.string(), uid: z.string() }).nullable(),
+});
+
+/** The fields of the notes that are read again. The `detail` of a note is for people only. */
+export const noteData = z.discriminatedUnion("kind", [
+  /** A preflight check that was not passed. */
+  z.object({ kind: z.literal("check") }),
+  z.object({ kind: z.literal("health-before"), isMeasured: z.boolean() }),
+  /** `isAsked`: by `pointsman rollback`, and not after a failure or an abort. */
+  z.object({ kind: z.literal("take-all-back"), isAsked: z.boolean() }),
+  z.object({ kind: z.literal("no-kubectl"), servers: z.array(z.string()) }),
+  /** The pod being replaced, and how many ready pods its controller had; null once it is replaced. */
+  z.object({ kind: z.literal("awaited-pod"), awaited: z.object({ pod, wanted: z.int() }).nullable() }),
+  /** `owner`: the UID of the pod's controller. `for`: the node's address; for Cilium's last round, the direction of the run. */
+  z.object({
+    kind: z.enum(["pod-renewed", "cilium-renewed"]),
+    owner: z.string(),
+    node: z.string(),
+    for: z.string(),
+  }),
+]);
+
+/** See `noteData`. */
+export type NoteData = Readonly<z.infer<typeof noteData>>;
