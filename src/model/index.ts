@@ -173,6 +173,7 @@ export {
   readIpv6Route,
 } from "./ipv6-setting.js";
 export { formatSource, type Issue, routeMtuIssue, type Severity, type Source } from "./issue.js";
+export { type IssueEntries, issuesOf } from "./issue-entries.js";
 export {
   K3S_DROP_IN,
   type K3sOpaque,

@@ -1,4 +1,4 @@
-import { findSystem, readNixos, readNixosEvaluated, systemFailedIssue } from "#formats/nixos/index.js";
+import { findSystem, readNixos, readNixosEvaluated, sayOfNixos } from "#formats/nixos/index.js";
 import { maskOptions, maskOutput, maskTree } from "#formats/secrets/index.js";
 import type { ConfigurationTree, Fleet, HostConfiguration } from "#model/index.js";
 import { type FileReader, readDialect, readHosts } from "#simulate/boot/index.js";
@@ -32,7 +32,8 @@ export function buildNixosReader(use: NixUse): NixosReader {
         return readNixosEvaluated(maskOptions(answer.json), maskTree(tree), path);
       case "failed": {
         const complaint = maskOutput(answer.complaint);
-        const issue = system === null ? say.nixFailed(path, complaint) : systemFailedIssue(system, complaint);
+        const issue =
+          system === null ? say.nixFailed(path, complaint) : sayOfNixos.systemFailed(system, complaint);
         return { ...read, issues: [...read.issues, issue] };
       }
       case "out-of-memory":

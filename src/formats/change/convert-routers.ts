@@ -3,7 +3,7 @@ import type { Issue } from "#model/index.js";
 import { formatPrefix, type IPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { ForwardedNetwork, StatedRouter } from "./change.js";
 import { parseForwarded } from "./forwarded-network.js";
-import { message } from "./messages.js";
+import { say } from "./messages.js";
 import type { ChangeDocument, RoutersDocument } from "./schema.js";
 
 /** Turns what the file states of routers into facts; what is said twice is an issue. */
@@ -17,7 +17,7 @@ export function convertRouters(
     const cidr = parseCidr(text);
     const ip = cidr?.address ?? parseIPv4(text);
     if (ip === null) return [];
-    if (addresses.has(ip)) issues.push(message.statedTwice(source, text));
+    if (addresses.has(ip)) issues.push(say.statedTwice(source, text));
     addresses.add(ip);
     const forwards = convertForwards(router.forwards, (index) =>
       sourceAt(tree, ["routers", text, "forwards", ...(index === null ? [] : [index])]),
@@ -25,7 +25,7 @@ export function convertRouters(
     forwards.forEach(({ destination, source: place }, index) => {
       const name = formatPrefix(destination);
       if (forwards.slice(0, index).some((other) => formatPrefix(other.destination) === name))
-        issues.push(message.statedTwice(place, destination.length === 0 ? "default" : name));
+        issues.push(say.statedTwice(place, destination.length === 0 ? "default" : name));
     });
     return [{ ip, length: cidr?.length ?? null, forwards, answers: router.answers ?? true, source }];
   });

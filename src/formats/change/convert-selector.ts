@@ -1,6 +1,6 @@
 import type { HostRole, Issue, Source } from "#model/index.js";
 import type { HostSelector } from "./change.js";
-import { message } from "./messages.js";
+import { say } from "./messages.js";
 
 const ROLES: readonly HostRole[] = ["node", "hypervisor", "router", "other"];
 const KEYS = ["role", "cluster", "segment"];
@@ -11,9 +11,9 @@ export function convertSelector(text: string, source: Source): HostSelector | Is
   const match = /^([^=]*)=(.*)$/.exec(text);
   if (match === null) return { kind: "host", name: text, source };
   const [, key, value = ""] = match;
-  if (value === "" || value.includes("=")) return message.wrongSelector(source, text, KEYS);
+  if (value === "" || value.includes("=")) return say.wrongSelector(source, text, KEYS);
   if (key === "cluster" || key === "segment") return { kind: key, name: value, source };
-  if (key !== "role") return message.wrongSelector(source, text, KEYS);
+  if (key !== "role") return say.wrongSelector(source, text, KEYS);
   const role = ROLES.find((each) => each === value);
-  return role === undefined ? message.wrongRole(source, value, ROLES) : { kind: "role", role, source };
+  return role === undefined ? say.wrongRole(source, value, ROLES) : { kind: "role", role, source };
 }

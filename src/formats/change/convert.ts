@@ -11,7 +11,7 @@ import type { Change, ChangeEntry, ChangeScope, NewAddress, Wish } from "./chang
 import { convertNewRoute, convertOldRoute } from "./convert-route.js";
 import { convertRouters } from "./convert-routers.js";
 import { convertSelector } from "./convert-selector.js";
-import { ACTIONS, message } from "./messages.js";
+import { ACTIONS, say } from "./messages.js";
 import type { ChangeDocument, EntryDocument } from "./schema.js";
 
 interface Entry {
@@ -38,7 +38,7 @@ export function convertChange(parsed: ParsedDocument<ChangeDocument>): {
   );
   const vip = entries.find((entry) => entry.kind === "vip");
   if (vip !== undefined && document.changes.length > 1)
-    issues.push(message.misplaced(vip.source, "vip", "the entry with `vip` alone in its change file"));
+    issues.push(say.misplaced(vip.source, "vip", "the entry with `vip` alone in its change file"));
   return { change: { entries, routers: convertRouters(parsed, issues) }, issues };
 }
 
@@ -47,13 +47,13 @@ function convertEntry(entry: Entry): readonly ChangeEntry[] {
   if (document.vip !== undefined || document.vipHolder !== undefined) return convertVip(entry);
   if (document.cluster !== undefined || document.flannelBackend !== undefined) return convertBackend(entry);
   if (document.onlink !== undefined && document.gateway === undefined) {
-    issues.push(message.misplaced(keyAt("onlink"), "onlink", "`gateway` beside `onlink`"));
+    issues.push(say.misplaced(keyAt("onlink"), "onlink", "`gateway` beside `onlink`"));
   }
   if (document.renumber !== undefined && !isNetworks(document.renumber))
     return convertNewAddresses(entry, document.renumber);
   const wishes = convertWishes(entry);
-  if (document.hosts === undefined) issues.push(message.noHosts(keyAt()));
-  if (!ACTIONS.some((action) => document[action] !== undefined)) issues.push(message.noAction(keyAt()));
+  if (document.hosts === undefined) issues.push(say.noHosts(keyAt()));
+  if (!ACTIONS.some((action) => document[action] !== undefined)) issues.push(say.noAction(keyAt()));
   const hosts = typeof document.hosts === "string" ? [document.hosts] : (document.hosts ?? []);
   const selectors = hosts.flatMap((text, index) => {
     const source =
@@ -69,10 +69,10 @@ function convertEntry(entry: Entry): readonly ChangeEntry[] {
 function convertBackend({ document, issues, keyAt, valueAt }: Entry): readonly ChangeEntry[] {
   const { cluster, flannelBackend, ...others } = document;
   for (const key of Object.keys(others)) {
-    issues.push(message.misplaced(keyAt(key), key, "`cluster` and `flannelBackend` alone in their entry"));
+    issues.push(say.misplaced(keyAt(key), key, "`cluster` and `flannelBackend` alone in their entry"));
   }
-  if (cluster === undefined) issues.push(message.missingKey(keyAt(), "cluster", "the entry"));
-  if (flannelBackend === undefined) issues.push(message.missingKey(keyAt(), "flannelBackend", "the entry"));
+  if (cluster === undefined) issues.push(say.missingKey(keyAt(), "cluster", "the entry"));
+  if (flannelBackend === undefined) issues.push(say.missingKey(keyAt(), "flannelBackend", "the entry"));
   if (cluster === undefined || flannelBackend === undefined) return [];
   const clusterSource = valueAt("cluster");
   return [
@@ -83,10 +83,10 @@ function convertBackend({ document, issues, keyAt, valueAt }: Entry): readonly C
 function convertVip({ document, issues, keyAt, valueAt }: Entry): readonly ChangeEntry[] {
   const { cluster, vip, vipHolder: holder = "keepalived", ...others } = document;
   for (const key of Object.keys(others)) {
-    issues.push(message.misplaced(keyAt(key), key, "`cluster`, `vip` and `vipHolder` alone in their entry"));
+    issues.push(say.misplaced(keyAt(key), key, "`cluster`, `vip` and `vipHolder` alone in their entry"));
   }
-  if (cluster === undefined) issues.push(message.missingKey(keyAt(), "cluster", "the entry"));
-  if (vip === undefined) issues.push(message.missingKey(keyAt(), "vip", "the entry"));
+  if (cluster === undefined) issues.push(say.missingKey(keyAt(), "cluster", "the entry"));
+  if (vip === undefined) issues.push(say.missingKey(keyAt(), "vip", "the entry"));
   if (cluster === undefined || vip === undefined) return [];
   const { ip } = maybeLength(vip);
   return [{ kind: "vip", cluster, clusterSource: valueAt("cluster"), ip, holder, source: keyAt("vip") }];
@@ -103,7 +103,7 @@ function convertNewAddresses(entry: Entry, renumber: Renumber): readonly ChangeE
   const { renumber: _renumber, link: _link, segment: _segment, within: _within, ...others } = document;
   for (const key of Object.keys(others)) {
     const rule = "`renumber` with hosts alone in its entry, or beside `link`, `segment` or `within`";
-    issues.push(message.misplaced(keyAt(key), key, rule));
+    issues.push(say.misplaced(keyAt(key), key, rule));
   }
   const hosts: readonly NewAddress[] = Object.entries(renumber).flatMap(([host, text]) => {
     const { ip, length } = maybeLength(text);
@@ -149,16 +149,16 @@ function convertRenumber({ document, issues, keyAt, valueAt }: Entry): readonly 
   const { renumber } = document;
   if (renumber === undefined || !isNetworks(renumber)) return [];
   for (const key of Object.keys(renumber).filter((key) => key !== "from" && key !== "to"))
-    issues.push(message.misplaced(keyAt("renumber", key), key, "`from` and `to` alone below `renumber`"));
+    issues.push(say.misplaced(keyAt("renumber", key), key, "`from` and `to` alone below `renumber`"));
   const [from = null, to = null] = (["from", "to"] as const).map((end) => {
     const text = renumber[end];
     const parsed = parseNetwork(text.includes("/") ? text : `${text}/32`);
-    if (parsed === null) issues.push(message.hostBits(valueAt("renumber", end), text));
+    if (parsed === null) issues.push(say.hostBits(valueAt("renumber", end), text));
     return parsed;
   });
   if (from === null || to === null) return [];
   const source = keyAt("renumber");
-  if (from.length !== to.length) issues.push(message.unequalNetworks(source, renumber.from, renumber.to));
+  if (from.length !== to.length) issues.push(say.unequalNetworks(source, renumber.from, renumber.to));
   return [{ kind: "renumber", from, to, source }];
 }
 

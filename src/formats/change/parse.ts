@@ -2,7 +2,7 @@ import { type DocumentKind, limitIssues, parseDocument } from "#formats/document
 import { err, type Issue, ok, type Result } from "#model/index.js";
 import type { Change } from "./change.js";
 import { convertChange } from "./convert.js";
-import { EXPECTED, message } from "./messages.js";
+import { EXPECTED, say } from "./messages.js";
 import { changeSchema } from "./schema.js";
 
 const UNIONS: Readonly<Record<string, string>> = {
@@ -14,7 +14,7 @@ const UNIONS: Readonly<Record<string, string>> = {
 };
 
 const CHANGE_FILE: DocumentKind = {
-  say: message,
+  say: say,
   name: "the change file",
   unionAt: (path) => UNIONS[String(path.at(-1))] ?? "another value",
 };
@@ -28,9 +28,9 @@ const CHANGE_FILE: DocumentKind = {
  * @example parseChange("version: 1\nchanges: [{ hosts: role=node, prefix: 16 }]\n", "change.yaml")
  */
 export function parseChange(text: string, file: string): Result<Change, readonly Issue[]> {
-  const empty = message.empty({ file, line: 1, column: 1 });
+  const empty = say.empty({ file, line: 1, column: 1 });
   const parsed = parseDocument({ text, file, empty }, changeSchema, CHANGE_FILE);
   if (!parsed.ok) return parsed;
   const { change, issues } = convertChange(parsed.value);
-  return issues.length > 0 ? err(limitIssues(issues, message)) : ok(change);
+  return issues.length > 0 ? err(limitIssues(issues, say)) : ok(change);
 }

@@ -29,7 +29,7 @@ const OF_PACKAGES = [".dpkg-dist", ".dpkg-old", ".dpkg-new"];
 export function loadSettings(tree: ConfigurationTree, path: string, issues: Issue[]): readonly Setting[] {
   const loading: Loading = { tree, issues, settings: [], seen: new Set() };
   const files = findEntryFiles(tree, path.replace(/\/+$/, ""));
-  if (files.length === 0) issues.push(say("missing-file", startOf(path), path));
+  if (files.length === 0) issues.push(say.missingFile(startOf(path), path));
   for (const file of files) loadFile(loading, file, null);
   for (const setting of loading.settings.filter(({ name }) => LISTS.has(name)))
     for (const file of findIncluded(loading, setting))
@@ -77,7 +77,7 @@ function whyUnknown(setting: Setting): Issue {
   if (name.startsWith("\ufeff")) return refuse(setting, "an option or a comment", "a byte-order mark");
   return name.includes("\u00a0")
     ? refuse(setting, "a blank", "a no-break space")
-    : say("unknown-option", source, name);
+    : say.unknownOption(source, name);
 }
 
 function findIncluded(
@@ -88,7 +88,7 @@ function findIncluded(
     if (tree.read(place) !== null) return [place];
     if (tree.list(place).length > 0) return filesOf(tree, place, endings);
   }
-  if (path !== "") issues.push(say("missing-include", source, path));
+  if (path !== "") issues.push(say.missingInclude(source, path));
   return [];
 }
 

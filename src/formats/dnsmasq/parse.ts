@@ -21,7 +21,7 @@ export function parseSettings(
     const source = { file, line: index + 1, column: 1 };
     const isOfList = listed !== null;
     const plain = withoutComment(line);
-    if (plain === null) issues.push(say("refused", source, "a closing quote", "the end of the line"));
+    if (plain === null) issues.push(say.refused(source, "a closing quote", "the end of the line"));
     if (plain === null || plain === "") return [];
     const at = isOfList ? -1 : `${plain}=`.indexOf("=");
     const fields = plain
@@ -34,7 +34,7 @@ export function parseSettings(
 
 /** Says that dnsmasq refuses a line. */
 export function refuse({ isOfList, source }: Setting, expected: string, found: string): Issue {
-  return say(isOfList ? "skipped-line" : "refused", source, expected, found);
+  return (isOfList ? say.skippedLine : say.refused)(source, expected, found);
 }
 
 /** Only blanks of ASCII: a byte-order mark or a no-break space is part of a word to dnsmasq. */

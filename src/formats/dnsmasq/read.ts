@@ -28,14 +28,14 @@ export function readDnsmasq(tree: ConfigurationTree, path: string): HostConfigur
   const rules = readTagRules(settings, [...ranges, ...clients]);
   const isRunning = issues.every(({ severity }) => severity !== "error");
   for (const { name, source } of all(/^(?:conf-script|read-ethers|shared-network)$/))
-    issues.push(say("unread-option", source, name));
+    issues.push(say.unreadOption(source, name));
   const server = { ranges: isRunning ? ranges : [], clients, options, ignored, rules };
   const dhcpReservations = findReservations(server, issues);
   return {
     ...emptyConfiguration(),
     dhcpRanges: server.ranges.flatMap(poolOf),
     dhcpReservations,
-    issues: cutIssues(issues, say),
+    issues: cutIssues(issues, say.tooMany),
   };
 }
 

@@ -36,8 +36,8 @@ export function findReservations(server: Server, issues: Issue[]): readonly Dhcp
     const keys = keysOf(client).filter((key) => isChosen(server, client, byKey.get(key) ?? []) !== false);
     const isSure = keys.every((key) => isChosen(server, client, byKey.get(key) ?? []));
     const offer = isSure ? offerOf(server, client, ranges) : null;
-    if (ranges.length === 0) issues.push(say("outside-ranges", source, formatIPv4(ip)));
-    else if (offer === null) issues.push(say("unsure-reservation", source, formatIPv4(ip)));
+    if (ranges.length === 0) issues.push(say.outsideRanges(source, formatIPv4(ip)));
+    else if (offer === null) issues.push(say.unsureReservation(source, formatIPv4(ip)));
     if (!offer || keys.length === 0) return [];
     return { macs: client.macs.filter((mac) => keys.includes(mac)), name: client.name, ip, ...offer, source };
   });

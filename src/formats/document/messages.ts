@@ -1,5 +1,4 @@
-import { issueBuilder } from "#formats/reading/index.js";
-import type { Issue, Source } from "#model/index.js";
+import { type IssueEntries, issuesOf } from "#model/index.js";
 import { quoted, truncate } from "#model/text/index.js";
 import { nearest } from "./nearest.js";
 
@@ -10,86 +9,74 @@ export const EXPECTED_VALUES = {
   network: "a network such as `10.0.0.0/16` with no host bits set",
 } as const;
 
-type Build = ReturnType<typeof issueBuilder>;
-
 /** What any document with a schema has to say. */
-export type DocumentMessages = { readonly issue: Build } & ReturnType<typeof syntaxMessages> &
-  ReturnType<typeof valueMessages>;
+export type DocumentMessages = ReturnType<typeof syntaxMessages> & ReturnType<typeof valueMessages>;
 
 /** The texts of mistakes in the shape of a document; `kind`, such as `fleet`, stands before the slash of each code. */
 export function documentMessages(kind: string): DocumentMessages {
-  const issue = issueBuilder(kind);
-  return { issue, ...syntaxMessages(issue), ...valueMessages(issue) };
+  const { error } = issuesOf(kind);
+  return { ...syntaxMessages(error), ...valueMessages(error) };
 }
 
-function syntaxMessages(issue: Build) {
+function syntaxMessages(error: IssueEntries) {
   return {
-    yaml: (source: Source, text: string): Issue =>
-      issue("error", "yaml", source, [
-        `${text}.`,
-        "Correct the YAML at this place: nothing was read from the file.",
-      ]),
-    duplicateKey: (source: Source, text: string): Issue =>
-      issue("error", "duplicate-key", source, [
-        `${text.replace(/: the later one is taken$/, "")}.`,
-        "Join the two entries or rename one.",
-      ]),
-    secondDocument: (source: Source): Issue =>
-      issue("error", "second-document", source, [
-        "Expected one YAML document in the file, found a second one.",
-        "Move its entries into the first document, and remove the `---` between them.",
-      ]),
-    lookAlike: (source: Source, name: string, code: number, instead: string): Issue =>
-      issue("error", "look-alike", source, [
-        `Expected plain YAML, found ${name} (U+${code.toString(16).toUpperCase().padStart(4, "0")}).`,
-        `${instead} Text that was copied from a web page or a document may have more of them.`,
-      ]),
-    unreadableKey: (source: Source, key: string): Issue =>
-      issue("error", "unreadable-key", source, [
-        `Expected a name as a key, found ${showValue(key)}, which JavaScript keeps for itself.`,
-        "Rename it.",
-      ]),
-    more: (source: Source, count: number): Issue =>
-      issue("error", "more", source, [`${count} more mistakes are not shown.`, "Correct those above first."]),
+    yaml: error("yaml", (text: string) => ({
+      message: `${text}.`,
+      hint: "Correct the YAML at this place: nothing was read from the file.",
+    })),
+    duplicateKey: error("duplicate-key", (text: string) => ({
+      message: `${text.replace(/: the later one is taken$/, "")}.`,
+      hint: "Join the two entries or rename one.",
+    })),
+    secondDocument: error("second-document", () => ({
+      message: "Expected one YAML document in the file, found a second one.",
+      hint: "Move its entries into the first document, and remove the `---` between them.",
+    })),
+    lookAlike: error("look-alike", (name: string, code: number, instead: string) => ({
+      message: `Expected plain YAML, found ${name} (U+${code.toString(16).toUpperCase().padStart(4, "0")}).`,
+      hint: `${instead} Text that was copied from a web page or a document may have more of them.`,
+    })),
+    unreadableKey: error("unreadable-key", (key: string) => ({
+      message: `Expected a name as a key, found ${showValue(key)}, which JavaScript keeps for itself.`,
+      hint: "Rename it.",
+    })),
+    more: error("more", (count: number) => ({
+      message: `${count} more mistakes are not shown.`,
+      hint: "Correct those above first.",
+    })),
   } as const;
 }
 
-function valueMessages(issue: Build) {
+function valueMessages(error: IssueEntries) {
   return {
-    unknownKey: (source: Source, key: string, known: readonly string[]): Issue =>
-      issue("error", "unknown-key", source, [
-        `Expected one of the keys ${choiceList(known)}, found ${showValue(key)}.`,
-        didYouMean(key, known, "Remove the key or correct it."),
-      ]),
-    missingKey: (source: Source, key: string, where: string): Issue =>
-      issue("error", "missing-key", source, [
-        `Expected the key \`${key}\` in ${where}, found none.`,
-        `Add \`${key}:\` with its value.`,
-      ]),
-    wrongValue: (source: Source, expected: string, value: unknown): Issue =>
-      issue("error", "wrong-value", source, [
-        `Expected ${expected}, found ${showValue(value)}.`,
-        hintFor(expected, value),
-      ]),
-    wrongChoice: (source: Source, choices: readonly string[], value: unknown): Issue =>
-      issue("error", "wrong-value", source, [
-        `Expected ${choices.length === 1 ? "" : "one of "}${choiceList(choices)}, found ${showValue(value)}.`,
-        didYouMean(
-          typeof value === "string" ? value : "",
-          choices,
-          "Write one of the values that are known.",
-        ),
-      ]),
-    inQuotes: (source: Source, expected: string, text: string): Issue =>
-      issue("error", "wrong-value", source, [
-        `Expected ${expected}, found the text ${showValue(`"${text}"`)} in quotes.`,
-        "Remove the quotes.",
-      ]),
-    wrongKey: (source: Source, expected: string, key: string): Issue =>
-      issue("error", "wrong-value", source, [
-        `Expected ${expected} as a key, found ${showValue(key)}.`,
-        "Rename it.",
-      ]),
+    unknownKey: error("unknown-key", (key: string, known: readonly string[]) => ({
+      message: `Expected one of the keys ${choiceList(known)}, found ${showValue(key)}.`,
+      hint: didYouMean(key, known, "Remove the key or correct it."),
+    })),
+    missingKey: error("missing-key", (key: string, where: string) => ({
+      message: `Expected the key \`${key}\` in ${where}, found none.`,
+      hint: `Add \`${key}:\` with its value.`,
+    })),
+    wrongValue: error("wrong-value", (expected: string, value: unknown) => ({
+      message: `Expected ${expected}, found ${showValue(value)}.`,
+      hint: hintFor(expected, value),
+    })),
+    wrongChoice: error("wrong-value", (choices: readonly string[], value: unknown) => ({
+      message: `Expected ${choices.length === 1 ? "" : "one of "}${choiceList(choices)}, found ${showValue(value)}.`,
+      hint: didYouMean(
+        typeof value === "string" ? value : "",
+        choices,
+        "Write one of the values that are known.",
+      ),
+    })),
+    inQuotes: error("wrong-value", (expected: string, text: string) => ({
+      message: `Expected ${expected}, found the text ${showValue(`"${text}"`)} in quotes.`,
+      hint: "Remove the quotes.",
+    })),
+    wrongKey: error("wrong-value", (expected: string, key: string) => ({
+      message: `Expected ${expected} as a key, found ${showValue(key)}.`,
+      hint: "Rename it.",
+    })),
   } as const;
 }
 

@@ -1,6 +1,6 @@
 import type { FlowTarget, Invariant, Issue } from "#model/index.js";
 import { contains } from "#model/ip/index.js";
-import { message } from "./messages.js";
+import { say } from "./messages.js";
 
 /**
  * Invariants that can never take effect: the first that speaks of a flow counts, and an earlier one that wants something else speaks
@@ -16,7 +16,7 @@ export function findContradictions(invariants: readonly Invariant[]): readonly I
           coversSource(each.from, later.from) &&
           coversTarget(each.to, later.to),
       );
-    return earlier === undefined ? [] : [message.contradiction(later, earlier)];
+    return earlier === undefined ? [] : [say.contradiction(later, earlier)];
   });
 }
 

@@ -10,7 +10,7 @@ import {
   type Source,
 } from "#model/index.js";
 import { hostPrefix, parseIPv4 } from "#model/ip/index.js";
-import { message } from "./messages.js";
+import { say } from "./messages.js";
 import type { InvariantDocument } from "./schema.js";
 
 /** The word that stands for every host, and for every address of the fleet. */
@@ -27,16 +27,14 @@ export function convertInvariant(given: {
   const to = flowTarget(invariant.flow.to, known);
   const issues: Issue[] = [];
   if (from === null) {
-    issues.push(
-      message.wrongFlowEnd(sourceAt(["flow", "from"]), "a host or `any`", invariant.flow.from, known),
-    );
+    issues.push(say.wrongFlowEnd(sourceAt(["flow", "from"]), "a host or `any`", invariant.flow.from, known));
   }
   if (to === null) {
     const expected = "a host, an address, a network without host bits, or `any`";
-    issues.push(message.wrongFlowEnd(sourceAt(["flow", "to"]), expected, invariant.flow.to, known));
+    issues.push(say.wrongFlowEnd(sourceAt(["flow", "to"]), expected, invariant.flow.to, known));
   }
   if (from?.kind === "guests" && (invariant.flow.to !== ANY || invariant.expect !== "free"))
-    return { invariant: null, issues: [message.guestsOnlyFree(sourceAt([]))] };
+    return { invariant: null, issues: [say.guestsOnlyFree(sourceAt([]))] };
   if (from === null || to === null) return { invariant: null, issues };
   return {
     invariant: { from, to, expect: invariant.expect, why: invariant.why, source: sourceAt([]) },

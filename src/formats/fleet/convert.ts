@@ -24,7 +24,7 @@ import { convertInvariant } from "./convert-invariant.js";
 import { DEFAULT_POD_CIDR, DEFAULT_SERVICE_CIDR, KUBEADM_SERVICE_CIDR } from "./defaults.js";
 import { deviceIssues } from "./device-issues.js";
 import { withHostFacts } from "./host-facts.js";
-import { message } from "./messages.js";
+import { say } from "./messages.js";
 import { namingIssues } from "./naming-issues.js";
 import type { ClusterDocument, FleetDocument, HostDocument, MemberDocument } from "./schema.js";
 
@@ -202,6 +202,6 @@ function sysctlIssues(document: FleetDocument, tree: YamlTree): readonly Issue[]
   return Object.entries(document.hosts).flatMap(([name, host]) =>
     Object.keys(host.sysctls ?? {})
       .filter((key) => !key.startsWith(SYSCTL_PREFIX))
-      .map((key) => message.sysctlOutside(keySourceAt(tree, ["hosts", name, "sysctls", key]), key)),
+      .map((key) => say.sysctlOutside(keySourceAt(tree, ["hosts", name, "sysctls", key]), key)),
   );
 }

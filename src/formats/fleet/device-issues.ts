@@ -4,7 +4,7 @@ import { type Issue, linkName } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 import { findWay, parseDestination } from "./convert-device.js";
 import { parseHostAddress } from "./host-address.js";
-import { message } from "./messages.js";
+import { say } from "./messages.js";
 import type { DeviceDocument, FleetDocument } from "./schema.js";
 
 interface Device {
@@ -26,7 +26,7 @@ export function deviceIssues(document: FleetDocument, tree: YamlTree): readonly 
 function loginIssues({ host, document, tree }: Device): readonly Issue[] {
   return (["configuration", "ssh"] as const)
     .filter((key) => document.hosts[host]?.[key] !== undefined)
-    .map((key) => message.deviceWith(keySourceAt(tree, ["hosts", host, key]), host, key));
+    .map((key) => say.deviceWith(keySourceAt(tree, ["hosts", host, key]), host, key));
 }
 
 /** Each link that the wiring or `macs` names has to be one of the device: a misspelt one would be a port without an address. */
@@ -35,7 +35,7 @@ function linkIssues({ host, device, document, tree }: Device): readonly Issue[] 
   const tell = (source: Issue["source"], link: string): readonly Issue[] =>
     source === null || Object.hasOwn(device.links, link)
       ? []
-      : [message.unknownDeviceLink(source, link, { host, links })];
+      : [say.unknownDeviceLink(source, link, { host, links })];
   const named = Object.keys(document.hosts[host]?.macs ?? {}).flatMap((link) =>
     tell(keySourceAt(tree, ["hosts", host, "macs", link]), link),
   );
@@ -54,7 +54,7 @@ function addressIssues({ host, device, tree }: Device): readonly Issue[] {
     texts.map((text, index) => ({ text, path: ["hosts", host, "device", "links", link, index] })),
   );
   return repeated(addresses, ({ text }) => String(parseHostAddress(text)?.ip)).map(({ text, path }) =>
-    message.deviceSaysTwice(sourceAt(tree, path), text),
+    say.deviceSaysTwice(sourceAt(tree, path), text),
   );
 }
 
@@ -70,9 +70,9 @@ function routeIssues({ host, device, tree }: Device): readonly Issue[] {
   return [
     ...routes
       .filter(({ by }) => findWay(links, by) === null)
-      .map(({ by, path }) => message.deviceHopOffLink(sourceAt(tree, path), by, host)),
+      .map(({ by, path }) => say.deviceHopOffLink(sourceAt(tree, path), by, host)),
     ...repeated(routes, ({ destination }) => formatPrefix(parseDestination(destination))).map(
-      ({ destination, path }) => message.deviceSaysTwice(keySourceAt(tree, path), destination),
+      ({ destination, path }) => say.deviceSaysTwice(keySourceAt(tree, path), destination),
     ),
   ];
 }

@@ -4,7 +4,7 @@ import { formatSource, type Issue, type Source } from "#model/index.js";
 import { covers } from "#model/ip/index.js";
 import { ANY } from "./convert-invariant.js";
 import { DEFAULT_POD_CIDR } from "./defaults.js";
-import { message } from "./messages.js";
+import { say } from "./messages.js";
 import type { ClusterDocument, FleetDocument } from "./schema.js";
 
 interface Naming {
@@ -28,7 +28,7 @@ export function namingIssues(document: FleetDocument, tree: YamlTree): readonly 
 function hostIssues(naming: Naming): readonly Issue[] {
   const { document, tree } = naming;
   const reserved = Object.hasOwn(document.hosts, ANY)
-    ? [message.reservedHost(keySourceAt(tree, ["hosts", ANY]))]
+    ? [say.reservedHost(keySourceAt(tree, ["hosts", ANY]))]
     : [];
   const operator =
     document.operator === undefined ? [] : unknownHost(naming, document.operator, ["operator"]);
@@ -37,9 +37,7 @@ function hostIssues(naming: Naming): readonly Issue[] {
 
 function unknownHost(naming: Naming, name: string, path: readonly PathStep[]): readonly Issue[] {
   if (Object.hasOwn(naming.document.hosts, name)) return [];
-  return [
-    message.unknownName({ source: sourceAt(naming.tree, path), kind: "host", name, known: naming.known }),
-  ];
+  return [say.unknownHost(sourceAt(naming.tree, path), name, naming.known)];
 }
 
 function segmentIssues(naming: Naming): readonly Issue[] {
@@ -53,7 +51,7 @@ function segmentIssues(naming: Naming): readonly Issue[] {
       const source = sourceAt(naming.tree, path);
       const first = plugged.get(`${port.host} ${port.link}`);
       if (first !== undefined) {
-        issues.push(message.pluggedTwice(source, `${port.host} ${port.link}`, formatSource(first)));
+        issues.push(say.pluggedTwice(source, `${port.host} ${port.link}`, formatSource(first)));
       }
       issues.push(...unknownHost(naming, port.host, [...path, "host"]));
       plugged.set(`${port.host} ${port.link}`, first ?? source);
@@ -63,7 +61,7 @@ function segmentIssues(naming: Naming): readonly Issue[] {
   const unplugged = segments.length === 0 ? [] : naming.known.filter((host) => !hosts.has(host));
   return [
     ...issues,
-    ...unplugged.map((host) => message.unpluggedHost(keySourceAt(naming.tree, ["hosts", host]), host)),
+    ...unplugged.map((host) => say.unpluggedHost(keySourceAt(naming.tree, ["hosts", host]), host)),
   ];
 }
 
@@ -76,7 +74,7 @@ function clusterIssues(naming: Naming): readonly Issue[] {
       members.set(member.host, first ?? source);
       return [
         ...unknownHost(naming, member.host, member.path),
-        ...(first === undefined ? [] : [message.memberTwice(source, member.host, formatSource(first))]),
+        ...(first === undefined ? [] : [say.memberTwice(source, member.host, formatSource(first))]),
         ...sliceIssues(naming, cluster, member),
       ];
     }),
@@ -99,7 +97,5 @@ function sliceIssues(naming: Naming, cluster: ClusterDocument, member: Member): 
   const whole = parseNetwork(text);
   const slice = member.podCidr === null ? null : parseNetwork(member.podCidr);
   if (whole === null || slice === null || covers(whole, slice)) return [];
-  return [
-    message.podCidrOutside(sourceAt(naming.tree, [...member.path, "podCidr"]), member.podCidr ?? "", text),
-  ];
+  return [say.podCidrOutside(sourceAt(naming.tree, [...member.path, "podCidr"]), member.podCidr ?? "", text)];
 }

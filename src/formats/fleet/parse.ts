@@ -2,11 +2,11 @@ import { type DocumentKind, limitIssues, parseDocument, withLookAlikes } from "#
 import { withoutMark } from "#formats/reading/index.js";
 import { err, type Fleet, type Issue, ok, type Result } from "#model/index.js";
 import { convertFleet } from "./convert.js";
-import { message } from "./messages.js";
+import { say } from "./messages.js";
 import { fleetSchema } from "./schema.js";
 
 const FLEET_FILE: DocumentKind = {
-  say: message,
+  say: say,
   name: "the fleet file",
   unionAt: () => "a host's name, or a mapping with `host`",
   // As a number, NixOS 24.10 would be 24.1.
@@ -24,12 +24,12 @@ export function parseFleet(
   text: string,
   file: string,
 ): Result<{ readonly fleet: Fleet; readonly issues: readonly Issue[] }, readonly Issue[]> {
-  const empty = message.empty({ file, line: 1, column: 1 });
+  const empty = say.empty({ file, line: 1, column: 1 });
   const parsed = parseDocument({ text, file, empty }, fleetSchema, FLEET_FILE);
   if (!parsed.ok) return parsed;
   const { fleet, issues } = convertFleet(parsed.value.document, parsed.value.tree);
   const mistakes = issues.filter((issue) => issue.severity === "error");
   return mistakes.length > 0
-    ? err(limitIssues(withLookAlikes(withoutMark(text), mistakes, message), message))
+    ? err(limitIssues(withLookAlikes(withoutMark(text), mistakes, say), say))
     : ok({ fleet, issues });
 }

@@ -16,7 +16,7 @@ import type { IfaceStanza, InterfaceOption } from "./document.js";
 import { addStep, type Draft } from "./draft.js";
 import { optionOf } from "./interfaces.js";
 import { addIpv6Address, addIpv6Gateway } from "./ipv6.js";
-import { badValueIssue, broadcastIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Where the addresses of a stanza go. */
 interface Place {
@@ -70,14 +70,14 @@ export function readNumber(option: InterfaceOption | null, expected: string, dra
   if (option === null) return null;
   const { text } = option.value;
   if (/^\d{1,9}$/.test(text)) return Number(text);
-  draft.issues.push(badValueIssue(option, expected));
+  draft.issues.push(say.badValue(option, expected));
   return null;
 }
 
 /** Reads a line that is an IPv4 address, or reports it. */
 export function readIPv4(option: InterfaceOption | null, draft: Draft): IPv4 | null {
   const address = option === null ? null : parseIPv4(option.value.text);
-  if (option !== null && address === null) draft.issues.push(badValueIssue(option, "an IPv4 address"));
+  if (option !== null && address === null) draft.issues.push(say.badValue(option, "an IPv4 address"));
   return address;
 }
 
@@ -128,7 +128,7 @@ function readAddress(
   if (ip === null) return null;
   if (netmask !== null) {
     const length = parseLength(netmask.value.text);
-    if (length === null) draft.issues.push(badValueIssue(netmask, "a netmask or a length of 0 to 32"));
+    if (length === null) draft.issues.push(say.badValue(netmask, "a netmask or a length of 0 to 32"));
     return length === null ? null : { ip, length };
   }
   return { ip, length: draft.flavour === "ifupdown2" ? 32 : classfulLength(ip) };
@@ -145,7 +145,7 @@ function readBroadcast(option: InterfaceOption | null, address: AddressAndLength
   const written = readIPv4(option, draft);
   // Hosters write the address itself for a /32.
   const isUsual = written === computed || (address.length === 32 && written === address.ip);
-  if (option !== null && written !== null && !isUsual) draft.issues.push(broadcastIssue(option));
+  if (option !== null && written !== null && !isUsual) draft.issues.push(say.broadcast(option));
   return written;
 }
 
@@ -153,7 +153,7 @@ function readScope(option: InterfaceOption | null, draft: Draft): Scope {
   const text = option?.value.text ?? "global";
   const scope = (["global", "site", "link", "host", "nowhere"] as const).find((name) => name === text);
   if (scope === undefined && option !== null)
-    draft.issues.push(badValueIssue(option, "`global`, `site`, `link` or `host`"));
+    draft.issues.push(say.badValue(option, "`global`, `site`, `link` or `host`"));
   return scope ?? "global";
 }
 

@@ -2,8 +2,7 @@ import { matchesGlob, matchPorts } from "#formats/reading/index.js";
 import { parseMac } from "#model/ip/index.js";
 import type { Stanza, Word } from "./document.js";
 import type { Draft } from "./draft.js";
-import { mappingIssue } from "./messages.js";
-import { say } from "./tool-messages.js";
+import { say } from "./messages.js";
 
 /** A link that a boot brings up, and the name of the stanzas that it gets: `auto eth0=home`. */
 export interface BootName {
@@ -29,7 +28,7 @@ export function bootNames(stanzas: readonly Stanza[], draft: Draft): readonly Bo
   });
   for (const stanza of stanzas.filter((each) => each.kind === "mapping").slice(0, MAX_MAPPINGS)) {
     if (stanza.names.some(({ text }) => names.some(({ logical }) => matchesGlob(text, logical))))
-      draft.issues.push(mappingIssue(stanza.names, stanza.source));
+      draft.issues.push(say.mapping(stanza.source, stanza.names));
   }
   return names;
 }
@@ -60,7 +59,7 @@ function inOrderOfStanzas(stanzas: readonly Stanza[], draft: Draft): readonly Bo
   const rest = [...wanted.values()].filter(
     ({ text }) => text !== "all" && !text.includes(":") && seen.get(text) === undefined,
   );
-  for (const { text, source } of rest) if (seen.has(text)) draft.issues.push(say("late-auto", source, text));
+  for (const { text, source } of rest) if (seen.has(text)) draft.issues.push(say.lateAuto(source, text));
   return [...seen.values(), ...rest.filter(({ text }) => !seen.has(text))].flatMap((name) =>
     name === undefined ? [] : { name, logical: name.text },
   );
@@ -73,7 +72,7 @@ function readRename(word: Word, draft: Draft): readonly [string, string] {
   const [old] = known.includes(name)
     ? []
     : portsOf({ ...word, text: pattern }, draft).filter((port) => known.includes(port));
-  if (old !== undefined) draft.issues.push(say("rename", word.source, name, old));
+  if (old !== undefined) draft.issues.push(say.rename(word.source, name, old));
   return [pattern, name];
 }
 
@@ -86,6 +85,6 @@ function portsOf({ text, source }: Word, draft: Draft): readonly string[] {
   const { sure, open } = matchPorts(draft.host, mac === null ? { names: [value] } : { macs: [mac] });
   const isPlaced = number === "" || (number === "1" && sure.length <= 1);
   if (draft.host !== undefined && (isByName || mac !== null) && open.length === 0 && isPlaced) return sure;
-  draft.issues.push(say("pattern", source, text));
+  draft.issues.push(say.pattern(source, text));
   return [];
 }

@@ -9,11 +9,10 @@ import { statedFlavour } from "./flavour.js";
 import { type Interface, isLinkName, optionOf, unitOf } from "./interfaces.js";
 import { followPorts, setLink, setLowerMtus } from "./link-settings.js";
 import { implicitPlan, type LinkPlan, planLink } from "./links.js";
-import { badNameIssue, loopbackNameIssue, nestingIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { checkClassicStanza } from "./refusals.js";
 import { runLines } from "./run-lines.js";
 import { applyStanza, applyStanzas, dial } from "./stanza.js";
-import { say } from "./tool-messages.js";
 import { addVirtualAddresses, doubtFloatingAddresses } from "./virtual-addresses.js";
 import { startVrf, vrfTypeOf } from "./vrf.js";
 
@@ -25,7 +24,7 @@ export function bringUp(boot: Boot, iface: Interface): void {
   const name = iface.name.text;
   if (boot.done.has(name)) return;
   if (boot.open.has(name) || boot.open.size >= MAX_NESTING) {
-    boot.draft.issues.push(nestingIssue(iface.name));
+    boot.draft.issues.push(say.nesting(iface.name));
     return;
   }
   boot.open.add(name);
@@ -41,9 +40,9 @@ function runInterface(boot: Boot, iface: Interface): void {
     const lower = optionOf(iface.options, "ppp-physdev")?.value;
     if (lower !== undefined) readyLower(boot, lower, unitOf(iface));
     runLines(boot, iface, ["pre-up", "up", "post-up"]);
-  } else if (!isLinkName(iface.link)) draft.issues.push(badNameIssue(iface.name));
+  } else if (!isLinkName(iface.link)) draft.issues.push(say.badName(iface.name));
   else if (iface.link !== "lo" && iface.stanzas.some((stanza) => stanza.method === "loopback"))
-    draft.issues.push(loopbackNameIssue(iface.name));
+    draft.issues.push(say.loopbackName(iface.name));
   else {
     buildLink(boot, iface);
     runStanzas(boot, iface);
@@ -96,7 +95,7 @@ function withPresentPorts(boot: Boot, iface: Interface): LinkPlan {
     const port = boot.interfaces.byName.get(text);
     const isLate =
       port !== undefined && !boot.made.has(text) && !isDotted(port) && planOf(boot, port).type !== null;
-    if (isLate) boot.draft.issues.push(say("late-port", source, text, iface.link));
+    if (isLate) boot.draft.issues.push(say.latePort(source, text, iface.link));
     return !isLate;
   });
   return { ...plan, ports };

@@ -4,7 +4,7 @@ import type { Boot } from "./boot-state.js";
 import type { InterfaceOption, Word } from "./document.js";
 import { addStep } from "./draft.js";
 import { canonicalName, type Interface, optionOf } from "./interfaces.js";
-import { badValueIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** The VLAN that the kernel gives a bridge and each new port, without a tag. */
 const KERNEL_VLAN = 1;
@@ -93,7 +93,7 @@ function readVlans(boot: Boot, option: InterfaceOption): readonly number[] {
     const isRange = first !== undefined && from >= 1 && to <= LAST_VLAN && from <= to;
     if (!isRange) {
       if (!boot.draft.issues.some(({ source }) => source === option.value.source))
-        boot.draft.issues.push(badValueIssue(option, "VLANs of 1 to 4094"));
+        boot.draft.issues.push(say.badValue(option, "VLANs of 1 to 4094"));
       continue;
     }
     for (let id = from; id <= to; id += 1) ids.add(id);

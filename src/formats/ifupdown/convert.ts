@@ -16,19 +16,12 @@ import {
   unitOf,
 } from "./interfaces.js";
 import { planLink } from "./links.js";
-import {
-  addressedPortIssue,
-  bridgeVlanIssue,
-  noStanzaIssue,
-  notAtBootIssue,
-  unknownOptionIssue,
-} from "./messages.js";
+import { INVISIBLE, say } from "./messages.js";
 import { rewriteOpenVswitch, type Switch } from "./open-vswitch.js";
 import { isKnownOption, isReadOption, isUnmodelledOption, isUnmodelledVlanOption } from "./options.js";
 import { checkStanzas, issuesFor } from "./refusals.js";
 import type { JoinedDocument } from "./sources.js";
 import { confineTemplates } from "./templates.js";
-import { INVISIBLE, say } from "./tool-messages.js";
 import { veilBridges } from "./unknown-bridges.js";
 import { isIgnoredVrf, routeInVrfs } from "./vrf.js";
 
@@ -64,7 +57,7 @@ function collectInterfaces(
   const names = new Map(bootNames(stanzas, draft).map((each) => [each.name.text, each]));
   for (const { name, logical } of names.values()) {
     const iface = written.get(logical);
-    if (iface === undefined && logical !== "lo") draft.issues.push(noStanzaIssue({ ...name, text: logical }));
+    if (iface === undefined && logical !== "lo") draft.issues.push(say.noStanza({ ...name, text: logical }));
     if (iface === undefined || logical === name.text) continue;
     if (!names.has(logical)) byName.delete(logical);
     byName.set(name.text, { ...iface, name, link: linkOfName(name.text) });
@@ -90,7 +83,7 @@ function reportInterface(boot: Boot, iface: Interface): void {
   if (!boot.done.has(iface.name.text)) {
     const hasFacts =
       iface.options.some(isReadOption) || iface.stanzas.some((stanza) => stanza.method !== "manual");
-    if (hasFacts && iface.link !== "lo") issues.push(notAtBootIssue(iface.name, describe(iface)));
+    if (hasFacts && iface.link !== "lo") issues.push(say.notAtBoot(iface.name, describe(iface)));
     return;
   }
   for (const option of iface.options) reportOption(boot, iface, option);
@@ -101,10 +94,10 @@ function reportOption(boot: Boot, iface: Interface, option: InterfaceOption): vo
   const { text, source } = option.name;
   if (isVlanOption(option)) reportVlans(boot, iface, option);
   else if (isUnmodelledVlanOption(option)) reportBridge(boot, iface, option);
-  else if (isUnmodelledOption(option)) issues.push(unknownOptionIssue(option));
-  else if (isIgnoredVrf(boot, option)) issues.push(say("ignored-vrf", source, text));
+  else if (isUnmodelledOption(option)) issues.push(say.unknownOption(option));
+  else if (isIgnoredVrf(boot, option)) issues.push(say.ignoredVrf(source, text));
   else if (!isKnownOption(option) && text.search(INVISIBLE) === -1)
-    issues.push(say("unread-option", source, text));
+    issues.push(say.unreadOption(source, text));
 }
 
 /** VLANs of a VLAN-aware bridge and of its ports are followed, but for the one that the bridge itself has without a tag. */
@@ -112,16 +105,16 @@ function reportVlans(boot: Boot, iface: Interface, option: InterfaceOption): voi
   const bridge = boot.interfaces.byName.get(boot.masters.get(iface.link) ?? iface.link);
   const type = bridge === undefined ? null : planOf(boot, bridge).type;
   if (type?.kind !== "bridge" || !type.isVlanAware || boot.draft.flavour === "ifupdown")
-    boot.draft.issues.push(say("ignored-vlans", option.name.source, option.name.text, iface.link));
+    boot.draft.issues.push(say.ignoredVlans(option.name.source, option.name.text, iface.link));
   else if (bridge === iface && canonicalName(option) === "bridge-pvid" && hasOwnPvid(iface))
-    boot.draft.issues.push(bridgeVlanIssue(option, iface.link));
+    boot.draft.issues.push(say.bridgeVlan(option, iface.link));
 }
 
 function reportBridge(boot: Boot, { link }: Interface, { name }: InterfaceOption): void {
   const bridge = boot.masters.get(link) ?? link;
   if (boot.plans.get(bridge)?.type?.kind !== "bridge") return;
   boot.draft.unknownBridges.add(bridge);
-  boot.draft.issues.push(say("unknown-bridge", name.source, bridge, name.text));
+  boot.draft.issues.push(say.unknownBridge(name.source, bridge, name.text));
 }
 
 /** The first lines of an interface, as text for a report; other options and commands may hold keys. */
@@ -142,6 +135,6 @@ function reportAddressedPorts(boot: Boot, draft: Draft): void {
     const masterIface = boot.interfaces.byName.get(master);
     const type = masterIface === undefined ? null : planOf(boot, masterIface).type;
     if (iface !== undefined && addressed.has(port) && !(type !== null && isVrf({ type })))
-      draft.issues.push(addressedPortIssue(iface.name, master));
+      draft.issues.push(say.addressedPort(iface.name, master));
   }
 }

@@ -1,7 +1,7 @@
 import { filesIn, startOf, wordSet } from "#formats/reading/index.js";
 import type { ConfigurationTree, Issue } from "#model/index.js";
 import { programOf } from "./harmless-commands.js";
-import { say } from "./tool-messages.js";
+import { say } from "./messages.js";
 
 /** Scripts of Debian's packages: they act on options that are read here, or on no IPv4 route that matters. */
 const PACKAGED =
@@ -16,7 +16,7 @@ export function checkHooks(tree: ConfigurationTree, folder: string): readonly Is
     .flatMap((file): readonly Issue[] => {
       const lines = (tree.read(file) ?? "").split("\n").filter((line) => !line.trimStart().startsWith("#"));
       const has = (pattern: RegExp): boolean => lines.some((line) => pattern.test(line));
-      const issue = say("hook", startOf(file), file);
+      const issue = say.hook(startOf(file), file);
       if (
         has(
           /\bip (?:-4 )?[arl]\w{0,6} (?:add|del|rep|set)|\broute (?:add|del)|\bbrctl add|net.ipv4.(?:ip_f|conf)/,

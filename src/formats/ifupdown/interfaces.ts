@@ -1,7 +1,7 @@
 import type { Issue } from "#model/index.js";
 import type { IfaceStanza, InterfaceOption, Stanza, Word } from "./document.js";
 import type { Draft } from "./draft.js";
-import { inheritsIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** All stanzas of one interface, with what they inherit. */
 export interface Interface {
@@ -77,7 +77,7 @@ function inherit(
     .get(other)
     ?.find((candidate) => stanza.family === null || candidate.family === stanza.family);
   if (template === undefined) {
-    issues.push(inheritsIssue(stanza.name, other));
+    issues.push(say.inherits(stanza.name, other));
     return stanza;
   }
   const options = [...template.options, ...stanza.options].slice(0, MAX_OPTIONS);

@@ -11,7 +11,7 @@ import {
   withState,
 } from "./command-context.js";
 import type { Draft } from "./draft.js";
-import { say } from "./tool-messages.js";
+import { say } from "./messages.js";
 import { tableOfVrf } from "./vrf.js";
 
 /** Where a command stands in a boot. */
@@ -35,7 +35,7 @@ export function readIp(all: readonly string[], place: Place): Reading {
   // Only the packets that a rule sends there meet the table.
   const read = readNumbered(words.with(at, UNUSED_TABLE), place);
   if (!read.ok) return read;
-  place.draft.issues.push(say("table-name", place.source, name));
+  place.draft.issues.push(say.tableName(place.source, name));
   const action = { kind: "unmodelled", text: `lookup ${name}` } as const;
   return ok(
     read.value.flatMap((one) => (one.kind === "rule-add" ? { ...one, rule: { ...one.rule, action } } : [])),

@@ -1,8 +1,7 @@
 import type { Issue, Source } from "#model/index.js";
 import type { Template, Word } from "./document.js";
-import { templateIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { linksOfTemplate } from "./templates.js";
-import { say } from "./tool-messages.js";
 
 /** One line as ifupdown reads it: continuations joined, white space around it gone. */
 export interface LogicalLine {
@@ -50,7 +49,7 @@ export function readLines(
       index = next;
     } else {
       if (line.endsWith("\\\r"))
-        issues.push(say("crlf-continuation", { file, line: index + 1, column: raw.length - 1 }));
+        issues.push(say.crlfContinuation({ file, line: index + 1, column: raw.length - 1 }));
       index = joinLine(physical, { index, file, lines });
     }
   }
@@ -62,7 +61,7 @@ function readTemplate(physical: readonly string[], source: Source): Template & {
   const { next, isClosed } = templateEnd(physical, start);
   const body = physical.slice(start, next).map((line) => line.trim());
   const links = isClosed ? linksOfTemplate(body, firstLine(physical, next)) : null;
-  return { issue: templateIssue(source, next - start, isClosed), links, next };
+  return { issue: say.template(source, next - start, isClosed), links, next };
 }
 
 /** The first line from an index on that is neither blank nor a comment. */

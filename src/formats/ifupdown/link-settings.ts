@@ -6,8 +6,7 @@ import type { InterfaceOption } from "./document.js";
 import { addStep, type Draft } from "./draft.js";
 import { type Interface, optionOf, unitOf } from "./interfaces.js";
 import type { LinkPlan } from "./links.js";
-import { badValueIssue } from "./messages.js";
-import { say } from "./tool-messages.js";
+import { say } from "./messages.js";
 
 const USUAL_MTU = 1500;
 
@@ -98,7 +97,7 @@ function mtuOption(boot: Boot, iface: Interface): InterfaceOption | null {
     const before: number = last === null ? mtuOf(boot, iface.link) : Number(last.value.text);
     if (method !== "dhcp") last = family !== "inet6" || Number(option.value.text) > before ? option : last;
     else if (Number(option.value.text) !== before)
-      boot.draft.issues.push(say("dhcp-mtu", option.value.source, iface.link));
+      boot.draft.issues.push(say.dhcpMtu(option.value.source, iface.link));
   }
   return last;
 }
@@ -108,6 +107,6 @@ function readMac(option: InterfaceOption, draft: Draft): Mac | null {
   const [word = ""] = option.value.text.split(/\s/).filter((each) => each !== "" && each !== "ether");
   const mac = parseMac(word) ?? draft.host?.ports.find(({ name }) => name === word)?.mac ?? null;
   const isName = word === "random" || (/^bridge/.test(option.name.text) && !word.includes(":"));
-  if (mac === null && !isName) draft.issues.push(badValueIssue(option, "an Ethernet address"));
+  if (mac === null && !isName) draft.issues.push(say.badValue(option, "an Ethernet address"));
   return mac;
 }

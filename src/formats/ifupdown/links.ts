@@ -4,7 +4,7 @@ import { readIPv4, readNumber } from "./addresses.js";
 import type { InterfaceOption, Word } from "./document.js";
 import type { Draft } from "./draft.js";
 import { canonicalName, type Interface, isLinkName, optionOf } from "./interfaces.js";
-import { badValueIssue, linkTypeIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { isProviderVlan, unmodelledKindOf } from "./options.js";
 import { portsOf } from "./ports.js";
 
@@ -73,7 +73,7 @@ function planVlan(iface: Interface, draft: Draft): LinkPlan {
   const id =
     idOption === null ? Number(ofName ?? Number.NaN) : readNumber(idOption, "a VLAN of 1 to 4094", draft);
   if (id === null || !(id >= 0 && id <= 4094) || !isLinkName(raw.value.text)) {
-    draft.issues.push(badValueIssue(idOption ?? raw, "a VLAN of 1 to 4094 on a link"));
+    draft.issues.push(say.badValue(idOption ?? raw, "a VLAN of 1 to 4094 on a link"));
     return HARDWARE;
   }
   return vlanPlan(id, raw.value);
@@ -123,7 +123,7 @@ function planVxlan(iface: Interface, draft: Draft): LinkPlan {
 const ZERO_MAC = mac([0, 0, 0, 0, 0, 0]);
 
 function planOvs(iface: Interface, type: InterfaceOption, draft: Draft): LinkPlan {
-  draft.issues.push(linkTypeIssue(iface.name, type.value.text));
+  draft.issues.push(say.linkType(iface.name, type.value.text));
   const made = type.value.text === "OVSPort" ? null : ({ kind: "other", name: "openvswitch" } as const);
   const ports = [...portsOf(iface, "ovs-ports", draft), ...portsOf(iface, "ovs-bonds", draft)];
   return { ...HARDWARE, type: made, ports };
@@ -131,7 +131,7 @@ function planOvs(iface: Interface, type: InterfaceOption, draft: Draft): LinkPla
 
 function planOther(iface: Interface, name: string, draft: Draft): LinkPlan {
   // What is routed into it is unknown by the kind of the link.
-  draft.issues.push({ ...linkTypeIssue(iface.name, name), severity: "warning" });
+  draft.issues.push({ ...say.linkType(iface.name, name), severity: "warning" });
   return { ...HARDWARE, type: { kind: "other", name } };
 }
 

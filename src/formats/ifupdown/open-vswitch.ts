@@ -4,8 +4,8 @@ import type { Draft } from "./draft.js";
 import { statedFlavour } from "./flavour.js";
 import { isHarmlessCommand } from "./harmless-commands.js";
 import { canonicalName, type Interface, linesOf, optionOf, writeLines } from "./interfaces.js";
+import { say } from "./messages.js";
 import { isPlainTrunk, parseSwitchVlans, type SwitchVlans, vlanOperations } from "./open-vswitch-vlans.js";
-import { say } from "./tool-messages.js";
 
 /** The interfaces by name, and what a boot brings up. */
 interface Switches {
@@ -180,11 +180,11 @@ function report(bridge: Interface, ports: readonly Interface[], doubt: string | 
   const { link, name } = bridge;
   if (doubt !== null) draft.unknownBridges.add(link);
   draft.issues.push(
-    doubt === null ? say("open-vswitch", name.source, link) : say("unknown-bridge", name.source, link, doubt),
+    doubt === null ? say.openVswitch(name.source, link) : say.unknownBridge(name.source, link, doubt),
   );
   const joined = new Set(ports.map((port) => port.link));
   for (const port of wordsOf(bridge, "ovs-ports").slice(0, MAX_INTERFACES))
-    if (!joined.has(port) && port !== "none") draft.issues.push(say("foreign-port", name.source, link, port));
+    if (!joined.has(port) && port !== "none") draft.issues.push(say.foreignPort(name.source, link, port));
 }
 
 /** ifupdown2 leaves the MTU of such a link to `ovs_mtu` (addons/address.py, process_mtu). */

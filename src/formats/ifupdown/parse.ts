@@ -1,8 +1,7 @@
 import type { Issue, Source } from "#model/index.js";
 import type { IfaceStanza, InterfaceOption, InterfacesDocument, Stanza, Word } from "./document.js";
 import { type LogicalLine, readLines } from "./lines.js";
-import { syntaxIssue, tooManyIssue } from "./messages.js";
-import { INVISIBLE, say } from "./tool-messages.js";
+import { INVISIBLE, say } from "./messages.js";
 
 interface Parser {
   readonly stanzas: Stanza[];
@@ -37,7 +36,7 @@ export function parseInterfaces(text: string, file: string): InterfacesDocument 
   };
   for (const line of lines) parseLine(parser, line);
   if (parser.lastComplaint !== null)
-    parser.issues.push(tooManyIssue(parser.lastComplaint, parser.complaints - MAX_COMPLAINTS));
+    parser.issues.push(say.tooMany(parser.lastComplaint, parser.complaints - MAX_COMPLAINTS));
   return {
     file,
     stanzas: parser.stanzas,
@@ -85,7 +84,7 @@ function isNamesKeyword(text: string): boolean {
 
 function requireWords(parser: Parser, keyword: Word, words: readonly Word[], expected: string): void {
   if (words.length === 0)
-    complain(parser, syntaxIssue(keyword.source, `${expected} behind \`${keyword.text}\``, "nothing"));
+    complain(parser, say.syntax(keyword.source, `${expected} behind \`${keyword.text}\``, "nothing"));
 }
 
 /** A stanza without lines of its own ends the one before. */
@@ -102,7 +101,7 @@ function openIface(parser: Parser, keyword: Word, words: readonly Word[]): void 
   const head = inheritsAt === -1 ? words : words.slice(0, inheritsAt);
   const inherits = inheritsAt === -1 ? null : (words[inheritsAt + 1]?.text ?? "");
   const [name, family, method, extra] = head;
-  if (extra !== undefined) complain(parser, say("extra-words", extra.source, extra.text));
+  if (extra !== undefined) complain(parser, say.extraWords(extra.source, extra.text));
   const wrong = family !== undefined && !FAMILIES.has(family.text) ? family : undefined;
   if (
     name === undefined ||
@@ -111,7 +110,7 @@ function openIface(parser: Parser, keyword: Word, words: readonly Word[]): void 
     (inheritsAt !== -1 && words.length > inheritsAt + 2)
   ) {
     const found = wrong?.text ?? "iface";
-    complain(parser, syntaxIssue((wrong ?? keyword).source, "`iface NAME FAMILY METHOD`", found));
+    complain(parser, say.syntax((wrong ?? keyword).source, "`iface NAME FAMILY METHOD`", found));
     return;
   }
   const options: InterfaceOption[] = [];
@@ -142,10 +141,10 @@ function addOption(parser: Parser, option: InterfaceOption): void {
     // ifupdown2 loses that line alone, which for a comment is no loss.
     const isComment = /^(?:#|$)/.test(`${text}${option.value.text}`.replace(INVISIBLE, ""));
     complain(parser, {
-      ...say("invisible-character", source, text),
+      ...say.invisibleCharacter(source, text),
       severity: isComment ? "warning" : "error",
     });
-  } else if (parser.isOutside) complain(parser, syntaxIssue(source, "a stanza before its lines", text));
+  } else if (parser.isOutside) complain(parser, say.syntax(source, "a stanza before its lines", text));
 }
 
 function complain(parser: Parser, issue: Issue): void {

@@ -1,7 +1,7 @@
 import type { Word } from "./document.js";
 import type { Draft } from "./draft.js";
 import { type Interface, isLinkName, linesOf } from "./interfaces.js";
-import { badNameIssue, portsIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** A bridge has at most 1,024 ports (net/bridge/br_private.h, BR_MAX_PORTS). */
 const MAX_PORTS = 1024;
@@ -17,10 +17,10 @@ export function portsOf(iface: Interface, name: string, draft: Draft): readonly 
       known,
       draft,
     );
-    if (names === null) draft.issues.push(portsIssue(option));
+    if (names === null) draft.issues.push(say.ports(option));
     for (const text of names ?? []) {
       if (isLinkName(text)) ports.set(text, { text, source });
-      else if (!line.includes("#")) draft.issues.push(badNameIssue({ text, source }));
+      else if (!line.includes("#")) draft.issues.push(say.badName({ text, source }));
     }
   }
   return [...ports.values()].slice(0, MAX_PORTS);

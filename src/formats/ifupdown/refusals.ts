@@ -3,8 +3,8 @@ import type { Issue } from "#model/index.js";
 import type { IfaceStanza, InterfaceOption, Stanza } from "./document.js";
 import type { Flavour } from "./draft.js";
 import { canonicalName, linesOf } from "./interfaces.js";
+import { INVISIBLE, say } from "./messages.js";
 import { isReadOption } from "./options.js";
-import { INVISIBLE, say } from "./tool-messages.js";
 
 /** The methods of Debian's ifupdown by family; interfaces(5). ifupdown2 complains of some of them and goes on. */
 const METHODS: ReadonlyMap<string | null, ReadonlySet<string>> = new Map([
@@ -27,20 +27,20 @@ function checkMethod({ name, family, method, inherits }: IfaceStanza, flavour: F
       ? flavour === "ifupdown2" || inherits !== null
       : METHODS.get(family)?.has(method) === true || (flavour === "ifupdown2" && method === "dhcp6");
   const found = [family, method].join(" ").trim() || "nothing";
-  return isKnown ? [] : [say("unknown-method", name.source, flavour, name.text, found)];
+  return isKnown ? [] : [say.unknownMethod(name.source, flavour, name.text, found)];
 }
 
 /** A line with an invisible character in its keyword is an unknown option: an error where the keyword would have mattered. */
 function checkOption(option: InterfaceOption): readonly Issue[] {
   const { name, value } = option;
   if (name.text.search(INVISIBLE) === -1)
-    return value.text === "" ? [say("empty-option", name.source, name.text)] : [];
+    return value.text === "" ? [say.emptyOption(name.source, name.text)] : [];
   const [text = ""] = `${name.text} ${value.text}`.replace(INVISIBLE, " ").trim().split(/\s/);
   const matters =
     value.text === "" ||
     /^(?:iface|auto|allow-.*|source.*)$/.test(text) ||
     isReadOption({ value, name: { ...name, text } });
-  const issue = say("invisible-character", name.source, name.text);
+  const issue = say.invisibleCharacter(name.source, name.text);
   return [matters ? issue : { ...issue, severity: "warning" }];
 }
 
@@ -49,10 +49,10 @@ const SINGLE = wordSet("address netmask gateway broadcast pointopoint metric mtu
 /** What Debian's ifupdown fails on when it brings a static stanza up. It joins repeated options with a line break (config.c). */
 export function checkClassicStanza(stanza: IfaceStanza): readonly Issue[] {
   if (stanza.method !== "static") return [];
-  if (linesOf(stanza, "address").length === 0) return [say("no-address", stanza.source, stanza.name.text)];
+  if (linesOf(stanza, "address").length === 0) return [say.noAddress(stanza.source, stanza.name.text)];
   return [...SINGLE]
     .flatMap((name) => linesOf(stanza, name)[1] ?? [])
-    .map((option) => say("repeated-option", option.name.source, canonicalName(option)));
+    .map((option) => say.repeatedOption(option.name.source, canonicalName(option)));
 }
 
 /** The issues of the parser as they hold for one tool: ifupdown2 joins lines at CRLF, and loses only the line that it cannot read. */

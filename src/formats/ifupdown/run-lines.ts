@@ -8,9 +8,8 @@ import { addStep } from "./draft.js";
 import { isHarmlessCommand, isHarmlessLine, programOf } from "./harmless-commands.js";
 import { canonicalName, type Interface, optionOf, unitOf } from "./interfaces.js";
 import { readIpv6Command } from "./ipv6-command.js";
-import { commandIssue, ipv6CommandIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { MAX_LENGTH, parseShell, type ShellCommand } from "./shell.js";
-import { say } from "./tool-messages.js";
 
 /** A command with the line that it stands in. */
 interface PlacedCommand {
@@ -31,7 +30,7 @@ function runLine(boot: Boot, iface: Interface, option: InterfaceOption): void {
   const commands = parseShell(line, iface.name.text);
   if (typeof commands === "string") {
     const isHarmless = line.length <= MAX_LENGTH && isHarmlessLine(line, draft.flavour === "ifupdown2");
-    if (!isHarmless) draft.issues.push(commandIssue(option, commands));
+    if (!isHarmless) draft.issues.push(say.command(option, commands));
     return;
   }
   let isBroken = false;
@@ -86,7 +85,7 @@ function runCommand(boot: Boot, { unit, option, command }: PlacedCommand): Issue
   const { source } = option.value;
   if (isIpv6Command(command)) {
     const fact = command.target === null ? readIpv6Command(command.words, source) : null;
-    if (fact === null) return ipv6CommandIssue(option);
+    if (fact === null) return say.ipv6Command(option);
     boot.draft.ipv6.push(fact);
     return null;
   }
@@ -95,7 +94,7 @@ function runCommand(boot: Boot, { unit, option, command }: PlacedCommand): Issue
   if (startsOther(boot, command, source)) return null;
   if (makesMesh(boot, command, { unit, source })) return null;
   const read = readCommand(command, { draft: boot.draft, source });
-  if (!read.ok) return commandIssue(option, read.error);
+  if (!read.ok) return say.command(option, read.error);
   const makesLink = read.value.some(({ kind }) => kind === "link-add");
   const early = makesLink ? null : checkTooEarly(boot, command, source);
   if (early !== null) return early;
@@ -128,7 +127,7 @@ function checkTooEarly(
   );
   if (link === undefined || isHarmlessCommand(words)) return null;
   const goesOn = isTolerated || draft.flavour === "ifupdown2";
-  return { ...say("early-command", source, link), severity: goesOn ? "warning" : "error" };
+  return { ...say.earlyCommand(source, link), severity: goesOn ? "warning" : "error" };
 }
 
 /** Whether the command brings up another interface or a DHCP client. A second `ifup` of ifupdown2 fails on the lock of the first. */

@@ -4,9 +4,8 @@ import type { ConfigurationTree, HostFacts, Issue } from "#model/index.js";
 import { isAtLeast } from "#model/index.js";
 import type { InterfacesDocument, Stanza, Template, Word } from "./document.js";
 import { checkHooks } from "./hooks.js";
-import { missingFileIssue, sourcedTwiceIssue, sourceNotFoundIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { parseInterfaces } from "./parse.js";
-import { say } from "./tool-messages.js";
 
 /** An interfaces file with all that it sources, in reading order. */
 export interface JoinedDocument {
@@ -35,7 +34,7 @@ const HOME = "/etc/network/";
 /** Reads a file and, in place of their lines, the files that it sources; each file once. */
 export function joinSources(tree: ConfigurationTree, path: string): JoinedDocument {
   const text = tree.read(path);
-  if (text === null) return { stanzas: [], isProxmox: false, issues: [missingFileIssue(path)] };
+  if (text === null) return { stanzas: [], isProxmox: false, issues: [say.missingFile(path)] };
   const folder = path.slice(0, path.lastIndexOf("/") + 1);
   const isHome = `/${folder}`.endsWith(HOME);
   const root = isHome ? folder.slice(0, folder.length - (HOME.length - 1)) : folder;
@@ -51,7 +50,7 @@ export function joinSources(tree: ConfigurationTree, path: string): JoinedDocume
   const document = parseInterfaces(text, path);
   appendDocument(joiner, document);
   if (!joiner.stanzas.some(({ kind }) => kind === "iface") && joiner.issues.length === 0)
-    joiner.issues.push(say("empty-file", startOf(path), path));
+    joiner.issues.push(say.emptyFile(startOf(path), path));
   return {
     host: tree.host,
     stanzas: joiner.stanzas,
@@ -94,14 +93,14 @@ function noteDocument(joiner: Joiner, { issues, templates }: InterfacesDocument)
 function sourcedDocuments(joiner: Joiner, pattern: Word, isDirectory: boolean): InterfacesDocument[] {
   const paths = matchingPaths(joiner, placeInTree(joiner, pattern.text), isDirectory);
   if (paths.length === 0) {
-    if (!isOfEmptyParts(joiner, pattern, isDirectory)) joiner.issues.push(sourceNotFoundIssue(pattern));
+    if (!isOfEmptyParts(joiner, pattern, isDirectory)) joiner.issues.push(say.sourceNotFound(pattern));
   } else if ((isDirectory || !pattern.text.startsWith("/")) && isOldIfupdown2(joiner.tree.host)) {
-    joiner.issues.push(say("ignored-source", pattern.source, pattern.text));
+    joiner.issues.push(say.ignoredSource(pattern.source, pattern.text));
     return [];
   }
   return paths.flatMap((path) => {
     if (joiner.seen.has(path)) {
-      joiner.issues.push(sourcedTwiceIssue(pattern, path));
+      joiner.issues.push(say.sourcedTwice(pattern, path));
       return [];
     }
     joiner.seen.add(path);

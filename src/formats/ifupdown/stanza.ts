@@ -4,8 +4,7 @@ import type { Boot } from "./boot-state.js";
 import type { IfaceStanza } from "./document.js";
 import type { Draft } from "./draft.js";
 import { type Interface, linesOf, optionOf, unitOf } from "./interfaces.js";
-import { ignoredOptionIssue } from "./messages.js";
-import { say } from "./tool-messages.js";
+import { say } from "./messages.js";
 
 /** Methods that ask somebody else for an address, by family, with the protocol they speak. */
 const DYNAMIC: ReadonlyMap<string, string> = new Map([
@@ -22,7 +21,7 @@ export function applyStanza(draft: Draft, iface: Interface, stanza: IfaceStanza)
   startClient(draft, iface, stanza);
   if (["static", "tunnel", "v4tunnel"].includes(method))
     addAddresses({ link: iface.link, unit: unitOf(iface), stanzas: [stanza] }, draft);
-  else for (const option of linesOf(stanza, "address")) draft.issues.push(ignoredOptionIssue(option, method));
+  else for (const option of linesOf(stanza, "address")) draft.issues.push(say.ignoredOption(option, method));
 }
 
 /**
@@ -38,14 +37,13 @@ export function applyStanzas({ draft, ports }: Boot, iface: Interface): void {
       startClient(draft, iface, { ...stanza, method: methodOf(stanza, method) });
     families.add(stanza.family);
     if (stanza.family === "inet" && stanza.method === "dhcp" && method !== "dhcp")
-      draft.issues.push(say("second-method", stanza.source, iface.link, method));
+      draft.issues.push(say.secondMethod(stanza.source, iface.link, method));
   }
   const addresses = linesOf(iface, "address");
   const asked = method === "dhcp" ? iface.stanzas[0]?.source : addresses[0]?.value.source;
-  if (method === "dhcp")
-    for (const option of addresses) draft.issues.push(ignoredOptionIssue(option, method));
+  if (method === "dhcp") for (const option of addresses) draft.issues.push(say.ignoredOption(option, method));
   if (master !== undefined && asked !== undefined)
-    draft.issues.push(say("ignored-address", asked, iface.link, master));
+    draft.issues.push(say.ignoredAddress(asked, iface.link, master));
   const hasNoAddresses = method === "dhcp" || master !== undefined;
   addAddresses({ link: iface.link, unit: unitOf(iface), stanzas: iface.stanzas, hasNoAddresses }, draft);
 }

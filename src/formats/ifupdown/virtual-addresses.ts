@@ -4,8 +4,7 @@ import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
 import { addStep } from "./draft.js";
 import { canonicalName, type Interface, linesOf, unitOf } from "./interfaces.js";
-import { badValueIssue } from "./messages.js";
-import { say } from "./tool-messages.js";
+import { say } from "./messages.js";
 
 /** addons/addressvirtual.py, DEFAULT_IP_METRIC. */
 const METRIC = 1024;
@@ -19,7 +18,7 @@ export function addVirtualAddresses(boot: Boot, iface: Interface): void {
     const name = `${iface.link.slice(0, 13).replaceAll(".", "-")}-v${index}`;
     const operations = readVirtual(name, option, boot.mtus.get(iface.link) ?? 1500);
     if (operations === null)
-      boot.draft.issues.push(badValueIssue(option, "a unicast Ethernet address and IP addresses"));
+      boot.draft.issues.push(say.badValue(option, "a unicast Ethernet address and IP addresses"));
     const master = boot.masters.get(iface.link);
     const joins: readonly Operation[] =
       master === undefined ? [] : [{ kind: "link-master", link: linkName(name), master: linkName(master) }];
@@ -63,7 +62,7 @@ export function doubtFloatingAddresses({ draft }: Boot, iface: Interface): void 
     for (const cidr of text.split(/\s+/).flatMap((word) => readCidr(word) ?? [])) {
       const network = prefix(cidr.address, cidr.length);
       const to = draft.destinations.has(formatPrefix(network)) ? prefix(cidr.address, 32) : network;
-      draft.issues.push(say("floating-address", source, option.name.text, formatPrefix(to)));
+      draft.issues.push(say.floatingAddress(source, option.name.text, formatPrefix(to)));
       for (const each of doubt(to, option.name.text))
         addStep(draft, each, { unit: unitOf(iface), source, isTolerated: true });
     }

@@ -10,7 +10,7 @@ import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
 import { addStep, type Draft } from "./draft.js";
 import { type Interface, linesOf, optionOf, unitOf } from "./interfaces.js";
-import { say } from "./tool-messages.js";
+import { say } from "./messages.js";
 
 /** The tables that ifupdown2 takes for a VRF without a policy file; addons/vrf.py, VRF_TABLE_START and VRF_TABLE_END. */
 const [FIRST_TABLE, LAST_TABLE] = [1001, 5000];
@@ -50,7 +50,7 @@ function isUsualTable(table: number): boolean {
 export function startVrf({ draft }: Boot, iface: Interface, type: LinkType | null): void {
   const line = optionOf(iface.options, "vrf-table");
   if (line === null || draft.flavour === "ifupdown") return;
-  if (type?.kind !== "vrf") draft.issues.push(say("vrf-table", line.value.source, line.value.text));
+  if (type?.kind !== "vrf") draft.issues.push(say.vrfTable(line.value.source, line.value.text));
   if (draft.steps.filter(makesVrf).length !== 1) return;
   const place = { unit: unitOf(iface), source: iface.name.source };
   for (const rule of DEFAULT_RULES.slice(0, 1)) {
@@ -109,7 +109,7 @@ function moveLeases(boot: Boot): void {
     // Debian's dhclient-script knows nothing of VRFs; ifupdown2's own example counts on a hook that does.
     const isPlain = ["debian", "proxmox", "ubuntu"].includes(draft.host?.os ?? "");
     draft.dynamicLinks[index] = { ...dynamic, table: isPlain ? MAIN_TABLE : table };
-    draft.issues.push(say(isPlain ? "vrf-lease-in-main" : "vrf-lease", dynamic.source, dynamic.link));
+    draft.issues.push((isPlain ? say.vrfLeaseInMain : say.vrfLease)(dynamic.source, dynamic.link));
   }
 }
 

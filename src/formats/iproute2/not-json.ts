@@ -1,7 +1,6 @@
 import type { Issue, Source } from "#model/index.js";
 import { positionOf } from "./json-position.js";
 import { say } from "./messages.js";
-import { sayOfOutput } from "./output-messages.js";
 
 /** Longer than any message of a command. */
 const LONGEST_LINE = 200;
@@ -13,10 +12,8 @@ export function notJson(file: string, text: string, offset: number): Issue {
   const start = offset === 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1;
   const line = (text.slice(start, start + LONGEST_LINE).split("\n", 1)[0] ?? "").trim();
   if (/^(?:[^[\]{}",]|\[sudo\]).*\s|^`{3}/.test(line))
-    return sayOfOutput.words(sourceAt(start), line, /^\s*[[{]["{\s\]]/m.test(text));
+    return say.words(sourceAt(start), line, /^\s*[[{]["{\s\]]/m.test(text));
   const found = text.slice(offset, offset + 20).trim();
   const isClosed = /[\]}]$/.test(text.trimEnd());
-  return isClosed
-    ? sayOfOutput.damaged(sourceAt(offset), found)
-    : say.notJson(sourceAt(offset), `\`${found}\``);
+  return isClosed ? say.damaged(sourceAt(offset), found) : say.notJson(sourceAt(offset), `\`${found}\``);
 }

@@ -2,7 +2,7 @@ import type { z } from "zod";
 import { startOf } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
 import type { Counter } from "./limits.js";
-import { sayOfOutput } from "./output-messages.js";
+import { say } from "./messages.js";
 import { parseJsonList, type Reading, readText } from "./reading.js";
 
 /** One kind of output of a host: its JSON file, or its plain one where `ip -j` was not to be had. */
@@ -69,7 +69,7 @@ function openList<Raw>(
   if (plain === null || plain === "missing") return { file, batches: plain };
   // A host has routes and rules of the kernel's own: this is what a command leaves that has failed.
   if (plain.trim() === "" && (kind === "route" || kind === "rule")) {
-    reading.unmodelled.push(sayOfOutput.nothing(plainFile));
+    reading.unmodelled.push(say.nothing(plainFile));
     return { file: plainFile, batches: null };
   }
   return { file: plainFile, batches: parsePlain?.(reading, plainFile, plain) ?? null };

@@ -10,7 +10,7 @@ import {
   unreadConfigFile,
 } from "#model/index.js";
 import { type FileText, type FoundFiles, findFiles, nameOf, placesOf, withDropIns } from "./files.js";
-import { k3sIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { SERVER_KEYS } from "./server-keys.js";
 import { readSettings } from "./settings.js";
 import { readUnit, type UnitSettings } from "./unit.js";
@@ -27,7 +27,7 @@ export function readK3s(tree: ConfigurationTree, path: string): HostConfiguratio
   const { files, unit, unreadConfig, loadedFiles } = node;
   const first = files.yaml[0] ?? files.unit[0] ?? files.environment[0];
   if (first === undefined) {
-    const issue = k3sIssue("missing-file", { file: path, line: 1, column: 1 }, path);
+    const issue = say.missingFile({ file: path, line: 1, column: 1 }, path);
     return { ...emptyConfiguration(), issues: [issue] };
   }
   const settings = readSettings(files.yaml.map((file) => textOf(tree, file)));
@@ -42,7 +42,7 @@ export function readK3s(tree: ConfigurationTree, path: string): HostConfiguratio
   );
   const isServerFromEnvironment = defaults.some(({ key }) => key === "server");
   const k3s = withUnit(read.k3s, node, isServerFromEnvironment);
-  const missing = unreadConfig.map((file) => k3sIssue("config-not-read", file.source, file.path));
+  const missing = unreadConfig.map((file) => say.configNotRead(file.source, file.path));
   return {
     ...emptyConfiguration(),
     ipv6: read.ipv6,

@@ -1,14 +1,8 @@
 import { HARMLESS_K3S_FLAGS, isK3sFlag, type K3sValue } from "#formats/commands/index.js";
-import {
-  PROBLEM_CODES,
-  parseYaml,
-  resolveMergeKeys,
-  type YamlEntry,
-  type YamlTree,
-} from "#formats/yaml/index.js";
+import { parseYaml, resolveMergeKeys, type YamlEntry, type YamlTree } from "#formats/yaml/index.js";
 import { type Issue, K3S_DROP_IN, type Source } from "#model/index.js";
 import { type FileText, nameOf } from "./files.js";
-import { k3sIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** What a configuration file and its drop-ins say. */
 export interface FileSettings {
@@ -26,7 +20,8 @@ export function readSettings(texts: readonly FileText[]): FileSettings {
   for (const { file, text } of texts) {
     const { tree, problems } = parseYaml(text, file);
     for (const problem of problems) {
-      issues.push(k3sIssue(PROBLEM_CODES[problem.kind], problem.source, problem.message));
+      const issue = { syntax: say.yamlSyntax, size: say.yamlSize, duplicate: say.duplicateKey }[problem.kind];
+      issues.push(issue(problem.source, problem.message));
     }
     if (tree === null) continue;
     const merged = resolveMergeKeys(tree);
@@ -49,14 +44,14 @@ function overlayFile(
   issues: Issue[],
 ): ReadonlyMap<string, readonly K3sValue[]> {
   if (tree.kind !== "map") {
-    issues.push(k3sIssue("no-mapping", tree.source, tree.kind === "list" ? "a list" : `\`${tree.text}\``));
+    issues.push(say.noMapping(tree.source, tree.kind === "list" ? "a list" : `\`${tree.text}\``));
     return before;
   }
   const after = new Map(before);
   for (const entry of tree.entries) {
     const isAdded = entry.key.endsWith("+");
     const key = isAdded ? entry.key.slice(0, -1) : entry.key;
-    if (!isK3sFlag(key)) issues.push(k3sIssue("unknown-key", entry.source, key));
+    if (!isK3sFlag(key)) issues.push(say.unknownKey(entry.source, key));
     after.set(key, [...(isAdded ? (after.get(key) ?? []) : []), ...readValues(key, entry, issues)]);
   }
   return after;
@@ -68,7 +63,7 @@ function readValues(key: string, entry: YamlEntry, issues: Issue[]): readonly K3
     if (item.kind === "scalar")
       return item.text === "" ? [] : [{ key, value: item.text, source: item.source }];
     if (isK3sFlag(key) && !HARMLESS_K3S_FLAGS.has(key)) {
-      issues.push(k3sIssue("wrong-kind", item.source, key, item.kind === "map" ? "a mapping" : "a list"));
+      issues.push(say.wrongKind(item.source, key, item.kind === "map" ? "a mapping" : "a list"));
     }
     return [];
   });

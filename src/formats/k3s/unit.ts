@@ -15,7 +15,7 @@ import {
 } from "#model/index.js";
 import { environmentValues, opaqueVariables, readEnvironment } from "./environment.js";
 import type { FileText } from "./files.js";
-import { k3sIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** What a unit with its drop-ins and its environment says. */
 export interface UnitSettings extends Command {
@@ -54,9 +54,9 @@ export function readUnit(
   const command = line === undefined || line.value === "" ? NO_COMMAND : readCommand(line, words);
   const [first] = texts.unit;
   if (command === NO_COMMAND && first !== undefined && variables.size === 0)
-    issues.push(k3sIssue("no-command", { file: first.file, line: 1, column: 1 }, "no command"));
+    issues.push(say.noCommand({ file: first.file, line: 1, column: 1 }, "no command"));
   for (const { path, isOptional, source } of missing)
-    if (!isOptional) issues.push(k3sIssue("environment-not-read", source, path));
+    if (!isOptional) issues.push(say.environmentNotRead(source, path));
   return {
     ...command,
     environment: environmentValues(variables),
@@ -72,11 +72,9 @@ const MAX_MALFORMED = 100;
 function serviceEntries({ file, text }: FileText, issues: Issue[]): readonly UnitEntry[] {
   const { sections, malformed } = parseUnitFile(text, file);
   if (text.length > MAX_UNIT_LENGTH) {
-    issues.push(k3sIssue("text-too-long", { file, line: 1, column: 1 }, String(MAX_UNIT_LENGTH)));
+    issues.push(say.textTooLong({ file, line: 1, column: 1 }, MAX_UNIT_LENGTH));
   }
-  issues.push(
-    ...malformed.slice(0, MAX_MALFORMED).map((line) => k3sIssue("malformed-line", line.source, line.text)),
-  );
+  issues.push(...malformed.slice(0, MAX_MALFORMED).map((line) => say.malformedLine(line.source, line.text)));
   return sections.filter(({ name }) => name === "Service" || name === "").flatMap(({ entries }) => entries);
 }
 
@@ -87,7 +85,7 @@ function readCommand({ source }: UnitEntry, words: readonly K3sFlagWord[]): Comm
   return {
     ...NO_COMMAND,
     unread: [{ flag: null, why: `the unit starts \`${program}\``, source }],
-    issues: [k3sIssue("no-command", source, `\`${program}\``)],
+    issues: [say.noCommand(source, `\`${program}\``)],
   };
 }
 

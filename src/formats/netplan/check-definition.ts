@@ -14,6 +14,7 @@ import {
 } from "./fields.js";
 import { isWireguardKey } from "./grammar-tunnels.js";
 import { type Judge, NEWEST, OLDEST, report, reportFor } from "./judge.js";
+import { say } from "./messages.js";
 import { familyOf } from "./shapes.js";
 
 const REQUIRED: Partial<Record<DeviceKind, readonly string[]>> = {
@@ -31,7 +32,7 @@ export function labelOf({ kind, id }: Pick<Definition, "kind" | "id">): string {
 export function checkDefinition(definition: Definition, judge: Judge): void {
   const { kind, fields, source } = definition;
   const label = labelOf(definition);
-  const needs = (key: string): void => report(judge, "missing-key", source, key, label);
+  const needs = (key: string): void => report(judge, say.missingKey(source, key, label));
   for (const key of REQUIRED[kind] ?? []) if (!fields.has(key)) needs(key);
   if (fields.has("set-name") && !fields.has("match")) needs("match` for `set-name");
   if (kind === "wifis" && fieldsOf(fields, "access-points").size === 0) needs("access-points");
@@ -49,16 +50,16 @@ function checkConflicts(definition: Definition, judge: Judge): void {
   const { fields, source } = definition;
   const label = labelOf(definition);
   if (fields.has("ipv6-address-generation") && fields.has("ipv6-address-token"))
-    report(judge, "conflict", source, "`ipv6-address-generation` or `ipv6-address-token`", label, "both");
+    report(judge, say.conflict(source, "`ipv6-address-generation` or `ipv6-address-token`", label, "both"));
   for (const [, again] of fieldsOf(fields, "access-points").values()) {
     if (again !== undefined)
-      reportFor(judge, OLDEST, "conflict", again.source, "each access point once", label, "one twice");
+      reportFor(judge, OLDEST, say.conflict(again.source, "each access point once", label, "one twice"));
   }
   const wakes = new Set(textsOf(fields, "wakeonwlan").map(({ value }) => value.toLowerCase()));
   if (wakes.has("default") && wakes.size > 1)
-    report(judge, "conflict", source, "`default` alone in `wakeonwlan`", label, "more");
+    report(judge, say.conflict(source, "`default` alone in `wakeonwlan`", label, "more"));
   if (definition.renderer === "networkd" && fieldsOf(fields, "networkmanager").size > 0)
-    reportFor(judge, NEWEST, "not-rendered", source, "networkd", label, "`networkmanager`");
+    reportFor(judge, NEWEST, say.notRendered(source, "networkd", label, "`networkmanager`"));
 }
 
 /** One of the keys of a tunnel: a scalar stands for all three. */
@@ -74,7 +75,7 @@ function checkTunnel(definition: Definition, judge: Judge): void {
   const mode = textOf(definition.fields, "mode")?.value ?? "";
   for (const key of ["input", "output"].flatMap((which) => tunnelKeyOf(definition, which) ?? [])) {
     if (parseNumber(key.value) === null && parseIPv4(key.value) === null)
-      report(judge, "wrong-value", key.source, "a number or a dotted quad", "key", "another value");
+      report(judge, say.wrongValue(key.source, "a number or a dotted quad", "key", "another value"));
   }
   checkRange(definition, judge, "ttl", [0, 255]);
   if (mode === "vxlan") checkVxlan(definition, judge);
@@ -89,47 +90,47 @@ function checkRange(
 ): void {
   const found = numberOf(fields, key);
   if (found !== null && (found.value < least || found.value > most))
-    report(judge, "wrong-value", found.source, `a number of ${least} to ${most}`, key, `\`${found.value}\``);
+    report(judge, say.wrongValue(found.source, `a number of ${least} to ${most}`, key, `\`${found.value}\``));
 }
 
 function checkVxlan(definition: Definition, judge: Judge): void {
   const { fields, source } = definition;
-  if (!fields.has("id")) report(judge, "missing-key", source, "id", labelOf(definition));
+  if (!fields.has("id")) report(judge, say.missingKey(source, "id", labelOf(definition)));
   checkRange(definition, judge, "id", [1, 2 ** 24 - 1]);
   checkRange(definition, judge, "flow-label", [0, 2 ** 20 - 1]);
   const families = ["local", "remote"].map((key) => familyOf(textOf(fields, key)?.value ?? ""));
   if (families.includes(4) && families.includes(6))
-    report(judge, "mixed-families", source, labelOf(definition));
+    report(judge, say.mixedFamilies(source, labelOf(definition)));
 }
 
 function checkEnds(definition: Definition, judge: Judge, family: 4 | 6): void {
   const { fields, source } = definition;
   const label = labelOf(definition);
-  if (!fields.has("remote")) report(judge, "missing-key", source, "remote", label);
-  if (!fields.has("local")) reportFor(judge, OLDEST, "missing-key", source, "local", label);
+  if (!fields.has("remote")) report(judge, say.missingKey(source, "remote", label));
+  if (!fields.has("local")) reportFor(judge, OLDEST, say.missingKey(source, "local", label));
   for (const key of ["local", "remote"]) {
     const end = textOf(fields, key);
     if (end !== null && familyOf(end.value) === (family === 4 ? 6 : 4))
-      report(judge, "wrong-value", end.source, `an IPv${family} address`, key, `\`${end.value}\``);
+      report(judge, say.wrongValue(end.source, `an IPv${family} address`, key, `\`${end.value}\``));
   }
 }
 
 function checkWireguard(definition: Definition, judge: Judge): void {
   const label = labelOf(definition);
   const neededOnce = (source: Definition["source"], key: string): void =>
-    reportFor(judge, OLDEST, "missing-key", source, key, label);
+    reportFor(judge, OLDEST, say.missingKey(source, key, label));
   const key = tunnelKeyOf(definition, "private");
   if (key === null && definition.renderer === "networkd")
-    report(judge, "missing-key", definition.source, "key", label);
+    report(judge, say.missingKey(definition.source, "key", label));
   else if (key === null) neededOnce(definition.source, "key");
   else if (!key.value.startsWith("/") && !isWireguardKey(key.value))
-    report(judge, "wrong-value", key.source, "a key of WireGuard or a path", "key", "another value");
+    report(judge, say.wrongValue(key.source, "a key of WireGuard or a path", "key", "another value"));
   const peers = itemsOf(definition.fields, "peers");
   if (peers.length === 0) neededOnce(definition.source, "peers");
   for (const item of peers) {
     const peer = joinFields([item]);
     if (!fieldsOf(peer, "keys").has("public"))
-      report(judge, "missing-key", item.source, "keys.public", label);
+      report(judge, say.missingKey(item.source, "keys.public", label));
     if (itemsOf(peer, "allowed-ips").length === 0) neededOnce(item.source, "allowed-ips");
   }
 }

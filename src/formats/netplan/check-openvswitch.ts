@@ -4,6 +4,7 @@ import type { Definitions } from "./definitions.js";
 import type { Definition } from "./document.js";
 import { type Fields, fieldsOf, itemsOf, scalarsIn, textOf, textsOf } from "./fields.js";
 import { type Judge, report } from "./judge.js";
+import { say } from "./messages.js";
 
 /** Reports what netplan cannot write for Open vSwitch; openvswitch.c. */
 export function checkOpenVswitch(definitions: readonly Definition[], all: Definitions): void {
@@ -13,7 +14,7 @@ export function checkOpenVswitch(definitions: readonly Definition[], all: Defini
       .filter(({ kind }) => kind === "bridges" || kind === "bonds")
       .flatMap(({ fields }) => textsOf(fields, "interfaces").map(({ value }) => value)),
   );
-  for (const [id, source] of patchPorts) if (!ports.has(id)) report(judge, "no-switch", source, id);
+  for (const [id, source] of patchPorts) if (!ports.has(id)) report(judge, say.noSwitch(source, id));
   checkPeers(all);
   checkTags(all.openVswitch, judge);
   for (const definition of definitions) {
@@ -25,7 +26,7 @@ export function checkOpenVswitch(definitions: readonly Definition[], all: Defini
     else if (kind !== "vlans" && fields.has("openvswitch") && own.size === 0)
       refuse(judge, definition, "a bridge, a bond or a VLAN", "another link");
     else if (hasTags && !ports.has(id) && !isOnBridge(definition, all))
-      report(judge, "no-switch", source, id);
+      report(judge, say.noSwitch(source, id));
   }
 }
 
@@ -35,7 +36,7 @@ function checkTags(settings: Fields, judge: Judge): boolean {
   for (const [name, nodes] of tags) {
     const [first, ...later] = nodes.flatMap(scalarsIn);
     const other = later.find(({ value }) => value !== first?.value);
-    if (other !== undefined) report(judge, "conflict", other.source, "one value", name, "two");
+    if (other !== undefined) report(judge, say.conflict(other.source, "one value", name, "two"));
   }
   return tags.length > 0;
 }
@@ -50,7 +51,7 @@ function checkPeers({ judge, openVswitch }: Definitions): void {
   const peerOf = new Map<string, string>();
   const join = ({ value: id, source }: Placed<string>, { value: peer }: Placed<string>): void => {
     const before = peerOf.get(id) ?? peer;
-    if (before !== peer) report(judge, "conflict", source, "one peer", id, `\`${before}\` and \`${peer}\``);
+    if (before !== peer) report(judge, say.conflict(source, "one peer", id, `\`${before}\` and \`${peer}\``));
     peerOf.set(id, before);
   };
   for (const [one, other] of itemsOf(openVswitch, "ports").map(scalarsIn)) {
@@ -66,7 +67,7 @@ function checkControllers({ fields }: Definition, { judge, openVswitch }: Defini
   if (secure === undefined) return;
   for (const key of ["ca-cert", "certificate", "private-key"])
     if (!fieldsOf(openVswitch, "ssl").has(key))
-      report(judge, "missing-key", secure.source, key, "openvswitch.ssl");
+      report(judge, say.missingKey(secure.source, key, "openvswitch.ssl"));
 }
 
 /** A bond is handed to Open vSwitch by its key, by one of its modes, or by a patch port. */
@@ -76,12 +77,12 @@ function checkBond(bond: Definition, isPort: boolean, { judge, patchPorts }: Def
   const members = new Set(textsOf(fields, "interfaces").map(({ value }) => value));
   const hasOwnMode = mode === "balance-tcp" || mode === "balance-slb";
   if (!fields.has("openvswitch") && !hasOwnMode && ![...members].some((port) => patchPorts.has(port))) return;
-  if (!isPort) report(judge, "no-switch", source, id);
+  if (!isPort) report(judge, say.noSwitch(source, id));
   if (members.size < 2) refuse(judge, bond, "at least two `interfaces`", "fewer");
   if (mode !== null && mode !== "active-backup" && !hasOwnMode)
     refuse(judge, bond, "`active-backup`, `balance-tcp` or `balance-slb`", `\`${mode}\``);
 }
 
 function refuse(judge: Judge, definition: Definition, expected: string, found: string): void {
-  report(judge, "not-switched", definition.source, expected, labelOf(definition), found);
+  report(judge, say.notSwitched(definition.source, expected, labelOf(definition), found));
 }

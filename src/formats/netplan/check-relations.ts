@@ -12,6 +12,7 @@ import {
   textsOf,
 } from "./fields.js";
 import { type Judge, OLDEST, report, reportFor } from "./judge.js";
+import { say } from "./messages.js";
 
 /** Reports definitions that contradict each other. */
 export function checkRelations(definitions: readonly Definition[], judge: Judge): void {
@@ -35,7 +36,7 @@ function checkMasters(masters: readonly Definition[], judge: Judge): void {
   for (const { id, fields } of masters) {
     for (const { value: port, source } of textsOf(fields, "interfaces")) {
       const before = masterOf.get(port) ?? id;
-      if (before !== id) report(judge, "two-masters", source, port, before, id);
+      if (before !== id) report(judge, say.twoMasters(source, port, before, id));
       masterOf.set(port, before);
     }
   }
@@ -47,7 +48,7 @@ function checkPrimary(definition: Definition, judge: Judge): void {
   );
   const other = later.find(({ value }) => value !== first?.value);
   if (other !== undefined)
-    report(judge, "conflict", other.source, "one `primary`", labelOf(definition), "two");
+    report(judge, say.conflict(other.source, "one `primary`", labelOf(definition), "two"));
 }
 
 /** What a bridge says of one port cannot be said again. */
@@ -55,7 +56,7 @@ function checkPortSetting(definitions: readonly Definition[], setting: string, j
   const said = new Set<string>();
   const maps = definitions.flatMap(({ fields }) => fieldsOf(fields, "parameters").get(setting) ?? []);
   for (const { key, source, value } of maps.flatMap(entriesOf)) {
-    if (said.has(key)) report(judge, "conflict", source, `one \`${setting}\``, key, "two");
+    if (said.has(key)) report(judge, say.conflict(source, `one \`${setting}\``, key, "two"));
     if (Number(scalarsIn(value)[0]?.value) > 0) said.add(key);
   }
 }
@@ -67,12 +68,12 @@ function checkPairs(definitions: readonly Definition[], judge: Judge): void {
   for (const definition of definitions.filter(({ kind }) => kind === "virtual-ethernets")) {
     const { id, fields, source } = definition;
     const peer = textOf(fields, "peer");
-    if (peer === null && !peerOf.has(id)) report(judge, "missing-key", source, "peer", labelOf(definition));
+    if (peer === null && !peerOf.has(id)) report(judge, say.missingKey(source, "peer", labelOf(definition)));
     if (peer === null) continue;
     const isEnd = peer.value !== id && (byId.get(peer.value) ?? definition).kind === definition.kind;
     const isFree = (peerOf.get(peer.value) ?? id) === id && (peerOf.get(id) ?? peer.value) === peer.value;
     if (!isEnd || !isFree)
-      report(judge, "wrong-value", peer.source, "the other end of this pair", "peer", `\`${peer.value}\``);
+      report(judge, say.wrongValue(peer.source, "the other end of this pair", "peer", `\`${peer.value}\``));
     peerOf.set(id, peer.value).set(peer.value, id);
   }
 }
@@ -84,9 +85,9 @@ function checkFunctions(definitions: readonly Definition[], judge: Judge): void 
   for (const definition of ethernets) {
     const { id, fields, source } = definition;
     if (physical.has(id) || fields.has("virtual-function-count")) continue;
-    const mistake = ["missing-key", source, "virtual-function-count", labelOf(definition)] as const;
-    if (fields.has("embedded-switch-mode")) reportFor(judge, OLDEST, ...mistake);
-    else if (booleanOf(fields, "delay-virtual-functions-rebind") === true) report(judge, ...mistake);
+    const mistake = say.missingKey(source, "virtual-function-count", labelOf(definition));
+    if (fields.has("embedded-switch-mode")) reportFor(judge, OLDEST, mistake);
+    else if (booleanOf(fields, "delay-virtual-functions-rebind") === true) report(judge, mistake);
   }
 }
 
@@ -94,11 +95,11 @@ function checkFunctions(definitions: readonly Definition[], judge: Judge): void 
 function checkTables(definition: Definition, judge: Judge): void {
   const { fields, source } = definition;
   if (fields.has("routes") && itemsOf(fields, "routing-policy").length === 0)
-    reportFor(judge, OLDEST, "missing-key", source, "routing-policy", labelOf(definition));
+    reportFor(judge, OLDEST, say.missingKey(source, "routing-policy", labelOf(definition)));
   const own = numberOf(fields, "table")?.value;
   for (const item of [...itemsOf(fields, "routes"), ...itemsOf(fields, "routing-policy")]) {
     const table = numberOf(joinFields([item]), "table");
     if (table !== null && table.value !== 0 && table.value !== own)
-      report(judge, "wrong-value", table.source, `the VRF's own \`${own}\``, "table", `\`${table.value}\``);
+      report(judge, say.wrongValue(table.source, `the VRF's own \`${own}\``, "table", `\`${table.value}\``));
   }
 }

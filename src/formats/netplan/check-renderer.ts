@@ -13,6 +13,7 @@ import {
 import { DHCP_SWITCHES } from "./grammar.js";
 import { isWireguardKey } from "./grammar-tunnels.js";
 import { type Judge, OLDEST, report, reportFor } from "./judge.js";
+import { say } from "./messages.js";
 
 /** What a renderer cannot do, in words; null where the definition does not ask for it. */
 type Limit = (definition: Definition) => string | null;
@@ -23,20 +24,20 @@ export function checkRenderer(definition: Definition, judge: Judge): void {
   const label = labelOf(definition);
   for (const limit of LIMITS[renderer]) {
     const found = limit(definition);
-    if (found !== null) report(judge, "not-rendered", source, renderer, label, found);
+    if (found !== null) report(judge, say.notRendered(source, renderer, label, found));
   }
   for (const point of accessPointsOf(definition)) checkChannel(point, judge);
   const mode = textOf(fields, "mode")?.value ?? "";
   if (renderer !== "networkd" && mode.endsWith("gretap"))
-    reportFor(judge, OLDEST, "not-rendered", source, renderer, label, `\`mode: ${mode}\``);
+    reportFor(judge, OLDEST, say.notRendered(source, renderer, label, `\`mode: ${mode}\``));
   if (renderer !== "networkd") return;
   if (textOf(fields, "ipv6-address-generation")?.value === "stable-privacy")
-    reportFor(judge, { before: "1.1" }, "not-rendered", source, renderer, label, "`stable-privacy`");
+    reportFor(judge, { before: "1.1" }, say.notRendered(source, renderer, label, "`stable-privacy`"));
   if (booleanOf(fields, "dhcp4") === true && booleanOf(fields, "dhcp6") === true)
     checkOverrides(definition, judge);
   for (const point of accessPointsOf(definition)) checkPassphrase(point, judge);
   for (const route of itemsOf(fields, "routes"))
-    if (lacksFamily(joinFields([route]))) report(judge, "default-without-family", route.source);
+    if (lacksFamily(joinFields([route]))) report(judge, say.defaultWithoutFamily(route.source));
 }
 
 /** `default` takes its family from another address of the route. Without one the generator aborts, or gives NetworkManager no route. */
@@ -120,7 +121,7 @@ function checkOverrides(definition: Definition, judge: Judge): void {
   ];
   for (const key of differing) {
     const source = (textOf(four, key) ?? textOf(six, key) ?? definition).source;
-    report(judge, "overrides-differ", source, key, labelOf(definition));
+    report(judge, say.overridesDiffer(source, key, labelOf(definition)));
   }
 }
 
@@ -137,11 +138,7 @@ function checkChannel(point: Fields, judge: Judge): void {
   if (band.startsWith("5") ? !CHANNELS_OF_5_GHZ.includes(channel.value) : channel.value > 14)
     report(
       judge,
-      "wrong-value",
-      channel.source,
-      `a channel of \`${band}\``,
-      "channel",
-      `\`${channel.value}\``,
+      say.wrongValue(channel.source, `a channel of \`${band}\``, "channel", `\`${channel.value}\``),
     );
 }
 
@@ -154,10 +151,6 @@ function checkPassphrase(point: Fields, judge: Judge): void {
   if (bytes < 8 || bytes > 63)
     report(
       judge,
-      "wrong-value",
-      phrase.source,
-      "8 to 63 characters or 64 hex digits",
-      "password",
-      "another length",
+      say.wrongValue(phrase.source, "8 to 63 characters or 64 hex digits", "password", "another length"),
     );
 }

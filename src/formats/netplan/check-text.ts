@@ -1,15 +1,16 @@
 import { Lexer } from "yaml";
 import type { Source } from "#model/index.js";
 import { type Judge, report } from "./judge.js";
+import { say } from "./messages.js";
 
 /** Reports what libyaml refuses and YAML 1.2 takes: other encodings and control characters even in comments, and tabs. */
 export function checkText(text: string, file: string, judge: Judge): void {
   const foreign = text.indexOf("\ufffd");
   const control = text.search(/(?![\t\n\r\u0085])\p{Cc}/u);
   const tab = text.includes("\t") ? findTab(text) : -1;
-  if (foreign >= 0) report(judge, "not-utf-8", sourceAt(text, file, foreign));
-  else if (control >= 0) report(judge, "control-character", sourceAt(text, file, control));
-  else if (tab >= 0) report(judge, "tab", sourceAt(text, file, tab));
+  if (foreign >= 0) report(judge, say.notUtf8(sourceAt(text, file, foreign)));
+  else if (control >= 0) report(judge, say.controlCharacter(sourceAt(text, file, control)));
+  else if (tab >= 0) report(judge, say.tab(sourceAt(text, file, tab)));
 }
 
 /** Whether the text has nothing but the mark of a document's start, which netplan takes for a scalar. */

@@ -11,7 +11,7 @@ import {
 import { labelOf } from "./check-definition.js";
 import type { NetplanDevice } from "./document.js";
 import { booleanOf, fieldsOf, nodeOf } from "./fields.js";
-import { netplanIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { Names } from "./names.js";
 import { findMasters } from "./ports.js";
 import { type Surroundings, writeProfiles } from "./write-profile.js";
@@ -84,14 +84,11 @@ function reportUnwritten(
   const isMetricOpen =
     metric !== null && isRecent === null && addresses.length > 0 && !booleanOf(fields, "dhcp4");
   const ofRules = rules.flatMap(({ priority, source }) => {
-    if (priority === null) return netplanIssue("rule-not-written", source, "without `priority`");
-    if (isRecent === false) return netplanIssue("rule-not-written", source, `before netplan ${WITH_RULES}`);
-    return isRecent === null ? netplanIssue("needs-version", source, "routing-policy") : [];
+    if (priority === null) return say.ruleNotWritten(source, "without `priority`");
+    if (isRecent === false) return say.ruleNotWritten(source, `before netplan ${WITH_RULES}`);
+    return isRecent === null ? say.needsVersion(source, "routing-policy") : [];
   });
-  return [
-    ...ofRules,
-    ...(isMetricOpen ? [netplanIssue("needs-version", metric.source, "route-metric")] : []),
-  ];
+  return [...ofRules, ...(isMetricOpen ? [say.needsVersion(metric.source, "route-metric")] : [])];
 }
 
 /** Each daemon sets up its own links alone. */
@@ -102,6 +99,6 @@ function reportMixed(devices: readonly NetplanDevice[]): readonly Issue[] {
     const lower = "lower" in own && own.lower !== null && renderer === "networkd" ? [own.lower] : [];
     return [...ports, ...lower]
       .filter(({ value }) => (renderers.get(value) ?? renderer) !== renderer)
-      .map(({ value, source }) => netplanIssue("renderer", source, labelOf(device), value));
+      .map(({ value, source }) => say.renderer(source, labelOf(device), value));
   });
 }

@@ -28,7 +28,7 @@ import { convertManaged } from "./convert-managed.js";
 import type { NetplanDevice, NetplanDocument, NetplanRule } from "./document.js";
 import { booleanOf, type Fields, nodeOf, scalarsIn } from "./fields.js";
 import { isInHardware, isWired, reportGaps, reportKeyfiles } from "./gaps.js";
-import { netplanIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { isHardware, type Names, nameDevices } from "./names.js";
 import { findMasters, type Master } from "./ports.js";
 
@@ -61,7 +61,7 @@ export function convertNetplan(document: NetplanDocument, host: HostFacts | unde
     sysctls: [],
   });
   const createdWith = new Map(devices.map(({ id, mtu }) => [id, mtu?.value]));
-  const ofBridges = followPorts(declared, { createdWith, say: netplanIssue });
+  const ofBridges = followPorts(declared, { createdWith, issue: say.bridgeMtu });
   const own = {
     ...emptyConfiguration(),
     steps: [...steps, ...ofBridges.steps],

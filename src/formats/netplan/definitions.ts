@@ -6,6 +6,7 @@ import { DEVICE_KINDS, type Definition, type DeviceKind, type Renderer } from ".
 import { addFields, entriesOf, fieldsOf, itemsOf, joinFields, scalarsIn, textOf } from "./fields.js";
 import { VXLAN_KEYS } from "./grammar-tunnels.js";
 import { type Judge, OLDEST, report, reportFor } from "./judge.js";
+import { say } from "./messages.js";
 
 /** What the files have said so far. */
 export interface Definitions {
@@ -59,8 +60,8 @@ function reportMissing(all: Definitions, pass: Pass): void {
   for (const [id, { source, by }] of pass.missing) {
     if (all.patchPorts.has(id)) continue;
     const isOptional = ["vlans", "virtual-ethernets"].includes(by.kind) && rendererOf(all, by) !== "networkd";
-    if (isOptional) reportFor(all.judge, OLDEST, "undefined-interface", source, id, id);
-    else report(all.judge, "undefined-interface", source, id, id);
+    if (isOptional) reportFor(all.judge, OLDEST, say.undefinedInterface(source, id));
+    else report(all.judge, say.undefinedInterface(source, id));
   }
 }
 
@@ -81,7 +82,7 @@ function addSection(all: Definitions, pass: Pass, kind: DeviceKind, section: Yam
     all.byId.set(id, own);
     pass.missing.delete(id);
     if (own.kind === kind) addPart(all, pass, own, entry);
-    else report(all.judge, "conflict", source, "one kind of link", id, `\`${own.kind}\` and \`${kind}\``);
+    else report(all.judge, say.conflict(source, "one kind of link", id, `\`${own.kind}\` and \`${kind}\``));
   }
 }
 
@@ -107,7 +108,7 @@ function checkGateway(
 ): void {
   if (earlier === null || later === null || earlier.value === later.value) return;
   const found = `\`${earlier.value}\` and \`${later.value}\``;
-  reportFor(judge, { before: "1.0.1" }, "conflict", later.source, "one value", key, found);
+  reportFor(judge, { before: "1.0.1" }, say.conflict(later.source, "one value", key, found));
 }
 
 function idsNamedIn(part: YamlTree): readonly Placed<string>[] {

@@ -2,7 +2,7 @@ import type { HostFacts, Issue, LinkType } from "#model/index.js";
 import { labelOf } from "./check-definition.js";
 import type { NetplanDevice, NetplanDocument } from "./document.js";
 import { textOf } from "./fields.js";
-import { netplanIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Whether a VLAN is a filter of an SR-IOV card, and no link. */
 export function isInHardware({ fields }: NetplanDevice): boolean {
@@ -23,16 +23,13 @@ export function reportGaps(
     const { own, id, source } = device;
     const label = labelOf(device);
     if (created?.kind !== "other") return [];
-    if (own.kind === "veth" && own.peer !== "")
-      return [local(netplanIssue("virtual-ethernet", source, id, own.peer))];
-    if (own.kind === "tunnel") return [local(netplanIssue("tunnel", source, own.mode, label, own.ends))];
+    if (own.kind === "veth" && own.peer !== "") return [local(say.virtualEthernet(source, id, own.peer))];
+    if (own.kind === "tunnel") return [local(say.tunnel(source, own.mode, label, own.ends))];
     return [];
   });
   const filters = devices
     .filter(isInHardware)
-    .map(({ id, source, fields }) =>
-      netplanIssue("hardware-vlan", source, id, textOf(fields, "link")?.value ?? ""),
-    );
+    .map(({ id, source, fields }) => say.hardwareVlan(source, id, textOf(fields, "link")?.value ?? ""));
   return [...unfollowed, ...filters];
 }
 
@@ -49,5 +46,5 @@ export function reportKeyfiles(
 ): readonly Issue[] {
   if (host === undefined || devices.length > 0 || renderer?.value !== "NetworkManager") return [];
   const entries = (host.entries ?? []).filter(({ dialect }) => OF_LINKS.has(dialect));
-  return entries.length > 1 ? [] : [netplanIssue("no-profiles", renderer.source)];
+  return entries.length > 1 ? [] : [say.noProfiles(renderer.source)];
 }

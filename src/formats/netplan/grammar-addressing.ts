@@ -1,6 +1,7 @@
 import type { YamlTree } from "#formats/yaml/index.js";
 import { entriesOf, type Fields, joinFields, textOf } from "./fields.js";
 import { report } from "./judge.js";
+import { say } from "./messages.js";
 import {
   type At,
   anyCase,
@@ -77,8 +78,8 @@ export const ROUTES = listOf((node, at) => {
   const route = joinFields([node]);
   const said = (key: string): string | undefined => textOf(route, key)?.value.toLowerCase();
   const isGlobal = (said("type") ?? "unicast") === "unicast" && said("scope") === "global";
-  if (!route.has("to")) report(at.judge, "missing-key", node.source, "to", "routes");
-  else if (isGlobal && !route.has("via")) report(at.judge, "missing-key", node.source, "via", "routes");
+  if (!route.has("to")) report(at.judge, say.missingKey(node.source, "to", "routes"));
+  else if (isGlobal && !route.has("via")) report(at.judge, say.missingKey(node.source, "via", "routes"));
   checkFamilies(route, node, at);
 });
 
@@ -93,12 +94,12 @@ export const RULES = listOf((node, at) => {
   RULE_KEYS(node, at);
   const rule = joinFields([node]);
   if (node.kind === "map" && !rule.has("from") && !rule.has("to"))
-    report(at.judge, "missing-key", node.source, "from` or `to", "routing-policy");
+    report(at.judge, say.missingKey(node.source, "from` or `to", "routing-policy"));
   checkFamilies(rule, node, at);
 });
 
 function checkFamilies(fields: Fields, node: YamlTree, at: At): void {
   const families = ["to", "via", "from"].map((key) => familyOfNetwork(textOf(fields, key)?.value ?? ""));
   if (families.includes(4) && families.includes(6))
-    report(at.judge, "mixed-families", node.source, at.path.join("."));
+    report(at.judge, say.mixedFamilies(node.source, at.path.join(".")));
 }

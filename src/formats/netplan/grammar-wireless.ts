@@ -1,5 +1,6 @@
 import { entriesOf } from "./fields.js";
 import { report } from "./judge.js";
+import { say } from "./messages.js";
 import {
   BOOLEAN,
   dictionaryOf,
@@ -52,7 +53,7 @@ export const WIFI_KEYS: Keys = {
   "access-points": secret((node, at) => {
     ACCESS_POINTS(node, at);
     if (node.kind === "map" && entriesOf(node).length > node.entries.length)
-      report(at.judge, "conflict", node.source, "each access point once", at.path.join("."), "one twice");
+      report(at.judge, say.conflict(node.source, "each access point once", at.path.join("."), "one twice"));
   }),
   auth: AUTHENTICATION,
   "regulatory-domain": since("0.105", TEXT),

@@ -8,7 +8,7 @@ import { OPEN_VSWITCH } from "./grammar-openvswitch.js";
 import { TUNNEL_KEYS } from "./grammar-tunnels.js";
 import { AUTHENTICATION, MODEM_KEYS, NETWORK_MANAGER, WIFI_KEYS } from "./grammar-wireless.js";
 import { type Judge, report, reportFor } from "./judge.js";
-import { describeTree } from "./messages.js";
+import { describeTree, say } from "./messages.js";
 import {
   anyCase,
   BOOLEAN,
@@ -38,13 +38,13 @@ import {
 /** Reports each key and value of one file that netplan refuses by itself: the tables of handlers in its parse.c. */
 export function checkGrammar(tree: YamlTree, judge: Judge): void {
   const keys = entriesOf(tree).map(({ key }) => key);
-  if (tree.kind !== "map") report(judge, "no-network", tree.source, describeTree(tree));
+  if (tree.kind !== "map") report(judge, say.noNetwork(tree.source, describeTree(tree)));
   else if (keys.length > 0 && !keys.includes("network"))
-    report(judge, "no-network", tree.source, `the keys ${quoted(keys)}`);
+    report(judge, say.noNetwork(tree.source, `the keys ${quoted(keys)}`));
   for (const { key, source, value } of keys.includes("network") ? entriesOf(tree) : []) {
     if (key === "network") NETWORK(value, { judge, path: [], isSecret: false });
-    else if (key.includes("\u00a0")) report(judge, "no-break-space", source);
-    else report(judge, "outside-network", source, key);
+    else if (key.includes("\u00a0")) report(judge, say.noBreakSpace(source));
+    else report(judge, say.outsideNetwork(source, key));
   }
 }
 
@@ -137,8 +137,8 @@ const BRIDGE_PARAMETERS = mapOf({
 const LACP_RATE: Shape = (node, at) => {
   TEXT(node, at);
   if (node.kind !== "scalar" || node.text === "slow" || node.text === "fast") return;
-  const values = ["`slow` or `fast`", "lacp-rate", describeTree(node)];
-  reportFor(at.judge, { since: "0.107" }, "wrong-value", node.source, ...values);
+  const issue = say.wrongValue(node.source, "`slow` or `fast`", "lacp-rate", describeTree(node));
+  reportFor(at.judge, { since: "0.107" }, issue);
 };
 
 const BOND_PARAMETERS = mapOf({
@@ -165,8 +165,8 @@ function section(keys: Keys): Shape {
   const definition = mapOf({ ...ANY_LINK, ...ROUTING, ...keys });
   return eachEntry(({ key, source, value }, at) => {
     if (key === "renderer") return RENDERER(value, below(at, key));
-    if (key.includes("\u00a0")) report(at.judge, "no-break-space", source);
-    else if (!/^[!-~]+$/.test(key) || isPattern(key)) report(at.judge, "wrong-id", source, key);
+    if (key.includes("\u00a0")) report(at.judge, say.noBreakSpace(source));
+    else if (!/^[!-~]+$/.test(key) || isPattern(key)) report(at.judge, say.wrongId(source, key));
     definition(value, below(at, key));
   });
 }

@@ -1,6 +1,6 @@
 import { MAX_ISSUES } from "#formats/reading/index.js";
-import { formatSource, type HostFacts, type Issue, isAtLeast, type Source } from "#model/index.js";
-import { type NetplanIssueCode, netplanIssue, ofSomeVersions } from "./messages.js";
+import { formatSource, type HostFacts, type Issue, isAtLeast } from "#model/index.js";
+import { ofSomeVersions } from "./messages.js";
 
 /** What netplan would say of the files of one host; with one error it refuses them all. */
 export interface Judge {
@@ -10,17 +10,14 @@ export interface Judge {
   isRefused: boolean;
 }
 
-/** A mistake: its code, its place, and the values of its message. */
-export type Mistake = readonly [code: NetplanIssueCode, source: Source, ...values: string[]];
-
 /** For what Debian's 0.106 and 1.1.2 decide differently, at an unknown version between them: those get the benefit of the doubt. */
 export const OLDEST = { before: "0.106.1" };
 export const NEWEST = { since: "1.1.2" };
 
 /** Notes an issue; an error refuses the files. */
-export function report(judge: Judge, ...mistake: Mistake): void {
+export function report(judge: Judge, issue: Issue): void {
   if (judge.isRefused && judge.issues.size > MAX_ISSUES) return;
-  note(judge, netplanIssue(...mistake));
+  note(judge, issue);
 }
 
 /**
@@ -30,12 +27,12 @@ export function report(judge: Judge, ...mistake: Mistake): void {
 export function reportFor(
   judge: Judge,
   versions: { readonly before: string } | { readonly since: string },
-  ...mistake: Mistake
+  issue: Issue,
 ): void {
   const isOfOld = "before" in versions;
   const isNew = isAtLeast(judge.host, "netplan", isOfOld ? versions.before : versions.since);
-  if (isNew === null) note(judge, ofSomeVersions(netplanIssue(...mistake), versions));
-  else if (isNew !== isOfOld) report(judge, ...mistake);
+  if (isNew === null) note(judge, ofSomeVersions(issue, versions));
+  else if (isNew !== isOfOld) report(judge, issue);
 }
 
 function note(judge: Judge, issue: Issue): void {

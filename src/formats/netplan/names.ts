@@ -2,7 +2,7 @@ import { isPattern, matchesGlob, matchPorts } from "#formats/reading/index.js";
 import { type HostFacts, type Issue, type KnownPort, type LinkName, linkName } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
 import type { NetplanDevice, NetplanMatch } from "./document.js";
-import { netplanIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** The links that each definition is for, by its id, as the fleet calls them; none where it has no effect. */
 export type Names = ReadonlyMap<string, readonly LinkName[]>;
@@ -63,7 +63,7 @@ function saidName({ id, match, setName }: NetplanDevice): string | null {
 }
 
 function isShort({ value, source }: NonNullable<NetplanDevice["setName"]>, issues: Issue[]): boolean {
-  if (value.length > LONGEST_NAME) issues.push(netplanIssue("name-too-long", source, value));
+  if (value.length > LONGEST_NAME) issues.push(say.nameTooLong(source, value));
   return value.length <= LONGEST_NAME;
 }
 
@@ -94,7 +94,7 @@ function renamePorts(
     const [old, ...more] = [...sure, ...open.filter((name) => name === match.name)];
     if (old === undefined || more.length > 0 || newNames.has(old)) continue;
     newNames.set(old, linkName(setName.value));
-    issues.push(netplanIssue("renamed", setName.source, setName.value, old));
+    issues.push(say.renamed(setName.source, setName.value, old));
   }
   const rename = (port: KnownPort): KnownPort => ({ ...port, name: newNames.get(port.name) ?? port.name });
   return {
@@ -115,7 +115,7 @@ function findLinks(device: NetplanDevice, naming: Naming): readonly LinkName[] {
   if (free.length > 0 && !isAll) return guess({ ...device, match }, { sure, free }, naming);
   if (sure.length > 0) return sure;
   if ((naming.host?.ports ?? []).length === 0) return guess({ ...device, match }, { sure, free }, naming);
-  naming.issues.push(netplanIssue("no-such-link", match.source, device.id));
+  naming.issues.push(say.noSuchLink(match.source, device.id));
   return [];
 }
 
@@ -130,7 +130,7 @@ function findNamed(
 ): readonly LinkName[] {
   if (fitting.length > 0) return [name];
   if (naming.host?.ports.some((port) => port.name === name)) {
-    naming.issues.push(netplanIssue("no-such-link", device.match.source, device.id));
+    naming.issues.push(say.noSuchLink(device.match.source, device.id));
     return [];
   }
   const { sure, open } =
@@ -152,7 +152,7 @@ function guess(
   ];
   const by =
     match.mac !== null ? "its Ethernet address" : match.drivers.length > 0 ? "its driver" : "a name pattern";
-  issues.push(netplanIssue("unknown-link-name", match.source, id, by, likeliest));
+  issues.push(say.unknownLinkName(match.source, id, by, likeliest));
   return sure.length > 0 ? sure : [likeliest];
 }
 
@@ -160,7 +160,7 @@ function take(device: NetplanDevice, links: readonly LinkName[], naming: Naming)
   return links.flatMap((link) => {
     const first = naming.takenBy.get(link);
     const isContest = first !== undefined && first.renderer === "networkd" && device.renderer === "networkd";
-    if (isContest) naming.issues.push(netplanIssue("shadowed", device.source, link, first.id, device.id));
+    if (isContest) naming.issues.push(say.shadowed(device.source, link, first.id, device.id));
     else naming.takenBy.set(link, device);
     return isContest ? [] : [naming.oldNames.get(link) ?? link];
   });
@@ -174,5 +174,5 @@ function reportMadeLinks(device: NetplanDevice, made: readonly NetplanDevice[], 
     (other) => fileOf(device) < fileOf(other) && matchesGlob(match.name ?? "*", other.id),
   );
   if (caught !== undefined && renderer === "networkd")
-    issues.push(netplanIssue("pattern-takes-link", match.source, device.id, caught.id));
+    issues.push(say.patternTakesLink(match.source, device.id, caught.id));
 }

@@ -4,7 +4,7 @@ import type { YamlTree } from "#formats/yaml/index.js";
 import { type Issue, readIpv6Address, type Source } from "#model/index.js";
 import { parseCidr } from "#model/ip/index.js";
 import { entriesOf, type Fields, joinFields, textOf } from "./fields.js";
-import { netplanIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Where a definition's facts beside IPv4 go. */
 export interface Beside {
@@ -58,12 +58,9 @@ function parseAddress(
   }
   const cidr = parseCidr(text);
   const label = options === null ? null : textOf(options, "label");
-  if (cidr === null)
-    issues.push(netplanIssue("ignored-value", source, "a length of 1 to 32", text, "address"));
+  if (cidr === null) issues.push(say.ignoredValue(source, "a length of 1 to 32", text, "address"));
   else if (label !== null && label.value.length > 15)
-    issues.push(
-      netplanIssue("ignored-value", label.source, "a label of at most 15 characters", label.value, "address"),
-    );
+    issues.push(say.ignoredValue(label.source, "a label of at most 15 characters", label.value, "address"));
   else return [{ ip: cidr.address, length: cidr.length, source }];
   return [];
 }

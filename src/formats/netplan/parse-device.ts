@@ -15,7 +15,7 @@ import {
   textOf,
   textsOf,
 } from "./fields.js";
-import { netplanIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { parseAddresses } from "./parse-address.js";
 import { parseOwn } from "./parse-own.js";
 import { parseRoutes, parseRule } from "./parse-route.js";
@@ -92,7 +92,7 @@ function parseGateway(fields: Fields, issues: Issue[]): readonly DeclaredRoute[]
   const gateway = parsedOf(fields, "gateway4", parseIPv4);
   if (gateway === null) return [];
   const written = formatIPv4(gateway.value);
-  issues.push(netplanIssue("gateway4-deprecated", gateway.source, written, written));
+  issues.push(say.gateway4Deprecated(gateway.source, written));
   const via = isZeroIPv4(gateway.value) ? null : gateway.value;
   return [{ destination: DEFAULT_PREFIX, gateway: via, source: gateway.source }];
 }

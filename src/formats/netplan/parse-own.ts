@@ -4,15 +4,13 @@ import { parseIPv4 } from "#model/ip/index.js";
 import { labelOf } from "./check-definition.js";
 import type { Definition, DeviceOwn } from "./document.js";
 import { booleanOf, fieldsOf, nodeOf, numberOf, parsedOf, textOf } from "./fields.js";
-import { netplanIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Reads the keys that only this kind of link has, and reports those that move packets in a way that is not modelled. */
 export function parseOwn(definition: Definition, issues: Issue[]): DeviceOwn {
   const { kind, fields, source } = definition;
   for (const [key, words] of unmodelledKeys(definition))
-    issues.push(
-      netplanIssue("unmodelled-key", nodeOf(fields, key)?.source ?? source, labelOf(definition), words),
-    );
+    issues.push(say.unmodelledKey(nodeOf(fields, key)?.source ?? source, labelOf(definition), words));
   switch (kind) {
     case "bonds":
       return { kind: "bond", mode: bondModeOf(definition) };

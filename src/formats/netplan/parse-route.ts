@@ -5,7 +5,7 @@ import { type Issue, readIpv6Route, routeMtuIssue, type Scope, type Source } fro
 import { type IPv4, isZeroIPv4, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import type { NetplanRule } from "./document.js";
 import { booleanOf, type Fields, itemsOf, joinFields, numberOf, parsedOf, textOf } from "./fields.js";
-import { netplanIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { Beside } from "./parse-address.js";
 
 /**
@@ -71,7 +71,7 @@ function isIgnored(fields: Fields, strict: Strict, what: string, issues: Issue[]
   for (const [key, [expected, parse]] of Object.entries(strict)) {
     const text = textOf(fields, key);
     if (text !== null && parse(text.value) === null)
-      issues.push(netplanIssue("ignored-value", text.source, `${expected} for \`${key}\``, text.value, what));
+      issues.push(say.ignoredValue(text.source, `${expected} for \`${key}\``, text.value, what));
   }
   return issues.length > before;
 }

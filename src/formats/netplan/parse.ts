@@ -1,5 +1,5 @@
 import { startOf } from "#formats/reading/index.js";
-import { PROBLEM_CODES, parseYaml, type YamlTree } from "#formats/yaml/index.js";
+import { parseYaml, type YamlTree } from "#formats/yaml/index.js";
 import type { ConfigurationTree, Issue } from "#model/index.js";
 import { checkOpenVswitch } from "./check-openvswitch.js";
 import { checkRelations } from "./check-relations.js";
@@ -9,6 +9,7 @@ import { addFile, type Definitions, definitionsOf } from "./definitions.js";
 import { DEVICE_KINDS, type NetplanDocument } from "./document.js";
 import { checkGrammar } from "./grammar.js";
 import { type Judge, report } from "./judge.js";
+import { say } from "./messages.js";
 import { parseDevice } from "./parse-device.js";
 
 /** Reads the files of one host in their order, as netplan does: all of them, or with one error none. */
@@ -29,7 +30,7 @@ export function parseNetplan(tree: ConfigurationTree, files: readonly string[]):
   checkOpenVswitch(definitions, all);
   for (const definition of definitions) checkRenderer(definition, judge);
   for (const source of judge.isRefused ? [] : all.patchPorts.values())
-    report(judge, "unmodelled-key", source, "openvswitch", "ports");
+    report(judge, say.unmodelledKey(source, "openvswitch", "ports"));
   const issues: Issue[] = [...judge.issues.values()];
   if (judge.isRefused) return { devices: [], renderer: null, issues };
   const ordered = DEVICE_KINDS.flatMap((kind) => definitions.filter((each) => each.kind === kind));
@@ -46,9 +47,10 @@ function parseFile(text: string, file: string, judge: Judge): YamlTree | null {
   const said = judge.issues.size;
   if (!refusals.some(({ kind }) => kind === "size")) checkText(text, file, judge);
   if (judge.issues.size > said) return null;
-  for (const { kind, source, message } of refusals) report(judge, PROBLEM_CODES[kind], source, message);
+  for (const { kind, source, message } of refusals)
+    report(judge, (kind === "size" ? say.yamlSize : say.yamlSyntax)(source, message));
   if (refusals.length > 0) return null;
   if (tree !== null) checkGrammar(tree, judge);
-  else if (isBareDocument(text)) report(judge, "no-network", startOf(file), "nothing behind `---`");
+  else if (isBareDocument(text)) report(judge, say.noNetwork(startOf(file), "nothing behind `---`"));
   return tree;
 }

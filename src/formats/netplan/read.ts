@@ -1,7 +1,7 @@
 import { cutIssues, filesIn } from "#formats/reading/index.js";
 import { type ConfigurationTree, emptyConfiguration, type HostConfiguration } from "#model/index.js";
 import { convertNetplan } from "./convert.js";
-import { netplanIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { parseNetplan } from "./parse.js";
 
 /**
@@ -13,11 +13,11 @@ import { parseNetplan } from "./parse.js";
 export function readNetplan(tree: ConfigurationTree, path: string): HostConfiguration {
   const files = filesAt(tree, path);
   if (files.length === 0) {
-    const issue = netplanIssue("missing-file", { file: path, line: 1, column: 1 }, path);
+    const issue = say.missingFile({ file: path, line: 1, column: 1 }, path);
     return { ...emptyConfiguration(), issues: [issue] };
   }
   const converted = convertNetplan(parseNetplan(tree, files), tree.host);
-  return { ...converted, issues: cutIssues(converted.issues, netplanIssue) };
+  return { ...converted, issues: cutIssues(converted.issues, say.tooMany) };
 }
 
 /** The netplan files at a path, in the order in which they are merged; empty where there is none. */

@@ -3,7 +3,7 @@ import { isAtLeast } from "#model/index.js";
 import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { entriesOf, parseBoolean, parseNumber } from "./fields.js";
 import { type Judge, report } from "./judge.js";
-import { describeTree, oneOf } from "./messages.js";
+import { describeTree, oneOf, say } from "./messages.js";
 
 /** Where in a file a node stands. */
 export interface At {
@@ -24,7 +24,7 @@ export type Keys = Readonly<Record<string, Shape>>;
 export function refuseNode(node: YamlTree, at: At, expected: string, isOfKind = false): void {
   const found = at.isSecret && node.kind === "scalar" ? "another value" : describeTree(node);
   const key = at.path.at(-1) ?? "network";
-  report(at.judge, isOfKind ? "wrong-value" : "wrong-kind", node.source, expected, key, found);
+  report(at.judge, (isOfKind ? say.wrongValue : say.wrongKind)(node.source, expected, key, found));
 }
 
 /** A scalar whose text passes a test. */
@@ -82,7 +82,7 @@ export function eachEntry(check: (entry: YamlEntry, at: At) => void): Shape {
     const seen = new Set<string>();
     for (const entry of entriesOf(node)) {
       if (seen.has(entry.key) && entry.value.kind === "scalar")
-        report(at.judge, "duplicate-key", entry.source, entry.key);
+        report(at.judge, say.duplicateKey(entry.source, entry.key));
       seen.add(entry.key);
       check(entry, at);
     }
@@ -98,11 +98,11 @@ export function below(at: At, key: string): At {
 function refuseKey({ key, source }: YamlEntry, at: At): void {
   const shown = at.isSecret ? key.replace(/[:= ][\s\S]*/, "...") : key;
   const where = at.path.join(".") || "network";
-  if (key === "<<") report(at.judge, "merge-key", source);
-  else if (key.includes("\u00a0")) report(at.judge, "no-break-space", source);
+  if (key === "<<") report(at.judge, say.mergeKey(source));
+  else if (key.includes("\u00a0")) report(at.judge, say.noBreakSpace(source));
   else if (isAtLeast(at.judge.host, "netplan", "1.2") === true)
-    report(at.judge, "later-key", source, where, shown);
-  else report(at.judge, "unknown-key", source, where, shown);
+    report(at.judge, say.laterKey(source, where, shown));
+  else report(at.judge, say.unknownKey(source, where, shown));
 }
 
 /** A key or a value that older versions do not know. A file for a host of unknown version is taken to fit it. */
@@ -111,7 +111,7 @@ export function since(version: string, shape: Shape): Shape {
     const own = at.judge.host?.versions.netplan ?? "";
     if (isAtLeast(at.judge.host, "netplan", version) !== false) return shape(node, at);
     const value = node.kind === "scalar" && !at.isSecret ? `: ${node.text}` : "";
-    report(at.judge, "too-new", node.source, own, `${at.path.at(-1)}${value}`, version);
+    report(at.judge, say.tooNew(node.source, own, `${at.path.at(-1)}${value}`, version));
   };
 }
 

@@ -9,7 +9,7 @@ import {
 } from "#model/index.js";
 import { formatIPv4, formatPrefix, isZeroIPv4, overlaps, prefix } from "#model/ip/index.js";
 import type { NetworkDocument } from "./document.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** A link with the file that configures it. */
 export interface Configured {
@@ -40,7 +40,7 @@ export function convertDynamic(
       other.network.routes.some((route) => overlaps(route.destination, destination)),
     );
     if (hasNoDefault === true || table !== leaseTable || isRivalled)
-      issues.push(networkdIssue("route-gateway-keyword", source, formatPrefix(destination)));
+      issues.push(say.routeGatewayKeyword(source, formatPrefix(destination)));
     return [];
   });
   return [...own, ...more];
@@ -56,13 +56,13 @@ export function convertServer(
   const own = server.address ?? addresses.find(({ scope }) => (scope ?? "global") === "global");
   if (own === undefined || isZeroIPv4(own.ip)) {
     if (!dynamic.some(({ protocol }) => protocol === "address-pool"))
-      issues.push(networkdIssue("pool-without-address", server.source));
+      issues.push(say.poolWithoutAddress(server.source));
     return null;
   }
   const { offset, size, router, source } = server;
   const pool = networkdPool({ ip: own.ip, length: own.length, offset, size });
   if (pool === null) {
-    issues.push(networkdIssue("pool-outside", source, link, String(offset), String(size)));
+    issues.push(say.poolOutside(source, link, offset, size));
     return null;
   }
   const subnet = prefix(own.ip, own.length);
@@ -73,7 +73,7 @@ export function convertServer(
   };
   const reservations = server.leases.flatMap(({ value: { ip, mac }, source: place }) => {
     if (overlaps(subnet, prefix(ip, 32))) return [{ macs: [mac], name: null, ip, ...told, source: place }];
-    issues.push(networkdIssue("lease-outside", place, formatPrefix(subnet), formatIPv4(ip)));
+    issues.push(say.leaseOutside(place, formatPrefix(subnet), formatIPv4(ip)));
     return [];
   });
   return { range: { link: linkName(link), network: subnet, ...pool, source }, reservations };

@@ -2,7 +2,7 @@ import type { DeclaredLink, Placed } from "#formats/systemd/index.js";
 import type { HostFacts, Issue, RuleCommand, Source } from "#model/index.js";
 import { formatPrefix, prefix } from "#model/ip/index.js";
 import type { NetworkDocument } from "./document.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { hasRelease, RELEASE } from "./platform.js";
 
 /** The switches of forwarding that a boot sets: that of the host, and behind it those of the links of a file. */
@@ -38,11 +38,11 @@ export function convertForwarding(
   );
   if (differing === undefined) return newer;
   if (isNewer) {
-    if (ignored !== undefined) issues.push(networkdIssue("ip-forward", ignored));
+    if (ignored !== undefined) issues.push(say.ipForward(ignored));
     return newer;
   }
   const source = newer.ofLinks.get(differing)?.source ?? ignored ?? newer.ofHost?.source ?? differing.source;
-  issues.push({ ...networkdIssue("forwarding-by-release", source), concerns: "forwarding" });
+  issues.push({ ...say.forwardingByRelease(source), concerns: "forwarding" });
   return older.ofHost === null ? older : newer;
 }
 

@@ -23,7 +23,7 @@ import { convertEntries, convertVlans } from "./convert-entries.js";
 import { convertForwarding, masqueradeRules, type Switches, switchSysctls } from "./convert-forwarding.js";
 import { givenMtu } from "./convert-mtu.js";
 import type { Documents, NetdevDocument, NetworkAddress, NetworkDocument, Surroundings } from "./document.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { createdType, reportUnattached, resolveNetdevs } from "./netdev-links.js";
 import { type Assignment, assignFiles } from "./select.js";
 
@@ -63,7 +63,7 @@ export function convertNetworkd(written: Documents, surroundings: Surroundings):
     sysctls: switchSysctls("ip_forward", converting.switches.ofHost),
   });
   const createdWith = new Map(given.netdevs.map(({ name, mtu }) => [name, mtu?.value]));
-  const ofBridges = followPorts(links, { createdWith, say: networkdIssue });
+  const ofBridges = followPorts(links, { createdWith, issue: say.bridgeMtu });
   return {
     ...emptyConfiguration(),
     steps: [...steps, ...ofBridges.steps],

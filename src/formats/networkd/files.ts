@@ -1,7 +1,7 @@
 import { filesIn } from "#formats/reading/index.js";
 import { MAX_UNIT_LENGTH, parseUnitFile } from "#formats/systemd/index.js";
 import type { ConfigurationTree, Issue } from "#model/index.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { NetworkdFile } from "./settings.js";
 
 const SUFFIX = /\.(?:network|netdev|link)$/;
@@ -45,7 +45,7 @@ export function dropInsOf(tree: ConfigurationTree, path: string): readonly strin
 
 function readUnit(file: string, text: string, issues: Issue[]): ReturnType<typeof parseUnitFile> {
   if (text.length > MAX_UNIT_LENGTH) {
-    issues.push(networkdIssue("text-too-long", { file, line: 1, column: 1 }, String(MAX_UNIT_LENGTH)));
+    issues.push(say.textTooLong({ file, line: 1, column: 1 }, MAX_UNIT_LENGTH));
   }
   return parseUnitFile(text, file);
 }

@@ -3,7 +3,7 @@ import type { Issue } from "#model/index.js";
 import type { Candidate } from "./candidate.js";
 import type { LinkDocument } from "./document.js";
 import { fits } from "./fit.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** What udev goes by. */
 export interface Naming {
@@ -53,12 +53,12 @@ function fitsOriginal({ match }: LinkDocument, link: Candidate, placed: Readonly
 
 function reportDoubt(file: LinkDocument, link: Candidate, answer: true | null, { issues }: Naming): void {
   if (file.name !== null && !file.hasNamePolicy) {
-    const code = answer === null ? "link-file" : "renamed-port";
-    issues.push(networkdIssue(code, file.name.source, link.name, file.name.value));
+    const doubt = answer === null ? say.linkFile : say.renamedPort;
+    issues.push(doubt(file.name.source, link.name, file.name.value));
   } else if (answer === null && file.mac !== null) {
-    issues.push(networkdIssue("link-file", file.mac.source, link.name, file.mac.value));
+    issues.push(say.linkFile(file.mac.source, link.name, file.mac.value));
   } else if (answer === null && file.mtu !== null) {
-    const issue = networkdIssue("link-file", file.mtu.source, link.name, String(file.mtu.value));
+    const issue = say.linkFile(file.mtu.source, link.name, String(file.mtu.value));
     issues.push({ ...issue, concerns: "sizes" });
   }
 }

@@ -1,5 +1,5 @@
 import type { UnitEntry, UnitSection } from "#formats/systemd/index.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { hasRelease, RELEASE } from "./platform.js";
 import { type OpenFile, openSection, type Settings } from "./settings.js";
 
@@ -28,7 +28,7 @@ export function listSections(
   const clears = hasRelease(file.host, name === "Address" ? RELEASE.emptyAddress : RELEASE.emptyGateway);
   const empty = all[last];
   if (empty !== undefined && clears !== true && !all.slice(0, last).every(isEmpty))
-    file.issues.push(networkdIssue("nothing-cleared", empty.source, shortKey));
+    file.issues.push(say.nothingCleared(empty.source, shortKey));
   return all
     .slice(clears === true ? last + 1 : 0)
     .filter((section) => !isEmpty(section))

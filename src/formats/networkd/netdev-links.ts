@@ -1,7 +1,7 @@
 import { type Issue, type LinkType, linkName } from "#model/index.js";
 import type { Documents, NamedLink, NetdevDocument, NetworkDocument, Surroundings } from "./document.js";
 import { STACKED_KINDS } from "./known-keys.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { Assignment } from "./select.js";
 
 /** The type of the link that networkd creates; null for hardware. */
@@ -38,13 +38,7 @@ export function reportUnattached(
   return netdevs.flatMap((netdev) => {
     const { name, kind, own, stackedBy, source } = netdev;
     if (created.has(netdev) || stackedBy === null || own.kind === "incomplete") return [];
-    const issue = networkdIssue(
-      "never-attached",
-      source,
-      name,
-      own.kind === "vlan" ? `VLAN ${own.id}` : kind,
-      stackedBy,
-    );
+    const issue = say.neverAttached(source, name, own.kind === "vlan" ? `VLAN ${own.id}` : kind, stackedBy);
     return [isFolder ? { ...issue, severity: "warning" } : issue];
   });
 }
@@ -70,7 +64,7 @@ export function resolveNetdevs(
   );
   const isFound = ({ value, key, source }: NamedLink): boolean => {
     if (keys.has(value) ? keys.get(value) === key : !isFolder || otherLinks.includes(value)) return true;
-    issues.push(networkdIssue("unknown-master", source, value, key));
+    issues.push(say.unknownMaster(source, value, key));
     return false;
   };
   const resolve = (network: NetworkDocument): NetworkDocument => {
@@ -78,7 +72,7 @@ export function resolveNetdevs(
     const resolved = { ...network, master, stacked: network.stacked.filter(isFound) };
     if (master?.key !== "Bond") return resolved;
     const [lost] = [...network.addresses, ...network.routes, ...network.dynamic];
-    if (lost !== undefined) issues.push(networkdIssue("bond-port", lost.source, master.value));
+    if (lost !== undefined) issues.push(say.bondPort(lost.source, master.value));
     return { ...resolved, addresses: [], routes: [], leasedRoutes: [], dynamic: [], ipv6: [] };
   };
   return { ...documents, networks: documents.networks.map(resolve) };

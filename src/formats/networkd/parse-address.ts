@@ -5,7 +5,7 @@ import { classfulLength, type IPv4, isZeroIPv4, parseCidr, parseIPv4 } from "#mo
 import type { NetworkAddress } from "./document.js";
 import { ADDRESS_KEYS } from "./known-keys.js";
 import { listSections } from "./list-sections.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { hasRelease, RELEASE } from "./platform.js";
 import {
   closeSettings,
@@ -30,10 +30,9 @@ export function parseAddresses(file: OpenFile): Addresses {
   const found: Addresses = { ipv4: [], ipv6: [], chosen: [] };
   for (const settings of listSections(file, "Address", "Address")) {
     const text = takeText(settings, "Address");
-    if (mixesFamilies(settings)) settings.issues.push(networkdIssue("address-families", settings.source));
+    if (mixesFamilies(settings)) settings.issues.push(say.addressFamilies(settings.source));
     else if (text?.value.includes(":") === true) found.ipv6.push(ipv6Address(text, settings));
-    else if (text === null)
-      settings.issues.push(networkdIssue("missing-key", settings.source, "Address", "Address"));
+    else if (text === null) settings.issues.push(say.missingKey(settings.source, "Address", "Address"));
     else addIpv4(found, parseIpv4(settings));
   }
   return { ...found, ipv4: withoutTwins(found.ipv4) };
@@ -111,8 +110,8 @@ function lengthOf({ value: { ip, length, text }, source }: Placed<End>, { host, 
   const isHostLength =
     hasRelease(host, RELEASE.hostLength) ?? (host === undefined || host.os === "nixos" ? true : null);
   const ofClass = classfulLength(ip);
-  if (isHostLength === null) issues.push(networkdIssue("length-by-release", source, text, String(ofClass)));
-  else issues.push(networkdIssue("no-prefix-length", source, text, String(isHostLength ? 32 : ofClass)));
+  if (isHostLength === null) issues.push(say.lengthByRelease(source, text, ofClass));
+  else issues.push(say.noPrefixLength(source, text, isHostLength ? 32 : ofClass));
   return isHostLength === false ? ofClass : 32;
 }
 

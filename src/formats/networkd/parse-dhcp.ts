@@ -3,7 +3,7 @@ import { MAIN_TABLE } from "#model/index.js";
 import { type IPv4, isZeroIPv4, parseCidr, parseIPv4 } from "#model/ip/index.js";
 import type { DhcpServer, NetworkDocument } from "./document.js";
 import { DHCP_CLIENT_KEYS, DHCP_SERVER_KEYS } from "./known-keys.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { LINK_LOCAL } from "./parse-route.js";
 import { takeTable } from "./parse-table.js";
 import {
@@ -109,7 +109,7 @@ function parseLease(settings: Settings): DhcpServer["leases"] {
   if (settings.refused.size > 0) return [];
   if (mac !== null && ip !== null) return [{ value: { mac: mac.value, ip: ip.value }, source: ip.source }];
   settings.issues.push(
-    networkdIssue("missing-key", settings.source, mac === null ? "MACAddress" : "Address", settings.section),
+    say.missingKey(settings.source, mac === null ? "MACAddress" : "Address", settings.section),
   );
   return [];
 }

@@ -2,7 +2,7 @@ import { readBoolean } from "#formats/systemd/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
 import type { BridgeVlans, NetworkDocument } from "./document.js";
 import { NO_KEYS } from "./known-keys.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import {
   closeSettings,
   eachSettings,
@@ -64,7 +64,7 @@ export function parseRemotes(file: OpenFile): NetworkDocument["remotes"] {
     if (mac !== null && ip !== null && settings.entries.length === 2)
       return [{ value: { ip, mac }, source: settings.source }];
     const found = settings.entries.map(({ key, value }) => `${key}=${value}`).join(" ");
-    file.issues.push(networkdIssue("unmodelled-key", settings.source, "BridgeFDB", found));
+    file.issues.push(say.unmodelledKey(settings.source, "BridgeFDB", found));
     return [];
   });
 }

@@ -1,7 +1,7 @@
 import type { Documents, LinkDocument, NetdevDocument, Surroundings } from "./document.js";
 import { DAEMON_FILE } from "./files.js";
 import { LATER_KEYS } from "./known-keys.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { parseLink } from "./parse-link.js";
 import { parseNetdev } from "./parse-netdev.js";
 import { parseNetwork } from "./parse-network.js";
@@ -45,9 +45,9 @@ function isTaken({ unit: { sections, malformed }, issues }: NetworkdFile): boole
   ];
   const garbled = lines.find(({ text }) => text.includes("\uFFFD"));
   const header = lines.find(({ text }) => text.startsWith("["));
-  if (garbled !== undefined) issues.push(networkdIssue("not-utf-8", garbled.source));
-  else if (header !== undefined) issues.push(networkdIssue("wrong-header", header.source, header.text));
-  else for (const { source, text } of malformed) issues.push(networkdIssue("malformed-line", source, text));
+  if (garbled !== undefined) issues.push(say.notUtf8(garbled.source));
+  else if (header !== undefined) issues.push(say.wrongHeader(header.source, header.text));
+  else for (const { source, text } of malformed) issues.push(say.malformedLine(source, text));
   return garbled === undefined && header === undefined && sections.length > 0;
 }
 
@@ -79,7 +79,7 @@ function parseNetdevs(files: readonly OpenFile[]): readonly NetdevDocument[] {
     if (netdev === null) continue;
     const first = byName.get(netdev.name);
     if (first === undefined) byName.set(netdev.name, netdev);
-    else file.issues.push(networkdIssue("netdev-twice", netdev.source, netdev.name, first.source.file));
+    else file.issues.push(say.netdevTwice(netdev.source, netdev.name, first.source.file));
   }
   return [...byName.values()];
 }
@@ -89,6 +89,6 @@ const DEFAULT_LINK = "99-default.link";
 
 function parseTimelyLink(file: OpenFile, hasDefaultLink: boolean): LinkDocument | null {
   if (!hasDefaultLink || file.name < DEFAULT_LINK) return parseLink(file);
-  file.issues.push(networkdIssue("late-link-file", file.source, file.name));
+  file.issues.push(say.lateLinkFile(file.source, file.name));
   return null;
 }

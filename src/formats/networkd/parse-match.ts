@@ -3,7 +3,7 @@ import { type Placed, splitWords } from "#formats/systemd/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { Match, Pattern } from "./document.js";
 import { NO_KEYS } from "./known-keys.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import {
   closeSettings,
   joinedSettings,
@@ -71,7 +71,7 @@ export function parseRequiredMatch(file: OpenFile, nameKey: string): Match | nul
   const hasHost = takeText(joinedSettings(file, "Match"), "Host") !== null;
   if (hasHost || [names, drivers, types, kinds, macs, permanentMacs, others].some(({ length }) => length > 0))
     return match;
-  if (!file.hasGaps) file.issues.push(networkdIssue("no-match", match.source, nameKey));
+  if (!file.hasGaps) file.issues.push(say.noMatch(match.source, nameKey));
   return null;
 }
 

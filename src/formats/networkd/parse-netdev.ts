@@ -3,7 +3,7 @@ import { BOND_MODES, type LinkType } from "#model/index.js";
 import { mac, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import type { NetdevDocument, NetdevOwn } from "./document.js";
 import { NETDEV_SECTIONS, OTHER_KINDS, STACKED_KINDS } from "./known-keys.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { parseNetdevAttributes } from "./parse-attributes.js";
 import { readPvid } from "./parse-entries.js";
 import { parseMatch } from "./parse-match.js";
@@ -40,11 +40,10 @@ export function parseNetdev(file: OpenFile): NetdevDocument | null {
   if (name === null || kind === null) {
     const source = netdev?.source ?? file.source;
     if (!netdev?.refused.has("Name"))
-      file.issues.push(networkdIssue("missing-key", source, name === null ? "Name" : "Kind", "NetDev"));
+      file.issues.push(say.missingKey(source, name === null ? "Name" : "Kind", "NetDev"));
     return null;
   }
-  for (const { value, source } of match.others)
-    file.issues.push(networkdIssue("unmodelled-key", source, "Match", value));
+  for (const { value, source } of match.others) file.issues.push(say.unmodelledKey(source, "Match", value));
   reportSections(file, (section) => NETDEV_SECTIONS.has(section));
   const isIndependent =
     takeBoolean(joinedSettings(file, "VXLAN", "Tunnel", "Xfrm"), "Independent")?.value === true;
@@ -99,21 +98,21 @@ function parseOther(file: OpenFile, head: Head): NetdevOwn {
   const isWired = file.host?.ports.some((port) => port.name === name.value) ?? true;
   if (kind.value === "macvlan" && isWired) return { kind: "ready", type: { kind: "ethernet" } };
   if (STACKED_KINDS.has(kind.value) || OTHER_KINDS.has(kind.value)) return notModelled(file, head);
-  file.issues.push(networkdIssue("wrong-value", kind.source, "a kind of link", "Kind", kind.value));
+  file.issues.push(say.wrongValue(kind.source, "a kind of link", "Kind", kind.value));
   return { kind: "incomplete" };
 }
 
 /** What is sent by such a link is unknown; the rest of the host is not. */
 function notModelled(file: OpenFile, { name, kind }: Head, detail = ""): NetdevOwn {
   file.issues.push({
-    ...networkdIssue("netdev-kind", kind.source, kind.value, name.value, detail),
+    ...say.netdevKind(kind.source, kind.value, name.value, detail),
     concerns: "route",
   });
   return { kind: "ready", type: { kind: "other", name: kind.value } };
 }
 
 function incomplete(file: OpenFile, { name }: Head, key: string, section: string): NetdevOwn {
-  file.issues.push(networkdIssue("missing-key", name.source, key, section, ` for \`${name.value}\``));
+  file.issues.push(say.missingKey(name.source, key, section, ` for \`${name.value}\``));
   return { kind: "incomplete" };
 }
 
@@ -127,9 +126,7 @@ function parseBridge(bridge: Settings | null): NetdevOwn {
 function reportServiceTags(settings: Settings | null, key: string): void {
   const protocol = takeText(settings, key);
   if (settings !== null && protocol?.value.toLowerCase() === "802.1ad")
-    settings.issues.push(
-      networkdIssue("unmodelled-key", protocol.source, settings.section, `${key}=${protocol.value}`),
-    );
+    settings.issues.push(say.unmodelledKey(protocol.source, settings.section, `${key}=${protocol.value}`));
 }
 
 function parseVlan(file: OpenFile, head: Head): NetdevOwn {
@@ -181,7 +178,7 @@ function parsePair(file: OpenFile, head: Head): NetdevOwn {
     readLinkName,
   );
   if (peer === null) return incomplete(file, head, "Name", "Peer");
-  file.issues.push(networkdIssue("virtual-ethernet", head.name.source, head.name.value, peer.value));
+  file.issues.push(say.virtualEthernet(head.name.source, head.name.value, peer.value));
   return { kind: "veth", peer: peer.value };
 }
 

@@ -10,7 +10,7 @@ import {
   READ_SECTIONS,
   STACKED_KINDS,
 } from "./known-keys.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { parseAddresses } from "./parse-address.js";
 import { parsePortAttributes } from "./parse-attributes.js";
 import { isForFamily, parseDynamic, parseServer } from "./parse-dhcp.js";
@@ -64,7 +64,7 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
     remotes: parseRemotes(file),
   };
   const arp = takeBoolean(link, "ARP");
-  if (arp?.value === false) file.issues.push(networkdIssue("unmodelled-key", arp.source, "Link", "ARP"));
+  if (arp?.value === false) file.issues.push(say.unmodelledKey(arp.source, "Link", "ARP"));
   closeSettings(network, NETWORK_KEYS);
   closeSettings(link, LINK_KEYS);
   closeSettings(joinedSettings(file, "Bridge"), BRIDGE_PORT_KEYS);

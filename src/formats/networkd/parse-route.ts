@@ -13,7 +13,7 @@ import {
 } from "#model/ip/index.js";
 import { ROUTE_KEYS } from "./known-keys.js";
 import { listSections } from "./list-sections.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { readScope } from "./parse-address.js";
 import { takeTable } from "./parse-table.js";
 import {
@@ -142,7 +142,7 @@ function takeGateway(settings: Settings): IPv4 | null {
   if (text === null || isLeased(text.value)) return null;
   if (text.value.includes(":")) {
     settings.refused.add("Gateway");
-    settings.issues.push(networkdIssue("unmodelled-key", text.source, "Route", `Gateway=${text.value}`));
+    settings.issues.push(say.unmodelledKey(text.source, "Route", `Gateway=${text.value}`));
     return null;
   }
   return unlessZero(takeParsed(settings, "Gateway", "an address", parseIPv4)?.value);
@@ -173,12 +173,7 @@ function withHops(route: DeclaredRoute, settings: Settings): DeclaredRoute {
   if (first === undefined) return route;
   const byFirst = { ...route, gateway: first.value.gateway, viaLink: first.value.link };
   if (second === undefined) return byFirst;
-  const issue = networkdIssue(
-    "multipath",
-    first.source,
-    formatPrefix(route.destination),
-    String(hops.length),
-  );
+  const issue = say.multipath(first.source, formatPrefix(route.destination), hops.length);
   settings.issues.push({ ...issue, concerns: "route" });
   return { ...byFirst, nextHops: hops.map(({ value }) => value) };
 }
@@ -195,11 +190,11 @@ function readHop(text: string): NextHop | null {
 function isUsable(settings: Settings, { type = "unicast", gateway = null, source }: DeclaredRoute): boolean {
   if (settings.refused.size > 0) return false;
   if (gateway !== null && hasNoLink(type)) {
-    settings.issues.push(networkdIssue("needless-gateway", source, type));
+    settings.issues.push(say.needlessGateway(source, type));
     return false;
   }
   const keys = ["Destination", "Gateway", "PreferredSource", "Source", "MultiPathRoute"];
   if (keys.some((key) => takeText(settings, key) !== null)) return true;
-  settings.issues.push(networkdIssue("missing-key", source, "Destination", "Route"));
+  settings.issues.push(say.missingKey(source, "Destination", "Route"));
   return false;
 }

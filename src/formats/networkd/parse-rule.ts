@@ -3,7 +3,7 @@ import type { DeclaredIpv6, Placed, UnrankedRule } from "#formats/systemd/index.
 import { linkName, MAIN_TABLE, type Rule } from "#model/index.js";
 import { parsePrefix } from "#model/ip/index.js";
 import { NO_KEYS } from "./known-keys.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { takeTable } from "./parse-table.js";
 import { hasRelease, RELEASE } from "./platform.js";
 import {
@@ -39,7 +39,7 @@ export function parseRuleSection(settings: Settings, ipv6: DeclaredIpv6[]): Plac
     return null;
   }
   if (family === "both" && (from ?? to) !== null) {
-    settings.issues.push(networkdIssue("rule-family", settings.source));
+    settings.issues.push(say.ruleFamily(settings.source));
     return null;
   }
   const rule: UnrankedRule = {

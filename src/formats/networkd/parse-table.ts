@@ -1,6 +1,6 @@
 import { MAX_U32, parseTableName } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { readNumber, type Settings, takeParsed, takeText } from "./settings.js";
 
 /** Reads a routing table by its number, a name that networkd has itself, or one of networkd.conf(5). */
@@ -20,6 +20,6 @@ export function takeTable(settings: Settings | null, key: string): Placed<number
       read,
     );
   settings.refused.add(key);
-  settings.issues.push(networkdIssue("named-table", text.source, text.value));
+  settings.issues.push(say.namedTable(text.source, text.value));
   return null;
 }

@@ -8,7 +8,7 @@ import {
 import { convertNetworkd } from "./convert.js";
 import type { Surroundings } from "./document.js";
 import { findFiles, readFile } from "./files.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { parseFiles } from "./parse-files.js";
 import type { NetworkdFile } from "./settings.js";
 
@@ -20,7 +20,7 @@ import type { NetworkdFile } from "./settings.js";
 export function readNetworkd(tree: ConfigurationTree, path: string): HostConfiguration {
   const paths = findFiles(tree, path);
   if (paths.length === 0) {
-    const issue = networkdIssue("missing-file", { file: path, line: 1, column: 1 }, path);
+    const issue = say.missingFile({ file: path, line: 1, column: 1 }, path);
     return { ...emptyConfiguration(), issues: [issue] };
   }
   const files = paths.map((each) => readFile(tree, each));
@@ -40,7 +40,7 @@ export function readUnits(files: readonly NetworkdFile[], surroundings: Surround
   const converted = convertNetworkd(parseFiles(files, surroundings), surroundings);
   return {
     ...converted,
-    issues: cutIssues([...files.flatMap(issuesOf), ...converted.issues], networkdIssue),
+    issues: cutIssues([...files.flatMap(issuesOf), ...converted.issues], say.tooMany),
   };
 }
 

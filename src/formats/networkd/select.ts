@@ -10,7 +10,7 @@ import type {
 } from "./document.js";
 import { fits, fitsName, labelOf } from "./fit.js";
 import { linkFileOf, type Naming } from "./link-files.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** One link and the files that make and configure it. */
 export interface Assignment {
@@ -53,8 +53,7 @@ export function assignFiles(
   const patterns = [...selecting.general, ...documents.links].map(({ match }) => match.globs.length + 1);
   if (patterns.reduce((sum, count) => sum + count, 0) * (queue.length + netdevs.size) > MAX_COMPARISONS) {
     const source = (selecting.general[0] ?? documents.links[0])?.source;
-    if (source !== undefined)
-      issues.push(networkdIssue("too-many-patterns", source, String(MAX_COMPARISONS)));
+    if (source !== undefined) issues.push(say.tooManyPatterns(source, MAX_COMPARISONS));
     return [];
   }
   // What is stacked joins the queue while it is gone through.
@@ -209,7 +208,7 @@ function reportMore(network: NetworkDocument, { doubtful, ports, issues }: Selec
   const hasSpare = match.exactNames.size > 0 && match.globs.some(({ isInverted }) => !isInverted);
   if (doubtful.has(network) || (ports.size === 0 && hasSpare)) {
     const { value, source } = labelOf(match);
-    issues.push(networkdIssue("open-match", source, value));
+    issues.push(say.openMatch(source, value));
   }
   return [];
 }
@@ -219,12 +218,11 @@ function assignUnknown(network: NetworkDocument, selecting: Selecting): readonly
   const { match, addresses, routes, dynamic } = network;
   const { value: label, source } = labelOf(match);
   if (doubtful.has(network) || (ports.size === 0 && !isByName(match))) {
-    issues.push(networkdIssue("unknown-link-name", source, label, label));
+    issues.push(say.unknownLinkName(source, label, label));
     return [{ link: label, network, netdev: null, lower: null, linkFile: null }];
   }
   const isOfWeight = addresses.length + routes.length + dynamic.length > 0 || network.master !== null;
-  if (isOfWeight && !isByName(match) && !shadowed.has(network))
-    issues.push(networkdIssue("no-link", source, label));
+  if (isOfWeight && !isByName(match) && !shadowed.has(network)) issues.push(say.noLink(source, label));
   return [];
 }
 
@@ -237,7 +235,7 @@ function reportLinkFiles({ links, configured, assigned, issues }: Selecting): vo
         : configured.has(name.value) || assigned.get(name.value)?.network != null;
     const set = name ?? mtu ?? mac;
     if (set !== null && !isKnown)
-      issues.push(networkdIssue("link-file", set.source, labelOf(match).value, String(set.value)));
+      issues.push(say.linkFile(set.source, labelOf(match).value, String(set.value)));
   }
 }
 

@@ -10,7 +10,7 @@ import {
 import type { Issue, Source } from "#model/index.js";
 import { type Mac, parseMac } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
-import { networkdIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { hasRelease, type Platform } from "./platform.js";
 
 /** One file with its drop-ins appended, and the issues found in it. */
@@ -104,7 +104,7 @@ export function takeList<T>(
 /** Notes a value that networkd does not take. */
 export function refuse(settings: Settings | null, entry: Omit<UnitEntry, "pieces">, expected: string): void {
   settings?.refused.add(entry.key);
-  settings?.issues.push(networkdIssue("wrong-value", entry.source, expected, entry.key, entry.value));
+  settings?.issues.push(say.wrongValue(entry.source, expected, entry.key, entry.value));
 }
 
 /** The last value that `parse` reads: networkd goes on with it after a wrong one. */
@@ -182,7 +182,7 @@ export function withoutLaterKeys(
   const entries = settings.entries.filter(({ key, source }) => {
     const release = since.get(key);
     if (release === undefined || hasRelease(settings.host, release) !== false) return true;
-    settings.issues.push(networkdIssue("later-key", source, key, String(release)));
+    settings.issues.push(say.laterKey(source, key, release));
     return false;
   });
   return { ...settings, entries };
@@ -201,8 +201,8 @@ export function closeSettings(settings: Settings | null, known: OtherKeys): void
   for (const { key, value, source } of settings.entries) {
     if (settings.asked.has(key) || known.harmless.has(key)) continue;
     if (known.unmodelled?.has(key) !== true)
-      settings.issues.push(networkdIssue("unknown-key", source, settings.section, key));
+      settings.issues.push(say.unknownKey(source, settings.section, key));
     else if (value !== "" && readBoolean(value) !== false)
-      settings.issues.push(networkdIssue("unmodelled-key", source, settings.section, key));
+      settings.issues.push(say.unmodelledKey(source, settings.section, key));
   }
 }

@@ -3,7 +3,7 @@ import { addressesOf, ipSteps, type Ranked } from "./convert-ip.js";
 import { linkSteps, stepOf } from "./convert-links.js";
 import { sharedRange, sharedRules } from "./convert-shared.js";
 import { findDoubtfulRoutes, stepsWithGateways } from "./gateways.js";
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { findChances, findRaces, metricOfLease, type Routed, rankLinks } from "./metrics.js";
 import type { Activation } from "./select.js";
 
@@ -40,9 +40,7 @@ export function convertProfiles(activations: readonly Activation[]): HostConfigu
       ...activations.flatMap(({ profile }) => profile.gaps),
       ...activations
         .filter(({ profile, lower }) => profile.device.kind === "vlan" && lower === null)
-        .map(({ profile }) =>
-          keyfileIssue("not-modelled", profile.source, "a VLAN whose parent is not known"),
-        ),
+        .map(({ profile }) => say.notModelled(profile.source, "a VLAN whose parent is not known")),
       ...findRaces(links),
       ...findDoubtfulRoutes(links),
       ...findChances(activations),

@@ -10,7 +10,7 @@ import {
 import { formatIPv4, formatPrefix, hostPrefix, type IPv4 } from "#model/ip/index.js";
 import { habitStep, type IpSteps, type PlacedRoute, type Ranked, routeStep } from "./convert-ip.js";
 import { stepOf } from "./convert-links.js";
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** A link with what its profile does to IPv4. */
 export interface Configured extends IpSteps {
@@ -47,7 +47,7 @@ function findForeignSources(links: readonly Configured[]): readonly Issue[] {
       const owner = ip === null || has(link, ip) ? undefined : links.find((other) => has(other, ip));
       return ip === null || owner === undefined
         ? []
-        : [keyfileIssue("source-order", source, link.ranked.link, formatIPv4(ip), owner.ranked.link)];
+        : [say.sourceOrder(source, link.ranked.link, formatIPv4(ip), owner.ranked.link)];
     }),
   );
 }
@@ -68,9 +68,9 @@ function findHiddenGateways(links: readonly Configured[]): readonly Issue[] {
         const { destination, source } = route;
         const answer = answerOf(alone, route);
         if (answer !== answerOf(together, route))
-          return [keyfileIssue("gateway-order", source, formatPrefix(destination), link.ranked.link)];
+          return [say.gatewayOrder(source, formatPrefix(destination), link.ranked.link)];
         return answer === "discarded" && mayRetry
-          ? [keyfileIssue("not-modelled", source, "a gateway behind a rule of type `unreachable`")]
+          ? [say.notModelled(source, "a gateway behind a rule of type `unreachable`")]
           : [];
       });
     });

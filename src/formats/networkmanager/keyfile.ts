@@ -1,15 +1,10 @@
 import type { Entry, Section, TextFile } from "#formats/editing/index.js";
-import { err, ok, type Result, type Source } from "#model/index.js";
+import { err, type Issue, ok, type Result, type Source } from "#model/index.js";
+import { say } from "./messages.js";
 
 /** A file of GLib's key file format; `groups` stand as they are written, and several may have one name. */
 export interface Keyfile extends TextFile {
   readonly groups: readonly Section[];
-}
-
-/** The first line for which GLib refuses a whole file. */
-export interface Malformed {
-  readonly cause: "byte-order-mark" | "no-break-space" | "no-group" | "malformed-line";
-  readonly source: Source;
 }
 
 interface OpenGroup extends Section {
@@ -21,7 +16,7 @@ interface OpenGroup extends Section {
  * Splits a text into groups and keys, as g_key_file_parse_line does: only `#` begins a comment, and only at the start of a line; white space at
  * the end of a value belongs to it.
  */
-export function parseKeyfile(file: TextFile): Result<Keyfile, Malformed> {
+export function parseKeyfile(file: TextFile): Result<Keyfile, Issue> {
   const groups: OpenGroup[] = [];
   for (const [index, line] of file.text.split(/\r?\n/).entries()) {
     const start = line.search(/[^ \t\r\f]/);
@@ -33,7 +28,7 @@ export function parseKeyfile(file: TextFile): Result<Keyfile, Malformed> {
     if (name !== undefined) {
       groups.push({ file, name, source, entries: [], lastLine: source.line, writeEntry, counting: "last" });
     } else if (entry === null || group === undefined) {
-      return err({ cause: causeOf(line, entry), source });
+      return err(malformed(source, line, entry));
     } else {
       group.entries.push(entry);
       group.lastLine = source.line;
@@ -53,10 +48,11 @@ function parseEntry(file: TextFile, line: string, source: Source): Entry | null 
   return { file, key: key.slice(0, end), value, source, valueSource, ...lines };
 }
 
-function causeOf(line: string, entry: Entry | null): Malformed["cause"] {
-  if (line.startsWith("\uFEFF")) return "byte-order-mark";
-  if (line.includes("\u00A0")) return "no-break-space";
-  return entry === null ? "malformed-line" : "no-group";
+/** The first line for which GLib refuses a whole file. */
+function malformed(source: Source, line: string, entry: Entry | null): Issue {
+  if (line.startsWith("\uFEFF")) return say.byteOrderMark(source);
+  if (line.includes("\u00A0")) return say.noBreakSpace(source);
+  return entry === null ? say.malformedLine(source) : say.noGroup(source);
 }
 
 function writeEntry(key: string, value: string): string {

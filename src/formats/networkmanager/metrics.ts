@@ -1,7 +1,7 @@
 import { type BootStep, groupBy, type Issue, MAIN_TABLE, type Route, type Source } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 import type { Ranked } from "./convert-ip.js";
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { Activation } from "./select.js";
 
 /** nm-device.c, nm_device_get_route_metric_default. */
@@ -72,7 +72,7 @@ export function findChances(activations: readonly Activation[]): readonly Issue[
       const first = rivals.find((one) => isCounted(one) && one.profile.ipv4.addresses.length > 0);
       const other = rivals.find((one) => one !== first);
       if (first === undefined || other === undefined) return [];
-      return [keyfileIssue("metric-by-chance", first.profile.source, first.link, other.link)];
+      return [say.metricByChance(first.profile.source, first.link, other.link)];
     },
   );
 }
@@ -91,13 +91,7 @@ export function findRaces(links: readonly Routed[]): readonly Issue[] {
     return races
       .slice(0, 1)
       .map(({ first, other }) =>
-        keyfileIssue(
-          "metric-order",
-          other.source,
-          formatPrefix(first.route.destination),
-          first.link,
-          other.link,
-        ),
+        say.metricOrder(other.source, formatPrefix(first.route.destination), first.link, other.link),
       );
   });
 }

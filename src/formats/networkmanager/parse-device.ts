@@ -2,7 +2,7 @@ import type { Placed } from "#formats/systemd/index.js";
 import { BOND_MODES, type Issue } from "#model/index.js";
 import { parseCidr } from "#model/ip/index.js";
 import type { Keyfile } from "./keyfile.js";
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { Device, VlanRange } from "./profile.js";
 import { booleanOf, listOf, numberOf, parsedOf, type Setting, settingOf, textOf } from "./settings.js";
 
@@ -34,7 +34,7 @@ export function parseDevice(file: Keyfile, own: Setting, gaps: Issue[]): Device 
         vlans: parseVlans(own),
       };
     default:
-      gaps.push(keyfileIssue("not-modelled", own.source, `a profile of type \`${own.name}\``));
+      gaps.push(say.notModelled(own.source, `a profile of type \`${own.name}\``));
       return { kind: "other" };
   }
 }
@@ -47,10 +47,10 @@ function parseBondMode(own: Setting): string {
 
 function parseVlanId(own: Setting, gaps: Issue[]): number {
   if (/^802\.1ad$/i.test(textOf(own, "protocol")?.value ?? ""))
-    gaps.push(keyfileIssue("not-modelled", own.source, "a VLAN of 802.1ad"));
+    gaps.push(say.notModelled(own.source, "a VLAN of 802.1ad"));
   const id = numberOf(own, "id", 0, 4095);
   if (id?.value === 4095)
-    own.issues.push(keyfileIssue("refused-value", id.source, "at most 4094", "id", String(id.value)));
+    own.issues.push(say.refusedValue(id.source, "at most 4094", "id", String(id.value)));
   return id?.value ?? 0;
 }
 
@@ -65,7 +65,7 @@ function parseWireguard(file: Keyfile, own: Setting, gaps: Issue[]): Device {
     }),
   );
   const all = networks.find(({ value }) => value.length === 0);
-  if (all !== undefined) gaps.push(keyfileIssue("not-modelled", all.source, "a default route of WireGuard"));
+  if (all !== undefined) gaps.push(say.notModelled(all.source, "a default route of WireGuard"));
   return { kind: "wireguard", networks };
 }
 
@@ -83,7 +83,7 @@ export function parseVlans(setting: Setting): readonly Placed<VlanRange>[] {
     const isWhole = flags.length === Number(isPvid) + Number(isUntagged);
     if (vlan > 0 && vlan <= lastVlan && lastVlan < 4095 && isWhole)
       return [{ value: { vlan, lastVlan, isPvid, isUntagged }, source }];
-    setting.issues.push(keyfileIssue("ignored-value", source, "`ID[-ID] [pvid] [untagged]`", "vlans", item));
+    setting.issues.push(say.ignoredValue(source, "`ID[-ID] [pvid] [untagged]`", "vlans", item));
     return [];
   });
 }

@@ -2,7 +2,7 @@ import { MAX_U32, wordSet } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import type { Issue } from "#model/index.js";
 import { parseIPv4, parseIPv6, UNSPECIFIED } from "#model/ip/index.js";
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { entriesOfList, type Family, type Item, parseList, splitItem } from "./parse-list.js";
 import { parseRoute } from "./parse-route.js";
 import { parseRule } from "./parse-rule.js";
@@ -27,7 +27,7 @@ const LIST_KEYS =
 export function parseIpv4(setting: Setting, usual: string, gaps: Issue[]): Ipv4Setting {
   for (const { key, source } of setting.entries.values()) {
     if (!PLAIN_KEYS.has(key) && !LIST_KEYS.test(key))
-      setting.issues.push(keyfileIssue("ignored-key", source, setting.name, key));
+      setting.issues.push(say.ignoredKey(source, setting.name, key));
   }
   const { method, addresses, gateway, isNeverDefault } = parseCommon(setting, V4, usual);
   const metric = numberOf(setting, "route-metric", -1, MAX_U32)?.value ?? -1;
@@ -84,19 +84,15 @@ interface Common<Ip> {
 function parseCommon<Ip>(setting: Setting, family: Family<Ip>, usual: string): Common<Ip> {
   const method = textOf(setting, "method") ?? { value: usual, source: setting.source };
   if (setting.isGiven && textOf(setting, "method") === null)
-    setting.issues.push(keyfileIssue("missing-key", setting.source, "method", `\`[${setting.name}]\``));
+    setting.issues.push(say.missingKey(setting.source, "method", `\`[${setting.name}]\``));
   const addresses = parseList(setting, "address", family);
   const isNeverDefault = booleanOf(setting, "never-default", false);
   const written = gatewayOf(setting, addresses);
   const ip = written === null ? null : family.parse(written.value);
   if (written !== null && ip === null)
-    setting.issues.push(
-      keyfileIssue("refused-value", written.source, "an address", "gateway", written.value),
-    );
+    setting.issues.push(say.refusedValue(written.source, "an address", "gateway", written.value));
   if (written !== null && addresses.length === 0)
-    setting.issues.push(
-      keyfileIssue("missing-key", written.source, "address1", "a profile with a `gateway`"),
-    );
+    setting.issues.push(say.missingKey(written.source, "address1", "a profile with a `gateway`"));
   verifyMethod(setting, method, addresses[0] ?? null);
   const gateway =
     written === null || ip === null || isNeverDefault ? null : { value: ip, source: written.source };
@@ -122,13 +118,12 @@ function verifyMethod(
   const where = `\`[${name}]\` with \`method=${value}\``;
   const methods = METHODS[name] ?? [];
   if (!methods.includes(value))
-    issues.push(keyfileIssue("refused-value", source, `one of ${methods.join(", ")}`, "method", value));
-  if (value === "manual" && first === null)
-    issues.push(keyfileIssue("missing-key", source, "address1", where));
+    issues.push(say.refusedValue(source, `one of ${methods.join(", ")}`, "method", value));
+  if (value === "manual" && first === null) issues.push(say.missingKey(source, "address1", where));
   if (!["shared", "link-local", "ignore", "disabled"].includes(value)) return;
   if (name === "ipv6" && value === "shared") return;
   const isTaken = (key: string, item: string): boolean => key !== "dns" || /^[\d.]+$|:/.test(item);
   const keys = ["dns", "dns-search"].filter((key) => listOf(setting, key).some((item) => isTaken(key, item)));
   for (const key of [...keys, ...(first === null || value === "shared" ? [] : [first.entry.key])])
-    issues.push(keyfileIssue("refused-key", setting.entries.get(key)?.source ?? source, key, where));
+    issues.push(say.refusedKey(setting.entries.get(key)?.source ?? source, key, where));
 }

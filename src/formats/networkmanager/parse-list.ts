@@ -1,6 +1,6 @@
 import type { Entry } from "#formats/editing/index.js";
 import { MAX_U32 } from "#formats/reading/index.js";
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { Setting } from "./settings.js";
 
 /** An address or route: `ADDRESS/LENGTH,GATEWAY,METRIC`. */
@@ -57,12 +57,12 @@ export function parseList<Ip>(setting: Setting, list: ListName, family: Family<I
     const item = parseItem(entry, list, family);
     if (item === null) {
       const form = list === "route" ? "`NETWORK/LENGTH,GATEWAY,METRIC`" : "`ADDRESS/LENGTH,GATEWAY`";
-      setting.issues.push(keyfileIssue("ignored-value", entry.source, form, entry.key, entry.value));
+      setting.issues.push(say.ignoredValue(entry.source, form, entry.key, entry.value));
       return [];
     }
     if (item.length <= family.bits) return [item];
     const length = family.defaultLength[list];
-    setting.issues.push(keyfileIssue("default-length", entry.source, entry.value, String(length)));
+    setting.issues.push(say.defaultLength(entry.source, entry.value, length));
     return [{ ...item, length }];
   });
 }

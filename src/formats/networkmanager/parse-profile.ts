@@ -3,7 +3,7 @@ import type { Placed } from "#formats/systemd/index.js";
 import type { Issue } from "#model/index.js";
 import { parseAttributes, parsePortAttributes } from "./attributes.js";
 import type { Keyfile } from "./keyfile.js";
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { parseDevice, parseVlans } from "./parse-device.js";
 import { parseIpv4, parseIpv6, parseIpv6Metric } from "./parse-ip.js";
 import type { Match, Profile } from "./profile.js";
@@ -64,7 +64,7 @@ export function parseProfile(file: Keyfile, issues: Issue[]): Profile | null {
     gaps,
   };
   if (profile.device.kind === "vlan" && profile.device.parent === null && profile.match.mac === null)
-    issues.push(keyfileIssue("missing-key", own.source, "parent", "`[vlan]`"));
+    issues.push(say.missingKey(own.source, "parent", "`[vlan]`"));
   return issues.slice(known).some(({ code }) => REFUSING.test(code)) ? null : profile;
 }
 
@@ -73,29 +73,27 @@ function parseType(file: Keyfile, connection: Setting): string | null {
   const { issues } = connection;
   for (const { name, source } of file.groups) {
     const isKnown = TYPES.has(shortName(name)) || OTHER_GROUPS.has(shortName(name));
-    if (!isKnown && !/^(?:wireguard-peer\.|ovs-)/.test(name))
-      issues.push(keyfileIssue("ignored-group", source, name));
+    if (!isKnown && !/^(?:wireguard-peer\.|ovs-)/.test(name)) issues.push(say.ignoredGroup(source, name));
   }
   const given = textOf(connection, "type");
   if (given !== null) {
     if (TYPES.has(shortName(given.value))) return shortName(given.value);
-    issues.push(keyfileIssue("refused-value", given.source, "a type of profile", "type", given.value));
+    issues.push(say.refusedValue(given.source, "a type of profile", "type", given.value));
     return null;
   }
   const types = new Set(file.groups.map(({ name }) => shortName(name)).filter((name) => TYPES.has(name)));
   if (types.size > 1) types.delete("ethernet");
   if (types.size === 1) return [...types].join();
-  issues.push(keyfileIssue("missing-key", connection.source, "type", "`[connection]`"));
+  issues.push(say.missingKey(connection.source, "type", "`[connection]`"));
   return null;
 }
 
 function* findGaps(file: Keyfile, settings: Settings): Iterable<Issue> {
   const secondaries = textOf(settings("connection"), "secondaries");
-  if (secondaries !== null)
-    yield keyfileIssue("not-modelled", secondaries.source, "a VPN that starts with this profile");
+  if (secondaries !== null) yield say.notModelled(secondaries.source, "a VPN that starts with this profile");
   const entries = file.groups.flatMap((group) => (group.name === "tc" ? group.entries : []));
   const filter = entries.find(({ key }) => key.startsWith("tfilter."));
-  if (filter !== undefined) yield keyfileIssue("not-modelled", filter.source, "a filter of `tc`");
+  if (filter !== undefined) yield say.notModelled(filter.source, "a filter of `tc`");
 }
 
 function parseController(connection: Setting, settings: Settings): Placed<string> | null {
@@ -103,9 +101,9 @@ function parseController(connection: Setting, settings: Settings): Placed<string
   const type = textOf(connection, "port-type", "slave-type");
   const hasGroup = ["bridge", "bond", "team"].some((kind) => settings(`${kind}-port`).isGiven);
   if (controller !== null && type === null && !hasGroup)
-    connection.issues.push(keyfileIssue("missing-key", controller.source, "slave-type", "a port's profile"));
+    connection.issues.push(say.missingKey(controller.source, "slave-type", "a port's profile"));
   if (controller === null && type !== null)
-    connection.issues.push(keyfileIssue("missing-key", type.source, "master", "a port's profile"));
+    connection.issues.push(say.missingKey(type.source, "master", "a port's profile"));
   return controller;
 }
 
@@ -113,9 +111,7 @@ function parseController(connection: Setting, settings: Settings): Placed<string
 function parseName(connection: Setting, own: Setting): string | null {
   const name = textOf(connection, "interface-name") ?? textOf(own, "interface-name");
   if (name === null && NAMED.has(own.name))
-    own.issues.push(
-      keyfileIssue("missing-key", connection.source, "interface-name", `a ${own.name}'s profile`),
-    );
+    own.issues.push(say.missingKey(connection.source, "interface-name", `a ${own.name}'s profile`));
   return name?.value ?? null;
 }
 
@@ -166,7 +162,7 @@ function parseIp(given: {
     return { ipv4: parseIpv4(ipv4, usual, gaps), ipv6: parseIpv6(ipv6), ipv6Metric: parseIpv6Metric(ipv6) };
   const [address] = parseIpv4(ipv4, usual, []).addresses;
   parseIpv6(ipv6);
-  if (address !== undefined) ipv4.issues.push(keyfileIssue("port-address", address.source, controller.value));
+  if (address !== undefined) ipv4.issues.push(say.portAddress(address.source, controller.value));
   return {
     ipv4: parseIpv4({ ...ipv4, isGiven: false, entries: new Map() }, "disabled", gaps),
     ipv6: [],

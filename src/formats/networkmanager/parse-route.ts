@@ -1,7 +1,7 @@
 import { parseRouteType, parseScope, parseUnsigned } from "#formats/reading/index.js";
 import { type Issue, routeMtuIssue } from "#model/index.js";
 import { type IPv4, parseIPv4, prefix } from "#model/ip/index.js";
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { Item } from "./parse-list.js";
 import type { ProfileRoute } from "./profile.js";
 import { type Setting, textOf } from "./settings.js";
@@ -18,11 +18,11 @@ export function parseRoute(setting: Setting, item: Item<IPv4>, gaps: Issue[]): P
   const mtu = options.get("mtu");
   if (mtu !== undefined && mtu !== "0") gaps.push(routeMtuIssue("networkmanager", mtu, source));
   for (const name of ["tos", "weight"].filter((one) => Number(options.get(one) ?? 0) !== 0))
-    gaps.push(keyfileIssue("not-modelled", source, `a route with \`${name}\``));
+    gaps.push(say.notModelled(source, `a route with \`${name}\``));
   const type = parseRouteType(options.get("type") ?? "") ?? "unicast";
   const gateway = item.gateway || null;
   if (gateway !== null && type !== "unicast" && type !== "local")
-    setting.issues.push(keyfileIssue("refused-key", source, "gateway", `a route of type \`${type}\``));
+    setting.issues.push(say.refusedKey(source, "gateway", `a route of type \`${type}\``));
   return {
     destination: prefix(item.ip, item.length),
     gateway,
@@ -48,6 +48,6 @@ function parseOptions(setting: Setting, key: string): ReadonlyMap<string, string
     NUMBERS.test(name) ? !isNumber(value) : /^(?:onlink|lock-.*)$/.test(name) && !isBoolean(value);
   const stranger = pairs.slice(0, -1).findIndex(([name]) => !NUMBERS.test(name) && !OTHERS.test(name));
   if (stranger < 0 && !pairs.some(isWrong)) return new Map(pairs);
-  setting.issues.push(keyfileIssue("ignored-value", text.source, "`NAME=VALUE,...`", key, text.value));
+  setting.issues.push(say.ignoredValue(text.source, "`NAME=VALUE,...`", key, text.value));
   return new Map(pairs.some(isWrong) ? [] : pairs.slice(0, stranger));
 }

@@ -3,7 +3,7 @@ import { parseMark, parseTableName, parseUnsigned } from "#formats/reading/index
 import type { Placed } from "#formats/systemd/index.js";
 import { type Issue, linkName, MAIN_TABLE, type Rule, type RuleAction } from "#model/index.js";
 import { type Prefix, parseCidr, prefix } from "#model/ip/index.js";
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { Setting } from "./settings.js";
 
 const SYNONYMS: ReadonlyMap<string, string> = new Map(
@@ -27,12 +27,12 @@ export function parseRule(setting: Setting, entry: Entry, gaps: Issue[]): Placed
   const words = splitRule(value);
   const rule = words === null ? null : ruleOf(words);
   if (words === null || rule === null) {
-    setting.issues.push(keyfileIssue("ignored-value", source, "a rule with a `priority`", key, value));
+    setting.issues.push(say.ignoredValue(source, "a rule with a `priority`", key, value));
     return null;
   }
   const other = [...words.keys()].find((word) => OTHERS.test(word));
   if (other === undefined) return { value: rule, source };
-  gaps.push({ ...keyfileIssue("not-modelled", source, `a rule with \`${other}\``), concerns: "rule" });
+  gaps.push({ ...say.notModelled(source, `a rule with \`${other}\``), concerns: "rule" });
   return { value: { ...rule, action: { kind: "unmodelled", text: value } }, source };
 }
 

@@ -2,7 +2,7 @@ import { cutIssues, filesIn, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostConfiguration, Issue } from "#model/index.js";
 import { convertProfiles } from "./convert.js";
 import { type Keyfile, parseKeyfile } from "./keyfile.js";
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { parseProfile } from "./parse-profile.js";
 import { type Activation, chooseProfiles } from "./select.js";
 
@@ -25,7 +25,7 @@ const IGNORED = /^\.|~$|\.[a-z\d]{6}$|.\.(?:pem|der)$/i;
 export function readNetworkManager(tree: ConfigurationTree, path: string): HostConfiguration {
   const { activations, issues } = openProfiles(tree, path);
   const converted = convertProfiles(activations);
-  return { ...converted, issues: cutIssues([...issues, ...converted.issues], keyfileIssue) };
+  return { ...converted, issues: cutIssues([...issues, ...converted.issues], say.tooMany) };
 }
 
 /** Reads the files at a path, and chooses among their profiles. */
@@ -33,11 +33,11 @@ export function openProfiles(tree: ConfigurationTree, path: string): Profiles {
   const issues: Issue[] = [];
   const isFolder = tree.read(path) === null;
   const paths = isFolder ? filesIn(tree, path, /./) : [path];
-  if (paths.length === 0) issues.push(keyfileIssue("missing-file", startOf(path), path));
+  if (paths.length === 0) issues.push(say.missingFile(startOf(path), path));
   const files = paths.flatMap((file) => {
     const name = file.slice(file.lastIndexOf("/") + 1);
     if (!IGNORED.test(name)) return openKeyfile(file, tree.read(file) ?? "", issues) ?? [];
-    issues.push(keyfileIssue("ignored-file", startOf(file), name));
+    issues.push(say.ignoredFile(startOf(file), name));
     return [];
   });
   const profiles = files.flatMap((file) => parseProfile(file, issues) ?? []);
@@ -46,11 +46,11 @@ export function openProfiles(tree: ConfigurationTree, path: string): Profiles {
 
 function openKeyfile(path: string, text: string, issues: Issue[]): Keyfile | null {
   if (text.length > MAX_LENGTH) {
-    issues.push(keyfileIssue("text-too-long", startOf(path), String(MAX_LENGTH)));
+    issues.push(say.textTooLong(startOf(path), MAX_LENGTH));
     return null;
   }
   const parsed = parseKeyfile({ path, text });
   if (parsed.ok) return parsed.value;
-  issues.push(keyfileIssue(parsed.error.cause, parsed.error.source));
+  issues.push(parsed.error);
   return null;
 }

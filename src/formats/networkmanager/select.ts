@@ -8,7 +8,7 @@ import {
   linkName,
 } from "#model/index.js";
 import { fitsCard } from "./match.js";
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { Profile } from "./profile.js";
 
 /** A profile that a boot activates, with its link and the links that it names. */
@@ -59,8 +59,7 @@ export function chooseProfiles(all: readonly Profile[], choosing: Choosing): rea
 /** A port brings its controller up with it, and a controller its ports where it says so. */
 function atBoot(all: readonly Profile[], issues: Issue[]): readonly Profile[] {
   for (const [first, second] of groupBy(all, ({ uuid }) => uuid?.value.toLowerCase()).values()) {
-    if (first?.uuid && second?.uuid)
-      issues.push(keyfileIssue("same-uuid", second.uuid.source, first.source.file));
+    if (first?.uuid && second?.uuid) issues.push(say.sameUuid(second.uuid.source, first.source.file));
   }
   const wanted = new Set(all.filter(({ whyNotAtBoot, type }) => whyNotAtBoot === null && type !== "vpn"));
   for (const profile of wanted) {
@@ -70,7 +69,7 @@ function atBoot(all: readonly Profile[], issues: Issue[]): readonly Profile[] {
     if (profile.takesPorts) for (const port of all.filter((one) => isPortOf(one, profile))) wanted.add(port);
   }
   for (const { source, id, whyNotAtBoot } of all.filter((profile) => !wanted.has(profile)))
-    issues.push(keyfileIssue("not-at-boot", source, id, whyNotAtBoot ?? "a VPN never starts by itself"));
+    issues.push(say.notAtBoot(source, id, whyNotAtBoot ?? "a VPN never starts by itself"));
   return [...wanted];
 }
 
@@ -117,14 +116,14 @@ function takeCard(profile: Profile, cards: readonly KnownPort[], chosen: Chosen,
   const free = sure.filter(({ name }) => !chosen.has(name));
   const links = (free.length > 0 ? free : sure).map(({ name }) => name);
   const unknown = (found: string): unknown =>
-    issues.push(keyfileIssue("unknown-link-name", profile.source, profile.id, found));
+    issues.push(say.unknownLinkName(profile.source, profile.id, found));
   if (open.length > 0) unknown(`that \`${open[0]?.name}\` may fit`);
   else if (free.length > 1 && !profile.isForSeveral) unknown(`that \`${links[0]}\` and \`${links[1]}\` fit`);
   else if (links.length > 0) for (const link of links) take(profile, link, chosen, issues);
   else if (fitting(true).length + fitting(null).length > 0)
-    issues.push(keyfileIssue("not-at-boot", profile.source, profile.id, "another has a higher priority"));
+    issues.push(say.notAtBoot(profile.source, profile.id, "another has a higher priority"));
   else if (ofKind.length === 0 && !isRadio) unknown("no link that is known");
-  else issues.push(keyfileIssue("no-device", profile.source, profile.id));
+  else issues.push(say.noDevice(profile.source, profile.id));
 }
 
 /** Which of two was used last stands in /var/lib/NetworkManager/timestamps, and in no keyfile. */
@@ -134,7 +133,7 @@ function take(profile: Profile, link: LinkName, chosen: Chosen, issues: Issue[])
     fingerprint([ipv4, mtu, controller, device]);
   if (other === undefined) chosen.set(link, profile);
   else if (other.priority === profile.priority && meaningOf(other) !== meaningOf(profile))
-    issues.push(keyfileIssue("same-priority", profile.source, link, other.id, profile.id));
+    issues.push(say.samePriority(profile.source, link, other.id, profile.id));
 }
 
 function madeLink({ name, device }: Profile, lower: LinkName | null): LinkName | null {
@@ -151,7 +150,7 @@ function madeLink({ name, device }: Profile, lower: LinkName | null): LinkName |
 }
 
 function withoutLink({ source, id }: Profile): Issue {
-  return keyfileIssue("unknown-link-name", source, id, "no name for it");
+  return say.unknownLinkName(source, id, "no name for it");
 }
 
 const UUID = /^[\da-f]{8}-[\da-f-]{27}$/i;
@@ -174,8 +173,8 @@ function findController(profile: Profile, chosen: Chosen, { isFolder, issues }: 
   const { value, source } = profile.controller;
   const found = [...chosen].find(([link, other]) => link === value || isPortOf(profile, other))?.[0];
   if (found !== undefined) return found;
-  if (isFolder) issues.push(keyfileIssue("unknown-controller", source, value, profile.id));
+  if (isFolder) issues.push(say.unknownController(source, value, profile.id));
   else if (!UUID.test(value)) return linkName(value);
-  else issues.push(keyfileIssue("not-modelled", source, "a controller whose profile is in another file"));
+  else issues.push(say.notModelled(source, "a controller whose profile is in another file"));
   return null;
 }

@@ -4,7 +4,7 @@ import type { Placed } from "#formats/systemd/index.js";
 import type { Issue, Source } from "#model/index.js";
 import { type Mac, parseMac } from "#model/ip/index.js";
 import type { Keyfile } from "./keyfile.js";
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** The keys of one setting: groups of one name are joined, and of two equal keys the last counts. */
 export interface Setting {
@@ -64,7 +64,7 @@ export function parsedOf<T>(
   if (text === null) return null;
   const value = parse(text.value);
   if (value !== null) return { value, source: text.source };
-  setting.issues.push(keyfileIssue("ignored-value", text.source, expected, key, text.value));
+  setting.issues.push(say.ignoredValue(text.source, expected, key, text.value));
   return null;
 }
 

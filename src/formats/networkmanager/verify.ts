@@ -1,4 +1,4 @@
-import { keyfileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { booleanOf, type Setting, textOf } from "./settings.js";
 
 /** The forms of values that cost the whole profile, also where they are empty. */
@@ -24,10 +24,10 @@ export function verifyProfile(settings: (name: string) => Setting, type: string)
   for (const [name, key, expected, form] of FORMS) {
     const entry = settings(name).entries.get(key);
     if (entry !== undefined && !form.test(entry.value))
-      issues.push(keyfileIssue("refused-value", entry.source, expected, key, entry.value));
+      issues.push(say.refusedValue(entry.source, expected, key, entry.value));
   }
   if (type === "wifi" && textOf(own, "ssid") === null)
-    issues.push(keyfileIssue("missing-key", own.source, "ssid", "`[wifi]`"));
+    issues.push(say.missingKey(own.source, "ssid", "`[wifi]`"));
   if (type === "loopback") verifyLoopback(own, settings);
   if (type === "bond") verifyBond(own);
   if (type === "bridge") verifyBridge(own);
@@ -37,9 +37,7 @@ function verifyLoopback(own: Setting, settings: (name: string) => Setting): void
   for (const name of ["ipv4", "ipv6"]) {
     const method = textOf(settings(name), "method");
     if (method !== null && /^(?:disabled|link-local|shared)$/.test(method.value))
-      own.issues.push(
-        keyfileIssue("refused-value", method.source, "`manual` or `auto`", "method", method.value),
-      );
+      own.issues.push(say.refusedValue(method.source, "`manual` or `auto`", "method", method.value));
   }
 }
 
@@ -48,19 +46,15 @@ function verifyBond(own: Setting): void {
   for (const [key, isSet, modes] of BOND_OPTIONS) {
     const given = textOf(own, key);
     if (given !== null && isSet.test(given.value) && !modes.test(mode))
-      own.issues.push(keyfileIssue("refused-key", given.source, key, `a bond of mode \`${mode}\``));
+      own.issues.push(say.refusedKey(given.source, key, `a bond of mode \`${mode}\``));
   }
   const interval = textOf(own, "arp_interval");
   if (interval !== null && Number(interval.value) > 0 && textOf(own, "arp_ip_target") === null)
-    own.issues.push(
-      keyfileIssue("missing-key", interval.source, "arp_ip_target", "a bond with `arp_interval`"),
-    );
+    own.issues.push(say.missingKey(interval.source, "arp_ip_target", "a bond with `arp_interval`"));
 }
 
 function verifyBridge(own: Setting): void {
   const delay = textOf(own, "forward-delay");
   if (delay !== null && /^[01]$/.test(delay.value) && booleanOf(own, "stp", true))
-    own.issues.push(
-      keyfileIssue("refused-value", delay.source, "2 to 30 with STP", "forward-delay", delay.value),
-    );
+    own.issues.push(say.refusedValue(delay.source, "2 to 30 with STP", "forward-delay", delay.value));
 }

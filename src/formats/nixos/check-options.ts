@@ -12,15 +12,7 @@ import {
   withoutReports,
 } from "./fact.js";
 import { addressesOf, interfacesOf, portsOf } from "./interface-facts.js";
-import {
-  missingImportIssue,
-  misspeltIssue,
-  notAModuleIssue,
-  refusedIssue,
-  removedIssue,
-  unknownOptionIssue,
-  wrongTypeIssue,
-} from "./messages.js";
+import { say } from "./messages.js";
 import type { OptionScope } from "./option-scope.js";
 import { NETWORK_OPTIONS, type OptionSet, type OptionType, ROOT_OPTIONS } from "./option-types.js";
 import { entryAt, namesOf } from "./set-parts.js";
@@ -52,13 +44,13 @@ export function checkOptions(root: Fact, declared: readonly string[], scope: Che
     if (name.length > LONGEST_NAME)
       report(
         root,
-        refusedIssue(`a link name of at most ${LONGEST_NAME} characters`, `\`${name}\``, fact.source),
+        say.refused(fact.source, `a link name of at most ${LONGEST_NAME} characters`, `\`${name}\``),
       );
     const [address] = ports.has(name) ? addressesOf(fact) : [];
     if (address !== undefined)
       report(
         root,
-        refusedIssue(`no address on \`${name}\`, a port of a bridge or bond`, "one", address.source),
+        say.refused(address.source, `no address on \`${name}\`, a port of a bridge or bond`, "one"),
       );
   }
 }
@@ -68,7 +60,7 @@ function checkRole(root: Fact, k3s: Fact | null): void {
   if (readBoolean(child(k3s, "enable")) !== true || readText(child(k3s, "role")) !== "agent") return;
   for (const fact of [child(k3s, "clusterInit"), child(k3s, "disableAgent")])
     if (fact !== null && readBoolean(fact) === true)
-      report(root, refusedIssue(`no \`${optionOf(fact)}\` on an agent`, "it set", fact.source));
+      report(root, say.refused(fact.source, `no \`${optionOf(fact)}\` on an agent`, "it set"));
 }
 
 /** A set without any option of NixOS is something else than a module: variables, or a part of another tool's configuration. */
@@ -78,18 +70,18 @@ function checkRoots({ root, scope }: Check, quiet: Fact, declared: readonly stri
   const misspelt = foreign.find((name) => /^net[workin]{3,7}g?$/i.test(name) && !scope().mayDeclare([name]));
   const sourceOf = (name: string): Source => entryAt(quiet.value, name)?.source ?? root.source;
   // `network` is also where NixOps and morph describe a deployment.
-  if (misspelt === "network") report(root, unknownOptionIssue(misspelt, "networking", sourceOf(misspelt)));
-  else if (misspelt !== undefined) report(root, misspeltIssue(misspelt, "networking", sourceOf(misspelt)));
+  if (misspelt === "network") report(root, say.unknownOption(sourceOf(misspelt), misspelt, "networking"));
+  else if (misspelt !== undefined) report(root, say.misspelt(sourceOf(misspelt), misspelt, "networking"));
   const other = foreign.length === names.length ? foreign[0] : foreign.find((name) => name === "flake");
   if (other !== undefined && other !== misspelt)
-    report(root, notAModuleIssue(`a set with \`${other}\`, which is no option of NixOS`, sourceOf(other)));
+    report(root, say.notAModule(sourceOf(other), `a set with \`${other}\`, which is no option of NixOS`));
 }
 
 function checkValue(check: Check, fact: Fact, type: OptionType): void {
   if (fact.value.kind === "unknown" || type === "any") return;
   if (isSubmodule(fact, type)) {
     const why = `at \`${optionOf(fact)}\`: a function or a file in place of its options is not read`;
-    report(check.root, missingImportIssue(why, fact.source));
+    report(check.root, say.missingImport(fact.source, why));
     return;
   }
   const expected = expectedInstead(check, fact, type);
@@ -98,7 +90,7 @@ function checkValue(check: Check, fact: Fact, type: OptionType): void {
     const shown = fact.value.kind === "integer" && typeof type !== "string" && type.kind === "range";
     report(
       check.root,
-      wrongTypeIssue(optionOf(fact), expected, shown ? `${fact.value.value}` : found, fact.source),
+      say.wrongType(fact.source, optionOf(fact), expected, shown ? `${fact.value.value}` : found),
     );
   } else if (typeof type !== "string") checkBelow(check, fact, type);
 }
@@ -108,7 +100,7 @@ function checkBelow(check: Check, fact: Fact, type: Exclude<OptionType, string>)
   else if (type.kind === "list") for (const each of items(fact)) checkValue(check, each, type.of);
   else if (type.kind === "by-name") for (const [, each] of children(fact)) checkValue(check, each, type.of);
   else if (type.kind === "removed" && check.scope().release !== "old" && !check.scope().mayDeclare(fact.path))
-    report(check.root, removedIssue(optionOf(fact), type.instead, fact.source));
+    report(check.root, say.removed(fact.source, optionOf(fact), type.instead));
 }
 
 /** NixOS takes a whole module for a link, a unit or an item of a list. */

@@ -1,7 +1,7 @@
 import type { ConfigurationTree, Source } from "#model/index.js";
 import { isSilent, MODULES_PATH, outsideArgument } from "./foreign-modules.js";
 import { markOf } from "./lib-modules.js";
-import { missingImportIssue, notAModuleIssue, refusedIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { importedFile, type OpenSession } from "./open-session.js";
 import { pathOf } from "./text.js";
 import {
@@ -88,12 +88,12 @@ function readModule(entry: Entry, collection: Collection): NixModule | null {
   const called = callModule(value, collection);
   if (isSilent(called)) return null;
   if (called.kind === "attributes") return splitModule(called, source, collection);
-  if (called.kind !== "unknown") issues.push(notAModuleIssue(describe(called), source));
+  if (called.kind !== "unknown") issues.push(say.notAModule(source, describe(called)));
   else if (!isReported(called.reason, collection))
     issues.push(
-      missingImportIssue(
-        target === null ? `whose value is not known: ${called.reason}` : `\`${target}\`: ${called.reason}`,
+      say.missingImport(
         source,
+        target === null ? `whose value is not known: ${called.reason}` : `\`${target}\`: ${called.reason}`,
       ),
     );
   return null;
@@ -164,10 +164,10 @@ function splitModule(
     return { config: entryOf(attributes(rest, value.rest), source), options };
   for (const [name, entry] of rest.slice(0, 1))
     collection.open.session.issues.push(
-      refusedIssue(
+      say.refused(
+        entry.source,
         `\`${name}\` inside \`config\`, as the module has \`config\` or \`options\``,
         "it beside them",
-        entry.source,
       ),
     );
   return { config: config ?? none, options };
@@ -179,7 +179,7 @@ function queueImports(imports: Entry | undefined, { open, queue }: Collection): 
   const source = imports.source ?? { file: "", line: 1, column: 1 };
   const why = value.kind === "list" ? value.rest : value.kind === "unknown" ? value : null;
   if (why !== null)
-    open.session.issues.push(missingImportIssue(`list whose value is not known: ${why.reason}`, source));
+    open.session.issues.push(say.missingImport(source, `list whose value is not known: ${why.reason}`));
   if (value.kind === "list") queue.push(...value.items);
 }
 
@@ -190,9 +190,7 @@ function reportDisabled(disabled: Entry | undefined, { open }: Collection): void
     const module = forced(item);
     const isRead = module.kind === "string" ? OF_THE_NETWORK.test(module.text) : module.kind === "path";
     if (isRead && item.source !== null)
-      open.session.issues.push(
-        missingImportIssue("in `disabledModules`, which is not followed", item.source),
-      );
+      open.session.issues.push(say.missingImport(item.source, "in `disabledModules`, which is not followed"));
   }
 }
 

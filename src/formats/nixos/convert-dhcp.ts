@@ -4,7 +4,7 @@ import { addStep, type BootPlan, NETWORKD_UNIT } from "./boot-plan.js";
 import type { Units } from "./convert-networkd.js";
 import { child, children, type Fact, readBoolean, readText, report } from "./fact.js";
 import { addressesOf, interfacesOf, portsOf, textsOf } from "./interface-facts.js";
-import { globalDhcpIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** What a client makes of a lease on a link; null where it leaves the link alone. */
 type Client = (link: string) => Pick<DynamicLink, "metric" | "hasNoDefault"> | null;
@@ -23,7 +23,7 @@ export function addNamedDhcp(plan: BootPlan, root: Fact, shadowed: ReadonlySet<s
   const networking = child(root, "networking");
   const everywhere = child(networking, "useDHCP");
   if (everywhere !== null && readBoolean(everywhere) === true)
-    report(everywhere, globalDhcpIssue(everywhere.source));
+    report(everywhere, say.globalDhcp(everywhere.source));
   const client = clientOf(networking);
   const ports = new Set(portsOf(networking));
   for (const [name, fact] of interfacesOf(networking)) {

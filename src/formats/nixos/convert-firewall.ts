@@ -16,7 +16,7 @@ import { child, children, type Fact, readBoolean, readText, withoutReports } fro
 import { type RuleReading, scriptOf, withoutPackages, wordOf } from "./firewall-facts.js";
 import { convertNat, NFT_TABLE } from "./firewall-nat.js";
 import { type Allow, allowEach, allowOpenings } from "./firewall-openings.js";
-import { filterIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** The rules of `networking.firewall`, `.nat`, `.nftables` and `.localCommands`. The firewall's defaults hold once a file speaks of it. */
 export function convertFirewall(whole: Fact, texts: RuleReading["texts"]): RuleDraft {
@@ -32,7 +32,7 @@ export function convertFirewall(whole: Fact, texts: RuleReading["texts"]): RuleD
   if (firewall === null || spoken === undefined || readBoolean(enable) === false) convertNat(reading);
   else if (backEnd === "iptables") convertIptables(reading, { ...firewall, source: spoken.source });
   else if (backEnd === "nftables") convertNftables(reading, { ...firewall, source: spoken.source });
-  else draft.issues.push(filterIssue("networking.firewall.backend", spoken.source));
+  else draft.issues.push(say.filter(spoken.source, "networking.firewall.backend"));
   convertTables(reading);
   convertLocalCommands(reading, whole);
   for (const issue of root.reader.issues)
@@ -149,7 +149,7 @@ function readRulesetFile(draft: RuleDraft, { value, reader, source }: Fact): voi
   const file = value.kind === "path" ? value.text : null;
   const text = file === null ? null : reader.session.read(file);
   if (file === null || text === null)
-    draft.issues.push(filterIssue("networking.nftables.rulesetFile", source));
+    draft.issues.push(say.filter(source, "networking.nftables.rulesetFile"));
   else readOwnTables(draft, { text, sourceOf: (line): Source => ({ file, line: line + 1, column: 1 }) });
 }
 

@@ -20,7 +20,7 @@ import {
   readText,
   report,
 } from "./fact.js";
-import { unmodelledIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { Hole } from "./value.js";
 
 /** What a host's configuration gains from `services.k3s`. */
@@ -87,7 +87,7 @@ function configWords(fact: Fact): readonly K3sFlagWord[] {
     return [{ text: `--config=${value.text}`, source }];
   report(
     given,
-    unmodelledIssue(optionOf(given), "name the file as a `k3s` configuration in the fleet file", source),
+    say.unmodelled(source, optionOf(given), "name the file as a `k3s` configuration in the fleet file"),
   );
   return [
     { text: "--config=", source, unknownBecause: "`services.k3s.configPath` is a file in the Nix store" },

@@ -2,7 +2,7 @@ import { linkName } from "#model/index.js";
 import { contains, prefix } from "#model/ip/index.js";
 import type { BootPlan } from "./boot-plan.js";
 import { child, children, type Fact, items, optionOf, readBoolean, readText, report } from "./fact.js";
-import { unmodelledIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { parseAddressText } from "./read-addresses.js";
 
 /** One virtual address as it is written, and the link that it goes to. */
@@ -24,7 +24,7 @@ export function convertKeepalived(plan: BootPlan, root: Fact): void {
     const virtuals = virtualsOf(fact);
     const moving = virtuals.filter((each) => !isOnOwnNetwork(plan, each));
     if (moving.length > 0)
-      report(fact, unmodelledIssue(optionOf(fact), describeInstance(name, fact, moving), fact.source));
+      report(fact, say.unmodelled(fact.source, optionOf(fact), describeInstance(name, fact, moving)));
     for (const link of new Set(moving.length > 0 ? [] : virtuals.flatMap((each) => each.link ?? [])))
       plan.dynamicLinks.push({
         link: linkName(link),
@@ -65,5 +65,5 @@ function describeInstance(name: string, fact: Fact, moving: readonly Virtual[]):
 function reportText(fact: Fact | null): void {
   const found = /\b(?:virtual|static)_(?:ipaddress|routes|rules|server)/.exec(readText(fact) ?? "")?.[0];
   if (fact !== null && found !== undefined)
-    report(fact, unmodelledIssue(optionOf(fact), `\`${found}\` is not read`, fact.source));
+    report(fact, say.unmodelled(fact.source, optionOf(fact), `\`${found}\` is not read`));
 }

@@ -20,7 +20,7 @@ import {
   report,
 } from "./fact.js";
 import { interfacesOf } from "./interface-facts.js";
-import { unmodelledIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** A link that a `LINK-netdev.service` creates. */
 export interface Netdev {
@@ -52,7 +52,7 @@ export function netdevsOf(networking: Fact): ReadonlyMap<string, Netdev> {
     for (const [, fact] of children(child(networking, option))) {
       report(
         fact,
-        unmodelledIssue(optionOf(fact), "tunnels, IPVLAN and Open vSwitch are not modelled", fact.source),
+        say.unmodelled(fact.source, optionOf(fact), "tunnels, IPVLAN and Open vSwitch are not modelled"),
       );
     }
   }
@@ -173,10 +173,10 @@ function vlanType({ fact, lower }: Netdev): LinkType | null {
   );
   report(
     fact,
-    unmodelledIssue(
+    say.unmodelled(
+      fact.source,
       optionOf(fact),
       `its ${missing} is not known from the files, so the link is left out`,
-      fact.source,
     ),
   );
   return null;

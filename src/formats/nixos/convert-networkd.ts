@@ -4,7 +4,7 @@ import { emptyConfiguration, type HostConfiguration, type HostFacts, type Source
 import { addSteps, type BootPlan } from "./boot-plan.js";
 import { child, children, type Fact, optionOf, readBoolean, readText, report } from "./fact.js";
 import { interfacesOf, portsOf } from "./interface-facts.js";
-import { unnamedLinkIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { renderSections } from "./unit-sections.js";
 
 /** What the units of `systemd.network` come to. */
@@ -133,6 +133,6 @@ function renderFile(
   const link = generated.get(name)?.link;
   if (link !== undefined)
     return { ...file, unit: { ...unit, sections: [matchOf(link, fact.source), ...unit.sections] } };
-  report(fact, unnamedLinkIssue(optionOf(fact), fact.source));
+  report(fact, say.unnamedLink(fact.source, optionOf(fact)));
   return null;
 }

@@ -2,7 +2,7 @@ import { parseScope, parseTableName } from "#formats/reading/index.js";
 import { LOCAL_TABLE, linkName, operation, type Route } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
 import { child, children, type Fact, optionOf, readInteger, readText, report, wrongType } from "./fact.js";
-import { unmodelledIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { readIPv4, readNetworkPair } from "./read-addresses.js";
 
 const TYPES = ["unicast", "local", "broadcast", "multicast"] as const;
@@ -104,10 +104,10 @@ function readOption(name: string, fact: Fact, options: RouteOptions): boolean {
     default:
       report(
         fact,
-        unmodelledIssue(
+        say.unmodelled(
+          fact.source,
           optionOf(fact),
           `\`${name} ${text}\` is no option that is modelled, so the route is left out`,
-          fact.source,
         ),
       );
       return false;

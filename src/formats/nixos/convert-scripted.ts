@@ -16,7 +16,7 @@ import {
   wrongType,
 } from "./fact.js";
 import { addressesOf, interfacesOf } from "./interface-facts.js";
-import { refusedIssue, unmodelledIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { addIpv6, readAddressPair, readIPv4 } from "./read-addresses.js";
 
 /** What carries the options out. */
@@ -184,7 +184,7 @@ function addUnitGateway(scripted: Scripted, given: Route, fact: Fact): void {
   if (given.link === null) {
     report(
       fact,
-      refusedIssue(`an \`interface\` in \`${optionOf(fact)}\` with \`useNetworkd\``, "none", fact.source),
+      say.refused(fact.source, `an \`interface\` in \`${optionOf(fact)}\` with \`useNetworkd\``, "none"),
     );
     return;
   }
@@ -216,7 +216,7 @@ function readDefaultRoute(fact: Fact): Route | null {
     const only = deviceName === null ? "" : `, only \`interface = ${deviceName}\``;
     report(
       fact,
-      unmodelledIssue(optionOf(fact), `no \`address\` is set in the files read${only}`, fact.source),
+      say.unmodelled(fact.source, optionOf(fact), `no \`address\` is set in the files read${only}`),
     );
   }
   const gateway = readIPv4(address);

@@ -12,7 +12,7 @@ import {
   report,
   withoutReports,
 } from "./fact.js";
-import { unmodelledIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 interface Sysctl {
   readonly value: number;
@@ -58,8 +58,7 @@ function readValue(key: string, fact: Fact): number | null {
   if (value.kind === "integer") return value.value;
   if (value.kind === "string" && value.holes.length === 0 && /^-?\d{1,15}$/.test(value.text.trim()))
     return Number(value.text);
-  if (DECIDING.test(key))
-    report(fact, unmodelledIssue(optionOf(fact), "its value is no number", fact.source));
+  if (DECIDING.test(key)) report(fact, say.unmodelled(fact.source, optionOf(fact), "its value is no number"));
   return null;
 }
 

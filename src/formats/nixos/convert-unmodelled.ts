@@ -5,7 +5,7 @@ import { convertKeepalived } from "./convert-keepalived.js";
 import { convertWireguard } from "./convert-wireguard.js";
 import { child, children, type Fact, oneOrMore, optionOf, readBoolean, readText, report } from "./fact.js";
 import { withoutPackages } from "./firewall-facts.js";
-import { unmodelledIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** What else speaks of the network: reported with its facts, and carried out as far as there are words for it. */
 export function convertUnmodelled(plan: BootPlan, root: Fact): void {
@@ -14,7 +14,7 @@ export function convertUnmodelled(plan: BootPlan, root: Fact): void {
   for (const daemon of ["ifstate", "ucarp"]) {
     const enable = child(networking, daemon, "enable");
     if (enable !== null && readBoolean(enable) === true)
-      report(enable, unmodelledIssue(optionOf(enable), "its settings are not read", enable.source));
+      report(enable, say.unmodelled(enable.source, optionOf(enable), "its settings are not read"));
   }
   convertWireguard(plan, networking);
   addLocalCommands(plan, networking);
@@ -29,7 +29,7 @@ function reportProfiles(networking: Fact | null): void {
     if (isWifi && (readText(child(profile, "ipv4", "method")) ?? "auto") === "auto") continue;
     report(
       profile,
-      unmodelledIssue(optionOf(profile), "profiles of NetworkManager are not read", profile.source),
+      say.unmodelled(profile.source, optionOf(profile), "profiles of NetworkManager are not read"),
     );
   }
 }
@@ -69,7 +69,7 @@ const OF_IPV6 = /^(?:\/\S*\/)?ip\s+-6\s(?!\s*l)[\w\s./:-]+(?:\|\|\s*true)?$/;
 const NO_EFFECT = /^(?:\/\S*\/)?(?:ethtool|echo|sleep|logger|true)(?:\s[\w\s.,/:"'=-]*)?(?:\|\|\s*true)?$/;
 
 function reportCommand(fact: Fact, line: string, why: string): void {
-  const found = unmodelledIssue(optionOf(fact), `\`${line.slice(0, 120)}\`: ${why}`, fact.source);
+  const found = say.unmodelled(fact.source, optionOf(fact), `\`${line.slice(0, 120)}\`: ${why}`);
   report(fact, isFilterCommand(line) ? { ...found, concerns: "packet-filter" } : found);
 }
 
@@ -87,10 +87,10 @@ function reportTailscale(root: Fact): void {
   if (last === undefined || /=(?:false|0|f)$/i.test(last.text ?? "")) return;
   report(
     last.fact,
-    unmodelledIssue(
+    say.unmodelled(
+      last.fact.source,
       optionOf(last.fact),
       "routes that other machines of the tailnet advertise go before those of table `main`, be it to the host's own LAN",
-      last.fact.source,
     ),
   );
 }

@@ -15,7 +15,7 @@ import {
   readText,
   report,
 } from "./fact.js";
-import { unmodelledIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { parseAddressText } from "./read-addresses.js";
 
 /** One tunnel while it is added. */
@@ -63,8 +63,7 @@ function addTunnel(tunnel: Tunnel): void {
   for (const option of UNREAD.flatMap((each) => oneOrMore(child(fact, each)))) {
     const isEmpty =
       option.value.kind === "string" && option.value.text === "" && option.value.holes.length === 0;
-    if (!isEmpty)
-      report(option, unmodelledIssue(optionOf(option), "what it does is not read", option.source));
+    if (!isEmpty) report(option, say.unmodelled(option.source, optionOf(option), "what it does is not read"));
   }
 }
 
@@ -82,7 +81,7 @@ function addRoutes({ plan, name, fact, isQuick, unit }: Tunnel, own: readonly Pr
     const destination = prefix(cidr.address, cidr.length);
     const isReached = own.some((each) => each.length <= cidr.length && contains(each, cidr.address));
     if (isAuto && cidr.length === 0)
-      report(fact, unmodelledIssue(optionOf(fact), "wg-quick sends all packets through it by rules", source));
+      report(fact, say.unmodelled(source, optionOf(fact), "wg-quick sends all packets through it by rules"));
     else if (!(isAuto && isReached)) {
       const route = operation.route({ destination, link: linkName(name), table, metric, source });
       addStep(plan, { kind: "route-replace", route }, source, unit);

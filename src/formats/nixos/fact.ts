@@ -1,7 +1,7 @@
 import { formatSource, type Issue, type Source } from "#model/index.js";
 import { definitionOf, openDefinition, winningDefinitions } from "./definitions.js";
 import { mergeLeaf } from "./merge-leaf.js";
-import { unknownIssue, wrongTypeIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { Session } from "./session.js";
 import { sortedEntries } from "./set-parts.js";
 import { describe, type Entry, entryOf, forced, type StringValue, type Value } from "./value.js";
@@ -68,7 +68,7 @@ export function children(parent: Fact | null): readonly (readonly [string, Fact]
   });
   if (rest !== null && parent.path.length > 0 && !isConfigurationNode(parent)) {
     const why = rest("");
-    report(parent, unknownIssue(optionOf(parent), why.reason, why.source ?? parent.source));
+    report(parent, say.unknown(why.source ?? parent.source, optionOf(parent), why.reason));
   }
   return found;
 }
@@ -89,7 +89,7 @@ export function items(fact: Fact | null): readonly Fact[] {
     return [];
   }
   const { rest } = fact.value;
-  if (rest !== null) report(fact, unknownIssue(optionOf(fact), rest.reason, rest.source ?? fact.source));
+  if (rest !== null) report(fact, say.unknown(rest.source ?? fact.source, optionOf(fact), rest.reason));
   return fact.value.items.flatMap((item) => {
     const found = factOf({ ...fact, path: fact.path.slice(0, -1) }, fact.path.at(-1) ?? "", item);
     return found === null || found.value.kind === "null" ? [] : [found];
@@ -106,7 +106,7 @@ export function oneOrMore(fact: Fact | null): readonly Fact[] {
 export function isUnknown(fact: Fact): boolean {
   if (fact.value.kind !== "unknown") return false;
   const { reason, source } = fact.value;
-  report(fact, unknownIssue(optionOf(fact), reason, isInside(source) ? source : fact.source));
+  report(fact, say.unknown(isInside(source) ? source : fact.source, optionOf(fact), reason));
   return true;
 }
 
@@ -129,10 +129,10 @@ function wholeOrReport(fact: Fact, value: StringValue): string | null {
   const known = `${value.text.slice(0, hole.at)}...`;
   report(
     fact,
-    unknownIssue(
+    say.unknown(
+      fact.source,
       optionOf(fact),
       `\`${known}\` goes on with what is not known, ${hole.unknown.reason}`,
-      fact.source,
     ),
   );
   return null;
@@ -164,7 +164,7 @@ export function readBoolean(fact: Fact | null): boolean | null {
 
 /** Reports a value of another type than the option has; gives null. */
 export function wrongType(fact: Fact, expected: string): null {
-  report(fact, wrongTypeIssue(optionOf(fact), expected, describe(fact.value), fact.source));
+  report(fact, say.wrongType(fact.source, optionOf(fact), expected, describe(fact.value)));
   return null;
 }
 

@@ -12,7 +12,7 @@ import {
 } from "./flake-inputs.js";
 import { outsideArgument } from "./foreign-modules.js";
 import { markOf } from "./lib-modules.js";
-import { noHostIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { entryFile, type OpenSession, openSession } from "./open-session.js";
 import { ROOT_OPTIONS } from "./option-types.js";
 import { attributeOf, entryAt, namesOf, valueAt } from "./set-parts.js";
@@ -75,7 +75,7 @@ export function findHostModules(file: string, open: OpenSession, tree: Configura
       special: entriesOf(valueAt(system, "specialArgs")),
       system: { nixpkgs: kind === "flake" ? [nixpkgsOf(value)] : [] },
     };
-  open.session.issues.push(noHostIssue(kind, host, foundInstead(system, systems), startOf(file)));
+  open.session.issues.push(say.noHost(startOf(file), kind, host, foundInstead(system, systems)));
   return { root: entryOf(NO_ATTRIBUTES), special: new Map() };
 }
 

@@ -8,7 +8,7 @@
  */
 export { editNixos } from "./edit.js";
 export { findSystem, type SystemFile } from "./host-modules.js";
-export { systemFailedIssue } from "./messages.js";
+export { say as sayOfNixos } from "./messages.js";
 export { readNixos } from "./read.js";
 export { readNixosEvaluated } from "./read-evaluated.js";
 export { NIXOS_SHIM, nixInstantiateArguments, nixInstantiateEnvironment } from "./shim.js";

@@ -1,6 +1,6 @@
 import { compareText, equalValues } from "./compare.js";
 import type { Definition } from "./definitions.js";
-import { conflictIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { concatenateLists } from "./operators.js";
 import { isLines } from "./option-paths.js";
 import type { Session } from "./session.js";
@@ -34,7 +34,7 @@ export function mergeLeaf(
   const isSame = values.every((value) => isTrue(equalValues(first, value, session.budget)));
   if (isSame) return first;
   const found = [...new Set(values.map(describe))].sort(compareText);
-  session.issues.push(conflictIssue(path.join("."), found, ordered.at(-1)?.entry.source ?? null));
+  session.issues.push(say.conflict(ordered.at(-1)?.entry.source ?? null, path.join("."), found));
   return unknown("its definitions conflict");
 }
 

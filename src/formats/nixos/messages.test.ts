@@ -1,53 +1,43 @@
 import { describe, expect, it } from "vitest";
-import {
-  budgetIssue,
-  conflictIssue,
-  globalDhcpIssue,
-  missingFileIssue,
-  missingImportIssue,
-  notAModuleIssue,
-  syntaxIssue,
-  tooLargeIssue,
-  wrongTypeIssue,
-} from "./messages.js";
+import { say } from "./messages.js";
 
 const source = { file: "a.nix", line: 2, column: 3 };
 
 describe("messages", () => {
   it.each([
-    [syntaxIssue({ kind: "syntax", expected: "`;`", found: "}", at: 0 }, source), "Expected `;`, found `}`."],
+    [say.syntax(source, { kind: "syntax", expected: "`;`", found: "}", at: 0 }), "Expected `;`, found `}`."],
     [
-      syntaxIssue({ kind: "duplicate", expected: "", found: "a", at: 0 }, source),
+      say.duplicate(source, { kind: "duplicate", expected: "", found: "a", at: 0 }),
       "Expected each attribute once, found `a` a second time.",
     ],
     [
-      syntaxIssue({ kind: "too-deep", expected: "", found: "(", at: 0 }, source),
+      say.tooDeep(source, { kind: "too-deep", expected: "", found: "(", at: 0 }),
       "Expected an expression of at most 300 nested levels, found a deeper one at `(`.",
     ],
-    [tooLargeIssue("a.nix", 3, 2), "Expected a module of at most `2` characters, found `3`."],
-    [missingFileIssue("a.nix"), "Expected a NixOS module, found no file `a.nix`."],
+    [say.tooLarge("a.nix", 3, 2), "Expected a module of at most `2` characters, found `3`."],
+    [say.missingFile("a.nix"), "Expected a NixOS module, found no file `a.nix`."],
     [
-      missingImportIssue("`b.nix`: there is no such file in the configuration tree", source),
+      say.missingImport(source, "`b.nix`: there is no such file in the configuration tree"),
       "Expected a module that can be read here, found the import `b.nix`: there is no such file in the configuration tree.",
     ],
     [
-      notAModuleIssue("a list", source),
+      say.notAModule(source, "a list"),
       "Expected a module (an attribute set, or a function that gives one), found a list.",
     ],
     [
-      budgetIssue(source),
+      say.budget(source),
       "Expected a module that evaluates in a bounded number of steps, found one that does not end in time.",
     ],
     [
-      wrongTypeIssue("networking.x", "a string", "a list", source),
+      say.wrongType(source, "networking.x", "a string", "a list"),
       "Expected a string for `networking.x`, found `a list`.",
     ],
     [
-      conflictIssue("networking.x", ["a", "b"], source),
+      say.conflict(source, "networking.x", ["a", "b"]),
       "Expected one value for `networking.x`, found `a` and `b` of the same priority.",
     ],
     [
-      globalDhcpIssue(source),
+      say.globalDhcp(source),
       "Expected each link that runs DHCP by name, found `networking.useDHCP = true`: every Ethernet link without addresses runs it.",
     ],
   ])("says what was expected and what was found (%#)", (issue, message) => {

@@ -10,7 +10,7 @@ import {
   withoutReports,
 } from "./fact.js";
 import { addressesOf, interfacesOf } from "./interface-facts.js";
-import { filterIssue, otherWayIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Where daemons look for what configures a link, below `/etc`. */
 const NETWORK_FILE = /^(?:\/(?:etc|run)\/)?(?:systemd\/network|NetworkManager\/system-connections)\//;
@@ -38,13 +38,13 @@ export function reportOtherWays(root: Fact): void {
     for (const [name, file] of children(child(quiet, ...group.split(".")))) {
       const path = readText(child(file, "path") ?? child(file, "target")) ?? name;
       if (NETWORK_FILE.test(path) && /\.(?:network|netdev|link|conf|nmconnection)$/.test(path))
-        report(root, otherWayIssue(optionOf(file), `writes \`${path}\``, file.source));
+        report(root, say.otherWay(file.source, optionOf(file), `writes \`${path}\``));
     }
   }
   for (const [, service] of children(child(quiet, "systemd", "services"))) {
     const script = runsOnHost(service) ? findChange(service) : undefined;
     if (script !== undefined)
-      report(root, otherWayIssue(optionOf(script), "changes addresses or routes with `ip`", script.source));
+      report(root, say.otherWay(script.source, optionOf(script), "changes addresses or routes with `ip`"));
   }
 }
 
@@ -56,9 +56,9 @@ function reportDaemons(root: Fact, quiet: Fact): void {
   const cloud = enabled("services.cloud-init") && enabled("services.cloud-init.network");
   for (const enable of [cloud, ...DAEMONS.map(enabled)])
     if (enable !== null)
-      report(root, otherWayIssue(optionOf(enable), "sets addresses or routes of its own", enable.source));
+      report(root, say.otherWay(enable.source, optionOf(enable), "sets addresses or routes of its own"));
   const firewalld = enabled("services.firewalld");
-  if (firewalld !== null) report(root, filterIssue(optionOf(firewalld), firewalld.source));
+  if (firewalld !== null) report(root, say.filter(firewalld.source, optionOf(firewalld)));
 }
 
 /**
@@ -74,7 +74,7 @@ export function reportFacter(root: Fact): void {
   const links = [...interfacesOf(networking).values()];
   const isBeside = links.some((link) => addressesOf(link).length > 0 && child(link, "useDHCP") === null);
   if (isBeside || readBoolean(child(networking, "useDHCP")) === false)
-    report(root, otherWayIssue(optionOf(used), "turns DHCP on for the ports in its report", used.source));
+    report(root, say.otherWay(used.source, optionOf(used), "turns DHCP on for the ports in its report"));
 }
 
 function runsOnHost(service: Fact): boolean {

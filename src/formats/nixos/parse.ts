@@ -2,7 +2,7 @@ import type { Issue, Result } from "#model/index.js";
 import { err, ok } from "#model/index.js";
 import type { Expression } from "./ast.js";
 import { tokenize } from "./lexer.js";
-import { syntaxIssue, tooLargeIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { parseExpression } from "./parse-expression.js";
 import { failHere, type ParserState, peek } from "./parser-state.js";
 import { buildPositions, type Positions } from "./positions.js";
@@ -22,11 +22,16 @@ const LARGEST_FILE = 2_000_000;
  * @example parseNix("{ a = 1; }", "a.nix")
  */
 export function parseNix(text: string, file: string): Result<NixFile, Issue> {
-  if (text.length > LARGEST_FILE) return err(tooLargeIssue(file, text.length, LARGEST_FILE));
+  if (text.length > LARGEST_FILE) return err(say.tooLarge(file, text.length, LARGEST_FILE));
   const positions = buildPositions(file, text);
   const state: ParserState = { tokens: tokenize(text), parseExpression, index: 0, depth: 0, failure: null };
   const expression = parseExpression(state);
   if (state.failure === null && peek(state).kind !== "end") failHere(state, "the end of the file");
-  if (state.failure !== null) return err(syntaxIssue(state.failure, positions.sourceAt(state.failure.at)));
+  if (state.failure !== null) {
+    const issue = { syntax: say.syntax, duplicate: say.duplicate, "too-deep": say.tooDeep }[
+      state.failure.kind
+    ];
+    return err(issue(positions.sourceAt(state.failure.at), state.failure));
+  }
   return ok({ expression, positions });
 }

@@ -5,7 +5,7 @@ import { rootFact } from "./fact.js";
 import { findPlace } from "./find-place.js";
 import { findSystem } from "./host-modules.js";
 import { fromJson } from "./json.js";
-import { evaluationOutputIssue, missingFileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { entryFile } from "./open-session.js";
 import { reportFacter, reportOtherWays } from "./other-ways.js";
 import { convertMerged, readModules } from "./read.js";
@@ -32,10 +32,10 @@ const FILE_ISSUES: ReadonlySet<string> = new Set([
  */
 export function readNixosEvaluated(json: string, tree: ConfigurationTree, path: string): HostConfiguration {
   const file = entryFile(path, tree);
-  if (file === null) return { ...emptyConfiguration(), issues: [missingFileIssue(path)] };
+  if (file === null) return { ...emptyConfiguration(), issues: [say.missingFile(path)] };
   const parsed = parseOutput(json);
   if (parsed === null)
-    return { ...emptyConfiguration(), issues: [evaluationOutputIssue(file, foundInstead(json))] };
+    return { ...emptyConfiguration(), issues: [say.evaluationOutput(file, foundInstead(json))] };
   const { open, merged } = readModules(tree, file);
   const start: Source = { file, line: 1, column: 1 };
   const value = fromJson(parsed, (below) => findPlace(merged.root, parsed, below) ?? start);

@@ -5,7 +5,7 @@ import { checkOptions } from "./check-options.js";
 import { convertConfiguration } from "./convert.js";
 import { type Fact, keyOf, report, rootFact } from "./fact.js";
 import { findHostModules } from "./host-modules.js";
-import { budgetIssue, missingFileIssue, unknownIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { type MergedConfiguration, mergeModules } from "./module-system.js";
 import { entryFile, type OpenSession, openSession } from "./open-session.js";
 import { type AllModules, buildOptionScope, type OptionScope } from "./option-scope.js";
@@ -45,7 +45,7 @@ const OF_RULES = [
  */
 export function readNixos(tree: ConfigurationTree, path: string): HostConfiguration {
   const file = entryFile(path, tree);
-  if (file === null) return { ...emptyConfiguration(), issues: [missingFileIssue(path)] };
+  if (file === null) return { ...emptyConfiguration(), issues: [say.missingFile(path)] };
   const { open, merged } = readModules(tree, file);
   return convertMerged(open, merged.root, startOf(file), merged);
 }
@@ -116,7 +116,7 @@ export function convertMerged(
   if (merged !== null) reportFacter(root);
   const { texts, tree } = open;
   const configuration = convertConfiguration(root, { texts, host: tree.host, whole: wholeOf(root, tree) });
-  if (open.session.budget.isSpent) issues.push(budgetIssue(source));
+  if (open.session.budget.isSpent) issues.push(say.budget(source));
   return configuration;
 }
 
@@ -140,14 +140,11 @@ const OF_NO_LINKS: readonly string[] = ["k3s", "proxmox", "dnsmasq"];
 function reportUnknown(root: Fact, merged: MergedConfiguration): void {
   for (const path of LOOKED_AT) {
     for (const { reason, source } of merged.unknownAt(path)) {
-      report(
-        root,
-        unknownIssue(path.length === 0 ? "config" : path.join("."), reason, source ?? root.source),
-      );
+      report(root, say.unknown(source ?? root.source, path.length === 0 ? "config" : path.join("."), reason));
     }
   }
   for (const path of OF_RULES) {
     for (const { reason, source } of merged.unknownAt(path.split(".")))
-      report(root, { ...unknownIssue(path, reason, source ?? root.source), concerns: "packet-filter" });
+      report(root, { ...say.unknown(source ?? root.source, path, reason), concerns: "packet-filter" });
   }
 }

@@ -12,7 +12,7 @@ import {
   report,
   withoutReports,
 } from "./fact.js";
-import { unmodelledIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Keys of `[Network]` that have an option of their own, which is named like them. */
 const SHORT_KEYS = "DHCP Address Gateway Bridge Bond VRF VLAN MACVLAN MACVTAP VXLAN Tunnel Xfrm".split(" ");
@@ -117,7 +117,7 @@ function appendText(before: readonly UnitSection[], fact: Fact | null): UnitFile
   }));
   const continued = head?.entries ?? [];
   if (continued.length > 0 && before.some(({ name }) => !FIRST.includes(name) && name !== last.name))
-    report(fact, unmodelledIssue(optionOf(fact), "its first lines name no `[Section]`", source));
+    report(fact, say.unmodelled(source, optionOf(fact), "its first lines name no `[Section]`"));
   return {
     sections: [...before.slice(0, -1), { ...last, entries: [...last.entries, ...continued] }, ...sections],
     malformed: parsed.malformed.map(({ text }) => ({ text, source })),

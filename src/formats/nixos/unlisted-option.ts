@@ -1,6 +1,6 @@
 import { type Issue, nearestNames } from "#model/index.js";
 import { type Fact, optionOf } from "./fact.js";
-import { misspeltIssue, unknownOptionIssue } from "./messages.js";
+import { say } from "./messages.js";
 import type { OptionScope } from "./option-scope.js";
 import type { OptionSet } from "./option-types.js";
 
@@ -25,8 +25,8 @@ export function judgeUnlisted(
   if (mayDeclare(fact.path)) return null;
   const nearest = meant ?? nearestNames(name, listed)[0];
   const mayExist = release !== "listed" || (others === "added" && !isSystem && !isPartOf(name, nearest));
-  const build = others !== "none" && meant === undefined && mayExist ? unknownOptionIssue : misspeltIssue;
-  return build(optionOf(fact), nearest, fact.source);
+  const build = others !== "none" && meant === undefined && mayExist ? say.unknownOption : say.misspelt;
+  return build(fact.source, optionOf(fact), nearest);
 }
 
 /** `gateway` for `defaultGateway`. */

@@ -10,7 +10,7 @@ export { type AttributeKeys, attributeSteps, hundredths, statedAttributes } from
 export { type Draft, newDraft } from "./draft.js";
 export { filesIn } from "./files.js";
 export { isPattern, matchesGlob } from "./glob.js";
-export { cutIssues, type IssueText, issueBuilder, issueTable, MAX_ISSUES, startOf } from "./issues.js";
+export { cutIssues, MAX_ISSUES, printable, startOf } from "./issues.js";
 export { matchPorts, type PortMatch } from "./match-ports.js";
 export { findMergeConflict, watchSavedFiles, withoutMark } from "./saved-text.js";
 export {

@@ -3,23 +3,25 @@ import {
   type Dialect,
   type Issue,
   isFromUtf16,
+  issuesOf,
   type Source,
   withOwnMark,
 } from "#model/index.js";
-import { issueTable, startOf } from "./issues.js";
+import { startOf } from "./issues.js";
 
-const issue = issueTable("file", {
-  "utf-16": [
-    "error",
-    "Expected a configuration file in UTF-8, found one in UTF-16; nothing was read from it.",
-    "Save it as UTF-8 without a byte-order mark, or convert it with `iconv -f %s -t UTF-8`. `>` of Windows PowerShell writes UTF-16; `scp` copies a file as it is.",
-  ],
-  conflict: [
-    "error",
-    "Expected one version of the file, found the marks of a merge conflict; nothing was read from it.",
-    "Keep one side of what stands between `<<<<<<<` and `>>>>>>>`, and remove the marks.",
-  ],
-});
+const { error } = issuesOf("file");
+
+const say = {
+  utf16: error("utf-16", (encoding: string) => ({
+    message: "Expected a configuration file in UTF-8, found one in UTF-16; nothing was read from it.",
+    hint: `Save it as UTF-8 without a byte-order mark, or convert it with \`iconv -f ${encoding} -t UTF-8\`. \`>\` of Windows PowerShell writes UTF-16; \`scp\` copies a file as it is.`,
+  })),
+  conflict: error("conflict", () => ({
+    message:
+      "Expected one version of the file, found the marks of a merge conflict; nothing was read from it.",
+    hint: "Keep one side of what stands between `<<<<<<<` and `>>>>>>>`, and remove the marks.",
+  })),
+} as const;
 
 /** How UTF-16 begins when it is taken for UTF-8, and its name for iconv(1). */
 const UTF_16 = [
@@ -58,9 +60,9 @@ function takesUtf16(dialect: Dialect, path: string): boolean {
 }
 
 function findUtf16(text: string, file: string): Issue | null {
-  if (isFromUtf16(text)) return issue("utf-16", startOf(file), "UTF-16");
+  if (isFromUtf16(text)) return say.utf16(startOf(file), "UTF-16");
   const found = UTF_16.find(([start]) => start.test(text));
-  return found === undefined ? null : issue("utf-16", startOf(file), found[1]);
+  return found === undefined ? null : say.utf16(startOf(file), found[1]);
 }
 
 /** The error for the first marks that git or diff3 has left in a text, or null. */
@@ -68,5 +70,5 @@ export function findMergeConflict(text: string, file: string): Issue | null {
   const at = text.includes("\n>>>>>>> ") ? text.search(/^<{7} /m) : -1;
   if (at === -1) return null;
   const source: Source = { file, line: text.slice(0, at).split("\n").length, column: 1 };
-  return issue("conflict", source);
+  return say.conflict(source);
 }

@@ -38,7 +38,7 @@ function convertAddress(router: Router, item: Item): void {
   reportOthers(router, item, ADDRESS_KEYS);
   // An export has `network` behind `interface`: such a line is whole, and was not cut off.
   if (!item.values.has("interface") && item.values.has("network")) {
-    router.draft.issues.push(say("unplaced-address", item.source, textOf(item, "address")));
+    router.draft.issues.push(say.unplacedAddress(item.source, textOf(item, "address")));
     return;
   }
   const mask = item.values.has("netmask") ? `/${textOf(item, "netmask")}` : "";
@@ -50,7 +50,7 @@ function convertAddress(router: Router, item: Item): void {
   const network = parseIPv4(textOf(item, "network")) ?? ip;
   const isOwn = prefix(network, length).address === prefix(ip, length).address;
   if (!isOwn && length < 32)
-    router.draft.issues.push(say("unmodelled-setting", item.source, "network", item.menu));
+    router.draft.issues.push(say.unmodelledSetting(item.source, "network", item.menu));
   const { source } = item;
   const address = operation.address({
     link: actualOf(router, on).link,

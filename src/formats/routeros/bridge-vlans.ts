@@ -28,7 +28,7 @@ export function convertBridgeVlans(router: Router, ports: readonly Membership[])
   for (const member of [...own, ...ports].filter(({ master }) => isFiltering(master))) {
     const { port, item } = member;
     if (TUNNELS.has(port.kind) && port.isEnabled)
-      router.draft.issues.push(say("unmodelled-setting", item.source, `interface=${port.name}`, item.menu));
+      router.draft.issues.push(say.unmodelledSetting(item.source, `interface=${port.name}`, item.menu));
     convertMember(router, member, spans.get(port) ?? []);
   }
 }
@@ -76,7 +76,7 @@ function tagBridge(
   if (bridge?.item == null || !isFiltering(bridge) || spans.get(bridge)?.some(holds(vlan))) return;
   if (vlan === Number(textOf(bridge.item, "pvid") || 1) && !isTaggedOnly(bridge.item)) return;
   const { version } = router.document;
-  if (version === null) router.draft.issues.push(say("no-version", item.source, name));
+  if (version === null) router.draft.issues.push(say.noVersion(item.source, name));
   else if (version.localeCompare("7.16", "en", { numeric: true }) >= 0)
     addTo(spans, bridge, { vlan, lastVlan: vlan, isUntagged: false, source: item.source });
 }

@@ -59,8 +59,7 @@ export function convertDhcpServers(router: Router): void {
     if (ip === null || mac === null || server === undefined || textOf(item, "block-access") === "yes")
       continue;
     const network = networkOf(ip);
-    if (network === undefined)
-      router.draft.issues.push(say("lease-without-network", item.source, formatIPv4(ip)));
+    if (network === undefined) router.draft.issues.push(say.leaseWithoutNetwork(item.source, formatIPv4(ip)));
     else {
       const options = optionsOf(router, network, [item, server.item, network.item]);
       router.draft.dhcpReservations.push({ macs: [mac], name: null, ip, ...options, source: item.source });
@@ -75,7 +74,7 @@ function findRunning(router: Router, menu: string): readonly Running[] {
     const on = isOld && !item.values.has("disabled") ? null : interfaceOf(router, item);
     const master = on === null ? undefined : router.masters.get(on);
     if (on !== null && master !== undefined)
-      router.draft.issues.push(say("on-port", item.source, menu, on.name, master.name));
+      router.draft.issues.push(say.onPort(item.source, menu, on.name, master.name));
     return on === null || master !== undefined ? [] : { item, link: on.link };
   });
 }
@@ -96,7 +95,7 @@ function addRanges(router: Router, server: Running, networkOf: (ip: IPv4) => Net
     for (const text of listOf(pool, "ranges")) {
       const range = parseAddresses(text);
       if (range === null)
-        router.draft.issues.push(say("bad-value", pool.source, "a range of addresses", "ranges", text));
+        router.draft.issues.push(say.badValue(pool.source, "a range of addresses", "ranges", text));
       else {
         const [first, last] = [ipv4(range.from), ipv4(range.to)];
         router.draft.dhcpRanges.push({

@@ -36,8 +36,8 @@ export function readDocument(text: string, file: string): ExportDocument {
   const [version = null] = comments.flatMap((comment) => VERSION.exec(comment.text)?.[1] ?? []);
   const document: ExportDocument = { file, version, menus: new Map(), learning: [], issues: [...issues] };
   for (const { text: comment, source } of comments)
-    if (isOfLoss(comment)) document.issues.push(say("incomplete", source, comment.trim()));
-  if (lines.length + issues.length === 0) document.issues.push(say("empty", startOf(file)));
+    if (isOfLoss(comment)) document.issues.push(say.incomplete(source, comment.trim()));
+  if (lines.length + issues.length === 0) document.issues.push(say.empty(startOf(file)));
   const named = new Map<string, Item>();
   // What ssh or a banner printed before the export is no command.
   const start = comments.find((comment) => VERSION.test(comment.text))?.source.line ?? 0;
@@ -95,7 +95,7 @@ function carryOut(reading: Reading, current: string, line: Line): string {
   const isAbsolute = path[0]?.startsWith("/") === true;
   const menu = [...(isAbsolute || current === "" ? [] : [current]), ...names].join(" ");
   if (!names.every((name) => /^[a-z\d][a-z\d-]*$/.test(name)) || (at === -1 && !isAbsolute))
-    reading.document.issues.push(say("script", source, /^\S{0,24}/.exec(path[0] ?? "")?.[0] ?? ""));
+    reading.document.issues.push(say.script(source, /^\S{0,24}/.exec(path[0] ?? "")?.[0] ?? ""));
   else if (at === -1) return menu;
   else if (verb !== "print" && verb !== "export")
     runCommand(reading, { menu, verb, line }, words.slice(at + 1));
@@ -119,9 +119,9 @@ function runCommand(reading: Reading, command: Command, words: readonly Word[]):
   if (kind === "read") store(reading, command, words);
   else if (textOf(item, "disabled") === "yes") return;
   else if (kind === "learning") learning.push(item);
-  else if (kind === "unknown") issues.push(say("unmodelled-menu", line.source, menu));
+  else if (kind === "unknown") issues.push(say.unmodelledMenu(line.source, menu));
   else if (kind === "script" && words.some(({ text }) => CHANGES_NETWORK.test(text)))
-    issues.push(say("changing-script", line.source, menu));
+    issues.push(say.changingScript(line.source, menu));
 }
 
 /** `!key` says that a setting has no value. */
@@ -142,7 +142,7 @@ function store(reading: Reading, command: Command, words: readonly Word[]): void
   const item = isPlain ? findItem(reading, command, selector) : null;
   if (item === null) {
     reading.document.issues.push(
-      say("script", line.source, `/${menu} ${verb}${odd?.key ? ` ${odd.key}=` : ""}`),
+      say.script(line.source, `/${menu} ${verb}${odd?.key ? ` ${odd.key}=` : ""}`),
     );
     return;
   }

@@ -45,8 +45,8 @@ export function findInterfaces(
   for (const name of [...wired].filter((port) => !taken.has(port))) {
     const source = startOf(document.file);
     const known = named.get(name);
-    if (known !== undefined) document.issues.push(say("renamed-port", source, name, known.link));
-    else if (!FACTORY_NAME.test(name)) document.issues.push(say("unknown-port", source, name));
+    if (known !== undefined) document.issues.push(say.renamedPort(source, name, known.link));
+    else if (!FACTORY_NAME.test(name)) document.issues.push(say.unknownPort(source, name));
     if (!named.has(name))
       named.set(name, { name, link: linkName(name), kind: "ethernet", item: null, isEnabled: true, source });
   }
@@ -58,7 +58,7 @@ function describe({ issues }: ExportDocument, item: Item): Found | null {
   const kind = { "caps-man": "veth", zerotier: top }[top] ?? last;
   const name = textOf(item, "name") || textOf(item, "default-name") || (kind === "lte" ? "lte1" : "");
   if (name === "" || /^\d+$/.test(textOf(item, "default-name"))) {
-    issues.push(say("script", item.source, `/${item.menu}`));
+    issues.push(say.script(item.source, `/${item.menu}`));
     return null;
   }
   const disabled = textOf(item, "disabled") || (OFF_BY_DEFAULT.test(kind) ? "yes" : "no");

@@ -65,7 +65,7 @@ function reportRadio({ document, draft, masters }: Router, one: Interface): void
       enabledIn(document, menu).some((each) => textOf(each, "interface") === name),
     );
   const isTagging = textOf(item, "vlan-mode").startsWith("use") || item.values.has("datapath.vlan-id");
-  if (isTagging || !isUsed) draft.issues.push(say("unmodelled-setting", item.source, name, item.menu));
+  if (isTagging || !isUsed) draft.issues.push(say.unmodelledSetting(item.source, name, item.menu));
 }
 
 /** An entry for a port goes before one for a list that has it. */
@@ -85,9 +85,7 @@ function findPorts(router: Router): readonly Membership[] {
   return entries.flatMap(({ item, ports, master: key }) => {
     const master = interfaces.get(textOf(item, key));
     if (master === undefined && !textOf(item, key).startsWith("*") && textOf(item, key) !== "")
-      router.draft.issues.push(
-        say("bad-value", item.source, "a bridge of the export", key, textOf(item, key)),
-      );
+      router.draft.issues.push(say.badValue(item.source, "a bridge of the export", key, textOf(item, key)));
     if (master?.isEnabled !== true) return [];
     const free = ports
       .flatMap((name) => expandName(router, name))
@@ -163,8 +161,7 @@ function setMtu(router: Router, one: Interface): void {
   const lower = lowerOf(router, one);
   if (lower === undefined || mtu <= mtuOf(router, lower))
     addSteps(router, item.source, { kind: "link-mtu", link, mtu });
-  else
-    router.draft.issues.push({ ...say("larger-vlan", item.source, one.name, lower.name), concerns: "sizes" });
+  else router.draft.issues.push({ ...say.largerVlan(item.source, one.name, lower.name), concerns: "sizes" });
 }
 
 /** A bridge with `mtu=auto` has the least of its ports, also of those that are left out here. */

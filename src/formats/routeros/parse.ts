@@ -50,7 +50,7 @@ export function parseExport(text: string, file: string): ParsedExport {
     const comment = skip(cursor, PROMPT);
     if (comment !== "") comments.push({ text: comment, source });
     const words = comment === "" ? readWords(cursor) : [];
-    if (cursor.mistake !== null) issues.push(say("syntax", source, cursor.mistake));
+    if (cursor.mistake !== null) issues.push(say.syntax(source, cursor.mistake));
     else if (words.length > 0) lines.push({ words, source });
     cursor.mistake = null;
     cursor.at += 1;

@@ -22,7 +22,7 @@ import { convertSettings, reportSettings } from "./settings.js";
 export function readRouteros(tree: ConfigurationTree, path: string): HostConfiguration {
   const text = tree.read(path);
   const start = startOf(path);
-  if (text === null) return { ...emptyConfiguration(), issues: [say("missing-file", start, path)] };
+  if (text === null) return { ...emptyConfiguration(), issues: [say.missingFile(start, path)] };
   const document = readDocument(text, path);
   const interfaces = findInterfaces(document, tree.host);
   const draft = { ...newDraft(document.issues), rules: [], dhcpReservations: [] };
@@ -47,7 +47,7 @@ export function readRouteros(tree: ConfigurationTree, path: string): HostConfigu
     document.menus.has(menu),
   );
   if (!isWhole && draft.issues.length + draft.dynamicLinks.length === 0)
-    draft.issues.push(say("partial", start));
+    draft.issues.push(say.partial(start));
   const routeros: RouterosNames = {
     major: isVersion6(document) ? 6 : 7,
     links: [...interfaces.values()].flatMap(({ link, name }) =>
@@ -59,7 +59,7 @@ export function readRouteros(tree: ConfigurationTree, path: string): HostConfigu
     ...emptyConfiguration(),
     ...draft,
     routeros,
-    issues: cutIssues(onceEach(draft.issues), say),
+    issues: cutIssues(onceEach(draft.issues), say.tooMany),
   };
 }
 

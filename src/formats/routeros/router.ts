@@ -41,8 +41,8 @@ export function addSteps({ draft }: Router, source: Source, ...operations: reado
 export function interfaceOf({ interfaces, draft }: Router, item: Item, key = "interface"): Interface | null {
   const name = textOf(item, key);
   const found = interfaces.get(name);
-  if (name === "") draft.issues.push(say("bad-value", item.source, "an interface", key, name));
-  else if (name.startsWith("*")) draft.issues.push(say("lost-interface", item.source, name));
+  if (name === "") draft.issues.push(say.badValue(item.source, "an interface", key, name));
+  else if (name.startsWith("*")) draft.issues.push(say.lostInterface(item.source, name));
   return found?.isEnabled === true ? found : null;
 }
 
@@ -55,7 +55,7 @@ export function readValue<T>(
 ): T | null {
   const text = textOf(item, key) || fallback;
   const value = parse(text);
-  if (value === null) draft.issues.push(say("bad-value", item.source, expected, key, text));
+  if (value === null) draft.issues.push(say.badValue(item.source, expected, key, text));
   return value;
 }
 
@@ -70,7 +70,7 @@ export function between(least: number, most: number): readonly [string, (text: s
 export function reportOthers({ draft }: Router, item: Item, known: ReadonlySet<string>): void {
   for (const key of item.values.keys())
     if (!known.has(key) && key !== "comment" && key !== "disabled")
-      draft.issues.push(say("unmodelled-setting", item.source, key, item.menu));
+      draft.issues.push(say.unmodelledSetting(item.source, key, item.menu));
 }
 
 /** Gives the name of a sysctl of one link. */

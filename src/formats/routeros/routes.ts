@@ -55,8 +55,7 @@ export function convertRoutes(router: Router): void {
     ({ table, destination }) => `${table} ${formatPrefix(destination)}`,
   ).values()) {
     const checked = same.find(({ item }) => /^(?:ping|arp|bfd)/.test(textOf(item, "check-gateway")));
-    if (checked !== undefined && same.length > 1)
-      draft.issues.push(say("checked-gateway", checked.item.source));
+    if (checked !== undefined && same.length > 1) draft.issues.push(say.checkedGateway(checked.item.source));
   }
 }
 
@@ -99,9 +98,8 @@ function activate(lookup: Lookup, entry: StaticRoute): readonly Placed[] {
   const late = hops.find(({ link }) => link === RUN_TIME);
   const first = late ?? hops[0];
   const written = textOf(item, "gateway");
-  if (first === undefined) draft.issues.push(say("inactive-route", source, written));
-  if (late !== undefined)
-    draft.issues.push({ ...say("run-time-gateway", source, written), concerns: "route" });
+  if (first === undefined) draft.issues.push(say.inactiveRoute(source, written));
+  if (late !== undefined) draft.issues.push({ ...say.runTimeGateway(source, written), concerns: "route" });
   if (first === undefined) return [];
   const preferredSource = addresses.find(({ ip }) => ip === parseIPv4(textOf(item, "pref-src")))?.ip ?? null;
   const isWritten = first.gateway === parseIPv4(written.replace(/[%@].*/, ""));
@@ -183,7 +181,7 @@ function learntRoutes({ document, draft }: Router): readonly Placed[] {
   const [item] = document.learning;
   if (item === undefined) return [];
   const { source, menu } = item;
-  draft.issues.push({ ...say("learnt-routes", source, menu), concerns: "route" });
+  draft.issues.push({ ...say.learntRoutes(source, menu), concerns: "route" });
   return [0, 2 ** 31].map((address) => ({
     ...operation.route({ destination: prefix(ipv4(address), 1), link: RUN_TIME, metric: 255 }),
     source,

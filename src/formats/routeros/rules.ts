@@ -48,7 +48,7 @@ function actionsOf(router: Router, item: Item): readonly RuleAction[] {
   if (action === "drop") return [{ kind: "blackhole" }];
   if (action === "unreachable") return [{ kind: action }];
   if (action !== "lookup" && action !== "lookup-only-in-table")
-    router.draft.issues.push(say("unmodelled-setting", item.source, `action=${action}`, item.menu));
+    router.draft.issues.push(say.unmodelledSetting(item.source, `action=${action}`, item.menu));
   const suppressPrefixLength =
     textOf(item, "min-prefix") === "" ? null : readValue(router, item, ["min-prefix"], between(0, 128));
   const lookup = {

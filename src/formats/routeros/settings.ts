@@ -63,10 +63,10 @@ export function reportSettings({ document, draft }: Router): void {
       .slice(0, 1)
       .map((item) => [item, `${key}=${textOf(item, key)}`]);
   for (const [item, text] of UNMODELLED.flatMap(find))
-    draft.issues.push(say("unmodelled-setting", item.source, text, item.menu));
+    draft.issues.push(say.unmodelledSetting(item.source, text, item.menu));
   for (const [item, text] of FILTERING.flatMap(find))
     draft.issues.push({
-      ...say("unmodelled-filter", item.source, `/${item.menu} ${text}`),
+      ...say.unmodelledFilter(item.source, `/${item.menu} ${text}`),
       concerns: "packet-filter",
     });
 }

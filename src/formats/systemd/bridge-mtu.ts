@@ -6,7 +6,7 @@ import type { DeclaredLink } from "./declared-link.js";
 interface Bridges {
   /** The MTUs that links are created with, where a line gives one. */
   readonly createdWith: ReadonlyMap<string, number | undefined>;
-  readonly say: (code: "bridge-mtu", source: Source, bridge: LinkName, own: string, least: string) => Issue;
+  readonly issue: (source: Source, bridge: LinkName, own: number, least: number) => Issue;
 }
 
 /**
@@ -15,7 +15,7 @@ interface Bridges {
  */
 export function followPorts(
   links: readonly DeclaredLink[],
-  { createdWith, say }: Bridges,
+  { createdWith, issue }: Bridges,
 ): { readonly steps: readonly BootStep[]; readonly issues: readonly Issue[] } {
   const byName = new Map(links.map((link) => [link.name, link]));
   const portsOf = groupBy(links, ({ master }): LinkName | undefined => master?.value);
@@ -33,8 +33,6 @@ export function followPorts(
       onRefusal: "continue",
       habitOf: "systemd-networkd",
     })),
-    issues: found.map(({ name, mtu, least }) =>
-      say("bridge-mtu", mtu.source, name, `${mtu.value}`, `${least}`),
-    ),
+    issues: found.map(({ name, mtu, least }) => issue(mtu.source, name, mtu.value, least)),
   };
 }

@@ -12,7 +12,7 @@ import {
   prefix,
 } from "#model/ip/index.js";
 import { optionValue, optionValues, type UciSection, type UciValue } from "./document.js";
-import { badValueIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** One IPv4 address of an interface. */
 export interface InterfaceAddress {
@@ -38,7 +38,7 @@ export function readAddresses(
     const parsed = parseAddress(value.text, netmask);
     if (parsed === null) {
       if (parseIPv4(value.text) === null)
-        draft.issues.push(badValueIssue(section, option, value, "an IPv4 address"));
+        draft.issues.push(say.badValue(section, option, value, "an IPv4 address"));
       continue;
     }
     const { address: ip, length } = parsed;
@@ -63,7 +63,7 @@ export function optionReader<T>(
   return (section, option, draft) => {
     const value = optionValue(section, option);
     const parsed = value === null ? null : parse(value.text);
-    if (value !== null && parsed === null) draft.issues.push(badValueIssue(section, option, value, expected));
+    if (value !== null && parsed === null) draft.issues.push(say.badValue(section, option, value, expected));
     return parsed;
   };
 }
@@ -81,7 +81,7 @@ export function readNetwork(section: UciSection, option: string, draft: Draft): 
   if (value === null) return null;
   const isBare = parseIPv4(value.text) !== null;
   const parsed = parseAddress(value.text, isBare ? readNetmask(section, draft) : null);
-  if (parsed === null && !isBare) draft.issues.push(badValueIssue(section, option, value, "an IPv4 network"));
+  if (parsed === null && !isBare) draft.issues.push(say.badValue(section, option, value, "an IPv4 network"));
   return parsed === null ? null : prefix(parsed.address, parsed.length);
 }
 

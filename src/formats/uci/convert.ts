@@ -16,13 +16,12 @@ import { addRoute, type Interface } from "./interface.js";
 import { bootInterfaces, carrierLink, deviceOf, interfaceLink, ownLinkName } from "./interface-links.js";
 import { type Boot, convertInterface, reportStale } from "./interfaces.js";
 import { bringUp, newLinks } from "./links.js";
-import { badDeviceIssue, routeInterfaceIssue, unusedDeviceIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { reportOptions } from "./options.js";
 import { addRelay, convertOther } from "./other-sections.js";
 import { protocolOf } from "./protocols.js";
 import { inOrder, readRoute, type StaticRoute } from "./routes.js";
 import { addRule, convertRules, lookup } from "./rules.js";
-import { routeVersionIssue } from "./scope-messages.js";
 import { readTables, type Tables } from "./tables.js";
 import { withWiring } from "./wiring.js";
 
@@ -81,7 +80,7 @@ function findLinks(
     if (kind === "ipv6" || (device === null && (kind === "none" || name === "dhcpv6"))) continue;
     if (link !== null && devices.get(link)?.isPresent !== false) linked.set(section, link);
     else if (link === null && device?.text.startsWith("@") === false && ownLinkName(section) === null)
-      draft.issues.push(badDeviceIssue(section, device));
+      draft.issues.push(say.badDevice(section, device));
   }
   return linked;
 }
@@ -119,13 +118,13 @@ function convertLooseRoutes(
   for (const { section, interfaceName: name, route, facts } of [...routes.values()].flat()) {
     if (name !== null) {
       const found = `\`${name}\`, which ${names.has(name) ? "does not" : "is not in this file"}`;
-      if (!up.has(name)) draft.issues.push(routeInterfaceIssue(section, found, facts));
+      if (!up.has(name)) draft.issues.push(say.routeInterface(section, found, facts));
     } else if (!up.has("loopback") || isAtLeast(tree.host, "openwrt", "23.05") === false)
-      draft.issues.push(routeInterfaceIssue(section, "none", facts));
+      draft.issues.push(say.routeInterface(section, "none", facts));
     else if (isAtLeast(tree.host, "openwrt", "24.10") === true) {
       const added = operation.route({ protocol: "static", ...route });
       addStep(draft, labelOf(section), { kind: "route-replace", route: added }, route.source);
-    } else draft.issues.push(routeVersionIssue(section, facts));
+    } else draft.issues.push(say.routeVersion(section, facts));
   }
 }
 
@@ -150,6 +149,6 @@ function reportUnused(devices: Devices, used: Devices, draft: Draft): void {
     const ports = [...new Set(device.ports.map((port) => port.text))].join(" ");
     const lower = device.lower === null ? "" : ` on \`${device.lower}\``;
     const facts = `\`${device.type.kind}\`${lower}${ports === "" ? "" : `, ports \`${ports}\``}`;
-    draft.issues.push(unusedDeviceIssue(device.source, device.name, facts));
+    draft.issues.push(say.unusedDevice(device.source, device.name, facts));
   }
 }

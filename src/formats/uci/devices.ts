@@ -21,13 +21,7 @@ import {
   ownLinkName,
   resolveAlias,
 } from "./interface-links.js";
-import {
-  badDeviceIssue,
-  badValueIssue,
-  deviceTypeIssue,
-  ignoredValueIssue,
-  missingOptionIssue,
-} from "./messages.js";
+import { say } from "./messages.js";
 import { protocolOf } from "./protocols.js";
 
 /** Options of a device section that are sysctls, with the words netifd knows (system-linux.c, system_if_apply_settings). */
@@ -75,7 +69,7 @@ function readDevice(section: UciSection, reading: Reading): Device | null {
   const { document, draft } = reading;
   const name = optionValue(section, "name");
   if (name === null || !isLinkName(name.text)) {
-    draft.issues.push(name === null ? missingOptionIssue(section, "name") : badDeviceIssue(section, name));
+    draft.issues.push(name === null ? say.missingOption(section, "name") : say.badDevice(section, name));
     return null;
   }
   if (optionValue(section, "type")?.text === "bridge") return readBridge(section, name.text, reading);
@@ -130,7 +124,7 @@ function readSysctls(section: UciSection, draft: Draft): readonly DeviceSysctl[]
     const value = SYSCTL_VALUES.get(written?.text ?? "");
     if (written === null) return [];
     if (value !== undefined) return [{ key, value, source: written.source }];
-    draft.issues.push(ignoredValueIssue(section, option, written, "0, 1 or 2"));
+    draft.issues.push(say.ignoredValue(section, option, written, "0, 1 or 2"));
     return [];
   });
 }
@@ -152,7 +146,7 @@ function readType(section: UciSection, place: Place, draft: Draft): LinkType | n
     case "tunnel":
       return { kind: "other", name: text };
     case "vrf":
-      draft.issues.push(deviceTypeIssue(source, place.name, text));
+      draft.issues.push(say.deviceType(source, place.name, text));
       return { kind: "other", name: text };
     default:
       return null;
@@ -166,11 +160,11 @@ function bondType(section: UciSection, option: string): LinkType {
 function readVlanType(section: UciSection, { lower }: Place, draft: Draft): LinkType | null {
   const vid = optionValue(section, "vid");
   if (lower === null || vid === null) {
-    draft.issues.push(missingOptionIssue(section, lower === null ? "ifname" : "vid", "error"));
+    draft.issues.push(say.missingOption(section, lower === null ? "ifname" : "vid", "error"));
     return null;
   }
   if (!/^\d{1,4}$/.test(vid.text) || Number(vid.text) > 4094) {
-    draft.issues.push(badValueIssue(section, "vid", vid, "a VLAN of 0 to 4094"));
+    draft.issues.push(say.badValue(section, "vid", vid, "a VLAN of 0 to 4094"));
     return null;
   }
   return { kind: "vlan", id: Number(vid.text), lower: linkName(lower) };
@@ -181,10 +175,10 @@ export function readSettings(section: UciSection, draft: Draft): Pick<Device, "m
   const macaddr = optionValue(section, "macaddr");
   const mac = macaddr === null ? null : parseMac(macaddr.text);
   if (macaddr !== null && mac === null)
-    draft.issues.push(ignoredValueIssue(section, "macaddr", macaddr, "an Ethernet address"));
+    draft.issues.push(say.ignoredValue(section, "macaddr", macaddr, "an Ethernet address"));
   const mtu = optionValue(section, "mtu");
   const isNumber = mtu !== null && /^\d{2,5}$/.test(mtu.text) && Number(mtu.text) >= 68;
-  if (mtu !== null && !isNumber) draft.issues.push(ignoredValueIssue(section, "mtu", mtu, "an MTU in bytes"));
+  if (mtu !== null && !isNumber) draft.issues.push(say.ignoredValue(section, "mtu", mtu, "an MTU in bytes"));
   return { mac, mtu: isNumber ? Number(mtu.text) : null };
 }
 

@@ -5,7 +5,7 @@ import { readReservations } from "./dhcp-hosts.js";
 import { buildPool, isServed, type Pool, type ServerAddress } from "./dhcp-pools.js";
 import { isFalse, optionValue, type UciDocument, type UciSection } from "./document.js";
 import { finishDraft } from "./draft.js";
-import { badRangeIssue, dhcpRangeIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Defaults of OpenWrt's /etc/init.d/dnsmasq. */
 const DEFAULT_START = "100";
@@ -28,7 +28,7 @@ export function convertDhcp(
     if (section.type !== "dhcp" || name === undefined || !isServed(section, servers, host)) continue;
     const server = addresses?.get(name);
     if (server !== undefined) pools.push(buildPool(section, server));
-    else if (addresses === null) draft.issues.push(dhcpRangeIssue(section, name, rangeFacts(section)));
+    else if (addresses === null) draft.issues.push(say.dhcpRange(section, name, rangeFacts(section)));
   }
   for (const pool of pools) if (hasRange(pool.section)) addRange(pool, draft);
   const dhcpReservations = readReservations(document, pools);
@@ -59,7 +59,7 @@ function addRange({ section, server, length }: Pool, draft: Draft): void {
   const limit = parseUnsigned(bounds.limit);
   const range = start === null || limit === null ? null : rangeOf({ ...server, length }, start, limit);
   const { source } = optionValue(section, "start") ?? section;
-  if (range === null) draft.issues.push(badRangeIssue(section, source, rangeFacts(section)));
+  if (range === null) draft.issues.push(say.badRange(source, section, rangeFacts(section)));
   else draft.dhcpRanges.push({ ...range, link: server.link, source });
 }
 

@@ -11,7 +11,7 @@ import {
 import { type ConfigurationTree, isAtLeast } from "#model/index.js";
 import { isFalse, isTrue, type UciSection } from "./document.js";
 import { textOf } from "./firewall-tests.js";
-import { scriptVersionIssue } from "./scope-messages.js";
+import { say } from "./messages.js";
 
 /** The `include` sections of a file in its tree. */
 export interface Includes {
@@ -40,7 +40,7 @@ export function includeInChains(includes: Includes, position: "prepend" | "appen
 export function includeOthers(includes: Includes): void {
   const { draft, tree, sections } = includes;
   for (const section of sections.filter((each) => hangsOnVersion(each, includes)))
-    draft.issues.push(scriptVersionIssue(section.source, OF_USER));
+    draft.issues.push(say.scriptVersion(section.source, OF_USER));
   for (const section of sections.filter((each) => isWhole(each, includes))) {
     const script = open(includes, textOf(section, "path"));
     if (script === null) draft.issues.push(sayOfRules.missingFile(section.source, textOf(section, "path")));

@@ -22,7 +22,7 @@ import type { Fw4, Zone } from "./firewall-reading.js";
 import { convertFilterRule, convertForwarding, isZone, verdictOf } from "./firewall-rules.js";
 import { textOf } from "./firewall-tests.js";
 import { readNetworks, readSet, readZone } from "./firewall-zones.js";
-import { unknownZoneIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** The rules that fw4 makes of /etc/config/firewall, in chains of its own names and order; firewall4, templates/ruleset.uc. */
 export function convertFirewall(
@@ -91,7 +91,7 @@ function hasItsZones({ zones, draft }: Fw4, section: UciSection): boolean {
   const missing = [textOf(section, "src"), textOf(section, "dest")].find(
     (name) => isZone(name) && !zones.has(name),
   );
-  if (missing !== undefined) draft.issues.push(unknownZoneIssue(section, missing));
+  if (missing !== undefined) draft.issues.push(say.unknownZone(section, missing));
   return missing === undefined;
 }
 

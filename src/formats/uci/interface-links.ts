@@ -9,7 +9,7 @@ import {
   type UciSection,
   type UciValue,
 } from "./document.js";
-import { missingOptionIssue, notAtBootIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { givenLinkName, isKnownProtocol, protocolOf } from "./protocols.js";
 
 /** Link names are at most 15 bytes without white space or slash (net/core/dev.c, dev_valid_name). */
@@ -34,8 +34,8 @@ export function bootInterfaces(document: UciDocument, draft: Draft): readonly Uc
 
 function comesUp(section: UciSection, draft: Draft): boolean {
   const why = whyDown(section);
-  if (section.name === null) draft.issues.push(missingOptionIssue(section, "name", "error"));
-  else if (why !== null) draft.issues.push(notAtBootIssue(section, why, addressFacts(section)));
+  if (section.name === null) draft.issues.push(say.missingOption(section, "name", "error"));
+  else if (why !== null) draft.issues.push(say.notAtBoot(section, why, addressFacts(section)));
   return section.name !== null && why === null;
 }
 

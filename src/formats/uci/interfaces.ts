@@ -17,16 +17,8 @@ import { addAddresses, addRoute, type Interface, RULE_PRIORITIES } from "./inter
 import { carrierLink, deviceOf, interfaceBridgeName, ownLinkName } from "./interface-links.js";
 import { readIpv6 } from "./ipv6.js";
 import { bringUp, type Links } from "./links.js";
-import {
-  badValueIssue,
-  bridgeFlagIssue,
-  ignoredSettingIssue,
-  noAddressIssue,
-  sameDefaultIssue,
-  staleAddressIssue,
-} from "./messages.js";
+import { say } from "./messages.js";
 import { protocolOf } from "./protocols.js";
-import { macvlanIssue, tableNameIssue, unfollowedLinkIssue } from "./scope-messages.js";
 import type { Tables } from "./tables.js";
 import { addWireguard } from "./wireguard.js";
 
@@ -58,8 +50,8 @@ export function convertInterface(section: UciSection, link: LinkName, boot: Boot
   if (kind === "static") addStatic(up, boot);
   else if (kind === "tunnel") addWireguard(up, boot.document, draft);
   if (kind === "lease") addLease(up, draft);
-  else if (type?.kind === "other") draft.issues.push(unfollowedLinkIssue(section, link, type.name));
-  if (kind === "static" && type?.kind === "ethernet") draft.issues.push(macvlanIssue(section, link));
+  else if (type?.kind === "other") draft.issues.push(say.unfollowedLink(section, link, type.name));
+  if (kind === "static" && type?.kind === "ethernet") draft.issues.push(say.macvlan(section, link));
   readIpv6(up, draft);
   return up;
 }
@@ -67,7 +59,7 @@ export function convertInterface(section: UciSection, link: LinkName, boot: Boot
 function readTable(section: UciSection, { tables, links }: Boot): number {
   const name = optionValue(section, "ip4table");
   const table = name === null ? MAIN_TABLE : tables(name.text);
-  if (name !== null && table === null) links.draft.issues.push(tableNameIssue(section, name));
+  if (name !== null && table === null) links.draft.issues.push(say.tableName(section, name));
   return table === null || table === 0 ? MAIN_TABLE : table;
 }
 
@@ -75,7 +67,7 @@ function reportBridgeFlag(section: UciSection, draft: Draft): void {
   const type = optionValue(section, "type");
   const device = optionValue(section, "device");
   if (type?.text === "bridge" && device !== null && interfaceBridgeName(section) === null)
-    draft.issues.push(bridgeFlagIssue(section, type, device.text));
+    draft.issues.push(say.bridgeFlag(section, type, device.text));
 }
 
 function bringLinksUp(up: Interface, { document, links }: Boot): void {
@@ -103,7 +95,7 @@ function setLink(
   const set = (option: string, change: Operation): void => {
     const source = optionValue(section, option)?.source ?? section.source;
     if (links.devices.get(link)?.hasSection !== true) addStep(links.draft, unit, change, source);
-    else links.draft.issues.push(ignoredSettingIssue(section, { option, source }, link));
+    else links.draft.issues.push(say.ignoredSetting(section, { option, source }, link));
   };
   if (mac !== null) set("macaddr", { kind: "link-mac", link, mac });
   if (mtu !== null) set("mtu", { kind: "link-mtu", link, mtu });
@@ -116,13 +108,13 @@ function addStatic(up: Interface, { links: { draft }, defaults }: Boot): void {
   if (
     ["ipaddr", "ip6addr", "ip6assign", "ip6prefix"].every((option) => optionValue(section, option) === null)
   )
-    draft.issues.push(noAddressIssue(section, addressFacts(section)));
+    draft.issues.push(say.noAddress(section, addressFacts(section)));
   const gateway = readIPv4(section, "gateway", draft);
   if (gateway === null || addresses.length === 0 || isFalse(section, "defaultroute")) return;
   const key = `${up.table} ${up.metric}`;
   const source = optionValue(section, "gateway")?.source ?? section.source;
   const first = defaults.get(key);
-  if (first !== undefined) draft.issues.push(sameDefaultIssue(source, first, up.unit));
+  if (first !== undefined) draft.issues.push(say.sameDefault(source, first, up.unit));
   defaults.set(key, up.unit);
   addRoute(
     up,
@@ -133,7 +125,7 @@ function addStatic(up: Interface, { links: { draft }, defaults }: Boot): void {
 
 function addLease({ section, link, metric, table }: Interface, draft: Draft): void {
   const proto = optionValue(section, "proto") ?? { text: "", source: section.source };
-  if (!/^[\w.-]+$/.test(proto.text)) draft.issues.push(badValueIssue(section, "proto", proto, "a protocol"));
+  if (!/^[\w.-]+$/.test(proto.text)) draft.issues.push(say.badValue(section, "proto", proto, "a protocol"));
   draft.dynamicLinks.push({
     link,
     protocol: proto.text,
@@ -149,5 +141,5 @@ export function reportStale(section: UciSection, draft: Draft): void {
   const { name } = protocolOf(section);
   if (!["none", "dhcp", "dhcpv6", "pppoe"].includes(name)) return;
   for (const value of ["ipaddr", "addresses"].flatMap((option) => optionValues(section, option)))
-    draft.issues.push(staleAddressIssue(section, value, name));
+    draft.issues.push(say.staleAddress(section, value, name));
 }

@@ -2,7 +2,7 @@ import { type Draft, ipv6SettingOf } from "#formats/reading/index.js";
 import { type Ipv6Fact, type LinkName, MAIN_TABLE, readIpv6Address, readIpv6Route } from "#model/index.js";
 import { isIPv6 } from "./addresses.js";
 import { isTrue, optionValue, optionValues, type UciSection } from "./document.js";
-import { badValueIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 const KINDS = { ip6addr: "address", addresses: "address", ip6gw: "gateway", ip6prefix: "route" } as const;
 
@@ -22,7 +22,7 @@ export function readIpv6(up: Interface, draft: Draft): void {
       if (isIPv6(text) && !/[<>{}$\s]/.test(text))
         draft.ipv6.push({ link: up.link, kind, text, source, ...settingOf(up, option, text) });
       else if (option !== "addresses" && optionValue(up.section, "proto")?.text === "static")
-        draft.issues.push(badValueIssue(up.section, option, value, "an IPv6 address"));
+        draft.issues.push(say.badValue(up.section, option, value, "an IPv6 address"));
     }
   }
 }

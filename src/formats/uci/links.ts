@@ -4,7 +4,7 @@ import { addBridgeToVlans, addPortToVlans, KERNEL_VLANS } from "./bridge-vlans.j
 import { type Device, type Devices, findDevice } from "./device.js";
 import { addStep } from "./draft.js";
 import { isLinkName } from "./interface-links.js";
-import { deviceNestingIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Brings devices up, each once, with what lies below them first. */
 export interface Links {
@@ -37,7 +37,7 @@ export function bringUp(links: Links, wanted: Wanted): void {
   const device = findDevice(links.devices, name, source);
   if (links.done.has(name) || !isLinkName(name) || !device.isPresent) return;
   if (links.open.size >= MAX_NESTING || links.open.has(name)) {
-    links.draft.issues.push(deviceNestingIssue(name, source));
+    links.draft.issues.push(say.deviceNesting(source, name));
     return;
   }
   links.open.add(name);

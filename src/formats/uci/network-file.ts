@@ -3,8 +3,8 @@ import { type ConfigurationTree, type Issue, isAtLeast } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
 import { readNetwork } from "./addresses.js";
 import { isTrue, optionValue, type UciDocument, type UciSection, type UciValue } from "./document.js";
+import { say } from "./messages.js";
 import { protocolOf } from "./protocols.js";
-import { hostBitsIssue, newerSyntaxIssue } from "./scope-messages.js";
 
 /**
  * /etc/config/network as the netifd of its host takes it: an `alias` is an interface on another, and before OpenWrt 21.02 the words of
@@ -17,13 +17,13 @@ export function asNetifdReads(document: UciDocument, { host }: ConfigurationTree
     if (section.type === "alias") return asInterface(section);
     const hostBits = isOld ? findHostBits(section) : null;
     if (hostBits !== null) {
-      issues.push(hostBitsIssue(section, hostBits.text, hostBits.source));
+      issues.push(say.hostBits(hostBits.source, section, hostBits.text));
       return [];
     }
     const word = isOld ? newerWord(section) : null;
     const value = word === null ? null : optionValue(section, word);
     if (word === null || value === null) return section;
-    issues.push(newerSyntaxIssue(section, word, value.source));
+    issues.push(say.newerSyntax(value.source, section, word));
     if (section.type === "bridge-vlan") return [];
     return { ...section, options: section.options.filter(({ name }) => name !== word) };
   });

@@ -1,6 +1,6 @@
 import { type Draft, wordSet } from "#formats/reading/index.js";
 import { isTrue, optionValue, type UciDocument, type UciSection } from "./document.js";
-import { unknownOptionIssue, unmodelledOptionIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Options that are read, or that change nothing the model holds: names, DNS, DHCP client behaviour, offloads, snooping, IPv6 hints. */
 const KNOWN: ReadonlyMap<string, ReadonlySet<string>> = new Map([
@@ -37,7 +37,7 @@ export function reportOptions({ sections }: UciDocument, draft: Draft): void {
   for (const section of sections) {
     for (const name of unmodelledOptions(section, isolated.length)) {
       const value = optionValue(section, name);
-      if (value !== null) draft.issues.push(unmodelledOptionIssue(section, name, value));
+      if (value !== null) draft.issues.push(say.unmodelledOption(section, name, value));
     }
     reportUnknown(section, draft);
   }
@@ -62,5 +62,5 @@ function reportUnknown(section: UciSection, draft: Draft): void {
   if (known === undefined || !["none", "static", "dhcp", "bridge", "8021q"].includes(kind)) return;
   for (const { name, source } of section.options)
     if (!name.startsWith("_") && !known.has(name))
-      draft.issues.push(unknownOptionIssue(section, name, source));
+      draft.issues.push(say.unknownOption(source, section, name));
 }

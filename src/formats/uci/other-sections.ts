@@ -5,9 +5,8 @@ import { vlanIdOf } from "./bridge-vlans.js";
 import { isTrue, labelOf, optionValue, optionValues, optionWords, type UciSection } from "./document.js";
 import { addStep } from "./draft.js";
 import { readRoute6 } from "./ipv6.js";
-import { bridgeVlanIssue, unknownSectionIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { addRule, type Names } from "./rules.js";
-import { relayIssue } from "./scope-messages.js";
 
 /** Read elsewhere, of IPv6, or settings of a modem's line. */
 const PASSED = wordSet(`interface device route rule globals switch switch_vlan switch_port rule6 neighbor6
@@ -20,7 +19,7 @@ export function convertOther(section: UciSection, names: Names): void {
   else if (type === "neighbor") addNeighbour(section, names);
   else if (type === "bridge-vlan") reportVlan(section, names);
   else if (!PASSED.has(type) && !/^(?:wireguard|amneziawg)_/.test(type))
-    names.draft.issues.push(unknownSectionIssue(section));
+    names.draft.issues.push(say.unknownSection(section));
 }
 
 function addNeighbour(section: UciSection, { links, draft }: Names): void {
@@ -40,7 +39,7 @@ function reportVlan(section: UciSection, { draft }: Names): void {
     const values = optionValues(section, option).map((value) => value.text);
     return values.length === 0 ? [] : [`\`${option}\` \`${values.join(" ")}\``];
   });
-  draft.issues.push(bridgeVlanIssue(section, words.join(", ") || "a VLAN without options"));
+  draft.issues.push(say.bridgeVlan(section, words.join(", ") || "a VLAN without options"));
 }
 
 /** relayd answers ARP on each of its networks for the hosts of the others, and routes what comes in by tables of its own. */
@@ -51,5 +50,5 @@ export function addRelay(section: UciSection, { links, draft }: Names): void {
     addStep(draft, place.unit, { kind: "sysctl", key, value: 1 }, place.source);
     addRule(draft, place, { priority: 2, incoming, action: { kind: "unmodelled", text: "relayd" } });
   }
-  draft.issues.push(relayIssue(section));
+  draft.issues.push(say.relay(section));
 }

@@ -2,7 +2,7 @@ import type { Issue, Source } from "#model/index.js";
 import { truncate } from "#model/text/index.js";
 import type { UciDocument, UciOption, UciSection, UciValue } from "./document.js";
 import { type LexCommand, lexUci, type Word } from "./lex.js";
-import { commentInWordIssue, markIssue, syntaxIssue, tooManyIssue } from "./messages.js";
+import { say } from "./messages.js";
 
 interface Builder {
   type: string;
@@ -43,7 +43,7 @@ export function parseUci(text: string, file: string): UciDocument {
   };
   for (const command of lexUci(text)) parseCommand(parser, command);
   if (parser.lastComplaint !== null)
-    parser.issues.push(tooManyIssue(parser.lastComplaint, parser.complaints - MAX_COMPLAINTS));
+    parser.issues.push(say.tooMany(parser.lastComplaint, parser.complaints - MAX_COMPLAINTS));
   const sections: UciSection[] = parser.sections.map((builder) => ({
     type: builder.type,
     name: builder.name,
@@ -59,8 +59,8 @@ function parseCommand(parser: Parser, command: LexCommand): void {
     complain(
       parser,
       problem.kind === "comment-in-word"
-        ? commentInWordIssue(source)
-        : syntaxIssue(source, "a quote that ends on its line", "a quote without end"),
+        ? say.commentInWord(source)
+        : say.syntax(source, "a quote that ends on its line", "a quote without end"),
     );
   }
   if (command.problems.some((problem) => problem.kind === "unterminated-quote")) return;
@@ -87,7 +87,7 @@ function parseWords(parser: Parser, words: readonly Word[]): void {
       parseOption(parser, words, true);
       break;
     case "\ufeff":
-      if (words.length === 1) complain(parser, markIssue(sourceOf(parser, keyword)));
+      if (words.length === 1) complain(parser, say.mark(sourceOf(parser, keyword)));
       else refuse(parser, { word: keyword, expected: "a file without a byte order mark" });
       break;
     default:
@@ -198,7 +198,7 @@ function sourceOf(parser: Parser, word: Word): Source {
 function refuse(parser: Parser, complaint: Complaint, keyword?: Word): void {
   const word = complaint.word ?? keyword;
   const found = complaint.word ? `\`${truncate(complaint.word.text, 60)}\`` : "less";
-  if (word !== undefined) complain(parser, syntaxIssue(sourceOf(parser, word), complaint.expected, found));
+  if (word !== undefined) complain(parser, say.syntax(sourceOf(parser, word), complaint.expected, found));
 }
 
 function complain(parser: Parser, issue: Issue): void {

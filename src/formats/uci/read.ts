@@ -6,7 +6,7 @@ import { convertDhcp } from "./dhcp.js";
 import type { ServerAddress } from "./dhcp-pools.js";
 import type { UciDocument } from "./document.js";
 import { convertFirewall } from "./firewall.js";
-import { folderIssue, missingFileIssue, unknownFileIssue } from "./messages.js";
+import { say } from "./messages.js";
 import { asNetifdReads } from "./network-file.js";
 import { parseUci } from "./parse.js";
 
@@ -19,7 +19,7 @@ export function readUci(tree: ConfigurationTree, path: string): HostConfiguratio
   if (text === null)
     return {
       ...emptyConfiguration(),
-      issues: [(tree.list(path).length > 0 ? folderIssue : missingFileIssue)(path)],
+      issues: [(tree.list(path).length > 0 ? say.folder : say.missingFile)(path)],
     };
   const document = parseUci(text, path);
   switch (kindOf(document)) {
@@ -30,7 +30,7 @@ export function readUci(tree: ConfigurationTree, path: string): HostConfiguratio
     case "firewall":
       return readFirewall(tree, document);
     case null:
-      return { ...emptyConfiguration(), issues: [...document.issues, unknownFileIssue(path)] };
+      return { ...emptyConfiguration(), issues: [...document.issues, say.unknownFile(path)] };
   }
 }
 

@@ -3,8 +3,7 @@ import { type Route, routeMtuIssue, type Source } from "#model/index.js";
 import { formatIPv4, formatPrefix, parseIPv4, UNSPECIFIED } from "#model/ip/index.js";
 import { optionReader, readIPv4, readNetwork, readNumber } from "./addresses.js";
 import { isTrue, optionValue, type UciSection } from "./document.js";
-import { missingOptionIssue, unmodelledOptionIssue } from "./messages.js";
-import { tableNameIssue } from "./scope-messages.js";
+import { say } from "./messages.js";
 import type { Tables } from "./tables.js";
 
 /** A route with what it does not take from its interface. */
@@ -26,7 +25,7 @@ const readSource = optionReader("an IPv4 address", (text) => parseIPv4(text.repl
 export function readRoute(section: UciSection, tables: Tables, draft: Draft): StaticRoute | null {
   if (isTrue(section, "disabled")) return null;
   const target = optionValue(section, "target");
-  if (target === null) draft.issues.push(missingOptionIssue(section, "target"));
+  if (target === null) draft.issues.push(say.missingOption(section, "target"));
   const destination = readNetwork(section, "target", draft);
   const written = readIPv4(section, "gateway", draft);
   const type = optionValue(section, "type") === null ? "unicast" : readType(section, "type", draft);
@@ -60,14 +59,14 @@ function readPlace(
   const table = name === null ? null : tables(name.text);
   if (name === null || table !== null)
     return { ...(metric === null ? {} : { metric }), ...(table === null ? {} : { table }) };
-  draft.issues.push({ ...tableNameIssue(section, name), concerns: "rule" });
+  draft.issues.push({ ...say.tableName(section, name), concerns: "rule" });
   return null;
 }
 
 function reportUnmodelled(section: UciSection, draft: Draft): void {
   const [mtu, valid] = [optionValue(section, "mtu"), optionValue(section, "valid")];
   if (mtu !== null) draft.issues.push(routeMtuIssue("uci", mtu.text, mtu.source));
-  if (valid !== null) draft.issues.push(unmodelledOptionIssue(section, "valid", valid));
+  if (valid !== null) draft.issues.push(say.unmodelledOption(section, "valid", valid));
 }
 
 /** netifd's order: longer prefixes first, then lower metrics (interface-ip.c, route_cmp). */

@@ -3,7 +3,7 @@ import { type LinkName, linkName, type Rule, type RuleAction, type Source } from
 import { optionReader, readNetwork, readNumber } from "./addresses.js";
 import { isTrue, labelOf, optionValue, type UciDocument, type UciSection } from "./document.js";
 import { addStep } from "./draft.js";
-import { ruleInterfaceIssue, ruleIssue } from "./scope-messages.js";
+import { say } from "./messages.js";
 import type { Tables } from "./tables.js";
 
 /** What the sections beside the interfaces refer to. */
@@ -54,7 +54,7 @@ function convertRule(section: UciSection, place: number, names: Names): void {
   const action = readAction(section, names);
   if (draft.issues.length > before || action === null) return;
   const isKnown = action.kind !== "unmodelled";
-  if (!isKnown) draft.issues.push(ruleIssue(section, action.text));
+  if (!isKnown) draft.issues.push(say.rule(section, action.text));
   // With a selector left out, an inverted rule would match fewer packets than it does.
   const isOpen = selectors.isInverted && UNMODELLED.some((option) => optionValue(section, option) !== null);
   addRule(
@@ -69,7 +69,7 @@ function readLink(section: UciSection, option: string, { links, draft }: Names):
   const value = optionValue(section, option);
   if (value === null) return null;
   const link = links.get(value.text) ?? (value.text === "loopback" ? linkName("lo") : null);
-  if (link === null) draft.issues.push(ruleInterfaceIssue(section, value));
+  if (link === null) draft.issues.push(say.ruleInterface(section, value));
   return link;
 }
 

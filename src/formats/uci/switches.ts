@@ -10,7 +10,7 @@ import {
   type UciSection,
   type UciValue,
 } from "./document.js";
-import { switchAssumedIssue, switchPortIssue } from "./scope-messages.js";
+import { say } from "./messages.js";
 
 /** A file with the host that it is of. */
 export interface Wiring {
@@ -55,7 +55,7 @@ export function withSwitches(used: Devices, wired: ReadonlySet<string>, wiring: 
       .map((vlan) => ({ ...vlan, ports: vlan.ports.filter((port) => wired.has(port.name)) }))
       .filter(({ ports }) => ports.length > 0);
     const open = own.find((vlan) => isOpen(vlan, uplinks, { used, wired }));
-    if (open !== undefined) wiring.draft.issues.push(switchPortIssue(open.source, open.id));
+    if (open !== undefined) wiring.draft.issues.push(say.switchPort(open.source, open.id));
     else addSwitch(devices, name, own, uplinks);
   }
   // A port that is in use itself has the frames without a tag already.
@@ -126,7 +126,7 @@ function addWholeSwitch(
     return { id, isLocal: true, ports: [{ name, isUntagged, isPvid: isUntagged, source }], source };
   });
   const jack = native.ports.find(({ isUntagged }) => isUntagged)?.name ?? "";
-  draft.issues.push(switchAssumedIssue(source, { link: name, id: native.id, jack }));
+  draft.issues.push(say.switchAssumed(source, { link: name, id: native.id, jack }));
   addSwitch(devices, name, own, uplinks);
 }
 

@@ -1,7 +1,7 @@
 import { startOf } from "#formats/reading/index.js";
 import type { KnownPort } from "#model/index.js";
 import { buildDevice, type Device, type Devices, partsOf, withAllBelow } from "./device.js";
-import { unplacedWifiIssue } from "./scope-messages.js";
+import { say } from "./messages.js";
 import { type Wiring, withSwitches } from "./switches.js";
 
 const WIFI_LINK = /^(?:wlan\d|wl\d|phy\d|ath\d|ra[ix]?\d|apcli)/;
@@ -18,7 +18,7 @@ export function withWiring(used: Devices, wiring: Wiring): Devices {
   for (const [name, port] of ports) {
     const device = used.get(name);
     if (device === undefined && port.mac === null && WIFI_LINK.test(name)) {
-      wiring.draft.issues.push(unplacedWifiIssue(source, name));
+      wiring.draft.issues.push(say.unplacedWifi(source, name));
       devices.set(name, buildDevice({ name, source, isAlwaysUp: true }));
     }
     const isJack = hasSwitch && device?.type?.kind === "vlan" && port.mac === null;

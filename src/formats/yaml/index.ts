@@ -10,7 +10,6 @@ export { resolveMergeKeys } from "./merge-keys.js";
 export { MAX_YAML_LENGTH, parseYaml } from "./parse-yaml.js";
 export {
   entryOf,
-  PROBLEM_CODES,
   type YamlEntry,
   type YamlList,
   type YamlMap,

@@ -57,10 +57,3 @@ export interface YamlText {
 export function entryOf(map: YamlMap, key: string): YamlEntry | null {
   return map.entries.find((entry) => entry.key === key) ?? null;
 }
-
-/** The code of the issue that a dialect makes of each kind of problem. */
-export const PROBLEM_CODES = {
-  syntax: "yaml-syntax",
-  size: "yaml-size",
-  duplicate: "duplicate-key",
-} as const;
