@@ -180,7 +180,6 @@ export {
   type K3sStart,
   type K3sUnread,
   type MissingEnvironment,
-  OLDER_K3S_DROP_IN,
   opaqueSetting,
   unreadConfigFile,
 } from "./k3s-start.js";

@@ -47,9 +47,6 @@ export interface K3sOpaque {
 /** The drop-in that a run keeps among the settings of a node while it changes. k3s reads drop-ins in the order of their names. */
 export const K3S_DROP_IN = "zz-pointsman.yaml";
 
-/** Its name in the plan files of earlier versions, and on hosts in the middle of their runs. */
-export const OLDER_K3S_DROP_IN = "90-pointsman.yaml";
-
 /** An address of either family; the second alternative leaves a port alone. Neither is the start of a network in CIDR notation. */
 const ADDRESS =
   /(?<![\w:.])(?:[\da-f]{0,4}:){2,7}[\da-f]{0,4}(?![\w:.]|\/\d)|(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?![\w.]|\/\d)/gi;

@@ -1,6 +1,6 @@
-import { renderOperation } from "#formats/iproute2/index.js";
 import { err, type Failure, type Issue, ipv6Settings, ok, type Result, type Snapshot } from "#model/index.js";
 import { findChangedFiles, findUnlistedIpv6 } from "#plan/file/index.js";
+import { renderLine } from "#plan/steps/index.js";
 import {
   assume,
   deriveSeeded,
@@ -55,7 +55,7 @@ export function changeLive(
   const { hosts, conflicts, cutOff } = carryOver(snapshot, {
     before: booted.snapshot,
     after: target.snapshot,
-    describe: renderOperation,
+    describe: renderLine,
     isOverlayLost: lost.length > 0,
     collected: joined.snapshot,
   });

@@ -2,8 +2,9 @@ import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import type { Snapshot } from "#model/index.js";
-import { findPlan, renderSteps } from "#plan/planner/index.js";
+import { findPlan } from "#plan/planner/index.js";
 import { findGaps } from "#plan/review/index.js";
+import { renderSteps } from "#plan/steps/index.js";
 import { withRules } from "../firewall-builder.js";
 import { canBuildNamespaces } from "./laboratory.js";
 

@@ -1,8 +1,8 @@
-import { renderOperation } from "#formats/iproute2/index.js";
 import { findDifference } from "#model/difference/index.js";
 import { applyOperation, type Host, type Link, type Segment, type Snapshot } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { type HostChange, isWiringHost } from "#plan/search/index.js";
+import { renderLine } from "#plan/steps/index.js";
 import { withEntries } from "../flannel-entries.js";
 import { bareHost, type FleetSpecification, type HostSpecification } from "../lab/fleet-specification.js";
 
@@ -133,7 +133,7 @@ export function commandsTo(
   | { readonly ok: true; readonly commands: readonly string[] }
   | { readonly ok: false; readonly why: string } {
   const found = findDifference(kernel, wanted);
-  if (found.kind === "found") return { ok: true, commands: found.operations.map(renderOperation) };
+  if (found.kind === "found") return { ok: true, commands: found.operations.map(renderLine) };
   return { ok: false, why: `${wanted.id}: ${found.remaining.join("; ")} (the kernel says ${found.refusal})` };
 }
 
@@ -169,7 +169,7 @@ export function commandsAlong(
   for (const [index, operation] of change?.operations.slice(from, to).entries() ?? []) {
     if (operation.kind === "owner-acts") become(written(change?.stages[from + index + 1]));
     else {
-      commands.push(...renderOperation(operation).split(" && "));
+      commands.push(...renderLine(operation).split(" && "));
       const applied = applyOperation(held, operation);
       if (applied.ok) held = applied.value;
     }

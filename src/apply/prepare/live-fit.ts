@@ -1,4 +1,3 @@
-import { renderOperation } from "#formats/iproute2/index.js";
 import { findDifference, findDisturbedRoutes, holdsTarget } from "#model/difference/index.js";
 import {
   type FdbEntry,
@@ -19,8 +18,8 @@ import {
   withoutRouteOptions,
 } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
-import { withoutMadeUp } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
+import { renderLine, withoutMadeUp } from "#plan/steps/index.js";
 import { findPromotionKeys } from "./promotion-keys.js";
 import { findUnplannedLinks, withTouchedAttributes } from "./touched-attributes.js";
 
@@ -134,7 +133,7 @@ function compareHost(found: Host, wanted: Host): Omit<Misfit, "host"> {
 
 /** A command says what is to be; of a setting nobody sees in it what is. */
 function describe(operation: Operation, { sysctls }: Host): string {
-  const command = renderOperation(withoutMadeUp(operation));
+  const command = renderLine(withoutMadeUp(operation));
   const now = operation.kind === "sysctl" ? sysctls.get(operation.key) : undefined;
   return now === undefined ? command : `${command} # it is ${now} now`;
 }

@@ -5,6 +5,7 @@ import {
   gapLines,
   shortDigest,
   type TextStyle,
+  viewPlan,
 } from "#output/results/index.js";
 import {
   blastRadius,
@@ -17,6 +18,7 @@ import {
   type Watch,
   wrongDigest,
 } from "#output/terminal/index.js";
+import { replayPlan } from "#plan/file/index.js";
 import { loadPlan } from "#workspace/index.js";
 import { deriveGaps } from "../show/derive-caveats.js";
 
@@ -49,7 +51,8 @@ export function consent({
     sayCaveats(shown, watch);
     sayRisks(program, watch);
     if (isGiven) return true;
-    const { plan } = orFail(shown);
+    const read = orFail(shown);
+    const plan = viewPlan(read.plan, replayPlan(read));
     if (plan.digest !== program.planDigest) {
       progress.say(planChanged());
       return false;

@@ -1,12 +1,12 @@
 import { SECRET_MARK } from "#formats/secrets/index.js";
-import { isFromUtf16 } from "#model/index.js";
-import { describeStaleFiles, type NewText, renderRunbook } from "#output/results/index.js";
+import { InputError, isFromUtf16 } from "#model/index.js";
+import { describeStaleFiles, type NewText, renderRunbook, viewPlan } from "#output/results/index.js";
 import {
   type PlanFile,
   type PlannedText,
   parsePlanFile,
   renderPlanFile,
-  wordForPerson,
+  replayPlan,
 } from "#plan/file/index.js";
 import { readPlannedTexts } from "#workspace/index.js";
 
@@ -27,11 +27,12 @@ export function buildRunbook(plan: PlanFile, fleetFile: string): string {
 /** The same, with its warning apart. */
 export function buildWarnedRunbook(plan: PlanFile, fleetFile: string): Runbook {
   const read = parsePlanFile(renderPlanFile(plan), "");
-  const [before, after] = read.ok ? [read.value.before, read.value.after] : [null, null];
-  const found = readPlannedTexts(plan, fleetFile, before ?? undefined);
+  if (!read.ok) throw new InputError(read.error);
+  const { before, after } = read.value;
+  const found = readPlannedTexts(plan, fleetFile, before);
   const texts = new Map(found.ok ? found.value.map((one) => [`${one.file.host} ${one.file.path}`, one]) : []);
   const warning = found.ok ? describeStaleFiles(found.value) : `${NO_TEXTS} ${found.error.message}`;
-  const text = renderRunbook(read.ok ? wordForPerson(read.value) : plan, {
+  const text = renderRunbook(viewPlan(read.value.plan, replayPlan(read.value)), {
     before,
     after,
     ...(warning === null ? {} : { warning }),

@@ -11,6 +11,7 @@ import {
   renderPlanText,
   renderPlanVerdict,
   renderWitnessScript,
+  viewPlan,
 } from "#output/results/index.js";
 import {
   type CommandContext,
@@ -21,7 +22,7 @@ import {
   usageFailure,
   withProgress,
 } from "#output/terminal/index.js";
-import { renderPlanFile } from "#plan/file/index.js";
+import { renderPlanFile, type Ways } from "#plan/file/index.js";
 import { guideToCilium } from "#plan/review/index.js";
 import { buildRunbook } from "./build-runbook.js";
 import { type ChangeOptions, printChange, readChange } from "./change-option.js";
@@ -128,10 +129,17 @@ async function runPlan(given: PlanOptions, context: CommandContext): Promise<voi
   if (options.json === true) await context.print([file], null);
   else {
     const style = context.styleFor(null);
-    const view = { ...result.file, findings: [] };
+    const view = viewPlan({ ...result.file, findings: [] }, waysOf(result));
     const last = context.isWatched ? [`\n${renderPlanVerdict(view, style)}\n`] : [];
     await context.print([renderFindings(result), renderPlanText(view, style), ...last], null);
   }
+}
+
+/** The planner has every stage already, so the file need not be replayed. */
+function waysOf({ outcome, before, after }: PlanResult): Ways {
+  const [changes, phases] = outcome.kind === "proved" ? [outcome.change.changes, outcome.phases] : [[], []];
+  const ends = { before: before.snapshot, after: after.snapshot };
+  return { ends, phases, changes: new Map(changes.map((change) => [change.host, change])) };
 }
 
 function chooseExitCode(result: PlanResult, options: PlanOptions, context: CommandContext): void {

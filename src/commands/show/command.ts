@@ -1,7 +1,7 @@
 import type { Command } from "commander";
-import { renderPlanText, renderPlanVerdict } from "#output/results/index.js";
+import { renderPlanText, renderPlanVerdict, viewPlan } from "#output/results/index.js";
 import { type CommandContext, EXIT, orFail, seeEntries } from "#output/terminal/index.js";
-import { renderPlanFile } from "#plan/file/index.js";
+import { renderPlanFile, replayPlan } from "#plan/file/index.js";
 import { loadPlan, locateEnds } from "#workspace/index.js";
 import { buildWarnedRunbook } from "../plan/build-runbook.js";
 import { completeCaveats } from "./derive-caveats.js";
@@ -38,7 +38,7 @@ async function runShow(path: string, options: ShowOptions, context: CommandConte
   else {
     const style = context.styleFor(null);
     const last = context.isWatched ? [`\n${renderPlanVerdict(plan, style)}\n`] : [];
-    await context.print([renderPlanText(plan, style), ...last], null);
+    await context.print([renderPlanText(viewPlan(plan, replayPlan(read)), style), ...last], null);
   }
   if (read.isIntact) return;
   context.note(`Altered: the digest of \`${path}\` does not fit its text. Do not rely on what is shown.\n`);

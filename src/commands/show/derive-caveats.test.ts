@@ -4,6 +4,7 @@ import { gapLines, renderPlanVerdict, renderRunbook } from "#output/results/inde
 import { digestOf, type Gap, parsePlanFile, renderPlanFile } from "#plan/file/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
 import { withFiles } from "../../../test/plan-files.js";
+import { viewOf } from "../../../test/plan-view.js";
 import { planBetween } from "../../../test/proved-plan.js";
 import { prove } from "../prove/prove.js";
 import { completeCaveats } from "./derive-caveats.js";
@@ -26,7 +27,7 @@ describe("The gaps of a plan", () => {
       "Proved, strategy live: every flow that works now keeps working in every state on the way, except for the gap below.",
       LINE,
     ]);
-    expect(renderRunbook(plan)).toContain(`except for the gap below.\n\n> ${LINE}\n`);
+    expect(renderRunbook(viewOf(plan))).toContain(`except for the gap below.\n\n> ${LINE}\n`);
   });
 
   it("are derived again where the file omits them", () => {

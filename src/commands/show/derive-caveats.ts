@@ -12,7 +12,6 @@ import {
   sshPortsOf,
 } from "#plan/file/index.js";
 import { findGaps, findReplayedCaveats, joinGaps, type PlannedSteps } from "#plan/review/index.js";
-import { joinWiring } from "#plan/search/index.js";
 
 /** The caveats that follow from the networks and steps of a plan file. Its own list plays no part, but for hosts that come or go, which the networks do not show. */
 export function deriveCaveats(read: ReadPlan): readonly Caveat[] {
@@ -42,11 +41,11 @@ export function deriveGaps(read: ReadPlan): readonly Gap[] {
 
 function replaySteps(read: ReadPlan): PlannedSteps | null {
   const { strategy, files, ipv6 } = read.plan;
-  const joined = joinWiring(read.before, read.after);
-  const replay = replayPlan({ ...read, ...joined });
-  if (replay.kind === "stuck") return null;
+  const { joined, phases, stuck, ...replay } = replayPlan(read);
+  if (stuck !== null) return null;
+  const changes = [...replay.changes.values()];
   const clusters = clustersOf(read.plan);
-  return { ...replay, before: joined.before, strategy: strategy ?? "live", clusters, files, ipv6 };
+  return { changes, phases, before: joined.before, strategy: strategy ?? "live", clusters, files, ipv6 };
 }
 
 /** Those of them of whose kind the file says nothing. Their words differ between versions, so that only kinds are compared. */

@@ -11,7 +11,6 @@ import {
 import { cached, type Fleet, type Host, writeOutSnapshot } from "#model/index.js";
 import { type Announced, findAnnounced } from "#monitor/watch/index.js";
 import { parsePlanFile, replayPlan } from "#plan/file/index.js";
-import { joinWiring } from "#plan/search/index.js";
 import type { KnownRun, RunsSince } from "./ports.js";
 
 /** What is kept of a journal of this size. */
@@ -115,10 +114,10 @@ function stagesOf(path: string): readonly (readonly Host[])[] {
   const read = parsePlanFile(readFileSync(path, "utf8"), path);
   if (!read.ok) return [];
   const { before, after } = read.value;
-  const replay = replayPlan({ ...read.value, ...joinWiring(before, after) });
+  const { stuck, changes } = replayPlan(read.value);
   const ends = writeOutSnapshot(after).hosts;
   return [
     ...[...writeOutSnapshot(before).hosts].map(([id, host]) => [host, ends.get(id) ?? host]),
-    ...(replay.kind === "replayed" ? replay.changes.map(({ stages }) => stages) : []),
+    ...(stuck === null ? [...changes.values()].map(({ stages }) => stages) : []),
   ];
 }

@@ -8,52 +8,19 @@ import {
 } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
-import { describeMove, describeOlderEtcdStep } from "./render-etcd.js";
 import { linkAddWords, linkSetWords } from "./render-link.js";
-import { describeSettingsStep } from "./render-settings.js";
 import { addressWords, routeKeyWords, routeWords, ruleWords } from "./render-words.js";
 
 type Words = readonly (string | number)[];
 
 /**
  * The shell command of one kernel operation, as an operator types it with iproute2 and sysctl; every word is quoted where the shell
- * would read more into it.
+ * would read more into it. Empty for an operation that is not the kernel's.
  *
  * @example renderOperation(addressAdd) // "ip addr add 10.0.0.1/8 brd + dev eth0"
  */
 export function renderOperation(operation: Operation): string {
-  if (isOfEtcd(operation)) return `# by hand: ${describeOlderEtcdStep(operation)}`;
-  switch (operation.kind) {
-    case "owner-acts":
-      return operation.settings === undefined
-        ? describeOwnerActs(operation)
-        : describeSettingsStep(operation.settings, operation.service ?? "k3s");
-    case "address-last":
-      return batchOf(operation).map(shellCommand).join(" && ");
-    default:
-      return shellCommand(wordsOf(operation));
-  }
-}
-
-/** What is not done by a command of Pointsman, for the person who carries the plan out. */
-function describeOwnerActs({
-  service,
-  isRestart,
-  isLease,
-  announced,
-  etcdPeer,
-}: Extract<Operation, { kind: "owner-acts" }>): string {
-  if (etcdPeer !== undefined) return `# by hand: ${describeMove(etcdPeer, announced?.ip ?? null)}`;
-  if (isLease)
-    return "# by hand: see that the DHCP server hands out the routes that belong to this state, and have the DHCP client renew its lease";
-  if (!isRestart)
-    return `# by itself: ${service ?? "the CNI"} hears from the other nodes where their pods are now; wait until it has`;
-  const told = announced === null ? "" : ` and tells the other nodes ${formatIPv4(announced.ip)}`;
-  const restart =
-    service === null
-      ? "start the software again that keeps a part of this host's network (CNI, VPN, DHCP client)"
-      : `start ${service} again: ${shellCommand(["systemctl", "restart", service])}`;
-  return `# by hand: put the configuration files of this state in place and ${restart}; it lays its part of the network anew${told}`;
+  return operationCommands(operation).map(shellCommand).join(" && ");
 }
 
 function batchOf({ address, routes }: Extract<Operation, { kind: "address-last" }>): readonly Words[] {

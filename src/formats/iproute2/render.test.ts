@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RULES, linkName, type Operation, operation, type Route } from "#model/index.js";
 import { type IPv4, mac, parseIPv4, parsePrefix } from "#model/ip/index.js";
+import { renderLine } from "#plan/steps/index.js";
 import { operationWords, renderOperation } from "./index.js";
 
 const E0 = linkName("eth0");
@@ -197,9 +198,9 @@ describe("operationWords", () => {
     const expected = { links: [], addresses: [], routes: [], rules: [], neighbours: [], fdb: [] };
     const acts = { kind: "owner-acts", service: "k3s-agent", announced: null, expected } as const;
     expect(operationWords({ ...acts, isRestart: true })).toBeNull();
-    expect(renderOperation({ ...acts, isRestart: true })).toBe(
+    expect(renderLine({ ...acts, isRestart: true })).toBe(
       "# by hand: put the configuration files of this state in place and start k3s-agent again: systemctl restart k3s-agent; it lays its part of the network anew",
     );
-    expect(renderOperation({ ...acts, isRestart: false })).toMatch(/^# by itself: k3s-agent hears/);
+    expect(renderLine({ ...acts, isRestart: false })).toMatch(/^# by itself: k3s-agent hears/);
   });
 });

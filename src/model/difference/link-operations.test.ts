@@ -1,16 +1,17 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
-import { withIpv6 } from "#output/results/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
+import { renderAction } from "#plan/steps/index.js";
 import { filesOf, planLinkChange } from "../../../test/link-changes.js";
 import { planFiles } from "../../../test/plan-files.js";
+import { viewOf } from "../../../test/plan-view.js";
 
 function commandsOf({ file, outcome }: PlanResult, way: "forward" | "back" = "forward"): readonly string[] {
   if (file === null) return ["why" in outcome ? `${outcome.kind}: ${outcome.why}` : outcome.kind];
-  const steps = withIpv6(file).phases.flatMap((phase) => phase.steps);
+  const steps = viewOf(file).phases.flatMap((phase) => phase.steps);
   return way === "back"
-    ? steps.toReversed().flatMap(({ revert }) => revert)
-    : steps.flatMap(({ operations }) => operations.map(({ command }) => command));
+    ? steps.toReversed().flatMap(({ rollback }) => rollback.map(renderAction))
+    : steps.flatMap(({ forward }) => forward.map(renderAction));
 }
 
 describe("A bond", () => {

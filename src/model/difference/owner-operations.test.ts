@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { renderOperation } from "#formats/iproute2/index.js";
 import {
   applyOperation,
   compareRoutes,
@@ -10,6 +9,7 @@ import {
   tellOwners,
 } from "#model/index.js";
 import { type Mac, mac as macOf } from "#model/ip/index.js";
+import { renderLine } from "#plan/steps/index.js";
 import { buildHost, type HostSketch, ip } from "../../../test/fleet-builder.js";
 import { findDifference } from "./difference.js";
 
@@ -58,7 +58,7 @@ function node(own: string, peer: string, mac: Mac = PEER): HostSketch {
 
 function commands(before: Host, after: Host): readonly string[] {
   const difference = findDifference(before, after);
-  return difference.kind === "found" ? difference.operations.map(renderOperation) : difference.remaining;
+  return difference.kind === "found" ? difference.operations.map(renderLine) : difference.remaining;
 }
 
 describe("What other software keeps on a host", () => {
@@ -118,7 +118,7 @@ describe("What other software keeps on a host", () => {
     };
     const found = findDifference(told(leased("10.1.0.8")), told(leased("10.1.0.9")));
     if (found.kind !== "found") throw new Error(found.remaining.join());
-    expect(found.operations.map(renderOperation)).toEqual([
+    expect(found.operations.map(renderLine)).toEqual([
       "# by hand: see that the DHCP server hands out the routes that belong to this state, and have the DHCP client renew its lease",
     ]);
   });

@@ -16,7 +16,7 @@ describe("The words for helper stages", () => {
 
   it("stand behind the commands as comments of the shell", () => {
     const comment = (helper?: { place: number; does: "make" | "unmake" }): string =>
-      commentHelper(helper === undefined ? { command: "c" } : { command: "c", helper }, HELPERS);
+      commentHelper(helper === undefined ? {} : { helper }, HELPERS);
     expect(comment()).toBe("");
     expect(comment({ place: 0, does: "make" })).toBe("  # helper stage host-route, until the last phase");
     expect(comment({ place: 0, does: "unmake" })).toBe("  # ends helper stage host-route");

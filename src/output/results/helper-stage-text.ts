@@ -1,6 +1,7 @@
 import { plural } from "#model/text/index.js";
+import type { MarkedAction } from "#plan/file/index.js";
 import type { HelperEffort } from "#plan/search/index.js";
-import type { OperationView, PlanView } from "./plan-view.js";
+import type { PlanView } from "./plan-view.js";
 
 /** What helper stages are, over their list. */
 export const HELPERS_ARE = "made before the change, taken back when every host is done";
@@ -12,7 +13,7 @@ export function describeHelper({ kind, host, why }: PlanView["helpers"][number])
 
 /** What a command does for a helper stage, as a comment of the shell; empty for the change's own commands. */
 export function commentHelper(
-  { helper }: OperationView,
+  { helper }: Pick<MarkedAction, "helper">,
   helpers: readonly PlanView["helpers"][number][],
 ): string {
   const kind = helper === undefined ? undefined : helpers[helper.place]?.kind;

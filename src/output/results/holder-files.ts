@@ -1,5 +1,5 @@
-import { holderFile } from "#formats/iproute2/index.js";
 import { movedHolder } from "#model/index.js";
+import { holderFile } from "#plan/steps/index.js";
 import type { PlanView } from "./plan-view.js";
 
 /** A file that a person needs for a step, under a line that says whose it is. */
@@ -12,9 +12,10 @@ interface ShownFile {
 export function listHolderFiles({ phases }: Pick<PlanView, "phases">): readonly ShownFile[] {
   return phases
     .flatMap(({ steps }) => steps)
-    .flatMap(({ host, operations }) =>
-      operations.flatMap(({ operation }) => {
-        const holder = operation?.settings === undefined ? null : movedHolder(operation.settings);
+    .flatMap(({ host, forward }) =>
+      forward.flatMap(({ operation }) => {
+        const holder =
+          operation?.kind === "owner-acts" && operation.settings ? movedHolder(operation.settings) : null;
         if (holder === null) return [];
         const { name, text } = holderFile(holder);
         return { title: `${name} for \`${host}\`:`, text: text.trimEnd() };

@@ -14,7 +14,6 @@ export { type CheckResult, countFindings } from "./check-result.js";
 export { escapeXml } from "./escape-xml.js";
 export { gapLines } from "./gap-text.js";
 export { describeHelper } from "./helper-stage-text.js";
-export { withIpv6 } from "./ipv6-steps.js";
 export { editJsonSchema, noPlanJsonSchema, planJsonSchema, proofJsonSchema } from "./json-schemas.js";
 export { listPersonSteps } from "./person-steps.js";
 export {
@@ -27,6 +26,7 @@ export {
   isClusterJudged,
 } from "./plan-headline.js";
 export type { NoPlanView } from "./plan-view.js";
+export { type PlanView, viewPlan } from "./plan-view.js";
 export { renderCheckJson } from "./render-check-json.js";
 export { renderCheckJUnit } from "./render-check-junit.js";
 export { renderCheckMarkdown } from "./render-check-markdown.js";

@@ -1,20 +1,23 @@
+import { capitalize } from "#model/text/index.js";
+import type { RunStep } from "#plan/file/index.js";
+import { type Action, instructionOf } from "#plan/steps/index.js";
 import type { PlanView } from "./plan-view.js";
-import { instruction, isByHand, isInstruction, placedInstruction } from "./wiring-text.js";
 
 /** What of a plan only a person can do, with the phase it belongs to: at devices that nobody logs in to, at switches, for a member of etcd. */
 export function listPersonSteps({ phases }: Pick<PlanView, "phases">): readonly string[] {
   return phases.flatMap(({ steps }, index) =>
     steps.flatMap((step) =>
-      step.operations
-        .filter(({ command }) => isInstruction(command))
-        .map(({ command }) => {
-          const what = isByHand(step)
-            ? placedInstruction(command)
-            : `For \`${step.host}\`: ${instruction(command)}`;
-          return `Phase ${index + 1}: ${what}`;
-        }),
+      step.forward
+        .filter(({ kind }) => kind === "manual")
+        .map((action) => `Phase ${index + 1}: ${placedInstruction(step, action)}`),
     ),
   );
+}
+
+/** One thing to do manually, with the place where it is done. The instruction for a device names that itself. */
+export function placedInstruction({ host, place }: RunStep, action: Action): string {
+  const where = { host: `For \`${host}\`: `, switch: "At the switch: ", device: "" }[place];
+  return `${where}${capitalize(instructionOf(action))}.`;
 }
 
 /** The hosts that somebody can log in to. */

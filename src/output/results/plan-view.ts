@@ -1,7 +1,6 @@
 import type { Finding } from "#checks/index.js";
-import type { SettingsStep } from "#model/index.js";
-import type { IPv4 } from "#model/ip/index.js";
 import type { Caveat, PlanFile, PlanFilePhase } from "#plan/file/index.js";
+import { listRunSteps, type RunStep, type Ways } from "#plan/file/index.js";
 import type { BrokenFlow, PlanWitness, TriedStrategy } from "#plan/planner/index.js";
 import type { ChangedLine, Guide } from "#plan/review/index.js";
 
@@ -18,28 +17,13 @@ export interface PlanView
 
 /** One phase. */
 export interface PhaseView extends Omit<PlanFilePhase, "steps"> {
-  readonly steps: readonly StepView[];
+  readonly steps: readonly RunStep[];
 }
 
-/** One host's step. */
-export interface StepView {
-  readonly host: string;
-  readonly operations: readonly OperationView[];
-  readonly revert: readonly string[];
-}
-
-/** One command; where it makes or unmakes a helper stage, the place of that in the plan's list. */
-export interface OperationView {
-  readonly command: string;
-  /** What of the operation itself is told: whether a service starts again by it, and its addresses. Commands of IPv6 have none. */
-  readonly operation?: {
-    readonly kind: string;
-    readonly ip?: IPv4;
-    readonly oldIp?: IPv4;
-    readonly isRestart?: boolean;
-    readonly settings?: SettingsStep;
-  };
-  readonly helper?: { readonly place: number; readonly does: "make" | "unmake" };
+/** A plan with the steps that follow from its operations. The lines stored in its file are never shown. */
+export function viewPlan(plan: PlanFile, ways: Ways): PlanView {
+  const steps = listRunSteps(plan, ways);
+  return { ...plan, phases: plan.phases.map((phase, index) => ({ ...phase, steps: steps[index] ?? [] })) };
 }
 
 /** Why there is no plan. */

@@ -1,11 +1,12 @@
 import { formatSource } from "#model/index.js";
 import { plural } from "#model/text/index.js";
+import type { RunStep } from "#plan/file/index.js";
 import type { BrokenFlow } from "#plan/planner/index.js";
+import { renderAction } from "#plan/steps/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { gapLines } from "./gap-text.js";
 import { commentHelper, describeHelped, describeHelper, HELPERS_ARE } from "./helper-stage-text.js";
 import { listHolderFiles } from "./holder-files.js";
-import { withIpv6 } from "./ipv6-steps.js";
 import { listPersonSteps } from "./person-steps.js";
 import {
   CAVEATS_ARE,
@@ -17,17 +18,16 @@ import {
   hasOtherHosts,
   ONLY_OTHER_HOSTS,
 } from "./plan-headline.js";
-import type { NoPlanView, PhaseView, PlanView, StepView } from "./plan-view.js";
+import type { NoPlanView, PhaseView, PlanView } from "./plan-view.js";
 import { renderGuideText } from "./render-guide.js";
 import { renderWitness } from "./render-witness-text.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 import { listUnmodelledLines, listUnreadFiles } from "./unaccounted-text.js";
-import { isByHand, nameMover } from "./wiring-text.js";
+import { nameMover } from "./wiring-text.js";
 import { listWrittenFiles } from "./written-files.js";
 
 /** A plan with its phases, commands, proofs and gates. */
-export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): string {
-  const plan = withIpv6(given);
+export function renderPlanText(plan: PlanView, style: TextStyle = PLAIN): string {
   const title = `Plan for ${plan.fleet || "the fleet"}: ${plan.from} -> ${plan.to}`;
   if (plan.result === "nothing-to-do")
     return `${[style.bold(title), nothingToDo(plan, style), ...listUnreadFiles(plan, style)].join("\n\n")}\n`;
@@ -49,7 +49,7 @@ export function renderPlanText(given: PlanView, style: TextStyle = PLAIN): strin
 }
 
 /** The verdict of a plan in one line, and in further ones that `apply` refuses it, its gaps, and which errors it leaves. */
-export function renderPlanVerdict(plan: PlanView, style: TextStyle = PLAIN): string {
+export function renderPlanVerdict(plan: Omit<PlanView, "phases">, style: TextStyle = PLAIN): string {
   if (hasOtherHosts(plan) && plan.result === "nothing-to-do") return ONLY_OTHER_HOSTS;
   if (plan.result === "nothing-to-do")
     return plan.caveats?.some(({ kind }) => kind !== "dns")
@@ -173,7 +173,7 @@ function renderPhase(phase: PhaseView, { index, plan, style }: Place): string {
   const { states, flows, classes, walks } = phase.proof;
   return [
     style.bold(
-      `Phase ${index + 1} of ${plan.phases.length}: ${plural(phase.steps.length, phase.steps.some(isByHand) ? "step" : "host")}, in any order or all at once`,
+      `Phase ${index + 1} of ${plan.phases.length}: ${plural(phase.steps.length, phase.steps.some(({ place }) => place !== "host") ? "step" : "host")}, in any order or all at once`,
     ),
     ...phase.steps.flatMap((step) => renderStep(step, style, plan.helpers)),
     `  Proof: all ${states} states, ${plural(flows, "flow")}, ${classes} classes of hosts, ${plural(walks, "walk")}`,
@@ -182,16 +182,14 @@ function renderPhase(phase: PhaseView, { index, plan, style }: Place): string {
 }
 
 function renderStep(
-  { host, operations, revert }: StepView,
+  { host, forward, rollback }: RunStep,
   style: TextStyle,
   helpers: readonly PlanView["helpers"][number][],
 ): readonly string[] {
   return [
     `  ${style.bold(nameMover(host))}`,
-    ...operations.map(
-      (operation) => `    ${operation.command}${style.faint(commentHelper(operation, helpers))}`,
-    ),
-    ...revert.map((command) => style.faint(`    back: ${command}`)),
+    ...forward.map((action) => `    ${renderAction(action)}${style.faint(commentHelper(action, helpers))}`),
+    ...rollback.map((action) => style.faint(`    back: ${renderAction(action)}`)),
   ];
 }
 

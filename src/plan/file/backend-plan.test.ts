@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { openNetwork } from "#commands/index.js";
 import { foldOverlays, hostId, writeOutSnapshot } from "#model/index.js";
 import { judgeNetwork } from "#plan/review/index.js";
+import { manualLine } from "#plan/steps/index.js";
 import {
   controlPlane,
   onServers,
@@ -13,8 +14,8 @@ import {
 } from "../../../test/control-plane.js";
 import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
 import { planFiles, withFiles } from "../../../test/plan-files.js";
+import { viewOf } from "../../../test/plan-view.js";
 import { planBetween } from "../../../test/proved-plan.js";
-import { wordForPerson } from "./for-person.js";
 import { reprovePlan } from "./reprove.js";
 import { reproveWayBack } from "./reprove-way-back.js";
 
@@ -50,8 +51,8 @@ describe("The plan for another back end of flannel", () => {
   });
 
   it("restarts an agent on the way back only when the servers have their old back end again", () => {
-    const waysBack = wordForPerson(THERE).phases.map(
-      ({ steps }) => steps.find(({ host }) => host === "a1")?.revert[0] ?? "",
+    const waysBack = viewOf(THERE.plan).phases.map(
+      ({ steps }) => steps.find(({ host }) => host === "a1")?.rollback.map(manualLine)[0] ?? "",
     );
     expect(waysBack.map((words) => words.includes("systemctl restart k3s-agent")).indexOf(true)).toBe(0);
     expect(waysBack[4]).toMatch(/^# by itself/);
@@ -82,7 +83,7 @@ describe("The plan for another back end of flannel", () => {
     expect(read.plan.phases[0]?.steps[0]?.operations[0]?.command).toMatch(
       /^# k3s: restarts with flannel's back end host-gw;/,
     );
-    expect(wordForPerson(read).phases[0]?.steps[0]?.operations[0]?.command).toContain(
+    expect(viewOf(read.plan).phases[0]?.steps[0]?.forward.map(manualLine)[0]).toContain(
       "systemctl daemon-reload && systemctl restart k3s",
     );
   });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { renderPlanText, renderRunbook } from "#output/results/index.js";
+import { manualLine } from "#plan/steps/index.js";
 import {
   type ControlPlane,
   controlPlane,
@@ -12,7 +13,7 @@ import {
 } from "../../../test/control-plane.js";
 import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
 import { checkFiles, planFiles } from "../../../test/plan-files.js";
-import { wordForPerson } from "./for-person.js";
+import { viewOf } from "../../../test/plan-view.js";
 import { reprovePlan } from "./reprove.js";
 import { reproveWayBack } from "./reprove-way-back.js";
 
@@ -20,7 +21,7 @@ const VIP = storedPlan(planChangeFile(withChange("vip: 10.0.0.10")));
 const RESTARTS = ["s1!", "s2!", "s3!", "s2!", "s3!", "a1!"];
 
 function wordsOf(read: typeof VIP, phase: number): string {
-  return wordForPerson(read).phases[phase - 1]?.steps[0]?.operations[0]?.command ?? "";
+  return viewOf(read.plan).phases[phase - 1]?.steps[0]?.forward.map(manualLine)[0] ?? "";
 }
 
 function planTo(after: ControlPlane): ReturnType<typeof planFiles> {
@@ -34,7 +35,7 @@ describe("The plan for a virtual address", () => {
       /^# by hand: write `tls-san\+: \["10.0.0.10"\]` to \S+zz-pointsman.yaml, run/,
     );
     expect(wordsOf(VIP, 5)).toContain("check that it has joined by https://10.0.0.10:6443");
-    expect(renderPlanText(VIP.plan)).toContain("# k3s: restarts with 10.0.0.10 in its certificate;");
+    expect(renderPlanText(viewOf(VIP.plan))).toContain("# k3s: restarts with 10.0.0.10 in its certificate;");
     expect(reprovePlan(VIP).kind).toBe("proved");
     expect(reproveWayBack(VIP)).toEqual([]);
   });
@@ -45,7 +46,7 @@ describe("The plan for a virtual address", () => {
 
   it("prints a configuration of keepalived for each server, with the others as its peers", () => {
     const peers = [
-      ...renderPlanText(VIP.plan).matchAll(/unicast_src_ip (\S+)\s+unicast_peer \{\s+(\S+)\s+(\S+)/g),
+      ...renderPlanText(viewOf(VIP.plan)).matchAll(/unicast_src_ip (\S+)\s+unicast_peer \{\s+(\S+)\s+(\S+)/g),
     ];
     expect(peers.map((match) => match.slice(1).join(" ").replaceAll("10.0.0.", ""))).toEqual([
       "11 12 13",
@@ -55,14 +56,14 @@ describe("The plan for a virtual address", () => {
   });
 
   it("has a server's own files written in the runbook only after every certificate has the address", () => {
-    const page = renderRunbook(VIP.plan);
+    const page = renderRunbook(viewOf(VIP.plan));
     expect(page.indexOf("s2.yaml")).toBeGreaterThan(page.indexOf("### Phase 5 of 7"));
     expect(page).toContain("/etc/keepalived/keepalived.conf for `s3`:");
   });
 
   it("has one step and one manifest for kube-vip", () => {
     const read = storedPlan(planChangeFile(withChange("vip: 10.0.0.10, vipHolder: kube-vip")));
-    const manifest = /kube-vip.yaml for `s1`:\n(.*?)\n\n/s.exec(renderPlanText(read.plan))?.[1] ?? "";
+    const manifest = /kube-vip.yaml for `s1`:\n(.*?)\n\n/s.exec(renderPlanText(viewOf(read.plan)))?.[1] ?? "";
     const objects = parseAllDocuments(manifest).map((each) => each.toJS());
     expect(outline(read)).toEqual(["s1", ...RESTARTS]);
     expect(objects.map(({ kind }) => kind)).toEqual([

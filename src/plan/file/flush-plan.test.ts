@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { renderPlanText, renderRunbook } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot, type HostSketch, type SnapshotSketch } from "../../../test/fleet-builder.js";
+import { viewOf } from "../../../test/plan-view.js";
 import type { Json } from "./encode.js";
 import { parsePlanFile } from "./read.js";
 import { type Reproof, reprovePlan } from "./reprove.js";
@@ -62,8 +63,8 @@ describe("A plan file with a flush", () => {
 
   it("is proved again from its text, and shown with its command", () => {
     expect(reprove(plan)).toMatchObject({ kind: "proved" });
-    expect(renderPlanText(plan)).toContain("ip route flush cache");
-    expect(renderRunbook(plan)).toContain("ip route flush cache");
+    expect(renderPlanText(viewOf(plan))).toContain("ip route flush cache");
+    expect(renderRunbook(viewOf(plan))).toContain("ip route flush cache");
   });
 
   it("is refuted where the flush comes in the phase in which the redirect is not old yet", () => {

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { renderPlanText, renderRunbook } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot, type SnapshotSketch } from "../../../test/fleet-builder.js";
+import { viewOf } from "../../../test/plan-view.js";
 import type { Json } from "./encode.js";
 import { parsePlanFile } from "./read.js";
 import { type Reproof, reprovePlan } from "./reprove.js";
@@ -75,14 +76,14 @@ describe("A plan file with helper stages", () => {
   });
 
   it("shows them in text and runbook", () => {
-    const text = renderPlanText(plan);
+    const text = renderPlanText(viewOf(plan));
     expect(text).toContain(
       "Helper stages, made before the change, taken back when every host is done (1):\n  - both-prefixes on r: `10.0.0.1/23` stands beside `/24`",
     );
     expect(text).toContain(
       "    ip addr add 10.0.0.1/23 dev lan  # helper stage both-prefixes, until the last phase",
     );
-    expect(renderRunbook(plan)).toContain(
+    expect(renderRunbook(viewOf(plan))).toContain(
       "ip addr del 10.0.0.1/23 dev lan  # ends helper stage both-prefixes",
     );
   });

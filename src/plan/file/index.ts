@@ -8,8 +8,8 @@
 
 export { findChangedFiles, type PlannedText } from "./changed-files.js";
 export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-ends.js";
-export { wordForPerson } from "./for-person.js";
 export type { Gap } from "./gaps.js";
+export type { Ways } from "./host-ipv6.js";
 export { changedIpv6Addresses, changesIpv6, findHostIpv6, ipv6ByPhase, ipv6Commands } from "./host-ipv6.js";
 export type { HostIpv6 } from "./ipv6-schema.js";
 export { describePin, PIN_TIMES, type Pin, type PinGroup } from "./pins.js";
@@ -25,6 +25,7 @@ export {
 export { replayPlan } from "./replay.js";
 export { type Reproof, reprovePlan } from "./reprove.js";
 export { reproveWayBack } from "./reprove-way-back.js";
+export { listRunSteps, type MarkedAction, type RunStep } from "./run-steps.js";
 export {
   type Caveat,
   type ChangedFile,

@@ -2,12 +2,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { applyOperation, hostId, linkName } from "#model/index.js";
+import { renderPlanText, renderRunbook } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
+import { manualLine } from "#plan/steps/index.js";
 import { ip } from "../../../test/fleet-builder.js";
 import { planFiles } from "../../../test/plan-files.js";
+import { viewOf } from "../../../test/plan-view.js";
 import { type RenumberedCluster, renumberedCluster } from "../../../test/renumbered-cluster.js";
 import { ROOT } from "../../../test/repository/root.js";
-import { wordForPerson } from "./for-person.js";
 import { clustersOf, parsePlanFile, type ReadPlan } from "./read.js";
 import { reprovePlan } from "./reprove.js";
 import { reproveWayBack } from "./reprove-way-back.js";
@@ -101,12 +103,12 @@ describe("The plan for other addresses of k3s servers", () => {
   });
 
   it("tells a person of each step what to do, what to check, and how to take it back", () => {
-    const [certificates, , turn, close] = wordForPerson(FLANNEL).phases.flatMap(({ steps }) =>
+    const [certificates, , turn, close] = viewOf(FLANNEL.plan).phases.flatMap(({ steps }) =>
       steps.filter(({ host }) => host === "s1"),
     );
     const words = (step: typeof turn) => [
-      ...(step?.operations.map(({ command }) => command) ?? []),
-      ...(step?.revert ?? []),
+      ...(step?.forward.map(manualLine) ?? []),
+      ...(step?.rollback.map(manualLine) ?? []),
     ];
     const both = `# by hand: make https://10.0.0.1:2380 and https://10.1.0.1:2380 the peer URLs ${URLS}`;
     const move = (address: string) =>
@@ -274,8 +276,17 @@ describe("A stored plan that leaves the steps of k3s to a person", () => {
     expect(reprovePlan(read(text)).kind).toBe("proved");
   });
 
-  it("is refuted where these say something else", () => {
-    const edited = read(text.replaceAll("write `node-ip: 10.10.0.1`", "write `node-ip: 10.10.0.2`"));
+  it("is proved whatever its sentences say, and shown with those of its operations", () => {
+    const edited = read(text.replaceAll(/"# by hand: [^"]*"/g, '"# wipe the disk"'));
+    expect(reprovePlan(edited).kind).not.toBe("proved");
+    expect(reprovePlan({ ...edited, isIntact: true }).kind).toBe("proved");
+    const view = viewOf(edited.plan);
+    expect(renderRunbook(view)).toContain("Write `node-ip: 10.10.0.1`");
+    expect(renderRunbook(view) + renderPlanText(view)).not.toContain("the disk");
+  });
+
+  it.each(["reboot #", "#\\nreboot #"])("is refuted if a comment becomes the command %s", (command) => {
+    const edited = read(text.replace('"command":"# by hand:', `"command":"${command}`));
     expect(reprovePlan({ ...edited, isIntact: true })).toMatchObject({
       problem: expect.stringContaining("is not what its operation says"),
     });

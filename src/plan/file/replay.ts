@@ -8,69 +8,69 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
-import { type HostChange, isWiringHost, type Phase, type Step } from "#plan/search/index.js";
+import { isWiringHost, joinWiring, type Step } from "#plan/search/index.js";
+import type { Ways } from "./host-ipv6.js";
 import type { ReadPlan } from "./read.js";
 import type { PlanFilePhase } from "./schema.js";
 import { buildPartReader, type PartReader } from "./stored-overlays.js";
 
-/** The steps of a plan file carried out on its network before, or the first thing that does not go. */
-export type Replay =
-  | { readonly kind: "replayed"; readonly changes: readonly HostChange[]; readonly phases: readonly Phase[] }
-  | { readonly kind: "stuck"; readonly problem: string; readonly host: HostId };
-
-interface Way {
-  readonly operations: Operation[];
-  readonly stages: Host[];
+/** The steps of a plan file carried out on its network before. */
+export interface Replay extends Ways {
+  /** Both networks in one wiring. */
+  readonly joined: Ends;
+  /** The first thing that fails, or null. A refused operation changes nothing, so that an edited file can still be shown. */
+  readonly stuck: { readonly problem: string; readonly host: HostId } | null;
 }
 
-/** Carries the steps out on the model of the kernel, and compares where they end with the network after. Both networks are in one wiring. */
+interface Way {
+  readonly host: HostId;
+  readonly operations: Operation[];
+  readonly stages: [Host, ...Host[]];
+}
+
+const BLANK = { links: [], addresses: [], routes: [], rules: [], neighbours: [], fdb: [], unmodelled: [] };
+
+/** Carries the steps out on the model of the kernel, and compares where they end with the network after. */
 export function replayPlan({ plan, before, after, missing: lost }: ReadPlan): Replay {
-  const missing = lost[0] ?? findMissingHost({ plan, before, after });
-  if (missing !== null)
-    return {
-      kind: "stuck",
-      host: missing,
-      problem: "it is wired to a segment or moved by a step, and the plan has no state of it",
-    };
-  const ways = new Map<HostId, Way>();
-  const phases: Phase[] = [];
-  const readPart = buildPartReader(plan.overlays, after);
-  for (const phase of plan.phases) {
-    const steps: Step[] = [];
-    for (const { host: name, operations } of phase.steps) {
-      const host = hostId(name);
-      const start = before.hosts.get(host);
-      if (start === undefined)
-        return { kind: "stuck", host, problem: "a step moves it, and the plan has no state of it" };
-      const way = ways.get(host) ?? { operations: [], stages: [start] };
-      ways.set(host, way);
-      const fromStage = way.operations.length;
-      const refusal = advance(way, operations, readPart);
-      if (refusal !== null) return { kind: "stuck", host, problem: refusal };
-      steps.push({ host, fromStage, toStage: way.operations.length });
-    }
-    phases.push({ steps });
-  }
-  const short = findShort({ before, after }, ways);
-  if (short !== null) return short;
-  return { kind: "replayed", phases, changes: [...ways].map(([host, way]) => ({ host, ...way })) };
+  const joined = joinWiring(before, after);
+  const missing = lost[0] ?? findMissingHost({ plan, ...joined });
+  let stuck =
+    missing === null
+      ? null
+      : {
+          host: missing,
+          problem: "it is wired to a segment or moved by a step, and the plan has no state of it",
+        };
+  const changes = new Map<HostId, Way>();
+  const readPart = buildPartReader(plan.overlays, joined.after);
+  const replayStep = ({ host: name, operations }: PlanFilePhase["steps"][number]): Step => {
+    const host = hostId(name);
+    const start = joined.before.hosts.get(host);
+    if (start === undefined) stuck ??= { host, problem: "a step moves it, and the plan has no state of it" };
+    const first = start ?? { ...BLANK, id: host, sysctls: new Map() };
+    const way = changes.get(host) ?? { host, operations: [], stages: [first] };
+    changes.set(host, way);
+    const fromStage = way.operations.length;
+    const [problem] = operations.flatMap((stored) => advance(way, stored, readPart) ?? []);
+    if (problem !== undefined) stuck ??= { host, problem };
+    return { host, fromStage, toStage: way.operations.length };
+  };
+  const phases = plan.phases.map(({ steps }) => ({ steps: steps.map(replayStep) }));
+  return { ends: { before, after }, joined, changes, phases, stuck: stuck ?? findShort(joined, changes) };
 }
 
 type StoredOperation = PlanFilePhase["steps"][number]["operations"][number];
 
-function advance(way: Way, operations: readonly StoredOperation[], readPart: PartReader): string | null {
-  for (const stored of operations) {
-    const whole = withOverlay(stored, readPart);
-    if (!whole.ok) return whole.error;
-    const operation = whole.value;
-    const result = applyOperation(way.stages.at(-1) ?? ({} as Host), operation);
-    if (!result.ok) {
-      return `the kernel refuses its operation ${way.operations.length + 1} (${operation.kind}): ${result.error.kernelMessage}`;
-    }
-    way.operations.push(operation);
-    way.stages.push(result.value);
-  }
-  return null;
+function advance(way: Way, stored: StoredOperation, readPart: PartReader): string | null {
+  const whole = withOverlay(stored, readPart);
+  const operation = whole.ok ? whole.value : stored.operation;
+  const state = way.stages.at(-1) ?? way.stages[0];
+  const result = applyOperation(state, operation);
+  way.operations.push(operation);
+  way.stages.push(result.ok ? result.value : state);
+  if (!whole.ok) return whole.error;
+  if (result.ok) return null;
+  return `the kernel refuses its operation ${way.operations.length} (${operation.kind}): ${result.error.kernelMessage}`;
 }
 
 function withOverlay(
@@ -102,17 +102,12 @@ function findMissingHost({
 }
 
 /** A host that ends elsewhere than in the network after: a step of it is missing, or one too many is there. */
-function findShort({ before, after }: Ends, ways: ReadonlyMap<HostId, Way>): Replay | null {
+function findShort({ before, after }: Ends, ways: ReadonlyMap<HostId, Way>): Replay["stuck"] {
   for (const [host, target] of after.hosts) {
     const end = ways.get(host)?.stages.at(-1) ?? before.hosts.get(host);
     const difference = end === undefined ? [] : describeDifference(end, target);
-    if (difference.length > 0) {
-      return {
-        kind: "stuck",
-        host,
-        problem: `its steps do not end in the target: ${difference.slice(0, 3).join("; ")}`,
-      };
-    }
+    if (difference.length > 0)
+      return { host, problem: `its steps do not end in the target: ${difference.slice(0, 3).join("; ")}` };
   }
   return null;
 }

@@ -1,15 +1,13 @@
 import { describeBackProblem, judgeWayBack, podLifeUnder, rateMeasured } from "#plan/planner/index.js";
-import { joinWiring } from "#plan/search/index.js";
 import { clustersOf, invariantsOf, measuredOf, operatorOf, type ReadPlan, sshPortsOf } from "./read.js";
 import { replayPlan } from "./replay.js";
 
 /** What is not proved of the way back of a plan file whose way there is, a sentence for each phase. Nothing that the file claims of it counts. */
 export function reproveWayBack(read: ReadPlan): readonly string[] {
   const { plan } = read;
-  const joined = joinWiring(read.before, read.after);
-  const replay = replayPlan({ ...read, ...joined });
-  if (replay.kind === "stuck") return [];
-  const { changes, phases } = replay;
+  const { joined, phases, stuck, ...replay } = replayPlan(read);
+  if (stuck !== null) return [];
+  const changes = [...replay.changes.values()];
   const own = { clusters: clustersOf(plan), operator: operatorOf(plan), sshPorts: sshPortsOf(plan), changes };
   const ends = { ...joined, target: read.after, invariants: invariantsOf(plan), measured: measuredOf(plan) };
   const strategy = plan.strategy ?? "live";

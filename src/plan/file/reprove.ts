@@ -1,4 +1,3 @@
-import { withCurrentDropIn } from "#formats/iproute2/index.js";
 import { type Host, hostId, type Snapshot } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import {
@@ -13,7 +12,6 @@ import {
   podLifeUnder,
   type RatedChange,
   rateMeasured,
-  renderSteps,
   tryLeases,
 } from "#plan/planner/index.js";
 import type { Effort, Witness } from "#plan/proof/index.js";
@@ -25,11 +23,11 @@ import {
   checkTurns,
   collectMembers,
   type HostChange,
-  joinWiring,
   type Phase,
   wholeStages,
   withPeers,
 } from "#plan/search/index.js";
+import { renderSteps, withoutComment } from "#plan/steps/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { buildCompareExpected } from "./compare-expected.js";
 import { findUntrueMark } from "./helper-stage-marks.js";
@@ -43,7 +41,7 @@ import {
   type ReadPlan,
   sshPortsOf,
 } from "./read.js";
-import { replayPlan } from "./replay.js";
+import { type Replay, replayPlan } from "./replay.js";
 import type { PlanFilePhase } from "./schema.js";
 
 /** What became of a plan file that was judged again from nothing but its own text. */
@@ -69,21 +67,21 @@ export type Reproof =
 /** Carries the steps out, proves every phase, and compares everything that the file claims with what comes out. */
 export function reprovePlan(file: ReadPlan): Reproof {
   const given = inWrittenOrder(file);
-  const read = { ...given, ...joinWiring(given.before, given.after), target: given.after };
-  const replay = replayPlan(read);
-  if (replay.kind === "stuck") return refuted(`Host \`${replay.host}\`: ${replay.problem}.`);
-  const proved = provePhases(read, replay.changes, replay.phases);
-  if (proved.kind !== "proved") return read.isIntact ? proved : nameTheEdit(given, proved);
-  const untrue = findUntrueClaim(read, replay.changes, replay.phases);
+  const replay = replayPlan(given);
+  if (replay.stuck !== null) return refuted(`Host \`${replay.stuck.host}\`: ${replay.stuck.problem}.`);
+  const read = { ...given, ...replay.joined, target: given.after };
+  const proved = provePhases(read, [...replay.changes.values()], replay.phases);
+  if (proved.kind !== "proved") return read.isIntact ? proved : nameTheEdit(given, replay, proved);
+  const untrue = findUntrueClaim(read, replay);
   if (untrue !== null || read.isIntact) return untrue ?? proved;
-  const moved = findMovedStep(given);
+  const moved = findMovedStep(given, replay);
   return moved === null ? { kind: "altered" } : refuted(moved);
 }
 
 /** An edited file whose claims do not hold says less than the step that was moved: that is named first. */
-function nameTheEdit(read: ReadPlan, judged: Reproof): Reproof {
+function nameTheEdit(read: ReadPlan, replay: Replay, judged: Reproof): Reproof {
   if (judged.kind !== "refuted" || judged.witness !== null) return judged;
-  const moved = findMovedStep(read);
+  const moved = findMovedStep(read, replay);
   return moved === null ? judged : { ...judged, problem: `${moved} ${judged.problem}` };
 }
 
@@ -211,20 +209,15 @@ function compareEffort(phase: PlanFilePhase | undefined, { states, flows }: Effo
   return `the plan was proved for ${said?.states ?? 0} states and ${said?.flows ?? 0} flows, and its text has ${states} states and ${flows} flows`;
 }
 
-/** Commands are for people and machines to run: they must say what the operations say. */
-function findUntrueClaim(
-  { plan, ...ends }: ReadPlan,
-  changes: readonly HostChange[],
-  phases: readonly Phase[],
-): Reproof | null {
-  const stages = new Map(changes.map((change) => [change.host, change]));
-  const mark = findUntrueMark(plan) ?? findUntrueIpv6(plan, { ends, changes: stages, phases });
+/** Commands are for people and machines to run: they must say what the operations say. A comment only has to stay a comment. */
+function findUntrueClaim({ plan, ...ends }: ReadPlan, { changes, phases }: Replay): Reproof | null {
+  const mark = findUntrueMark(plan) ?? findUntrueIpv6(plan, { ends, changes, phases });
   if (mark !== null) return refuted(mark);
   for (const [index, phase] of plan.phases.entries()) {
     for (const [position, step] of phase.steps.entries()) {
       const at = phases[index]?.steps[position];
       const own =
-        stages.get(hostId(step.host))?.stages.slice(at?.fromStage ?? 0, (at?.toStage ?? 0) + 1) ?? [];
+        changes.get(hostId(step.host))?.stages.slice(at?.fromStage ?? 0, (at?.toStage ?? 0) + 1) ?? [];
       const wrong = findUntrueCommand(step, own[0]);
       if (wrong !== null) return refuted(`Host \`${step.host}\`: ${wrong}`, index);
       if (!isWayBack(step.revert, own, [ends.before, ends.after]))
@@ -243,9 +236,9 @@ function findUntrueCommand(
 ): string | null {
   if (start === undefined) return null;
   const own = operations.map(({ operation }) => operation);
-  const [wanted, older] = [renderSteps(start, own), renderSteps(start, own, "older")];
+  const wanted = renderSteps(start, own);
   const index = operations.findIndex(
-    ({ command }, at) => ![wanted[at], older[at]].includes(withCurrentDropIn(command)),
+    ({ command }, at) => withoutComment(command) !== withoutComment(wanted[at] ?? ""),
   );
   return index < 0
     ? null
@@ -253,7 +246,7 @@ function findUntrueCommand(
 }
 
 /** For a file whose digest does not fit: where its steps differ from those of a fresh plan for the same networks. */
-function findMovedStep({ plan, before, after }: ReadPlan): string | null {
+function findMovedStep({ plan, before, after }: ReadPlan, replay: Replay): string | null {
   const fresh = findToldPlan({
     before,
     after,
@@ -265,20 +258,8 @@ function findMovedStep({ plan, before, after }: ReadPlan): string | null {
     strategies: [plan.strategy ?? "live"],
   });
   if (fresh.kind !== "proved") return null;
-  const changes = new Map(fresh.change.changes.map((change) => [change.host as string, change]));
-  const expected = fresh.phases.flatMap((phase, index) =>
-    phase.steps.flatMap(({ host, fromStage, toStage }) => {
-      const { stages = [], operations = [] } = changes.get(host) ?? {};
-      const start = stages[fromStage];
-      const commands = start === undefined ? [] : renderSteps(start, operations.slice(fromStage, toStage));
-      return commands.map((command) => ({ host: host as string, phase: index, command }));
-    }),
-  );
-  const found = plan.phases.flatMap((phase, index) =>
-    phase.steps.flatMap(({ host, operations }) =>
-      operations.map(({ command }) => ({ host, phase: index, command })),
-    ),
-  );
+  const changes = new Map(fresh.change.changes.map((change) => [change.host, change]));
+  const [expected, found] = [listLines({ changes, phases: fresh.phases }), listLines(replay)];
   for (let position = 0; position < Math.max(expected.length, found.length); position += 1) {
     const [want, have] = [expected[position], found[position]];
     if (want?.host === have?.host && want?.phase === have?.phase && want?.command === have?.command) continue;
@@ -287,9 +268,24 @@ function findMovedStep({ plan, before, after }: ReadPlan): string | null {
   return null;
 }
 
-function describeStep(
-  step: { readonly host: string; readonly phase: number; readonly command: string } | undefined,
-): string {
+interface PlacedLine {
+  readonly host: string;
+  readonly phase: number;
+  readonly command: string;
+}
+
+function listLines({ changes, phases }: Pick<Replay, "changes" | "phases">): readonly PlacedLine[] {
+  return phases.flatMap(({ steps }, phase) =>
+    steps.flatMap(({ host, fromStage, toStage }) => {
+      const { stages = [], operations = [] } = changes.get(host) ?? {};
+      const start = stages[fromStage];
+      const commands = start === undefined ? [] : renderSteps(start, operations.slice(fromStage, toStage));
+      return commands.map((command) => ({ host, phase, command }));
+    }),
+  );
+}
+
+function describeStep(step: PlacedLine | undefined): string {
   return step === undefined
     ? "nothing"
     : `\`${step.command}\` on \`${step.host}\` in phase ${step.phase + 1}`;

@@ -3,6 +3,7 @@ import { type Cluster, hostId, type Snapshot } from "#model/index.js";
 import { renderPlanText, renderRunbook } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { at, buildSnapshot, net } from "../../../test/fleet-builder.js";
+import { viewOf } from "../../../test/plan-view.js";
 import { parsePlanFile } from "./read.js";
 import { type Reproof, reprovePlan } from "./reprove.js";
 import { buildPlanFile, renderPlanFile } from "./write.js";
@@ -105,13 +106,13 @@ describe("A plan that moves a switch port", () => {
   });
 
   it("is shown with the port by its name", () => {
-    const shown = renderPlanText(file);
+    const shown = renderPlanText(viewOf(file));
     expect(shown).toContain("  switch port of n1 e0\n    # by hand: put the switch port");
     expect(shown).toMatch(/Phase 1 of \d+: \d+ steps?, in any order or all at once/);
   });
 
   it("has in its runbook a line to tick off, with the services stopped around it, and no shell for the switch", () => {
-    const runbook = renderRunbook(file);
+    const runbook = renderRunbook(viewOf(file));
     expect(runbook).toContain("- [ ] At the switch: Put the switch port of `e0` of `n1` into segment `new`.");
     expect(runbook).toContain("- [ ] At the switch: Put the switch port of `e0` of `n1` into segment `old`.");
     expect(runbook).not.toContain("port:n1");

@@ -15,10 +15,10 @@ import {
   type MeasuredFlow,
   type PlannedPhase,
   type PlanOutcome,
-  renderSteps,
   revertCommands,
   settleEnds,
 } from "#plan/planner/index.js";
+import { renderSteps } from "#plan/steps/index.js";
 import { encodeModel, type Json, writeCanonicalJson } from "./encode.js";
 import type { Gap } from "./gaps.js";
 import { markOf } from "./helper-stage-marks.js";

@@ -9,11 +9,11 @@ import {
   type Witness,
 } from "#plan/proof/index.js";
 import type { Foresee, PhaseAnswer, PhaseQuestion, Prove } from "#plan/search/index.js";
+import { renderSteps } from "#plan/steps/index.js";
 import { foreseeMoves } from "./foresee-moves.js";
 import { findHostFlows } from "./moving-hosts.js";
 import { classesOfPhase } from "./phase-classes.js";
 import type { RatedChange } from "./rate-flows.js";
-import { renderSteps } from "./render-step.js";
 
 /** A phase that was proved. */
 export type ProvedPhaseProof = Extract<PhaseProof, { readonly kind: "proved" }>;

@@ -1,4 +1,3 @@
-import { withCurrentDropIn } from "#formats/iproute2/index.js";
 import { findWayBetween, keepSecondaries } from "#model/difference/index.js";
 import {
   type Address,
@@ -7,21 +6,23 @@ import {
   type Host,
   isDevice,
   isRestart,
+  isSameValue,
   linkOf,
   type Operation,
   type Snapshot,
 } from "#model/index.js";
-import { renderSteps, type Wording } from "./render-step.js";
+import { renderSteps, withoutComment } from "#plan/steps/index.js";
 import { findStartMtu } from "./start-mtu.js";
 
 /** The way back of a step as commands; empty where the model of the kernel finds none. */
-export function revertCommands(stages: readonly Host[], wording: Wording = "apply"): readonly string[] {
+export function revertCommands(stages: readonly Host[]): readonly string[] {
   const last = stages.at(-1);
-  return last === undefined ? [] : renderSteps(last, revertOperations(stages), wording);
+  return last === undefined ? [] : renderSteps(last, revertOperations(stages));
 }
 
 /**
- * Whether these commands are the way back of a step. Older versions wrote none where a host could not go back stage by stage: that is no untrue
+ * Whether these commands are the way back of a step, whatever their comments say.
+ * Older versions wrote none where a host could not go back stage by stage: that is no untrue
  * claim. Under `host-gw` they took a restart for enough to bring an MTU back; `apply` goes the way of today. So it does with
  * the ports of a bond, which they took to be like those of a bridge, and with an empty bridge, which they gave the zero address. `ends`: the networks of the plan.
  */
@@ -34,17 +35,14 @@ export function isWayBack(
   const last = stages.at(-1);
   if (last === undefined) return false;
   const stated = commands.map((command) =>
-    withCurrentDropIn(command).replace(/^(ip link add .*) address 00:00:00:00:00:00/, "$1"),
+    withoutComment(command).replace(/^(ip link add .*) address 00:00:00:00:00:00/, "$1"),
   );
   const older = olderBonds(last, ends);
   const counts = (command: string): boolean =>
     !older.has(/^ip link set dev (\S+) (?:up|down|mtu \d+|address \S+)$/.exec(command)?.[1] ?? "");
   return [WAYS, PLAIN_WAYS].some((ways) => {
-    const operations = revertBy(ways, stages);
-    return (["apply", "older"] as const).some(
-      (wording) =>
-        String(stated.filter(counts)) === String(renderSteps(last, operations, wording).filter(counts)),
-    );
+    const wanted = renderSteps(last, revertBy(ways, stages)).map(withoutComment);
+    return isSameValue(stated.filter(counts), wanted.filter(counts));
   });
 }
 

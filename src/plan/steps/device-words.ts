@@ -1,6 +1,8 @@
 import { renderOperation } from "#formats/iproute2/index.js";
+import { describeRouterosStep } from "#formats/routeros/index.js";
 import type { Host, LinkName, Operation } from "#model/index.js";
 import { type Cidr, formatIPv4, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import { stateAfter } from "./action.js";
 
 /**
  * What a person does at a device, whatever its pages call it; `state` is the device as it is before.
@@ -8,7 +10,13 @@ import { type Cidr, formatIPv4, formatPrefix, type IPv4, type Prefix } from "#mo
  * @example deviceWords(gw, operation) // "on `gw`: add the route to `10.9.0.0/16` by `10.0.0.9`"
  */
 export function deviceWords(state: Host, operation: Operation): string {
-  return `on \`${state.id}\`: ${wordsOf(state, operation) ?? `do what \`${renderOperation(operation)}\` does on Linux`}`;
+  const onLinux = renderOperation(operation);
+  const own = describeRouterosStep(
+    { before: state, after: stateAfter(state, operation) },
+    operation,
+    onLinux,
+  );
+  return `on \`${state.id}\`: ${own ?? wordsOf(state, operation) ?? `do what \`${onLinux}\` does on Linux`}`;
 }
 
 function wordsOf(state: Host, operation: Operation): string | null {

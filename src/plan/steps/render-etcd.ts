@@ -1,26 +1,8 @@
-import {
-  type EtcdOperation,
-  type Host,
-  K3S_DROP_IN,
-  OLDER_K3S_DROP_IN,
-  type Operation,
-  serviceOfRole,
-} from "#model/index.js";
+import { type EtcdOperation, type Host, K3S_DROP_IN, type Operation, serviceOfRole } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
-
-/** RKE2 has the code of k3s, and its files under another name. */
-export type Program = "k3s" | "rke2";
+import type { Program } from "./action.js";
 
 const IS_HEALTHY = "every etcd member has a leader and sees all others";
-
-/** The words of older plan files, which `prove` compares. There the old URL goes right before the old address. */
-export function describeOlderEtcdStep(operation: EtcdOperation): string {
-  const unused =
-    operation.kind === "etcd-urls" && operation.names === "new"
-      ? `, and that \`ss -Htn state established\` shows no connection of ${formatIPv4(operation.oldIp)}`
-      : "";
-  return `${describeEtcdStep(operation, "k3s")}${unused}`;
-}
 
 /** What a person does to the etcd member of a host, and how to see that it is done. */
 export function describeEtcdStep(operation: EtcdOperation, program: Program): string {
@@ -78,11 +60,6 @@ export function withDropInOf({ owners }: Pick<Host, "owners">, line: string): st
   if (file === undefined) return line;
   const own = (): string => `${file}.d/${K3S_DROP_IN}`;
   return line.replace(dropInOf("k3s"), own).replace(dropInOf("rke2"), own);
-}
-
-/** The line of a plan file as it is written now; older files have another name for the drop-in. */
-export function withCurrentDropIn(stored: string): string {
-  return stored.replace(`.d/${OLDER_K3S_DROP_IN}`, `.d/${K3S_DROP_IN}`);
 }
 
 function restartOf(program: Program): string {

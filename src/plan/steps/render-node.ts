@@ -2,48 +2,30 @@ import {
   addedSans,
   distributionOfService,
   type Host,
-  isOfEtcd,
   type Operation,
   type SettingsStep,
 } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
-import { describeEtcdStep, describeMove, describeUrls, dropInOf, type Program } from "./render-etcd.js";
+import { shellCommand } from "#model/text/index.js";
+import { isNodeOperation, type NodeOperation, type Program, programOf } from "./action.js";
+import { describeEtcdStep, describeMove, describeUrls, dropInOf } from "./render-etcd.js";
 import { describeKubeadmStep } from "./render-kubeadm.js";
+import { describeSettingsStep } from "./render-settings.js";
 
-/** What is done to the software of a cluster, and not to the kernel. */
-type NodeOperation = Extract<
-  Operation,
-  { readonly kind: "etcd-certificates" | "etcd-urls" | "etcd-restart" | "owner-acts" }
->;
-
-/** Who carries out what is done to k3s and RKE2: `apply`, which needs no instructions, or a person. */
-export type Doer = "apply" | "person";
-
-/**
- * The line of a restart or of a step of etcd, in the terms of the host's distribution; to a shell it is a comment. Null for any other operation,
- * and where the distribution is not known. `start`: the host before the step that has the operation.
- *
- * @example renderNodeStep(s1, restart, "apply") // "# k3s: restarts with the configuration of this state; checked: the node is Ready"
- */
-export function renderNodeStep(start: Host, operation: Operation, doer: Doer): string | null {
-  const service = start.owners?.service ?? null;
-  const distribution = distributionOfService(service);
-  if (distribution === "other" || !isOfNode(operation)) return null;
-  if (distribution !== "kubeadm" && doer === "apply")
-    return `# ${service}: ${summarize(operation, distribution)}`;
-  const words =
-    distribution === "kubeadm" ? describeKubeadmStep(start, operation) : instruct(operation, distribution);
-  return words === null ? null : `# by hand: ${words}`;
+/** What `apply` does to k3s or RKE2, and what it checks then; null for anything else. */
+export function summarizeNodeStep(host: Host, operation: Operation): string | null {
+  const program = programOf(host);
+  return program !== null && isNodeOperation(operation) ? summarize(operation, program) : null;
 }
 
-/** Whether a line of a plan stands for what `apply` does to k3s or RKE2. */
-export function isDoneByApply(line: string): boolean {
-  return distributionOfService(/^# ([\w-]+): /.exec(line)?.[1]) !== "other";
-}
-
-function isOfNode(operation: Operation): operation is NodeOperation {
-  if (operation.kind === "owner-acts") return operation.isRestart;
-  return isOfEtcd(operation) && operation.kind !== "etcd-peer";
+/** How to do a restart or a step of etcd manually; null if nothing about it is special to the host's distribution. */
+export function describeNodeStep(host: Host, operation: Operation): string | null {
+  if (!isNodeOperation(operation)) return null;
+  const program = programOf(host);
+  if (program !== null) return instruct(operation, program);
+  return distributionOfService(host.owners?.service) === "kubeadm"
+    ? describeKubeadmStep(host, operation)
+    : null;
 }
 
 const SEES_ALL = "every etcd member sees all others";
@@ -110,4 +92,27 @@ function instructRestart(
   if (etcdPeer !== undefined) return describeMove(etcdPeer, announced?.ip ?? null, program);
   if (nodeIp === undefined) return null;
   return `put the configuration files of this state in place, and run \`systemctl restart ${service}\`; check that the node is Ready with InternalIP ${formatIPv4(nodeIp)}`;
+}
+
+/** What is not done by a command of Pointsman, for the person who carries the plan out. */
+export function describeOwnerActs({
+  service,
+  isRestart,
+  isLease,
+  announced,
+  etcdPeer,
+  settings,
+}: Extract<Operation, { kind: "owner-acts" }>): string {
+  if (settings !== undefined) return describeSettingsStep(settings, service ?? "k3s");
+  if (etcdPeer !== undefined) return describeMove(etcdPeer, announced?.ip ?? null);
+  if (isLease)
+    return "see that the DHCP server hands out the routes that belong to this state, and have the DHCP client renew its lease";
+  if (!isRestart)
+    return `${service ?? "the CNI"} hears from the other nodes where their pods are now; wait until it has`;
+  const told = announced === null ? "" : ` and tells the other nodes ${formatIPv4(announced.ip)}`;
+  const restart =
+    service === null
+      ? "start the software again that keeps a part of this host's network (CNI, VPN, DHCP client)"
+      : `start ${service} again: ${shellCommand(["systemctl", "restart", service])}`;
+  return `put the configuration files of this state in place and ${restart}; it lays its part of the network anew${told}`;
 }

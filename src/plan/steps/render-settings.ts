@@ -11,12 +11,12 @@ import {
 import { dropInOf } from "./render-etcd.js";
 import { holderFile } from "./render-holder.js";
 
-/** A step of a member's settings, and how to see that it is done. Plan files hold these words, and `prove` compares them. */
+/** A step of a member's settings, and how to see that it is done. */
 export function describeSettingsStep(step: SettingsStep, service: string): string {
   const { from, to } = step;
   if (to.kind === "backend") return describeBackend(to, needsRestart(step), service);
   const holder = movedHolder(step);
-  if (holder !== null) return `# by hand: ${to.holder === null ? stopHolder(holder) : startHolder(holder)}`;
+  if (holder !== null) return to.holder === null ? stopHolder(holder) : startHolder(holder);
   const early = from.kind === "endpoint" && from.earlySans.length > 0;
   const edits = [...(needsFiles(step) ? [FILES] : []), ...editDropIn(to, early, service)];
   const names = addedSans(step);
@@ -24,7 +24,7 @@ export function describeSettingsStep(step: SettingsStep, service: string): strin
     names.length > 0
       ? `the certificate that it serves names ${names.join(", ")}`
       : `it has joined${to.server === null ? "" : ` by ${to.server}`}`;
-  return `# by hand: ${edits.join(", ")}, ${restart(service)}; check that ${check}, and that the node is Ready`;
+  return `${edits.join(", ")}, ${restart(service)}; check that ${check}, and that the node is Ready`;
 }
 
 const FILES = "put the configuration files of this state in place";
@@ -35,11 +35,11 @@ function restart(service: string): string {
 
 function describeBackend({ backend, isAgent }: BackendSettings, isRestart: boolean, service: string): string {
   if (backend === "either")
-    return `# by itself: ${service} asks a server for flannel's back end when it starts; it restarts once all servers have`;
+    return `${service} asks a server for flannel's back end when it starts; it restarts once all servers have`;
   if (!isRestart)
-    return "# by itself: flannel replaces its route to a node once both have the same back end; until then both keep the old one";
+    return "flannel replaces its route to a node once both have the same back end; until then both keep the old one";
   const check = `check that the node is Ready, with the annotation flannel.alpha.coreos.com/backend-type: ${backend}`;
-  return `# by hand: ${isAgent ? "" : `${FILES}, `}${restart(service)}; ${check}`;
+  return `${isAgent ? "" : `${FILES}, `}${restart(service)}; ${check}`;
 }
 
 function editDropIn({ earlySans }: EndpointSettings, isThere: boolean, service: string): readonly string[] {

@@ -1,52 +1,62 @@
-import { type Doer, renderNodeStep, renderOperation, withDropInOf } from "#formats/iproute2/index.js";
-import { describeRouterosStep } from "#formats/routeros/index.js";
-import { applyOperation, type Host, type HostId, hostId, isDevice, type Operation } from "#model/index.js";
+import { renderOperation } from "#formats/iproute2/index.js";
+import { type Host, isDevice, isOfEtcd, type Operation } from "#model/index.js";
+import { shellCommand } from "#model/text/index.js";
 import { segmentOfLink, type WiringPart, wiringPartOf } from "#plan/search/index.js";
+import { type Action, actionsOf, kindOf } from "./action.js";
 import { deviceWords } from "./device-words.js";
-import { findUnknownValue, withoutMadeUp } from "./made-up-values.js";
+import { findUnknownValue } from "./made-up-values.js";
+import { describeEtcdStep, withDropInOf } from "./render-etcd.js";
+import { describeNodeStep, describeOwnerActs, summarizeNodeStep } from "./render-node.js";
 
-/** Before each step that a person carries out at a switch: to a shell it is a comment. */
-const BY_HAND = "# by hand:";
+const LABELS = { manual: "by hand", automatic: "by itself" };
 
-/** For whom restarts and the steps of etcd are worded; `older`: as plan files have them that left all of it to a person, and knew k3s alone. */
-export type Wording = Doer | "older";
-
-/** What each operation of a host does, one after the other from the state that it is in: commands, or words for a device and a switch. */
-export function renderSteps(
-  start: Host,
-  operations: readonly Operation[],
-  wording: Wording = "apply",
-): readonly string[] {
-  if (!isDevice(start))
-    return operations.map((operation) =>
-      withDropInOf(
-        start,
-        (wording === "older" ? null : renderNodeStep(start, operation, wording)) ??
-          renderStep(start.id, operation),
-      ),
-    );
-  let state = start;
-  return operations.map((operation) => {
-    const applied = applyOperation(state, operation);
-    const states = { before: state, after: applied.ok ? applied.value : state };
-    const own = describeRouterosStep(states, operation, renderOperation(operation));
-    const words = own === null ? deviceWords(state, operation) : `on \`${state.id}\`: ${own}`;
-    state = states.after;
-    return `${BY_HAND} ${words}`;
-  });
+/** One line for each operation of a step that begins in the state `start`. */
+export function renderSteps(start: Host, operations: readonly Operation[]): readonly string[] {
+  return actionsOf(start, operations).map(renderAction);
 }
 
 /**
- * What a step does, in the words of whoever does it: the shell command of a host's operation, or what a person does at a switch.
+ * An action as a line for a shell: a command, or a comment that says who does what.
  *
- * @example renderStep("port:n1/eth0", operation) // "# by hand: put the switch port of `eth0` of `n1` into segment `infra`"
+ * @example renderAction(move) // "# by hand: put the switch port of `eth0` of `n1` into segment `infra`"
  */
-export function renderStep(host: HostId | string, operation: Operation): string {
-  const part = wiringPartOf(hostId(host));
-  const words = part === null ? null : wordsOf(part, operation);
-  if (words !== null) return `${BY_HAND} ${words}`;
-  const question = findUnknownValue(operation);
-  return question === null ? renderOperation(withoutMadeUp(operation)) : `${BY_HAND} ${question}`;
+export function renderAction(action: Action): string {
+  if (action.kind === "shell") return action.commands.map(shellCommand).join(" && ");
+  const { kind, host, operation } = action;
+  if (kind !== "service") return `# ${LABELS[kind]}: ${instructionOf(action)}`;
+  return withDropInOf(host, `# ${host.owners?.service}: ${summarizeNodeStep(host, operation)}`);
+}
+
+/** The line of an action for an operator who works without `apply`. */
+export function manualLine(action: Action): string {
+  return renderAction(action.kind === "service" ? { ...action, kind: "manual" } : action);
+}
+
+/** The line of an operation outside a plan, whose host is not known. */
+export function renderLine(operation: Operation): string {
+  const kind = kindOf(operation);
+  return kind === "shell" ? renderOperation(operation) : `# ${LABELS[kind]}: ${describe(operation)}`;
+}
+
+/** What a shell would run of a line: nothing, if it is a comment. */
+export function withoutComment(line: string): string {
+  return line.replace(/^#.*/, "");
+}
+
+/** How to carry an action out without `apply`, as a clause without a full stop. */
+export function instructionOf(action: Action): string {
+  if (action.kind === "shell") return `run \`${renderAction(action)}\``;
+  const { host, operation } = action;
+  if (isDevice(host)) return deviceWords(host, operation);
+  const part = wiringPartOf(host.id);
+  const own = part === null ? describeNodeStep(host, operation) : wordsOf(part, operation);
+  return withDropInOf(host, own ?? describe(operation));
+}
+
+function describe(operation: Operation): string {
+  if (isOfEtcd(operation)) return describeEtcdStep(operation, "k3s");
+  if (operation.kind === "owner-acts") return describeOwnerActs(operation);
+  return findUnknownValue(operation) ?? renderOperation(operation);
 }
 
 /** null for what is no change of the wiring: an edited plan file may say anything. */

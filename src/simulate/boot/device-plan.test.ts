@@ -6,6 +6,7 @@ import { check, type PlanResult, plan } from "#commands/index.js";
 import { renderPlanText, renderRunbook } from "#output/results/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { edit, type FleetSource } from "#workspace/index.js";
+import { viewOf } from "../../../test/plan-view.js";
 
 /** A cluster on a home network: nobody can log in to its two routers and its NAS, and of the first router only the address is known. */
 const FLEET = `version: 1
@@ -93,11 +94,11 @@ describe("A cluster behind a router that nobody can log in to", () => {
       "gw2: a person changes it. Once that is done, write into the fleet file: `device: { links: { lan: [ 10.0.0.2/24 ], wan: [ 203.0.113.2/30 ] }, routes: { default: 203.0.113.1 }, forwards: true, answers: true }`.",
     ]);
     if (made.file === null) throw new Error("no plan");
-    const text = renderPlanText(made.file);
+    const text = renderPlanText(viewOf(made.file));
     expect(text).toContain(
       "Steps of a person (2):\n  - Phase 1: On `gw2`: give `lan` the address `10.0.0.2/24`.\n",
     );
-    const runbook = renderRunbook(made.file);
+    const runbook = renderRunbook(viewOf(made.file));
     expect(runbook).toContain("- [ ] On `gw2`: give `lan` the address `10.0.0.2/24`.");
     expect(runbook).toContain("- [ ] On `gw2`: give `lan` the address `10.0.0.3/24`.");
     expect(runbook).not.toMatch(/ssh (?:\S+ )*(?:gw|nas)/);

@@ -6,6 +6,7 @@ import { renderRunbook } from "#output/results/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
 import { withFiles } from "../../../test/plan-files.js";
+import { viewOf } from "../../../test/plan-view.js";
 
 const EXPORT = readFileSync(new URL("../../formats/routeros/fixtures/home.rsc", import.meta.url), "utf8");
 
@@ -124,8 +125,8 @@ describe("A change of a router of RouterOS", () => {
       },
     ]);
     expect([file.files, file.hosts[0]?.device]).toEqual([[], true]);
-    expect(renderRunbook(file)).toContain(`- [ ] On \`gw\`: run \`${ADD}\`.`);
-    expect(renderRunbook(file)).not.toMatch(/ssh (?:\S+ )*gw/);
+    expect(renderRunbook(viewOf(file))).toContain(`- [ ] On \`gw\`: run \`${ADD}\`.`);
+    expect(renderRunbook(viewOf(file))).not.toMatch(/ssh (?:\S+ )*gw/);
     const read = parsePlanFile(renderPlanFile(file), "plan.json");
     expect(read.ok && reprovePlan(read.value).kind).toBe("proved");
   });

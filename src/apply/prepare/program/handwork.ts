@@ -1,7 +1,9 @@
 import type { Handwork } from "#apply/engine/index.js";
-import { type HostId, hostId, isDevice, type Snapshot } from "#model/index.js";
+import { type HostId, isDevice, type Snapshot } from "#model/index.js";
 import { capitalize } from "#model/text/index.js";
+import type { RunStep } from "#plan/file/index.js";
 import { isWiringHost, type Step } from "#plan/search/index.js";
+import { type Action, instructionOf } from "#plan/steps/index.js";
 import { expectCells, type MeasuredPair } from "./expected-cells.js";
 import type { ReadyPlan } from "./ready-plan.js";
 import { isLeftToPerson } from "./run-commands.js";
@@ -18,7 +20,7 @@ export function isByHand({ states, changes }: ReadyPlan, step: Step): boolean {
   return isOfPerson(states[0], step.host) || (change !== undefined && isLeftToPerson(step, change));
 }
 
-/** What a person does in a phase of a plan, in the plan's own words, and what is measured when it is done; null where there is nothing. */
+/** What a person does in a phase of a plan, and what is measured when it is done; null where there is nothing. */
 export function findHandwork(
   ready: ReadyPlan,
   index: number,
@@ -27,19 +29,12 @@ export function findHandwork(
   const hosts = (ready.phases[index]?.steps ?? []).flatMap((step) =>
     isByHand(ready, step) ? step.host : [],
   );
-  const steps = (ready.plan.phases[index]?.steps ?? []).filter(({ host }) => hosts.includes(hostId(host)));
-  const linesOf = (host: string, commands: readonly string[]): readonly string[] =>
-    commands.map((command) => sentence(command, isOfPerson(ready.states[0], hostId(host)) ? null : host));
+  const steps = (ready.steps[index] ?? []).filter(({ host }) => hosts.includes(host));
   if (steps.length === 0) return null;
   return {
     hosts,
-    steps: steps.flatMap(({ host, operations }) =>
-      linesOf(
-        host,
-        operations.map(({ command }) => command),
-      ),
-    ),
-    undo: steps.toReversed().flatMap(({ host, revert }) => linesOf(host, revert)),
+    steps: steps.flatMap((step) => instruct(step, step.forward)),
+    undo: steps.toReversed().flatMap((step) => instruct(step, step.rollback)),
     expected: expectCells(afterHandwork(ready, index), pairs),
   };
 }
@@ -57,8 +52,10 @@ export function afterHandwork(ready: ReadyPlan, index: number): Snapshot {
   return { ...state, hosts: new Map([...state.hosts, ...moved]) };
 }
 
-/** A line of a plan without the mark that keeps a shell from running it; `login`: the host on which it is done, where the line does not say so. */
-function sentence(command: string, login: string | null): string {
-  const text = command.startsWith("#") ? command.replace(/^# by hand: /, "") : `run \`${command}\``;
-  return login === null ? `${capitalize(text)}.` : `On \`${login}\`: ${text}.`;
+/** Without the IPv6 commands, which the host runs itself. */
+function instruct({ host, place }: RunStep, actions: readonly Action[]): readonly string[] {
+  return actions
+    .filter(({ operation }) => operation !== null)
+    .map(instructionOf)
+    .map((text) => (place === "host" ? `On \`${host}\`: ${text}.` : `${capitalize(text)}.`));
 }

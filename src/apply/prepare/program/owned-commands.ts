@@ -1,6 +1,6 @@
 import { type Host, ownedPart, type Snapshot, tellOwners } from "#model/index.js";
-import { renderStep } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
+import { renderLine, withoutMadeUp } from "#plan/steps/index.js";
 
 /**
  * The commands of a plan that reach into what other software keeps on its hosts. Plans of today have none; older versions planned flannel's
@@ -15,7 +15,7 @@ export function findOwnedCommands(before: Snapshot, changes: Iterable<HostChange
     const parts = stages.map((stage) => partText({ ...stage, owners }));
     return operations.flatMap((operation, index) =>
       operation.kind !== "etcd-peer" && parts[index] !== parts[index + 1]
-        ? [`\`${host}\`: \`${renderStep(host, operation)}\``]
+        ? [`\`${host}\`: \`${renderLine(withoutMadeUp(operation))}\``]
         : [],
     );
   });

@@ -1,6 +1,14 @@
 import { err, type Failure, type HostId, ok, type Result, type Snapshot } from "#model/index.js";
-import { type PlanFile, parsePlanFile, type ReadPlan, replayPlan, reprovePlan } from "#plan/file/index.js";
-import { type HostChange, joinWiring, type Phase } from "#plan/search/index.js";
+import {
+  listRunSteps,
+  type PlanFile,
+  parsePlanFile,
+  type ReadPlan,
+  type RunStep,
+  replayPlan,
+  reprovePlan,
+} from "#plan/file/index.js";
+import type { HostChange, Phase } from "#plan/search/index.js";
 import { MAX_SNAPSHOT_BYTES, readNamedFile } from "#workspace/index.js";
 import { say } from "./messages.js";
 import { findOwnedCommands } from "./owned-commands.js";
@@ -15,6 +23,8 @@ export interface ReadyPlan {
   readonly ends: { readonly before: Snapshot; readonly after: Snapshot };
   readonly changes: ReadonlyMap<HostId, HostChange>;
   readonly phases: readonly Phase[];
+  /** What is done in each phase. */
+  readonly steps: readonly (readonly RunStep[])[];
   /** The network before the first phase, and after each. */
   readonly states: readonly [Snapshot, ...Snapshot[]];
 }
@@ -30,23 +40,19 @@ export function readReadyPlan(path: string, digest?: string): Result<ReadyPlan, 
   if (reproof.kind !== "proved") return err(say.notProved(path, reproof.kind, reproof.problem));
   if (!read.value.isIntact) return err(say.alteredPlan(path));
   if (read.value.plan.caveats?.some(({ kind }) => kind === "hosts")) return err(say.otherHosts(path));
-  const wiring = joinWiring(read.value.before, read.value.after);
-  const replay = replayPlan({ ...read.value, ...wiring });
-  if (replay.kind === "stuck")
-    return err(say.notProved(path, "refuted", `\`${replay.host}\`: ${replay.problem}`));
-  const changes = new Map(replay.changes.map((change) => [change.host, change]));
-  const handwork = replay.phases.flatMap(({ steps }) =>
+  const { ends, joined, changes, phases } = replayPlan(read.value);
+  const handwork = phases.flatMap(({ steps }) =>
     steps.flatMap((step) => {
       const change = changes.get(step.host);
       return change === undefined ? [] : (findMixedHandwork(step, change, read.value.plan.strategy) ?? []);
     }),
   );
   if (handwork.length > 0) return err(say.handwork(path, handwork));
-  const owned = findOwnedCommands(wiring.before, replay.changes);
+  const owned = findOwnedCommands(joined.before, changes.values());
   if (owned.length > 0) return err(say.ownedCommands(path, owned));
-  const states = statesOf(wiring.before, replay.phases, changes);
-  const { plan, before, after } = read.value;
-  return ok({ text: text.value, plan, ends: { before, after }, changes, phases: replay.phases, states });
+  const states = statesOf(joined.before, phases, changes);
+  const steps = listRunSteps(read.value.plan, { ends, changes, phases });
+  return ok({ text: text.value, plan: read.value.plan, ends, changes, phases, steps, states });
 }
 
 function parseExpected(text: string, path: string, digest: string | undefined): Result<ReadPlan, Failure> {

@@ -1,7 +1,7 @@
 import { operationCommands } from "#formats/iproute2/index.js";
 import type { CommandWords, Operation } from "#model/index.js";
-import { findUnknownValue, withoutMadeUp } from "#plan/planner/index.js";
 import { type HostChange, isWiringHost, type Step, type Strategy } from "#plan/search/index.js";
+import { findUnknownValue, withoutMadeUp } from "#plan/steps/index.js";
 import { drivenUnitOf, isOfNode, movesHolder } from "./node-moves.js";
 
 /** What the host program is told for one operation of the kernel; nothing for what other software does. */

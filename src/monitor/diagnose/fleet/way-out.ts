@@ -1,7 +1,8 @@
 import type { Invariant } from "#model/index.js";
 import { formatIPv4, type IPv4, prefix } from "#model/ip/index.js";
-import { findPlan, planIntent, renderSteps } from "#plan/planner/index.js";
+import { findPlan, planIntent } from "#plan/planner/index.js";
 import { checkChange } from "#plan/review/index.js";
+import { actionsOf, manualLine } from "#plan/steps/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { withoutPods } from "#simulate/live/index.js";
 import type { Cause } from "../diagnosis.js";
@@ -76,7 +77,9 @@ function tryCommands(found: Network, { mend, disputed }: Hypothesis): Tried {
       : [{ host, start: now.snapshot.hosts.get(host), operations }],
   );
   const commands = [...planned, ...learnt].flatMap(({ host, start, operations }) =>
-    start === undefined ? [] : renderSteps(start, operations, "person").map((command) => ({ host, command })),
+    start === undefined
+      ? []
+      : actionsOf(start, operations).map((action) => ({ host, command: manualLine(action) })),
   );
   const but = disputed === undefined ? "" : `, but flows to ${formatIPv4(disputed)} may be lost for a moment`;
   const summary = `In this order these commands break nothing that works now${but}. They change no file.`;

@@ -6,10 +6,13 @@ import {
   findingLines,
   listPersonSteps,
   nameMover,
+  type PlanView,
   renderPlanVerdict,
-  withIpv6,
+  viewPlan,
 } from "#output/results/index.js";
-import type { PlanFile, ReadPlan } from "#plan/file/index.js";
+import type { ReadPlan } from "#plan/file/index.js";
+import { replayPlan } from "#plan/file/index.js";
+import { renderAction } from "#plan/steps/index.js";
 import type { Block } from "../document/page.js";
 import {
   folded,
@@ -35,6 +38,7 @@ const MAX_STEPS = 4;
 /** What a plan changes and promises, with its commands. */
 export function describePlan(read: ReadPlan, story: Story): readonly Block[] {
   const { plan } = read;
+  const view = viewPlan(plan, replayPlan(read));
   const effects = listEffects(read).map(({ text, hosts }) => [sentence(text).slice(0, -1), someOf(hosts)]);
   return [
     paragraph(renderPlanVerdict(plan)),
@@ -42,16 +46,15 @@ export function describePlan(read: ReadPlan, story: Story): readonly Block[] {
     ...table(["what changes", "on"], effects),
     ...headed(CAVEATS_ARE, list(caveatLines(plan))),
     ...headed(FINDINGS_ARE, list(findingLines(plan))),
-    ...headed("Steps of a person", list(listPersonSteps(plan))),
-    ...listCommands(plan),
+    ...headed("Steps of a person", list(listPersonSteps(view))),
+    ...listCommands(view),
     ...folded("Helper stages, which are taken back at the end", list(plan.helpers.map(describeHelper))),
     ...showFiles(plan, story),
     ...folded("What the proof assumes", list(plan.assumptions)),
   ];
 }
 
-function listCommands(plan: PlanFile): readonly Block[] {
-  const { phases } = withIpv6(plan);
+function listCommands({ phases }: PlanView): readonly Block[] {
   const shown = phases
     .slice(0, MAX_PHASES)
     .flatMap(({ steps, proof }, place) =>
@@ -60,12 +63,12 @@ function listCommands(plan: PlanFile): readonly Block[] {
         [
           ...steps
             .slice(0, MAX_STEPS)
-            .flatMap(({ host, operations, revert }) => [
+            .flatMap(({ host, forward, rollback }) => [
               paragraph(`On ${value(nameMover(host))}:`),
               ...list(
                 [
-                  ...operations.map(({ command }) => command),
-                  ...revert.map((command) => `# back: ${command}`),
+                  ...forward.map(renderAction),
+                  ...rollback.map((action) => `# back: ${renderAction(action)}`),
                 ],
                 "code",
               ),

@@ -1,5 +1,6 @@
-import { caveatLines, listPersonSteps, renderPlanVerdict } from "#output/results/index.js";
+import { caveatLines, listPersonSteps, renderPlanVerdict, viewPlan } from "#output/results/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
+import { replayPlan } from "#plan/file/index.js";
 import type { Answer } from "../document/page.js";
 import { many, someOf } from "../document/words.js";
 import { badFlows, fails, fateOf } from "../flows/flow-set.js";
@@ -10,7 +11,7 @@ import type { Story } from "./story.js";
 /** What a plan changes, and what is proved of it. */
 export function ofPlan(read: ReadPlan, story: Story): readonly Answer[] {
   const { plan } = read;
-  const [caveats, byHand] = [caveatLines(plan), listPersonSteps(plan)];
+  const [caveats, byHand] = [caveatLines(plan), listPersonSteps(viewPlan(plan, replayPlan(read)))];
   const size = `${many(plan.phases.length, "phase")} on ${someOf(story.changing)}.`;
   const cure = judgeCure(read, story);
   const change = [

@@ -1,12 +1,10 @@
 import { describe, expect, it } from "vitest";
-import type { PlanView, StepView } from "../plan-view.js";
+import type { RunStep } from "#plan/file/index.js";
+import { onE0, stepOf } from "../../../../test/plan-view.js";
+import type { PlanView } from "../plan-view.js";
 import { describeBlastRadius, shortDigest } from "./blast-radius.js";
 
-function step(host: string, ...commands: readonly string[]): StepView {
-  return { host, operations: commands.map((command) => ({ command })), revert: [] };
-}
-
-function plan(steps: readonly StepView[], given: Partial<PlanView> = {}): PlanView {
+function plan(steps: readonly RunStep[], given: Partial<PlanView> = {}): PlanView {
   const phase = {
     steps,
     gate: { consecutive: 1, settleSeconds: 0, timeoutSeconds: 1 },
@@ -34,9 +32,9 @@ function plan(steps: readonly StepView[], given: Partial<PlanView> = {}): PlanVi
 describe("The blast radius of a plan", () => {
   it("is its hosts, its etcd members, its gateways and what stands still", () => {
     const steps = [
-      step("n1", "ip addr add 10.0.0.1/8 dev e0"),
-      step("n2", "ip route replace default via 10.0.0.9 dev e0"),
-      step("r1", "sysctl -w a=1"),
+      stepOf("n1", [onE0.addAddress("10.0.0.1", 8)]),
+      stepOf("n2", [onE0.addRoute("0.0.0.0/0", "10.0.0.9")]),
+      stepOf("r1", [{ kind: "sysctl", key: "a", value: 1 }]),
     ];
     expect(describeBlastRadius(plan(steps), 5)).toBe(
       "3 of 5 hosts, 2 of 3 etcd members, gateway changes on 1 host, nothing stands still",
@@ -50,7 +48,7 @@ describe("The blast radius of a plan", () => {
     ];
     expect(
       describeBlastRadius(
-        plan([step("n1", "ip route del 0.0.0.0/0")], { clusters, strategy: "full-stop" }),
+        plan([stepOf("n1", [onE0.deleteRoute("0.0.0.0/0")])], { clusters, strategy: "full-stop" }),
         5,
       ),
     ).toBe(
@@ -59,7 +57,7 @@ describe("The blast radius of a plan", () => {
   });
 
   it("does not take another route for the gateway", () => {
-    const steps = [step("n1", "ip route add 10.0.0.0/16 via 10.0.0.1 dev e0")];
+    const steps = [stepOf("n1", [onE0.addRoute("10.0.0.0/16", "10.0.0.1")])];
     expect(describeBlastRadius(plan(steps), 5)).not.toContain("gateway");
   });
 

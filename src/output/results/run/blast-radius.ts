@@ -1,19 +1,14 @@
 import { plural } from "#model/text/index.js";
+import type { Action } from "#plan/steps/index.js";
 import type { PlanView } from "../plan-view.js";
 import { restarted } from "../runbook/restarts.js";
-import { isByHand } from "../wiring-text.js";
-
-/** Changes the default route of a host, in one of its two spellings. */
-const GATEWAY = /^ip route \S+ (?:default|0\.0\.0\.0\/0)(?: |$)/;
 
 /** What a plan reaches of a fleet of so many hosts, in one line: hosts, cluster members, gateways, and how much stands still. */
 export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
-  const steps = plan.phases.flatMap((phase) => phase.steps.filter((step) => !isByHand(step)));
-  const hosts = new Set(steps.map(({ host }) => host));
+  const steps = plan.phases.flatMap((phase) => phase.steps.filter(({ place }) => place === "host"));
+  const hosts = new Set<string>(steps.map(({ host }) => host));
   const gateways = new Set(
-    steps
-      .filter(({ operations }) => operations.some(({ command }) => GATEWAY.test(command)))
-      .map(({ host }) => host),
+    steps.filter(({ forward }) => forward.some(changesGateway)).map(({ host }) => host),
   );
   const restarts = plan.strategy === "full-stop" ? 0 : restarted(plan).length;
   return [
@@ -27,6 +22,10 @@ export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
       ? `restarts on ${plural(restarts, "node")}, one server at a time`
       : (STILL[plan.strategy ?? "live"] ?? ""),
   ].join(", ");
+}
+
+function changesGateway({ operation }: Action): boolean {
+  return operation !== null && "route" in operation && operation.route.destination.length === 0;
 }
 
 const STILL: Readonly<Record<string, string>> = {

@@ -1,6 +1,8 @@
-import { hostId } from "#model/index.js";
+import { type Address, hostId } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { shellQuote, singleQuote } from "#model/text/index.js";
+import type { MarkedAction } from "#plan/file/index.js";
+import type { Action } from "#plan/steps/index.js";
 import type { PhaseView, PlanView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
 
@@ -8,7 +10,7 @@ import type { RunbookFacts } from "./facts.js";
 export interface LoginPart {
   /** Begins the script that reads them, as root. */
   readonly shell: string;
-  readonly commands: readonly string[];
+  readonly commands: readonly MarkedAction[];
   /** They end the login that they came by: the host has to go on by itself. */
   readonly endsItself: boolean;
 }
@@ -19,8 +21,6 @@ interface Move {
   readonly after: ReadonlySet<string>;
   readonly phase: PhaseView | null;
 }
-
-const ADDRESS = /^ip addr (add|del) (\d+\.\d+\.\d+\.\d+)(\/\d+)?/;
 
 /** Nobody logs in by an address of the pod network. */
 const OF_PODS = /^(?:cni|flannel|veth|docker|cali|kube-)/;
@@ -40,9 +40,7 @@ export class Logins {
     for (const { name } of plan.hosts) {
       const own = before?.hosts.get(hostId(name))?.addresses ?? [];
       const held = new Set(
-        own
-          .filter(({ scope, link }) => scope === "global" && !OF_PODS.test(link))
-          .map(({ ip, length }) => `${formatIPv4(ip)}/${length}`),
+        own.filter(({ scope, link }) => scope === "global" && !OF_PODS.test(link)).map(cidrOf),
       );
       this.#first.set(name, held);
       this.#held.set(name, held);
@@ -73,7 +71,7 @@ export class Logins {
   /** Takes commands of a host into account, in the logins that they need: where an address goes, the rest comes by another one. */
   carryOut(
     host: PlanView["hosts"][number],
-    commands: readonly string[],
+    commands: readonly MarkedAction[],
     phase: PhaseView | null,
   ): readonly LoginPart[] {
     const shell = this.rootShell(host);
@@ -88,8 +86,12 @@ export class Logins {
     const next = this.#choose({ before, after, phase });
     if (next === null) return [{ shell, commands, endsItself: true }];
     this.#move(host, next);
-    const removed = commands.findIndex((command) => lost.some((ip) => isOf(command, "del", ip)));
-    const added = commands.findIndex((command) => isOf(command, "add", next));
+    const removed = commands.findIndex(
+      ({ operation }) => operation?.kind === "address-delete" && lost.includes(formatIPv4(operation.ip)),
+    );
+    const added = commands.findIndex(
+      ({ operation }) => operation?.kind === "address-add" && formatIPv4(operation.address.ip) === next,
+    );
     if (added > removed) return [{ shell, commands, endsItself: true }];
     return [
       { shell, commands: commands.slice(0, removed), endsItself: false },
@@ -148,19 +150,17 @@ export function isRoot({ ssh }: PlanView["hosts"][number]): boolean {
   return user === undefined || user === "root";
 }
 
-function addressesAfter(before: ReadonlySet<string>, commands: readonly string[]): ReadonlySet<string> {
+function addressesAfter(before: ReadonlySet<string>, actions: readonly Action[]): ReadonlySet<string> {
   const after = new Set(before);
-  for (const command of commands) {
-    const [, verb, ip = "", length = "/32"] = ADDRESS.exec(command) ?? [];
-    if (verb === "add") after.add(`${ip}${length}`);
-    if (verb === "del") after.delete(`${ip}${length}`);
+  for (const { operation } of actions) {
+    if (operation?.kind === "address-add") after.add(cidrOf(operation.address));
+    if (operation?.kind === "address-delete") after.delete(cidrOf(operation));
   }
   return after;
 }
 
-function isOf(command: string, verb: "add" | "del", ip: string): boolean {
-  const [, found, address] = ADDRESS.exec(command) ?? [];
-  return found === verb && address === ip;
+function cidrOf({ ip, length }: Pick<Address, "ip" | "length">): string {
+  return `${formatIPv4(ip)}/${length}`;
 }
 
 function ipsOf(addresses: ReadonlySet<string>): ReadonlySet<string> {

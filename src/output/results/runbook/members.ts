@@ -1,6 +1,5 @@
 import { type Distribution, distributionOfService, hostId, type Snapshot } from "#model/index.js";
 import type { PlanView } from "../plan-view.js";
-import { isByHand } from "../wiring-text.js";
 
 /** The hosts of all clusters. */
 export function membersOf(plan: PlanView): readonly PlanView["hosts"][number][] {
@@ -46,7 +45,7 @@ export function unitOf({ clusters }: PlanView, host: PlanView["hosts"][number]):
 
 /** The hosts that commands change, in the order in which they do. */
 export function changedHosts(plan: PlanView): readonly PlanView["hosts"][number][] {
-  const steps = plan.phases.flatMap((phase) => phase.steps.filter((step) => !isByHand(step)));
+  const steps = plan.phases.flatMap((phase) => phase.steps.filter(({ place }) => place === "host"));
   const names = new Set(steps.map((step) => step.host));
   return [...names].map((name) => hostOf(plan, name));
 }

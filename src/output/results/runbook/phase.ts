@@ -1,6 +1,10 @@
+import { type CommandWords, isOfEtcd, isRestart } from "#model/index.js";
+import type { RunStep } from "#plan/file/index.js";
+import { type Action, renderAction, shellAction } from "#plan/steps/index.js";
 import { commentHelper } from "../helper-stage-text.js";
-import type { PhaseView, PlanView, StepView } from "../plan-view.js";
-import { instruction, isByHand, isInstruction, movedHost, placedInstruction } from "../wiring-text.js";
+import { placedInstruction } from "../person-steps.js";
+import type { PhaseView, PlanView } from "../plan-view.js";
+import { movedHost } from "../wiring-text.js";
 import type { LoginPart, Logins } from "./logins.js";
 import { hostOf, membersOf, unitOf } from "./members.js";
 import { renumberedServers } from "./renumbering.js";
@@ -20,7 +24,7 @@ export function renderSteps(telling: Telling, index: number): string {
   const { plan, logins } = telling;
   const phase = plan.phases[index];
   if (phase === undefined) return "";
-  const byHand = phase.steps.filter(isByHand);
+  const byHand = phase.steps.filter(({ place }) => place !== "host");
   const isRolling = plan.strategy === "rolling-stop" && byHand.length > 0;
   const still = isRolling
     ? membersOf(plan).filter(({ name }) => phase.steps.some((step) => movedHost(step) === name))
@@ -30,23 +34,22 @@ export function renderSteps(telling: Telling, index: number): string {
       ? []
       : [block(still.map((host) => logins.runAsRoot(host, `systemctl ${verb} ${unitOf(plan, host)}`)))];
   const own = phase.steps
-    .filter((step) => !isByHand(step))
+    .filter(({ place }) => place === "host")
     .map((step) => renderStep(telling, { step, phase, index, isStopped: isRolling }));
-  const atSwitch = byHand.flatMap((step) => step.operations.map(({ command }) => command));
-  return [...services("stop"), ...own, ...renderByHand(atSwitch), ...services("start")].join("\n\n");
+  const manual = byHand.flatMap((step) => step.forward.map((action) => toTick(step, action))).join("\n");
+  return [...services("stop"), ...own, ...(manual === "" ? [] : [manual]), ...services("start")].join("\n\n");
 }
 
-/** What nobody can do with a command, as a list to tick off. */
-export function renderByHand(commands: readonly string[]): readonly string[] {
-  return commands.length === 0
-    ? []
-    : [commands.map((command) => `- [ ] ${placedInstruction(command)}`).join("\n")];
+function toTick(step: RunStep, action: Action): string {
+  return `- [ ] ${placedInstruction(step, action)}`;
 }
 
 /** The way back of one phase on one host, over the logins that it needs. */
-export function renderWayBack({ plan, logins }: Telling, { host: name, revert }: StepView): string {
-  const host = hostOf(plan, name);
-  return renderScripts(host, logins.carryOut(host, revert, null), [DISARM]);
+export function renderWayBack({ plan, logins }: Telling, step: RunStep): string {
+  if (step.place !== "host") return step.rollback.map((action) => toTick(step, action)).join("\n");
+  if (step.rollback.length === 0)
+    return `No commands are known that lead \`${step.host}\` back: before Step 8 reboot it, after Step 8 use its platform's own way.`;
+  return renderScripts(plan, step, logins.carryOut(hostOf(plan, step.host), step.rollback, null), [DISARM]);
 }
 
 /** On its own disk in memory: a reboot forgets it, as it does the change. */
@@ -55,7 +58,7 @@ const WAY_BACK = "/var/run/way-back";
 export const DISARM = `rm -f ${WAY_BACK}-*`;
 
 interface Placed {
-  readonly step: StepView;
+  readonly step: RunStep;
   readonly phase: PhaseView;
   readonly index: number;
   /** The services of the phase stand still already. */
@@ -66,48 +69,46 @@ function renderStep({ plan, logins }: Telling, { step, phase, index, isStopped }
   const host = hostOf(plan, step.host);
   const isMember = membersOf(plan).some(({ name }) => name === step.host);
   const isRolling = plan.strategy === "rolling-stop" && isMember && !isStopped && !tellsNode(step);
-  const around = (commands: readonly string[]): readonly string[] => {
-    const unit = unitOf(plan, host);
-    return isRolling ? [`systemctl stop ${unit}`, ...commands, `systemctl start ${unit}`] : commands;
+  const service = (verb: string): Action => shellAction(["systemctl", verb, unitOf(plan, host)]);
+  const around = (actions: readonly Action[]): readonly Action[] =>
+    isRolling ? [service("stop"), ...actions, service("start")] : actions;
+  const parts = logins.carryOut(host, around(step.forward), phase);
+  const timer = (actions: readonly Action[], phases: number): readonly string[] => {
+    const lines = around(actions).map((action) => renderOn(host, action));
+    return layWayBack(lines, index + 1, phases * MINUTES_A_PHASE * 60);
   };
-  const comments = new Map(step.operations.map((each) => [each.command, commentHelper(each, plan.helpers)]));
-  const commands = around(step.operations.map(({ command }) => command));
-  const parts = logins.carryOut(host, commands, phase).map((part) => ({
-    ...part,
-    commands: part.commands.map((command) => `${command}${comments.get(command) ?? ""}`),
-  }));
-  if (step.operations.every(({ operation }) => operation?.settings !== undefined))
-    return renderScripts(host, parts, []);
-  if (renumberedServers(plan).length > 0) {
-    const guard = isGuarded(step) ? layWayBack(around(step.revert), index + 1, MINUTES_A_PHASE * 60) : [];
-    return renderScripts(host, parts, guard);
-  }
-  const back = around(wayBackFrom(plan, step.host, index));
-  const seconds = (plan.phases.length - index) * MINUTES_A_PHASE * 60;
-  return renderScripts(host, parts, [DISARM, ...layWayBack(back, index + 1, seconds)]);
+  if (step.forward.every(({ operation }) => operation?.kind === "owner-acts" && operation.settings))
+    return renderScripts(plan, step, parts, []);
+  if (renumberedServers(plan).length > 0)
+    return renderScripts(plan, step, parts, isGuarded(step) ? timer(step.rollback, 1) : []);
+  const back = wayBackFrom(plan, step.host, index);
+  return renderScripts(plan, step, parts, [DISARM, ...timer(back, plan.phases.length - index)]);
 }
 
 /** A step that restarts its node, or tells etcd something, needs the unit running. */
-function tellsNode({ operations }: StepView): boolean {
-  return operations.some(
-    ({ operation }) => operation?.isRestart === true || operation?.kind.startsWith("etcd-"),
-  );
+function tellsNode({ forward }: RunStep): boolean {
+  return forward.some(({ operation }) => operation !== null && (isRestart(operation) || isOfEtcd(operation)));
 }
 
 /** While etcd is renumbered, whether a host can take a step back by itself: not what a person has told k3s or etcd. */
-export function isGuarded({ revert }: StepView): boolean {
-  return revert.length > 0 && !revert.some(isInstruction);
+export function isGuarded({ rollback }: RunStep): boolean {
+  return rollback.length > 0 && rollback.every(isScripted);
+}
+
+/** What `apply` would do to a service is the reader's job here. */
+function isScripted({ kind }: Action): boolean {
+  return kind === "shell" || kind === "automatic";
 }
 
 /** All that leads a host from this phase to its old state. Where no commands do, a reboot does: nothing is written yet. */
-function wayBackFrom({ phases }: PlanView, host: string, index: number): readonly string[] {
+function wayBackFrom({ phases }: PlanView, host: string, index: number): readonly Action[] {
   const steps = phases
     .slice(0, index + 1)
     .reverse()
     .flatMap((phase) => phase.steps.filter((step) => step.host === host));
-  return steps.some(({ revert }) => revert.length === 0)
-    ? ["reboot"]
-    : steps.flatMap(({ revert }) => revert.filter((command) => !isInstruction(command)));
+  return steps.some(({ rollback }) => rollback.length === 0)
+    ? [shellAction(["reboot"])]
+    : steps.flatMap(({ rollback }) => rollback.filter(isScripted));
 }
 
 /** It waits without the login that laid it, and finds nothing to do once its file is gone. */
@@ -121,36 +122,44 @@ function layWayBack(commands: readonly string[], number: number, seconds: number
 
 /** Commands of one host in their order: what a shell does as a script, what only a person can do as a line to tick off. */
 function renderScripts(
-  host: PlanView["hosts"][number],
+  plan: PlanView,
+  step: RunStep,
   logins: readonly LoginPart[],
   first: readonly string[],
 ): string {
+  const host = hostOf(plan, step.host);
   const parts: string[] = [];
   let head = first;
   for (const { shell, commands, endsItself } of logins) {
     let script = head;
     const endScript = (): void => {
-      const lines = host.os === "openwrt" ? script.map(forBusybox) : script;
-      if (lines.length > 0) parts.push(block(hereDocument(shell, endsItself ? goOnAlone(lines) : lines)));
+      if (script.length > 0) parts.push(block(hereDocument(shell, endsItself ? goOnAlone(script) : script)));
       script = [];
     };
     head = [];
     for (const command of commands) {
-      if (!isInstruction(command)) {
-        script = [...script, command];
+      if (isScripted(command)) {
+        script = [...script, `${renderOn(host, command)}${commentHelper(command, plan.helpers)}`];
         continue;
       }
       endScript();
-      parts.push(`- [ ] For \`${host.name}\`: ${instruction(command)}`);
+      parts.push(toTick(step, command));
     }
     endScript();
   }
   return parts.join("\n\n");
 }
 
+function renderOn({ os }: PlanView["hosts"][number], action: Action): string {
+  const isBusybox = os === "openwrt" && action.kind === "shell";
+  return renderAction(isBusybox ? { ...action, commands: action.commands.map(forBusybox) } : action);
+}
+
 /** busybox sends the prefix length only with a peer. Without it the kernel deletes the first address with that number, of any length. */
-function forBusybox(command: string): string {
-  return command.replace(/^ip addr del ([\d.]+)(\/\d+) dev /, "ip addr del $1 peer $1$2 dev ");
+function forBusybox(words: CommandWords): CommandWords {
+  const [program, object, verb, cidr = "", ...rest] = words;
+  if (object !== "addr" || verb !== "del" || rest[0] !== "dev") return words;
+  return [program, object, verb, cidr.slice(0, cidr.indexOf("/")), "peer", cidr, ...rest];
 }
 
 /** The commands end the login that brings them: they begin a moment later, without it. */

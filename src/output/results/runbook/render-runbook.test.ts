@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { buildSnapshot } from "../../../../test/fleet-builder.js";
-import type { OperationView, PlanView } from "../plan-view.js";
+import { linkName, type Operation } from "#model/index.js";
+import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { onE0, stepOf } from "../../../../test/plan-view.js";
+import type { PlanView } from "../plan-view.js";
 import { renderPlanText } from "../render-plan-text.js";
 import { renderRunbook } from "./render-runbook.js";
 
@@ -24,12 +26,8 @@ const PLAN: PlanView = {
   phases: [
     {
       steps: [
-        {
-          host: "n1",
-          operations: [{ command: "ip route add 10.9.0.0/16 via 10.0.0.2 dev e0" }],
-          revert: ["ip route del 10.9.0.0/16"],
-        },
-        { host: "r", operations: [{ command: "ip addr add 10.9.0.1/16 dev e0" }], revert: [] },
+        stepOf("n1", [onE0.addRoute("10.9.0.0/16", "10.0.0.2")], [onE0.deleteRoute("10.9.0.0/16")]),
+        stepOf("r", [onE0.addAddress("10.9.0.1", 16)], []),
       ],
       gate: { consecutive: 3, settleSeconds: 5, timeoutSeconds: 120 },
       proof: { states: "4", flows: 9, classes: 3, walks: 12 },
@@ -64,24 +62,27 @@ EOF`);
   it("has a line to tick off for what a person does for a host, between the scripts of its other commands", () => {
     const [phase] = PLAN.phases;
     if (phase === undefined) throw new RangeError("expected a phase");
-    const commands = ["ip link set dev e0 up", "# by hand: tell etcd", "ip link set dev e1 up"];
-    const steps = [{ host: "r", operations: commands.map((command) => ({ command })), revert: commands }];
+    const up = (link: string): Operation => ({ kind: "link-up", link: linkName(link) });
+    const operations = [up("e0"), { kind: "etcd-peer", ip: ip("10.0.0.1") } as const, up("e1")];
+    const steps = [stepOf("r", operations, operations)];
     const own = renderRunbook({ ...PLAN, phases: [{ ...phase, steps }] });
     const expected =
-      "ip link set dev e0 up\nEOF\n```\n\n- [ ] For `r`: Tell etcd.\n\n```bash\nssh root@r sh -e <<'EOF'\nip link set dev e1 up\nEOF\n```";
+      "ip link set dev e0 up\nEOF\n```\n\n- [ ] For `r`: Make https://10.0.0.1:2380 the peer URL of this host's etcd member (etcdctl member update), restart it, and wait until all members are healthy.\n\n```bash\nssh root@r sh -e <<'EOF'\nip link set dev e1 up\nEOF\n```";
     expect(own.split(expected)).toHaveLength(3);
   });
 
   it("deletes an address on OpenWrt in the form in which busybox heeds its prefix length", () => {
     const [phase] = PLAN.phases;
     if (phase === undefined) throw new RangeError("expected a phase");
-    const change = (from: number, to: number): readonly string[] => [
-      `ip addr add 10.0.0.1/${to} dev e0`,
-      `ip addr del 10.0.0.1/${from} dev e0`,
+    const change = (from: number, to: number): readonly Operation[] => [
+      onE0.addAddress("10.0.0.1", to),
+      onE0.deleteAddress("10.0.0.1", from),
     ];
-    const step = { operations: change(24, 23).map((command) => ({ command })), revert: change(23, 24) };
     const deletions = (host: string): ReadonlySet<string> => {
-      const own = renderRunbook({ ...PLAN, phases: [{ ...phase, steps: [{ ...step, host }] }] });
+      const own = renderRunbook({
+        ...PLAN,
+        phases: [{ ...phase, steps: [stepOf(host, change(24, 23), change(23, 24))] }],
+      });
       return new Set(own.match(/(?<=^ip addr del ).*/gm));
     };
     expect(deletions("r")).toEqual(
@@ -110,7 +111,6 @@ EOF`);
 
 describe("A runbook for a user who is not root", () => {
   const hosts = [{ name: "n1", role: "node", os: "debian", ssh: "ssh://ops@n1.lan:2222" }];
-  const address = (command: string): OperationView => ({ command });
   const [phase] = PLAN.phases;
   if (phase === undefined) throw new RangeError("expected a phase");
   const files: PlanView["files"] = [
@@ -126,11 +126,11 @@ describe("A runbook for a user who is not root", () => {
   ];
   const plan: PlanView = { ...PLAN, strategy: "live", clusters: [], hosts, files };
   const steps = [
-    {
-      host: "n1",
-      operations: ["ip addr del 10.0.0.1/24 dev e0", "ip addr add 10.0.0.2/24 dev e0"].map(address),
-      revert: ["ip addr add 10.0.0.1/24 dev e0", "ip addr del 10.0.0.2/24 dev e0"],
-    },
+    stepOf(
+      "n1",
+      [onE0.deleteAddress("10.0.0.1", 24), onE0.addAddress("10.0.0.2", 24)],
+      [onE0.addAddress("10.0.0.1", 24), onE0.deleteAddress("10.0.0.2", 24)],
+    ),
   ];
   const network = buildSnapshot({ n1: { links: { e0: { addresses: ["10.0.0.1/24"] } } } });
 

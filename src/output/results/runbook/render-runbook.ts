@@ -1,6 +1,5 @@
 import { plural, quoted } from "#model/text/index.js";
 import { gapLines } from "../gap-text.js";
-import { withIpv6 } from "../ipv6-steps.js";
 import { reachableHosts } from "../person-steps.js";
 import {
   CAVEATS_ARE,
@@ -13,7 +12,6 @@ import {
   ONLY_OTHER_HOSTS,
 } from "../plan-headline.js";
 import type { PlanView } from "../plan-view.js";
-import { isByHand } from "../wiring-text.js";
 import { applyChange } from "./apply-change.js";
 import { NO_FACTS, type RunbookFacts } from "./facts.js";
 import { restoreFiles, takeFilesOver, writeFiles } from "./files.js";
@@ -28,7 +26,7 @@ import {
   unitOf,
   withServices,
 } from "./members.js";
-import { DISARM, renderByHand, renderWayBack } from "./phase.js";
+import { DISARM, renderWayBack } from "./phase.js";
 import { listPins } from "./pins.js";
 import { concludeRenumbering } from "./renumbering.js";
 import { describeReboot, describeStarted, restarted } from "./restarts.js";
@@ -43,7 +41,7 @@ interface Page {
 
 /** The plan as Markdown that a person can follow by hand, in eight steps and a way back. */
 export function renderRunbook(given: PlanView, facts: RunbookFacts = NO_FACTS): string {
-  const plan = withServices(withIpv6(given), facts.before);
+  const plan = withServices(given, facts.before);
   const page: Page = { plan, facts, logins: new Logins(plan, facts) };
   const title = `# Runbook: ${plan.fleet || "fleet"}, ${plan.from} to ${plan.to}`;
   if (hasOtherHosts(plan) && plan.result === "nothing-to-do") {
@@ -239,13 +237,7 @@ function watch({ plan, logins }: Page): readonly string[] {
 function rollback(page: Page): string {
   const { plan } = page;
   const phases = [...plan.phases].reverse().map((phase, index) => {
-    const steps = phase.steps.map((step) =>
-      isByHand(step)
-        ? renderByHand(step.revert).join("")
-        : step.revert.length === 0
-          ? `No commands are known that lead \`${step.host}\` back: before Step 8 reboot it, after Step 8 use its platform's own way.`
-          : renderWayBack(page, step),
-    );
+    const steps = phase.steps.map((step) => renderWayBack(page, step));
     return [`### Take back phase ${plan.phases.length - index}`, "", steps.join("\n\n")].join("\n");
   });
   const files = changedHosts(plan).flatMap((host) => [

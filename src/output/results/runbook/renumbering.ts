@@ -47,7 +47,7 @@ const WORDS = {
 export function renumberedServers({ phases }: PlanView): readonly string[] {
   return phases
     .flatMap(({ steps }) => steps)
-    .filter(({ operations }) => operations.some(({ operation }) => operation?.kind === "etcd-certificates"))
+    .filter(({ forward }) => forward.some(({ operation }) => operation?.kind === "etcd-certificates"))
     .map(({ host }) => host);
 }
 
@@ -90,11 +90,11 @@ export function introduceRenumbering(plan: PlanView, logins: Logins, minutes: nu
 /** What to look at before a phase takes the old addresses of such servers away: a connection on one would hang. */
 export function checkConnections({ phases }: PlanView, { steps }: PhaseView): readonly string[] {
   const old = phases
-    .flatMap((phase) => phase.steps.flatMap(({ operations }) => operations))
+    .flatMap((phase) => phase.steps.flatMap(({ forward }) => forward))
     .flatMap(({ operation }) => (operation?.kind === "etcd-certificates" ? [operation.oldIp] : []));
-  const checks = steps.flatMap(({ host, operations }) =>
-    operations
-      .flatMap(({ operation }) => (operation?.kind === "address-delete" ? (operation.ip ?? []) : []))
+  const checks = steps.flatMap(({ host, forward }) =>
+    forward
+      .flatMap(({ operation }) => (operation?.kind === "address-delete" ? [operation.ip] : []))
       .filter((ip) => old.includes(ip))
       .map(
         (ip) =>

@@ -3,8 +3,8 @@ import { describeReach, describeReboot, restarted } from "./restarts.js";
 
 const step = (host: string, isRestart: boolean) => ({
   host,
-  operations: [{ command: "", operation: { kind: "owner-acts", isRestart } }],
-  revert: [],
+  forward: [{ operation: { kind: "owner-acts", isRestart } }],
+  rollback: [],
 });
 
 describe("A runbook in which services start again", () => {

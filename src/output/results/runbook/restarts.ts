@@ -1,12 +1,16 @@
 import { needsFiles } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
-import type { PlanView, StepView } from "../plan-view.js";
+import type { RunStep } from "#plan/file/index.js";
+import type { PlanView } from "../plan-view.js";
 
 /** The hosts whose service starts again on the way, with the configuration files of the target. */
 export function restarted({ phases }: Pick<PlanView, "phases">): readonly string[] {
   const steps = phases.flatMap((phase) => phase.steps).filter((step) => !isBeforeFiles(step));
-  const again = steps.filter(({ operations }) =>
-    operations.some(({ operation }) => operation?.isRestart === true || operation?.kind === "etcd-restart"),
+  const again = steps.filter(({ forward }) =>
+    forward.some(
+      ({ operation }) =>
+        (operation?.kind === "owner-acts" && operation.isRestart) || operation?.kind === "etcd-restart",
+    ),
   );
   return [...new Set(again.map(({ host }) => host))];
 }
@@ -35,12 +39,15 @@ export function describeStarted(hosts: readonly string[]): string {
 /** Whether members restart for their settings: then each finds its new files only in its own phase. */
 export function changesSettings({ phases }: Pick<PlanView, "phases">): boolean {
   return phases.some(({ steps }) =>
-    steps.some(({ operations }) => operations.some(({ operation }) => operation?.settings !== undefined)),
+    steps.some(({ forward }) =>
+      forward.some(({ operation }) => operation?.kind === "owner-acts" && operation.settings !== undefined),
+    ),
   );
 }
 
-function isBeforeFiles({ operations }: StepView): boolean {
-  return operations.every(
-    ({ operation }) => operation?.settings !== undefined && !needsFiles(operation.settings),
+function isBeforeFiles({ forward }: RunStep): boolean {
+  return forward.every(
+    ({ operation }) =>
+      operation?.kind === "owner-acts" && operation.settings !== undefined && !needsFiles(operation.settings),
   );
 }

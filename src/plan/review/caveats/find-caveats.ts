@@ -16,9 +16,9 @@ import {
   type PlanOutcome,
   podLifeUnder,
   rateMeasured,
-  renderSteps,
 } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
+import { actionsOf, instructionOf } from "#plan/steps/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findBackendCaveats } from "./backend.js";
 import { findFreedFlows } from "./freed-flows.js";
@@ -89,9 +89,9 @@ export function findStepCaveats(
     .flatMap(({ host, fromStage, toStage }) => {
       const { stages = [], operations = [] } = changes.get(host) ?? {};
       const start = stages[fromStage];
-      return start === undefined ? [] : renderSteps(start, operations.slice(fromStage, toStage));
+      return start === undefined ? [] : actionsOf(start, operations.slice(fromStage, toStage));
     })
-    .flatMap((command) => (command.startsWith(BY_HAND) ? [command.slice(BY_HAND.length)] : []));
+    .filter(({ kind }) => kind === "manual");
   const [first] = byHand;
   const tried = changes.size === 0 ? [] : findTriedHosts(outcome.change.before);
   return [
@@ -99,7 +99,7 @@ export function findStepCaveats(
     ...findAwayCaveats({ ...outcome.change, clusters: given.clusters, strategy: outcome.strategy }),
     ...findRestartStepCaveats(outcome.change.changes, outcome.strategy),
     ...findFreedFlows(outcome, given),
-    ...(first === undefined ? [] : [caveat.byHand(byHand.length, first)]),
+    ...(first === undefined ? [] : [caveat.byHand(byHand.length, instructionOf(first))]),
     ...findBackProblems(outcome, given).map((problem) => caveat.wayBack(describeBackProblem(problem))),
   ];
 }
@@ -132,6 +132,3 @@ function findBackProblems(
   });
   return judgeWayBack({ ...change, phases, strategy, clusters, operator, rated });
 }
-
-/** How a step begins that no shell can carry out. */
-const BY_HAND = "# by hand: ";

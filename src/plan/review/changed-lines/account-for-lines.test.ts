@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { renderPlanText } from "#output/results/index.js";
 import { type Files, planFiles } from "../../../../test/plan-files.js";
+import { viewOf } from "../../../../test/plan-view.js";
 import { describeLine } from "./changed-line.js";
 
 /** Hosts `a` and `b` on one segment; unless it is said otherwise, each has a file of ifupdown. */
@@ -149,7 +150,7 @@ describe("Files that differ and that no host reads", () => {
 
   it("are listed where there is nothing to do, which is said of the other files alone", () => {
     const { file } = between(before, after);
-    expect(file && renderPlanText(file)).toBe(`Plan for t: before -> after
+    expect(file && renderPlanText(viewOf(file))).toBe(`Plan for t: before -> after
 
 Nothing to do in the files that were read. Other files differ, and were not checked.
 

@@ -1,0 +1,86 @@
+import { operationCommands } from "#formats/iproute2/index.js";
+import {
+  applyOperation,
+  type CommandWords,
+  distributionOfService,
+  type Host,
+  isDevice,
+  isOfEtcd,
+  needsRestart,
+  type Operation,
+} from "#model/index.js";
+import { isWiringHost } from "#plan/search/index.js";
+import { findUnknownValue, withoutMadeUp } from "./made-up-values.js";
+
+/** One line of a step. */
+export type Action =
+  /** `operation` is null for what is not simulated, such as IPv6. */
+  | {
+      readonly kind: "shell";
+      readonly commands: readonly CommandWords[];
+      readonly operation: Operation | null;
+    }
+  | {
+      /** `service`: `apply` does it to k3s or RKE2. `manual`: the operator does it. `automatic`: other software does it unasked. */
+      readonly kind: "service" | "manual" | "automatic";
+      readonly operation: Operation;
+      /** The host before the step, or the device before this operation. */
+      readonly host: Host;
+    };
+
+/** One action for each operation of a step that begins in the state `start`. */
+export function actionsOf(start: Host, operations: readonly Operation[]): readonly Action[] {
+  let host = start;
+  return operations.map((operation) => {
+    const kind = kindOn(start, operation);
+    if (kind === "shell") return { kind, operation, commands: operationCommands(withoutMadeUp(operation)) };
+    const action = { kind, operation, host };
+    if (isDevice(start)) host = stateAfter(host, operation);
+    return action;
+  });
+}
+
+/** The action of a command that has no operation. */
+export function shellAction(words: CommandWords): Action {
+  return { kind: "shell", commands: [words], operation: null };
+}
+
+function kindOn(host: Host, operation: Operation): Action["kind"] {
+  if (isDevice(host) || isWiringHost(host.id) || findUnknownValue(operation) !== null) return "manual";
+  return isNodeOperation(operation) && programOf(host) !== null ? "service" : kindOf(operation);
+}
+
+/** Who carries an operation out if nothing is known about its host. */
+export function kindOf(operation: Operation): Exclude<Action["kind"], "service"> {
+  if (operation.kind !== "owner-acts") return isOfEtcd(operation) ? "manual" : "shell";
+  const { settings, isRestart, isLease, etcdPeer } = operation;
+  if (settings === undefined) return isRestart || isLease || etcdPeer !== undefined ? "manual" : "automatic";
+  return settings.to.kind !== "backend" || needsRestart(settings) ? "manual" : "automatic";
+}
+
+/** What is done to the software of a cluster, and not to the kernel. */
+export type NodeOperation = Extract<
+  Operation,
+  { readonly kind: "etcd-certificates" | "etcd-urls" | "etcd-restart" | "owner-acts" }
+>;
+
+/** Whether an operation restarts a node or changes its etcd member. `etcd-peer`, which only old plans have, does not count. */
+export function isNodeOperation(operation: Operation): operation is NodeOperation {
+  if (operation.kind === "owner-acts") return operation.isRestart;
+  return isOfEtcd(operation) && operation.kind !== "etcd-peer";
+}
+
+/** RKE2 has the code of k3s, and its files under another name. */
+export type Program = "k3s" | "rke2";
+
+/** The program that runs the node of a host, if `apply` can control it. */
+export function programOf({ owners }: Host): Program | null {
+  const distribution = distributionOfService(owners?.service);
+  return distribution === "k3s" || distribution === "rke2" ? distribution : null;
+}
+
+/** The host after an operation; unchanged if the kernel refuses it. */
+export function stateAfter(host: Host, operation: Operation): Host {
+  const applied = applyOperation(host, operation);
+  return applied.ok ? applied.value : host;
+}

@@ -1,0 +1,19 @@
+/**
+ * The steps of a plan as actions, and their wording.
+ *
+ * For: whether a shell, `apply` or the operator carries an operation out, and the line that shows it.
+ * Not for: finding operations (`plan/search`), or the syntax of `ip` (`formats/iproute2`).
+ * Law: text is made from an action, and never read back.
+ */
+
+export { type Action, actionsOf, shellAction } from "./action.js";
+export { findUnknownValue, withoutMadeUp } from "./made-up-values.js";
+export { holderFile } from "./render-holder.js";
+export {
+  instructionOf,
+  manualLine,
+  renderAction,
+  renderLine,
+  renderSteps,
+  withoutComment,
+} from "./render-step.js";
