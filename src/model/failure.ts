@@ -45,6 +45,17 @@ export function failure(
   return { kind, message, where: null, more: [], ...rest };
 }
 
+/** Makes the entry of a message catalogue for a failure. */
+export function fails<Values extends unknown[]>(
+  kind: FailureKind,
+  text: (...values: Values) => Partial<Omit<Failure, "kind">> & Pick<Failure, "message" | "hint">,
+): (...values: Values) => Failure {
+  return (...values) => {
+    const { message, ...rest } = text(...values);
+    return failure(kind, message, rest);
+  };
+}
+
 /** At least one issue as a failure; the first is told in full. */
 export function failureOfIssues(issues: readonly Issue[], root: string): Failure {
   const [first, ...rest] = issues;

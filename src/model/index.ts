@@ -72,6 +72,7 @@ export { distributionOfService, serviceOfRole } from "./distribution.js";
 export {
   type Failure,
   type FailureKind,
+  fails,
   failure,
   failureOfIssues,
   firstProblems,

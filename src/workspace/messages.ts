@@ -1,6 +1,17 @@
 import { withoutRoutesOf } from "#formats/iproute2/index.js";
-import { type Failure, failure, firstProblems, type HostId, type Issue } from "#model/index.js";
+import {
+  type Failure,
+  fails,
+  failure,
+  firstProblems,
+  type HostId,
+  type Issue,
+  issuesOf,
+} from "#model/index.js";
 import type { Conflict } from "#simulate/live/index.js";
+
+const live = issuesOf("live");
+const nixos = issuesOf("nixos");
 
 /** What the operator named: it decides what to do next where it is not there. */
 export type Wanted =
@@ -35,74 +46,68 @@ const NEXT: Readonly<Record<Wanted, string>> = {
 
 /** The texts of everything that can go wrong between the operator and a verb; each gives one failure. */
 export const say = {
-  missing: (wanted: Wanted, path: string): Failure =>
-    failure("usage", `Expected a ${wanted}, found nothing with this name.`, {
-      where: path,
-      hint: NEXT[wanted],
-    }),
-  wrongKind: (wanted: Wanted, path: string, found: string): Failure =>
-    failure("usage", `Expected a ${wanted}, found ${found}.`, { where: path, hint: NEXT[wanted] }),
-  notAFile: (path: string, found: string): Failure =>
-    failure("unreadable", `Expected a file, found ${found}.`, {
-      where: path,
-      hint: "Put the file itself there.",
-    }),
-  tooLarge: (path: string, size: number, limit: number): Failure =>
-    failure(
-      "unreadable",
-      `Expected at most \`${mebibytes(limit)}\`, found a file of \`${mebibytes(size)}\`.`,
-      {
-        where: path,
-        topic: "an-input-is-too-large",
-        hint: /(?:^|\/)hosts\/[^/]+\/route\.(?:json|txt)$/.test(path)
-          ? `Leave out the routes of the routing daemon, except a default route and any that lead to hosts of the fleet. For protocol \`bird\`, this keeps the default route: \`${withoutRoutesOf("bird", path)}\``
-          : "Check that it is the right file; no configuration or command output of a host is that long.",
-      },
-    ),
-  pasteTooLong: (path: string, limit: { readonly bytes: number; readonly lines: number }): Failure =>
-    failure(
-      "unreadable",
-      `Expected at most \`${mebibytes(limit.bytes)}\` and \`${limit.lines}\` lines of output in all, found more.`,
-      {
-        where: path,
-        topic: "an-input-is-too-large",
-        hint: "Keep the time of the fault, as with `journalctl --since`.",
-      },
-    ),
-  snapshotAmongPastes: (path: string): Failure =>
-    failure("usage", "Expected a snapshot alone or pasted output alone, found a snapshot among others.", {
-      where: path,
-      hint: "Run `diagnose` once for each.",
-    }),
-  pasteIsNoFile: (path: string): Failure =>
-    failure("usage", "Expected a file or a folder, found a pipe, a socket or a device.", {
-      where: path,
-      hint: "Send it to the standard input, and name `-`.",
-    }),
-  pasteIsNoText: (path: string): Failure =>
-    failure("unreadable", "Expected text, found binary data.", {
-      where: path,
-      hint: "Unpack an archive, print a capture with `tcpdump -nr FILE`, or save the text as UTF-8.",
-    }),
-  tooMany: (path: string, limit: number): Failure =>
-    failure("unreadable", `Expected at most \`${limit}\` files below the folder, found more.`, {
+  missing: fails("usage", (wanted: Wanted, path: string) => ({
+    message: `Expected a ${wanted}, found nothing with this name.`,
+    where: path,
+    hint: NEXT[wanted],
+  })),
+  wrongKind: fails("usage", (wanted: Wanted, path: string, found: string) => ({
+    message: `Expected a ${wanted}, found ${found}.`,
+    where: path,
+    hint: NEXT[wanted],
+  })),
+  notAFile: fails("unreadable", (path: string, found: string) => ({
+    message: `Expected a file, found ${found}.`,
+    where: path,
+    hint: "Put the file itself there.",
+  })),
+  tooLarge: fails("unreadable", (path: string, size: number, limit: number) => ({
+    message: `Expected at most \`${mebibytes(limit)}\`, found a file of \`${mebibytes(size)}\`.`,
+    where: path,
+    topic: "an-input-is-too-large",
+    hint: /(?:^|\/)hosts\/[^/]+\/route\.(?:json|txt)$/.test(path)
+      ? `Leave out the routes of the routing daemon, except a default route and any that lead to hosts of the fleet. For protocol \`bird\`, this keeps the default route: \`${withoutRoutesOf("bird", path)}\``
+      : "Check that it is the right file; no configuration or command output of a host is that long.",
+  })),
+  pasteTooLong: fails(
+    "unreadable",
+    (path: string, limit: { readonly bytes: number; readonly lines: number }) => ({
+      message: `Expected at most \`${mebibytes(limit.bytes)}\` and \`${limit.lines}\` lines of output in all, found more.`,
       where: path,
       topic: "an-input-is-too-large",
-      hint: "Name the folder of the configuration itself, not one far above it.",
+      hint: "Keep the time of the fault, as with `journalctl --since`.",
     }),
-  unreadable: (path: string, problem: string): Failure =>
-    failure("unreadable", `Expected to read it, found ${problem}.`, {
-      where: path,
-      hint: "Give this user read access, or repair the link or disk, and run the command again.",
-    }),
-  noSource: (fleetFile: string): Failure =>
-    failure(
-      "usage",
-      `Expected \`--snapshot DIR\` or \`--fleet FILE\`, found neither, and no \`${fleetFile}\` in this folder.`,
-      {
-        hint: "Say where the network is described: a collected snapshot, or a fleet file with its configuration; `pointsman init HOST` asks hosts and writes both.",
-      },
-    ),
+  ),
+  snapshotAmongPastes: fails("usage", (path: string) => ({
+    message: "Expected a snapshot alone or pasted output alone, found a snapshot among others.",
+    where: path,
+    hint: "Run `diagnose` once for each.",
+  })),
+  pasteIsNoFile: fails("usage", (path: string) => ({
+    message: "Expected a file or a folder, found a pipe, a socket or a device.",
+    where: path,
+    hint: "Send it to the standard input, and name `-`.",
+  })),
+  pasteIsNoText: fails("unreadable", (path: string) => ({
+    message: "Expected text, found binary data.",
+    where: path,
+    hint: "Unpack an archive, print a capture with `tcpdump -nr FILE`, or save the text as UTF-8.",
+  })),
+  tooMany: fails("unreadable", (path: string, limit: number) => ({
+    message: `Expected at most \`${limit}\` files below the folder, found more.`,
+    where: path,
+    topic: "an-input-is-too-large",
+    hint: "Name the folder of the configuration itself, not one far above it.",
+  })),
+  unreadable: fails("unreadable", (path: string, problem: string) => ({
+    message: `Expected to read it, found ${problem}.`,
+    where: path,
+    hint: "Give this user read access, or repair the link or disk, and run the command again.",
+  })),
+  noSource: fails("usage", (fleetFile: string) => ({
+    message: `Expected \`--snapshot DIR\` or \`--fleet FILE\`, found neither, and no \`${fleetFile}\` in this folder.`,
+    hint: "Say where the network is described: a collected snapshot, or a fleet file with its configuration; `pointsman init HOST` asks hosts and writes both.",
+  })),
   otherSources: (trees: readonly string[], snapshots: readonly string[]): string => {
     const states =
       snapshots.length === 0 ? "" : ` Or name live state with \`--snapshot\`: ${lastOf(snapshots)}.`;
@@ -132,81 +137,67 @@ export const say = {
       conflicts,
       `If the last commit has the configuration that the hosts run now, use \`pointsman plan --fleet pointsman.yaml --snapshot ${directory} --from git:HEAD --to .\`. Else bring files and hosts into agreement first, and collect again.`,
     ),
-  withoutFiles: ({ message }: Failure): Issue => ({
-    code: "live/no-files",
-    severity: "unmodelled",
+  withoutFiles: live.unmodelled.located("no-files", ({ message }: Failure) => ({
     message: `The live state is judged without the configuration files of the fleet. ${message}`,
     source: null,
     hint: "Name the tree that has them (`--tree`) to see what the next boot would change.",
-  }),
-  nixFailed: (path: string, complaint: string): Issue => ({
-    code: "nixos/not-evaluated",
-    severity: "warning",
+  })),
+  nixFailed: nixos.warning.located("not-evaluated", (path: string, complaint: string) => ({
     message: `Expected \`nix-instantiate\` to evaluate the module, it said: ${complaint}`,
     source: { file: path, line: 1, column: 1 },
     hint: "The module was read without nix; values that stayed unknown are reported separately. Make the values literal to be sure.",
-  }),
-  nixOutOfMemory: (path: string, limit: number): Issue => ({
-    code: "nixos/not-evaluated",
-    severity: "warning",
+  })),
+  nixOutOfMemory: nixos.warning.located("not-evaluated", (path: string, limit: number) => ({
     message: `Expected \`nix-instantiate\` to evaluate the module within \`${mebibytes(limit)}\` of memory, found that it needs more.`,
     source: { file: path, line: 1, column: 1 },
     hint: "Look for a list or string that grows without end. The module was read without nix; values that stayed unknown are reported separately.",
-  }),
-  noGit: (): Failure =>
-    failure("unreadable", "Expected the command `git`, found none on the PATH.", {
-      hint: "Install git, or check the revision out and name the folder.",
-    }),
-  gitFailed: (folder: string, problem: string): Failure =>
-    failure("unreadable", `Expected git to read the repository, it said: ${problem}`, {
-      where: folder,
-      hint: "Repair what git names; `git fsck` tells whether the repository is damaged.",
-    }),
-  noRepository: (folder: string): Failure =>
-    failure("usage", "Expected a git repository that holds the fleet file, found none.", {
-      where: folder,
-      hint: "Name folders instead of `git:REVISION`, or keep the fleet in git.",
-    }),
-  noRevision: (folder: string, revision: string, fetched: string | null): Failure =>
-    failure("usage", `Expected a commit of the repository, found \`${revision}\`, which git does not know.`, {
-      where: folder,
-      hint:
-        fetched === null
-          ? "List the revisions with `git log --oneline` and `git branch --all`."
-          : `A fetched branch has the name of its remote: write \`git:${fetched}\`.`,
-    }),
-  noPlannedChange: (path: string): Failure =>
-    failure("usage", `Expected the change file \`${path}\` that the plan was made from, found none.`, {
-      hint: "Get it from the plan's author, and put it at that path.",
-    }),
-  noOwnFleet: (name: string, tree: string): Failure =>
-    failure("usage", `Expected the fleet file \`${name}\` in \`${tree}\`, found none.`, {
-      hint: "Leave out `--own-fleets` until both sides have one.",
-    }),
-  danglingLink: (path: string, target: string): Failure =>
-    failure(
-      "usage",
-      `Expected a file or folder, found a symbolic link to \`${target}\`, which is not there.`,
-      {
-        where: path,
-        topic: "a-file-is-missing",
-        hint: "Put what it leads to in its place; `cp -L` and `rsync -L` copy that from a host.",
-      },
-    ),
-  linkOutOfCommit: (path: string, target: string): Failure =>
-    failure(
-      "usage",
-      `Expected a file or folder, found a symbolic link to \`${target}\`, which is not in the commit.`,
-      {
-        where: path,
-        hint: "Commit what it leads to in its place, or name a folder instead of `git:REVISION`.",
-      },
-    ),
-  linkLoop: (path: string): Failure =>
-    failure("unreadable", "Expected a file, found a symbolic link that leads back to itself.", {
-      where: path,
-      hint: "Replace the link by the file it should lead to.",
-    }),
+  })),
+  noGit: fails("unreadable", () => ({
+    message: "Expected the command `git`, found none on the PATH.",
+    hint: "Install git, or check the revision out and name the folder.",
+  })),
+  gitFailed: fails("unreadable", (folder: string, problem: string) => ({
+    message: `Expected git to read the repository, it said: ${problem}`,
+    where: folder,
+    hint: "Repair what git names; `git fsck` tells whether the repository is damaged.",
+  })),
+  noRepository: fails("usage", (folder: string) => ({
+    message: "Expected a git repository that holds the fleet file, found none.",
+    where: folder,
+    hint: "Name folders instead of `git:REVISION`, or keep the fleet in git.",
+  })),
+  noRevision: fails("usage", (folder: string, revision: string, fetched: string | null) => ({
+    message: `Expected a commit of the repository, found \`${revision}\`, which git does not know.`,
+    where: folder,
+    hint:
+      fetched === null
+        ? "List the revisions with `git log --oneline` and `git branch --all`."
+        : `A fetched branch has the name of its remote: write \`git:${fetched}\`.`,
+  })),
+  noPlannedChange: fails("usage", (path: string) => ({
+    message: `Expected the change file \`${path}\` that the plan was made from, found none.`,
+    hint: "Get it from the plan's author, and put it at that path.",
+  })),
+  noOwnFleet: fails("usage", (name: string, tree: string) => ({
+    message: `Expected the fleet file \`${name}\` in \`${tree}\`, found none.`,
+    hint: "Leave out `--own-fleets` until both sides have one.",
+  })),
+  danglingLink: fails("usage", (path: string, target: string) => ({
+    message: `Expected a file or folder, found a symbolic link to \`${target}\`, which is not there.`,
+    where: path,
+    topic: "a-file-is-missing",
+    hint: "Put what it leads to in its place; `cp -L` and `rsync -L` copy that from a host.",
+  })),
+  linkOutOfCommit: fails("usage", (path: string, target: string) => ({
+    message: `Expected a file or folder, found a symbolic link to \`${target}\`, which is not in the commit.`,
+    where: path,
+    hint: "Commit what it leads to in its place, or name a folder instead of `git:REVISION`.",
+  })),
+  linkLoop: fails("unreadable", (path: string) => ({
+    message: "Expected a file, found a symbolic link that leads back to itself.",
+    where: path,
+    hint: "Replace the link by the file it should lead to.",
+  })),
 } as const;
 
 /** What hosts hold otherwise than their files; the first reason stands in the message. */
@@ -239,17 +230,17 @@ const HINT =
 /** What is wrong with a measurement beside a snapshot. */
 export const sayOfMeasured = {
   otherHosts: (host: HostId): string => `\`${host}\` was asked then, and the snapshot has no such host`,
-  unreadable: (why: string): Issue => issue("measurement-unreadable", `The measurement is left out. ${why}`),
+  unreadable: live.warning.located("measurement-unreadable", (why: string) => ({
+    source: SOURCE,
+    message: `The measurement is left out. ${why}`,
+    hint: HINT,
+  })),
   older: "it is older than the snapshot",
   damaged: ({ message }: Issue): Issue => sayOfMeasured.unreadable(message),
-  otherState: (at: string, why: string): Issue =>
-    issue(
-      "measurement-of-another-state",
-      `Expected a measurement of this state, found one of another: ${why}. That of ${at} is left out.`,
-    ),
+  otherState: live.warning.located("measurement-of-another-state", (at: string, why: string) => ({
+    source: SOURCE,
+    message: `Expected a measurement of this state, found one of another: ${why}. That of ${at} is left out.`,
+    hint: HINT,
+  })),
   otherAddresses: (host: HostId): string => `\`${host}\` has other addresses now`,
 } as const;
-
-function issue(code: string, message: string): Issue {
-  return { code: `live/${code}`, severity: "warning", message, source: SOURCE, hint: HINT };
-}

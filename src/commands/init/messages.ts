@@ -1,4 +1,4 @@
-import { type Failure, failure, topicOfSilence } from "#model/index.js";
+import { fails, topicOfSilence } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 
 /** All that this folder says. */
@@ -20,39 +20,35 @@ export const say = {
   staysForKey: (name: string, ssh: string): string =>
     `${name} stays as it is. \`${ssh}\` answers, but no host key is known under that name or address.`,
   carryKeys: `A host that has moved keeps its key. To trust at its NEW address only the key that you know for its OLD one: ssh-keygen -F OLD | sed -n 's/^[^#@][^ ]* /NEW /p' >> ~/.ssh/known_hosts`,
-  noHosts: (): Failure =>
-    failure("usage", "Expected hosts to ask, found none, and no `pointsman.yaml` here that names some.", {
-      hint: "Name one that you can log in to, such as `pointsman init root@node-1`. The cluster's other nodes are found from there.",
+  noHosts: fails("usage", () => ({
+    message: "Expected hosts to ask, found none, and no `pointsman.yaml` here that names some.",
+    hint: "Name one that you can log in to, such as `pointsman init root@node-1`. The cluster's other nodes are found from there.",
+  })),
+  noDestination: fails("usage", (text: string) => ({
+    message: `Expected a host as ssh takes it, found \`${text}\`.`,
+    hint: "Write `node-1`, `root@node-1`, `root@node-1:2222` or an address; one of IPv6 with a port as `[fd00::1]:2222`.",
+  })),
+  nobodyAnswered: fails(
+    "unreadable",
+    (silent: readonly { readonly name: string; readonly why: string }[]) => ({
+      message: `Expected a host to log in to, found none. Nothing was written. ${silent[0]?.name ?? ""}: ${silent[0]?.why ?? ""}`,
+      topic: "a-host-does-not-answer",
+      hint: loginHint(silent[0]?.why ?? ""),
+      more: silent.slice(1).map(({ name, why }) => `${name}: ${why}`),
     }),
-  noDestination: (text: string): Failure =>
-    failure("usage", `Expected a host as ssh takes it, found \`${text}\`.`, {
-      hint: "Write `node-1`, `root@node-1`, `root@node-1:2222` or an address; one of IPv6 with a port as `[fd00::1]:2222`.",
-    }),
-  nobodyAnswered: (silent: readonly { readonly name: string; readonly why: string }[]): Failure =>
-    failure(
-      "unreadable",
-      `Expected a host to log in to, found none. Nothing was written. ${silent[0]?.name ?? ""}: ${silent[0]?.why ?? ""}`,
-      {
-        topic: "a-host-does-not-answer",
-        hint: loginHint(silent[0]?.why ?? ""),
-        more: silent.slice(1).map(({ name, why }) => `${name}: ${why}`),
-      },
-    ),
-  badFleetFile: (path: string, why: string): Failure =>
-    failure("unreadable", `Expected a fleet file that can be brought up to date, found that ${why}`, {
-      where: path,
-      hint: "Correct it, or put it aside: `init` then writes a new one. Nothing was written.",
-    }),
-  wouldSpoil: (path: string, problems: readonly string[]): Failure =>
-    failure(
-      "unreadable",
+  ),
+  badFleetFile: fails("unreadable", (path: string, why: string) => ({
+    message: `Expected a fleet file that can be brought up to date, found that ${why}`,
+    where: path,
+    hint: "Correct it, or put it aside: `init` then writes a new one. Nothing was written.",
+  })),
+  wouldSpoil: fails("unreadable", (path: string, problems: readonly string[]) => ({
+    message:
       "Expected a fleet file that can still be read with what was found, found that it could not. Nothing was written.",
-      {
-        where: path,
-        hint: "Run `pointsman init HOST` in an empty folder, and copy what is new from the file that it writes there.",
-        more: problems.map((problem) => `the updated file, line ${problem}`),
-      },
-    ),
+    where: path,
+    hint: "Run `pointsman init HOST` in an empty folder, and copy what is new from the file that it writes there.",
+    more: problems.map((problem) => `the updated file, line ${problem}`),
+  })),
 } as const;
 
 function loginHint(why: string): string {

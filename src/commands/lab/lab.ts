@@ -26,7 +26,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { type FleetSource, type NetworkSource, openWholeNetwork } from "#workspace/index.js";
-import { unknownHost } from "../trace/messages.js";
+import { say } from "../trace/messages.js";
 import { openFleetNetwork } from "./fleet-network.js";
 import { say as sayOfLab } from "./messages.js";
 import { specifyNamespaces } from "./specify.js";
@@ -87,7 +87,7 @@ function chooseOperator(
   if (wanted === null) return ok(fleet);
   const names = [...snapshot.hosts.keys()];
   if (names.includes(hostId(wanted))) return ok(hostId(wanted));
-  return err(unknownHost(wanted, names));
+  return err(say.unknownHost(wanted, names));
 }
 
 /** Removes a lab, or with null all labs of this machine; gives the names. */

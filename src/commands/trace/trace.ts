@@ -25,7 +25,7 @@ import {
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
 import { type AskedPackets, parsePackets } from "./asked-packets.js";
 import { doubtVip } from "./doubt-vip.js";
-import { say, unknownHost } from "./messages.js";
+import { say } from "./messages.js";
 
 /** One packet to follow, as the operator wrote it. */
 export interface TraceRequest extends AskedPackets {
@@ -94,7 +94,7 @@ function findSender(snapshot: Snapshot, world: World, name: string): Result<Send
   if (snapshot.hosts.has(hostId(name))) return ok({ host: hostId(name) });
   if (name.startsWith(POD_OF)) return findPod(snapshot, world, name.slice(POD_OF.length));
   const pod = parseIPv4(name);
-  if (pod === null) return err(unknownHost(name, [...snapshot.hosts.keys()]));
+  if (pod === null) return err(say.unknownHost(name, [...snapshot.hosts.keys()]));
   const [node, ...others] = [...snapshot.hosts.values()].filter(
     (host) => podAt(world, compileHost(host), pod) !== null,
   );
@@ -105,7 +105,7 @@ function findSender(snapshot: Snapshot, world: World, name: string): Result<Send
 
 function findPod(snapshot: Snapshot, world: World, name: string): Result<Required<Sender>, Failure> {
   const host = snapshot.hosts.get(hostId(name));
-  if (host === undefined) return err(unknownHost(name, [...snapshot.hosts.keys()]));
+  if (host === undefined) return err(say.unknownHost(name, [...snapshot.hosts.keys()]));
   const pod = somePodOf(world, compileHost(host));
   return pod === null ? err(say.noPod(host.id)) : ok({ host: host.id, pod });
 }

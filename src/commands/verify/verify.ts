@@ -19,7 +19,7 @@ import {
 import { expectPairs, judgePairs, type Verification, type VerifyScope } from "#monitor/verify/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
-import { unknownHost } from "../trace/messages.js";
+import { say } from "../trace/messages.js";
 
 /** Which pairs are measured, and how. */
 export interface VerifyPart {
@@ -79,7 +79,7 @@ function scopeOf(network: Network, { hosts: names, ...ways }: VerifyPart): Resul
   const { snapshot, fleet } = network;
   const all = [...snapshot.hosts.keys()];
   const stranger = names?.find((name) => !snapshot.hosts.has(hostId(name)));
-  if (stranger !== undefined) return err(unknownHost(stranger, all));
+  if (stranger !== undefined) return err(say.unknownHost(stranger, all));
   const targets = names === null ? all : all.filter((host) => names.includes(host));
   // A host that nobody logs in to is asked for, and asks nothing.
   const mute = new Set((fleet?.hosts ?? []).filter(hasNoLogin).map(({ id }) => id));

@@ -10,7 +10,7 @@ import {
   takingHosts,
   type Wanted,
 } from "#monitor/watch/index.js";
-import { unknownHost } from "../trace/messages.js";
+import { say as sayOfTrace } from "../trace/messages.js";
 import { attemptWatch } from "./attempt-watch.js";
 import { say } from "./messages.js";
 import { openFleet } from "./open-fleet.js";
@@ -76,7 +76,7 @@ export async function acceptFrom(
 export function findStranger({ hosts }: Fleet, names: readonly string[]): Failure | null {
   const all: readonly string[] = hosts.map(({ id }) => id);
   const stranger = names.find((name) => !all.includes(name));
-  return stranger === undefined ? null : unknownHost(stranger, all);
+  return stranger === undefined ? null : sayOfTrace.unknownHost(stranger, all);
 }
 
 /** To accept all is the way out of a damaged file. */

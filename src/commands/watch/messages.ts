@@ -1,6 +1,6 @@
 import type { LockAnswer } from "#apply/prepare/index.js";
 import type { CollectedHost } from "#hosts/collect/index.js";
-import { type Failure, type Fleet, failure } from "#model/index.js";
+import { type Fleet, fails } from "#model/index.js";
 import { plural, quoted } from "#model/text/index.js";
 import type { Difference } from "#monitor/watch/index.js";
 
@@ -36,61 +36,49 @@ export const say = {
     `\`${host}\`: ${subject}: ${wanted ?? "none"} -> ${found ?? "none"}`,
   changedPair: (pair: string, observed: string): string =>
     `${pair}: ${observed === "lost" ? "lost; nothing is expected until it arrives" : "arrives, and is to from now on"}`,
-  tooManyHosts: (found: number, most: number): Failure =>
-    failure("refused", `Expected at most ${most} hosts for one watch, found ${found}.`, {
-      hint: "Split the fleet into several fleet files, and watch each of them.",
-    }),
-  nobodyAnswers: (first: CollectedHost | undefined): Failure =>
-    failure("unreadable", "Expected the state of at least one host, found none that answers.", {
-      more: first === undefined ? [] : [`${first.host}: ${first.why}`],
-      topic: "a-host-does-not-answer",
-      hint: "Check the logins with `pointsman verify`.",
-    }),
-  noStateOf: (hosts: readonly string[]): Failure =>
-    failure("unreadable", `Expected the state of ${quoted(hosts.slice(0, 5))}, found none.`, {
-      hint: "Check the logins with `pointsman verify`, or name a snapshot of this fleet.",
-    }),
-  noWatch: (fleet: string, folder: string): Failure =>
-    failure("usage", `Expected a watch of \`${fleet}\`, found that none has been here.`, {
-      where: folder,
-      hint: "Run this as the user of the watch, with the same `--state`; or start one with `pointsman watch`.",
-    }),
-  locked: (fleet: string, lock: Exclude<LockAnswer, { readonly kind: "held" }>): Failure =>
-    failure(
-      "locked",
-      `Expected to be the only watch of \`${fleet}\` with this state folder, found ${lock.kind === "taken" ? `process ${lock.holder.pid} on \`${lock.holder.machine}\`` : "a lock that cannot be read"}.`,
-      {
-        where: lock.file,
-        hint:
-          lock.kind === "taken" && lock.isSeenRunning
-            ? "Stop that one, or name another `--state`."
-            : "If no watch runs, remove this file.",
-      },
-    ),
-  notListening: (address: string, error: unknown): Failure =>
-    failure("usage", `Expected to serve metrics at \`${address}\`, found \`${codeOf(error)}\`.`, {
-      hint: "Name a free port of this machine with `--listen`, or serve none with `--no-listen`.",
-    }),
-  noFiles: (why: string): Failure =>
-    failure("unreadable", `Expected to read and write the files of a watch, found \`${why}\`.`, {
-      hint: "Make room, run this as the user of the watch, or name another folder with `--state`.",
-    }),
-  damagedWanted: (path: string): Failure =>
-    failure(
-      "unreadable",
-      "Expected the wanted state of a watch, found a file that is damaged or of a newer version.",
-      {
-        where: path,
-        hint: "Write it anew with `pointsman watch accept`.",
-      },
-    ),
-  damagedMemory: (path: string): Failure =>
-    failure(
-      "unreadable",
-      "Expected the open alarms of a watch, found a file that is damaged or of a newer version.",
-      {
-        where: path,
-        hint: "Remove it: what is still wrong then alarms once more.",
-      },
-    ),
+  tooManyHosts: fails("refused", (found: number, most: number) => ({
+    message: `Expected at most ${most} hosts for one watch, found ${found}.`,
+    hint: "Split the fleet into several fleet files, and watch each of them.",
+  })),
+  nobodyAnswers: fails("unreadable", (first: CollectedHost | undefined) => ({
+    message: "Expected the state of at least one host, found none that answers.",
+    more: first === undefined ? [] : [`${first.host}: ${first.why}`],
+    topic: "a-host-does-not-answer",
+    hint: "Check the logins with `pointsman verify`.",
+  })),
+  noStateOf: fails("unreadable", (hosts: readonly string[]) => ({
+    message: `Expected the state of ${quoted(hosts.slice(0, 5))}, found none.`,
+    hint: "Check the logins with `pointsman verify`, or name a snapshot of this fleet.",
+  })),
+  noWatch: fails("usage", (fleet: string, folder: string) => ({
+    message: `Expected a watch of \`${fleet}\`, found that none has been here.`,
+    where: folder,
+    hint: "Run this as the user of the watch, with the same `--state`; or start one with `pointsman watch`.",
+  })),
+  locked: fails("locked", (fleet: string, lock: Exclude<LockAnswer, { readonly kind: "held" }>) => ({
+    message: `Expected to be the only watch of \`${fleet}\` with this state folder, found ${lock.kind === "taken" ? `process ${lock.holder.pid} on \`${lock.holder.machine}\`` : "a lock that cannot be read"}.`,
+    where: lock.file,
+    hint:
+      lock.kind === "taken" && lock.isSeenRunning
+        ? "Stop that one, or name another `--state`."
+        : "If no watch runs, remove this file.",
+  })),
+  notListening: fails("usage", (address: string, error: unknown) => ({
+    message: `Expected to serve metrics at \`${address}\`, found \`${codeOf(error)}\`.`,
+    hint: "Name a free port of this machine with `--listen`, or serve none with `--no-listen`.",
+  })),
+  noFiles: fails("unreadable", (why: string) => ({
+    message: `Expected to read and write the files of a watch, found \`${why}\`.`,
+    hint: "Make room, run this as the user of the watch, or name another folder with `--state`.",
+  })),
+  damagedWanted: fails("unreadable", (path: string) => ({
+    message: "Expected the wanted state of a watch, found a file that is damaged or of a newer version.",
+    where: path,
+    hint: "Write it anew with `pointsman watch accept`.",
+  })),
+  damagedMemory: fails("unreadable", (path: string) => ({
+    message: "Expected the open alarms of a watch, found a file that is damaged or of a newer version.",
+    where: path,
+    hint: "Remove it: what is still wrong then alarms once more.",
+  })),
 } as const;

@@ -1,4 +1,6 @@
-import type { Issue, Source } from "#model/index.js";
+import { issuesOf } from "#model/index.js";
+
+const { error } = issuesOf("measured");
 
 /** What a value should have been, as the sentence `Expected ..., found ...` says it. */
 export const EXPECTED = { address: "an IPv4 address such as `10.0.0.1`" } as const;
@@ -7,20 +9,16 @@ const HINT = "Measure again with `pointsman verify --out`, which writes the file
 
 /** All that this folder says. */
 export const say = {
-  notJson: (source: Source): Issue =>
-    issue("not-json", source, "Expected a JSON document, found another text."),
-  wrongShape: (source: Source, where: string, problem: string): Issue =>
-    issue("wrong-shape", source, `Expected a measurement of version 1, found at \`${where}\`: ${problem}.`),
-  notAnswers: (source: Source): Issue => ({
-    ...issue(
-      "not-answers",
-      source,
-      "Expected the answers to ARP as `diagnose` writes them, found another text.",
-    ),
+  notJson: error("not-json", () => ({
+    message: "Expected a JSON document, found another text.",
+    hint: HINT,
+  })),
+  wrongShape: error("wrong-shape", (where: string, problem: string) => ({
+    message: `Expected a measurement of version 1, found at \`${where}\`: ${problem}.`,
+    hint: HINT,
+  })),
+  notAnswers: error("not-answers", () => ({
+    message: "Expected the answers to ARP as `diagnose` writes them, found another text.",
     hint: "Remove the file, or run `pointsman diagnose` on the fleet again.",
-  }),
+  })),
 } as const;
-
-function issue(code: string, source: Source, message: string): Issue {
-  return { code: `measured/${code}`, severity: "error", message, source, hint: HINT };
-}

@@ -8,7 +8,7 @@ import { OPEN_VSWITCH } from "./grammar-openvswitch.js";
 import { TUNNEL_KEYS } from "./grammar-tunnels.js";
 import { AUTHENTICATION, MODEM_KEYS, NETWORK_MANAGER, WIFI_KEYS } from "./grammar-wireless.js";
 import { type Judge, report, reportFor } from "./judge.js";
-import { describeTree, say } from "./messages.js";
+import { say } from "./messages.js";
 import {
   anyCase,
   BOOLEAN,
@@ -38,7 +38,7 @@ import {
 /** Reports each key and value of one file that netplan refuses by itself: the tables of handlers in its parse.c. */
 export function checkGrammar(tree: YamlTree, judge: Judge): void {
   const keys = entriesOf(tree).map(({ key }) => key);
-  if (tree.kind !== "map") report(judge, say.noNetwork(tree.source, describeTree(tree)));
+  if (tree.kind !== "map") report(judge, say.noNetwork(tree.source, say.node(tree)));
   else if (keys.length > 0 && !keys.includes("network"))
     report(judge, say.noNetwork(tree.source, `the keys ${quoted(keys)}`));
   for (const { key, source, value } of keys.includes("network") ? entriesOf(tree) : []) {
@@ -137,7 +137,7 @@ const BRIDGE_PARAMETERS = mapOf({
 const LACP_RATE: Shape = (node, at) => {
   TEXT(node, at);
   if (node.kind !== "scalar" || node.text === "slow" || node.text === "fast") return;
-  const issue = say.wrongValue(node.source, "`slow` or `fast`", "lacp-rate", describeTree(node));
+  const issue = say.wrongValue(node.source, "`slow` or `fast`", "lacp-rate", say.node(node));
   reportFor(at.judge, { since: "0.107" }, issue);
 };
 

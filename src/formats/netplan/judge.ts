@@ -1,6 +1,6 @@
 import { MAX_ISSUES } from "#formats/reading/index.js";
 import { formatSource, type HostFacts, type Issue, isAtLeast } from "#model/index.js";
-import { ofSomeVersions } from "./messages.js";
+import { say } from "./messages.js";
 
 /** What netplan would say of the files of one host; with one error it refuses them all. */
 export interface Judge {
@@ -31,7 +31,7 @@ export function reportFor(
 ): void {
   const isOfOld = "before" in versions;
   const isNew = isAtLeast(judge.host, "netplan", isOfOld ? versions.before : versions.since);
-  if (isNew === null) note(judge, ofSomeVersions(issue, versions));
+  if (isNew === null) note(judge, say.ofSomeVersions(issue, versions));
   else if (isNew !== isOfOld) report(judge, issue);
 }
 

@@ -191,27 +191,23 @@ export const say = {
     message: `Expected at most \`${most}\` issues, found more: the rest is left out`,
     hint: "Correct the first ones and read the file again.",
   })),
+  /** A refusal as a warning, where it is not known whether the host has one of the versions that refuse. */
+  ofSomeVersions: (
+    issue: Issue,
+    versions: { readonly before: string } | { readonly since: string },
+  ): Issue => {
+    const which = "before" in versions ? `before ${versions.before}` : `from ${versions.since} on`;
+    const hint = `netplan ${which} refuses all files of the host for it. Correct it, or set \`versions\` in the fleet file.`;
+    return { ...issue, severity: "warning", hint };
+  },
+  /** How a message calls a node. */
+  node: (tree: YamlTree): string => {
+    if (tree.kind === "map") return "a mapping";
+    if (tree.kind === "list") return "a list";
+    if (tree.text === "" && !tree.isQuoted) return "nothing";
+    return tree.text.includes("\u00a0") ? `a no-break space in \`${tree.text}\`` : `\`${tree.text}\``;
+  },
+  /** Lists the words that a key takes. */
+  oneOf: (words: readonly string[]): string =>
+    words.length === 2 ? quotedWith(words, " or ") : `one of ${quoted(words)}`,
 } as const;
-
-/** A refusal as a warning, where it is not known whether the host has one of the versions that refuse. */
-export function ofSomeVersions(
-  issue: Issue,
-  versions: { readonly before: string } | { readonly since: string },
-): Issue {
-  const which = "before" in versions ? `before ${versions.before}` : `from ${versions.since} on`;
-  const hint = `netplan ${which} refuses all files of the host for it. Correct it, or set \`versions\` in the fleet file.`;
-  return { ...issue, severity: "warning", hint };
-}
-
-/** How a message calls a node. */
-export function describeTree(tree: YamlTree): string {
-  if (tree.kind === "map") return "a mapping";
-  if (tree.kind === "list") return "a list";
-  if (tree.text === "" && !tree.isQuoted) return "nothing";
-  return tree.text.includes("\u00a0") ? `a no-break space in \`${tree.text}\`` : `\`${tree.text}\``;
-}
-
-/** Lists the words that a key takes. */
-export function oneOf(words: readonly string[]): string {
-  return words.length === 2 ? quotedWith(words, " or ") : `one of ${quoted(words)}`;
-}

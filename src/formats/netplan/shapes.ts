@@ -3,7 +3,7 @@ import { isAtLeast } from "#model/index.js";
 import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { entriesOf, parseBoolean, parseNumber } from "./fields.js";
 import { type Judge, report } from "./judge.js";
-import { describeTree, oneOf, say } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Where in a file a node stands. */
 export interface At {
@@ -22,7 +22,7 @@ export type Keys = Readonly<Record<string, Shape>>;
 
 /** Says that a node is not what its key takes. */
 export function refuseNode(node: YamlTree, at: At, expected: string, isOfKind = false): void {
-  const found = at.isSecret && node.kind === "scalar" ? "another value" : describeTree(node);
+  const found = at.isSecret && node.kind === "scalar" ? "another value" : say.node(node);
   const key = at.path.at(-1) ?? "network";
   report(at.judge, (isOfKind ? say.wrongValue : say.wrongKind)(node.source, expected, key, found));
 }
@@ -38,13 +38,13 @@ export function scalar(expected: string, isRight: (text: string) => boolean): Sh
 /** One of some words. */
 export function word(words: string): Shape {
   const known = words.split(" ");
-  return scalar(oneOf(known), (text) => known.includes(text));
+  return scalar(say.oneOf(known), (text) => known.includes(text));
 }
 
 /** One of some words, in any case. */
 export function anyCase(words: string): Shape {
   const known = words.split(" ");
-  return scalar(oneOf(known), (text) => known.includes(text.toLowerCase()));
+  return scalar(say.oneOf(known), (text) => known.includes(text.toLowerCase()));
 }
 
 /** A whole number up to `most`. */

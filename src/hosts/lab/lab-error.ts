@@ -23,3 +23,11 @@ export class LabError extends Error {
     this.hint = hint;
   }
 }
+
+/** Makes the entry of a message catalogue for a `LabError`. */
+export function labError<Values extends unknown[]>(
+  code: LabErrorCode,
+  text: (...values: Values) => Pick<LabError, "message" | "hint">,
+): (...values: Values) => LabError {
+  return (...values) => new LabError(code, text(...values));
+}

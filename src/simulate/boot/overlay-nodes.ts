@@ -95,17 +95,17 @@ function findNode(
   const link = host.links.find((each) => each.name === name);
   // That a link is named which is not there `flannel-link-ambiguous` says; a default route has no part in it.
   if (link === undefined)
-    return { issues: (k3s?.flannelLink ?? null) === null ? [overlayIssue.noNodeLink(host.id, source)] : [] };
+    return { issues: (k3s?.flannelLink ?? null) === null ? [overlayIssue.noNodeLink(source, host.id)] : [] };
   const address = host.addresses.find((each) => each.link === link.name && each.scope === "global")?.ip;
   if (address === undefined)
-    return { issues: [overlayIssue.noNodeAddress(host.id, link.name, placeOf("flannel-iface"))] };
+    return { issues: [overlayIssue.noNodeAddress(placeOf("flannel-iface"), host.id, link.name)] };
   const nodeIp = k3s?.nodeIp ?? null;
   return {
     node: { ...lease, link: link.name, address, mtu: link.mtu, source },
     issues:
       nodeIp === null || nodeIp === address
         ? []
-        : [overlayIssue.nodeIpElsewhere(host.id, nodeIp, address, placeOf("node-ip"))],
+        : [overlayIssue.nodeIpElsewhere(placeOf("node-ip"), host.id, nodeIp, address)],
   };
 }
 

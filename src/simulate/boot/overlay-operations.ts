@@ -96,7 +96,7 @@ export function carryOut(host: Host, node: StartedNode, operations: readonly Ope
 }
 
 function refused(node: StartedNode, refusedOne: Operation, refusal: Refusal): Issue {
-  return overlayIssue.refused(node.host, { what: describe(refusedOne), refusal, source: node.source });
+  return overlayIssue.refused(node.source, node.host, describe(refusedOne), refusal);
 }
 
 function describe(refusedOne: Operation): string {

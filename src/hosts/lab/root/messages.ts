@@ -1,17 +1,15 @@
-import { LabError } from "../lab-error.js";
+import { LabError, labError } from "../lab-error.js";
 
 /** Why there is no shared root. */
 export const say = {
-  notRoot: (): LabError =>
-    new LabError("not-possible", {
-      message: "The lab's shared root is made by debootstrap, which needs root; this process is not root.",
-      hint: "Run it as root.",
-    }),
-  noMirror: (suite: string): LabError =>
-    new LabError("not-possible", {
-      message: `Expected a source of \`${suite} main\` of Debian among the sources of apt (\`apt-get indextargets\`), found none.`,
-      hint: "Add one, run `apt-get update`, then try again.",
-    }),
+  notRoot: labError("not-possible", () => ({
+    message: "The lab's shared root is made by debootstrap, which needs root; this process is not root.",
+    hint: "Run it as root.",
+  })),
+  noMirror: labError("not-possible", (suite: string) => ({
+    message: `Expected a source of \`${suite} main\` of Debian among the sources of apt (\`apt-get indextargets\`), found none.`,
+    hint: "Add one, run `apt-get update`, then try again.",
+  })),
   stepFailed: (step: string, failed: { readonly cause: unknown; readonly log: string }): LabError =>
     new LabError(
       "failed",
@@ -21,11 +19,10 @@ export const say = {
       },
       failed.cause,
     ),
-  lockTimedOut: (lock: string, seconds: number): LabError =>
-    new LabError("timed-out", {
-      message: `Another process makes the lab's shared root; it was not ready after ${seconds} seconds (lock \`${lock}\`).`,
-      hint: "Wait for it, or end it, then try again.",
-    }),
+  lockTimedOut: labError("timed-out", (lock: string, seconds: number) => ({
+    message: `Another process makes the lab's shared root; it was not ready after ${seconds} seconds (lock \`${lock}\`).`,
+    hint: "Wait for it, or end it, then try again.",
+  })),
 } as const;
 
 function wordsOf(cause: unknown): string {

@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import { err, ok, type Result } from "#model/index.js";
-import { describeMisfit } from "./messages.js";
+import { say } from "./messages.js";
 
 /** What stands for a text that is no JSON object. */
 export const NO_JSON = "no whole JSON object";
@@ -15,5 +15,5 @@ export function parseJson<T>(text: string, schema: z.ZodType<T>): Result<T, stri
     return err(NO_JSON);
   }
   const parsed = schema.safeParse(json);
-  return parsed.success ? ok(parsed.data) : err(describeMisfit(parsed.error));
+  return parsed.success ? ok(parsed.data) : err(say.misfit(parsed.error));
 }
