@@ -199,7 +199,7 @@ node() {
   say "unit $(systemctl is-active "$unit" 2>/dev/null)"
   node_ips | sed 's/^/node-ip /'
   case $unit in *-agent) return 0 ;; esac
-  command -v curl >/dev/null || { say 'trouble there is no curl' && return; }
+  command -v curl >/dev/null || { say trouble 'there is no curl' && return; }
   member_state | sed 's/^/etcd /'
   members 2>&1 | sed -e 's/^curl: /trouble &/' -e 's/^[0-9.]* /member /' | grep -e '^trouble ' -e '^member '
   complaints 6 | sed 's/^/said /'

@@ -191,7 +191,7 @@ uninstall() {
   for n in $(names "$S" lock.); do rm -f "$S/lock.$n"; done
   rmdir "$S" 2>/dev/null
   say uninstalled
-  ! drop_keeping || say 'note networkd was not reloaded; when it next is, it drops what others put on its links, unless its own files say KeepConfiguration='
+  ! drop_keeping || say note 'networkd was not reloaded; when it next is, it drops what others put on its links, unless its own files say KeepConfiguration='
 }
 # The records of folder $2 in the order of their arming, which times of files do not tell within a second: n oldest first, nr newest first.
 # The number stands first, since the sort of OpenWrt reads `-k` and forgets it.

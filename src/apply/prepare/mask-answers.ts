@@ -2,7 +2,7 @@ import { maskOutput } from "#formats/secrets/index.js";
 import { type HostAnswer, type HostReach, type HostSession, ok } from "#model/index.js";
 
 /** The free text of the host program's protocol, where it quotes tools and logs. */
-const FREE_TEXT = /^(why |note |record [^\n]*? note )([^\n]*)/gm;
+const FREE_TEXT = /^(why |note |record [^\n]*? note (?:\[no-timer\] )?)([^\n]*)/gm;
 
 /** The same hosts, whose complaints are masked before they reach a journal or a terminal. */
 export function maskAnswers(reach: HostReach): HostReach {

@@ -30,6 +30,13 @@ const ENTRIES: readonly NewJournalEntry[] = [
   { kind: "gate", phase: 1, passed: false, what: ["lost"] },
   { kind: "decision", phase: 1, decision: "take-back", why: "w" },
   { kind: "note", what: "a", detail: "b" },
+  { kind: "note", what: "a", detail: "b", data: { kind: "check" } },
+  {
+    kind: "result",
+    verb: "revert",
+    record: `${RUN}-p1`,
+    hosts: [{ host: hostId("n2"), result: "failed", note: "" }],
+  },
   ...OUTCOMES.map((outcome): NewJournalEntry => ({ kind: "end", outcome })),
 ];
 const BASE = { runId: RUN, folder: "/f", program: exampleProgram(), entries: journal(...ENTRIES) };
@@ -37,7 +44,9 @@ const BASE = { runId: RUN, folder: "/f", program: exampleProgram(), entries: jou
 describe("The JSON of a run", () => {
   it.each(OUTCOMES)("fits its schema with outcome %j", (outcome) => {
     const check = { name: "git", outcome: "ok", detail: "clean", hint: "" } as const;
-    const json: unknown = JSON.parse(renderRunJson({ ...BASE, outcome, checks: [check], notes: ["n"] }));
+    const json: unknown = JSON.parse(
+      renderRunJson({ ...BASE, outcome, checks: [check, { ...check, reason: "no-host" }], notes: ["n"] }),
+    );
     schema("run").parse(json);
     expect(json).toMatchObject({
       schemaVersion: 1,
@@ -75,7 +84,11 @@ describe("The JSON of a status", () => {
         outcome: null,
         controller: { pid: 7, machine: "desk" },
         hosts: [
-          { host: N1, status, why: "" },
+          {
+            host: N1,
+            status: { ...status, records: [{ ...status.records[0], reason: "no-timer" }] },
+            why: "",
+          },
           { host: hostId("n2"), status: null, why: "timed out" },
         ],
       }),
@@ -100,6 +113,7 @@ describe("A line of the event stream", () => {
     { kind: "host", host: N1, state: "switched", secondsLeft: 12.5 },
     { kind: "gate", phase: 1, agreements: 1, wanted: 3, disagreements: [LOST_CELL], secondsLeft: 12 },
     { kind: "waiting", for: "the cluster", secondsLeft: 12 },
+    { kind: "waiting", for: "logs", secondsLeft: 12, reason: "log-watch" },
   ];
 
   it.each(EVENTS)("fits its schema, is one line and says which run: %j", (event) => {
