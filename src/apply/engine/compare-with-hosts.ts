@@ -1,7 +1,7 @@
 import type { HostId } from "#model/index.js";
 import type { JournalEntry } from "./journal/entry.js";
 import type { HostNow } from "./journal/run-report.js";
-import { claimedHosts, type HostWords, type Standing, whereItStood } from "./journal/where-it-stood.js";
+import { type HostWords, type Standing, whereItStood } from "./journal/where-it-stood.js";
 import type { HostRecord, HostStatus } from "./terms/host-record.js";
 import { messages } from "./wording/messages.js";
 
@@ -20,14 +20,12 @@ export function contradiction(standing: Standing, host: HostId, status: HostStat
     }),
   );
   const known = status.records.filter(({ id }) => id.startsWith(`${runId}-`));
-  return (
-    notClaimed(standing, host, status) ??
-    known.map((record) => unannounced(host, record, words.get(record.id))).find(isSaid) ??
-    (isGivenBack(standing, host)
-      ? null
-      : [...words].map(([id, said]) => vanished(host, { id, said, known })).find(isSaid)) ??
-    null
-  );
+  const problems = [
+    notClaimed(standing, host, status),
+    ...known.map((record) => unannounced(host, record, words.get(record.id))),
+    ...(isGivenBack(standing, host) ? [] : [...words].map(([id, said]) => vanished(host, id, said, known))),
+  ];
+  return problems.find((problem) => problem !== null) ?? null;
 }
 
 /** What the hosts of a run say that its journal does not know, in words, one for each host; with any, `resume` refuses the run. */
@@ -37,23 +35,15 @@ export function contradictions(
 ): readonly string[] {
   const standing = whereItStood(entries);
   if (standing === null) return [];
-  return hosts
-    .map(({ host, status }) => (status === null ? null : contradiction(standing, host, status)))
-    .filter(isSaid);
-}
-
-function isSaid(problem: string | null): problem is string {
-  return problem !== null;
+  return hosts.flatMap(({ host, status }) => (status && contradiction(standing, host, status)) ?? []);
 }
 
 function notClaimed(standing: Standing, host: HostId, { claim }: HostStatus): string | null {
   const words = standing.claims.get(host);
   const isHeld = words?.get("claim") === "done" && words.get("unclaim") === undefined;
   if (isHeld && claim !== standing.program.runId) return messages.claimGone(host, claim);
-  const isKnown = claimedHosts(standing).includes(host) || words?.get("unclaim") !== undefined;
-  return claim === standing.program.runId && !isKnown && words?.get("claim") === undefined
-    ? messages.claimUnannounced(host)
-    : null;
+  const isUnannounced = claim === standing.program.runId && words === undefined;
+  return isUnannounced ? messages.claimUnannounced(host) : null;
 }
 
 function unannounced(host: HostId, record: HostRecord, words: HostWords | undefined): string | null {
@@ -67,13 +57,7 @@ function isGivenBack({ claims }: Standing, host: HostId): boolean {
   return claims.get(host)?.get("unclaim") !== undefined;
 }
 
-interface Kept {
-  readonly id: string;
-  readonly said: HostWords;
-  readonly known: readonly HostRecord[];
-}
-
-function vanished(host: HostId, { id, said, known }: Kept): string | null {
+function vanished(host: HostId, id: string, said: HostWords, known: readonly HostRecord[]): string | null {
   const isThere = known.some((record) => record.id === id);
   const mustBe = said.get("arm") === "done" && said.get("release") === undefined;
   return mustBe && !isThere ? messages.recordVanished(host, id) : null;

@@ -30,21 +30,16 @@ export async function conduct(
 }
 
 async function stop(run: RunContext, cause: unknown): Promise<RunOutcome> {
-  if (cause instanceof RunLeft) return leave(run, cause);
-  if (cause instanceof TakenOver) return yieldTo(run, cause);
   if (cause instanceof JournalLost) return takeBackIfItCanBeSaid(run, cause);
-  throw cause;
-}
-
-/** Whoever took the run over brings it to its end: nothing more is told to a host, and nothing is decided. */
-async function yieldTo(run: RunContext, { by }: TakenOver): Promise<RunOutcome> {
-  const outcome: RunOutcome = { kind: "taken-over", by };
+  const outcome = outcomeOf(run, cause);
   return endRun(run, outcome).catch(() => outcome);
 }
 
-async function leave(run: RunContext, { why }: RunLeft): Promise<RunOutcome> {
-  const outcome: RunOutcome = { kind: "left", ...(why === null ? {} : { why }), armed: armedHosts(run) };
-  return endRun(run, outcome).catch(() => outcome);
+function outcomeOf(run: RunContext, cause: unknown): RunOutcome {
+  // Whoever took the run over brings it to its end: nothing more is told to a host, and nothing is decided.
+  if (cause instanceof TakenOver) return { kind: "taken-over", by: cause.by };
+  if (!(cause instanceof RunLeft)) throw cause;
+  return { kind: "left", ...(cause.why === null ? {} : { why: cause.why }), armed: armedHosts(run) };
 }
 
 /** Nothing is done whose intent is not on disk: where the journal takes no more at all, the dead-men take back what is armed. */

@@ -16,9 +16,10 @@ import {
   whereItStood,
 } from "./journal/where-it-stood.js";
 import type { RunPorts } from "./ports/ports.js";
-import { claimHosts, giveBack, takeOver } from "./rounds/claims.js";
-import { append, endRun, note, type RunContext, speakTo, standingOf, whoWorks } from "./rounds/context.js";
+import { claimHosts, giveBack, giveBackAndEnd, takeOver } from "./rounds/claims.js";
+import { append, endRun, note, type RunContext, standingOf, whoWorks } from "./rounds/context.js";
 import { halt } from "./rounds/halt.js";
+import { askEach } from "./rounds/round.js";
 import { noTrouble, takeBackPhase } from "./take-back/take-back.js";
 import { wayBack } from "./take-back/way-back.js";
 import type { RunOutcome } from "./terms/outcome.js";
@@ -43,13 +44,8 @@ export async function resumeRun(entries: readonly JournalEntry[], ports: RunPort
     // Who worked on it until now may have gone on between the look and the takeover.
     const notHad = (await takeOver(run)) ?? (await compareHosts(run, standing));
     if (notHad !== null) return stayAsItWas(run, standing, notHad);
-    return isFinal(standing.ended) ? giveAllBack(run, standing.ended) : goOnWithAll(run, standing);
+    return isFinal(standing.ended) ? giveBackAndEnd(run, standing.ended) : goOnWithAll(run, standing);
   });
-}
-
-async function giveAllBack(run: RunContext, ended: RunOutcome): Promise<RunOutcome> {
-  await giveBack(run);
-  return endRun(run, ended);
 }
 
 async function goOnWithAll(run: RunContext, standing: Standing): Promise<RunOutcome> {
@@ -88,14 +84,11 @@ function isFinal(ended: RunOutcome | null): ended is RunOutcome {
 }
 
 async function compareHosts(run: RunContext, standing: Standing): Promise<RunOutcome | null> {
-  const problems = await Promise.all(
-    run.program.hosts.map(async (host) => {
-      const status = await speakTo(run, host).client.observe();
-      return status.kind === "done" ? contradiction(standing, host, status.value) : null;
-    }),
+  const replies = await askEach(run, run.program.hosts, ({ client }) => client.observe());
+  const [why] = [...replies].flatMap(([host, reply]) =>
+    reply.kind === "done" ? (contradiction(standing, host, reply.value) ?? []) : [],
   );
-  const why = problems.find((problem) => problem !== null) ?? null;
-  return why === null ? null : { kind: "refused", why, hint: messages.strangeHint() };
+  return why === undefined ? null : { kind: "refused", why, hint: messages.strangeHint() };
 }
 
 /** Claims the hosts that the run does not have for certain; where one is not had, those are given back. */

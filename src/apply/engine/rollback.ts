@@ -2,7 +2,7 @@ import type { HostId } from "#model/index.js";
 import { conduct } from "./conduct.js";
 import { findEdits, recall, revert } from "./host-client/verbs.js";
 import type { JournalEntry } from "./journal/entry.js";
-import { type HostWords, type Standing, whereItStood } from "./journal/where-it-stood.js";
+import { isKept, type Standing, whereItStood } from "./journal/where-it-stood.js";
 import type { RunPorts } from "./ports/ports.js";
 import { claimMissing, noRun, stayAsItWas } from "./resume.js";
 import { giveBack, takeOver } from "./rounds/claims.js";
@@ -62,10 +62,6 @@ async function recallAll(run: RunContext, { ended, records }: Standing): Promise
 async function refuse(run: RunContext, why: string, hint: string): Promise<RunOutcome> {
   await giveBack(run);
   return { kind: "refused", why, hint };
-}
-
-function isKept(words: HostWords | undefined): boolean {
-  return words?.get("confirm") === "done" && words.get("revert") !== "done";
 }
 
 /** What hosts hold of this run and the journal never announced: it was cut. Newest first on each host. */

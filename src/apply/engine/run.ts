@@ -2,8 +2,8 @@ import { conduct } from "./conduct.js";
 import { beginForward } from "./forward/forward.js";
 import { withoutTexts } from "./journal/texts.js";
 import type { RunPorts } from "./ports/ports.js";
-import { claimHosts, giveBack } from "./rounds/claims.js";
-import { append, endRun, whoWorks } from "./rounds/context.js";
+import { claimHosts, giveBackAndEnd } from "./rounds/claims.js";
+import { append, whoWorks } from "./rounds/context.js";
 import type { RunOutcome } from "./terms/outcome.js";
 import type { RunProgram } from "./terms/run-program.js";
 import { messages } from "./wording/messages.js";
@@ -23,8 +23,6 @@ export async function runProgram(program: RunProgram, ports: RunPorts): Promise<
   return conduct(program, ports, async (run) => {
     await append(run, { kind: "begin", program: withoutTexts(program), ...whoWorks(ports) });
     const notHad = await claimHosts(run, program.hosts);
-    if (notHad === null) return beginForward(run);
-    await giveBack(run);
-    return endRun(run, notHad);
+    return notHad === null ? beginForward(run) : giveBackAndEnd(run, notHad);
   });
 }

@@ -1,4 +1,5 @@
-import { type RunContext, speakTo } from "../rounds/context.js";
+import type { RunContext } from "../rounds/context.js";
+import { askEach, failuresOf } from "../rounds/round.js";
 import type { ClusterTurn } from "../terms/cluster-turn.js";
 import { say } from "./messages.js";
 
@@ -8,16 +9,10 @@ export async function lookAtHolders(
   { servers, virtualAddress }: ClusterTurn,
 ): Promise<readonly string[]> {
   if (virtualAddress === undefined) return [];
-  const replies = await Promise.all(
-    servers.map(async ({ host }) => ({
-      host,
-      reply: await speakTo(run, host).client.look(["holds", virtualAddress]),
-    })),
-  );
-  const silent = replies.flatMap(({ host, reply }) =>
-    reply.kind === "done" ? [] : say.notAsked(host, reply.why),
-  );
-  const holders = replies.flatMap(({ host, reply }) =>
+  const hosts = servers.map(({ host }) => host);
+  const replies = await askEach(run, hosts, ({ client }) => client.look(["holds", virtualAddress]));
+  const silent = failuresOf(replies).map(({ host, reply }) => say.notAsked(host, reply.why));
+  const holders = [...replies].flatMap(([host, reply]) =>
     reply.kind === "done" && /^held$/m.test(reply.value) ? host : [],
   );
   if (silent.length > 0) return silent;

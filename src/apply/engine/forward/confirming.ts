@@ -1,18 +1,16 @@
 import type { HostId } from "#model/index.js";
 import { passTrial } from "../gates/gate.js";
 import { confirm, recordOf, revert } from "../host-client/verbs.js";
-import { confirmedHosts, holders, type RecordStanding } from "../journal/where-it-stood.js";
+import { confirmedHosts, holders, type RecordStanding, recordsOf } from "../journal/where-it-stood.js";
 import { append, type RunContext, speakTo, standingOf } from "../rounds/context.js";
 import { waitForDeadMen } from "../rounds/dead-men.js";
 import { type Halt, halt } from "../rounds/halt.js";
-import { failuresOf, goRound, type RoundReplies } from "../rounds/round.js";
+import { failuresOf, goRound, hostsWith, type RoundReplies } from "../rounds/round.js";
 import { holdServices, stoppedIn } from "../rounds/services.js";
-import type { HostReply } from "../terms/host-reply.js";
-import { phaseRecord } from "../terms/record-id.js";
 import { patienceMsOf } from "../terms/restart-time.js";
 import type { HostStep, RunPhase } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
-import { armAll, attemptsOf, switchTogether } from "./arming.js";
+import { armAll, nextTrial, switchTogether } from "./arming.js";
 
 /** So often hosts whose dead-man was quicker are armed anew before the phase is given up. */
 const MOST_TRIALS = 2;
@@ -42,9 +40,7 @@ function openSteps(run: RunContext, phase: RunPhase): readonly HostStep[] {
 
 async function confirmCovered(run: RunContext, phase: RunPhase): Promise<Halt | null> {
   const open = new Set(openSteps(run, phase).map(({ host }) => host));
-  const covered = standingOf(run).records.filter(
-    (record) => record.phase === phase.number && record.isCovered,
-  );
+  const covered = recordsOf(standingOf(run), phase.number).filter(({ isCovered }) => isCovered);
   for (const record of covered) {
     const hosts = holders(record).filter((host) => open.has(host));
     const halted = await confirmThese(run, phase, { record: record.id, hosts });
@@ -68,13 +64,6 @@ async function confirmThese(run: RunContext, phase: RunPhase, those: Those): Pro
   const [failure] = failuresOf(second).filter(({ reply }) => reply.kind !== "refused");
   if (failure !== undefined) return halt(messages.notConfirmed(failure.host, failure.reply));
   return null;
-}
-
-function hostsWith(
-  replies: RoundReplies<unknown>,
-  kinds: readonly HostReply<unknown>["kind"][],
-): readonly HostId[] {
-  return [...replies].filter(([, { kind }]) => kinds.includes(kind)).map(([host]) => host);
 }
 
 function confirmOnce(
@@ -103,8 +92,7 @@ async function tryAgain(run: RunContext, phase: RunPhase, steps: readonly HostSt
   }
   const running = await holdServices(run, stoppedIn(run, phase));
   if (running !== null) return halt(running);
-  const record = phaseRecord(run.program.runId, phase.number, attemptsOf(run, phase.number));
-  const trial = { phase, record, steps };
+  const trial = nextTrial(run, phase, steps);
   const halted =
     (await armAll(run, trial)) ?? (await switchTogether(run, trial)) ?? (await passTrial(run, trial));
   if (halted !== null) return halted;
@@ -115,9 +103,7 @@ async function tryAgain(run: RunContext, phase: RunPhase, steps: readonly HostSt
 
 /** A host may be armed anew when what it holds of this phase is taken back; one that is switched and refuses to be confirmed says why not. */
 async function clearTheWay(run: RunContext, phase: RunPhase, host: HostId): Promise<Halt | null> {
-  const records = standingOf(run).records.filter(
-    (record) => record.phase === phase.number && holders(record).includes(host),
-  );
+  const records = recordsOf(standingOf(run), phase.number).filter((record) => holders(record).includes(host));
   if (records.length === 0) return null;
   const status = await speakTo(run, host).client.observe();
   if (status.kind !== "done") return halt(messages.notObserved(host, status));

@@ -2,9 +2,17 @@ import { findObstacle } from "../cluster/preconditions.js";
 import { expectedBefore } from "../gates/gate.js";
 import { awaitHealth, confirmHealth, lookAtHealth, watchLogs } from "../gates/health.js";
 import { agreeOnce, type GateAnswer, patienceOf, type SingleAsk } from "../gates/measure.js";
-import { clearForeignRecords, giveBack } from "../rounds/claims.js";
-import { append, endRun, leaveIfWished, note, type RunContext, standingOf } from "../rounds/context.js";
-import { type Halt, halt } from "../rounds/halt.js";
+import { clearForeignRecords, giveBackAndEnd, refuseRun } from "../rounds/claims.js";
+import {
+  append,
+  endRun,
+  isAborted,
+  leaveIfWished,
+  note,
+  type RunContext,
+  standingOf,
+} from "../rounds/context.js";
+import { ABORTED, type Halt, halt } from "../rounds/halt.js";
 import { servicesHeld, startServices } from "../rounds/services.js";
 import { wayBack } from "../take-back/way-back.js";
 import type { RunOutcome } from "../terms/outcome.js";
@@ -15,20 +23,14 @@ import { runPhase } from "./phase.js";
 /** From the claimed hosts to the first phase: the network and the cluster are as the plan says, or nothing is touched. */
 export async function beginForward(run: RunContext): Promise<RunOutcome> {
   const ill = await lookAtHealth(run);
-  if (ill !== null) return refuse(run, ill, messages.illHint());
+  if (ill !== null) return refuseRun(run, ill, messages.illHint());
   const obstacle = await findObstacle(run);
-  if (obstacle !== null) return refuse(run, obstacle.why, obstacle.hint);
+  if (obstacle !== null) return refuseRun(run, obstacle.why, obstacle.hint);
   const disagreement = await measureBaseline(run);
-  if (disagreement !== null) return refuse(run, disagreement, messages.baselineHint());
+  if (disagreement !== null) return refuseRun(run, disagreement, messages.baselineHint());
   const open = await clearForeignRecords(run);
-  if (open !== null) return refuse(run, open, messages.foreignHint());
+  if (open !== null) return refuseRun(run, open, messages.foreignHint());
   return goForward(run, 1);
-}
-
-/** Ends a run that has not changed anything. */
-async function refuse(run: RunContext, why: string, hint: string): Promise<RunOutcome> {
-  await giveBack(run);
-  return endRun(run, { kind: "refused", why, hint });
 }
 
 async function measureBaseline(run: RunContext): Promise<string | null> {
@@ -51,22 +53,21 @@ export async function goForward(run: RunContext, from: number): Promise<RunOutco
   for (const phase of run.program.phases.filter(({ number }) => number >= from)) {
     leaveIfWished(run);
     const wish = run.ports.control.wish();
-    if (wish === "abort") return wayBack(run, { why: messages.aborted(), scope: "all" });
+    if (wish === "abort") return wayBack(run, ABORTED);
     if (wish === "after-gate") return stopBefore(run, phase);
     const halted = await runPhase(run, phase);
     if (halted !== null) return wayBack(run, halted);
   }
   const halted = await finish(run);
   if (halted !== null) return wayBack(run, halted);
-  await giveBack(run);
-  return endRun(run, { kind: "done" });
+  return giveBackAndEnd(run, { kind: "done" });
 }
 
 /** A state between phases is whole, unless services stand still for it: then the only whole state is the old one. */
 async function stopBefore(run: RunContext, phase: RunPhase): Promise<RunOutcome> {
   const why = messages.stoppedBeforePhase(phase.number);
   if (servicesHeld(run).length > 0) return wayBack(run, { why, scope: "all" });
-  if (standingOf(run).phases.size === 0) return refuse(run, why, messages.nothingChangedHint());
+  if (standingOf(run).phases.size === 0) return refuseRun(run, why, messages.nothingChangedHint());
   return endRun(run, { kind: "left", armed: [] });
 }
 
@@ -85,6 +86,6 @@ async function finish(run: RunContext): Promise<Halt | null> {
   const withinSeconds = patienceOf(last);
   const answer = await measureWhole(run, { phase: last?.number ?? 0, cells, withinSeconds });
   await note(run, "final-matrix", answer.what.join("; "));
-  if (run.ports.control.wish() === "abort") return { why: messages.aborted(), scope: "all" };
+  if (isAborted(run)) return ABORTED;
   return answer.passed ? null : halt(messages.finalDiffers(answer.what));
 }

@@ -2,8 +2,8 @@ import { lookAtTurns } from "../cluster/look-at-turns.js";
 import { type GateAnswer, passGate } from "../gates/measure.js";
 import { isHandworkDone } from "../journal/handwork.js";
 import { askForIt } from "../rounds/ask-by-hand.js";
-import { append, note, type RunContext } from "../rounds/context.js";
-import { type Halt, halt } from "../rounds/halt.js";
+import { append, isAborted, note, type RunContext } from "../rounds/context.js";
+import { ABORTED, type Halt, halt } from "../rounds/halt.js";
 import type { Handwork, RunPhase } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
 
@@ -30,9 +30,8 @@ export async function doHandwork(run: RunContext, phase: RunPhase): Promise<Halt
   }
 }
 
-function whyNot({ ports }: RunContext, { number }: RunPhase): Halt {
-  if (ports.control.wish() === "abort") return { why: messages.aborted(), scope: "all" };
-  return halt(messages.notDoneByHand(number));
+function whyNot(run: RunContext, { number }: RunPhase): Halt {
+  return isAborted(run) ? ABORTED : halt(messages.notDoneByHand(number));
 }
 
 async function measureIt(

@@ -2,22 +2,20 @@ import { clearForPhase, renewAfterPhase } from "../cluster/around-phase.js";
 import { passTrial } from "../gates/gate.js";
 import { awaitHealth } from "../gates/health.js";
 import { flushAll } from "../rounds/claims.js";
-import { append, type RunContext, standingOf } from "../rounds/context.js";
-import { type Halt, halt } from "../rounds/halt.js";
+import { append, isAborted, type RunContext, standingOf } from "../rounds/context.js";
+import { ABORTED, type Halt, halt, haltFor } from "../rounds/halt.js";
 import { holdServices, startServices, stoppedIn } from "../rounds/services.js";
 import { RunLeft } from "../rounds/stopped.js";
 import type { Trial } from "../rounds/trial.js";
-import { phaseRecord } from "../terms/record-id.js";
 import type { RunPhase } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
-import { armAll, attemptsOf, switchAll } from "./arming.js";
+import { armAll, nextTrial, switchAll } from "./arming.js";
 import { carryConfirm } from "./confirming.js";
 import { doHandwork } from "./handwork.js";
 
 /** One phase: prepare, arm all, switch, measure, decide, confirm all. Returns null when every host of it is confirmed. */
 export async function runPhase(run: RunContext, phase: RunPhase): Promise<Halt | null> {
-  const record = phaseRecord(run.program.runId, phase.number, attemptsOf(run, phase.number));
-  const trial = { phase, record, steps: phase.steps };
+  const trial = nextTrial(run, phase, phase.steps);
   return (
     (await prepare(run, phase)) ??
     (await doHandwork(run, phase)) ??
@@ -41,13 +39,12 @@ async function prepare(run: RunContext, phase: RunPhase): Promise<Halt | null> {
   if (!hook.ok) return halt(messages.hookRefused(phase.number, hook.why));
   const running = await holdServices(run, stoppedIn(run, phase));
   if (running !== null) return halt(running);
-  const unflushed = run.program.strategy === "full-stop" ? await flushAll(run) : null;
-  return unflushed === null ? null : halt(unflushed);
+  return run.program.strategy === "full-stop" ? haltFor(await flushAll(run)) : null;
 }
 
 /** The last thing that can still go either way: after this entry the direction is fixed. */
 async function decide(run: RunContext, phase: RunPhase): Promise<Halt | null> {
-  if (run.ports.control.wish() === "abort") return { why: messages.aborted(), scope: "all" };
+  if (isAborted(run)) return ABORTED;
   const why = messages.gatePassed(phase.number);
   await append(run, { kind: "decision", phase: phase.number, decision: "confirm", why });
   return null;
@@ -63,10 +60,7 @@ export async function closePhase(run: RunContext, phase: RunPhase): Promise<Halt
 }
 
 async function bringBack(run: RunContext): Promise<Halt | null> {
-  const left = await startServices(run);
-  if (left !== null) return halt(left);
-  const ill = await awaitHealth(run, "forward");
-  return ill === null ? null : halt(ill);
+  return haltFor((await startServices(run)) ?? (await awaitHealth(run, "forward")));
 }
 
 /**
@@ -75,7 +69,7 @@ async function bringBack(run: RunContext): Promise<Halt | null> {
  * @throws RunLeft unless the operator wants everything taken back.
  */
 function pause(run: RunContext, why: string): Halt {
-  if (run.ports.control.wish() === "abort") return { why: messages.aborted(), scope: "all" };
+  if (isAborted(run)) return ABORTED;
   if (standingOf(run).phases.size === 0) return halt(why);
   throw new RunLeft(why);
 }

@@ -6,15 +6,16 @@ import { ASKED_TO_CONFIRM } from "../journal/open-question.js";
 import {
   append,
   deadlineKey,
+  isAborted,
   note,
   type RunContext,
   secondsToFirst,
-  speakTo,
   standingOf,
 } from "../rounds/context.js";
 import { findChange } from "../rounds/find-change.js";
-import { type Halt, halt } from "../rounds/halt.js";
+import { ABORTED, type Halt, halt } from "../rounds/halt.js";
 import { extendInTime, waitForPerson } from "../rounds/people.js";
+import { askEach } from "../rounds/round.js";
 import type { Trial } from "../rounds/trial.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
@@ -50,7 +51,7 @@ async function gateOnce(
     lookAtCluster: () => lookAtTurns(run, trial.phase, "after"),
   });
   await append(run, { kind: "gate", phase: number, passed: answer.passed, what: answer.what });
-  if (run.ports.control.wish() === "abort") return { why: messages.aborted(), scope: "all" };
+  if (isAborted(run)) return ABORTED;
   return answer.passed ? null : halt(messages.gateFailed(number, answer.what));
 }
 
@@ -76,25 +77,16 @@ async function askPerson(run: RunContext, trial: Trial): Promise<Halt | null> {
 
 /** A host that rebooted or took its change back meanwhile may well have agreed in the matrix: it is asked itself, over a fresh session. */
 async function lookAtHosts(run: RunContext, trial: Trial): Promise<Halt | null> {
-  const problems = await Promise.all(
-    hostsOf(trial).map(async (host) =>
-      problemOf(run, { host, record: trial.record, status: await speakTo(run, host).client.observeAfresh() }),
-    ),
-  );
-  const first = problems.find((problem) => problem !== null);
-  if (first !== undefined && first !== null) return halt(first);
+  for (const [host, status] of await askEach(run, hostsOf(trial), ({ client }) => client.observeAfresh())) {
+    const problem = problemOf(run, host, trial.record, status);
+    if (problem !== null) return halt(problem);
+  }
   const left = secondsToFirst(run, trial.record, hostsOf(trial)) ?? 0;
   const margin = run.program.policy.confirmMarginSeconds;
   return left < margin ? halt(messages.tooLateToConfirm(left, margin)) : null;
 }
 
-interface Observed {
-  readonly host: HostId;
-  readonly record: string;
-  readonly status: HostReply<HostStatus>;
-}
-
-function problemOf(run: RunContext, { host, record: id, status }: Observed): string | null {
+function problemOf(run: RunContext, host: HostId, id: string, status: HostReply<HostStatus>): string | null {
   if (status.kind !== "done") return messages.notObserved(host, status);
   const record = recordOf(status.value, id);
   if (record === null) return messages.recordMissing(host, id);

@@ -12,7 +12,7 @@ export interface Order {
   /** Whether the status has the last word where the host refuses: it refuses what is done already, too. */
   readonly looksBehindRefusal?: boolean;
   /** How long a host that says nothing is asked once an answer is lost; missing: as long as one request may take. */
-  readonly patienceMs?: number;
+  readonly patienceMs?: number | undefined;
   /** How long work is waited for while the host says that it is at it; missing: the same time. */
   readonly workMs?: number;
   /** Called each time the host says that it is still at work, with how long that is waited for at most. It may throw to end the waiting. */
@@ -99,15 +99,6 @@ async function observeEffect(client: HostClient, order: Order, clock: Clock): Pr
 
 function see(order: Order, status: HostStatus, sentMs: number): Seen | null {
   const effect = order.effect(status);
-  switch (effect.kind) {
-    case "done":
-      return { kind: "done", value: { kind: "observed", status, sentMs } };
-    case "under-way":
-      return null;
-    case "to-do":
-      return { kind: "to-do" };
-    case "refused":
-    case "failed":
-      return effect;
-  }
+  if (effect.kind === "done") return { kind: "done", value: { kind: "observed", status, sentMs } };
+  return effect.kind === "under-way" ? null : effect;
 }

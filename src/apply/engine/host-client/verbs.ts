@@ -4,7 +4,7 @@ import type { Clock } from "../ports/ports.js";
 import type { HostRecord, HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
 import type { HostStep } from "../terms/run-program.js";
-import { type Carried, carryOut } from "./carry-out.js";
+import { type Carried, carryOut, type Order } from "./carry-out.js";
 import {
   effectOfArm,
   effectOfClaim,
@@ -108,11 +108,7 @@ export async function extend(
     effectOfExtend(recordOf(status, record)),
   );
   if (reply.kind !== "done") return reply;
-  const untilMs = seconds * 1000;
-  return {
-    kind: "done",
-    value: { earliestMs: sentMs + untilMs, latestMs: to.clock.monotonicMs() + untilMs, bootId },
-  };
+  return due(sentMs, to.clock.monotonicMs(), seconds, bootId);
 }
 
 /**
@@ -175,24 +171,14 @@ export function recordOf(status: HostStatus, id: string): HostRecord | null {
   return status.records.find((record) => record.id === id) ?? null;
 }
 
-interface Asking {
-  readonly looksBehindRefusal?: boolean;
-  readonly patienceMs?: number | undefined;
-  readonly workMs?: number;
-}
-
 function ask(
-  to: Speaking,
+  { client, clock, onWork }: Speaking,
   words: readonly string[],
-  effect: Parameters<typeof carryOut>[1]["effect"],
-  { looksBehindRefusal = false, patienceMs = to.client.requestTimeoutMs, workMs = patienceMs }: Asking = {},
+  effect: Order["effect"],
+  how: Pick<Order, "looksBehindRefusal" | "patienceMs" | "workMs"> = {},
 ): Promise<HostReply<Carried>> {
-  const send = (): Promise<HostReply<string>> => to.client.tell(words, "", patienceMs);
-  return carryOut(
-    to.client,
-    { send, effect, looksBehindRefusal, patienceMs, workMs, onWork: to.onWork },
-    to.clock,
-  );
+  const send = (): Promise<HostReply<string>> => client.tell(words, "", how.patienceMs);
+  return carryOut(client, { ...how, send, effect, onWork }, clock);
 }
 
 async function stage(to: Speaking, arming: Arming): Promise<HostReply<null>> {
@@ -231,18 +217,15 @@ function deadlineOf(carried: Carried, arming: Arming, nowMs: number): HostReply<
   if (carried.kind === "answered") {
     const armed = parseArmed(carried.stdout);
     if (!armed.ok) return { kind: "unknown", why: armed.error };
-    const untilMs = arming.seconds * 1000;
-    const { bootId } = armed.value;
-    return {
-      kind: "done",
-      value: { earliestMs: carried.sentMs + untilMs, latestMs: nowMs + untilMs, bootId },
-    };
+    return due(carried.sentMs, nowMs, arming.seconds, armed.value.bootId);
   }
-  const left = (recordOf(carried.status, arming.record)?.secondsLeft ?? 0) * 1000;
-  const { bootId } = carried.status;
+  const left = recordOf(carried.status, arming.record)?.secondsLeft ?? 0;
   // A host counts whole seconds.
-  return {
-    kind: "done",
-    value: { earliestMs: carried.sentMs + left - 1000, latestMs: nowMs + left + 1000, bootId },
-  };
+  return due(carried.sentMs - 1000, nowMs + 1000, left, carried.status.bootId);
+}
+
+/** The deadline of a timer that had so many seconds left at some moment between these two. */
+function due(fromMs: number, toMs: number, seconds: number, bootId: string): HostReply<Deadline> {
+  const value = { earliestMs: fromMs + seconds * 1000, latestMs: toMs + seconds * 1000, bootId };
+  return { kind: "done", value };
 }

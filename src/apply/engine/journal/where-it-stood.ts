@@ -83,10 +83,10 @@ function take(growing: Growing, entry: JournalEntry): void {
     case "resume":
       return;
     case "intent":
-      for (const host of entry.hosts) say(growing, entry, { host, said: "sent" });
+      for (const host of entry.hosts) say(growing, entry, host, "sent");
       return;
     case "result":
-      for (const { host, result } of entry.hosts) say(growing, entry, { host, said: result });
+      for (const { host, result } of entry.hosts) say(growing, entry, host, result);
       return;
     case "decision":
       decide(growing, entry);
@@ -108,11 +108,7 @@ interface Saying {
   readonly record: string;
 }
 
-function say(
-  growing: Growing,
-  { verb, record }: Saying,
-  { host, said }: { readonly host: HostId; readonly said: Said },
-): void {
+function say(growing: Growing, { verb, record }: Saying, host: HostId, said: Said): void {
   if (verb === "flush") return;
   const hosts =
     verb === "claim" || verb === "unclaim" ? growing.claims : recordIn(growing, { verb, record })?.hosts;
@@ -171,21 +167,32 @@ function mayHold(words: HostWords): boolean {
   );
 }
 
+/** The records of one phase, oldest first; null: those of stopped services. */
+export function recordsOf({ records }: Standing, phase: number | null): readonly RecordStanding[] {
+  return records.filter((record) => record.phase === phase);
+}
+
+/** The hosts of these records whose replies pass a test. */
+export function hostsThat(
+  records: readonly RecordStanding[],
+  test: (words: HostWords) => boolean,
+): readonly HostId[] {
+  return records.flatMap(({ hosts }) => [...hosts].flatMap(([host, words]) => (test(words) ? [host] : [])));
+}
+
 /** Hosts of a record that may still hold it. */
 export function holders(record: RecordStanding): readonly HostId[] {
-  return [...record.hosts].filter(([, words]) => mayHold(words)).map(([host]) => host);
+  return hostsThat([record], mayHold);
+}
+
+/** Whether a host has confirmed a record and not rolled it back. */
+export function isKept(words: HostWords | undefined): boolean {
+  return words?.get("confirm") === "done" && words.get("revert") !== "done";
 }
 
 /** Hosts of a phase that are confirmed, whole and not taken back. */
 export function confirmedHosts(standing: Standing, phase: number): ReadonlySet<HostId> {
-  const records = standing.records.filter((record) => record.phase === phase);
-  return new Set(
-    records.flatMap(({ hosts }) =>
-      [...hosts]
-        .filter(([, words]) => words.get("confirm") === "done" && words.get("revert") !== "done")
-        .map(([host]) => host),
-    ),
-  );
+  return new Set(hostsThat(recordsOf(standing, phase), isKept));
 }
 
 /** Who has worked on the run, oldest first: one controller for each process. */

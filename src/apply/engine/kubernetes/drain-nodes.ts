@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "#model/index.js";
-import { note, type RunContext, standingOf } from "../rounds/context.js";
+import { isAborted, note, type RunContext, standingOf } from "../rounds/context.js";
 import { keepTrying, waitFor } from "../rounds/keep-trying.js";
 import type { ClusterTurn } from "../terms/cluster-turn.js";
 import { askCluster, askNodes, askPods } from "./ask-cluster.js";
@@ -105,7 +105,7 @@ async function evictOnce(
   if (stepsLeft(left) < stepsLeft(before)) return ok(left);
   let refusal: string | null = null;
   for (const pod of left) {
-    if (run.ports.control.wish() === "abort") break;
+    if (isAborted(run)) break;
     refusal = (await evict(run, turn, pod)) ?? refusal;
   }
   return err(refusal ?? messages.notGone(left));

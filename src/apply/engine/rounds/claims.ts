@@ -5,9 +5,9 @@ import type { HostRecord } from "../terms/host-record.js";
 import { holderIn } from "../terms/host-reply.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import { messages } from "../wording/messages.js";
-import { note, type RunContext, speakTo, standingOf } from "./context.js";
+import { endRun, note, type RunContext, speakTo, standingOf } from "./context.js";
 import { learnDeadMen } from "./dead-men.js";
-import { failuresOf, goRound, type HostFailure } from "./round.js";
+import { askEach, failuresOf, firstFailure, goRound, type HostFailure, hostsWith } from "./round.js";
 
 /**
  * Lays the host program on these hosts and claims them one after the other in sorted order, so that of two runs that meet one wins. Where one
@@ -56,18 +56,13 @@ export async function takeOver(run: RunContext): Promise<RunOutcome | null> {
 }
 
 async function answering(run: RunContext, hosts: readonly HostId[]): Promise<readonly HostId[]> {
-  const replies = await Promise.all(
-    hosts.map(async (host) => [host, await speakTo(run, host).client.observe()] as const),
-  );
+  const replies = await askEach(run, hosts, ({ client }) => client.observe());
   for (const [host, reply] of replies) if (reply.kind === "done") learnDeadMen(run, host, reply.value);
-  return replies.filter(([, { kind }]) => kind === "done").map(([host]) => host);
+  return hostsWith(replies, ["done"]);
 }
 
 async function installOn(run: RunContext, hosts: readonly HostId[]): Promise<RunOutcome | null> {
-  const replies = await Promise.all(
-    hosts.map(async (host) => [host, await speakTo(run, host).client.install()] as const),
-  );
-  const [failure] = failuresOf(new Map(replies));
+  const [failure] = failuresOf(await askEach(run, hosts, ({ client }) => client.install()));
   return failure === undefined ? null : refusedBy(failure, messages.notInstalled);
 }
 
@@ -81,9 +76,18 @@ export async function giveBack(run: RunContext, among: readonly HostId[] = run.p
     act: (to) => unclaim(to, runId),
   });
   const kept = failuresOf(replies).map(({ host }) => host);
-  if (kept.length > 0) {
-    await note(run, "still-claimed", messages.stillClaimed(kept));
-  }
+  if (kept.length > 0) await note(run, "still-claimed", messages.stillClaimed(kept));
+}
+
+/** Ends a run that has not changed anything. */
+export function refuseRun(run: RunContext, why: string, hint: string): Promise<RunOutcome> {
+  return giveBackAndEnd(run, { kind: "refused", why, hint });
+}
+
+/** Gives all hosts back, and writes the last entry. */
+export async function giveBackAndEnd(run: RunContext, outcome: RunOutcome): Promise<RunOutcome> {
+  await giveBack(run);
+  return endRun(run, outcome);
 }
 
 /**
@@ -123,6 +127,5 @@ export async function releaseRecord(
 export async function flushAll(run: RunContext): Promise<string | null> {
   const { runId, hosts } = run.program;
   const replies = await goRound(run, { verb: "flush", record: runId, hosts, act: flush });
-  const [failure] = failuresOf(replies);
-  return failure === undefined ? null : messages.notFlushed(failure.host, failure.reply);
+  return firstFailure(replies, messages.notFlushed);
 }

@@ -75,10 +75,7 @@ export function note(run: RunContext, what: string, detail: string, data?: NoteD
 }
 
 /** What the journal has of a controller that begins to work. */
-export function whoWorks({ by = "", controller }: RunPorts): {
-  readonly by: string;
-  readonly controller: string;
-} {
+export function whoWorks({ by = "", controller }: RunPorts): Required<Pick<RunPorts, "by" | "controller">> {
   return { by, controller };
 }
 
@@ -92,6 +89,11 @@ export function standingOf(run: RunContext): Standing {
 /** @throws RunLeft where the operator wants to leave at once. */
 export function leaveIfWished(run: RunContext): void {
   if (run.ports.control.wish() === "leave") throw new RunLeft();
+}
+
+/** Whether the operator wants everything rolled back. */
+export function isAborted(run: RunContext): boolean {
+  return run.ports.control.wish() === "abort";
 }
 
 /** Writes the last entry, and gives the outcome back. */

@@ -1,12 +1,41 @@
 import type { HostId } from "#model/index.js";
-import { recordOf } from "../host-client/verbs.js";
+import { type Deadline, extend, recordOf } from "../host-client/verbs.js";
 import type { HostStatus } from "../terms/host-record.js";
 import { messages } from "../wording/messages.js";
 import { deadlineKey, leaveIfWished, OVER, type RunContext, standingOf } from "./context.js";
+import { goRound, type RoundOrder, type RoundReplies } from "./round.js";
 
 /** A dead-man needs that long to take its change back. */
 const GRACE_MS = 2000;
 const LOOK_MS = 1000;
+
+/** A round that sets the rollback timers of a record. Each deadline is noted as soon as its host answers. */
+export function setTimers(run: RunContext, order: RoundOrder<Deadline>): Promise<RoundReplies<Deadline>> {
+  return goRound(run, {
+    ...order,
+    act: async (to, host) => {
+      const reply = await order.act(to, host);
+      if (reply.kind === "done") run.deadlines.set(deadlineKey(order.record, host), reply.value);
+      return reply;
+    },
+  });
+}
+
+/** Restarts the rollback timers of a record with so many seconds. */
+export function extendTimers(
+  run: RunContext,
+  record: string,
+  hosts: readonly HostId[],
+  seconds: number,
+): Promise<RoundReplies<Deadline>> {
+  return setTimers(run, {
+    verb: "extend",
+    record,
+    hosts,
+    act: (to, host) =>
+      extend(to, record, seconds, run.deadlines.get(deadlineKey(record, host))?.bootId ?? ""),
+  });
+}
 
 /**
  * Waits until the dead-men of these hosts have fired, where they were armed at all. One whose time nobody knows, as after a resume, may have

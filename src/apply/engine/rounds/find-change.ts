@@ -1,6 +1,8 @@
 import { look } from "../host-client/verbs.js";
+import { hostsThat } from "../journal/where-it-stood.js";
 import { messages } from "../wording/messages.js";
-import { type RunContext, speakTo, standingOf } from "./context.js";
+import { type RunContext, standingOf } from "./context.js";
+import { askEach } from "./round.js";
 import { stopIfTakenOver } from "./stopped.js";
 
 /**
@@ -11,12 +13,9 @@ import { stopIfTakenOver } from "./stopped.js";
  * @throws TakenOver where a host hears another controller of the run instead.
  */
 export async function findChange(run: RunContext, record: string): Promise<string | null> {
-  const hosts = standingOf(run).records.find(({ id }) => id === record)?.hosts ?? new Map();
-  const switched = [...hosts].flatMap(([host, words]) => (words.get("switch") === "done" ? [host] : []));
-  const replies = await Promise.all(
-    switched.map(async (host) => ({ host, reply: await look(speakTo(run, host), record) })),
-  );
-  for (const { host, reply } of replies) {
+  const records = standingOf(run).records.filter(({ id }) => id === record);
+  const switched = hostsThat(records, (words) => words.get("switch") === "done");
+  for (const [host, reply] of await askEach(run, switched, (to) => look(to, record))) {
     stopIfTakenOver(reply);
     if (reply.kind === "refused" && reply.reason?.code !== "busy")
       return messages.notLeftAlone(host, reply.why);

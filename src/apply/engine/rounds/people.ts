@@ -1,9 +1,9 @@
-import { extend } from "../host-client/verbs.js";
 import { messages } from "../wording/messages.js";
-import { deadlineKey, leaveIfWished, type RunContext, secondsToFirst } from "./context.js";
+import { leaveIfWished, type RunContext, secondsToFirst } from "./context.js";
+import { extendTimers } from "./dead-men.js";
 import { findChange } from "./find-change.js";
-import { type Halt, halt } from "./halt.js";
-import { failuresOf, goRound } from "./round.js";
+import { ABORTED, type Halt, halt } from "./halt.js";
+import { firstFailure } from "./round.js";
 import { extendServices } from "./services.js";
 import type { Trial } from "./trial.js";
 
@@ -35,7 +35,7 @@ export async function waitForPerson(
   const asked = question.ask(untilMs - clock.monotonicMs()).then((yes) => answers.push(yes));
   for (let lookedMs = clock.monotonicMs(); answers.length === 0; ) {
     leaveIfWished(run);
-    if (control.wish() === "abort") return { why: messages.aborted(), scope: "all" };
+    if (control.wish() === "abort") return ABORTED;
     const secondsLeft = Math.round((untilMs - clock.monotonicMs()) / 1000);
     if (secondsLeft <= 0) return halt(messages.nobodyAnswered(deadlineSeconds * PATIENCE));
     emit({ kind: "waiting", for: question.for, secondsLeft });
@@ -49,7 +49,7 @@ export async function waitForPerson(
     await Promise.race([asked, clock.sleep(LOOK_MS)]);
   }
   // An abort takes the question away, and its answer may be here before the wish is looked at.
-  if (control.wish() === "abort") return { why: messages.aborted(), scope: "all" };
+  if (control.wish() === "abort") return ABORTED;
   return answers[0] === true ? "yes" : "no";
 }
 
@@ -60,19 +60,8 @@ export async function extendInTime(run: RunContext, trial: Trial): Promise<Halt 
   const hosts = steps.map(({ host }) => host);
   const left = secondsToFirst(run, record, hosts);
   if (left !== null && left > deadlineSeconds / 2) return null;
-  const replies = await goRound(run, {
-    verb: "extend",
-    record,
-    hosts,
-    act: async (to, host) => {
-      const key = deadlineKey(record, host);
-      const reply = await extend(to, record, deadlineSeconds, run.deadlines.get(key)?.bootId ?? "");
-      if (reply.kind === "done") run.deadlines.set(key, reply.value);
-      return reply;
-    },
-  });
-  const [failure] = failuresOf(replies);
-  if (failure !== undefined) return halt(messages.notExtended(failure.host, failure.reply));
+  const failed = firstFailure(await extendTimers(run, record, hosts, deadlineSeconds), messages.notExtended);
+  if (failed !== null) return halt(failed);
   const started = await extendServices(run);
   return started.length === 0 ? null : halt(messages.servicesStarted(started));
 }

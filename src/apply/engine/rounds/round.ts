@@ -4,7 +4,15 @@ import type { HostVerb } from "../journal/entry.js";
 import type { RecordState } from "../terms/host-record.js";
 import type { FailedReply, HostReply } from "../terms/host-reply.js";
 import { placeOf } from "../terms/record-id.js";
-import { append, deadlineKey, leaveIfWished, OVER, type RunContext, speakTo } from "./context.js";
+import {
+  append,
+  deadlineKey,
+  leaveIfWished,
+  OVER,
+  type RunContext,
+  secondsToFirst,
+  speakTo,
+} from "./context.js";
 import { stopIfTakenOver } from "./stopped.js";
 
 /** One verb for some hosts at the same time. */
@@ -32,18 +40,29 @@ export async function goRound<T>(run: RunContext, order: RoundOrder<T>): Promise
   if (hosts.length === 0) return new Map();
   leaveIfWished(run);
   await append(run, { kind: "intent", verb, record, hosts });
-  const replies = await Promise.all(
-    hosts.map(async (host) => [host, await order.act(speakTo(run, host), host)] as const),
-  );
+  const replies = await askEach(run, hosts, order.act);
   for (const [host, reply] of replies) tellHost(run, order, { host, reply });
   await append(run, {
     kind: "result",
     verb,
     record,
-    hosts: replies.map(([host, reply]) => ({ host, result: reply.kind, note: noteOf(reply) })),
+    hosts: [...replies].map(([host, reply]) => ({ host, result: reply.kind, note: noteOf(reply) })),
   });
   for (const [, reply] of replies) stopIfTakenOver(reply);
-  return new Map(replies);
+  return replies;
+}
+
+/** The same request to all these hosts at once, without an entry in the journal. */
+export async function askEach<T>(
+  run: RunContext,
+  hosts: readonly HostId[],
+  act: RoundOrder<T>["act"],
+): Promise<RoundReplies<T>> {
+  const ask = async (host: HostId): Promise<[HostId, HostReply<T>]> => [
+    host,
+    await act(speakTo(run, host), host),
+  ];
+  return new Map(await Promise.all(hosts.map(ask)));
 }
 
 /** A host that did not do what it was told. */
@@ -55,6 +74,23 @@ export interface HostFailure {
 /** Hosts of a round that did not do it, each with why. */
 export function failuresOf<T>(replies: RoundReplies<T>): readonly HostFailure[] {
   return [...replies].flatMap(([host, reply]) => (reply.kind === "done" ? [] : [{ host, reply }]));
+}
+
+/** The message for the first host that did not do it; null if all did. */
+export function firstFailure(
+  replies: RoundReplies<unknown>,
+  say: (host: HostId, reply: FailedReply) => string,
+): string | null {
+  const [failure] = failuresOf(replies);
+  return failure === undefined ? null : say(failure.host, failure.reply);
+}
+
+/** The hosts whose reply is of one of these kinds. */
+export function hostsWith(
+  replies: RoundReplies<unknown>,
+  kinds: readonly HostReply<unknown>["kind"][],
+): readonly HostId[] {
+  return [...replies].filter(([, { kind }]) => kinds.includes(kind)).map(([host]) => host);
 }
 
 function noteOf(reply: HostReply<unknown>): string {
@@ -78,17 +114,15 @@ function tellHost<T>(
   { host, reply }: { readonly host: HostId; readonly reply: HostReply<T> },
 ): void {
   const isSilent = reply.kind === "unknown" || reply.kind === "unreachable";
-  if (!isSilent && (verb === "confirm" || verb === "revert") && reply.kind === "done") {
+  if ((verb === "confirm" || verb === "revert") && reply.kind === "done") {
     run.deadlines.set(deadlineKey(record, host), OVER);
   }
   // Services are a record beside the host's own: their way back is not its way back, and their time is another one.
   const isOfServices = placeOf(run.program.runId, record)?.phase === null;
   if (isOfServices && !isSilent) return;
-  const deadline = run.deadlines.get(deadlineKey(record, host));
-  const secondsLeft =
-    deadline === undefined || deadline === OVER
-      ? null
-      : Math.max(0, Math.round((deadline.earliestMs - run.ports.clock.monotonicMs()) / 1000));
+  const isOver = run.deadlines.get(deadlineKey(record, host)) === OVER;
+  const left = isOver ? null : secondsToFirst(run, record, [host]);
+  const secondsLeft = left === null ? null : Math.round(left);
   const state = isSilent ? "unreachable" : reply.kind === "done" ? STATE_AFTER.get(verb) : undefined;
   if (state !== undefined) run.ports.emit({ kind: "host", host, state, secondsLeft });
 }

@@ -1,12 +1,13 @@
 import type { HostId } from "#model/index.js";
-import { arm, extend, revert, switchOver } from "../host-client/verbs.js";
-import { holders } from "../journal/where-it-stood.js";
+import { arm, revert, switchOver } from "../host-client/verbs.js";
+import { holders, hostsThat, recordsOf } from "../journal/where-it-stood.js";
 import { servicesRecord } from "../terms/record-id.js";
 import type { HostServices, HostStep, RunPhase } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
 import { releaseRecord } from "./claims.js";
-import { deadlineKey, note, type RunContext, standingOf } from "./context.js";
-import { failuresOf, goRound } from "./round.js";
+import { note, type RunContext, standingOf } from "./context.js";
+import { extendTimers, setTimers } from "./dead-men.js";
+import { failuresOf, firstFailure, goRound, hostsWith } from "./round.js";
 
 /** Services outlive the dead-men of the phase beside them: the network is as it was before they are started by themselves. */
 const LIVES = 2;
@@ -47,8 +48,9 @@ export function stoppedIn(run: RunContext, phase: RunPhase): readonly HostId[] {
 /** Whether all of them stand still by records of this run, and for another while. */
 async function isHeld(run: RunContext, wanted: readonly HostServices[]): Promise<boolean> {
   const held = new Set(servicesHeld(run).flatMap(({ hosts }) => hosts));
-  const switched = switchedHosts(run);
-  if (!wanted.every(({ host }) => held.has(host) && switched.has(host))) return false;
+  const records = recordsOf(standingOf(run), null);
+  const switched = hostsThat(records, (words) => words.get("switch") === "done" && !words.has("revert"));
+  if (!wanted.every(({ host }) => held.has(host) && switched.includes(host))) return false;
   return (await extendServices(run)).length === 0;
 }
 
@@ -56,66 +58,40 @@ async function isHeld(run: RunContext, wanted: readonly HostServices[]): Promise
 export async function extendServices(run: RunContext): Promise<readonly HostId[]> {
   const left: HostId[] = [];
   for (const { record, hosts } of servicesHeld(run)) {
-    const replies = await goRound(run, {
-      verb: "extend",
-      record,
-      hosts,
-      act: async (to, host) => {
-        const bootId = run.deadlines.get(deadlineKey(record, host))?.bootId ?? "";
-        const reply = await extend(to, record, secondsOf(run), bootId);
-        if (reply.kind === "done") run.deadlines.set(deadlineKey(record, host), reply.value);
-        return reply;
-      },
-    });
+    const replies = await extendTimers(run, record, hosts, secondsOf(run));
     left.push(...failuresOf(replies).map(({ host }) => host));
   }
   return left;
 }
 
-function switchedHosts(run: RunContext): ReadonlySet<HostId> {
-  const records = standingOf(run).records.filter(({ phase }) => phase === null);
-  return new Set(
-    records.flatMap(({ hosts }) =>
-      [...hosts]
-        .filter(([, words]) => words.get("switch") === "done" && words.get("revert") === undefined)
-        .map(([host]) => host),
-    ),
-  );
-}
-
 async function stopServices(run: RunContext, wanted: readonly HostServices[]): Promise<string | null> {
-  const attempt = standingOf(run).records.filter(({ phase }) => phase === null).length;
+  const attempt = recordsOf(standingOf(run), null).length;
   const record = servicesRecord(run.program.runId, attempt);
-  const steps = new Map(wanted.map((services) => [services.host, stepOf(services)]));
+  const units = new Map(wanted.map((services) => [services.host, services.units]));
   const hosts = wanted.map(({ host }) => host);
-  const armed = await goRound(run, {
+  const armed = await setTimers(run, {
     verb: "arm",
     record,
     hosts,
-    act: async (to, host) => {
-      const step = steps.get(host) ?? { forward: [], revert: [], persist: [] };
-      const reply = await arm(to, { record, seconds: secondsOf(run), step, keep: [] });
-      if (reply.kind === "done") run.deadlines.set(deadlineKey(record, host), reply.value);
-      return reply;
-    },
+    act: (to, host) =>
+      arm(to, { record, seconds: secondsOf(run), step: stepOf(units.get(host) ?? []), keep: [] }),
   });
-  const [unarmed] = failuresOf(armed);
-  if (unarmed !== undefined) return messages.notArmed(unarmed.host, unarmed.reply);
+  const unarmed = firstFailure(armed, messages.notArmed);
+  if (unarmed !== null) return unarmed;
   const switched = await goRound(run, {
     verb: "switch",
     record,
     hosts,
     act: (to) => switchOver(to, record, SERVICES_MS),
   });
-  const [running] = failuresOf(switched);
-  return running === undefined ? null : messages.notStopped(running.host, running.reply);
+  return firstFailure(switched, messages.notStopped);
 }
 
 function secondsOf(run: RunContext): number {
   return run.program.policy.deadlineSeconds * LIVES + SERVICES_SECONDS;
 }
 
-function stepOf({ units }: HostServices): Pick<HostStep, "forward" | "revert" | "persist"> {
+function stepOf(units: readonly string[]): Pick<HostStep, "forward" | "revert" | "persist"> {
   return {
     forward: units.map((unit) => ["service-stop", unit] as const),
     revert: units.toReversed().map((unit) => ["service-start", unit] as const),
@@ -138,11 +114,7 @@ export async function startServices(run: RunContext): Promise<string | null> {
       act: (to) => revert(to, record, false, SERVICES_MS),
     });
     left.push(...failuresOf(replies).map(({ host }) => host));
-    await releaseRecord(
-      run,
-      record,
-      hosts.filter((host) => replies.get(host)?.kind === "done"),
-    );
+    await releaseRecord(run, record, hostsWith(replies, ["done"]));
   }
   if (left.length === 0) return null;
   await note(run, "services-left", messages.servicesLeft(left));
@@ -153,8 +125,7 @@ export async function startServices(run: RunContext): Promise<string | null> {
 export function servicesHeld(
   run: RunContext,
 ): readonly { readonly record: string; readonly hosts: readonly HostId[] }[] {
-  return standingOf(run)
-    .records.filter(({ phase }) => phase === null)
+  return recordsOf(standingOf(run), null)
     .map((record) => ({ record: record.id, hosts: holders(record) }))
     .filter(({ hosts }) => hosts.length > 0);
 }

@@ -23,7 +23,7 @@ export async function leavePhase(run: RunContext, number: number, trouble: Troub
   const needed = isConfirmed ? await clearForWayBack(run, phase) : null;
   if (needed !== null) return needed;
   await takeBackPhase(run, number, trouble);
-  await undoHandwork(run, number, trouble);
+  await undoHandwork(run, phase, trouble);
   const what = `cluster-on-way-back-${number}`;
   if (phase.turns === undefined || standingOf(run).notes.has(what)) return null;
   const troubled = new Set([...trouble.failed.keys(), ...trouble.silent]);
@@ -50,8 +50,11 @@ function onWayBack({ turns, ...phase }: RunPhase): RunPhase {
 }
 
 /** Has a person take back what was done by hand in a phase. Where nobody says that it is, the device is left in trouble's list with what to do. */
-async function undoHandwork(run: RunContext, number: number, trouble: Trouble): Promise<void> {
-  const handwork = run.program.phases.find((phase) => phase.number === number)?.handwork;
+async function undoHandwork(
+  run: RunContext,
+  { number, handwork }: RunPhase,
+  trouble: Trouble,
+): Promise<void> {
   if (handwork === undefined || !isHandworkDone(run.ports.journal.entries(), number)) return;
   const isUndone = await askForIt(run, { phase: number, way: "back", steps: handwork.undo, differs: [] });
   if (isUndone) return;

@@ -1,6 +1,7 @@
 import { expectedBefore } from "../gates/gate.js";
 import { awaitHealth } from "../gates/health.js";
 import { agreeOnce } from "../gates/measure.js";
+import { hostsThat } from "../journal/where-it-stood.js";
 import { note, type RunContext, standingOf } from "../rounds/context.js";
 import { messages } from "../wording/messages.js";
 import type { Trouble } from "./take-back.js";
@@ -37,10 +38,6 @@ export async function paceBack(run: RunContext, number: number, pace: Pace, trou
 
 /** A rollback that was interrupted may have reached an earlier phase: then the state between these two is past. */
 function hasGoneFurther(run: RunContext, number: number): boolean {
-  return standingOf(run).records.some(
-    ({ phase, hosts }) =>
-      phase !== null &&
-      phase < number &&
-      [...hosts.values()].some((words) => words.get("confirm") === "done" && words.has("revert")),
-  );
+  const earlier = standingOf(run).records.filter(({ phase }) => phase !== null && phase < number);
+  return hostsThat(earlier, (words) => words.get("confirm") === "done" && words.has("revert")).length > 0;
 }

@@ -1,9 +1,15 @@
 import type { HostId } from "#model/index.js";
 import { revert } from "../host-client/verbs.js";
-import { confirmedHosts, holders, type RecordStanding } from "../journal/where-it-stood.js";
+import {
+  confirmedHosts,
+  holders,
+  hostsThat,
+  type RecordStanding,
+  recordsOf,
+} from "../journal/where-it-stood.js";
 import { note, type RunContext, standingOf } from "../rounds/context.js";
 import { waitForDeadMen } from "../rounds/dead-men.js";
-import { failuresOf, goRound } from "../rounds/round.js";
+import { failuresOf, goRound, hostsWith } from "../rounds/round.js";
 import { holdServices, startServices, stoppedIn } from "../rounds/services.js";
 import { patienceMsOf } from "../terms/restart-time.js";
 import { messages } from "../wording/messages.js";
@@ -32,7 +38,7 @@ export async function takeBackPhase(run: RunContext, number: number, trouble: Tr
     const running = await holdServices(run, stoppedIn(run, phase));
     if (running !== null) await note(run, "services-run", running);
   }
-  const records = standingOf(run).records.filter((record) => record.phase === number);
+  const records = recordsOf(standingOf(run), number);
   for (const record of records.toReversed()) await takeBackRecord(run, record, trouble);
   await forgetPhase(run, number, trouble);
   if (run.program.strategy === "rolling-stop") await startServices(run);
@@ -44,9 +50,8 @@ export async function takeBackPhase(run: RunContext, number: number, trouble: Tr
  * back stands still for nobody's caches.
  */
 async function forgetPhase(run: RunContext, number: number, trouble: Trouble): Promise<void> {
-  const records = standingOf(run).records.filter((record) => record.phase === number);
-  const hasSwitched = records.some(({ hosts }) => [...hosts.values()].some((words) => words.has("switch")));
-  if (!hasSwitched) return;
+  const records = recordsOf(standingOf(run), number);
+  if (hostsThat(records, (words) => words.has("switch")).length === 0) return;
   const replies = await goRound(run, {
     verb: "flush",
     record: run.program.runId,
@@ -62,7 +67,7 @@ async function forgetPhase(run: RunContext, number: number, trouble: Trouble): P
 async function takeBackRecord(run: RunContext, record: RecordStanding, trouble: Trouble): Promise<void> {
   const silent = await askBack(run, record, holders(record), trouble);
   if (silent.length === 0) return;
-  const armed = silent.filter((host) => record.hosts.get(host)?.get("confirm") !== "done");
+  const armed = silent.filter((host) => !wasConfirmed(record, host));
   if (armed.length > 0) await waitForDeadMen(run, record.id, armed);
   const lost = await askBack(run, record, silent, trouble);
   for (const host of lost) trouble.silent.add(host);
@@ -83,15 +88,12 @@ async function askBack(
     hosts,
     act: (to, host) => revert(to, record.id, wasConfirmed(record, host), patienceMs),
   });
-  const failures = failuresOf(replies);
-  for (const { host, reply } of failures) {
+  for (const { host, reply } of failuresOf(replies)) {
     if (reply.kind === "failed" || reply.kind === "refused") {
       trouble.failed.set(host, messages.notTakenBack(host, reply));
     }
   }
-  return failures
-    .filter(({ reply }) => reply.kind === "unknown" || reply.kind === "unreachable")
-    .map(({ host }) => host);
+  return hostsWith(replies, ["unknown", "unreachable"]);
 }
 
 /** Only a record that lives by nobody's mercy must still be there: any other one may have been too late to be made. */

@@ -3,10 +3,16 @@ import { uncordon } from "../cluster/around-phase.js";
 import { expectedBefore } from "../gates/gate.js";
 import { awaitHealth } from "../gates/health.js";
 import { agreeOnce, type GateAnswer, patienceOf } from "../gates/measure.js";
-import { confirmedHosts, type Standing, TAKE_ALL_BACK } from "../journal/where-it-stood.js";
-import { giveBack, releaseRecord } from "../rounds/claims.js";
-import { append, endRun, note, type RunContext, standingOf } from "../rounds/context.js";
-import type { Halt } from "../rounds/halt.js";
+import {
+  confirmedHosts,
+  type HostWords,
+  hostsThat,
+  type Standing,
+  TAKE_ALL_BACK,
+} from "../journal/where-it-stood.js";
+import { giveBack, refuseRun, releaseRecord } from "../rounds/claims.js";
+import { append, endRun, isAborted, note, type RunContext, standingOf } from "../rounds/context.js";
+import { ABORTED, type Halt } from "../rounds/halt.js";
 import { servicesHeld, startServices } from "../rounds/services.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import { messages } from "../wording/messages.js";
@@ -27,7 +33,8 @@ export async function wayBack(run: RunContext, reason: Halt): Promise<RunOutcome
   const standing = standingOf(run);
   const numbers = phasesToTakeBack(standing);
   const hadServices = standing.records.some(({ phase }) => phase === null);
-  if (numbers.length === 0 && !hadServices && standing.phases.size === 0) return nothingChanged(run, halted);
+  if (numbers.length === 0 && !hadServices && standing.phases.size === 0)
+    return refuseRun(run, halted.why, messages.nothingChangedHint());
   for (const number of numbers) await decideTakeBack(run, number, halted.why);
   const back = { why: halted.why, numbers, trouble: noTrouble() };
   const blocked = await leavePhases(run, back);
@@ -60,17 +67,6 @@ async function uncordonNext(run: RunContext): Promise<void> {
 async function stopOnTheWay(run: RunContext, back: Back, blocked: string): Promise<RunOutcome> {
   await startServices(run);
   return endRun(run, byTrouble(back) ?? incomplete(messages.backIncomplete(back.why, blocked), []));
-}
-
-const ABORTED: Halt = { why: messages.aborted(), scope: "all" };
-
-function isAborted({ ports }: RunContext): boolean {
-  return ports.control.wish() === "abort";
-}
-
-async function nothingChanged(run: RunContext, { why }: Halt): Promise<RunOutcome> {
-  await giveBack(run);
-  return endRun(run, { kind: "refused", why, hint: messages.nothingChangedHint() });
 }
 
 /** From the last to the first. A phase stays only if it is whole, the policy keeps it, and so does nothing before it go. */
@@ -163,15 +159,9 @@ function incomplete(why: string, hosts: readonly HostId[]): RunOutcome {
 
 /** What was taken back has no use any more, and the hosts are free. */
 async function putAway(run: RunContext): Promise<void> {
-  for (const { id, hosts } of standingOf(run).records) {
-    const reverted = [...hosts].filter(
-      ([, words]) => words.get("revert") === "done" && words.get("release") !== "done",
-    );
-    await releaseRecord(
-      run,
-      id,
-      reverted.map(([host]) => host),
-    );
-  }
+  const isDue = (words: HostWords): boolean =>
+    words.get("revert") === "done" && words.get("release") !== "done";
+  for (const record of standingOf(run).records)
+    await releaseRecord(run, record.id, hostsThat([record], isDue));
   await giveBack(run);
 }
