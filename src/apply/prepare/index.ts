@@ -58,7 +58,7 @@ export type {
 } from "./request.js";
 export { findRunAtWork } from "./run-at-work.js";
 export { hostsOfRun } from "./run-hosts.js";
-export { controllerOf, lockFleet } from "./run-locks.js";
+export { controllerOf, withFleetLock } from "./run-locks.js";
 export { type RecordedRun, readRun, selectRun } from "./select-run.js";
 export { HEALTH_NOTE, readHealthNote, renderStartNote, START_NOTE } from "./start-note.js";
 export { stateFoldersOf, withStateFolders } from "./state-folders.js";

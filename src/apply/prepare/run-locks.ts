@@ -1,19 +1,22 @@
 import type { RunStatus } from "#apply/engine/index.js";
-import { err, type Failure, ok, type Result } from "#model/index.js";
+import { err, type Failure, type Result } from "#model/index.js";
 import { say } from "./messages.js";
-import { type HeldLock, lockHolder, takeLock } from "./store/file-lock.js";
+import { lockHolder, takeLock } from "./store/file-lock.js";
 import { lockFolderOf, type RunFolder } from "./store/run-folder.js";
 
-/** Takes the lock of a fleet for a run: one controller at a time, on this state folder. */
-export function lockFleet(stateFolder: string, fleet: string, run: string): Result<HeldLock, Failure> {
-  const answer = takeLock(lockFolderOf(stateFolder, fleet), run);
-  switch (answer.kind) {
-    case "held":
-      return ok(answer.lock);
-    case "taken":
-      return err(say.locked(fleet, answer));
-    case "unreadable":
-      return err(say.lockUnreadable(answer.file));
+/** Works on a run under the lock of its fleet: one controller at a time, on this state folder. */
+export async function withFleetLock<T>(
+  stateFolder: string,
+  { fleet, runId }: Pick<RunFolder, "fleet" | "runId">,
+  work: () => Promise<Result<T, Failure>>,
+): Promise<Result<T, Failure>> {
+  const answer = takeLock(lockFolderOf(stateFolder, fleet), runId);
+  if (answer.kind === "taken") return err(say.locked(fleet, answer));
+  if (answer.kind === "unreadable") return err(say.lockUnreadable(answer.file));
+  try {
+    return await work();
+  } finally {
+    answer.lock.release();
   }
 }
 

@@ -7,7 +7,7 @@ import { say } from "./messages.js";
 import { JOURNAL } from "./open-journal.js";
 import type { RunSelection } from "./request.js";
 import { readStartNote } from "./start-note.js";
-import { isCode } from "./store/durable-files.js";
+import { unlessMissing } from "./store/durable-files.js";
 import { readFileJournal } from "./store/file-journal.js";
 import { listRuns, type RunFolder } from "./store/run-folder.js";
 
@@ -67,7 +67,7 @@ export interface RecordedRun {
 /** Reads the journal of a run and proves its chain. */
 export function readRun(folder: RunFolder): Result<RecordedRun, Failure> {
   const path = join(folder.path, JOURNAL);
-  const read = readQuietly(path);
+  const read = unlessMissing(() => readFileJournal(path));
   if (read === null) return err(say.noJournal(path));
   if (!read.ok) return err(say.badJournal(path, read.error));
   const { entries } = read.value;
@@ -75,13 +75,4 @@ export function readRun(folder: RunFolder): Result<RecordedRun, Failure> {
   const summary = statusOf(entries);
   if (first?.kind !== "begin" || summary === null) return err(say.noJournal(path));
   return ok({ folder, entries, program: first.program, summary });
-}
-
-function readQuietly(path: string): ReturnType<typeof readFileJournal> | null {
-  try {
-    return readFileJournal(path);
-  } catch (error) {
-    if (isCode(error, "ENOENT")) return null;
-    throw error;
-  }
 }

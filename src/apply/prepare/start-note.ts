@@ -42,14 +42,7 @@ export function renderStartNote(note: StartNote): string {
 
 /** The note of a run, or null where it is gone or damaged: then its reach has to be given anew. */
 export function readStartNote(folder: RunFolder): StartNote | null {
-  const text = readRunFile(folder, START_NOTE);
-  if (text === null) return null;
-  try {
-    const parsed = startSchema.safeParse(JSON.parse(text));
-    return parsed.success ? parsed.data : null;
-  } catch {
-    return null;
-  }
+  return parseStored(startSchema, readRunFile(folder, START_NOTE));
 }
 
 /** The name of what was noted of the clusters before anything changed. */
@@ -57,12 +50,13 @@ export const HEALTH_NOTE = "health.json";
 
 /** Read as it was written; null where it is gone or damaged: then nothing is known of how the clusters were. */
 export function readHealthNote(folder: RunFolder): HealthBaseline | null {
-  const text = readRunFile(folder, HEALTH_NOTE);
+  const note = parseStored(healthSchema, readRunFile(folder, HEALTH_NOTE));
+  return note && { ...note, members: note.members.map(hostId), others: (note.others ?? []).map(hostId) };
+}
+
+function parseStored<T>(schema: z.ZodType<T>, text: string | null): T | null {
   try {
-    const parsed = healthSchema.safeParse(text === null ? null : JSON.parse(text));
-    if (!parsed.success) return null;
-    const { members, others = [] } = parsed.data;
-    return { ...parsed.data, members: members.map(hostId), others: others.map(hostId) };
+    return text === null ? null : schema.parse(JSON.parse(text));
   } catch {
     return null;
   }

@@ -21,7 +21,6 @@ import {
   HEALTH_NOTE,
   judgeLiveFilters,
   keepText,
-  lockFleet,
   lookBefore,
   type NamedReach,
   type OpenedHosts,
@@ -34,6 +33,7 @@ import {
   START_NOTE,
   say,
   watchHealth,
+  withFleetLock,
   withNotes,
   withStateFolders,
 } from "#apply/prepare/index.js";
@@ -53,13 +53,7 @@ export function apply(request: ApplyRequest): Promise<Result<RunReport, Failure>
     const prepared = await prepareRun(request);
     if (!prepared.ok) return prepared;
     const { program } = prepared.value;
-    const lock = lockFleet(request.stateFolder, program.fleet, program.runId);
-    if (!lock.ok) return lock;
-    try {
-      return await applyLocked(request, prepared.value);
-    } finally {
-      lock.value.release();
-    }
+    return withFleetLock(request.stateFolder, program, () => applyLocked(request, prepared.value));
   });
 }
 

@@ -14,7 +14,6 @@ import {
   cutTornTail,
   hostsOfRun,
   JOURNAL,
-  lockFleet,
   openFileJournals,
   openHosts,
   type RunFolder,
@@ -22,6 +21,7 @@ import {
   readRun,
   say,
   selectRun,
+  withFleetLock,
 } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
@@ -44,13 +44,9 @@ export function continueRun(
   return attemptRun(async () => {
     const folder = selectRun(request);
     if (!folder.ok) return folder;
-    const lock = lockFleet(request.stateFolder, folder.value.fleet, folder.value.runId);
-    if (!lock.ok) return lock;
-    try {
-      return await continueLocked(request, folder.value, continuation);
-    } finally {
-      lock.value.release();
-    }
+    return withFleetLock(request.stateFolder, folder.value, () =>
+      continueLocked(request, folder.value, continuation),
+    );
   });
 }
 

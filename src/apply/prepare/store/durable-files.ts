@@ -33,11 +33,16 @@ export function makeFolder(path: string): void {
 
 /** Puts a folder's entries on disk; fsync(2): syncing a file does not. */
 export function syncFolder(path: string): void {
-  const folder = openSync(path, "r");
+  withFile(path, "r", fsyncSync);
+}
+
+/** Opens a file for the time of `use`; one that is created is private. */
+export function withFile<T>(path: string, flags: string, use: (file: number) => T): T {
+  const file = openSync(path, flags, FILE_MODE);
   try {
-    fsyncSync(folder);
+    return use(file);
   } finally {
-    closeSync(folder);
+    closeSync(file);
   }
 }
 
@@ -80,6 +85,16 @@ function writeBeside(path: string, text: string): string {
     closeSync(file);
   }
   return fresh;
+}
+
+/** The result of `use`; null if its file or folder does not exist. */
+export function unlessMissing<T>(use: () => T): T | null {
+  try {
+    return use();
+  } catch (error) {
+    if (isCode(error, "ENOENT")) return null;
+    throw error;
+  }
 }
 
 /** Whether an error is one of the system with this code, such as `ENOENT`. */

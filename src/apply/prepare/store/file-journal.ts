@@ -10,7 +10,7 @@ import {
   verifyJournal,
 } from "#apply/engine/index.js";
 import { err, ok, type Result } from "#model/index.js";
-import { syncFolder } from "./durable-files.js";
+import { syncFolder, withFile } from "./durable-files.js";
 import { JournalError } from "./journal-error.js";
 
 /** What a journal needs besides its file. */
@@ -85,20 +85,16 @@ export function readFileJournal(
 export function cutTornTail(path: string): number {
   const read = readFileJournal(path);
   if (read.ok || read.error.kind !== "torn") return 0;
-  const file = openSync(path, "r+");
-  try {
+  return withFile(path, "r+", (file) => {
     const cut = fstatSync(file).size - read.error.wholeBytes;
     ftruncateSync(file, read.error.wholeBytes);
     fsyncSync(file);
     return cut;
-  } finally {
-    closeSync(file);
-  }
+  });
 }
 
 function appendDurably(path: string, line: Buffer, expectedBytes: number): void {
-  const file = openSync(path, "a");
-  try {
+  withFile(path, "a", (file) => {
     const found = fstatSync(file).size;
     if (found !== expectedBytes) throw new JournalError("changed", path, { expectedBytes, found });
     try {
@@ -108,9 +104,7 @@ function appendDurably(path: string, line: Buffer, expectedBytes: number): void 
       cutQuietly(file, expectedBytes);
       throw error;
     }
-  } finally {
-    closeSync(file);
-  }
+  });
 }
 
 /** Half a line would have to be repaired by hand. Where it cannot be cut either, the chain shows it. */

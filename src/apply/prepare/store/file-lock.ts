@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
-import { createFile, isCode, makeFolder, replaceFile } from "./durable-files.js";
+import { createFile, makeFolder, replaceFile, unlessMissing } from "./durable-files.js";
 import { isRunning, ownIdentity, type ProcessIdentity } from "./process-identity.js";
 
 /** Who holds a lock, and for which run. */
@@ -101,23 +101,14 @@ function numbersOf(folder: string): readonly number[] {
 }
 
 function highestOf(folder: string): number {
-  try {
-    return Math.max(0, ...numbersOf(folder));
-  } catch (error) {
-    if (isCode(error, "ENOENT")) return 0;
-    throw error;
-  }
+  return unlessMissing(() => Math.max(0, ...numbersOf(folder))) ?? 0;
 }
 
 /** null: the lock is free. */
 function readHolder(folder: string, number: number): LockHolder | "gone" | "unreadable" | null {
-  try {
-    const text = readFileSync(fileOf(folder, number), "utf8");
-    return text === FREE ? null : parseHolder(text);
-  } catch (error) {
-    if (isCode(error, "ENOENT")) return "gone";
-    throw error;
-  }
+  const text = unlessMissing(() => readFileSync(fileOf(folder, number), "utf8"));
+  if (text === null) return "gone";
+  return text === FREE ? null : parseHolder(text);
 }
 
 function parseHolder(text: string): LockHolder | "unreadable" {
@@ -138,9 +129,5 @@ function isHolder(value: unknown): value is LockHolder {
 }
 
 function removeQuietly(path: string): void {
-  try {
-    unlinkSync(path);
-  } catch (error) {
-    if (!isCode(error, "ENOENT")) throw error;
-  }
+  unlessMissing(() => unlinkSync(path));
 }

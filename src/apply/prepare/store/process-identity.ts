@@ -18,7 +18,7 @@ export function ownIdentity(): ProcessIdentity {
   return {
     machine: hostname(),
     bootId: readQuietly("/proc/sys/kernel/random/boot_id").trim(),
-    pidNamespace: readLinkQuietly("/proc/self/ns/pid"),
+    pidNamespace: readQuietly("/proc/self/ns/pid", readlinkSync),
     pid: process.pid,
     startTime: startTimeOf(process.pid) ?? "",
   };
@@ -51,17 +51,9 @@ function startTimeOf(pid: number): string | null {
   return fields[0] === "Z" || fields[0] === "X" ? null : (fields[19] ?? null);
 }
 
-function readQuietly(path: string): string {
+function readQuietly(path: string, read: (path: string, encoding: "utf8") => string = readFileSync): string {
   try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
-}
-
-function readLinkQuietly(path: string): string {
-  try {
-    return readlinkSync(path);
+    return read(path, "utf8");
   } catch {
     return "";
   }

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { createFile, isCode, makeFolder } from "./durable-files.js";
+import { createFile, isCode, makeFolder, unlessMissing } from "./durable-files.js";
 
 /** What a run keeps: `<state>/<fleet>/runs/<runId>/`. */
 export interface RunFolder {
@@ -65,12 +65,7 @@ function namesIn(folder: string): readonly string[] {
 
 /** One of the run's own files, or null where it is not there. */
 export function readRunFile(folder: RunFolder, name: string): string | null {
-  try {
-    return readFileSync(join(folder.path, name), "utf8");
-  } catch (error) {
-    if (isCode(error, "ENOENT")) return null;
-    throw error;
-  }
+  return unlessMissing(() => readFileSync(join(folder.path, name), "utf8"));
 }
 
 /** Keeps the new text of a configuration file until the run has ended, by its SHA-256 in hex: the journal has none. */
