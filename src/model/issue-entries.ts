@@ -1,7 +1,9 @@
 import type { Issue, Severity, Source } from "./issue.js";
 
 /** The words of an issue. It names a severity only if that depends on its values. */
-type Text = Pick<Issue, "message" | "hint" | "concerns" | "lease"> & { readonly severity?: Severity };
+type Text = Pick<Issue, "message" | "hint" | "concerns" | "lease" | "about"> & {
+  readonly severity?: Severity;
+};
 
 /** Makes the entries of a message catalogue for issues of one severity. */
 export interface IssueEntries {

@@ -28,6 +28,8 @@ export interface Issue {
    */
   readonly concerns?: "packet-filter" | "route" | "rule" | "sizes" | "lease" | "forwarding";
   readonly lease?: Lease;
+  /** The values that code decides by, such as an option, a flag, a path or the kind of a refusal. Not in JSON output. */
+  readonly about?: readonly string[];
 }
 
 /** Writes `file:line:column`. */

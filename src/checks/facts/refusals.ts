@@ -13,7 +13,7 @@ import { isGatewayOnlink } from "./next-hop.js";
 
 /** A kernel operation that a cold boot did not get through. */
 export interface BootRefusal {
-  /** `invalid-gateway` or `route-exists` where the kernel's words say so, else what stands behind `boot/` in the code. */
+  /** The kind of the kernel's refusal, or else what follows `boot/` in the code. */
   readonly kind: string;
   readonly issue: Issue;
   /** null where the issue fits no step of a known configuration. */
@@ -33,20 +33,13 @@ function findRefusals(input: CheckInput): readonly BootRefusal[] {
   const byPlace = new Map<string, ReturnType<typeof findSteps>>();
   const refused = new Map<string, BootRefusal>();
   for (const issue of input.issues.filter((one) => one.code.startsWith(PREFIX))) {
-    const kind = kindOf(issue);
+    const kind = issue.about?.[0] ?? issue.code.slice(PREFIX.length);
     const places = cached(byPlace, placeKey(issue), () => findSteps(input, issue));
     const key = `${issue.code} ${issue.message} ${placeKey(issue)}`;
     if (places.length === 0) refused.set(key, { kind, issue, at: null });
     for (const at of places) refused.set(`${key} ${at.host.id}`, { kind, issue, at });
   }
   return [...refused.values()];
-}
-
-/** The kernel's words are the same on every platform and stand in the issue's message. */
-function kindOf({ code, message }: Issue): string {
-  if (message.includes("Nexthop has invalid gateway")) return "invalid-gateway";
-  if (code === "boot/refused-route" && message.includes("File exists")) return "route-exists";
-  return code.slice(PREFIX.length);
 }
 
 /** The route that a refused step wanted, or null for other operations. */
@@ -76,7 +69,7 @@ export function isGatewayNotOnlink(refusal: BootRefusal): boolean {
   if (refusal.kind !== "invalid-gateway" && refusal.kind !== "gateway-unreachable") return false;
   const route = refusedRoute(refusal);
   if (refusal.at === null) return true;
-  if (route === null || route.gateway === null || route.isOnlink) return false;
+  if (route === null || route.gateway === null || route.isOnlink || route.scope === "host") return false;
   return !isGatewayOnlink(refusal.at.host, route.link, route.gateway);
 }
 

@@ -40,7 +40,7 @@ function checkMember(
     if (isOwn || host.unmodelled.length > 0) return [];
     const wanted = formatIPv4(k3s.nodeIp);
     const found = notOwn(member, wanted, candidates);
-    return [atLinkLeftDown(input, found, `address ${wanted}`)];
+    return [atLinkLeftDown(input, found, wanted)];
   }
   // The address of a link that is named for flannel is the node's; what is wrong with it `flannel-link-ambiguous` says.
   const own = withoutSpecial(candidates, isSpecial);

@@ -52,10 +52,10 @@ function readHeld(input: CheckInput, server: Pick<Held, "host" | "k3s">, flag: S
   return [{ ...server, value: value ?? flag.byDefault(k3s), isSet: value !== null }];
 }
 
-function hidesFlags({ code, severity, source, message }: Issue, k3s: K3sConfiguration): boolean {
+function hidesFlags({ code, severity, source, about = [] }: Issue, k3s: K3sConfiguration): boolean {
   if (severity === "warning" || code === "k3s/unmodelled-flag") return false;
   const isOfFile = severity === "error" && source?.file === k3s.source.file;
-  return isOfFile || code.startsWith("k3s/") || message.includes("services.k3s");
+  return isOfFile || code.startsWith("k3s/") || about.some((option) => option.includes("services.k3s"));
 }
 
 /** The fleet file speaks for a server whose files are silent: its command line may have the flag. */

@@ -17,6 +17,6 @@ export const unreadableInput = defineRule({
 });
 
 /** Debian's own file sources this folder, which is mostly empty, and git keeps no empty folder. */
-function isOfStockLine({ code, message }: Issue): boolean {
-  return code === "ifupdown/source-not-found" && /interfaces\.d(?:\/\*(?:\.cfg)?)?`/.test(message);
+function isOfStockLine({ code, about }: Issue): boolean {
+  return code === "ifupdown/source-not-found" && /interfaces\.d(?:\/\*(?:\.cfg)?)?$/.test(about?.[0] ?? "");
 }

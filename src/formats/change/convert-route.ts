@@ -1,4 +1,4 @@
-import { parseIpCommand } from "#formats/commands/index.js";
+import { parseIpCommand, whyOfCommand } from "#formats/commands/index.js";
 import { type Issue, MAIN_TABLE, type Source } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import type { Wish } from "./change.js";
@@ -7,7 +7,7 @@ import { say } from "./messages.js";
 /** Reads the words behind `ip route add`; a list for a wish or for what is wrong. */
 export function convertNewRoute(text: string, source: Source): Wish | Issue {
   const parsed = parseIpCommand(["ip", "route", "add", ...words(text)]);
-  if (!parsed.ok) return say.wrongRoute(source, text, parsed.error);
+  if (!parsed.ok) return say.wrongRoute(source, text, whyOfCommand(parsed.error));
   const [operation] = parsed.value;
   if (operation?.kind !== "route-add") return say.wrongRoute(source, text, "it is no route");
   const { route } = operation;
@@ -35,7 +35,7 @@ function whyNotPlain(route: {
 /** Reads what `ip route del` matches. */
 export function convertOldRoute(text: string, source: Source): Wish | Issue {
   const parsed = parseIpCommand(["ip", "route", "del", ...words(text).filter((word) => word !== "onlink")]);
-  if (!parsed.ok) return say.wrongRoute(source, text, parsed.error);
+  if (!parsed.ok) return say.wrongRoute(source, text, whyOfCommand(parsed.error));
   const [operation] = parsed.value;
   if (operation?.kind !== "route-delete") return say.wrongRoute(source, text, "it is no route");
   return { kind: "route-remove", route: operation.route, source };

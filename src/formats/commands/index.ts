@@ -5,6 +5,8 @@
  * Not for: splitting a line of shell into words, and what a command prints (`iproute2`).
  * Law: a word that is not understood is reported, never passed over.
  */
+
+export { type CommandError, whyOfCommand } from "./ip/network.js";
 export { parseIpCommand } from "./ip-command.js";
 export { type K3sFlagWord, type K3sValue, readK3sCommand } from "./k3s-command.js";
 export { findConfigFile, readK3sFlags, readK3sValues } from "./k3s-flags.js";

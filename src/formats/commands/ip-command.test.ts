@@ -3,11 +3,12 @@ import { describe, expect, it } from "vitest";
 import type { Operation } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { runs } from "../../../test/property-runs.js";
+import { whyOfCommand } from "./ip/network.js";
 import { parseIpCommand } from "./ip-command.js";
 
 function read(line: string): readonly Operation[] {
   const result = parseIpCommand(line.split(" "));
-  if (!result.ok) throw new Error(result.error);
+  if (!result.ok) throw new Error(whyOfCommand(result.error));
   return result.value;
 }
 
@@ -93,7 +94,10 @@ describe("parseIpCommand: routes", () => {
   it.each([
     [
       "ip route add 10.0.0.5/16 via 10.0.0.1",
-      "`10.0.0.5/16` has bits set below its length, which the kernel refuses (`Invalid prefix for given prefix length`)",
+      {
+        kind: "host-bits",
+        why: "`10.0.0.5/16` has bits set below its length, which the kernel refuses (`Invalid prefix for given prefix length`)",
+      },
     ],
     ["ip route add 10.0.0.0/16 via fe80::1", "`fe80::1` is IPv6, which is not modelled"],
     ["ip -6 route add default via fe80::1", "IPv6 is not modelled"],

@@ -3,6 +3,7 @@ import { parseAddressCommand } from "./ip/address.js";
 import { abbreviated } from "./ip/keywords.js";
 import { parseLinkCommand } from "./ip/link.js";
 import { parseNeighbourCommand } from "./ip/neighbour.js";
+import type { CommandError } from "./ip/network.js";
 import { parseRouteCommand } from "./ip/route.js";
 import { parseRuleCommand } from "./ip/rule.js";
 
@@ -47,7 +48,7 @@ const OUTPUT_OPTIONS: ReadonlySet<string> = new Set([
 export function parseIpCommand(
   words: readonly string[],
   freePriority: number | null = null,
-): Result<readonly Operation[], string> {
+): Result<readonly Operation[], CommandError> {
   const afterName = /(?:^|\/)ip$/.test(words[0] ?? "") ? words.slice(1) : words;
   const objectAt = afterName.findIndex((word) => !OUTPUT_OPTIONS.has(word));
   const object = afterName[objectAt] ?? "";

@@ -18,6 +18,7 @@ export const say = {
     issue("k3s/unmodelled-flag", setting, {
       message: `Expected a pod network that flannel sets up by itself, found \`--${setting.key}\`, which is not modelled.`,
       hint: "Verdicts on the pod network of this host stay unknown; check them on the live cluster.",
+      about: [setting.key],
     }),
   unknownBackend: (setting: K3sValue): Issue =>
     issue("k3s/unknown-backend", setting, {
@@ -31,6 +32,6 @@ export const say = {
     }),
 } as const;
 
-function issue(code: string, { source }: K3sValue, text: Pick<Issue, "message" | "hint">): Issue {
+function issue(code: string, { source }: K3sValue, text: Pick<Issue, "message" | "hint" | "about">): Issue {
   return { code, severity: "unmodelled", source, ...text };
 }

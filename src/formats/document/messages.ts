@@ -25,7 +25,7 @@ function syntaxMessages(error: IssueEntries) {
       hint: "Correct the YAML at this place: nothing was read from the file.",
     })),
     duplicateKey: error("duplicate-key", (text: string) => ({
-      message: `${text.replace(/: the later one is taken$/, "")}.`,
+      message: `${text}.`,
       hint: "Join the two entries or rename one.",
     })),
     secondDocument: error("second-document", () => ({
@@ -57,9 +57,9 @@ function valueMessages(error: IssueEntries) {
       message: `Expected the key \`${key}\` in ${where}, found none.`,
       hint: `Add \`${key}:\` with its value.`,
     })),
-    wrongValue: error("wrong-value", (expected: string, value: unknown) => ({
+    wrongValue: error("wrong-value", (expected: string, value: unknown, takesText: boolean = false) => ({
       message: `Expected ${expected}, found ${showValue(value)}.`,
-      hint: hintFor(expected, value),
+      hint: hintFor(value, takesText),
     })),
     wrongChoice: error("wrong-value", (choices: readonly string[], value: unknown) => ({
       message: `Expected ${choices.length === 1 ? "" : "one of "}${choiceList(choices)}, found ${showValue(value)}.`,
@@ -102,9 +102,8 @@ export function showValue(value: unknown): string {
   return `\`${truncate(text, 60)}\``;
 }
 
-function hintFor(expected: string, value: unknown): string {
-  if (typeof value === "number" && /text|name|address|path/.test(expected))
-    return "Put quotes around it to make it text.";
+function hintFor(value: unknown, takesText: boolean): string {
+  if (typeof value === "number" && takesText) return "Put quotes around it to make it text.";
   if (value === null) return "Give it a value or remove the key.";
   return "Correct the value.";
 }

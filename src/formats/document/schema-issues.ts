@@ -77,7 +77,7 @@ function wrongType({ say, tree, value: whole }: Place, path: readonly PathStep[]
     typeof value === "string" && typeof plainScalar(value) === expected.replace("int", "number");
   return isMeant
     ? say.inQuotes(source, kindOf(expected), value)
-    : say.wrongValue(source, kindOf(expected), value);
+    : say.wrongValue(source, kindOf(expected), value, expected === "string");
 }
 
 /** Of a union's members, the one that fits the kind of value that was found; its complaints are the helpful ones. */
@@ -88,7 +88,10 @@ function unionIssues(place: Place, members: readonly (readonly SchemaIssue[])[])
   const best = fitting[0];
   if (best !== undefined) return best.flatMap((issue) => toIssues(place, issue));
   const value = valueAt(place.value, place.base);
-  return [place.say.wrongValue(sourceAt(place.tree, place.base), place.unionAt(place.base), value)];
+  const takesText = members.flat().some((one) => one.code === "invalid_type" && one.expected === "string");
+  return [
+    place.say.wrongValue(sourceAt(place.tree, place.base), place.unionAt(place.base), value, takesText),
+  ];
 }
 
 function isMissing(place: Place, path: readonly PathStep[]): boolean {

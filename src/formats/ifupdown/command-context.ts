@@ -1,3 +1,4 @@
+import type { CommandError } from "#formats/commands/index.js";
 import {
   type BootResult,
   bootHost,
@@ -15,7 +16,7 @@ import { formatPrefix } from "#model/ip/index.js";
 import type { Draft } from "./draft.js";
 
 /** What a command does to the kernel, or why that is not known, as half a sentence. */
-export type Reading = Result<readonly Operation[], string>;
+export type Reading = Result<readonly Operation[], CommandError>;
 
 /** Each look boots the steps again; their product with the steps is bounded. */
 const MAX_WORK = 100_000;

@@ -83,7 +83,8 @@ function reportInterface(boot: Boot, iface: Interface): void {
   if (!boot.done.has(iface.name.text)) {
     const hasFacts =
       iface.options.some(isReadOption) || iface.stanzas.some((stanza) => stanza.method !== "manual");
-    if (hasFacts && iface.link !== "lo") issues.push(say.notAtBoot(iface.name, describe(iface)));
+    if (hasFacts && iface.link !== "lo")
+      issues.push(say.notAtBoot(iface.name, describe(iface), listAddresses(iface)));
     return;
   }
   for (const option of iface.options) reportOption(boot, iface, option);
@@ -125,6 +126,10 @@ function describe(iface: Interface): string {
     .map((option: InterfaceOption) => `\`${option.name.text} ${option.value.text.slice(0, 80)}\``);
   const method = iface.stanzas[0]?.method ?? null;
   return [...(method === null ? [] : [`method \`${method}\``]), ...words].join(", ");
+}
+
+function listAddresses({ options }: Interface): readonly string[] {
+  return options.flatMap(({ name, value }) => (name.text === "address" ? value.text.split("/", 1) : []));
 }
 
 /** A VRF's ports keep their addresses; those of bridges and bonds do not answer. */

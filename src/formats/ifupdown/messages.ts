@@ -1,4 +1,4 @@
-import { isFilterCommand } from "#formats/commands/index.js";
+import { type CommandError, isFilterCommand, whyOfCommand } from "#formats/commands/index.js";
 import { printable, startOf } from "#formats/reading/index.js";
 import { issuesOf } from "#model/index.js";
 import { truncate } from "#model/text/index.js";
@@ -39,6 +39,7 @@ export const say = {
     source: pattern.source,
     message: `Expected files of the tree that match \`${shorten(pattern.text)}\`, found none.`,
     hint: "Add them to the tree if the host has any; what they say is not known.",
+    about: [pattern.text],
   })),
   sourcedTwice: warning.located("sourced-twice", (pattern: Word, file: string) => ({
     source: pattern.source,
@@ -51,7 +52,8 @@ export const say = {
     hint: "Add the stanza, or remove the name.",
   })),
   /** `facts` are what the stanza says, for the reader of the report. */
-  notAtBoot: warning.located("not-at-boot", (name: Word, facts: string) => ({
+  notAtBoot: warning.located("not-at-boot", (name: Word, facts: string, addresses: readonly string[]) => ({
+    about: [name.text, ...addresses],
     source: name.source,
     message: `Expected \`auto\` or \`allow-hotplug\` for \`${shorten(name.text)}\`, found neither: a boot does not bring it up. It says ${facts}.`,
     hint: `Add \`auto ${shorten(name.text)}\` if it is meant to come up.`,
@@ -80,14 +82,14 @@ export const say = {
     message: `Expected an earlier stanza \`${other}\` for \`${shorten(name.text)}\` to inherit from, found none.`,
     hint: "Move that stanza up, or correct the name.",
   })),
-  command: unmodelled.located("command", (option: InterfaceOption, why: string) => {
+  command: unmodelled.located("command", (option: InterfaceOption, error: CommandError) => {
     const text = truncate(option.value.text, 300);
     const found = {
       source: option.value.source,
-      message: `Expected a command that is modelled, found \`${shorten(text)}\`: ${why}.`,
+      message: `Expected a command that is modelled, found \`${shorten(text)}\`: ${whyOfCommand(error)}.`,
       hint: "What it does to the network is not known; check it by hand.",
     };
-    if (why.includes("has bits set below"))
+    if (typeof error !== "string")
       return { ...found, severity: "error", hint: "Write the address of the network." };
     const isOfFilter = isFilterCommand(option.value.text) || /^[^;&|]*bridge-nf-call[^;&|]*$/.test(text);
     return isOfFilter ? { ...found, concerns: "packet-filter" } : found;

@@ -48,7 +48,10 @@ function routeOperation(action: "add" | "del", values: ReadonlyMap<string, strin
   if (mask !== undefined && (length === null || address === null))
     return err(`netmask \`${mask}\` is not modelled`);
   if (address !== null && length !== null && prefix(address, length).address !== address)
-    return err(`\`${to}\` has bits set below its netmask, which \`route\` refuses`);
+    return err({
+      kind: "host-bits",
+      why: `\`${to}\` has bits set below its netmask, which \`route\` refuses`,
+    });
   const destination = length === null ? to.replace(/^0\.0\.0\.0$/, "default") : `${to}/${length}`;
   const words = ["ip", "route", action, destination];
   for (const [name, keyword] of [

@@ -17,8 +17,8 @@ export const say = {
     message,
     hint: "Split the file; nothing of it was read.",
   })),
-  duplicateKey: warning("duplicate-key", (message: string) => ({
-    message,
+  duplicateKey: warning("duplicate-key", (problem: string) => ({
+    message: `${problem}: the later one is taken`,
     hint: "Remove one of the two.",
   })),
   noMapping: error("no-mapping", (found: string) => ({

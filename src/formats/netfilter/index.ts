@@ -16,6 +16,7 @@ export { readNftRules, readNftTables } from "./read-nft-script.js";
 export type { RuleFile } from "./read-restore.js";
 export type { RuleScript } from "./read-script.js";
 export { isRuleScript, readRuleScript } from "./read-script.js";
+export { UNREAD_LABEL } from "./released-labels.js";
 export { parseAddresses } from "./values.js";
 export type { ChainWriter, RuleDraft } from "./write-rules.js";
 export {

@@ -1,5 +1,6 @@
 import { sayOfRules } from "./file-messages.js";
 import type { RuleScript } from "./read-script.js";
+import { UNREAD_LABEL } from "./released-labels.js";
 import { findRefusedForm } from "./saved-form.js";
 import { type NftStatement, splitNft } from "./split-nft.js";
 import { translateNftRule } from "./translate-nft-rule.js";
@@ -9,7 +10,7 @@ import { type ChainWriter, openChain, type RuleDraft, unreadTarget } from "./wri
 /** Reads rules of nft(8) that a platform puts into one of its own chains. */
 export function readNftRules(chain: ChainWriter, { text, sourceOf }: RuleScript): void {
   const statements = splitNft(text);
-  if (statements === null) chain.add(sourceOf(0), unreadTarget("braces that do not pair"));
+  if (statements === null) chain.add(sourceOf(0), unreadTarget(UNREAD_LABEL.unpairedBraces));
   for (const rule of statements ?? []) chain.add(sourceOf(rule.line), ...translateNftRule(rule.text));
 }
 

@@ -2,6 +2,7 @@ import type { RuleCommand, Source } from "#model/index.js";
 import { sayOfRules } from "./file-messages.js";
 import { parseIpsetCommand, parseIptablesCommand } from "./iptables-command.js";
 import { type RuleFile, readRestore } from "./read-restore.js";
+import { UNREAD_LABEL } from "./released-labels.js";
 import { type ScriptCommand, splitScript } from "./split-script.js";
 import { type RuleDraft, unreadTest } from "./write-rules.js";
 
@@ -95,7 +96,7 @@ function qualify(
   if (!isCertain && rules.some(({ verb }) => !["append", "insert", "new-chain"].includes(verb))) return null;
   return rules.map((rule) => ({
     ...rule,
-    ...(isCertain ? {} : { text: `${rule.text} ${unreadTest("a condition or loop of the shell")}` }),
+    ...(isCertain ? {} : { text: `${rule.text} ${unreadTest(UNREAD_LABEL.shellCondition)}` }),
     ...(after === "||" || !isCertain ? { isTolerated: true } : {}),
     ...(toolOf(withoutKeywords(words)).includes("-legacy") ? { isLegacy: true } : {}),
   }));

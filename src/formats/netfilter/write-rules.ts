@@ -1,4 +1,5 @@
 import type { Issue, RuleCommand, RuleVerb, Source } from "#model/index.js";
+import { UNREAD_LABEL } from "./released-labels.js";
 
 /** The rules of a configuration while they are written down; owned by one call of a reader. */
 export interface RuleDraft {
@@ -55,7 +56,8 @@ export function combine(...parts: readonly (string | readonly string[])[]): read
   return parts.reduce<readonly string[]>(
     (heads, part) => {
       const given = typeof part === "string" ? [part] : part;
-      const tails = heads.length * given.length > MAX_COMBINATIONS ? [unreadTest("a long list")] : given;
+      const tails =
+        heads.length * given.length > MAX_COMBINATIONS ? [unreadTest(UNREAD_LABEL.longList)] : given;
       return heads.flatMap((head) => tails.map((tail) => `${head} ${tail}`.trim()));
     },
     [""],

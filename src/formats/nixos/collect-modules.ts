@@ -89,7 +89,7 @@ function readModule(entry: Entry, collection: Collection): NixModule | null {
   if (isSilent(called)) return null;
   if (called.kind === "attributes") return splitModule(called, source, collection);
   if (called.kind !== "unknown") issues.push(say.notAModule(source, describe(called)));
-  else if (!isReported(called.reason, collection))
+  else if (called.isReported !== true)
     issues.push(
       say.missingImport(
         source,
@@ -97,13 +97,6 @@ function readModule(entry: Entry, collection: Collection): NixModule | null {
       ),
     );
   return null;
-}
-
-/** A file that does not parse has its own issue already. */
-function isReported(reason: string, { open }: Collection): boolean {
-  return open.session.issues.some(
-    ({ source }) => source !== null && reason === `\`${source.file}\` was not read`,
-  );
 }
 
 function loadModule(path: string, { open, tree, seen }: Collection): Value | null {

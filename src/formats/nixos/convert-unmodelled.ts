@@ -1,4 +1,4 @@
-import { isFilterCommand, parseIpCommand } from "#formats/commands/index.js";
+import { isFilterCommand, parseIpCommand, whyOfCommand } from "#formats/commands/index.js";
 import { isRuleScript } from "#formats/netfilter/index.js";
 import { addStep, type BootPlan, scriptUnit } from "./boot-plan.js";
 import { convertKeepalived } from "./convert-keepalived.js";
@@ -55,7 +55,11 @@ function addCommand(plan: BootPlan, fact: Fact, line: string): void {
   const isPlain = /^(?:\/\S*\/)?ip\s[\w\s./:-]+$/.test(command) && /^(?:true|:)$/.test(after?.trim() ?? ":");
   const parsed = isPlain ? parseIpCommand(command.split(/\s+/)) : null;
   if (parsed?.ok !== true) {
-    reportCommand(fact, line, parsed === null ? "only plain `ip` commands are read" : parsed.error);
+    reportCommand(
+      fact,
+      line,
+      parsed === null ? "only plain `ip` commands are read" : whyOfCommand(parsed.error),
+    );
     return;
   }
   const unit = scriptUnit("network-local-commands.service");

@@ -177,8 +177,8 @@ export function report(fact: Fact, issue: Issue): void {
 }
 
 /** What two issues that are the same have in common. The check of types and a converter have other words for one mistake. */
-export function keyOf({ code, source, message }: Issue): string {
-  const what = code === "nixos/wrong-type" ? / for `[^`]*`/.exec(message)?.[0] : message;
+export function keyOf({ code, source, message, about }: Issue): string {
+  const what = code === "nixos/wrong-type" ? about?.[0] : message;
   return `${code} ${source === null ? "" : formatSource(source)} ${what}`;
 }
 

@@ -57,16 +57,19 @@ export const say = {
   })),
   /** A fact that depends on something unknown. */
   unknown: unmodelled("unknown-value", (option: string, reason: string) => ({
+    about: [option],
     message: `Expected a value for \`${option}\` that the files give, found one that they do not: ${reason}.`,
     hint: "Write the value into the module, or evaluate the whole configuration with `nix`.",
   })),
   /** A value of another type than the option has. */
   wrongType: error("wrong-type", (option: string, expected: string, found: string) => ({
+    about: [option],
     message: `Expected ${expected} for \`${option}\`, found \`${truncate(found)}\`.`,
     hint: "NixOS would refuse this configuration; correct the value.",
   })),
   /** Two definitions of one option that cannot both hold. */
   conflict: error("conflicting-definitions", (option: string, found: readonly string[]) => ({
+    about: [option],
     message: `Expected one value for \`${option}\`, found ${quotedWith(
       found.map((text) => truncate(text)),
       " and ",
@@ -75,6 +78,7 @@ export const say = {
   })),
   /** An option that is read and has no words in the model. */
   unmodelled: unmodelled("unmodelled-option", (option: string, detail: string) => ({
+    about: [option],
     message: `Expected options whose effect on packets is modelled, found \`${option}\`: ${detail}.`,
     hint: "Verdicts that depend on it stay unknown; check them on the live host.",
   })),
@@ -85,16 +89,19 @@ export const say = {
   }),
   /** An option name that NixOS does not have. */
   misspelt: error("no-such-option", (option: string, nearest: string | undefined) => ({
+    about: [option],
     message: `Expected an option that NixOS has, found \`${option}\`.`,
     hint: `${nearest === undefined ? "Correct the name." : `Did you mean \`${nearest}\`?`} NixOS would refuse it. If a module of yours declares it, name that module in the fleet file too.`,
   })),
   /** An option that NixOS had. */
   removed: error("no-such-option", (option: string, instead: string) => ({
+    about: [option],
     message: `Expected an option that NixOS has, found \`${option}\`, which was removed.`,
     hint: `NixOS would refuse it. ${instead}`,
   })),
   /** A name that is not among the known ones, of which NixOS may have more. */
   unknownOption: unmodelled("unknown-option", (option: string, nearest: string | undefined) => ({
+    about: [option],
     message: `Expected an option that Pointsman knows, found \`${option}\`.`,
     hint: `${nearest === undefined ? "Check the name" : `Did you mean \`${nearest}\`? Check it`} with \`nixos-rebuild dry-build\`. If NixOS has it, verdicts that depend on it stay unknown.`,
     ...(/^networking\.(?:firewall|nftables)\./.test(option) ? { concerns: "packet-filter" } : {}),
@@ -107,6 +114,7 @@ export const say = {
   })),
   /** A unit of systemd-networkd of which the files do not say which link it is for. */
   unnamedLink: unmodelled("link-not-named", (option: string) => ({
+    about: [option],
     message: `Expected a link named in \`${option}\`, found none in the files read: the unit is left out.`,
     hint: "Name the link in `matchConfig`, or a new link in `netdevConfig`.",
   })),
@@ -142,6 +150,7 @@ export const say = {
   },
   /** A file or a service that configures the network past the options for it. */
   otherWay: unmodelled("other-way", (option: string, what: string) => ({
+    about: [option],
     message: `Expected the network in the options of \`networking\` and \`systemd.network\`, found \`${option}\`, which ${what}.`,
     hint: "Say it in those options or in `networking.localCommands`, or check the verdicts on the live host.",
   })),

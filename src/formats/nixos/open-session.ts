@@ -55,7 +55,7 @@ function loadFile(path: string, tree: ConfigurationTree, { session, prelude }: O
   const parsed = parseNix(text, file);
   if (!parsed.ok) {
     session.issues.push(parsed.error);
-    return unknown(`\`${file}\` was not read`);
+    return { ...unknown(`\`${file}\` was not read`), isReported: true };
   }
   const { expression, positions } = parsed.value;
   return evaluate(expression, {

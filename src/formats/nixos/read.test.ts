@@ -369,6 +369,7 @@ describe("readNixos with modules and imports", () => {
     ).issues;
     expect(issue).toEqual({
       code: "nixos/unknown-value",
+      about: ["networking.defaultGateway"],
       severity: "unmodelled",
       message:
         "Expected a value for `networking.defaultGateway` that the files give, found one that they do not: `10.0....` goes on with what is not known, `config.my` is not defined in the files read.",

@@ -55,6 +55,8 @@ export interface UnknownValue {
   readonly source: Source | null;
   /** No definition of the option holds: for the option itself that is the same as not being there. */
   readonly isUndefined?: true;
+  /** It comes from a file that does not parse, which has its own issue. */
+  readonly isReported?: true;
   /** Of what comes from outside: the name of the argument or input, and the attributes that were selected of it. */
   readonly origin?: readonly string[];
   /** Of the store path of a file or folder of the tree: that path. */
@@ -119,11 +121,12 @@ export function unknown(reason: string, source: Source | null = null): UnknownVa
 
 /** An attribute of an unknown value: unknown for the same reason, and of the same origin. */
 export function unknownBelow(
-  { reason, source, origin }: UnknownValue,
+  { reason, source, origin, isReported }: UnknownValue,
   names: readonly string[],
 ): UnknownValue {
   return {
     ...unknown(reason, source),
+    ...(isReported && { isReported }),
     ...(origin === undefined ? {} : { origin: [...origin, ...names].slice(-LONGEST_ORIGIN) }),
   };
 }

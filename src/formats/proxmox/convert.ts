@@ -3,6 +3,7 @@ import {
   ESTABLISHED,
   INVALID,
   openChain,
+  UNREAD_LABEL,
   unreadTarget,
   unreadTest,
 } from "#formats/netfilter/index.js";
@@ -31,7 +32,7 @@ export function convertNode(scope: Scope, node: FirewallDocument, source: Source
     lines.some(({ text }) => /^forward /i.test(text)) ||
     cluster.options.get("policy_forward")?.text === "drop";
   if (nftables?.text === "1" && filtersForward)
-    forward.add(nftables.source, unreadTarget("FORWARD rules with nftables: 1"));
+    forward.add(nftables.source, unreadTarget(UNREAD_LABEL.nftForward));
   for (const { direction, hook, link } of WAYS) {
     const name = `PVEFW-HOST-${direction.toUpperCase()}`;
     const way = { ...scope, direction, chain: openChain(draft, "filter", name, source) };
@@ -76,7 +77,7 @@ function allowManagement(way: Way, source: Source): void {
     way.direction === "in"
       ? combine(addressTests(way, "-s", "+management"), "-p tcp --dport 22,3128,5900:5999,8006,60000:60050")
       : combine(addressTests(way, "-d", "local_network"), "-p tcp --dport 22,3128,5900:5999,8006");
-  const corosync = `-p udp --dport 5404:5412 ${unreadTest("the members of corosync.conf")}`;
+  const corosync = `-p udp --dport 5404:5412 ${unreadTest(UNREAD_LABEL.corosync)}`;
   way.chain.add(source, ...combine([...tests, corosync], "-j RETURN"));
 }
 
@@ -93,10 +94,7 @@ function filterSources(way: Way, { sections, options }: FirewallDocument, source
   const cards = [...sections.keys()].flatMap((title) => /^ipset ipfilter-(net\d+)$/.exec(title)?.[1] ?? []);
   const asksSource = sections.get("rules")?.some(({ text }) => /^out .*-source /i.test(text)) === true;
   if (cards.length > 0 || asksSource)
-    way.chain.add(
-      source,
-      `-m addrtype ! --src-type LOCAL ${unreadTarget("the source of what a guest forwards")}`,
-    );
+    way.chain.add(source, `-m addrtype ! --src-type LOCAL ${unreadTarget(UNREAD_LABEL.guestSource)}`);
   for (const card of cards) {
     const name = `PVEFW-ipfilter-${card}`;
     const allowed = combine(addressTests(way, "-s", `+guest/ipfilter-${card}`), "-j RETURN");

@@ -1,4 +1,11 @@
-import { combine, openChain, parseAddresses, ruleWord, unreadTarget } from "#formats/netfilter/index.js";
+import {
+  combine,
+  openChain,
+  parseAddresses,
+  ruleWord,
+  UNREAD_LABEL,
+  unreadTarget,
+} from "#formats/netfilter/index.js";
 import { groupBy } from "#model/index.js";
 import { enabledIn, type Item, textOf } from "./document.js";
 import { type AddressLists, testsOf } from "./firewall-tests.js";
@@ -48,7 +55,7 @@ function markUnknownPackets({ document, draft, interfaces, masters }: Router): v
     );
     const isTemplate = textOf(item, "template") === "yes" || item.values.has("default-name");
     if (isTemplate || `${near}${far}`.includes(":") || textOf(item, "action") === "none") continue;
-    add(item, "a policy of IPsec", `-s ${far} -d ${near}`, far === "0.0.0.0/0" ? `-s ${near}` : `-d ${far}`);
+    add(item, UNREAD_LABEL.ipsec, `-s ${far} -d ${near}`, far === "0.0.0.0/0" ? `-s ${near}` : `-d ${far}`);
   }
   for (const one of interfaces.values()) {
     const { item, link, name } = one;

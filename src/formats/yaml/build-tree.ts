@@ -79,7 +79,7 @@ function buildMap(building: Building, node: YAMLMap, source: Source): YamlMap {
     const keyTree = buildNode(building, pair.key, source);
     const key = keyTree.kind === "scalar" ? keyTree.text : `(${keyTree.kind})`;
     if (entries.has(key)) {
-      const message = `Expected each key once, found \`${key}\` again: the later one is taken`;
+      const message = `Expected each key once, found \`${key}\` again`;
       building.problems.push({ kind: "duplicate", message, source: keyTree.source });
       entries.delete(key);
     }

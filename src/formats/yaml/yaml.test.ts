@@ -51,9 +51,7 @@ describe("parseYaml", () => {
 
   it("keeps the later of two equal keys and reports it", () => {
     expect(plain(parseYaml("a: 1\na: 2\n", "f.yaml").tree)).toEqual({ a: "2" });
-    expect(problemsOf("a: 1\na: 2\n")).toEqual([
-      "2:1 duplicate: Expected each key once, found `a` again: the later one is taken",
-    ]);
+    expect(problemsOf("a: 1\na: 2\n")).toEqual(["2:1 duplicate: Expected each key once, found `a` again"]);
   });
 
   it("reports an alias without an anchor, and one inside its own anchor", () => {

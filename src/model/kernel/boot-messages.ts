@@ -11,11 +11,13 @@ export const sayOfBoot = {
     step: BootStep,
     refusal: Refusal,
     way: { readonly hint: string; readonly severity: Severity },
-  ): Issue =>
-    issue(way.severity, refusalCode(step), step.source, [
+  ): Issue => ({
+    ...issue(way.severity, refusalCode(step), step.source, [
       `Expected the kernel to take ${describe(step)} at boot, but it answers \`${refusal.kernelMessage.trim()}\`.`,
       way.hint,
     ]),
+    about: [refusal.kind],
+  }),
   skipped: (step: BootStep, refused: BootStep): Issue =>
     issue("warning", "boot/skipped-step", step.source, [
       `Expected ${describe(step)} at boot, but \`${step.unit}\` stops at line ${refused.source.line}, which the kernel refuses.`,

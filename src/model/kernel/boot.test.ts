@@ -87,6 +87,7 @@ it("A gateway outside every connected prefix is refused in the kernel's words, w
   expect(issues).toEqual<Issue[]>([
     {
       code: "boot/refused-route",
+      about: ["invalid-gateway"],
       severity: "error",
       message:
         "Expected the kernel to take the route to `10.0.0.0/16` at boot, but it answers `Error: Nexthop has invalid gateway.`.",

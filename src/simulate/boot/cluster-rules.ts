@@ -1,4 +1,11 @@
-import { combine, ESTABLISHED, openChain, type RuleDraft, unreadTest } from "#formats/netfilter/index.js";
+import {
+  combine,
+  ESTABLISHED,
+  openChain,
+  type RuleDraft,
+  UNREAD_LABEL,
+  unreadTest,
+} from "#formats/netfilter/index.js";
 import type { Cluster, Host, RuleCommand } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 
@@ -22,7 +29,7 @@ export function deriveClusterRules({ podCidr, source }: Cluster, host: Host): re
   };
   const isFlannel = host.links.some(({ name }) => name === "cni0");
   const [from, to] = isFlannel ? ["-i cni0", "-o cni0"] : [`-s ${pods}`, `-d ${pods}`];
-  const maybe = `${unreadTest("what the cluster's own rules accept of pods")} -j ACCEPT`;
+  const maybe = `${unreadTest(UNREAD_LABEL.clusterRules)} -j ACCEPT`;
   add("insert", ["filter", "INPUT", "KUBE-ROUTER-INPUT"], combine(from, maybe));
   add("insert", ["filter", "OUTPUT", "KUBE-ROUTER-OUTPUT"], combine(to, maybe));
   add(

@@ -1,4 +1,11 @@
-import { loadRules, newRuleCache, readFirewall, ruleWord, unreadTest } from "#formats/netfilter/index.js";
+import {
+  loadRules,
+  newRuleCache,
+  readFirewall,
+  ruleWord,
+  UNREAD_LABEL,
+  unreadTest,
+} from "#formats/netfilter/index.js";
 import {
   type Cluster,
   HOST_WORD,
@@ -64,7 +71,9 @@ function fillIn(rule: RuleCommand, host: Host): readonly RuleCommand[] {
     ),
   );
   const doubt =
-    values.size > 1 && word !== HOST_WORD.cable ? ` ${unreadTest(`which is the ${word.slice(1, -1)}`)}` : "";
+    values.size > 1 && word !== HOST_WORD.cable
+      ? ` ${unreadTest(UNREAD_LABEL.which(word.slice(1, -1)))}`
+      : "";
   return [...values].flatMap((value) =>
     fillIn({ ...rule, text: rule.text.replaceAll(word, () => ruleWord(value)) + doubt }, host),
   );

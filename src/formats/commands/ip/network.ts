@@ -12,16 +12,17 @@ export function parseAddressWord(text: string): Result<Prefix, string> {
 }
 
 /** Reads a network as `ip route` and `ip rule` do; host bits are refused, as the kernel does (net/ipv4/fib_trie.c, fib_valid_key_len). */
-export function parseNetworkWord(text: string): Result<Prefix, string> {
+export function parseNetworkWord(text: string): Result<Prefix, CommandError> {
   if (text === "default" || text === "any" || text === "all") return ok(DEFAULT_PREFIX);
   const parsed = parseAddressWord(text);
   if (!parsed.ok) return parsed;
   const { address, length } = parsed.value;
   const hasHostBits = hostPart(address, length) !== 0;
   return hasHostBits
-    ? err(
-        `\`${text}\` has bits set below its length, which the kernel refuses (\`Invalid prefix for given prefix length\`)`,
-      )
+    ? err({
+        kind: "host-bits",
+        why: `\`${text}\` has bits set below its length, which the kernel refuses (\`Invalid prefix for given prefix length\`)`,
+      })
     : parsed;
 }
 
@@ -54,4 +55,12 @@ function parsePadded(text: string): IPv4 | null {
 
 function notAnAddress(text: string): string {
   return text.includes(":") ? `\`${text}\` is IPv6, which is not modelled` : `\`${text}\` is no IPv4 address`;
+}
+
+/** Half a sentence on why a command is not understood, or a mistake for which the kernel is sure to refuse it. */
+export type CommandError = string | { readonly kind: "host-bits"; readonly why: string };
+
+/** The error as half a sentence. */
+export function whyOfCommand(error: CommandError): string {
+  return typeof error === "string" ? error : error.why;
 }

@@ -16,7 +16,13 @@ import {
 } from "#model/index.js";
 import { DEFAULT_PREFIX, UNSPECIFIED } from "#model/ip/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
-import { parseGatewayWord, parseNetworkWord, parseScopeWord, parseTableWord } from "./network.js";
+import {
+  type CommandError,
+  parseGatewayWord,
+  parseNetworkWord,
+  parseScopeWord,
+  parseTableWord,
+} from "./network.js";
 
 const ACTIONS = [
   "show",
@@ -62,7 +68,7 @@ const KEYWORDS = keywordTable(
 );
 
 /** Reads the words behind `ip route`; ip-route(8). */
-export function parseRouteCommand(words: readonly string[]): Result<readonly Operation[], string> {
+export function parseRouteCommand(words: readonly string[]): Result<readonly Operation[], CommandError> {
   const action = abbreviated(words[0] ?? "show", ACTIONS);
   const rest = words.slice(1);
   switch (action) {
@@ -87,7 +93,7 @@ export function parseRouteCommand(words: readonly string[]): Result<readonly Ope
 function readRoute(
   words: readonly string[],
   wrap: (route: Route) => Operation,
-): Result<readonly Operation[], string> {
+): Result<readonly Operation[], CommandError> {
   const parts = readParts(words);
   if (!parts.ok) return parts;
   const { key, values } = parts.value;
@@ -110,14 +116,14 @@ function readRoute(
   return ok([wrap(route)]);
 }
 
-function readRouteKey(words: readonly string[]): Result<readonly Operation[], string> {
+function readRouteKey(words: readonly string[]): Result<readonly Operation[], CommandError> {
   const parts = readParts(words);
   return parts.ok ? ok([{ kind: "route-delete", route: parts.value.key }]) : parts;
 }
 
 function readParts(
   words: readonly string[],
-): Result<{ readonly key: RouteKey; readonly values: KeywordValues }, string> {
+): Result<{ readonly key: RouteKey; readonly values: KeywordValues }, CommandError> {
   const type = ROUTE_TYPES.find((name) => name === words[0]) ?? null;
   const read = readKeywords(withoutFamily(type === null ? words : words.slice(1)), KEYWORDS);
   if (!read.ok) return read;

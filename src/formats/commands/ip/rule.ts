@@ -11,7 +11,7 @@ import {
 } from "#model/index.js";
 import type { Prefix } from "#model/ip/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
-import { parseNetworkWord, parseTableWord } from "./network.js";
+import { type CommandError, parseNetworkWord, parseTableWord } from "./network.js";
 
 const ACTIONS = ["list", "show", "lst", "save", "add", "delete", "flush", "restore"];
 
@@ -60,7 +60,7 @@ const KEYWORDS = keywordTable(
 export function parseRuleCommand(
   words: readonly string[],
   freePriority: number | null,
-): Result<readonly Operation[], string> {
+): Result<readonly Operation[], CommandError> {
   const action = abbreviated(words[0] ?? "show", ACTIONS);
   if (action === "list" || action === "show" || action === "lst" || action === "save") return ok([]);
   if (action !== "add" && action !== "delete") return err(`\`ip rule ${words[0] ?? ""}\` is not modelled`);
@@ -70,7 +70,7 @@ export function parseRuleCommand(
   return rule.ok ? ok([{ kind: `rule-${action}`, rule: rule.value }]) : rule;
 }
 
-function readRule(values: KeywordValues, freePriority: number | null): Result<Rule, string> {
+function readRule(values: KeywordValues, freePriority: number | null): Result<Rule, CommandError> {
   const priorityWord = values.get("priority");
   const priority = priorityWord === undefined ? freePriority : parseUnsigned(priorityWord);
   if (priority === null) return err("the rule has no number as `priority`");
@@ -96,7 +96,7 @@ function readRule(values: KeywordValues, freePriority: number | null): Result<Ru
   });
 }
 
-function readSelector(text: string | undefined): Result<Prefix | null, string> {
+function readSelector(text: string | undefined): Result<Prefix | null, CommandError> {
   if (text === undefined) return ok(null);
   const parsed = parseNetworkWord(text);
   return parsed.ok ? ok(parsed.value.length === 0 ? null : parsed.value) : parsed;

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { parseIpCommand } from "#formats/commands/index.js";
+import { parseIpCommand, whyOfCommand } from "#formats/commands/index.js";
 import {
   type ArpAnswers,
   applyOperation,
@@ -63,7 +63,7 @@ function run(id: string, ...commands: readonly string[]): Fault {
     const [key = "", value] = command.split("=");
     const parsed = parseIpCommand(command.split(" "));
     if (value !== undefined) return [{ kind: "sysctl", key, value: Number(value) } as const];
-    if (!parsed.ok) throw new Error(parsed.error);
+    if (!parsed.ok) throw new Error(whyOfCommand(parsed.error));
     return parsed.value;
   });
   return on(id, (host) =>

@@ -53,8 +53,8 @@ function factsOf({ snapshot, configurations }: Network, id: HostId): ReadonlyMap
 }
 
 /** Flags of k3s whose values are kept are compared by these. */
-function isOfNoLine({ code, message, source }: Issue): boolean {
-  const flag = code === "k3s/unmodelled-flag" ? (/`--([a-z-]+)`/.exec(message)?.[1] ?? "") : "";
+function isOfNoLine({ code, about, source }: Issue): boolean {
+  const flag = code === "k3s/unmodelled-flag" ? (about?.[0] ?? "") : "";
   return (source === null || /^(?:k3s|fleet)\//.test(code)) && !KEPT_K3S_FLAGS.has(flag);
 }
 
