@@ -5,6 +5,7 @@ import { type Host, MAIN_TABLE } from "./host.js";
 import type { HostId } from "./identifiers.js";
 import { linksInUse } from "./left-overs.js";
 import type { Link } from "./link.js";
+import { hasRole, isCniLink, isReservedBy, roleOfLink } from "./owners/link-role.js";
 
 /** A TCP port of a cluster, with who has to reach it and where. */
 export interface ClusterPort {
@@ -105,7 +106,9 @@ export function pairNodes(
 export function nodeAddressOf(host: Host): IPv4 | null {
   const { etcdPeer, owners, links, routes, addresses } = host;
   const outer = new Set(
-    links.flatMap((link) => (isClusterLink(link) || link.name === "docker0" ? [] : [link.name])),
+    links.flatMap((link) =>
+      isClusterLink(link) || hasRole(link.name, "container-bridge") ? [] : [link.name],
+    ),
   );
   const own = addresses.filter(({ link, scope }) => scope === "global" && outer.has(link));
   const [uplink] = routes
@@ -126,17 +129,18 @@ export function nodeAddressOf(host: Host): IPv4 | null {
 
 /** Links that the cluster makes for its own networks: their prefixes lie in the pod or service CIDR on purpose. */
 export function isClusterLink(link: Link): boolean {
-  return (
-    link.type.kind === "vxlan" ||
-    /^(?:cni|flannel|cali|cilium|lxc|kube-|tunl0|nodelocaldns|weave|antrea|veth)/.test(link.name)
-  );
+  return link.type.kind === "vxlan" || isCniLink(link.name) || hasRole(link.name, "veth");
 }
 
 function looksLikeNode({ links, listening }: Host): boolean {
-  return (
-    listening?.includes(10250) === true ||
-    links.some(({ name }) => /^(?:cni0$|flannel|cali|vxlan\.calico$|cilium_|kube-)/.test(name))
-  );
+  return listening?.includes(10250) === true || links.some(({ name }) => isOfNode(name));
+}
+
+/** Hosts outside any cluster have `tunl0` from the module `ipip`, Open vSwitch's tunnels, Weave for Docker and LXC's guests too. */
+function isOfNode(name: string): boolean {
+  const software = roleOfLink(name)?.software;
+  if (software === "Cilium") return isReservedBy(name, software);
+  return isCniLink(name) && name !== "tunl0" && software !== "Open vSwitch" && software !== "Weave Net";
 }
 
 function seemsServer({ listening, etcdPeer }: Host): boolean | null {

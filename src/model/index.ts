@@ -205,6 +205,7 @@ export {
   linksInUse,
 } from "./left-overs.js";
 export type { Link, LinkAttributes, LinkType, PortVlans } from "./link.js";
+export { DEFAULT_MTU } from "./link.js";
 export {
   type AttributeDifference,
   attributeOf,
@@ -230,11 +231,23 @@ export type { ArpAnswers, MeasuredPair, Measurement, Probe, ProbedPair } from ".
 export { nearestNames } from "./nearest-names.js";
 export { type EtcdOperation, type Operation, operation, type RouteKey } from "./operation.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
+export {
+  hasRole,
+  isCniLink,
+  isContainerNetworkLink,
+  isFlannelLink,
+  isFlannelVxlanName,
+  isReservedBy,
+  isTransientLink,
+  type LinkRole,
+  mayHaveRole,
+  roleOfLink,
+} from "./owners/link-role.js";
 export { ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
 export { ownerOfAddress, ownerOfLink } from "./owners/owner.js";
 export { type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
-export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu, POD_BRIDGE } from "./pod-mtu.js";
+export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu } from "./pod-mtu.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";
 export { err, ok, type Result } from "./result.js";
 export { routeOptions, withoutRouteOptions } from "./route-options.js";

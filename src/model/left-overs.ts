@@ -3,6 +3,7 @@ import { type Host, MAIN_TABLE, type Route } from "./host.js";
 import type { LinkName } from "./identifiers.js";
 import type { Link } from "./link.js";
 import { cached } from "./maps.js";
+import { hasRole, isReservedBy } from "./owners/link-role.js";
 
 /** The pod networks of the nodes that there are, by their first address. */
 export type Slices = ReadonlyMap<IPv4, Prefix>;
@@ -56,10 +57,10 @@ function sliceOf({ addresses }: Host): Prefix | null {
 
 function isLeftOver(host: Host, { name, hasCarrier, isUp }: Link, slices: Slices): boolean {
   // Loading the module `ipip` makes this link, whoever loads it.
-  if (name === "tunl0") return !isUp || (hasBridgedPods(host) && !hasPods(host, CALICO_POD));
+  if (name === "tunl0") return !isUp || (hasBridgedPods(host) && !hasPods(host, "Calico"));
   // kube-proxy in IPVS mode has at least the Service `kubernetes`.
   if (name === "kube-ipvs0") return host.firewall?.virtualServers?.length === 0;
-  if (name === BRIDGE) return !hasCarrier && (hasPods(host, CILIUM_POD) || hasPods(host, CALICO_POD));
+  if (name === BRIDGE) return !hasCarrier && (hasPods(host, "Cilium") || hasPods(host, "Calico"));
   if (!VXLAN.test(name) && !WIREGUARD.test(name)) return false;
   if (hasOtherCni(host)) return true;
   const ways = findWays(host, slices);
@@ -69,11 +70,8 @@ function isLeftOver(host: Host, { name, hasCarrier, isUp }: Link, slices: Slices
   return ways.length > 0 || host.routes.some(({ link }) => WIREGUARD.test(link ?? ""));
 }
 
-const CILIUM_POD = /^lxc(?:_health|[\da-f]{12})$/;
-const CALICO_POD = /^cali[\da-f]{11}$/;
-
-function hasPods({ links }: Host, pattern: RegExp): boolean {
-  return links.some(({ name }) => pattern.test(name));
+function hasPods({ links }: Host, cni: "Calico" | "Cilium"): boolean {
+  return links.some(({ name }) => isReservedBy(name, cni) && hasRole(name, "pod"));
 }
 
 /** A bridge has a carrier while it has a port. */
@@ -87,7 +85,7 @@ export function hasOtherCni(host: Host): boolean {
   const isCalico =
     host.addresses.some(({ link }) => link === "vxlan.calico" || link === "tunl0") ||
     host.routes.some(({ protocol }) => protocol === "bird");
-  return hasPods(host, CILIUM_POD) || (isCalico && hasPods(host, CALICO_POD));
+  return hasPods(host, "Cilium") || (isCalico && hasPods(host, "Calico"));
 }
 
 /** The links of flannel's routes to the pods of other nodes. */

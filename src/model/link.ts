@@ -2,6 +2,9 @@ import type { IPv4, Mac } from "#model/ip/index.js";
 import type { LinkName } from "./identifiers.js";
 import type { Source } from "./issue.js";
 
+/** The MTU that Ethernet interfaces, bridges and bonds start with; include/uapi/linux/if_ether.h, ETH_DATA_LEN. */
+export const DEFAULT_MTU = 1500;
+
 /** A network device. */
 export interface Link {
   readonly name: LinkName;

@@ -10,7 +10,7 @@ import type {
   Scope,
 } from "./host.js";
 import type { LinkName } from "./identifiers.js";
-import type { Link } from "./link.js";
+import { DEFAULT_MTU, type Link } from "./link.js";
 import type { SettingsStep } from "./start-settings.js";
 
 /**
@@ -145,7 +145,7 @@ export const operation = { link: buildLink, address: buildAddress, route: buildR
 function buildLink({ attributes = {}, ...given }: Pick<Link, "name" | "type"> & Partial<Link>): Link {
   return {
     mac: null,
-    mtu: 1500,
+    mtu: DEFAULT_MTU,
     isUp: false,
     hasCarrier: false,
     master: null,

@@ -2,20 +2,14 @@ import type { Host } from "./host.js";
 import { MAIN_TABLE } from "./host.js";
 import type { Link } from "./link.js";
 import { linkOf } from "./link-lookup.js";
-
-/** The bridges of flannel and CNI's `bridge`, kubenet and kube-router. */
-export const POD_BRIDGE = /^(?:cni\d+|cbr0|kube-bridge)$/;
-/** The node's end of one pod's link, as Calico, Cilium and CNI's `bridge` and `ptp` name it. */
-const POD_LINK = /^(?:cali|lxc|veth)/;
-/** CNIs give their tunnel and their pods one MTU. */
-const POD_TUNNEL = /^(?:flannel[.-]|tunl0$|vxlan\.calico$|wireguard\.cali$|cilium_host$)/;
+import { hasRole, mayHaveRole } from "./owners/link-role.js";
 
 /**
  * The MTU of the pods that run on a node: that of their own links, else of their bridge or the CNI's tunnel. Where the model has none of
  * these, pods are taken to fill the node's interface, as every CNI has them do by default. null: the node has no such interface.
  */
 export function findPodMtu(node: Host): number | null {
-  const tunnels = node.links.filter(({ name, isUp }) => isUp && POD_TUNNEL.test(name));
+  const tunnels = node.links.filter(({ name, isUp }) => isUp && hasRole(name, "pod-gateway"));
   return (
     node.owners?.podMtu ??
     findPodLinkMtu(node) ??
@@ -30,16 +24,16 @@ export function findPodMtu(node: Host): number | null {
 export function findPodLinkMtu({ links, addresses }: Host): number | null {
   const isOfPod = ({ name, type, master }: Link): boolean =>
     type.kind === "ethernet" &&
-    POD_LINK.test(name) &&
+    hasRole(name, "pod", "veth") &&
     (master === null
       ? addresses.every(({ link, length }) => link !== name || length === 32)
-      : POD_BRIDGE.test(master));
+      : mayHaveRole(master, "pod-bridge"));
   return largestMtu(links.filter(isOfPod));
 }
 
 /** The MTU of the pods' bridge, which new pods get; null where the host has none. */
 export function findPodBridgeMtu({ links }: Host): number | null {
-  return largestMtu(links.filter(({ name }) => POD_BRIDGE.test(name)));
+  return largestMtu(links.filter(({ name }) => mayHaveRole(name, "pod-bridge")));
 }
 
 /** The interface that the pod network runs over: the one that the node announces, else that of its default route. */

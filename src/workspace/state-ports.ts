@@ -4,6 +4,7 @@ import {
   type HostFacts,
   isClusterLink,
   isMadeUp,
+  isTransientLink,
   type KnownPort,
   type Link,
   linkOf,
@@ -24,9 +25,6 @@ export function withStatePorts(loaded: LoadedFleet, state: Snapshot | undefined)
   return { ...loaded, fleet: { ...loaded.fleet, hosts } };
 }
 
-/** The host's ends of its guests' links: they are not there at a boot. */
-const OF_GUEST = /^(?:tap\d|vnet\d|fwpr\d|fwln\d)/;
-
 function joinPorts(stated: readonly KnownPort[], host: Host): readonly KnownPort[] {
   const names = new Set(stated.map(({ name }) => name));
   const placed = new Set(stated.map(({ mac }) => mac));
@@ -34,12 +32,13 @@ function joinPorts(stated: readonly KnownPort[], host: Host): readonly KnownPort
     const mac = link === null ? null : ownMac(link, host);
     return placed.has(mac) ? null : mac;
   };
+  // The host's ends of its guests' links are not there at a boot.
   const others = host.links.filter(
     (link) =>
       link.type.kind === "ethernet" &&
       !names.has(link.name) &&
       !isClusterLink(link) &&
-      !OF_GUEST.test(link.name),
+      !isTransientLink(link.name),
   );
   return [
     ...stated.map((port) => ({ ...port, mac: port.mac ?? macOf(linkOf(host, port.name)) })),

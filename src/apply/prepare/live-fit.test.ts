@@ -220,3 +220,19 @@ describe("A setting that the plan does not state, and that a host has changed,",
     },
   );
 });
+
+describe("An interface with an address that the plan does not know", () => {
+  const withLink = (name: string): Host =>
+    sketched({ links: { ...BASE.links, [name]: { addresses: ["10.9.0.1/24"] } } });
+
+  it.each(["macvtap0", "eni0123456789a", "vif3.0", "fwbr100i0", "podman0"])(
+    "is ignored if it is %s",
+    (name) => {
+      expect(misfits(withLink(name))).toEqual([]);
+    },
+  );
+
+  it.each(["lxcbr0", "kube-lan", "dockerlan", "tap_vpn", "guest0"])("is reported if it is %s", (name) => {
+    expect(misfits(withLink(name)).join()).toContain(name);
+  });
+});

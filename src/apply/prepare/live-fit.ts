@@ -3,6 +3,8 @@ import {
   type FdbEntry,
   type Host,
   type HostId,
+  isContainerNetworkLink,
+  isTransientLink,
   type LinkName,
   linkOf,
   type Neighbour,
@@ -32,9 +34,10 @@ export interface Misfit {
   readonly settings: ReadonlyMap<string, number>;
 }
 
-/** Links that container networks and machines make and remove as they run, by the beginning of their names. */
-export const COMING_AND_GOING =
-  /^(?:cni|flannel|veth|docker|br-[0-9a-f]{12}$|cali|kube-|lxc|cilium|tap|fwbr|fwpr|fwln|vnet|nodelocaldns)/;
+/** Links that container networks and machines make and remove as they run. */
+export function comesAndGoes(name: LinkName): boolean {
+  return isTransientLink(name) || isContainerNetworkLink(name);
+}
 
 /**
  * Sysctls that decide where a packet goes, whether the plan states them or takes the kernel's default. Others count where the plan states
@@ -115,9 +118,7 @@ const NOTHING: OwnedPart = { links: [], addresses: [], routes: [], rules: [], ne
 function compareHost(found: Host, wanted: Host): Omit<Misfit, "host"> {
   const dark = wanted.links.filter(
     ({ name, hasCarrier }) =>
-      hasCarrier &&
-      !COMING_AND_GOING.test(name) &&
-      found.links.some((link) => link.name === name && !link.hasCarrier),
+      hasCarrier && !comesAndGoes(name) && found.links.some((link) => link.name === name && !link.hasCarrier),
   );
   const carriers = dark.map(({ name }) => `# \`${name}\` has no carrier`);
   if (holdsTarget(found, wanted)) return { lines: carriers, settings: new Map() };
@@ -197,9 +198,7 @@ function plain(host: Host, moving: ReadonlySet<IPv4>): Host {
 /** Links of the plan, and others with a name of their own: an address on one of those is a fact that the plan does not know. */
 function keptLinks(found: Host, wanted: Host): ReadonlySet<LinkName> {
   const known = new Set(wanted.links.map(({ name }) => name));
-  return new Set(
-    found.links.flatMap(({ name }) => (known.has(name) || !COMING_AND_GOING.test(name) ? [name] : [])),
-  );
+  return new Set(found.links.flatMap(({ name }) => (known.has(name) || !comesAndGoes(name) ? [name] : [])));
 }
 
 /** Of the links that the plan knows and nobody makes and removes meanwhile. */
@@ -211,7 +210,7 @@ function decides(key: string, { links }: Host): boolean {
 }
 
 function isLasting(name: LinkName): boolean {
-  return name !== "lo" && !COMING_AND_GOING.test(name);
+  return name !== "lo" && !comesAndGoes(name);
 }
 
 /** Tunnels get an Ethernet address by chance when they are made: that of the plan's is as good. */

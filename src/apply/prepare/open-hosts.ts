@@ -17,7 +17,7 @@ import {
 import { formatIPv4 } from "#model/ip/index.js";
 import { changedIpv6Addresses, type PlanFile } from "#plan/file/index.js";
 import { readHostProgram } from "./host-program.js";
-import { COMING_AND_GOING } from "./live-fit.js";
+import { comesAndGoes } from "./live-fit.js";
 import { maskAnswers } from "./mask-answers.js";
 import type { OpenedHosts } from "./opened-hosts.js";
 import type { NamedReach, RunReach } from "./request.js";
@@ -143,7 +143,7 @@ export function findOtherAddresses(
 /** The addresses by which a host may be reached from elsewhere, those of containers and machines left out. */
 export function reachableAddresses(hosts: readonly Host[]): readonly string[] {
   const addresses = hosts.flatMap(({ addresses: own }) =>
-    own.filter(({ link, scope }) => scope === "global" && !COMING_AND_GOING.test(link)),
+    own.filter(({ link, scope }) => scope === "global" && !comesAndGoes(link)),
   );
   return [...new Set(addresses.map(({ ip }) => formatIPv4(ip)))];
 }

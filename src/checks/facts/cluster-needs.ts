@@ -4,6 +4,7 @@ import {
   cached,
   type Host,
   type HostId,
+  hasRole,
   linksInUse,
   nodeAddressOf,
   portsBetween,
@@ -95,10 +96,7 @@ function connections(input: CheckInput, from: ClusterNode, node: ClusterNode): r
 /** Those of the pod network that both nodes have. */
 function tunnels(from: Host, node: Host): readonly Need[] {
   return linksInUse(node).flatMap(({ name: link, type }) => {
-    if (
-      !/^(?:flannel|cilium_)|\.cali(?:co)?$/.test(link) ||
-      !linksInUse(from).some((own) => own.name === link)
-    )
+    if (!hasRole(link, "pod-gateway", "pod-tunnel") || !linksInUse(from).some((own) => own.name === link))
       return [];
     const number =
       type.kind === "vxlan" ? type.port : node.wireguard?.find((each) => each.name === link)?.port;

@@ -7,6 +7,7 @@ import {
   type HostId,
   type Issue,
   isClusterLink,
+  isFlannelVxlanName,
   type K3sConfiguration,
   type Link,
   linksInUse,
@@ -137,7 +138,7 @@ function viewLive(input: CheckInput): readonly ClusterView[] {
 
 /** flanneld names the link after its VNI; https://github.com/flannel-io/flannel/blob/master/Documentation/backends.md. */
 export function isFlannelVxlan(link: Link): boolean {
-  return link.type.kind === "vxlan" && link.name.startsWith("flannel.");
+  return link.type.kind === "vxlan" && isFlannelVxlanName(link.name);
 }
 
 function podNetworks(host: Host): readonly Prefix[] {

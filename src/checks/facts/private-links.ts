@@ -3,6 +3,7 @@ import {
   groupBy,
   type Host,
   type HostId,
+  hasRole,
   isClusterLink,
   type Link,
   linkOf,
@@ -51,7 +52,7 @@ export function isPrivateLink(snapshot: Snapshot, host: Host, link: Link): boole
     case "other":
       return link.mac === null;
     default:
-      return /^(?:tailscale|wg|zt|tun|ppp)\d*/.test(link.name) && !isPluggedIn(snapshot, host, link);
+      return hasRole(link.name, "vpn", "mesh-vpn") && !isPluggedIn(snapshot, host, link);
   }
 }
 

@@ -1,5 +1,12 @@
 import type { ChangeScope } from "#formats/change/index.js";
-import { type Fleet, type Issue, isUnstatedWay, type LinkName, type Source } from "#model/index.js";
+import {
+  type Fleet,
+  type Issue,
+  isFlannelLink,
+  isUnstatedWay,
+  type LinkName,
+  type Source,
+} from "#model/index.js";
 import { contains, type IPv4 } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import type { AimedAddress, HostAim } from "./host-aim.js";
@@ -44,7 +51,7 @@ export function portsOf(fleet: Fleet, segment: string, aim: HostAim): readonly L
 /** The names of a host's links but the loopback's and those that flannel makes when k3s starts. */
 export function linkNames(aim: HostAim): readonly LinkName[] {
   return aim.booted.links
-    .filter(({ type, name }) => type.kind !== "loopback" && !/^(?:flannel[.-]|cni0$)/.test(name))
+    .filter(({ type, name }) => type.kind !== "loopback" && !isFlannelLink(name))
     .filter((link) => !isUnstatedWay(link))
     .map(({ name }) => name);
 }

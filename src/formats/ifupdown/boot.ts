@@ -1,4 +1,4 @@
-import { type LinkType, linkName, operation, type PortVlans, VRF_MTU } from "#model/index.js";
+import { DEFAULT_MTU, type LinkType, linkName, operation, type PortVlans, VRF_MTU } from "#model/index.js";
 import { attributesOf, setPortAttributes } from "./attributes.js";
 import type { Boot } from "./boot-state.js";
 import { setBridgeForwarding } from "./bridge-forwarding.js";
@@ -170,7 +170,7 @@ function makeLink(
   const { name, word, unit } = place;
   if (plan.type === null || boot.made.has(name)) return;
   boot.made.add(name);
-  const below = boot.mtus.get(plan.lower?.text ?? "") ?? (plan.type.kind === "vrf" ? VRF_MTU : 1500);
+  const below = boot.mtus.get(plan.lower?.text ?? "") ?? (plan.type.kind === "vrf" ? VRF_MTU : DEFAULT_MTU);
   const mtu = plan.type.kind === "vxlan" && plan.lower !== null ? below - 50 : below;
   boot.mtus.set(name, mtu);
   const { source } = word;

@@ -1,4 +1,4 @@
-import { linkName, type Operation, type Source } from "#model/index.js";
+import { DEFAULT_MTU, linkName, type Operation, type Source } from "#model/index.js";
 import { type Mac, parseMac } from "#model/ip/index.js";
 import { readNumber } from "./addresses.js";
 import type { Boot } from "./boot-state.js";
@@ -7,8 +7,6 @@ import { addStep, type Draft } from "./draft.js";
 import { type Interface, optionOf, unitOf } from "./interfaces.js";
 import type { LinkPlan } from "./links.js";
 import { say } from "./messages.js";
-
-const USUAL_MTU = 1500;
 
 /** Sets the Ethernet address, the MTU and the sysctls of a link. */
 export function setLink(boot: Boot, iface: Interface, plan: LinkPlan): void {
@@ -24,7 +22,7 @@ export function setLink(boot: Boot, iface: Interface, plan: LinkPlan): void {
   const mtu = readNumber(option, "an MTU in bytes", boot.draft);
   if (option !== null && mtu !== null) setMtu(boot, iface, { link, mtu, source: option.value.source });
   else if (needsUsualMtu(boot, iface, plan))
-    setMtu(boot, iface, { link, mtu: USUAL_MTU, source: iface.name.source });
+    setMtu(boot, iface, { link, mtu: DEFAULT_MTU, source: iface.name.source });
   for (const [name, key] of SYSCTLS) {
     const line = optionOf(iface.options, name);
     const text = line?.value.text ?? "";
@@ -67,7 +65,7 @@ export function setLowerMtus(boot: Boot, iface: Interface, plan: LinkPlan): void
 }
 
 function mtuOf(boot: Boot, link: string): number {
-  return boot.mtus.get(link) ?? USUAL_MTU;
+  return boot.mtus.get(link) ?? DEFAULT_MTU;
 }
 
 /** A bridge that nobody gives an MTU has the least of its ports'. */
@@ -81,7 +79,7 @@ function needsUsualMtu(boot: Boot, iface: Interface, { type }: LinkPlan): boolea
   if (boot.draft.flavour !== "ifupdown2" || iface.isOfOpenVswitch || iface.link === "lo") return false;
   if (type?.kind === "vrf") return false;
   const mtu = mtuOf(boot, iface.link);
-  return type?.kind === "vxlan" ? mtu > USUAL_MTU : type?.kind !== "vlan" && mtu !== USUAL_MTU;
+  return type?.kind === "vxlan" ? mtu > DEFAULT_MTU : type?.kind !== "vlan" && mtu !== DEFAULT_MTU;
 }
 
 /**

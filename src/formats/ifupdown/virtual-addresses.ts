@@ -1,4 +1,4 @@
-import { DEFAULT_RULES, linkName, type Operation, operation } from "#model/index.js";
+import { DEFAULT_MTU, DEFAULT_RULES, linkName, type Operation, operation } from "#model/index.js";
 import { formatPrefix, type Prefix, parseCidr, parseIPv4, parseMac, prefix } from "#model/ip/index.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
@@ -16,7 +16,7 @@ const METRIC = 1024;
 export function addVirtualAddresses(boot: Boot, iface: Interface): void {
   for (const [index, option] of linesOf(iface, "address-virtual").entries()) {
     const name = `${iface.link.slice(0, 13).replaceAll(".", "-")}-v${index}`;
-    const operations = readVirtual(name, option, boot.mtus.get(iface.link) ?? 1500);
+    const operations = readVirtual(name, option, boot.mtus.get(iface.link) ?? DEFAULT_MTU);
     if (operations === null)
       boot.draft.issues.push(say.badValue(option, "a unicast Ethernet address and IP addresses"));
     const master = boot.masters.get(iface.link);

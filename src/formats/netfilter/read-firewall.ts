@@ -1,5 +1,13 @@
 import { withoutMark } from "#formats/reading/index.js";
-import { type Firewall, type Host, type Issue, linkName } from "#model/index.js";
+import {
+  type Firewall,
+  type Host,
+  hasRole,
+  type Issue,
+  isReservedBy,
+  linkName,
+  roleOfLink,
+} from "#model/index.js";
 import { parseIpsets } from "./ipset.js";
 import type { RuleCache } from "./iptables-save.js";
 import { parseIpvs } from "./ipvs.js";
@@ -98,13 +106,17 @@ function needsConntrack(files: Firewall["files"]): boolean {
 }
 
 /** Links that Cilium and Calico make only to hang their programs on; they tell of them where nobody asked `tc`. */
-const PROGRAMMED = /^(?:cilium_|lxc(?:_health|[\da-f]{12})$|bpf(?:in|out)\.cali$)/;
+function isProgrammed(name: string): boolean {
+  return isReservedBy(name, "Cilium") || (isReservedBy(name, "Calico") && hasRole(name, "cni"));
+}
 
 function findProgrammed(links: readonly string[], listed = ""): Firewall["programmedLinks"] {
   const seen = new Set(listed.split("\n").map((line) => line.trim().split(" ")[0]));
   const isCilium = links.includes("cilium_host");
   return links
-    .filter((name) => seen.has(name) || PROGRAMMED.test(name) || (isCilium && /^lxc(?!br)/.test(name)))
+    .filter(
+      (name) => seen.has(name) || isProgrammed(name) || (isCilium && roleOfLink(name)?.software === "Cilium"),
+    )
     .map(linkName);
 }
 

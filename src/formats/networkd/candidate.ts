@@ -1,5 +1,5 @@
 import { wordSet } from "#formats/reading/index.js";
-import type { KnownPort } from "#model/index.js";
+import { isTransientLink, type KnownPort, roleOfLink } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { NetdevDocument } from "./document.js";
 
@@ -43,7 +43,9 @@ const TYPES: readonly (readonly [RegExp, string])[] = [
 
 /** A port of the fleet is Ethernet hardware, unless its name or driver says otherwise. */
 export function portCandidate({ name, mac, driver }: KnownPort): Candidate {
-  const isOfGuest = /^(?:tap|vnet|veth|v[bem]-|host0)/.test(name);
+  const software = roleOfLink(name)?.software;
+  const isOfGuest =
+    isTransientLink(name) || software === "QEMU" || software === "systemd" || name === "host0";
   const unstated = driver === null && isOfGuest ? null : "";
   const kind = driver !== null && VIRTUAL_DRIVERS.has(driver) ? driver : unstated;
   return {

@@ -2,6 +2,7 @@ import { attributeSteps } from "#formats/reading/index.js";
 import { newLink } from "#formats/systemd/index.js";
 import {
   type BootStep,
+  DEFAULT_MTU,
   DEFAULT_PORT_VLANS,
   type LinkAttributes,
   type LinkName,
@@ -76,7 +77,7 @@ function defaultVlanOf(device: Device): LinkAttributes {
 }
 
 function usualMtu(type: LinkType): number {
-  return type.kind === "other" && type.name === "wireguard" ? 1420 : 1500;
+  return type.kind === "other" && type.name === "wireguard" ? 1420 : DEFAULT_MTU;
 }
 
 function typeOf({ profile: { device, type }, lower }: Activation): LinkType | null {

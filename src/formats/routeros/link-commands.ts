@@ -1,4 +1,4 @@
-import type { Host, Link, LinkName, Operation } from "#model/index.js";
+import { DEFAULT_MTU, type Host, type Link, type LinkName, type Operation } from "#model/index.js";
 import { renderValue } from "./parse.js";
 import type { RouterNames } from "./router-names.js";
 import { IP_SETTINGS } from "./settings.js";
@@ -59,14 +59,14 @@ function onLink(
 
 /** A port takes no MTU above its `l2mtu`, which has to leave room for the tag of a VLAN. */
 function mtuValues(host: Host, { link, mtu }: Extract<Operation, { kind: "link-mtu" }>): string {
-  return kindOf(host, link) === "ethernet" && mtu > 1500
+  return kindOf(host, link) === "ethernet" && mtu > DEFAULT_MTU
     ? `l2mtu=${Math.max(mtu + 4, 1598)} mtu=${mtu}`
     : `mtu=${mtu}`;
 }
 
 /** A link is made down, as in Linux: turning it on is a step of its own. */
 function addLink({ name, type, mtu }: Link, nameOf: NameOf): readonly string[] | null {
-  const values = `name=${nameOf(name)} disabled=yes${mtu === 1500 ? "" : ` mtu=${mtu}`}`;
+  const values = `name=${nameOf(name)} disabled=yes${mtu === DEFAULT_MTU ? "" : ` mtu=${mtu}`}`;
   if (type.kind === "vlan")
     return [`/interface vlan add ${values} interface=${nameOf(type.lower)} vlan-id=${type.id}`];
   if (type.kind !== "bridge") return null;

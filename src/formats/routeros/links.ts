@@ -1,4 +1,11 @@
-import { groupBy, type HostFacts, type LinkType, type Operation, operation } from "#model/index.js";
+import {
+  DEFAULT_MTU,
+  groupBy,
+  type HostFacts,
+  type LinkType,
+  type Operation,
+  operation,
+} from "#model/index.js";
 import { type Mac, parseMac } from "#model/ip/index.js";
 import { convertBridgeVlans, isFiltering } from "./bridge-vlans.js";
 import { enabledIn, type Item, listOf, textOf } from "./document.js";
@@ -174,9 +181,9 @@ function followAllPorts(router: Router, bridge: Interface, kept: readonly Member
 
 function mtuOf(router: Router, one: Interface): number {
   const own = one.item === null ? 0 : Number(textOf(one.item, "mtu"));
-  if (own > 0 || one.kind !== "bridge") return own || 1500;
+  if (own > 0 || one.kind !== "bridge") return own || DEFAULT_MTU;
   const ports = [...router.masters].flatMap(([port, master]) => (master === one ? mtuOf(router, port) : []));
-  return ports.length === 0 ? 1500 : ports.reduce((a, b) => Math.min(a, b));
+  return ports.length === 0 ? DEFAULT_MTU : ports.reduce((a, b) => Math.min(a, b));
 }
 
 const PROXY_SYSCTLS = new Map(

@@ -1,5 +1,6 @@
 import {
   type BootStep,
+  DEFAULT_MTU,
   type Link,
   type LinkName,
   type LinkType,
@@ -105,10 +106,9 @@ export function newLink(
   >,
 ): Link {
   const isNoArp = type.kind === "dummy" || type.kind === "vrf" || type.kind === "other";
-  return operation.link({ ...given, name: linkName(name), type, mtu: given.mtu ?? ETHERNET_MTU, isNoArp });
+  return operation.link({ ...given, name: linkName(name), type, mtu: given.mtu ?? DEFAULT_MTU, isNoArp });
 }
 
-const ETHERNET_MTU = 1500;
 /** drivers/net/vxlan: outer Ethernet 14, IPv4 20, UDP 8, VXLAN 8. */
 const VXLAN_OVERHEAD = 50;
 /** Deeper stacks of links than the kernel allows (MAX_NEST_DEV) end the search for a lower link's MTU. */
@@ -119,9 +119,9 @@ export function mtuOf(link: DeclaredLink, byName: LinksByName, depth = 0): numbe
   if (link.mtu !== null) return link.mtu.value;
   if (link.created?.kind === "vrf") return VRF_MTU;
   const lowerName = lowerOf(link.created);
-  if (lowerName === null || depth === MAX_NESTING) return ETHERNET_MTU;
+  if (lowerName === null || depth === MAX_NESTING) return DEFAULT_MTU;
   const lower = byName.get(lowerName);
-  const lowerMtu = lower === undefined ? ETHERNET_MTU : mtuOf(lower, byName, depth + 1);
+  const lowerMtu = lower === undefined ? DEFAULT_MTU : mtuOf(lower, byName, depth + 1);
   return link.created?.kind === "vxlan" ? lowerMtu - VXLAN_OVERHEAD : lowerMtu;
 }
 

@@ -1,5 +1,5 @@
 import type { Draft } from "#formats/reading/index.js";
-import { type LinkName, type LinkType, linkName, operation, type Source } from "#model/index.js";
+import { DEFAULT_MTU, type LinkName, type LinkType, linkName, operation, type Source } from "#model/index.js";
 import { addBridgeToVlans, addPortToVlans, KERNEL_VLANS } from "./bridge-vlans.js";
 import { type Device, type Devices, findDevice } from "./device.js";
 import { addStep } from "./draft.js";
@@ -97,7 +97,7 @@ function addLink(
   given: { readonly name: LinkName; readonly type: LinkType; readonly device: Device; readonly unit: string },
 ): void {
   const { name, type, device, unit } = given;
-  const mtu = links.mtus.get(device.lower ?? "") ?? 1500;
+  const mtu = links.mtus.get(device.lower ?? "") ?? DEFAULT_MTU;
   links.mtus.set(name, mtu);
   const link = operation.link({
     name,

@@ -1,9 +1,20 @@
-import { type Host, type Link, type LinkName, linkOf, portsOfLink } from "#model/index.js";
+import {
+  type Host,
+  isCniLink,
+  isTransientLink,
+  type Link,
+  type LinkName,
+  linkOf,
+  portsOfLink,
+  roleOfLink,
+} from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { HostSurvey } from "./survey/host-survey.js";
 
 /** Names that container networks and hypervisors give to the host's end of a guest's link. */
-const GUEST = /^(?:veth|cali|lxc|tap|fwpr|fwln|vnet|cilium|eni|azv)/;
+function isVirtual(name: string): boolean {
+  return isTransientLink(name) || isCniLink(name) || roleOfLink(name)?.software === "QEMU";
+}
 
 /**
  * The links that lead out of a host by a cable, a radio or the host that it is a guest of. Where the kernel names hardware, those alone;
@@ -12,7 +23,7 @@ const GUEST = /^(?:veth|cali|lxc|tap|fwpr|fwln|vnet|cilium|eni|azv)/;
 export function cablesOf(host: Host, survey: Pick<HostSurvey, "hardware">): readonly Link[] {
   const plain = host.links.filter(({ type }) => type.kind === "ethernet");
   const hard = plain.filter(({ name }) => survey.hardware.has(name));
-  return hard.length > 0 ? hard : plain.filter(({ name }) => !GUEST.test(name));
+  return hard.length > 0 ? hard : plain.filter(({ name }) => !isVirtual(name));
 }
 
 /**
@@ -66,7 +77,7 @@ export function realMacs(
     host.links.flatMap((link) => {
       const mac = link.permanentMac ?? link.mac;
       if (mac === null || link.type.kind !== "ethernet") return [];
-      const isPort = cables.has(link) || (!GUEST.test(link.name) && texts.includes(mac));
+      const isPort = cables.has(link) || (!isVirtual(link.name) && texts.includes(mac));
       return isPort ? [[link.name, mac] as const] : [];
     }),
   );

@@ -1,9 +1,7 @@
-import { MAIN_TABLE, type Route } from "#model/index.js";
+import { DEFAULT_MTU, MAIN_TABLE, type Route } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 import { cablesBelow, cablesOf } from "./cables.js";
 import type { FoundHost } from "./found.js";
-
-const ETHERNET_MTU = 1500;
 
 /**
  * The addresses, routes and unusual MTUs of a host's own network, one a line as `ip` shows them: what a person asks when something has changed. What pods,
@@ -25,7 +23,7 @@ export function describeState({ state, survey }: FoundHost): readonly string[] {
       return `${to} ${gateway === null ? "" : `via ${formatIPv4(gateway)} `}on ${link}`;
     });
   const mtus = state.links
-    .filter(({ name, mtu }) => mtu !== ETHERNET_MTU && isWired(name))
+    .filter(({ name, mtu }) => mtu !== DEFAULT_MTU && isWired(name))
     .map(({ name, mtu }) => `mtu ${mtu} on ${name}`);
   return [...new Set([...addresses, ...routes, ...mtus])].sort();
 }

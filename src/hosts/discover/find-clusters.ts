@@ -3,6 +3,8 @@ import {
   type ConfigurationTree,
   type FlannelBackend,
   type HostId,
+  hasRole,
+  isCniLink,
   type K3sConfiguration,
   mergeConfigurations,
   parseServerUrl,
@@ -213,7 +215,9 @@ function vipOf(
         length === 32 &&
         scope === "global" &&
         !nodeAddresses.has(ip) &&
-        !/^(?:lo|flannel|cni|tun|tailscale|wg|kube-ipvs|cali|cilium|nodelocal|vxlan)/.test(link)
+        !/^(?:lo|vxlan)/.test(link) &&
+        !isCniLink(link) &&
+        !hasRole(link, "vpn", "mesh-vpn")
       );
     })
     .map(({ ip }) => ip);

@@ -4,6 +4,7 @@ import {
   hasOtherCni,
   type K3sConfiguration,
   linksInUse,
+  roleOfLink,
 } from "#model/index.js";
 import type { FoundHost } from "./found.js";
 import type { KubernetesNode } from "./survey/host-survey.js";
@@ -32,13 +33,7 @@ function backendOf(text: string): FlannelBackend {
   return text.startsWith("wireguard") ? "wireguard-native" : "none";
 }
 
-const CNI_LINKS: readonly (readonly [RegExp, string])[] = [
-  [/^cilium_/, "Cilium"],
-  [/^(?:vxlan\.calico|tunl0|cali)/, "Calico"],
-  [/^weave/, "Weave Net"],
-  [/^ovn0$/, "Kube-OVN"],
-  [/^kube-bridge$/, "kube-router"],
-];
+const CNIS = ["Cilium", "Calico", "Weave Net", "Kube-OVN", "kube-router"] as const;
 
 /** The links that flanneld makes; `host-gw` has only routes. */
 function flannelByLinks(hosts: readonly FoundHost[]): string | null {
@@ -50,5 +45,7 @@ function flannelByLinks(hosts: readonly FoundHost[]): string | null {
 
 function cniByLinks(hosts: readonly FoundHost[]): string | null {
   const names = hosts.flatMap(({ state }) => linksInUse(state).map(({ name }) => name));
-  return CNI_LINKS.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1] ?? null;
+  // LXC's guests may be named like Cilium's pods.
+  const telling = names.map(roleOfLink).filter((each) => each?.software !== "Cilium" || each.role !== "pod");
+  return CNIS.find((cni) => telling.some((each) => each?.software === cni)) ?? null;
 }

@@ -4,6 +4,7 @@ import type { LinkName } from "../identifiers.js";
 import { findLeftOvers, findSlices } from "../left-overs.js";
 import type { Link } from "../link.js";
 import type { OverlayNode } from "../overlay.js";
+import { isFlannelVxlanName } from "../owners/link-role.js";
 
 /** A host on which flannel runs, with what it would tell the others, and the link of its entries. */
 export interface OverlayEnd {
@@ -12,8 +13,6 @@ export interface OverlayEnd {
   readonly link: LinkName;
 }
 
-/** flanneld names the link after its VNI; flannel, pkg/backend/vxlan/vxlan.go. */
-const TUNNEL = /^flannel[.]\d+$/;
 const BRIDGE = "cni0";
 
 /** The hosts of a snapshot that are made as flannel's `vxlan` or `host-gw` makes them. A link that only has flannel's name is none of it. */
@@ -25,7 +24,7 @@ export function findEnds(hosts: readonly Host[]): readonly OverlayEnd[] {
   const slices = findSlices(hosts);
   return hosts.flatMap((host) => {
     const left = findLeftOvers(host, slices);
-    const tunnel = host.links.find(({ name }) => TUNNEL.test(name) && !left.has(name));
+    const tunnel = host.links.find(({ name }) => isFlannelVxlanName(name) && !left.has(name));
     const isUsed = host.routes.some(({ link, gateway }) => link === tunnel?.name && gateway !== null);
     const routed = isUsed ? null : gatewayEnd(host, subnets);
     const end = routed ?? (tunnel === undefined ? null : tunnelEnd(host, tunnel, usualLength));

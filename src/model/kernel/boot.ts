@@ -4,7 +4,7 @@ import { DEFAULT_RULES, type Host, type Route } from "../host.js";
 import { type HostId, type LinkName, linkName } from "../identifiers.js";
 import type { Issue, Severity } from "../issue.js";
 import { isOfIpv4 } from "../lease.js";
-import type { Link } from "../link.js";
+import { DEFAULT_MTU, type Link } from "../link.js";
 import type { Operation } from "../operation.js";
 import { hasNetwork, networkOf } from "./address-network.js";
 import { applyOperation, carryOut } from "./apply.js";
@@ -153,7 +153,7 @@ function runOperation(boot: Boot, operation: Operation): Refusal | null {
 function makeMissingLinks({ draft, issues, unwired }: Boot, step: BootStep): void {
   for (const name of linksNamed(step.operation)) {
     if (findLink(draft, name) !== null) continue;
-    appendLink(draft, { ...LOOPBACK, name, type: { kind: "ethernet" }, mtu: 1500 });
+    appendLink(draft, { ...LOOPBACK, name, type: { kind: "ethernet" }, mtu: DEFAULT_MTU });
     const issue = sayOfBoot.unknownLink(name, step.source);
     issues.push(issue);
     unwired.set(name, issue);

@@ -1,6 +1,6 @@
 import { type Mac, mac } from "#model/ip/index.js";
 import type { LinkName } from "../identifiers.js";
-import type { Link } from "../link.js";
+import { DEFAULT_MTU, type Link } from "../link.js";
 import { attributeOf, attributesWhere, isOfPort, withAttributes } from "../link-attributes.js";
 import { forgetVlans, giveVlans } from "./bridge-vlans.js";
 import { changeLink, type Draft, findLink, portsOf, replaceLink } from "./draft.js";
@@ -132,9 +132,6 @@ function macsOf(ports: readonly Link[]): readonly Mac[] {
   return ports.map((port) => port.mac).filter((own): own is Mac => own !== null && own !== NO_MAC);
 }
 
-/** 1500, the MTU of a bridge without ports. */
-const BRIDGE_MTU = 1500;
-
 /** A bridge whose MTU nobody has set keeps the least of its ports' (net/bridge/br_if.c, br_mtu_auto_adjust). */
 export function adjustBridgeMtu(draft: Draft, name: LinkName, portsBefore: readonly Link[]): void {
   const bridge = findLink(draft, name);
@@ -146,5 +143,5 @@ export function adjustBridgeMtu(draft: Draft, name: LinkName, portsBefore: reado
 
 function leastMtu(ports: readonly Link[]): number {
   const mtus = ports.map((port) => port.mtu);
-  return mtus.length === 0 ? BRIDGE_MTU : Math.min(...mtus);
+  return mtus.length === 0 ? DEFAULT_MTU : Math.min(...mtus);
 }

@@ -1,29 +1,20 @@
 import { covers } from "#model/ip/index.js";
 import type { Address, Host, Route, Rule } from "../host.js";
 import type { Link, LinkType } from "../link.js";
+import { isReservedBy, roleOfLink } from "./link-role.js";
 
 /** Software that keeps a part of a host's network by itself and puts its own state back. */
 type Owner = "pod network" | "VPN" | "containers" | "routing daemon" | "virtual address" | "DHCP";
-
-/** Names that this software gives its links; none of them is one that a person would choose. */
-const LINK_NAMES: readonly (readonly [RegExp, Owner])[] = [
-  // flannel and the bridge plug-in; Calico; Cilium; Antrea, OVN, Weave, kube-router; kube-proxy in IPVS mode and the DNS cache.
-  [/^(?:flannel[.-]|cni\d+$)/, "pod network"],
-  [/^(?:cali[0-9a-f]{11}$|tunl0$|vxlan\.calico$|wireguard\.cali$|bpf(?:in|out)\.cali$)/, "pod network"],
-  [/^(?:cilium_|lxc_health$|lxc[0-9a-f]{12}$)/, "pod network"],
-  [/^(?:antrea-|ovn-k8s-|genev_sys_|weave$|kube-bridge$|dummy-if-kube$)/, "pod network"],
-  [/^(?:kube-ipvs0|kube-dummy-if|nodelocaldns)$/, "pod network"],
-  [/^(?:tailscale\d|zt[a-z0-9]{8}$|nebula\d|wt0$|nordlynx$)/, "VPN"],
-  [/^(?:docker\d|docker_gwbridge$|br-[0-9a-f]{12}$|podman\d|veth[0-9a-f]{7,8}$)/, "containers"],
-];
 
 /** Kinds of links whose other end is a program; `ip link` alone cannot make them work. */
 const TUNNELS: ReadonlySet<string> = new Set(["wireguard", "tun", "tap", "openvpn"]);
 
 /** The software that makes a link of this name or kind, or null where the host's own configuration does. */
 export function ownerOfLink({ name, type }: Pick<Link, "name" | "type">): Owner | null {
-  const [, owner = null] = LINK_NAMES.find(([pattern]) => pattern.test(name)) ?? [];
-  return owner ?? (isTunnel(type) ? "VPN" : null);
+  const known = roleOfLink(name);
+  if (known?.certainty !== "reserved") return isTunnel(type) ? "VPN" : null;
+  if (known.role === "vpn" || known.role === "mesh-vpn") return "VPN";
+  return known.role === "veth" || known.role === "container-bridge" ? "containers" : "pod network";
 }
 
 function isTunnel(type: LinkType): boolean {
@@ -73,7 +64,7 @@ export function ownerOfRule({ mark, action }: Rule, host: Pick<Host, "links">): 
 function ifRunning(owner: Owner | undefined, { links }: Pick<Host, "links">): Owner | null {
   if (owner === undefined) return null;
   const isOwn = (link: Link): boolean =>
-    owner === "VPN" ? ownerOfLink(link) === owner : link.name.startsWith("cilium_");
+    owner === "VPN" ? ownerOfLink(link) === owner : isReservedBy(link.name, "Cilium");
   return links.some(isOwn) ? owner : null;
 }
 

@@ -7,6 +7,7 @@ import type { AnnouncedAddress, Host, HostOwners } from "../host.js";
 import type { HostId, LinkName } from "../identifiers.js";
 import { findLeftOvers, findSlices, type Slices } from "../left-overs.js";
 import type { Snapshot } from "../snapshot.js";
+import { isFlannelLink } from "./link-role.js";
 import { ownerOfLink } from "./owner.js";
 
 /** The service of a member of a cluster by which its pod network is laid, or null where nobody knows it. */
@@ -51,7 +52,7 @@ function ownersOf(
 
 /** Where no cluster is known of a host with flannel's links: flannel's usual network, a /16 of which each node has a part. */
 function usualPodNetworks({ addresses }: Host): readonly Prefix[] {
-  const [first] = addresses.filter(({ link, length }) => /^(?:cni|flannel[.-])/.test(link) && length > 16);
+  const [first] = addresses.filter(({ link, length }) => isFlannelLink(link) && length > 16);
   return first === undefined ? [] : [prefix(first.ip, 16)];
 }
 

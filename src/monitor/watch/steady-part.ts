@@ -1,4 +1,15 @@
-import { type Address, type Host, LOCAL_TABLE, type OwnedPart, ownedPart, type Route } from "#model/index.js";
+import {
+  type Address,
+  type Host,
+  hasRole,
+  isReservedBy,
+  isTransientLink,
+  LOCAL_TABLE,
+  type OwnedPart,
+  ownedPart,
+  type Route,
+  roleOfLink,
+} from "#model/index.js";
 import { covers, formatIPv4 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
@@ -12,12 +23,16 @@ export interface Lens {
   readonly stated: readonly string[];
 }
 
-/** Ends of pods and guests, as the bridge plug-in, Calico, Cilium, libvirt and Proxmox VE name them; devices that a module brings along. */
-const PASSING =
-  /^(?:veth|cali|lxc|tap|vnet|macvtap|fwbr|fwpr|fwln|ifb|(?:ip6)?(?:tnl|sit|gre|gretap|erspan|_?vti)0$)/;
+/** Interfaces that are not watched unless they have an address or the wiring names them. One that leaves this set is new to every stored baseline. */
+function isPassing(name: string): boolean {
+  const software = roleOfLink(name)?.software;
+  return isTransientLink(name) || hasRole(name, "fallback") || software === "QEMU" || software === "LXC";
+}
 
 /** Other software keeps them, and they stay as they are for as long as the fleet does. */
-const LASTING = /^(?:flannel[.-]|wg)/;
+function isLastingLink(name: string | null): boolean {
+  return isReservedBy(name, "flannel") || roleOfLink(name)?.software === "WireGuard";
+}
 
 /** The lens of a host in this state of a network. */
 export function lensOf({ snapshot, configurations, booted }: Network, host: Host): Lens {
@@ -29,7 +44,9 @@ export function lensOf({ snapshot, configurations, booted }: Network, host: Host
   const leased = [
     ...dynamic,
     ...host.routes.flatMap(({ protocol, link }) => (protocol === "dhcp" && link !== null ? [link] : [])),
-    ...host.addresses.flatMap(({ peer, link }) => (peer !== null && link.startsWith("ppp") ? [link] : [])),
+    ...host.addresses.flatMap(({ peer, link }) =>
+      peer !== null && roleOfLink(link)?.software === "pppd" ? [link] : [],
+    ),
   ];
   const leadsInside = (name: string): boolean =>
     plugged.includes(name) ||
@@ -48,8 +65,8 @@ export function steadyPart(host: Host, lens: Lens): OwnedPart {
   const foreign = new Set<unknown>([...owned.links, ...owned.routes, ...owned.rules]);
   const addressed = new Set(host.addresses.map(({ link }) => link));
   const links = host.links.filter((link) => {
-    if (lens.plugged.includes(link.name) || LASTING.test(link.name)) return true;
-    return !foreign.has(link) && (addressed.has(link.name) || !PASSING.test(link.name));
+    if (lens.plugged.includes(link.name) || isLastingLink(link.name)) return true;
+    return !foreign.has(link) && (addressed.has(link.name) || !isPassing(link.name));
   });
   const names = new Set<string>(links.map(({ name }) => name));
   const addresses = host.addresses.filter(
@@ -85,6 +102,6 @@ export function isMoving({ ip, length, link }: Address, host: Host, lens: Lens):
 function isLasting({ link, protocol, destination, gateway }: Route, { owners }: Host): boolean {
   if (protocol === "dhcp") return true;
   if (protocol !== "boot" && protocol !== "kernel" && protocol !== "static") return false;
-  if (LASTING.test(link ?? "")) return true;
+  if (isLastingLink(link)) return true;
   return gateway !== null && (owners?.podNetworks ?? []).some((pods) => covers(pods, destination));
 }

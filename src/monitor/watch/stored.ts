@@ -3,6 +3,7 @@ import { hostId } from "#model/index.js";
 import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
 import { ALARM_KINDS, eventSchema, type WatchEvent } from "./event.js";
 import type { Standing } from "./judge-round.js";
+import { upgradeBaseline } from "./released-baseline.js";
 import type { Silence } from "./silence.js";
 import type { Wanted } from "./wanted.js";
 
@@ -39,12 +40,14 @@ const wantedSchema = z.object({
   version,
   sinceMs: z.number(),
   hosts: z.array(
-    z.object({
-      id: host,
-      lens: z.object({ plugged: words, uplinks: words, stated: words }),
-      facts: z.record(z.string(), z.string()),
-      hasEtcd: z.boolean(),
-    }),
+    z
+      .object({
+        id: host,
+        lens: z.object({ plugged: words, uplinks: words, stated: words }),
+        facts: z.record(z.string(), z.string()),
+        hasEtcd: z.boolean(),
+      })
+      .transform(upgradeBaseline),
   ),
   pairs: z.array(
     z.object({

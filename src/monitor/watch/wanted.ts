@@ -2,6 +2,7 @@ import {
   type Cluster,
   type Host,
   type HostId,
+  hasRole,
   type Probe,
   type ProbedPair,
   type Snapshot,
@@ -41,7 +42,7 @@ export interface Wanted {
 }
 
 /** Links with a node's own address in the pod network or in a VPN. Those of containers and of services come and go. */
-const GATEWAYS = /^(?:flannel[.-]|cni\d|cilium_host$|tunl0$|vxlan\.calico$|tailscale\d|wt0$|zt|nebula\d)/;
+const GATEWAYS = ["pod-gateway", "pod-bridge", "mesh-vpn"] as const;
 
 /** What is wanted if it is this network, of which the hosts `read` have told their state. Probes end as the simulator says. */
 export function buildWanted(network: Network, read: readonly HostId[], sinceMs: number): Wanted {
@@ -87,7 +88,7 @@ export function describeProbe(probe: Probe): string {
 function askedAddresses(host: Host, lens: Lens): readonly (readonly [IPv4, boolean])[] {
   return [
     ...steadyPart(host, lens).addresses.map(({ ip }) => [ip, false] as const),
-    ...host.addresses.filter(({ link }) => GATEWAYS.test(link)).map(({ ip }) => [ip, true] as const),
+    ...host.addresses.filter(({ link }) => hasRole(link, ...GATEWAYS)).map(({ ip }) => [ip, true] as const),
   ];
 }
 

@@ -2,6 +2,7 @@ import {
   API_PORT,
   type ClusterNode,
   type HostId,
+  hasRole,
   isClusterLink,
   linkOf,
   portsBetween,
@@ -62,7 +63,7 @@ function indexOuterAddresses({ hosts }: World): ReadonlyMap<IPv4, HostId> {
   for (const { host } of hosts.flatMap(({ stages }) => stages)) {
     for (const { ip, link, scope } of host.addresses) {
       const own = linkOf(host, link);
-      if (own !== null && scope === "global" && !isClusterLink(own) && !/^(?:docker|tunl)\d/.test(link))
+      if (own !== null && scope === "global" && !isClusterLink(own) && !hasRole(link, "container-bridge"))
         owners.set(ip, host.id);
     }
   }

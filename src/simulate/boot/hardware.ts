@@ -1,6 +1,7 @@
 import {
   addTo,
   type BootStep,
+  DEFAULT_MTU,
   type Fleet,
   type FleetHost,
   type HostConfiguration,
@@ -9,9 +10,6 @@ import {
   type Source,
 } from "#model/index.js";
 import type { MacSource } from "./mac.js";
-
-/** Ethernet's own; no file of the fleet says what a port is set to before its configuration is applied. */
-const DEFAULT_MTU = 1500;
 
 /**
  * The physical links of a host before its configuration is applied: those that the fleet's wiring, its `macs` or the facts of a device name, without the

@@ -1,4 +1,5 @@
 import {
+  DEFAULT_MTU,
   DEFAULT_RULES,
   type Fleet,
   type Host,
@@ -72,7 +73,7 @@ function unknownLink(name: Link["name"]): Link {
     name,
     type: { kind: "other", name: "unknown" },
     mac: null,
-    mtu: 1500,
+    mtu: DEFAULT_MTU,
     isUp: true,
     hasCarrier: true,
     master: null,

@@ -1,4 +1,11 @@
-import { type ClusterMember, type Fleet, type Host, linksInUse, type Snapshot } from "#model/index.js";
+import {
+  type ClusterMember,
+  type Fleet,
+  type Host,
+  isFlannelVxlanName,
+  linksInUse,
+  type Snapshot,
+} from "#model/index.js";
 import { type Prefix, prefix } from "#model/ip/index.js";
 
 /** The fleet with the slice of the pod network that each node really has: without it the order of members is a guess. */
@@ -22,7 +29,7 @@ function podNetworkOf(host: Host): Prefix | null {
   const [{ addresses }, links] = [host, linksInUse(host)];
   const bridge = addresses.find(({ link }) => link === "cni0" && links.some(({ name }) => name === link));
   if (bridge !== undefined) return prefix(bridge.ip, bridge.length);
-  const tunnel = links.find(({ name, type }) => type.kind === "vxlan" && name.startsWith("flannel."));
+  const tunnel = links.find(({ name, type }) => type.kind === "vxlan" && isFlannelVxlanName(name));
   const end = addresses.find(({ link }) => link === tunnel?.name);
   return end === undefined ? null : prefix(end.ip, NODE_LENGTH);
 }

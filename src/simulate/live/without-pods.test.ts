@@ -37,4 +37,18 @@ describe("withoutPods", () => {
     expect(pruned?.routes.filter(({ link }) => link === "cali1.x")).toEqual([]);
     expect([...(pruned?.sysctls.keys() ?? [])]).toEqual(["conf.eth0.rp_filter"]);
   });
+
+  it("keeps a container of Proxmox VE without an uplink and LXC's with one, and drops a pod of Amazon's CNI", () => {
+    const bridge = { type: { kind: "bridge", isVlanAware: false } } as const;
+    const kept = {
+      vmbr1: bridge,
+      veth100i0: { master: "vmbr1" },
+      lxcbr0: bridge,
+      eth0: { master: "lxcbr0" },
+      vethQ3XK9P: { master: "lxcbr0" },
+    };
+    const live = buildSnapshot({ n: { links: { ...kept, eni0123456789a: {} } } });
+    const pruned = withoutPods(live).hosts.get(hostId("n"));
+    expect(pruned?.links.map(({ name }) => name)).toEqual(["lo", ...Object.keys(kept)]);
+  });
 });

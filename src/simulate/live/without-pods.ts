@@ -4,14 +4,12 @@ import {
   findPodLinkMtu,
   findSlices,
   type Host,
+  hasRole,
   type LinkName,
   linkName,
   type Snapshot,
 } from "#model/index.js";
 import { covers, type Prefix } from "#model/ip/index.js";
-
-/** The ends of pods' links on their host, as bridge, Calico and Cilium name them. */
-const POD_LINK = /^(?:veth|cali|lxc)/;
 
 /**
  * Live state without the links of single pods, which come and go while a change is made, and without what an earlier pod network has left,
@@ -47,10 +45,10 @@ export function notePodMtus(bare: Snapshot, whole: Snapshot): Snapshot {
 function findPodLinks(host: Host, isPlugged: (link: LinkName) => boolean): readonly LinkName[] {
   const addressed = new Set(host.addresses.map(({ link }) => link));
   const withUplink = new Set(
-    host.links.flatMap(({ name, master }) => (POD_LINK.test(name) ? [] : (master ?? []))),
+    host.links.flatMap(({ name, master }) => (hasRole(name, "pod", "veth") ? [] : (master ?? []))),
   );
   return host.links
-    .filter(({ name }) => POD_LINK.test(name) && !isPlugged(name) && !addressed.has(name))
+    .filter(({ name }) => hasRole(name, "pod", "veth") && !isPlugged(name) && !addressed.has(name))
     .flatMap(({ name, master }) => (master !== null && withUplink.has(master) ? [] : [name]));
 }
 

@@ -1,4 +1,12 @@
-import { type Cell, type Host, type HostId, hostId, isDevice, type Snapshot } from "#model/index.js";
+import {
+  type Cell,
+  type Host,
+  type HostId,
+  hostId,
+  isDevice,
+  isFlannelVxlanName,
+  type Snapshot,
+} from "#model/index.js";
 import { formatIPv4, type IPv4, parseIPv4 } from "#model/ip/index.js";
 import type { PlanFile } from "#plan/file/index.js";
 import { isWiringHost } from "#plan/search/index.js";
@@ -43,7 +51,7 @@ export function choosePairs(plan: PlanFile, states: readonly Snapshot[]): readon
 /** A tunnel that came with another back end stays when that is taken back. The bridges of the pods answer by the same routes. */
 function tunnelEndsThatMayStay({ owners, addresses }: Host): readonly IPv4[] {
   if (owners?.settings?.kind !== "backend") return [];
-  return addresses.flatMap(({ link, ip }) => (link.startsWith("flannel.") ? [ip] : []));
+  return addresses.flatMap(({ link, ip }) => (isFlannelVxlanName(link) ? [ip] : []));
 }
 
 /** What the model of the kernel says of each pair in one state of the network. */

@@ -1,6 +1,7 @@
 import { parseUnsigned } from "#formats/reading/index.js";
 import {
   attributeOfWord,
+  DEFAULT_MTU,
   err,
   type Link,
   type LinkAttributes,
@@ -114,7 +115,7 @@ function readAdd(words: readonly string[]): Result<readonly Operation[], string>
   const type = readType(words[typeAt + 1] ?? "", words.slice(typeAt + 2), read.value.get("link") ?? null);
   if (!type.ok) return type;
   const { mac, mtu } = numbers.value;
-  const usual = type.value.kind === "vrf" ? VRF_MTU : 1500;
+  const usual = type.value.kind === "vrf" ? VRF_MTU : DEFAULT_MTU;
   const attributes = readOptions(type.value.kind, words.slice(typeAt + 2));
   const link = operation.link({ name: linkName(name), type: type.value, mac, mtu: mtu ?? usual, attributes });
   return ok([{ kind: "link-add", link }]);

@@ -1,5 +1,14 @@
 import type { Placed } from "#checks/index.js";
-import { grouped, type Host, isClusterLink, type Link, linkOf, readSysctl } from "#model/index.js";
+import {
+  DEFAULT_MTU,
+  grouped,
+  type Host,
+  isClusterLink,
+  isFlannelLink,
+  type Link,
+  linkOf,
+  readSysctl,
+} from "#model/index.js";
 import { shellQuote } from "#model/text/index.js";
 import type { Fact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";
@@ -22,7 +31,8 @@ function findMtus({ files }: Scene, lan: readonly Placed[]): readonly Hypothesis
   return legs.flatMap(({ host, link }) => {
     const stated = files.get(host.id)?.links.find(({ name }) => name === link.name)?.mtu;
     // Files that name no MTU get 1500 from the model, and from a driver or a lease another one.
-    const isDrift = stated !== undefined && stated !== link.mtu && (stated !== 1500 || link.mtu !== usual);
+    const isDrift =
+      stated !== undefined && stated !== link.mtu && (stated !== DEFAULT_MTU || link.mtu !== usual);
     const mtu = isDrift ? stated : usual;
     if (mtu === link.mtu) return [];
     const other = legs.find((leg) => leg.link.mtu === mtu);
@@ -130,8 +140,7 @@ function findSettings({ nodes, files, gateways }: Scene, host: Host): readonly H
   };
   const isLoose = readSysctl(sysctls, "conf.all.rp_filter") === 2;
   const hasWays =
-    host.addresses.filter(({ scope, link }) => scope === "global" && !/^(?:cni|flannel)/.test(link)).length >
-    1;
+    host.addresses.filter(({ scope, link }) => scope === "global" && !isFlannelLink(link)).length > 1;
   return [
     ...(isRouter && readSysctl(sysctls, "ip_forward") === 0 ? [stopped] : []),
     ...(strict.length > 0 && !isLoose && hasWays ? [filtering] : []),

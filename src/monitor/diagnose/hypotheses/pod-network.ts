@@ -2,6 +2,7 @@ import {
   type Group,
   grouped,
   type Host,
+  isFlannelVxlanName,
   type Link,
   MAIN_TABLE,
   nodeAddressOf,
@@ -55,7 +56,7 @@ export interface End {
 /** Nothing where the host has no pod network of flannel. */
 export function endOf(host: Host): readonly End[] {
   const tunnel =
-    host.links.find(({ name, type }) => type.kind === "vxlan" && /^flannel\.\d+$/.test(name)) ?? null;
+    host.links.find(({ name, type }) => type.kind === "vxlan" && isFlannelVxlanName(name)) ?? null;
   const [bridge, own] = ["cni0", tunnel?.name].map((name) =>
     host.addresses.find(({ link }) => link === name),
   );

@@ -5,6 +5,7 @@ import {
   isDefaultRoute,
   LOCAL_TABLE,
   MAIN_TABLE,
+  mayHaveRole,
   nodeAddressOf,
   type Route,
   type Rule,
@@ -102,7 +103,7 @@ function isOfOwnNetwork({ neighboursOf, world }: Scene, host: Host, route: Route
 function overlapping({ id }: Host, route: Route, end: IPv4): Hypothesis {
   const isOthers = (other: Route): boolean => !isSameRoute(other, route);
   return {
-    class: /^(?:docker|br-|podman)/.test(route.link ?? "") ? "docker-bridge-overlaps-route" : "route-shadows",
+    class: mayHaveRole(route.link, "container-bridge") ? "docker-bridge-overlaps-route" : "route-shadows",
     hosts: [id],
     standing: "oddity",
     summary: `On \`${id}\` the network ${formatPrefix(route.destination)} of \`${route.link}\` holds ${formatIPv4(end)} of another host, and takes its packets. Give that link another network, where it is made.`,

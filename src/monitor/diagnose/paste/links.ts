@@ -1,3 +1,4 @@
+import { type LinkRole, roleOfLink } from "#model/index.js";
 import {
   type Cidr,
   type IPv4,
@@ -73,15 +74,26 @@ function parseAddresses(text: string): readonly Cidr[] {
   return words.flatMap((word) => parseCidr(word) ?? []);
 }
 
-const KINDS = {
-  tunnel: /^(?:flannel|vxlan|cilium_(?:vxlan|geneve)|tunl0|genev_sys)/,
-  pods: /^(?:cni\d|cbr\d|kube-bridge|weave|cilium_|cali|lxc[\da-f_]|veth|antrea|ovn-k8s|eni[\da-f]{11}|azv)/,
-  docker: /^(?:docker|br-[\da-f]{12}$|podman|cni-podman|virbr|lx[cd]br|incusbr)/,
-  local: /^(?:lo$|kube-ipvs|nodelocaldns|dummy|kube-dummy)/,
-  vpn: /^(?:wg|tun|tailscale|zt|ppp|nebula|cscotun|gpd\d|wt\d|vpn)/,
-} as const;
+const KINDS: Readonly<Partial<Record<LinkRole, string>>> = {
+  "pod-gateway": "tunnel",
+  "pod-tunnel": "tunnel",
+  pod: "pods",
+  veth: "pods",
+  "pod-bridge": "pods",
+  cni: "pods",
+  "container-bridge": "docker",
+  "guest-bridge": "docker",
+  service: "local",
+  vpn: "vpn",
+  "mesh-vpn": "vpn",
+};
 
 /** What a link is for, by the name that its software gives it; `wire` leads to other hosts. */
 export function kindOfLink(name: string): string {
-  return Object.entries(KINDS).find(([, pattern]) => pattern.test(name))?.[0] ?? "wire";
+  if (name === "lo" || name.startsWith("dummy")) return "local";
+  if (name.startsWith("vxlan")) return "tunnel";
+  // Cilium's gateway encapsulates nothing.
+  if (name === "cilium_host") return "pods";
+  const known = roleOfLink(name);
+  return (known && KINDS[known.role]) ?? "wire";
 }

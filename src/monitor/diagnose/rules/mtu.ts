@@ -1,3 +1,4 @@
+import { DEFAULT_MTU } from "#model/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
@@ -82,8 +83,6 @@ interface Size {
   readonly mtu: number;
 }
 
-const ETHERNET_MTU = 1500;
-
 /** Wires below Ethernet's MTU in a network in which another host has more. Of jumbo frames nobody can tell which end is meant. */
 function findNarrowEnds(
   evidence: Evidence,
@@ -101,7 +100,7 @@ function findNarrowEnds(
   return conflicts(ends, by("network"), by("mtu")).flatMap((all) => {
     const narrow = all.reduce((one, other) => (other.mtu < one.mtu ? other : one));
     const wide = all.find((each) => hostOf(each) !== hostOf(narrow));
-    if (wide === undefined || narrow.mtu >= ETHERNET_MTU || narrow.line.piece.isGood) return [];
+    if (wide === undefined || narrow.mtu >= DEFAULT_MTU || narrow.line.piece.isGood) return [];
     const place = (end: Size): string => `${describeSize(end)} of ${named(hostOf(end))}`;
     return {
       basis: "fault",

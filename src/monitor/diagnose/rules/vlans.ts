@@ -1,4 +1,4 @@
-import { grouped } from "#model/index.js";
+import { grouped, mayHaveRole } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import { type AddressFact, described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
@@ -140,7 +140,7 @@ function findUncarried(evidence: Evidence): readonly Suspicion[] {
         port = name ?? port;
         return first === undefined ? [] : [{ line, port, first: Number(first), last: Number(last) }];
       });
-      const isGuest = (row: { readonly port: string }): boolean => /^(?:tap|vnet|veth|fwpr)/.test(row.port);
+      const isGuest = (row: { readonly port: string }): boolean => mayHaveRole(row.port, "guest", "veth");
       const uplinks = rows.filter((row) => !isGuest(row));
       const lacking = rows
         .filter(isGuest)

@@ -1,8 +1,5 @@
-import { applyOperation, type Host, MAIN_TABLE, type Snapshot } from "#model/index.js";
+import { applyOperation, type Host, MAIN_TABLE, mayHaveRole, type Snapshot } from "#model/index.js";
 import type { Scene } from "./scene.js";
-
-/** The bridges that Docker and Podman make, with networks that they pick themselves. */
-const CONTAINER_BRIDGE = /^(?:docker|br-[\da-f]{12}$|podman)/;
 
 /** The hosts as their files have them. One without files forwards if it is a gateway, and its containers hide no network. */
 export function asMeant(scene: Scene): Snapshot {
@@ -13,7 +10,7 @@ export function asMeant(scene: Scene): Snapshot {
 
 function presume({ gateways }: Scene, host: Host): Host {
   const routes = host.routes.filter(
-    ({ link, table }) => table !== MAIN_TABLE || !CONTAINER_BRIDGE.test(link ?? ""),
+    ({ link, table }) => table !== MAIN_TABLE || !mayHaveRole(link, "container-bridge"),
   );
   const bare = routes.length === host.routes.length ? host : { ...host, routes };
   if (!gateways.has(host.id)) return bare;

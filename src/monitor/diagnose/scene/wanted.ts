@@ -4,6 +4,7 @@ import {
   type HostId,
   type Invariant,
   isDevice,
+  isFlannelLink,
   nodeAddressOf,
   readSysctl,
 } from "#model/index.js";
@@ -128,7 +129,7 @@ function isOfCluster(scene: Scene, { from, to, owners, probe, pod }: Flow): bool
     return (
       pod !== undefined ||
       nodeAddressOf(host) === to ||
-      host.addresses.some(({ ip, link }) => ip === to && /^(?:flannel|cni0$)/.test(link))
+      host.addresses.some(({ ip, link }) => ip === to && isFlannelLink(link))
     );
   });
 }

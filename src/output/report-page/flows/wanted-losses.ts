@@ -1,17 +1,19 @@
-import { type HostId, type Invariant, isDescribedByFacts, ownersOf, type Snapshot } from "#model/index.js";
+import {
+  type HostId,
+  type Invariant,
+  isContainerNetworkLink,
+  isDescribedByFacts,
+  ownersOf,
+  type Snapshot,
+} from "#model/index.js";
 import { contains, type IPv4 } from "#model/ip/index.js";
 import { findUnstatedFlows, type Network } from "#simulate/boot/index.js";
 import { buildSnapshotWorld, judgeExits } from "#simulate/dataplane/index.js";
 
-/** Whether a link is one of a pod network, by the names that its programs give it. */
-export function isPodLink(link: string): boolean {
-  return /^(?:flannel|cni|cilium|docker|br-[\da-f]{12}$|kube)/.test(link);
-}
-
 /** Tells the flows that nobody misses: an invariant lets them be lost, a host without pods asks for an address of the pod network, or they leave the fleet. */
 export function findWantedLosses({ snapshot, fleet }: Network): (from: HostId, to: IPv4) => boolean {
   const ofPods = [...snapshot.hosts.values()].flatMap(({ id, addresses }) =>
-    addresses.flatMap(({ link, ip }) => (isPodLink(link) ? [{ id, ip }] : [])),
+    addresses.flatMap(({ link, ip }) => (isContainerNetworkLink(link) ? [{ id, ip }] : [])),
   );
   const [nodes, podAddresses] = [new Set(ofPods.map(({ id }) => id)), new Set(ofPods.map(({ ip }) => ip))];
   const owners = ownersOf(snapshot);

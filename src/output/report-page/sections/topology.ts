@@ -1,9 +1,8 @@
-import { hostId } from "#model/index.js";
+import { hostId, isContainerNetworkLink } from "#model/index.js";
 import { bitsOf, formatIPv4, type IPv4, isLoopbackIPv4, parseIPv4 } from "#model/ip/index.js";
 import type { Block, Box, Tone } from "../document/page.js";
 import { folded, groupBy, someOf, table, value } from "../document/words.js";
 import { groupHosts, type HostGroup, placesOf } from "../flows/hosts.js";
-import { isPodLink } from "../flows/wanted-losses.js";
 import type { Story } from "./story.js";
 
 const MAX_BOXES = 12;
@@ -55,7 +54,7 @@ function addressesOf(host: string, { hosts, way }: Story): readonly string[] {
   const target = parseIPv4(way?.flow.address ?? "");
   const distance = (ip: IPv4): number => (target === null ? 0 : (bitsOf(ip) ^ bitsOf(target)) >>> 0);
   const addresses = hosts.snapshot?.hosts.get(hostId(host))?.addresses ?? [];
-  const isOfPods = (link: string): number => Number(isPodLink(link));
+  const isOfPods = (link: string): number => Number(isContainerNetworkLink(link));
   return addresses
     .filter(({ ip }) => !isLoopbackIPv4(ip))
     .sort((a, b) => isOfPods(a.link) - isOfPods(b.link) || distance(a.ip) - distance(b.ip))

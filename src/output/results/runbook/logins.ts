@@ -1,4 +1,4 @@
-import { type Address, hostId } from "#model/index.js";
+import { type Address, hasRole, hostId, isContainerNetworkLink } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { shellQuote, singleQuote } from "#model/text/index.js";
 import type { MarkedAction } from "#plan/file/index.js";
@@ -22,9 +22,6 @@ interface Move {
   readonly phase: PhaseView | null;
 }
 
-/** Nobody logs in by an address of the pod network. */
-const OF_PODS = /^(?:cni|flannel|veth|docker|cali|kube-)/;
-
 /**
  * How a person logs in to the hosts, while the page goes on: by name, until a host gives an address up; from then on at one that it keeps, with the
  * key of its name.
@@ -40,7 +37,12 @@ export class Logins {
     for (const { name } of plan.hosts) {
       const own = before?.hosts.get(hostId(name))?.addresses ?? [];
       const held = new Set(
-        own.filter(({ scope, link }) => scope === "global" && !OF_PODS.test(link)).map(cidrOf),
+        own
+          .filter(
+            ({ scope, link }) =>
+              scope === "global" && !isContainerNetworkLink(link) && !hasRole(link, "veth"),
+          )
+          .map(cidrOf),
       );
       this.#first.set(name, held);
       this.#held.set(name, held);

@@ -4,6 +4,7 @@ import {
   type Link,
   type LinkName,
   linkOf,
+  mayHaveRole,
   type PortVlans,
   portsOfLink,
   type SegmentId,
@@ -34,9 +35,6 @@ export interface Reach {
   /** The links on which the host itself receives them, each with the smallest MTU on the way. */
   readonly locals: readonly { readonly link: LinkName; readonly mtu: number }[];
 }
-
-/** What Proxmox VE, libvirt, Xen, LXC, systemd-nspawn and Docker call their end of a guest's link, and what people call it. */
-const GUEST_PORT = /^(?:tap|vnet|veth|fwpr|vif|vb-|vm[-_\d]|ct[-_\d]|guest)/;
 
 /** The ports behind which a guest runs that is no host of the fleet. Pods are not among them. */
 export function findGuestPorts(wired: WiredHost): readonly Link[] {
@@ -143,7 +141,7 @@ function vlansOf({ bridgeVlans }: Link): PortVlans {
 }
 
 function isGuestPort({ segmentOf }: WiredHost, { name, type }: Link): boolean {
-  return type.kind === "ethernet" && GUEST_PORT.test(name) && segmentOf(name) === undefined;
+  return type.kind === "ethernet" && mayHaveRole(name, "guest", "veth") && segmentOf(name) === undefined;
 }
 
 function isLive({ isUp, hasCarrier }: Link): boolean {

@@ -1,9 +1,7 @@
-import { type HostId, isClusterLink, type LinkName, linkOf } from "#model/index.js";
+import { DEFAULT_MTU, type HostId, isClusterLink, type LinkName, linkOf } from "#model/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
-
-const ETHERNET_MTU = 1500;
 
 /** What another MTU needs beside the steps of a plan: switches that carry it, and pods that are made anew. */
 export function findMtuCaveats(before: Network, after: Network): readonly Caveat[] {
@@ -23,7 +21,7 @@ function findUnstatedSwitches(before: Network, after: Network): readonly Caveat[
       const is = mtuOf(after, host, link) ?? 0;
       return is > (mtuOf(before, host, link) ?? is) ? Math.max(most, is) : most;
     }, 0);
-    return largest > ETHERNET_MTU ? caveat.switchMtu(id, largest) : [];
+    return largest > DEFAULT_MTU ? caveat.switchMtu(id, largest) : [];
   });
 }
 

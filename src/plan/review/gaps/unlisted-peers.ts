@@ -1,4 +1,5 @@
 import {
+  DEFAULT_MTU,
   type Host,
   type HostId,
   isClusterLink,
@@ -11,8 +12,6 @@ import {
 import { contains, type IPv4, prefix } from "#model/ip/index.js";
 import { TAG_BYTES } from "#simulate/dataplane/index.js";
 import type { Move } from "./moves.js";
-
-const ETHERNET_MTU = 1500;
 
 /**
  * Whether a move shrinks a NIC below what hosts outside the fleet may send it. If the fleet has no other host on its networks, its peers are
@@ -40,7 +39,7 @@ function unlistedMtu(host: Host, nic: Link, owners: ReadonlyMap<IPv4, HostId>): 
   if (!hasOtherOwner(owners, host.id, (ip) => networks.some((network) => contains(network, ip))))
     return nic.mtu;
   return host.routes.some((route) => isAbove(route) && route.gateway !== null && !owners.has(route.gateway))
-    ? ETHERNET_MTU
+    ? DEFAULT_MTU
     : 0;
 }
 

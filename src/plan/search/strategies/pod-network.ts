@@ -1,8 +1,5 @@
-import { type Host, type HostId, ownedPart } from "#model/index.js";
+import { type Host, type HostId, isReservedBy, ownedPart } from "#model/index.js";
 import type { HostChange, Strategy } from "../phases/plan.js";
-
-/** The bridge of a node's pods, which the CNI plug-in `bridge` makes. */
-const POD_BRIDGE = /^cni\d+$/;
 
 /** Hosts on which the pods' bridge is there before the change or after it, and not on both sides: another CNI takes over. */
 export function findOtherCni(changes: readonly HostChange[]): readonly HostId[] {
@@ -12,7 +9,7 @@ export function findOtherCni(changes: readonly HostChange[]): readonly HostId[] 
 }
 
 function hasPodBridge(host: Host | undefined): boolean {
-  return host?.owners !== undefined && host.links.some(({ name }) => POD_BRIDGE.test(name));
+  return host?.owners !== undefined && host.links.some(({ name }) => isReservedBy(name, "CNI bridge"));
 }
 
 /** Why the nodes cannot change one after the other the way in which they reach each other's pods; null where they need not, or have steps for it. */

@@ -1,4 +1,4 @@
-import { POD_BRIDGE } from "#model/index.js";
+import { hasRole, mayHaveRole } from "#model/index.js";
 import {
   broadcastOf,
   contains,
@@ -21,11 +21,6 @@ export interface Pod {
   readonly port: CompiledLink | null;
 }
 
-/** The bridges of Docker, Podman, libvirt, LXC and Incus. */
-const CONTAINERS = /^(?:docker0|br-[\da-f]{12}|(?:(?:cni-)?podman|(?:vir|lx[cd]|incus)br)\d+)$/;
-/** The links of Calico, Cilium, CNI's `ptp` and the CNIs of clouds, each with a route to its pod. */
-const POD_LINK = /^(?:cali|lxc|veth|eni|azv|gke)/;
-
 /** The pod that a node reaches by this link, or null. Any address of a pod bridge's network is taken for one as long as the bridge has a carrier. */
 export function podBehind(world: World, state: CompiledHost, link: CompiledLink, address: IPv4): Pod | null {
   if (world.owners.has(address) || !isAlive(link)) return null;
@@ -33,7 +28,7 @@ export function podBehind(world: World, state: CompiledHost, link: CompiledLink,
     each.link.type.kind === "ethernet" && isAlive(each) && !world.isWired(state.host.id, each.name);
   if (link.link.type.kind !== "bridge") {
     const isRouted =
-      POD_LINK.test(link.name) &&
+      hasRole(link.name, "pod", "veth") &&
       leadsOut(link) &&
       state.host.routes.some(
         (route) =>
@@ -44,8 +39,8 @@ export function podBehind(world: World, state: CompiledHost, link: CompiledLink,
     return isRouted ? { address, link, port: null } : null;
   }
   const isOfPods =
-    POD_BRIDGE.test(link.name) ||
-    CONTAINERS.test(link.name) ||
+    mayHaveRole(link.name, "pod-bridge") ||
+    hasRole(link.name, "container-bridge", "guest-bridge") ||
     state.host.owners?.podNetworks.some((network) => contains(network, address)) === true;
   const isInside = link.addresses.some(
     ({ ip, length }) => address > prefix(ip, length).address && address < broadcastOf(ip, length),
@@ -53,7 +48,10 @@ export function podBehind(world: World, state: CompiledHost, link: CompiledLink,
   if (!isOfPods || !isInside) return null;
   const ports = state.links.filter((each) => each.link.master === link.name);
   // Files know no single pod, and a plan leaves them out.
-  const port = ports.length === 0 && !CONTAINERS.test(link.name) ? link : ports.find(leadsOut);
+  const port =
+    ports.length === 0 && !hasRole(link.name, "container-bridge", "guest-bridge")
+      ? link
+      : ports.find(leadsOut);
   return port === undefined ? null : { address, link, port };
 }
 
@@ -82,7 +80,7 @@ function ciliumPod(world: World, link: CompiledLink, address: IPv4, network: Pre
 /** The address of some pod of a node, or null: on a bridge the last of its network, which is given out last and so named by no policy. */
 export function somePodOf(world: World, state: CompiledHost): IPv4 | null {
   const candidates = state.host.routes.flatMap(({ type, link, destination: { address, length } }) => {
-    if (type !== "unicast" || CONTAINERS.test(link ?? "")) return [];
+    if (type !== "unicast" || hasRole(link, "container-bridge", "guest-bridge")) return [];
     return [length === 32 ? address : offsetIp(broadcastOf(address, length), -1)];
   });
   return candidates.find((address) => podAt(world, state, address) !== null) ?? null;
