@@ -1,8 +1,7 @@
 import { hasNoOptions, withoutOptions } from "#formats/iproute2/index.js";
-import { encodeModel } from "./encode.js";
+import { sha256OfJson } from "#model/index.js";
 import type { PlanFile } from "./schema.js";
 import { restoreRules } from "./stored-rules.js";
-import { digestOf } from "./write.js";
 
 /** What a plan takes from the files of its fleet: hosts, clusters and operator; invariants; both networks; the list of files to write. */
 export type PlanPart = "fleet" | "invariants" | "start" | "target" | "files";
@@ -74,7 +73,7 @@ type Sealed = ReadonlyMap<string, string>;
 type Fact = readonly [name: string, ...values: unknown[]];
 
 function sealFacts(plan: PlanFile, part: PlanPart): Sealed {
-  return new Map(factsOf(plan, part).map((fact) => [digestOf({ fact: encodeModel(fact) }), fact[0]]));
+  return new Map(factsOf(plan, part).map((fact) => [sha256OfJson(fact), fact[0]]));
 }
 
 function factsOf(plan: PlanFile, part: PlanPart): readonly Fact[] {
@@ -106,7 +105,7 @@ function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[
   const files = Object.entries({ ...network[end], ...restoreRules(rules, end) }).map(
     ([path, content]) => [path, statedPart(path, content)] as const,
   );
-  const tables = (overlays?.tables ?? []).map((table) => digestOf({ table }));
+  const tables = (overlays?.tables ?? []).map((table) => sha256OfJson(table));
   return [
     ...files.map(([path, content]): Fact => [path.split("/")[1] ?? path, path, content]),
     ...Object.entries(overlays?.[end] ?? {}).map(

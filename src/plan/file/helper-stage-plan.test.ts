@@ -3,7 +3,6 @@ import { renderPlanText, renderRunbook } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot, type SnapshotSketch } from "../../../test/fleet-builder.js";
 import { viewOf } from "../../../test/plan-view.js";
-import type { Json } from "./encode.js";
 import { parsePlanFile } from "./read.js";
 import { type Reproof, reprovePlan } from "./reprove.js";
 import type { PlanFile } from "./schema.js";
@@ -37,8 +36,8 @@ function buildPlan(): PlanFile {
 }
 
 function reprove(plan: PlanFile): Reproof {
-  const json = JSON.parse(renderPlanFile(plan)) as Json;
-  const signed = JSON.stringify({ ...(json as object), digest: digestOf(json) });
+  const json = JSON.parse(renderPlanFile(plan)) as object;
+  const signed = JSON.stringify({ ...json, digest: digestOf(json) });
   const read = parsePlanFile(signed, "plan.json");
   if (!read.ok) throw new Error(read.error.message);
   return reprovePlan(read.value);

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { type LinkName, linkName } from "#model/index.js";
 
-const link: z.ZodType<LinkName> = z
-  .string()
-  .min(1)
-  .transform((text) => linkName(text));
+const link: z.ZodType<LinkName> = z.codec(z.string().min(1), z.custom<LinkName>(), {
+  decode: linkName,
+  encode: String,
+});
 const count = z.number().int().min(0);
 
 const setting = z.discriminatedUnion("kind", [

@@ -2,7 +2,6 @@ import { describe, expect, it } from "vitest";
 import { linkName, type Operation } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
 import { buildHost, ip } from "../../../test/fleet-builder.js";
-import { encodeModel } from "./encode.js";
 import { operationSchema } from "./operation-schema.js";
 
 const br0 = buildHost("h", { links: { br0: { type: { kind: "bridge", isVlanAware: true } } } }).links[1];
@@ -33,7 +32,7 @@ describe("operationSchema", () => {
     ];
     expect(operations).toHaveLength(3);
     for (const operation of operations) {
-      expect(operationSchema.parse(encodeModel(operation))).toEqual(operation);
+      expect(operationSchema.parse(operationSchema.encode(operation))).toEqual(operation);
     }
   });
 });

@@ -1,25 +1,35 @@
 import { z } from "zod";
 import { startSettingsSchema } from "#formats/iproute2/index.js";
-import { canSet, type LinkName, linkName, type Operation, ROUTE_TYPES } from "#model/index.js";
-import { type IPv4, type Mac, type Prefix, parseIPv4, parseMac, parsePrefix } from "#model/ip/index.js";
+import { canSet, linkName, type Operation, ROUTE_TYPES, type Source } from "#model/index.js";
+import { formatIPv4, formatPrefix, parseIPv4, parseMac, parsePrefix } from "#model/ip/index.js";
 
-/** A text that one of the parsers of `ip` reads, or an issue that names what was expected. */
-function parsed<T>(what: string, parse: (text: string) => T | null): z.ZodType<T> {
-  return z.string().transform((text, context) => {
-    const value = parse(text);
-    if (value !== null) return value;
-    context.addIssue({ code: "custom", message: `expected ${what}, found \`${text}\`` });
-    return z.NEVER;
+/** A model value that the file has as text. One that is text already is written as it is. */
+function asText<T>(
+  what: string,
+  parse: (text: string) => T | null,
+  format: (value: T) => string = String,
+): z.ZodType<T> {
+  return z.codec(z.string(), z.any(), {
+    decode: (text, { issues }) => {
+      const value = parse(text);
+      if (value === null)
+        issues.push({ code: "custom", input: text, message: `expected ${what}, found \`${text}\`` });
+      return value;
+    },
+    encode: (value: T) => (typeof value === "string" ? value : format(value)),
   });
 }
 
-const ip: z.ZodType<IPv4> = parsed("an IPv4 address", parseIPv4);
-const network: z.ZodType<Prefix> = parsed("a prefix", parsePrefix);
-const macAddress: z.ZodType<Mac> = parsed("a MAC address", parseMac);
-const name: z.ZodType<LinkName> = parsed("a link name", (text) => (text === "" ? null : linkName(text)));
+const ip = asText("an IPv4 address", parseIPv4, formatIPv4);
+const network = asText("a prefix", parsePrefix, formatPrefix);
+const macAddress = asText("a MAC address", parseMac);
+const name = asText("a link name", (text) => (text === "" ? null : linkName(text)));
 const count = z.number().int().min(0);
 const scope = z.enum(["global", "site", "link", "host", "nowhere"]);
-const source = z.null().default(null);
+/** Places in configuration files are not stored. */
+const source = z
+  .codec(z.null().optional(), z.custom<Source | null>(), { decode: () => null, encode: () => undefined })
+  .prefault(null);
 
 /** What a lease leaves open. */
 export const leaseSchema = z.strictObject({
@@ -166,7 +176,7 @@ const ownedPart = z.strictObject({
   fdb: z.array(fdbEntry),
 });
 
-/** One kernel operation as a plan file writes it: addresses and prefixes as text, no places in files. */
+/** One kernel operation in a plan file, for reading and writing: addresses and prefixes as text, no places in files. */
 export const operationSchema: z.ZodType<Operation> = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("link-add"), link }),
   z.strictObject({ kind: z.literal("link-delete"), link: name }),

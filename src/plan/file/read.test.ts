@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
-import type { Json } from "./encode.js";
 import { parsePlanFile } from "./read.js";
 import { buildPlanFile, digestOf, renderPlanFile } from "./write.js";
 
@@ -18,13 +17,28 @@ function planText(host: string, change: (text: string) => string = (text) => tex
   if (found.kind !== "nothing-to-do") throw new Error(found.kind);
   const context = { version: "0", fleet: null, from: "", to: "", before: network, after: network };
   const json = JSON.parse(change(renderPlanFile(buildPlanFile(found, { ...context, assumptions: [] }))));
-  return JSON.stringify({ ...json, digest: digestOf(json as Json) });
+  return JSON.stringify({ ...json, digest: digestOf(json) });
 }
 
 function problemOf(text: string): string {
   const read = parsePlanFile(text, "plan.json");
   return read.ok ? "" : read.error.message;
 }
+
+describe("A plan file", () => {
+  it("keeps a segment that is called `source`", () => {
+    const read = parsePlanFile(
+      planText("a", (plan) => plan.replaceAll('"main": [', '"source": [')),
+      "plan.json",
+    );
+    expect(read.ok && renderPlanFile(read.value.plan)).toContain('"source": [');
+  });
+
+  it("is damaged if it has a number that is too large", () => {
+    const text = planText("a").replace('"wiring.json":', '"other.json":1e999,"wiring.json":');
+    expect(problemOf(text)).toContain("it has a value that is too large");
+  });
+});
 
 describe("A plan file with names that JavaScript keeps for itself", () => {
   it("is read where a host is called `constructor`", () => {

@@ -22,7 +22,6 @@ import {
 } from "#model/index.js";
 import { parseIPv4, parsePrefix, UNSPECIFIED } from "#model/ip/index.js";
 import type { MeasuredFlow } from "#plan/planner/index.js";
-import type { Json } from "./encode.js";
 import { say } from "./messages.js";
 import { type PlanFile, planFileSchema } from "./schema.js";
 import { completeMatrices } from "./stored-matrices.js";
@@ -54,12 +53,14 @@ export function parsePlanFile(text: string, path: string): Result<ReadPlan, Fail
   if (!before.ok) return err(say.damagedPlan(path, `its network before: ${before.error}`));
   const after = readNetwork(plan, "after");
   if (!after.ok) return err(say.damagedPlan(path, `its network after: ${after.error}`));
+  const digest = tryDigest(json as object);
+  if (digest === null) return err(say.damagedPlan(path, "it has a value that is too large"));
   const missing = [plan.network.before, plan.network.after].flatMap((files) => findUnknownPorts(files));
   return ok({
     plan,
     before: before.value,
     after: after.value,
-    isIntact: digestOf(json) === plan.digest,
+    isIntact: digest === plan.digest,
     missing: [...new Set(missing)].map(hostId),
   });
 }
@@ -158,13 +159,22 @@ function readTarget(to: PlanFile["invariants"][number]["to"]): Invariant["to"] |
   }
 }
 
-function parseJson(text: string): Json | undefined {
+function parseJson(text: string): unknown {
   // A list is no plan, whatever is in it: V8 would take half a minute for 100 MB of brackets.
   if (/^\s*\[/.test(text)) return [];
   try {
-    return JSON.parse(text) as Json;
+    return JSON.parse(text);
   } catch {
     return undefined;
+  }
+}
+
+/** `JSON.parse` accepts numbers such as `1e999`, which have no canonical form. */
+function tryDigest(json: object): string | null {
+  try {
+    return digestOf(json);
+  } catch {
+    return null;
   }
 }
 

@@ -4,7 +4,6 @@ import { plan } from "#commands/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot, type SnapshotSketch } from "../../../test/fleet-builder.js";
 import { ROOT } from "../../../test/repository/root.js";
-import type { Json } from "./encode.js";
 import { parsePlanFile } from "./read.js";
 import { type Reproof, reprovePlan } from "./reprove.js";
 import type { PlanFile } from "./schema.js";
@@ -49,7 +48,7 @@ function edit(
 ): { readonly raw: Reproof; readonly signed: Reproof } {
   const edited = JSON.parse(text) as Edited;
   change(edited);
-  const signed = { ...edited, digest: digestOf(edited as unknown as Json) };
+  const signed = { ...edited, digest: digestOf(edited) };
   return { raw: reprove(JSON.stringify(edited)), signed: reprove(JSON.stringify(signed)) };
 }
 

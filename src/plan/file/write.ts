@@ -1,12 +1,14 @@
-import { createHash } from "node:crypto";
+import { z } from "zod";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import {
   type Fleet,
   foldOverlays,
   hasNoLogin,
+  type Invariant,
   type Operation,
   type ReservedLease,
   type Snapshot,
+  sha256OfJson,
   tellOwners,
   type UnknownFilter,
 } from "#model/index.js";
@@ -19,7 +21,6 @@ import {
   settleEnds,
 } from "#plan/planner/index.js";
 import { renderSteps } from "#plan/steps/index.js";
-import { encodeModel, type Json, writeCanonicalJson } from "./encode.js";
 import type { Gap } from "./gaps.js";
 import { markOf } from "./helper-stage-marks.js";
 import { withIpv6Steps } from "./host-ipv6.js";
@@ -91,7 +92,7 @@ export function buildPlanFile(
         etcd: etcd.map(({ host, certified }) => ({ host, certified: certified.map(formatIPv4) })),
       }),
     })),
-    invariants: context.fleet?.invariants ?? [],
+    invariants: (context.fleet?.invariants ?? []).map(encodeInvariant),
     ...(isProved && outcome.change.measured.length > 0
       ? { measured: outcome.change.measured.map(encodeMeasured) }
       : {}),
@@ -113,7 +114,7 @@ export function buildPlanFile(
     ...storeRules(before, after),
     unmodelled: { before: encodeUnmodelled(before), after: encodeUnmodelled(after) },
   };
-  return seal(encodePlan(body));
+  return seal(body);
 }
 
 function encodeIpv6(outcome: PlanOutcome, { ipv6 = [], before, after }: PlanContext): object {
@@ -138,10 +139,10 @@ function encodeRemarks(context: PlanContext): object {
   };
 }
 
-/** Of all places in files, those of findings stay. */
-function encodePlan(plan: object): Json {
-  const kept = "findings" in plan ? { findings: plan.findings } : {};
-  return { ...(encodeModel(plan) as object), ...kept } as Json;
+/** Ranges and patterns are checked when a plan is read. To check them here, zod would encode each operation twice. */
+function encodePlan(plan: object): object {
+  const context: z.core.ParseContextInternal<z.core.$ZodIssue> = { skipChecks: true };
+  return z.encode<z.ZodType<object, object>>(planFileSchema, plan, context);
 }
 
 /** Scripts have always had the whole matrices of `rolling-stop`. */
@@ -149,8 +150,9 @@ function markLongPlan({ strategy, phases }: ProvedOutcome): ReturnType<typeof ma
   return strategy === "rolling-stop" ? phases : markDifferences(phases);
 }
 
-function seal(json: Json): PlanFile {
-  const stored = planFileSchema.parse({ ...(json as object), digest: digestOf(json) });
+function seal(body: object): PlanFile {
+  const json = encodePlan({ ...body, digest: digestOf({}) });
+  const stored = planFileSchema.parse({ ...json, digest: digestOf(json) });
   const phases = completeMatrices(stored.phases);
   if (!phases.ok) throw new RangeError(`the plan cannot be stored: ${phases.error}`);
   return { ...stored, phases: phases.value };
@@ -162,11 +164,12 @@ export function renderPlanFile(plan: PlanFile): string {
 }
 
 /** SHA-256 over the canonical JSON, without its own field and without what only the author's folder has: the place of the fleet file, and other files. */
-export function digestOf(json: Json): string {
-  const { digest: _, fleetFile: __, unreadFiles: ___, ...rest } = json as { readonly [key: string]: Json };
-  const hash = createHash("sha256");
-  writeCanonicalJson(rest, (piece) => hash.update(piece));
-  return `sha256:${hash.digest("hex")}`;
+export function digestOf(json: object): string {
+  return `sha256:${sha256OfJson({ ...json, digest: undefined, fleetFile: undefined, unreadFiles: undefined })}`;
+}
+
+function encodeInvariant({ from, to, expect, why }: Invariant): PlanFile["invariants"][number] {
+  return { from, to: to.kind === "prefix" ? { ...to, prefix: formatPrefix(to.prefix) } : to, expect, why };
 }
 
 function encodeMeasured({ from, to, size, observed }: MeasuredFlow): object {
