@@ -7,7 +7,14 @@
  */
 export type { Alarm } from "./alarms.js";
 export { type Announced, type Announcement, findAnnounced, takingRun } from "./announcement.js";
-export { ALARM_KINDS, type AlarmKind, type News, type WatchEvent, watchEventJsonSchema } from "./event.js";
+export {
+  ALARM_KINDS,
+  type AlarmKind,
+  eventSchema,
+  type News,
+  type WatchEvent,
+  watchEventJsonSchema,
+} from "./event.js";
 export { type Difference, findDifferences, HOST_SETTINGS, LINK_SETTINGS } from "./facts.js";
 export { type Finding, mentions } from "./finding.js";
 export { isThere, judgeRound, NO_STANDING, type RoundQuestion, type Standing } from "./judge-round.js";

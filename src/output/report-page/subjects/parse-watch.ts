@@ -1,28 +1,21 @@
 import { z } from "zod";
 import { err, type Failure, ok, type Result } from "#model/index.js";
+import { eventSchema } from "#monitor/watch/index.js";
 import { say } from "./messages.js";
 import { NO_JSON, parseJson } from "./parse-json.js";
 
-const event = z
-  .object({
-    schemaVersion: z.literal(1),
+const { hosts, silenced, flows } = eventSchema.shape;
+const flow = flows.unwrap().element;
+
+/** More lenient than what a watch writes: later versions may add events, and other programs may write such lines. */
+const event = eventSchema
+  .omit({ seq: true, kind: true, details: true })
+  .extend({
     at: z.iso.datetime({ offset: true }),
     event: z.string(),
-    key: z.string().optional(),
-    hosts: z.array(z.string()).default([]),
-    summary: z.string(),
-    silenced: z.boolean().default(false),
-    flows: z
-      .array(
-        z.object({
-          from: z.string(),
-          to: z.string(),
-          address: z.string(),
-          probe: z.string(),
-          expected: z.enum(["delivered", "lost"]).default("delivered"),
-        }),
-      )
-      .default([]),
+    hosts: hosts.unwrap().default([]),
+    silenced: silenced.unwrap().default(false),
+    flows: z.array(flow.extend({ expected: flow.shape.expected.default("delivered") })).default([]),
   })
   .transform(({ at, ...rest }) => ({ ...rest, atMs: Date.parse(at) }));
 
