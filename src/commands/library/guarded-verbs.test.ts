@@ -23,6 +23,10 @@ describe("A slip in a call from plain JavaScript", () => {
   it.each([
     ["Expected the key `strategy` in `request`, found `stratgy`.", plan, { ...ends, stratgy: "live" }],
     ["Expected the key `tcp` in `request`, found `tpc`.", matrix, { source, tpc: "22" }],
+    ["Expected the key `source` in `request`, found `sorce`.", matrix, { sorce: source }],
+    ["Expected `request.tcp` to be of type string or number, found `true`.", matrix, { source, tcp: true }],
+    ["Expected `request.observe` to be of type function, found `1`.", plan, { ...ends, observe: 1 }],
+    ["Expected `source.network` to be of type object, found nothing.", check, { kind: "open" }],
     ["Expected the key `tree` in `source`, found `tre`.", check, { kind: "fleet", file, tre: "before" }],
     ["Expected the key `paths` in `request`, found `path`.", diagnose, { path: "log.txt" }],
     ["Expected `request.source` to be an object, found nothing.", trace, { from: "a1", to: "s1" }],
