@@ -1,5 +1,6 @@
 import type { IPv4 } from "#model/ip/index.js";
 import type { HostId } from "./identifiers.js";
+import { addTo } from "./maps.js";
 import type { Snapshot } from "./snapshot.js";
 
 /** The hosts that have an address, by that address: several where it is given twice. */
@@ -7,9 +8,7 @@ export function ownersOf(snapshot: Snapshot): ReadonlyMap<IPv4, readonly HostId[
   const owners = new Map<IPv4, HostId[]>();
   for (const host of snapshot.hosts.values()) {
     for (const ip of new Set(host.addresses.map((address) => address.ip))) {
-      const known = owners.get(ip);
-      if (known === undefined) owners.set(ip, [host.id]);
-      else known.push(host.id);
+      addTo(owners, ip, host.id);
     }
   }
   return owners;

@@ -37,8 +37,16 @@ export { addressText, describeHostDifference } from "./compare/describe-differen
 export { areHostsSame, diffHosts, diffLists, type HostLists, isSameNode } from "./compare/diff-hosts.js";
 export { differingRoutes, misplacedRoutes } from "./compare/differing-routes.js";
 export type { HostDifference, Ignored } from "./compare/host-difference.js";
-export { addressKey, routeKey, routeSlot } from "./compare/keys.js";
-export { isSameValue } from "./compare/same-value.js";
+export {
+  addressKey,
+  isOneWay,
+  isSameAddress,
+  isSameWay,
+  routeKey,
+  routeSlot,
+  routesMissingFrom,
+} from "./compare/keys.js";
+export { differingFields, isSameValue } from "./compare/same-value.js";
 export { sysctlKeys, sysctlValue } from "./compare/sysctl-value.js";
 export {
   type BootStep,
@@ -224,7 +232,7 @@ export {
 } from "./link-attributes.js";
 export { addressesOfLink, linkOf, portsOfLink, topLinkOf, vlansOfLink } from "./link-lookup.js";
 export { linksBelow, standsOnPorts } from "./links-below.js";
-export { countBelow, isSameList } from "./lists.js";
+export { consecutiveRuns, countBelow, isSameList, mostFrequent } from "./lists.js";
 export { isMadeUp, makeUpMac } from "./made-up-mac.js";
 export { addTo, cached, type Group, groupBy, grouped } from "./maps.js";
 export type { ArpAnswers, MeasuredPair, Measurement, Probe, ProbedPair } from "./measurement.js";
@@ -252,7 +260,7 @@ export type { Recollection, RememberedEntry } from "./recollection.js";
 export { err, ok, type Result } from "./result.js";
 export { routeOptions, withoutRouteOptions } from "./route-options.js";
 export { compareRoutes } from "./route-order.js";
-export { isDefaultRoute, routeText } from "./route-text.js";
+export { defaultRouteScope, destinationText, isDefaultRoute, routeText } from "./route-text.js";
 export { joinRouterosNames, type RouterosNames } from "./routeros-names.js";
 export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
 export { ruleText } from "./rule-text.js";

@@ -14,3 +14,18 @@ export function countBelow<T>(sorted: readonly T[], numberOf: (item: T) => numbe
   }
   return low;
 }
+
+/** The value that occurs most often, the first of several; null for none. */
+export function mostFrequent<T>(values: readonly T[]): T | null {
+  const counts = new Map<T, number>();
+  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
+  return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0] ?? null;
+}
+
+/** First and last of each run of consecutive numbers, in ascending order. */
+export function consecutiveRuns(ids: readonly number[]): readonly (readonly [number, number])[] {
+  const sorted = [...new Set(ids)].sort((a, b) => a - b);
+  const starts = sorted.filter((id, index) => sorted[index - 1] !== id - 1);
+  const ends = sorted.filter((id, index) => sorted[index + 1] !== id + 1);
+  return starts.map((first, index) => [first, ends[index] ?? first]);
+}

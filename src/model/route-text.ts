@@ -1,5 +1,5 @@
-import { DEFAULT_PREFIX, formatIPv4, formatPrefix, samePrefix } from "#model/ip/index.js";
-import { MAIN_TABLE, type Route } from "./host.js";
+import { DEFAULT_PREFIX, formatIPv4, formatPrefix, type Prefix, samePrefix } from "#model/ip/index.js";
+import { MAIN_TABLE, type Route, type RouteType, type Scope } from "./host.js";
 
 /** Whether a route is the default route of the main table. */
 export function isDefaultRoute(route: Route): boolean {
@@ -14,7 +14,7 @@ export function routeText(route: Route): string {
   const usualScope = gateway === null && type === "unicast" ? "link" : "global";
   return [
     type !== "unicast" && type,
-    destination.length === 0 ? "default" : formatPrefix(destination),
+    destinationText(destination),
     gateway !== null && `via ${formatIPv4(gateway)}`,
     link !== null && `dev ${link}`,
     table !== MAIN_TABLE && `table ${table}`,
@@ -25,4 +25,16 @@ export function routeText(route: Route): string {
   ]
     .filter(Boolean)
     .join(" ");
+}
+
+/** Writes the destination of a route as `ip route` does. */
+export function destinationText(destination: Prefix): string {
+  return destination.length === 0 ? "default" : formatPrefix(destination);
+}
+
+/** What `ip route add` takes where no scope is given (ip/iproute.c, iproute_modify). */
+export function defaultRouteScope(type: RouteType, hasGateway: boolean): Scope {
+  if (type === "local") return "host";
+  if (type === "broadcast" || type === "multicast" || type === "anycast") return "link";
+  return type === "unicast" && !hasGateway ? "link" : "global";
 }

@@ -1,5 +1,6 @@
 import {
   cached,
+  destinationText,
   groupBy,
   type Host,
   isClusterLink,
@@ -92,6 +93,6 @@ export function forwardsOn(host: Host, link: LinkName): boolean {
 
 /** `10.0.0.0/16 via 10.0.0.1`, with `default` in the kernel's word. */
 export function routeText(route: Route): string {
-  const destination = route.destination.length === 0 ? "default" : formatPrefix(route.destination);
+  const destination = destinationText(route.destination);
   return route.gateway === null ? destination : `${destination} via ${formatIPv4(route.gateway)}`;
 }

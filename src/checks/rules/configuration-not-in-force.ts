@@ -2,6 +2,7 @@ import {
   type Address,
   type Host,
   isClusterLink,
+  isSameAddress,
   isUnread,
   linkOf,
   MAIN_TABLE,
@@ -34,7 +35,7 @@ function check({ snapshot, booted }: CheckInput): readonly Found[] {
 function missingAddresses(host: Host, expected: Host): readonly Found[] {
   return expected.addresses
     .filter(({ link }) => isOwn(expected, link))
-    .filter((wanted) => !host.addresses.some((one) => isSame(one, wanted)))
+    .filter((wanted) => !host.addresses.some((one) => isSameAddress(one, wanted)))
     .map((wanted) => {
       const held = host.addresses.filter(({ link }) => link === wanted.link).map(text);
       const found = held.length === 0 ? "no address there" : quotedAnd(held);
@@ -65,10 +66,6 @@ function missingRoutes(host: Host, expected: Host): readonly Found[] {
 function isOwn(host: Host, name: Address["link"]): boolean {
   const link = linkOf(host, name);
   return link !== null && link.type.kind !== "loopback" && !isClusterLink(link);
-}
-
-function isSame(a: Address, b: Address): boolean {
-  return a.link === b.link && a.ip === b.ip && a.length === b.length;
 }
 
 function text({ ip, length }: Address): string {

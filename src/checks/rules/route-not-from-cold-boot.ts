@@ -1,5 +1,4 @@
-import { type Host, isClusterLink, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
-import { samePrefix } from "#model/ip/index.js";
+import { type Host, isClusterLink, isSameWay, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
 import { describeRoute } from "#simulate/dataplane/index.js";
 import { connectedLine, gatewayRoutes, isGatewayOnlink } from "../facts/next-hop.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -25,7 +24,9 @@ function check(input: CheckInput): readonly Found[] {
     const missing =
       booted === undefined
         ? []
-        : host.routes.filter((route) => isByHand(input, host, route) && !holds(booted, route));
+        : host.routes.filter(
+            (route) => isByHand(input, host, route) && !booted.routes.some((one) => isSameWay(one, route)),
+          );
     return [
       ...dead.map((route) => cannotReturn(host, route)),
       ...missing.filter((route) => !dead.includes(route)).map((route) => notConfigured(host, route)),
@@ -39,18 +40,6 @@ function isByHand(input: CheckInput, host: Host, route: Route): boolean {
   const dynamic = input.configurations.get(host.id)?.dynamicLinks ?? [];
   const isDynamic = dynamic.some((one) => one.link === route.link);
   return !isDynamic && (link === null || !isClusterLink(link));
-}
-
-function holds(booted: Host, route: Route): boolean {
-  return booted.routes.some(
-    (one) =>
-      one.table === route.table &&
-      one.type === route.type &&
-      samePrefix(one.destination, route.destination) &&
-      one.gateway === route.gateway &&
-      one.link === route.link &&
-      one.metric === route.metric,
-  );
 }
 
 function cannotReturn(host: Host, route: Route): Found {

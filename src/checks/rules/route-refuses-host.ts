@@ -1,4 +1,4 @@
-import { addTo, type Host, isClusterLink, type Route } from "#model/index.js";
+import { addTo, destinationText, type Host, isClusterLink, type Route } from "#model/index.js";
 import { formatIPv4, formatPrefix, UNSPECIFIED } from "#model/ip/index.js";
 import { compileHost, lookupRoute } from "#simulate/dataplane/index.js";
 import { privateAddresses } from "../facts/private-links.js";
@@ -50,7 +50,7 @@ function describe(
   host: Host,
   { route, covered }: { readonly route: Route; readonly covered: readonly Placed[] },
 ): Found {
-  const text = `${route.type} ${route.destination.length === 0 ? "default" : formatPrefix(route.destination)}`;
+  const text = `${route.type} ${destinationText(route.destination)}`;
   const owners = new Set(covered.map((one) => one.host.id));
   const [first] = covered;
   const who =

@@ -5,6 +5,7 @@ import {
   type Issue,
   type LinkName,
   linkName,
+  mostFrequent,
   type SegmentId,
 } from "#model/index.js";
 import { contains, type IPv4 } from "#model/ip/index.js";
@@ -67,10 +68,4 @@ function lengthAt(ip: IPv4, { aim, link }: Sender): readonly number[] {
     .filter((own) => own.link === link && contains({ address: own.ip, length: own.length }, ip))
     .map(({ length }) => length);
   return near.slice(0, 1);
-}
-
-function mostFrequent<T>(values: readonly T[]): T | null {
-  const counts = new Map<T, number>();
-  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
-  return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0] ?? null;
 }

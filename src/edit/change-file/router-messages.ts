@@ -1,6 +1,6 @@
 import type { StatedRouter } from "#formats/change/index.js";
-import { formatSource, type HostId, type Issue } from "#model/index.js";
-import { formatIPv4, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
+import { destinationText, formatSource, type HostId, type Issue } from "#model/index.js";
+import { formatIPv4, type IPv4, type Prefix } from "#model/ip/index.js";
 import { listed } from "./messages.js";
 
 function issue(code: string, { source }: StatedRouter, message: string, hint: string): Issue {
@@ -27,7 +27,7 @@ export const mistake = {
     issue(
       "other-next-hop",
       router,
-      `Expected the next hop that \`routes\` of \`${host}\` in the fleet file have for \`${networkText(network)}\`, found another one.`,
+      `Expected the next hop that \`routes\` of \`${host}\` in the fleet file have for \`${destinationText(network)}\`, found another one.`,
       "Leave it out here, or correct the fleet file.",
     ),
   noNetwork: (router: StatedRouter): Issue =>
@@ -48,11 +48,6 @@ export const mistake = {
 
 /** What is taken to be so of a router, as a sentence for the operator. */
 export function sayStated({ ip, forwards, source }: StatedRouter): string {
-  const networks = listed(forwards.map(({ destination }) => networkText(destination)));
+  const networks = listed(forwards.map(({ destination }) => destinationText(destination)));
   return `\`${formatIPv4(ip)}\` forwards ${networks}, and answers come back: stated in \`${formatSource(source)}\`, and not looked at.`;
-}
-
-/** Writes a destination as a change file has it. */
-function networkText(destination: Prefix): string {
-  return destination.length === 0 ? "default" : formatPrefix(destination);
 }

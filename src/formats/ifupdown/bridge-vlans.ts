@@ -1,5 +1,4 @@
-import type { Operation } from "#model/index.js";
-import { linkName } from "#model/index.js";
+import { consecutiveRuns, linkName, type Operation } from "#model/index.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption, Word } from "./document.js";
 import { addStep } from "./draft.js";
@@ -56,7 +55,7 @@ export function addPortVlans(boot: Boot, { port, bridge, unit }: VlanPort): void
     addStep(boot.draft, operation, { unit, source: option?.value.source ?? port.source, isTolerated: true });
   const link = linkName(port.text);
   if (pvid !== KERNEL_VLAN) add(vlanDelete(link, KERNEL_VLAN), pvids);
-  for (const [vlan, lastVlan] of runs(tagged.filter((id) => id !== pvid)))
+  for (const [vlan, lastVlan] of consecutiveRuns(tagged.filter((id) => id !== pvid)))
     add(vlanAdd({ link, vlan, lastVlan }), vids);
   if (pvid !== null && pvid !== KERNEL_VLAN)
     add(vlanAdd({ link, vlan: pvid, lastVlan: pvid, isPvid: true, isUntagged: true }), pvids);
@@ -99,11 +98,4 @@ function readVlans(boot: Boot, option: InterfaceOption): readonly number[] {
     for (let id = from; id <= to; id += 1) ids.add(id);
   }
   return [...ids].sort((a, b) => a - b);
-}
-
-/** First and last of each run of VLANs that follow each other. */
-function runs(sorted: readonly number[]): readonly (readonly [number, number])[] {
-  const starts = sorted.filter((vlan, index) => sorted[index - 1] !== vlan - 1);
-  const ends = sorted.filter((vlan, index) => sorted[index + 1] !== vlan + 1);
-  return starts.map((first, index) => [first, ends[index] ?? first]);
 }

@@ -1,4 +1,4 @@
-import type { Link, PortVlans } from "#model/index.js";
+import { consecutiveRuns, type Link, type PortVlans } from "#model/index.js";
 
 /** `vlan.json` where the VLANs of some bridge port are known; what is not known has no file. */
 export function renderPortVlans(links: readonly Link[]): readonly (readonly [string, string])[] {
@@ -18,15 +18,9 @@ function rawVlans({ pvid, untagged, tagged }: PortVlans): readonly unknown[] {
   const single = (list: readonly number[]): readonly (readonly [number, number])[] =>
     list.filter((vlan) => vlan === pvid).map((vlan) => [vlan, vlan]);
   return [
-    ...[...single(untagged), ...ranges(plain(untagged))].map((range) => raw(range, ["Egress Untagged"])),
-    ...[...single(tagged), ...ranges(plain(tagged))].map((range) => raw(range, [])),
+    ...[...single(untagged), ...consecutiveRuns(plain(untagged))].map((range) =>
+      raw(range, ["Egress Untagged"]),
+    ),
+    ...[...single(tagged), ...consecutiveRuns(plain(tagged))].map((range) => raw(range, [])),
   ];
-}
-
-/** First and last of each run of numbers that follow each other. */
-function ranges(vlans: readonly number[]): readonly (readonly [number, number])[] {
-  const sorted = [...vlans].sort((a, b) => a - b);
-  const starts = sorted.filter((vlan, index) => sorted[index - 1] !== vlan - 1);
-  const ends = sorted.filter((vlan, index) => sorted[index + 1] !== vlan + 1);
-  return starts.map((first, index) => [first, ends[index] ?? first]);
 }

@@ -1,6 +1,8 @@
 import {
   type Address,
   DEFAULT_TABLE,
+  defaultRouteScope,
+  destinationText,
   LOCAL_TABLE,
   MAIN_TABLE,
   type Route,
@@ -45,10 +47,11 @@ export function routeWords(route: Route): Words {
   const link = route.link === null ? [] : ["dev", route.link];
   const metric = route.metric === 0 ? [] : ["metric", route.metric];
   const source = route.preferredSource === null ? [] : ["src", formatIPv4(route.preferredSource)];
-  const scope = route.scope === defaultRouteScope(route) ? [] : ["scope", route.scope];
+  const scope =
+    route.scope === defaultRouteScope(route.type, route.gateway !== null) ? [] : ["scope", route.scope];
   const protocol = route.protocol === "boot" ? [] : ["proto", route.protocol];
   const onlink = route.isOnlink ? ["onlink"] : [];
-  const destination = [...type, destinationWord(route.destination)];
+  const destination = [...type, destinationText(route.destination)];
   return [
     ...destination,
     ...gateway,
@@ -67,7 +70,7 @@ export function routeWords(route: Route): Words {
 export function routeKeyWords(key: RouteKey): Words {
   return [
     ...(key.type === null ? [] : [key.type]),
-    destinationWord(key.destination),
+    destinationText(key.destination),
     ...(key.gateway === null ? [] : ["via", formatIPv4(key.gateway)]),
     ...(key.link === null ? [] : ["dev", key.link]),
     ...tableWords(key),
@@ -76,21 +79,10 @@ export function routeKeyWords(key: RouteKey): Words {
   ];
 }
 
-function destinationWord(destination: Route["destination"]): string {
-  return destination.length === 0 ? "default" : formatPrefix(destination);
-}
-
 /** Left out where `ip` would take the same table by itself. */
 function tableWords({ table, type }: { readonly table: number; readonly type: Route["type"] | null }): Words {
   const isLocalType = type === "local" || type === "broadcast" || type === "anycast";
   return table === (isLocalType ? LOCAL_TABLE : MAIN_TABLE) ? [] : ["table", tableName(table)];
-}
-
-/** What `ip route add` takes where no scope is given (ip/iproute.c, iproute_modify). */
-function defaultRouteScope(route: Route): Scope {
-  if (route.type === "local") return "host";
-  if (route.type === "broadcast" || route.type === "multicast" || route.type === "anycast") return "link";
-  return route.type === "unicast" && route.gateway === null ? "link" : "global";
 }
 
 /** The name that every host has for the three tables of its own, else the number. */

@@ -1,4 +1,4 @@
-import type { ConfigurationTree } from "#model/index.js";
+import { addTo, type ConfigurationTree } from "#model/index.js";
 import { findSecrets, maskSecrets } from "./mask.js";
 import { markedParts, SECRET_MARK } from "./spans.js";
 
@@ -38,9 +38,7 @@ export function originalColumn(path: string, text: string): (line: number, colum
   for (const [start, end] of markedParts(text, findSecrets(path, text))) {
     for (; lineEnd !== -1 && lineEnd < start; lineEnd = text.indexOf("\n", lineStart))
       [line, lineStart] = [line + 1, lineEnd + 1];
-    const own = marks.get(line) ?? [];
-    own.push([start - lineStart + 1, end - start]);
-    marks.set(line, own);
+    addTo(marks, line, [start - lineStart + 1, end - start]);
   }
   return (number, column) =>
     (marks.get(number) ?? []).reduce(

@@ -1,5 +1,5 @@
-import { DEFAULT_MTU, MAIN_TABLE, type Route } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { DEFAULT_MTU, destinationText, MAIN_TABLE, type Route } from "#model/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { cablesBelow, cablesOf } from "./cables.js";
 import type { FoundHost } from "./found.js";
 
@@ -19,7 +19,7 @@ export function describeState({ state, survey }: FoundHost): readonly string[] {
   const routes = state.routes
     .filter((route) => route.table === MAIN_TABLE && !isKernels(route) && isWired(route.link))
     .map(({ destination, gateway, link }) => {
-      const to = destination.length === 0 ? "default" : formatPrefix(destination);
+      const to = destinationText(destination);
       return `${to} ${gateway === null ? "" : `via ${formatIPv4(gateway)} `}on ${link}`;
     });
   const mtus = state.links

@@ -1,4 +1,4 @@
-import { isDefaultRoute } from "#model/index.js";
+import { isDefaultRoute, mostFrequent } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { TreeMap } from "./fleet-file/described.js";
 import type { FoundFleet } from "./found.js";
@@ -29,10 +29,4 @@ changes:
 # routers:
 #   ${gateway}: { forwards: [default, 10.20.0.0/16] }
 `;
-}
-
-function mostFrequent<T>(values: readonly T[]): T | null {
-  const counts = new Map<T, number>();
-  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
-  return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0] ?? null;
 }

@@ -1,4 +1,4 @@
-import type { HostId, MeasuredPair, Probe, ProbedPair } from "#model/index.js";
+import { groupBy, type HostId, type MeasuredPair, type Probe, type ProbedPair } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { askConnects } from "./ask-connects.js";
 import { askPings } from "./ask-pings.js";
@@ -116,18 +116,4 @@ function askOneWay(
   if (way === "tcp") return askConnects(sessionOf, host, { pairs: names, seconds: connectSeconds });
   const manner = { replyTimeoutMs, intervalMs, bytes: way === "echo" ? null : way };
   return askPings(sessionOf, host, { addresses: names, manner });
-}
-
-function groupBy<Item, Key>(
-  items: readonly Item[],
-  keyOf: (item: Item) => Key,
-): ReadonlyMap<Key, readonly Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const known = groups.get(key);
-    if (known === undefined) groups.set(key, [item]);
-    else known.push(item);
-  }
-  return groups;
 }

@@ -1,4 +1,4 @@
-import type { HostId } from "#model/index.js";
+import { cached, type HostId } from "#model/index.js";
 import type { Connection } from "./connection.js";
 import { HostConnections } from "./host-connections.js";
 import type { Opened, Purpose, Reach } from "./reach.js";
@@ -11,9 +11,7 @@ export function openReach(connect: Connect): Reach {
   const hosts = new Map<HostId, HostConnections>();
 
   const connectionsOf = (host: HostId): HostConnections => {
-    const known = hosts.get(host) ?? new HostConnections((purpose) => connect(host, purpose));
-    hosts.set(host, known);
-    return known;
+    return cached(hosts, host, () => new HostConnections((purpose) => connect(host, purpose)));
   };
 
   return {

@@ -1,3 +1,4 @@
+import { samePrefix } from "#model/ip/index.js";
 import type { Address, Route } from "../host.js";
 import { optionsKey } from "../route-options.js";
 
@@ -18,4 +19,32 @@ export function routeKey(route: Route): string {
 export function routeSlot(route: Route): string {
   const { table, destination, metric } = route;
   return `${table} ${destination.address}/${destination.length} ${metric}`;
+}
+
+/** Whether two addresses are one on a link; flags and scope make no difference. */
+export function isSameAddress(a: Address, b: Address): boolean {
+  return a.link === b.link && a.ip === b.ip && a.length === b.length;
+}
+
+/** Whether two routes send the same packets the same way; who set them makes no difference. */
+export function isSameWay(a: Route, b: Route): boolean {
+  return isOneWay(a, b) && a.metric === b.metric;
+}
+
+/** The same whatever their metrics. */
+export function isOneWay(a: Route, b: Route): boolean {
+  return (
+    a.table === b.table &&
+    a.type === b.type &&
+    a.gateway === b.gateway &&
+    a.link === b.link &&
+    samePrefix(a.destination, b.destination)
+  );
+}
+
+/** The routes of `want` that `have` lacks, by `routeKey`. */
+export function routesMissingFrom(have: readonly Route[], want: readonly Route[]): readonly Route[] {
+  if (want.length === 0) return [];
+  const known = new Set(have.map(routeKey));
+  return want.filter((route) => !known.has(routeKey(route)));
 }

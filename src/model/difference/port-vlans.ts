@@ -1,5 +1,6 @@
 import {
   attributeOf,
+  consecutiveRuns,
   type Host,
   type Link,
   linkOf,
@@ -115,7 +116,7 @@ function flagsOf(vlans: PortVlans, vlan: number): string {
 
 function add(link: Link, ids: readonly number[], next: PortVlans): readonly Operation[] {
   const plain = ids.filter((vlan) => isPlain(next, vlan)).map((vlan) => [vlan, vlan] as const);
-  const tagged = runs(ids.filter((vlan) => !isPlain(next, vlan)));
+  const tagged = consecutiveRuns(ids.filter((vlan) => !isPlain(next, vlan)));
   return [...tagged, ...plain].map(([vlan, lastVlan]) => ({
     kind: "bridge-vlan-add",
     link: link.name,
@@ -128,19 +129,11 @@ function add(link: Link, ids: readonly number[], next: PortVlans): readonly Oper
 }
 
 function remove(link: Link, ids: readonly number[]): readonly Operation[] {
-  return runs(ids).map(([vlan, lastVlan]) => ({
+  return consecutiveRuns(ids).map(([vlan, lastVlan]) => ({
     kind: "bridge-vlan-delete",
     link: link.name,
     vlan,
     lastVlan,
     isSelf: link.type.kind === "bridge",
   }));
-}
-
-/** First and last of each run of VLANs that follow each other: one message each. */
-function runs(ids: readonly number[]): readonly (readonly [number, number])[] {
-  const sorted = [...new Set(ids)].sort((a, b) => a - b);
-  const starts = sorted.filter((vlan, index) => sorted[index - 1] !== vlan - 1);
-  const ends = sorted.filter((vlan, index) => sorted[index + 1] !== vlan + 1);
-  return starts.map((first, index) => [first, ends[index] ?? first]);
 }

@@ -9,6 +9,7 @@ import {
   type Route,
   routeKey,
   routeSlot,
+  routesMissingFrom,
 } from "#model/index.js";
 import { formatPrefix, prefix } from "#model/ip/index.js";
 import { NOT_PLANNED } from "./sameness.js";
@@ -16,7 +17,7 @@ import { NOT_PLANNED } from "./sameness.js";
 /** Device routes first, so that a gateway behind one is on-link when its own route comes. */
 export function addRoutes(host: Host, target: Host): readonly Operation[] {
   const [state, after] = withDifferingRoutes(host, target);
-  const wanted = missing(state.routes, settableRoutes(after, state)).filter(hasOneHop);
+  const wanted = routesMissingFrom(state.routes, settableRoutes(after, state)).filter(hasOneHop);
   const keep = new Set(after.routes.map(routeKey));
   const taken = new Set(
     state.routes.filter((route) => !keep.has(routeKey(route))).map((route) => routeSlot(route)),
@@ -40,7 +41,7 @@ export function removeRoutes(state: Host, after: Host, making: readonly Operatio
     making.flatMap((made) => (made.kind === "route-replace" ? [routeSlot(made.route)] : [])),
   );
   return [
-    ...missing(wanted.routes, settableRoutes(held, wanted))
+    ...routesMissingFrom(wanted.routes, settableRoutes(held, wanted))
       .filter((route) => !replaced.has(routeSlot(route)) && hasOneHop(route))
       .map(deleteRoute),
     ...misplacedRoutes(held.routes, wanted.routes).flatMap((route) => [
@@ -57,7 +58,7 @@ export function findDisturbedRoutes(stages: readonly Host[]): readonly Route[] {
   const owned = new Set(ownedPart(start).routes);
   const lost = stages.flatMap((stage) => {
     const [old, now] = differingRoutes(start.routes, stage.routes);
-    return missing(now, old);
+    return routesMissingFrom(now, old);
   });
   return [...new Set(lost)].filter((route) => !owned.has(route));
 }
@@ -101,10 +102,4 @@ function hasOneHop({ nextHops }: Route): boolean {
 function deleteRoute(route: Route): Operation {
   const { table, destination, type, gateway, link, metric, scope } = route;
   return { kind: "route-delete", route: { table, destination, type, gateway, link, metric, scope } };
-}
-
-function missing(have: readonly Route[], want: readonly Route[]): readonly Route[] {
-  if (want.length === 0) return [];
-  const known = new Set(have.map(routeKey));
-  return want.filter((route) => !known.has(routeKey(route)));
 }

@@ -1,4 +1,4 @@
-import { type Host, isVrf, linkOf, vrfOf } from "#model/index.js";
+import { type Host, isSameValue, isVrf, linkOf, vrfOf } from "#model/index.js";
 
 /**
  * What a change does to VRFs and their ports, in words. No commands are written for that: a link that joins or leaves a VRF goes down and
@@ -11,7 +11,7 @@ export function changesOfVrfs(before: Host, after: Host): readonly string[] {
     const [old, link] = [linkOf(before, name), linkOf(after, name)];
     const [from, to] = [vrfOf(before, old), vrfOf(after, link)];
     if (from?.name === name || to?.name === name)
-      return JSON.stringify(old?.type) === JSON.stringify(link?.type)
+      return isSameValue(old?.type, link?.type)
         ? []
         : `the VRF \`${name}\` is made, deleted or given another table, which no plan does`;
     if (old === null || link === null || from?.name === to?.name) return [];

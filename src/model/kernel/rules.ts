@@ -1,3 +1,4 @@
+import { isSameValue } from "../compare/same-value.js";
 import type { Rule, RuleAction } from "../host.js";
 import type { Draft } from "./draft.js";
 import { refuse } from "./messages.js";
@@ -58,12 +59,4 @@ function hasAction(other: RuleAction, action: RuleAction): boolean {
     other.table === action.table &&
     (suppressPrefixLength === null || other.suppressPrefixLength === suppressPrefixLength)
   );
-}
-
-/** Compares two flat records whose keys stand in any order. */
-function isSameValue<T extends object>(a: T | null, b: T | null): boolean {
-  if (a === null || b === null) return a === b;
-  const left = Object.entries(a).sort();
-  const right = Object.entries(b).sort();
-  return JSON.stringify(left) === JSON.stringify(right);
 }

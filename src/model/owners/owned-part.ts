@@ -1,5 +1,6 @@
 import type { Host, OwnedPart } from "../host.js";
 import type { LinkName } from "../identifiers.js";
+import { cached } from "../maps.js";
 import { compareRoutes } from "../route-order.js";
 import { ownerOfAddress, ownerOfLink, ownerOfRoute, ownerOfRule } from "./owner.js";
 
@@ -57,11 +58,7 @@ export function withoutPodNetwork(host: Host): Host {
 }
 
 function split(host: Host): Split {
-  const known = SPLITS.get(host);
-  if (known !== undefined) return known;
-  const found = findSplit(host);
-  SPLITS.set(host, found);
-  return found;
+  return cached(SPLITS, host, findSplit);
 }
 
 const NOTHING: OwnedPart = { links: [], addresses: [], routes: [], rules: [], neighbours: [], fdb: [] };

@@ -1,4 +1,4 @@
-import type { HostId, Probe } from "#model/index.js";
+import { addTo, type HostId, type Probe } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { JudgedPair } from "./judge-pairs.js";
 
@@ -31,9 +31,7 @@ export function groupPairs(
   const groups = new Map<string, Column[]>();
   for (const column of columns.values()) {
     const key = `${column.kind} ${[...column.senders].sort().join(" ")}`;
-    const known = groups.get(key);
-    if (known === undefined) groups.set(key, [column]);
-    else known.push(column);
+    addTo(groups, key, column);
   }
   return [...groups.values()].map((group) => describe(group, asked)).sort((a, b) => sizeOf(b) - sizeOf(a));
 }

@@ -1,4 +1,6 @@
 import {
+  destinationText,
+  differingFields,
   groupBy,
   type Host,
   isDefaultRoute,
@@ -12,7 +14,7 @@ import {
   routeText,
   ruleText,
 } from "#model/index.js";
-import { formatIPv4, formatPrefix } from "#model/ip/index.js";
+import { formatIPv4 } from "#model/ip/index.js";
 import { type Lens, steadyPart } from "./steady-part.js";
 
 /** What a host holds, as texts by their subject, such as `mtu eth0`. The first word of a subject is the kind of its alarm. */
@@ -64,10 +66,11 @@ export function findDifferences(wanted: Facts, found: Facts): readonly Differenc
 
 /** Where two states differ, to the last subject. */
 export function findAllDifferences(wanted: Facts, found: Facts): readonly Difference[] {
-  const subjects = new Set([...Object.keys(wanted), ...Object.keys(found)]);
-  return [...subjects]
-    .filter((subject) => wanted[subject] !== found[subject])
-    .map((subject) => ({ subject, wanted: wanted[subject] ?? null, found: found[subject] ?? null }));
+  return differingFields(wanted, found).map((subject) => ({
+    subject,
+    wanted: wanted[subject] ?? null,
+    found: found[subject] ?? null,
+  }));
 }
 
 /** The carrier of a bridge comes and goes with its guests. */
@@ -89,7 +92,7 @@ function linkFacts({ name, type, isUp, hasCarrier, master, mtu }: Link): readonl
 /** Of an uplink only this counts: that the default route goes there. */
 function routeFacts(route: Route, { uplinks }: Lens): readonly Fact[] {
   const { destination, table, link, nextHops = [] } = route;
-  const place = destination.length === 0 ? "default" : formatPrefix(destination);
+  const place = destinationText(destination);
   const subject = `route ${place}${table === MAIN_TABLE ? "" : ` table ${table}`}`;
   if (link !== null && uplinks.includes(link))
     return isDefaultRoute(route) ? [[subject, `default dev ${link}`]] : [];

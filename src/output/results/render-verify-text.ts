@@ -1,3 +1,4 @@
+import { addTo } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { plural } from "#model/text/index.js";
 import { type Destination, groupPairs, type JudgedPair, type PairGroup } from "#monitor/verify/index.js";
@@ -106,9 +107,7 @@ function byOwner(destinations: readonly Destination[]): ReadonlyMap<string, read
   const hosts = new Map<string, Destination[]>();
   for (const destination of destinations) {
     const owner = destination.owners.length === 0 ? "whoever is" : destination.owners.join(" or ");
-    const known = hosts.get(owner);
-    if (known === undefined) hosts.set(owner, [destination]);
-    else known.push(destination);
+    addTo(hosts, owner, destination);
   }
   return hosts;
 }

@@ -1,4 +1,4 @@
-import { foldOverlays, type HostId, type Invariant, type Snapshot } from "#model/index.js";
+import { destinationText, foldOverlays, type HostId, type Invariant, type Snapshot } from "#model/index.js";
 import { contains, formatIPv4, formatPrefix, type IPv4, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type CompiledHost, compileHost } from "#simulate/dataplane/index.js";
@@ -69,5 +69,5 @@ function isForwarded(network: Prefix, { to, stated }: MovedWay): boolean {
 
 /** Why a flow is lost that an old next hop forwards and a new one is not said to. */
 function sayUnforwarded(router: IPv4, network: Prefix, old: string): string {
-  return `nobody states that \`${formatIPv4(router)}\` forwards \`${network.length === 0 ? "default" : formatPrefix(network)}\`, which goes by \`${old}\` now`;
+  return `nobody states that \`${formatIPv4(router)}\` forwards \`${destinationText(network)}\`, which goes by \`${old}\` now`;
 }

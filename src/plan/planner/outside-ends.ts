@@ -1,4 +1,4 @@
-import { type Exits, type Flow, isMereDoubt } from "#model/index.js";
+import { cached, type Exits, type Flow, isMereDoubt } from "#model/index.js";
 import { UNSPECIFIED } from "#model/ip/index.js";
 import {
   type FlowKey,
@@ -33,9 +33,7 @@ export function memoiseExits(ends: Worlds, onlyExit: OnlyExit): (flow: Flow) => 
     const host = ends.before.indexOf.get(from);
     if (host === undefined) return null;
     const name = `${host} ${to}`;
-    const exits = known.get(name) ?? exitsAtEnds(ends, { host, to }, onlyExit);
-    known.set(name, exits);
-    return exits;
+    return cached(known, name, () => exitsAtEnds(ends, { host, to }, onlyExit));
   };
 }
 

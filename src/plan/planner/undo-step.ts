@@ -1,11 +1,11 @@
 import { findWayBetween, keepSecondaries } from "#model/difference/index.js";
 import {
-  type Address,
   applyOperation,
   cached,
   type Host,
   isDevice,
   isRestart,
+  isSameAddress,
   isSameValue,
   linkOf,
   type Operation,
@@ -189,8 +189,4 @@ function findMisplaced(
   if (found === undefined) return null;
   const { link, ip, length, peer } = found;
   return { kind: "address-delete", link, ip, length, peer };
-}
-
-function isSameAddress(one: Address, other: Address): boolean {
-  return one.link === other.link && one.ip === other.ip && one.length === other.length;
 }

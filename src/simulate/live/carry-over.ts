@@ -10,6 +10,8 @@ import {
   type Host,
   type HostId,
   type Issue,
+  isSameAddress,
+  isSameWay,
   isUnread,
   type Neighbour,
   type Operation,
@@ -23,7 +25,7 @@ import {
 import type { IPv4 } from "#model/ip/index.js";
 import { findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
 import { keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
-import { findDrift, isSameAddress, isSameRoute, isSet } from "./drift.js";
+import { findDrift, isSet } from "./drift.js";
 import { followOwners } from "./follow-owners.js";
 
 /** Live state with what a change of files does to it. */
@@ -181,7 +183,7 @@ function isSettled(host: Host, { operation, refusal }: Refused): boolean {
       return host.addresses.some((one) => isSameAddress(one, operation.address));
     case "route-add":
     case "route-append":
-      return host.routes.some((one) => isSameRoute(one, operation.route));
+      return host.routes.some((one) => isSameWay(one, operation.route));
     case "rule-add":
       return refusal.kind === "rule-exists";
     default:
@@ -201,7 +203,7 @@ function bringBack(host: Host, live: Host, { was, is }: Pick<HostChange, "was" |
   const has = (holder: Host, route: Route): boolean =>
     cached(byAddress, holder, ({ routes }) => groupBy(routes, ({ destination }) => destination.address))
       .get(route.destination.address)
-      ?.some((one) => isSameRoute(one, route)) === true;
+      ?.some((one) => isSameWay(one, route)) === true;
   const isLost = (route: Route): boolean => isSet(route) && !has(host, route);
   const lost = [
     ...live.routes.filter((route) => isLost(route) && !has(was, route)),

@@ -1,6 +1,14 @@
-import { differingRoutes, groupBy, type Host, type Operation, type Route, routeKey } from "#model/index.js";
+import {
+  differingRoutes,
+  groupBy,
+  type Host,
+  isSameWay,
+  type Operation,
+  type Route,
+  routesMissingFrom,
+} from "#model/index.js";
 import { formatPrefix, samePrefix } from "#model/ip/index.js";
-import { isSameRoute, isSet } from "./drift.js";
+import { isSet } from "./drift.js";
 
 /**
  * The host in which each route that replaces a live one keeps what that had beside its files `was`: `initcwnd` and its like, `src`, `onlink`. What a
@@ -8,22 +16,17 @@ import { isSameRoute, isSet } from "./drift.js";
  */
 export function keepRouteAttributes(host: Host, live: Host, was: Host, leased: readonly Route[]): Host {
   const [old, now] = differingRoutes(live.routes, host.routes);
-  const gone = groupBy(without(old, now), purposeOf);
+  const gone = groupBy(routesMissingFrom(now, old), purposeOf);
   const stated = groupBy(gone.size === 0 ? [] : was.routes, purposeOf);
   const kept = new Map(
-    without(now, old).flatMap((route) => {
+    routesMissingFrom(old, now).flatMap((route) => {
       const replaced = findReplaced(route, gone.get(purposeOf(route)) ?? []);
-      if (replaced === undefined || leased.some((one) => isSameRoute(one, replaced))) return [];
-      const inFiles = stated.get(purposeOf(route))?.find((one) => isSameRoute(one, replaced)) ?? replaced;
+      if (replaced === undefined || leased.some((one) => isSameWay(one, replaced))) return [];
+      const inFiles = stated.get(purposeOf(route))?.find((one) => isSameWay(one, replaced)) ?? replaced;
       return [[route, inherit(route, { replaced, inFiles, host })] as const];
     }),
   );
   return kept.size === 0 ? host : { ...host, routes: host.routes.map((route) => kept.get(route) ?? route) };
-}
-
-function without(routes: readonly Route[], others: readonly Route[]): readonly Route[] {
-  const known = new Set(others.map(routeKey));
-  return routes.filter((route) => !known.has(routeKey(route)));
 }
 
 function purposeOf(route: Route): string {

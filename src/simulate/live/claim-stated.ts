@@ -1,5 +1,5 @@
-import type { Host, HostId, Route, Snapshot } from "#model/index.js";
-import { isSameRoute, isSet } from "./drift.js";
+import { type Host, type HostId, isSameWay, type Route, type Snapshot } from "#model/index.js";
+import { isSet } from "./drift.js";
 
 /** Live state in which what the files of a host state is signed as theirs. */
 export interface ClaimedState {
@@ -28,7 +28,7 @@ export function claimStated(live: Snapshot, booted: Snapshot): ClaimedState {
 function claimRoutes({ routes, hasGuessedProtocols }: Host, stated: readonly Route[]): readonly Route[] {
   return routes.map((route) => {
     if (hasGuessedProtocols ? route.protocol === "kernel" : CONFIGURED.has(route.protocol)) return route;
-    const twin = stated.find((one) => isSameRoute(one, route));
+    const twin = stated.find((one) => isSameWay(one, route));
     return twin === undefined || twin.protocol === route.protocol
       ? route
       : { ...route, protocol: twin.protocol };

@@ -5,6 +5,8 @@ import {
   type Host,
   type HostLists,
   type Ignored,
+  isOneWay,
+  isSameWay,
   type Route,
   routeSlot,
   routeText,
@@ -12,30 +14,9 @@ import {
 import { samePrefix } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 
-/** Whether two addresses are one on a link; flags and scope make no difference. */
-export function isSameAddress(a: Address, b: Address): boolean {
-  return a.link === b.link && a.ip === b.ip && a.length === b.length;
-}
-
-/** Whether two routes send the same packets the same way; who set them makes no difference. */
-export function isSameRoute(a: Route, b: Route): boolean {
-  return isOneWay(a, b) && a.metric === b.metric;
-}
-
 /** The kernel makes no route with a gateway, whoever is named as its protocol (ifupdown2 writes `kernel`). */
 export function isSet({ protocol, gateway }: Route): boolean {
   return gateway !== null || protocol !== "kernel";
-}
-
-/** The same whatever their metrics. */
-export function isOneWay(a: Route, b: Route): boolean {
-  return (
-    a.table === b.table &&
-    a.type === b.type &&
-    a.gateway === b.gateway &&
-    a.link === b.link &&
-    samePrefix(a.destination, b.destination)
-  );
 }
 
 /** What a live host has otherwise than its files, of all that the files are about to change; each in words. */
@@ -83,7 +64,7 @@ function describeRoute(route: Route, live: Host, is: Host): readonly string[] {
     (one) =>
       samePrefix(one.destination, route.destination) &&
       (routeSlot(one) === routeSlot(route) || isOneWay(one, route)) &&
-      !is.routes.some((wanted) => isSameRoute(wanted, one)),
+      !is.routes.some((wanted) => isSameWay(wanted, one)),
   );
   return instead === undefined
     ? []

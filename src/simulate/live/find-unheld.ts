@@ -1,6 +1,7 @@
 import {
   addressText,
   type Host,
+  isOneWay,
   isUnread,
   MAIN_TABLE,
   type OwnedPart,
@@ -10,7 +11,7 @@ import {
 } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { Conflict } from "./carry-over.js";
-import { isOneWay, isSet } from "./drift.js";
+import { isSet } from "./drift.js";
 
 /**
  * What hosts hold otherwise than a boot of their files gives: addresses, static routes, MTUs, and a default route that no file has. What

@@ -4,6 +4,7 @@ import {
   compareRoutes,
   type FdbEntry,
   type Host,
+  isSameValue,
   type Link,
   type LinkName,
   type Neighbour,
@@ -23,7 +24,7 @@ export function followOwners(host: Host, { was, is }: { readonly was: Host; read
   const links = followLinks(host.links, old, whole);
   const next = onlyOn(new Set(links.map(({ name }) => name)), whole);
   const announced = is.owners?.announced ?? null;
-  const isTold = JSON.stringify(was.owners?.announced ?? null) === JSON.stringify(announced);
+  const isTold = isSameValue(was.owners?.announced ?? null, announced);
   return {
     ...host,
     ...(host.owners === undefined || isTold ? {} : { owners: { ...host.owners, announced } }),
@@ -86,7 +87,7 @@ function followLinks(links: readonly Link[], old: OwnedPart, next: OwnedPart): r
       {
         ...link,
         ...(was.mtu === is.mtu ? {} : { mtu: is.mtu }),
-        ...(JSON.stringify(was.type) === JSON.stringify(is.type) ? {} : { type: is.type }),
+        ...(isSameValue(was.type, is.type) ? {} : { type: is.type }),
       },
     ];
   });
@@ -95,7 +96,7 @@ function followLinks(links: readonly Link[], old: OwnedPart, next: OwnedPart): r
   return [...stay, ...come];
 }
 
-/** Equal where `isSameRoute` is true. */
+/** Equal where `isSameWay` is true. */
 function sameRouteKey({ table, type, gateway, link, metric, destination }: Route): string {
   return `${table} ${type} ${gateway} ${link} ${metric} ${destination.address}/${destination.length}`;
 }

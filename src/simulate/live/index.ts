@@ -9,7 +9,7 @@
 export { fillAttributes } from "./carry-links.js";
 export { type CarriedChange, type Conflict, carryOver, type FileChange } from "./carry-over.js";
 export { type ClaimedState, claimStated } from "./claim-stated.js";
-export { isSameRoute, isSet } from "./drift.js";
+export { isSet } from "./drift.js";
 export { fillUnread } from "./fill-unread.js";
 export { findEndedLeases } from "./find-ended-leases.js";
 export { findUnheld } from "./find-unheld.js";

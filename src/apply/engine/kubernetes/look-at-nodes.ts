@@ -1,4 +1,4 @@
-import type { HostId, Result } from "#model/index.js";
+import { cached, type HostId, type Result } from "#model/index.js";
 import type { RunContext } from "../rounds/context.js";
 import type { ClusterTurn, NodeRestart, TurnSide } from "../terms/cluster-turn.js";
 import { askHost, askNodes, noteOnce } from "./ask-cluster.js";
@@ -52,8 +52,7 @@ function checkLife(
   if (!answer.ok) return [messages.startUnknown(host, answer.error)];
   const start = answer.value.replace(/^started/, "").trim();
   if (start === "") return [messages.notRunning(host)];
-  const seen = firstSeen.get(run) ?? new Map<HostId, { start: string; heartbeat: string | null }>();
-  firstSeen.set(run, seen);
+  const seen = cached(firstSeen, run, () => new Map<HostId, { start: string; heartbeat: string | null }>());
   if (seen.get(host)?.start !== start) seen.set(host, { start, heartbeat });
   if (!isReady) return [messages.notReady(name)];
   return heartbeat === null || heartbeat === seen.get(host)?.heartbeat ? [messages.noHeartbeat(name)] : [];

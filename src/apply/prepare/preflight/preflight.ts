@@ -1,5 +1,5 @@
 import type { PreflightCheck } from "#apply/engine/index.js";
-import type { HostId } from "#model/index.js";
+import { cached, type HostId } from "#model/index.js";
 import type { Check, CheckContext, Finding, PreflightContext } from "./checks/check.js";
 import { CHECKS } from "./checks.js";
 
@@ -22,9 +22,7 @@ export async function preflight(context: PreflightContext): Promise<readonly Pre
 function askedOnce(statusOf: PreflightContext["statusOf"]): PreflightContext["statusOf"] {
   const asked = new Map<HostId, ReturnType<typeof statusOf>>();
   return (host) => {
-    const answer = asked.get(host) ?? statusOf(host);
-    asked.set(host, answer);
-    return answer;
+    return cached(asked, host, () => statusOf(host));
   };
 }
 

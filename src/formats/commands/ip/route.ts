@@ -1,5 +1,6 @@
 import { parseUnsigned } from "#formats/reading/index.js";
 import {
+  defaultRouteScope,
   err,
   LOCAL_TABLE,
   linkName,
@@ -12,7 +13,6 @@ import {
   type Route,
   type RouteKey,
   type RouteType,
-  type Scope,
 } from "#model/index.js";
 import { DEFAULT_PREFIX, UNSPECIFIED } from "#model/ip/index.js";
 import { abbreviated, type KeywordValues, keywordTable, readKeywords } from "./keywords.js";
@@ -108,7 +108,7 @@ function readRoute(
     gateway: place.gateway === UNSPECIFIED ? null : place.gateway,
     type,
     metric: metric ?? 0,
-    scope: scope ?? defaultScope(type, key.gateway !== null),
+    scope: scope ?? defaultRouteScope(type, key.gateway !== null),
     preferredSource: preferredSource.value,
     isOnlink: values.has("onlink"),
     protocol: values.get("protocol") ?? "boot",
@@ -173,10 +173,4 @@ function optional<T>(
 /** iproute2's ip/iproute.c, iproute_modify: types that belong to the host itself go to table local. */
 function defaultTable(type: RouteType | null): number {
   return type === "local" || type === "broadcast" || type === "anycast" ? LOCAL_TABLE : MAIN_TABLE;
-}
-
-function defaultScope(type: RouteType, hasGateway: boolean): Scope {
-  if (type === "local") return "host";
-  if (type === "broadcast" || type === "multicast" || type === "anycast") return "link";
-  return type === "unicast" && !hasGateway ? "link" : "global";
 }

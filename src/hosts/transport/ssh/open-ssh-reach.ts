@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { availableParallelism } from "node:os";
-import type { CommandWords, HostId, Result, Unreachable } from "#model/index.js";
+import { type CommandWords, cached, type HostId, type Result, type Unreachable } from "#model/index.js";
 import { singleQuote } from "#model/text/index.js";
 import type { Connection } from "../connection.js";
 import { openReach } from "../open-reach.js";
@@ -83,9 +83,7 @@ export function openSshReach(options: SshReachOptions): SshReach {
     if (first === undefined && !settings.hasProxyCommand) return null;
     // Whoever a command of the user's own leads through may be the same for all.
     const name = first?.settings.hostname ?? "";
-    const door = doors.get(name) ?? new Door();
-    doors.set(name, door);
-    return door;
+    return cached(doors, name, () => new Door());
   };
 
   const open = async (host: HostId): Promise<Opened<Connection>> => {

@@ -3,6 +3,7 @@ import {
   type Host,
   isClusterLink,
   isDefaultRoute,
+  isSameWay,
   LOCAL_TABLE,
   MAIN_TABLE,
   mayHaveRole,
@@ -12,7 +13,7 @@ import {
   routeText,
 } from "#model/index.js";
 import { contains, formatIPv4, formatPrefix, type IPv4, samePrefix } from "#model/ip/index.js";
-import { isSameRoute, isSet } from "#simulate/live/index.js";
+import { isSet } from "#simulate/live/index.js";
 import { FAULTS } from "../catalog/faults.js";
 import { sample, walk } from "../scene/flows.js";
 import type { Scene } from "../scene/scene.js";
@@ -28,7 +29,7 @@ export const suspectRoutes: Suspect = (scene, observed) => {
     const isOfPods = ({ link }: Route): boolean =>
       host.links.some((each) => each.name === link && isClusterLink(each));
     const isOwn = (route: Route): boolean => isSet(route) && route.table !== LOCAL_TABLE && !isOfPods(route);
-    const isGone = (route: Route): boolean => !host.routes.some((each) => isSameRoute(each, route));
+    const isGone = (route: Route): boolean => !host.routes.some((each) => isSameWay(each, route));
     const isKnown = (rule: Rule): boolean =>
       (files?.rules ?? DEFAULT_RULES).some((each) => isSameRule(each, rule));
     return [
@@ -40,7 +41,7 @@ export const suspectRoutes: Suspect = (scene, observed) => {
         .map((rule) => ruleGone(host, rule)),
       ...host.routes.filter(isOwn).flatMap((route) => {
         const end = ends.find((ip) => contains(route.destination, ip));
-        const isStated = files?.routes.some((each) => isSameRoute(each, route)) === true;
+        const isStated = files?.routes.some((each) => isSameWay(each, route)) === true;
         return end === undefined || (isStated && isDefaultRoute(route))
           ? []
           : shadowing(host, route, { end, isStated });
@@ -101,7 +102,7 @@ function isOfOwnNetwork({ neighboursOf, world }: Scene, host: Host, route: Route
 }
 
 function overlapping({ id }: Host, route: Route, end: IPv4): Hypothesis {
-  const isOthers = (other: Route): boolean => !isSameRoute(other, route);
+  const isOthers = (other: Route): boolean => !isSameWay(other, route);
   return {
     class: mayHaveRole(route.link, "container-bridge") ? "docker-bridge-overlaps-route" : "route-shadows",
     hosts: [id],

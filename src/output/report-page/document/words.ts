@@ -78,18 +78,3 @@ export function folded(text: string, blocks: readonly Block[]): readonly Block[]
 export function paragraph(text: string): Block {
   return { kind: "paragraph", text };
 }
-
-/** Things by their key, both in the order in which they first come. */
-export function groupBy<T>(
-  things: Iterable<T>,
-  keyOf: (thing: T) => string,
-): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const thing of things) {
-    const key = keyOf(thing);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [thing]);
-    else group.push(thing);
-  }
-  return groups;
-}

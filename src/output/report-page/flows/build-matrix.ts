@@ -1,5 +1,6 @@
+import { groupBy } from "#model/index.js";
 import { type Block, FATES, type MatrixCell, type Tone } from "../document/page.js";
-import { folded, groupBy, leftOut, many, number, someOf, table, value } from "../document/words.js";
+import { folded, leftOut, many, number, someOf, table, value } from "../document/words.js";
 import { badFlows, countFlows, type FlowSet, type ShownFlow } from "./flow-set.js";
 import { groupHosts, type Hosts, placesOf, standOut } from "./hosts.js";
 

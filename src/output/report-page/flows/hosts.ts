@@ -1,7 +1,7 @@
-import { ownersOf, type Snapshot } from "#model/index.js";
+import { groupBy, ownersOf, type Snapshot } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
-import { groupBy, number } from "../document/words.js";
+import { number } from "../document/words.js";
 import type { Subjects } from "../subjects/subjects.js";
 
 /** The hosts that a report knows. */

@@ -1,17 +1,7 @@
 import type { Finding } from "#checks/index.js";
+import { groupBy } from "#model/index.js";
 import type { Block } from "../document/page.js";
-import {
-  folded,
-  groupBy,
-  headed,
-  list,
-  many,
-  paragraph,
-  sentence,
-  someOf,
-  table,
-  value,
-} from "../document/words.js";
+import { folded, headed, list, many, paragraph, sentence, someOf, table, value } from "../document/words.js";
 import type { StoredCause, StoredDiagnosis } from "../subjects/parse-diagnosis.js";
 import type { Story } from "./story.js";
 

@@ -1,7 +1,7 @@
-import { type Address, type Host, hostId, type Route } from "#model/index.js";
+import { type Address, groupBy, type Host, hostId, type Route } from "#model/index.js";
 import { formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
-import { groupBy, someOf, value } from "../document/words.js";
+import { someOf, value } from "../document/words.js";
 
 /** One thing that a plan changes, in words that fit all of its hosts. */
 export interface Effect {

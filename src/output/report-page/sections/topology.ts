@@ -1,7 +1,7 @@
-import { hostId, isContainerNetworkLink } from "#model/index.js";
+import { groupBy, hostId, isContainerNetworkLink } from "#model/index.js";
 import { bitsOf, formatIPv4, type IPv4, isLoopbackIPv4, parseIPv4 } from "#model/ip/index.js";
 import type { Block, Box, Tone } from "../document/page.js";
-import { folded, groupBy, someOf, table, value } from "../document/words.js";
+import { folded, someOf, table, value } from "../document/words.js";
 import { groupHosts, type HostGroup, placesOf } from "../flows/hosts.js";
 import type { Story } from "./story.js";
 
@@ -82,12 +82,12 @@ function listHosts(story: Story): readonly Block[] {
   const { snapshot, names, roleOf } = story.hosts;
   if (snapshot === null) return [];
   const ports = snapshot.segments.flatMap(({ id, ports: all }) => all.map(({ host }) => ({ id, host })));
-  const plugs = groupBy(ports, ({ host }) => host);
+  const plugs = groupBy(ports, ({ host }): string => host);
   const segmentsOf = (host: string): string => someOf([...new Set(plugs.get(host)?.map(({ id }) => id))]);
   const rows =
     names.length <= 2 * MAX_BOXES
       ? names.map((host) => [value(host), roleOf(host), someOf(addressesOf(host, story)), segmentsOf(host)])
-      : [...groupBy(names, (host) => `${roleOf(host)} ${segmentsOf(host)}`).values()].map((alike) => {
+      : [...groupBy(names, (host): string => `${roleOf(host)} ${segmentsOf(host)}`).values()].map((alike) => {
           const [first = ""] = alike;
           const addresses = alike.flatMap((host) => addressesOf(host, story).slice(0, 1));
           return [someOf(alike, 2), roleOf(first), someOf(addresses, 2), segmentsOf(first)];

@@ -1,4 +1,4 @@
-import { groupBy, type Host, type HostId, type Snapshot } from "#model/index.js";
+import { cached, groupBy, type Host, type HostId, type Snapshot } from "#model/index.js";
 import type { HelperProposal } from "../phases/helper-stage.js";
 import type { HostChange } from "../phases/plan.js";
 import { proposalName } from "./propose.js";
@@ -48,17 +48,15 @@ export function changesBuilder(
     const order = orders.get(host.id) ?? null;
     if (own.length === 0 && order === null) return plain.get(host.id);
     const name = [...own.map(proposalName), host.id, ...(order ?? [])].join("\n");
-    const found = known.get(name);
-    if (found !== undefined) return found;
-    const built = scaffold({
-      host: host.id,
-      before: host,
-      after: after.hosts.get(host.id) ?? host,
-      helpers: own,
-      order,
-    });
-    known.set(name, built);
-    return built;
+    return cached(known, name, () =>
+      scaffold({
+        host: host.id,
+        before: host,
+        after: after.hosts.get(host.id) ?? host,
+        helpers: own,
+        order,
+      }),
+    );
   };
   return (draft) => {
     const helpers = groupBy(draft.helpers, ({ host }) => host);

@@ -1,5 +1,5 @@
 import { findDifference, findWay, holdsTarget } from "#model/difference/index.js";
-import { applyOperation, type Host, type HostId, type Operation } from "#model/index.js";
+import { applyOperation, cached, type Host, type HostId, type Operation } from "#model/index.js";
 import type { HelperProposal, PlacedHelper } from "../phases/helper-stage.js";
 import type { HostChange } from "../phases/plan.js";
 
@@ -18,13 +18,11 @@ const NAMES = new WeakMap<Operation, string>();
 
 /** An operation by all that it says, but for the rows of an overlay. */
 export function operationName(operation: Operation): string {
-  const known = NAMES.get(operation);
-  if (known !== undefined) return known;
-  const name = JSON.stringify(operation, (key, value: unknown) =>
-    key === "source" || key === "nodes" ? undefined : value,
+  return cached(NAMES, operation, () =>
+    JSON.stringify(operation, (key, value: unknown) =>
+      key === "source" || key === "nodes" ? undefined : value,
+    ),
   );
-  NAMES.set(operation, name);
-  return name;
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { HostId, Snapshot } from "#model/index.js";
+import { addTo, type HostId, type Snapshot } from "#model/index.js";
 import type { HelperKind } from "../phases/helper-stage.js";
 import type { HostChange, Search } from "../phases/plan.js";
 import { changesBuilder, type Draft, draftName, PLAIN_DRAFT } from "./draft.js";
@@ -228,9 +228,7 @@ function effortOf<P, W extends WalkedWitness>({
 function alikeBy(before: Snapshot, classOf: (host: HostId) => string): (host: HostId) => readonly HostId[] {
   const groups = new Map<string, HostId[]>();
   for (const host of before.hosts.keys()) {
-    const group = groups.get(classOf(host));
-    if (group === undefined) groups.set(classOf(host), [host]);
-    else group.push(host);
+    addTo(groups, classOf(host), host);
   }
   return (host) => groups.get(classOf(host)) ?? [host];
 }

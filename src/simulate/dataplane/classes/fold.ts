@@ -1,4 +1,4 @@
-import type { Flow, HostId } from "#model/index.js";
+import { addTo, type Flow, type HostId } from "#model/index.js";
 import { type IPv4, isLoopbackIPv4 } from "#model/ip/index.js";
 import type { FlowKey } from "../flows/flow.js";
 import type { World } from "../walk/world.js";
@@ -79,9 +79,7 @@ interface Target {
 function groupHosts(classes: readonly string[]): ReadonlyMap<string, readonly number[]> {
   const groups = new Map<string, number[]>();
   classes.forEach((name, index) => {
-    const members = groups.get(name);
-    if (members === undefined) groups.set(name, [index]);
-    else members.push(index);
+    addTo(groups, name, index);
   });
   return groups;
 }

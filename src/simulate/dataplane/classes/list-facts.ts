@@ -1,4 +1,4 @@
-import { compareRoutes, type FdbEntry, type Neighbour, type Route } from "#model/index.js";
+import { addTo, compareRoutes, type FdbEntry, type Neighbour, type Route } from "#model/index.js";
 import { type FactWords, NOBODY, SEVERAL } from "./fact-words.js";
 import { type Name, networkName } from "./names.js";
 
@@ -161,15 +161,9 @@ function collectFacts(facts: readonly Fact[]): ListFacts {
   for (const { number, other } of facts) {
     if (number === null) continue;
     if (other === NOBODY) own.push(number);
-    else addMention(mentions, number, other);
+    else addTo(mentions, number, other);
   }
   return { own: own.sort((a, b) => a - b).join(), mentions };
-}
-
-function addMention(mentions: Map<number, number[]>, fact: number, other: number): void {
-  const known = mentions.get(fact);
-  if (known === undefined) mentions.set(fact, [other]);
-  else known.push(other);
 }
 
 /** The number of the rest; often it is that of the item that stood in the same place of the list before. */

@@ -1,4 +1,4 @@
-import type { LinkName, LinkType, Segment } from "#model/index.js";
+import { addTo, type LinkName, type LinkType, type Segment } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { DomainGraph, type HostStates, TUNNEL_BYTES } from "./domain-graph.js";
@@ -155,14 +155,8 @@ function indexLegs(legs: readonly Leg[]): Pick<Domain, "legs" | "byMac" | "byHos
   const byMac = new Map<Mac, Leg[]>();
   const byHost = new Map<number, Leg[]>();
   for (const leg of legs) {
-    push(byMac, leg.mac, leg);
-    push(byHost, leg.host, leg);
+    addTo(byMac, leg.mac, leg);
+    addTo(byHost, leg.host, leg);
   }
   return { legs, byMac, byHost };
-}
-
-function push<K>(lists: Map<K, Leg[]>, key: K, leg: Leg): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [leg]);
-  else list.push(leg);
 }

@@ -1,4 +1,4 @@
-import type { Element, FilterValue, Pattern } from "#model/index.js";
+import { addTo, type Element, type FilterValue, type Pattern } from "#model/index.js";
 
 /** Up to so many are looked through; more have an index. */
 const FEW = 16;
@@ -62,8 +62,6 @@ function addRange(
   const blocks = bySize.get(size) ?? new Map<number, number[]>();
   bySize.set(size, blocks);
   for (const block of new Set([Math.floor(from / size), Math.floor(to / size)])) {
-    const places = blocks.get(block) ?? [];
-    blocks.set(block, places);
-    places.push(place);
+    addTo(blocks, block, place);
   }
 }

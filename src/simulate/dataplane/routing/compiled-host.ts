@@ -1,4 +1,5 @@
 import {
+  addTo,
   type Host,
   isVrf,
   type Lease,
@@ -173,9 +174,7 @@ function compileTables(host: Host): ReadonlyMap<number, LongestPrefixMatch<Route
   const byTable = new Map<number, { prefix: Route["destination"]; value: Route }[]>();
   for (const route of host.routes) {
     if (route.isDead) continue;
-    const entries = byTable.get(route.table) ?? [];
-    byTable.set(route.table, entries);
-    entries.push({ prefix: route.destination, value: route });
+    addTo(byTable, route.table, { prefix: route.destination, value: route });
   }
   const tables = new Map<number, LongestPrefixMatch<Route>>();
   for (const [table, entries] of byTable) {

@@ -1,15 +1,11 @@
-import type { Route } from "#model/index.js";
+import { cached, type Route } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
 
 const known = new WeakMap<Route, string>();
 
 /** A route in the words of `ip route`. */
 export function describeRoute(route: Route): string {
-  const found = known.get(route);
-  if (found !== undefined) return found;
-  const text = renderRoute(route);
-  known.set(route, text);
-  return text;
+  return cached(known, route, renderRoute);
 }
 
 function renderRoute(route: Route): string {
