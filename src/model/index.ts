@@ -235,7 +235,16 @@ export { linksBelow, standsOnPorts } from "./links-below.js";
 export { consecutiveRuns, countBelow, isSameList, mostFrequent } from "./lists.js";
 export { isMadeUp, makeUpMac } from "./made-up-mac.js";
 export { addTo, cached, type Group, groupBy, grouped } from "./maps.js";
-export type { ArpAnswers, MeasuredPair, Measurement, Probe, ProbedPair } from "./measurement.js";
+export {
+  type ArpAnswers,
+  formatProbe,
+  type MeasuredPair,
+  type Measurement,
+  type Probe,
+  type ProbedPair,
+  type ProbeKind,
+  parseProbe,
+} from "./measurement.js";
 export { nearestNames } from "./nearest-names.js";
 export { type EtcdOperation, type Operation, operation, type RouteKey } from "./operation.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";

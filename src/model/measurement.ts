@@ -8,6 +8,22 @@ export type Probe =
   | { readonly kind: "full-size"; readonly bytes: number }
   | { readonly kind: "tcp"; readonly port: number };
 
+/** A probe without its size. */
+export type ProbeKind = Exclude<Probe, { readonly kind: "full-size" }> | { readonly kind: "full-size" };
+
+/** The name of a probe. Events, diagnoses and the state of a watch store it, so it does not change. */
+export function formatProbe(probe: ProbeKind): string {
+  if (probe.kind === "tcp") return `TCP ${probe.port}`;
+  return probe.kind === "echo" ? "ping" : "full-size ping";
+}
+
+/** Reads a stored name of a probe; an unknown one counts as a ping. */
+export function parseProbe(name: string): ProbeKind {
+  const port = /^TCP (\d+)$/.exec(name)?.[1];
+  if (port !== undefined) return { kind: "tcp", port: Number(port) };
+  return { kind: name.startsWith("full-size") ? "full-size" : "echo" };
+}
+
 /** One host asks one address in one way. */
 export interface ProbedPair {
   readonly from: HostId;

@@ -22,7 +22,7 @@ export type { HealthBaseline } from "./health/baseline.js";
 export { type ClusterHealth, type HealthRequest, watchHealth } from "./health/cluster-health.js";
 export { askMember } from "./health/member.js";
 export { type HookCommand, parseCommandWords } from "./hooks/command-words.js";
-export { postJson } from "./hooks/webhook.js";
+export { type FailedPost, postJson } from "./hooks/webhook.js";
 export { readHostProgram } from "./host-program.js";
 export { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
 export { findIpv6Misfits } from "./live-ipv6.js";

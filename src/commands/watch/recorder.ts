@@ -1,3 +1,4 @@
+import type { FailedPost } from "#apply/prepare/index.js";
 import {
   type Counts,
   type Memory,
@@ -12,7 +13,7 @@ import type { WatchClock } from "./ports.js";
 import type { WatchFolder } from "./watch-folder.js";
 
 /** Hands an event to a webhook; why it was not taken, or null. Never rejects, and always ends. */
-export type Post = (event: WatchEvent) => Promise<string | null>;
+export type Post = (event: WatchEvent) => Promise<FailedPost | null>;
 
 /** Where events go. */
 export interface RecorderParts {
@@ -28,7 +29,7 @@ export interface RecorderParts {
 const MOST_WAITING = 1000;
 const RETRY_MS = 10_000;
 /** With these a server says that it will never take this event (RFC 9110, 15.5). */
-const NEVER = /^it answered (?:400|413|422)$/;
+const NEVER = [400, 413, 422];
 
 /**
  * Keeps the standing of a watch together with the events that led to it, and only then hands those on: after a crash at any point none is
@@ -124,14 +125,14 @@ export class Recorder {
     const { clock } = this.#parts;
     for (let [event] = this.#memory.outbox; event !== undefined; [event] = this.#memory.outbox) {
       if (clock.monotonicMs() > this.#lastMs) return;
-      const why = await post(event);
-      if (why === null) this.#troubles.delete("webhook");
-      else this.#fail("webhook", say.notPosted(why));
-      if (why !== null && !NEVER.test(why)) {
+      const failed = await post(event);
+      if (failed === null) this.#troubles.delete("webhook");
+      else this.#fail("webhook", say.notPosted(failed.why));
+      if (failed !== null && !NEVER.includes(failed.status ?? 0)) {
         this.#retryMs = clock.monotonicMs() + RETRY_MS;
         return;
       }
-      if (why !== null) this.failures.dropped += 1;
+      if (failed !== null) this.failures.dropped += 1;
       this.#memory = { ...this.#memory, outbox: this.#memory.outbox.filter((other) => other !== event) };
       this.#write();
     }

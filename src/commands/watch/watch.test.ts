@@ -434,7 +434,7 @@ describe("The webhook", () => {
     const taken: string[] = [];
     let isStuck = true;
     const post: Post = async ({ event, key }) => {
-      if (isStuck) return fake.time.sleep(60_000).then(() => "no answer");
+      if (isStuck) return fake.time.sleep(60_000).then(() => ({ why: "no answer" }));
       taken.push(key?.startsWith("silence") === false ? `${event} ${key}` : event);
       return null;
     };

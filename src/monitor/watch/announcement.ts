@@ -4,6 +4,8 @@ import {
   groupBy,
   type Host,
   type HostId,
+  type ProbeKind,
+  parseProbe,
   tellOwners,
   writeOut,
 } from "#model/index.js";
@@ -12,7 +14,6 @@ import { type Difference, factsOf, findAllDifferences } from "./facts.js";
 import { type Finding, textOf, wordsOf } from "./finding.js";
 import type { Taking } from "./revise-wanted.js";
 import type { Lens } from "./steady-part.js";
-import { describeProbe } from "./wanted.js";
 
 /** What a run's plan and program say that it will do. */
 export interface RunIntent {
@@ -91,8 +92,10 @@ export function isAnnounced(run: Announcement, { kind, hosts, id, key, differenc
   if (difference !== undefined) return isFactAnnounced(run, host, difference);
   if (flow !== undefined) {
     const isAway = run.restarts.includes(flow.to) || (flow.to === flow.address && run.restarts.length > 0);
-    if (flow.probe.startsWith("TCP") && isAway) return true;
-    return (flow.isOwned && (isAway || run.restarts.includes(flow.from))) || isFlowAnnounced(run, flow);
+    const probe = parseProbe(flow.probe);
+    if (probe.kind === "tcp" && isAway) return true;
+    if (flow.isOwned && (isAway || run.restarts.includes(flow.from))) return true;
+    return isFlowAnnounced(run, { ...flow, probe });
   }
   switch (kind) {
     case "host":
@@ -115,8 +118,7 @@ export function takingRun(run: Announcement): Taking {
   return {
     host: () => false,
     fact: (host, difference) => isFactAnnounced(run, host, difference),
-    pair: ({ from, to, probe }) =>
-      isFlowAnnounced(run, { from, address: formatIPv4(to), probe: describeProbe(probe) }),
+    pair: ({ from, to, probe }) => isFlowAnnounced(run, { from, address: formatIPv4(to), probe }),
   };
 }
 
@@ -132,8 +134,10 @@ function isFactAnnounced(run: Announcement, host: string, difference: Difference
 
 function isFlowAnnounced(
   { flows, addresses, changesMtu }: Announced,
-  { from, address, probe }: { readonly from: string; readonly address: string; readonly probe: string },
+  { from, address, probe }: { readonly from: string; readonly address: string; readonly probe: ProbeKind },
 ): boolean {
-  if (addresses.has(address) || (changesMtu && probe === "full-size ping")) return true;
-  return flows.has(`${from} ${address}`) || flows.has(`${from} ${address}:${probe.replace("TCP ", "")}`);
+  if (addresses.has(address) || (changesMtu && probe.kind === "full-size")) return true;
+  return (
+    flows.has(`${from} ${address}`) || (probe.kind === "tcp" && flows.has(`${from} ${address}:${probe.port}`))
+  );
 }

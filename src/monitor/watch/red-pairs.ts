@@ -1,9 +1,9 @@
-import { groupBy } from "#model/index.js";
+import { formatProbe, groupBy } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { Finding } from "./finding.js";
 import { say } from "./messages.js";
 import type { Reading } from "./revise-wanted.js";
-import { describeProbe, pairId, type WantedPair } from "./wanted.js";
+import { pairId, type WantedPair } from "./wanted.js";
 
 /** A pair that did not end as expected when it was last measured. */
 export interface RedPair {
@@ -61,7 +61,7 @@ export function findInFlows(
     if (pair === undefined || pair.expected === "open") return [];
     const { from, target: to, expected, isOwned } = pair;
     const address = formatIPv4(pair.to);
-    const flow = { from, to, address, probe: describeProbe(pair.probe), expected, isOwned };
+    const flow = { from, to, address, probe: formatProbe(pair.probe), expected, isOwned };
     const hosts = (key.startsWith("flow:to:") ? [to, from] : [from, to]).filter((host) => host !== address);
     return [{ key, kind: "flow", id, hosts, text: say.flow(flow, why), round: null, flow }];
   });

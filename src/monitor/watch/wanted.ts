@@ -1,9 +1,9 @@
 import {
   type Cluster,
+  formatProbe,
   type Host,
   type HostId,
   hasRole,
-  type Probe,
   type ProbedPair,
   type Snapshot,
   tellOwners,
@@ -75,13 +75,7 @@ export function buildWanted(network: Network, read: readonly HostId[], sinceMs: 
 
 /** What tells one pair from all others. */
 export function pairId({ from, to, probe }: ProbedPair): string {
-  return `${from} ${formatIPv4(to)} ${describeProbe(probe)}`;
-}
-
-/** A probe in the words of events. */
-export function describeProbe(probe: Probe): string {
-  if (probe.kind === "tcp") return `TCP ${probe.port}`;
-  return probe.kind === "echo" ? "ping" : "full-size ping";
+  return `${from} ${formatIPv4(to)} ${formatProbe(probe)}`;
 }
 
 /** Each with whether other software keeps it. */

@@ -69,14 +69,20 @@ async function send(message: WebhookMessage, options: WebhookOptions): Promise<v
     if (attempt > 1) await sleep(pauseMs);
     const problem = await postJson(options.url, message, timeoutMs);
     if (problem === null) return;
-    why = problem;
+    why = problem.why;
   }
   // The path of such an address is often its password.
   options.onFailure(webhookFailed(hostOf(options.url), message.event, why));
 }
 
-/** Posts once. What went wrong, in words without the address, or null where the server took it. */
-export async function postJson(url: string, message: object, timeoutMs: number): Promise<string | null> {
+/** Why a post failed, in words without the address, and the HTTP status if there was an answer. */
+export interface FailedPost {
+  readonly why: string;
+  readonly status?: number;
+}
+
+/** Posts once; null if the server took it. */
+export async function postJson(url: string, message: object, timeoutMs: number): Promise<FailedPost | null> {
   try {
     const { address, authorization } = readAddress(url);
     const response = await fetch(address, {
@@ -87,9 +93,9 @@ export async function postJson(url: string, message: object, timeoutMs: number):
       signal: AbortSignal.timeout(timeoutMs),
     });
     await response.body?.cancel();
-    return response.ok ? null : `it answered ${response.status}`;
+    return response.ok ? null : { why: `it answered ${response.status}`, status: response.status };
   } catch (error) {
-    return describe(error, timeoutMs);
+    return { why: describe(error, timeoutMs) };
   }
 }
 

@@ -1,5 +1,5 @@
 import type { JournalEntry } from "#apply/engine/index.js";
-import { type Cell, hostId, ownersOf, readCellTarget } from "#model/index.js";
+import { type Cell, formatProbe, hostId, ownersOf, readCellTarget } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
 import { buildSnapshotWorld, judgeFlow } from "#simulate/dataplane/index.js";
@@ -7,7 +7,6 @@ import { buildSnapshotWorld, judgeFlow } from "#simulate/dataplane/index.js";
 import type { ToldRun } from "../subjects/subjects.js";
 import { compare, type FlowSet, fails, fateOf, MEASURED, type ShownFlow, toneOf } from "./flow-set.js";
 import type { Hosts } from "./hosts.js";
-import { nameProbe } from "./network-flows.js";
 
 /** Phases in a row of which the same is to be shown. The flows are made when they are asked for: a long plan has millions. */
 export interface PhaseFlows {
@@ -112,7 +111,7 @@ function observe(cells: readonly Cell[], gate: Gate, { gates }: ToldRun): readon
     const isKept = readings !== undefined && wanted !== "any";
     const observed = isKept ? (seen.get(`${from} ${to}`) ?? expected) : "not-measured";
     const { address, probe: way } = readCellTarget(to);
-    const probe = nameProbe(way);
+    const probe = formatProbe(way);
     return { from, address, probe, count: 1, fates: [expected, observed], tone: compare(expected, observed) };
   });
 }

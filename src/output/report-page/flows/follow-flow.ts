@@ -1,10 +1,11 @@
-import { hostId, type Snapshot } from "#model/index.js";
+import { hostId, parseProbe, type Snapshot } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
+import { capitalize } from "#model/text/index.js";
 import { buildSnapshotWorld, HOP_RULE, type Hop, judgeFlow } from "#simulate/dataplane/index.js";
 import type { Tone } from "../document/page.js";
-import { sentence, value } from "../document/words.js";
+import { value } from "../document/words.js";
 import { fails, fateOf, type ShownFlow } from "./flow-set.js";
-import { parseProbe } from "./network-flows.js";
+import { packetsOf } from "./network-flows.js";
 
 /** The way of a flow that fails. */
 export interface Way {
@@ -29,7 +30,7 @@ const MAX_STEPS = 10;
 
 /** Walks a flow that fails through a state. Where the state does not explain the failure, the way says so and blames no hop. */
 export function followFlow(flow: ShownFlow, snapshot: Snapshot | null): Way {
-  const name = `${flow.probe === "ping" ? "A ping" : sentence(flow.probe).slice(0, -1)} from ${value(flow.from)} to ${value(flow.address)}${flow.to === flow.address ? "" : ` (${value(flow.to)})`}`;
+  const name = `${flow.probe === "ping" ? "A ping" : capitalize(flow.probe)} from ${value(flow.from)} to ${value(flow.address)}${flow.to === flow.address ? "" : ` (${value(flow.to)})`}`;
   const world = snapshot === null ? null : buildSnapshotWorld(snapshot);
   const [host, to] = [world?.indexOf.get(hostId(flow.from)), parseIPv4(flow.address)];
   if (world === null || host === undefined || to === null) {
@@ -44,7 +45,8 @@ export function followFlow(flow: ShownFlow, snapshot: Snapshot | null): Way {
     ];
     return { flow, text: `${name} gets no answer. Its way is not known.`, steps, failsAt: [] };
   }
-  const { verdict, verdicts, hops } = judgeFlow(world, { host, to, ...parseProbe(flow.probe) }, true);
+  const packets = packetsOf(parseProbe(flow.probe));
+  const { verdict, verdicts, hops } = judgeFlow(world, { host, to, ...packets }, true);
   const { steps, circle } = listSteps(hops);
   if (!fails(fateOf(verdicts))) {
     const text = `${name} gets no answer. The model expects one, so the fault is not in what it knows.`;
@@ -108,5 +110,5 @@ function explainHop({ decision, rule, why }: Hop, to: string | null): readonly s
   if (decision === "accept") return [];
   if (decision === "send" || decision === "forward") return [`Route: ${value(rule)}.`];
   const end = rule === HOP_RULE.neighbourCache && to !== null ? `, which leads to ${value(to)}` : "";
-  return [`${sentence(rule).slice(0, -1)}: ${why}${end}.`];
+  return [`${capitalize(rule)}: ${why}${end}.`];
 }

@@ -1,4 +1,4 @@
-import type { Measurement, Probe, Snapshot } from "#model/index.js";
+import { formatProbe, type Measurement, type ProbeKind, type Snapshot } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import {
@@ -95,26 +95,14 @@ function besideMeasurement({ at, pairs }: Measurement, { world, hosts, isWanted 
     const tone =
       observed === "lost" && fails(expected) && !isWanted(from, to) ? "bad" : compare(expected, observed);
     const fates = [expected, observed] as const;
-    return { from, to: hosts.ownerOf(address), address, probe: nameProbe(probe), count: 1, fates, tone };
+    return { from, to: hosts.ownerOf(address), address, probe: formatProbe(probe), count: 1, fates, tone };
   });
   const basis = `Expected is what the model says of the snapshot; observed at ${moment(Date.parse(at))}.`;
   return { title: "The network, measured", label: MEASURED, flows, basis };
 }
 
-function packetsOf(probe: Probe): Pick<FlowKey, "size" | "port"> {
+/** The packets that a probe sends. */
+export function packetsOf(probe: ProbeKind): Pick<FlowKey, "size" | "port"> {
   if (probe.kind === "tcp") return { port: { protocol: "tcp", number: probe.port } };
   return probe.kind === "full-size" ? { size: "full" } : {};
-}
-
-/** How a flow is asked, in the words of a table. */
-export function nameProbe(probe: Probe): string {
-  if (probe.kind === "tcp") return `TCP ${probe.port}`;
-  return probe.kind === "full-size" ? "full-size ping" : "ping";
-}
-
-/** The packets that such words stand for. */
-export function parseProbe(words: string): Pick<FlowKey, "size" | "port"> {
-  const port = /^TCP (\d+)$/.exec(words)?.[1];
-  if (port !== undefined) return packetsOf({ kind: "tcp", port: Number(port) });
-  return words.startsWith("full-size") ? { size: "full" } : {};
 }
