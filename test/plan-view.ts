@@ -1,6 +1,13 @@
 import { hostId, linkName, type Operation, operation } from "#model/index.js";
 import { type PlanView, viewPlan } from "#output/results/index.js";
-import { type PlanFile, parsePlanFile, type RunStep, renderPlanFile, replayPlan } from "#plan/file/index.js";
+import {
+  buildRunStep,
+  type PlanFile,
+  parsePlanFile,
+  type RunStep,
+  renderPlanFile,
+  replayPlan,
+} from "#plan/file/index.js";
 import { actionsOf } from "#plan/steps/index.js";
 import { ip, net } from "./fleet-builder.js";
 
@@ -20,8 +27,8 @@ export function stepOf(
   const lists = { links: [], addresses: [], routes: [], rules: [], neighbours: [], fdb: [], unmodelled: [] };
   const host = { ...lists, id: hostId(name), sysctls: new Map() };
   return {
-    host: host.id,
-    place: "host",
+    ...buildRunStep({ host: host.id, fromStage: 0, toStage: 0 }),
+    lacksRollback: rollback.length === 0,
     forward: actionsOf(host, forward),
     rollback: actionsOf(host, rollback),
   };

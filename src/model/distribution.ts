@@ -12,6 +12,11 @@ export function serviceOfRole(distribution: Distribution, role: "server" | "agen
   return distribution === "other" ? null : SERVICES[distribution][role];
 }
 
+/** The unit of a k3s node. NixOS has one for both roles (nixos/modules/services/cluster/k3s). */
+export function k3sUnitOf(role: "server" | "agent", os: string | undefined): string {
+  return SERVICES.k3s[os === "nixos" ? "server" : role];
+}
+
 /** The distribution that a service belongs to. A plan file knows no more of it than the services of its hosts. */
 export function distributionOfService(service: string | null | undefined): Distribution {
   const known = ["k3s", "rke2", "kubeadm"] as const;

@@ -76,7 +76,7 @@ export {
   UNSTATED_WAY,
 } from "./device.js";
 export { canonicalJson, sha256Of, sha256OfJson } from "./digest.js";
-export { distributionOfService, serviceOfRole } from "./distribution.js";
+export { distributionOfService, k3sUnitOf, serviceOfRole } from "./distribution.js";
 export {
   type Failure,
   type FailureKind,

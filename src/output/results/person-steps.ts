@@ -19,8 +19,3 @@ export function placedInstruction({ host, place }: RunStep, action: Action): str
   const where = { host: `For \`${host}\`: `, switch: "At the switch: ", device: "" }[place];
   return `${where}${capitalize(instructionOf(action))}.`;
 }
-
-/** The hosts that somebody can log in to. */
-export function reachableHosts({ hosts }: Pick<PlanView, "hosts">): readonly PlanView["hosts"][number][] {
-  return hosts.filter(({ device }) => device !== true);
-}

@@ -1,4 +1,5 @@
 import type { Finding } from "#checks/index.js";
+import { hostId } from "#model/index.js";
 import type { Caveat, PlanFile, PlanFilePhase } from "#plan/file/index.js";
 import { listRunSteps, type RunStep, type Ways } from "#plan/file/index.js";
 import type { BrokenFlow, PlanWitness, TriedStrategy } from "#plan/planner/index.js";
@@ -10,10 +11,12 @@ export interface PlanView
     PlanFile,
     "schemaVersion" | "tool" | "invariants" | "network" | "unmodelled" | "phases" | "hosts"
   > {
-  /** `service`: what runs its node of a cluster; missing: not known. */
-  readonly hosts: readonly (PlanFile["hosts"][number] & { readonly service?: string })[];
+  readonly hosts: readonly HostView[];
   readonly phases: readonly PhaseView[];
 }
+
+/** `service`: what runs its node of a cluster; missing: not known. */
+export type HostView = PlanFile["hosts"][number] & { readonly service?: string | undefined };
 
 /** One phase. */
 export interface PhaseView extends Omit<PlanFilePhase, "steps"> {
@@ -23,7 +26,12 @@ export interface PhaseView extends Omit<PlanFilePhase, "steps"> {
 /** A plan with the steps that follow from its operations. The lines stored in its file are never shown. */
 export function viewPlan(plan: PlanFile, ways: Ways): PlanView {
   const steps = listRunSteps(plan, ways);
-  return { ...plan, phases: plan.phases.map((phase, index) => ({ ...phase, steps: steps[index] ?? [] })) };
+  const phases = plan.phases.map((phase, index) => ({ ...phase, steps: steps[index] ?? [] }));
+  const hosts = plan.hosts.map((host) => ({
+    ...host,
+    service: ways.ends.before.hosts.get(hostId(host.name))?.owners?.service ?? undefined,
+  }));
+  return { ...plan, hosts, phases };
 }
 
 /** Why there is no plan. */

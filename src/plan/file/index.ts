@@ -25,7 +25,7 @@ export {
 export { replayPlan } from "./replay.js";
 export { type Reproof, reprovePlan } from "./reprove.js";
 export { reproveWayBack } from "./reprove-way-back.js";
-export { listRunSteps, type MarkedAction, type RunStep } from "./run-steps.js";
+export { buildRunStep, listRunSteps, type MarkedAction, placeOf, type RunStep } from "./run-steps.js";
 export {
   type Caveat,
   type ChangedFile,

@@ -1,27 +1,53 @@
-import { type HostId, hostId, isDevice } from "#model/index.js";
+import { holdsTarget } from "#model/difference/index.js";
+import {
+  type Host,
+  type HostId,
+  hostId,
+  isDevice,
+  isRestart,
+  movedHolder,
+  type Operation,
+} from "#model/index.js";
 import { revertOperations } from "#plan/planner/index.js";
-import { isWiringHost, type Step } from "#plan/search/index.js";
-import { type Action, actionsOf, shellAction } from "#plan/steps/index.js";
+import { type HostChange, isWiringHost, type Step } from "#plan/search/index.js";
+import {
+  type Action,
+  actionsOf,
+  drivenUnitOf,
+  isOfNode,
+  lastRestartOf,
+  shellAction,
+} from "#plan/steps/index.js";
 import type { HelperMark } from "./helper-stage-marks.js";
 import { ipv6ByPhase, type Ways } from "./host-ipv6.js";
 import type { PlanFile } from "./schema.js";
 
 /** An action, with the helper stage that it makes or removes. */
-export type MarkedAction = Action & { readonly helper?: HelperMark };
+export type MarkedAction = Action & { readonly helper?: HelperMark | undefined };
 
-/** What is done to one host in one phase. */
-export interface RunStep {
-  readonly host: HostId;
+/** What is done to one host in one phase. `apply` makes commands for the host program from it, and the runbook prints it. */
+export interface RunStep extends Step {
+  readonly change: HostChange;
   /** Only a `host` has a login. */
   readonly place: "host" | "device" | "switch";
   readonly forward: readonly MarkedAction[];
   readonly rollback: readonly Action[];
+  /** `apply` leaves all its operations to the operator. */
+  readonly isManual: boolean;
+  /** It changes the host, and no commands undo that. */
+  readonly lacksRollback: boolean;
+  /** The node restarts for the last time, so its new files are written first. */
+  readonly hasLastRestart: boolean;
+  /** `rolling-stop` does not stop this node: its restart is its stop, and its etcd member must run to get new peer URLs. */
+  readonly keepsRunning: boolean;
 }
 
 /** The steps of each phase, from the plan's operations and settings alone. IPv6 comes last in both directions. */
 export function listRunSteps(plan: PlanFile, ways: Ways): readonly (readonly RunStep[])[] {
   const phases = ways.phases.map(({ steps }, index) =>
-    steps.map((step, position) => buildStep(step, ways, plan.phases[index]?.steps[position]?.operations)),
+    steps.map((step, position) =>
+      buildRunStep(step, ways.changes.get(step.host), plan.phases[index]?.steps[position]?.operations),
+    ),
   );
   for (const settings of plan.ipv6 ?? []) {
     const host = hostId(settings.host);
@@ -29,7 +55,7 @@ export function listRunSteps(plan: PlanFile, ways: Ways): readonly (readonly Run
       const steps = phases[index];
       if (steps === undefined || forward.length + revert.length === 0) continue;
       const at = steps.findIndex((step) => step.host === host);
-      const step = steps[at] ?? buildStep({ host, fromStage: 0, toStage: 0 }, ways);
+      const step = steps[at] ?? buildRunStep({ host, fromStage: 0, toStage: 0 });
       steps[at < 0 ? steps.length : at] = {
         ...step,
         forward: [...step.forward, ...forward.map(shellAction)],
@@ -40,21 +66,49 @@ export function listRunSteps(plan: PlanFile, ways: Ways): readonly (readonly Run
   return phases;
 }
 
-function buildStep(
-  { host, fromStage, toStage }: Step,
-  { changes }: Ways,
+/** One step without its IPv6. `change` is missing for a host that has no operations. */
+export function buildRunStep(
+  step: Step,
+  change: HostChange = { host: step.host, stages: [], operations: [] },
   marks: readonly { readonly helper?: HelperMark }[] = [],
 ): RunStep {
-  const { stages = [], operations = [] } = changes.get(host) ?? {};
-  const [first, last] = [stages[fromStage], stages[toStage]];
-  if (first === undefined || last === undefined) return { host, place: "host", forward: [], rollback: [] };
+  const { host, fromStage, toStage } = step;
+  const operations = change.operations.slice(fromStage, toStage);
+  const stages = change.stages.slice(fromStage, toStage + 1);
+  const [first, last] = [stages[0], stages.at(-1)];
+  const forward = first === undefined ? [] : actionsOf(first, operations);
+  const rollback = last === undefined ? [] : actionsOf(last, revertOperations(stages));
+  const place = placeOf(host, first);
+  const restart = lastRestartOf(change);
   return {
-    host,
-    place: isWiringHost(host) ? "switch" : isDevice(first) ? "device" : "host",
-    forward: actionsOf(first, operations.slice(fromStage, toStage)).map((action, index) => {
-      const helper = marks[index]?.helper;
-      return helper === undefined ? action : { ...action, helper };
-    }),
-    rollback: actionsOf(last, revertOperations(stages.slice(fromStage, toStage + 1))),
+    ...step,
+    change,
+    place,
+    forward: forward.map((action, index) => ({ ...action, helper: marks[index]?.helper })),
+    rollback,
+    isManual: place !== "host" || operations.some((each) => needsOperator(each, change)),
+    lacksRollback: rollback.length === 0 && forward.some(isCommanded) && changesState(first, last),
+    hasLastRestart: fromStage < restart && restart <= toStage,
+    keepsRunning: change.operations.some(isOfNode),
   };
+}
+
+/** Where the steps of a host of the model are done. */
+export function placeOf(id: HostId, state: Host | undefined): RunStep["place"] {
+  if (isWiringHost(id)) return "switch";
+  return state !== undefined && isDevice(state) ? "device" : "host";
+}
+
+/** The host program neither starts keepalived or kube-vip, nor controls a node other than k3s or RKE2. */
+function needsOperator(operation: Operation, change: HostChange): boolean {
+  if (operation.kind === "owner-acts" && operation.settings && movedHolder(operation.settings)) return true;
+  return isOfNode(operation) && drivenUnitOf(change) === null;
+}
+
+function isCommanded({ kind, operation }: Action): boolean {
+  return kind === "shell" || isRestart(operation);
+}
+
+function changesState(first: Host | undefined, last: Host | undefined): boolean {
+  return first !== undefined && last !== undefined && !holdsTarget(last, first);
 }

@@ -1,7 +1,7 @@
 /**
  * The steps of a plan as actions, and their wording.
  *
- * For: whether a shell, `apply` or the operator carries an operation out, and the line that shows it.
+ * For: whether a shell, `apply` or the operator carries an operation out, in which order, and the line that shows it.
  * Not for: finding operations (`plan/search`), or the syntax of `ip` (`formats/iproute2`).
  * Law: text is made from an action, and never read back.
  */
@@ -17,3 +17,11 @@ export {
   renderSteps,
   withoutComment,
 } from "./render-step.js";
+export {
+  drivenUnitOf,
+  findStartMtus,
+  inRunOrder,
+  isOfNode,
+  lastRestartOf,
+  needsNoFiles,
+} from "./restarts.js";

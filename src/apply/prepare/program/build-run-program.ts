@@ -1,18 +1,17 @@
 import type { HostStep, RunPhase, RunPolicy, RunProgram } from "#apply/engine/index.js";
 import { err, type Failure, type Fleet, type HostId, hostId, ok, type Result } from "#model/index.js";
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
-import { clustersOf, ipv6ByPhase } from "#plan/file/index.js";
+import { clustersOf } from "#plan/file/index.js";
 import { findTightClusters } from "#plan/search/index.js";
 import { findTurns, touchesNodes } from "./cluster-turns.js";
 import { deadlineBudget } from "./deadline.js";
 import { choosePairs, expectCells } from "./expected-cells.js";
-import { findPersist, ipv6Hosts, type Persist, type WriteRequest } from "./find-persist.js";
-import { findHandwork, isByHand, isOfPerson } from "./handwork.js";
-import { buildHostStep, isEarly } from "./host-step.js";
+import { findPersist, type Persist, type WriteRequest } from "./find-persist.js";
+import { findHandwork, isOfPerson } from "./handwork.js";
+import { buildHostStep } from "./host-step.js";
 import { openMeasured } from "./measured-cells.js";
 import { say } from "./messages.js";
 import { findNewVips } from "./new-vip.js";
-import { isOfNode } from "./node-moves.js";
 import { fitGate } from "./phase-gate.js";
 import { DEFAULT_POLICY } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
@@ -33,8 +32,7 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   const policy = settlePolicy(phases.value, request.policy);
   if (!policy.ok) return policy;
   const changed = new Set(phases.value.flatMap(({ steps }) => steps.map(({ host }) => host)));
-  // A node that restarts has its stop in its own step, and its member has to run for what etcd is told.
-  for (const [host, { operations }] of ready.changes) if (operations.some(isOfNode)) changed.delete(host);
+  for (const { host, keepsRunning } of ready.steps.flat()) if (keepsRunning) changed.delete(host);
   const services = servicesToStop(plan.strategy ?? "live", request.fleet, changed);
   if (!services.ok) return services;
   const program = {
@@ -80,12 +78,13 @@ function buildPhases(ready: ReadyPlan, request: BuildRequest): Result<readonly R
     const handwork = findHandwork(ready, index, pairs);
     const turns = findTurns(ready, index);
     const stopsTightMember =
-      plan.strategy === "rolling-stop" && steps.value.some(({ host }) => tight.has(host));
+      plan.strategy === "rolling-stop" &&
+      steps.value.some(({ host }) => tight.has(host) && ready.changes.has(host));
     phases.push({
       ...(handwork === null ? {} : { handwork }),
       ...(turns.length === 0 ? {} : { turns }),
       number: index + 1,
-      steps: [...steps.value, ...stepsBeside(ready, index, persist.value)],
+      steps: steps.value,
       gate: fitGate(planned.gate, { turns, stopsTightMember }),
       expected: expectCells(after, pairs),
     });
@@ -113,49 +112,23 @@ function clusterFacts(ready: ReadyPlan): Pick<RunProgram, "podNetworks" | "tight
   };
 }
 
-/** Where a person does the last step of a host, its files are still written. */
+/** A host of which only files change gets them in the last phase. */
 function buildSteps(ready: ReadyPlan, index: number, persist: Persist): Result<readonly HostStep[], Failure> {
   const steps: HostStep[] = [];
   const outlivesBoot = touchesNodes(ready);
-  for (const step of ready.phases[index]?.steps ?? []) {
-    const { host, toStage } = step;
-    if (isOfPerson(ready.states[0], host)) continue;
-    const built = isByHand(ready, step)
-      ? ok({ host, forward: [], revert: [], persist: [] })
-      : buildHostStep(ready, { step, index, persist: persist.get(host) ?? [], outlivesBoot });
+  for (const step of (ready.steps[index] ?? []).filter(({ place }) => place === "host")) {
+    const built = buildHostStep(ready, { step, index, persist: persist.get(step.host) ?? [], outlivesBoot });
     if (!built.ok) return built;
-    const isLast = toStage === ready.changes.get(host)?.operations.length;
-    const commands = withIpv6Of(ready, built.value, index);
-    const whole = isLast ? withFiles(commands, persist) : commands;
-    if (!isByHand(ready, step) || whole.forward.length + whole.persist.length > 0) steps.push(whole);
+    if (!step.isManual || built.value.forward.length + built.value.persist.length > 0)
+      steps.push(built.value);
   }
-  return ok(steps);
-}
-
-/** Hosts of which the data plane does not change have their step with the last phase: files are written there, and IPv6 changes. */
-function stepsBeside(ready: ReadyPlan, index: number, persist: Persist): readonly HostStep[] {
-  if (index + 1 < ready.phases.length) return [];
-  const hosts = new Set([...persist.keys(), ...ipv6Hosts(ready)]);
-  return [...hosts]
-    .filter((host) => !ready.changes.has(host))
-    .map((host) =>
-      withFiles(withIpv6Of(ready, { host, forward: [], revert: [], persist: [] }, index), persist),
-    )
-    .filter((step) => step.persist.length + step.forward.length > 0);
-}
-
-/** IPv6 comes behind the other commands of a step, on both ways. */
-function withIpv6Of(ready: ReadyPlan, step: HostStep, phase: number): HostStep {
-  const ipv6 = ready.plan.ipv6?.find(({ host }) => host === step.host);
-  const own = ipv6 && ipv6ByPhase(ipv6, ready).find(({ index }) => index === phase);
-  if (own === undefined) return step;
-  return { ...step, forward: [...step.forward, ...own.forward], revert: [...step.revert, ...own.revert] };
-}
-
-/** The files of a host come with its last step. */
-function withFiles(step: HostStep, persist: Persist): HostStep {
-  const late = (persist.get(step.host) ?? []).filter((item) => !isEarly(item));
-  return { ...step, persist: [...step.persist, ...late] };
+  if (index + 1 < ready.steps.length) return ok(steps);
+  const changed = new Set(ready.steps.flat().map(({ host }) => host));
+  const others = [...persist].filter(([host, items]) => !changed.has(host) && items.length > 0);
+  return ok([
+    ...steps,
+    ...others.map(([host, items]) => ({ host, forward: [], revert: [], persist: items })),
+  ]);
 }
 
 /** The deadline is what the phases need with all their patience; a shorter one that was given must let a gate pass at all, and cuts its patience. */

@@ -1,8 +1,8 @@
 import { type CommandWords, isRestart, type Operation } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import type { HostChange } from "#plan/search/index.js";
-import { beginsToWait, lastRestartOf, moveOf, nodeAddressesAt } from "./node-moves.js";
-import { kernelCommands } from "./run-commands.js";
+import type { HostChange, Strategy } from "#plan/search/index.js";
+import { type Action, findStartMtus, inRunOrder, lastRestartOf } from "#plan/steps/index.js";
+import { beginsToWait, moveOf, nodeAddressesAt } from "./node-moves.js";
 
 /** One step of a node, in one direction. */
 export interface NodeStep {
@@ -14,46 +14,43 @@ export interface NodeStep {
   readonly writesFiles: boolean;
   /** Members by their addresses, in the order in which they are offered etcd's leadership; none where the host has no member, or the only one. */
   readonly heirs: readonly string[];
-  /** Links and their MTUs: the first pair for the time of the restart, the others behind it; none where the restart takes the link as it is. */
-  readonly mtus: readonly string[];
+  readonly strategy: Strategy | null;
 }
 
-/**
- * Takes out the MTU that flannel's link has for a restart alone, and those that are set again behind it. They go into the command of the
- * restart, which sets them also when it fails, and when a way back was cut off and runs again.
- */
-export function splitStartMtus(all: readonly Operation[]): {
-  readonly operations: readonly Operation[];
-  readonly mtus: readonly string[];
-} {
-  const at = all.findLastIndex(isRestart);
-  const end = all.findIndex(({ kind }, index) => index > at && kind !== "link-mtu");
-  const around = [all[at - 1], ...all.slice(at + 1, end < 0 ? undefined : end)];
-  const sets = around.flatMap((each) => (each?.kind === "link-mtu" ? [each] : []));
-  const [aside, ...again] = sets;
-  if (aside !== all[at - 1] || !again.some(({ link }) => link === aside?.link))
-    return { operations: all, mtus: [] };
-  return {
-    operations: all.toSpliced(at + 1, again.length).toSpliced(at - 1, 1),
-    mtus: sets.flatMap(({ link, mtu }) => [link, String(mtu)]),
-  };
+/** What the host program is told for a shell action; nothing for what other software does. */
+export function kernelCommands(action: Action): readonly CommandWords[] {
+  const commands = action.kind === "shell" ? action.commands : [];
+  const isPlain = commands.every((words) => words.every((word) => PLAIN_WORD.test(word)));
+  if (commands.length < 2 || !isPlain) return commands;
+  return [["ip-batch", ...commands.flatMap(([, ...words]) => [...words, ";"])]];
 }
 
+/** What `ip -batch` reads as it stands. */
+const PLAIN_WORD = /^[\w:./@+-]+$/;
+
 /**
- * What the host program is told for the operations of a step. What needs a quorum stands where the
- * member has one, whatever the network does in between: a second peer URL and the hand-over before all else, a single URL behind it.
+ * What the host program is told for the operations of a step. The hand-over needs a quorum, so it comes before the network changes.
+ * MTUs around a restart go into its command, which sets them also when it fails, and when a rollback was cut off and runs again.
  */
-export function nodeCommands(operations: readonly Operation[], step: NodeStep): readonly CommandWords[] {
-  const { unit, heirs } = step;
-  const urls = operations.flatMap((each) => (each.kind === "etcd-urls" ? [urlsCommand(each, unit)] : []));
-  const handsOver = heirs.length > 0 && operations.some(isRestart);
+export function nodeCommands(actions: readonly Action[], step: NodeStep): readonly CommandWords[] {
+  const { unit, heirs, strategy } = step;
+  const operations = actions.flatMap(({ operation }) => operation ?? []);
+  const [mtus, lastRestart] = [findStartMtus(actions), operations.findLast(isRestart)];
+  const mtuWords = mtus.flatMap(({ link, mtu }) => [link, String(mtu)]);
+  const commands = inRunOrder(actions, strategy).flatMap((action) => {
+    const { operation } = action;
+    if (operation === null || mtus.some((each) => each === operation)) return [];
+    if (operation.kind === "etcd-urls") return [urlsCommand(operation, unit)];
+    if (!isRestart(operation)) return kernelCommands(action);
+    return strategy === "live" || operation === lastRestart ? restartCommands(step, mtuWords) : [];
+  });
+  const addedUrls = operations.filter((each) => each.kind === "etcd-urls" && each.names === "both").length;
   return [
-    ...urls.filter(namesBoth),
+    ...commands.slice(0, addedUrls),
     // It changes nothing, but from here on a start may bring the new back end: so the way back restarts the unit.
     ...(operations.some(beginsToWait) ? [["node-settings", unit] as const] : []),
-    ...(handsOver ? [["etcd-hand-over", unit, ...heirs] as const] : []),
-    ...operations.flatMap((each) => (isRestart(each) ? restartCommands(step) : kernelCommands(each))),
-    ...urls.filter((words) => !namesBoth(words)),
+    ...(heirs.length > 0 && lastRestart !== undefined ? [["etcd-hand-over", unit, ...heirs] as const] : []),
+    ...commands.slice(addedUrls),
   ];
 }
 
@@ -70,11 +67,10 @@ function urlsCommand(
   return ["etcd-urls", unit, ...{ old: [oldIp], both: [oldIp, newIp], new: [newIp] }[names].map(formatIPv4)];
 }
 
-function namesBoth(words: CommandWords): boolean {
-  return words.length === 4;
-}
-
-function restartCommands({ change, unit, target, writesFiles, mtus }: NodeStep): readonly CommandWords[] {
+function restartCommands(
+  { change, unit, target, writesFiles }: NodeStep,
+  mtus: readonly string[],
+): readonly CommandWords[] {
   const names = certifiedAt(change, target);
   return [
     ...(writesFiles ? [["node-files", target >= lastRestartOf(change) ? "new" : "old"] as const] : []),

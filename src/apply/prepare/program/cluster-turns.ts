@@ -1,9 +1,10 @@
 import type { ClusterTurn, NodeRestart } from "#apply/engine/index.js";
 import { type Cluster, type HostId, isRestart, type Operation } from "#model/index.js";
-import { clustersOf } from "#plan/file/index.js";
-import { findEtcdMembers, type Step } from "#plan/search/index.js";
+import { clustersOf, type RunStep } from "#plan/file/index.js";
+import { findEtcdMembers } from "#plan/search/index.js";
+import { isOfNode } from "#plan/steps/index.js";
 import { holderOf } from "./new-vip.js";
-import { beginsToWait, endsWaiting, isOfNode, nodeAddressesAt, peersAt } from "./node-moves.js";
+import { beginsToWait, endsWaiting, nodeAddressesAt, peersAt } from "./node-moves.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** Whether a plan restarts a node, or tells etcd something. */
@@ -28,13 +29,11 @@ export function findHeirs(
   ready: ReadyPlan,
   { host, index, way }: { readonly host: HostId; readonly index: number; readonly way: "there" | "back" },
 ): readonly string[] {
-  const { phases, states } = ready;
+  const { steps: phases, states } = ready;
   const members = clustersOf(ready.plan).map((cluster) => findEtcdMembers(cluster, states[0]));
   const coming = way === "there" ? phases.slice(index + 1) : phases.slice(0, index).toReversed();
   const peaceOf = (member: HostId): number => {
-    const next = coming.findIndex(({ steps }) =>
-      steps.some((s) => s.host === member && restartsIn(ready, s)),
-    );
+    const next = coming.findIndex((steps) => steps.some((s) => s.host === member && has(s, isRestart)));
     return next < 0 ? coming.length : next;
   };
   return (members.find((each) => each.includes(host)) ?? [])
@@ -44,7 +43,7 @@ export function findHeirs(
 }
 
 function turnOf(ready: ReadyPlan, cluster: Cluster, index: number): ClusterTurn | null {
-  const { changes, states, phases } = ready;
+  const { changes, states } = ready;
   const unitOf = (host: HostId): string | null => states[0].hosts.get(host)?.owners?.service ?? null;
   const nodes = new Set([...cluster.servers, ...cluster.agents].map(({ host }) => host));
   const isTouched = [...nodes].some((host) => changes.get(host)?.operations.some(isOfNode) === true);
@@ -54,13 +53,9 @@ function turnOf(ready: ReadyPlan, cluster: Cluster, index: number): ClusterTurn 
   });
   if (!isTouched || servers.length === 0) return null;
   const members = findEtcdMembers(cluster, states[0]);
-  const steps = (phases[index]?.steps ?? []).filter(({ host }) => nodes.has(host));
-  const restarts = findRestarts(ready, steps, isRestart);
-  const back = findRestarts(
-    ready,
-    steps,
-    (each) => beginsToWait(each) || (isRestart(each) && !endsWaiting(each)),
-  );
+  const steps = (ready.steps[index] ?? []).filter(({ host }) => nodes.has(host));
+  const restarts = findRestarts(steps, isRestart);
+  const back = findRestarts(steps, (each) => beginsToWait(each) || (isRestart(each) && !endsWaiting(each)));
   const [vip] = cluster.servers.flatMap(
     ({ host }) => holderOf(states[index + 1]?.hosts.get(host))?.address ?? [],
   );
@@ -76,23 +71,21 @@ function turnOf(ready: ReadyPlan, cluster: Cluster, index: number): ClusterTurn 
 }
 
 function findRestarts(
-  { changes }: ReadyPlan,
-  steps: readonly Step[],
+  steps: readonly RunStep[],
   restarts: (operation: Operation) => boolean,
 ): readonly NodeRestart[] {
-  return steps.flatMap(({ host, fromStage, toStage }) => {
-    const change = changes.get(host);
-    const unit = change?.stages[0]?.owners?.service ?? null;
-    if (change === undefined || unit === null || !change.operations.slice(fromStage, toStage).some(restarts))
-      return [];
+  return steps.flatMap((step) => {
+    const { host, change, fromStage, toStage } = step;
+    const unit = change.stages[0]?.owners?.service ?? null;
+    if (unit === null || !has(step, restarts)) return [];
     return [
       { host, unit, before: nodeAddressesAt(change, fromStage), after: nodeAddressesAt(change, toStage) },
     ];
   });
 }
 
-function restartsIn({ changes }: ReadyPlan, { host, fromStage, toStage }: Step): boolean {
-  return changes.get(host)?.operations.slice(fromStage, toStage).some(isRestart) === true;
+function has({ forward }: RunStep, matches: (operation: Operation) => boolean): boolean {
+  return forward.some(({ operation }) => operation !== null && matches(operation));
 }
 
 function peersIn({ states }: ReadyPlan, member: HostId, index: number): readonly string[] {

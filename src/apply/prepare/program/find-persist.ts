@@ -7,15 +7,15 @@ import {
   type Host,
   type HostId,
   hostId,
-  needsFiles,
   ok,
   type Result,
 } from "#model/index.js";
 import type { HostChange } from "#plan/search/index.js";
+import { drivenUnitOf, lastRestartOf, needsNoFiles } from "#plan/steps/index.js";
 import { touchesNodes } from "./cluster-turns.js";
 import { isOfPerson } from "./handwork.js";
 import { say } from "./messages.js";
-import { drivenUnitOf, lastRestartOf, moveOf } from "./node-moves.js";
+import { moveOf } from "./node-moves.js";
 import { needsSystem, persistItems } from "./persist-items.js";
 import { DEFAULT_POLICY } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
@@ -32,7 +32,7 @@ export interface WriteRequest {
 export type Persist = ReadonlyMap<HostId, readonly PersistItem[]>;
 
 /** Hosts whose IPv6 changes. */
-export function ipv6Hosts({ plan }: ReadyPlan): readonly HostId[] {
+function ipv6Hosts({ plan }: ReadyPlan): readonly HostId[] {
   return (plan.ipv6 ?? []).flatMap(({ host, commands }) => (commands.length > 0 ? [hostId(host)] : []));
 }
 
@@ -105,13 +105,6 @@ export function findUnbuilt(ready: ReadyPlan, systems: ReadonlyMap<string, strin
 function changesForGood(stages: readonly Host[]): boolean {
   const [first, last] = [stages[0], stages.at(-1)];
   return first !== undefined && last !== undefined && !holdsTarget(first, last);
-}
-
-/** An agent has flannel's back end from the servers, and a person writes the files of a holder. */
-function needsNoFiles({ operations }: HostChange): boolean {
-  return operations.every(
-    (each) => each.kind === "owner-acts" && each.settings !== undefined && !needsFiles(each.settings),
-  );
 }
 
 function restartsByItself({ changes }: ReadyPlan, host: HostId): boolean {

@@ -1,27 +1,17 @@
 import type { HostStep, PersistItem } from "#apply/engine/index.js";
-import { holdsTarget } from "#model/difference/index.js";
-import {
-  type CommandWords,
-  err,
-  type Failure,
-  isRestart,
-  type Operation,
-  ok,
-  type Result,
-} from "#model/index.js";
+import { type CommandWords, err, type Failure, ok, type Result } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { revertOperations } from "#plan/planner/index.js";
-import type { HostChange, Step } from "#plan/search/index.js";
-import { nodeCommands, settingsCommands, splitStartMtus } from "./cluster-commands.js";
+import type { RunStep } from "#plan/file/index.js";
+import { type Action, drivenUnitOf, lastRestartOf } from "#plan/steps/index.js";
+import { kernelCommands, nodeCommands, settingsCommands } from "./cluster-commands.js";
 import { findHeirs } from "./cluster-turns.js";
 import { say } from "./messages.js";
-import { drivenUnitOf, lastRestartOf, moveOf } from "./node-moves.js";
+import { moveOf } from "./node-moves.js";
 import type { ReadyPlan } from "./ready-plan.js";
-import { kernelCommands } from "./run-commands.js";
 
 /** One step of a plan with its place in it. */
 export interface PlacedStep {
-  readonly step: Step;
+  readonly step: RunStep;
   /** Of its phase, from 0. */
   readonly index: number;
   /** All that is written to its host. */
@@ -30,60 +20,46 @@ export interface PlacedStep {
   readonly outlivesBoot: boolean;
 }
 
-/** The commands of one step of a host that is logged in to, there and back, and the files that its unit starts with. */
+/** The commands of one step of a host that is logged in to, there and back, and its files. Of a manual step the host still gets IPv6 and files. */
 export function buildHostStep(ready: ReadyPlan, placed: PlacedStep): Result<HostStep, Failure> {
-  const { host, fromStage, toStage } = placed.step;
-  const change = ready.changes.get(host);
-  if (change === undefined) throw new RangeError(`a step of \`${host}\`, which does not change`);
-  const there = change.operations.slice(fromStage, toStage);
-  const back = revertOperations(change.stages.slice(fromStage, toStage + 1));
-  if (lacksWayBack(placed.step, change)) return err(say.noWayBack(host, placed.index + 1));
-  const restart = lastRestartOf(change);
-  const early = fromStage < restart && restart <= toStage ? placed.persist.filter(isEarly) : [];
-  const commandsOf = (operations: readonly Operation[], way: "there" | "back"): readonly CommandWords[] => {
+  const { step, index, persist } = placed;
+  const { host, change, forward, rollback } = step;
+  const late = step.toStage === change.operations.length ? persist.filter((item) => !isEarly(item)) : [];
+  if (step.isManual) return ok({ host, forward: ipv6Of(forward), revert: ipv6Of(rollback), persist: late });
+  if (step.lacksRollback) return err(say.noWayBack(host, index + 1));
+  const early = step.hasLastRestart ? persist.filter(isEarly) : [];
+  const commandsOf = (actions: readonly Action[], way: "there" | "back"): readonly CommandWords[] => {
     const unit = drivenUnitOf(change);
-    if (unit === null) return operations.flatMap(kernelCommands);
-    const target = way === "there" ? toStage : fromStage;
-    const heirs = operations.some(isRestart) ? findHeirs(ready, { host, index: placed.index, way }) : [];
-    const writesFiles = early.length > 0;
-    const { operations: rest, mtus } = splitStartMtus(operations);
-    return nodeCommands(inOrderOfRun(rest, ready), { change, unit, target, writesFiles, heirs, mtus });
+    if (unit === null) return actions.filter(({ operation }) => operation !== null).flatMap(kernelCommands);
+    const target = way === "there" ? step.toStage : step.fromStage;
+    const heirs = actions.some(({ kind }) => kind === "service")
+      ? findHeirs(ready, { host, index, way })
+      : [];
+    const { strategy } = ready.plan;
+    return nodeCommands(actions, { change, unit, target, writesFiles: early.length > 0, heirs, strategy });
   };
-  const closing = closingOf(change, placed);
+  const closing = closingOf(placed);
   return ok({
     host,
-    forward: [...commandsOf(there, "there"), ...closing.forward],
-    revert: [...closing.revert, ...commandsOf(back, "back")],
-    persist: early,
-    ...releasedIn(change, placed.step),
+    forward: [...commandsOf(forward, "there"), ...closing.forward, ...ipv6Of(forward)],
+    revert: [...closing.revert, ...commandsOf(rollback, "back"), ...ipv6Of(rollback)],
+    persist: [...early, ...late],
+    ...releasedIn(step),
   });
 }
 
-/** Whether a step changes its host by commands, and no commands take that back. */
-export function lacksWayBack({ fromStage, toStage }: Step, { stages, operations }: HostChange): boolean {
-  if (revertOperations(stages.slice(fromStage, toStage + 1)).length > 0) return false;
-  const [first, last] = [stages[fromStage], stages[toStage]];
-  const isLost = first !== undefined && last !== undefined && !holdsTarget(last, first);
-  const there = operations.slice(fromStage, toStage);
-  return isLost && there.some((each) => isRestart(each) || kernelCommands(each).length > 0);
-}
-
-/** A member that may be cut off in the midst of its step restarts when its network is whole again: else it would never be ready. */
-function inOrderOfRun(operations: readonly Operation[], { plan }: ReadyPlan): readonly Operation[] {
-  if (plan.strategy === "live") return operations;
-  return [...operations.filter((each) => !isRestart(each)), ...operations.filter(isRestart).slice(-1)];
+function ipv6Of(actions: readonly Action[]): readonly CommandWords[] {
+  return actions.filter(({ operation }) => operation === null).flatMap(kernelCommands);
 }
 
 /** Whether a file is written by a restart, and not with the last step of its host. */
-export function isEarly(item: PersistItem): boolean {
+function isEarly(item: PersistItem): boolean {
   return "isEarly" in item;
 }
 
 /** With the last step the host's own files say all: the file of ours goes, and no boot has to repeat anything. */
-function closingOf(
-  change: HostChange,
-  { step, outlivesBoot }: PlacedStep,
-): Pick<HostStep, "forward" | "revert"> {
+function closingOf({ step, outlivesBoot }: PlacedStep): Pick<HostStep, "forward" | "revert"> {
+  const { change } = step;
   if (step.toStage < change.operations.length)
     return { forward: outlivesBoot ? [["repeat-at-boot"]] : [], revert: [] };
   const unit = drivenUnitOf(change);
@@ -96,7 +72,7 @@ function closingOf(
 }
 
 /** The node's old address, where it goes after the node has left it. */
-function releasedIn(change: HostChange, { fromStage, toStage }: Step): Pick<HostStep, "released"> {
+function releasedIn({ change, fromStage, toStage }: RunStep): Pick<HostStep, "released"> {
   const old = lastRestartOf(change) <= fromStage ? moveOf(change)?.from : undefined;
   const holds = (stage: number): boolean =>
     change.stages[stage]?.addresses.some(({ ip }) => formatIPv4(ip) === old) === true;

@@ -31,7 +31,7 @@ function lastWayBack(plan: PlanFile): readonly string[] {
   const ready = readReadyPlan(writePlan(scratch.path, plan));
   if (!ready.ok) throw new Error(ready.error.message);
   const index = ready.value.phases.length - 1;
-  return (ready.value.phases[index]?.steps ?? []).flatMap((step) => {
+  return (ready.value.steps[index] ?? []).flatMap((step) => {
     const built = buildHostStep(ready.value, { step, index, persist: [], outlivesBoot: true });
     if (!built.ok) throw new Error(built.error.message);
     return built.value.revert.map((words) => words.join(" "));

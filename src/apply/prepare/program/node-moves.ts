@@ -1,26 +1,8 @@
 import type { NodeAddresses } from "#apply/engine/index.js";
-import { type Host, isOfEtcd, isRestart, movedHolder, nodeAddressOf, type Operation } from "#model/index.js";
+import { type Host, nodeAddressOf, type Operation } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { HostChange } from "#plan/search/index.js";
-
-/** The units whose settings, restarts and etcd members the host program knows. */
-const DRIVEN_UNITS: readonly string[] = ["k3s", "k3s-agent", "rke2-server", "rke2-agent"];
-
-/** The unit that runs the node of a host, where the host program can drive it; else null. */
-export function drivenUnitOf({ stages }: HostChange): string | null {
-  const service = stages[0]?.owners?.service ?? null;
-  return service !== null && DRIVEN_UNITS.includes(service) ? service : null;
-}
-
-/** Whether an operation is done to the cluster's software on a host, and not to its kernel. */
-export function isOfNode(operation: Operation): boolean {
-  return isOfEtcd(operation) || isRestart(operation);
-}
-
-/** The stage that the last restart of a host ends in; 0 where it has none. */
-export function lastRestartOf({ operations }: HostChange): number {
-  return operations.findLastIndex(isRestart) + 1;
-}
+import { lastRestartOf } from "#plan/steps/index.js";
 
 /** By which addresses the cluster knows a node in a stage: its own one changes with its last restart, whatever the kernel holds before. */
 export function nodeAddressesAt(change: HostChange, stage: number): NodeAddresses {
@@ -58,13 +40,4 @@ export function beginsToWait(operation: Operation): boolean {
 export function endsWaiting(operation: Operation): boolean {
   const from = operation.kind === "owner-acts" ? operation.settings?.from : undefined;
   return from?.kind === "backend" && from.backend === "either";
-}
-
-/** Whether keepalived or kube-vip is started or stopped by an operation: a person does that. */
-export function movesHolder(operation: Operation): boolean {
-  return (
-    operation.kind === "owner-acts" &&
-    operation.settings !== undefined &&
-    movedHolder(operation.settings) !== null
-  );
 }

@@ -11,8 +11,8 @@ import {
 import type { HostChange, Phase } from "#plan/search/index.js";
 import { MAX_SNAPSHOT_BYTES, readNamedFile } from "#workspace/index.js";
 import { say } from "./messages.js";
+import { findMixedHandwork } from "./mixed-handwork.js";
 import { findOwnedCommands } from "./owned-commands.js";
-import { findMixedHandwork } from "./run-commands.js";
 
 /** A plan whose proof was made again here, with its way carried out on the model of the kernel. */
 export interface ReadyPlan {
@@ -41,18 +41,14 @@ export function readReadyPlan(path: string, digest?: string): Result<ReadyPlan, 
   if (!read.value.isIntact) return err(say.alteredPlan(path));
   if (read.value.plan.caveats?.some(({ kind }) => kind === "hosts")) return err(say.otherHosts(path));
   const { ends, joined, changes, phases } = replayPlan(read.value);
-  const handwork = phases.flatMap(({ steps }) =>
-    steps.flatMap((step) => {
-      const change = changes.get(step.host);
-      return change === undefined ? [] : (findMixedHandwork(step, change, read.value.plan.strategy) ?? []);
-    }),
-  );
+  const { plan } = read.value;
+  const steps = listRunSteps(plan, { ends, changes, phases });
+  const handwork = steps.flat().flatMap((step) => findMixedHandwork(step, plan.strategy) ?? []);
   if (handwork.length > 0) return err(say.handwork(path, handwork));
   const owned = findOwnedCommands(joined.before, changes.values());
   if (owned.length > 0) return err(say.ownedCommands(path, owned));
   const states = statesOf(joined.before, phases, changes);
-  const steps = listRunSteps(read.value.plan, { ends, changes, phases });
-  return ok({ text: text.value, plan: read.value.plan, ends, changes, phases, steps, states });
+  return ok({ text: text.value, plan, ends, changes, phases, steps, states });
 }
 
 function parseExpected(text: string, path: string, digest: string | undefined): Result<ReadPlan, Failure> {

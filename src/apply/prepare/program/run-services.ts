@@ -1,11 +1,7 @@
 import type { HostServices } from "#apply/engine/index.js";
-import { err, type Failure, type Fleet, type HostId, ok, type Result } from "#model/index.js";
+import { err, type Failure, type Fleet, type HostId, k3sUnitOf, ok, type Result } from "#model/index.js";
 import type { Strategy } from "#plan/search/index.js";
 import { say } from "./messages.js";
-
-/** The host's own service manager calls an agent by the name of a server only where the distribution's installer made no other one. */
-const SERVER_UNIT = "k3s.service";
-const AGENT_UNIT = "k3s-agent.service";
 
 /**
  * The units that a strategy stops, by host: those of k3s on all its members for `full-stop`, on the members among `changed` for `rolling-stop`,
@@ -21,18 +17,14 @@ export function servicesToStop(
   const other = fleet.clusters.find(({ distribution }) => distribution !== "k3s");
   if (other?.distribution === "other") return err(say.distributionUnknown(strategy, other.name));
   if (other !== undefined) return err(say.staticPods(strategy, other.name));
+  const systems = new Map(fleet.hosts.map(({ id, os }) => [id, os]));
   const members = fleet.clusters.flatMap(({ servers, agents }) => [
-    ...servers.map(({ host }) => ({ host, unit: SERVER_UNIT })),
-    ...agents.map(({ host }) => ({ host, unit: isNixos(fleet, host) ? SERVER_UNIT : AGENT_UNIT })),
+    ...servers.map(({ host }) => ({ host, role: "server" as const })),
+    ...agents.map(({ host }) => ({ host, role: "agent" as const })),
   ]);
   return ok(
     members
       .filter(({ host }) => strategy === "full-stop" || changed.has(host))
-      .map(({ host, unit }) => ({ host, units: [unit] })),
+      .map(({ host, role }) => ({ host, units: [`${k3sUnitOf(role, systems.get(host))}.service`] })),
   );
-}
-
-/** NixOS has one unit for both roles (nixos/modules/services/cluster/k3s). */
-function isNixos(fleet: Fleet, host: HostId): boolean {
-  return fleet.hosts.find(({ id }) => id === host)?.os === "nixos";
 }

@@ -1,7 +1,6 @@
 import { plural } from "#model/text/index.js";
 import type { Action } from "#plan/steps/index.js";
 import type { PlanView } from "../plan-view.js";
-import { restarted } from "../runbook/restarts.js";
 
 /** What a plan reaches of a fleet of so many hosts, in one line: hosts, cluster members, gateways, and how much stands still. */
 export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
@@ -10,7 +9,7 @@ export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
   const gateways = new Set(
     steps.filter(({ forward }) => forward.some(changesGateway)).map(({ host }) => host),
   );
-  const restarts = plan.strategy === "full-stop" ? 0 : restarted(plan).length;
+  const restarts = plan.strategy === "full-stop" ? 0 : steps.filter((step) => step.hasLastRestart).length;
   return [
     `${hosts.size} of ${plural(fleetSize, "host")}`,
     ...plan.clusters.map(({ name, servers }) => {

@@ -1,40 +1,44 @@
+import { quoted } from "#model/text/index.js";
 import { describeHelper, HELPERS_ARE } from "../helper-stage-text.js";
 import { listHolderFiles } from "../holder-files.js";
 import type { PhaseView, PlanView } from "../plan-view.js";
 import { expectations } from "../render-plan-text.js";
-import { type FileWriting, writeFiles } from "./files.js";
+import { writeFiles } from "./files.js";
+import type { Page } from "./logins.js";
 import { measureMatrix } from "./matrix.js";
-import { hostOf } from "./members.js";
-import { DISARM, isGuarded, MINUTES_A_PHASE, renderSteps } from "./phase.js";
+import { hostOf, restarted } from "./members.js";
+import { DISARM, isGuarded, isOfSettings, MINUTES_A_PHASE, renderSteps } from "./phase.js";
 import { checkConnections, introduceRenumbering, renumberedServers } from "./renumbering.js";
-import { changesSettings, describeReach, restarted } from "./restarts.js";
 import { block } from "./words.js";
 
 /** Step 4 of the runbook: the phases, each with its gate. */
-export function applyChange(page: FileWriting): string {
+export function applyChange(page: Page): string {
   const { plan } = page;
-  const minutes = plan.phases.length * MINUTES_A_PHASE;
-  const again = changesSettings(plan) ? [] : restarted(plan);
   const isRenumbering = renumberedServers(plan).length > 0;
   return [
     "## Step 4: Apply network configuration changes",
     "",
-    ...(isRenumbering
-      ? introduceRenumbering(plan, page.logins, MINUTES_A_PHASE)
-      : changesSettings(plan)
-        ? [BY_RESTARTS]
-        : [
-            describeReach(again),
-            `Each host takes the change back by itself ${minutes} minutes after its first block, unless you reach Step 8 first.`,
-          ]),
+    ...(isRenumbering ? introduceRenumbering(plan, page.logins, MINUTES_A_PHASE) : introduce(plan)),
     "Inside a phase the hosts may run in any order or at the same time (option A: parallel; option B: one by one, looking at each).",
     "The order of the commands of one host must stay as it is.",
     "",
-    ...(isRenumbering ? [] : writeAll(page, again)),
     ...listHolderFiles(plan).flatMap(({ title, text }) => [title, "", "```text", text, "```", ""]),
     ...helperStages(plan),
     plan.phases.map((_, index) => renderPhase(page, index, isRenumbering)).join("\n\n"),
   ].join("\n");
+}
+
+/** How far the commands reach, when files are written, and when a host rolls back. */
+function introduce(plan: PlanView): readonly string[] {
+  if (plan.phases.some(({ steps }) => steps.some(({ forward }) => forward.some(isOfSettings))))
+    return [BY_RESTARTS];
+  const hosts = restarted(plan);
+  return [
+    hosts.length === 0
+      ? "The commands change the kernel only: until Step 8 a reboot brings the old network back."
+      : `The commands change the kernel only. A service that starts again reads files: in the phase of its restart write the configuration of the target to its place on ${quoted(hosts)}, but do not apply it yet. From then on a reboot brings the new network there.`,
+    `Each host takes the change back by itself ${plan.phases.length * MINUTES_A_PHASE} minutes after its first block, unless you reach Step 8 first.`,
+  ];
 }
 
 const BY_RESTARTS =
@@ -50,12 +54,11 @@ function helperStages({ helpers }: PlanView): readonly string[] {
   ];
 }
 
-function renderPhase(page: FileWriting, index: number, isRenumbering: boolean): string {
+function renderPhase(page: Page, index: number, isRenumbering: boolean): string {
   const { plan } = page;
   const phase = plan.phases[index];
   if (phase === undefined) return "";
-  // The restart for the certificates has to find the files of before.
-  const files = isRenumbering || changesSettings(plan) ? writeAll(page, restarted({ phases: [phase] })) : [];
+  const files = restarted({ phases: [phase] }).flatMap((name) => writeFiles(page, hostOf(plan, name)));
   const steps = renderSteps(page, index);
   const isLast = index === plan.phases.length - 1;
   const end = isLast
@@ -63,14 +66,10 @@ function renderPhase(page: FileWriting, index: number, isRenumbering: boolean): 
     : [`Go on when this shows ${expectations(phase, plan)}:`, "", measureMatrix(page, phase)];
   const kept = isRenumbering && !isLast ? keepSteps(page, phase) : [];
   const head = [`### Phase ${index + 1} of ${plan.phases.length}`, "", ...checkConnections(plan, phase)];
-  return [...head, ...files, steps, "", ...end, ...kept].join("\n");
+  return [...head, [...files, steps].join("\n\n"), "", ...end, ...kept].join("\n");
 }
 
-function writeAll(page: FileWriting, hosts: readonly string[]): readonly string[] {
-  return hosts.flatMap((name) => writeFiles(page, hostOf(page.plan, name)).flatMap((part) => [part, ""]));
-}
-
-function keepSteps({ plan, logins }: FileWriting, { steps }: PhaseView): readonly string[] {
+function keepSteps({ plan, logins }: Page, { steps }: PhaseView): readonly string[] {
   const commands = steps.filter(isGuarded).map(({ host }) => logins.runAsRoot(hostOf(plan, host), DISARM));
   return commands.length === 0 ? [] : ["", "Then tell the hosts to keep this step:", "", block(commands)];
 }

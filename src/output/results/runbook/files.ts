@@ -1,25 +1,17 @@
 import { structuredPatch } from "diff";
 import { shellQuote } from "#model/text/index.js";
 import type { ChangedFile } from "#plan/file/index.js";
-import type { PlanView } from "../plan-view.js";
-import type { NewText, RunbookFacts } from "./facts.js";
-import type { Logins } from "./logins.js";
+import type { HostView, PlanView } from "../plan-view.js";
+import type { NewText } from "./facts.js";
+import type { Page } from "./logins.js";
 import { block, hereDocument } from "./words.js";
 
-/** What the writing of files is told with. */
-export interface FileWriting {
-  readonly plan: PlanView;
-  readonly facts: RunbookFacts;
-  readonly logins: Logins;
-}
-
 /** Writes the files of a host as they are to be from now on, whole, the old ones kept beside; what has no text here is a line to tick off. */
-export function writeFiles(
-  { plan, facts, logins }: FileWriting,
-  host: PlanView["hosts"][number],
-): readonly string[] {
+export function writeFiles({ plan, facts, logins }: Page, host: HostView): readonly string[] {
+  const textOf = (file: ChangedFile): NewText =>
+    file.after === null ? { kind: "whole", text: "" } : facts.textOf(file);
   const parts = filesOf(plan, host).map((file) => {
-    const found: NewText = file.after === null ? { kind: "whole", text: "" } : facts.textOf(file);
+    const found = textOf(file);
     if (file.at === null || found.kind === "missing") return toCopy(plan, file, found);
     const at = shellQuote(file.at);
     const keep = file.before === null ? [] : [logins.runAsRoot(host, `cp -p ${at} ${keptAt(file.at)}`)];
@@ -33,16 +25,15 @@ export function writeFiles(
     const lines = found.text.replace(/\n$/, "").split("\n");
     return block([...keep, ...make, ...hereDocument(logins.feedAsRoot(host, `tee ${at} >/dev/null`), lines)]);
   });
-  return host.os === "nixos" && !parts.some(isToCopy)
+  const isCopied = (file: ChangedFile): boolean =>
+    file.at === null || ["missing", "secret"].includes(textOf(file).kind);
+  return host.os === "nixos" && !filesOf(plan, host).some(isCopied)
     ? [...parts, `- [ ] The configuration of \`${plan.to}\` is in place on \`${host.name}\`.`]
     : parts;
 }
 
 /** What makes written files the network of the next cable and the next boot, without a lost packet. */
-export function takeFilesOver(
-  { plan, logins }: FileWriting,
-  host: PlanView["hosts"][number],
-): readonly string[] {
+export function takeFilesOver({ plan, logins }: Page, host: HostView): readonly string[] {
   const dialects = new Set(filesOf(plan, host).map(({ dialect }) => dialect));
   if (host.os === "nixos") return [block([NOT_SWITCH, logins.runAsRoot(host, "nixos-rebuild boot")])];
   if (dialects.has("uci")) return [block([logins.runAsRoot(host, "ubus call network reload")])];
@@ -55,10 +46,7 @@ export function takeFilesOver(
 }
 
 /** Puts the files of before back. */
-export function restoreFiles(
-  { plan, logins }: FileWriting,
-  host: PlanView["hosts"][number],
-): readonly string[] {
+export function restoreFiles({ plan, logins }: Page, host: HostView): readonly string[] {
   if (host.os === "nixos") return [block([logins.runAsRoot(host, "nixos-rebuild boot --rollback")])];
   const commands = filesOf(plan, host).flatMap(({ at, before }) => {
     if (at === null) return [];
@@ -114,7 +102,7 @@ const READ_AGAIN: readonly string[] = [
   "systemctl restart systemd-networkd",
 ];
 
-function filesOf({ files = [] }: PlanView, { name }: PlanView["hosts"][number]): readonly ChangedFile[] {
+function filesOf({ files = [] }: PlanView, { name }: HostView): readonly ChangedFile[] {
   return files.filter(({ host }) => host === name);
 }
 
@@ -126,12 +114,6 @@ function modeOf({ dialect }: ChangedFile): string {
 /** Outside the folders of the platforms: they would read it. */
 function keptAt(at: string): string {
   return shellQuote(`/root/before${at.replaceAll("/", "-")}`);
-}
-
-const TO_COPY = "- [ ] Bring `";
-
-function isToCopy(part: string): boolean {
-  return part.startsWith(TO_COPY);
 }
 
 /** The lines that change, for an editor on the host: the whole text would put marks in the place of its secrets. */
@@ -154,7 +136,7 @@ function toCopy({ to }: PlanView, { host, path, at }: ChangedFile, text: NewText
   const secrets =
     text.kind === "marked" ? ` Where \`${text.mark}\` stands, the secret of the old one has to stay.` : "";
   const first = text.kind === "secret" && at !== null ? BY_HAND : "";
-  return `${TO_COPY}${path}\` of \`${to}\` to \`${host}\`${at === null ? "" : `, as \`${at}\``}. Keep the old one.${secrets}${first}`;
+  return `- [ ] Bring \`${path}\` of \`${to}\` to \`${host}\`${at === null ? "" : `, as \`${at}\``}. Keep the old one.${secrets}${first}`;
 }
 
 const BY_HAND = " Its secrets may differ from those on the host, and are not printed here. Run this first:";

@@ -3,8 +3,15 @@ import { formatIPv4 } from "#model/ip/index.js";
 import { shellQuote, singleQuote } from "#model/text/index.js";
 import type { MarkedAction } from "#plan/file/index.js";
 import type { Action } from "#plan/steps/index.js";
-import type { PhaseView, PlanView } from "../plan-view.js";
+import type { HostView, PhaseView, PlanView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
+
+/** The page as it is written, from the top to the bottom: where a host is logged in to changes on the way. */
+export interface Page {
+  readonly plan: PlanView;
+  readonly facts: RunbookFacts;
+  readonly logins: Logins;
+}
 
 /** Commands that are carried out in one login. */
 export interface LoginPart {
@@ -50,32 +57,28 @@ export class Logins {
   }
 
   /** One command of a host, as whoever logs in there. It reads nothing: else it would take the lines that are pasted behind it. */
-  run(host: PlanView["hosts"][number], command: string): string {
+  run(host: HostView, command: string): string {
     return this.#isHere(host) ? command : `${this.#ssh(host, "ssh -n")} ${singleQuote(command)}`;
   }
 
   /** One command of a host as root; of a pipe its first one. */
-  runAsRoot(host: PlanView["hosts"][number], command: string): string {
+  runAsRoot(host: HostView, command: string): string {
     return this.run(host, `${this.#sudo(host)}${command}`);
   }
 
   /** The same for a command that reads what stands behind it. */
-  feedAsRoot(host: PlanView["hosts"][number], command: string): string {
+  feedAsRoot(host: HostView, command: string): string {
     const whole = `${this.#sudo(host)}${command}`;
     return this.#isHere(host) ? whole : `${this.#ssh(host)} ${singleQuote(whole)}`;
   }
 
   /** Whether a host has moved away from where its name leads. */
-  movedTo({ name }: PlanView["hosts"][number]): string | null {
+  movedTo({ name }: HostView): string | null {
     return this.#at.get(name) ?? null;
   }
 
   /** Takes commands of a host into account, in the logins that they need: where an address goes, the rest comes by another one. */
-  carryOut(
-    host: PlanView["hosts"][number],
-    commands: readonly MarkedAction[],
-    phase: PhaseView | null,
-  ): readonly LoginPart[] {
+  carryOut(host: HostView, commands: readonly MarkedAction[], phase: PhaseView | null): readonly LoginPart[] {
     const shell = this.rootShell(host);
     const whole = [{ shell, commands, endsItself: false }];
     const before = this.#held.get(host.name) ?? new Set();
@@ -88,8 +91,8 @@ export class Logins {
     const next = this.#choose({ before, after, phase });
     if (next === null) return [{ shell, commands, endsItself: true }];
     this.#move(host, next);
-    const removed = commands.findIndex(
-      ({ operation }) => operation?.kind === "address-delete" && lost.includes(formatIPv4(operation.ip)),
+    const removed = commands.findIndex(({ operation }) =>
+      deletedBy(operation).some(({ ip }) => lost.includes(formatIPv4(ip))),
     );
     const added = commands.findIndex(
       ({ operation }) => operation?.kind === "address-add" && formatIPv4(operation.address.ip) === next,
@@ -102,7 +105,7 @@ export class Logins {
   }
 
   /** A host that has all of its first addresses again is where its name leads. */
-  #move({ name }: PlanView["hosts"][number], next: string): void {
+  #move({ name }: HostView, next: string): void {
     const now = ipsOf(this.#held.get(name) ?? new Set());
     const isBack = [...ipsOf(this.#first.get(name) ?? new Set())].every((ip) => now.has(ip));
     if (isBack) this.#at.delete(name);
@@ -121,11 +124,11 @@ export class Logins {
   }
 
   /** Begins a script of root, which it reads. */
-  rootShell(host: PlanView["hosts"][number]): string {
+  rootShell(host: HostView): string {
     return `${this.#isHere(host) ? "" : `${this.#ssh(host)} `}${this.#sudo(host)}sh -e`;
   }
 
-  #ssh({ name, ssh }: PlanView["hosts"][number], program = "ssh"): string {
+  #ssh({ name, ssh }: HostView, program = "ssh"): string {
     const destination = ssh ?? name;
     const at = this.#at.get(name);
     if (at === undefined) return `${program} ${shellQuote(destination)}`;
@@ -136,18 +139,18 @@ export class Logins {
   }
 
   /** Who logs in is known where the fleet file says it; a name alone has to lead to root. */
-  #sudo(host: PlanView["hosts"][number]): string {
+  #sudo(host: HostView): string {
     return this.#isHere(host) || !isRoot(host) ? "sudo " : "";
   }
 
   /** The machine that the page is followed on. */
-  #isHere({ name, ssh }: PlanView["hosts"][number]): boolean {
+  #isHere({ name, ssh }: HostView): boolean {
     return ssh === null && name === this.#plan.operator;
   }
 }
 
 /** Whether a login is one of root, as far as the fleet file says it. */
-export function isRoot({ ssh }: PlanView["hosts"][number]): boolean {
+export function isRoot({ ssh }: HostView): boolean {
   const user = /^(?:ssh:\/\/)?([^@]+)@/.exec(ssh ?? "")?.[1];
   return user === undefined || user === "root";
 }
@@ -156,9 +159,15 @@ function addressesAfter(before: ReadonlySet<string>, actions: readonly Action[])
   const after = new Set(before);
   for (const { operation } of actions) {
     if (operation?.kind === "address-add") after.add(cidrOf(operation.address));
-    if (operation?.kind === "address-delete") after.delete(cidrOf(operation));
+    for (const address of deletedBy(operation)) after.delete(cidrOf(address));
   }
   return after;
+}
+
+/** An address that is put last is gone for a moment, and is about to be given up: the login leaves it too. */
+function deletedBy(operation: Action["operation"]): readonly Pick<Address, "ip" | "length">[] {
+  if (operation?.kind === "address-last") return [operation.address];
+  return operation?.kind === "address-delete" ? [operation] : [];
 }
 
 function cidrOf({ ip, length }: Pick<Address, "ip" | "length">): string {

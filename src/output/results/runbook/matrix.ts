@@ -1,22 +1,15 @@
 import { type Host, hostId, type LinkName, type Snapshot } from "#model/index.js";
 import { contains, parseIPv4, prefix } from "#model/ip/index.js";
-import type { PhaseView, PlanView } from "../plan-view.js";
+import type { HostView, PhaseView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
-import type { Logins } from "./logins.js";
+import type { Page } from "./logins.js";
 import { block } from "./words.js";
-
-/** What the measuring of a phase's end is told with. */
-export interface Measuring {
-  readonly plan: PlanView;
-  readonly facts: RunbookFacts;
-  readonly logins: Logins;
-}
 
 /** IPv4 and ICMP headers: what an echo request has besides its data. */
 const HEADER_BYTES = 28;
 
 /** A command for each host that asks all others, cells that must fail included; where MTUs change, once more with packets of full size. */
-export function measureMatrix({ plan, facts, logins }: Measuring, { expected }: PhaseView): string {
+export function measureMatrix({ plan, facts, logins }: Page, { expected }: PhaseView): string {
   const asking = plan.hosts.filter(
     ({ name, device }) => device !== true && expected.some(({ from }) => from === name),
   );
@@ -35,7 +28,7 @@ export function measureMatrix({ plan, facts, logins }: Measuring, { expected }: 
         { options: "", good: "UNEXPECTED", bad: "ok, lost as expected" },
       ),
     ];
-    const large = [...bySize(plan, facts, host, good)].flatMap(([bytes, to]) =>
+    const large = [...bySize(facts, host, good)].flatMap(([bytes, to]) =>
       ping(host, to, {
         options: `-M do -s ${bytes - HEADER_BYTES} `,
         good: `ok, ${bytes} bytes`,
@@ -52,7 +45,7 @@ function isDelivered({ after }: PhaseView["expected"][number]): boolean {
 }
 
 function ping(
-  { name }: PlanView["hosts"][number],
+  { name }: HostView,
   list: readonly string[],
   { options, good, bad }: { readonly options: string; readonly good: string; readonly bad: string },
 ): readonly string[] {
@@ -64,15 +57,13 @@ function ping(
 
 /** The addresses on a link whose MTU changes, here or there, by the largest packet that both ends take. busybox's ping has no such packets. */
 function bySize(
-  { phases }: PlanView,
   { before, after }: RunbookFacts,
-  host: PlanView["hosts"][number],
+  host: HostView,
   flows: readonly PhaseView["expected"][number][],
 ): ReadonlyMap<number, readonly string[]> {
   const sizes = new Map<number, string[]>();
   const own = after?.hosts.get(hostId(host.name));
-  if (before === null || after === null || own === undefined || host.os === "openwrt" || phases.length === 0)
-    return sizes;
+  if (before === null || after === null || own === undefined || host.os === "openwrt") return sizes;
   for (const { to } of flows) {
     const ends = findEnds(after, own, to);
     if (

@@ -1,11 +1,11 @@
-import { type CommandWords, isOfEtcd, isRestart } from "#model/index.js";
+import type { CommandWords } from "#model/index.js";
 import type { RunStep } from "#plan/file/index.js";
-import { type Action, renderAction, shellAction } from "#plan/steps/index.js";
+import { type Action, inRunOrder, renderAction, shellAction } from "#plan/steps/index.js";
 import { commentHelper } from "../helper-stage-text.js";
 import { placedInstruction } from "../person-steps.js";
-import type { PhaseView, PlanView } from "../plan-view.js";
+import type { HostView, PhaseView, PlanView } from "../plan-view.js";
 import { movedHost } from "../wiring-text.js";
-import type { LoginPart, Logins } from "./logins.js";
+import type { LoginPart, Page } from "./logins.js";
 import { hostOf, membersOf, unitOf } from "./members.js";
 import { renumberedServers } from "./renumbering.js";
 import { block, hereDocument } from "./words.js";
@@ -13,14 +13,8 @@ import { block, hereDocument } from "./words.js";
 /** How long a host waits for the next phase before it takes all of the change back. */
 export const MINUTES_A_PHASE = 15;
 
-/** What the phases of a plan are told with. */
-export interface Telling {
-  readonly plan: PlanView;
-  readonly logins: Logins;
-}
-
 /** The steps of a phase: the scripts of its hosts, each with its way back laid beforehand, and what a person does, as lines to tick off. */
-export function renderSteps(telling: Telling, index: number): string {
+export function renderSteps(telling: Page, index: number): string {
   const { plan, logins } = telling;
   const phase = plan.phases[index];
   if (phase === undefined) return "";
@@ -45,11 +39,12 @@ function toTick(step: RunStep, action: Action): string {
 }
 
 /** The way back of one phase on one host, over the logins that it needs. */
-export function renderWayBack({ plan, logins }: Telling, step: RunStep): string {
+export function renderWayBack({ plan, logins }: Page, step: RunStep): string {
   if (step.place !== "host") return step.rollback.map((action) => toTick(step, action)).join("\n");
-  if (step.rollback.length === 0)
+  if (step.lacksRollback)
     return `No commands are known that lead \`${step.host}\` back: before Step 8 reboot it, after Step 8 use its platform's own way.`;
-  return renderScripts(plan, step, logins.carryOut(hostOf(plan, step.host), step.rollback, null), [DISARM]);
+  const parts = logins.carryOut(hostOf(plan, step.host), inRunOrder(step.rollback, plan.strategy), null);
+  return renderScripts(plan, step, parts, [DISARM]);
 }
 
 /** On its own disk in memory: a reboot forgets it, as it does the change. */
@@ -65,29 +60,28 @@ interface Placed {
   readonly isStopped: boolean;
 }
 
-function renderStep({ plan, logins }: Telling, { step, phase, index, isStopped }: Placed): string {
+function renderStep({ plan, logins }: Page, { step, phase, index, isStopped }: Placed): string {
   const host = hostOf(plan, step.host);
   const isMember = membersOf(plan).some(({ name }) => name === step.host);
-  const isRolling = plan.strategy === "rolling-stop" && isMember && !isStopped && !tellsNode(step);
+  const isRolling = plan.strategy === "rolling-stop" && isMember && !isStopped && !step.keepsRunning;
   const service = (verb: string): Action => shellAction(["systemctl", verb, unitOf(plan, host)]);
   const around = (actions: readonly Action[]): readonly Action[] =>
     isRolling ? [service("stop"), ...actions, service("start")] : actions;
-  const parts = logins.carryOut(host, around(step.forward), phase);
+  const parts = logins.carryOut(host, around(inRunOrder(step.forward, plan.strategy)), phase);
   const timer = (actions: readonly Action[], phases: number): readonly string[] => {
     const lines = around(actions).map((action) => renderOn(host, action));
     return layWayBack(lines, index + 1, phases * MINUTES_A_PHASE * 60);
   };
-  if (step.forward.every(({ operation }) => operation?.kind === "owner-acts" && operation.settings))
-    return renderScripts(plan, step, parts, []);
+  if (step.forward.every(isOfSettings)) return renderScripts(plan, step, parts, []);
   if (renumberedServers(plan).length > 0)
     return renderScripts(plan, step, parts, isGuarded(step) ? timer(step.rollback, 1) : []);
   const back = wayBackFrom(plan, step.host, index);
   return renderScripts(plan, step, parts, [DISARM, ...timer(back, plan.phases.length - index)]);
 }
 
-/** A step that restarts its node, or tells etcd something, needs the unit running. */
-function tellsNode({ forward }: RunStep): boolean {
-  return forward.some(({ operation }) => operation !== null && (isRestart(operation) || isOfEtcd(operation)));
+/** Whether an action changes the settings of a node. */
+export function isOfSettings({ operation }: Action): boolean {
+  return operation?.kind === "owner-acts" && operation.settings !== undefined;
 }
 
 /** While etcd is renumbered, whether a host can take a step back by itself: not what a person has told k3s or etcd. */
@@ -106,7 +100,7 @@ function wayBackFrom({ phases }: PlanView, host: string, index: number): readonl
     .slice(0, index + 1)
     .reverse()
     .flatMap((phase) => phase.steps.filter((step) => step.host === host));
-  return steps.some(({ rollback }) => rollback.length === 0)
+  return steps.some(({ lacksRollback }) => lacksRollback)
     ? [shellAction(["reboot"])]
     : steps.flatMap(({ rollback }) => rollback.filter(isScripted));
 }
@@ -150,7 +144,7 @@ function renderScripts(
   return parts.join("\n\n");
 }
 
-function renderOn({ os }: PlanView["hosts"][number], action: Action): string {
+function renderOn({ os }: HostView, action: Action): string {
   const isBusybox = os === "openwrt" && action.kind === "shell";
   return renderAction(isBusybox ? { ...action, commands: action.commands.map(forBusybox) } : action);
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName, type Operation } from "#model/index.js";
-import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { buildRunStep } from "#plan/file/index.js";
+import { buildHost, buildSnapshot, ip } from "../../../../test/fleet-builder.js";
 import { onE0, stepOf } from "../../../../test/plan-view.js";
 import type { PlanView } from "../plan-view.js";
 import { renderPlanText } from "../render-plan-text.js";
@@ -96,6 +97,24 @@ EOF`);
     expect(book).toContain(
       'for to in 10.0.0.9; do ping -c 1 -W 2 $to >/dev/null && echo "UNEXPECTED n1 -> $to"',
     );
+  });
+
+  it("is a matter of the kernel alone if no service restarts", () => {
+    expect(book).toContain("until Step 8 a reboot brings the old network back");
+    expect(book).toContain("nothing was written yet");
+  });
+
+  it("does not reboot a host to roll back a step that only flushes a cache", () => {
+    const state = buildHost("r", { links: {} });
+    const change = {
+      host: state.id,
+      stages: [state, state],
+      operations: [{ kind: "route-cache-flush" }],
+    } as const;
+    const steps = [buildRunStep({ host: state.id, fromStage: 0, toStage: 1 }, change)];
+    const own = renderRunbook({ ...PLAN, phases: PLAN.phases.map((phase) => ({ ...phase, steps })) });
+    expect(own).toContain("ip route flush cache");
+    expect(own).not.toMatch(/^reboot$|No commands are known/m);
   });
 
   it("says so where no commands lead back", () => {

@@ -1,6 +1,5 @@
 import { plural, quoted } from "#model/text/index.js";
 import { gapLines } from "../gap-text.js";
-import { reachableHosts } from "../person-steps.js";
 import {
   CAVEATS_ARE,
   caveatLines,
@@ -15,7 +14,7 @@ import type { PlanView } from "../plan-view.js";
 import { applyChange } from "./apply-change.js";
 import { NO_FACTS, type RunbookFacts } from "./facts.js";
 import { restoreFiles, takeFilesOver, writeFiles } from "./files.js";
-import { isRoot, Logins } from "./logins.js";
+import { isRoot, Logins, type Page } from "./logins.js";
 import { measureMatrix } from "./matrix.js";
 import {
   changedHosts,
@@ -23,25 +22,16 @@ import {
   firstServerOf,
   kubectlOf,
   membersOf,
+  restarted,
   unitOf,
-  withServices,
 } from "./members.js";
 import { DISARM, renderWayBack } from "./phase.js";
 import { listPins } from "./pins.js";
 import { concludeRenumbering } from "./renumbering.js";
-import { describeReboot, describeStarted, restarted } from "./restarts.js";
 import { block } from "./words.js";
 
-/** The page as it is written, from the top to the bottom: where a host is logged in to changes on the way. */
-interface Page {
-  readonly plan: PlanView;
-  readonly facts: RunbookFacts;
-  readonly logins: Logins;
-}
-
 /** The plan as Markdown that a person can follow by hand, in eight steps and a way back. */
-export function renderRunbook(given: PlanView, facts: RunbookFacts = NO_FACTS): string {
-  const plan = withServices(given, facts.before);
+export function renderRunbook(plan: PlanView, facts: RunbookFacts = NO_FACTS): string {
   const page: Page = { plan, facts, logins: new Logins(plan, facts) };
   const title = `# Runbook: ${plan.fleet || "fleet"}, ${plan.from} to ${plan.to}`;
   if (hasOtherHosts(plan) && plan.result === "nothing-to-do") {
@@ -149,7 +139,8 @@ const STATIC_PODS =
   "With RKE2 and kubeadm, etcd and the API server are static pods. They go on when the unit stops, and feel the change of the network.";
 
 function clearCaches({ plan, logins }: Page): string {
-  const all = reachableHosts(plan).map((host) => logins.runAsRoot(host, "ip neigh flush all"));
+  const reachable = plan.hosts.filter(({ device }) => device !== true);
+  const all = reachable.map((host) => logins.runAsRoot(host, "ip neigh flush all"));
   return [
     "## Step 3: Clear neighbour caches",
     "",
@@ -260,4 +251,18 @@ function rollback(page: Page): string {
 function clusterHealth({ plan, logins }: Pick<Page, "plan" | "logins">): readonly string[] {
   const first = firstServerOf(plan);
   return first === undefined ? [] : [logins.runAsRoot(first, `${kubectlOf(first)} get nodes`)];
+}
+
+/** What a reboot does while the change can still be taken back. */
+function describeReboot(hosts: readonly string[]): string {
+  return hosts.length === 0
+    ? "Before Step 8 a reboot of a host is a way back too: nothing was written yet."
+    : `First restore the old configuration files on ${quoted(hosts)}: their services read them when they start again.`;
+}
+
+/** Where no service stands still for the change: which of them has started again on the way. */
+function describeStarted(hosts: readonly string[]): string {
+  return hosts.length === 0
+    ? "Nothing to start: the services run."
+    : `Nothing more to start, if the services of ${quoted(hosts)} were started again in Step 4: their part of the pod network changes only with that restart.`;
 }

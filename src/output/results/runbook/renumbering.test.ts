@@ -31,6 +31,10 @@ describe("The runbook for other addresses of k3s servers", () => {
     expect(phases.at(-1)).toContain("- [ ] On `s2`, `ss -Htn state established src 10.0.0.2` shows no");
   });
 
+  it("logs in at the new address to put the old one last", () => {
+    expect(phases.join()).toMatch(/HostName=10.1.0.1 .*\nip addr del 10.0.0.1\/24 dev eth0 && /);
+  });
+
   it("lets no host take an address back by itself that k3s may have been started with", () => {
     const [add = "", ...turns] = phases.slice(3, 8);
     expect(add).toMatch(/sleep 900[\s\S]*Then tell the hosts to keep this step/);

@@ -1,25 +1,33 @@
 import { describe, expect, it } from "vitest";
-import { describeReach, describeReboot, restarted } from "./restarts.js";
+import { buildRunbook, type PlanRequest } from "#commands/index.js";
+import { type Files, planFiles } from "../../../../test/plan-files.js";
+import { renumberedCluster } from "../../../../test/renumbered-cluster.js";
 
-const step = (host: string, isRestart: boolean) => ({
-  host,
-  forward: [{ operation: { kind: "owner-acts", isRestart } }],
-  rollback: [],
+function runbookOf(files: Files, strategy?: PlanRequest["strategy"]): string {
+  const { file } = planFiles(files, strategy);
+  return file === null ? "" : buildRunbook(file, "no-fleet-file.yaml");
+}
+
+const AGENT_MOVES = renumberedCluster({
+  servers: 1,
+  agents: 1,
+  backend: "vxlan",
+  after: (node) => (node === 1 ? "10.0.0.1" : "10.0.0.22"),
 });
 
 describe("A runbook in which services start again", () => {
-  it("has the files written before, and restored before the way back", () => {
-    const phases = [{ steps: [step("n1", true), step("n2", false)] }];
-    const hosts = restarted({ phases } as unknown as Parameters<typeof restarted>[0]);
-    expect(hosts).toEqual(["n1"]);
-    expect(describeReach(hosts)).toContain(
-      "before Step 4 write the configuration of the target to its place on `n1`",
-    );
-    expect(describeReboot(hosts)).toMatch(/^First restore the old configuration files on `n1`/);
+  it("has the files written in the phase of the restart, and restored before the rollback", () => {
+    const book = runbookOf(AGENT_MOVES);
+    expect(book).toContain("write the configuration of the target to its place on `a1`,");
+    expect(book.split(/^##/m).filter((part) => part.includes("Bring `"))).toEqual([
+      expect.stringMatching(/^# Phase .*Bring `.*systemctl restart k3s-agent/s),
+    ]);
+    expect(book).toMatch(/^First restore the old configuration files on `a1`:/m);
   });
 
-  it("is a matter of the kernel alone where none does", () => {
-    expect(describeReach([])).toContain("until Step 8 a reboot brings the old network back");
-    expect(describeReboot([])).toContain("nothing was written yet");
+  it("restarts a node under `rolling-stop` after its network is rolled back, as `apply` does", () => {
+    const book = runbookOf(AGENT_MOVES, "rolling-stop");
+    const rollback = book.slice(book.indexOf("## Rollback procedure"));
+    expect(rollback).toMatch(/ip addr del 10.0.0.22.*systemctl restart k3s-agent/s);
   });
 });

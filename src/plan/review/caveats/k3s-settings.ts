@@ -4,6 +4,7 @@ import {
   type Host,
   type HostId,
   type K3sConfiguration,
+  k3sUnitOf,
   parseServerUrl,
   roleOf,
 } from "#model/index.js";
@@ -98,11 +99,10 @@ function addressIn(url: string): IPv4 | null {
   return parseServerUrl(url)?.ip ?? null;
 }
 
-/** NixOS has one unit for both roles (nixos/modules/services/cluster/k3s); elsewhere the installer names that of an agent `k3s-agent`. */
 function unitOf(fleet: Fleet | null, host: HostId, k3s: K3sConfiguration | null): string {
   const isListed = fleet?.clusters.some(({ agents }) => agents.some((agent) => agent.host === host)) ?? false;
-  const isNixos = fleet?.hosts.find(({ id }) => id === host)?.os === "nixos";
-  return (isListed || k3s?.role === "agent") && !isNixos ? "k3s-agent" : "k3s";
+  const role = isListed || k3s?.role === "agent" ? "agent" : "server";
+  return k3sUnitOf(role, fleet?.hosts.find(({ id }) => id === host)?.os);
 }
 
 /** The network that these give is part of the target, as flannel lays it when k3s starts. */

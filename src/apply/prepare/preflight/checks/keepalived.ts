@@ -8,7 +8,7 @@ export const keepalived: Check = {
   look: (context) =>
     askAll(context, {
       hosts: changedHosts(context).filter((host) =>
-        commandsOf(context, host).some((words) => /^ip addr\w* del/.test(words.join(" "))),
+        commandsOf(context, host).some(([, object, verb]) => object === "addr" && verb === "del"),
       ),
       script: "! grep -qsx keepalived /proc/[0-9]*/comm || echo runs",
       what: "Whether keepalived runs",

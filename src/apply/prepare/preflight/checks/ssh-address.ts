@@ -31,8 +31,9 @@ export const sshAddress: Check = {
 function addressesThatGo(context: PreflightContext, host: HostId): readonly string[] {
   const balance = new Map<string, number>();
   for (const words of commandsOf(context, host)) {
-    const [, deed, address] = /^ip (?:-6 )?addr\w* (add|del)\w* ([^ /]+)/.exec(words.join(" ")) ?? [];
-    if (address !== undefined) balance.set(address, (balance.get(address) ?? 0) + (deed === "add" ? 1 : -1));
+    const [, object, verb, cidr = ""] = words.filter((word) => word !== "-6");
+    const [address = ""] = cidr.split("/");
+    if (object === "addr") balance.set(address, (balance.get(address) ?? 0) + (verb === "add" ? 1 : -1));
   }
   return [...balance].flatMap(([address, count]) => (count < 0 ? [address] : []));
 }

@@ -1,0 +1,27 @@
+import type { Operation } from "#model/index.js";
+import type { RunStep } from "#plan/file/index.js";
+import type { HostChange, Strategy } from "#plan/search/index.js";
+import { findUnknownValue, isOfNode } from "#plan/steps/index.js";
+
+/** What a person has to do on a host in the midst of its own commands, which a run cannot wait for; null where there is nothing. */
+export function findMixedHandwork(step: RunStep, strategy: Strategy | null): string | null {
+  const { host, place, change, fromStage, toStage } = step;
+  if (strategy === "rolling-stop" && place === "switch")
+    return `\`${host}\`: a port of a switch, or a cable, moves while the services of its host stand still`;
+  const [why] = change.operations
+    .slice(fromStage, toStage)
+    .flatMap((each) => whyByHand(each, change, strategy) ?? []);
+  return why === undefined ? null : `\`${host}\`: ${why}`;
+}
+
+function whyByHand(operation: Operation, change: HostChange, strategy: Strategy | null): string | null {
+  if (operation.kind === "etcd-peer") return "the peer URL of its etcd member changes at once";
+  if (operation.kind === "owner-acts" && operation.isLease) return "its DHCP client has to renew its lease";
+  if (!isOfNode(operation)) return findUnknownValue(operation);
+  const service = change.stages[0]?.owners?.service ?? null;
+  if (service === null)
+    return "the software that lays its pod network has to start again with its new configuration";
+  return strategy === "full-stop"
+    ? `${service} has to start again while the whole cluster stands still`
+    : null;
+}

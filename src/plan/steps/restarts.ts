@@ -1,0 +1,52 @@
+import { isOfEtcd, isRestart, needsFiles, type Operation } from "#model/index.js";
+import type { HostChange, Strategy } from "#plan/search/index.js";
+import { type Action, programOf } from "./action.js";
+
+/** The unit that runs the node of a host, where the host program can drive it; else null. */
+export function drivenUnitOf({ stages: [start] }: HostChange): string | null {
+  return start === undefined || programOf(start) === null ? null : (start.owners?.service ?? null);
+}
+
+/** Whether an operation is done to the cluster's software on a host, and not to its kernel. */
+export function isOfNode(operation: Operation): boolean {
+  return isOfEtcd(operation) || isRestart(operation);
+}
+
+/** The stage that the last restart of a host ends in; 0 where it has none. */
+export function lastRestartOf({ operations }: HostChange): number {
+  return operations.findLastIndex(isRestart) + 1;
+}
+
+/** An agent has flannel's back end from the servers, and a person writes the files of a holder. */
+export function needsNoFiles({ operations }: HostChange): boolean {
+  return operations.every(
+    (each) => each.kind === "owner-acts" && each.settings !== undefined && !needsFiles(each.settings),
+  );
+}
+
+/**
+ * The actions of a step of k3s or RKE2 in the order in which they run. Peer URLs change while the member has a quorum: a second one comes
+ * first, a single one last. Under `rolling-stop` a node restarts after its network has changed, or it might never become ready.
+ */
+export function inRunOrder(actions: readonly Action[], strategy: Strategy | null): readonly Action[] {
+  if (strategy === "full-stop" || actions.every(({ kind }) => kind !== "service")) return actions;
+  const mtus = new Set<Operation>(findStartMtus(actions));
+  const rankOf = ({ operation }: Action): number => {
+    if (operation === null) return 4;
+    if (operation.kind === "etcd-urls") return operation.names === "both" ? 0 : 3;
+    return strategy === "rolling-stop" && (isRestart(operation) || mtus.has(operation)) ? 2 : 1;
+  };
+  return actions.toSorted((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** The MTU that flannel's link has only for a restart, then those that are set again after it; empty if the restart takes the link as it is. */
+export function findStartMtus(
+  actions: readonly Action[],
+): readonly Extract<Operation, { kind: "link-mtu" }>[] {
+  const all = actions.flatMap(({ operation }) => operation ?? []);
+  const at = all.findLastIndex(isRestart);
+  const end = all.findIndex(({ kind }, index) => index > at && kind !== "link-mtu");
+  const aside = all[at - 1];
+  const again = all.slice(at + 1, end < 0 ? undefined : end).filter((each) => each.kind === "link-mtu");
+  return aside?.kind === "link-mtu" && again.some(({ link }) => link === aside.link) ? [aside, ...again] : [];
+}
