@@ -12,6 +12,13 @@
  */
 export { buildCheckInput } from "./check-input.js";
 export { findUnmetNeeds } from "./facts/cluster-needs.js";
+export {
+  checkNeighbourMac,
+  findDuplicateAddresses,
+  findDuplicateMacs,
+  findOddLengths,
+  findOddMtus,
+} from "./facts/conflicts.js";
 export { whyK3sDoesNotStart } from "./facts/k3s-start.js";
 export { modelEchoes } from "./facts/measured-echoes.js";
 export { addressesOf, type Placed } from "./facts/topology.js";

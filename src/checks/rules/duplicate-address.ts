@@ -2,6 +2,7 @@ import { type Group, grouped, type Snapshot } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
+import { findDuplicateAddresses } from "../facts/conflicts.js";
 import { addressesOf, type Placed } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -23,32 +24,27 @@ function check(input: CheckInput): readonly Found[] {
     const isShared = new Set(members.map((member) => member.host.id)).size > 1;
     return isShared ? addressesOf(members).map((placed) => ({ ...placed, domain })) : [];
   });
-  return grouped(heard, ({ address }) => address.ip).flatMap((placed) => checkAddress(placed, input.today));
+  return findDuplicateAddresses(heard).map((placed) => describe(placed, input.today));
 }
 
-function checkAddress(placed: Group<Heard>, today: Snapshot | undefined): readonly Found[] {
+function describe(placed: Group<Heard>, today: Snapshot | undefined): Found {
   const [first, ...rest] = placed;
-  const other = rest.find((one) => one.host.id !== first.host.id);
-  if (other === undefined) return [];
-  const isOnOneSegment = grouped(placed, ({ domain }) => domain).some(
-    (group) => new Set(group.map((one) => one.host.id)).size > 1,
-  );
+  const other = rest.find((one) => one.host.id !== first.host.id) ?? first;
+  const isOnOneSegment = grouped(placed, ({ domain }) => domain).flatMap(findDuplicateAddresses).length > 0;
   const blamed = [other, ...placed].find((one) => isNew(one, today)) ?? other;
   const ip = formatIPv4(other.address.ip);
   const owners = [...new Set(placed.map((one) => one.host.id))];
-  return [
-    {
-      severity: isOnOneSegment ? "error" : "warning",
-      message: `\`${ip}\` is an address of ${quotedAnd(owners)}${isOnOneSegment ? " on one segment" : ", on different segments"}.`,
-      host: blamed.host.id,
-      source: blamed.address.source,
-      evidence: placed.map(
-        (one) =>
-          `\`${one.host.id}\`: \`${ip}/${one.address.length}\` on \`${one.link.name}\`${one.link.mac === null ? "" : `, ${one.link.mac}`}`,
-      ),
-      wayOut: `Leave \`${ip}\` on one host and give the others an address that is free; then flush the neighbour caches of the segment.`,
-    },
-  ];
+  return {
+    severity: isOnOneSegment ? "error" : "warning",
+    message: `\`${ip}\` is an address of ${quotedAnd(owners)}${isOnOneSegment ? " on one segment" : ", on different segments"}.`,
+    host: blamed.host.id,
+    source: blamed.address.source,
+    evidence: placed.map(
+      (one) =>
+        `\`${one.host.id}\`: \`${ip}/${one.address.length}\` on \`${one.link.name}\`${one.link.mac === null ? "" : `, ${one.link.mac}`}`,
+    ),
+    wayOut: `Leave \`${ip}\` on one host and give the others an address that is free; then flush the neighbour caches of the segment.`,
+  };
 }
 
 function isNew({ host, address }: Placed, today: Snapshot | undefined): boolean {

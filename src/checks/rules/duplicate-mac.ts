@@ -1,6 +1,7 @@
-import { grouped } from "#model/index.js";
+import type { Group } from "#model/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { type Member, topologyOf } from "#simulate/dataplane/index.js";
+import { findDuplicateMacs } from "../facts/conflicts.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
 /** One Ethernet address on links of two hosts in one broadcast domain. */
@@ -9,19 +10,12 @@ export const duplicateMac = defineRule({
   title: "Two hosts have the same MAC address on one segment",
   explanation:
     "A switch sends frames to the port on which it saw the address last. With two owners the port changes with each frame they send, and each host gets a part of the other's traffic. Cloned virtual machines are the usual reason.",
-  check: (input) => topologyOf(input.snapshot).domains.flatMap(checkDomain),
+  check: (input) => topologyOf(input.snapshot).domains.flatMap(findDuplicateMacs).map(describe),
 });
 
-function checkDomain(members: readonly Member[]): readonly Found[] {
-  const withMac = members.filter(({ link }) => link.mac !== null);
-  return grouped(withMac, ({ link }) => link.mac ?? "").flatMap((group) => {
-    const hosts = [...new Set(group.map((member) => member.host.id))];
-    const last = group.findLast((member) => member.host.id !== group[0]?.host.id);
-    return last === undefined ? [] : describe(group, hosts, last);
-  });
-}
-
-function describe(group: readonly Member[], hosts: readonly string[], { host, link }: Member): Found {
+function describe(group: Group<Member>): Found {
+  const hosts = [...new Set(group.map((member) => member.host.id))];
+  const { host, link } = group.findLast((member) => member.host.id !== hosts[0]) ?? group[0];
   return {
     severity: "error",
     message: `${link.mac} is the MAC address of ${quotedAnd(hosts)} on one segment.`,

@@ -1,5 +1,6 @@
-import { formatSource, type Group, grouped, type HostId } from "#model/index.js";
+import { formatSource, type Group } from "#model/index.js";
 import { type Member, topologyOf } from "#simulate/dataplane/index.js";
+import { findOddMtus } from "../facts/conflicts.js";
 import { sourceOfMtu } from "../facts/mtu-source.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -14,26 +15,14 @@ export const mtuDiffers = defineRule({
 });
 
 function check(input: CheckInput): readonly Found[] {
+  // Routers of a change file, which says nothing of their MTU.
   const stated = new Set(
     input.fleet?.hosts.flatMap(({ id, device }) => (device?.isStatedByChange ? [id] : [])),
   );
-  const differing = topologyOf(input.snapshot).domains.flatMap((members) =>
-    checkDomain(input, members, stated),
-  );
+  const differing = topologyOf(input.snapshot)
+    .domains.flatMap((members) => findOddMtus(members, "smaller"))
+    .flatMap(({ odd, usual }) => odd.map((one) => describeOdd(input, one, usual, stated.has(one.host.id))));
   return [...differing, ...checkSegments(input)];
-}
-
-/** `stated`: routers of a change file, which says nothing of their MTU. */
-function checkDomain(
-  input: CheckInput,
-  members: readonly Member[],
-  stated: ReadonlySet<HostId>,
-): readonly Found[] {
-  const byMtu = grouped(members, ({ link }) => link.mtu);
-  const [usual, ...others] = [...byMtu].sort((a, b) => b.length - a.length || a[0].link.mtu - b[0].link.mtu);
-  return usual === undefined
-    ? []
-    : others.flat().map((odd) => describeOdd(input, odd, usual, stated.has(odd.host.id)));
 }
 
 function describeOdd(input: CheckInput, odd: Member, usual: Group<Member>, isGuessed: boolean): Found {

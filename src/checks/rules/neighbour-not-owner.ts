@@ -1,6 +1,7 @@
 import { type Host, isMadeUp, isUnread, type Neighbour } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { type Member, topologyOf } from "#simulate/dataplane/index.js";
+import { checkNeighbourMac } from "../facts/conflicts.js";
 import { isInUse } from "../facts/neighbour-state.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -24,10 +25,11 @@ function check(input: CheckInput): readonly Found[] {
           .filter((link) => members.length > 0 && neighboursOf(owner, link.name) === members)
           .map((link) => ({ host: owner, link })),
       );
-      const isRight = legs.length === 0 || legs.some((leg) => leg.link.mac === entry.mac);
-      // The MAC address of a host that was not reached may be any that no other host has.
-      const mayBeRight = legs.some(isUnknownMac) && !members.some((member) => member.link.mac === entry.mac);
-      return isRight || mayBeRight ? [] : [describe(host, entry, { legs, members })];
+      const macs = legs.map((leg) => (isUnknownMac(leg) ? null : leg.link.mac));
+      const verdict = checkNeighbourMac(entry.mac, macs, () =>
+        members.some(({ link }) => link.mac === entry.mac),
+      );
+      return verdict === "wrong" ? [describe(host, entry, { legs, members })] : [];
     }),
   );
 }

@@ -1,6 +1,7 @@
-import { type Group, grouped, networkOf } from "#model/index.js";
-import { contains, formatPrefix } from "#model/ip/index.js";
+import type { Group } from "#model/index.js";
+import { formatPrefix } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
+import { findOddLengths } from "../facts/conflicts.js";
 import { adviseLengths } from "../facts/prefix-advice.js";
 import { addressesOf, type Placed } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
@@ -16,36 +17,14 @@ export const prefixLengthDiffers = defineRule({
 });
 
 function check(input: CheckInput): readonly Found[] {
-  return topologyOf(input.snapshot).domains.flatMap((members) =>
-    nested(addressesOf(members).filter(isNetwork)).flatMap(checkNetwork),
-  );
+  return topologyOf(input.snapshot)
+    .domains.flatMap((members) => findOddLengths(addressesOf(members).filter(isNetwork)))
+    .flatMap(({ odd, usual }) => odd.map((placed) => describe(placed, usual)));
 }
 
 /** Addresses of /32 (VIPs) and point-to-point ones say nothing of the segment's network. */
 function isNetwork({ address }: Placed): boolean {
   return address.length < 32 && address.peer === null;
-}
-
-/** Networks nest or are apart, so each group is one widest network with all that lie in it. */
-function nested(addresses: readonly Placed[]): readonly (readonly Placed[])[] {
-  const groups: Placed[][] = [];
-  for (const placed of [...addresses].sort((a, b) => a.address.length - b.address.length)) {
-    const group = groups.find(
-      ([widest]) => widest !== undefined && contains(networkOf(widest.address), placed.address.ip),
-    );
-    if (group === undefined) groups.push([placed]);
-    else group.push(placed);
-  }
-  return groups;
-}
-
-function checkNetwork(group: readonly Placed[]): readonly Found[] {
-  const byLength = grouped(group, ({ address }) => address.length);
-  const [usual, ...others] = [...byLength].sort(
-    (a, b) => b.length - a.length || b[0].address.length - a[0].address.length,
-  );
-  if (usual === undefined) return [];
-  return others.flat().map((placed) => describe(placed, usual));
 }
 
 function describe(odd: Placed, usual: Group<Placed>): Found {

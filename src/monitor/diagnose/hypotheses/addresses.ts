@@ -1,4 +1,4 @@
-import type { Placed } from "#checks/index.js";
+import { findDuplicateAddresses, findOddLengths, type Placed } from "#checks/index.js";
 import {
   type Address,
   addressesOfLink,
@@ -15,11 +15,14 @@ import { isSet } from "#simulate/live/index.js";
 import type { Fact } from "../scene/fact.js";
 import { dependsOn } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Hypothesis, majority, type Step, type Suspect, some } from "./hypothesis.js";
+import { type Hypothesis, type Step, type Suspect, some } from "./hypothesis.js";
 
 /** Another prefix length, an address that is gone, and one that two hosts have. */
 export const suspectAddresses: Suspect = (scene) => [
-  ...scene.lans.flatMap((lan) => [...findDoubles(scene, lan), ...findPrefixes(scene, lan)]),
+  ...scene.lans.flatMap((lan) => [
+    ...findDuplicateAddresses(lan).map((all) => double(scene, all)),
+    ...findPrefixes(scene, lan),
+  ]),
   ...scene.hosts.flatMap((host) => findGone(scene, host)),
   ...findOrphans(scene),
 ];
@@ -43,8 +46,10 @@ function routesOn({ files }: Scene, host: Host, link: string): readonly Operatio
 }
 
 function findPrefixes(scene: Scene, lan: readonly Placed[]): readonly Hypothesis[] {
-  const usual = majority(lan.flatMap(({ address: { length } }) => (length < 32 ? length : [])));
-  const model = lan.find(({ address }) => address.length === usual);
+  // With as many hosts on each side, the state does not tell which length is meant.
+  const outvoted = findOddLengths(lan).filter(
+    ({ odd, usual }) => odd.length < usual.length || odd[0].address.length === 32,
+  );
   return lan.flatMap((placed) => {
     const { host, address } = placed;
     const stated = inFiles(scene, placed);
@@ -55,7 +60,8 @@ function findPrefixes(scene: Scene, lan: readonly Placed[]): readonly Hypothesis
         fact: [host.id, "configuration", addressText(stated)],
         isDrift: true,
       });
-    if (model === undefined || usual === address.length) return [];
+    const model = outvoted.find(({ odd }) => odd.includes(placed))?.usual[0];
+    if (model === undefined) return [];
     const { ip, length } = model.address;
     const isVirtual =
       stated === undefined && address.length === 32 && addressesOfLink(host, address.link).length > 1;
@@ -93,15 +99,9 @@ function otherPrefix(scene: Scene, placed: Placed, { length, fact, isDrift }: Ri
   };
 }
 
-function findDoubles(scene: Scene, lan: readonly Placed[]): readonly Hypothesis[] {
-  return grouped(lan, ({ address }) => address.ip).flatMap((all) => {
-    const [one, ...others] = grouped(all, ({ host }) => host).map(([first]) => first);
-    return one === undefined || others.length === 0 ? [] : double(scene, [one, ...others]);
-  });
-}
-
-function double(scene: Scene, holders: Group<Placed>): Hypothesis {
-  const { ip, link } = holders[0].address;
+function double(scene: Scene, all: Group<Placed>): Hypothesis {
+  const { ip, link } = all[0].address;
+  const holders = grouped(all, ({ host }) => host).map(([first]) => first);
   const intruders = holders.filter((each) => inFiles(scene, each) === undefined);
   const isVirtual =
     scene.virtualAddresses.has(ip) ||
@@ -118,7 +118,7 @@ function double(scene: Scene, holders: Group<Placed>): Hypothesis {
     evidence: holders.map(factOf),
     decide: [
       `arping -D -c 2 -I ${shellQuote(link)} ${formatIPv4(ip)}`,
-      `on \`${holders[0].host.id}\` an answer of another host`,
+      `on \`${all[0].host.id}\` an answer of another host`,
     ],
     shown: scene.answers.heard.some((heard) => heard.ip === ip && heard.macs.length > 1)
       ? "Both answered one ARP request."

@@ -1,4 +1,4 @@
-import type { Placed } from "#checks/index.js";
+import { checkNeighbourMac, findDuplicateMacs, type Placed } from "#checks/index.js";
 import {
   type Group,
   groupBy,
@@ -49,8 +49,11 @@ function findAstray({ answers, ownersOf }: Scene, lan: readonly Placed[]): reado
     return said.flatMap(({ ip, mac, entry }) => {
       const owner = owners.get(ip);
       if (owner === undefined || mac === null) return [];
-      if (ownersOf(ip).some((host) => isRead(host) && hasMac(host, mac))) return [];
-      if (ownersOf(ip).every(isRead) || known.has(mac)) return [{ holder, owner, mac, entry }];
+      const macs = ownersOf(ip).flatMap((host) =>
+        isRead(host) ? host.links.flatMap((each) => each.mac ?? []) : null,
+      );
+      const verdict = checkNeighbourMac(mac, macs, () => known.has(mac));
+      if (verdict !== "unknown") return verdict === "wrong" ? [{ holder, owner, mac, entry }] : [];
       // Of a device or a silent host only ARP tells the Ethernet address.
       const [now = mac, other] = new Set(answersFor.get(ip)?.flatMap(({ macs }) => macs));
       const isOld = entry !== null && now !== mac && other === undefined;
@@ -271,11 +274,10 @@ function stale({ virtualAddresses }: Scene, astray: Group<Astray>): Hypothesis {
 
 function findClones(lan: readonly Placed[]): readonly Hypothesis[] {
   const legs = grouped(lan, ({ link }) => link).flatMap(([leg]) =>
-    isRead(leg.host) && leg.link.mac !== null && !isMadeUp(leg.link.mac) ? leg : [],
+    isRead(leg.host) && !isMadeUp(leg.link.mac) ? leg : [],
   );
-  return grouped(legs, ({ link }) => link.mac).flatMap((same) => {
+  return findDuplicateMacs(legs).map((same) => {
     const hosts = [...new Set(same.map(({ host }) => host.id))];
-    if (hosts.length < 2) return [];
     return {
       class: "duplicate-mac",
       hosts,

@@ -1,7 +1,7 @@
 import { grouped, type Host, isDefaultRoute, type Route, routeText } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { isRead } from "../scene/scene.js";
-import { type Hypothesis, majority, type Suspect } from "./hypothesis.js";
+import type { Hypothesis, Suspect } from "./hypothesis.js";
 
 /** Hosts whose default gateway is not that of their neighbours. */
 export const suspectGateways: Suspect = (scene) =>
@@ -10,8 +10,10 @@ export const suspectGateways: Suspect = (scene) =>
       const route = host.routes.find((each) => isDefaultRoute(each) && each.link === link.name);
       return isRead(host) && route?.gateway != null ? [{ host, route }] : [];
     });
-    const usual = majority(defaults.map(({ route }) => route.gateway));
-    const model = defaults.find(({ route }) => route.gateway === usual);
+    const [model] =
+      grouped(defaults, ({ route }) => route.gateway).find(({ length }) => length > defaults.length / 2) ??
+      [];
+    const usual = model?.route.gateway ?? null;
     if (usual === null || model === undefined) return [];
     return defaults.flatMap(({ host, route }) => {
       const stated = scene.files.get(host.id)?.routes.find(isDefaultRoute);

@@ -1,11 +1,4 @@
-import {
-  applyOperation,
-  grouped,
-  type Host,
-  type HostId,
-  type Operation,
-  type Snapshot,
-} from "#model/index.js";
+import { applyOperation, type Host, type HostId, type Operation, type Snapshot } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import { quoted, quotedAnd, shellQuote } from "#model/text/index.js";
 import { FAULTS, type Fault, type FaultClass } from "../catalog/faults.js";
@@ -88,11 +81,6 @@ export function mended(
   }
   const state = mend.length === 0 ? snapshot : { ...snapshot, hosts };
   return takeOut?.(state) ?? state;
-}
-
-/** The value that more than half have, or null. */
-export function majority<T>(values: readonly T[]): T | null {
-  return grouped(values, (value) => value).find(({ length }) => length > values.length / 2)?.[0] ?? null;
 }
 
 /** The first few in backticks, each once. */

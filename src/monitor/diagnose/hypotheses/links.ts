@@ -1,4 +1,4 @@
-import type { Placed } from "#checks/index.js";
+import { findOddMtus, type Placed } from "#checks/index.js";
 import {
   DEFAULT_MTU,
   grouped,
@@ -13,7 +13,7 @@ import { shellQuote } from "#model/text/index.js";
 import type { Fact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";
 import { isRead, type Scene } from "../scene/scene.js";
-import { type Hypothesis, majority, type Suspect, withHost } from "./hypothesis.js";
+import { type Hypothesis, type Suspect, withHost } from "./hypothesis.js";
 
 /** Links that are down, do no ARP or have another MTU, and settings that drop packets. */
 export const suspectLinks: Suspect = (scene, { symptoms }) => {
@@ -27,7 +27,9 @@ export const suspectLinks: Suspect = (scene, { symptoms }) => {
 
 function findMtus({ files }: Scene, lan: readonly Placed[]): readonly Hypothesis[] {
   const legs = grouped(lan, ({ link }) => link).flatMap(([leg]) => (isRead(leg.host) ? leg : []));
-  const usual = majority(legs.map(({ link }) => link.mtu)) ?? Math.max(...legs.map(({ link }) => link.mtu));
+  const [model] = findOddMtus(legs, "larger")[0]?.usual ?? legs;
+  if (model === undefined) return [];
+  const usual = model.link.mtu;
   return legs.flatMap(({ host, link }) => {
     const stated = files.get(host.id)?.links.find(({ name }) => name === link.name)?.mtu;
     // Files that name no MTU get 1500 from the model, and from a driver or a lease another one.

@@ -1,0 +1,73 @@
+import { type Group, grouped } from "#model/index.js";
+import { formatPrefix, type Mac, prefix } from "#model/ip/index.js";
+import type { Member } from "#simulate/dataplane/index.js";
+import type { Placed } from "./topology.js";
+
+/** Members that share a value, and the members with the most common value. */
+interface Mismatch<T> {
+  readonly odd: Group<T>;
+  readonly usual: Group<T>;
+}
+
+/** The findings of `duplicate-address`: the holders of each address that several hosts have. */
+export function findDuplicateAddresses<T extends Placed>(addresses: readonly T[]): readonly Group<T>[] {
+  return grouped(addresses, ({ address }) => address.ip).filter(isOnSeveralHosts);
+}
+
+/** The findings of `duplicate-mac`: the holders of each MAC address that several hosts have. */
+export function findDuplicateMacs<T extends Member>(members: readonly T[]): readonly Group<T>[] {
+  return grouped(members, ({ link }) => link.mac).filter(
+    (same) => same[0].link.mac !== null && isOnSeveralHosts(same),
+  );
+}
+
+function isOnSeveralHosts(members: Group<Member>): boolean {
+  return members.some(({ host }) => host.id !== members[0].host.id);
+}
+
+/** The findings of `mtu-differs` in one segment. `onTie` chooses the usual MTU among equally common ones. */
+export function findOddMtus<T extends Member>(
+  members: readonly T[],
+  onTie: "smaller" | "larger",
+): readonly Mismatch<T>[] {
+  const [usual, ...others] = byFrequency(members, ({ link }) => (onTie === "larger" ? link.mtu : -link.mtu));
+  return usual === undefined ? [] : others.map((odd) => ({ odd, usual }));
+}
+
+/** The findings of `prefix-length-differs` in one segment. A /32 is never the usual length. */
+export function findOddLengths<T extends Placed>(addresses: readonly T[]): readonly Mismatch<T>[] {
+  return byWidestNetwork(addresses).flatMap((group) => {
+    const lengths = byFrequency(group, ({ address }) => address.length);
+    const usual = lengths.find(([{ address }]) => address.length < 32);
+    return lengths.flatMap((odd) => (usual === undefined || odd === usual ? [] : { odd, usual }));
+  });
+}
+
+/** The most common value first, and among equally common ones the largest. */
+function byFrequency<T>(all: readonly T[], numberOf: (member: T) => number): readonly Group<T>[] {
+  return grouped(all, numberOf).toSorted((a, b) => b.length - a.length || numberOf(b[0]) - numberOf(a[0]));
+}
+
+/** Networks nest or are apart, so each group is one widest network with all that lie in it. */
+function byWidestNetwork<T extends Placed>(addresses: readonly T[]): readonly Group<T>[] {
+  const sorted = addresses.toSorted((a, b) => a.address.length - b.address.length);
+  const lengths = [...new Set(sorted.map(({ address }) => address.length))];
+  const networks = new Set(sorted.map(({ address }) => formatPrefix(prefix(address.ip, address.length))));
+  return grouped(sorted, ({ address }) =>
+    lengths.map((length) => formatPrefix(prefix(address.ip, length))).find((each) => networks.has(each)),
+  );
+}
+
+/**
+ * The verdict of `neighbour-not-owner` on the MAC address of an entry. `owners` are the MAC addresses of the hosts with its IP address.
+ * One that is not known is null, and may be any that is not taken by another host.
+ */
+export function checkNeighbourMac(
+  mac: Mac | null,
+  owners: readonly (Mac | null)[],
+  isTaken: () => boolean,
+): "right" | "wrong" | "unknown" {
+  if (mac === null || owners.length === 0) return "unknown";
+  if (owners.includes(mac)) return "right";
+  return owners.includes(null) && !isTaken() ? "unknown" : "wrong";
+}
