@@ -1,7 +1,13 @@
-import { type Group, grouped } from "#model/index.js";
+import { type Address, type Group, grouped, type Link } from "#model/index.js";
 import { formatPrefix, type Mac, prefix } from "#model/ip/index.js";
-import type { Member } from "#simulate/dataplane/index.js";
-import type { Placed } from "./topology.js";
+
+/** Each comparison asks only for the values that it reads, so that `diagnose` can also run it on the partial state in a paste. */
+interface OnHost {
+  readonly host: { readonly id: string };
+}
+
+type WithAddress = OnHost & { readonly address: Pick<Address, "ip" | "length"> };
+type WithLink<Key extends keyof Link> = OnHost & { readonly link: Pick<Link, Key> };
 
 /** Members that share a value, and the members with the most common value. */
 interface Mismatch<T> {
@@ -10,23 +16,23 @@ interface Mismatch<T> {
 }
 
 /** The findings of `duplicate-address`: the holders of each address that several hosts have. */
-export function findDuplicateAddresses<T extends Placed>(addresses: readonly T[]): readonly Group<T>[] {
+export function findDuplicateAddresses<T extends WithAddress>(addresses: readonly T[]): readonly Group<T>[] {
   return grouped(addresses, ({ address }) => address.ip).filter(isOnSeveralHosts);
 }
 
 /** The findings of `duplicate-mac`: the holders of each MAC address that several hosts have. */
-export function findDuplicateMacs<T extends Member>(members: readonly T[]): readonly Group<T>[] {
+export function findDuplicateMacs<T extends WithLink<"mac">>(members: readonly T[]): readonly Group<T>[] {
   return grouped(members, ({ link }) => link.mac).filter(
     (same) => same[0].link.mac !== null && isOnSeveralHosts(same),
   );
 }
 
-function isOnSeveralHosts(members: Group<Member>): boolean {
+function isOnSeveralHosts(members: Group<OnHost>): boolean {
   return members.some(({ host }) => host.id !== members[0].host.id);
 }
 
 /** The findings of `mtu-differs` in one segment. `onTie` chooses the usual MTU among equally common ones. */
-export function findOddMtus<T extends Member>(
+export function findOddMtus<T extends WithLink<"mtu">>(
   members: readonly T[],
   onTie: "smaller" | "larger",
 ): readonly Mismatch<T>[] {
@@ -35,7 +41,7 @@ export function findOddMtus<T extends Member>(
 }
 
 /** The findings of `prefix-length-differs` in one segment. A /32 is never the usual length. */
-export function findOddLengths<T extends Placed>(addresses: readonly T[]): readonly Mismatch<T>[] {
+export function findOddLengths<T extends WithAddress>(addresses: readonly T[]): readonly Mismatch<T>[] {
   return byWidestNetwork(addresses).flatMap((group) => {
     const lengths = byFrequency(group, ({ address }) => address.length);
     const usual = lengths.find(([{ address }]) => address.length < 32);
@@ -49,7 +55,7 @@ function byFrequency<T>(all: readonly T[], numberOf: (member: T) => number): rea
 }
 
 /** Networks nest or are apart, so each group is one widest network with all that lie in it. */
-function byWidestNetwork<T extends Placed>(addresses: readonly T[]): readonly Group<T>[] {
+function byWidestNetwork<T extends WithAddress>(addresses: readonly T[]): readonly Group<T>[] {
   const sorted = addresses.toSorted((a, b) => a.address.length - b.address.length);
   const lengths = [...new Set(sorted.map(({ address }) => address.length))];
   const networks = new Set(sorted.map(({ address }) => formatPrefix(prefix(address.ip, address.length))));

@@ -221,3 +221,32 @@ it("The `arping` that shows two owners is not asked for again, whatever its opti
   const { causes, missing } = diagnose(`a$ arping -b -c2 -I eth0 10.1.0.1\n${replies.join("\n")}`);
   expect([causes[0]?.decide.pasted, missing]).toEqual([["arping -b -c2 -I eth0 10.1.0.1"], []]);
 });
+
+describe("What was not pasted is no fault:", () => {
+  const both = (one: string, other: string): string =>
+    `n1$ ip a\n${one}\ninet 10.1.0.1/24 scope global eth0\nn2$ ip a\n${other}\ninet 10.1.0.2/24 scope global eth0\n`;
+  const likely = (text: string): readonly string[] =>
+    diagnose(text).causes.flatMap((cause) => (cause.sure === "possible" ? [] : cause.class));
+  const withMac = "2: eth0: <UP>\nlink/ether 02:00:00:00:00:01";
+
+  it.each([
+    ["mtu-mismatch", "2: eth0: <UP> mtu 1400", "2: eth0: <UP> mtu 1500", "TLS handshake timeout"],
+    ["duplicate-node-identity", withMac, withMac, ""],
+    [
+      "stale-neighbour-after-failover",
+      "",
+      withMac,
+      "gw$ ip n\n10.1.0.2 dev lan lladdr 02:00:00:00:00:09 STALE",
+    ],
+  ])("%s needs the value of the second host", (name, one, other, rest) => {
+    expect(likely(both(one, other) + rest)).toEqual([name]);
+    expect(likely(both(one, "") + rest)).toEqual([]);
+  });
+
+  it("a route to another network says nothing of the prefix length of its `src`", () => {
+    expect(likely(`${both("", "")}n3$ ip r\n10.1.0.0/16 dev eth0 src 10.1.0.3`)).toEqual([
+      "wrong-prefix-length",
+    ]);
+    expect(likely(`${both("", "")}n3$ ip r\n10.1.0.0/16 dev eth0 src 10.2.0.3`)).toEqual([]);
+  });
+});

@@ -1,13 +1,14 @@
-import { type Cidr, prefix } from "#model/ip/index.js";
+import { type Cidr, isLinkLocalIPv4, isLoopbackIPv4, prefix } from "#model/ip/index.js";
 import { type GatewayFact, parseDeclared, parseGateways } from "./files.js";
 import { type DropFact, parseDrops, parseFirewalls } from "./firewalls.js";
-import { type LinkFact, type NetworkFact, parseLinks } from "./links.js";
+import { kindOfLink, type LinkFact, type NetworkFact, parseLinks } from "./links.js";
 import { type MaskedFact, type NeighbourFact, parseMasked, parseNeighbours } from "./neighbours.js";
 import { type NodeFact, parseNodes } from "./nodes.js";
 import { isInWords, type Line, type Piece } from "./pieces.js";
 import { type FailureFact, parseFailures, parseRedirects, type RedirectFact } from "./replies.js";
 import { type PolicyFact, parsePolicy, parseRoutes, type RouteFact } from "./routes.js";
 import { parseRanges, parseSettings, type RangeFact, type SettingFact } from "./settings.js";
+import { buildPartialSnapshot, type PartialSnapshot } from "./snapshot.js";
 
 /** What a paste says. Lines are known by their shape, so that the command above them may be missing. */
 export interface Evidence {
@@ -16,6 +17,9 @@ export interface Evidence {
   readonly links: readonly LinkFact[];
   readonly addresses: readonly AddressFact[];
   readonly networks: readonly NetworkFact[];
+  /** The networks on interfaces that lead to other hosts. */
+  readonly wired: readonly NetworkFact[];
+  readonly snapshot: PartialSnapshot;
   readonly routes: readonly RouteFact[];
   readonly policy: readonly PolicyFact[];
   readonly neighbours: readonly NeighbourFact[];
@@ -50,10 +54,15 @@ export function buildEvidence(pieces: readonly Piece[]): Evidence {
       .filter(({ via, to, table }) => via === null && to.length > 0 && table === "main")
       .map(({ line, link, to, source }) => ({ line, link, prefix: to, own: source })),
   ];
+  const wired = networks.filter(
+    ({ link, prefix: { address } }) =>
+      kindOfLink(link) === "wire" && !isLoopbackIPv4(address) && !isLinkLocalIPv4(address),
+  );
   const last = <T>(parse: (piece: Piece) => readonly T[]): readonly T[] =>
     pieces.flatMap((piece) => (piece.isGood ? [] : parse(piece))).slice(-MAX_FOUND);
   return {
-    ...{ pieces, links, addresses, networks, routes },
+    ...{ pieces, links, addresses, networks, wired, routes },
+    snapshot: buildPartialSnapshot(links, wired),
     lines: pieces.flatMap(({ lines }) => lines),
     policy: output.flatMap(parsePolicy),
     neighbours: output.flatMap(parseNeighbours),

@@ -58,8 +58,8 @@ export function parseRanges({ command, lines }: Piece): readonly RangeFact[] {
   )?.[1];
   return lines.flatMap((line, index) => {
     if (!/\d\/\d|\d\.[x*]/i.test(line.text)) return [];
-    if (!line.piece.isTold)
-      return assignUses(line, `${headingOf(line, lines[index - 1], kind)} ${line.text}`);
+    if (/^(?:- )?"?(?:cidr|subnet)"?:/i.test(line.text)) return assignUses(line, line.text, kind);
+    if (!line.piece.isTold) return assignUses(line, `${headingOf(line, lines[index - 1])} ${line.text}`);
     // A network that a person names without a word of containers is one of the site.
     return line.text.split(/[.;] /).flatMap((sentence) => {
       const named = assignUses(line, sentence);
@@ -85,9 +85,9 @@ function withLengths(text: string): string {
   );
 }
 
-function assignUses(line: Line, words: string): readonly RangeFact[] {
+function assignUses(line: Line, words: string, implied?: string): readonly RangeFact[] {
   const text = withLengths(words);
-  let uses: string[] = [];
+  let uses = implied === undefined ? [] : [implied];
   let taken = 0;
   return [...text.matchAll(TOKEN)].flatMap(({ 0: token, index, groups = {} }) => {
     const named = Object.keys(USES).find((each) => groups[each] !== undefined);
@@ -104,13 +104,12 @@ function assignUses(line: Line, words: string): readonly RangeFact[] {
 
 /** What a mere `cidr:` or `subnet:` is for in a document that has these words. */
 const KINDS = [
-  [/ippool/i, "pod range"],
-  [/docker network|compose/i, "docker network"],
+  [/ippool/i, "pods"],
+  [/docker network|compose/i, "docker"],
 ] as const;
 
 /** The words that say what the network of a line is for, where the line does not. */
-function headingOf({ text, piece }: Line, above: Line | undefined, kind = ""): string {
-  if (/^(?:- )?"?(?:cidr|subnet)"?:/i.test(text)) return kind;
+function headingOf({ text, piece }: Line, above: Line | undefined): string {
   if (/[a-z]{3}/i.test(text.replace(/^value:/, "")) && piece.lines.length > 1) return "";
   return /^value:|^- /.test(text) ? (above?.text ?? "") : piece.command;
 }

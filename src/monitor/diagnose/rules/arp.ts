@@ -1,12 +1,11 @@
 import { type Group, groupBy } from "#model/index.js";
-import { contains, isLinkLocalIPv4 } from "#model/ip/index.js";
+import { contains } from "#model/ip/index.js";
 import { described, type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
 import { kindOfLink, type LinkFact, type NetworkFact } from "../paste/links.js";
 import type { NeighbourFact } from "../paste/neighbours.js";
 import type { Line } from "../paste/pieces.js";
 import { addressesIn, hostAddressesIn, macsIn } from "../paste/words.js";
 import { named, namedAll, naming } from "./naming.js";
-import { findWired } from "./ranges.js";
 import {
   by,
   conflicts,
@@ -81,10 +80,7 @@ function describeAnswers(evidence: Evidence, { entries, owner, harm }: Answers):
 /** Linux answers ARP for any of its addresses on any link: ip-sysctl.rst, `arp_ignore`. */
 export const arpFlux: Rule = (evidence) => {
   const isGuarded = settingsOf(evidence, /arp_(?:ignore|filter)$/, /^[12]$/).length > 0;
-  const wired = suspect(evidence.networks).filter(
-    ({ link, prefix }) =>
-      link !== "" && kindOfLink(link) === "wire" && prefix.length < 31 && !isLinkLocalIPv4(prefix.address),
-  );
+  const wired = suspect(evidence.wired).filter(({ link, prefix }) => link !== "" && prefix.length < 31);
   const twice = conflicts(wired, (each) => `${hostOf(each)} ${named(each.prefix)}`, by("link"));
   const links = groupBy(evidence.links, by("mac"));
   return [
@@ -188,7 +184,7 @@ export const arpAnsweredByAll: Rule = (evidence) => {
   const answers = findRivalAnswers(evidence).filter(
     (all) => all.length > 2 || ipvs.length > 0 || dummies.has(all[0].ip),
   );
-  const near = findWired(evidence).slice(0, 20);
+  const near = evidence.wired.slice(0, 20);
   const exposed = [...dummies].filter((ip) => near.some((each) => contains(each.prefix, ip)));
   const told = [
     ...described(

@@ -1,10 +1,11 @@
+import { findDuplicateAddresses } from "#checks/index.js";
 import { type Group, grouped } from "#model/index.js";
-import { type IPv4, isLinkLocalIPv4, isLoopbackIPv4 } from "#model/ip/index.js";
-import { type AddressFact, type Evidence, logged, said } from "../paste/evidence.js";
-import { kindOfLink } from "../paste/links.js";
+import type { IPv4 } from "#model/ip/index.js";
+import { type Evidence, logged, said } from "../paste/evidence.js";
 import type { Line } from "../paste/pieces.js";
+import type { PastedAddress } from "../paste/snapshot.js";
 import { addressesIn } from "../paste/words.js";
-import { by, conflicts, distinct, hostOf, suspect } from "./rule.js";
+import { by, distinct, linesOf, oncePerHost, suspect } from "./rule.js";
 
 /** Words for an address that moves between hosts. */
 export const VIRTUAL =
@@ -40,16 +41,14 @@ export function findAnnouncements(evidence: Evidence): readonly Announcement[] {
 }
 
 /** Addresses that are on the wires of several hosts. */
-export function findShared({ addresses }: Evidence): readonly Group<AddressFact>[] {
-  const wired = suspect(addresses).filter(
-    ({ link, cidr }) =>
-      kindOfLink(link) === "wire" && !isLoopbackIPv4(cidr.address) && !isLinkLocalIPv4(cidr.address),
-  );
-  return conflicts(wired, ({ cidr }) => cidr.address, hostOf);
+export function findShared({ snapshot, addresses }: Evidence): readonly Group<PastedAddress>[] {
+  // A route does not show whether its `src` is a virtual address.
+  const listed = new Set(linesOf(suspect(addresses)));
+  return oncePerHost(findDuplicateAddresses(snapshot.addresses.filter(({ line }) => listed.has(line))));
 }
 
 /** Those of them that are virtual by their form, or that no lease has brought where the paste speaks of a virtual one. */
-export function findSharedVirtual(evidence: Evidence): readonly Group<AddressFact>[] {
+export function findSharedVirtual(evidence: Evidence): readonly Group<PastedAddress>[] {
   const isNamed = said(evidence, VIRTUAL).length > 0;
   return findShared(evidence).filter(
     (all) => all.some(isVirtual) || (isNamed && !all[0].line.text.includes("dynamic")),
@@ -57,8 +56,8 @@ export function findSharedVirtual(evidence: Evidence): readonly Group<AddressFac
 }
 
 /** By its length, its flags or its label. */
-export function isVirtual({ cidr, line }: AddressFact): boolean {
-  return cidr.length === 32 || /secondary|deprecated|vip|vrrp/.test(line.text);
+export function isVirtual({ address, line }: PastedAddress): boolean {
+  return address.length === 32 || /secondary|deprecated|vip|vrrp/.test(line.text);
 }
 
 /** For each host whose keepalived last became master, that line. */

@@ -1,7 +1,9 @@
+import { findDuplicateMacs } from "#checks/index.js";
 import type { Group } from "#model/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
-import { kindOfLink, type LinkFact } from "../paste/links.js";
+import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
+import type { PartialSnapshot } from "../paste/snapshot.js";
 import { addressesIn, hostAddressesIn, macsIn } from "../paste/words.js";
 import { findShared, isVirtual } from "./holders.js";
 import { named, namedAll, naming } from "./naming.js";
@@ -15,6 +17,7 @@ import {
   given,
   hostOf,
   linesOf,
+  oncePerHost,
   type Rule,
   type Suspicion,
 } from "./rule.js";
@@ -29,7 +32,7 @@ export const duplicateMachineId: Rule = (evidence) => [
       basis: "fault",
       summary: `${distinct(twins, hostOf).length > 1 ? namedAll(twins.map(hostOf)) : "Several nodes"} have the same \`/etc/machine-id\`, ${named(twins[0]?.value)}, so DHCP takes them for one client${naming(
         " at",
-        findShared(evidence).map(([{ cidr }]) => cidr.address),
+        findShared(evidence).map(([{ address }]) => address.ip),
       )}, and their virtual links get the same Ethernet addresses.`,
       lines: linesOf(twins),
     }),
@@ -37,7 +40,7 @@ export const duplicateMachineId: Rule = (evidence) => [
   ...sharedMacs(evidence, "tunnel").map(
     (twins): Suspicion => ({
       basis: "fault",
-      summary: `${named(twins[0].link)} has the Ethernet address ${named(twins[0].mac)} on ${namedAll(twins.map(hostOf))}. udev derives it from \`/etc/machine-id\`, which clones share.`,
+      summary: `${named(twins[0].fact.link)} has the Ethernet address ${named(twins[0].link.mac)} on ${namedAll(twins.map(hostOf))}. udev derives it from \`/etc/machine-id\`, which clones share.`,
       lines: linesOf(twins),
     }),
   ),
@@ -66,7 +69,7 @@ function findOneLease(evidence: Evidence): readonly Suspicion[] {
   );
   const shared = findShared(evidence)
     .filter((all) => !all.some(isVirtual))
-    .map((all) => all.map(({ line, cidr }) => ({ line, ip: cidr.address })))
+    .map((all) => all.map(({ line, address }) => ({ line, ip: address.ip })))
     .filter((all) => all.every(({ ip }) => ip !== GUEST_NAT));
   const told = described(
     evidence,
@@ -96,7 +99,7 @@ export const duplicateNodeIdentity: Rule = (evidence) => {
     ),
     ...sharing(evidence, /^(?:Static hostname|node-name): /, /\S+$/),
     ...sharing(evidence, /product_uuid|system.?uuid/i, /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/i),
-    ...sharedMacs(evidence, "wire").map((all) => all.map(({ line, mac }) => ({ line, value: mac ?? "" }))),
+    ...sharedMacs(evidence, "wire").map((all) => all.map(({ line, link }) => ({ line, value: link.mac }))),
   ];
   const refused = logged(
     evidence,
@@ -142,9 +145,9 @@ function sharing(evidence: Evidence, topic: RegExp, form: RegExp): readonly (rea
 }
 
 /** VRRP's own Ethernet address is the same on all its routers: RFC 5798, 7.3. */
-function sharedMacs({ links }: Evidence, kind: string): readonly Group<LinkFact>[] {
-  const own = links.filter(
-    ({ mac, link }) => mac?.startsWith("00:00:5e:00:01:") === false && kindOfLink(link) === kind,
+function sharedMacs({ snapshot }: Evidence, kind: string): readonly Group<PartialSnapshot["macs"][number]>[] {
+  const own = snapshot.macs.filter(
+    ({ link, fact }) => !link.mac.startsWith("00:00:5e:00:01:") && kindOfLink(fact.link) === kind,
   );
-  return conflicts(own, by("mac"), hostOf);
+  return oncePerHost(findDuplicateMacs(own));
 }

@@ -4,7 +4,6 @@ import { kindOfLink, type NetworkFact } from "../paste/links.js";
 import type { RouteFact } from "../paste/routes.js";
 import { behind } from "../paste/words.js";
 import { named, naming } from "./naming.js";
-import { findWired } from "./ranges.js";
 import { by, byHost, distinct, hostOf, linesOf, type Rule, type Suspicion, suspect } from "./rule.js";
 
 /** Each is compared with all addresses of the paste. */
@@ -16,7 +15,7 @@ const WIDEST_SEGMENT = 22;
 
 /** A route in `main` takes a part of the host's own segment elsewhere. The bridges of Docker and of pods have their own classes. */
 export const routeShadows: Rule = (evidence) => {
-  const wired = findWired(evidence).filter((each) => each.own !== null && each.prefix.length < 32);
+  const wired = evidence.wired.filter((each) => each.own !== null && each.prefix.length < 32);
   const segments = byHost(wired);
   const lookups = readRoutes(evidence, /^([\d.]+) (?:via \S+ )?dev \S+ (?:src \S+ )?uid \d/);
   const routes = [
@@ -137,6 +136,7 @@ function describe({ route, segment }: Shadow): string {
     ? ", which refuses packets,"
     : `${naming(" via", [route.via])} by ${named(route.link)}`;
   const why = route.to.length > segment.prefix.length ? "is more specific" : "has a lower metric";
-  const what = /\buid \d/.test(route.line.text) ? "A route that covers" : "The route to";
-  return `${what} ${named(route.to)}${way} wins over the host's own ${named(segment.prefix)}${naming(" on", [segment.link])}${what === "The route to" ? `, because it ${why}` : ""}.`;
+  const isLookup = /\buid \d/.test(route.line.text);
+  const what = isLookup ? "A route that covers" : "The route to";
+  return `${what} ${named(route.to)}${way} wins over the host's own ${named(segment.prefix)}${naming(" on", [segment.link])}${isLookup ? "" : `, because it ${why}`}.`;
 }

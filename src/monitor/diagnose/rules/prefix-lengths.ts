@@ -1,4 +1,5 @@
-import { groupBy } from "#model/index.js";
+import { findOddLengths } from "#checks/index.js";
+import { type Group, groupBy, grouped } from "#model/index.js";
 import {
   classfulLength,
   commonLength,
@@ -7,6 +8,7 @@ import {
   formatIPv4,
   type IPv4,
   maskOf,
+  overlaps,
   type Prefix,
   parseNetmask,
   prefix,
@@ -16,22 +18,23 @@ import {
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink, type NetworkFact } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
+import type { PastedAddress } from "../paste/snapshot.js";
 import { prefixesIn } from "../paste/words.js";
 import { named, namedAll, naming } from "./naming.js";
-import { findWired, rangesOf } from "./ranges.js";
+import { rangesOf } from "./ranges.js";
 import { by, distinct, given, hostOf, linesOf, type Rule, type Suspicion, suspect, within } from "./rule.js";
 
 /** A host takes more or fewer addresses for its neighbours than they are. */
 export const wrongPrefixLength: Rule = (evidence) => [
   ...findOtherThanMeant(evidence),
-  ...findOddLengths(evidence),
+  ...findDisagreements(evidence),
   ...findClassful(evidence),
   ...findImplausible(evidence),
 ];
 
 /** A link has another length than its file, a DHCP server or a person has for the network of that address. */
 function findOtherThanMeant(evidence: Evidence): readonly Suspicion[] {
-  const wired = suspect(findWired(evidence));
+  const wired = suspect(evidence.wired);
   const declared = groupBy(evidence.declared, (each) => `${hostOf(each)} ${each.own}`);
   const stated = findStated(evidence);
   const cluster = [...rangesOf(evidence, "services"), ...rangesOf(evidence, "pods")].slice(0, 20);
@@ -139,7 +142,7 @@ function findClassful(evidence: Evidence): readonly Suspicion[] {
   const unanswered = evidence.failures.filter(({ line }) =>
     /Host Unreachable|no route to host/i.test(line.text),
   );
-  return suspect(findWired(evidence))
+  return suspect(evidence.wired)
     .filter(({ prefix: { address, length } }) => length === Math.min(classfulLength(address), 16))
     .slice(0, MAX_PAIRS)
     .flatMap((held) =>
@@ -159,7 +162,7 @@ function findClassful(evidence: Evidence): readonly Suspicion[] {
 /** No segment is wider than /8, and one of private addresses ends where their block does: RFC 1918. */
 function findImplausible(evidence: Evidence): readonly Suspicion[] {
   const routes = new Set(linesOf(evidence.routes));
-  return suspect([...findWired(evidence), ...evidence.declared]).flatMap((held): readonly Suspicion[] => {
+  return suspect([...evidence.wired, ...evidence.declared]).flatMap((held): readonly Suspicion[] => {
     const { line, own, prefix: network } = held;
     if (own === null || own === UNSPECIFIED || routes.has(line)) return [];
     const widest = PRIVATE.find((block) => contains(block, own))?.length ?? 8;
@@ -175,53 +178,34 @@ const PRIVATE = prefixesIn("172.16.0.0/12 192.168.0.0/16");
 
 const MAX_PAIRS = 50;
 
-/** Networks that lie in each other: the one that fewer hosts have is taken for wrong. */
-function findOddLengths(evidence: Evidence): readonly Suspicion[] {
-  const all = findWired(evidence).filter(({ own, prefix: { length } }) => own !== null && length < 32);
-  const networks = new Map(
-    [...groupBy(all, (each) => named(each.prefix))].map(([key, own]) => [key, distinct(own, hostOf)]),
+/** What `prefix-length-differs` finds among the pasted addresses. */
+function findDisagreements({ snapshot }: Evidence): readonly Suspicion[] {
+  const addresses = distinct(
+    snapshot.addresses.filter(({ address }) => address.length < 32),
+    ({ host, fact }) => `${host.id} ${named(fact.prefix)}`,
   );
-  const pairs = [...networks.values()].flatMap((inner) =>
-    inner
-      .slice(0, 1)
-      .flatMap(({ prefix: { address, length } }) =>
-        Array.from({ length }, (_, shorter) => networks.get(named(prefix(address, shorter)))).flatMap(
-          (outer) => (outer === undefined ? [] : [[outer, inner] as const]),
-        ),
-      ),
-  );
-  const some = pairs.slice(0, MAX_PAIRS);
-  return some.flatMap(([outer, inner]) => {
-    if (outer.length > inner.length) return describeLengths(inner, outer, outer.length);
-    // A wide network takes in several segments. The one with its address is the one to compare it with.
-    const inside = some.flatMap(([each, facts]) => (each === outer ? [facts] : []));
-    if (!isAround(inner, outer) && inside.some((facts) => isAround(facts, outer))) return [];
-    return describeLengths(outer, inner, distinct(inside.flat(), hostOf).length);
-  });
+  return findOddLengths(addresses)
+    .flatMap(({ odd, usual }) =>
+      grouped(odd, ({ fact }) => named(fact.prefix)).map((few) => ({ few, usual })),
+    )
+    .slice(0, MAX_PAIRS)
+    .flatMap(({ few, usual }) => describeLengths(few, usual.map(by("fact"))));
 }
 
-function isAround(network: readonly NetworkFact[], holders: readonly NetworkFact[]): boolean {
-  return network
-    .slice(0, 1)
-    .some((each) => holders.some(({ own }) => own !== null && contains(each.prefix, own)));
-}
-
-/** `against` is the number of hosts that disagree with the few. */
-function describeLengths(
-  few: readonly NetworkFact[],
-  many: readonly NetworkFact[],
-  against: number,
-): readonly Suspicion[] {
+/** A wide network takes in several segments. The one with its address is the one to compare it with. */
+function describeLengths(few: Group<PastedAddress>, usual: readonly NetworkFact[]): readonly Suspicion[] {
+  const [{ fact: odd, address }] = few;
   const hosts = new Set(few.map(hostOf));
-  const others = many.filter((each) => !hosts.has(hostOf(each)));
-  const isFewer = few.length < against;
-  const relation = isAround(many, few) ? "the same segment is" : "that takes in the segment";
-  return few.slice(0, 1).flatMap((odd) =>
-    given(others, (usual) => ({
-      basis: isFewer ? "fault" : "sign",
-      summary: `On ${namedAll([...hosts])}, ${describeLength(odd)}, but ${relation} ${named(usual.prefix)} on ${namedAll(others.map(hostOf))}. They disagree about who is a neighbour.`,
-      lines: linesOf([...few, ...others]),
-      hosts: [...hosts, ...(isFewer ? [] : others.map(hostOf))],
-    })),
-  );
+  const many = usual.filter((each) => overlaps(each.prefix, odd.prefix));
+  const around = many.find((each) => contains(each.prefix, address.ip));
+  const segment = (around ?? many[0] ?? odd).prefix;
+  const others = many.filter((each) => samePrefix(each.prefix, segment) && !hosts.has(hostOf(each)));
+  const isFewer = few.length < distinct(many, hostOf).length;
+  const relation = around === undefined ? "that takes in the segment" : "the same segment is";
+  return given(others, () => ({
+    basis: isFewer ? "fault" : "sign",
+    summary: `On ${namedAll([...hosts])}, ${describeLength(odd)}, but ${relation} ${named(segment)} on ${namedAll(others.map(hostOf))}. They disagree about who is a neighbour.`,
+    lines: linesOf([...few, ...others]),
+    hosts: [...hosts, ...(isFewer ? [] : others.map(hostOf))],
+  }));
 }

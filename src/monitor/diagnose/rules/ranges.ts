@@ -1,15 +1,5 @@
 import { grouped } from "#model/index.js";
-import {
-  covers,
-  type IPv4,
-  ipDistance,
-  isLinkLocalIPv4,
-  isLoopbackIPv4,
-  overlaps,
-  type Prefix,
-  prefix,
-  samePrefix,
-} from "#model/ip/index.js";
+import { covers, type IPv4, ipDistance, overlaps, type Prefix, prefix, samePrefix } from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink, type NetworkFact } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
@@ -48,7 +38,7 @@ export const podsOverlapLan: Rule = (evidence) => {
       .map(({ line, link, to }) => ({ line, link, prefix: to })),
   ];
   // A route for a pod range on a wire is host-gw's.
-  const hosts = findWired(evidence).filter(
+  const hosts = evidence.wired.filter(
     ({ own, line }) => !isInPod(line) && (own !== null || / U \d/.test(line.text)),
   );
   const sites = [
@@ -211,9 +201,7 @@ export const dockerOverlapsRoute: Rule = (evidence) => {
     .filter(({ to, link }) => to.length > 8 && !/docker|pods|tunnel/.test(kindOfLink(link)))
     .map((route) => ({ ...route, prefix: route.to }));
   const needed: readonly Range[] = [
-    ...[...routed, ...findWired(evidence), ...networksOf(evidence, "vpn")].filter(
-      ({ line }) => !isInPod(line),
-    ),
+    ...[...routed, ...evidence.wired, ...networksOf(evidence, "vpn")].filter(({ line }) => !isInPod(line)),
     ...rangesOf(evidence, "site"),
     ...findNodeAddresses(evidence),
   ];
@@ -239,14 +227,6 @@ export const dockerOverlapsRoute: Rule = (evidence) => {
       : withLookup(finding, evidence, { host: hostOf(bridge), link: bridge.link, ip });
   });
 };
-
-/** The networks on links that lead to other hosts. */
-export function findWired(evidence: Evidence): readonly NetworkFact[] {
-  return evidence.networks.filter(
-    ({ link, prefix }) =>
-      kindOfLink(link) === "wire" && !isLoopbackIPv4(prefix.address) && !isLinkLocalIPv4(prefix.address),
-  );
-}
 
 function networksOf({ networks }: Evidence, kind: string): readonly NetworkFact[] {
   return suspect(networks).filter(({ link }) => kindOfLink(link) === kind);

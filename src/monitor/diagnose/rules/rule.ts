@@ -95,6 +95,11 @@ export function conflicts<T>(
   return all.slice(0, MAX_CONFLICTS);
 }
 
+/** The first few groups that a check has found, with one member for each host. */
+export function oncePerHost<T extends Fact>(groups: readonly Group<T>[]): readonly Group<T>[] {
+  return groups.slice(0, MAX_CONFLICTS).map((all) => [all[0], ...distinct(all, hostOf).slice(1)]);
+}
+
 /** A rule may look through the whole paste for each. */
 const MAX_CONFLICTS = 50;
 

@@ -1,3 +1,4 @@
+import { checkNeighbourMac } from "#checks/index.js";
 import { grouped } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
 import { described, type Evidence, logged } from "../paste/evidence.js";
@@ -27,38 +28,29 @@ export const staleNeighbour: Rule = (evidence) => [
 ];
 
 function findStaleEntries(evidence: Evidence): readonly Suspicion[] {
-  const { neighbours, addresses, links } = evidence;
-  const macs = new Map(
-    links.filter(({ mac }) => mac !== null).map((each) => [`${hostOf(each)} ${each.link}`, each]),
+  const { neighbours, addresses, snapshot } = evidence;
+  const links = new Map(snapshot.macs.map(({ host, fact }) => [`${host.id} ${fact.link}`, fact]));
+  const owners = new Map(snapshot.macs.map(({ host, link }) => [link.mac, host.id]));
+  const wired = suspect(addresses).filter(({ link }) => kindOfLink(link) === "wire");
+  const holders = new Map(
+    grouped(wired, ({ cidr }) => cidr.address)
+      .filter((all) => byHost(all).size === 1)
+      .map(([first]) => [first.cidr.address, first]),
   );
-  const held = grouped(
-    suspect(addresses).filter(({ link }) => kindOfLink(link) === "wire"),
-    ({ cidr }) => cidr.address,
-  );
-  const truths = new Map<IPv4, Pick<LinkFact, "line" | "mac">>([
+  const heard = new Map<IPv4, Pick<LinkFact, "line" | "mac">>([
     ...[...findToldHolders(evidence), ...findAnnouncements(evidence)].flatMap(({ line, ip }) =>
       macsIn(line.text).map((mac) => [ip, { line, mac }] as const),
     ),
     ...grouped(neighbours.filter(by("isAnswer")), by("ip"))
       .filter((all) => distinct(all, by("mac")).length === 1)
       .map(([first]) => [first.ip, first] as const),
-    ...held
-      .filter((all) => byHost(all).size === 1)
-      .flatMap(([first]) => {
-        const link = macs.get(`${hostOf(first)} ${first.link}`);
-        return link === undefined ? [] : [[first.cidr.address, link] as const];
-      }),
   ]);
-  const owners = new Map(links.map((each) => [each.mac, hostOf(each)]));
-  const holders = new Map(
-    held.filter((all) => byHost(all).size === 1).map(([first]) => [first.cidr.address, first]),
-  );
   return findRealNeighbours(evidence).flatMap(({ line, ip, mac, isAnswer }) => {
-    const [holder, owner] = [holders.get(ip), owners.get(mac)];
-    // Another link of the holder is no stale entry; a link of another host is one, whatever the holder's own address.
-    const truth = truths.get(ip) ?? (owner === undefined ? undefined : holder);
-    if (isAnswer || mac === null || truth === undefined || truth.mac === mac) return [];
-    if (holder !== undefined && hostOf(holder) === owner) return [];
+    const [holder, owner] = [holders.get(ip), mac && owners.get(mac)];
+    const truth = (holder && links.get(`${hostOf(holder)} ${holder.link}`)) ?? heard.get(ip) ?? holder;
+    // Another interface of the holder is no stale entry.
+    if (isAnswer || truth === undefined || (holder !== undefined && hostOf(holder) === owner)) return [];
+    if (checkNeighbourMac(mac, [truth.mac], () => owner !== undefined) !== "wrong") return [];
     return {
       basis: "fault",
       summary: `${named(line.piece.host)} has a stale neighbour entry: it sends ${named(ip)} to ${named(mac)}${naming(" of", [owner])}, but the address is${naming(" at", [truth.mac])}${naming(" on", [holder?.line.piece.host])} now. No gratuitous ARP has told it.`,

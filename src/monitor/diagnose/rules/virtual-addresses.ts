@@ -41,7 +41,10 @@ export const vipOnTwoHosts: Rule = (evidence) => {
     ...grouped(findSharedVirtual(evidence), (all) => all.map(hostOf).join()).map(
       (groups): Suspicion => ({
         basis: "fault",
-        summary: `${namedAll(groups[0].map(hostOf))} each hold ${namedAll(groups.map(([{ cidr }]) => cidr.address))}${naming(" on", groups[0].map(by("link")))}, so clients reach whichever answered ARP last.`,
+        summary: `${namedAll(groups[0].map(hostOf))} each hold ${namedAll(groups.map(([{ address }]) => address.ip))}${naming(
+          " on",
+          groups[0].map(({ fact }) => fact.link),
+        )}, so clients reach whichever answered ARP last.`,
         lines: linesOf(groups.flat()),
       }),
     ),
@@ -90,7 +93,7 @@ export const duplicateAddress: Rule = (evidence) => [
     .map(
       (all): Suspicion => ({
         basis: "sign",
-        summary: `${namedAll(all.map(hostOf))} each have the address ${named(all[0].cidr.address)}.`,
+        summary: `${namedAll(all.map(hostOf))} each have the address ${named(all[0].address.ip)}.`,
         lines: linesOf(all),
       }),
     ),

@@ -41,7 +41,10 @@ export const vrrpBlocked: Rule = (evidence) => {
   const filters = isOpen || !isVrrp || split.length === 0 ? [] : evidence.firewalls;
   // Two masters advertise, and a capture has one of them.
   const signs = [...unsent, ...dropped, ...deaf, ...filters, ...linesOf(shared.length > 0 ? alone : [])];
-  const addresses = [...shared.map(({ cidr }) => cidr.address), ...findAnnouncements(evidence).map(by("ip"))];
+  const addresses = [
+    ...shared.map(({ address }) => address.ip),
+    ...findAnnouncements(evidence).map(by("ip")),
+  ];
   const ending =
     alone.length > 0 && filters.length === 0
       ? "A capture has only one sender."
