@@ -1,11 +1,11 @@
 import { findDuplicateAddresses } from "#checks/index.js";
 import { type Group, grouped } from "#model/index.js";
 import type { IPv4 } from "#model/ip/index.js";
-import { type Evidence, logged, said } from "../paste/evidence.js";
+import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import type { Line } from "../paste/pieces.js";
 import type { PastedAddress } from "../paste/snapshot.js";
 import { addressesIn } from "../paste/words.js";
-import { by, distinct, linesOf, oncePerHost, suspect } from "./rule.js";
+import { by, captured, distinct, linesOf, oncePerHost, suspect, withAddress } from "./rule.js";
 
 /** Words for an address that moves between hosts. */
 export const VIRTUAL =
@@ -31,12 +31,11 @@ const GIVES_UP =
 export function findAnnouncements(evidence: Evidence): readonly Announcement[] {
   const lines = logged(evidence, new RegExp(`${ANNOUNCES.source}|${GIVES_UP.source}`, "i"));
   return grouped(lines, ({ piece }) => piece.host).flatMap((own) => {
-    const all = own.slice(own.findLastIndex(({ text }) => GIVES_UP.test(text)) + 1).flatMap((line) =>
-      addressesIn(line.text.slice(line.text.search(ANNOUNCES)))
-        .slice(0, 1)
-        .map((ip) => ({ line, ip, link: /(?:ARPs? on|via) ([\w.-]+)/.exec(line.text)?.[1] })),
-    );
-    return distinct(all, by("ip"));
+    const current = own.slice(own.findLastIndex(({ text }) => GIVES_UP.test(text)) + 1);
+    return distinct(withAddress(current, ANNOUNCES), by("ip")).map((each) => ({
+      ...each,
+      link: /(?:ARPs? on|via) ([\w.-]+)/.exec(each.line.text)?.[1],
+    }));
   });
 }
 
@@ -67,4 +66,11 @@ export function findMasters(evidence: Evidence): readonly Line[] {
     ({ piece }) => piece.host,
   );
   return states.flatMap((own) => own.slice(-1)).filter(({ text }) => text.includes("MASTER"));
+}
+
+/** The addresses that a person calls a VIP. */
+export function findToldVips(evidence: Evidence): readonly IPv4[] {
+  return captured(described(evidence, /\bVIP\b/), /\bVIP\b(?: is| address)?\W{1,3}([\d.]+)/).flatMap(
+    addressesIn,
+  );
 }

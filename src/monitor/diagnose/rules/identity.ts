@@ -20,6 +20,7 @@ import {
   oncePerHost,
   type Rule,
   type Suspicion,
+  withAddress,
 } from "./rule.js";
 
 const SAME = /(?<!not (?:the )?)\b(?:identical|same|equal)\b/i;
@@ -62,11 +63,7 @@ function findOneLease(evidence: Evidence): readonly Suspicion[] {
     const [[ip], [mac]] = [addressesIn(line.text), macsIn(line.text)];
     return ip === undefined || mac === undefined ? [] : [{ line, ip, mac }];
   });
-  const listed = logged(evidence, /\| RUNNING +\| [\d.]+/).flatMap((line) =>
-    addressesIn(line.text)
-      .slice(0, 1)
-      .map((ip) => ({ line, ip })),
-  );
+  const listed = withAddress(logged(evidence, /\| RUNNING +\| [\d.]+/));
   const shared = findShared(evidence)
     .filter((all) => !all.some(isVirtual))
     .map((all) => all.map(({ line, address }) => ({ line, ip: address.ip })))

@@ -2,6 +2,7 @@ import { grouped } from "#model/index.js";
 import { contains, covers, isLinkLocalIPv4 } from "#model/ip/index.js";
 import { described, type Evidence, logged } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
+import type { Line } from "../paste/pieces.js";
 import { targetOf } from "../paste/replies.js";
 import type { RouteFact } from "../paste/routes.js";
 import { addressesIn, behind } from "../paste/words.js";
@@ -18,6 +19,7 @@ import {
   type Rule,
   type Suspicion,
   suspect,
+  withAddress,
 } from "./rule.js";
 
 /** A lease brings routes too (option 121), and a longer prefix wins at any metric. */
@@ -65,28 +67,8 @@ export const routingLoop: Rule = (evidence) => {
     evidence,
     /\bfrom .*Time to live exceeded|TTL expired in transit|^From .*Time exceeded: Hop limit/i,
   ).filter(({ piece }) => !/ -t ?\d/.test(piece.command));
-  const hops = grouped(logged(evidence, /^\d+[:.]? .*\d ?ms|^\d+\.(?:\|--)? .*%/), by("piece")).flatMap(
-    (lines) => {
-      const path = lines.flatMap((line) =>
-        addressesIn(line.text)
-          .slice(0, 1)
-          .map((ip) => ({ line, ip, ttl: Number.parseInt(line.text, 10) })),
-      );
-      const turns = distinct(path, by("ttl"));
-      const again = turns.findIndex(
-        ({ ip }, at) => turns.findIndex((each) => each.ip === ip) < at - 1 && turns[at - 1]?.ip !== ip,
-      );
-      return again < 0
-        ? []
-        : [
-            linesOf(
-              turns.slice(
-                turns.findIndex(({ ip }) => ip === turns[again]?.ip),
-                again + 1,
-              ),
-            ),
-          ];
-    },
+  const hops = grouped(logged(evidence, /^\d+[:.]? .*\d ?ms|^\d+\.(?:\|--)? .*%/), by("piece")).map(
+    findCycle,
   );
   return [
     ...findFallingTtl(evidence),
@@ -104,6 +86,14 @@ export const routingLoop: Rule = (evidence) => {
     ),
   ];
 };
+
+/** The lines of a `traceroute` from a hop to where it comes again; none if no hop does. */
+function findCycle(lines: readonly Line[]): readonly Line[] {
+  const hops = distinct(withAddress(lines), ({ line }) => Number.parseInt(line.text, 10));
+  const firsts = hops.map(({ ip }) => hops.findIndex((each) => each.ip === ip));
+  const again = firsts.findIndex((first, at) => first < at - 1 && firsts[at - 1] !== first);
+  return again < 0 ? [] : linesOf(hops.slice(firsts[again], again + 1));
+}
 
 /** One packet passes a capture again and again, each time with a smaller TTL. */
 function findFallingTtl(evidence: Evidence): readonly Suspicion[] {

@@ -2,6 +2,7 @@ import { type Group, groupBy, grouped } from "#model/index.js";
 import { contains, type IPv4, type Prefix } from "#model/ip/index.js";
 import type { Evidence } from "../paste/evidence.js";
 import type { Line } from "../paste/pieces.js";
+import { addressesIn } from "../paste/words.js";
 
 /** Finds one class of fault in a paste. */
 export type Rule = (evidence: Evidence) => readonly Suspicion[];
@@ -123,4 +124,12 @@ export function captured(lines: readonly Line[], pattern: RegExp): readonly stri
 /** What a reader finds in all lines. */
 export function gathered<T>(lines: readonly Line[], read: (text: string) => readonly T[]): readonly T[] {
   return lines.flatMap(({ text }) => read(text));
+}
+
+/** Each line with its first address, or with the first one from where a pattern matches. Lines without one are left out. */
+export function withAddress(lines: readonly Line[], from = /^/): readonly (Fact & { readonly ip: IPv4 })[] {
+  return lines.flatMap((line) => {
+    const [ip] = addressesIn(line.text.slice(line.text.search(from)));
+    return ip === undefined ? [] : { line, ip };
+  });
 }

@@ -1,10 +1,11 @@
 import { groupBy } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
-import { described, type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
+import { type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
 import { kindOfLink, type LinkFact } from "../paste/links.js";
 import type { NeighbourFact } from "../paste/neighbours.js";
 import type { Line } from "../paste/pieces.js";
-import { addressesIn, behind, macsIn } from "../paste/words.js";
+import { behind, macsIn } from "../paste/words.js";
+import { findToldVips } from "./holders.js";
 import { named, namedAll, naming } from "./naming.js";
 import { GUEST_NAT } from "./nodes.js";
 import {
@@ -19,6 +20,7 @@ import {
   type Rule,
   type Suspicion,
   suspect,
+  withAddress,
 } from "./rule.js";
 
 /** flannel writes permanent entries from each node's annotation, and never compares them with the link. */
@@ -119,23 +121,17 @@ function latest<T extends LinkFact | NeighbourFact>(
   return [...new Map(suspect(facts).map((each) => [`${hostOf(each)} ${keyOf(each)}`, each])).values()];
 }
 
+const TUNNEL_SOURCE =
+  /vxlan id \d+ local |Using interface with name|Using \S+ as external interface|public-ip"?[:=]|will be used by flannel/;
+const NODE_IP = /node-ip|InternalIP|internal-ip| -i \d/;
+
 /** flannel takes the first address of the default route's link, unless it is told another link. */
 export const wrongTunnelSource: Rule = (evidence) => {
-  const ends = logged(
-    evidence,
-    /vxlan id \d+ local |Using interface with name|Using \S+ as external interface|public-ip"?[:=]|will be used by flannel/,
-  ).flatMap((line) =>
-    addressesIn(line.text)
-      .slice(0, 1)
-      .map((ip) => ({ line, ip, link: /(?:dev|with name|The interface) (\S+)/.exec(line.text)?.[1] })),
-  );
-  const wanted = byHost(
-    logged(evidence, /node-ip|InternalIP|internal-ip| -i \d/).flatMap((line) =>
-      addressesIn(/(?:node-ip|InternalIP|internal-ip| -i ).*/.exec(line.text)?.[0] ?? "")
-        .slice(0, 1)
-        .map((ip) => ({ line, ip })),
-    ),
-  );
+  const ends = withAddress(logged(evidence, TUNNEL_SOURCE)).map((end) => ({
+    ...end,
+    link: /(?:dev|with name|The interface) (\S+)/.exec(end.line.text)?.[1],
+  }));
+  const wanted = byHost(withAddress(logged(evidence, NODE_IP), NODE_IP));
   const shared = conflicts(ends, by("ip"), ({ line }) =>
     line.text.includes("public-ip") ? line : line.piece.host,
   );
@@ -168,20 +164,12 @@ function findUnfitEnds(
   evidence: Evidence,
   ends: readonly { line: Line; ip: IPv4; link: string | undefined }[],
 ): readonly Suspicion[] {
-  const sent = said(
-    evidence,
-    /vxlan|flannel|\bOTV\b|\.(?:8472|4789):/i,
-    /^[\da-f:]{17} .*dst | > \S+\.(?:8472|4789):/,
-  ).flatMap((line) =>
-    addressesIn(line.text)
-      .slice(0, 1)
-      .map((ip) => ({ line, ip, link: undefined })),
-  );
+  const sent = withAddress(
+    said(evidence, /vxlan|flannel|\bOTV\b|\.(?:8472|4789):/i, /^[\da-f:]{17} .*dst | > \S+\.(?:8472|4789):/),
+  ).map((end) => ({ ...end, link: undefined }));
   const addresses = byHost(evidence.addresses);
   const holders = groupBy(evidence.addresses, ({ cidr }) => cidr.address);
-  const virtual = new Set(
-    captured(described(evidence, /\bVIP\b/), /\bVIP\b(?: is| address)?\W{1,3}([\d.]+\d)/),
-  );
+  const virtual = new Set(findToldVips(evidence));
   return distinct([...ends, ...sent], by("ip")).flatMap(({ line, ip, link }) => {
     const [holder] = holders.get(ip) ?? [];
     const others = (addresses.get(hostOf(holder ?? { line })) ?? [])
@@ -192,10 +180,7 @@ function findUnfitEnds(
       /secondary|\/32/.test(holder.line.text) &&
       others.some((each) => each.link === holder.link);
     const isUnfit =
-      ip === GUEST_NAT ||
-      isVirtual ||
-      virtual.has(formatIPv4(ip)) ||
-      kindOfLink(link ?? holder?.link ?? "") === "docker";
+      ip === GUEST_NAT || isVirtual || virtual.has(ip) || kindOfLink(link ?? holder?.link ?? "") === "docker";
     return given(isUnfit ? [line] : [], () => ({
       basis: "fault",
       summary: `VXLAN's end is ${named(ip)}${naming(" on", [link ?? holder?.link])}, which is not the node's address between the nodes${naming(

@@ -10,6 +10,7 @@ import {
   findMasters,
   findShared,
   findSharedVirtual,
+  findToldVips,
   isVirtual,
   SPLIT,
   VIRTUAL,
@@ -152,12 +153,7 @@ function findLeaders(evidence: Evidence): readonly Announcement[] {
   const configured = logged(evidence, /^virtual_ipaddress/).flatMap((line) =>
     line.piece.lines.filter(({ number }) => number === line.number + 1),
   );
-  const [ip, other] = distinct([
-    ...captured(described(evidence, /\bVIP\b/), /\bVIP\b(?: is| address)?\W{1,3}([\d.]+)/).flatMap(
-      addressesIn,
-    ),
-    ...gathered(configured, addressesIn),
-  ]);
+  const [ip, other] = distinct([...findToldVips(evidence), ...gathered(configured, addressesIn)]);
   const leaders = [...findMasters(evidence), ...logged(evidence, /is assuming leadership/).slice(-1)];
   return ip === undefined || other !== undefined
     ? []
