@@ -1,21 +1,12 @@
-import { DEFAULT_MTU } from "#model/index.js";
+import { findOddMtus } from "#checks/index.js";
+import { DEFAULT_MTU, grouped } from "#model/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
 import { targetOf } from "../paste/replies.js";
 import { behind } from "../paste/words.js";
 import { named, naming } from "./naming.js";
-import {
-  by,
-  byHost,
-  conflicts,
-  distinct,
-  given,
-  hostOf,
-  linesOf,
-  type Rule,
-  type Suspicion,
-} from "./rule.js";
+import { by, byHost, distinct, given, hostOf, linesOf, type Rule, type Suspicion } from "./rule.js";
 
 /** Small packets pass and full ones do not. */
 export const mtuMismatch: Rule = (evidence) => {
@@ -42,7 +33,7 @@ export const mtuMismatch: Rule = (evidence) => {
     summary: `The MTUs do not fit each other: ${all.slice(0, 4).map(describeSize).join(", ")}. Small packets pass and full ones are lost, so connections open and then hang.`,
     lines: [...linesOf(all), ...stalls.slice(0, 2)],
   });
-  const narrow = isStalled ? findNarrowEnds(evidence, wires, stalls) : [];
+  const narrow = isStalled ? findNarrowEnds(evidence, stalls) : [];
   const found = [
     ...findTight(evidence, sizes).map((pair) => describe(pair, "fault")),
     ...findStacked(evidence, sizes, isStalled).map((pair) => describe(pair, isStalled ? "fault" : "sign")),
@@ -84,32 +75,29 @@ interface Size {
 }
 
 /** Wires below Ethernet's MTU in a network in which another host has more. Of jumbo frames nobody can tell which end is meant. */
-function findNarrowEnds(
-  evidence: Evidence,
-  wires: readonly Size[],
-  stalls: readonly Line[],
-): readonly Suspicion[] {
-  const sizes = new Map(wires.map((each) => [`${hostOf(each)} ${each.link}`, each]));
+function findNarrowEnds(evidence: Evidence, stalls: readonly Line[]): readonly Suspicion[] {
   const way = (line: Line): string => `${line.piece.host} ${targetOf(line)}`;
   const answered = new Set(logged(evidence, / 0% packet loss/).map(way));
   const isPinged = stalls.some((line) => line.piece.command.startsWith("ping ") && answered.has(way(line)));
-  const ends = evidence.networks.flatMap((network) => {
-    const size = sizes.get(`${hostOf(network)} ${network.link}`);
-    return size === undefined ? [] : [{ ...size, network: named(network.prefix) }];
-  });
-  return conflicts(ends, by("network"), by("mtu")).flatMap((all) => {
-    const narrow = all.reduce((one, other) => (other.mtu < one.mtu ? other : one));
-    const wide = all.find((each) => hostOf(each) !== hostOf(narrow));
-    if (wide === undefined || narrow.mtu >= DEFAULT_MTU || narrow.line.piece.isGood) return [];
-    const place = (end: Size): string => `${describeSize(end)} of ${named(hostOf(end))}`;
-    return {
-      basis: "fault",
-      hosts: [hostOf(narrow)],
-      summary: `The MTUs in ${narrow.network} do not fit each other: ${place(narrow)}, ${place(wide)}. Small packets pass and full ones are lost, so connections open and then hang.`,
-      lines: [narrow.line, wide.line, ...stalls.slice(-2)],
-      ...(isPinged ? { command: "ip link", against: "It answers a small `ping`, and not a full one." } : {}),
-    };
-  });
+  const segments = grouped(evidence.snapshot.mtus, ({ fact }) => named(fact.prefix));
+  return segments
+    .flatMap((ends) => findOddMtus(ends, "larger"))
+    .flatMap(({ odd: [odd], usual: [usual] }) => {
+      const [narrow, wide] = odd.link.mtu < usual.link.mtu ? [odd, usual] : [usual, odd];
+      if (hostOf(wide) === hostOf(narrow) || narrow.link.mtu >= DEFAULT_MTU || narrow.line.piece.isGood)
+        return [];
+      const place = ({ host, link, fact }: typeof odd): string =>
+        `${describeSize({ ...fact, ...link })} of ${named(host.id)}`;
+      return {
+        basis: "fault",
+        hosts: [hostOf(narrow)],
+        summary: `The MTUs in ${named(narrow.fact.prefix)} do not fit each other: ${place(narrow)}, ${place(wide)}. Small packets pass and full ones are lost, so connections open and then hang.`,
+        lines: [narrow.line, wide.line, ...stalls.slice(-2)],
+        ...(isPinged
+          ? { command: "ip link", against: "It answers a small `ping`, and not a full one." }
+          : {}),
+      };
+    });
 }
 
 /** Links of pods whose packets do not fit the wire that they leave by. */
