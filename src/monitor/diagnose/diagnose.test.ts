@@ -203,6 +203,12 @@ db$ ip n
     expect(causes.map((cause) => cause.class)).toEqual(["wrong-prefix-length"]);
   });
 
+  it("segments of different sizes count against the host together", () => {
+    expect(diagnose(`${chat}nas$ ip -br a\neth0 UP 10.50.3.1/25`).causes).toMatchObject([
+      { sure: "likely", hosts: ["db"] },
+    ]);
+  });
+
   it("the host is compared with the segment that has its address", () => {
     expect(diagnose(`${chat}gw$ ip -br a\neth0 UP 10.50.1.1/24\neth1 UP 10.50.2.1/24`).causes).toMatchObject([
       {

@@ -189,14 +189,17 @@ function findDisagreements({ snapshot }: Evidence): readonly Suspicion[] {
       grouped(odd, ({ fact }) => named(fact.prefix)).map((few) => ({ few, usual })),
     )
     .slice(0, MAX_PAIRS)
-    .flatMap(({ few, usual }) => describeLengths(few, usual.map(by("fact"))));
+    .flatMap(({ few, usual }) => {
+      const narrower = addresses.filter(({ address }) => address.length > few[0].address.length);
+      return describeLengths(few, distinct([...usual, ...narrower]).map(by("fact")));
+    });
 }
 
 /** A wide network takes in several segments. The one with its address is the one to compare it with. */
-function describeLengths(few: Group<PastedAddress>, usual: readonly NetworkFact[]): readonly Suspicion[] {
+function describeLengths(few: Group<PastedAddress>, compared: readonly NetworkFact[]): readonly Suspicion[] {
   const [{ fact: odd, address }] = few;
   const hosts = new Set(few.map(hostOf));
-  const many = usual.filter((each) => overlaps(each.prefix, odd.prefix));
+  const many = compared.filter((each) => overlaps(each.prefix, odd.prefix));
   const around = many.find((each) => contains(each.prefix, address.ip));
   const segment = (around ?? many[0] ?? odd).prefix;
   const others = many.filter((each) => samePrefix(each.prefix, segment) && !hosts.has(hostOf(each)));
