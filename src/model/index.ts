@@ -14,7 +14,7 @@
  */
 
 export { ownersOf } from "./address-owners.js";
-export { attempt } from "./attempt.js";
+export { attempt, errorCode, errorMessage, tryParseJson } from "./attempt.js";
 export { ATTRIBUTE_RULES, BOND_MODES } from "./attribute-table.js";
 export { type Cell, type CellReading, readCellTarget, sizedCell } from "./cell.js";
 export {

@@ -12,6 +12,7 @@ import {
   type ConfigurationTree,
   cached,
   err,
+  errorCode,
   type Failure,
   InputError,
   ok,
@@ -212,7 +213,7 @@ function describeKind(stats: Stats): string {
 }
 
 function codeOf(error: unknown): string {
-  return error instanceof Error && "code" in error ? String(error.code) : "";
+  return errorCode(error) ?? "";
 }
 
 function isMissing(error: unknown): boolean {

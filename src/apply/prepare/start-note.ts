@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { hostId } from "#model/index.js";
+import { hostId, tryParseJson } from "#model/index.js";
 import type { HealthBaseline } from "./health/baseline.js";
 import { type RunFolder, readRunFile } from "./store/run-folder.js";
 
@@ -55,9 +55,5 @@ export function readHealthNote(folder: RunFolder): HealthBaseline | null {
 }
 
 function parseStored<T>(schema: z.ZodType<T>, text: string | null): T | null {
-  try {
-    return text === null ? null : schema.parse(JSON.parse(text));
-  } catch {
-    return null;
-  }
+  return text === null ? null : (schema.safeParse(tryParseJson(text)).data ?? null);
 }

@@ -1,4 +1,5 @@
 import { CommanderError } from "commander";
+import { errorMessage } from "#model/index.js";
 import { capitalize } from "#model/text/index.js";
 import { COLOURED, PLAIN } from "#output/results/index.js";
 import {
@@ -89,7 +90,7 @@ function explain(error: unknown, stderr: NodeJS.WriteStream): ExitCode {
     return EXIT_OF_FAILURE[error.failure.kind];
   }
   if (error instanceof CommanderError) return explainUsage(error, stderr);
-  const text = error instanceof Error ? error.message : String(error);
+  const text = errorMessage(error);
   stderr.write(
     `Internal error: ${text.split("\n")[0]}\n  Next:  This is a bug in Pointsman. Run the command again with \`POINTSMAN_DEBUG=1\` and report what it prints.\n`,
   );

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import type { DescribedFleet } from "#hosts/discover/index.js";
+import { tryParseJson } from "#model/index.js";
 
 /** What one run found, kept beside its snapshot: a later one tells by it what has changed, and what a person wrote. */
 export interface Findings {
@@ -42,10 +43,6 @@ export function readLastFindings(folder: string): Findings | null {
 }
 
 function parseFindings(text: string): Findings | null {
-  try {
-    const parsed = schema.safeParse(JSON.parse(text));
-    return parsed.success ? { ...parsed.data, fleet: parsed.data.fleet as DescribedFleet } : null;
-  } catch {
-    return null;
-  }
+  const parsed = schema.safeParse(tryParseJson(text));
+  return parsed.success ? { ...parsed.data, fleet: parsed.data.fleet as DescribedFleet } : null;
 }

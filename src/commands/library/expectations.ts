@@ -1,6 +1,7 @@
 import { inspect } from "node:util";
 import { z } from "zod";
 import { nearestNames } from "#model/index.js";
+import { quoted } from "#model/text/index.js";
 
 /**
  * An object with these keys. Programs may pass others too, with two exceptions: a key that resembles a missing one, and one of `options`,
@@ -50,5 +51,5 @@ function describeExpected(issue: z.core.$ZodRawIssue): string {
   if (issue.code === "invalid_type")
     return `${["object", "array"].includes(issue.expected) ? "an" : "of type"} ${issue.expected}`;
   const words = [issue["values"] ?? issue["options"]].flat();
-  return `one of ${words.map((word) => `\`${word}\``).join(", ")}`;
+  return `one of ${quoted(words.map(String))}`;
 }

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { startProcess } from "#hosts/process/index.js";
+import { tryParseJson } from "#model/index.js";
 
 /** A controller in a process of its own, so that it can be killed. */
 export interface Controller {
@@ -39,7 +40,7 @@ export function startController(
   child.stdout?.on("data", (piece: Buffer) => {
     const lines = `${rest}${piece.toString("utf8")}`.split("\n");
     rest = lines.pop() ?? "";
-    for (const line of lines) onEvent(parseLine(line));
+    for (const line of lines) onEvent(tryParseJson(line) ?? null);
   });
   return {
     ended: ended.then(({ code }) => code).finally(() => signal.removeEventListener("abort", kill)),
@@ -52,14 +53,6 @@ export function startController(
 }
 
 const MAX_SAID = 100_000;
-
-function parseLine(line: string): unknown {
-  try {
-    return JSON.parse(line) as unknown;
-  } catch {
-    return null;
-  }
-}
 
 /** Children of a process, by what /proc says of each process's parent (proc(5), field 4 of stat). */
 function killChildren(parent: number): void {

@@ -1,4 +1,5 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, statSync } from "node:fs";
+import { tryParseJson } from "#model/index.js";
 import type { WatchEvent } from "#monitor/watch/index.js";
 
 /** Beyond this the file becomes `.1`, in the place of the one before. */
@@ -29,10 +30,5 @@ function lineOf({ schemaVersion, seq, at, ...rest }: WatchEvent): string {
 }
 
 function isWhole(line: string): boolean {
-  try {
-    JSON.parse(line);
-    return true;
-  } catch {
-    return false;
-  }
+  return tryParseJson(line) !== undefined;
 }

@@ -1,11 +1,11 @@
 import type { LockAnswer } from "#apply/prepare/index.js";
 import type { CollectedHost } from "#hosts/collect/index.js";
-import { type Fleet, fails } from "#model/index.js";
+import { errorCode, type Fleet, fails } from "#model/index.js";
 import { plural, quoted } from "#model/text/index.js";
 import type { Difference } from "#monitor/watch/index.js";
 
 function codeOf(error: unknown): string {
-  return error instanceof Error && "code" in error ? String(error.code) : String(error);
+  return errorCode(error) ?? String(error);
 }
 
 /** What a watch says of itself. */

@@ -1,4 +1,4 @@
-import type { Fleet, HostId } from "#model/index.js";
+import { errorMessage, type Fleet, type HostId } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import {
   type Announcement,
@@ -169,7 +169,7 @@ export class WantedKeeper {
     try {
       work();
     } catch (error) {
-      this.#complain(say.notAdopted(error instanceof Error ? error.message : String(error)));
+      this.#complain(say.notAdopted(errorMessage(error)));
     }
   }
 

@@ -9,6 +9,7 @@ import {
   type Rule,
   type Segment,
   type Snapshot,
+  tryParseJson,
   writeOutSnapshot,
 } from "#model/index.js";
 import { formatIPv4, formatPrefix, type Prefix } from "#model/ip/index.js";
@@ -162,11 +163,7 @@ function rawRule(rule: Rule): unknown {
 
 /** The reader keeps such a rule as the JSON text it came from. */
 function rawUnmodelled(priority: number, text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return { priority, unmodelled: text };
-  }
+  return tryParseJson(text) ?? { priority, unmodelled: text };
 }
 
 function rawAction(action: Rule["action"]): Readonly<Record<string, unknown>> {

@@ -7,6 +7,7 @@ import {
   ok,
   type Probe,
   type Result,
+  tryParseJson,
 } from "#model/index.js";
 import { say } from "./messages.js";
 import { addressOf, measurementSchema, type PairDocument } from "./schema.js";
@@ -27,11 +28,7 @@ export function parseMeasurement(text: string, file: string): Result<Measurement
 
 /** undefined where it is no JSON. */
 export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text.replace(/^\uFEFF/, ""));
-  } catch {
-    return undefined;
-  }
+  return tryParseJson(text.replace(/^\uFEFF/, ""));
 }
 
 function readPair(pair: PairDocument): MeasuredPair {

@@ -1,4 +1,4 @@
-import { err, type Issue, ok, type Result } from "#model/index.js";
+import { err, type Issue, ok, type Result, tryParseJson } from "#model/index.js";
 import { say } from "./messages.js";
 import { type Fields, fieldsOf, isDeeper, textOf, unwrap } from "./nft-json.js";
 
@@ -24,7 +24,8 @@ export function parseListing(
 ): Result<readonly ListedTable[], Issue> {
   if (/^\s*(?:\[\s*\]\s*)?$/.test(text)) return ok([]);
   const source = { file, line: 1, column: 1 };
-  const entries = fieldsOf(parseJson(cutUnwanted(text.replace(/^\s*(?:#.*\s+)*/, ""), isWanted)))["nftables"];
+  const listing = tryParseJson(cutUnwanted(text.replace(/^\s*(?:#.*\s+)*/, ""), isWanted));
+  const entries = fieldsOf(listing)["nftables"];
   if (!Array.isArray(entries)) return err(say.notNft(source, text));
   if (isDeeper(entries, MAX_DEPTH)) return err(say.tooDeep(source, MAX_DEPTH));
   const tables = new Map<string, ListedTable & { readonly entries: Fields[] }>();
@@ -75,12 +76,4 @@ function cutUnwanted(text: string, isWanted: IsWanted): string {
     return isWanted(family, name, whole) || !isAlone ? whole : `${head}${next === undefined ? "" : ","}`;
   });
   return `${text.slice(0, heads[0].index)}${parts.join("")}]}`;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { withoutMark } from "#formats/reading/index.js";
+import { tryParseJson } from "#model/index.js";
 
 /** The name of the file in a host's folder of a snapshot. */
 export const PINS_FILE = "pins.json";
@@ -71,11 +72,7 @@ export type UnreadPlace = z.infer<typeof unread>;
 
 /** Reads `pins.json`; null where it is none. */
 export function parseLook(text: string): Look | null {
-  try {
-    return look.safeParse(JSON.parse(withoutMark(text))).data ?? null;
-  } catch {
-    return null;
-  }
+  return look.safeParse(tryParseJson(withoutMark(text))).data ?? null;
 }
 
 /** Writes `pins.json`, one place a line. */

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { hostId, linkName } from "#model/index.js";
+import { errorCode, hostId, linkName, tryParseJson } from "#model/index.js";
 import type { Lab, LabPort, LabRecord } from "./lab.js";
 import { say } from "./messages.js";
 import { type LabPaths, type LabPlaces, labPaths } from "./places.js";
@@ -11,7 +11,7 @@ export function register(places: LabPlaces, paths: LabPaths): void {
   try {
     writeFileSync(paths.registration, paths.folder, { flag: "wx", mode: 0o600 });
   } catch (cause) {
-    if (cause instanceof Error && "code" in cause && cause.code === "EEXIST") throw say.exists(paths.name);
+    if (errorCode(cause) === "EEXIST") throw say.exists(paths.name);
     throw cause;
   }
 }
@@ -83,7 +83,7 @@ export function readRecord(paths: LabPaths): Lab {
 }
 
 function parseLab(text: string): Lab | null {
-  const read = parseJson(text);
+  const read = tryParseJson(text);
   if (!isRecord(read) || !Array.isArray(read["hosts"])) return null;
   const hosts = read["hosts"].map(parseHost);
   const { operator, sshConfig, name, folder } = read;
@@ -110,14 +110,6 @@ function parsePort(read: unknown): LabPort | null {
   const { link, port, isPlugged } = read;
   if (typeof link !== "string" || typeof port !== "string") return null;
   return { link: linkName(link), port, isPlugged: isPlugged === true };
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }
 
 function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { errorCode } from "#model/index.js";
 import { allOf } from "./all-of.js";
 import { bootFirst } from "./boot.js";
 import { checkSpecification } from "./check-specification.js";
@@ -103,7 +104,7 @@ function makeFolder(paths: LabPaths): void {
   try {
     mkdirSync(paths.folder, { mode: 0o700 });
   } catch (cause) {
-    if (cause instanceof Error && "code" in cause && cause.code === "EEXIST") throw say.exists(paths.name);
+    if (errorCode(cause) === "EEXIST") throw say.exists(paths.name);
     throw cause;
   }
   ownFolder(paths);

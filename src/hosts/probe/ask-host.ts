@@ -1,5 +1,5 @@
 import { TOO_LATE, within } from "#hosts/process/index.js";
-import { err, type HostCommand, type HostId, ok, type Result } from "#model/index.js";
+import { err, errorMessage, type HostCommand, type HostId, ok, type Result } from "#model/index.js";
 import { type SessionOf, whyNoAnswer } from "./session.js";
 
 /** How long a host may take to give a session, unless the caller says otherwise. */
@@ -41,6 +41,6 @@ export async function askHost(
       ? ok({ code: answer.code, stdout: answer.stdout })
       : err(whyNoAnswer(answer));
   } catch (error) {
-    return err(error instanceof Error ? error.message : String(error));
+    return err(errorMessage(error));
   }
 }

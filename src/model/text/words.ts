@@ -8,10 +8,7 @@ export function list(items: readonly string[], most = items.length): string {
 
 /** A `list` of names, each in backticks. */
 export function quoted(names: readonly string[], most = names.length): string {
-  return list(
-    names.map((name) => `\`${name}\``),
-    most,
-  );
+  return list(names.map(inBackticks), most);
 }
 
 /** A `list` that is short enough for the middle of a sentence. */

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { hostId } from "#model/index.js";
+import { hostId, tryParseJson } from "#model/index.js";
 import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
 import { ALARM_KINDS, eventSchema, type WatchEvent } from "./event.js";
 import type { Standing } from "./judge-round.js";
@@ -131,9 +131,5 @@ function render(value: object): string {
 }
 
 function parse<T>(schema: z.ZodType<T>, text: string): T | null {
-  try {
-    return schema.safeParse(JSON.parse(text)).data ?? null;
-  } catch {
-    return null;
-  }
+  return schema.safeParse(tryParseJson(text)).data ?? null;
 }

@@ -19,6 +19,7 @@ import {
   type Result,
   type Snapshot,
   type SshPorts,
+  tryParseJson,
 } from "#model/index.js";
 import { parseIPv4, parsePrefix, UNSPECIFIED } from "#model/ip/index.js";
 import type { MeasuredFlow } from "#plan/planner/index.js";
@@ -162,11 +163,7 @@ function readTarget(to: PlanFile["invariants"][number]["to"]): Invariant["to"] |
 function parseJson(text: string): unknown {
   // A list is no plan, whatever is in it: V8 would take half a minute for 100 MB of brackets.
   if (/^\s*\[/.test(text)) return [];
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return tryParseJson(text);
 }
 
 /** `JSON.parse` accepts numbers such as `1e999`, which have no canonical form. */

@@ -1,4 +1,4 @@
-import { err, ok, type Result } from "#model/index.js";
+import { err, ok, type Result, tryParseJson } from "#model/index.js";
 import { hashOf, NO_ENTRY, renderEntry } from "./chain.js";
 import type { JournalEntry } from "./entry.js";
 import { journalMessages } from "./messages.js";
@@ -48,12 +48,8 @@ function readLine(line: string, before: readonly JournalEntry[]): Result<Journal
 }
 
 function parseLine(line: string): Result<JournalEntry, string> {
-  let value: unknown;
-  try {
-    value = JSON.parse(line);
-  } catch {
-    return err(journalMessages.notJson(line));
-  }
+  const value = tryParseJson(line);
+  if (value === undefined) return err(journalMessages.notJson(line));
   const entry = parseEntry(value);
   return entry.ok ? entry : err(journalMessages.notAnEntry(entry.error));
 }

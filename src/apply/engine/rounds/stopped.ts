@@ -1,3 +1,4 @@
+import { errorMessage } from "#model/index.js";
 import { type HostReply, holderIn } from "../terms/host-reply.js";
 
 /** The run is left, to be resumed: whatever is armed fires by itself. */
@@ -32,7 +33,7 @@ export class JournalLost extends Error {
   readonly canRetry = false;
 
   constructor(cause: unknown) {
-    super(`the journal cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`, {
+    super(`the journal cannot be written: ${errorMessage(cause)}`, {
       cause,
     });
   }

@@ -1,5 +1,5 @@
 import type { PreflightCheck } from "#apply/engine/index.js";
-import { cached, type HostId } from "#model/index.js";
+import { cached, errorMessage, type HostId } from "#model/index.js";
 import type { Check, CheckContext, Finding, PreflightContext } from "./checks/check.js";
 import { CHECKS } from "./checks.js";
 
@@ -38,7 +38,7 @@ async function lookSafely(check: Check, context: CheckContext): Promise<readonly
   try {
     return await check.look(context);
   } catch (error) {
-    const words = error instanceof Error ? error.message : String(error);
+    const words = errorMessage(error);
     return [
       { outcome: "failed", detail: `The check itself broke: ${words}.`, hint: "Report this as a bug." },
     ];

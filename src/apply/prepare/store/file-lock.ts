@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
+import { tryParseJson } from "#model/index.js";
 import { createFile, makeFolder, replaceFile, unlessMissing } from "./durable-files.js";
 import { isRunning, ownIdentity, type ProcessIdentity } from "./process-identity.js";
 
@@ -112,12 +113,8 @@ function readHolder(folder: string, number: number): LockHolder | "gone" | "unre
 }
 
 function parseHolder(text: string): LockHolder | "unreadable" {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isHolder(value) ? value : "unreadable";
-  } catch {
-    return "unreadable";
-  }
+  const value = tryParseJson(text);
+  return isHolder(value) ? value : "unreadable";
 }
 
 const TEXTS = ["machine", "bootId", "pidNamespace", "startTime", "run"];

@@ -1,3 +1,4 @@
+import { errorMessage } from "#model/index.js";
 import { LabError, labError } from "../lab-error.js";
 
 /** Why there is no shared root. */
@@ -14,7 +15,7 @@ export const say = {
     new LabError(
       "failed",
       {
-        message: `The lab's shared root could not be made: step \`${step}\` failed (${wordsOf(failed.cause)}). Nothing half-made is left.`,
+        message: `The lab's shared root could not be made: step \`${step}\` failed (${errorMessage(failed.cause)}). Nothing half-made is left.`,
         hint: `The output of its commands is in \`${failed.log}\`; try again when the cause is gone.`,
       },
       failed.cause,
@@ -24,7 +25,3 @@ export const say = {
     hint: "Wait for it, or end it, then try again.",
   })),
 } as const;
-
-function wordsOf(cause: unknown): string {
-  return cause instanceof Error ? cause.message : String(cause);
-}

@@ -1,3 +1,5 @@
+import { tryParseJson } from "#model/index.js";
+
 /** A line, and where it stands in its file. */
 interface Numbered {
   readonly number: number;
@@ -41,11 +43,7 @@ function splitList(lines: readonly string[], start: number): { entries: Numbered
 }
 
 function parseEntry(text: string): Entry {
-  try {
-    return entryOf(JSON.parse(text));
-  } catch {
-    return {};
-  }
+  return entryOf(tryParseJson(text));
 }
 
 function renderEntry(entry: Entry): readonly string[] {

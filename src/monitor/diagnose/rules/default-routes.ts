@@ -1,4 +1,4 @@
-import { type Group, grouped } from "#model/index.js";
+import { type Group, grouped, hasRole } from "#model/index.js";
 import { contains, type IPv4, isLinkLocalIPv4, isLoopbackIPv4, parseIPv4, prefix } from "#model/ip/index.js";
 import { type AddressFact, type Evidence, logged } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
@@ -138,7 +138,7 @@ type Way = Pick<RouteFact, "line" | "via" | "link" | "source">;
 
 function whyUnusable({ line, link: own }: Way, source: IPv4 | undefined, link: string): string | null {
   const isLocal = source !== undefined && (isLinkLocalIPv4(source) || isLoopbackIPv4(source));
-  if (isLocal || /docker|pods|tunnel/.test(kindOfLink(link)) || /ipvs|nodelocal/.test(link))
+  if (isLocal || /docker|pods|tunnel/.test(kindOfLink(link)) || hasRole(link, "service"))
     return `its packets have the source ${named(source)}${naming(" of", [link])}`;
   if (/docker|pods/.test(kindOfLink(own)))
     return "that link leads to containers, and has no source address of the site";

@@ -87,7 +87,7 @@ function listHosts(story: Story): readonly Block[] {
   const rows =
     names.length <= 2 * MAX_BOXES
       ? names.map((host) => [value(host), roleOf(host), someOf(addressesOf(host, story)), segmentsOf(host)])
-      : [...groupBy(names, (host): string => `${roleOf(host)} ${segmentsOf(host)}`).values()].map((alike) => {
+      : [...groupBy(names, (host) => `${roleOf(host)} ${segmentsOf(host)}`).values()].map((alike) => {
           const [first = ""] = alike;
           const addresses = alike.flatMap((host) => addressesOf(host, story).slice(0, 1));
           return [someOf(alike, 2), roleOf(first), someOf(addresses, 2), segmentsOf(first)];
