@@ -1,9 +1,9 @@
 import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
 import type { HostFacts, OperatingSystem } from "./host-facts.js";
+import type { AddressHolder } from "./host-setting.js";
 import type { HostId, LinkName, SegmentId } from "./identifiers.js";
 import type { Source } from "./issue.js";
 import type { Port } from "./snapshot.js";
-import type { AddressHolder } from "./start-settings.js";
 
 export type HostRole = "node" | "hypervisor" | "router" | "other";
 export type Dialect =

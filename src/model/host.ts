@@ -1,11 +1,11 @@
 import type { IPv4, Mac, Prefix } from "#model/ip/index.js";
 import type { FileFacts } from "./file-facts.js";
 import type { Firewall } from "./firewall.js";
+import type { HostSetting } from "./host-setting.js";
 import type { HostId, LinkName } from "./identifiers.js";
 import type { Issue, Source } from "./issue.js";
 import type { Link } from "./link.js";
 import type { Overlay } from "./overlay.js";
-import type { StartSettings } from "./start-settings.js";
 import type { Sysctls } from "./sysctl.js";
 import type { WireguardLink } from "./wireguard.js";
 
@@ -92,7 +92,7 @@ export interface HostOwners {
   /** The file from which k3s reads its settings, where that is not the usual one. */
   readonly configFile?: string;
   /** Only in a plan that restarts the service for them. */
-  readonly settings?: StartSettings;
+  readonly settings?: HostSetting;
 }
 
 /** The address of a node before a change, and after it. */

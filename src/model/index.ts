@@ -11,6 +11,7 @@
  * - `compare`: the one comparison of two hosts. Every field counts unless the caller ignores it.
  * - `flannel`: the table that stands for the entries of all nodes; finds it in live state, and writes it out.
  * - `owners`: which parts of a host belong to other software.
+ * - `settings`: how each kind of `HostSetting` is changed, rolled back and checked.
  */
 
 export { ownersOf } from "./address-owners.js";
@@ -173,6 +174,14 @@ export {
   STATE_FOLDER,
   type Unreachable,
 } from "./host-session.js";
+export {
+  type AddressHolder,
+  type BackendSettings,
+  type EndpointSettings,
+  HOLDER_PROGRAMS,
+  type HostSetting,
+  type SettingsStep,
+} from "./host-setting.js";
 export { type HostId, hostId, type LinkName, linkName, type SegmentId, segmentId } from "./identifiers.js";
 export {
   type Ipv6Operation,
@@ -275,22 +284,11 @@ export { HOST_WORD, type RuleCommand, type RuleVerb } from "./rule-command.js";
 export { ruleText } from "./rule-text.js";
 export { withCardsOf } from "./same-hardware.js";
 export { parseServerUrl, type ServerUrl } from "./server-url.js";
+export { addedSans, movedHolder } from "./settings/endpoint.js";
+export { needsFiles, needsRestart, settingKind, settingProbe, settingsBetween } from "./settings/kinds.js";
 export type { Port, Segment, Snapshot } from "./snapshot.js";
 export { findSshPorts, type SshPorts } from "./ssh-ports.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
-export {
-  type AddressHolder,
-  addedSans,
-  areSettingsSame,
-  type BackendSettings,
-  type EndpointSettings,
-  HOLDER_PROGRAMS,
-  movedHolder,
-  needsFiles,
-  needsRestart,
-  type SettingsStep,
-  type StartSettings,
-} from "./start-settings.js";
 export { linkSysctl, readSysctl, type Sysctls } from "./sysctl.js";
 export { findLoginTopic, TOPICS, type Topic, topicOfSilence } from "./topic.js";
 export { isUnread } from "./unread.js";

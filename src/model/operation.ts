@@ -9,9 +9,9 @@ import type {
   Rule,
   Scope,
 } from "./host.js";
+import type { SettingsStep } from "./host-setting.js";
 import type { LinkName } from "./identifiers.js";
 import { DEFAULT_MTU, type Link } from "./link.js";
-import type { SettingsStep } from "./start-settings.js";
 
 /**
  * One change of a host's network state that the kernel carries out or refuses as a whole. Each ends in a stage of its

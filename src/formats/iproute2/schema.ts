@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { parseIPv4, parsePrefix } from "#model/ip/index.js";
-import { startSettingsSchema } from "./settings-schema.js";
+import { hostSettingSchema } from "./settings-schema.js";
 
 /** `ip` prints some numbers as strings, which ones depends on its version. */
 const text = z.union([z.string(), z.number()]).transform(String);
@@ -184,7 +184,7 @@ export const ownersSchema = z.object({
     .string()
     .regex(/^\/[^\n]+$/)
     .exactOptional(),
-  settings: startSettingsSchema.exactOptional(),
+  settings: hostSettingSchema.exactOptional(),
 });
 
 /** An array of `element` in which the empty objects of old `ip` versions are left out. */

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { HOLDER_PROGRAMS, type StartSettings } from "#model/index.js";
+import { HOLDER_PROGRAMS, type HostSetting } from "#model/index.js";
 
 /** They stand in commands and files that a person pastes: nothing but what a name, a URL or a link has. */
 const word = z.string().regex(/^[\w*[][\w.:*/@[\]-]*$/);
@@ -14,7 +14,7 @@ const holder = z.strictObject({
 });
 
 /** What a member was started with, as `owners.json` and plan files have it. */
-export const startSettingsSchema: z.ZodType<StartSettings> = z.discriminatedUnion("kind", [
+export const hostSettingSchema: z.ZodType<HostSetting> = z.discriminatedUnion("kind", [
   z.strictObject({
     kind: z.literal("backend"),
     backend: z.enum(["vxlan", "host-gw", "either"]),

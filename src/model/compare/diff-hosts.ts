@@ -2,7 +2,6 @@ import { isMulticastIPv4 } from "#model/ip/index.js";
 import { areOverlaysAlike } from "../flannel/alike.js";
 import { writeOutPart } from "../flannel/write-out.js";
 import type { FdbEntry, Host, Neighbour, OwnedPart } from "../host.js";
-import { areSettingsSame } from "../start-settings.js";
 import { diffList, type Sides } from "./diff-list.js";
 import { differingRoutes, misplacedRoutes } from "./differing-routes.js";
 import {
@@ -146,9 +145,7 @@ function differingClusterFacts(before: Host, after: Host): readonly ClusterFact[
     ["node-ip", isSameNode(before, after)],
     [
       "settings",
-      old?.settings === undefined ||
-        next?.settings === undefined ||
-        areSettingsSame(old.settings, next.settings),
+      old?.settings === undefined || next?.settings === undefined || isSameValue(old.settings, next.settings),
     ],
   ];
   return facts.flatMap(([fact, isSame]) => (isSame ? [] : [fact]));

@@ -4,16 +4,18 @@ import {
   type Host,
   isSameNode,
   type NodeMove,
+  needsRestart,
   networkOf,
   type Operation,
   type OwnedPart,
   ownedPart,
   type Route,
+  settingKind,
+  settingsBetween,
 } from "#model/index.js";
 import { contains } from "#model/ip/index.js";
 import { moveBehind } from "./move-behind.js";
 import { isSamePart } from "./sameness.js";
-import { settingsOperations } from "./settings-operations.js";
 
 type Announced = NonNullable<NonNullable<Host["owners"]>["announced"]>;
 
@@ -29,11 +31,24 @@ export function areOwnersTold(host: Host, after: Host): boolean {
 export function ownerOperations(host: Host, after: Host): readonly Operation[] {
   if (!areOwnersTold(host, after)) return [];
   const restarts = settingsOperations(host, after);
-  if (restarts !== null) return restarts;
+  if (restarts.length > 0) return restarts;
   const [held, expected] = [ownedPart(host), ownedPart(after)];
   const have = { ...held, routes: withLeaseOf(held.routes, expected.routes) };
   const lease = isSamePart(host, held, have) ? [] : [renewLease(host, have)];
   return [...lease, ...podNetworkOperations(host, after, { have, expected })];
+}
+
+/** The steps between two stages of a host whose setting changes, in either direction. */
+function settingsOperations(host: Host, after: Host): readonly Operation[] {
+  const ends = settingsBetween(host, after);
+  if (ends === null) return [];
+  const stages = settingKind(ends.to).difference(ends, ownedPart(host), ownedPart(after));
+  const { service = null, announced = null } = host.owners ?? {};
+  return stages.map(({ settings, part }, index): Operation => {
+    const step = { from: stages[index - 1]?.settings ?? ends.from, to: settings };
+    const isRestart = needsRestart(step);
+    return { kind: "owner-acts", service, isRestart, settings: step, announced, expected: part };
+  });
 }
 
 /** The routes of a lease are the DHCP client's alone, whoever lays the pod network. */

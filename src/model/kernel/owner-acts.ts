@@ -1,10 +1,12 @@
 import { contains, formatPrefix, type IPv4, samePrefix } from "#model/ip/index.js";
+import { isSameValue } from "../compare/same-value.js";
 import type { Host, OwnedPart, Route } from "../host.js";
+import type { SettingsStep } from "../host-setting.js";
 import type { Operation } from "../operation.js";
 import { ownedPart, withOwnedPart } from "../owners/owned-part.js";
 import { ownerOfRoute } from "../owners/owner.js";
 import { err, ok, type Result } from "../result.js";
-import { areSettingsSame, needsRestart, type SettingsStep } from "../start-settings.js";
+import { needsRestart } from "../settings/kinds.js";
 import { refuse } from "./messages.js";
 import type { Refusal } from "./refusal.js";
 
@@ -39,7 +41,7 @@ function refuseSettings(
   isRestart: boolean,
 ): Refusal | null {
   if (step === undefined) return null;
-  if (!areSettingsSame(owners?.settings, step.from)) return refuse.otherSettings();
+  if (!isSameValue(owners?.settings, step.from)) return refuse.otherSettings();
   return needsRestart(step) && !isRestart ? refuse.readAtStart() : null;
 }
 

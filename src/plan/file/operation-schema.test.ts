@@ -7,6 +7,16 @@ import { operationSchema } from "./operation-schema.js";
 const br0 = buildHost("h", { links: { br0: { type: { kind: "bridge", isVlanAware: true } } } }).links[1];
 
 describe("operationSchema", () => {
+  it("refuses a step from one kind of setting to another", () => {
+    const from = { kind: "backend", backend: "vxlan", isAgent: false };
+    const to = { kind: "endpoint", tlsSans: [], earlySans: [], server: null, holder: null };
+    const expected = { links: [], addresses: [], routes: [], rules: [], neighbours: [], fdb: [] };
+    const restart = { kind: "owner-acts", service: "k3s", isRestart: true, announced: null, expected };
+    expect(operationSchema.safeParse({ ...restart, settings: { from, to } }).error?.issues).toMatchObject([
+      { path: ["settings"] },
+    ]);
+  });
+
   it("reads back what it wrote of links with VLANs and of forwarding entries with all their marks", () => {
     const entry = {
       mac: mac([2, 0, 0, 0, 0, 9]),

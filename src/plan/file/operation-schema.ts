@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { startSettingsSchema } from "#formats/iproute2/index.js";
+import { hostSettingSchema } from "#formats/iproute2/index.js";
 import { canSet, linkName, type Operation, ROUTE_TYPES, type Source } from "#model/index.js";
 import { formatIPv4, formatPrefix, parseIPv4, parseMac, parsePrefix } from "#model/ip/index.js";
 
@@ -166,6 +166,10 @@ const fdbEntry = z.strictObject({
 
 const announced = z.strictObject({ link: name, ip });
 
+const settingsStep = z
+  .strictObject({ from: hostSettingSchema, to: hostSettingSchema })
+  .refine(({ from, to }) => from.kind === to.kind, "`from` and `to` are settings of different kinds");
+
 /** What software lays by itself. */
 const ownedPart = z.strictObject({
   links: z.array(link),
@@ -250,7 +254,7 @@ export const operationSchema: z.ZodType<Operation> = z.discriminatedUnion("kind"
     isLease: z.literal(true).exactOptional(),
     etcdPeer: ip.exactOptional(),
     nodeIp: ip.exactOptional(),
-    settings: z.strictObject({ from: startSettingsSchema, to: startSettingsSchema }).exactOptional(),
+    settings: settingsStep.exactOptional(),
     announced: announced.nullable(),
     expected: ownedPart,
   }),

@@ -1,11 +1,11 @@
-import { startSettingsSchema } from "#formats/iproute2/index.js";
+import { hostSettingSchema } from "#formats/iproute2/index.js";
 import {
   type AddressHolder,
-  areSettingsSame,
   type Cluster,
   type EndpointSettings,
   type Host,
   type HostId,
+  isSameValue,
   joinPortOf,
   parseServerUrl,
   type Snapshot,
@@ -64,9 +64,7 @@ function noteCluster(cluster: Cluster, { before, after }: NetworkEnds): readonly
   const holders = findHolders(cluster, after);
   return [...cluster.servers, ...cluster.agents].flatMap(({ host }) => {
     const [old, next] = [settingsOf(before, host, null), settingsOf(after, host, holders.get(host) ?? null)];
-    return old === null || next === null || areSettingsSame(old, next)
-      ? []
-      : { host, before: old, after: next };
+    return old === null || next === null || isSameValue(old, next) ? [] : { host, before: old, after: next };
   });
 }
 
@@ -83,7 +81,7 @@ function canRestart(
   ends: NetworkEnds,
   clusters: readonly Cluster[],
 ): boolean {
-  if (![before, after].every((settings) => startSettingsSchema.safeParse(settings).success)) return false;
+  if (![before, after].every((settings) => hostSettingSchema.safeParse(settings).success)) return false;
   if (nodeAddressOf(ends.before, host) !== nodeAddressOf(ends.after, host)) return false;
   if (before.server === after.server) return true;
   if (after.server === null) return false;

@@ -6,8 +6,8 @@ import {
   type Host,
   isDevice,
   isOfEtcd,
-  needsRestart,
   type Operation,
+  settingKind,
 } from "#model/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findUnknownValue, withoutMadeUp } from "./made-up-values.js";
@@ -55,7 +55,7 @@ export function kindOf(operation: Operation): Exclude<Action["kind"], "service">
   if (operation.kind !== "owner-acts") return isOfEtcd(operation) ? "manual" : "shell";
   const { settings, isRestart, isLease, etcdPeer } = operation;
   if (settings === undefined) return isRestart || isLease || etcdPeer !== undefined ? "manual" : "automatic";
-  return settings.to.kind !== "backend" || needsRestart(settings) ? "manual" : "automatic";
+  return settingKind(settings.to).activation(settings) === "automatic" ? "automatic" : "manual";
 }
 
 /** What is done to the software of a cluster, and not to the kernel. */

@@ -1,16 +1,10 @@
-import {
-  addedSans,
-  distributionOfService,
-  type Host,
-  type Operation,
-  type SettingsStep,
-} from "#model/index.js";
+import { distributionOfService, type Host, type Operation } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { isNodeOperation, type NodeOperation, type Program, programOf } from "./action.js";
 import { describeEtcdStep, describeMove, describeUrls, dropInOf } from "./render-etcd.js";
 import { describeKubeadmStep } from "./render-kubeadm.js";
-import { describeSettingsStep } from "./render-settings.js";
+import { describeSettingsStep, summarizeSettings } from "./render-settings.js";
 
 /** What `apply` does to k3s or RKE2, and what it checks then; null for anything else. */
 export function summarizeNodeStep(host: Host, operation: Operation): string | null {
@@ -59,17 +53,6 @@ function summarizeRestart(ip: IPv4 | undefined, checks: readonly string[], annou
   const flannel = announced === null ? [] : [`flannel announces ${formatIPv4(announced)}`];
   const checked = [...checks, `the node is Ready${at === "" ? "" : " there"}`, ...flannel];
   return `restarts${at} with the configuration of this state; checked: ${checked.join(", ")}`;
-}
-
-function summarizeSettings(step: SettingsStep): string {
-  const { to } = step;
-  if (to.kind === "backend")
-    return `restarts with flannel's back end ${to.backend}; checked: the node is Ready, and announces it`;
-  const names = addedSans(step);
-  if (names.length > 0)
-    return `restarts with ${names.join(", ")} in its certificate; checked: the node is Ready`;
-  const joins = to.server === null ? "" : `, and joins by ${to.server}`;
-  return `restarts with the configuration of this state${joins}; checked: the node is Ready`;
 }
 
 /** Null for a restart at the same node address, of which nothing is special to a distribution. */

@@ -27,6 +27,18 @@ export function describeSettingsStep(step: SettingsStep, service: string): strin
   return `${edits.join(", ")}, ${restart(service)}; check that ${check}, and that the node is Ready`;
 }
 
+/** The restart for a setting as `apply` does it, and what it checks then. */
+export function summarizeSettings(step: SettingsStep): string {
+  const { to } = step;
+  if (to.kind === "backend")
+    return `restarts with flannel's back end ${to.backend}; checked: the node is Ready, and announces it`;
+  const names = addedSans(step);
+  if (names.length > 0)
+    return `restarts with ${names.join(", ")} in its certificate; checked: the node is Ready`;
+  const joins = to.server === null ? "" : `, and joins by ${to.server}`;
+  return `restarts with the configuration of this state${joins}; checked: the node is Ready`;
+}
+
 const FILES = "put the configuration files of this state in place";
 
 function restart(service: string): string {

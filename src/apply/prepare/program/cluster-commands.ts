@@ -1,8 +1,8 @@
-import { type CommandWords, isRestart, type Operation } from "#model/index.js";
+import { type CommandWords, isRestart, type Operation, settingKind } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
 import { type Action, findStartMtus, inRunOrder, lastRestartOf } from "#plan/steps/index.js";
-import { beginsToWait, moveOf, nodeAddressesAt } from "./node-moves.js";
+import { moveOf, nodeAddressesAt } from "./node-moves.js";
 
 /** One step of a node, in one direction. */
 export interface NodeStep {
@@ -44,11 +44,11 @@ export function nodeCommands(actions: readonly Action[], step: NodeStep): readon
     if (!isRestart(operation)) return kernelCommands(action);
     return strategy === "live" || operation === lastRestart ? restartCommands(step, mtuWords) : [];
   });
+  const settings = operations.flatMap((each) => (each.kind === "owner-acts" ? (each.settings ?? []) : []));
   const addedUrls = operations.filter((each) => each.kind === "etcd-urls" && each.names === "both").length;
   return [
     ...commands.slice(0, addedUrls),
-    // It changes nothing, but from here on a start may bring the new back end: so the way back restarts the unit.
-    ...(operations.some(beginsToWait) ? [["node-settings", unit] as const] : []),
+    ...settings.flatMap((each) => settingKind(each.to).commands(each, unit)),
     ...(heirs.length > 0 && lastRestart !== undefined ? [["etcd-hand-over", unit, ...heirs] as const] : []),
     ...commands.slice(addedUrls),
   ];

@@ -1,10 +1,16 @@
 import type { ClusterTurn, NodeRestart } from "#apply/engine/index.js";
-import { type Cluster, type HostId, isRestart, type Operation } from "#model/index.js";
+import {
+  type Cluster,
+  type HostId,
+  isRestart,
+  needsRestart,
+  type Operation,
+  settingProbe,
+} from "#model/index.js";
 import { clustersOf, type RunStep } from "#plan/file/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 import { isOfNode } from "#plan/steps/index.js";
-import { holderOf } from "./new-vip.js";
-import { beginsToWait, endsWaiting, nodeAddressesAt, peersAt } from "./node-moves.js";
+import { nodeAddressesAt, peersAt } from "./node-moves.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** Whether a plan restarts a node, or tells etcd something. */
@@ -55,9 +61,9 @@ function turnOf(ready: ReadyPlan, cluster: Cluster, index: number): ClusterTurn 
   const members = findEtcdMembers(cluster, states[0]);
   const steps = (ready.steps[index] ?? []).filter(({ host }) => nodes.has(host));
   const restarts = findRestarts(steps, isRestart);
-  const back = findRestarts(steps, (each) => beginsToWait(each) || (isRestart(each) && !endsWaiting(each)));
+  const back = findRestarts(steps, restartsInRollback);
   const [vip] = cluster.servers.flatMap(
-    ({ host }) => holderOf(states[index + 1]?.hosts.get(host))?.address ?? [],
+    ({ host }) => settingProbe(states[index + 1]?.hosts.get(host)).vip?.address ?? [],
   );
   const peers = members
     .filter((host) => changes.get(host)?.operations.some(({ kind }) => kind === "etcd-urls") === true)
@@ -68,6 +74,12 @@ function turnOf(ready: ReadyPlan, cluster: Cluster, index: number): ClusterTurn 
     ...(vip === undefined ? {} : { virtualAddress: vip }),
     ...(peers.length === 0 ? {} : { peers }),
   };
+}
+
+/** A setting may need its restart in one direction only. */
+function restartsInRollback(operation: Operation): boolean {
+  const step = operation.kind === "owner-acts" ? operation.settings : undefined;
+  return step === undefined ? isRestart(operation) : needsRestart({ from: step.to, to: step.from });
 }
 
 function findRestarts(

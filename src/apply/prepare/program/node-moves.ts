@@ -1,5 +1,5 @@
 import type { NodeAddresses } from "#apply/engine/index.js";
-import { type Host, nodeAddressOf, type Operation } from "#model/index.js";
+import { type Host, nodeAddressOf, settingProbe } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { lastRestartOf } from "#plan/steps/index.js";
@@ -9,9 +9,9 @@ export function nodeAddressesAt(change: HostChange, stage: number): NodeAddresse
   const end = stage >= lastRestartOf(change) ? change.stages.at(-1) : change.stages[0];
   const address = end === undefined ? null : nodeAddressOf(end);
   const announced = change.stages[stage]?.owners?.announced?.ip;
-  const settings = change.stages[stage]?.owners?.settings;
+  const { backend } = settingProbe(change.stages[stage]);
   return {
-    ...(settings?.kind === "backend" && settings.backend !== "either" ? { backend: settings.backend } : {}),
+    ...(backend === undefined ? {} : { backend }),
     address: address === null ? "" : formatIPv4(address),
     announced: announced === undefined ? null : formatIPv4(announced),
   };
@@ -28,16 +28,4 @@ export function moveOf(change: HostChange): { readonly from: string; readonly to
 export function peersAt({ etcdPeer, etcdMove }: Host): readonly string[] {
   const listed = etcdMove?.isListed === true ? [etcdMove.oldIp, etcdMove.newIp] : [etcdPeer];
   return listed.flatMap((ip) => (ip === undefined ? [] : formatIPv4(ip)));
-}
-
-/** Whether an agent begins to wait for its servers' new back end by an operation: its way back is a restart. */
-export function beginsToWait(operation: Operation): boolean {
-  const to = operation.kind === "owner-acts" ? operation.settings?.to : undefined;
-  return to?.kind === "backend" && to.backend === "either";
-}
-
-/** Whether it restarts with that back end by one: its way back does nothing. */
-export function endsWaiting(operation: Operation): boolean {
-  const from = operation.kind === "owner-acts" ? operation.settings?.from : undefined;
-  return from?.kind === "backend" && from.backend === "either";
 }

@@ -7,6 +7,7 @@ import {
   k3sUnitOf,
   parseServerUrl,
   roleOf,
+  settingKind,
 } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
@@ -72,11 +73,9 @@ function hasOtherPort({ flag, from, to }: SettingChange): boolean {
 
 /** The plan has the restarts for it. Where the name in a URL leads nobody has looked. */
 function isCarriedOut(flag: string, value: string | undefined, host: Host | undefined): boolean {
-  const kind = host?.owners?.settings?.kind;
-  if (kind === "backend") return flag === "flannel-backend";
-  return (
-    kind === "endpoint" && (flag === "tls-san" || (flag === "server" && addressIn(value ?? "") !== null))
-  );
+  const setting = host?.owners?.settings;
+  if (setting === undefined || !settingKind(setting).flags.includes(flag)) return false;
+  return flag !== "server" || addressIn(value ?? "") !== null;
 }
 
 /** Whether a flag says no more than where the host itself, or a server of its cluster, is in the target. */

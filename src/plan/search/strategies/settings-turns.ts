@@ -1,12 +1,11 @@
 import {
-  addedSans,
   areOverlaysAlike,
   type Cluster,
   type Host,
   type HostId,
-  movedHolder,
   roleOf,
-  type SettingsStep,
+  settingKind,
+  settingsBetween,
 } from "#model/index.js";
 import type { HostStage, Precedence } from "../phases/constraints.js";
 import type { HostChange, Strategy } from "../phases/plan.js";
@@ -97,25 +96,8 @@ function findPasses(cluster: Cluster, changes: readonly HostChange[]): readonly 
 
 /** By the stages, not by what an operation says of itself: one that does the work of two passes is of both, and so in no right order. */
 function passesOf(old: Host, next: Host, role: "server" | "agent"): readonly Pass["name"][] {
-  const [from, to] = [old.owners?.settings, next.owners?.settings];
-  if (from === undefined || to === undefined) return [];
-  if (from.kind !== "backend" || to.kind !== "backend") return endpointPasses({ from, to }, role);
-  const isMoved = from.backend !== to.backend;
-  return [
-    ...(isMoved && role === "agent" && from.backend !== "either" ? (["waiting"] as const) : []),
-    ...(isMoved && to.backend !== "either" ? [role] : []),
-    ...(areOverlaysAlike(old.overlay, next.overlay) ? [] : (["heard"] as const)),
-  ];
-}
-
-function endpointPasses(step: SettingsStep, role: "server" | "agent"): readonly Pass["name"][] {
-  const { from, to } = step;
-  if (from.kind !== "endpoint" || to.kind !== "endpoint") return [];
-  const isNamed = role === "server" && addedSans(step).length > 0;
-  const isOther = from.server !== to.server || (!isNamed && String(from.tlsSans) !== String(to.tlsSans));
-  return [
-    ...(movedHolder(step) === null ? [] : (["address"] as const)),
-    ...(isNamed ? (["names"] as const) : []),
-    ...(isOther ? [role] : []),
-  ];
+  const step = settingsBetween(old, next);
+  if (step === null) return [];
+  const passes = settingKind(step.to).passes(step, role);
+  return areOverlaysAlike(old.overlay, next.overlay) ? passes : [...passes, "heard"];
 }
