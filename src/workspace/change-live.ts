@@ -77,7 +77,8 @@ export function changeLive(
   const { measurement: _, ...rest } = collected.value;
   const changed = joinLive(rest, after, state);
   const issues = [...changed.issues, ...lost];
-  return ok({ before: { ...joined, snapshot, assumptions }, after: { ...changed, issues } });
+  const start = { ...joined, snapshot, assumptions, liveStart: directory };
+  return ok({ before: start, after: { ...changed, issues } });
 }
 
 function findLostIpv6(directory: string, live: Network, changed: Snapshot["hosts"]): readonly Conflict[] {

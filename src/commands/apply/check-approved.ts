@@ -2,11 +2,10 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ApplyRequest } from "#apply/prepare/index.js";
 import { err, type Failure, type Fleet, ok, type Result } from "#model/index.js";
-import type { PlanFile, ReadPlan } from "#plan/file/index.js";
+import { findSnapshotName, type PlanFile, type ReadPlan } from "#plan/file/index.js";
 import { loadFleet, loadPlan, locateEnds, placeBeside, placeOfTree, realPlace } from "#workspace/index.js";
 import { type Comparison, compareCheckout, type FleetFit } from "../prove/compare-checkout.js";
 import { explainMisfit } from "../prove/explain-misfit.js";
-import { findSnapshotName } from "../prove/open-ends.js";
 import { say } from "./messages.js";
 
 /**

@@ -17,7 +17,7 @@ export type GivenInputs =
   | { readonly kind: "snapshots"; readonly fleet: string | null; readonly from: string; readonly to: string };
 
 /** What a plan file says of its inputs. */
-export type InputNames = Pick<PlanFile, "from" | "to" | "commits" | "readWith" | "fleetFile">;
+export type InputNames = Pick<PlanFile, "from" | "to" | "snapshot" | "commits" | "readWith" | "fleetFile">;
 
 /** Writes the inputs of a plan so that neither their spelling, the working folder nor the place of the checkout is part of its digest. */
 export interface Naming {
@@ -42,7 +42,7 @@ export function inputsOf(from: NetworkSource, to: NetworkSource): GivenInputs | 
 /** Names start from the folder of the fleet file; without one, from the folder that holds both snapshots. `snapshot`: that of a live start. */
 export function buildNaming(given: GivenInputs, snapshot: string | undefined): Naming {
   const home = given.fleet === null ? commonFolder(given) : dirname(given.fleet);
-  const names = nameInputs(given, home);
+  const names = { ...nameInputs(given, home), ...(snapshot && { snapshot: namePlace(home, snapshot) }) };
   const files = given.kind === "files" ? [given.fleet, given.toFleet, given.to] : [given.fleet];
   const renamed = [
     ...files.flatMap((path) => (path ? [[`\`${path}:`, `\`${namePlace(home, path)}:`] as const] : [])),

@@ -93,7 +93,7 @@ function planOtherHosts(request: PlanRequest, change: OtherHosts): PlanResult {
     wayOut: null,
     badState: null,
   };
-  const written = { files: staying.file?.files ?? [], naming: namingOf(request, before), start: before };
+  const written = { files: staying.file?.files ?? [], naming: namingOf(request, after), start: before };
   return { ...result, file: fileOf(request, { ...result, before: after }, written) };
 }
 

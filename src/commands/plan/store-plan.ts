@@ -79,10 +79,11 @@ export function describeEnds(
 }
 
 /** How the plan file of a request names its inputs. */
-export function namingOf({ from, to, inputs }: PlanRequest, { directory }: Network): Naming {
+export function namingOf({ from, to, inputs }: PlanRequest, { liveStart }: Network): Naming {
   const given = inputs ?? inputsOf(from, to);
-  if (given !== null) return buildNaming(given, directory);
-  return { names: { from: nameOf(from), to: nameOf(to) }, place: (same) => same, reword: (same) => same };
+  if (given !== null) return buildNaming(given, liveStart);
+  const names = { from: nameOf(from), to: nameOf(to), ...(liveStart && { snapshot: liveStart }) };
+  return { names, place: (same) => same, reword: (same) => same };
 }
 
 function nameOf(source: NetworkSource): string {

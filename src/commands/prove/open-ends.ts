@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { err, type Failure, ok, type Result, type Snapshot } from "#model/index.js";
-import type { PlanFile } from "#plan/file/index.js";
-import { assume } from "#simulate/boot/index.js";
+import { findSnapshotName, type PlanFile } from "#plan/file/index.js";
 import {
   type ChangeEnds,
   changeLive,
@@ -24,12 +23,6 @@ export function openEnds(plan: PlanFile, planned: PlannedTree): Result<ChangeEnd
   if (!collected.ok) return inWords(collected);
   const files = openFiles(plan, planned, collected.value.snapshot);
   return inWords(files.ok ? changeLive(directory, files.value, collected) : files);
-}
-
-/** The snapshot directory that a plan starts from, as its assumptions name it; null for a plan from files. */
-export function findSnapshotName({ assumptions }: PlanFile): string | null {
-  const names = assumptions.map((text) => /`(.+?)`/.exec(text)?.[1] ?? "");
-  return names.find((name, place) => assumptions[place] === assume.liveState(name)) ?? null;
 }
 
 function inWords(ends: Result<ChangeEnds, Failure>): Result<ChangeEnds, string> {

@@ -73,7 +73,9 @@ type Sealed = ReadonlyMap<string, string>;
 type Fact = readonly [name: string, ...values: unknown[]];
 
 function sealFacts(plan: PlanFile, part: PlanPart): Sealed {
-  return new Map(factsOf(plan, part).map((fact) => [sha256OfJson(fact), fact[0]]));
+  // An invariant is named by its reason, and those that a plan adds by itself have the words of its release.
+  const from = part === "invariants" ? 1 : 0;
+  return new Map(factsOf(plan, part).map((fact) => [sha256OfJson(fact.slice(from)), fact[0]]));
 }
 
 function factsOf(plan: PlanFile, part: PlanPart): readonly Fact[] {
@@ -86,7 +88,7 @@ function factsOf(plan: PlanFile, part: PlanPart): readonly Fact[] {
       ];
     case "invariants":
       // Where two speak of one flow, their order decides.
-      return plan.invariants.map((invariant, place) => [invariant.why, place, invariant]);
+      return plan.invariants.map(({ why, ...invariant }, place) => [why, place, invariant]);
     case "start":
       // The configuration of k3s may state the Service network, so it is known only with the files of the start.
       return [

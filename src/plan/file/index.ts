@@ -22,6 +22,7 @@ export {
   type ReadPlan,
   sshPortsOf,
 } from "./read.js";
+export { findSnapshotName } from "./released-assumptions.js";
 export { replayPlan } from "./replay.js";
 export { type Reproof, reprovePlan } from "./reprove.js";
 export { reproveWayBack } from "./reprove-way-back.js";

@@ -9,6 +9,7 @@ import {
   type Failure,
   type Fleet,
   findSshPorts,
+  groupBy,
   type Host,
   type HostId,
   hostId,
@@ -249,9 +250,15 @@ function toIssue(issue: Pick<Issue, "code" | "message">): Issue {
 
 /** What the reader of the files found by itself stays. Older plans note routes of several next hops, which are followed now. */
 function markUncertain(host: Host, noted: Unmodelled[string]): Host {
-  const isKnown = new Set(host.unmodelled.map(({ code, message }) => `${code} ${message}`));
+  const found = groupBy(host.unmodelled, ({ code }) => code);
+  // Notes are counted by code: another release has other words for them.
+  const isKnown = new Set(
+    [...groupBy(noted, ({ code }) => code)].flatMap(([code, notes]) =>
+      notes.slice(0, found.get(code)?.length ?? 0),
+    ),
+  );
   const issues = noted
-    .filter(({ code, message }) => code !== "iproute2/multipath" && !isKnown.has(`${code} ${message}`))
+    .filter((note) => note.code !== "iproute2/multipath" && !isKnown.has(note))
     .flatMap(({ code, message, lease }): readonly Issue[] => {
       if (lease === undefined) return [toIssue({ code, message })];
       const { kind } = lease;

@@ -183,6 +183,8 @@ export const planFileSchema = z.strictObject({
   /** A path from the folder of the fleet file, or `git:` and the start of a commit; older plans have both ends as they were typed. */
   from: z.string(),
   to: z.string(),
+  /** The snapshot directory of a live start, from the folder of the fleet file. Older plans name it only among their assumptions. */
+  snapshot: z.string().min(1).exactOptional(),
   /** The fleet file as the author named it, where it was not in the working folder: the ends are looked for beside it if none is given. */
   fleetFile: z.string().min(1).exactOptional(),
   /** Missing where one fleet file describes both ends, and in older plans. `snapshots`: both ends are snapshot directories. */

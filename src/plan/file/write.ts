@@ -51,6 +51,7 @@ export interface PlanContext {
   readonly unmended?: readonly string[];
   readonly commits?: PlanFile["commits"];
   readonly readWith?: PlanFile["readWith"];
+  readonly snapshot?: string;
   readonly fleetFile?: PlanFile["fleetFile"];
   readonly unreadFiles?: PlanFile["unreadFiles"];
   /** The changed configuration files; missing: none is known, as between snapshots. */
@@ -133,6 +134,7 @@ function encodeRemarks(context: PlanContext): object {
     ...(findings.length === 0 ? {} : { findings }),
     ...(unmended.length === 0 ? {} : { unmended }),
     ...(Object.keys(commits).length === 0 ? {} : { commits }),
+    ...(context.snapshot === undefined ? {} : { snapshot: context.snapshot }),
     ...(readWith === undefined ? {} : { readWith }),
     ...(fleetFile === undefined ? {} : { fleetFile }),
     ...(context.unreadFiles === undefined ? {} : { unreadFiles: context.unreadFiles }),

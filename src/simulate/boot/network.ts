@@ -52,6 +52,8 @@ export interface Network {
   readonly damage: readonly Issue[];
   /** What was taken to be so because no file says it. */
   readonly assumptions: readonly string[];
+  /** Of the start of a change to live hosts: the snapshot directory that has their state. */
+  readonly liveStart?: string;
   /** Where a fact of this network stands, as a path from here. */
   readonly placeOf: PlaceSource;
 }
