@@ -1,25 +1,21 @@
-import { type Failure, failure } from "#model/index.js";
+import { fails } from "#model/index.js";
 import { capitalize, few } from "#model/text/index.js";
 import { describeStaleFiles } from "#output/results/index.js";
 import type { Comparison } from "../prove/compare-checkout.js";
-import { describeDifference, type Misfit } from "../prove/messages.js";
+import { type Misfit, say as sayOfProve } from "../prove/messages.js";
 
 /** What `apply --digest` says of the checkout. */
 export const say = {
-  misfit: (path: string, { texts, fit }: Comparison, [cause, next]: Misfit): Failure =>
-    failure(
-      "altered",
-      "Expected a checkout that fits the approved plan, found one that does not. Nothing was changed.",
-      {
-        where: path,
-        more: [
-          cause,
-          ...fit.differences.map((each) => `In the checkout, ${describeDifference(each)}.`),
-          describeStaleFiles(texts ?? [], "") ?? [],
-        ].flat(),
-        hint: capitalize(next),
-      },
-    ),
+  misfit: fails("altered", (path: string, { texts, fit }: Comparison, [cause, next]: Misfit) => ({
+    message: "Expected a checkout that fits the approved plan, found one that does not. Nothing was changed.",
+    where: path,
+    more: [
+      cause,
+      ...fit.differences.map((each) => `In the checkout, ${sayOfProve.difference(each)}.`),
+      describeStaleFiles(texts ?? [], "") ?? [],
+    ].flat(),
+    hint: capitalize(next),
+  })),
   notCompared: (why: string): string =>
     `Warning: the plan's networks were not compared with a checkout: ${why}.`,
   otherSsh: (

@@ -20,13 +20,7 @@ import {
 } from "#output/terminal/index.js";
 import { loadPlan } from "#workspace/index.js";
 import { explainMisfit } from "./explain-misfit.js";
-import {
-  describeDifferences,
-  describeFit,
-  describeOtherCommit,
-  describeOtherDigest,
-  listUnchecked,
-} from "./messages.js";
+import { say } from "./messages.js";
 import { type ProveResult, prove } from "./prove.js";
 
 interface ProveOptions {
@@ -75,15 +69,12 @@ function checkDigest(path: string, expected: string): Result<null, Failure> {
   if (!read.ok) return read;
   const { plan, isIntact } = read.value;
   if (isIntact && plan.digest === expected) return ok(null);
-  return err(describeOtherDigest(path, expected, isIntact ? plan.digest : null));
+  return err(say.otherDigest(path, expected, isIntact ? plan.digest : null));
 }
 
 /** Why the checkout does not fit. */
 function warningsOf({ checkout, fit }: ProveResult): readonly string[] {
-  return [
-    describeStaleFiles(checkout ?? [], "") ?? [],
-    describeDifferences(fit?.differences ?? []) ?? [],
-  ].flat();
+  return [describeStaleFiles(checkout ?? [], "") ?? [], say.differences(fit?.differences ?? []) ?? []].flat();
 }
 
 function proofJson({ plan, reproof, wayBack, caveats, omitted, gaps, checkout, fit }: ProveResult): string {
@@ -158,7 +149,7 @@ function besideProof(result: ProveResult, style: TextStyle): readonly string[] {
   const lines = caveats.map(
     (each) => `  - ${each.message}${omitted.includes(each) ? " (The file omits this.)" : ""}`,
   );
-  const unchecked = listUnchecked(plan, fit);
+  const unchecked = say.unchecked(plan, fit);
   const findings = (plan.findings ?? []).map(({ severity, message }) => `  - ${severity}: ${message}`);
   return [
     ...(findings.length === 0 ? [] : [[style.bold("The change brings:"), ...findings].join("\n")]),
@@ -166,12 +157,10 @@ function besideProof(result: ProveResult, style: TextStyle): readonly string[] {
     [style.bold("Taken from the file, and not checked:"), ...unchecked.map((line) => `  - ${line}`)].join(
       "\n",
     ),
-    ...(fit === null || warningsOf(result).length > 0 ? [] : describeFit(plan, fit)),
-    [
-      ...commitLines(plan),
-      ...(fit === null ? [] : describeOtherCommit(plan, fit)),
-      `Digest ${plan.digest}`,
-    ].join("\n"),
+    ...(fit === null || warningsOf(result).length > 0 ? [] : say.fit(plan, fit)),
+    [...commitLines(plan), ...(fit === null ? [] : say.otherCommit(plan, fit)), `Digest ${plan.digest}`].join(
+      "\n",
+    ),
   ];
 }
 

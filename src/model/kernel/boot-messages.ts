@@ -35,19 +35,18 @@ export const sayOfBoot = {
       }`,
       "Flows that take this link are unknown, others are not. To know them, use a live snapshot (`--snapshot`), or name the link in `macs` and add the files of its DHCP server, with a reservation.",
     ]),
+  /** What to do about a gateway that is no neighbour. */
+  gatewayHint: (connected: readonly Prefix[], gateway: string): string => {
+    const names = quoted(connected.map((network) => formatPrefix(network)));
+    const inside =
+      names === "" ? "give the link an address first" : `use a gateway inside a connected prefix (${names})`;
+    return `Gateway \`${gateway}\` is in no connected prefix: ${inside}, or add \`onlink\` if it answers ARP on that link all the same.`;
+  },
 } as const;
 
 /** Where a route leads and by which gateway, in backticks. */
 export function sayWay({ destination, gateway }: Pick<Route, "destination" | "gateway">): string {
   return `\`${formatPrefix(destination)}${gateway === null ? "" : ` via ${formatIPv4(gateway)}`}\``;
-}
-
-/** What to do about a gateway that is no neighbour. */
-export function gatewayHint(connected: readonly Prefix[], gateway: string): string {
-  const names = quoted(connected.map((network) => formatPrefix(network)));
-  const inside =
-    names === "" ? "give the link an address first" : `use a gateway inside a connected prefix (${names})`;
-  return `Gateway \`${gateway}\` is in no connected prefix: ${inside}, or add \`onlink\` if it answers ARP on that link all the same.`;
 }
 
 function issue(

@@ -9,7 +9,7 @@ import type { Operation } from "../operation.js";
 import { hasNetwork, networkOf } from "./address-network.js";
 import { applyOperation, carryOut } from "./apply.js";
 import { describeLeases, findUplinks, hangsOnLease, leavesByLease } from "./boot-leases.js";
-import { gatewayHint, sayOfBoot } from "./boot-messages.js";
+import { sayOfBoot } from "./boot-messages.js";
 import { appendLink, changeLink, type Draft, draftOf, findLink, hostOf, setSysctl } from "./draft.js";
 import { isOfEtcd } from "./etcd-member.js";
 import { linksNamed } from "./operation-links.js";
@@ -177,7 +177,7 @@ function hintFor(draft: Draft, { operation }: BootStep, refusal: Refusal): strin
     const connected = draft.addresses.list.filter(
       (address) => hasNetwork(address) && address.link !== LOOPBACK.name,
     );
-    return gatewayHint(connected.map(networkOf), formatIPv4(operation.route.gateway));
+    return sayOfBoot.gatewayHint(connected.map(networkOf), formatIPv4(operation.route.gateway));
   }
   return HINTS[refusal.kind] ?? "Correct the line, or take it out: a boot goes on without it.";
 }

@@ -1,7 +1,7 @@
 import { err, ok, type Result } from "#model/index.js";
 import type { HostRecord, HostStatus, RecordState } from "../terms/host-record.js";
 import type { RefusalReason } from "../terms/host-reply.js";
-import { expected } from "./messages.js";
+import { say } from "./messages.js";
 import { isReleasedNoTimer, releasedReason } from "./released-answers.js";
 
 /** What a host says when it is armed. */
@@ -36,13 +36,13 @@ const STATES: ReadonlyMap<string, RecordState> = new Map(
  */
 export function parseStatus(stdout: string): Result<HostStatus, string> {
   const [host, boot, uptime, claim, ...rest] = stdout.split("\n");
-  if (host !== "host pointsman-host 2") return err(expected("`host pointsman-host 2`", host));
+  if (host !== "host pointsman-host 2") return err(say.expected("`host pointsman-host 2`", host));
   const bootId = BOOT.exec(boot ?? "")?.[1];
-  if (bootId === undefined) return err(expected("`boot` and the boot id", boot));
+  if (bootId === undefined) return err(say.expected("`boot` and the boot id", boot));
   const uptimeSeconds = UPTIME.exec(uptime ?? "")?.[1];
-  if (uptimeSeconds === undefined) return err(expected("`uptime` and whole seconds", uptime));
+  if (uptimeSeconds === undefined) return err(say.expected("`uptime` and whole seconds", uptime));
   const run = CLAIM.exec(claim ?? "")?.[1];
-  if (run === undefined) return err(expected("`claim` and a run or `-`", claim));
+  if (run === undefined) return err(say.expected("`claim` and a run or `-`", claim));
   const records = parseRecords(rest);
   if (!records.ok) return records;
   return ok({
@@ -54,12 +54,12 @@ export function parseStatus(stdout: string): Result<HostStatus, string> {
 }
 
 function parseRecords(lines: readonly string[]): Result<readonly HostRecord[], string> {
-  if (lines.at(-1) !== "") return err(expected("a line feed at the end of the answer", lines.at(-1)));
+  if (lines.at(-1) !== "") return err(say.expected("a line feed at the end of the answer", lines.at(-1)));
   const records: HostRecord[] = [];
   for (const line of lines.slice(0, -1)) {
     const record = parseRecord(line);
-    if (record === null) return err(expected("a record", line));
-    if (records.some((other) => other.id === record.id)) return err(expected("each record once", line));
+    if (record === null) return err(say.expected("a record", line));
+    if (records.some((other) => other.id === record.id)) return err(say.expected("each record once", line));
     records.push(record);
   }
   return ok(records);
@@ -84,7 +84,7 @@ function parseRecord(line: string): HostRecord | null {
 export function parseArmed(stdout: string): Result<Armed, string> {
   const [, deadline, bootId] = ARMED.exec(stdout) ?? [];
   if (deadline === undefined || bootId === undefined) {
-    return err(expected("`armed ID deadline SECONDS boot BOOTID`", stdout.split("\n")[0]));
+    return err(say.expected("`armed ID deadline SECONDS boot BOOTID`", stdout.split("\n")[0]));
   }
   return ok({ deadlineUptime: Number(deadline), bootId });
 }

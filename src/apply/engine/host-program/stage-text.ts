@@ -1,6 +1,6 @@
 import { type CommandWords, err, ok, type Result } from "#model/index.js";
 import type { PersistItem } from "../terms/run-program.js";
-import { unknownProgram, unwritableWord } from "./messages.js";
+import { say } from "./messages.js";
 
 /** What the host program reads as its files `persist` and `file-N`. */
 export interface StagedPersist {
@@ -23,10 +23,10 @@ const PROGRAMS: readonly string[] = [
  */
 export function renderCommands(lines: readonly CommandWords[]): Result<string, string> {
   for (const [index, words] of lines.entries()) {
-    if (!PROGRAMS.includes(words[0])) return err(unknownProgram(index + 1, PROGRAMS, words[0]));
+    if (!PROGRAMS.includes(words[0])) return err(say.unknownProgram(index + 1, PROGRAMS, words[0]));
     // A TAB separates words, and neighbouring ones are one to the shell: an empty word would vanish.
     const bad = words.find((word) => word === "" || /[\t\n\0]/.test(word));
-    if (bad !== undefined) return err(unwritableWord(index + 1, bad));
+    if (bad !== undefined) return err(say.unwritableWord(index + 1, bad));
   }
   return ok(lines.map((words) => `${words.join("\t")}\n`).join(""));
 }

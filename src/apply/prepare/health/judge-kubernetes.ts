@@ -2,7 +2,7 @@ import type { HealthReading } from "#apply/engine/index.js";
 import type { Cluster } from "#model/index.js";
 import type { HealthBaseline } from "./baseline.js";
 import type { KubernetesView } from "./kubernetes.js";
-import { named, say } from "./messages.js";
+import { say } from "./messages.js";
 
 /**
  * How long a node stays `Ready` after it is cut off: `node-monitor-grace-period` of kube-controller-manager is 40 s, in newer releases 50 s, and it
@@ -36,8 +36,8 @@ export function judgeKubernetes(
   // Without a baseline nobody knows which pods ran before.
   const pods = before === undefined ? [] : view.unreadyPods.filter((name) => !before.pods.includes(name));
   const what = [
-    ...(nodes.length === 0 ? [] : [say.nodes(cluster.name, named(nodes))]),
-    ...(pods.length === 0 ? [] : [say.pods(cluster.name, named(pods))]),
+    ...(nodes.length === 0 ? [] : [say.nodes(cluster.name, say.named(nodes))]),
+    ...(pods.length === 0 ? [] : [say.pods(cluster.name, say.named(pods))]),
   ];
   return what.length === 0
     ? { kind: "healthy", lagSeconds: NODE_MONITOR_SECONDS }

@@ -61,11 +61,8 @@ export const say = {
   logs: (host: string, why: string): string => `The journal of \`${host}\` could not be read: ${why}`,
   noServices: "no host runs units of k3s",
   noStart: "its clock has not been read yet, so the start time for its journal is unknown",
+  /** `a`, `b` and 3 more. */
+  named: (names: readonly string[]): string => quoted(names, MAX_NAMED),
 } as const;
 
 const MAX_NAMED = 5;
-
-/** `a`, `b` and 3 more. */
-export function named(names: readonly string[]): string {
-  return quoted(names, MAX_NAMED);
-}

@@ -1,6 +1,6 @@
 import type { RunHooks, RunPhase } from "#apply/engine/index.js";
 import type { HookCommand } from "./command-words.js";
-import { hookEnded, hookRefused } from "./messages.js";
+import { say } from "./messages.js";
 import { type ProgramEnd, runProgramOfOperator } from "./run-program-of-operator.js";
 
 /** The operator's programs around each phase; null where there is none. */
@@ -31,17 +31,17 @@ export function commandHooks(options: HookOptions): RunHooks {
       const command = options.commands.before;
       if (command === null) return { ok: true, why: "" };
       const end = await runHook(options, command, environmentOf(options.runId, phase));
-      await options.note("hook-before", hookEnded(command, phase.number, end));
+      await options.note("hook-before", say.hookEnded(command, phase.number, end));
       return end.kind === "ended" && end.code === 0
         ? { ok: true, why: "" }
-        : { ok: false, why: hookRefused(command, phase.number, end) };
+        : { ok: false, why: say.hookRefused(command, phase.number, end) };
     },
     after: async (phase, outcome) => {
       const command = options.commands.after;
       if (command === null) return;
       const environment = { ...environmentOf(options.runId, phase), POINTSMAN_OUTCOME: outcome };
       const end = await runHook(options, command, environment);
-      await options.note("hook-after", hookEnded(command, phase.number, end));
+      await options.note("hook-after", say.hookEnded(command, phase.number, end));
     },
   };
 }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { RunEvent } from "#apply/engine/index.js";
-import { webhookFailed } from "./messages.js";
+import { say } from "./messages.js";
 
 /** What is told of a run: nothing of the plan's contents, and no secret. */
 export interface WebhookMessage {
@@ -72,7 +72,7 @@ async function send(message: WebhookMessage, options: WebhookOptions): Promise<v
     why = problem.why;
   }
   // The path of such an address is often its password.
-  options.onFailure(webhookFailed(hostOf(options.url), message.event, why));
+  options.onFailure(say.webhookFailed(hostOf(options.url), message.event, why));
 }
 
 /** Why a post failed, in words without the address, and the HTTP status if there was an answer. */

@@ -2,7 +2,7 @@ import { type JournalEntry, stateFolderOf } from "#apply/engine/index.js";
 import { grouped, STATE_FOLDER } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 import { PLAIN, type TextStyle } from "../style-text.js";
-import { byHandCommands } from "./messages.js";
+import { say } from "./messages.js";
 import { type HostStory, tellRecords } from "./run-story.js";
 
 /** A record that a host still keeps open, and how long. */
@@ -55,9 +55,9 @@ export function renderByHand(open: readonly OpenRecord[], style: TextStyle = PLA
     style.bold("By hand, as root on the console of each of them, without Pointsman:"),
     ...places.flatMap((place) => [
       `  on ${place.map(({ host }) => host).join(", ")}:`,
-      ...byHandCommands(place[0].record, place[0].folder, hasDeadMan(place[0])).map(
-        ({ command, does }) => `    ${command}  ${style.faint(`# ${does}`)}`,
-      ),
+      ...say
+        .byHandCommands(place[0].record, place[0].folder, hasDeadMan(place[0]))
+        .map(({ command, does }) => `    ${command}  ${style.faint(`# ${does}`)}`),
     ]),
   ];
   return `${lines.join("\n")}\n`;

@@ -11,7 +11,7 @@ import {
   RUN,
 } from "../../../../test/run-examples.js";
 import { PLAIN } from "../style-text.js";
-import { nextLines } from "./messages.js";
+import { say } from "./messages.js";
 import { describeChecks, renderRunText } from "./render-run-text.js";
 
 const P1 = `${RUN}-p1`;
@@ -104,7 +104,7 @@ describe("The report of a run", () => {
   });
 
   it("has no cause to fix where the operator took it back", () => {
-    expect(nextLines({ kind: "rolled-back", why: "It was asked for" }, RUN, true)).toEqual([
+    expect(say.nextLines({ kind: "rolled-back", why: "It was asked for" }, RUN, true)).toEqual([
       "`pointsman init` asks the hosts for their state as it is now.",
     ]);
   });

@@ -8,7 +8,7 @@ import {
 import { plural } from "#model/text/index.js";
 import { PLAIN, type TextStyle } from "../style-text.js";
 import { describeEntry } from "./describe-entry.js";
-import { dropInsLeft, nextLines, outcomeSentence, workLeftLines } from "./messages.js";
+import { say } from "./messages.js";
 import { outcomeWord } from "./outcome-word.js";
 import { type OpenRecord, openRecords, renderByHand } from "./render-by-hand.js";
 import { type HostStory, type PhaseStory, tellPhases, tellRecords } from "./run-story.js";
@@ -18,7 +18,7 @@ export function renderRunText(run: RunReport, style: TextStyle = PLAIN): string 
   const { runId, program, outcome, entries } = run;
   const blocks = [
     headline(outcome, `run ${runId} of ${program.fleet || "the fleet"}`, style),
-    outcomeSentence(outcome, program),
+    say.outcomeSentence(outcome, program),
     ...describeDropIns(run),
     ...block(recallChecks(run.checks, style)),
     ...(entries.length === 0 ? [] : block(describePhases(tellPhases(program, entries), style))),
@@ -26,7 +26,7 @@ export function renderRunText(run: RunReport, style: TextStyle = PLAIN): string 
     ...(isOpenEnded(outcome) ? block([renderByHand(openOf(run), style).trimEnd()]) : []),
     ...block([
       ...(run.folder === "" ? [] : [`Journal: ${run.folder}`]),
-      ...[...workLeftLines(run), ...nextLines(outcome, runId, isRollbackAsked(entries))].map(
+      ...[...say.workLeftLines(run), ...say.nextLines(outcome, runId, isRollbackAsked(entries))].map(
         (line) => `Next: ${line}`,
       ),
     ]),
@@ -50,7 +50,7 @@ function describeDropIns({ outcome, program, entries }: RunReport): readonly str
     .flatMap(({ steps }) => steps)
     .filter(({ host, persist }) => touched.has(host) && persist.some(isForNetworkd))
     .map(({ host }) => host);
-  return hosts.length === 0 ? [] : [dropInsLeft([...new Set(hosts)].sort())];
+  return hosts.length === 0 ? [] : [say.dropInsLeft([...new Set(hosts)].sort())];
 }
 
 function isForNetworkd(item: PersistItem): boolean {

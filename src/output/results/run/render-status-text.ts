@@ -9,7 +9,7 @@ import {
 } from "#apply/engine/index.js";
 import { plural } from "#model/text/index.js";
 import { PLAIN, type TextStyle } from "../style-text.js";
-import { nextLines, nextWhereHostsDiffer, outcomeSentence } from "./messages.js";
+import { say } from "./messages.js";
 import { outcomeWord } from "./outcome-word.js";
 import { type OpenRecord, openRecords, renderByHand } from "./render-by-hand.js";
 import { describePhases } from "./render-run-text.js";
@@ -20,7 +20,7 @@ export function renderStatus(status: RunStatus, style: TextStyle = PLAIN): strin
   const { runId, program, entries, outcome } = status;
   const blocks = [
     `${style.bold(outcome === null ? stateWord(status) : `${outcomeWord(outcome)}:`)} run ${runId} of ${program.fleet || "the fleet"}, plan ${program.planDigest}`,
-    outcome === null ? unfinished(status) : outcomeSentence(outcome, program),
+    outcome === null ? unfinished(status) : say.outcomeSentence(outcome, program),
     describePhases(tellPhases(program, entries), style).join("\n"),
     ...(status.hosts.length === 0 ? [] : [status.hosts.map((host) => describeHost(host, style)).join("\n")]),
     ...byHand(status, style),
@@ -46,8 +46,8 @@ function next(status: RunStatus): readonly string[] {
   if (outcome === null && controller !== null)
     return [...waitsFor(status), `\`pointsman abort ${runId}\` takes it back.`];
   const [strange] = outcome === null || outcome.kind === "left" ? contradictions(entries, hosts) : [];
-  if (strange !== undefined) return nextWhereHostsDiffer(strange, runId);
-  return nextLines(outcome ?? { kind: "left", armed: [] }, runId, isRollbackAsked(entries));
+  if (strange !== undefined) return say.nextWhereHostsDiffer(strange, runId);
+  return say.nextLines(outcome ?? { kind: "left", armed: [] }, runId, isRollbackAsked(entries));
 }
 
 function waitsFor({ runId, entries }: RunStatus): readonly string[] {

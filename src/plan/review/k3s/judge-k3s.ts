@@ -3,7 +3,7 @@ import { findUnprovedSettings } from "../caveats/k3s-settings.js";
 import { findRestarted } from "../caveats/restarts.js";
 import { findFixedNetwork } from "./cluster-networks.js";
 import type { Ends } from "./members.js";
-import { doubt, joinDoubts } from "./messages.js";
+import { doubt } from "./messages.js";
 import { findStaleAddresses } from "./stale-addresses.js";
 import { findUnreadSettings, findUnstatedIpv6 } from "./unread-settings.js";
 
@@ -31,4 +31,10 @@ export function admitK3sDoubts(outcome: PlanOutcome, ends: Ends, overridesChecks
   return outcome.kind === "unknown"
     ? { ...outcome, why: `${why} ${outcome.why}` }
     : { kind: "unknown", why, flows: [], tried: [] };
+}
+
+/** The first reasons, and how many more there are. */
+function joinDoubts([first = "", ...rest]: readonly string[]): string {
+  const more = rest.length > 2 ? [`And ${rest.length - 2} more of this kind.`] : [];
+  return [first, ...rest.slice(0, 2), ...more].join(" ");
 }

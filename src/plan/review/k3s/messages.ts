@@ -43,12 +43,6 @@ export const doubt = {
     `The effect of these k3s settings is not modelled, and they change: ${fewQuoted(names)}. Plan the network without them, and change them separately.`,
 } as const;
 
-/** The first reasons, and how many more there are. */
-export function joinDoubts([first = "", ...rest]: readonly string[]): string {
-  const more = rest.length > 2 ? [`And ${rest.length - 2} more of this kind.`] : [];
-  return [first, ...rest.slice(0, 2), ...more].join(" ");
-}
-
 function shown(value: string): string {
   return value === "" ? "none" : `\`${value}\``;
 }

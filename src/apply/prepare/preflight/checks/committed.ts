@@ -2,7 +2,7 @@ import { InputError } from "#model/index.js";
 import { askGit } from "#workspace/index.js";
 import type { Check, Finding } from "./check.js";
 import { fine, passedOver, warning } from "./finding.js";
-import { named, say } from "./messages.js";
+import { say } from "./messages.js";
 
 /** What will be written to the hosts is committed to git, so that it can be found again. */
 export const committed: Check = {
@@ -17,7 +17,7 @@ function lookAt(folder: string): Finding {
     if (!status.isDone) return warning(say.noRepository(folder), say.uncommittedHint);
     const files = status.output.toString("utf8").split("\0").flatMap(pathOf);
     if (files.length === 0) return fine(say.committed);
-    return warning(say.uncommitted(folder, named(files)), say.uncommittedHint);
+    return warning(say.uncommitted(folder, say.named(files)), say.uncommittedHint);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     return warning(error.failure.message, error.failure.hint);

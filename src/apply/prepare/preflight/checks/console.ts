@@ -1,6 +1,6 @@
 import type { Check } from "./check.js";
 import { changedHostsThat, fine, passedOver, warning } from "./finding.js";
-import { named, say } from "./messages.js";
+import { say } from "./messages.js";
 
 /** For each host that changes the operator has noted how to reach it when its network does not. */
 export const consoleNoted: Check = {
@@ -10,6 +10,6 @@ export const consoleNoted: Check = {
     if (hosts === null) return [passedOver(say.noFleet)];
     return hosts.length === 0
       ? [fine(say.consoles)]
-      : [warning(say.noConsole(named(hosts)), say.consoleHint)];
+      : [warning(say.noConsole(say.named(hosts)), say.consoleHint)];
   },
 };

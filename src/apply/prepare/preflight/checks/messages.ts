@@ -129,14 +129,11 @@ export const say = {
   unmeasuredHint:
     "Each host of the fleet has to be able to send echo requests: it needs fping or ping, and the right to use it.",
   agrees: (cells: number): string => `The matrix is as expected: ${plural(cells, "cell")} measured.`,
+  /** `a`, `b` and 3 more. */
+  named: (names: readonly string[]): string => quotedAnd(names, MAX_NAMED),
 } as const;
 
 const MAX_NAMED = 4;
-
-/** `a`, `b` and 3 more. */
-export function named(names: readonly string[]): string {
-  return quotedAnd(names, MAX_NAMED);
-}
 
 function clause(text: string): string {
   return text.replace(/\.$/, "");

@@ -4,7 +4,7 @@ import type { HostChange } from "#plan/search/index.js";
 import { ownedAddresses } from "#simulate/dataplane/index.js";
 import type { Check, GatewaySwap } from "./check.js";
 import { failed, fine, passedOver, warning } from "./finding.js";
-import { named, say } from "./messages.js";
+import { say } from "./messages.js";
 
 /** No model knows whether a next hop outside the fleet exists: where the old one answers a ping, the new one has to. */
 export const newGateway: Check = {
@@ -62,5 +62,5 @@ function swapsOf({ host, stages: [first], operations }: HostChange): readonly Ga
 }
 
 function hostsOf(swaps: readonly { readonly host: HostId }[]): string {
-  return named([...new Set(swaps.map(({ host }) => host))]);
+  return say.named([...new Set(swaps.map(({ host }) => host))]);
 }

@@ -3,7 +3,7 @@ import type { Cluster } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { Check, Finding, PreflightContext } from "./check.js";
 import { failed, fine, passedOver, warning } from "./finding.js";
-import { named, say } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Exactly one host answers for the virtual address of each cluster, as two hosts or more hear it. */
 export const virtualAddress: Check = {
@@ -45,8 +45,8 @@ export function judgeHolders(address: string, answers: readonly AddressAnswer[])
 
 function foundWords(holders: readonly string[], macs: readonly string[]): string {
   const parts = [
-    ...(holders.length > 1 ? [`that ${named(holders)} have it`] : []),
-    ...(macs.length > 1 ? [`answers of ${named(macs)}`] : []),
+    ...(holders.length > 1 ? [`that ${say.named(holders)} have it`] : []),
+    ...(macs.length > 1 ? [`answers of ${say.named(macs)}`] : []),
   ];
   return parts.join(" and ");
 }
