@@ -5,7 +5,7 @@ import { type RunOutcome, rollbackRun, runProgram } from "#apply/engine/index.js
 import { type OpenedHosts, PREFLIGHT_CHECKS } from "#apply/prepare/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { openLocalReach } from "#hosts/transport/index.js";
-import { err, hostId, ok, type Snapshot, TOPICS, type Topic } from "#model/index.js";
+import { err, hostId, type NoSession, ok, type Snapshot, TOPICS, type Topic } from "#model/index.js";
 import { expectPairs, judgePairs } from "#monitor/verify/index.js";
 import { PLAIN, renderRunText, renderVerifyText } from "#output/results/index.js";
 import {
@@ -84,7 +84,7 @@ async function refusal(live: Snapshot, check: string, given: Partial<OpenedHosts
 }
 
 /** Why a shell of this machine does not become root, where `id` and `sudo` are stand-ins. */
-async function askSudo(): Promise<string> {
+async function askSudo(): Promise<NoSession> {
   const folder = scratch();
   const standIns = {
     id: "echo 1000",
@@ -97,7 +97,7 @@ async function askSudo(): Promise<string> {
   onTestFinished(() => reach.close());
   const opened = await reach.open(hostId("h1"), "change", "kept");
   if (opened.ok) throw new Error("sudo has agreed");
-  return opened.error.why;
+  return opened.error;
 }
 
 function start(fleet: FakeFleet, options: ControllerOptions = {}): Promise<RunOutcome | null> {
@@ -136,10 +136,11 @@ const WITH_HOSTS: Partial<Record<Topic, () => Promise<string> | string>> = {
   },
   "hosts-have-changed-since-the-plan": () => refusal(pair(24, ["10.9.0.0/24 via 10.0.0.2"]), "baseline"),
   "sudo-refuses": async () => {
-    const why = await askSudo();
+    const { why, login } = await askSudo();
     const well = { bootId: "1", uptimeSeconds: 1, claim: null, records: [] };
     return refusal(pair(24), "host-program", {
       statusOf: async (host) => (host === "h1" ? err(why) : ok(well)),
+      failedLogins: () => (login === undefined ? [] : [login]),
     });
   },
   "a-pre-flight-check-fails": () => refusal(pair(24), "baseline"),

@@ -1,3 +1,4 @@
+import type { LoginFailure } from "./host-session.js";
 import { formatSource, type Issue } from "./issue.js";
 import type { Topic } from "./topic.js";
 
@@ -21,6 +22,8 @@ export interface Failure {
   readonly more: readonly string[];
   /** Its entry in docs/troubleshooting.md; missing where the hint says all. */
   readonly topic?: Topic;
+  /** The failed logins that led to it. */
+  readonly logins?: readonly LoginFailure[];
 }
 
 /** Input that broke while it was read; thrown through the pure readers, which know no I/O, and caught by `attempt`. */

@@ -28,10 +28,21 @@ export interface HostSession {
   readonly close: () => Promise<void>;
 }
 
+/** `unknown-key`: no trusted host key is known. `not-root`: the login works, but sudo does not. */
+export type LoginFailure = "unknown-key" | "changed-key" | "denied" | "not-root";
+
 /** Why a host has no session. */
-export interface Unreachable {
-  readonly kind: "unreachable" | "host-key" | "refused" | "timed-out";
+export interface NoSession {
   readonly why: string;
+  /** The same in a few words, without the name of the host. */
+  readonly brief?: string;
+  /** Missing if the connection did not get as far as a login. */
+  readonly login?: LoginFailure;
+}
+
+/** The same as a transport reports it. */
+export interface Unreachable extends NoSession {
+  readonly kind: "unreachable" | "host-key" | "refused" | "timed-out";
   /** What to do next. */
   readonly hint: string;
 }

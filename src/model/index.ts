@@ -171,6 +171,8 @@ export {
   type HostCommand,
   type HostReach,
   type HostSession,
+  type LoginFailure,
+  type NoSession,
   STATE_FOLDER,
   type Unreachable,
 } from "./host-session.js";
@@ -290,7 +292,7 @@ export type { Port, Segment, Snapshot } from "./snapshot.js";
 export { findSshPorts, type SshPorts } from "./ssh-ports.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
 export { linkSysctl, readSysctl, type Sysctls } from "./sysctl.js";
-export { findLoginTopic, TOPICS, type Topic, topicOfSilence } from "./topic.js";
+export { TOPICS, type Topic } from "./topic.js";
 export { isUnread } from "./unread.js";
 export { isVrf, VRF_MTU, vrfOf, vrfTableOf } from "./vrf.js";
 export type { WireguardLink, WireguardPeer } from "./wireguard.js";

@@ -1,4 +1,5 @@
 import type { IPv4, Mac } from "#model/ip/index.js";
+import type { NoSession } from "./host-session.js";
 import type { HostId } from "./identifiers.js";
 
 /** How a host asks an address: by a small echo request, by one of so many bytes that must not be cut, or by a TCP connection. */
@@ -36,6 +37,10 @@ export interface MeasuredPair extends ProbedPair {
   readonly observed: "delivered" | "lost" | "not-measured";
   /** What is known of a loss, or why it was not measured; empty where it was delivered. */
   readonly why: string;
+  /** The ICMP error that came instead of a reply, as ping names it. Not stored. */
+  readonly icmpError?: string;
+  /** Set if the sender had no session. Not stored. */
+  readonly noSession?: NoSession;
 }
 
 /** What worked between hosts at one time. */

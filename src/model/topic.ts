@@ -44,20 +44,3 @@ export const TOPICS = [
 
 /** Where the manual says what a refusal or an unknown result means, and what to do. */
 export type Topic = (typeof TOPICS)[number];
-
-/** Why a host gave no session reaches reports and journals only as the text of `transport`. */
-const CAUSES: readonly (readonly [RegExp, Topic])[] = [
-  [/Expected (?:a|the) host key of /, "a-host-key-is-not-trusted"],
-  [/Expected to log in to /, "the-login-is-refused"],
-  [/Expected to run the host program on \S+ as root/, "sudo-refuses"],
-];
-
-/** The entry for why a host gave no session. */
-export function topicOfSilence(why: string): Topic {
-  return findLoginTopic(why) ?? "a-host-does-not-answer";
-}
-
-/** The entry for a failed login or `sudo` that a text tells of. */
-export function findLoginTopic(text: string): Topic | undefined {
-  return CAUSES.find(([pattern]) => pattern.test(text))?.[1];
-}

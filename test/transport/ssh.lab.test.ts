@@ -422,6 +422,7 @@ describe("sessions over SSH", { timeout: 120_000 }, () => {
       const reach = reachOf(`${USER}@${ADDRESS.server}`);
       expect(await said(await sessionOf(reach), "id -un")).toBe(USER);
       expect(await refusalOf(reach, "change")).toEqual({
+        login: "not-root",
         kind: "refused",
         why: "Expected to run the host program on `alpha` as root, found that the user is not root and sudo refuses: `sudo: a password is required`.",
         hint: "No password is ever asked for: connect as root, or let the user run the host program without one, with what `pointsman init --sudoers USER` prints.",

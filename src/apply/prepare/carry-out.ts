@@ -70,6 +70,7 @@ export async function carryOut(
     entries: journal.entries(),
     notes,
     ...(workLeft.length === 0 ? {} : { workLeft }),
+    ...(outcome.kind === "refused" && { logins: run.hosts.failedLogins?.() ?? [] }),
   };
 }
 

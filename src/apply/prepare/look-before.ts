@@ -86,5 +86,6 @@ export async function lookBefore(
     skipped,
   });
   const failed = checks.filter(({ outcome }) => outcome === "failed");
-  return failed.length === 0 ? ok(checks) : err(say.checksFailed(failed));
+  if (failed.length === 0) return ok(checks);
+  return err({ ...say.checksFailed(failed), logins: hosts.failedLogins?.() ?? [] });
 }

@@ -123,6 +123,7 @@ export const say = {
       {
         more: hosts.slice(0, MAX_NAMED).map(({ host, why }) => `${host}: ${why}`),
         topic: "a-host-does-not-answer",
+        logins: hosts.flatMap(({ login }) => login ?? []),
         hint: "Fix the problem of each host, and run this again.",
       },
     ),

@@ -1,7 +1,7 @@
 import { HostClient, type HostProgram, type HostStatus } from "#apply/engine/index.js";
-import { collectSnapshot, reachFromHere, stateFolderHere } from "#hosts/collect/index.js";
+import { collectSnapshot, probeSessions, reachFromHere, stateFolderHere } from "#hosts/collect/index.js";
 import { LabError, labReach, labStateFolder, labWords, openLab } from "#hosts/lab/index.js";
-import { measureCells, type SessionOf } from "#hosts/probe/index.js";
+import { measureCells } from "#hosts/probe/index.js";
 import { openSshReach, type Reach } from "#hosts/transport/index.js";
 import {
   err,
@@ -9,6 +9,8 @@ import {
   failure,
   type Host,
   type HostId,
+  type HostReach,
+  type NoSession,
   ok,
   type Result,
   type Snapshot,
@@ -42,14 +44,17 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
   if (request.reach.kind === "open") return ok({ ...request.reach.hosts, close: async () => undefined });
   const opened = openReach(request, request.reach);
   if (!opened.ok) return opened;
-  const reach = maskAnswers(opened.value.reach);
-  const silent = new Map<HostId, string>();
-  const sessionOf: SessionOf = async (host) => {
-    const session = await reach.open(host, "probe");
-    if (session.ok) silent.delete(host);
-    else silent.set(host, session.error.why);
-    return session.ok ? session : err({ why: `${session.error.why} ${session.error.hint}`.trim() });
+  const masked = maskAnswers(opened.value.reach);
+  const failed = new Map<string, NoSession>();
+  const reach: HostReach = {
+    open: async (host, purpose, use) => {
+      const session = await masked.open(host, purpose, use);
+      if (session.ok) failed.delete(`${purpose} ${host}`);
+      else failed.set(`${purpose} ${host}`, session.error);
+      return session;
+    },
   };
+  const sessionOf = probeSessions(reach);
   const { requestTimeoutMs, stateFolders } = request;
   const folderOf = (host: HostId): string => {
     const folder = opened.value.folderOf(host);
@@ -62,13 +67,14 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
     measure: (cells) => measureCells(sessionOf, cells),
     hostProgram,
     statusOf: async (host) => {
-      const why = silent.get(host);
+      const why = failed.get(`probe ${host}`)?.why;
       return why === undefined
         ? askStatus(new HostClient({ host, reach, hostProgram, requestTimeoutMs }))
         : err(why);
     },
     collect: (hosts, segments) => collectSnapshot({ sessionOf, hosts, segments }),
     pipeTo: opened.value.pipeTo,
+    failedLogins: () => [...failed.values()].flatMap(({ login }) => login ?? []),
     close: opened.value.reach.close,
   });
 }

@@ -3,7 +3,6 @@ import { dirname } from "node:path";
 import type { Command } from "commander";
 import { readHostProgram } from "#apply/prepare/index.js";
 import { sudoersFor } from "#hosts/transport/index.js";
-import { topicOfSilence } from "#model/index.js";
 import {
   addHostOptions,
   type CommandContext,
@@ -13,6 +12,7 @@ import {
   orFail,
   readHostOptions,
   seeEntries,
+  topicOfSilence,
   usageFailure,
   writeOutputFile,
 } from "#output/terminal/index.js";
@@ -88,7 +88,8 @@ async function findFleet(
   for (const path of result.removed) rmSync(path, { force: true });
   context.exitWith(result.isWhole ? EXIT.done : EXIT.notMeasured);
   await context.print([result.summary], null);
-  seeEntries(result.silences.map(topicOfSilence), {}, context);
+  const topics = result.silent.map(({ login }) => topicOfSilence(login));
+  seeEntries(topics, {}, context);
   if (options.measure === true)
     await keepMeasurement({ directory: result.snapshot, fleet: FLEET_FILE, reach }, context);
 }

@@ -9,12 +9,14 @@ import {
   isAddress,
   isNode,
   isSameMachine,
+  type NoLogin,
   type OpenFleetFile,
   realMacs,
+  type SilentHost,
   type Stranger,
 } from "#hosts/discover/index.js";
 import { inParallel, measureCells } from "#hosts/probe/index.js";
-import type { HostId } from "#model/index.js";
+import type { HostId, NoSession } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import type { Logins } from "./logins.js";
 import { askMachine, lookAt, type Machine, withPins } from "./machine.js";
@@ -37,7 +39,7 @@ export interface SearchResult {
   /** By name in the fleet, what `collect` keeps of the host. */
   readonly states: ReadonlyMap<HostId, ReadonlyMap<string, string>>;
   /** Hosts that were named and gave no session, with the reason. */
-  readonly silent: readonly { readonly name: string; readonly why: string }[];
+  readonly silent: readonly SilentHost[];
 }
 
 /** Several ways to one host that is not known yet. */
@@ -72,12 +74,13 @@ export async function findFleet(request: SearchRequest): Promise<SearchResult> {
   // The next search begins with the hosts that have a login, which this machine need not have.
   const withLogin = search.machines.filter(({ destination }) => destination.ssh !== "");
   const seenNext = new Set(search.strangers(withLogin).map(({ mac }) => mac));
-  const reasonOf = (one: Stranger): string => {
-    if (isTalos(one, search.machines)) return say.talos;
-    if (!one.mayBeAsked) return say.notPrivate;
-    return why.get(one.mac) ?? (seenNext.has(one.mac) ? say.askedNext : say.onlyKnownHere);
+  const reasonOf = (one: Stranger): NoLogin => {
+    if (isTalos(one, search.machines)) return { why: say.talos };
+    if (!one.mayBeAsked) return { why: say.notPrivate };
+    const isAskedNext = seenNext.has(one.mac);
+    return why.get(one.mac) ?? { why: isAskedNext ? say.askedNext : say.onlyKnownHere, isAskedNext };
   };
-  const strangers = search.strangers().map((one) => ({ ...one, why: reasonOf(one) }));
+  const strangers = search.strangers().map((one) => ({ ...one, ...reasonOf(one) }));
   return {
     ...nameAll(request, await withPins(logins, search.machines), strangers),
     silent: namesOf(seeds, silent),
@@ -93,10 +96,13 @@ function isTalos({ addresses }: Stranger, machines: readonly Machine[]): boolean
 
 const EMPTY: FoundFleet = { hosts: [], devices: [], operator: null };
 
-function namesOf(seeds: readonly Destination[], reasons: readonly (string | null)[]): SearchResult["silent"] {
+function namesOf(
+  seeds: readonly Destination[],
+  reasons: readonly (NoSession | null)[],
+): SearchResult["silent"] {
   return seeds.flatMap(({ ssh }, index) => {
     const why = reasons[index] ?? null;
-    return why === null ? [] : [{ name: ssh, why }];
+    return why === null ? [] : [{ name: ssh, ...why }];
   });
 }
 
@@ -112,19 +118,19 @@ class Search {
   }
 
   /** Logs in to each by the first way that leads there; gives the reason of each that could not be, else null. */
-  async enter(candidates: readonly Candidate[]): Promise<readonly (string | null)[]> {
+  async enter(candidates: readonly Candidate[]): Promise<readonly (NoSession | null)[]> {
     const asked = await inParallel(candidates, AT_ONCE, ({ ways }) => this.#knock(ways));
-    const reached = asked.flatMap((one) => (typeof one === "string" ? [] : [one]));
+    const reached = asked.flatMap((one) => ("why" in one ? [] : [one]));
     for (const machine of await lookAt(this.#request.logins, reached)) {
       if (!this.machines.some((known) => isSameMachine(known, machine))) this.machines.push(machine);
     }
-    return asked.map((one) => (typeof one === "string" ? one : null));
+    return asked.map((one) => ("why" in one ? one : null));
   }
 
   async #knock(
     ways: readonly Destination[],
-  ): Promise<Pick<Machine, "key" | "destination" | "survey"> | string> {
-    let why: string = say.noWay;
+  ): Promise<Pick<Machine, "key" | "destination" | "survey"> | NoSession> {
+    let why: NoSession = { why: say.noWay };
     for (const destination of ways) {
       const key = this.#request.logins.enter(destination);
       const survey = await askMachine(this.#request.logins.sessionOf, key);
@@ -159,7 +165,7 @@ class Search {
   }
 
   /** Tries to log in to these neighbours, where that is allowed, and lets those ping that gave one; gives the reason of each that did not. */
-  async askNeighbours(isMeant: (one: Stranger) => boolean): Promise<Map<Stranger["mac"], string | null>> {
+  async askNeighbours(isMeant: (one: Stranger) => boolean): Promise<Map<Stranger["mac"], NoSession | null>> {
     const { logins, note } = this.#request;
     const asked = this.strangers().filter(
       (one) => one.mayBeAsked && !isTalos(one, this.machines) && isMeant(one),
@@ -202,12 +208,10 @@ function withDomain(name: string, like: Destination): readonly string[] {
   return dot === -1 || name.includes(".") ? [] : [`${name}${like.host.slice(dot)}`];
 }
 
-type StrangerWithReason = Stranger & { readonly why: string };
-
 function nameAll(
   { known, logins }: SearchRequest,
   machines: readonly Machine[],
-  strangers: readonly StrangerWithReason[],
+  strangers: readonly (Stranger & NoLogin)[],
 ): Pick<SearchResult, "fleet" | "states"> {
   const leases = new Map(
     machines.flatMap(({ survey }) => survey.leases.map(({ mac, name }) => [mac, name] as const)),

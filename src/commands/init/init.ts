@@ -15,6 +15,7 @@ import {
   parseDestination,
   renderExampleChange,
   renderSummary,
+  type SilentHost,
   stoppedUnitOf,
 } from "#hosts/discover/index.js";
 import { err, type Failure, ok, type Result, sha256Of } from "#model/index.js";
@@ -54,6 +55,8 @@ export interface InitResult {
   readonly isWhole: boolean;
   /** Why, for each one that did not. */
   readonly silences: readonly string[];
+  /** The same with names and codes. */
+  readonly silent: readonly SilentHost[];
 }
 
 const EXAMPLE = "change.example.yaml";
@@ -155,15 +158,16 @@ export function write(
     changes: file.known.hosts.length === 0 ? [] : [...changes, ...absent.map(asMissing)],
     silent: found.silent,
     hints,
-    hasUnasked: fleet.devices.some(({ why }) => why === say.askedNext),
+    hasUnasked: fleet.devices.some(({ isAskedNext }) => isAskedNext),
     copies: notes,
     states: compareStates(last?.states ?? {}, states),
     isFirst: last === null,
     problems,
     snapshot,
   });
-  const silences = found.silent.map(({ why }) => why);
-  return ok({ files, removed, summary, snapshot, isWhole: silences.length === 0, silences });
+  const { silent } = found;
+  const silences = silent.map(({ why }) => why);
+  return ok({ files, removed, summary, snapshot, isWhole: silences.length === 0, silences, silent });
 }
 
 function asMissing(host: string): FleetChange {

@@ -4,7 +4,7 @@ import { type CollectReach, openLabNamed, reachFromHere } from "#hosts/collect/i
 import { type Destination, destinationLike } from "#hosts/discover/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { askHostName, openSshReach, type Reach } from "#hosts/transport/index.js";
-import { err, type Failure, type HostId, hostId, type Result } from "#model/index.js";
+import { type Failure, type HostId, hostId, type Result } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 
 /** The ways to hosts that no fleet file names yet. Each destination keeps its one session until `close`. */
@@ -37,7 +37,7 @@ export function openLogins(reach: CollectReach): Result<Logins, Failure> {
 
 function labLogins(reach: Reach): Logins {
   return {
-    sessionOf: sessionsOf(reach),
+    sessionOf: (host) => reach.open(host, "probe"),
     enter: ({ host }) => hostId(host),
     // A lab has its hosts by name; nobody there can be asked for by an address.
     waysTo: async (names, _, like) => names.map((name) => destinationLike(like, name)),
@@ -64,7 +64,7 @@ function sshLogins({ configFile, acceptsNewHostKeys }: Extract<CollectReach, { k
   );
   const isHere = (ip: IPv4): boolean => own.has(formatIPv4(ip));
   return {
-    sessionOf: sessionsOf(all),
+    sessionOf: (host) => all.open(host, "probe"),
     isHere,
     enter: (destination) => {
       if (destination === HERE) return hereId;
@@ -82,13 +82,6 @@ function sshLogins({ configFile, acceptsNewHostKeys }: Extract<CollectReach, { k
     },
     sshOf: ({ ssh: text }) => (text === "" ? null : text),
     close: all.close,
-  };
-}
-
-function sessionsOf(reach: Reach): SessionOf {
-  return async (host) => {
-    const session = await reach.open(host, "probe");
-    return session.ok ? session : err({ why: session.error.why });
   };
 }
 

@@ -9,7 +9,7 @@ import {
   withPorts,
 } from "#hosts/discover/index.js";
 import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
-import { cached, err, type Host, type HostId, ok, type Result } from "#model/index.js";
+import { cached, err, type Host, type HostId, type NoSession, ok, type Result } from "#model/index.js";
 import type { Logins } from "./logins.js";
 import { say } from "./messages.js";
 
@@ -28,8 +28,8 @@ export interface Machine {
 const SURVEY_MS = 90_000;
 const OPENING_MS = 120_000;
 
-/** Asks a host what it is and how it is configured; the error says in words why it did not answer. */
-export async function askMachine(sessionOf: SessionOf, key: HostId): Promise<Result<HostSurvey, string>> {
+/** Asks a host what it is and how it is configured. */
+export async function askMachine(sessionOf: SessionOf, key: HostId): Promise<Result<HostSurvey, NoSession>> {
   const script = `${TOOL_PATH}\n${SURVEY_SCRIPT}`;
   const answer = await askHost(sessionOf, key, {
     script,
@@ -37,9 +37,9 @@ export async function askMachine(sessionOf: SessionOf, key: HostId): Promise<Res
     timeoutMs: SURVEY_MS,
     openingMs: OPENING_MS,
   });
-  if (!answer.ok) return err(answer.error.replace(/^no session: /, ""));
+  if (!answer.ok) return err(answer.error.noSession ?? answer.error);
   const survey = parseSurvey(answer.value.stdout);
-  return survey === null ? err(say.noSurvey) : ok(survey);
+  return survey === null ? err({ why: say.noSurvey }) : ok(survey);
 }
 
 /** Reads the state of these hosts as `collect` does; one whose state cannot be read is left out. */

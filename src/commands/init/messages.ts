@@ -1,4 +1,5 @@
-import { fails, topicOfSilence } from "#model/index.js";
+import type { SilentHost } from "#hosts/discover/index.js";
+import { fails } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 
 /** All that this folder says. */
@@ -28,15 +29,13 @@ export const say = {
     message: `Expected a host as ssh takes it, found \`${text}\`.`,
     hint: "Write `node-1`, `root@node-1`, `root@node-1:2222` or an address; one of IPv6 with a port as `[fd00::1]:2222`.",
   })),
-  nobodyAnswered: fails(
-    "unreadable",
-    (silent: readonly { readonly name: string; readonly why: string }[]) => ({
-      message: `Expected a host to log in to, found none. Nothing was written. ${silent[0]?.name ?? ""}: ${silent[0]?.why ?? ""}`,
-      topic: "a-host-does-not-answer",
-      hint: loginHint(silent[0]?.why ?? ""),
-      more: silent.slice(1).map(({ name, why }) => `${name}: ${why}`),
-    }),
-  ),
+  nobodyAnswered: fails("unreadable", (silent: readonly SilentHost[]) => ({
+    message: `Expected a host to log in to, found none. Nothing was written. ${silent[0]?.name ?? ""}: ${silent[0]?.why ?? ""}`,
+    topic: "a-host-does-not-answer",
+    hint: loginHint(silent[0]?.login),
+    logins: silent.flatMap(({ login }) => login ?? []),
+    more: silent.slice(1).map(({ name, why }) => `${name}: ${why}`),
+  })),
   badFleetFile: fails("unreadable", (path: string, why: string) => ({
     message: `Expected a fleet file that can be brought up to date, found that ${why}`,
     where: path,
@@ -51,11 +50,10 @@ export const say = {
   })),
 } as const;
 
-function loginHint(why: string): string {
-  const topic = topicOfSilence(why);
-  if (topic === "a-host-key-is-not-trusted")
+function loginHint(login: SilentHost["login"]): string {
+  if (login === "unknown-key" || login === "changed-key")
     return "Compare the key with the one on the host's console. `--accept-new-host-keys` accepts unknown keys, on a network that you trust; a changed one has to be removed first: `ssh-keygen -R HOST`.";
-  if (topic === "the-login-is-refused")
+  if (login === "denied")
     return "Put your key on the host (`ssh-copy-id USER@HOST`) or into your agent (`ssh-add`), or name another user.";
   return "Try `ssh -o BatchMode=yes HOST` by hand. After a renumbering, its name may still lead to its old address. Talos has no SSH: name another host, and its nodes become devices.";
 }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type FoundDevice, type FoundHost, parseSurvey, realMacs } from "#hosts/discover/index.js";
-import { hostId } from "#model/index.js";
+import { hostId, type NoSession } from "#model/index.js";
 import { buildHost, ip } from "../../../test/fleet-builder.js";
 import { openFile, write } from "./init.js";
 
@@ -38,12 +38,16 @@ function asNeighbour({ id, macs }: FoundHost): FoundDevice {
 }
 
 /** One run, in which the silent hosts are only seen by their neighbours; gives its summary. */
-function run(all: readonly FoundHost[], silent: readonly string[] = [], why = ""): string {
+function run(
+  all: readonly FoundHost[],
+  silent: readonly string[] = [],
+  why: NoSession = { why: "" },
+): string {
   const file = openFile(folder);
   if (!file.ok) throw new Error(file.error.message);
   const hosts = all.filter(({ id }) => !silent.includes(id));
   const devices = all.filter(({ id }) => silent.includes(id)).map(asNeighbour);
-  const reasons = all.flatMap(({ id, ssh }) => (silent.includes(id) ? [{ name: ssh ?? id, why }] : []));
+  const reasons = all.flatMap(({ id, ssh }) => (silent.includes(id) ? [{ name: ssh ?? id, ...why }] : []));
   const found = { fleet: { hosts, devices, operator: null }, states: new Map(), silent: reasons };
   runs += 1;
   const result = write({ folder, now: new Date(runs * 1000) }, file.value, found);
@@ -73,9 +77,9 @@ describe("A host that had a login and gives none", () => {
   });
 
   it.each([
-    ["Expected a host key of `s1` in `known_hosts`, found none.", "ssh-keygen -F OLD"],
-    ["Connection refused", "s1 stays as it is. Why it gave no login stands above."],
-  ])("is not said to be at an old address where its new one was dialled: %s", (why, hint) => {
+    [{ why: "No key.", login: "unknown-key" } as const, "ssh-keygen -F OLD"],
+    [{ why: "Connection refused" }, "s1 stays as it is. Why it gave no login stands above."],
+  ])("is not said to be at an old address where its new one was dialled: %j", (why, hint) => {
     const hosts = hostsIn("10.1.0").map((host, index) => ({ ...host, ssh: `root@10.1.0.1${index}` }));
     run(hosts);
     const summary = run(hosts, ["s1"], why);

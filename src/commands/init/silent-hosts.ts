@@ -1,4 +1,5 @@
 import { type FoundFleet, type OpenFleetFile, parseDestination } from "#hosts/discover/index.js";
+import type { LoginFailure } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { SearchResult } from "./find-fleet.js";
 import { say } from "./messages.js";
@@ -22,28 +23,27 @@ export function setSilentHostsAside(
     .filter(({ name, ssh }) => ssh !== null || name !== known.operator)
     .map(({ name, ssh }) => {
       const seen = found.devices.find(({ id }) => id === name)?.addresses ?? [];
-      const why = reasons.find((one) => one.name === (ssh ?? name))?.why ?? "";
-      return explain({ name, ssh: ssh ?? name, why, seenAt: seen.map(({ ip }) => formatIPv4(ip)) });
+      const login = reasons.find((one) => one.name === (ssh ?? name))?.login;
+      return explain({ name, ssh: ssh ?? name, login, seenAt: seen.map(({ ip }) => formatIPv4(ip)) });
     });
   const hints = [...told.map(({ line }) => line), ...new Set(told.flatMap(({ next }) => next))];
   return { fleet: { ...found, devices }, hints };
 }
 
-interface SilentHost {
+interface AbsentHost {
   readonly name: string;
   readonly ssh: string;
-  readonly why: string;
+  readonly login: LoginFailure | undefined;
   /** Where its neighbours see it. */
   readonly seenAt: readonly string[];
 }
 
 /** An old address is not to blame where the host's own one was dialled, or only its key is missing. */
-function explain({ name, ssh, why, seenAt }: SilentHost): {
+function explain({ name, ssh, login, seenAt }: AbsentHost): {
   readonly line: string;
   readonly next: readonly string[];
 } {
-  if (why.includes("Expected a host key of "))
-    return { line: say.staysForKey(name, ssh), next: [say.carryKeys] };
+  if (login === "unknown-key") return { line: say.staysForKey(name, ssh), next: [say.carryKeys] };
   if (seenAt.includes(parseDestination(ssh)?.host ?? "")) return { line: say.staysFor(name), next: [] };
   return { line: say.stays(name, ssh, seenAt), next: [say.updateNames, say.carryKeys] };
 }

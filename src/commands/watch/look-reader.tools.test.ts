@@ -28,7 +28,7 @@ async function print(host: string): Promise<string> {
     words: ["etcd"],
     timeoutMs: 60_000,
   });
-  if (!answer.ok) throw new Error(answer.error);
+  if (!answer.ok) throw new Error(answer.error.why);
   return answer.value.stdout;
 }
 

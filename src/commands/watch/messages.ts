@@ -44,6 +44,7 @@ export const say = {
     message: "Expected the state of at least one host, found none that answers.",
     more: first === undefined ? [] : [`${first.host}: ${first.why}`],
     topic: "a-host-does-not-answer",
+    logins: first?.login === undefined ? [] : [first.login],
     hint: "Check the logins with `pointsman verify`.",
   })),
   noStateOf: fails("unreadable", (hosts: readonly string[]) => ({

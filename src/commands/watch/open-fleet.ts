@@ -53,7 +53,7 @@ export function openFleet(
     look: async (host, lens) => {
       const words = fleet.clusters.some((cluster) => roleOf(cluster, host) === "server") ? ["etcd"] : [];
       const answer = await askHost(sessionOf, host, { script: LOOK_SCRIPT, words, timeoutMs: LOOK_MS });
-      return answer.ok ? reader.read(host, lens, answer.value.stdout) : answer;
+      return answer.ok ? reader.read(host, lens, answer.value.stdout) : err(answer.error.why);
     },
     measure: (pairs) => measurePairs(sessionOf, pairs),
     read: async (hosts) => {

@@ -1,7 +1,7 @@
 import { type CollectReach, openReachTo, probeSessions, type ReachedHosts } from "#hosts/collect/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import type { Reach } from "#hosts/transport/index.js";
-import { err, type HostId } from "#model/index.js";
+import { err, type HostId, type NoSession } from "#model/index.js";
 import type { WatchClock } from "./ports.js";
 
 /** Firewalls count logins: the limit of ufw is six in 30 s. */
@@ -24,7 +24,7 @@ export interface SessionWays {
 export class Sessions {
   readonly #ways: SessionWays;
   readonly #own = new Map<HostId, Reach>();
-  readonly #refused = new Map<HostId, { readonly atMs: number; readonly why: string }>();
+  readonly #refused = new Map<HostId, NoSession & { readonly atMs: number }>();
   #isClosed = false;
 
   constructor(ways: SessionWays) {
@@ -44,7 +44,7 @@ export class Sessions {
     if (this.#isClosed) return err({ why: "the watch has ended" });
     const opened = await probeSessions(this.#own.get(host) ?? first)(host);
     if (opened.ok) this.#refused.delete(host);
-    else this.#refused.set(host, { atMs, why: opened.error.why });
+    else this.#refused.set(host, { ...opened.error, atMs });
     return opened;
   };
 

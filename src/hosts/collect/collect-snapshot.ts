@@ -4,10 +4,11 @@ import {
   COLLECT_SCRIPT,
   type HostFiles,
   inParallel,
+  type NoAnswer,
   parseHost,
   type SessionOf,
 } from "#hosts/probe/index.js";
-import type { HostId, Segment } from "#model/index.js";
+import type { HostId, LoginFailure, Segment } from "#model/index.js";
 import { say } from "./messages.js";
 
 /** What is collected, and how. */
@@ -29,6 +30,8 @@ export interface CollectedHost {
   readonly missing: readonly string[];
   /** Why it was not reached, or why a part is missing; empty otherwise. */
   readonly why: string;
+  /** Set if it was not reached because its login failed. */
+  readonly login?: LoginFailure;
   /** Why nobody knows what its packet filters do; missing where all of their rules were read, or nothing was. */
   readonly unreadFilters?: string;
 }
@@ -81,7 +84,7 @@ async function collectHost(sessionOf: SessionOf, host: HostId): Promise<Collecte
   const answer = await askHost(sessionOf, host, question);
   if (!answer.ok) return notReached(host, answer.error);
   const parsed = parseHost(maskState(answer.value.stdout));
-  if (!parsed.isWhole) return notReached(host, say.notWhole);
+  if (!parsed.isWhole) return notReached(host, { why: say.notWhole });
   const lacks = NEEDED.filter((names) => !names.some((name) => parsed.files.has(name)));
   const outcome = lacks.length === 0 ? "whole" : "partly";
   const unread = parsed.unread.length === 0 ? {} : { unreadFilters: say.unreadRules(parsed.unread) };
@@ -94,9 +97,10 @@ function whyOf({ missing, unread }: HostFiles): string {
   return [...(missing.length === 0 ? [] : [say.missing(missing)]), ...rules].join("; ");
 }
 
-function notReached(host: HostId, why: string): Collected {
+function notReached(host: HostId, { why, noSession }: NoAnswer): Collected {
+  const login = noSession?.login;
   return {
-    host: { host, outcome: "not-reached", missing: [], why },
+    host: { host, outcome: "not-reached", missing: [], why, ...(login && { login }) },
     texts: new Map([["not-reached.txt", `${why}\n`]]),
   };
 }

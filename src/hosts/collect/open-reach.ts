@@ -34,10 +34,12 @@ export async function closeAfter<Opened extends { readonly close: () => Promise<
 }
 
 /** Sessions that only look at hosts; where there is none, the reason comes with what to do. */
-export function probeSessions(reach: Reach): SessionOf {
+export function probeSessions(reach: Pick<Reach, "open">): SessionOf {
   return async (host) => {
     const session = await reach.open(host, "probe");
-    return session.ok ? session : err({ why: `${session.error.why} ${session.error.hint}`.trim() });
+    if (session.ok) return session;
+    const { why, hint, login } = session.error;
+    return err({ why: `${why} ${hint}`.trim(), ...(login && { login }) });
   };
 }
 

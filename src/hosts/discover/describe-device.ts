@@ -4,7 +4,6 @@ import { compact, type TreeMap } from "./fleet-file/described.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundDevice } from "./found.js";
 import { deviceLinkOf, type GuestTags } from "./guest-tags.js";
-import { shortReason } from "./short-reason.js";
 
 /** The link by which a gateway reaches what is behind it; nothing of it is known. */
 const WAY_OUT = "wan";
@@ -42,9 +41,21 @@ export function describeDevice(
 }
 
 /** What a person should know of the entry. */
-export function noteOfDevice({ isGateway, why }: FoundDevice): string {
-  const guess = isGateway
+export function noteOfDevice(device: FoundDevice): string {
+  const guess = device.isGateway
     ? " Guessed: it forwards, for hosts have it as their gateway; how it reaches the world is not known."
     : "";
-  return `No login: ${shortReason(why)}.${guess}`;
+  return `No login: ${shortReason(device)}.${guess}`;
+}
+
+/** Why a neighbour gave no login, in a few words. */
+export function shortReason(device: FoundDevice): string {
+  return hasUnknownKey(device)
+    ? "nobody knows its host key"
+    : (device.brief ?? device.why).replace(/\.$/, "");
+}
+
+/** Whether the login failed at the host key. */
+export function hasUnknownKey({ login }: FoundDevice): boolean {
+  return login === "unknown-key" || login === "changed-key";
 }

@@ -9,14 +9,14 @@ import {
   prefix,
 } from "#model/ip/index.js";
 import { cablesBelow, cablesOf } from "./cables.js";
-import type { FoundDevice, FoundHost } from "./found.js";
+import type { FoundDevice, FoundHost, NoLogin } from "./found.js";
 import { isPrivate } from "./private-network.js";
 
 /** What is looked at of a host: its state, and what tells its cables. */
 export type Seen = Pick<FoundHost, "state" | "survey">;
 
 /** One neighbour by its Ethernet address, with all that hosts know it by. */
-export interface Stranger extends Omit<FoundDevice, "id" | "why" | "mac"> {
+export interface Stranger extends Omit<FoundDevice, "id" | "mac" | keyof NoLogin> {
   readonly mac: Mac;
   /** Whether a login may be tried: an address of one's own networks, not beyond a router's way out. */
   readonly mayBeAsked: boolean;

@@ -1,4 +1,4 @@
-import type { Host, HostId, LinkName } from "#model/index.js";
+import type { Host, HostId, LinkName, NoSession } from "#model/index.js";
 import type { IPv4, Mac } from "#model/ip/index.js";
 import type { HostSurvey } from "./survey/host-survey.js";
 
@@ -14,8 +14,19 @@ export interface FoundHost {
   readonly macs: ReadonlyMap<LinkName, Mac>;
 }
 
+/** A host that was named and gave no session. */
+export interface SilentHost extends NoSession {
+  readonly name: string;
+}
+
+/** Why a neighbour gave no login. */
+export interface NoLogin extends NoSession {
+  /** It was not tried, and the next search will try it. */
+  readonly isAskedNext?: boolean;
+}
+
 /** A neighbour that nobody could log in to. */
-export interface FoundDevice {
+export interface FoundDevice extends NoLogin {
   readonly id: HostId;
   /** null where only its address is known. */
   readonly mac: Mac | null;
@@ -23,8 +34,6 @@ export interface FoundDevice {
   readonly answers: boolean;
   /** Hosts have it as their next hop to everywhere. */
   readonly isGateway: boolean;
-  /** Why there was no login, in words. */
-  readonly why: string;
 }
 
 /** All that was found, with the names that the fleet file has or gets. */

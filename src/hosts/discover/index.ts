@@ -23,7 +23,7 @@ export type { DescribedFleet, TreeMap } from "./fleet-file/described.js";
 export { keepAbsent } from "./fleet-file/keep-absent.js";
 export type { FleetChange } from "./fleet-file/merge-fleet-file.js";
 export { type OpenFleetFile, openFleetFile } from "./fleet-file/update-fleet-file.js";
-export type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
+export type { FoundDevice, FoundFleet, FoundHost, NoLogin, SilentHost } from "./found.js";
 export { parsePins } from "./pins/parse-pins.js";
 export { CLUSTER_PINS_SCRIPT, HOST_PINS_SCRIPT } from "./pins/script.js";
 export { renderSummary } from "./render-summary.js";

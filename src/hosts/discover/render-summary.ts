@@ -1,14 +1,14 @@
 import { formatIPv4 } from "#model/ip/index.js";
 import { plural } from "#model/text/index.js";
 import { chooseConfiguration } from "./choose-configuration.js";
+import { hasUnknownKey, shortReason } from "./describe-device.js";
 import { type FoundCluster, findClusters } from "./find-clusters.js";
 import type { DescribedFleet } from "./fleet-file/described.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FleetChange } from "./fleet-file/merge-fleet-file.js";
-import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
+import type { FoundDevice, FoundFleet, FoundHost, SilentHost } from "./found.js";
 import { findMissedNodes } from "./missed-nodes.js";
 import { platformOf } from "./platform.js";
-import { shortReason } from "./short-reason.js";
 import { stoppedUnitOf } from "./stopped-nodes.js";
 
 /** All that there is to say of one run. */
@@ -19,7 +19,7 @@ export interface Summary {
   readonly known?: KnownFleet["clusters"];
   /** In the fleet file; empty where it is new. */
   readonly changes: readonly FleetChange[];
-  readonly silent: readonly { readonly name: string; readonly why: string }[];
+  readonly silent: readonly SilentHost[];
   /** What to do about hosts of the fleet file that gave no login. */
   readonly hints?: readonly string[];
   /** Whether another run would ask neighbours that this one has learnt of too late. */
@@ -101,11 +101,6 @@ function stoppedLines(host: FoundHost, known: KnownFleet["clusters"]): readonly 
   ];
 }
 
-/** In the words of OpenSSH's client, as `transport` passes them on. */
-function hasUnknownKey({ why }: FoundDevice): boolean {
-  return /\bhost key\b/.test(why);
-}
-
 function keyLine({ id, addresses }: FoundDevice): string {
   const [first] = addresses;
   return `${id}${first === undefined ? "" : ` (${formatIPv4(first.ip)})`}: connect once by hand, or run this again with --accept-new-host-keys`;
@@ -127,11 +122,12 @@ function hostRow({ id, survey, ssh }: FoundHost): Row {
   return [id, `${platformOf(survey)}: ${files}`, ssh ?? ""];
 }
 
-function deviceRow({ id, addresses, why }: FoundDevice): Row {
+function deviceRow(device: FoundDevice): Row {
+  const { id, addresses } = device;
   return [
     id,
     `device: ${addresses.map(({ ip }) => formatIPv4(ip)).join(", ")}`,
-    `no login: ${shortReason(why)}`,
+    `no login: ${shortReason(device)}`,
   ];
 }
 

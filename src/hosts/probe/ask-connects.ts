@@ -26,10 +26,9 @@ export async function askConnects(
       words: [String(seconds), ...some],
       timeoutMs: STARTING_MS + 2 * seconds * 1000,
     });
-    const none: PairReading = { kind: "not-measured", why: answer.ok ? "" : answer.error };
     const read = answer.ok
       ? parseConnects(answer.value.stdout, some)
-      : new Map(some.map((pair) => [pair, none]));
+      : some.map((pair) => [pair, { kind: "not-measured", ...answer.error }] as const);
     for (const [pair, reading] of read) readings.set(pair, reading);
   }
   return readings;

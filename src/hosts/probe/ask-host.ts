@@ -1,6 +1,15 @@
 import { TOO_LATE, within } from "#hosts/process/index.js";
-import { err, errorMessage, type HostCommand, type HostId, ok, type Result } from "#model/index.js";
-import { type SessionOf, whyNoAnswer } from "./session.js";
+import {
+  err,
+  errorMessage,
+  type HostAnswer,
+  type HostCommand,
+  type HostId,
+  type NoSession,
+  ok,
+  type Result,
+} from "#model/index.js";
+import type { SessionOf } from "./session.js";
 
 /** How long a host may take to give a session, unless the caller says otherwise. */
 const OPENING_MS = 15_000;
@@ -9,6 +18,12 @@ const OPENING_MS = 15_000;
 export interface ScriptAnswer {
   readonly code: number;
   readonly stdout: string;
+}
+
+/** Why a script has no answer. */
+export interface NoAnswer {
+  readonly why: string;
+  readonly noSession?: NoSession;
 }
 
 /** One script with its arguments as words. */
@@ -28,12 +43,15 @@ export async function askHost(
   sessionOf: SessionOf,
   host: HostId,
   { script, words, timeoutMs, openingMs = OPENING_MS }: ScriptQuestion,
-): Promise<Result<ScriptAnswer, string>> {
+): Promise<Result<ScriptAnswer, NoAnswer>> {
   const command: HostCommand = { words: ["sh", "-c", script, "sh", ...words], timeoutMs };
   try {
     const opened = await within(openingMs, sessionOf(host));
-    if (opened === TOO_LATE) return err(`no session within ${openingMs / 1000} s`);
-    if (!opened.ok) return err(`no session: ${opened.error.why}`);
+    if (opened === TOO_LATE) {
+      const why = `no session within ${openingMs / 1000} s`;
+      return err({ why, noSession: { why } });
+    }
+    if (!opened.ok) return err(withoutSession(opened.error));
     // A transport keeps time itself; this is for one that does not.
     const answer = await within(timeoutMs + OPENING_MS, opened.value.run(command));
     if (answer === TOO_LATE) return err(whyNoAnswer({ kind: "timed-out", afterMs: timeoutMs + OPENING_MS }));
@@ -41,6 +59,21 @@ export async function askHost(
       ? ok({ code: answer.code, stdout: answer.stdout })
       : err(whyNoAnswer(answer));
   } catch (error) {
-    return err(errorMessage(error));
+    return err({ why: errorMessage(error) });
   }
+}
+
+function whyNoAnswer(answer: Exclude<HostAnswer, { readonly kind: "ended" }>): NoAnswer {
+  switch (answer.kind) {
+    case "timed-out":
+      return { why: `no answer within ${Math.ceil(answer.afterMs / 1000)} s` };
+    case "lost":
+      return { why: `the session was lost: ${answer.why}` };
+    case "unreachable":
+      return withoutSession(answer);
+  }
+}
+
+function withoutSession(noSession: NoSession): NoAnswer {
+  return { why: `no session: ${noSession.why}`, noSession };
 }

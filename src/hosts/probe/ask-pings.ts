@@ -61,6 +61,6 @@ async function askFamily(
     timeoutMs: STARTING_MS + replyTimeoutMs + addresses.length * intervalMs + rounds * seconds * 1000,
   });
   if (answer.ok) return parsePings(answer.value.stdout, addresses);
-  const none: PairReading = { kind: "not-measured", why: answer.error };
+  const none: PairReading = { kind: "not-measured", ...answer.error };
   return new Map(addresses.map((address) => [address, none]));
 }

@@ -12,7 +12,7 @@
  */
 
 export { askArpPrograms } from "./arp-programs.js";
-export type { ScriptAnswer, ScriptQuestion } from "./ask-host.js";
+export type { NoAnswer, ScriptAnswer, ScriptQuestion } from "./ask-host.js";
 export { askHost } from "./ask-host.js";
 export type { CellComparison } from "./compare-cells.js";
 export { compareCells } from "./compare-cells.js";

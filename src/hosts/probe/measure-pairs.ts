@@ -52,9 +52,10 @@ export function rememberRefusals(sessionOf: SessionOf): SessionOf {
   };
 }
 
-function observe(reading: PairReading | undefined): Pick<MeasuredPair, "observed" | "why"> {
+function observe(reading: PairReading | undefined): Omit<MeasuredPair, keyof ProbedPair> {
   if (reading === undefined) return { observed: "not-measured", why: "" };
-  return { observed: reading.kind, why: reading.kind === "delivered" ? "" : reading.why };
+  const { kind, ...reason } = reading;
+  return { observed: kind, why: "", ...reason };
 }
 
 async function askAll<Pair extends ProbedPair>(

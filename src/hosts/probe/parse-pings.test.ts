@@ -6,8 +6,8 @@ const TABLE_FULL =
   "the host's neighbour table is full: raise `net.ipv4.neigh.default.gc_thresh3` there above the number of addresses on its segments";
 const DELIVERED: PairReading = { kind: "delivered" };
 
-function lost(why: string): PairReading {
-  return { kind: "lost", why };
+function lost(why: string, icmpError?: string): PairReading {
+  return { kind: "lost", why, ...(icmpError && { icmpError }) };
 }
 
 function read(stdout: string, ...addresses: string[]): unknown {
@@ -31,7 +31,7 @@ describe("What the ping script of a host printed", () => {
     ].join("\n");
     expect(read(said, "10.0.0.1", "10.8.0.2", "10.9.0.4")).toEqual({
       "10.0.0.1": DELIVERED,
-      "10.8.0.2": lost("`10.0.0.2` says Host Unreachable"),
+      "10.8.0.2": lost("`10.0.0.2` says Host Unreachable", "Host Unreachable"),
       "10.9.0.4": lost("no reply"),
     });
   });
@@ -82,7 +82,7 @@ describe("What the ping script of a host printed", () => {
     [
       "an error of a router",
       `1 ${head} From 10.0.0.9 icmp_seq=1 Time to live exceeded  ${statistics}`,
-      lost("`10.0.0.9` says Time to live exceeded"),
+      lost("`10.0.0.9` says Time to live exceeded", "Time to live exceeded"),
     ],
     [
       "a redirect and silence",
@@ -154,7 +154,10 @@ describe("What the ping script of a host printed", () => {
     ].join("\n");
     expect(read(said, "fd00::1", "fd00::2", "fd00::3")).toEqual({
       "fd00::1": DELIVERED,
-      "fd00::2": lost("`fd00::9` says Destination unreachable: Address unreachable"),
+      "fd00::2": lost(
+        "`fd00::9` says Destination unreachable: Address unreachable",
+        "Destination unreachable: Address unreachable",
+      ),
       "fd00::3": DELIVERED,
     });
     expect(read("by fping\n::1          : 0.060\nfd00::2 : -\n", "::1", "fd00::2")).toEqual({

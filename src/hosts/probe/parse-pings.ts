@@ -65,7 +65,7 @@ function readFping(lines: readonly string[]): ReadonlyMap<string, PairReading> {
 function readFpingReason(line: string): readonly (readonly [string, PairReading])[] {
   const [, words, from, to] = FPING_SAYS.exec(line) ?? [];
   if (words !== undefined && from !== undefined && to !== undefined)
-    return [[to, lost(say.heard(from, words))]];
+    return [[to, lostWithError(from, words)]];
   const [, target, problem = ""] = FPING_FAILS.exec(line) ?? [];
   return target !== undefined && TABLE_FULL.test(problem)
     ? [[target, { kind: "not-measured", why: say.tableFull }]]
@@ -85,15 +85,19 @@ function readPing(address: string, code: number, words: string): PairReading {
   if (from !== undefined && from !== address) return lost(say.otherAddress(from));
   if (words.trim() === NO_SIZE) return { kind: "not-measured", why: say.noSize };
   if (TABLE_FULL.test(words)) return { kind: "not-measured", why: say.tableFull };
-  if (code !== 0 && ASKED.test(words) && !/\bsocket: /.test(words)) return lost(reasonOf(words));
+  if (code !== 0 && ASKED.test(words) && !/\bsocket: /.test(words)) return readLoss(words);
   return { kind: "not-measured", why: say.pingEnded(code, words) };
 }
 
-function reasonOf(words: string): string | undefined {
+function readLoss(words: string): PairReading {
   const [, from, said] = PING_SAYS.exec(words) ?? [];
-  if (from !== undefined && said !== undefined) return say.heard(from, said);
+  if (from !== undefined && said !== undefined) return lostWithError(from, said);
   const [, kernel] = KERNEL_SAYS.exec(words) ?? [];
-  return kernel === undefined ? undefined : say.notSent(kernel);
+  return kernel === undefined ? lost() : lost(say.notSent(kernel));
+}
+
+function lostWithError(from: string, words: string): PairReading {
+  return { kind: "lost", why: say.heard(from, words), icmpError: words.trim() };
 }
 
 function lost(why: string = say.noReply): PairReading {

@@ -62,7 +62,7 @@ export async function askVirtualAddress(
     });
     return answer.ok
       ? parseAddressAnswer(observer, answer.value.stdout)
-      : { kind: "not-measured", observer, why: answer.error };
+      : { kind: "not-measured", observer, why: answer.error.why };
   });
 }
 

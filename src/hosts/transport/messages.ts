@@ -30,6 +30,7 @@ export const say = {
   }),
   notRoot: (host: HostId, why: string): Unreachable => ({
     kind: "refused",
+    login: "not-root",
     why: `Expected to run the host program on \`${host}\` as root, found that ${why}.`,
     hint: "No password is ever asked for: connect as root, or let the user run the host program without one, with what `pointsman init --sudoers USER` prints.",
   }),

@@ -1,4 +1,4 @@
-import { addTo, type HostId, type Probe } from "#model/index.js";
+import { type Group, grouped, type HostId, type Probe } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import type { JudgedPair } from "./judge-pairs.js";
 
@@ -27,47 +27,26 @@ export function groupPairs(
   isWanted: (pair: JudgedPair) => boolean,
 ): readonly PairGroup[] {
   const asked = countAsked(pairs);
-  const columns = columnsOf(pairs.filter(isWanted));
-  const groups = new Map<string, Column[]>();
-  for (const column of columns.values()) {
-    const key = `${column.kind} ${[...column.senders].sort().join(" ")}`;
-    addTo(groups, key, column);
-  }
-  return [...groups.values()].map((group) => describe(group, asked)).sort((a, b) => sizeOf(b) - sizeOf(a));
+  const columns = grouped(pairs.filter(isWanted), (pair) => `${fateOf(pair)} ${keyOf(pair)}`);
+  return grouped(columns, (column) => `${fateOf(column[0])} ${sendersOf(column).toSorted().join(" ")}`)
+    .map((group) => describe(group, asked))
+    .sort((a, b) => sizeOf(b) - sizeOf(a));
 }
 
 function sizeOf({ senders, destinations }: PairGroup): number {
   return senders.length * destinations.length;
 }
 
-/** Where nobody answers ARP it is the sender itself that says so: another one for each. */
-const SPEAKER = /^`[^`]*` (?=says )/;
-
-/** Who saw the same of one destination. */
-interface Column {
-  readonly kind: string;
-  readonly destination: Destination;
-  readonly observed: JudgedPair["observed"];
-  readonly senders: Set<HostId>;
-  readonly why: string;
+/** Who sent an ICMP error does not count: if ARP gets no answer, it is each sender itself. */
+function fateOf({ observed, icmpError, why }: JudgedPair): string {
+  return `${observed} ${icmpError ?? why}`;
 }
 
-function columnsOf(pairs: readonly JudgedPair[]): ReadonlyMap<string, Column> {
-  const columns = new Map<string, Column>();
-  for (const { from, to, owners, probe, observed, why } of pairs) {
-    const kind = `${observed} ${why.replace(SPEAKER, "")}`;
-    const key = `${kind} ${keyOf({ to, probe })}`;
-    const column = columns.get(key) ?? {
-      kind,
-      destination: { to, owners, probe },
-      observed,
-      senders: new Set(),
-      why,
-    };
-    columns.set(key, column);
-    column.senders.add(from);
-  }
-  return columns;
+/** The pairs that saw the same of one destination. */
+type Column = Group<JudgedPair>;
+
+function sendersOf(column: Column): readonly HostId[] {
+  return [...new Set(column.map(({ from }) => from))];
 }
 
 function keyOf({ to, probe }: { readonly to: Destination["to"]; readonly probe: Probe }): string {
@@ -92,13 +71,13 @@ function countAsked(pairs: readonly JudgedPair[]): Asked {
   return { senders, destinations };
 }
 
-function describe(columns: readonly Column[], asked: Asked): PairGroup {
-  const [first] = columns;
-  const senders = [...(first?.senders ?? [])];
+function describe(columns: Group<Column>, asked: Asked): PairGroup {
+  const [[{ observed, why }]] = columns;
+  const senders = sendersOf(columns[0]);
   const [only] = senders;
-  const destinations = columns.map(({ destination }) => destination);
+  const destinations = columns.map(([{ to, owners, probe }]) => ({ to, owners, probe }));
   return {
-    observed: first?.observed ?? "not-measured",
+    observed,
     senders,
     isEverySender:
       senders.length > 1 && destinations.every((one) => asked.senders.get(keyOf(one)) === senders.length),
@@ -108,6 +87,6 @@ function describe(columns: readonly Column[], asked: Asked): PairGroup {
       only !== undefined &&
       destinations.length > 1 &&
       asked.destinations.get(only) === destinations.length,
-    why: first?.why ?? "",
+    why,
   };
 }

@@ -55,12 +55,13 @@ describe("A measured pair", () => {
 });
 
 /** All pairs of a, b and c, of which these are lost. */
-function groups(isLost: (from: string, to: string) => string | null): readonly string[] {
+function groups(isLost: (from: string, to: string) => string | null, icmpError?: string): readonly string[] {
   const { pairs } = judgePairs(
     ["a", "b", "c"].flatMap((from) =>
       Object.keys(OWNERS).map((to) => {
         const why = isLost(from, to);
-        return pair(why === null ? { from, to } : { from, to, observed: "lost", why });
+        if (why === null) return pair({ from, to });
+        return { ...pair({ from, to, observed: "lost", why }), ...(icmpError && { icmpError }) };
       }),
     ),
   );
@@ -101,9 +102,9 @@ describe("Pairs that differ", () => {
 
   it("are told apart by what was heard, but not by who said it", () => {
     const says = (from: string): string => `\`10.0.0.${from === "a" ? 1 : 3}\` says Host Unreachable`;
-    expect(groups((from, to) => (to === "10.0.0.2" && from !== "b" ? says(from) : null))).toEqual([
-      "all > b: `10.0.0.1` says Host Unreachable",
-    ]);
+    expect(
+      groups((from, to) => (to === "10.0.0.2" && from !== "b" ? says(from) : null), "Host Unreachable"),
+    ).toEqual(["all > b: `10.0.0.1` says Host Unreachable"]);
     const heard = (from: string): string => (from === "a" ? "no reply" : "the reply came from `10.0.0.9`");
     expect(groups((from, to) => (to === "10.0.0.2" && from !== "b" ? heard(from) : null))).toEqual([
       "a > b: no reply",

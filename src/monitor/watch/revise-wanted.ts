@@ -57,7 +57,7 @@ export type Reading = WantedPair & MeasuredPair;
 
 /** Probes as a person accepts them: what arrives is to arrive, and of what is lost against the model nothing is expected until it arrives. */
 export function acceptReadings(readings: readonly Reading[]): readonly WantedPair[] {
-  return readings.map(({ observed, why: _, ...pair }) => {
+  return readings.map(({ observed, why: _, icmpError: _error, noSession: _session, ...pair }) => {
     if (observed === "delivered") return { ...pair, expected: observed };
     return observed === "lost" && pair.expected === "delivered" ? { ...pair, expected: "open" } : pair;
   });

@@ -58,6 +58,7 @@ export { terminalOf } from "./terminal.js";
 export { terminalText } from "./terminal-text.js";
 export {
   topicOfNoPlan,
+  topicOfSilence,
   topicsOfCollected,
   topicsOfFailure,
   topicsOfFlow,

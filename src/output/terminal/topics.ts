@@ -1,28 +1,39 @@
 import type { RunOutcome } from "#apply/engine/index.js";
 import type { CollectedHost } from "#hosts/collect/index.js";
-import { type Failure, findLoginTopic, type Topic, topicOfSilence } from "#model/index.js";
+import type { Failure, LoginFailure, Topic } from "#model/index.js";
 import type { NoPlanView, VerifyView } from "#output/results/index.js";
 import { type FlowResult, HOP_RULE, type Hop } from "#simulate/dataplane/index.js";
 
+const LOGIN_TOPICS: Readonly<Record<LoginFailure, Topic>> = {
+  "unknown-key": "a-host-key-is-not-trusted",
+  "changed-key": "a-host-key-is-not-trusted",
+  denied: "the-login-is-refused",
+  "not-root": "sudo-refuses",
+};
+
+/** The entry for why a host gave no session. */
+export function topicOfSilence(login: LoginFailure | undefined): Topic {
+  return login === undefined ? "a-host-does-not-answer" : LOGIN_TOPICS[login];
+}
+
 /** The entries for a failure; a login that failed goes before what it has led to. */
-export function topicsOfFailure({ topic, message, more }: Failure): readonly Topic[] {
+export function topicsOfFailure({ topic, logins = [] }: Pick<Failure, "topic" | "logins">): readonly Topic[] {
   if (topic === undefined) return [];
-  const causes = [message, ...more].flatMap((line) => findLoginTopic(line) ?? []);
-  return causes.length > 0 ? causes : [topic];
+  return logins.length > 0 ? logins.map(topicOfSilence) : [topic];
 }
 
 /** The entries for what a host did not give. */
-export function topicsOfCollected({ outcome, why, unreadFilters }: CollectedHost): readonly Topic[] {
-  if (outcome === "not-reached") return [topicOfSilence(why)];
+export function topicsOfCollected({ outcome, login, unreadFilters }: CollectedHost): readonly Topic[] {
+  if (outcome === "not-reached") return [topicOfSilence(login)];
   if (outcome === "partly") return ["unknown-state-is-missing"];
   return unreadFilters === undefined ? [] : ["unknown-packet-filters"];
 }
 
 /** The entries for probes that differ or were not measured. */
 export function topicsOfProbes({ pairs }: Pick<VerifyView, "pairs">): readonly Topic[] {
-  return pairs.flatMap(({ outcome, why }) => {
+  return pairs.flatMap(({ outcome, noSession }) => {
     if (outcome !== "differs" && outcome !== "not-measured") return [];
-    return why.startsWith("no session") ? topicOfSilence(why) : "a-probe-is-not-as-expected";
+    return noSession === undefined ? "a-probe-is-not-as-expected" : topicOfSilence(noSession.login);
   });
 }
 
@@ -60,12 +71,12 @@ export function topicOfNoPlan({ result, findings, flows }: NoPlanView): Topic {
 }
 
 /** The entries for a run that is not done. */
-export function topicsOfRun(outcome: RunOutcome): readonly Topic[] {
+export function topicsOfRun(outcome: RunOutcome, logins: readonly LoginFailure[] = []): readonly Topic[] {
   switch (outcome.kind) {
     case "done":
       return [];
     case "refused":
-      return [findLoginTopic(outcome.why) ?? "the-run-is-refused"];
+      return topicsOfFailure({ topic: "the-run-is-refused", logins });
     case "locked":
     case "taken-over":
       return ["another-run-holds-the-fleet"];

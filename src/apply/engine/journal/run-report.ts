@@ -1,4 +1,4 @@
-import type { HostId } from "#model/index.js";
+import type { HostId, LoginFailure } from "#model/index.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import type { RunProgram } from "../terms/run-program.js";
@@ -35,6 +35,8 @@ export interface RunReport {
   readonly notes: readonly string[];
   /** What the plan leaves to a person after a run that is done; missing: nothing. */
   readonly workLeft?: readonly WorkLeft[];
+  /** Of a run that was refused: the logins that failed. */
+  readonly logins?: readonly LoginFailure[];
 }
 
 /** How a run stands. */

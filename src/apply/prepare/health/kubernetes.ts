@@ -32,7 +32,7 @@ const KUBERNETES_MS = 25_000;
 export async function askKubernetes(sessionOf: SessionOf, host: HostId): Promise<KubernetesView> {
   const question = { script: KUBERNETES_SCRIPT, words: [], timeoutMs: KUBERNETES_MS };
   const answer = await askHost(sessionOf, host, question);
-  if (!answer.ok) return { kind: "not-measured", why: answer.error };
+  if (!answer.ok) return { kind: "not-measured", why: answer.error.why };
   return parseKubernetes(answer.value.stdout);
 }
 

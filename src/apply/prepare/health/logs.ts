@@ -54,7 +54,7 @@ export async function askLogs(sessionOf: SessionOf, host: HostId, sinceSeconds: 
     words: [String(sinceSeconds), ...DISTRESS],
     timeoutMs: LOGS_MS,
   });
-  if (!answer.ok) return { kind: "not-measured", why: answer.error, isHopeless: false };
+  if (!answer.ok) return { kind: "not-measured", why: answer.error.why, isHopeless: false };
   return parseLogs(answer.value.stdout);
 }
 

@@ -45,7 +45,7 @@ const MEMBER_MS = 12_000;
 /** Asks one host for its etcd member. Never throws. */
 export async function askMember(sessionOf: SessionOf, host: HostId): Promise<MemberHealth> {
   const answer = await askHost(sessionOf, host, { script: MEMBER_SCRIPT, words: [], timeoutMs: MEMBER_MS });
-  if (!answer.ok) return { kind: "not-measured", why: answer.error };
+  if (!answer.ok) return { kind: "not-measured", why: answer.error.why };
   return parseMember(answer.value.stdout);
 }
 

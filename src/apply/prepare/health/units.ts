@@ -33,7 +33,7 @@ export async function askUnits(
   units: readonly string[],
 ): Promise<HostUnits> {
   const answer = await askHost(sessionOf, host, { script: UNITS_SCRIPT, words: units, timeoutMs: UNITS_MS });
-  if (!answer.ok) return { kind: "not-measured", why: answer.error };
+  if (!answer.ok) return { kind: "not-measured", why: answer.error.why };
   return parseUnits(answer.value.stdout);
 }
 

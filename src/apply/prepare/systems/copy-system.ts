@@ -52,7 +52,7 @@ async function findMissing(
   closure: readonly string[],
 ): Promise<Result<{ readonly paths: readonly string[]; readonly freeBytes: number }, Failure>> {
   const answer = await askHost(sessionOf, host, { script: LOOK, words: closure, timeoutMs: LOOK_MS });
-  if (!answer.ok) return err(say.notCopied(host, answer.error));
+  if (!answer.ok) return err(say.notCopied(host, answer.error.why));
   const [free = "", ...paths] = linesOf(answer.value.stdout);
   if (answer.value.code !== 0 || !/^\d+$/.test(free))
     return err(say.notCopied(host, "`nix-store` does not answer there"));

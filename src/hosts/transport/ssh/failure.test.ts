@@ -174,6 +174,16 @@ describe("readSshFailure", () => {
     },
   );
 
+  it.each([
+    ["Host key verification failed.", "unknown-key", "Host key verification failed"],
+    ["Host key for a has changed", "changed-key", "Host key for a has changed"],
+    ["a: Permission denied (publickey).", "denied", "a: Permission denied (publickey)"],
+    ["ssh: connect to host a port 22: Connection refused", undefined, "Connection refused"],
+  ])("gives a code and a short reason for `%s`", (stderr, login, brief) => {
+    const { unreachable } = readSshFailure(HOST, { kind: "ended", end: { code: 255, stderr, stdout: "" } });
+    expect([unreachable.login, unreachable.brief]).toEqual([login, brief]);
+  });
+
   it("reads a shell that does not answer", () => {
     expect(readSshFailure(HOST, { kind: "timed-out", afterMs: 30_000 })).toEqual({
       turnedAway: null,
@@ -182,6 +192,7 @@ describe("readSshFailure", () => {
       unreachable: {
         kind: "timed-out",
         why: "Expected a shell of `alpha`, found no answer within 30 s.",
+        brief: "no answer within 30 s",
         hint: "Try `ssh DESTINATION sh` by hand: a login that asks something or never ends keeps the shell from answering.",
       },
     });

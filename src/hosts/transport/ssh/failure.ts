@@ -61,11 +61,13 @@ export function readSshFailure(host: HostId, failed: FailedStart): SshFailure {
   for (const [pattern, tell] of MEANINGS) {
     const line = pattern.exec(text)?.[0].trim();
     if (line === undefined) continue;
+    const brief = line.replace(/^ssh: connect to host \S+ port \d+: |\.$/g, "");
+    const explain = (to: HostId): Unreachable => ({ ...tell(to, line), brief });
     return {
-      unreachable: tell(host, line),
+      unreachable: explain(host),
       turnedAway: tell === say.refused ? "refused" : null,
       unknownName: UNKNOWN.exec(line)?.[1] ?? null,
-      keptOut: WAY_ENDED.test(text) && !PASSED_ON.test(text) ? (other) => tell(other, line) : null,
+      keptOut: WAY_ENDED.test(text) && !PASSED_ON.test(text) ? explain : null,
     };
   }
   const dropped = DROPPED.exec(text)?.[0];

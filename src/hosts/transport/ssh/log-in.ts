@@ -113,5 +113,5 @@ function pauseAfter({ turnedAway }: SshFailure, attempt: number, agoMs: number):
 
 function toldOfLimit(failure: SshFailure, host: HostId): SshFailure {
   if (failure.turnedAway !== "refused") return failure;
-  return { ...failure, unreachable: say.refusedAgain(host, failure.unreachable.why) };
+  return { ...failure, unreachable: say.refusedAgain(host, failure.unreachable) };
 }

@@ -1,25 +1,29 @@
-import type { HostId, Unreachable } from "#model/index.js";
+import type { HostId, NoSession, Unreachable } from "#model/index.js";
 import type { ChildEnd } from "../shell-child.js";
 
 /** The texts of everything that keeps OpenSSH from giving a shell. */
 export const say = {
   keyChanged: (host: HostId): Unreachable => ({
     kind: "host-key",
+    login: "changed-key",
     why: `Expected the host key of \`${host}\` that is known, found another one.`,
     hint: "Find out on the host's console whether its key was changed (`ssh-keygen -lf` on its public key); only then remove the old one with `ssh-keygen -R NAME`.",
   }),
   keyRevoked: (host: HostId): Unreachable => ({
     kind: "host-key",
+    login: "unknown-key",
     why: `Expected a host key of \`${host}\` that is good, found one that was revoked.`,
     hint: "Give the host a new key, and see why the old one was revoked.",
   }),
   keyUnknown: (host: HostId, line: string): Unreachable => ({
     kind: "host-key",
+    login: "unknown-key",
     why: `Expected a host key of \`${host}\` in \`known_hosts\`, found none: \`${line}\`.`,
     hint: "Connect once by hand and compare the fingerprint with that on the host's console.",
   }),
   keyRefused: (host: HostId, line: string): Unreachable => ({
     kind: "host-key",
+    login: "unknown-key",
     why: `Expected a host key of \`${host}\` that is known, found \`${line}\`.`,
     hint: "Connect once by hand and compare the fingerprint with that on the host's console.",
   }),
@@ -35,6 +39,7 @@ export const say = {
   }),
   denied: (host: HostId, line: string): Unreachable => ({
     kind: "refused",
+    login: "denied",
     why: `Expected to log in to \`${host}\` without a password, found \`${line}\`.`,
     hint: "Put your key on the host or into your agent (`ssh-add -l`), and try `ssh -o BatchMode=yes` by hand.",
   }),
@@ -53,9 +58,9 @@ export const say = {
     why: `Expected an SSH server on \`${host}\`, found \`${line}\`.`,
     hint: "Wait half a minute if you ran several commands just before: a firewall may count connections (`ufw limit`). Else see on the host's console whether sshd runs, and on which port.",
   }),
-  refusedAgain: (host: HostId, why: string): Unreachable => ({
-    kind: "refused",
-    why: `${why} It let this machine in less than two minutes ago.`,
+  refusedAgain: (host: HostId, refused: Unreachable): Unreachable => ({
+    ...refused,
+    why: `${refused.why} It let this machine in less than two minutes ago.`,
     hint: `Either its sshd was stopped, or a firewall counts connections and refuses this machine for a while (\`ufw limit\`: the sixth within 30 s): see \`ufw status\` on the console of \`${host}\`, and let this machine in without a limit.`,
   }),
   notPassedOn: (host: HostId, line: string): Unreachable => ({
@@ -75,17 +80,23 @@ export const say = {
   }),
   dropped: (host: HostId, line: string): Unreachable => ({
     kind: "refused",
-    why: `Expected \`${host}\` to let this machine log in, found that it ended the connection each time: \`${line}\`.`,
+    ...endingIn(
+      `Expected \`${host}\` to let this machine log in, found that`,
+      `it ended the connection each time: \`${line}\``,
+    ),
     hint: "Its sshd may have too many logins waiting (`MaxStartups`), or shut this machine out for a while after failed ones (`PerSourcePenalties`, fail2ban). Wait some minutes, or see its log on the console: `journalctl -u ssh`.",
   }),
   noGreeting: (host: HostId, afterMs: number): Unreachable => ({
     kind: "timed-out",
-    why: `Expected a shell of \`${host}\`, found no answer within ${afterMs / 1000} s.`,
+    ...endingIn(`Expected a shell of \`${host}\`, found`, `no answer within ${afterMs / 1000} s`),
     hint: "Try `ssh DESTINATION sh` by hand: a login that asks something or never ends keeps the shell from answering.",
   }),
   other: (host: HostId, end: ChildEnd): Unreachable => ({
     kind: "unreachable",
-    why: `Expected a shell of \`${host}\` over SSH, found that ssh ended${end.code === null ? "" : ` with \`${end.code}\``}${reasonOf(end)}.`,
+    ...endingIn(
+      `Expected a shell of \`${host}\` over SSH, found that`,
+      `ssh ended${end.code === null ? "" : ` with \`${end.code}\``}${reasonOf(end)}`,
+    ),
     hint: "Try `ssh -v DESTINATION sh` by hand.",
   }),
   noDestination: (host: HostId): Unreachable => ({
@@ -109,6 +120,10 @@ export const say = {
     why: [most.why, ...tried.map(([address, { why }]) => `At \`${address}\`: ${why}`)].join(" "),
   }),
 };
+
+function endingIn(start: string, brief: string): NoSession {
+  return { why: `${start} ${brief}.`, brief };
+}
 
 /** A login that gives no shell may say why on standard output, as nologin(8) does; OpenSSH warns of old servers in lines of its own since 10.1. */
 function reasonOf({ stderr, stdout }: ChildEnd): string {

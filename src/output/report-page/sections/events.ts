@@ -1,6 +1,6 @@
 import type { JournalEntry } from "#apply/engine/index.js";
 import { readCellTarget } from "#model/index.js";
-import { describeEntry, nameMover } from "#output/results/index.js";
+import { describeEntry, describeGateEntry, nameMover } from "#output/results/index.js";
 import type { Lane, Tone } from "../document/page.js";
 import { duration, many, sentence, someOf, value } from "../document/words.js";
 import type { ToldRun } from "../subjects/subjects.js";
@@ -122,7 +122,7 @@ function tellEntry(entry: JournalEntry): readonly Told[] {
       return tellResult(entry);
     case "gate":
       return plain(
-        describeEntry(entry).replace(/^Phase 0/, "Before the change"),
+        entry.phase === 0 ? `Before the change: ${describeGateEntry(entry)}` : describeEntry(entry),
         entry.passed ? "good" : "bad",
       );
     case "decision":

@@ -19,12 +19,20 @@ export function describeEntry(entry: NewJournalEntry | JournalEntry): string {
     case "decision":
       return `Phase ${entry.phase}: ${entry.decision === "confirm" ? "confirm all" : "take back"}, ${entry.why}`;
     case "gate":
-      return `Phase ${entry.phase}: gate ${entry.passed ? "passed" : "failed"}${entry.what.length === 0 ? "" : `, ${entry.what.join("; ")}`}`;
+      return `Phase ${entry.phase}: ${describeGateEntry(entry)}`;
     case "note":
       return `${entry.what}${entry.detail === "" ? "" : `: ${entry.detail}`}`;
     case "end":
       return `Run ends: ${outcomeWord(entry.outcome)}`;
   }
+}
+
+/** The result of a gate, without its phase. */
+export function describeGateEntry({
+  passed,
+  what,
+}: Extract<NewJournalEntry, { readonly kind: "gate" }>): string {
+  return `gate ${passed ? "passed" : "failed"}${what.length === 0 ? "" : `, ${what.join("; ")}`}`;
 }
 
 function placeOf(record: string): string {

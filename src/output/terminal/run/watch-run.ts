@@ -129,7 +129,7 @@ export async function printReport(
   report: RunReport,
   { json, events }: WatchOptions,
   context: CommandContext,
-  topics: readonly Topic[] = topicsOfRun(report.outcome),
+  topics: readonly Topic[] = topicsOfRun(report.outcome, report.logins),
 ): Promise<void> {
   if (json === true) return context.print([renderRunJson(report)], null);
   if (events === "-") context.note(renderRunText(report, context.terminal.style));

@@ -13,7 +13,7 @@ export const clockSkew: Check = {
     const found = await inParallel(program.hosts, 8, async (host): Promise<readonly Finding[]> => {
       const before = nowMs();
       const answer = await askHost(sessionOf, host, { script: "date +%s", words: [], timeoutMs: CLOCK_MS });
-      if (!answer.ok) return [warning(say.noClock(host, answer.error), "")];
+      if (!answer.ok) return [warning(say.noClock(host, answer.error.why), "")];
       const seconds = skewSeconds(Number(answer.value.stdout.trim()), before, nowMs());
       return seconds > TOLERATED_SECONDS ? [warning(say.skew(host, seconds), say.skewHint)] : [];
     });

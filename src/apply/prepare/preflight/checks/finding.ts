@@ -73,7 +73,7 @@ export async function askAll(context: PreflightContext, question: HostQuestion):
       words: [],
       timeoutMs: QUESTION_MS,
     });
-    return answer.ok ? judge(host, answer.value) : [warning(say.notRead(host, what, answer.error), "")];
+    return answer.ok ? judge(host, answer.value) : [warning(say.notRead(host, what, answer.error.why), "")];
   });
   const findings = found.flat();
   return findings.length === 0 ? [fine(question.well)] : findings;
