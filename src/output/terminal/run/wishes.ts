@@ -33,21 +33,6 @@ type Wish = ReturnType<RunControl["wish"]>;
 /** Longer than anybody waits; timers of Node.js take no more than 2^31 - 1 ms. */
 const LONGEST_MS = 2 ** 31 - 1;
 
-const YES_OR_NO: ReadonlyMap<string, boolean> = new Map([
-  ["yes", true],
-  ["no", false],
-]);
-
-const CONFIRM_OR_ABORT: ReadonlyMap<string, "confirm" | "abort"> = new Map([
-  ["confirm", "confirm"],
-  ["abort", "abort"],
-]);
-
-const DONE_OR_ABORT: ReadonlyMap<string, "done" | "abort"> = new Map([
-  ["done", "done"],
-  ["abort", "abort"],
-]);
-
 /**
  * What the person at this terminal wants of a run, until it is closed. Ctrl-C once: stop after the gate; twice: leave; three times: end at
  * once. SIGTERM leaves; a terminal that hangs up stops after the gate, since nobody watches any more.
@@ -68,19 +53,19 @@ export class TerminalWishes implements RunControl {
 
   readonly mayGoOn = async (next: string): Promise<boolean> =>
     this.#options.terminal.isInteractive &&
-    (await this.#choose(mayGoOnQuestion(next), YES_OR_NO, LONGEST_MS)) === true;
+    (await this.#choose(mayGoOnQuestion(next), ["yes", "no"], LONGEST_MS)) === "yes";
 
   readonly isConfirmed = async (phase: Phase, withinMs: number): Promise<boolean> => {
     if (!this.#options.terminal.isInteractive) return this.#silence(withinMs);
     const text = confirmQuestion(phase.number, Math.floor(withinMs / 1000));
-    const answer = await this.#choose(text, CONFIRM_OR_ABORT, withinMs);
+    const answer = await this.#choose(text, ["confirm", "abort"], withinMs);
     if (answer === "abort") this.#wish = "abort";
     return answer === "confirm";
   };
 
   readonly isDone = async (work: Handwork, withinMs: number): Promise<boolean> => {
     if (!this.#options.terminal.isInteractive) return this.#silence(withinMs);
-    const answer = await this.#choose(handworkQuestion(work), DONE_OR_ABORT, withinMs);
+    const answer = await this.#choose(handworkQuestion(work), ["done", "abort"], withinMs);
     if (answer === "abort" && work.way === "there") this.#wish = "abort";
     return answer === "done";
   };
@@ -131,14 +116,14 @@ export class TerminalWishes implements RunControl {
   }
 
   /** Asks until one of the answers is given; null where nobody answers in time. */
-  async #choose<T>(text: string, answers: ReadonlyMap<string, T>, withinMs: number): Promise<T | null> {
+  async #choose<T extends string>(text: string, answers: readonly T[], withinMs: number): Promise<T | null> {
     const until = performance.now() + withinMs;
     for (;;) {
       const answer = await this.ask(text, Math.max(0, Math.floor(until - performance.now())));
       if (answer === null) return null;
-      const meant = answers.get(answer.toLowerCase());
+      const meant = answers.find((each) => each === answer.toLowerCase());
       if (meant !== undefined) return meant;
-      this.#options.progress.say(answerWanted(quotedWith([...answers.keys()], " or ")));
+      this.#options.progress.say(answerWanted(quotedWith(answers, " or ")));
     }
   }
 
