@@ -60,7 +60,8 @@ export async function carryOut(
   const outcome = await work(portsOf(run, surroundings, emit));
   if (endsWhole(statusOf(journal.entries())?.ended ?? null)) forgetTexts(folder);
   await webhook?.settle();
-  const workLeft = outcome.kind === "done" ? findWorkLeft(readPlanOfRun(folder)?.plan.caveats ?? []) : [];
+  const read = outcome.kind === "done" ? readPlanOfRun(folder) : null;
+  const workLeft = read === null ? [] : findWorkLeft(read.plan.caveats ?? [], read);
   return {
     runId: program.runId,
     folder: folder.path,

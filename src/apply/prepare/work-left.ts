@@ -1,11 +1,15 @@
 import type { WorkLeft } from "#apply/engine/index.js";
-import type { Caveat } from "#plan/file/index.js";
+import type { Caveat, ReadPlan } from "#plan/file/index.js";
+import { findNewPodMtus } from "#plan/review/index.js";
 
 const KINDS: readonly WorkLeft[] = ["mtu", "backend", "pins", "rules"];
 
 /** The kinds of work that the caveats of a plan leave for after its run, each once. */
-export function findWorkLeft(caveats: readonly Caveat[]): readonly WorkLeft[] {
-  // The other caveat of kind `mtu` is about switches, and has to hold before the run.
-  const after = caveats.filter(({ kind, message }) => kind !== "mtu" || message.startsWith("Pods "));
-  return KINDS.filter((kind) => after.some((caveat) => caveat.kind === kind));
+export function findWorkLeft(
+  caveats: readonly Caveat[],
+  { before, after }: Pick<ReadPlan, "before" | "after">,
+): readonly WorkLeft[] {
+  // Without a new MTU for pods, a caveat of kind `mtu` is about switches, and has to hold before the run.
+  const hasOldPods = findNewPodMtus({ snapshot: before }, { snapshot: after }).length > 0;
+  return KINDS.filter((kind) => caveats.some((each) => each.kind === kind) && (kind !== "mtu" || hasOldPods));
 }

@@ -33,6 +33,7 @@ export {
   findUnknownRules,
 } from "./caveats/find-caveats.js";
 export { assumeMeasured, findMeasuredCaveats } from "./caveats/measured-caveats.js";
+export { findNewPodMtus } from "./caveats/mtus.js";
 export { accountForLines } from "./changed-lines/account-for-lines.js";
 export { type ChangedLine, describeLine } from "./changed-lines/changed-line.js";
 export { findDnsCaveats, stopAtLines } from "./changed-lines/judge-lines.js";

@@ -4,6 +4,7 @@ import { digestOf, type PlanFile, parsePlanFile, renderPlanFile, reprovePlan } f
 import { writeFiles } from "../../../../test/cli/snapshot-files.js";
 import { fleetFiles, type RenumberCase, USUAL } from "../../../../test/renumber-lab/fleet.js";
 import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";
+import { findWorkLeft } from "../work-left.js";
 import { buildHostStep } from "./host-step.js";
 import { readReadyPlan } from "./ready-plan.js";
 
@@ -65,4 +66,9 @@ describe("The way back of a restart that has given flannel another MTU", () => {
     expect(lastWayBack(plan)).toEqual(["node-restart k3s-agent eth0 1500 eth0 9000"]);
     expect(verdictWith(plan, (line) => line.startsWith("#"))).toBe("proved");
   });
+});
+
+it.each(["vxlan", "host-gw"] as const)("leaves the running pods to the operator under `%s`", (backend) => {
+  const read = parsePlanFile(renderPlanFile(planMtu(backend, 9000)), "plan.json");
+  expect(read.ok && findWorkLeft(read.value.plan.caveats ?? [], read.value)).toContain("mtu");
 });

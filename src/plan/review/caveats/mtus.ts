@@ -3,14 +3,21 @@ import type { Caveat } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
 
+type State = Pick<Network, "snapshot">;
+
 /** What another MTU needs beside the steps of a plan: switches that carry it, and pods that are made anew. */
 export function findMtuCaveats(before: Network, after: Network): readonly Caveat[] {
-  const nodes = [...after.snapshot.hosts.values()].flatMap(({ id, links }) =>
+  const nodes = findNewPodMtus(before, after);
+  return [...findUnstatedSwitches(before, after), ...(nodes.length === 0 ? [] : [caveat.podMtu(nodes)])];
+}
+
+/** The nodes whose pod network gets a new MTU. */
+export function findNewPodMtus(before: State, after: State): readonly HostId[] {
+  return [...after.snapshot.hosts.values()].flatMap(({ id, links }) =>
     links.some((link) => isClusterLink(link) && link.mtu !== (mtuOf(before, id, link.name) ?? link.mtu))
       ? id
       : [],
   );
-  return [...findUnstatedSwitches(before, after), ...(nodes.length === 0 ? [] : [caveat.podMtu(nodes)])];
 }
 
 /** Where the fleet file states the MTU of a segment, `mtu-differs` holds it against the links. */
@@ -25,7 +32,7 @@ function findUnstatedSwitches(before: Network, after: Network): readonly Caveat[
   });
 }
 
-function mtuOf({ snapshot }: Network, id: HostId, link: LinkName): number | undefined {
+function mtuOf({ snapshot }: State, id: HostId, link: LinkName): number | undefined {
   const host = snapshot.hosts.get(id);
   return host === undefined ? undefined : linkOf(host, link)?.mtu;
 }
