@@ -1,4 +1,4 @@
-import type { Change } from "./change.js";
+import type { Change } from "./pairs.js";
 import type { Proposal, Splice } from "./text.js";
 
 /**

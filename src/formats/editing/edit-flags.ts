@@ -1,7 +1,7 @@
 import { type ConfigurationTree, err, type HostConfiguration, ok, type Result } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import type { EditRefusal } from "./configuration-edit.js";
-import { compareEdited } from "./edited-facts.js";
+import { compareEdited } from "./compare-edited.js";
+import type { EditRefusal } from "./edit.js";
 import { type FlagEdit, type Flags, flagOf, flagsOf, withFlag } from "./flags.js";
 import { flagObstacle, noK3s, unknownFlag } from "./messages.js";
 import { changedFiles, type Overlay, overlayOf, withSplices } from "./overlay.js";

@@ -10,9 +10,9 @@ import {
   type Route,
 } from "#model/index.js";
 import { hostPrefix, type IPv4, samePrefix } from "#model/ip/index.js";
-import type { AddressChange, RouteChange } from "./change.js";
-import type { EditedRoute } from "./configuration-edit.js";
 import { addressOfStep, mtusOf, routeOfStep } from "./configuration-facts.js";
+import type { EditedRoute } from "./edit.js";
+import type { AddressChange, RouteChange } from "./pairs.js";
 
 /** The steps that say the old or the new value of a change. */
 export function stepsOf(

@@ -1,6 +1,6 @@
 import type { K3sConfiguration } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { ADDRESS_FLAGS, type AddressFlag, type ConfigurationEdit } from "./configuration-edit.js";
+import { ADDRESS_FLAGS, type AddressFlag, type ConfigurationEdit } from "./edit.js";
 
 /** An edit of the flags of k3s. */
 export type FlagEdit = Extract<

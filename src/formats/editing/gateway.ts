@@ -8,11 +8,11 @@ import {
   type Route,
 } from "#model/index.js";
 import { DEFAULT_PREFIX, hostPrefix } from "#model/ip/index.js";
-import type { RouteChange } from "./change.js";
-import type { ConfigurationEdit, EditedRoute, EditRefusal } from "./configuration-edit.js";
 import { routeOfStep } from "./configuration-facts.js";
+import type { ConfigurationEdit, EditedRoute, EditRefusal } from "./edit.js";
 import { isRouteToGateway } from "./facts.js";
 import { dynamicLink, severalDefaults } from "./messages.js";
+import type { RouteChange } from "./pairs.js";
 
 type GatewayEdit = Extract<ConfigurationEdit, { kind: "gateway" }>;
 

@@ -6,23 +6,17 @@
  * Not for: the syntax or the meaning of any dialect; an editor gives its own reader.
  * Law: a splice is kept only where the dialect's reader finds the asked fact and all others as before; else nothing is changed.
  */
-export {
-  type AddressChange,
-  type Change,
-  formatChange,
-  formatRoute,
-  type MtuChange,
-  type RouteChange,
-} from "./change.js";
+
+export { changeEditor, type EditRequest, type Obstacle, type Proposed } from "./change-editor.js";
+export { compareEdited, type FactDifference } from "./compare-edited.js";
+export { type ConfigurationFacts, configurationFacts, fingerprint } from "./configuration-facts.js";
 export type {
   ConfigurationEdit,
   ConfigurationEditor,
   EditedRoute,
   EditRefusal,
-} from "./configuration-edit.js";
-export { ADDRESS_FLAGS } from "./configuration-edit.js";
-export { type ConfigurationFacts, configurationFacts, fingerprint } from "./configuration-facts.js";
-export { changeEditor, type EditRequest, type Obstacle, type Proposed } from "./edit.js";
+} from "./edit.js";
+export { ADDRESS_FLAGS } from "./edit.js";
 export { editFlags, type FlagChange } from "./edit-flags.js";
 export {
   addItem,
@@ -39,12 +33,19 @@ export {
   type YamlFile,
   type YamlValue,
 } from "./edit-yaml.js";
-export { compareEdited, type FactDifference } from "./edited-facts.js";
 export { isRouteToGateway, matchesRoute, stepsOfLink } from "./facts.js";
 export { isFlagEdit, namesOfFlag } from "./flags.js";
 export { asGatewayKey, changedKeys, formatDestination, formatGateway, givenKeys, type Keys } from "./keys.js";
 export { type AddressWays, networkEditor, type Old, type RouteWays } from "./network-editor.js";
 export { changedFiles, overlayOf } from "./overlay.js";
+export {
+  type AddressChange,
+  type Change,
+  formatChange,
+  formatRoute,
+  type MtuChange,
+  type RouteChange,
+} from "./pairs.js";
 export { bareEntries, followBroadcast, formatLength, replaceAddress } from "./section-address.js";
 export {
   type Anchor,

@@ -1,5 +1,5 @@
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
-import type { EditedRoute } from "./configuration-edit.js";
+import type { EditedRoute } from "./edit.js";
 
 /** Values by their keys, in the order in which they are written; null for a key that is not to be there. */
 export type Keys = Readonly<Record<string, string | number | null>>;

@@ -1,7 +1,7 @@
 import type { HostConfiguration, Source } from "#model/index.js";
-import type { Change } from "./change.js";
 import { routeOfStep } from "./configuration-facts.js";
 import { mtuOfLink, mtuSteps, stepsOf } from "./facts.js";
+import type { Change } from "./pairs.js";
 
 /** A change as far as the files do not say it yet. */
 export interface Wanted {

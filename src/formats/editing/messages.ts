@@ -1,5 +1,5 @@
 import type { Source } from "#model/index.js";
-import type { ConfigurationEdit, EditRefusal } from "./configuration-edit.js";
+import type { ConfigurationEdit, EditRefusal } from "./edit.js";
 
 /** A refusal without the edit that it is about. */
 export type Told = Omit<EditRefusal, "edit">;

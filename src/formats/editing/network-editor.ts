@@ -6,9 +6,9 @@ import {
   type Source,
 } from "#model/index.js";
 import { type Cidr, formatPrefix } from "#model/ip/index.js";
-import type { AddressChange, Change, MtuChange, RouteChange } from "./change.js";
-import type { ConfigurationEditor, EditedRoute } from "./configuration-edit.js";
-import { changeEditor, type EditableDialect, type EditRequest, type Proposed } from "./edit.js";
+import { changeEditor, type EditableDialect, type EditRequest, type Proposed } from "./change-editor.js";
+import type { ConfigurationEditor, EditedRoute } from "./edit.js";
+import type { AddressChange, Change, MtuChange, RouteChange } from "./pairs.js";
 import type { Proposal } from "./text.js";
 
 /** What a network dialect knows of its own files, opened once for each state of them. */

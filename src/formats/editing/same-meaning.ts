@@ -1,10 +1,10 @@
 import type { Address, BootStep, HostConfiguration, LinkName } from "#model/index.js";
 import { companionSteps } from "./address-companions.js";
-import type { AddressChange, Change, RouteChange } from "./change.js";
-import type { EditedRoute } from "./configuration-edit.js";
+import { without } from "./compare-edited.js";
 import { addressOfStep, fingerprint, isUsualBroadcast, routeOfStep } from "./configuration-facts.js";
-import { without } from "./edited-facts.js";
+import type { EditedRoute } from "./edit.js";
 import { isAddress, linkOfOperation, mtuOfLink, mtuSteps, stepsOf, stepsOfLink } from "./facts.js";
+import type { AddressChange, Change, RouteChange } from "./pairs.js";
 
 /**
  * Compares the facts before and after an edit with the changes that were asked for.

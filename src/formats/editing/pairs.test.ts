@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ask } from "../../../test/contract/edits.js";
-import { formatChange, tasksOf } from "./change.js";
+import { formatChange, tasksOf } from "./pairs.js";
 
 function tasks(...edits: Parameters<typeof tasksOf>[0]): readonly string[] {
   return tasksOf(edits).map((task) => {

@@ -17,9 +17,9 @@ import {
   parsePrefix,
   prefix,
 } from "#model/ip/index.js";
-import { formatRoute } from "./change.js";
-import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
-import { compareEdited } from "./edited-facts.js";
+import { compareEdited } from "./compare-edited.js";
+import type { ConfigurationEdit, EditedRoute } from "./edit.js";
+import { formatRoute } from "./pairs.js";
 
 const eth0 = linkName("eth0");
 const source = { file: "f", line: 1, column: 1 };

@@ -1,6 +1,6 @@
 import type { LinkName } from "#model/index.js";
 import { type Cidr, formatPrefix, samePrefix } from "#model/ip/index.js";
-import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
+import type { ConfigurationEdit, EditedRoute } from "./edit.js";
 import { type FlagEdit, isFlagEdit } from "./flags.js";
 import { formatDestination, formatGateway, givenKeys } from "./keys.js";
 

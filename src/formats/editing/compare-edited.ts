@@ -10,16 +10,16 @@ import {
   routeText,
 } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { formatRoute } from "./change.js";
-import type { ConfigurationEdit, EditedRoute } from "./configuration-edit.js";
 import {
   addressText,
   type ConfigurationFacts,
   configurationFacts,
   isUsualBroadcast,
 } from "./configuration-facts.js";
+import type { ConfigurationEdit, EditedRoute } from "./edit.js";
 import { isAddress, isRouteToGateway, matchesRoute } from "./facts.js";
 import { FLAGS, type Flags, flagsOf, withFlag } from "./flags.js";
+import { formatRoute } from "./pairs.js";
 
 /** How a configuration after an edit is not what was asked. */
 export interface FactDifference {
