@@ -302,7 +302,9 @@ describe("systemd.network of NixOS", () => {
     ["does not set", ""],
   ])("has the MTU of a netdev edited that its network %s", (_, mtu) => {
     const tree = moduleOf(`${netdev("dummy").options}\nnetworks.n = { matchConfig.Name = "n"; ${mtu} };`);
-    const edited = EDITORS.nixos(tree, "m.nix", [{ kind: "mtu", link: linkName("n"), mtu: 9000 }]);
+    const edited = EDITORS.nixos(tree, "m.nix", [
+      { subject: "mtu", link: linkName("n"), from: null, to: 9000 },
+    ]);
     expect(edited).toMatchObject({ value: [{ text: expect.stringContaining('MTUBytes = "9000"') }] });
   });
 });

@@ -10,6 +10,21 @@ export interface ConfigurationTree {
   readonly host?: HostFacts | undefined;
 }
 
+/** New texts of files by their paths; null deletes a file. */
+export type FileTexts = ReadonlyMap<string, string | null>;
+
+/** A tree with files changed, created or deleted; the tree below is not touched. */
+export function overlayTree(tree: ConfigurationTree, texts: FileTexts): ConfigurationTree {
+  const read = (path: string): string | null =>
+    texts.has(path) ? (texts.get(path) ?? null) : tree.read(path);
+  const list = (folder: string): readonly string[] => {
+    const start = `${folder}/`.replace(/\/+/g, "/").replace(/^\.\//, "");
+    const created = [...texts.keys()].filter((path) => path.startsWith(start) && tree.read(path) === null);
+    return [...tree.list(folder), ...created].filter((path) => texts.get(path) !== null).sort();
+  };
+  return { read, list, host: tree.host };
+}
+
 /** Stands for the byte-order mark at the start of a host's file that was decoded from UTF-16: its text is not its bytes. */
 export const UTF_16_MARK = "\ufffe";
 

@@ -134,6 +134,8 @@ export interface K3sConfiguration {
   readonly start?: K3sStart;
   /** The `tls-san` of a drop-in that k3s reads after that of a run, and that replaces its names; missing where there is none. */
   readonly lateSans?: Source;
+  /** A `tls-san` whose value the files do not give. Only a reader of one entry is sure to give it. */
+  readonly unknownSan?: Source;
   /** Where the value of each flag stands, by the flag's name; a flag whose value is not known is missing. */
   readonly flagSources?: Readonly<Record<string, Source>>;
   readonly source: Source;

@@ -17,7 +17,10 @@ export type Dialect =
   | "proxmox"
   | "routeros"
   | "dnsmasq";
-export type FlannelBackend = "vxlan" | "host-gw" | "wireguard-native" | "none";
+export type FlannelBackend = (typeof FLANNEL_BACKENDS)[number];
+
+/** The values of `--flannel-backend` that are modelled. */
+export const FLANNEL_BACKENDS = ["vxlan", "host-gw", "wireguard-native", "none"] as const;
 
 /** What no configuration file says: the inventory, `pointsman.yaml`. */
 export interface Fleet {

@@ -68,7 +68,14 @@ export {
   staticIpv6Addresses,
   valuesOfFlag,
 } from "./configuration.js";
-export { type ConfigurationTree, isFromUtf16, UTF_16_MARK, withOwnMark } from "./configuration-tree.js";
+export {
+  type ConfigurationTree,
+  type FileTexts,
+  isFromUtf16,
+  overlayTree,
+  UTF_16_MARK,
+  withOwnMark,
+} from "./configuration-tree.js";
 export {
   hasNoLogin,
   isDescribedByFacts,
@@ -140,6 +147,7 @@ export type {
   Invariant,
   Zone,
 } from "./fleet.js";
+export { FLANNEL_BACKENDS } from "./fleet.js";
 export type { Demand, Exits, Flow, KeptMtus, MovingHost } from "./flow.js";
 export {
   type Address,

@@ -14,9 +14,14 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { nixInstantiateEnvironment } from "#formats/nixos/index.js";
-import { type ConfigurationTree, formatSource, type HostConfiguration, hostId } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  formatSource,
+  type HostConfiguration,
+  hostId,
+  overlayTree,
+} from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { overlayTree } from "#simulate/boot/index.js";
 import { openFolderTree } from "./folder-tree.js";
 import { buildNixosReader } from "./read-nixos-file.js";
 

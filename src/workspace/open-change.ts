@@ -1,5 +1,6 @@
 import { type EditResult, editFleet } from "#edit/change-file/index.js";
 import { parseChange } from "#formats/change/index.js";
+import { EDITORS } from "#formats/index.js";
 import { attempt, err, type Failure, failureOfIssues, ok, type Result, type Snapshot } from "#model/index.js";
 import { readingOnce, readNamedFile } from "./folder-tree.js";
 import { loadFleet } from "./load-fleet.js";
@@ -40,6 +41,7 @@ export function edit(request: EditRequest): Result<EditResult, Failure> {
       isRulesOnly,
       change: parsed.value,
       read: buildFileReader(from.nix),
+      editors: EDITORS,
       placeOf: (source) => (source.file === change ? source : placeInTree(source)),
       loaded: withStatePorts(loaded.value, live ?? from.state),
       tree: readingOnce(tree.value),

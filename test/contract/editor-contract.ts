@@ -1,11 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  type ConfigurationEdit,
   type ConfigurationEditor,
   compareEdited,
   configurationFacts,
-  type FactDifference,
+  type Edit,
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, type HostConfiguration, linkName } from "#model/index.js";
 import { runs } from "../property-runs.js";
@@ -49,8 +48,8 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
           if (!result.ok) return;
           made += 1;
           const after = withEdits(files, result.value);
-          expect(differencesOf(before, [wanted], readFiles(after, path))).toEqual([]);
-          for (const { path: file, text } of result.value) expectFewLines(files[file] ?? "", text);
+          expect(compareEdited(before, [wanted], readFiles(after, path))).toEqual([]);
+          for (const { path: file, text } of result.value) expectFewLines(files[file] ?? "", text ?? "");
         }),
         { numRuns: runs(400) },
       );
@@ -64,11 +63,11 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
           const edits = distinct(seeds.map((seed) => editOf(before, seed)));
           const result = edit(treeOf(files), path, edits);
           if (!result.ok) {
-            expect(edits).toContain(result.error.edit);
+            expectRefusal(result.error, files);
             return;
           }
           const after = readFiles(withEdits(files, result.value), path);
-          expect(differencesOf(before, edits, after)).toEqual([]);
+          expect(compareEdited(before, edits, after)).toEqual([]);
         }),
         { numRuns: runs(300) },
       );
@@ -89,7 +88,7 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
           routes.map(ask.routeRemove),
           MANY.toReversed().map((n) => ask.remove(linkAt(n), `198.19.${n}.1/25`)),
         ];
-        const edited = (from: Files | null, edits: readonly ConfigurationEdit[]): Files | null => {
+        const edited = (from: Files | null, edits: readonly Edit[]): Files | null => {
           const result = from === null ? null : edit(treeOf(from), path, edits);
           return from === null || result?.ok !== true ? null : withEdits(from, result.value);
         };
@@ -107,7 +106,7 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
         fc.property(sample, editSeed, ({ files, path }, seed) => {
           const wanted = editOf(readFiles(files, path), seed);
           const first = edit(treeOf(files), path, [wanted]);
-          if (!first.ok || wanted.kind === "address-length") return;
+          if (!first.ok || (wanted.subject === "address" && wanted.from && wanted.to)) return;
           const after = withEdits(files, first.value);
           expect(edit(treeOf(after), path, [wanted])).toEqual({ ok: true, value: [] });
         }),
@@ -119,7 +118,7 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
       fc.assert(
         fc.property(sample, editSeed, ({ files, path }, seed) => {
           const there = editOf(readFiles(files, path), { ...seed, kind: 0, length: (seed.length % 22) + 8 });
-          if (there.kind !== "address-length" || there.from >= 31) return;
+          if (there.subject !== "address" || there.from === null || there.from.length >= 31) return;
           const back = { ...there, from: there.to, to: there.from };
           const first = edit(treeOf(files), path, [there]);
           if (!first.ok) return;
@@ -155,8 +154,8 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
           const result = edit(treeOf(damaged), path, [wanted]);
           if (result.ok) {
             const after = readFiles(withEdits(damaged, result.value), path);
-            expect(differencesOf(before, [wanted], after).filter(isNoMistake)).toEqual([]);
-          } else expectRefusal(result.error, damaged, wanted);
+            expect(compareEdited(before, [wanted], after)).toEqual([]);
+          } else expectRefusal(result.error, damaged);
         }),
         { numRuns: runs(1500) },
       );
@@ -167,47 +166,23 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
       ({ files, path }) => {
         const link = linkName("nowhere0");
         for (const wanted of [
-          { kind: "mtu", link, mtu: 1400 },
-          { kind: "gateway", link, gateway: null, isOnlink: false },
+          { subject: "mtu", link, from: null, to: 1400 },
+          { subject: "gateway", link, from: null, to: null },
         ] as const) {
           const result = edit(treeOf(files), path, [wanted]);
           expect(result.ok).toBe(false);
-          if (!result.ok) expectRefusal(result.error, files, wanted);
+          if (!result.ok) expectRefusal(result.error, files);
         }
       },
     );
 
     it("refuses edits of files that are not there", () => {
-      const wanted = { kind: "mtu", link: linkName("eth0"), mtu: 1400 } as const;
+      const wanted = { subject: "mtu", link: linkName("eth0"), from: null, to: 1400 } as const;
       const result = edit(treeOf({}), "nowhere/file", [wanted]);
       expect(result.ok).toBe(false);
-      if (!result.ok) expectRefusal(result.error, {}, wanted);
+      if (!result.ok) expectRefusal(result.error, {});
     });
   });
-}
-
-/** A link that stands on another takes its MTU over where it has none of its own: that follows from the edit. */
-function differencesOf(
-  before: HostConfiguration,
-  edits: readonly ConfigurationEdit[],
-  after: HostConfiguration,
-): readonly FactDifference[] {
-  const stacked = after.steps.flatMap(({ operation }) =>
-    operation.kind === "link-add" &&
-    (operation.link.type.kind === "vlan" || operation.link.type.kind === "vxlan")
-      ? [operation.link.name]
-      : [],
-  );
-  const differences = compareEdited(before, edits, after);
-  if (!edits.some(({ kind }) => kind === "mtu")) return differences;
-  return differences.filter(
-    ({ text }) => !stacked.some((link) => /^mtu \d/.test(text) && text.endsWith(` dev ${link}`)),
-  );
-}
-
-/** A mistake in the files may go with the line that it stands in, or name the value that was edited. */
-function isNoMistake({ text }: FactDifference): boolean {
-  return !/^[\w-]+\/[\w-]+: /.test(text);
 }
 
 /** A word of the samples, to be put where it does not belong. */
@@ -219,7 +194,7 @@ function word(samples: readonly Sample[]): fc.Arbitrary<string> {
 }
 
 /** One edit for each fact: two that want different things of one fact are no task for an editor. */
-function distinct(edits: readonly ConfigurationEdit[]): readonly ConfigurationEdit[] {
+function distinct(edits: readonly Edit[]): readonly Edit[] {
   const subjects = new Set<string>();
   return edits.filter((edit) => {
     const subject = subjectOf(edit);
@@ -229,30 +204,17 @@ function distinct(edits: readonly ConfigurationEdit[]): readonly ConfigurationEd
   });
 }
 
-function subjectOf(edit: ConfigurationEdit): string {
-  switch (edit.kind) {
-    case "address-add":
-    case "address-length":
-    case "address-remove":
-      return `address ${edit.ip}`;
-    case "gateway":
-      return "default";
-    case "route-add":
-    case "route-remove":
-      return edit.route.destination.length === 0 ? "default" : JSON.stringify(edit.route.destination);
-    case "mtu":
-      return `mtu ${edit.link}`;
-    default:
-      return edit.kind;
-  }
+function subjectOf({ subject, link, from, to }: Edit): string {
+  if (subject === "address") return `address ${(to ?? from)?.address}`;
+  if (subject !== "route") return subject === "gateway" ? "default" : `${subject} ${link}`;
+  const destination = (to ?? from)?.destination;
+  return destination?.length === 0 ? "default" : JSON.stringify(destination);
 }
 
 function expectRefusal(
   refusal: Extract<ReturnType<ConfigurationEditor>, { ok: false }>["error"],
   files: Files,
-  wanted: ConfigurationEdit,
 ): void {
-  expect(refusal.edit).toBe(wanted);
   expect(refusal.message).toMatch(/^[A-Z][^\n]*[^.]\.$/);
   expect(refusal.hint).toMatch(/^[A-Z][^\n]*\.$/);
   if (refusal.source === null) return;

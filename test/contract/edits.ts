@@ -1,29 +1,54 @@
 import { diffArrays } from "diff";
-import type { ConfigurationEdit, ConfigurationEditor, EditedRoute } from "#formats/editing/index.js";
+import type { ConfigurationEditor, Edit, EditedRoute } from "#formats/editing/index.js";
 import { formatSource, linkName } from "#model/index.js";
 import { type IPv4, ipv4, parseCidr, parseIPv4, parsePrefix } from "#model/ip/index.js";
 import { type Files, treeOf, withEdits } from "./files.js";
 
 /** Edits in few words, as tests write them. */
 export const ask = {
-  length: (link: string, text: string, to: number): ConfigurationEdit => {
+  length: (link: string, text: string, to: number): Edit => {
     const { address: ip, length: from } = cidr(text);
-    return { kind: "address-length", link: linkName(link), ip, from, to };
+    return {
+      subject: "address",
+      link: linkName(link),
+      from: { address: ip, length: from },
+      to: { address: ip, length: to },
+    };
   },
-  add: (link: string, text: string): ConfigurationEdit => address("address-add", link, text),
-  remove: (link: string, text: string): ConfigurationEdit => address("address-remove", link, text),
-  gateway: (link: string, text: string | null, isOnlink = false): ConfigurationEdit => {
-    return { kind: "gateway", link: linkName(link), gateway: text === null ? null : ip(text), isOnlink };
+  add: (link: string, text: string): Edit => address(link, null, text),
+  remove: (link: string, text: string): Edit => address(link, text, null),
+  replace: address,
+  gateway: (link: string, text: string | null, isOnlink = false): Edit => {
+    return {
+      subject: "gateway",
+      link: linkName(link),
+      from: null,
+      to: text === null ? null : { link: linkName(link), gateway: ip(text), isOnlink },
+    };
   },
-  mtu: (link: string, mtu: number): ConfigurationEdit => ({ kind: "mtu", link: linkName(link), mtu }),
+  mtu: (link: string, mtu: number): Edit => ({ subject: "mtu", link: linkName(link), from: null, to: mtu }),
   /** `10.0.0.0/8 via 10.0.0.1 dev eth0 metric 5 onlink`; `via`, `metric` and `onlink` may be missing. */
-  routeAdd: (text: string): ConfigurationEdit => ({ kind: "route-add", route: route(text) }),
-  routeRemove: (text: string): ConfigurationEdit => ({ kind: "route-remove", route: route(text) }),
+  routeAdd: (text: string): Edit => addRoute(route(text)),
+  routeRemove: (text: string): Edit => removeRoute(route(text)),
 } as const;
 
-function address(kind: "address-add" | "address-remove", link: string, text: string): ConfigurationEdit {
-  const { address: ip, length } = cidr(text);
-  return { kind, link: linkName(link), ip, length };
+/** The edit that adds a route. */
+export function addRoute(to: EditedRoute): Edit {
+  return { subject: "route", link: to.link, from: null, to };
+}
+
+/** The edit that removes a route. */
+export function removeRoute(from: EditedRoute): Edit {
+  return { subject: "route", link: from.link, from, to: null };
+}
+
+function address(link: string, from: string | null, to: string | null): Edit {
+  return {
+    subject: "address",
+    link: linkName(link),
+    from: from === null ? null : cidr(from),
+    to: to === null ? null : cidr(to),
+  };
 }
 
 function cidr(text: string): NonNullable<ReturnType<typeof parseCidr>> {
@@ -53,7 +78,7 @@ function route(text: string): EditedRoute {
 export function showEdit(
   editor: ConfigurationEditor,
   given: { readonly files: Files; readonly path: string },
-  edits: readonly ConfigurationEdit[],
+  edits: readonly Edit[],
 ): readonly string[] {
   const result = editor(treeOf(given.files), given.path, edits);
   if (!result.ok) {

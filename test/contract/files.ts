@@ -1,4 +1,4 @@
-import type { TextFile } from "#formats/editing/index.js";
+import type { EditedFile } from "#formats/editing/index.js";
 import type { ConfigurationTree } from "#model/index.js";
 
 /** Texts by their paths. */
@@ -14,8 +14,11 @@ export function treeOf(files: Files): ConfigurationTree {
 }
 
 /** The files with the edited ones in their places. */
-export function withEdits(files: Files, edited: readonly TextFile[]): Files {
-  return { ...files, ...Object.fromEntries(edited.map(({ path, text }) => [path, text])) };
+export function withEdits(files: Files, edited: readonly EditedFile[]): Files {
+  const all = { ...files, ...Object.fromEntries(edited.map(({ path, text }) => [path, text])) };
+  return Object.fromEntries(
+    Object.entries(all).flatMap(([path, text]) => (text === null ? [] : [[path, text]])),
+  );
 }
 
 /** The same files with the line breaks of DOS. */

@@ -1,7 +1,8 @@
 import fc from "fast-check";
-import type { ConfigurationEdit, EditedRoute } from "#formats/editing/index.js";
+import type { Edit, EditedRoute } from "#formats/editing/index.js";
 import { type HostConfiguration, type LinkName, linkName, MAIN_TABLE, type Route } from "#model/index.js";
 import { DEFAULT_PREFIX, ipv4, prefix } from "#model/ip/index.js";
+import { addRoute, removeRoute } from "./edits.js";
 
 /** Numbers that pick an edit out of what a configuration says. */
 export interface EditSeed {
@@ -25,7 +26,7 @@ export const editSeed: fc.Arbitrary<EditSeed> = fc.record({
 });
 
 /** An edit that may be asked of files that say this; often of something that is there. */
-export function editOf(configuration: HostConfiguration, seed: EditSeed): ConfigurationEdit {
+export function editOf(configuration: HostConfiguration, seed: EditSeed): Edit {
   const facts = factsOf(configuration);
   const link = pick(facts.links, seed.link) ?? linkName("eth0");
   const address = pick(facts.addresses, seed.fact) ?? { link, ip: ipv4(0x0a000001), length: 24 };
@@ -35,26 +36,36 @@ export function editOf(configuration: HostConfiguration, seed: EditSeed): Config
     case 0:
     case 1: {
       const to = length === address.length ? length - 1 : length;
-      return { kind: "address-length", link: address.link, ip: address.ip, from: address.length, to };
+      return {
+        subject: "address",
+        link: address.link,
+        from: { address: address.ip, length: address.length },
+        to: { address: address.ip, length: to },
+      };
     }
     case 2:
-      return { kind: "address-add", link, ip, length };
+      return { subject: "address", link, from: null, to: { address: ip, length } };
     case 3:
-      return { kind: "address-remove", link: address.link, ip: address.ip, length: address.length };
+      return {
+        subject: "address",
+        link: address.link,
+        from: { address: address.ip, length: address.length },
+        to: null,
+      };
     case 4:
     case 5:
     case 6: {
       const defaults = facts.routes.filter(({ destination }) => destination.length === 0);
       const home = pick(defaults, seed.fact)?.link ?? address.link;
-      if (seed.kind === 6) return { kind: "gateway", link: home, gateway: null, isOnlink: false };
-      return { kind: "gateway", link: home, gateway: ip, isOnlink };
+      if (seed.kind === 6) return { subject: "gateway", link: home, from: null, to: null };
+      return { subject: "gateway", link: home, from: null, to: { link: home, gateway: ip, isOnlink } };
     }
     case 7:
-      return { kind: "route-add", route: routeOf(seed, link) };
+      return addRoute(routeOf(seed, link));
     case 8:
-      return { kind: "route-remove", route: pick(facts.routes, seed.fact) ?? routeOf(seed, link) };
+      return removeRoute(pick(facts.routes, seed.fact) ?? routeOf(seed, link));
     default:
-      return { kind: "mtu", link, mtu: 1280 + (seed.host % 8000) };
+      return { subject: "mtu", link, from: null, to: 1280 + (seed.host % 8000) };
   }
 }
 

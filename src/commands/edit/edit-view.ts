@@ -7,14 +7,14 @@ type Names = Pick<EditView, "from" | "change">;
 /** The edits as they are shown: without secrets, and with a note where the diff is no patch for that reason. */
 export function editView(result: EditResult, names: Names): EditView {
   const patch = patchView(result, names);
-  const files = patch.files.map(({ path, before, after }) => ({
-    path,
-    before: maskSecrets(path, before),
-    after: maskSecrets(path, after),
+  const files = patch.files.map((file) => ({
+    ...file,
+    before: maskSecrets(file.path, file.before),
+    after: maskSecrets(file.path, file.after),
   }));
   if (renderDiff(files) === renderDiff(patch.files)) return patch;
-  const hidden = files.flatMap(({ path, before, after }) =>
-    before === after ? [`\`${path}\` changes only in what is masked.`] : [],
+  const hidden = files.flatMap(({ path, before, after, status }) =>
+    before === after && status === undefined ? [`\`${path}\` changes only in what is masked.`] : [],
   );
   return { ...patch, files, notes: [...patch.notes, MASKED, ...hidden] };
 }

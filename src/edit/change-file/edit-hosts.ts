@@ -1,5 +1,6 @@
-import type { ConfigurationEdit, ConfigurationEditor, TextFile } from "#formats/editing/index.js";
-import { EDITORS } from "#formats/index.js";
+import type { ConfigurationEditor, Edit, EditedFile } from "#formats/editing/index.js";
+import { type EditRefusal, halvesOf, splitEdits } from "#formats/editing/index.js";
+import type { EDITORS } from "#formats/index.js";
 import { watchSavedFiles } from "#formats/reading/index.js";
 import { maskTree } from "#formats/secrets/index.js";
 import {
@@ -7,53 +8,62 @@ import {
   type ConfigurationFile,
   type ConfigurationTree,
   err,
+  type FileTexts,
   type FleetHost,
   type HostId,
   isFromUtf16,
   ok,
+  overlayTree,
   type Result,
 } from "#model/index.js";
-import { type FileReader, joinK3sEntries, overlayTree, recordingTree } from "#simulate/boot/index.js";
-import { type FilePart, holdingFile, partOf } from "./holding-file.js";
-import { describeEdit, refusal, type Told } from "./messages.js";
+import { type FileReader, joinK3sEntries, recordingTree } from "#simulate/boot/index.js";
+import { type FilePart, holdingFile } from "./holding-file.js";
+import { describeEdit, refusal } from "./messages.js";
 
 /** What one host's files have to say differently. */
 export interface HostEdits {
   readonly host: FleetHost;
-  readonly edits: readonly ConfigurationEdit[];
-  /** Rules of its firewall are edited. */
-  readonly hasRuleEdits?: true;
+  readonly edits: readonly Edit[];
 }
 
 /** Why the files of a host are left as they are. */
-export interface HostRefusal extends Told {
+export interface HostRefusal extends EditRefusal {
   readonly host: HostId;
 }
 
 /** The texts of all edited files, who edited them, and the hosts whose files could not be edited. */
 export interface EditedTexts {
-  readonly texts: Map<string, string>;
+  /** null for a deleted file. */
+  readonly texts: Map<string, string | null>;
   /** The hosts that asked for each text. */
   readonly editors: Map<string, HostId[]>;
   readonly refusals: HostRefusal[];
 }
 
+/** How the files of each dialect are read and edited. */
+export interface FileTools {
+  readonly read: FileReader;
+  readonly editors: typeof EDITORS;
+}
+
 /** Edits the files of each host; a host is edited as a whole or not at all. A file of several hosts gets one text for all of them. */
-export function editHosts(tree: ConfigurationTree, all: readonly HostEdits[], read: FileReader): EditedTexts {
+export function editHosts(
+  tree: ConfigurationTree,
+  all: readonly HostEdits[],
+  { read, editors }: FileTools,
+): EditedTexts {
   const edited: EditedTexts = { texts: new Map(), editors: new Map(), refusals: [] };
   for (const each of all) {
     const recording = recordingTree(tree);
     const entries = each.host.configuration.map((file) => ({ file, configuration: read(recording, file) }));
-    const parts = joinK3sEntries(each.host, tree, entries).map((entry) =>
-      partOf(entry.file, entry.configuration),
-    );
-    const result = editHost(overlayTree(tree, edited.texts), each, parts);
+    const parts = joinK3sEntries(each.host, tree, entries);
+    const result = editHost(overlayTree(tree, edited.texts), each, parts, editors);
     if (result.ok) keep(edited, each.host.id, { texts: result.value, opened: recording.opened });
-    else
-      edited.refusals.push({
-        host: each.host.id,
-        ...whyRefused(tree, each, { parts, edited, told: result.error }),
-      });
+    else {
+      const alone = editHost(tree, each, parts, editors);
+      const conflict = alone.ok ? findConflict(each.host.id, alone.value, edited) : null;
+      edited.refusals.push({ host: each.host.id, ...(conflict ?? result.error) });
+    }
   }
   return edited;
 }
@@ -62,7 +72,7 @@ export function editHosts(tree: ConfigurationTree, all: readonly HostEdits[], re
 function keep(
   edited: EditedTexts,
   host: HostId,
-  { texts, opened }: { readonly texts: ReadonlyMap<string, string>; readonly opened: ReadonlySet<string> },
+  { texts, opened }: { readonly texts: FileTexts; readonly opened: ReadonlySet<string> },
 ): void {
   for (const [path, text] of texts) edited.texts.set(path, text);
   for (const path of new Set([...texts.keys(), ...opened])) {
@@ -71,33 +81,26 @@ function keep(
 }
 
 /** An edit that is refused only after other hosts' edits is refused because of them. */
-function whyRefused(
-  tree: ConfigurationTree,
-  each: HostEdits,
-  given: { readonly parts: readonly FilePart[]; readonly edited: EditedTexts; readonly told: Told },
-): Told {
-  const { parts, edited, told } = given;
-  const alone = editHost(tree, each, parts);
-  if (!alone.ok) return told;
-  const path = [...alone.value.keys()].find((one) => edited.editors.has(one));
-  const others = path === undefined ? undefined : edited.editors.get(path);
-  return path === undefined || others === undefined ? told : refusal.shared(each.host.id, others, path);
+function findConflict(host: HostId, alone: FileTexts, { editors }: EditedTexts): EditRefusal | null {
+  const path = [...alone.keys()].find((one) => editors.has(one));
+  return path === undefined ? null : refusal.shared(host, editors.get(path) ?? [], path);
 }
 
 function editHost(
   tree: ConfigurationTree,
   { host, edits }: HostEdits,
   parts: readonly FilePart[],
-): Result<ReadonlyMap<string, string>, Told> {
-  const texts = new Map<string, string>();
+  editors: FileTools["editors"],
+): Result<FileTexts, EditRefusal> {
+  const texts = new Map<string, string | null>();
   const sorted = sortByFile(host, edits, parts);
   if (!sorted.ok) return sorted;
   for (const [{ file }, own] of sorted.value) {
-    const result = editFile(overlayTree(tree, texts), file, own);
+    const result = editFile(editors[file.dialect], overlayTree(tree, texts), file, own);
     if (!result.ok) return result;
     for (const { path, text } of result.value) {
       if (isFromUtf16(tree.read(path))) return err(refusal.utf16(path));
-      const lines = text.split("\n");
+      const lines = (text ?? tree.read(path) ?? "").split("\n");
       const foreign = lines.findIndex((line) => line.includes(REPLACEMENT_CHARACTER));
       if (foreign !== -1) return err(refusal.notUtf8({ file: path, line: foreign + 1, column: 1 }));
       texts.set(path, text);
@@ -108,12 +111,13 @@ function editHost(
 
 /** An editor writes working files, so it gets the real text. A refusal may quote that, and is taken from the masked one. */
 function editFile(
+  editor: ConfigurationEditor,
   tree: ConfigurationTree,
   { dialect, path, host }: ConfigurationFile,
-  edits: readonly ConfigurationEdit[],
-): Result<readonly TextFile[], Told> {
+  edits: readonly Edit[],
+): Result<readonly EditedFile[], EditRefusal> {
   const edit = (given: ConfigurationTree): ReturnType<ConfigurationEditor> =>
-    EDITORS[dialect]({ ...watchSavedFiles(given, dialect).tree, host }, path, edits);
+    editor({ ...watchSavedFiles(given, dialect).tree, host }, path, edits);
   const real = edit(tree);
   if (real.ok) return real;
   const masked = edit(maskTree(tree));
@@ -126,11 +130,14 @@ const REPLACEMENT_CHARACTER = "\uFFFD";
 
 function sortByFile(
   host: FleetHost,
-  edits: readonly ConfigurationEdit[],
+  edits: readonly Edit[],
   parts: readonly FilePart[],
-): Result<ReadonlyMap<FilePart, readonly ConfigurationEdit[]>, Told> {
-  const sorted = new Map<FilePart, ConfigurationEdit[]>();
-  for (const edit of edits) {
+): Result<ReadonlyMap<FilePart, readonly Edit[]>, EditRefusal> {
+  const sorted = new Map<FilePart, Edit[]>();
+  // A new value goes to the file that configures its link, even if the old one is in another.
+  const split = (edit: Edit): readonly Edit[] =>
+    new Set(halvesOf(edit).map((half) => holdingFile(half, parts))).size > 1 ? halvesOf(edit) : [edit];
+  for (const edit of splitEdits(edits, split)) {
     const part = holdingFile(edit, parts);
     if (part === null) return err(refusal.noFile(host.id, describeEdit(edit)));
     addTo(sorted, part, edit);

@@ -4,29 +4,30 @@ import {
   type ConfigurationTree,
   err,
   type Failure,
+  type FileTexts,
   type FleetHost,
   failureOfIssues,
   ok,
+  overlayTree,
   type Result,
   type Snapshot,
 } from "#model/index.js";
 import {
   deriveSeeded,
-  type FileReader,
   type LoadedFleet,
   type Network,
   networkOf,
-  overlayTree,
   type PlaceSource,
   recordingTree,
   wholeNetwork,
   withOriginalColumns,
 } from "#simulate/boot/index.js";
 import { changeDevices } from "./device-aims.js";
-import { editHosts, type HostEdits, type HostRefusal } from "./edit-hosts.js";
+import { editHosts, type FileTools, type HostRefusal } from "./edit-hosts.js";
 import { noteExports } from "./export-notes.js";
 import { findEdits } from "./find-edits.js";
 import { grantChange } from "./grant-change.js";
+import { type ConfigurationEdit, listEdits } from "./listed-edits.js";
 import { proveEdits } from "./prove-edits.js";
 import { stateRouters } from "./state-routers.js";
 import { withVips } from "./virtual-address.js";
@@ -37,6 +38,16 @@ export interface FileEdit {
   readonly path: string;
   readonly before: string;
   readonly after: string;
+  /** Missing if the file is only changed. `before` of a created file is empty, and so is `after` of a deleted one. */
+  readonly status?: "created" | "deleted";
+}
+
+/** What one host's files have to say differently. */
+interface EditedHost {
+  readonly host: FleetHost;
+  readonly edits: readonly ConfigurationEdit[];
+  /** Rules of its firewall are edited. */
+  readonly hasRuleEdits?: true;
 }
 
 /** The edits that a change needs, proved to mean the change and nothing else. */
@@ -45,7 +56,7 @@ export interface EditResult {
   /** The network of the edited files; null where an edit is refused. */
   readonly after: Network | null;
   /** Hosts of which something is asked that their files do not say yet, refused ones among them. */
-  readonly hosts: readonly HostEdits[];
+  readonly hosts: readonly EditedHost[];
   /** Sorted by path; files of refused hosts are not among them. */
   readonly files: readonly FileEdit[];
   readonly refusals: readonly HostRefusal[];
@@ -54,9 +65,8 @@ export interface EditResult {
   readonly tree: ReadonlyMap<string, string>;
 }
 
-interface Opened {
+interface Opened extends FileTools {
   readonly change: Change;
-  readonly read: FileReader;
   readonly placeOf: PlaceSource;
   readonly loaded: LoadedFleet;
   readonly tree: ConfigurationTree;
@@ -87,7 +97,7 @@ export function editFleet(opened: Opened): Result<EditResult, Failure> {
   if (!whole.ok || whole.value.after === null) return whole;
   const texts = new Map([
     ...files.texts,
-    ...whole.value.files.map((file) => [file.path, file.after] as const),
+    ...whole.value.files.map((file) => [file.path, file.status === "deleted" ? null : file.after] as const),
   ]);
   const target = {
     ...whole.value.after,
@@ -104,9 +114,9 @@ export function editFleet(opened: Opened): Result<EditResult, Failure> {
 
 function markRuleEdits(
   { fleet }: LoadedFleet,
-  hosts: readonly HostEdits[],
+  hosts: readonly EditedHost[],
   files: RuleFiles,
-): readonly HostEdits[] {
+): readonly EditedHost[] {
   const edited = new Set([...files.texts.keys()].flatMap((path) => readersOf(files, path)));
   return fleet.hosts.flatMap((host) => {
     const own = hosts.find((each) => each.host.id === host.id);
@@ -114,7 +124,15 @@ function markRuleEdits(
   });
 }
 
-function editTree({ change, loaded, tree, live, read, placeOf }: Opened): Result<EditResult, Failure> {
+function editTree({
+  change,
+  loaded,
+  tree,
+  live,
+  read,
+  editors,
+  placeOf,
+}: Opened): Result<EditResult, Failure> {
   const before = wholeNetwork(networkOf(loaded, tree, { read, placeOf }));
   if (!before.ok) return before;
   const granted = grantChange(change, { fleet: loaded.fleet, before: withLive(before.value, loaded, live) });
@@ -126,7 +144,7 @@ function editTree({ change, loaded, tree, live, read, placeOf }: Opened): Result
   const edited = editHosts(
     tree,
     wanted.filter(({ host }) => host.device === undefined && !isRefused(host)),
-    read,
+    { read, editors },
   );
   edited.refusals.push(...granted.refusals);
   const devices = changeDevices(loaded.fleet, granted.aims);
@@ -154,7 +172,7 @@ function editTree({ change, loaded, tree, live, read, placeOf }: Opened): Result
   return ok({
     before: start.value,
     after: after.value.network,
-    hosts: wanted,
+    hosts: wanted.map(({ host, edits }) => ({ host, edits: listEdits(edits) })),
     files: filesOf(tree, edited.texts),
     refusals: edited.refusals.map((each) => ({
       ...each,
@@ -172,16 +190,20 @@ function withLive(before: Network, { fleet }: LoadedFleet, live: Snapshot | unde
   return { ...before, snapshot: deriveSeeded(live, { fleet, configurations }).snapshot };
 }
 
-function filesOf(tree: ConfigurationTree, texts: ReadonlyMap<string, string>): readonly FileEdit[] {
+function filesOf(tree: ConfigurationTree, texts: FileTexts): readonly FileEdit[] {
   return [...texts]
-    .map(([path, after]) => ({ path, before: tree.read(path) ?? "", after }))
+    .flatMap(([path, after]): readonly FileEdit[] => {
+      const before = tree.read(path);
+      if (after === null) return before === null ? [] : [{ path, before, after: "", status: "deleted" }];
+      return [before === null ? { path, before: "", after, status: "created" } : { path, before, after }];
+    })
     .sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 
 /** What the edited tree means, read as any other tree is. */
 function afterOf(
   { loaded, tree, read, placeOf }: Pick<Opened, "loaded" | "tree" | "read" | "placeOf">,
-  texts: ReadonlyMap<string, string> | null,
+  texts: FileTexts | null,
 ): Result<{ readonly network: Network | null; readonly opened: ReadonlyMap<string, string> }, Failure> {
   if (texts === null) return ok({ network: null, opened: new Map() });
   const recording = recordingTree(overlayTree(tree, texts));
@@ -194,7 +216,7 @@ function afterOf(
 }
 
 /** A line of an edited text is not the one that the file has today. */
-function placesOfEdited(placeOf: PlaceSource, texts: ReadonlyMap<string, string>): PlaceSource {
+function placesOfEdited(placeOf: PlaceSource, texts: FileTexts): PlaceSource {
   return (source) => {
     const place = placeOf(source);
     return texts.has(source.file) ? { ...place, file: `${place.file} (edited)` } : place;

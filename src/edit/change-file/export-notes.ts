@@ -17,7 +17,7 @@ export function noteExports(
     )
       return [];
     const [there, back] = [renderRouterosDifference(old, now), renderRouterosDifference(now, old)];
-    const isReaddressed = edits.some(({ kind }) => kind === "address-remove" || kind === "address-length");
+    const isReaddressed = edits.some(({ subject, from }) => subject === "address" && from !== null);
     return [
       `${id}: a person changes it, at the time that the plan says; afterwards save its \`/export\` again.`,
       ...(there ?? []).map((command) => `${id}: run \`${command}\``),

@@ -1,95 +1,85 @@
-import { ADDRESS_FLAGS, type ConfigurationEdit, formatRoute, namesOfFlag } from "#formats/editing/index.js";
-import { formatIPv4, parseIPv4 } from "#model/ip/index.js";
-import type { AimedDefault, HostAim } from "./host-aim.js";
+import {
+  ADDRESS_FLAGS,
+  type Edit,
+  type FlagEdit,
+  flagsOf,
+  type GatewayEdit,
+  namesOfFlag,
+} from "#formats/editing/index.js";
+import { isSameValue } from "#model/index.js";
+import { type Cidr, formatIPv4, parseIPv4 } from "#model/ip/index.js";
+import type { AimedAddress, AimedDefault, HostAim } from "./host-aim.js";
 
 /** What the files of a host have to say differently for its aim, what goes before what comes. */
-export function findEdits(aim: HostAim): readonly ConfigurationEdit[] {
-  return [
-    ...routeRemovals(aim),
+export function findEdits(aim: HostAim): readonly Edit[] {
+  const { routes, original, discards, mtus, facts, defaults } = aim;
+  const routeFor = new Map([
+    ...routes.map(({ was, route }) => [was, route] as const),
+    ...discards.map((route) => [route, route] as const),
+  ]);
+  const edits: readonly Edit[] = [
+    ...original.map(
+      (from): Edit => ({ subject: "route", link: from.link, from, to: routeFor.get(from) ?? null }),
+    ),
     ...addressEdits(aim),
-    ...mtuEdits(aim),
-    ...gatewayEdits(aim),
-    ...routeAdditions(aim),
+    ...[...mtus].map(
+      ([link, to]): Edit => ({ subject: "mtu", link, from: facts.mtus.get(link) ?? null, to }),
+    ),
+    ...defaults.map(gatewayEdit),
+    ...routes
+      .filter(({ was }) => was === null)
+      .map(({ route: to }): Edit => ({ subject: "route", link: to.link, from: null, to })),
     ...flagEdits(aim),
     ...addressFlagEdits(aim),
   ];
+  return edits.filter(({ from, to }) => !isSameValue(from, to));
 }
 
-function addressEdits(aim: HostAim): readonly ConfigurationEdit[] {
-  const stay = new Set(
-    aim.addresses.map(({ was, link }) => (was === null ? "" : `${link} ${was.ip}/${was.length}`)),
-  );
-  const gone = aim.facts.addresses.filter(
-    ({ scope, link, ip, length }) =>
-      scope !== "host" && link !== "lo" && !stay.has(`${link} ${ip}/${length}`),
-  );
+function addressEdits({ addresses, originalAddresses }: HostAim): readonly Edit[] {
+  const cidr = (one: AimedAddress["was"]): Cidr | null => one && { address: one.ip, length: one.length };
+  const edit = ({ link, was }: AimedAddress, to: Cidr | null): Edit => ({
+    subject: "address",
+    link,
+    from: cidr(was),
+    to,
+  });
+  const kept = new Set(addresses.map(({ was }) => was));
   return [
-    ...gone.map(({ link, ip, length }) => ({ kind: "address-remove", link, ip, length }) as const),
-    ...aim.addresses.flatMap(({ link, ip, length, was }): readonly ConfigurationEdit[] => {
-      if (was === null) return [{ kind: "address-add", link, ip, length }];
-      if (was.ip === ip)
-        return was.length === length
-          ? []
-          : [{ kind: "address-length", link, ip, from: was.length, to: length }];
-      return [
-        { kind: "address-remove", link, ip: was.ip, length: was.length },
-        { kind: "address-add", link, ip, length },
-      ];
-    }),
+    ...originalAddresses.filter(({ was }) => !kept.has(was)).map((each) => edit(each, null)),
+    ...addresses.map((each) => edit(each, cidr(each))),
   ];
 }
 
-function mtuEdits({ mtus, facts }: HostAim): readonly ConfigurationEdit[] {
-  return [...mtus].flatMap(([link, mtu]) =>
-    facts.mtus.get(link) === mtu ? [] : [{ kind: "mtu", link, mtu } as const],
-  );
+function gatewayEdit(aimed: AimedDefault): Edit {
+  const value = (one: AimedDefault["was"]): GatewayEdit["to"] =>
+    one === null || one.gateway === null
+      ? null
+      : { link: one.link, gateway: one.gateway, isOnlink: one.isOnlink };
+  return { subject: "gateway", link: aimed.link, from: value(aimed.was), to: value(aimed) };
 }
 
-function gatewayEdits({ defaults }: HostAim): readonly ConfigurationEdit[] {
-  return defaults
-    .filter(isChanged)
-    .map(({ gateway, link, isOnlink }) => ({ kind: "gateway", gateway, link, isOnlink }));
-}
-
-function isChanged({ was, gateway, link, isOnlink }: AimedDefault): boolean {
-  return was === null || was.gateway !== gateway || was.link !== link || was.isOnlink !== isOnlink;
-}
-
-function routeRemovals({ routes, original, discards }: HostAim): readonly ConfigurationEdit[] {
-  const kept = new Set(routes.flatMap(({ route, was }) => (was !== null && isSame(route, was) ? [was] : [])));
-  return original
-    .filter((route) => !kept.has(route) && !discards.includes(route))
-    .map((route) => ({ kind: "route-remove", route }));
-}
-
-function routeAdditions({ routes }: HostAim): readonly ConfigurationEdit[] {
-  return routes
-    .filter(({ route, was }) => was === null || !isSame(route, was))
-    .map(({ route }) => ({ kind: "route-add", route }));
-}
-
-function isSame(a: Parameters<typeof formatRoute>[0], b: Parameters<typeof formatRoute>[0]): boolean {
-  return formatRoute(a) === formatRoute(b);
-}
-
-function flagEdits({ nodeIp, backend, server, newSan, facts }: HostAim): readonly ConfigurationEdit[] {
+function flagEdits({ nodeIp, backend, server, newSan, configuration }: HostAim): readonly Edit[] {
+  const flags = { ...flagsOf(configuration.k3s), "tls-san": null };
+  const edit = (subject: FlagEdit["subject"], to: string | null): readonly Edit[] =>
+    to === null ? [] : [{ subject, link: null, from: flags[subject], to }];
   return [
-    ...(nodeIp !== null && nodeIp !== facts.nodeIp ? [{ kind: "node-ip", ip: nodeIp } as const] : []),
-    ...(backend !== null && backend !== facts.backend ? [{ kind: "flannel-backend", backend } as const] : []),
-    ...(newSan === null ? [] : [{ kind: "tls-san", name: newSan } as const]),
-    ...(server !== null && server !== facts.server ? [{ kind: "k3s-server", url: server } as const] : []),
+    ...edit("node-ip", nodeIp === null ? null : formatIPv4(nodeIp)),
+    ...edit("flannel-backend", backend),
+    ...edit("tls-san", newSan),
+    ...edit("server", server),
   ];
 }
 
 /** A list that has the new address already stays as it is. */
-function addressFlagEdits({ configuration, moved }: HostAim): readonly ConfigurationEdit[] {
-  return ADDRESS_FLAGS.flatMap((flag) => {
-    const names = namesOfFlag(configuration.k3s, flag);
-    return [...new Set(names)].flatMap((name) => {
-      const from = parseIPv4(name);
-      const to = from === null ? undefined : moved.get(from);
-      if (from === null || to === undefined || names.includes(formatIPv4(to))) return [];
-      return [{ kind: "k3s-address", flag, from, to } as const];
+function addressFlagEdits({ configuration, moved }: HostAim): readonly Edit[] {
+  return ADDRESS_FLAGS.flatMap((subject) => {
+    const names = namesOfFlag(configuration.k3s, subject);
+    return [...new Set(names)].flatMap((from) => {
+      const ip = parseIPv4(from);
+      const to = ip === null ? undefined : moved.get(ip);
+      return to === undefined || names.includes(formatIPv4(to))
+        ? []
+        : [{ subject, link: null, from, to: formatIPv4(to) }];
     });
   });
 }

@@ -133,7 +133,10 @@ function findCluster(
 function backendAims({ aims }: Context, cluster: Cluster): readonly HostAim[] {
   const of = (members: Cluster["servers"]): readonly HostAim[] =>
     members.flatMap(({ host }) => aims.get(host) ?? []);
-  return [...of(cluster.servers), ...of(cluster.agents).filter((aim) => aim.facts.backend !== null)];
+  return [
+    ...of(cluster.servers),
+    ...of(cluster.agents).filter((aim) => aim.configuration.k3s?.flannelBackend),
+  ];
 }
 
 /** What still names an address that nobody has any more; it is for the operator to say what it should be. */

@@ -1,4 +1,9 @@
-import { type ConfigurationFacts, configurationFacts, type EditedRoute } from "#formats/editing/index.js";
+import {
+  type ConfigurationFacts,
+  configurationFacts,
+  type EditedRoute,
+  editedRoute,
+} from "#formats/editing/index.js";
 import {
   type FlannelBackend,
   type FleetHost,
@@ -21,6 +26,7 @@ export interface HostAim {
   readonly configuration: HostConfiguration;
   readonly facts: ConfigurationFacts;
   addresses: readonly AimedAddress[];
+  readonly originalAddresses: readonly AimedAddress[];
   defaults: readonly AimedDefault[];
   routes: readonly AimedRoute[];
   /** The static routes that the files have today. */
@@ -67,18 +73,20 @@ export function startAim(host: FleetHost, booted: Host, configuration: HostConfi
     .map((route) => ({ route, link: linkOfRoute(route, booted) }));
   const defaults = plain.filter(({ route }) => isDefaultRoute(route));
   const routes = plain.filter(({ route }) => !isDefaultRoute(route) && !isHelper(route, facts.routes));
-  const original = routes.flatMap(({ route, link }) => (link === null ? [] : [edited(route, link)]));
+  const original = routes.flatMap(({ route, link }) => (link === null ? [] : [editedRoute(route, link)]));
   const discards = facts.routes
     .filter(({ table, type }) => table === MAIN_TABLE && DISCARDS.has(type))
-    .map((route) => ({ ...edited(route, linkName("lo")), type: route.type }));
+    .map((route) => ({ ...editedRoute({ ...route, link: null }, linkName("lo")), type: route.type }));
+  const addresses = facts.addresses
+    .filter(({ scope, link }) => scope !== "host" && link !== "lo")
+    .map(({ link, ip, length }) => ({ link, ip, length, was: { ip, length } }));
   return {
     host,
     booted,
     configuration,
     facts,
-    addresses: facts.addresses
-      .filter(({ scope, link }) => scope !== "host" && link !== "lo")
-      .map(({ link, ip, length }) => ({ link, ip, length, was: { ip, length } })),
+    addresses,
+    originalAddresses: addresses,
     defaults: defaults.flatMap(({ route, link }) =>
       link === null ? [] : [aimedDefault(route, link, facts.routes)],
     ),
@@ -86,9 +94,9 @@ export function startAim(host: FleetHost, booted: Host, configuration: HostConfi
     original: [...original, ...discards],
     discards,
     mtus: new Map(facts.mtus),
-    nodeIp: facts.nodeIp,
-    backend: facts.backend,
-    server: facts.server,
+    nodeIp: configuration.k3s?.nodeIp ?? null,
+    backend: configuration.k3s?.flannelBackend ?? null,
+    server: configuration.k3s?.server ?? null,
     newSan: null,
     moved: new Map(),
   };
@@ -136,11 +144,6 @@ function aimedDefault(route: Route, link: LinkName, all: readonly Route[]): Aime
   );
   const was = { link, gateway: route.gateway, isOnlink: route.isOnlink || hasHelper };
   return { ...was, was };
-}
-
-function edited(route: Route, link: LinkName): EditedRoute {
-  const { destination, gateway, metric, isOnlink } = route;
-  return { destination, gateway, link, metric, isOnlink };
 }
 
 /** Writes an address for a message. */

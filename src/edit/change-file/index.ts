@@ -8,3 +8,4 @@
 
 export { type EditResult, editFleet, type FileEdit } from "./edit.js";
 export type { HostRefusal } from "./edit-hosts.js";
+export type { ConfigurationEdit } from "./listed-edits.js";

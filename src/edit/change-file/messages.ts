@@ -1,4 +1,4 @@
-import type { ConfigurationEdit } from "#formats/editing/index.js";
+import type { Edit, EditRefusal } from "#formats/editing/index.js";
 import { formatSource, type HostId, type Issue, nearestNames, type Source } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
 
@@ -205,13 +205,6 @@ export const note = {
     `The fleet file says \`backend: ${backend}\` for \`${cluster}\`; correct it together with the edits.`,
 } as const;
 
-/** Why the edit of a host is refused; `what` says what to write by hand. */
-export interface Told {
-  readonly message: string;
-  readonly hint: string;
-  readonly source: Source | null;
-}
-
 /** What is wrong with edits once they are to be made. */
 export const refusal = {
   leased: (given: {
@@ -220,7 +213,7 @@ export const refusal = {
     readonly address: string | null;
     readonly others: readonly HostId[];
     readonly source: Source;
-  }): Told => {
+  }): EditRefusal => {
     const { what, link, address, others, source } = given;
     const now = address === null ? "" : `, now \`${address}\``;
     const rest =
@@ -231,27 +224,27 @@ export const refusal = {
       source,
     };
   },
-  noFile: (host: HostId, what: string): Told => ({
+  noFile: (host: HostId, what: string): EditRefusal => ({
     message: `Expected a configuration file of \`${host}\` that holds ${what}, found none.`,
     hint: "Name the file under `configuration` of the host in the fleet file, or make the change by hand.",
     source: null,
   }),
-  notUtf8: (source: Source): Told => ({
+  notUtf8: (source: Source): EditRefusal => ({
     message: `Expected UTF-8 in \`${source.file}\`, found a line with characters of another encoding.`,
     hint: "Convert the file with `iconv -f latin1 -t utf8`, on the host too, then ask again.",
     source,
   }),
-  besideSecret: (path: string): Told => ({
+  besideSecret: (path: string): EditRefusal => ({
     message: `Cannot edit \`${path}\`: a masked value is in the way.`,
     hint: "Edit the file yourself, and plan with `--to`.",
     source: { file: path, line: 1, column: 1 },
   }),
-  utf16: (path: string): Told => ({
+  utf16: (path: string): EditRefusal => ({
     message: `Expected UTF-8 in \`${path}\`, found UTF-16, which is read but not edited.`,
     hint: "Convert the file with `iconv -f UTF-16 -t UTF-8`, on the host too, then ask again.",
     source: { file: path, line: 1, column: 1 },
   }),
-  shared: (host: HostId, others: readonly HostId[], path: string): Told => ({
+  shared: (host: HostId, others: readonly HostId[], path: string): EditRefusal => ({
     message: `Expected one text of \`${path}\` for all that include it, found that \`${host}\` needs a different text from ${listed(others)}.`,
     hint: "Give each host a value of its own, or ask for the same for all of them.",
     source: { file: path, line: 1, column: 1 },
@@ -261,12 +254,12 @@ export const refusal = {
     readonly host: HostId;
     readonly differences: readonly string[];
     readonly paths: readonly string[];
-  }): Told => ({
+  }): EditRefusal => ({
     message: `The edit of ${listed(given.editors)} also changes \`${given.host}\`: ${given.differences.join("; ")}.`,
     hint: `Ask for the same for \`${given.host}\`, or give it a value of its own in ${listed(given.paths)}.`,
     source: null,
   }),
-  otherMeaning: (host: HostId, differences: readonly string[]): Told => ({
+  otherMeaning: (host: HostId, differences: readonly string[]): EditRefusal => ({
     message: `Expected the edited files of \`${host}\` to say what was asked and all else as before, found: ${differences.join("; ")}.`,
     hint: "Make this change by hand, and plan with `--to` instead of `--change`.",
     source: null,
@@ -274,24 +267,8 @@ export const refusal = {
 } as const;
 
 /** What an edit is about, for a message. */
-export function describeEdit(edit: ConfigurationEdit): string {
-  switch (edit.kind) {
-    case "address-length":
-    case "address-add":
-    case "address-remove":
-      return `the addresses of \`${edit.link}\``;
-    case "gateway":
-      return "the default gateway";
-    case "route-add":
-    case "route-remove":
-      return `the routes of \`${edit.route.link}\``;
-    case "mtu":
-      return `the MTU of \`${edit.link}\``;
-    case "node-ip":
-    case "flannel-backend":
-    case "k3s-server":
-    case "k3s-address":
-    case "tls-san":
-      return "the settings of k3s";
-  }
+export function describeEdit({ subject, link }: Edit): string {
+  if (link === null) return "the settings of k3s";
+  if (subject === "gateway") return "the default gateway";
+  return `the ${{ address: "addresses", route: "routes", mtu: "MTU" }[subject]} of \`${link}\``;
 }

@@ -1,6 +1,7 @@
-import { compareEdited, type FactDifference } from "#formats/editing/index.js";
+import { compareEdited, type FactDifference, splitEdits } from "#formats/editing/index.js";
 import type { ConfigurationTree, Fleet, FleetHost, HostConfiguration, HostId } from "#model/index.js";
-import { type FileReader, overlayTree, readHost, recordingTree } from "#simulate/boot/index.js";
+import { overlayTree } from "#model/index.js";
+import { type FileReader, readHost, recordingTree } from "#simulate/boot/index.js";
 import type { EditedTexts, HostEdits } from "./edit-hosts.js";
 import { refusal } from "./messages.js";
 
@@ -23,7 +24,7 @@ export function proveEdits(
   edited: EditedTexts,
   given: Asked & { readonly fleet: Fleet },
 ): void {
-  const editsOf = new Map(given.wanted.map(({ host, edits }) => [host.id, edits]));
+  const editsOf = new Map(given.wanted.map(({ host, edits }) => [host.id, splitEdits(edits)]));
   for (let isSettled = false; !isSettled; ) {
     isSettled = true;
     for (const host of given.fleet.hosts)
@@ -46,7 +47,10 @@ function proveHost(
   const edits = isRefused ? [] : asked;
   const differences = compareEdited(before, edits, after);
   if (differences.length === 0) return true;
-  const paths = [...edited.texts.keys()].filter((path) => recording.opened.has(path));
+  // A deleted file is only opened in the old tree.
+  const old = recordingTree(tree);
+  if ([...edited.texts.values()].includes(null)) readHost(host, old, read);
+  const paths = [...edited.texts.keys()].filter((path) => recording.opened.has(path) || old.opened.has(path));
   takeBack(edited, { host: host.id, paths, isAsked: edits.length > 0, differences });
   return paths.length === 0;
 }

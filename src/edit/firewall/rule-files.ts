@@ -1,6 +1,7 @@
 import { compareEdited } from "#formats/editing/index.js";
 import type { ConfigurationTree, Dialect, FleetHost, HostId } from "#model/index.js";
-import { type FileReader, type Network, overlayTree, readHost, recordingTree } from "#simulate/boot/index.js";
+import { overlayTree } from "#model/index.js";
+import { type FileReader, type Network, readHost, recordingTree } from "#simulate/boot/index.js";
 
 /** The files of a fleet while their rules are edited. */
 export interface RuleFiles {

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { DOTTED_QUAD, LENGTH, text, VALUES } from "#formats/document/index.js";
-import { HOLDER_PROGRAMS } from "#model/index.js";
+import { FLANNEL_BACKENDS, HOLDER_PROGRAMS } from "#model/index.js";
 import { parseCidr, parseIPv4 } from "#model/ip/index.js";
 import { parseForwarded } from "./forwarded-network.js";
 import { EXPECTED } from "./messages.js";
@@ -55,10 +55,7 @@ const entry = z.strictObject({
     .optional()
     .describe("Static routes, written as behind `ip route add`: 10.20.0.0/16 via 10.0.0.1 onlink."),
   mtu: z.int().min(68).max(65535).optional().describe("Bytes of payload of the links."),
-  flannelBackend: z
-    .enum(["vxlan", "host-gw", "wireguard-native", "none"])
-    .optional()
-    .describe("The back end of flannel; with cluster only."),
+  flannelBackend: z.enum(FLANNEL_BACKENDS).optional().describe("The back end of flannel; with cluster only."),
   vip: address.optional().describe("A virtual address for the control plane; with cluster only."),
   vipHolder: z
     .enum(HOLDER_PROGRAMS)

@@ -1,4 +1,5 @@
 import {
+  FLANNEL_BACKENDS,
   type FlannelBackend,
   type Ipv6Fact,
   type Issue,
@@ -35,7 +36,6 @@ const UNMODELLED_FLAGS: ReadonlySet<string> = new Set([
   "vpn-auth",
   "vpn-auth-file",
 ]);
-const BACKENDS: readonly FlannelBackend[] = ["vxlan", "host-gw", "wireguard-native", "none"];
 
 /**
  * Reads the network flags of `k3s server` or `k3s agent` from the words of its command line.
@@ -67,6 +67,7 @@ export function readK3sValues(
       .filter(({ key, value }) => UNMODELLED_FLAGS.has(key) && value !== "false")
       .map(say.unmodelled),
   ];
+  const [unknownSan] = values(unknown, "tls-san");
   const k3s: K3sConfiguration = {
     ...node,
     nodeIp: firstIPv4(values(known, "node-ip"), parseIPv4, issues),
@@ -84,6 +85,7 @@ export function readK3sValues(
       unread: [...command.unread, ...unknown.filter(mayNameAddress).map(asUnread)],
     }),
     ...placeFlags(known),
+    ...(unknownSan && { unknownSan: unknownSan.source }),
   };
   return { k3s, ipv6: known.flatMap(ipv6Facts), issues };
 }
@@ -219,7 +221,7 @@ function firstIPv4<T extends IPv4 | Prefix>(
 
 function readBackend(setting: K3sValue | null, issues: Issue[]): FlannelBackend | null {
   if (setting === null) return null;
-  const backend = BACKENDS.find((each) => each === setting.value);
+  const backend = FLANNEL_BACKENDS.find((each) => each === setting.value);
   if (backend === undefined) issues.push(say.unknownBackend(setting));
   return backend ?? null;
 }

@@ -5,5 +5,5 @@ import { err, ok } from "#model/index.js";
 export const editDnsmasq: ConfigurationEditor = (_tree, path, [edit]) => {
   const message = `Expected a file with the links of the host, found \`${path}\`, which is one of dnsmasq.`;
   const hint = "Name the host's network configuration in the fleet file too.";
-  return edit === undefined ? ok([]) : err({ edit, message, hint, source: null });
+  return edit === undefined ? ok([]) : err({ message, hint, source: null });
 };

@@ -97,7 +97,12 @@ describe("The DHCP server of dnsmasq", () => {
   });
 
   it("takes no edit of the network", () => {
-    const edit = { kind: "address-add", link: linkName("eth0"), ip: ipv4(1), length: 8 } as const;
+    const edit = {
+      subject: "address",
+      link: linkName("eth0"),
+      from: null,
+      to: { address: ipv4(1), length: 8 },
+    } as const;
     expect(editDnsmasq({ read: () => "", list: () => [] }, "dnsmasq.conf", [edit]).ok).toBe(false);
   });
 

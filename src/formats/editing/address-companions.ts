@@ -1,4 +1,4 @@
-import type { Address, BootStep } from "#model/index.js";
+import { type Address, addTo, type BootStep } from "#model/index.js";
 import { hostPrefix, prefix, samePrefix } from "#model/ip/index.js";
 
 /**
@@ -12,12 +12,9 @@ export function companionSteps(
   addresses: readonly BootStep[],
 ): ReadonlySet<BootStep> {
   const byPlace = new Map<string, Address[]>();
-  for (const step of addresses) {
-    if (step.operation.kind !== "address-add") continue;
-    const known = byPlace.get(placeOf(step));
-    if (known === undefined) byPlace.set(placeOf(step), [step.operation.address]);
-    else known.push(step.operation.address);
-  }
+  for (const step of addresses)
+    if (step.operation.kind === "address-add") addTo(byPlace, placeOf(step), step.operation.address);
+  if (byPlace.size === 0) return new Set();
   return new Set(
     steps.filter(
       (step) => byPlace.get(placeOf(step))?.some((address) => isCompanion(step, address)) === true,

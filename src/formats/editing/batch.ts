@@ -1,14 +1,14 @@
-import type { Change } from "./pairs.js";
-import type { Proposal, Splice } from "./text.js";
+import type { ValueEdit } from "./edit.js";
+import { isSplice, type Proposal, type Splice } from "./text.js";
 
 /**
- * Changes that are made together and read again once: each reading takes the whole file, so one for each of 1,000 routes takes their
- * square. A batch holds only changes whose splices give the same text as one after the other would.
+ * Edits that are made together and read again once: each reading takes the whole file, so one for each of 1,000 routes takes their
+ * square. A batch holds only edits whose splices give the same text as one after the other would.
  */
 export interface Batch {
-  readonly changes: Change[];
+  readonly edits: ValueEdit[];
   readonly splices: Splice[];
-  /** The addresses, destinations and links that the changes are about. */
+  /** The addresses, destinations and links that the edits are about. */
   readonly subjects: Set<string>;
   readonly links: Set<string>;
   /** The places of its insertions. */
@@ -17,32 +17,37 @@ export interface Batch {
   readonly ends: ReadonlySet<string>;
 }
 
-/** A batch without changes, for files in which these splices were the last. */
+/** A batch without edits, for files in which these splices were the last. */
 export function newBatch(last: Proposal): Batch {
   return {
-    changes: [],
+    edits: [],
     splices: [],
     subjects: new Set(),
     links: new Set(),
     places: new Set(),
-    ends: endsOf(last),
+    ends: endsOf(last.filter(isSplice)),
   };
 }
 
-/** Takes a change into the batch; false where it depends on one that is in it. */
-export function joinBatch(batch: Batch, change: Change, splices: Proposal, isLastOfLink: boolean): boolean {
-  const [subjects, link] = [subjectsOf(change), linkOfChange(change)];
+/** Takes an edit into the batch; false where it depends on one that is in it. */
+export function joinBatch(
+  batch: Batch,
+  edit: ValueEdit,
+  splices: readonly Splice[],
+  isLastOfLink: boolean,
+): boolean {
+  const [subjects, link] = [subjectsOf(edit), edit.link];
   const places = splices
     .filter(({ start, end }) => start === end)
     .map(({ path, start }) => `${start} ${path}`);
   // The last item of a list may take the list along.
-  const isEmptying = isLastOfLink && change.kind !== "mtu" && change.to === null && batch.links.has(link);
+  const isEmptying = isLastOfLink && edit.to === null && batch.links.has(link);
   // Insertions share a place only where each goes behind the one before.
   const isCrowded = places.some((place) => batch.places.has(place) && !batch.ends.has(place));
-  const isAlike = change.kind === (batch.changes[0] ?? change).kind;
+  const isAlike = edit.subject === (batch.edits[0] ?? edit).subject;
   if (!isAlike || isEmptying || isCrowded || subjects.some((subject) => batch.subjects.has(subject)))
     return false;
-  batch.changes.push(change);
+  batch.edits.push(edit);
   batch.splices.push(...splices);
   batch.links.add(link);
   for (const subject of subjects) batch.subjects.add(subject);
@@ -50,19 +55,14 @@ export function joinBatch(batch: Batch, change: Change, splices: Proposal, isLas
   return true;
 }
 
-/** The link whose lines a change edits; that of the old route where there are two. */
-export function linkOfChange(change: Change): string {
-  return change.kind === "route" ? ((change.from ?? change.to)?.link ?? "") : change.link;
-}
-
-function subjectsOf(change: Change): readonly string[] {
-  if (change.kind === "mtu") return [change.link];
+function subjectsOf(edit: ValueEdit): readonly string[] {
+  if (edit.subject === "mtu") return [edit.link];
   const values =
-    change.kind === "route" ? [change.from?.destination, change.to?.destination] : [change.from, change.to];
+    edit.subject === "route" ? [edit.from?.destination, edit.to?.destination] : [edit.from, edit.to];
   return values.flatMap((value) => (value ? [`${value.address}/${value.length}`] : []));
 }
 
-function endsOf(splices: Proposal): ReadonlySet<string> {
+function endsOf(splices: readonly Splice[]): ReadonlySet<string> {
   const shifts = new Map<string, number>();
   const ends = new Set<string>();
   for (const { path, start, end, text } of splices.toSorted((a, b) => a.start - b.start || a.end - b.end)) {

@@ -2,52 +2,62 @@ import {
   type ConfigurationTree,
   err,
   type HostConfiguration,
-  type LinkName,
   ok,
+  type Result,
   type Source,
 } from "#model/index.js";
-import { type Batch, joinBatch, linkOfChange, newBatch } from "./batch.js";
-import type { ConfigurationEdit, ConfigurationEditor } from "./edit.js";
-import { mentionsLink } from "./facts.js";
-import { gatewayChanges } from "./gateway.js";
-import { lookUp, type Wanted } from "./look-up.js";
+import { type Batch, joinBatch, newBatch } from "./batch.js";
+import { compareEdited, type FactDifference } from "./compare-edited.js";
+import { fingerprint } from "./configuration-facts.js";
 import {
+  type ConfigurationEditor,
+  type Edit,
+  type EditRefusal,
+  type GatewayEdit,
+  isFlagEdit,
+  isLengthEdit,
+  type ValueEdit,
+} from "./edit.js";
+import { mentionsLink, mtuOfLink } from "./facts.js";
+import { gatewayRoutes } from "./gateway.js";
+import { formatEdit } from "./keys.js";
+import { lookUp } from "./look-up.js";
+import {
+  describeEffect,
   foreignEdit,
   notFound,
   obstacle,
   otherMeaning,
   severalPlaces,
-  type Told,
   unknownLink,
 } from "./messages.js";
-import { changedFiles, type Overlay, overlayOf, withSplices } from "./overlay.js";
-import { type Change, formatChange, formatOld, type Task, tasksOf } from "./pairs.js";
-import { otherDifference } from "./same-meaning.js";
-import type { Proposal } from "./text.js";
+import { changedFiles, type Overlay, overlayOf, withProposal } from "./overlay.js";
+import { reuseLines } from "./pairs.js";
+import { isSplice, type Proposal, type Splice } from "./text.js";
 
 /** What a dialect gives so that its files can be edited. */
 export interface EditableDialect {
   readonly read: (tree: ConfigurationTree, path: string) => HostConfiguration;
   /**
-   * Ways to make a change, the most natural first: each is read again, and the first that means exactly the change is taken.
+   * Ways to make an edit, the most natural first: each is read again, and the first that means exactly the edit is taken.
    * An empty list and an obstacle both end in a refusal.
    */
   readonly propose: (request: EditRequest) => Proposed;
-  /** What to write by hand where the change cannot be made, in sentence case. */
-  readonly hint: (change: Change) => string;
+  /** What to write by hand where the edit cannot be made, in sentence case. */
+  readonly hint: (edit: ValueEdit) => string;
 }
 
-/** One change that is to be made in the files as they are now. */
+/** One edit that is to be made in the files as they are now. */
 export interface EditRequest {
   readonly tree: ConfigurationTree;
   readonly path: string;
   readonly configuration: HostConfiguration;
-  readonly change: Change;
+  readonly edit: ValueEdit;
   /** Where the value stands that gives way; null where there is none yet. */
   readonly place: Source | null;
 }
 
-/** What a dialect answers when it is asked for a change. */
+/** What a dialect answers when it is asked for an edit. */
 export type Proposed = Iterable<Proposal> | Obstacle;
 
 /** Why a dialect has no way: what was found instead of a line that can be edited, as half a sentence. */
@@ -82,150 +92,146 @@ export function changeEditor(dialect: EditableDialect): ConfigurationEditor {
       last: [],
     };
     const editing: Editing = { ...start };
-    for (const task of leftByBatches(editing, tasksOf(edits))) {
-      const refusal = carryOut(editing, task);
+    for (const edit of leftByBatches(editing, reuseLines(edits))) {
+      const refusal = carryOut(editing, edit);
       if (refusal === null) continue;
-      const placed = editing.overlay === start.overlay ? refusal : carryOut(start, task);
-      return err({ edit: task.edit, ...(placed ?? { ...refusal, source: null }) });
+      const placed = editing.overlay === start.overlay ? refusal : carryOut(start, edit);
+      return err(placed ?? { ...refusal, source: null });
     }
     return ok(changedFiles(editing.overlay));
   };
 }
 
-/** Carries out what batches can, and gives each other task when its turn has come. A batch that fails is halved. */
-function* leftByBatches(editing: Editing, tasks: readonly Task[]): Generator<Task> {
+/** Carries out what batches can, and gives each other edit when its turn has come. A batch that fails is halved. */
+function* leftByBatches(editing: Editing, all: readonly Edit[]): Generator<Edit> {
   const lastOfLinks = new Set(
-    new Map(tasks.map((task) => [task.kind === "change" && linkOfChange(task.change), task])).values(),
+    new Map(all.map((edit) => [edit.subject !== "gateway" && edit.link, edit])).values(),
   );
-  let most = tasks.length > FEW ? tasks.length : 0;
-  for (let at = 0; at < tasks.length; ) {
-    const { changes, splices } = gatherBatch(
-      editing,
-      most < 2 ? [] : tasks.slice(at, at + most),
-      lastOfLinks,
-    );
-    if (changes.length < 2) {
-      yield* tasks.slice(at, at + 1);
+  let most = all.length > FEW ? all.length : 0;
+  for (let at = 0; at < all.length; ) {
+    const { edits, splices } = gatherBatch(editing, most < 2 ? [] : all.slice(at, at + most), lastOfLinks);
+    if (edits.length < 2) {
+      yield* all.slice(at, at + 1);
       at += 1;
       most = most === 1 ? 2 : most;
-    } else if (trySplices(editing, splices, changes) === "kept") {
-      at += changes.length;
-      most = Math.min(2 * most, tasks.length);
-    } else most = changes.length >> 1;
+    } else if (keep(editing, tryProposal(editing, splices, edits))) {
+      at += edits.length;
+      most = Math.min(2 * most, all.length);
+    } else most = edits.length >> 1;
   }
 }
 
-/** The first tasks, as far as they need no more than their most natural way. */
-function gatherBatch(editing: Editing, tasks: readonly Task[], lastOfLinks: ReadonlySet<Task>): Batch {
-  const { dialect, path, overlay, configuration } = editing;
+/** The first edits, as far as they need no more than the splices of their most natural way. */
+function gatherBatch(editing: Editing, edits: readonly Edit[], lastOfLinks: ReadonlySet<Edit>): Batch {
   const batch = newBatch(editing.last);
-  for (const task of tasks) {
-    if (task.kind !== "change" || linkRefusal(editing, linksOf(task.change), "") !== null) break;
-    const { change, places, isThere } = lookUp(configuration, task.change);
-    const isOldMissing = task.edit.kind === "address-length" && places.length === 0;
-    if (isThere || isOldMissing || places.length > 1) break;
-    const proposed = dialect.propose({
-      tree: overlay,
-      path,
-      configuration,
-      change,
-      place: places[0] ?? null,
-    });
-    const [first] = "found" in proposed ? [] : proposed;
-    const splices = first?.filter(
-      ({ path, start, end, text }) => overlay.read(path)?.slice(start, end) !== text,
-    );
-    if (splices === undefined || !joinBatch(batch, change, splices, lastOfLinks.has(task))) break;
+  for (const edit of edits) {
+    if (isFlagEdit(edit) || edit.subject === "gateway") break;
+    const request = requestFor(editing, edit);
+    if (!request.ok || request.value === null) break;
+    const splices = firstSplices(editing.dialect, request.value);
+    if (splices === null || !joinBatch(batch, request.value.edit, splices, lastOfLinks.has(edit))) break;
   }
   return batch;
 }
 
-function carryOut(editing: Editing, task: Task): Told | null {
-  switch (task.kind) {
-    case "foreign":
-      return foreignEdit(editing.path, task.edit);
-    case "change":
-      return makeChange(editing, task.change, task.edit.kind === "address-length");
-    case "gateway":
-      return setGateway(editing, task.edit);
-  }
+function firstSplices({ propose }: EditableDialect, request: EditRequest): readonly Splice[] | null {
+  const proposed = propose(request);
+  const [first] = "found" in proposed ? [] : proposed;
+  if (!first?.every(isSplice)) return null;
+  return first.filter(({ path, start, end, text }) => request.tree.read(path)?.slice(start, end) !== text);
 }
 
-function setGateway(editing: Editing, edit: Extract<ConfigurationEdit, { kind: "gateway" }>): Told | null {
-  const unknown = linkRefusal(editing, [edit.link], "Add the link to the files first.");
+function carryOut(editing: Editing, edit: Edit): EditRefusal | null {
+  if (isFlagEdit(edit)) return foreignEdit(editing.path, edit);
+  if (edit.subject === "gateway") return setGateway(editing, edit);
+  const request = requestFor(editing, edit);
+  if (!request.ok) return request.error;
+  return request.value === null ? null : tryProposals(editing, request.value, editing.dialect.hint(edit));
+}
+
+function setGateway(editing: Editing, edit: GatewayEdit): EditRefusal | null {
+  const unknown = linkRefusal(editing, edit, "Add the link to the files first.");
   if (unknown !== null) return unknown;
-  const changes = gatewayChanges(editing.configuration, edit);
-  if (!changes.ok) return changes.error;
-  for (const change of changes.value) {
-    const refusal = makeChange(editing, change, false);
-    if (refusal !== null) return refusal;
-  }
-  return null;
+  const routes = gatewayRoutes(editing.configuration, edit);
+  if (!routes.ok) return routes.error;
+  return routes.value.reduce<EditRefusal | null>(
+    (refusal, route) => refusal ?? carryOut(editing, route),
+    null,
+  );
 }
 
-function makeChange(editing: Editing, asked: Change, needsOld: boolean): Told | null {
-  const { configuration, dialect } = editing;
+/** What the dialect has to write for an edit; null if the files have it already. */
+function requestFor(editing: Editing, asked: ValueEdit): Result<EditRequest | null, EditRefusal> {
+  const { configuration, dialect, overlay: tree, path } = editing;
   const hint = dialect.hint(asked);
-  const unknown = linkRefusal(editing, linksOf(asked), hint);
-  if (unknown !== null) return unknown;
-  const found = lookUp(configuration, asked);
-  if (found.isThere) return null;
-  if (needsOld && found.places.length === 0) return notFound(formatOld(asked), hint);
-  const [place = null] = found.places;
-  if (place !== null && found.places.length > 1)
-    return severalPlaces(formatOld(asked), found.places.length, place);
-  return tryProposals(editing, found, { place, hint });
+  const unknown = linkRefusal(editing, asked, hint);
+  if (unknown !== null) return err(unknown);
+  const { edit, places, isThere } = lookUp(configuration, asked);
+  if (isThere) return ok(null);
+  const [place = null] = places;
+  const old = formatEdit(asked.subject === "mtu" ? asked : { ...asked, to: null });
+  if (place === null && isLengthEdit(asked)) return err(notFound(old, hint));
+  if (place !== null && places.length > 1) return err(severalPlaces(old, places.length, place));
+  return ok({ tree, path, configuration, edit, place });
 }
 
-function tryProposals(
-  editing: Editing,
-  wanted: Wanted,
-  given: { readonly place: Source | null; readonly hint: string },
-): Told | null {
-  const { dialect, path, overlay, configuration } = editing;
-  const { place, hint } = given;
-  const { change } = wanted;
-  const what = formatChange(change);
-  const proposed = dialect.propose({ tree: overlay, path, configuration, change, place });
+function tryProposals(editing: Editing, request: EditRequest, hint: string): EditRefusal | null {
+  const { edit, place } = request;
+  const what = formatEdit(edit);
+  const proposed = editing.dialect.propose(request);
   if ("found" in proposed) return obstacle(what, { ...proposed, hint });
-  let difference: string | null = null;
+  let first: Attempt | null = null;
+  let fallback: Attempt | null = null;
   for (const proposal of proposed) {
-    const tried = trySplices(editing, proposal, [change]);
-    if (tried === "kept") return null;
-    difference ??= tried.difference;
+    const tried = tryProposal(editing, proposal, [edit]);
+    if (keep(editing, tried)) return null;
+    first ??= tried;
+    if (tried?.difference === null) fallback ??= tried;
   }
-  return otherMeaning(what, { difference: difference ?? "cannot be written there", source: place, hint });
+  if (fallback !== null) {
+    Object.assign(editing, fallback.state);
+    return null;
+  }
+  const difference = first?.difference
+    ? describeEffect(edit, first.state.configuration, first.difference)
+    : "cannot be written there";
+  return otherMeaning(what, { difference, source: place, hint });
 }
 
-/** Keeps the splices where they mean exactly the changes; `difference` is null where they cannot be carried out. */
-function trySplices(
-  editing: Editing,
-  splices: Proposal,
-  changes: readonly Change[],
-): "kept" | { readonly difference: string | null } {
-  const next = withSplices(editing.overlay, splices);
-  if (next === null) return { difference: null };
-  const after = editing.dialect.read(next, editing.path);
-  const difference = otherDifference(editing.configuration, after, changes);
-  if (difference !== null) return { difference };
-  editing.overlay = next;
-  editing.configuration = after;
-  editing.last = splices;
-  return "kept";
+/** The files after a proposal, and the first way in which they do not mean the edits. */
+interface Attempt {
+  readonly state: Pick<Editing, "overlay" | "configuration" | "last">;
+  readonly difference: Pick<FactDifference, "kind" | "about"> | null;
+}
+
+/** null if the proposal cannot be carried out. */
+function tryProposal(editing: Editing, proposal: Proposal, edits: readonly ValueEdit[]): Attempt | null {
+  const overlay = withProposal(editing.overlay, proposal);
+  if (overlay === null) return null;
+  const after = editing.dialect.read(overlay, editing.path);
+  const state = { overlay, configuration: after, last: proposal };
+  // The platform's tool may override an MTU in one place and respect it in another.
+  if (edits.some(({ subject, link, to }) => subject === "mtu" && mtuOfLink(after, link) !== to))
+    return { state, difference: { kind: "missing", about: "edit" } };
+  return { state, difference: compareEdited(editing.configuration, edits, after)[0] ?? null };
+}
+
+/** Prefers texts that leave the flags of k3s on their lines: saved plans hold the digests of those texts. */
+function keep(editing: Editing, tried: Attempt | null): boolean {
+  if (tried?.difference !== null) return false;
+  if (fingerprint(tried.state.configuration.k3s) !== fingerprint(editing.configuration.k3s)) return false;
+  Object.assign(editing, tried.state);
+  return true;
 }
 
 /** Links must be known to the reader by name: what a file says of a pattern may be true of others too. */
-function linkRefusal(editing: Editing, links: readonly LinkName[], hint: string): Told | null {
-  const { configuration } = editing;
-  const unknown = links.find((link) => !mentionsLink(configuration, link));
-  if (unknown === undefined) return null;
+function linkRefusal(
+  { configuration }: Editing,
+  edit: ValueEdit | GatewayEdit,
+  hint: string,
+): EditRefusal | null {
+  const hasNoLink = edit.subject === "route" && edit.from?.type !== undefined;
+  if (hasNoLink || mentionsLink(configuration, edit.link)) return null;
   const pattern = configuration.issues.find(({ code }) => code.endsWith("/unknown-link-name"));
-  return unknownLink(unknown, pattern?.source ?? null, hint);
-}
-
-function linksOf(change: Change): readonly LinkName[] {
-  if (change.kind !== "route") return [change.link];
-  return [change.from, change.to].flatMap((route) =>
-    route === null || route.type !== undefined ? [] : [route.link],
-  );
+  return unknownLink(edit.link, pattern?.source ?? null, hint);
 }

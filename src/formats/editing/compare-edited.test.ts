@@ -17,9 +17,10 @@ import {
   parsePrefix,
   prefix,
 } from "#model/ip/index.js";
+import { addRoute, ask, removeRoute } from "../../../test/contract/edits.js";
 import { compareEdited } from "./compare-edited.js";
-import type { ConfigurationEdit, EditedRoute } from "./edit.js";
-import { formatRoute } from "./pairs.js";
+import type { Edit, EditedRoute } from "./edit.js";
+import { formatRoute } from "./keys.js";
 
 const eth0 = linkName("eth0");
 const source = { file: "f", line: 1, column: 1 };
@@ -66,24 +67,23 @@ function routes(
 
 function differences(
   before: HostConfiguration,
-  edits: readonly ConfigurationEdit[],
+  edits: readonly Edit[],
   after: HostConfiguration,
 ): readonly string[] {
   return compareEdited(before, edits, after).map(({ kind, text }) => `${kind} ${text}`);
 }
 
-const gateway = (text: string | null, isOnlink = false): ConfigurationEdit => ({
-  kind: "gateway",
-  gateway: text === null ? null : address(text),
+const gateway = (text: string | null, isOnlink = false): Edit => ({
+  subject: "gateway",
   link: eth0,
-  isOnlink,
+  from: null,
+  to: text === null ? null : { link: eth0, gateway: address(text), isOnlink },
 });
-const wider: ConfigurationEdit = {
-  kind: "address-length",
+const wider: Edit = {
+  subject: "address",
   link: eth0,
-  ip: address("10.0.0.2"),
-  from: 24,
-  to: 16,
+  from: { address: address("10.0.0.2"), length: 24 },
+  to: { address: address("10.0.0.2"), length: 16 },
 };
 
 describe("compareEdited", () => {
@@ -112,9 +112,30 @@ describe("compareEdited", () => {
     ]);
   });
 
+  it("keeps a replaced address in its place", () => {
+    const before = boot(has("10.0.0.2/24"), has("10.0.0.3/24"));
+    const edits = [ask.replace("eth0", "10.0.0.2/24", "10.0.0.9/24")];
+    expect(differences(before, edits, boot(has("10.0.0.9/24"), has("10.0.0.3/24")))).toEqual([]);
+    expect(differences(before, edits, boot(has("10.0.0.3/24"), has("10.0.0.9/24")))).toEqual([
+      "unasked another order of its address list",
+    ]);
+  });
+
+  it("reports a route that moves before its address", () => {
+    const steps = [has("10.0.0.2/24"), routes("default", "10.0.0.1")];
+    expect(differences(boot(...steps), [], boot(...steps.toReversed()))).toEqual([
+      "unasked another place in the order for address-add eth0",
+    ]);
+  });
+
   it("lets a new fact stand anywhere", () => {
     const before = boot(has("10.0.0.2/24"));
-    const added: ConfigurationEdit = { kind: "address-add", link: eth0, ip: address("10.0.0.9"), length: 24 };
+    const added: Edit = {
+      subject: "address",
+      link: eth0,
+      from: null,
+      to: { address: address("10.0.0.9"), length: 24 },
+    };
     expect(differences(before, [added], boot(has("10.0.0.9/24"), has("10.0.0.2/24")))).toEqual([]);
     expect(differences(before, [added], before)).toEqual(["missing 10.0.0.9/24 dev eth0"]);
   });
@@ -152,9 +173,9 @@ describe("compareEdited", () => {
     };
     expect(formatRoute(route)).toBe("10.7.0.0/16 via 10.0.0.1 dev eth0");
     const after = boot(routes("10.7.0.0/16", "10.0.0.1", { metric: 100 }));
-    expect(differences(boot(), [{ kind: "route-add", route }], after)).toEqual([]);
-    expect(differences(after, [{ kind: "route-remove", route }], boot())).toEqual([]);
-    expect(differences(boot(), [{ kind: "route-add", route: { ...route, metric: 5 } }], after)).toEqual([
+    expect(differences(boot(), [addRoute(route)], after)).toEqual([]);
+    expect(differences(after, [removeRoute(route)], boot())).toEqual([]);
+    expect(differences(boot(), [addRoute({ ...route, metric: 5 })], after)).toEqual([
       "missing 10.7.0.0/16 via 10.0.0.1 dev eth0 metric 5",
       "unasked 10.7.0.0/16 via 10.0.0.1 dev eth0 metric 100",
     ]);
@@ -188,17 +209,17 @@ describe("compareEdited", () => {
       ...boot(),
       k3s: { ...k3s, nodeIp: address("10.0.0.3"), flannelBackend: "host-gw" },
     } as const;
-    const edits: readonly ConfigurationEdit[] = [
-      { kind: "node-ip", ip: address("10.0.0.3") },
-      { kind: "flannel-backend", backend: "host-gw" },
+    const edits: readonly Edit[] = [
+      { subject: "node-ip", link: null, from: null, to: "10.0.0.3" },
+      { subject: "flannel-backend", link: null, from: null, to: "host-gw" },
     ];
     expect(differences(before, edits, after)).toEqual([]);
     expect(differences(before, edits.slice(0, 1), after)).toEqual([
       "missing flannel-backend vxlan",
       "unasked flannel-backend host-gw",
     ]);
-    const moved: ConfigurationEdit = { kind: "k3s-server", url: "https://10.0.0.9:6443" };
-    expect(differences(before, [moved], { ...before, k3s: { ...k3s, server: moved.url } })).toEqual([]);
+    const moved: Edit = { subject: "server", link: null, from: null, to: "https://10.0.0.9:6443" };
+    expect(differences(before, [moved], { ...before, k3s: { ...k3s, server: moved.to } })).toEqual([]);
   });
 
   it("lets a VLAN take over the MTU of the link below it", () => {
@@ -218,7 +239,9 @@ describe("compareEdited", () => {
     };
     const after: Operation = { ...vlan, link: { ...vlan.link, mtu: 9000 } };
     const set: Operation = { kind: "link-mtu", link: eth0, mtu: 9000 };
-    expect(differences(boot(vlan), [{ kind: "mtu", link: eth0, mtu: 9000 }], boot(set, after))).toEqual([]);
+    expect(
+      differences(boot(vlan), [{ subject: "mtu", link: eth0, from: null, to: 9000 }], boot(set, after)),
+    ).toEqual([]);
     expect(differences(boot(vlan), [], boot(after))).toEqual([
       "missing mtu 1500 dev eth0.7",
       "unasked mtu 9000 dev eth0.7",

@@ -1,256 +1,261 @@
 import {
   type Address,
+  type BootStep,
   describeHostDifference,
   diffLists,
+  groupBy,
   type HostConfiguration,
-  type HostDifference,
+  type HostLists,
   isDefaultRoute,
+  isSameValue,
   type LinkName,
-  type Route,
   routeText,
 } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
+import { DEFAULT_PREFIX, formatPrefix, hostPrefix } from "#model/ip/index.js";
+import { companionSteps } from "./address-companions.js";
 import {
+  addressOfStep,
   addressText,
-  type ConfigurationFacts,
-  configurationFacts,
+  type Fact,
   isUsualBroadcast,
+  mtusOf,
+  otherFacts,
+  routeOfStep,
+  writtenSteps,
 } from "./configuration-facts.js";
-import type { ConfigurationEdit, EditedRoute } from "./edit.js";
-import { isAddress, isRouteToGateway, matchesRoute } from "./facts.js";
-import { FLAGS, type Flags, flagsOf, withFlag } from "./flags.js";
-import { formatRoute } from "./pairs.js";
+import {
+  type AddressEdit,
+  type Edit,
+  type GatewayEdit,
+  isFlagEdit,
+  isItemEdit,
+  type RouteEdit,
+} from "./edit.js";
+import { isRouteToGateway, linkOfOperation, mtuSteps, stepsOf, stepsOfLink } from "./facts.js";
+import { type Flags, flagsOf, withFlag } from "./flags.js";
+import { formatRoute } from "./keys.js";
 
 /** How a configuration after an edit is not what was asked. */
-export interface FactDifference {
+export interface FactDifference extends Fact {
   /** `missing`: asked for, or there before, and not there now; `unasked`: there now without having been asked for. */
   readonly kind: "missing" | "unasked";
-  readonly text: string;
 }
 
-/** What is left to be accounted for: facts that have to stay on the left, what was found on the right. */
-interface Comparison {
-  addresses: readonly Address[];
-  routes: readonly Route[];
-  mtus: Map<LinkName, number>;
-  flags: Flags;
-  foundAddresses: readonly Address[];
-  foundRoutes: readonly Route[];
-  readonly differences: FactDifference[];
+/** The steps of both sides that the edits explain. All others have to be the same. */
+interface Matching {
+  readonly before: HostConfiguration;
+  readonly after: HostConfiguration;
+  readonly removed: ReadonlySet<BootStep>;
+  readonly added: Set<BootStep>;
+  /** For a removed step, the added one that has to be in its place. */
+  readonly replaced: Map<BootStep, BootStep>;
 }
 
 /**
  * Compares a configuration with what the edits should have made of another one. Every fact that no edit names has to be the
- * same, in the same order; the place of what is new is free, and so is what a file may leave to the kernel (the metric of a route
- * that has none, the link of a route with a gateway, the MTU of a link on top of another). Empty where the two mean the same.
+ * same, in the same order, and a replaced address keeps its place. The place of what is new is free, and so is what a file may leave to the
+ * kernel (the metric of a route that has none, the link of a route with a gateway, the MTU of a link on top of another). Empty where the two mean the same.
  */
 export function compareEdited(
   before: HostConfiguration,
-  edits: readonly ConfigurationEdit[],
+  edits: readonly Edit[],
   after: HostConfiguration,
 ): readonly FactDifference[] {
-  const old = configurationFacts(before);
-  const found = configurationFacts(after);
-  const comparison: Comparison = {
-    addresses: old.addresses,
-    routes: old.routes,
-    mtus: new Map(old.mtus),
-    flags: flagsOf(before.k3s),
-    foundAddresses: found.addresses,
-    foundRoutes: found.routes,
-    differences: [],
-  };
-  for (const edit of edits) takeOut(comparison, edit);
-  for (const edit of edits) account(comparison, edit);
-  for (const edit of edits) if (edit.kind === "mtu") followMtu(comparison, edit, { after, found });
-  const flags = flagsOf(after.k3s);
-  return [
-    ...comparison.differences,
-    ...compareLists(comparison),
-    ...differ(mtuTexts(comparison.mtus), mtuTexts(found.mtus)),
-    ...FLAGS.flatMap((flag) => differ(flagText(comparison.flags, flag), flagText(flags, flag))),
-    ...differ(old.others, found.others),
+  const removed = new Set(edits.flatMap((edit) => oldSteps(before, edit)));
+  const matching: Matching = { before, after, removed, added: new Set(), replaced: new Map() };
+  const absent = edits.flatMap((edit) => matchEdit(matching, edit) ?? []);
+  const { added, replaced } = matching;
+  const wanted = restOf(before, removed, replaced);
+  const found = restOf(after, added, new Map([...replaced.values()].map((step) => [step, step])));
+  const flags = edits.filter(isFlagEdit);
+  const options = { hasFlagEdits: flags.length > 0 };
+  const differences: readonly FactDifference[] = [
+    ...absent.map((text) => ({ kind: "missing", text, about: "edit" }) as const),
+    ...compareLists(wanted, found),
+    ...differ(mtuFacts(before, wantedMtus(matching, edits)), mtuFacts(after, mtusOf(found))),
+    ...differ(flagFacts(flags.reduce(withFlag, flagsOf(before.k3s))), flagFacts(flagsOf(after.k3s))),
+    ...differ(
+      otherFacts({ ...before, steps: wanted }, options),
+      otherFacts({ ...after, steps: found }, options),
+    ),
   ];
+  if (differences.length === 0) return differ(bootOrder(wanted, edits), bootOrder(found, edits));
+  return [...new Map(differences.map((each) => [`${each.kind} ${each.text}`, each])).values()];
 }
 
-/** A tool gives an address the usual broadcast address or none, and the kernel decides which one is secondary. */
-function compareLists({
-  addresses,
-  routes,
-  foundAddresses,
-  foundRoutes,
-}: Comparison): readonly FactDifference[] {
-  const plain = (address: Address): Address =>
-    isUsualBroadcast(address) ? { ...address, broadcast: null } : address;
-  return diffLists(
-    { addresses: addresses.map(plain), routes },
-    { addresses: foundAddresses.map(plain), routes: foundRoutes },
-    { kinds: ["route-order"], fields: { address: ["isSecondary"] } },
-  )
-    .flatMap(toFactDifferences)
-    .toSorted((a, b) => Number(a.kind === "unasked") - Number(b.kind === "unasked"));
+/** A gateway replaces the only default route, else those of its link, and the host routes that make their gateways on-link. */
+function oldSteps(before: HostConfiguration, edit: Edit): readonly BootStep[] {
+  if (isItemEdit(edit)) return stepsOf(before, edit, "from");
+  if (edit.subject !== "gateway") return [];
+  const steps = writtenSteps(before);
+  const defaults = steps.flatMap(routeOfStep).filter(isDefaultRoute);
+  const isOnly = new Set(defaults.map(routeText)).size === 1;
+  const old = defaults.filter(({ link }) => isOnly || link === edit.link);
+  return steps.filter((step) =>
+    routeOfStep(step).some((route) => old.some((one) => route === one || isRouteToGateway(route, one))),
+  );
 }
 
-function toFactDifferences(difference: HostDifference): readonly FactDifference[] {
-  const both = <T>(
-    sides: { before: T | null; after: T | null },
-    textOf: (item: T) => string,
-  ): readonly FactDifference[] => [
-    ...(sides.before === null ? [] : [{ kind: "missing", text: textOf(sides.before) } as const]),
-    ...(sides.after === null ? [] : [{ kind: "unasked", text: textOf(sides.after) } as const]),
-  ];
-  if (difference.kind === "address") return both(difference, addressText);
-  if (difference.kind === "route") return both(difference, routeText);
-  return [{ kind: "unasked", text: describeHostDifference(difference) }];
+/** Finds the new value of an edit among the steps. Returns its text if it is not there, else null. */
+function matchEdit(matching: Matching, edit: Edit): string | null {
+  if (edit.subject === "gateway") return matchGateway(matching, edit);
+  if (!isItemEdit(edit) || edit.to === null || matchItem(matching, edit)) return null;
+  return edit.subject === "route" ? formatRoute(edit.to) : `${formatPrefix(edit.to)} dev ${edit.link}`;
 }
 
-/** What the edits remove no longer has to stay. */
-function takeOut(comparison: Comparison, edit: ConfigurationEdit): void {
-  switch (edit.kind) {
-    case "address-remove":
-      comparison.addresses = comparison.addresses.filter((each) => !isAddress(each, edit));
-      return;
-    case "address-length":
-      comparison.addresses = comparison.addresses.map((each) =>
-        isAddress(each, { ...edit, length: edit.from }) ? withLength(each, edit.to) : each,
-      );
-      return;
-    case "route-remove":
-      comparison.routes = comparison.routes.filter((each) => !matchesRoute(each, edit.route));
-      return;
-    case "gateway":
-      comparison.routes = withoutGateway(comparison.routes, edit.link);
-      return;
-    default:
-      return;
+/** A gateway is on-link by its flag or by a host route. */
+function matchGateway(matching: Matching, { link, to }: GatewayEdit): string | null {
+  if (to === null) return null;
+  const route = { ...to, destination: DEFAULT_PREFIX, link, metric: null };
+  const matches = (wanted: RouteEdit["to"]): boolean =>
+    matchItem(matching, { subject: "route", link, from: null, to: wanted });
+  const hasHostRoute = matches({
+    ...route,
+    destination: hostPrefix(to.gateway),
+    gateway: null,
+    isOnlink: false,
+  });
+  return matches(route) || (hasHostRoute && matches({ ...route, isOnlink: false }))
+    ? null
+    : formatRoute(route);
+}
+
+/** A replacement has the attributes of the old value. An addition has none, or those of a removed value whose line it took. */
+function matchItem(
+  { before, after, removed, added, replaced }: Matching,
+  edit: AddressEdit | RouteEdit,
+): boolean {
+  if (stepsOf(before, edit, "to").some((step) => !removed.has(step) && step.habitOf === undefined))
+    return true;
+  const old = stepsOf(before, edit, "from");
+  const candidates = stepsOf(after, edit, "to");
+  const next = candidates.find((step) => !added.has(step) && step.habitOf === undefined);
+  if (next === undefined) return false;
+  const isHeir = (step: BootStep): boolean => keepsAttributes(step, next);
+  if (!(old.length > 0 ? old.some(isHeir) : isPlain(next, after) || [...removed].some(isHeir))) return false;
+  // A file that two others include has its steps twice.
+  const copies = candidates.filter((step) => isSameValue(step, next));
+  for (const [index, step] of copies.entries()) {
+    added.add(step);
+    if (edit.subject === "address" && old[index] !== undefined) replaced.set(old[index], step);
   }
+  return true;
 }
 
-/** What the edits bring has to be found; it is then accounted for. */
-function account(comparison: Comparison, edit: ConfigurationEdit): void {
-  switch (edit.kind) {
-    case "address-add":
-      accountAddress(comparison, edit);
-      return;
-    case "route-add":
-      accountRoute(comparison, edit.route);
-      return;
-    case "gateway":
-      accountGateway(comparison, edit);
-      return;
-    case "mtu":
-      comparison.mtus.set(edit.link, edit.mtu);
-      return;
-    case "flannel-backend":
-    case "node-ip":
-    case "k3s-server":
-    case "k3s-address":
-    case "tls-san":
-      comparison.flags = withFlag(comparison.flags, edit);
-      return;
-    case "address-length":
-    case "address-remove":
-    case "route-remove":
-      return;
-  }
+function keepsAttributes(old: BootStep, step: BootStep): boolean {
+  const [[previous], [next]] = [addressOfStep(old), addressOfStep(step)];
+  if (previous === undefined || next === undefined)
+    return routeOfStep(old)[0]?.preferredSource === routeOfStep(step)[0]?.preferredSource;
+  // From /31 on the dialects have no broadcast address, or 255.255.255.255.
+  const losesBroadcast =
+    previous.broadcast !== null && next.broadcast === null && Math.max(previous.length, next.length) < 31;
+  const isSame = (["peer", "scope", "hasNoPrefixRoute"] as const).every((key) => previous[key] === next[key]);
+  return isSame && isUsualBroadcast(next) && !losesBroadcast;
 }
+
+function isPlain(step: BootStep, after: HostConfiguration): boolean {
+  return (
+    routeOfStep(step).every(({ preferredSource }) => preferredSource === null) &&
+    addressOfStep(step).every((one) => one.peer === null && isUsualBroadcast(one) && hasNetwork(one, after))
+  );
+}
+
+/** The route to its network comes with an address, from the kernel or from the platform's tool. */
+function hasNetwork({ link, ip, length, hasNoPrefixRoute }: Address, after: HostConfiguration): boolean {
+  if (!hasNoPrefixRoute || length === 32) return true;
+  const habits = stepsOfLink(after, link).filter(({ habitOf }) => habitOf !== undefined);
+  return habits.flatMap(routeOfStep).some(({ preferredSource }) => preferredSource === ip);
+}
+
+/** The written steps without the edited ones and their companions, but with those that take their places. */
+function restOf(
+  configuration: HostConfiguration,
+  edited: ReadonlySet<BootStep>,
+  inPlace: ReadonlyMap<BootStep, BootStep>,
+): readonly BootStep[] {
+  const companions = companionSteps(configuration.steps, [...edited]);
+  return writtenSteps(configuration).flatMap(
+    (step) => inPlace.get(step) ?? (edited.has(step) || companions.has(step) ? [] : step),
+  );
+}
+
+/** The kernel decides which address is secondary. */
+function compareLists(wanted: readonly BootStep[], found: readonly BootStep[]): readonly FactDifference[] {
+  const listsOf = (steps: readonly BootStep[]): HostLists => ({
+    addresses: steps.flatMap(addressOfStep),
+    routes: steps.flatMap(routeOfStep),
+  });
+  const ignored = { kinds: ["route-order"], fields: { address: ["isSecondary"] } } as const;
+  const differences = diffLists(listsOf(wanted), listsOf(found), ignored);
+  const items = new Set<unknown>(
+    differences.flatMap((each) => ("fields" in each ? [each.before, each.after] : [])),
+  );
+  const side = (kind: FactDifference["kind"], steps: readonly BootStep[]): readonly FactDifference[] =>
+    steps.flatMap((about) =>
+      [...addressOfStep(about), ...routeOfStep(about)]
+        .filter((item) => items.has(item))
+        .map((item) => ({ kind, about, text: "ip" in item ? addressText(item) : routeText(item) })),
+    );
+  if (items.size > 0) return [...side("missing", wanted), ...side("unasked", found)];
+  return differences.map((each) => ({ kind: "unasked", about: "order", text: describeHostDifference(each) }));
+}
+
+/** The bytes that VXLAN over IPv4 adds to a packet (RFC 7348). */
+const VXLAN_HEADERS = 50;
 
 /** A link on top of another takes the new MTU over where it has none of its own. */
-function followMtu(
-  comparison: Comparison,
-  edit: ConfigurationEdit & { kind: "mtu" },
-  given: { readonly after: HostConfiguration; readonly found: ConfigurationFacts },
-): void {
-  const followers = new Set([edit.link]);
-  for (const { operation } of given.after.steps) {
+function wantedMtus({ before, after }: Matching, edits: readonly Edit[]): ReadonlyMap<LinkName, number> {
+  const asked = new Map(edits.flatMap(({ subject, link, to }) => (subject === "mtu" ? [[link, to]] : [])));
+  for (const { operation } of after.steps) {
     if (operation.kind !== "link-add") continue;
-    const { name, type } = operation.link;
-    const lower = type.kind === "vlan" || type.kind === "vxlan" ? type.lower : null;
-    if (lower === null || !followers.has(lower) || given.found.mtus.get(name) !== edit.mtu) continue;
-    followers.add(name);
-    comparison.mtus.set(name, edit.mtu);
+    const { name, type, mtu } = operation.link;
+    const below = "lower" in type && type.lower !== null ? asked.get(type.lower) : undefined;
+    const follows = mtu === below || (type.kind === "vxlan" && mtu + VXLAN_HEADERS === below);
+    if (follows && !asked.has(name) && mtuSteps(after, name).length === 0) asked.set(name, mtu);
   }
+  return new Map([...mtusOf(writtenSteps(before)), ...asked]);
 }
 
-function withLength(address: Address, length: number): Address {
-  return { ...address, length, broadcast: null };
+function mtuFacts(configuration: HostConfiguration, mtus: ReadonlyMap<LinkName, number>): readonly Fact[] {
+  return [...mtus.keys()].sort().map((link) => ({
+    text: `mtu ${mtus.get(link)} dev ${link}`,
+    about: mtuSteps(configuration, link)[0] ?? stepsOfLink(configuration, link)[0] ?? "edit",
+  }));
 }
 
-function accountAddress(comparison: Comparison, edit: ConfigurationEdit & { kind: "address-add" }): void {
-  if (comparison.addresses.some((each) => isAddress(each, edit))) return;
-  const found = comparison.foundAddresses.find((each) => isAddress(each, edit));
-  if (found === undefined) {
-    const text = `${formatIPv4(edit.ip)}/${edit.length} dev ${edit.link}`;
-    comparison.differences.push({ kind: "missing", text });
-  } else comparison.foundAddresses = comparison.foundAddresses.filter((each) => each !== found);
-}
-
-function accountRoute(comparison: Comparison, wanted: EditedRoute): void {
-  if (comparison.routes.some((each) => matchesRoute(each, wanted))) return;
-  const found = comparison.foundRoutes.find((each) => matchesRoute(each, wanted));
-  if (found === undefined) comparison.differences.push({ kind: "missing", text: formatRoute(wanted) });
-  else comparison.foundRoutes = comparison.foundRoutes.filter((each) => each !== found);
-}
-
-/** Without the default route that an edit replaces, and without the host route that makes its gateway on-link. */
-function withoutGateway(routes: readonly Route[], link: string): readonly Route[] {
-  const replaced = replacedDefaults(routes, link);
-  return routes.filter(
-    (route) => !replaced.includes(route) && !replaced.some((one) => isRouteToGateway(route, one)),
+function flagFacts(flags: Flags): readonly Fact[] {
+  return Object.entries(flags).flatMap(([flag, value]) =>
+    value === null ? [] : { text: `${flag} ${value}`, about: "k3s" },
   );
 }
 
-/** The default routes that an edit of the gateway on a link replaces: the only one, else those of the link. */
-function replacedDefaults(routes: readonly Route[], link: string): readonly Route[] {
-  const defaults = routes.filter(isDefaultRoute);
-  return defaults.length === 1 ? defaults : defaults.filter((each) => each.link === link);
-}
-
-function accountGateway(comparison: Comparison, edit: ConfigurationEdit & { kind: "gateway" }): void {
-  const { gateway, link } = edit;
-  if (gateway === null) return;
-  const helper = comparison.foundRoutes.find((route) => isRouteToGateway(route, edit));
-  const found = comparison.foundRoutes.find(
-    (route) =>
-      isDefaultRoute(route) &&
-      route.gateway === gateway &&
-      (route.link === null || route.link === link) &&
-      (edit.isOnlink ? route.isOnlink || helper !== undefined : !route.isOnlink),
-  );
-  if (found === undefined) {
-    const text = `default via ${formatIPv4(gateway)} dev ${link}${edit.isOnlink ? " onlink" : ""}`;
-    comparison.differences.push({ kind: "missing", text });
-    return;
-  }
-  const isStaying = comparison.routes.some((route) => isRouteToGateway(route, edit));
-  comparison.foundRoutes = comparison.foundRoutes.filter(
-    (each) => each !== found && (isStaying || each !== helper),
-  );
-}
-
-function mtuTexts(mtus: ReadonlyMap<LinkName, number>): readonly string[] {
-  return [...mtus].map(([link, mtu]) => `mtu ${mtu} dev ${link}`).sort();
-}
-
-function flagText(flags: Flags, flag: keyof Flags): readonly string[] {
-  return flags[flag] === null ? [] : [`${flag} ${flags[flag]}`];
-}
-
-function differ(wanted: readonly string[], found: readonly string[]): readonly FactDifference[] {
-  const lost = without(wanted, found).map((text) => ({ kind: "missing", text }) as const);
-  const added = without(found, wanted).map((text) => ({ kind: "unasked", text }) as const);
-  if (lost.length + added.length > 0) return [...lost, ...added];
-  const at = wanted.findIndex((text, index) => text !== found[index]);
-  return at < 0 ? [] : [{ kind: "unasked", text: `another place in the order for ${wanted[at] ?? ""}` }];
-}
-
-/** The texts of the first list that the second does not have, counted. */
-export function without(texts: readonly string[], taken: readonly string[]): readonly string[] {
-  const left = new Map<string, number>();
-  for (const text of taken) left.set(text, (left.get(text) ?? 0) + 1);
-  return texts.filter((text) => {
-    const count = left.get(text) ?? 0;
-    left.set(text, count - 1);
-    return count <= 0;
+/** A route needs its address first, and a step that fails may end its script. */
+function bootOrder(steps: readonly BootStep[], edits: readonly Edit[]): readonly Fact[] {
+  const resized = new Set(edits.flatMap(({ subject, link }) => (subject === "mtu" ? link : [])));
+  return steps.flatMap((about) => {
+    const { operation, unit, onRefusal } = about;
+    const text = `${operation.kind} ${linkOfOperation(operation) ?? ""}`.trimEnd();
+    return operation.kind === "link-mtu" && resized.has(operation.link)
+      ? []
+      : { about, text, key: onRefusal === "continue" ? text : `${text} ${unit}` };
   });
+}
+
+function differ(wanted: readonly Fact[], found: readonly Fact[]): readonly FactDifference[] {
+  const moved = wanted.find((fact, index) => keyOf(fact) !== keyOf(found[index]));
+  if (moved === undefined && wanted.length === found.length) return [];
+  const lost = without(wanted, found).map((fact) => ({ ...fact, kind: "missing" }) as const);
+  const added = without(found, wanted).map((fact) => ({ ...fact, kind: "unasked" }) as const);
+  if (moved === undefined || lost.length + added.length > 0) return [...lost, ...added];
+  return [{ ...moved, kind: "unasked", text: `another place in the order for ${moved.text}` }];
+}
+
+/** The facts of the first list that the second does not have, counted. */
+function without(facts: readonly Fact[], taken: readonly Fact[]): readonly Fact[] {
+  const left = new Map([...groupBy(taken, keyOf)].map(([key, same]) => [key, same.values()]));
+  return facts.filter((fact) => left.get(keyOf(fact))?.next().done ?? true);
+}
+
+function keyOf(fact: Fact | undefined): string | undefined {
+  return fact?.key ?? fact?.text;
 }

@@ -2,77 +2,93 @@ import {
   type Address,
   type BootStep,
   type DhcpRange,
-  type FlannelBackend,
+  groupBy,
   type HostConfiguration,
+  type Issue,
   type K3sConfiguration,
   type LinkName,
   type Route,
   routeText,
   type Source,
 } from "#model/index.js";
-import { broadcastOf, formatIPv4, type IPv4, ipDistance, LIMITED_BROADCAST } from "#model/ip/index.js";
+import { broadcastOf, formatIPv4, ipDistance, LIMITED_BROADCAST } from "#model/ip/index.js";
 import { companionSteps } from "./address-companions.js";
-import { FLAGS } from "./flags.js";
+import { isAddressFlag } from "./flags.js";
 
-/**
- * What a configuration says, without places and without how a dialect says it: what edits change, and all the rest as text
- * that can be compared. What a tool does by itself is said by no file, and left out.
- */
+/** What a configuration says of the values that edits change, without how a dialect says it. */
 export interface ConfigurationFacts {
   readonly addresses: readonly (Address & { readonly source: Source })[];
   readonly routes: readonly (Route & { readonly source: Source })[];
   /** Of the links whose MTU the configuration sets; the last one counts. */
   readonly mtus: ReadonlyMap<LinkName, number>;
-  readonly nodeIp: IPv4 | null;
-  readonly backend: FlannelBackend | null;
-  /** The URL by which k3s joins its cluster. */
-  readonly server: string | null;
-  /** Each once, in the order of the boot. */
-  readonly others: readonly string[];
+}
+
+/** Something that a configuration says, in a form that can be compared. */
+export interface Fact {
+  readonly text: string;
+  /** What is compared, if that is not the text. */
+  readonly key?: string;
+  readonly about: BootStep | Issue | "edit" | "order" | "leases" | "ipv6" | "dhcp-ranges" | "k3s";
 }
 
 /** Reads the facts of a configuration. */
 export function configurationFacts(configuration: HostConfiguration): ConfigurationFacts {
-  const { k3s, issues } = configuration;
   const companions = companionSteps(configuration.steps, configuration.steps);
-  const steps = configuration.steps.filter((step) => step.habitOf === undefined && !companions.has(step));
-  const others = [
-    ...steps.flatMap(otherStep),
-    ...configuration.dynamicLinks.map(
-      ({ link, protocol, metric }) => `${protocol} on ${link} ${metric ?? ""}`,
-    ),
-    ...configuration.ipv6.map(({ link, kind, text }) => `IPv6 ${kind} ${text} on ${link ?? "no link"}`),
-    ...configuration.dhcpRanges.map(rangeText),
-    ...k3sTexts(k3s),
-    ...issues.flatMap(({ severity, code, message }) =>
-      severity === "warning" ? [] : [`${code}: ${withoutLines(message)}`],
-    ),
-  ];
+  const steps = writtenSteps(configuration).filter((step) => !companions.has(step));
+  const placed = <T>(of: (step: BootStep) => readonly T[]): readonly (T & { readonly source: Source })[] =>
+    steps.flatMap((step) => of(step).map((fact) => ({ ...fact, source: step.source })));
   return {
     // A file that two others include says its facts twice, and the kernel takes each once.
-    addresses: onceEach(steps.flatMap(addressOfStep), addressText),
-    routes: onceEach(steps.flatMap(routeOfStep), routeText),
+    addresses: onceEach(placed(addressOfStep), addressText),
+    routes: onceEach(placed(routeOfStep), routeText),
     mtus: mtusOf(steps),
-    nodeIp: k3s?.nodeIp ?? null,
-    backend: k3s?.flannelBackend ?? null,
-    server: k3s?.server ?? null,
-    others: [...new Set(others)],
   };
 }
 
-/** Messages call a section without a name by its line, which moves with every line above it. */
-function withoutLines(message: string): string {
-  return message.replace(/ at line \d+/g, "");
+/** The steps that a line asks for; what a tool does by itself follows from them. */
+export function writtenSteps({ steps }: HostConfiguration): readonly BootStep[] {
+  return steps.filter(({ habitOf }) => habitOf === undefined);
 }
 
-function onceEach<T>(facts: readonly T[], textOf: (fact: T) => string): readonly T[] {
-  const seen = new Set<string>();
-  return facts.filter((fact) => {
-    const text = textOf(fact);
-    const isNew = !seen.has(text);
-    seen.add(text);
-    return isNew;
+/** All that no edit changes, in the order of the boot. */
+export function otherFacts(
+  { steps, dynamicLinks, ipv6, dhcpRanges, k3s, issues }: HostConfiguration,
+  { hasFlagEdits }: { readonly hasFlagEdits: boolean },
+): readonly Fact[] {
+  const fact = (about: Fact["about"], text: string, value: unknown = text): Fact => ({
+    about,
+    text,
+    key: fingerprint(value),
   });
+  // These follow an edited flag, or a variable that they share with it.
+  const following = hasFlagEdits ? [] : [...(k3s?.dualStack ?? []), ...(k3s?.opaque ?? [])];
+  return [
+    ...steps.flatMap((about) => otherStep(about).map((text) => ({ about, text }))),
+    ...dynamicLinks.map((one) => fact("leases", `${one.protocol} on ${one.link} ${one.metric ?? ""}`, one)),
+    ...ipv6.map((one) => fact("ipv6", `IPv6 ${one.kind} ${one.text} on ${one.link ?? "no link"}`, one)),
+    ...dhcpRanges.map((range) => fact("dhcp-ranges", rangeText(range))),
+    ...k3sTexts(k3s).map((text) => fact("k3s", text)),
+    ...following.map((one) =>
+      fact(
+        "k3s",
+        `k3s ${"key" in one ? `${one.key} ${one.value}` : [one.name, ...one.addresses].join(" ")}`,
+        one,
+      ),
+    ),
+    ...issues.filter(({ severity }) => severity !== "warning").map(issueFact),
+  ];
+}
+
+/** A UCI section without a name is called by its line number, which moves with every line above it. */
+function issueFact(about: Issue): Fact {
+  const text = `${about.code}: ${about.message}`;
+  return { about, text, key: about.code.startsWith("uci/") ? text.replace(BARE_NUMBERS, "") : text };
+}
+
+const BARE_NUMBERS = /(?<![\d./`])\d+(?![\d./])/g;
+
+function onceEach<T>(facts: readonly T[], textOf: (fact: T) => string): readonly T[] {
+  return [...groupBy(facts, textOf).values()].flatMap((same) => same.slice(0, 1));
 }
 
 /** Writes an address with all that is not the default of its prefix. */
@@ -99,15 +115,15 @@ export function isUsualBroadcast({ broadcast, ip, length }: Address): boolean {
 }
 
 /** The address that a step gives, if any. */
-export function addressOfStep({ operation, source }: BootStep): ConfigurationFacts["addresses"] {
-  return operation.kind === "address-add" ? [{ ...operation.address, source }] : [];
+export function addressOfStep({ operation }: BootStep): readonly Address[] {
+  return operation.kind === "address-add" ? [operation.address] : [];
 }
 
 /** The route that a step installs, if any. */
-export function routeOfStep({ operation, source }: BootStep): ConfigurationFacts["routes"] {
+export function routeOfStep({ operation }: BootStep): readonly Route[] {
   const isRoute =
     operation.kind === "route-add" || operation.kind === "route-append" || operation.kind === "route-replace";
-  return isRoute ? [{ ...operation.route, source }] : [];
+  return isRoute ? [operation.route] : [];
 }
 
 /** The MTUs that links end up with, where steps say anything of them. */
@@ -131,10 +147,7 @@ function otherStep(step: BootStep): readonly string[] {
 
 /** A fact as it is written, without its place. */
 export function fingerprint(fact: unknown): string {
-  return JSON.stringify(fact, (key, value: unknown) => {
-    if (key === "source" || key === "becomes") return undefined;
-    return key === "unit" && typeof value === "string" ? withoutLines(value) : value;
-  });
+  return JSON.stringify(fact, (key, value: unknown) => (key === "source" ? undefined : value));
 }
 
 /** A range moves with its network; what the file says is where in it the range lies. */
@@ -143,31 +156,33 @@ function rangeText({ link, network, first, last }: DhcpRange): string {
   return `DHCP range of ${ipDistance(first, last) + 1} from ${start} on ${link ?? "no link"}`;
 }
 
+/** The fields that are compared in another way, hold places, or follow an edited flag. */
+const K3S_APART: ReadonlySet<string> = new Set<keyof K3sConfiguration>([
+  // A file that names no role is taken for a server's once it has a key that only servers have.
+  "role",
+  "nodeIp",
+  "flannelBackend",
+  "server",
+  "tlsSans",
+  "otherSettings",
+  "dualStack",
+  "opaque",
+  "unread",
+  "start",
+  "source",
+  "serverSource",
+  "flagSources",
+  "lateSans",
+  "unknownSan",
+]);
+
 function k3sTexts(k3s: K3sConfiguration | null): readonly string[] {
   if (k3s === null) return [];
-  const {
-    // A file that names no role is taken for a server's once it has a key that only servers have.
-    role: _role,
-    nodeIp: _ip,
-    flannelBackend: _backend,
-    server: _server,
-    tlsSans: _tlsSans,
-    source: _source,
-    otherSettings,
-    serverSource: _serverSource,
-    flagSources: _flagSources,
-    // These follow an edited flag, or a variable that they share with it.
-    dualStack: _dualStack,
-    opaque: _opaque,
-    unread: _unread,
-    start: _start,
-    lateSans: _lateSans,
-    ...rest
-  } = k3s;
+  const fields = Object.entries(k3s).filter(([key]) => !K3S_APART.has(key));
   return [
-    ...Object.entries(rest).map(([key, value]) => `k3s ${key} ${JSON.stringify(value)}`),
-    ...(otherSettings ?? [])
-      .filter(({ key }) => !FLAGS.some((flag) => flag === key))
+    ...fields.map(([key, value]) => `k3s ${key} ${JSON.stringify(value)}`),
+    ...(k3s.otherSettings ?? [])
+      .filter(({ key }) => !isAddressFlag(key))
       .map(({ key, value }) => `k3s ${key} ${value}`),
   ];
 }

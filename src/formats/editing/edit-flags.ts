@@ -1,31 +1,23 @@
 import { type ConfigurationTree, err, type HostConfiguration, ok, type Result } from "#model/index.js";
-import { formatIPv4 } from "#model/ip/index.js";
 import { compareEdited } from "./compare-edited.js";
-import type { EditRefusal } from "./edit.js";
-import { type FlagEdit, type Flags, flagOf, flagsOf, withFlag } from "./flags.js";
+import type { EditRefusal, FlagEdit } from "./edit.js";
+import { type Flags, flagsOf, isAddressFlag, withFlag } from "./flags.js";
 import { flagObstacle, noK3s, unknownFlag } from "./messages.js";
-import { changedFiles, type Overlay, overlayOf, withSplices } from "./overlay.js";
-import type { Proposal, TextFile } from "./text.js";
-
-/** A flag as it is and as it should be; `from` is null where the files do not give it, or the value is one more. */
-export interface FlagChange {
-  readonly flag: keyof Flags;
-  readonly from: string | null;
-  readonly to: string;
-}
+import { changedFiles, type Overlay, overlayOf, withProposal } from "./overlay.js";
+import type { EditedFile, Proposal } from "./text.js";
 
 /** What a dialect gives so that the flags of k3s in its files can be edited. */
 export interface FlagDialect {
   readonly read: (tree: ConfigurationTree, path: string) => HostConfiguration;
   /** Ways to make a change, the most natural first; each is read again. */
-  readonly propose: (tree: ConfigurationTree, path: string, change: FlagChange) => readonly Proposal[];
+  readonly propose: (tree: ConfigurationTree, path: string, edit: FlagEdit) => readonly Proposal[];
 }
 
 /** Makes edits of the flags of k3s; each is kept only where the files, read again, say exactly that. */
 export function editFlags(
   dialect: FlagDialect,
   given: { readonly tree: ConfigurationTree; readonly path: string; readonly edits: readonly FlagEdit[] },
-): Result<readonly TextFile[], EditRefusal> {
+): Result<readonly EditedFile[], EditRefusal> {
   const { tree, path } = given;
   let overlay = overlayOf(tree, []);
   for (const [index, edit] of given.edits.entries()) {
@@ -44,30 +36,27 @@ function makeEdit(
   [edit, ...later]: readonly [FlagEdit, ...FlagEdit[]],
 ): Result<Overlay, EditRefusal> {
   const before = dialect.read(overlay, path);
-  if (before.k3s === null) return err({ edit, ...noK3s(path) });
-  const { flag, to } = flagOf(edit);
-  const flags = flagsOf(before.k3s);
+  const { k3s } = before;
+  if (k3s === null) return err(noK3s(path));
+  const { subject } = edit;
+  const flags = flagsOf(k3s);
   if (isMade(flags, edit)) return ok(overlay);
-  const whole = flag === "tls-san" ? null : flags[flag];
-  const change = { flag, from: edit.kind === "k3s-address" ? formatIPv4(edit.from) : whole, to };
+  // The old value may come from another file of the host.
+  const own = isAddressFlag(subject) ? edit : { ...edit, from: flags[subject] };
   // A flag whose value is not known is there all the same: another one beside it would not replace it.
-  const unknown = before.issues.find(
-    ({ severity, code, message }) =>
-      (severity === "unmodelled" || code === "k3s/unknown-value") && message.includes(`--${change.flag}`),
-  );
-  if (change.from === null && unknown !== undefined)
-    return err({ edit, ...unknownFlag(change, unknown.source ?? before.k3s.source) });
-  for (const proposal of dialect.propose(overlay, path, change)) {
-    const next = withSplices(overlay, proposal);
+  const unknown =
+    subject === "tls-san" ? k3s.unknownSan : k3s.unread?.find(({ flag }) => flag === subject)?.source;
+  if (own.from === null && unknown !== undefined) return err(unknownFlag(own, unknown));
+  for (const proposal of dialect.propose(overlay, path, own)) {
+    const next = withProposal(overlay, proposal);
     if (next === null) continue;
     const after = dialect.read(next, path);
     const made = later.filter((each) => !isMade(flags, each) && isMade(flagsOf(after.k3s), each));
     if (compareEdited(before, [edit, ...made], after).length === 0) return ok(next);
   }
-  return err({ edit, ...flagObstacle(change, before.k3s.source) });
+  return err(flagObstacle(own, k3s.source));
 }
 
 function isMade(flags: Flags, edit: FlagEdit): boolean {
-  const { flag } = flagOf(edit);
-  return withFlag(flags, edit)[flag] === flags[flag];
+  return withFlag(flags, edit)[edit.subject] === flags[edit.subject];
 }

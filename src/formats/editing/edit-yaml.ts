@@ -11,7 +11,7 @@ import {
 } from "yaml";
 import { parseYaml } from "#formats/yaml/index.js";
 import { cached } from "#model/index.js";
-import { insertLines, lineAt, markLength, type Proposal, removeLines, type TextFile } from "./text.js";
+import { insertLines, lineAt, markLength, removeLines, type Splice, type TextFile } from "./text.js";
 
 /** One YAML text with the nodes that it is made of, each with its range. */
 export interface YamlFile extends TextFile {
@@ -49,7 +49,7 @@ export function startOf(node: unknown): number {
 }
 
 /** Puts another text into a scalar; its quotes stay. */
-export function setScalar(file: YamlFile, scalar: Scalar, after: string): Proposal {
+export function setScalar(file: YamlFile, scalar: Scalar, after: string): readonly Splice[] {
   const [start, end] = scalar.range ?? [0, 0];
   const quote = /^['"]/.exec(file.text.slice(start, end))?.[0] ?? "";
   return [{ path: file.path, start, end, text: quote + after + quote }];
@@ -77,7 +77,7 @@ function lastLineOf(file: YamlFile, end: number): number {
 }
 
 /** Adds an item behind the last one: lines under a dash, or text between brackets. */
-export function addItem(file: YamlFile, list: YAMLSeq, item: YamlValue): Proposal {
+export function addItem(file: YamlFile, list: YAMLSeq, item: YamlValue): readonly Splice[] {
   if (list.flow === true) return addInside(file, list, flowText(item));
   return addLines(file, list, (indent) => itemLines(indent, item));
 }
@@ -106,14 +106,14 @@ function itemLines(indent: string, item: YamlValue): readonly string[] {
 }
 
 /** Between the brackets of a list or a mapping, behind what is there. */
-function addInside(file: YamlFile, node: YAMLSeq | YAMLMap, added: string): Proposal {
+function addInside(file: YamlFile, node: YAMLSeq | YAMLMap, added: string): readonly Splice[] {
   const last = node.items.at(-1);
   const start = last === undefined ? startOf(node) + 1 : endOf(last, 0);
   return [{ path: file.path, start, end: start, text: last === undefined ? added : `, ${added}` }];
 }
 
 /** Adds a key behind the last one of a mapping, in the form that the mapping has. */
-export function addPair(file: YamlFile, map: YAMLMap, key: string, value: YamlValue): Proposal {
+export function addPair(file: YamlFile, map: YAMLMap, key: string, value: YamlValue): readonly Splice[] {
   if (map.flow === true) return addInside(file, map, `${key}: ${flowText(value)}`);
   return addLines(file, map, (indent) =>
     isList(value)
@@ -127,13 +127,13 @@ export function addLines(
   file: YamlFile,
   node: YAMLMap | YAMLSeq,
   linesFor: (indent: string) => readonly string[],
-): Proposal {
+): readonly Splice[] {
   const indent = " ".repeat(columnOf(file.text, startOf(node)));
   return insertLines(file, lastLineOf(file, endOf(node, 0)), linesFor(indent));
 }
 
 /** Takes a pair out of a mapping or an item out of a list; between brackets with the comma before it, or behind the first one. */
-export function dropItem(file: YamlFile, node: YAMLMap | YAMLSeq, item: unknown): Proposal {
+export function dropItem(file: YamlFile, node: YAMLMap | YAMLSeq, item: unknown): readonly Splice[] {
   const { path, text } = file;
   if (node.flow !== true)
     return removeLines(file, lineOf(text, startOf(item)), lastLineOf(file, endOf(item)));
@@ -145,7 +145,7 @@ export function dropItem(file: YamlFile, node: YAMLMap | YAMLSeq, item: unknown)
 }
 
 /** Leaves an empty list in the place of a value. */
-export function setEmptyList(file: YamlFile, pair: Pair): Proposal {
+export function setEmptyList(file: YamlFile, pair: Pair): readonly Splice[] {
   const key = endOf(pair.key, 0);
   const colon = file.text.indexOf(":", key);
   const line = lineAt(file.text, lastLineOf(file, endOf(pair)));

@@ -1,39 +1,35 @@
-import type { ConfigurationTree, FlannelBackend, LinkName, Result, Route, Source } from "#model/index.js";
-import type { IPv4, Prefix } from "#model/ip/index.js";
-import type { TextFile } from "./text.js";
+import type { ConfigurationTree, LinkName, Result, Route, Source } from "#model/index.js";
+import type { Cidr, IPv4, Prefix } from "#model/ip/index.js";
+import type { EditedFile } from "./text.js";
 
-/** What one host's configuration should say from now on, in terms that every dialect has. */
-export type ConfigurationEdit =
-  /** The prefix length of an address that the file gives to a link. */
-  | {
-      readonly kind: "address-length";
-      readonly link: LinkName;
-      readonly ip: IPv4;
-      /** As the file has it today; an address may stand there with two lengths. */
-      readonly from: number;
-      readonly to: number;
-    }
-  | { readonly kind: "address-add"; readonly link: LinkName; readonly ip: IPv4; readonly length: number }
-  | { readonly kind: "address-remove"; readonly link: LinkName; readonly ip: IPv4; readonly length: number }
-  /** The default gateway; null takes the default route away. */
-  | {
-      readonly kind: "gateway";
-      readonly gateway: IPv4 | null;
-      readonly link: LinkName;
-      readonly isOnlink: boolean;
-    }
-  | { readonly kind: "route-add"; readonly route: EditedRoute }
-  | { readonly kind: "route-remove"; readonly route: EditedRoute }
-  | { readonly kind: "mtu"; readonly link: LinkName; readonly mtu: number }
-  | { readonly kind: "flannel-backend"; readonly backend: FlannelBackend }
-  /** The address that k3s gives its node (`--node-ip`). */
-  | { readonly kind: "node-ip"; readonly ip: IPv4 }
-  /** The URL by which a node of k3s joins its cluster (`--server`). */
-  | { readonly kind: "k3s-server"; readonly url: string }
-  /** Another address in the place of one that a further flag of k3s names. */
-  | { readonly kind: "k3s-address"; readonly flag: AddressFlag; readonly from: IPv4; readonly to: IPv4 }
-  /** One more name in the certificate of a server (`--tls-san`). */
-  | { readonly kind: "tls-san"; readonly name: string };
+/** One value that a host's files should have in place of another, in any dialect. `from` is null for an addition, `to` for a removal. */
+export type Edit = ValueEdit | GatewayEdit | FlagEdit;
+
+/** What a dialect is asked to write. A gateway is turned into routes first. */
+export type ValueEdit = AddressEdit | RouteEdit | MtuEdit;
+
+interface EditOf<Subject, Value, Link = LinkName> {
+  readonly subject: Subject;
+  readonly link: Link;
+  readonly from: Value | null;
+  readonly to: Value;
+}
+
+export type AddressEdit = EditOf<"address", Cidr | null>;
+
+/** A static route of table main. If it moves to another link, `link` is the new one. */
+export type RouteEdit = EditOf<"route", EditedRoute | null>;
+
+export type MtuEdit = EditOf<"mtu", number>;
+
+/** The default route, with the host route that makes its gateway on-link. */
+export type GatewayEdit = EditOf<
+  "gateway",
+  { readonly link: LinkName; readonly gateway: IPv4; readonly isOnlink: boolean } | null
+>;
+
+/** A flag of k3s, with its values as they are written. For the `ADDRESS_FLAGS` they are one item of the list. */
+export type FlagEdit = EditOf<"node-ip" | "flannel-backend" | "server" | AddressFlag, string, null>;
 
 /** The flags of k3s beside `node-ip` and `server` that name addresses of nodes; each may hold several. */
 export const ADDRESS_FLAGS = ["advertise-address", "bind-address", "node-external-ip", "tls-san"] as const;
@@ -56,7 +52,6 @@ export interface EditedRoute {
 
 /** Why an edit cannot be made in these files: the operator has to make it by hand. */
 export interface EditRefusal {
-  readonly edit: ConfigurationEdit;
   /** What was expected and what was found, in sentence case. */
   readonly message: string;
   /** What to do next. */
@@ -67,10 +62,31 @@ export interface EditRefusal {
 /**
  * Makes edits in the files that a dialect's reader would read at `path`, and in nothing else of their text: comments, order and
  * indentation stay. Never throws; edits of kinds that the dialect does not have (flannel in a network file) are refused.
- * Only files whose text differs are returned. An edit that is there already changes nothing.
+ * Only files that are changed, created or deleted are returned. An edit that is there already changes nothing.
  */
 export type ConfigurationEditor = (
   tree: ConfigurationTree,
   path: string,
-  edits: readonly ConfigurationEdit[],
-) => Result<readonly TextFile[], EditRefusal>;
+  edits: readonly Edit[],
+) => Result<readonly EditedFile[], EditRefusal>;
+
+/** Whether an edit is one of the flags of k3s. */
+export function isFlagEdit(edit: Edit): edit is FlagEdit {
+  return edit.link === null;
+}
+
+/** Whether an edit is about an item of a link's addresses or routes. */
+export function isItemEdit(edit: Edit): edit is AddressEdit | RouteEdit {
+  return edit.subject === "address" || edit.subject === "route";
+}
+
+/** Whether an address stays and gets another prefix length. */
+export function isLengthEdit(edit: Edit): boolean {
+  return edit.subject === "address" && edit.from?.address === edit.to?.address;
+}
+
+/** A route as an edit names it; `link` is used if the route names none. */
+export function editedRoute(route: Route, link: LinkName): EditedRoute {
+  const { destination, gateway, metric, isOnlink } = route;
+  return { destination, gateway, link: route.link ?? link, metric, isOnlink };
+}

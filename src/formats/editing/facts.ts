@@ -1,5 +1,4 @@
 import {
-  type Address,
   type BootStep,
   cached,
   groupBy,
@@ -11,26 +10,20 @@ import {
 } from "#model/index.js";
 import { hostPrefix, type IPv4, samePrefix } from "#model/ip/index.js";
 import { addressOfStep, mtusOf, routeOfStep } from "./configuration-facts.js";
-import type { EditedRoute } from "./edit.js";
-import type { AddressChange, RouteChange } from "./pairs.js";
+import type { AddressEdit, EditedRoute, RouteEdit } from "./edit.js";
 
-/** The steps that say the old or the new value of a change. */
+/** The steps that say the old or the new value of an edit. */
 export function stepsOf(
   configuration: HostConfiguration,
-  change: AddressChange | RouteChange,
+  edit: AddressEdit | RouteEdit,
   side: "from" | "to",
 ): readonly BootStep[] {
-  if (change.kind === "route") return change[side] === null ? [] : routeSteps(configuration, change[side]);
-  if (change[side] === null) return [];
-  const wanted = { link: change.link, ip: change[side].address, length: change[side].length };
-  return stepsOfLink(configuration, change.link).filter((step) =>
-    addressOfStep(step).some((one) => isAddress(one, wanted)),
+  if (edit.subject === "route") return edit[side] === null ? [] : routeSteps(configuration, edit[side]);
+  if (edit[side] === null) return [];
+  const { address, length } = edit[side];
+  return stepsOfLink(configuration, edit.link).filter((step) =>
+    addressOfStep(step).some((one) => one.ip === address && one.length === length),
   );
-}
-
-/** Whether an address is the one that an edit names. */
-export function isAddress(address: Address, wanted: Pick<Address, "link" | "ip" | "length">): boolean {
-  return address.link === wanted.link && address.ip === wanted.ip && address.length === wanted.length;
 }
 
 /** A route without a metric means that of metric 0, or else of any metric. */
@@ -94,7 +87,7 @@ export function linkOfOperation(operation: Operation): LinkName | null {
 }
 
 /** Whether a route is the one that an edit names; a missing metric or link of either side fits any. */
-export function matchesRoute(route: Route, wanted: EditedRoute): boolean {
+function matchesRoute(route: Route, wanted: EditedRoute): boolean {
   return (
     route.table === MAIN_TABLE &&
     route.type === (wanted.type ?? "unicast") &&

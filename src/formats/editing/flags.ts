@@ -1,23 +1,14 @@
 import type { K3sConfiguration } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { ADDRESS_FLAGS, type AddressFlag, type ConfigurationEdit } from "./edit.js";
+import { ADDRESS_FLAGS, type AddressFlag, type FlagEdit } from "./edit.js";
 
-/** An edit of the flags of k3s. */
-export type FlagEdit = Extract<
-  ConfigurationEdit,
-  { kind: "node-ip" | "flannel-backend" | "k3s-server" | "k3s-address" | "tls-san" }
->;
+/** The values of the flags of k3s that edits set, as they are written; null where the files give none. */
+export type Flags = Record<FlagEdit["subject"], string | null>;
 
-/** Whether an edit is one of the flags of k3s. */
-export function isFlagEdit(edit: ConfigurationEdit): edit is FlagEdit {
-  return ["node-ip", "flannel-backend", "k3s-server", "k3s-address", "tls-san"].includes(edit.kind);
+/** Whether a flag holds a list of addresses or names. */
+export function isAddressFlag(flag: string): flag is AddressFlag {
+  return ADDRESS_FLAGS.some((each) => each === flag);
 }
-
-/** The flags of k3s that edits set. */
-export const FLAGS = ["node-ip", "flannel-backend", "server", ...ADDRESS_FLAGS] as const;
-
-/** Their values as they are written; null where the files give none. */
-export type Flags = Record<(typeof FLAGS)[number], string | null>;
 
 /** What the files say of these flags. */
 export function flagsOf(k3s: K3sConfiguration | null): Flags {
@@ -40,23 +31,13 @@ export function namesOfFlag(k3s: K3sConfiguration | null, flag: AddressFlag): re
   return values.flatMap(({ value }) => value.split(",").map((name) => name.trim()));
 }
 
-/** The flags once an edit is made: `tls-san` adds up, every other one is replaced. */
-export function withFlag(flags: Flags, edit: FlagEdit): Flags {
-  const { flag, to } = flagOf(edit);
-  const names = flags[flag]?.split(",") ?? [];
-  if (edit.kind === "k3s-address")
-    return { ...flags, [flag]: joinNames(names.map((name) => (name === formatIPv4(edit.from) ? to : name))) };
-  return { ...flags, [flag]: flag === "tls-san" ? joinNames([...names, to]) : to };
+/** The flags once an edit is made: in a list one item is added or replaced, else the whole value. */
+export function withFlag(flags: Flags, { subject, from, to }: FlagEdit): Flags {
+  const names = flags[subject]?.split(",") ?? [];
+  const edited = from === null ? [...names, to] : names.map((name) => (name === from ? to : name));
+  return { ...flags, [subject]: isAddressFlag(subject) ? joinNames(edited) : to };
 }
 
 function joinNames(names: readonly string[]): string | null {
   return names.length === 0 ? null : [...new Set(names)].sort().join(",");
-}
-
-/** The flag that an edit sets, and its new value. */
-export function flagOf(edit: FlagEdit): { readonly flag: keyof Flags; readonly to: string } {
-  if (edit.kind === "k3s-server") return { flag: "server", to: edit.url };
-  if (edit.kind === "k3s-address") return { flag: edit.flag, to: formatIPv4(edit.to) };
-  if (edit.kind === "tls-san") return { flag: edit.kind, to: edit.name };
-  return { flag: edit.kind, to: edit.kind === "node-ip" ? formatIPv4(edit.ip) : edit.backend };
 }

@@ -1,20 +1,9 @@
-import {
-  err,
-  type HostConfiguration,
-  isDefaultRoute,
-  type LinkName,
-  ok,
-  type Result,
-  type Route,
-} from "#model/index.js";
+import { err, type HostConfiguration, isDefaultRoute, ok, type Result } from "#model/index.js";
 import { DEFAULT_PREFIX, hostPrefix } from "#model/ip/index.js";
-import { routeOfStep } from "./configuration-facts.js";
-import type { ConfigurationEdit, EditedRoute, EditRefusal } from "./edit.js";
+import { routeOfStep, writtenSteps } from "./configuration-facts.js";
+import { type EditedRoute, type EditRefusal, editedRoute, type GatewayEdit, type RouteEdit } from "./edit.js";
 import { isRouteToGateway } from "./facts.js";
 import { dynamicLink, severalDefaults } from "./messages.js";
-import type { RouteChange } from "./pairs.js";
-
-type GatewayEdit = Extract<ConfigurationEdit, { kind: "gateway" }>;
 
 /** Links that may learn a default route at run time. */
 const LEARNING: ReadonlySet<string> = new Set(["dhcp", "bootp", "pppoe", "modem"]);
@@ -23,39 +12,42 @@ const LEARNING: ReadonlySet<string> = new Set(["dhcp", "bootp", "pppoe", "modem"
  * The routes that give way: the default route of the link (for a new gateway also the only one of the files, which then moves to the
  * link), with its metric, and the host route that makes its gateway on-link where there is one. Empty where there is nothing to do.
  */
-export function gatewayChanges(
+export function gatewayRoutes(
   configuration: HostConfiguration,
   edit: GatewayEdit,
-): Result<readonly RouteChange[], Omit<EditRefusal, "edit">> {
-  const routes = configuration.steps.filter(({ habitOf }) => habitOf === undefined).flatMap(routeOfStep);
+): Result<readonly RouteEdit[], EditRefusal> {
+  const routes = writtenSteps(configuration).flatMap((step) =>
+    routeOfStep(step).map((route) => ({ ...route, source: step.source })),
+  );
   const all = routes.filter(isDefaultRoute);
-  const isMoved = all.length === 1 && edit.gateway !== null;
+  const isMoved = all.length === 1 && edit.to !== null;
   const candidates = isMoved ? all : all.filter(({ link }) => link === edit.link || link === null);
   const [only] = candidates;
   if (candidates.length > 1) return err(severalDefaults(edit.link, candidates.length, only?.source ?? null));
   const learnt = configuration.dynamicLinks.find(
     ({ link, protocol }) => link === edit.link && LEARNING.has(protocol),
   );
-  if (learnt !== undefined && (only === undefined || edit.gateway === null)) {
+  if (learnt !== undefined && (only === undefined || edit.to === null)) {
     const hint =
       "Set the gateway where the address comes from, or write the addresses of the link into the file.";
     return err(dynamicLink(edit.link, learnt.protocol, learnt.source, hint));
   }
-  if (only === undefined) return ok(changesFrom(edit, null, null));
+  if (only === undefined) return ok(editsFrom(edit, null, null));
   const from = editedRoute(only, edit.link);
   const helper = routes.find((route) => route.type === "unicast" && isRouteToGateway(route, from));
-  return ok(changesFrom(edit, from, helper === undefined ? null : editedRoute(helper, from.link)));
+  return ok(editsFrom(edit, from, helper === undefined ? null : editedRoute(helper, from.link)));
 }
 
-function changesFrom(
+function editsFrom(
   edit: GatewayEdit,
   from: EditedRoute | null,
   helper: EditedRoute | null,
-): readonly RouteChange[] {
-  const { gateway, link, isOnlink } = edit;
-  const change = (old: EditedRoute | null, to: EditedRoute | null): readonly RouteChange[] =>
-    old === null && to === null ? [] : [{ kind: "route", from: old, to }];
-  if (gateway === null) return [...change(from, null), ...change(helper, null)];
+): readonly RouteEdit[] {
+  const { link } = edit;
+  const change = (old: EditedRoute | null, to: EditedRoute | null): readonly RouteEdit[] =>
+    old === null && to === null ? [] : [{ subject: "route", link, from: old, to }];
+  if (edit.to === null) return [...change(from, null), ...change(helper, null)];
+  const { gateway, isOnlink } = edit.to;
   const keepsHelper = helper !== null && isOnlink;
   const to: EditedRoute = {
     destination: DEFAULT_PREFIX,
@@ -66,9 +58,4 @@ function changesFrom(
   };
   const next = keepsHelper ? { ...helper, destination: hostPrefix(gateway), link } : null;
   return [...change(from, to), ...change(helper, next)];
-}
-
-function editedRoute(route: Route, fallback: LinkName): EditedRoute {
-  const { destination, gateway, metric, isOnlink } = route;
-  return { destination, gateway, link: route.link ?? fallback, metric, isOnlink };
 }

@@ -1,23 +1,38 @@
 /**
- * What the configuration editors of all dialects share: which change of the facts an edit asks for, splices of a text, of
+ * What the configuration editors of all dialects share: the type `Edit`, splices of a text, of
  * its sections or its YAML, and the proof by reading again that an edited file means exactly what was asked.
  *
- * For: the editor of each dialect, which proposes splices for one change at a time.
+ * For: the editor of each dialect, which proposes splices, new files or deletions for one edit at a time.
  * Not for: the syntax or the meaning of any dialect; an editor gives its own reader.
- * Law: a splice is kept only where the dialect's reader finds the asked fact and all others as before; else nothing is changed.
+ * Law: a proposal is kept only where the dialect's reader finds the asked fact and all others as before; else nothing is changed.
  */
 
 export { changeEditor, type EditRequest, type Obstacle, type Proposed } from "./change-editor.js";
 export { compareEdited, type FactDifference } from "./compare-edited.js";
-export { type ConfigurationFacts, configurationFacts, fingerprint } from "./configuration-facts.js";
-export type {
-  ConfigurationEdit,
-  ConfigurationEditor,
-  EditedRoute,
-  EditRefusal,
+export {
+  type ConfigurationFacts,
+  configurationFacts,
+  fingerprint,
+  writtenSteps,
+} from "./configuration-facts.js";
+export {
+  ADDRESS_FLAGS,
+  type AddressEdit,
+  type AddressFlag,
+  type ConfigurationEditor,
+  type Edit,
+  type EditedRoute,
+  type EditRefusal,
+  editedRoute,
+  type FlagEdit,
+  type GatewayEdit,
+  isFlagEdit,
+  isItemEdit,
+  type MtuEdit,
+  type RouteEdit,
+  type ValueEdit,
 } from "./edit.js";
-export { ADDRESS_FLAGS } from "./edit.js";
-export { editFlags, type FlagChange } from "./edit-flags.js";
+export { editFlags } from "./edit-flags.js";
 export {
   addItem,
   addLines,
@@ -33,19 +48,21 @@ export {
   type YamlFile,
   type YamlValue,
 } from "./edit-yaml.js";
-export { isRouteToGateway, matchesRoute, stepsOfLink } from "./facts.js";
-export { isFlagEdit, namesOfFlag } from "./flags.js";
-export { asGatewayKey, changedKeys, formatDestination, formatGateway, givenKeys, type Keys } from "./keys.js";
+export { isRouteToGateway, stepsOf, stepsOfLink } from "./facts.js";
+export { flagsOf, isAddressFlag, namesOfFlag } from "./flags.js";
+export {
+  asGatewayKey,
+  changedKeys,
+  formatDestination,
+  formatEdit,
+  formatGateway,
+  formatRoute,
+  givenKeys,
+  type Keys,
+} from "./keys.js";
 export { type AddressWays, networkEditor, type Old, type RouteWays } from "./network-editor.js";
 export { changedFiles, overlayOf } from "./overlay.js";
-export {
-  type AddressChange,
-  type Change,
-  formatChange,
-  formatRoute,
-  type MtuChange,
-  type RouteChange,
-} from "./pairs.js";
+export { halvesOf, splitEdits } from "./pairs.js";
 export { bareEntries, followBroadcast, formatLength, replaceAddress } from "./section-address.js";
 export {
   type Anchor,
@@ -64,6 +81,7 @@ export {
 } from "./sections.js";
 export {
   applySplices,
+  type EditedFile,
   indentOf,
   insertAt,
   lineAt,

@@ -1,5 +1,5 @@
 import { formatIPv4, formatPrefix } from "#model/ip/index.js";
-import type { EditedRoute } from "./edit.js";
+import type { EditedRoute, ValueEdit } from "./edit.js";
 
 /** Values by their keys, in the order in which they are written; null for a key that is not to be there. */
 export type Keys = Readonly<Record<string, string | number | null>>;
@@ -29,4 +29,21 @@ export function formatGateway({ gateway }: EditedRoute): string | null {
 /** The value for a dialect's key of the default gateway, which means on-link or not; null where that key cannot say the route. */
 export function asGatewayKey(route: EditedRoute, meaning: { readonly isOnlink: boolean }): string | null {
   return route.destination.length === 0 && route.isOnlink === meaning.isOnlink ? formatGateway(route) : null;
+}
+
+/** Writes what an edit is about, for a message: the new value, or the old one where there is no new one. */
+export function formatEdit({ subject, link, from, to }: ValueEdit): string {
+  if (subject === "mtu") return `MTU ${to} of ${link}`;
+  const value = to ?? from;
+  if (value === null) return link;
+  return "destination" in value ? formatRoute(value) : `${formatPrefix(value)} on ${link}`;
+}
+
+/** Writes a route as `ip route add` takes it. */
+export function formatRoute(route: EditedRoute): string {
+  const { type, link, metric, isOnlink } = route;
+  if (type !== undefined)
+    return [type, formatDestination(route), ...givenKeys({ metric: metric || null }).flat()].join(" ");
+  const words = givenKeys({ via: formatGateway(route), dev: link, metric: metric || null }).flat();
+  return [formatDestination(route), ...words, ...(isOnlink ? ["onlink"] : [])].join(" ");
 }

@@ -7,8 +7,7 @@ import {
 } from "#model/index.js";
 import { type Cidr, formatPrefix } from "#model/ip/index.js";
 import { changeEditor, type EditableDialect, type EditRequest, type Proposed } from "./change-editor.js";
-import type { ConfigurationEditor, EditedRoute } from "./edit.js";
-import type { AddressChange, Change, MtuChange, RouteChange } from "./pairs.js";
+import type { AddressEdit, ConfigurationEditor, EditedRoute, MtuEdit, RouteEdit, ValueEdit } from "./edit.js";
 import type { Proposal } from "./text.js";
 
 /** What a network dialect knows of its own files, opened once for each state of them. */
@@ -19,7 +18,7 @@ export interface NetworkDialect<Files, Found> {
   readonly find: (files: Files, place: Source) => Found | null;
   readonly address: AddressWays<Files, Found>;
   readonly route: RouteWays<Files, Found>;
-  readonly mtu: (files: Files, change: MtuChange, found: Found | null) => Proposed;
+  readonly mtu: (files: Files, edit: MtuEdit, found: Found | null) => Proposed;
   readonly hints: EditHints;
 }
 
@@ -46,27 +45,27 @@ interface EditHints {
   readonly dropAddress: (address: string, link: LinkName) => string;
   readonly setRoute: (route: EditedRoute) => string;
   readonly dropRoute: (route: EditedRoute) => string;
-  readonly setMtu: (change: MtuChange) => string;
+  readonly setMtu: (edit: MtuEdit) => string;
 }
 
 /** The editor of a dialect from its ways to make each kind of change. */
 export function networkEditor<Files, Found>(dialect: NetworkDialect<Files, Found>): ConfigurationEditor {
   const opened = new WeakMap<HostConfiguration, Files>();
-  const propose = ({ tree, path, configuration, change, place }: EditRequest): Proposed => {
+  const propose = ({ tree, path, configuration, edit, place }: EditRequest): Proposed => {
     const files = cached(opened, configuration, () => dialect.open(tree, path));
     const found = place === null ? null : dialect.find(files, place);
-    if (change.kind === "address") return proposeAddress(dialect.address, files, change, found);
-    if (change.kind === "route") return proposeRoute(dialect.route, files, change, found);
-    return dialect.mtu(files, change, found);
+    if (edit.subject === "address") return proposeAddress(dialect.address, files, edit, found);
+    if (edit.subject === "route") return proposeRoute(dialect.route, files, edit, found);
+    return dialect.mtu(files, edit, found);
   };
-  return changeEditor({ read: dialect.read, propose, hint: (change) => hintFor(dialect.hints, change) });
+  return changeEditor({ read: dialect.read, propose, hint: (edit) => hintFor(dialect.hints, edit) });
 }
 
 /** An address is only replaced where it stands: the order of a link's addresses has a meaning. */
 function proposeAddress<Files, Found>(
   ways: AddressWays<Files, Found>,
   files: Files,
-  { link, from, to }: AddressChange,
+  { link, from, to }: AddressEdit,
   found: Found | null,
 ): Proposed {
   if (from === null) return to === null ? [] : ways.add(files, link, to);
@@ -78,7 +77,7 @@ function proposeAddress<Files, Found>(
 function proposeRoute<Files, Found>(
   ways: RouteWays<Files, Found>,
   files: Files,
-  { from, to }: RouteChange,
+  { from, to }: RouteEdit,
   found: Found | null,
 ): Proposed {
   if (from === null || found === null) return to === null ? [] : ways.add(files, to);
@@ -89,22 +88,10 @@ function proposeRoute<Files, Found>(
   return [...ways.replace(old, to, files), ...anew];
 }
 
-function hintFor(hints: EditHints, change: Change): string {
-  switch (change.kind) {
-    case "mtu":
-      return hints.setMtu(change);
-    case "address": {
-      const { link, from, to } = change;
-      return to === null ? hints.dropAddress(text(from), link) : hints.setAddress(text(to), link);
-    }
-    case "route": {
-      const { from, to } = change;
-      if (to !== null) return hints.setRoute(to);
-      return from === null ? "Nothing is left to do by hand." : hints.dropRoute(from);
-    }
-  }
-}
-
-function text(address: Cidr | null): string {
-  return address === null ? "" : formatPrefix(address);
+function hintFor(hints: EditHints, edit: ValueEdit): string {
+  if (edit.subject === "mtu") return hints.setMtu(edit);
+  const value = edit.to ?? edit.from;
+  if (value === null) return "Nothing is left to do by hand.";
+  if ("destination" in value) return (edit.to === null ? hints.dropRoute : hints.setRoute)(value);
+  return (edit.to === null ? hints.dropAddress : hints.setAddress)(formatPrefix(value), edit.link);
 }

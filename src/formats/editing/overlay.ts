@@ -1,39 +1,43 @@
-import type { ConfigurationTree } from "#model/index.js";
-import { applySplices, type Proposal, type TextFile } from "./text.js";
+import { type ConfigurationTree, groupBy, overlayTree } from "#model/index.js";
+import { applySplices, type EditedFile, isSplice, type Proposal } from "./text.js";
 
-/** A tree with some texts replaced; the tree below is not touched. */
+/** A tree with some files changed, created or deleted; the tree below is not touched. */
 export interface Overlay extends ConfigurationTree {
   readonly below: ConfigurationTree;
-  readonly files: readonly TextFile[];
+  readonly files: readonly EditedFile[];
 }
 
-/** Lays texts over a tree; of two with one path the later counts. */
-export function overlayOf(tree: ConfigurationTree, files: readonly TextFile[]): Overlay {
+/** Lays files over a tree; of two with one path the later counts. */
+export function overlayOf(tree: ConfigurationTree, files: readonly EditedFile[]): Overlay {
   const texts = new Map(files.map(({ path, text }) => [path, text]));
   return {
+    ...overlayTree(tree, texts),
     below: tree,
     files: [...texts].map(([path, text]) => ({ path, text })),
-    read: (path) => texts.get(path) ?? tree.read(path),
-    list: tree.list,
-    host: tree.host,
   };
 }
 
-/** The tree with the splices carried out; null where they contradict each other or name a file that is not there. */
-export function withSplices(overlay: Overlay, splices: Proposal): Overlay | null {
+/** The tree with a proposal carried out; null if its parts conflict, create a file that exists, or change one that does not. */
+export function withProposal(overlay: Overlay, proposal: Proposal): Overlay | null {
   const files = [...overlay.files];
-  for (const path of new Set(splices.map((splice) => splice.path))) {
-    const own = splices.filter((splice) => splice.path === path);
-    const before = overlay.read(path);
-    const text = before === null ? null : applySplices(before, own);
-    if (text === null) return null;
-    files.push({ path, text });
+  for (const [path, parts] of groupBy(proposal, (part) => part.path)) {
+    const file = editFile({ path, text: overlay.read(path) }, parts);
+    if (file === null) return null;
+    files.push(file);
   }
   return overlayOf(overlay.below, files);
 }
 
-/** The files whose text differs from the tree's, in the order of their paths. */
-export function changedFiles({ below, files }: Overlay): readonly TextFile[] {
+function editFile({ path, text }: EditedFile, parts: Proposal): EditedFile | null {
+  const [first] = parts;
+  if (parts.length === 1 && first !== undefined && !isSplice(first))
+    return (text === null) === (first.text === null) ? null : first;
+  const edited = text === null ? null : applySplices(text, parts);
+  return edited === null ? null : { path, text: edited };
+}
+
+/** The files that differ from the tree's, in the order of their paths. */
+export function changedFiles({ below, files }: Overlay): readonly EditedFile[] {
   return files
     .filter(({ path, text }) => below.read(path) !== text)
     .sort((a, b) => (a.path < b.path ? -1 : 1));

@@ -1,22 +1,20 @@
 import { describe, expect, it } from "vitest";
 import { ask } from "../../../test/contract/edits.js";
-import { formatChange, tasksOf } from "./pairs.js";
+import { type Edit, isItemEdit } from "./edit.js";
+import { formatEdit } from "./keys.js";
+import { reuseLines, splitEdits } from "./pairs.js";
 
-function tasks(...edits: Parameters<typeof tasksOf>[0]): readonly string[] {
-  return tasksOf(edits).map((task) => {
-    if (task.kind !== "change") return task.kind;
-    const { change } = task;
-    if (change.kind === "mtu") return formatChange(change);
-    const side = (one: "from" | "to"): string =>
-      change[one] === null ? "none" : formatChange({ ...change, from: null, to: null, [one]: change[one] });
-    return `${side("from")} -> ${side("to")}`;
+function joined(...edits: readonly Edit[]): readonly string[] {
+  return reuseLines(edits).map((edit) => {
+    if (!isItemEdit(edit)) return edit.subject === "mtu" ? formatEdit(edit) : edit.subject;
+    return `${edit.from ? formatEdit({ ...edit, to: null }) : "none"} -> ${edit.to ? formatEdit(edit) : "none"}`;
   });
 }
 
-describe("Edits as tasks", () => {
-  it("join an address that goes and one that comes on the same link, whichever is named first", () => {
+describe("reuseLines", () => {
+  it("joins an address that goes and one that comes on the same link, whichever is named first", () => {
     expect(
-      tasks(
+      joined(
         ask.add("b", "10.0.0.9/24"),
         ask.remove("a", "10.0.0.1/24"),
         ask.mtu("a", 1400),
@@ -25,9 +23,9 @@ describe("Edits as tasks", () => {
     ).toEqual(["10.0.0.2/24 on b -> 10.0.0.9/24 on b", "10.0.0.1/24 on a -> none", "MTU 1400 of a"]);
   });
 
-  it("join routes to one destination before routes through one gateway", () => {
+  it("joins routes to one destination before routes through one gateway", () => {
     expect(
-      tasks(
+      joined(
         ask.routeRemove("10.1.0.0/16 via 10.0.0.1 dev a"),
         ask.routeAdd("10.2.0.0/16 via 10.0.0.1 dev a"),
         ask.routeAdd("10.1.0.0/16 via 10.0.0.7 dev a onlink"),
@@ -41,10 +39,35 @@ describe("Edits as tasks", () => {
     ]);
   });
 
-  it("leave the gateway and the flags of k3s for later", () => {
-    expect(tasks(ask.gateway("a", null), { kind: "flannel-backend", backend: "host-gw" })).toEqual([
-      "gateway",
-      "foreign",
+  it("leaves the gateway and the flags of k3s as they are", () => {
+    const backend: Edit = { subject: "flannel-backend", link: null, from: null, to: "host-gw" };
+    expect(joined(ask.gateway("a", null), backend)).toEqual(["gateway", "flannel-backend"]);
+  });
+
+  it("moves a renumbered address into a freed line, but not one that only gets another length", () => {
+    expect(
+      joined(
+        ask.remove("a", "10.0.0.1/24"),
+        ask.length("a", "10.0.0.2/24", 16),
+        ask.replace("a", "10.0.0.3/24", "10.1.0.3/24"),
+      ),
+    ).toEqual([
+      "10.0.0.1/24 on a -> 10.1.0.3/24 on a",
+      "10.0.0.2/24 on a -> 10.0.0.2/16 on a",
+      "10.0.0.3/24 on a -> none",
     ]);
+  });
+});
+
+describe("splitEdits", () => {
+  it("puts an old route before the addresses and its replacement after them", () => {
+    const edits = [
+      ask.routeRemove("10.9.0.0/16 via 10.0.0.1 dev a"),
+      ask.remove("a", "10.0.0.2/24"),
+      ask.add("a", "10.1.0.2/24"),
+      ask.routeAdd("10.9.0.0/16 via 10.1.0.1 dev a"),
+    ];
+    expect(reuseLines(edits)).toHaveLength(2);
+    expect(splitEdits(reuseLines(edits))).toEqual(edits);
   });
 });

@@ -1,142 +1,49 @@
-import type { LinkName } from "#model/index.js";
-import { type Cidr, formatPrefix, samePrefix } from "#model/ip/index.js";
-import type { ConfigurationEdit, EditedRoute } from "./edit.js";
-import { type FlagEdit, isFlagEdit } from "./flags.js";
-import { formatDestination, formatGateway, givenKeys } from "./keys.js";
+import { samePrefix } from "#model/ip/index.js";
+import { type Edit, isItemEdit, isLengthEdit } from "./edit.js";
 
-/** An address of a link that gives way to another; null stands for none. */
-export interface AddressChange {
-  readonly kind: "address";
-  readonly link: LinkName;
-  readonly from: Cidr | null;
-  readonly to: Cidr | null;
+/** A replaced address or route as a removal and an addition; any other edit as it is. */
+export function halvesOf(edit: Edit): readonly Edit[] {
+  if (!isItemEdit(edit) || isLengthEdit(edit) || edit.from === null || edit.to === null) return [edit];
+  return [
+    { ...edit, to: null },
+    { ...edit, from: null },
+  ];
 }
 
-/** A static route of table main that gives way to another; null stands for none. */
-export interface RouteChange {
-  readonly kind: "route";
-  readonly from: EditedRoute | null;
-  readonly to: EditedRoute | null;
+/** Splits edits, for values that need not keep their place. New routes then follow the addresses and gateways, and flags come last. */
+export function splitEdits(edits: readonly Edit[], split = halvesOf): readonly Edit[] {
+  const rank = ({ subject, link, from }: Edit): number =>
+    link === null ? 2 : Number(subject === "route" && from === null);
+  return edits.flatMap((edit) => split(edit)).sort((a, b) => rank(a) - rank(b));
 }
-
-export interface MtuChange {
-  readonly kind: "mtu";
-  readonly link: LinkName;
-  readonly mtu: number;
-}
-
-/** What one edit, or a pair of them, changes of the facts. */
-export type Change = AddressChange | RouteChange | MtuChange;
-
-/** A change to make, and the edit that asks for it; a gateway is looked up in the facts first. */
-export type Task =
-  | { readonly kind: "change"; readonly change: Change; readonly edit: ConfigurationEdit }
-  | { readonly kind: "gateway"; readonly edit: Extract<ConfigurationEdit, { kind: "gateway" }> }
-  | { readonly kind: "foreign"; readonly edit: ConfigurationEdit };
 
 /**
- * Turns edits into tasks, in their order. An address that is removed from a link and one that is added to it are one task, so that
- * the new one takes the place of the old one in the text; the same holds for two routes of one destination or of one link.
+ * Lets a new value take the line that a removal frees on its link: that line may carry more, such as a gateway. A route prefers the
+ * line of its destination to one of its gateway.
  */
-export function tasksOf(edits: readonly ConfigurationEdit[]): readonly Task[] {
-  const partners = new Map<ConfigurationEdit, ConfigurationEdit>();
-  const removals = edits.filter(
-    (edit) =>
-      edit.kind === "address-remove" || (edit.kind === "route-remove" && edit.route.type === undefined),
-  );
-  const additions = edits.filter(({ kind }) => kind.endsWith("-add"));
-  for (const isCloseEnough of [sameNetwork, sameLink]) {
-    for (const edit of removals) {
-      const partner = additions.find((other) => !partners.has(other) && isCloseEnough(edit, other));
-      if (partner !== undefined && !partners.has(edit)) partners.set(edit, partner).set(partner, edit);
+export function reuseLines(edits: readonly Edit[]): readonly Edit[] {
+  const all = [...edits];
+  for (const fits of [fitsLine, sharesGateway]) {
+    for (const [at, removal] of all.entries()) {
+      if (removal.to !== null || removal.from === null) continue;
+      const index = all.findIndex((other, n) => (other.from === null || n > at) && fits(removal, other));
+      const other = all[index];
+      if (other === undefined || !isItemEdit(other)) continue;
+      all[Math.min(at, index)] = Object.assign({}, removal, { to: other.to });
+      all[Math.max(at, index)] = { ...other, to: null };
     }
   }
-  return edits.flatMap((edit, index) => {
-    const partner = partners.get(edit);
-    if (partner === undefined) return [taskOf(edit, [edit])];
-    return edits.indexOf(partner) < index ? [] : [taskOf(edit, [edit, partner])];
-  });
+  return all.filter((edit) => !isItemEdit(edit) || (edit.from ?? edit.to) !== null);
 }
 
-function taskOf(edit: ConfigurationEdit, pair: readonly ConfigurationEdit[]): Task {
-  if (edit.kind === "gateway") return { kind: "gateway", edit };
-  return isFlagEdit(edit)
-    ? { kind: "foreign", edit }
-    : { kind: "change", change: changeOf(edit, pair), edit };
+function fitsLine({ subject, link, from }: Edit, other: Edit): boolean {
+  if (other.link !== link || other.to === null || isLengthEdit(other)) return false;
+  if (subject !== "route" || other.subject !== "route")
+    return subject === "address" && other.subject === subject;
+  return from !== null && from.type === undefined && samePrefix(from.destination, other.to.destination);
 }
 
-function changeOf(
-  edit: Exclude<ConfigurationEdit, FlagEdit | { kind: "gateway" }>,
-  pair: readonly ConfigurationEdit[],
-): Change {
-  if (edit.kind === "mtu") return edit;
-  if ("route" in edit) {
-    const from = pair.find((one) => one.kind === "route-remove")?.route ?? null;
-    return { kind: "route", from, to: pair.find((one) => one.kind === "route-add")?.route ?? null };
-  }
-  const { link, ip: address } = edit;
-  if (edit.kind === "address-length")
-    return { kind: "address", link, from: { address, length: edit.from }, to: { address, length: edit.to } };
-  return {
-    kind: "address",
-    link,
-    from: addressOf(pair, "address-remove"),
-    to: addressOf(pair, "address-add"),
-  };
-}
-
-function addressOf(edits: readonly ConfigurationEdit[], kind: "address-add" | "address-remove"): Cidr | null {
-  for (const edit of edits) if (edit.kind === kind) return { address: edit.ip, length: edit.length };
-  return null;
-}
-
-/** A route and the one that takes its place towards the same destination. */
-function sameNetwork(edit: ConfigurationEdit, other: ConfigurationEdit): boolean {
-  return (
-    edit.kind === "route-remove" &&
-    other.kind === "route-add" &&
-    edit.route.link === other.route.link &&
-    samePrefix(edit.route.destination, other.route.destination)
-  );
-}
-
-/** An address and the one that takes its place, or a route through a gateway and another one through the same. */
-function sameLink(edit: ConfigurationEdit, other: ConfigurationEdit): boolean {
-  if (edit.kind === "address-remove" && other.kind === "address-add") return edit.link === other.link;
-  return (
-    edit.kind === "route-remove" &&
-    other.kind === "route-add" &&
-    edit.route.link === other.route.link &&
-    edit.route.gateway === other.route.gateway
-  );
-}
-
-/** Writes what a change is about, for a message: the new value, or the old one where there is no new one. */
-export function formatChange(change: Change): string {
-  switch (change.kind) {
-    case "mtu":
-      return `MTU ${change.mtu} of ${change.link}`;
-    case "address": {
-      const address = change.to ?? change.from;
-      return address === null ? change.link : `${formatPrefix(address)} on ${change.link}`;
-    }
-    case "route": {
-      const route = change.to ?? change.from;
-      return route === null ? "a route" : formatRoute(route);
-    }
-  }
-}
-
-/** Writes what gives way in a change, for a message. */
-export function formatOld(change: Change): string {
-  return change.kind === "mtu" ? formatChange(change) : formatChange({ ...change, to: null });
-}
-
-/** Writes a route as `ip route add` takes it. */
-export function formatRoute(route: EditedRoute): string {
-  const { type, link, metric, isOnlink } = route;
-  if (type !== undefined)
-    return [type, formatDestination(route), ...givenKeys({ metric: metric || null }).flat()].join(" ");
-  const words = givenKeys({ via: formatGateway(route), dev: link, metric: metric || null }).flat();
-  return [formatDestination(route), ...words, ...(isOnlink ? ["onlink"] : [])].join(" ");
+function sharesGateway({ subject, link, from }: Edit, other: Edit): boolean {
+  if (subject !== "route" || other.subject !== "route" || other.from !== null) return false;
+  return other.link === link && from?.type === undefined && from?.gateway === other.to?.gateway;
 }

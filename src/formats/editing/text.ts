@@ -8,8 +8,19 @@ export interface Splice {
   readonly text: string;
 }
 
-/** The splices of one way to make a change, in one file or several. */
-export type Proposal = readonly Splice[];
+/** The new text of a file; null deletes it. */
+export interface EditedFile {
+  readonly path: string;
+  readonly text: string | null;
+}
+
+/** One way to make an edit: splices of files that exist, and whole files to create or delete. */
+export type Proposal = readonly (Splice | EditedFile)[];
+
+/** Whether a part of a proposal changes a file that exists and stays. */
+export function isSplice(part: Splice | EditedFile): part is Splice {
+  return "start" in part;
+}
 
 /** A text with the path that it was read from. */
 export interface TextFile {
@@ -64,14 +75,18 @@ export function replaceAt(
   text: string,
   place: Source,
   words: { readonly before: string; readonly after: string },
-): Proposal {
+): readonly Splice[] {
   const start = offsetOf(text, place);
   if (start === null || !text.startsWith(words.before, start)) return [];
   return [{ path: place.file, start, end: start + words.before.length, text: words.after }];
 }
 
 /** Puts whole lines behind the line of that number (0: at the beginning) with the line breaks of the file; the file's end stays as it is. */
-export function insertLines({ path, text }: TextFile, behind: number, lines: readonly string[]): Proposal {
+export function insertLines(
+  { path, text }: TextFile,
+  behind: number,
+  lines: readonly string[],
+): readonly Splice[] {
   const last = behind === 0 ? null : lineAt(text, behind);
   const start = behind === 0 ? markLength(text) : (last?.next ?? text.length);
   const isOpen = start > markLength(text) && text[start - 1] !== "\n";
@@ -80,7 +95,11 @@ export function insertLines({ path, text }: TextFile, behind: number, lines: rea
 }
 
 /** Takes whole lines out, first to last inclusive. */
-export function removeLines({ path, text }: TextFile, firstLine: number, lastLine: number): Proposal {
+export function removeLines(
+  { path, text }: TextFile,
+  firstLine: number,
+  lastLine: number,
+): readonly Splice[] {
   const first = lineAt(text, firstLine);
   const last = lineAt(text, lastLine);
   if (first === null || last === null) return [];
@@ -93,13 +112,14 @@ export function markLength(text: string): number {
 }
 
 /** Puts a text in at an offset; its line breaks become that of the file's first line. */
-export function insertAt({ path, text }: TextFile, start: number, added: string): Proposal {
+export function insertAt({ path, text }: TextFile, start: number, added: string): readonly Splice[] {
   const eol = text[text.indexOf("\n") - 1] === "\r" ? "\r\n" : "\n";
   return [{ path, start, end: start, text: added.replaceAll("\n", eol) }];
 }
 
-/** Carries out the splices of one text; null where two of them touch the same characters. Insertions at one place keep their order. */
-export function applySplices(text: string, splices: readonly Splice[]): string | null {
+/** Carries out the splices of one text; null where two of them touch the same characters, or one is a whole file. Insertions at one place keep their order. */
+export function applySplices(text: string, splices: Proposal): string | null {
+  if (!splices.every(isSplice)) return null;
   const ordered = splices.toSorted((a, b) => a.start - b.start || a.end - b.end);
   const parts: string[] = [];
   let at = 0;

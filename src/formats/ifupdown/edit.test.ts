@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ConfigurationEdit } from "#formats/editing/index.js";
+import type { Edit } from "#formats/editing/index.js";
 import { ask, showEdit } from "../../../test/contract/edits.js";
 import { treeOf } from "../../../test/contract/files.js";
 import { editIfupdown } from "./index.js";
@@ -39,7 +39,7 @@ auto vmbr1
 iface vmbr1 inet manual
         bridge-ports none`;
 
-function show(text: string, ...edits: readonly ConfigurationEdit[]): readonly string[] {
+function show(text: string, ...edits: readonly Edit[]): readonly string[] {
   return showEdit(editIfupdown, { files: { [PATH]: text }, path: PATH }, edits);
 }
 
@@ -315,7 +315,7 @@ describe("editIfupdown", () => {
     {
       name: "refuses flags of k3s",
       text: DEBIAN,
-      edits: [{ kind: "flannel-backend", backend: "host-gw" } as const],
+      edits: [{ subject: "flannel-backend", link: null, from: null, to: "host-gw" } as const],
       lines: [
         `Expected an edit of addresses, routes or an MTU in \`${PATH}\`, found \`flannel-backend\`.`,
         "nowhere",

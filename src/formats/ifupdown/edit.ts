@@ -3,7 +3,7 @@ import {
   type ConfigurationEditor,
   findEntry,
   formatRoute,
-  type MtuChange,
+  type MtuEdit,
   networkEditor,
   type Proposed,
   setEntry,
@@ -31,12 +31,12 @@ export const editIfupdown: ConfigurationEditor = networkEditor({
     setRoute: (route) =>
       `Write \`up ip route add ${formatRoute(route)}\` into the stanza of \`${route.link}\` by hand.`,
     dropRoute: (route) => `Take \`${formatRoute(route)}\` out of what sets up the link by hand.`,
-    setMtu: ({ link, mtu }) => `Write \`mtu ${mtu}\` into the stanza of \`${link}\` by hand.`,
+    setMtu: ({ link, to: mtu }) => `Write \`mtu ${mtu}\` into the stanza of \`${link}\` by hand.`,
   },
 });
 
 /** Puts another MTU into the line that sets it, or writes one into the first stanza of the link, one for IPv4 where there is one. */
-function proposeMtu(files: Stanzas, { link, mtu }: MtuChange, line: StanzaLine | null): Proposed {
+function proposeMtu(files: Stanzas, { link, to: mtu }: MtuEdit, line: StanzaLine | null): Proposed {
   if (line !== null) {
     if (line.entry.key !== "mtu") return setByCommand(line);
     const way = setEntry(line.entry, String(mtu));

@@ -1,8 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type ConfigurationEdit, compareEdited } from "#formats/editing/index.js";
+import { compareEdited, type Edit } from "#formats/editing/index.js";
 import type { ConfigurationTree } from "#model/index.js";
-import { ipv4 } from "#model/ip/index.js";
+import { formatIPv4, ipv4 } from "#model/ip/index.js";
+import { withEdits } from "../../../test/contract/files.js";
 import { runs } from "../../../test/property-runs.js";
 import { editK3s, readK3s } from "./index.js";
 
@@ -40,14 +41,18 @@ Restart=always
   { path: "c.yaml", files: { "c.yaml": "cluster-init: true\r\nnode-ip: [10.0.0.2, 'fd00::2']\r\n" } },
 ];
 
-const edit: fc.Arbitrary<ConfigurationEdit> = fc.oneof(
-  fc.integer({ min: 0x0a000000, max: 0x0affffff }).map((ip) => ({ kind: "node-ip", ip: ipv4(ip) }) as const),
+const edit: fc.Arbitrary<Edit> = fc.oneof(
+  fc
+    .integer({ min: 0x0a000000, max: 0x0affffff })
+    .map((ip) => ({ subject: "node-ip", link: null, from: null, to: formatIPv4(ipv4(ip)) }) as const),
   fc
     .constantFrom("vxlan" as const, "host-gw" as const, "wireguard-native" as const, "none" as const)
-    .map((backend) => ({ kind: "flannel-backend", backend }) as const),
+    .map((backend) => ({ subject: "flannel-backend", link: null, from: null, to: backend }) as const),
   fc
     .integer({ min: 1, max: 254 })
-    .map((host) => ({ kind: "k3s-server", url: `https://10.0.9.${host}:6443` }) as const),
+    .map(
+      (host) => ({ subject: "server", link: null, from: null, to: `https://10.0.9.${host}:6443` }) as const,
+    ),
 );
 
 function treeOf(files: Files): ConfigurationTree {
@@ -61,17 +66,14 @@ function treeOf(files: Files): ConfigurationTree {
 }
 
 describe("editK3s, of any edits", () => {
-  const edits = fc.uniqueArray(edit, { selector: ({ kind }) => kind, minLength: 1 });
+  const edits = fc.uniqueArray(edit, { selector: ({ subject }) => subject, minLength: 1 });
 
   it("gives files that say what was asked and nothing else, and leaves all other lines", () => {
     fc.assert(
       fc.property(fc.constantFrom(...SAMPLES), edits, ({ path, files }, wanted) => {
         const result = editK3s(treeOf(files), path, wanted);
         if (!result.ok) throw new Error(result.error.message);
-        const after = {
-          ...files,
-          ...Object.fromEntries(result.value.map(({ path: file, text }) => [file, text])),
-        };
+        const after = withEdits(files, result.value);
         expect(compareEdited(readK3s(treeOf(files), path), wanted, readK3s(treeOf(after), path))).toEqual([]);
         const left = Object.values(after).flatMap((text) => text.split("\n"));
         const lost = Object.values(files)
@@ -103,13 +105,10 @@ describe("editK3s, of any edits", () => {
           );
           const result = editK3s(treeOf(files), path, wanted);
           if (!result.ok) {
-            expect(wanted).toContain(result.error.edit);
+            expect(result.error.hint).not.toBe("");
             return;
           }
-          const after = {
-            ...files,
-            ...Object.fromEntries(result.value.map(({ path: file, text }) => [file, text])),
-          };
+          const after = withEdits(files, result.value);
           expect(compareEdited(readK3s(treeOf(files), path), wanted, readK3s(treeOf(after), path))).toEqual(
             [],
           );

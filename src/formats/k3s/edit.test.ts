@@ -1,16 +1,15 @@
 import { describe, expect, it } from "vitest";
-import type { ConfigurationEdit } from "#formats/editing/index.js";
+import type { Edit } from "#formats/editing/index.js";
 import { linkName } from "#model/index.js";
-import { ipv4, parseIPv4 } from "#model/ip/index.js";
 import { editK3s } from "./index.js";
 
-const nodeIp: ConfigurationEdit = { kind: "node-ip", ip: parseIPv4("10.30.0.2") ?? ipv4(0) };
-const backend: ConfigurationEdit = { kind: "flannel-backend", backend: "host-gw" };
+const nodeIp: Edit = { subject: "node-ip", link: null, from: null, to: "10.30.0.2" };
+const backend: Edit = { subject: "flannel-backend", link: null, from: null, to: "host-gw" };
 
 function editedFiles(
   files: Readonly<Record<string, string>>,
   path: string,
-  ...edits: readonly ConfigurationEdit[]
+  ...edits: readonly Edit[]
 ): unknown {
   const below = (folder: string): readonly string[] =>
     Object.keys(files).filter((file) => file.startsWith(`${folder}/`));
@@ -46,7 +45,7 @@ flannel-backend: host-gw
     { name: "brackets", before: "tls-san: [a, b]\n", after: "tls-san: [10.0.0.9, a, b]\n" },
     { name: "one name", before: 'tls-san: "a"\n', after: 'tls-san: "10.0.0.9,a"\n' },
   ])("adds a name to those of the certificate: $name", ({ before, after }) => {
-    const edit: ConfigurationEdit = { kind: "tls-san", name: "10.0.0.9" };
+    const edit: Edit = { subject: "tls-san", link: null, from: null, to: "10.0.0.9" };
     expect(editedFiles({ "config.yaml": before }, "config.yaml", edit)).toEqual({ "config.yaml": after });
     expect(editedFiles({ "config.yaml": after }, "config.yaml", edit)).toEqual({});
   });
@@ -98,7 +97,6 @@ flannel-backend: host-gw
       "[Service]\nEnvironmentFile=/etc/k3s.env\nExecStart=/usr/bin/k3s server --cluster-init --node-ip=$NODE_IP\n";
     const found = editedFiles({ "k3s.service": unit }, "k3s.service", nodeIp);
     expect(found).toMatchObject({
-      edit: nodeIp,
       message:
         "Expected `--node-ip` as a plain word that can be edited, found a value that is not known from the files.",
       hint: "Write `--node-ip=10.30.0.2` by hand where the value comes from.",
@@ -106,8 +104,17 @@ flannel-backend: host-gw
     });
   });
 
+  it("refuses one more name beside a `tls-san` whose value is not known", () => {
+    const unit = "[Service]\nEnvironmentFile=/etc/k3s.env\nExecStart=/usr/bin/k3s server --tls-san=$NAME\n";
+    const edit: Edit = { subject: "tls-san", link: null, from: null, to: "10.0.0.9" };
+    expect(editedFiles({ "k3s.service": unit }, "k3s.service", edit)).toMatchObject({
+      hint: "Write `--tls-san=10.0.0.9` by hand where the value comes from.",
+      source: { line: 3 },
+    });
+  });
+
   it("refuses what is no flag of k3s", () => {
-    const mtu: ConfigurationEdit = { kind: "mtu", link: linkName("eth0"), mtu: 9000 };
+    const mtu: Edit = { subject: "mtu", link: linkName("eth0"), from: null, to: 9000 };
     expect(editedFiles({ "config.yaml": "" }, "config.yaml", mtu)).toMatchObject({
       message: "Expected an edit of the flags of k3s in `config.yaml`, found `mtu`.",
     });
@@ -115,7 +122,7 @@ flannel-backend: host-gw
 });
 
 describe("editK3s, of the server's URL", () => {
-  const server: ConfigurationEdit = { kind: "k3s-server", url: "https://10.30.0.1:6443" };
+  const server: Edit = { subject: "server", link: null, from: null, to: "https://10.30.0.1:6443" };
 
   it("writes it in config.yaml, a command and an environment file", () => {
     expect(

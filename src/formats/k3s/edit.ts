@@ -1,7 +1,7 @@
 import {
   type ConfigurationEditor,
   editFlags,
-  type FlagChange,
+  type FlagEdit,
   isFlagEdit,
   lineAt,
   lineCount,
@@ -15,20 +15,20 @@ import { readK3s, readNode } from "./read.js";
  * Edits the flags of k3s where its reader finds them: a value in `config.yaml` or a drop-in, a word of a unit's command line, or a
  * variable. A flag that is nowhere is added to the first of these files.
  *
- * @example editK3s(tree, "etc/rancher/k3s/config.yaml", [{ kind: "flannel-backend", backend: "host-gw" }])
+ * @example editK3s(tree, "etc/rancher/k3s/config.yaml", [{ subject: "flannel-backend", link: null, from: null, to: "host-gw" }])
  */
 export const editK3s: ConfigurationEditor = (tree, path, edits) => {
   const foreign = edits.find((edit) => !isFlagEdit(edit));
-  if (foreign !== undefined) return err({ edit: foreign, ...notOfK3s(path, foreign.kind) });
+  if (foreign !== undefined) return err(notOfK3s(path, foreign.subject));
   return editFlags({ read: readK3s, propose }, { tree, path, edits: edits.filter(isFlagEdit) });
 };
 
 /** First where the flag's own name stands on the line or above it, then wherever the value is a whole word. */
-function propose(tree: ConfigurationTree, path: string, change: FlagChange): readonly Proposal[] {
+function propose(tree: ConfigurationTree, path: string, edit: FlagEdit): readonly Proposal[] {
   const { yaml, unit, environment } = readNode(tree, path).files;
-  if (change.from === null) return additions(tree, { yaml, unit, change });
+  if (edit.from === null) return additions(tree, { yaml, unit, edit });
   const files = [...unit, ...yaml, ...environment];
-  return [change, ...onlyAddress(change)].flatMap((each) => {
+  return [edit, ...onlyAddress(edit)].flatMap((each) => {
     const words = files.flatMap((file) =>
       wordsIn(tree.read(file) ?? "", each).map((word) => ({ file, ...word })),
     );
@@ -39,10 +39,10 @@ function propose(tree: ConfigurationTree, path: string, change: FlagChange): rea
 }
 
 /** The address in a URL may stand in a variable of its own. */
-function onlyAddress({ flag, from, to }: FlagChange): readonly FlagChange[] {
+function onlyAddress({ from, to, ...flag }: FlagEdit): readonly FlagEdit[] {
   if (!from?.includes("://")) return [];
   const [old, next] = [from, to].map((url) => parseServerUrl(url)?.name);
-  return old === undefined || next === undefined ? [] : [{ flag, from: old, to: next }];
+  return old === undefined || next === undefined ? [] : [{ ...flag, from: old, to: next }];
 }
 
 interface Word {
@@ -51,8 +51,8 @@ interface Word {
   readonly isNamed: boolean;
 }
 
-function wordsIn(text: string, change: FlagChange): readonly Word[] {
-  const { from, flag } = change;
+function wordsIn(text: string, edit: FlagEdit): readonly Word[] {
+  const { from, subject: flag } = edit;
   const words: Word[] = [];
   if (from === null) return words;
   for (let at = text.indexOf(from); at !== -1; at = text.indexOf(from, at + 1)) {
@@ -65,9 +65,9 @@ function wordsIn(text: string, change: FlagChange): readonly Word[] {
 
 function additions(
   tree: ConfigurationTree,
-  given: { readonly yaml: readonly string[]; readonly unit: readonly string[]; readonly change: FlagChange },
+  given: { readonly yaml: readonly string[]; readonly unit: readonly string[]; readonly edit: FlagEdit },
 ): readonly Proposal[] {
-  const { flag, to } = given.change;
+  const { subject: flag, to } = given.edit;
   const lists = flag === "tls-san" ? given.yaml : [];
   return [
     ...lists.flatMap((file) => addName(file, tree.read(file) ?? "", to)),

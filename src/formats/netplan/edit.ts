@@ -3,13 +3,14 @@ import {
   addPair,
   type ConfigurationEditor,
   formatRoute,
-  type MtuChange,
+  type MtuEdit,
   networkEditor,
   type Old,
   type Proposal,
   type Proposed,
   pairOf,
   setScalar,
+  writtenSteps,
 } from "#formats/editing/index.js";
 import type { ConfigurationTree, HostConfiguration, LinkName } from "#model/index.js";
 import { type Cidr, formatPrefix } from "#model/ip/index.js";
@@ -43,14 +44,14 @@ export const editNetplan: ConfigurationEditor = networkEditor({
     dropAddress: (address, link) => `Take \`${address}\` out of the \`addresses\` of \`${link}\` by hand.`,
     setRoute: (route) => `Write \`${formatRoute(route)}\` into the \`routes\` of \`${route.link}\` by hand.`,
     dropRoute: (route) => `Take \`${formatRoute(route)}\` out of the \`routes\` by hand.`,
-    setMtu: ({ link, mtu }) => `Write \`mtu: ${mtu}\` into the definition of \`${link}\` by hand.`,
+    setMtu: ({ link, to: mtu }) => `Write \`mtu: ${mtu}\` into the definition of \`${link}\` by hand.`,
   },
 });
 
 /** The MTU that a bridge takes from its ports changes back and forth while it and they are edited, and netplan has no line against it. */
 function readWritten(tree: ConfigurationTree, path: string): HostConfiguration {
   const booted = readNetplan(tree, path);
-  return { ...booted, steps: booted.steps.filter(({ habitOf }) => habitOf === undefined) };
+  return { ...booted, steps: writtenSteps(booted) };
 }
 
 function addAddress(devices: Devices, link: LinkName, address: Cidr): Proposed {
@@ -76,7 +77,7 @@ function setAddress(placed: Old<PlacedNode, Cidr>, to: Cidr): Proposed {
   return isScalar(scalar) ? [setScalar(placed.part.file, scalar, formatPrefix(to))] : [];
 }
 
-function proposeMtu(devices: Devices, { link, mtu }: MtuChange): readonly Proposal[] {
+function proposeMtu(devices: Devices, { link, to: mtu }: MtuEdit): readonly Proposal[] {
   const [written] = devices.devices.flatMap((device) =>
     devices.names.get(device.id)?.includes(link) ? (device.mtu ?? []) : [],
   );

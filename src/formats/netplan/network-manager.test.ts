@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ConfigurationEdit } from "#formats/editing/index.js";
+import type { Edit } from "#formats/editing/index.js";
 import { type ConfigurationTree, hostId, linkName } from "#model/index.js";
 import { formatIPv4, formatPrefix, ipv4 } from "#model/ip/index.js";
 import { editNetplan, readNetplan } from "./index.js";
@@ -87,9 +87,19 @@ describe("netplan with NetworkManager", () => {
   });
 
   it.each([PLAIN, OF_A_DESKTOP])("edits the length and the gateway of %s", (network) => {
-    const edits: readonly ConfigurationEdit[] = [
-      { kind: "address-length", link: ETH0, ip: ipv4(0x0a000005), from: 24, to: 16 },
-      { kind: "gateway", link: ETH0, gateway: ipv4(0x0a000009), isOnlink: false },
+    const edits: readonly Edit[] = [
+      {
+        subject: "address",
+        link: ETH0,
+        from: { address: ipv4(0x0a000005), length: 24 },
+        to: { address: ipv4(0x0a000005), length: 16 },
+      },
+      {
+        subject: "gateway",
+        link: ETH0,
+        from: null,
+        to: { link: ETH0, gateway: ipv4(0x0a000009), isOnlink: false },
+      },
     ];
     const tree = treeOf(network);
     const text = tree.read("a.yaml")?.replaceAll("/24", "/16").replace("10.0.0.1", "10.0.0.9");

@@ -3,7 +3,7 @@ import {
   addSection,
   type ConfigurationEditor,
   formatRoute,
-  type MtuChange,
+  type MtuEdit,
   networkEditor,
   type Proposal,
   setEntry,
@@ -30,13 +30,13 @@ export const editNetworkd: ConfigurationEditor = networkEditor({
     setRoute: (route) =>
       `Write a \`[Route]\` section for \`${formatRoute(route)}\` into a file for that link alone by hand.`,
     dropRoute: (route) => `Take \`${formatRoute(route)}\` out of the files by hand.`,
-    setMtu: ({ link, mtu }) =>
+    setMtu: ({ link, to: mtu }) =>
       `Write \`MTUBytes=${mtu}\` into the \`[Link]\` section of a file for \`${link}\` by hand.`,
   },
 });
 
 /** The `.network` file counts where both it and the `.netdev` file set an MTU; a bridge keeps only one of that file. */
-function proposeMtu(units: Units, { link, mtu }: MtuChange): readonly Proposal[] {
+function proposeMtu(units: Units, { link, to: mtu }: MtuEdit): readonly Proposal[] {
   const netdev = units.netdevs.find(({ name }) => name === link);
   const written = units.networks.get(link)?.mtu ?? netdev?.mtu ?? null;
   const placed = written === null ? null : findInUnits(units, written.source);

@@ -3,7 +3,7 @@ import {
   countingEntry,
   findEntry,
   formatRoute,
-  type MtuChange,
+  type MtuEdit,
   networkEditor,
   type Proposal,
   setEntry,
@@ -28,13 +28,13 @@ export const editNetworkManager: ConfigurationEditor = networkEditor({
       `Take \`${address}\` out of the profile of \`${link}\` by hand; without addresses it needs another \`method\`.`,
     setRoute: (route) => `Write \`${formatRoute(route)}\` into \`[ipv4]\` of that link's profile by hand.`,
     dropRoute: (route) => `Take \`${formatRoute(route)}\` out of that link's profile by hand.`,
-    setMtu: ({ link, mtu }) =>
+    setMtu: ({ link, to: mtu }) =>
       `Write \`mtu=${mtu}\` into \`[ethernet]\` of a profile for \`${link}\` by hand.`,
   },
 });
 
 /** Bridges, bonds and VLANs have their MTU in `[ethernet]` too. */
-function proposeMtu(profiles: Profiles, { link, mtu }: MtuChange): readonly Proposal[] {
+function proposeMtu(profiles: Profiles, { link, to: mtu }: MtuEdit): readonly Proposal[] {
   const type = profileOf(profiles, link)?.type ?? "";
   const name = ["wifi", "wireguard", "loopback"].includes(type) ? type : "ethernet";
   const group = groupOf(profiles, link, name);

@@ -104,7 +104,12 @@ describe("With useNetworkd", () => {
     const gateway = parseIPv4("10.9.0.1");
     if (gateway === null) throw new Error("no address");
     const edited = editNixos(tree, "0.nix", [
-      { kind: "gateway", link: linkName("eth0"), gateway, isOnlink: true },
+      {
+        subject: "gateway",
+        link: linkName("eth0"),
+        from: null,
+        to: { link: linkName("eth0"), gateway, isOnlink: true },
+      },
     ]);
     const text = edited.ok ? edited.value[0]?.text : edited.error.message;
     expect(text).toContain('via = "10.9.0.1"; options.onlink = "";');
@@ -272,7 +277,9 @@ it("`services.k3s.nodeIP` is read and edited like `--node-ip`", () => {
   const [from, ip] = [parseIPv4("10.0.0.2"), parseIPv4("10.0.0.3")];
   if (ip === null) throw new Error("no address");
   expect(read(text).k3s).toMatchObject({ nodeIp: from, otherSettings: [{ key: "node-external-ip" }] });
-  const edited = editNixos(treeOf(text), "0.nix", [{ kind: "node-ip", ip }]);
+  const edited = editNixos(treeOf(text), "0.nix", [
+    { subject: "node-ip", link: null, from: null, to: formatIPv4(ip) },
+  ]);
   expect(edited.ok && edited.value[0]?.text).toBe(`{ ${text.replace('IP = "10.0.0.2', 'IP = "10.0.0.3')} }`);
 });
 

@@ -1,4 +1,4 @@
-import { type FlagChange, indentOf, type Proposal } from "#formats/editing/index.js";
+import { type FlagEdit, indentOf, type Proposal } from "#formats/editing/index.js";
 import type { ConfigurationTree } from "#model/index.js";
 import { FLAG_OPTIONS } from "./convert-k3s.js";
 import { readFiles } from "./edit-files.js";
@@ -9,10 +9,10 @@ import type { NixBinding, NixSource } from "./edit-source.js";
 const EXTRA_FLAGS: readonly string[] = ["services", "k3s", "extraFlags"];
 
 /** Ways to give k3s another flag: the value where it stands as a literal, else a new flag among the others. */
-export function proposeFlags(tree: ConfigurationTree, path: string, change: FlagChange): readonly Proposal[] {
+export function proposeFlags(tree: ConfigurationTree, path: string, edit: FlagEdit): readonly Proposal[] {
   const sources = readFiles(tree, path);
   const bindings = bindingsOf(sources, EXTRA_FLAGS);
-  const { flag, from, to } = change;
+  const { subject: flag, from, to } = edit;
   if (from !== null) {
     const own = ["services", "k3s", FLAG_OPTIONS.get(flag) ?? ""];
     const [first] = [...bindingsOf(sources, own), ...bindings];

@@ -1,11 +1,11 @@
 import {
-  type AddressChange,
+  type AddressEdit,
   type EditedRoute,
   type EditRequest,
-  type MtuChange,
+  type MtuEdit,
   type Proposal,
   type Proposed,
-  type RouteChange,
+  type RouteEdit,
   stepsOfLink,
 } from "#formats/editing/index.js";
 import { cached, type HostConfiguration, isDefaultRoute, type Source } from "#model/index.js";
@@ -39,12 +39,11 @@ const opened = new WeakMap<HostConfiguration, readonly NixSource[]>();
 
 /** Ways to make one change in NixOS modules: literals first, then whole items and options. */
 export function proposeNixos(request: EditRequest): Proposed {
-  const { change, place } = request;
+  const { edit, place } = request;
   const all = cached(opened, request.configuration, () => readFiles(request.tree, request.path));
   const sources = all.toSorted((a, b) => Number(b.path === place?.file) - Number(a.path === place?.file));
   const near = pieceAt(sources, place);
-  const link = change.kind === "route" ? (change.to ?? change.from)?.link : change.link;
-  const options = linkOptions(request.configuration, link ?? "");
+  const options = linkOptions(request.configuration, edit.link);
   const ways = waysTo({ request, sources, near, options })[Symbol.iterator]();
   const first = ways.next();
   if (first.done !== true) return chained([first.value], { [Symbol.iterator]: () => ways });
@@ -71,18 +70,18 @@ function quoteOf(near: NixPiece | null): string | null {
 }
 
 function waysTo(work: Work): Iterable<Proposal> {
-  const { change } = work.request;
-  switch (change.kind) {
+  const { edit } = work.request;
+  switch (edit.subject) {
     case "address":
-      return addressWays(work, change);
+      return addressWays(work, edit);
     case "route":
-      return routeWays(work, change);
+      return routeWays(work, edit);
     case "mtu":
-      return mtuWays(work, change);
+      return mtuWays(work, edit);
   }
 }
 
-function addressWays(work: Work, { from, to, link }: AddressChange): Iterable<Proposal> {
+function addressWays(work: Work, { from, to, link }: AddressEdit): Iterable<Proposal> {
   const { request, sources, options, near } = work;
   if (from === null && to !== null) {
     const siblings = stepsOfLink(request.configuration, link).flatMap(({ operation, source }) =>
@@ -102,7 +101,7 @@ function addressWays(work: Work, { from, to, link }: AddressChange): Iterable<Pr
   return chained(literalWays(sources, [whole], near), literalWays(sources, parts, near));
 }
 
-function routeWays(work: Work, { from, to }: RouteChange): Iterable<Proposal> {
+function routeWays(work: Work, { from, to }: RouteEdit): Iterable<Proposal> {
   const { request, sources, options, near } = work;
   const isDefault = (to ?? from)?.destination.length === 0;
   if (from === null && to !== null) {
@@ -159,7 +158,7 @@ function* addItem(
 }
 
 /** A netdev is made with its MTU, so no step says whether, or where, that is written. */
-function mtuWays({ sources, options, request }: Work, { link, mtu }: MtuChange): Iterable<Proposal> {
+function mtuWays({ sources, options, request }: Work, { link, to: mtu }: MtuEdit): Iterable<Proposal> {
   const value = options.isNetworkd ? writeString(String(mtu)) : String(mtu);
   const inserted = insertOption(sources, options.mtu, () => value);
   const replacing = (old: number, place: Source): Iterable<Proposal> => {

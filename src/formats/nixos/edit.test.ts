@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import type { ConfigurationEdit, EditedRoute, EditRefusal } from "#formats/editing/index.js";
+import type { Edit, EditedRoute, EditRefusal } from "#formats/editing/index.js";
 import { type ConfigurationTree, linkName } from "#model/index.js";
 import { type IPv4, ipv4, type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
+import { addRoute, removeRoute } from "../../../test/contract/edits.js";
 import { editNixos } from "./index.js";
 
 const FOLDER = "examples/inc-0004/before/machines/nl-k8s-01";
@@ -23,13 +24,13 @@ function treeOf(files: Readonly<Record<string, string>>): ConfigurationTree {
 }
 
 /** The text of `a.nix` after the edits. */
-function edited(text: string, ...edits: readonly ConfigurationEdit[]): string {
+function edited(text: string, ...edits: readonly Edit[]): string {
   const result = editNixos(treeOf({ "a.nix": text }), "a.nix", edits);
   if (!result.ok) throw new Error(`${result.error.message} ${result.error.hint}`);
   return result.value.find(({ path }) => path === "a.nix")?.text ?? text;
 }
 
-function refused(text: string, ...edits: readonly ConfigurationEdit[]): EditRefusal {
+function refused(text: string, ...edits: readonly Edit[]): EditRefusal {
   const result = editNixos(treeOf({ "a.nix": text }), "a.nix", edits);
   if (result.ok) throw new Error("the edit was made");
   return result.error;
@@ -44,34 +45,33 @@ function difference(before: string, after: string): readonly string[] {
   ];
 }
 
-function changes(text: string, ...edits: readonly ConfigurationEdit[]): readonly string[] {
+function changes(text: string, ...edits: readonly Edit[]): readonly string[] {
   return difference(text, edited(text, ...edits));
 }
 
-const length = (from: number, to: number, ip = "10.10.0.2"): ConfigurationEdit => ({
-  kind: "address-length",
+const length = (from: number, to: number, ip = "10.10.0.2"): Edit => ({
+  subject: "address",
   link,
-  ip: address(ip),
-  from,
-  to,
+  from: { address: address(ip), length: from },
+  to: { address: address(ip), length: to },
 });
-const gateway = (ip: string | null, isOnlink = false): ConfigurationEdit => ({
-  kind: "gateway",
-  gateway: ip === null ? null : address(ip),
+const gateway = (ip: string | null, isOnlink = false): Edit => ({
+  subject: "gateway",
   link,
-  isOnlink,
+  from: null,
+  to: ip === null ? null : { link, gateway: address(ip), isOnlink },
 });
-const add = (ip: string, bits: number): ConfigurationEdit => ({
-  kind: "address-add",
+const add = (ip: string, bits: number): Edit => ({
+  subject: "address",
   link,
-  ip: address(ip),
-  length: bits,
+  from: null,
+  to: { address: address(ip), length: bits },
 });
-const remove = (ip: string, bits: number): ConfigurationEdit => ({
-  kind: "address-remove",
+const remove = (ip: string, bits: number): Edit => ({
+  subject: "address",
   link,
-  ip: address(ip),
-  length: bits,
+  from: { address: address(ip), length: bits },
+  to: null,
 });
 const route = (to: string, given: Partial<EditedRoute> = {}): EditedRoute => ({
   destination: network(to),
@@ -124,8 +124,8 @@ describe("editNixos on networking.*", () => {
   it("adds routes beside the addresses, one line each, with metric and onlink", () => {
     const after = edited(
       NETWORKING,
-      { kind: "route-add", route: route("10.0.0.0/16", { gateway: address("10.0.0.1"), isOnlink: true }) },
-      { kind: "route-add", route: route("10.20.0.0/16", { metric: 50 }) },
+      addRoute(route("10.0.0.0/16", { gateway: address("10.0.0.1"), isOnlink: true })),
+      addRoute(route("10.20.0.0/16", { metric: 50 })),
     );
     expect(after).toContain(`      ];
       routes = [
@@ -133,25 +133,21 @@ describe("editNixos on networking.*", () => {
         { address = "10.20.0.0"; prefixLength = 16; via = "10.10.0.9"; options.metric = "50"; }
       ];
     };`);
-    expect(changes(after, { kind: "route-remove", route: route("10.20.0.0/16", { metric: 50 }) })).toEqual([
+    expect(changes(after, removeRoute(route("10.20.0.0/16", { metric: 50 })))).toEqual([
       '-{ address = "10.20.0.0"; prefixLength = 16; via = "10.10.0.9"; options.metric = "50"; }',
     ]);
   });
 
   it("gives a route another gateway where the old one stands", () => {
-    const text = edited(NETWORKING, { kind: "route-add", route: route("10.20.0.0/16") });
+    const text = edited(NETWORKING, addRoute(route("10.20.0.0/16")));
     const next = route("10.20.0.0/16", { gateway: address("10.10.0.8") });
-    expect(
-      changes(
-        text,
-        { kind: "route-remove", route: route("10.20.0.0/16") },
-        { kind: "route-add", route: next },
-      ).at(-1),
-    ).toBe('+{ address = "10.20.0.0"; prefixLength = 16; via = "10.10.0.8"; }');
+    expect(changes(text, removeRoute(route("10.20.0.0/16")), addRoute(next)).at(-1)).toBe(
+      '+{ address = "10.20.0.0"; prefixLength = 16; via = "10.10.0.8"; }',
+    );
   });
 
   it("puts a second default route among the routes", () => {
-    const after = changes(NETWORKING, { kind: "route-add", route: route("default", { metric: 100 }) });
+    const after = changes(NETWORKING, addRoute(route("default", { metric: 100 })));
     expect(after).toContain(
       '+{ address = "0.0.0.0"; prefixLength = 0; via = "10.10.0.9"; options.metric = "100"; }',
     );
@@ -171,9 +167,9 @@ describe("editNixos on networking.*", () => {
   });
 
   it("sets an MTU that was not set, and changes one that was", () => {
-    const set = edited(NETWORKING, { kind: "mtu", link, mtu: 9000 });
+    const set = edited(NETWORKING, { subject: "mtu", link, from: null, to: 9000 });
     expect(difference(NETWORKING, set)).toEqual(["+interfaces.enp1s0.mtu = 9000;"]);
-    expect(changes(set, { kind: "mtu", link, mtu: 1400 })).toEqual([
+    expect(changes(set, { subject: "mtu", link, from: null, to: 1400 })).toEqual([
       "-interfaces.enp1s0.mtu = 9000;",
       "+interfaces.enp1s0.mtu = 1400;",
     ]);
@@ -181,7 +177,9 @@ describe("editNixos on networking.*", () => {
 
   it("edits modules in one line and with dotted paths, and keeps line ends of Windows", () => {
     const line = `{ networking.interfaces.enp1s0.ipv4.addresses = [ { address = "10.10.0.2"; prefixLength = 16; } ]; }\r\n`;
-    expect(edited(line, length(16, 24), add("10.10.1.2", 24), { kind: "mtu", link, mtu: 9000 })).toBe(
+    expect(
+      edited(line, length(16, 24), add("10.10.1.2", 24), { subject: "mtu", link, from: null, to: 9000 }),
+    ).toBe(
       `{ networking.interfaces.enp1s0.ipv4.addresses = [ { address = "10.10.0.2"; prefixLength = 24; } { address = "10.10.1.2"; prefixLength = 24; } ]; networking.interfaces.enp1s0.mtu = 9000; }\r\n`,
     );
   });
@@ -207,7 +205,7 @@ ${body}}
     const both = [
       remove("10.10.0.2", 16),
       add("10.10.0.7", 16),
-      { kind: "node-ip", ip: address("10.10.0.7") },
+      { subject: "node-ip", link: null, from: null, to: "10.10.0.7" },
     ] as const;
     expect(changes(text, ...both)).toEqual([
       '-ip = "10.10.0.2"; # also in DNS',
@@ -217,6 +215,14 @@ ${body}}
     expect(refusal.message).toBe(
       "Expected an edit that changes `10.10.0.7/16 on enp1s0` alone, found that it also changes k3s.",
     );
+  });
+
+  it("moves the flags of k3s to another line only if there is no other way", () => {
+    const k3s = '  services.k3s = { enable = true; extraFlags = [ "--flannel-backend=vxlan" ]; };\n';
+    const mtu = "  networking.interfaces.enp1s0.mtu = 9000;\n";
+    expect(edited(named(k3s), { subject: "mtu", link, from: null, to: 9000 })).toBe(named(k3s + mtu));
+    const old = '  networking.defaultGateway = { address = "10.10.0.1"; interface = "enp1s0"; };\n';
+    expect(edited(named(old + k3s), gateway(null))).toBe(named(k3s));
   });
 
   it("refuses where the literal means something else as well", () => {
@@ -281,18 +287,20 @@ describe("editNixos on systemd.network.*", () => {
     ]);
     expect(changes(unit, gateway("10.10.0.254")).at(-1)).toBe('+gateway = [ "10.10.0.254" ];');
     expect(changes(unit, add("10.20.0.2", 24)).at(-1)).toBe('+address = [ "10.10.0.2/16" "10.20.0.2/24" ];');
-    expect(changes(unit, { kind: "route-add", route: route("10.20.0.0/16", { isOnlink: true }) })).toEqual([
+    expect(changes(unit, addRoute(route("10.20.0.0/16", { isOnlink: true })))).toEqual([
       "+routes = [",
       '+{ Destination = "10.20.0.0/16"; Gateway = "10.10.0.9"; GatewayOnLink = true; }',
       "+];",
     ]);
-    expect(changes(unit, { kind: "mtu", link, mtu: 9000 })).toEqual(['+linkConfig.MTUBytes = "9000";']);
+    expect(changes(unit, { subject: "mtu", link, from: null, to: 9000 })).toEqual([
+      '+linkConfig.MTUBytes = "9000";',
+    ]);
   });
 });
 
 describe("editNixos on services.k3s", () => {
-  const nodeIp: ConfigurationEdit = { kind: "node-ip", ip: address("10.30.0.2") };
-  const backend: ConfigurationEdit = { kind: "flannel-backend", backend: "host-gw" };
+  const nodeIp: Edit = { subject: "node-ip", link: null, from: null, to: "10.30.0.2" };
+  const backend: Edit = { subject: "flannel-backend", link: null, from: null, to: "host-gw" };
 
   it("writes flags in a list of strings, and adds one that is missing", () => {
     expect(changes(K3S, nodeIp, backend)).toEqual([

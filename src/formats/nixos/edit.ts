@@ -1,16 +1,17 @@
 import {
-  type Change,
-  type ConfigurationEdit,
   type ConfigurationEditor,
   changedFiles,
   changeEditor,
   compareEdited,
+  type Edit,
   type EditRefusal,
   editFlags,
-  formatChange,
+  formatEdit,
   isFlagEdit,
   isRouteToGateway,
   overlayOf,
+  splitEdits,
+  type ValueEdit,
 } from "#formats/editing/index.js";
 import {
   type ConfigurationTree,
@@ -30,22 +31,17 @@ import { readNixos } from "./read.js";
  * Edits NixOS modules that the static reader understands: literal values of `networking` and `systemd.network`, also those that a
  * `let` holds, items of their lists, and the flags of `services.k3s.extraFlags`. What code computes is refused with its place.
  *
- * @example editNixos(tree, "machines/a/networking.nix", [{ kind: "mtu", link: linkName("eth0"), mtu: 9000 }])
+ * @example editNixos(tree, "machines/a/networking.nix", [{ subject: "mtu", link: linkName("eth0"), from: null, to: 9000 }])
  */
 export const editNixos: ConfigurationEditor = (tree, path, edits) => {
   const before = readNixos(tree, path);
-  const hasNodeIp = edits.some(({ kind }) => kind === "node-ip");
+  const hasNodeIp = edits.some(({ subject }) => subject === "node-ip");
   const read = (from: ConfigurationTree, file: string): HostConfiguration =>
     plainGateways(hasNodeIp ? withoutNodeIp(readNixos(from, file)) : readNixos(from, file));
   const seen = read(tree, path);
-  const asked = new Map(
-    edits.filter((edit) => !isFlagEdit(edit)).map((edit) => [reachable(edit, seen), edit] as const),
-  );
-  const network = changeEditor({ read, propose: proposeNixos, hint: hintFor })(tree, path, [...asked.keys()]);
-  if (!network.ok) {
-    const edit = asked.get(network.error.edit) ?? network.error.edit;
-    return err(explained({ ...network.error, edit }, before));
-  }
+  const asked = edits.filter((edit) => !isFlagEdit(edit)).map((edit) => reachable(edit, seen));
+  const network = changeEditor({ read, propose: proposeNixos, hint: hintFor })(tree, path, asked);
+  if (!network.ok) return err(explained(network.error, before));
   const flags = editFlags(
     { read: readNixos, propose: proposeFlags },
     { tree: overlayOf(tree, network.value), path, edits: edits.filter(isFlagEdit) },
@@ -89,8 +85,8 @@ function isRouteTo(helper: Operation, operation: Operation): boolean {
 }
 
 /** With `networking.defaultGateway.interface` the gateway is on-link whether or not that is asked for. */
-function reachable(edit: ConfigurationEdit, configuration: HostConfiguration): ConfigurationEdit {
-  if (edit.kind !== "gateway" || edit.isOnlink) return edit;
+function reachable(edit: Edit, configuration: HostConfiguration): Edit {
+  if (edit.subject !== "gateway" || edit.to === null) return edit;
   const defaults = configuration.steps.flatMap(({ operation }) =>
     operation.kind === "route-replace" && isDefaultRoute(operation.route) ? [operation.route] : [],
   );
@@ -102,7 +98,7 @@ function reachable(edit: ConfigurationEdit, configuration: HostConfiguration): C
         isDefaultRoute(operation.route)),
   );
   const isScripted = defaults.length === 0 ? !isUnit : defaults.some((route) => route.isOnlink);
-  return isScripted ? { ...edit, isOnlink: true } : edit;
+  return isScripted ? { ...edit, to: { ...edit.to, isOnlink: true } } : edit;
 }
 
 /** A value that the static reader does not know has the place where it said so. */
@@ -113,33 +109,31 @@ function explained(refusal: EditRefusal, before: HostConfiguration): EditRefusal
 }
 
 function differenceOf(
-  edits: readonly ConfigurationEdit[],
+  edits: readonly Edit[],
   before: HostConfiguration,
   after: HostConfiguration,
 ): EditRefusal | null {
-  const [difference] = compareEdited(before, edits, after);
-  const [edit] = edits;
-  if (difference === undefined || edit === undefined) return null;
+  const [difference] = compareEdited(before, splitEdits(edits), after);
+  if (difference === undefined) return null;
   const found = difference.kind === "missing" ? "takes away" : "brings";
   return {
-    edit,
     message: `Expected an edit of nothing else, found that it also ${found} \`${difference.text}\`.`,
     hint: "Give each of the two a literal of its own, then ask again.",
     source: before.steps[0]?.source ?? null,
   };
 }
 
-function hintFor(change: Change): string {
-  switch (change.kind) {
+function hintFor(edit: ValueEdit): string {
+  switch (edit.subject) {
     case "mtu":
-      return `Set \`networking.interfaces.${change.link}.mtu = ${change.mtu};\` by hand, or make the value literal and ask again.`;
+      return `Set \`networking.interfaces.${edit.link}.mtu = ${edit.to};\` by hand, or make the value literal and ask again.`;
     case "address":
-      return change.to === null
-        ? `Remove ${formatChange(change)} by hand, or make the value literal and ask again.`
-        : `Write \`{ address = "${formatIPv4(change.to.address)}"; prefixLength = ${change.to.length}; }\` for \`${change.link}\` by hand, or make the value literal and ask again.`;
+      return edit.to === null
+        ? `Remove ${formatEdit(edit)} by hand, or make the value literal and ask again.`
+        : `Write \`{ address = "${formatIPv4(edit.to.address)}"; prefixLength = ${edit.to.length}; }\` for \`${edit.link}\` by hand, or make the value literal and ask again.`;
     case "route":
-      return change.to === null
-        ? `Remove the route ${formatChange(change)} by hand, or make its values literal and ask again.`
-        : `Give \`${change.to.link}\` the route to \`${formatPrefix(change.to.destination)}\` by hand, or make its values literal and ask again.`;
+      return edit.to === null
+        ? `Remove the route ${formatEdit(edit)} by hand, or make its values literal and ask again.`
+        : `Give \`${edit.to.link}\` the route to \`${formatPrefix(edit.to.destination)}\` by hand, or make its values literal and ask again.`;
   }
 }

@@ -109,7 +109,7 @@ describe("A hive", () => {
   it("is edited below the name of the node", () => {
     const text = `{\n  defaults = { };\n  b = ${B};\n  a = ${A};\n}`;
     const edited = editNixos(treeOf({ "hive.nix": text }), "hive.nix", [
-      { kind: "mtu", link: linkName("eth0"), mtu: 9000 },
+      { subject: "mtu", link: linkName("eth0"), from: null, to: 9000 },
     ]);
     expect(edited.ok && edited.value[0]?.text).toBe(
       text.replace(/ \};\n\}$/, " networking.interfaces.eth0.mtu = 9000; };\n}"),

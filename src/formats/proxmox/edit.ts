@@ -4,4 +4,4 @@ import { say } from "./messages.js";
 
 /** These files hold no address, route or MTU of a link. */
 export const refuseNetworkEdits: ConfigurationEditor = (_tree, path, [edit]) =>
-  edit === undefined ? ok([]) : err({ edit, ...say.noNetwork(path) });
+  edit === undefined ? ok([]) : err(say.noNetwork(path));

@@ -1,19 +1,21 @@
 import {
   applySplices,
-  type ConfigurationEdit,
   type ConfigurationEditor,
-  type ConfigurationFacts,
   compareEdited,
   configurationFacts,
+  type Edit,
   type EditedRoute,
+  type GatewayEdit,
   insertAt,
-  matchesRoute,
+  isItemEdit,
   overlayOf,
   type Proposal,
+  splitEdits,
+  stepsOf,
   type TextFile,
 } from "#formats/editing/index.js";
-import { err, isDefaultRoute, type LinkName, ok, type Source } from "#model/index.js";
-import { DEFAULT_PREFIX, formatIPv4, formatPrefix, type IPv4, prefix } from "#model/ip/index.js";
+import { err, type HostConfiguration, isDefaultRoute, type LinkName, ok, type Source } from "#model/index.js";
+import { type Cidr, DEFAULT_PREFIX, formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
 import { type ExportDocument, type Item, readDocument } from "./document.js";
 import { findInterfaces } from "./interfaces.js";
 import { cannotEdit } from "./messages.js";
@@ -23,7 +25,7 @@ import type { Interface } from "./router.js";
 
 interface Export extends TextFile {
   readonly document: ExportDocument;
-  readonly facts: ConfigurationFacts;
+  readonly configuration: HostConfiguration;
   readonly interfaces: readonly Interface[];
 }
 
@@ -31,79 +33,43 @@ interface Export extends TextFile {
  * Writes into an export what the router is to have. All edits are made at once and then read again: whether a route is active hangs on
  * the addresses, so that one edit alone may mean more than it says.
  */
-export const editRouteros: ConfigurationEditor = (tree, path, edits) => {
-  const [first] = edits;
-  if (first === undefined) return ok([]);
+export const editRouteros: ConfigurationEditor = (tree, path, asked) => {
+  const edits = splitEdits(asked);
   const text = tree.read(path) ?? "";
   const before = readRouteros(tree, path);
   const document = readDocument(text, path);
   const interfaces = [...findInterfaces(document, tree.host).values()];
-  const file = { path, text, document, interfaces, facts: configurationFacts(before) };
+  const file = { path, text, document, interfaces, configuration: before };
   const edited = applySplices(
     text,
     edits.flatMap((edit) => propose(file, edit)),
   );
-  if (edited === null)
-    return err({ edit: first, source: null, ...cannotEdit(path, "two edits meet in one line") });
+  if (edited === null) return err({ source: null, ...cannotEdit(path, "two edits meet in one line") });
   const files = edited === text ? [] : [{ path, text: edited }];
   const [difference] = compareEdited(before, edits, readRouteros(overlayOf(tree, files), path));
   if (difference === undefined) return ok(files);
   const what = `it would ${difference.kind === "missing" ? "not have" : "also have"} \`${difference.text}\``;
-  return err({ edit: first, source: null, ...cannotEdit(path, what) });
+  return err({ source: null, ...cannotEdit(path, what) });
 };
 
-function propose(file: Export, edit: ConfigurationEdit): Proposal {
-  const { routes } = file.facts;
-  switch (edit.kind) {
-    case "address-add":
-      if (findAddress(file, edit).length > 0) return [];
-      return append(
-        file,
-        "ip address",
-        `add ${write({ ...addressValues(edit), interface: nameOf(file, edit.link) })}`,
-      );
-    case "address-remove":
-      return findAddress(file, edit).flatMap((item) => drop(file, item));
-    case "address-length":
-      return findAddress(file, { ...edit, length: edit.from }).flatMap((item) =>
-        set(file, item, addressValues({ ip: edit.ip, length: edit.to })),
-      );
-    case "route-add":
-      return routes.some((route) => matchesRoute(route, edit.route)) ? [] : addRoute(file, edit.route);
-    case "route-remove":
-      return itemsOf(
-        file,
-        "ip route",
-        routes.filter((route) => matchesRoute(route, edit.route)),
-      ).flatMap((item) => drop(file, item));
-    case "gateway":
-      return setGateway(file, edit);
-    case "mtu":
-      return setMtu(file, edit.link, String(edit.mtu));
-    default:
-      return [];
-  }
+function propose(file: Export, edit: Edit): Proposal {
+  if (edit.subject === "gateway") return setGateway(file, edit);
+  if (edit.subject === "mtu") return setMtu(file, edit.link, String(edit.to));
+  if (!isItemEdit(edit)) return [];
+  const { subject, link, from, to } = edit;
+  const menu = `ip ${subject}`;
+  const old = itemsOf(file, menu, stepsOf(file.configuration, edit, "from"));
+  if (to === null) return old.flatMap((item) => drop(file, item));
+  if (from === null && stepsOf(file.configuration, edit, "to").length > 0) return [];
+  if (subject === "route") return addRoute(file, to);
+  if (from !== null) return old.flatMap((item) => set(file, item, addressValues(to)));
+  return append(file, menu, `add ${write({ ...addressValues(to), interface: nameOf(file, link) })}`);
 }
 
 type Values = Readonly<Record<string, string>>;
 
-interface Placed {
-  readonly ip: IPv4;
-  readonly length: number;
-}
-
-function addressValues({ ip, length }: Placed): Values {
-  return { address: formatPrefix({ address: ip, length }), network: formatIPv4(prefix(ip, length).address) };
-}
-
-function findAddress(
-  file: Export,
-  { link, ip, length }: Placed & { readonly link: LinkName },
-): readonly Item[] {
-  const found = file.facts.addresses.filter(
-    (one) => one.link === link && one.ip === ip && one.length === length,
-  );
-  return itemsOf(file, "ip address", found);
+function addressValues(cidr: Cidr): Values {
+  return { address: formatPrefix(cidr), network: formatIPv4(prefix(cidr.address, cidr.length).address) };
 }
 
 function itemsOf(
@@ -129,17 +95,15 @@ function addRoute(
   return append(file, "ip route", `add ${write(values)}`);
 }
 
-function setGateway(
-  file: Export,
-  { gateway, link }: Extract<ConfigurationEdit, { kind: "gateway" }>,
-): Proposal {
-  const defaults = file.facts.routes.filter(isDefaultRoute);
+function setGateway(file: Export, { link, to }: GatewayEdit): Proposal {
+  const defaults = configurationFacts(file.configuration).routes.filter(isDefaultRoute);
   const [old] = itemsOf(
     file,
     "ip route",
     defaults.filter((route) => defaults.length === 1 || route.link === link),
   );
-  if (gateway === null) return old === undefined ? [] : drop(file, old);
+  if (to === null) return old === undefined ? [] : drop(file, old);
+  const { gateway } = to;
   if (old !== undefined) return set(file, old, { gateway: formatIPv4(gateway) });
   return addRoute(file, { destination: DEFAULT_PREFIX, gateway, link, metric: null });
 }

@@ -3,7 +3,7 @@ import {
   countingEntry,
   findEntry,
   formatRoute,
-  type MtuChange,
+  type MtuEdit,
   networkEditor,
   type Proposal,
   type Proposed,
@@ -36,7 +36,7 @@ export const editUci: ConfigurationEditor = networkEditor({
       `Take \`${address}\` out of the \`interface\` section of \`${link}\` by hand.`,
     setRoute: (route) => `Write a \`route\` section for \`${formatRoute(route)}\` by hand.`,
     dropRoute: (route) => `Take the \`route\` section of \`${formatRoute(route)}\` out by hand.`,
-    setMtu: ({ link, mtu }) =>
+    setMtu: ({ link, to: mtu }) =>
       `Write \`option mtu '${mtu}'\` into the \`device\` section of \`${link}\` by hand.`,
   },
 });
@@ -44,7 +44,7 @@ export const editUci: ConfigurationEditor = networkEditor({
 const devicesOf = new WeakMap<Sections, ReturnType<typeof readDevices>>();
 
 /** Where the MTU stands, else in the section that makes the device (a `device`, or the interface of a bridge), else in a new one. */
-function proposeMtu(files: Sections, { link, mtu }: MtuChange): Proposed {
+function proposeMtu(files: Sections, { link, to: mtu }: MtuEdit): Proposed {
   const set = (section: Section): Proposal => setKeys(section, { mtu });
   const interfaces = interfacesOf(files, link);
   const place = cached(devicesOf, files, ({ document }) => readDevices(document, newDraft([]))).get(

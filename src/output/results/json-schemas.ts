@@ -73,7 +73,13 @@ export function editJsonSchema(): JsonSchema {
     from: z.string(),
     change: z.string(),
     hosts: z.array(z.object({ host: z.string(), edits: texts().describe("In words.") })),
-    files: z.array(z.object({ path: z.string(), diff: z.string().describe("For `git apply`.") })),
+    files: z.array(
+      z.object({
+        path: z.string(),
+        status: z.enum(["created", "deleted"]).optional().describe("Missing if the file is only changed."),
+        diff: z.string().describe("For `git apply`."),
+      }),
+    ),
     refusals: z.array(
       z.object({ host: z.string(), message: z.string(), hint: z.string(), source: source().nullable() }),
     ),

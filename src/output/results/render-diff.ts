@@ -7,6 +7,7 @@ export interface ChangedFile {
   readonly path: string;
   readonly before: string;
   readonly after: string;
+  readonly status?: "created" | "deleted";
 }
 
 /** Lines around a change; as `diff -u` has it. */
@@ -17,16 +18,31 @@ const MOST_CHANGED_LINES = 4000;
 
 /** Writes files as a unified diff with paths below `a/` and `b/`, which `git apply` and `patch -p1` take in the root of the tree. */
 export function renderDiff(files: readonly ChangedFile[], style: TextStyle = PLAIN): string {
+  // Only git's header can create or delete an empty file, and it extends to the next such header.
+  const isGit = files.some(({ status }) => status !== undefined);
   return files
-    .filter(({ before, after }) => before !== after)
-    .map((file) => renderFile(file, style))
+    .filter(({ before, after, status }) => before !== after || status !== undefined)
+    .flatMap((file) => [
+      ...(isGit ? gitHeader(file).map((line) => style.bold(line)) : []),
+      ...renderFile(file, style),
+    ])
+    .map((line) => `${line}\n`)
     .join("");
 }
 
-function renderFile({ path, before, after }: ChangedFile, style: TextStyle): string {
-  const head = [style.bold(`--- ${writePath("a", path)}`), style.bold(`+++ ${writePath("b", path)}`)];
+/** patch(1) deletes an empty file only if it is given the name of git's empty blob. */
+function gitHeader({ path, before, status }: ChangedFile): readonly string[] {
+  const names = `diff --git ${writePath("a", path).trimEnd()} ${writePath("b", path).trimEnd()}`;
+  if (status === "deleted")
+    return [names, "deleted file mode 100644", ...(before === "" ? ["index e69de29..0000000"] : [])];
+  return status === "created" ? [names, "new file mode 100644"] : [names];
+}
+
+function renderFile({ path, before, after, status }: ChangedFile, style: TextStyle): readonly string[] {
+  const from = status === "created" ? "/dev/null" : writePath("a", path);
+  const to = status === "deleted" ? "/dev/null" : writePath("b", path);
   const hunks = hunksOf(before, after).flatMap((hunk) => renderHunk(hunk, style));
-  return `${[...head, ...hunks].join("\n")}\n`;
+  return hunks.length === 0 ? [] : [style.bold(`--- ${from}`), style.bold(`+++ ${to}`), ...hunks];
 }
 
 /** git-diff(1): a name with blanks ends in a tab, one with control characters or quotes is quoted as in C. */

@@ -1,5 +1,5 @@
-import type { HostRefusal } from "#edit/change-file/index.js";
-import { type ConfigurationEdit, formatRoute } from "#formats/editing/index.js";
+import type { ConfigurationEdit, HostRefusal } from "#edit/change-file/index.js";
+import { formatRoute } from "#formats/editing/index.js";
 import { formatSource, type HostId } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import { plural } from "#model/text/index.js";
@@ -82,7 +82,7 @@ export function renderEditJson(view: EditView): string {
     from,
     change,
     hosts: hosts.map(({ host, ...own }) => ({ host, edits: describeAll(own) })),
-    files: files.map((file) => ({ path: file.path, diff: renderDiff([file]) })),
+    files: files.map((file) => ({ path: file.path, status: file.status, diff: renderDiff([file]) })),
     refusals,
     notes: also,
   });

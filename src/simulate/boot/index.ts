@@ -30,7 +30,7 @@ export { findOtherHosts, keepPodSlices, type OtherHosts } from "./other-hosts.js
 export { findFarAddresses } from "./outside-addresses.js";
 export { backendOf, podNetworkOf } from "./overlay.js";
 export { type FileReader, readDialect, readHost, readHosts } from "./read-configurations.js";
-export { overlayTree, recordingTree } from "./recording-tree.js";
+export { recordingTree } from "./recording-tree.js";
 export { shareCards } from "./share-cards.js";
 export { type DerivedNetwork, deriveSnapshot } from "./snapshot.js";
 export { findUnstatedFlows } from "./unstated-flows.js";

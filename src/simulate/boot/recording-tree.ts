@@ -5,11 +5,6 @@ export interface RecordingTree extends ConfigurationTree {
   readonly opened: ReadonlySet<string>;
 }
 
-/** Texts laid over a tree; the tree below is not touched. */
-export function overlayTree(tree: ConfigurationTree, texts: ReadonlyMap<string, string>): ConfigurationTree {
-  return { read: (path) => texts.get(path) ?? tree.read(path), list: tree.list };
-}
-
 /** A tree with the same files that notes those that are there and are read. */
 export function recordingTree(tree: ConfigurationTree): RecordingTree {
   const opened = new Set<string>();

@@ -12,9 +12,10 @@ import {
   type HostConfiguration,
   type HostId,
   mergeConfigurations,
+  overlayTree,
   withOwnMark,
 } from "#model/index.js";
-import { type Network, overlayTree, readDialect, recordingTree } from "#simulate/boot/index.js";
+import { type Network, readDialect, recordingTree } from "#simulate/boot/index.js";
 
 /** The files of one dialect of one host, as one side has them. */
 export interface Reading {

@@ -1,0 +1,88 @@
+import {
+  type AddressEdit,
+  type AddressFlag,
+  type Edit,
+  type EditedRoute,
+  type FlagEdit,
+  splitEdits,
+} from "#formats/editing/index.js";
+import { FLANNEL_BACKENDS, type FlannelBackend, type LinkName } from "#model/index.js";
+import { type IPv4, parseIPv4 } from "#model/ip/index.js";
+
+/** An edit as the library and the output list it. */
+export type ConfigurationEdit =
+  /** The prefix length of an address that the file gives to a link. */
+  | {
+      readonly kind: "address-length";
+      readonly link: LinkName;
+      readonly ip: IPv4;
+      /** As the file has it today; an address may stand there with two lengths. */
+      readonly from: number;
+      readonly to: number;
+    }
+  | { readonly kind: "address-add"; readonly link: LinkName; readonly ip: IPv4; readonly length: number }
+  | { readonly kind: "address-remove"; readonly link: LinkName; readonly ip: IPv4; readonly length: number }
+  /** The default gateway; null takes the default route away. */
+  | {
+      readonly kind: "gateway";
+      readonly gateway: IPv4 | null;
+      readonly link: LinkName;
+      readonly isOnlink: boolean;
+    }
+  | { readonly kind: "route-add"; readonly route: EditedRoute }
+  | { readonly kind: "route-remove"; readonly route: EditedRoute }
+  | { readonly kind: "mtu"; readonly link: LinkName; readonly mtu: number }
+  | { readonly kind: "flannel-backend"; readonly backend: FlannelBackend }
+  /** The address that k3s gives its node (`--node-ip`). */
+  | { readonly kind: "node-ip"; readonly ip: IPv4 }
+  /** The URL by which a node of k3s joins its cluster (`--server`). */
+  | { readonly kind: "k3s-server"; readonly url: string }
+  /** Another address in the place of one that a further flag of k3s names. */
+  | { readonly kind: "k3s-address"; readonly flag: AddressFlag; readonly from: IPv4; readonly to: IPv4 }
+  /** One more name in the certificate of a server (`--tls-san`). */
+  | { readonly kind: "tls-san"; readonly name: string };
+
+/** Lists edits in their public form, in which a replaced address or route is a removal and an addition. */
+export function listEdits(edits: readonly Edit[]): readonly ConfigurationEdit[] {
+  return splitEdits(edits).flatMap((edit) => listEdit(edit) ?? []);
+}
+
+function listEdit(edit: Edit): ConfigurationEdit | null {
+  switch (edit.subject) {
+    case "address":
+      return listAddress(edit);
+    case "route":
+      if (edit.to !== null) return { kind: "route-add", route: edit.to };
+      return edit.from && { kind: "route-remove", route: edit.from };
+    case "gateway": {
+      const { link, from, to } = edit;
+      return {
+        kind: "gateway",
+        gateway: to?.gateway ?? null,
+        link,
+        isOnlink: (to ?? from)?.isOnlink ?? false,
+      };
+    }
+    case "mtu":
+      return { kind: "mtu", link: edit.link, mtu: edit.to };
+    default:
+      return listFlag(edit);
+  }
+}
+
+function listAddress({ link, from, to }: AddressEdit): ConfigurationEdit | null {
+  if (to === null) return from && { kind: "address-remove", link, ip: from.address, length: from.length };
+  if (from === null) return { kind: "address-add", link, ip: to.address, length: to.length };
+  return { kind: "address-length", link, ip: to.address, from: from.length, to: to.length };
+}
+
+function listFlag({ subject, from, to }: FlagEdit): ConfigurationEdit | null {
+  const [old, ip] = [parseIPv4(from ?? ""), parseIPv4(to)];
+  const backend = FLANNEL_BACKENDS.find((each) => each === to);
+  if (subject === "server") return { kind: "k3s-server", url: to };
+  if (subject === "flannel-backend") return backend === undefined ? null : { kind: subject, backend };
+  if (subject === "node-ip") return ip === null ? null : { kind: subject, ip };
+  return old === null || ip === null
+    ? { kind: "tls-san", name: to }
+    : { kind: "k3s-address", flag: subject, from: old, to: ip };
+}
