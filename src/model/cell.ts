@@ -1,5 +1,4 @@
 import type { HostId } from "./identifiers.js";
-import type { Probe } from "./measurement.js";
 
 /** One directed pair of the connectivity matrix, and what is expected of it. */
 export interface Cell {
@@ -19,19 +18,4 @@ export interface CellReading {
   readonly observed: "delivered" | "lost" | "not-measured";
   /** Why it was not measured; empty otherwise. */
   readonly why: string;
-}
-
-/** The cell of an address, for an IP packet of that length. */
-export function sizedCell(cell: Cell, bytes: number): Cell {
-  return { ...cell, to: `${cell.to} with ${bytes} bytes` };
-}
-
-/** The address of a cell's `to`, and how it is asked. */
-export function readCellTarget(to: string): { readonly address: string; readonly probe: Probe } {
-  const [, address = to, port, bytes] = /^([\d.]+)(?::(\d+)| with (\d+) bytes)$/.exec(to) ?? [];
-  if (port !== undefined) return { address, probe: { kind: "tcp", port: Number(port) } };
-  return {
-    address,
-    probe: bytes === undefined ? { kind: "echo" } : { kind: "full-size", bytes: Number(bytes) },
-  };
 }

@@ -17,7 +17,7 @@
 export { ownersOf } from "./address-owners.js";
 export { attempt, errorCode, errorMessage, tryParseJson } from "./attempt.js";
 export { ATTRIBUTE_RULES, BOND_MODES } from "./attribute-table.js";
-export { type Cell, type CellReading, readCellTarget, sizedCell } from "./cell.js";
+export type { Cell, CellReading } from "./cell.js";
 export {
   API_PORT,
   CLUSTER_PORTS,
@@ -285,6 +285,7 @@ export { type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu } from "./pod-mtu.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";
+export { readCellTarget, sizedCell } from "./released-cell-target.js";
 export { err, ok, type Result } from "./result.js";
 export { routeOptions, withoutRouteOptions } from "./route-options.js";
 export { compareRoutes } from "./route-order.js";

@@ -25,12 +25,12 @@ kill "$watcher"; wait "$watcher"
 echo end
 '
 if command -v bash >/dev/null 2>&1; then
-  echo 'by bash'
+  echo 'by-bash'
   bash -c "$by_bash" bash "$seconds" "$@" 2>/dev/null </dev/null
   exit 0
 fi
-if ! command -v nc >/dev/null 2>&1; then echo 'by nothing'; exit 0; fi
-echo 'by nc'
+if ! command -v nc >/dev/null 2>&1; then echo 'by-nothing'; exit 0; fi
+echo 'by-nc'
 bare() {
   nc "\${1%:*}" "\${1##*:}" 2>&1 >/dev/null </dev/null & nc=$!
   left=$seconds

@@ -30,7 +30,7 @@ function sessions(answer: (host: HostId, addresses: readonly string[], round: nu
 
 function fping(alive: readonly string[], addresses: readonly string[]): HostAnswer {
   const lines = addresses.map((address) => `${address} : ${alive.includes(address) ? "0.1" : "-"}`);
-  return { kind: "ended", code: 0, stdout: ["by fping", ...lines, ""].join("\n"), stderr: "" };
+  return { kind: "ended", code: 0, stdout: ["by-fping", ...lines, ""].join("\n"), stderr: "" };
 }
 
 describe("Measuring cells", () => {
@@ -61,7 +61,7 @@ describe("Measuring cells", () => {
     const open: HostAnswer = {
       kind: "ended",
       code: 0,
-      stdout: "by bash\n10.0.0.1:6443 open\nend\n",
+      stdout: "by-bash\n10.0.0.1:6443 open\nend\n",
       stderr: "",
     };
     const { sessionOf } = sessions((_, addresses, round) =>

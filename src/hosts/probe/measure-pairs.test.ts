@@ -32,7 +32,7 @@ function hosts(lineOf: (asked: string, host: HostId, round: number) => string): 
         return {
           kind: "ended",
           code: 0,
-          stdout: [isTcp ? "by bash" : "by fping", ...lines, "end", ""].join("\n"),
+          stdout: [isTcp ? "by-bash" : "by-fping", ...lines, "end", ""].join("\n"),
           stderr: "",
         };
       },

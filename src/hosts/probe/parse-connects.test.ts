@@ -24,7 +24,7 @@ describe("What the script for TCP ports printed", () => {
       { kind: "not-measured", why: "No such file or directory" },
     ],
   ])("by bash: %j", (said, expected) => {
-    expect(read(`by bash\n${said}end\n`)).toEqual(expected);
+    expect(read(`by-bash\n${said}end\n`)).toEqual(expected);
   });
 
   it.each([
@@ -41,13 +41,13 @@ describe("What the script for TCP ports printed", () => {
     ["1 nc: timed out ", { kind: "lost", why: "no reply" }],
     ["127 sh: nc: not found ", { kind: "not-measured", why: "nc ended with 127: sh: nc: not found" }],
   ])("by nc: %j", (said, expected) => {
-    expect(read(`by nc\n${PAIR} ${said}\n`)).toEqual(expected);
+    expect(read(`by-nc\n${PAIR} ${said}\n`)).toEqual(expected);
   });
 
   it.each([
-    ["by nothing\n", "the host has neither bash nor nc"],
-    ["by nc\n", "the host gave no line for this address"],
-    ["by bash\n", "the host's answer is none of the script for TCP ports"],
+    ["by-nothing\n", "the host has neither bash nor nc"],
+    ["by-nc\n", "the host gave no line for this address"],
+    ["by-bash\n", "the host's answer is none of the script for TCP ports"],
     ["", "the host's answer is none of the script for TCP ports"],
   ])("was not measured where silence means nothing: %j", (stdout, why) => {
     expect(read(stdout)).toEqual({ kind: "not-measured", why });

@@ -16,11 +16,11 @@ const TRIED =
  * Reads what the script for TCP ports printed, for these pairs (`10.0.0.1:6443`) and no others. Never throws; a connection that was begun
  * and has no line had no answer in time.
  *
- * @example parseConnects("by bash\n10.0.0.1:6443 open\nend\n", ["10.0.0.1:6443"]) // delivered
+ * @example parseConnects("by-bash\n10.0.0.1:6443 open\nend\n", ["10.0.0.1:6443"]) // delivered
  */
 export function parseConnects(stdout: string, pairs: readonly string[]): ReadonlyMap<string, PairReading> {
   const [head = "", ...lines] = stdout.split("\n");
-  const said = new Map(lines.flatMap(head === "by nc" ? readNcLine : readBashLine));
+  const said = new Map(lines.flatMap(head === "by-nc" ? readNcLine : readBashLine));
   const otherwise = whatSilenceMeans(head, lines.includes("end"));
   return new Map(pairs.map((pair) => [pair, said.get(pair) ?? otherwise]));
 }
@@ -56,13 +56,13 @@ function lastPart(words: string): string {
 
 function whatSilenceMeans(head: string, hasEnded: boolean): PairReading {
   switch (head) {
-    case "by bash":
+    case "by-bash":
       return hasEnded
         ? { kind: "lost", why: say.noReply }
         : { kind: "not-measured", why: say.otherConnector };
-    case "by nc":
+    case "by-nc":
       return { kind: "not-measured", why: say.noLine };
-    case "by nothing":
+    case "by-nothing":
       return { kind: "not-measured", why: say.noConnector };
     default:
       return { kind: "not-measured", why: say.otherConnector };

@@ -17,7 +17,7 @@ function read(stdout: string, ...addresses: string[]): unknown {
 describe("What the ping script of a host printed", () => {
   it("is delivered or lost where fping asked, with what was heard instead", () => {
     const said = [
-      "by fping",
+      "by-fping",
       "ICMP Host Unreachable from 10.0.0.2 for ICMP Echo sent to 10.8.0.2",
       "ICMP Redirect from 10.0.0.2 for ICMP Echo sent to 10.9.0.4",
       "10.0.0.1 : [0], 64 bytes, 0.071 ms (0.071 avg, 0% loss)",
@@ -37,7 +37,7 @@ describe("What the ping script of a host printed", () => {
   });
 
   it("passes over duplicates that fping speaks of", () => {
-    const said = "by fping\n10.0.0.1 : duplicate for [0], 84 bytes, 0.1 ms\n10.0.0.2 : -\n10.0.0.1 : 12\n";
+    const said = "by-fping\n10.0.0.1 : duplicate for [0], 84 bytes, 0.1 ms\n10.0.0.2 : -\n10.0.0.1 : 12\n";
     expect(read(said, "10.0.0.1", "10.0.0.2")).toEqual({
       "10.0.0.1": DELIVERED,
       "10.0.0.2": lost("no reply"),
@@ -142,12 +142,12 @@ describe("What the ping script of a host printed", () => {
     ],
     ["no ping after all", "127 ", { kind: "not-measured", why: "ping ended with 127: no words" }],
   ])("of ping is read right: %s", (_, words, expected) => {
-    expect(read(`by ping\n10.0.0.1 ${words}\n`, "10.0.0.1")).toEqual({ "10.0.0.1": expected });
+    expect(read(`by-ping\n10.0.0.1 ${words}\n`, "10.0.0.1")).toEqual({ "10.0.0.1": expected });
   });
 
   it("is read of IPv6 as of IPv4", () => {
     const said = [
-      "by ping",
+      "by-ping",
       "fd00::1 0 PING fd00::1(fd00::1) 56 data bytes 64 bytes from fd00::1: icmp_seq=1 ttl=64 time=0.034 ms  --- ",
       "fd00::2 1 PING fd00::2(fd00::2) 56 data bytes From fd00::9 icmp_seq=1 Destination unreachable: Address unreachable  --- fd00::2 ping statistics --- 1 packets transmitted, 0 received, +1 errors, 100% packet loss, time 0ms",
       "fd00::3 0 PING fd00::3 (fd00::3): 56 data bytes 64 bytes from fd00::3: seq=0 ttl=64 time=0.049 ms  --- ",
@@ -160,16 +160,16 @@ describe("What the ping script of a host printed", () => {
       ),
       "fd00::3": DELIVERED,
     });
-    expect(read("by fping\n::1          : 0.060\nfd00::2 : -\n", "::1", "fd00::2")).toEqual({
+    expect(read("by-fping\n::1          : 0.060\nfd00::2 : -\n", "::1", "fd00::2")).toEqual({
       "::1": DELIVERED,
       "fd00::2": lost("no reply"),
     });
   });
 
   it.each([
-    ["by nothing\n", "the host has neither fping nor ping"],
-    ["by fping\n10.0.0.2 : 0.1\n", "the host gave no line for this address"],
-    ["by ping\n", "the host gave no line for this address"],
+    ["by-nothing\n", "the host has neither fping nor ping"],
+    ["by-fping\n10.0.0.2 : 0.1\n", "the host gave no line for this address"],
+    ["by-ping\n", "the host gave no line for this address"],
     ["", "the host's answer is none of the ping script"],
     ["10.0.0.1 : 0.1\n", "the host's answer is none of the ping script"],
   ])("was not measured where its line is missing: %j", (stdout, why) => {
@@ -177,11 +177,11 @@ describe("What the ping script of a host printed", () => {
   });
 
   it("was not measured where the host has no room for another neighbour, whose way may be good", () => {
-    const stdout = "by fping\n10.0.0.1: error while sending ping: No buffer space available\n10.0.0.1 : -\n";
+    const stdout = "by-fping\n10.0.0.1: error while sending ping: No buffer space available\n10.0.0.1 : -\n";
     expect(read(stdout, "10.0.0.1")).toEqual({ "10.0.0.1": { kind: "not-measured", why: TABLE_FULL } });
   });
 
   it("speaks of the addresses that were asked for, and of no others", () => {
-    expect(read("by fping\n10.0.0.9 : 0.05\n")).toEqual({});
+    expect(read("by-fping\n10.0.0.9 : 0.05\n")).toEqual({});
   });
 });

@@ -30,7 +30,7 @@ const KERNEL_SAYS = /\b(?:connect|sendto|sendmsg|local error): (.+?)(?= {2}|$)/;
  * Reads what the ping script of one host printed, for these addresses and no others. Never throws; an address without a line of its own
  * was not measured, and a reply from another address than the one that was asked is none.
  *
- * @example parsePings("by fping\n10.0.0.1 : 0.05\n10.0.0.2 : -\n", ["10.0.0.1"]) // 10.0.0.1 delivered
+ * @example parsePings("by-fping\n10.0.0.1 : 0.05\n10.0.0.2 : -\n", ["10.0.0.1"]) // 10.0.0.1 delivered
  */
 export function parsePings(stdout: string, addresses: readonly string[]): ReadonlyMap<string, PairReading> {
   const [head = "", ...lines] = stdout.split("\n");
@@ -41,9 +41,9 @@ export function parsePings(stdout: string, addresses: readonly string[]): Readon
 
 function readLines(head: string, lines: readonly string[]): ReadonlyMap<string, PairReading> {
   switch (head) {
-    case "by fping":
+    case "by-fping":
       return readFping(lines);
-    case "by ping":
+    case "by-ping":
       return new Map(lines.flatMap(readPingLine));
     default:
       return new Map();
@@ -106,10 +106,10 @@ function lost(why: string = say.noReply): PairReading {
 
 function whySilent(head: string): string {
   switch (head) {
-    case "by nothing":
+    case "by-nothing":
       return say.noPing;
-    case "by fping":
-    case "by ping":
+    case "by-fping":
+    case "by-ping":
       return say.noLine;
     default:
       return say.otherScript;

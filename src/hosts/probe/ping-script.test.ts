@@ -22,12 +22,12 @@ it("asks ping where fping ends as if it had asked, and has no line for any addre
   const ping = 'echo "64 bytes from 192.0.2.1: icmp_seq=1 ttl=64 time=0.1 ms"';
   expect(parsePings(printed({ fping, ping }), ["192.0.2.1"]).get("192.0.2.1")).toEqual({ kind: "delivered" });
   const good = "echo '192.0.2.1 : 0.05'";
-  expect(printed({ fping: good, ping })).toBe("by fping\n192.0.2.1 : 0.05\n");
+  expect(printed({ fping: good, ping })).toBe("by-fping\n192.0.2.1 : 0.05\n");
 });
 
 it("asks ping where fping does not hear its own host, and believes a loss where it does", () => {
   const ping = 'echo "64 bytes from 192.0.2.1: icmp_seq=1 ttl=64 time=0.1 ms"';
   const lost = "echo '192.0.2.1 : -'; exit 1";
-  expect(printed({ fping: lost, ping })).toMatch(/^by ping\n/);
-  expect(printed({ fping: `case $* in *127.0.0.1) exit 0 ;; esac; ${lost}`, ping })).toMatch(/^by fping\n/);
+  expect(printed({ fping: lost, ping })).toMatch(/^by-ping\n/);
+  expect(printed({ fping: `case $* in *127.0.0.1) exit 0 ;; esac; ${lost}`, ping })).toMatch(/^by-fping\n/);
 });

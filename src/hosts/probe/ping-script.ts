@@ -26,10 +26,10 @@ if command -v fping >/dev/null 2>&1; then
   out=$(fping $six -C 1 -t "$ms" -i "$interval" \${data:+-M -b "$data"} "$@" 2>&1 </dev/null); code=$?
   case $out in *"[<-"*|*"invalid option"*|*"unrecognized option"*) code=9 ;; *" : "*) ;; *) code=9 ;; esac
   case $code$out in 1*" bytes, "*) ;; 1*) fping -C 1 -t 100 127.0.0.1 >/dev/null 2>&1 </dev/null || code=9 ;; esac
-  if [ "$code" -le 1 ]; then printf 'by fping\\n%s\\n' "$out"; exit 0; fi
+  if [ "$code" -le 1 ]; then printf 'by-fping\\n%s\\n' "$out"; exit 0; fi
 fi
-if ! command -v ping >/dev/null 2>&1; then echo 'by nothing'; exit 0; fi
-echo 'by ping'
+if ! command -v ping >/dev/null 2>&1; then echo 'by-nothing'; exit 0; fi
+echo 'by-ping'
 one() {
   out=$(ping $six -n -c 1 -W "$seconds" \${data:+-M do -s "$data"} "$1" 2>&1 </dev/null); code=$?
   case $out in

@@ -44,11 +44,11 @@ describe("What a host hears of an address", () => {
   });
 
   it.each([
-    ["no arping\n", "the host has no arping"],
-    ["holder\nno arping\n", "the host has no arping"],
-    ["no route\n", "the host has no route to the address"],
-    ["off link\n", "the address is not on a link of the host: its ARP answers are not heard there"],
-    ["no ip\n", "the host's `ip` does not say which addresses it has"],
+    ["no-arping\n", "the host has no arping"],
+    ["holder\nno-arping\n", "the host has no arping"],
+    ["no-route\n", "the host has no route to the address"],
+    ["off-link\n", "the address is not on a link of the host: its ARP answers are not heard there"],
+    ["no-ip\n", "the host's `ip` does not say which addresses it has"],
     [
       "asked\narping: socket: Operation not permitted\n",
       "arping could not ask: arping: socket: Operation not permitted",

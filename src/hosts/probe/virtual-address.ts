@@ -23,17 +23,17 @@ export type AddressAnswer =
 const ASK_SCRIPT = `
 ${TOOL_PATH}
 address=$1
-held=$(ip -o -4 addr show to "$address/32" 2>/dev/null) || { echo 'no ip'; exit 0; }
+held=$(ip -o -4 addr show to "$address/32" 2>/dev/null) || { echo 'no-ip'; exit 0; }
 link=$(printf '%s\\n' "$held" | sed -n 's/^[0-9]*: *\\([^ ]*\\) .*/\\1/p' | head -n 1)
 if [ -n "$link" ]; then
   echo 'holder'
   [ "$link" != lo ] || exit 0
 else
-  route=$(ip route get "$address" 2>/dev/null) || { echo 'no route'; exit 0; }
-  case $route in *" via "*) echo 'off link'; exit 0 ;; esac
+  route=$(ip route get "$address" 2>/dev/null) || { echo 'no-route'; exit 0; }
+  case $route in *" via "*) echo 'off-link'; exit 0 ;; esac
   link=$(printf '%s\\n' "$route" | sed -n 's/.* dev \\([^ ]*\\).*/\\1/p' | head -n 1)
 fi
-command -v arping >/dev/null 2>&1 || { echo 'no arping'; exit 0; }
+command -v arping >/dev/null 2>&1 || { echo 'no-arping'; exit 0; }
 echo 'asked'
 case $(arping --help 2>&1) in
   *ThomasH*|*Habets*) arping -c 3 -w 3 -i "$link" "$address" 2>&1 </dev/null ;;
@@ -78,16 +78,16 @@ export function parseAddressAnswer(observer: HostId, stdout: string): AddressAns
   });
   const hasAsked = /\bSent \d+ prob|\bpackets transmitted\b/i.test(stdout);
   if (hasAsked || macs.length > 0) return { kind: "heard", observer, isHolder, macs: [...new Set(macs)] };
-  if (isHolder && !lines.includes("asked") && !lines.includes("no arping"))
+  if (isHolder && !lines.includes("asked") && !lines.includes("no-arping"))
     return { kind: "heard", observer, isHolder, macs: [] };
   return { kind: "not-measured", observer, why: whyNotHeard(lines) };
 }
 
 function whyNotHeard(lines: readonly string[]): string {
-  if (lines.includes("no arping")) return "the host has no arping";
-  if (lines.includes("no ip")) return "the host's `ip` does not say which addresses it has";
-  if (lines.includes("no route")) return "the host has no route to the address";
-  if (lines.includes("off link"))
+  if (lines.includes("no-arping")) return "the host has no arping";
+  if (lines.includes("no-ip")) return "the host's `ip` does not say which addresses it has";
+  if (lines.includes("no-route")) return "the host has no route to the address";
+  if (lines.includes("off-link"))
     return "the address is not on a link of the host: its ARP answers are not heard there";
   const words = lines
     .slice(lines.indexOf("asked") + 1)
