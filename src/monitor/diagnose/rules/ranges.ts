@@ -1,4 +1,4 @@
-import { grouped } from "#model/index.js";
+import { grouped, roleOfLink } from "#model/index.js";
 import { covers, type IPv4, ipDistance, overlaps, type Prefix, prefix, samePrefix } from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink, type NetworkFact } from "../paste/links.js";
@@ -97,7 +97,9 @@ function findPodRanges(evidence: Evidence): readonly Range[] {
     prefixesIn(line.text).map((each) => ({ line, prefix: each })),
   );
   // The CNI of AWS gives pods addresses of the node's own subnet.
-  const shown = networksOf(evidence, "pods").filter(({ link }) => !link.startsWith("eni"));
+  const shown = networksOf(evidence, "pods").filter(
+    ({ link }) => roleOfLink(link)?.software !== "Amazon VPC CNI",
+  );
   return [...rangesOf(evidence, "pods"), ...shown, ...blocks];
 }
 
