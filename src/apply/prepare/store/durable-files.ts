@@ -11,7 +11,6 @@ import {
   writeSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { errorCode } from "#model/index.js";
 
 /** Root's business alone: configuration files hold secrets. */
 const FOLDER_MODE = 0o700;
@@ -100,5 +99,5 @@ export function unlessMissing<T>(use: () => T): T | null {
 
 /** Whether an error is one of the system with this code, such as `ENOENT`. */
 export function isCode(error: unknown, code: string): boolean {
-  return errorCode(error) === code;
+  return error instanceof Error && "code" in error && error.code === code;
 }

@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
-import { tryParseJson } from "#model/index.js";
 import { createFile, makeFolder, replaceFile, unlessMissing } from "./durable-files.js";
 import { isRunning, ownIdentity, type ProcessIdentity } from "./process-identity.js";
 
@@ -113,8 +112,12 @@ function readHolder(folder: string, number: number): LockHolder | "gone" | "unre
 }
 
 function parseHolder(text: string): LockHolder | "unreadable" {
-  const value = tryParseJson(text);
-  return isHolder(value) ? value : "unreadable";
+  try {
+    const value: unknown = JSON.parse(text);
+    return isHolder(value) ? value : "unreadable";
+  } catch {
+    return "unreadable";
+  }
 }
 
 const TEXTS = ["machine", "bootId", "pidNamespace", "startTime", "run"];
