@@ -11,6 +11,12 @@ export function attempt<T>(work: () => Result<T, Failure>): Result<T, Failure> {
   }
 }
 
+/** The value of a result. Its failure is thrown, for `attempt` to catch. */
+export function need<T>(result: Result<T, Failure>): T {
+  if (!result.ok) throw new InputError(result.error);
+  return result.value;
+}
+
 /** The value of a JSON text; undefined if it is not JSON. */
 export function tryParseJson(text: string): unknown {
   try {

@@ -50,11 +50,8 @@ export function isFolderTree(tree: ConfigurationTree): tree is FolderTree {
   return "root" in tree;
 }
 
-interface Folder {
+interface Folder extends FolderTreeOptions {
   readonly root: string;
-  readonly maxBytes: number;
-  readonly refusesFolders: boolean;
-  readonly decode: (bytes: Buffer) => string;
 }
 
 /**
@@ -71,12 +68,7 @@ export function openFolderTree(path: string, options: FolderTreeOptions = {}): R
   } catch (error) {
     return err(whyNotOpened(error, wanted, path));
   }
-  const folder = {
-    root: path,
-    maxBytes: options.maxBytes ?? MAX_CONFIGURATION_BYTES,
-    refusesFolders: options.refusesFolders ?? false,
-    decode: options.takesUtf16 === true ? decodeText : decodeHostFile,
-  };
+  const folder = { ...options, root: path };
   return ok({
     root: path,
     read: (file) => readBelow(folder, file),
@@ -124,13 +116,20 @@ function whyNotOpened(error: unknown, wanted: Wanted, path: string): Failure {
 
 function readBelow(folder: Folder, file: string): string | null {
   const path = join(folder.root, file);
-  try {
+  return unlessMissing(path, () => {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats === undefined) return readMissing(folder, file);
     if (stats.isFile()) return readWhole(path, stats.size, folder);
     if (stats.isDirectory() && !folder.refusesFolders) return null;
     if (realpathSync(path) === "/dev/null") return "";
     throw new InputError(say.notAFile(path, describeKind(stats)));
+  });
+}
+
+/** What `read` gives; null if the path is missing. Any other error becomes an `InputError`. */
+function unlessMissing<T>(path: string, read: () => T): T | null {
+  try {
+    return read();
   } catch (error) {
     if (isMissing(error)) return null;
     throw error instanceof InputError ? error : new InputError(broken(error, path), error);
@@ -143,7 +142,9 @@ function readMissing({ root }: Folder, file: string): null {
   return null;
 }
 
-function readWhole(path: string, size: number, { maxBytes, decode }: Folder): string {
+function readWhole(path: string, size: number, folder: Folder): string {
+  const maxBytes = folder.maxBytes ?? MAX_CONFIGURATION_BYTES;
+  const decode = folder.takesUtf16 === true ? decodeText : decodeHostFile;
   if (size > maxBytes) throw new InputError(say.tooLarge(path, size, maxBytes));
   return decode(readFileSync(path));
 }
@@ -176,22 +177,12 @@ function isOfTools(entry: Dirent): boolean {
 }
 
 function realFolder(path: string): string | null {
-  try {
-    // Most folders that readers ask for are not there, and an exception costs ten times a look.
-    return statSync(path, { throwIfNoEntry: false }) === undefined ? null : realpathSync(path);
-  } catch (error) {
-    if (isMissing(error)) return null;
-    throw new InputError(broken(error, path), error);
-  }
+  // Most folders that readers ask for are not there, and an exception costs ten times a look.
+  return unlessMissing(path, () => (statSync(path, { throwIfNoEntry: false }) ? realpathSync(path) : null));
 }
 
 function entriesOf(path: string): readonly Dirent[] {
-  try {
-    return readdirSync(path, { withFileTypes: true });
-  } catch (error) {
-    if (isMissing(error)) return [];
-    throw new InputError(broken(error, path), error);
-  }
+  return unlessMissing(path, () => readdirSync(path, { withFileTypes: true })) ?? [];
 }
 
 function isFolder(entry: Dirent, path: string): boolean {
@@ -212,17 +203,13 @@ function describeKind(stats: Stats): string {
   return "a device";
 }
 
-function codeOf(error: unknown): string {
-  return errorCode(error) ?? "";
-}
-
 function isMissing(error: unknown): boolean {
-  return codeOf(error) === "ENOENT" || codeOf(error) === "ENOTDIR";
+  return errorCode(error) === "ENOENT" || errorCode(error) === "ENOTDIR";
 }
 
 /** The failure for what the system says of a path. */
 export function broken(error: unknown, path: string): Failure {
-  const code = codeOf(error);
+  const code = errorCode(error) ?? "";
   if (code === "ELOOP") return say.linkLoop(path);
   if (code === "EACCES" || code === "EPERM") return say.unreadable(path, "that access is denied");
   if (code === "ENAMETOOLONG" || code === "ERR_INVALID_ARG_VALUE")

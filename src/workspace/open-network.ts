@@ -111,5 +111,5 @@ function openFleet(source: FleetSource): Result<Network, Failure> {
     read: buildFileReader(nix),
     placeOf: placesInTree(file, reference),
   });
-  return network.ok ? network : err(nameTrees(network.error, { file, tree: reference }, loaded.value.fleet));
+  return network.ok ? network : err(nameTrees(network.error, source, loaded.value.fleet));
 }

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { withoutMark } from "#formats/reading/index.js";
-import { attempt, err, type Failure, InputError, ok, type Result } from "#model/index.js";
+import { attempt, err, type Failure, InputError, need, ok, type Result } from "#model/index.js";
 import type { PastedText } from "#monitor/diagnose/index.js";
 import { decodeText } from "./decode-text.js";
 import { entriesOf } from "./find-working-state.js";
@@ -22,12 +22,8 @@ export function readPastes(paths: readonly string[], text?: string): Result<read
     const stats = reading(file, () => statSync(file));
     if (!stats.isFile()) throw new InputError(say.pasteIsNoFile(file));
     spend(file, "bytes", stats.size);
-    const decoded = decodePaste(
-      reading(file, () => readFileSync(file)),
-      file,
-    );
-    if (!decoded.ok) throw new InputError(decoded.error);
-    return decoded.value;
+    const bytes = reading(file, () => readFileSync(file));
+    return need(decodePaste(bytes, file));
   };
   return attempt(() => {
     spend("-", "bytes", text?.length ?? 0);
@@ -54,9 +50,7 @@ function listFiles(path: string): readonly { readonly file: string; readonly hos
   const stats = reading(path, () => statSync(path, { throwIfNoEntry: false }));
   if (stats === undefined) throw new InputError(say.missing("file or folder of output", path));
   if (!stats.isDirectory()) return [{ file: path, host: null }];
-  const tree = openFolderTree(path);
-  if (!tree.ok) throw new InputError(tree.error);
-  return tree.value
+  return need(openFolderTree(path))
     .list(".")
     .filter((file) => !/(?:^|\/)\./.test(file))
     .map((file) => ({ file: join(path, file), host: /^([^/]+)\//.exec(file)?.[1] ?? null }));

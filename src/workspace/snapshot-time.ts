@@ -5,10 +5,8 @@ const NAME = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 
 /** When a snapshot was collected by its name, in milliseconds since 1970; null for a name that says no time. */
 export function parseSnapshotTime(name: string): number | null {
-  const parts = NAME.exec(name);
-  if (parts === null) return null;
-  const [, year, month, day, hour, minute, second] = parts;
-  const time = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
+  if (!NAME.test(name)) return null;
+  const time = Date.parse(name.replace(NAME, "$1-$2-$3T$4:$5:$6Z"));
   return Number.isNaN(time) ? null : time;
 }
 

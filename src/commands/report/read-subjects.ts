@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { JOURNAL, type RecordedRun, readRun, selectRun } from "#apply/prepare/index.js";
-import { attempt, type Failure, InputError, ok, type Result } from "#model/index.js";
+import { attempt, type Failure, InputError, need, ok, type Result } from "#model/index.js";
 import {
   cutWatch,
   parseDiagnosis,
@@ -84,11 +84,6 @@ export function readSubjects(named: ReportSubjects): Result<Subjects, Failure> {
       sources: sources.flatMap(([what, path]) => (path == null ? [] : [{ what, path }])),
     });
   });
-}
-
-function need<T>(result: Result<T, Failure>): T {
-  if (!result.ok) throw new InputError(result.error);
-  return result.value;
 }
 
 function readNotes(path: string | undefined, at: string | undefined): Subjects["notes"] {

@@ -4,7 +4,7 @@ import { cablesOf } from "./cables.js";
 import { chooseConfiguration } from "./choose-configuration.js";
 import { describeDevice, noteOfDevice } from "./describe-device.js";
 import { describeDrivers, describeVersions } from "./describe-programs.js";
-import { type FoundCluster, type FoundMember, findClusters } from "./find-clusters.js";
+import { type FoundCluster, type FoundMember, findClusters, hostsOf } from "./find-clusters.js";
 import { type FoundSegment, findSegments } from "./find-segments.js";
 import {
   compact,
@@ -24,9 +24,7 @@ import { stoppedUnitOf } from "./stopped-nodes.js";
 /** Says what was found in the words of the fleet file, with a comment wherever it had to guess. `name`: of the fleet, where it has none. */
 export function describeFleet(found: FoundFleet, known: KnownFleet, name: string): DescribedFleet {
   const clusters = findClusters(found, known.clusters);
-  const members = new Set(
-    clusters.flatMap(({ servers, agents }) => [...servers, ...agents].map(({ host }) => host)),
-  );
+  const members = new Set(clusters.flatMap(hostsOf));
   const wiring = findSegments(found);
   const segments = nameGroups(wiring.segments, portsOf, {
     known: known.segments,
@@ -125,10 +123,6 @@ function notesOfHost(
 
 function portsOf({ ports }: FoundSegment): readonly string[] {
   return ports.map(({ host, link }) => `${host} ${link}`);
-}
-
-function hostsOf({ servers, agents }: FoundCluster): readonly string[] {
-  return [...servers, ...agents].map(({ host }) => host);
 }
 
 /** One host alone on a wire is its way out, where it is its default route's. */

@@ -61,15 +61,18 @@ export function findClusters(
     lists.set(namesOf(nodes), hasServer ? nodes : nodes.map((node) => ({ ...node, isServer: node === own })));
   }
   const told = [...lists.values()].map((nodes) => describe(fleet, nodes));
-  const members = new Set<string>(
-    told.flatMap(({ servers, agents }) => [...servers, ...agents].map(({ host }) => host)),
-  );
+  const members = new Set<string>(told.flatMap(hostsOf));
   // A stopped host that an API server does not list has left that cluster; it counts only as a member of another one.
   const untold = [...known.values()].filter((hosts) => !hosts.some((id) => members.has(id))).flat();
   const stoppedOf = (host: FoundHost): string | null =>
     told.length === 0 || untold.includes(host.id) ? stoppedUnitOf(host, known) : null;
   const others = fleet.hosts.filter(({ id }) => !members.has(id));
   return [...told, ...clusterOfServices(others, stoppedOf)];
+}
+
+/** The hosts of a cluster, servers first. */
+export function hostsOf({ servers, agents }: FoundCluster): readonly HostId[] {
+  return [...servers, ...agents].map(({ host }) => host);
 }
 
 function namesOf(nodes: readonly KubernetesNode[]): string {

@@ -1,4 +1,4 @@
-import { addressesOfLink, type HostId, type LinkName, linkOf } from "#model/index.js";
+import { addressesOfLink, groupBy, grouped, type HostId, type LinkName, linkOf } from "#model/index.js";
 import type { IPv4, Mac } from "#model/ip/index.js";
 import { cablesBelow, cablesOf, tagOf } from "./cables.js";
 import type { FoundDevice, FoundFleet, FoundHost } from "./found.js";
@@ -90,8 +90,7 @@ function indexSpeakers(
     ...hosts.flatMap((host) => host.state.links.flatMap((link) => speakerOf(host, link.name) ?? [])),
     ...devices.flatMap((device) => speakersOfDevice(device, guests)),
   ];
-  const byMac = new Map<Mac, Speaker[]>();
-  for (const speaker of all) byMac.set(speaker.mac, [...(byMac.get(speaker.mac) ?? []), speaker]);
+  const byMac = groupBy(all, ({ mac }) => mac);
   return new Map([...byMac].filter(([, speakers]) => new Set(speakers.map(({ host }) => host)).size === 1));
 }
 
@@ -197,12 +196,8 @@ class Groups {
   }
 
   all(): FoundSegment[] {
-    const groups = new Map<string, FoundPort[]>();
-    for (const [key, port] of this.#ports) {
-      const root = this.#find(key);
-      groups.set(root, [...(groups.get(root) ?? []), port]);
-    }
-    return [...groups.values()].map((ports) => ({ ports }));
+    const groups = grouped(this.#ports, ([key]) => this.#find(key));
+    return groups.map((group) => ({ ports: group.map(([, port]) => port) }));
   }
 
   #find(key: string): string {

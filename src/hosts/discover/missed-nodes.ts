@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import type { FoundCluster } from "./find-clusters.js";
+import { type FoundCluster, hostsOf } from "./find-clusters.js";
 import type { FoundHost } from "./found.js";
 
 /** A host with the files of k3s or RKE2 that is in no cluster that was found. */
@@ -14,9 +14,7 @@ export function findMissedNodes(
   hosts: readonly FoundHost[],
   clusters: readonly FoundCluster[],
 ): readonly MissedNode[] {
-  const members = new Set(
-    clusters.flatMap(({ servers, agents }) => [...servers, ...agents].map(({ host }) => host)),
-  );
+  const members = new Set(clusters.flatMap(hostsOf));
   return hosts.flatMap(({ id, survey }) => {
     const paths = [...survey.files.keys(), ...survey.unread];
     const product = PRODUCTS.find(([, pattern]) => paths.some((path) => pattern.test(path)))?.[0];

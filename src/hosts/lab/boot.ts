@@ -5,7 +5,7 @@ import type { CommandWords } from "#model/index.js";
 import type { LabRecord } from "./lab.js";
 import { say } from "./messages.js";
 import type { LabPaths } from "./places.js";
-import { type ProgramResult, runWords } from "./run-words.js";
+import { type ProgramResult, requireSuccess, runWords } from "./run-words.js";
 import { within } from "./wait.js";
 
 /** How long a boot may take: ten times what it takes where four boot at once on two processors. */
@@ -16,8 +16,7 @@ const SSH_LISTENS = /^\s*\d+: [0-9A-F]+:0016 [0-9A-F]+:0000 0A /m;
 /** Boots a host for the first time. */
 export async function bootFirst(paths: LabPaths, host: LabRecord): Promise<void> {
   if (host.kind === "netns") {
-    const made = await runHostScript(paths, host, ["make-room"]);
-    if (made.code !== 0) throw say.refused(`files of its own for \`${host.id}\``, made.stderr, "");
+    requireSuccess(`files of its own for \`${host.id}\``, await runHostScript(paths, host, ["make-room"]));
   }
   await bootHost(paths, host);
 }
@@ -25,12 +24,10 @@ export async function bootFirst(paths: LabPaths, host: LabRecord): Promise<void>
 /** Boots a host that has no power; resolves when it answers. */
 export async function bootHost(paths: LabPaths, host: LabRecord): Promise<void> {
   if (host.kind === "netns") {
-    const started = await runHostScript(paths, host, ["start"]);
-    if (started.code !== 0) throw say.refused(`the network of \`${host.id}\``, started.stderr, "");
+    requireSuccess(`the network of \`${host.id}\``, await runHostScript(paths, host, ["start"]));
     return;
   }
-  const wired = await runHostScript(paths, host, ["wire"]);
-  if (wired.code !== 0) throw say.refused(`the cables of \`${host.id}\``, wired.stderr, "");
+  requireSuccess(`the cables of \`${host.id}\``, await runHostScript(paths, host, ["wire"]));
   startSupervisor(paths, host);
   await awaitBoot(paths, host, null);
 }

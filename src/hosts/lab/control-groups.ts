@@ -195,17 +195,18 @@ function removeTree(folder: string): boolean {
   return !existsSync(folder);
 }
 
-function removeEmpty(folder: string): void {
-  try {
-    rmdirSync(folder);
-  } catch {
-    // In use by another lab, or by a process that is about to end: whoever asked looks whether it is gone.
-  }
-}
-
 function foldersIn(folder: string): readonly string[] {
   if (!existsSync(folder)) return [];
   return readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name);
+}
+
+/** Removes a folder if it is empty. */
+export function removeEmpty(folder: string): void {
+  try {
+    rmdirSync(folder);
+  } catch {
+    // Missing, or in use by another lab or by a process that is about to end. The caller checks whether it is gone.
+  }
 }

@@ -2,12 +2,12 @@ import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CommandWords } from "#model/index.js";
 import { ControlGroups } from "./control-groups.js";
-import type { LabRecord } from "./lab.js";
-import { findHost, type OpenedLab, open } from "./lab-exec.js";
+import type { LabPort } from "./lab.js";
+import { type OpenedHost, openHost } from "./lab-exec.js";
 import { hasPower } from "./lab-list.js";
 import { say } from "./messages.js";
-import { defaultPlaces, type LabPaths, type LabPlaces } from "./places.js";
-import { runWords } from "./run-words.js";
+import type { LabPaths, LabPlaces } from "./places.js";
+import { requireSuccess, runWords } from "./run-words.js";
 
 /** Which frames of a cable: those that the host gets, those that it sends, or both, as with a cable that is pulled. */
 export type Direction = "both" | "in" | "out";
@@ -77,43 +77,34 @@ export async function labSlow(
   name: string,
   host: string,
   percent: number | null,
-  places: LabPlaces = defaultPlaces(),
+  places?: LabPlaces,
 ): Promise<void> {
   if (percent !== null) checkPercent(percent);
-  const { lab, paths } = open(name, places);
-  const isLimited = new ControlGroups(paths.group).limit(findHost(lab, host).number, percent);
+  const { paths, record } = openHost(name, host, places);
+  const isLimited = new ControlGroups(paths.group).limit(record.number, percent);
   if (!isLimited)
     throw say.refused("a limit of processor time", "no control group of `cpu`", "Nothing was changed.");
 }
 
-interface FoundCable extends OpenedLab {
-  readonly host: LabRecord;
-  readonly port: string;
-  readonly isPlugged: boolean;
-}
+type FoundCable = OpenedHost & LabPort;
 
-function find({ lab: name, host: hostName, link, places = defaultPlaces() }: Cable): FoundCable {
-  const opened = open(name, places);
-  const host = findHost(opened.lab, hostName);
-  const cable = host.links.find((candidate) => candidate.link === link);
-  if (cable === undefined)
-    throw say.unknownLink(
-      hostName,
-      link,
-      host.links.map((each) => each.link),
-    );
-  return { ...opened, host, port: cable.port, isPlugged: cable.isPlugged };
+function find({ lab, host, link, places }: Cable): FoundCable {
+  const opened = openHost(lab, host, places);
+  const ports = new Map<string, LabPort>(opened.record.links.map((port) => [port.link, port]));
+  const port = ports.get(link);
+  if (port === undefined) throw say.unknownLink(host, link, [...ports.keys()]);
+  return { ...opened, ...port };
 }
 
 /** A file remembers it, for the port is made anew at each boot of the host. */
-async function plug({ paths, host, port, isPlugged }: FoundCable, wanted: boolean): Promise<void> {
-  const mark = join(paths.folderOf(host.number), "unplugged", port);
+async function plug({ paths, record, port, isPlugged }: FoundCable, wanted: boolean): Promise<void> {
+  const mark = join(paths.folderOf(record.number), "unplugged", port);
   if (wanted && !existsSync(mark)) return;
   if (wanted) rmSync(mark);
   else writeFileSync(mark, "");
-  if (!isPlugged || !hasPower(paths, host.number)) return;
+  if (!isPlugged || !hasPower(paths, record.number)) return;
   const set = await runWords(["ip", "-n", paths.switch, "link", "set", "dev", port, wanted ? "up" : "down"]);
-  if (set.code !== 0) throw say.refused(`the port of \`${host.id}\``, set.stderr, "");
+  requireSuccess(`the port of \`${record.id}\``, set);
 }
 
 async function setVerdict(found: FoundCable, direction: "in" | "out", verdict: string): Promise<void> {
@@ -129,7 +120,7 @@ async function clearVerdict({ paths, port }: FoundCable, direction: "in" | "out"
 
 async function nft(paths: LabPaths, lines: readonly string[]): Promise<void> {
   const done = await runWords(nftWords(paths), { input: `${lines.join("\n")}\n` });
-  if (done.code !== 0) throw say.refused("rules for the ports of the switch", done.stderr, "");
+  requireSuccess("rules for the ports of the switch", done);
 }
 
 function nftWords(paths: LabPaths): CommandWords {

@@ -1,11 +1,12 @@
-import { existsSync, readdirSync, readFileSync, realpathSync, rmdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { ControlGroups } from "./control-groups.js";
+import { ControlGroups, removeEmpty } from "./control-groups.js";
 import { findPaths, isLabName, knownNames, ownerOf, unregister } from "./lab-record.js";
 import { restoreLimits } from "./limits.js";
 import { requireRoot } from "./machine.js";
 import { say } from "./messages.js";
 import { checkPlaces, defaultPlaces, type LabPaths, type LabPlaces, labOfNamespace } from "./places.js";
+import { mountsBelow } from "./root/index.js";
 import { runWords } from "./run-words.js";
 
 const NAMESPACES = "/run/netns";
@@ -63,22 +64,15 @@ function allNamespaces(): readonly string[] {
 
 /** Unmounts all that is mounted below a folder, the last first; what is still there. */
 async function unmountBelow(folder: string): Promise<readonly string[]> {
-  for (const mount of mountsBelow(folder).toReversed()) await runWords(["umount", "--", mount]);
-  for (const mount of mountsBelow(folder).toReversed()) await runWords(["umount", "--lazy", "--", mount]);
-  return mountsBelow(folder);
+  for (const mount of listMounts(folder).toReversed()) await runWords(["umount", "--", mount]);
+  for (const mount of listMounts(folder).toReversed()) await runWords(["umount", "--lazy", "--", mount]);
+  return listMounts(folder);
 }
 
-/** proc_pid_mountinfo(5): the fifth field, in which spaces and the like are octal, and no link is. */
-function mountsBelow(folder: string): readonly string[] {
+/** The kernel lists mount points by their real paths. */
+function listMounts(folder: string): readonly string[] {
   const above = existsSync(folder) ? realpathSync(folder) : folder;
-  return readFileSync("/proc/self/mountinfo", "utf8")
-    .split("\n")
-    .map((line) => (line.split(" ")[4] ?? "").replaceAll(/\\(\d{3})/g, octalCharacter))
-    .filter((path) => path.startsWith(`${above}/`));
-}
-
-function octalCharacter(_: string, digits: string): string {
-  return String.fromCharCode(Number.parseInt(digits, 8));
+  return mountsBelow(readFileSync("/proc/self/mounts", "utf8"), above).filter((path) => path !== above);
 }
 
 function removeFolder(paths: LabPaths): void {
@@ -92,12 +86,4 @@ function removeFolder(paths: LabPaths): void {
 function forget(places: LabPlaces): void {
   restoreLimits(places);
   for (const folder of [places.registry, dirname(places.registry), places.base]) removeEmpty(folder);
-}
-
-function removeEmpty(folder: string): void {
-  try {
-    rmdirSync(folder);
-  } catch {
-    // Not there, or not empty: somebody uses it.
-  }
 }

@@ -23,10 +23,10 @@ export interface ExecOptions {
 /** What a command in the lab did. */
 export type ExecResult = ProgramResult;
 
-/** An open lab with what its functions need of it. */
-export interface OpenedLab {
-  readonly lab: Lab;
+/** A host of a lab that is up. */
+export interface OpenedHost {
   readonly paths: LabPaths;
+  readonly record: LabRecord;
 }
 
 /** Runs a command on a host through its console, which works whatever its network is like, or as `operator` where the controller runs. */
@@ -34,18 +34,13 @@ export async function labExec(
   name: string,
   host: string,
   words: CommandWords,
-  { places = defaultPlaces(), ...options }: ExecOptions = {},
+  { places, ...options }: ExecOptions = {},
 ): Promise<ExecResult> {
   return runWords(labWords(name, host, words, places), options);
 }
 
 /** The words that run a command there, for whoever starts processes himself. They go on to be right when the host boots again. */
-export function labWords(
-  name: string,
-  host: string,
-  words: CommandWords,
-  places: LabPlaces = defaultPlaces(),
-): CommandWords {
+export function labWords(name: string, host: string, words: CommandWords, places?: LabPlaces): CommandWords {
   const { lab, paths } = open(name, places);
   if (host !== OPERATOR) return hostScriptWords(paths, findHost(lab, host), ["enter", ...words]);
   if (lab.operator === null) throw say.noOperator(name);
@@ -57,14 +52,14 @@ export function labNetworkWords(
   name: string,
   host: string,
   words: CommandWords,
-  places: LabPlaces = defaultPlaces(),
+  places?: LabPlaces,
 ): CommandWords {
   const { lab, paths } = open(name, places);
   return hostScriptWords(paths, findHost(lab, host), ["operate", ...words]);
 }
 
 /** Reaches the hosts of a lab through their consoles. */
-export function labReach(name: string, places: LabPlaces = defaultPlaces()): ReturnType<typeof openLabReach> {
+export function labReach(name: string, places?: LabPlaces): ReturnType<typeof openLabReach> {
   const { lab, paths } = open(name, places);
   return openLabReach((id) => {
     const host = lab.hosts.find((candidate) => candidate.id === id);
@@ -73,14 +68,23 @@ export function labReach(name: string, places: LabPlaces = defaultPlaces()): Ret
 }
 
 /** Opens a lab that stands; throws where there is none, or this user may not. */
-export function open(name: string, places: LabPlaces): OpenedLab {
+export function open(
+  name: string,
+  places = defaultPlaces(),
+): { readonly lab: Lab; readonly paths: LabPaths } {
   requireRoot();
   const paths = findPaths(checkPlaces(places), name);
   return { lab: readRecord(paths), paths };
 }
 
+/** Opens one host of a lab; throws if either is missing. */
+export function openHost(name: string, host: string, places?: LabPlaces): OpenedHost {
+  const { lab, paths } = open(name, places);
+  return { paths, record: findHost(lab, host) };
+}
+
 /** The host of that name; throws where there is none. */
-export function findHost(lab: Lab, name: string): LabRecord {
+function findHost(lab: Lab, name: string): LabRecord {
   const found = lab.hosts.find(({ id }) => id === hostId(name));
   if (found === undefined) throw say.unknownHost(lab.name, name);
   return found;

@@ -22,7 +22,7 @@ export function labList(places: LabPlaces = defaultPlaces()): readonly LabSummar
   requireRoot();
   return standing(checkPlaces(places)).map((name) => {
     const paths = findPaths(places, name);
-    const lab = readIfWhole(paths);
+    const lab = existsSync(paths.record) ? readRecord(paths) : null;
     const running = (lab?.hosts ?? []).filter(({ number }) => hasPower(paths, number));
     return { name, folder: paths.folder, lab, running: running.map(({ id }) => id) };
   });
@@ -36,8 +36,4 @@ export function openLab(name: string, places: LabPlaces = defaultPlaces()): Lab 
 /** A host's namespace ends with its power. */
 export function hasPower(paths: LabPaths, host: number): boolean {
   return existsSync(join("/run/netns", paths.namespaceOf(host)));
-}
-
-function readIfWhole(paths: LabPaths): Lab | null {
-  return existsSync(paths.record) ? readRecord(paths) : null;
 }

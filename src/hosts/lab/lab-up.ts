@@ -16,7 +16,7 @@ import { requireMachine } from "./machine.js";
 import { say } from "./messages.js";
 import { checkPlaces, defaultPlaces, type LabPaths, type LabPlaces, labPaths } from "./places.js";
 import { prepareHost } from "./prepare-host.js";
-import { runWords } from "./run-words.js";
+import { requireSuccess, runWords } from "./run-words.js";
 import type { LabSpecification } from "./specification.js";
 import { makeKeys } from "./ssh-files.js";
 import { numberPorts, planSwitch, type SwitchPlan } from "./switch-plan.js";
@@ -42,7 +42,7 @@ export async function labUp(
   checkFolder(paths);
   register(places, paths);
   try {
-    const lab = await build(specification, { paths, places, signal });
+    const lab = await build(specification, paths, places, signal);
     signal.throwIfAborted();
     return lab;
   } catch (error) {
@@ -52,13 +52,12 @@ export async function labUp(
   }
 }
 
-interface Building {
-  readonly paths: LabPaths;
-  readonly places: LabPlaces;
-  readonly signal: AbortSignal;
-}
-
-async function build(specification: LabSpecification, { paths, places, signal }: Building): Promise<Lab> {
+async function build(
+  specification: LabSpecification,
+  paths: LabPaths,
+  places: LabPlaces,
+  signal: AbortSignal,
+): Promise<Lab> {
   mkdirSync(join(paths.folder, ".."), { recursive: true });
   makeFolder(paths);
   raiseLimits(specification, places);
@@ -90,8 +89,7 @@ async function build(specification: LabSpecification, { paths, places, signal }:
       host,
       record,
       ports: plan.ports,
-      groups: groups.of(record.number),
-      supervisors: groups.supervisors,
+      groups,
       moreFiles: keys.filesOf.get(host.id) ?? [],
     });
     await bootFirst(paths, record);
@@ -115,9 +113,8 @@ function makeFolder(paths: LabPaths): void {
 async function makeRooms({ rooms }: LabPaths): Promise<void> {
   const options = "size=1m,nr_inodes=8192,mode=700";
   const mounted = await runWords(["mount", "-t", "tmpfs", "-o", options, "pointsman-lab", rooms]);
-  const isPrivate = await runWords(["mount", "--make-private", rooms]);
-  const failed = [mounted, isPrivate].find(({ code }) => code !== 0);
-  if (failed !== undefined) throw say.refused("a place for mounts", failed.stderr, "");
+  requireSuccess("a place for mounts", mounted);
+  requireSuccess("a place for mounts", await runWords(["mount", "--make-private", rooms]));
 }
 
 async function makeSwitch(paths: LabPaths, plan: SwitchPlan, supervisors: string): Promise<void> {
@@ -127,7 +124,6 @@ async function makeSwitch(paths: LabPaths, plan: SwitchPlan, supervisors: string
   )}`;
   const script = join(paths.folder, "switch");
   writeFileSync(script, text, { mode: 0o600 });
-  const made = await runWords(["sh", "-c", '. "$1"', "sh", script]);
-  if (made.code !== 0) throw say.refused("the switch of the lab", made.stderr, "");
+  requireSuccess("the switch of the lab", await runWords(["sh", "-c", '. "$1"', "sh", script]));
   await switchRules(paths);
 }

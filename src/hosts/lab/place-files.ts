@@ -16,14 +16,13 @@ import type { LabFile } from "./platforms/index.js";
 /** Links followed on the way to one folder; the kernel's own limit (MAXSYMLINKS). */
 const MAX_LINKS = 40;
 
+type Layers = Readonly<Record<"root" | "upper", string>>;
+
 /**
  * Puts files into the upper folder of a host whose lower one is the shared root. Links in the root are followed: `/lib` of Debian is one,
  * and a folder of that name above it would hide everything behind it.
  */
-export function placeFiles(
-  files: readonly LabFile[],
-  layers: { readonly root: string; readonly upper: string },
-): void {
+export function placeFiles(files: readonly LabFile[], layers: Layers): void {
   for (const file of files) {
     if (!file.path.startsWith("/") || file.path.split("/").includes(".."))
       throw say.badSpecification(
@@ -42,13 +41,10 @@ export function placeFiles(
 }
 
 /** Makes a folder in the upper layer, as the root has it where it has it; gives its path behind all links. */
-function makeFolder(
-  folder: string,
-  { root, upper }: { readonly root: string; readonly upper: string },
-): string {
+function makeFolder(folder: string, { root, upper }: Layers): string {
   let done = "/";
   let links = 0;
-  const waiting = folder.split("/").filter((part) => part !== "");
+  const waiting = folder.split("/").filter(Boolean);
   for (let part = waiting.shift(); part !== undefined; part = waiting.shift()) {
     const next = resolve(done, part);
     const target = linkTarget(join(upper, next)) ?? linkTarget(join(root, next));
@@ -60,17 +56,13 @@ function makeFolder(
     links += 1;
     if (links > MAX_LINKS)
       throw say.badSpecification(`Expected a folder, \`${folder}\` is a circle of links.`);
-    waiting.unshift(
-      ...resolve(done, target)
-        .split("/")
-        .filter((each) => each !== ""),
-    );
+    waiting.unshift(...resolve(done, target).split("/").filter(Boolean));
     done = "/";
   }
   return done;
 }
 
-function makeOne(folder: string, { root, upper }: { readonly root: string; readonly upper: string }): void {
+function makeOne(folder: string, { root, upper }: Layers): void {
   const path = join(upper, folder);
   if (existsSync(path)) return;
   const lower = join(root, folder);

@@ -3,6 +3,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { shellCommand } from "#model/text/index.js";
 import { commandScript } from "./command-script.js";
+import type { ControlGroups } from "./control-groups.js";
 import type { LabRecord } from "./lab.js";
 import { placeFiles } from "./place-files.js";
 import type { LabPaths } from "./places.js";
@@ -16,9 +17,7 @@ export interface HostPreparation {
   readonly host: LabHost;
   readonly record: LabRecord;
   readonly ports: ReadonlyMap<string, PluggedPort>;
-  /** The host's control groups, one folder in each hierarchy, and that of the supervisors. */
-  readonly groups: readonly string[];
-  readonly supervisors: string;
+  readonly groups: ControlGroups;
   /** On top of the host's own files. */
   readonly moreFiles: readonly LabFile[];
 }
@@ -52,7 +51,7 @@ const NAMESPACE_COMMANDS = [
   ["ip", "link", "set", "dev", "lo", "up"],
 ];
 
-function settings({ host, record, paths, groups, supervisors }: HostPreparation): string {
+function settings({ host, record, paths, groups }: HostPreparation): string {
   const values = {
     kind: host.kind,
     switch: paths.switch,
@@ -60,8 +59,8 @@ function settings({ host, record, paths, groups, supervisors }: HostPreparation)
     hostname: isHostName(host.id) ? host.id : `h${record.number}`,
     init: host.kind === "systemd" ? (host.init ?? "") : "",
     state: paths.stateOf(record.number),
-    groups: groups.join(" "),
-    supervisors,
+    groups: groups.of(record.number).join(" "),
+    supervisors: groups.supervisors,
   };
   return Object.entries(values)
     .map(([name, value]) => `${name}=${value === "" ? "''" : shellCommand([value])}\n`)

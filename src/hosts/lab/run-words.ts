@@ -1,5 +1,6 @@
 import { runProcess } from "#hosts/process/index.js";
 import type { CommandWords } from "#model/index.js";
+import { say } from "./messages.js";
 
 /** What a program of this machine did. */
 export interface ProgramResult {
@@ -20,4 +21,9 @@ export async function runWords(
   if (error !== null) return { code: 127, stdout, stderr: `${stderr}${error.message}` };
   if (isLate) return { code: 124, stdout, stderr: `${stderr}no end within ${timeoutMs} ms` };
   return { code: code ?? 128, stdout, stderr };
+}
+
+/** Throws unless the program succeeded; `what` names what it was to make. */
+export function requireSuccess(what: string, { code, stderr }: ProgramResult): void {
+  if (code !== 0) throw say.refused(what, stderr, "");
 }

@@ -1,10 +1,9 @@
 import { generateKeyPairSync } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { say } from "./messages.js";
 import type { LabFile } from "./platforms/index.js";
 import { isHostName } from "./prepare-host.js";
-import { runWords } from "./run-words.js";
+import { requireSuccess, runWords } from "./run-words.js";
 import type { LabSpecification, SystemdHost } from "./specification.js";
 
 /** The keys of a lab: one of the operator, one of each host, and those that sign for etcd. They open nothing outside it. */
@@ -52,7 +51,7 @@ interface Key {
 
 async function makeKey(path: string, comment: string): Promise<Key> {
   const made = await runWords(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", path]);
-  if (made.code !== 0) throw say.refused("a key for SSH", made.stderr, "");
+  requireSuccess("a key for SSH", made);
   return { private: readFileSync(path, "utf8"), public: readFileSync(`${path}.pub`, "utf8") };
 }
 

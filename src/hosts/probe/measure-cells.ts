@@ -1,4 +1,4 @@
-import { type Cell, type CellReading, type HostId, readCellTarget } from "#model/index.js";
+import { type Cell, type CellReading, groupBy, type HostId, readCellTarget } from "#model/index.js";
 import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { askConnects } from "./ask-connects.js";
 import { askPings, type PingManner } from "./ask-pings.js";
@@ -28,26 +28,17 @@ export async function measureCells(
   options: MeasureOptions = {},
 ): Promise<readonly CellReading[]> {
   const manner = { replyTimeoutMs: options.replyTimeoutMs ?? DEFAULT_REPLY_MS, intervalMs: 1, bytes: null };
-  const targets = targetsOf(cells);
-  const measured = await inParallel(
-    [...targets],
-    options.parallel ?? DEFAULT_PARALLEL,
-    async ([host, addresses]) =>
-      [host, await askTwice(sessionOf, host, { addresses: [...addresses], manner })] as const,
-  );
+  const senders = [...groupBy(cells.filter(hasAddress), ({ from }) => from)];
+  const measured = await inParallel(senders, options.parallel ?? DEFAULT_PARALLEL, async ([host, own]) => {
+    const addresses = [...new Set(own.map(({ to }) => to))];
+    return [host, await askTwice(sessionOf, host, { addresses, manner })] as const;
+  });
   const readings = new Map(measured);
   return cells.map((cell) => readingOf(cell, readings.get(cell.from)?.get(cell.to)));
 }
 
-function targetsOf(cells: readonly Cell[]): ReadonlyMap<HostId, ReadonlySet<string>> {
-  const targets = new Map<HostId, Set<string>>();
-  for (const { from, to } of cells) {
-    if (parseIPv4(readCellTarget(to).address) === null && parseIPv6(to) === null) continue;
-    const known = targets.get(from);
-    if (known === undefined) targets.set(from, new Set([to]));
-    else known.add(to);
-  }
-  return targets;
+function hasAddress({ to }: Cell): boolean {
+  return parseIPv4(readCellTarget(to).address) !== null || parseIPv6(to) !== null;
 }
 
 async function askTwice(

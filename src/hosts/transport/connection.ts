@@ -1,11 +1,8 @@
-import type { HostId, Unreachable } from "#model/index.js";
+import { err, type HostId, ok, type Result, type Unreachable } from "#model/index.js";
 import { type Elevation, elevate, HOST_PROGRAM } from "./elevation.js";
 import type { Greeted } from "./greet-shell.js";
 import { say } from "./messages.js";
 import { ShellSession } from "./shell-session.js";
-
-/** How the user of a connection runs commands as root; null: the user is root. */
-type RootAccess = { readonly ok: true; readonly value: Elevation | null };
 
 const SUDO_CHECK_MS = 15_000;
 /** With which sudo(8) ends when it refuses; `sh` ends with another one where the host program is not there yet. */
@@ -14,24 +11,21 @@ const SUDO_REFUSES = 1;
 /** One login at a host: its shell, and the way from there to root. It owns the shell. */
 export class Connection {
   readonly session: ShellSession;
-  readonly #host: HostId;
   readonly #greeted: Greeted;
-  #access: RootAccess | null = null;
+  #elevation: Elevation | null = null;
 
   constructor(host: HostId, greeted: Greeted) {
-    this.session = new ShellSession({ host, child: greeted.child });
-    this.#host = host;
+    this.session = new ShellSession(host, greeted.child);
     this.#greeted = greeted;
   }
 
-  /** How commands become root here, or a refusal that says why they cannot. A good answer is kept. */
-  async findRoot(): Promise<RootAccess | { readonly ok: false; readonly error: Unreachable }> {
-    if (this.#greeted.user === 0) return { ok: true, value: null };
-    if (this.#access !== null) return this.#access;
-    const found = await this.#askSudo();
-    if (typeof found === "string") return { ok: false, error: say.notRoot(this.#host, found) };
-    this.#access = { ok: true, value: found };
-    return this.#access;
+  /** How commands become root here (null: the user is root), or a refusal that says why they cannot. A good answer is kept. */
+  async findRoot(): Promise<Result<Elevation | null, Unreachable>> {
+    if (this.#greeted.user === 0) return ok(null);
+    const found = this.#elevation ?? (await this.#askSudo());
+    if (typeof found === "string") return err(say.notRoot(this.session.host, found));
+    this.#elevation = found;
+    return ok(found);
   }
 
   /**

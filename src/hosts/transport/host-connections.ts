@@ -1,4 +1,4 @@
-import type { HostSession } from "#model/index.js";
+import { type HostSession, ok } from "#model/index.js";
 import type { Connection } from "./connection.js";
 import type { Opened, Purpose } from "./reach.js";
 import { RootSession } from "./root-session.js";
@@ -40,10 +40,7 @@ export class HostConnections {
       return access;
     }
     const giveBack = (): Promise<void> => this.#giveBack(connection);
-    return {
-      ok: true,
-      value: new RootSession({ session: connection.session, elevation: access.value, giveBack }),
-    };
+    return ok(new RootSession({ session: connection.session, elevation: access.value, giveBack }));
   }
 
   /** Closes all, also those that are being opened. */
@@ -59,8 +56,7 @@ export class HostConnections {
 
   async #find(purpose: Purpose): Opening {
     const living = [...this.#living].find(({ session }) => session.isOpen);
-    const opened: Opened<Connection> =
-      living === undefined ? await this.#open(purpose) : { ok: true, value: living };
+    const opened = living === undefined ? await this.#open(purpose) : ok(living);
     this.#shared = opened.ok ? opened.value : null;
     return opened;
   }

@@ -10,13 +10,9 @@ export type Connect = (host: HostId, purpose: Purpose) => Promise<Opened<Connect
 export function openReach(connect: Connect): Reach {
   const hosts = new Map<HostId, HostConnections>();
 
-  const connectionsOf = (host: HostId): HostConnections => {
-    return cached(hosts, host, () => new HostConnections((purpose) => connect(host, purpose)));
-  };
-
   return {
     open: async (host, purpose, use = "fresh") => {
-      const connections = connectionsOf(host);
+      const connections = cached(hosts, host, () => new HostConnections((wanted) => connect(host, wanted)));
       if (purpose === "change") return connections.openRoot(use === "kept");
       const opened = await connections.share(purpose);
       return opened.ok ? { ok: true, value: opened.value.session } : opened;

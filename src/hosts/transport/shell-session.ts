@@ -12,12 +12,6 @@ const KILL_GRACE_MS = 2500;
 /** How long a shell may take to say farewell before its child is killed. */
 const FAREWELL_MS = 2000;
 
-/** What a session is made of: a shell that has read `HELLO`. */
-export interface ShellParts {
-  readonly host: HostId;
-  readonly child: ShellChild;
-}
-
 type Both = readonly [stdout: Marked | null, stderr: Marked | null];
 
 /** One persistent shell on one host; it owns its child. Commands run one after the other in the order in which they were asked for. */
@@ -30,7 +24,8 @@ export class ShellSession implements HostSession {
   #gone: string | null = null;
   #tellGone: (why: string) => void = () => {};
 
-  constructor({ host, child }: ShellParts) {
+  /** `child` is a shell that has read `HELLO`. */
+  constructor(host: HostId, child: ShellChild) {
     this.host = host;
     this.#child = child;
     this.ended = child.ended.then((end) => this.#leave(say.shellEnded(end)));
@@ -79,8 +74,9 @@ export class ShellSession implements HostSession {
     });
     const both = Promise.all([this.#child.stdout.read(mark), this.#child.stderr.read(mark)]);
     this.#child.write(renderCommand({ words, input: input ?? null, mark, limitSeconds }));
-    const first = await within(timeoutMs, Promise.race([both, gone]));
-    if (first === TOO_LATE) return this.#endLate({ timeoutMs, both, gone });
+    const answer = Promise.race([both, gone]);
+    const first = await within(timeoutMs, answer);
+    if (first === TOO_LATE) return this.#endLate(answer, timeoutMs);
     return this.#judge(first);
   }
 
@@ -94,16 +90,12 @@ export class ShellSession implements HostSession {
   }
 
   /** The answer is the same whether or not the host could be told to end it; but only a shell that is free again goes on. */
-  async #endLate(late: {
-    readonly timeoutMs: number;
-    readonly both: Promise<Both>;
-    readonly gone: Promise<string>;
-  }): Promise<HostAnswer> {
+  async #endLate(answer: Promise<Both | string>, timeoutMs: number): Promise<HostAnswer> {
     this.#child.write(END_COMMAND);
-    const ended = await within(KILL_GRACE_MS, Promise.race([late.both, late.gone]));
-    if (ended === TOO_LATE) this.#abandon(say.notEnded(late.timeoutMs));
+    const ended = await within(KILL_GRACE_MS, answer);
+    if (ended === TOO_LATE) this.#abandon(say.notEnded(timeoutMs));
     else if (typeof ended !== "string") this.#judge(ended);
-    return { kind: "timed-out", afterMs: late.timeoutMs };
+    return { kind: "timed-out", afterMs: timeoutMs };
   }
 
   #abandon(why: string): void {

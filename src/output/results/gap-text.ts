@@ -1,14 +1,11 @@
-import { cached } from "#model/index.js";
+import { grouped } from "#model/index.js";
 import { few } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
 
 /** The gaps of a plan, which follow its verdict wherever that is shown. Those of one cause and length share a line. */
 export function gapLines({ gaps = [] }: { readonly gaps?: readonly Gap[] }): readonly string[] {
-  const groups = new Map<string, Gap[]>();
-  for (const gap of gaps)
-    cached(groups, `${gap.cause} ${gap.seconds} ${gap.phase === null}`, () => []).push(gap);
-  return [...groups.values()].flatMap(([first, ...later]) => {
-    if (first === undefined) return [];
+  const groups = grouped(gaps, (gap) => `${gap.cause} ${gap.seconds} ${gap.phase === null}`);
+  return groups.map(([first, ...later]) => {
     return `Gap${first.phase === null ? "" : ` in phase ${first.phase}`}: ${first.message}${describeRepeats(later)}`;
   });
 }

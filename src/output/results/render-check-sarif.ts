@@ -1,4 +1,4 @@
-import type { Finding, FindingSeverity, Rule } from "#checks/index.js";
+import type { Finding, Rule } from "#checks/index.js";
 import type { Source } from "#model/index.js";
 import type { CheckResult } from "./check-result.js";
 
@@ -55,15 +55,11 @@ function renderResult(finding: Finding, ruleIndex: number): object {
   return {
     ruleId: finding.rule,
     ruleIndex,
-    level: levelOf(finding.severity),
+    // SARIF has the same three words.
+    level: finding.severity,
     message: { text: `${finding.message}${facts}\nWay out: ${finding.wayOut}` },
     locations: locationsOf(finding),
   };
-}
-
-/** SARIF has the same three words. */
-function levelOf(severity: FindingSeverity): "error" | "warning" | "note" {
-  return severity;
 }
 
 function locationsOf({ source, host }: Finding): readonly object[] {

@@ -1,14 +1,14 @@
-import type { Finding, FindingSeverity } from "#checks/index.js";
+import type { Finding } from "#checks/index.js";
 import { formatSource } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 import { type CheckResult, countFindings } from "./check-result.js";
-import { PLAIN, type TextStyle } from "./style-text.js";
+import { countedList, PLAIN, type TextStyle } from "./style-text.js";
 
 /** What a check says, one block for each finding, with what was assumed below. */
 export function renderCheckText(result: CheckResult, style: TextStyle = PLAIN): string {
   const blocks = [
     ...result.findings.map((finding) => renderFinding(finding, style)),
-    ...renderList("Assumed", result.assumptions, style),
+    ...countedList("Assumed", result.assumptions, style),
     summarise(result),
   ];
   return `${blocks.join("\n\n")}\n`;
@@ -36,7 +36,7 @@ function renderFinding(finding: Finding, style: TextStyle): string {
   const host = finding.host === null ? "" : ` on ${style.bold(finding.host)}`;
   const place = finding.source === null ? "" : `${formatSource(finding.source)}: `;
   const lines = [
-    `${place}${paint(finding.severity, style)(finding.severity)}: ${style.bold(finding.rule)}${host}`,
+    `${place}${style[COLOURS[finding.severity]](finding.severity)}: ${style.bold(finding.rule)}${host}`,
     `  ${finding.message}`,
     ...finding.evidence.map((fact) => `    - ${fact}`),
     `  Way out: ${finding.wayOut}`,
@@ -44,18 +44,4 @@ function renderFinding(finding: Finding, style: TextStyle): string {
   return lines.join("\n");
 }
 
-function paint(severity: FindingSeverity, style: TextStyle): (text: string) => string {
-  switch (severity) {
-    case "error":
-      return style.red;
-    case "warning":
-      return style.yellow;
-    case "note":
-      return style.faint;
-  }
-}
-
-function renderList(title: string, lines: readonly string[], style: TextStyle): readonly string[] {
-  if (lines.length === 0) return [];
-  return [[style.bold(`${title} (${lines.length}):`), ...lines.map((line) => `  - ${line}`)].join("\n")];
-}
+const COLOURS = { error: "red", warning: "yellow", note: "faint" } as const;

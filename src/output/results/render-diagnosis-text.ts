@@ -1,7 +1,7 @@
 import { grouped } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 import type { Cause, Diagnosis, Symptom } from "#monitor/diagnose/index.js";
-import { PLAIN, type TextStyle } from "./style-text.js";
+import { bulletList, PLAIN, type TextStyle } from "./style-text.js";
 
 /** The likeliest cause with all that speaks for it, the others in short, and what is missing. */
 export function renderDiagnosisText(diagnosis: Diagnosis, style: TextStyle = PLAIN): string {
@@ -9,7 +9,7 @@ export function renderDiagnosisText(diagnosis: Diagnosis, style: TextStyle = PLA
   const [first, ...others] = causes;
   const isPaste = isOfPaste(diagnosis);
   const list = (title: string, lines: readonly string[]): readonly string[] =>
-    lines.length === 0 ? [] : [[style.bold(title), ...lines.map((line) => `  - ${line}`)].join("\n")];
+    bulletList(style.bold(title), lines);
   const blocks = [
     first === undefined ? renderNoCause(diagnosis) : renderCause(first, missing, style),
     ...list(isPaste ? "Lost in this output:" : "Should work, and is lost:", groupSymptoms(symptoms)),

@@ -24,7 +24,8 @@ export interface MatrixHosts {
   readonly leases: readonly { readonly host: HostId; readonly link: string }[];
 }
 
-interface MatrixFlows extends MatrixHosts {
+/** What there is to show of a matrix. Flows come host by host, each to all targets in their order. */
+export interface MatrixFlows extends MatrixHosts {
   readonly targets: readonly Destination[];
   readonly flows: Iterable<FlowResult>;
 }

@@ -1,21 +1,8 @@
 import type { HostId } from "#model/index.js";
 import type { FlowResult, Verdict } from "#simulate/dataplane/index.js";
+import type { Destination, MatrixFlows } from "./render-flow-json.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
-import { describeVerdict, paintVerdict, verdictSymbol } from "./verdict-text.js";
-
-/** What there is to show of a matrix. Flows come host by host, each to all targets in their order. */
-export interface MatrixResult {
-  readonly hosts: readonly HostId[];
-  readonly withoutAddress: readonly HostId[];
-  readonly targets: readonly MatrixTarget[];
-  readonly flows: Iterable<FlowResult>;
-}
-
-/** A destination, and the hosts that own it. */
-export interface MatrixTarget {
-  readonly address: string;
-  readonly owners: readonly HostId[];
-}
+import { paintVerdict, VERDICT_TEXT } from "./verdict-text.js";
 
 /** Columns that a person can still tell apart; beyond, each host gets a line in words. */
 const MAX_COLUMNS = 60;
@@ -24,7 +11,7 @@ const MAX_NAMED = 5;
 const VERDICTS: readonly Verdict[] = ["delivered", "lost-reply", "lost", "loop", "unknown"];
 
 /** The matrix as a grid with a legend, in pieces; a large one as a line for each host. What is not delivered follows, with its cause. */
-export function* renderMatrixText(result: MatrixResult, style: TextStyle = PLAIN): Generator<string, void> {
+export function* renderMatrixText(result: MatrixFlows, style: TextStyle = PLAIN): Generator<string, void> {
   const isGrid = result.targets.length <= MAX_COLUMNS;
   const tally = newTally();
   if (isGrid) yield renderHeader(result);
@@ -44,7 +31,7 @@ interface Row {
   readonly flows: readonly FlowResult[];
 }
 
-function* rowsOf({ hosts, targets, flows }: MatrixResult): Generator<Row, void> {
+function* rowsOf({ hosts, targets, flows }: MatrixFlows): Generator<Row, void> {
   const iterator = flows[Symbol.iterator]();
   for (const host of hosts) {
     const row: FlowResult[] = [];
@@ -57,7 +44,7 @@ function* rowsOf({ hosts, targets, flows }: MatrixResult): Generator<Row, void> 
   }
 }
 
-function renderHeader({ hosts, targets }: MatrixResult): string {
+function renderHeader({ hosts, targets }: MatrixFlows): string {
   const width = columnWidth(targets);
   const columns = targets.map(
     ({ address, owners }, index) =>
@@ -67,12 +54,12 @@ function renderHeader({ hosts, targets }: MatrixResult): string {
   return `${columns.join("")}\n${" ".repeat(marginOf(hosts))}${numbers}\n`;
 }
 
-function renderGridRow({ host, flows }: Row, { hosts, targets }: MatrixResult, style: TextStyle): string {
+function renderGridRow({ host, flows }: Row, { hosts, targets }: MatrixFlows, style: TextStyle): string {
   const width = columnWidth(targets);
   const cells = flows.map((flow) => {
     const routing =
-      flow.routing === undefined || flow.routing === "unknown" ? "" : verdictSymbol(flow.routing);
-    const symbol = `${verdictSymbol(flow.verdict)}${routing}${flow.verdicts.length > 1 ? "*" : ""}`;
+      flow.routing === undefined || flow.routing === "unknown" ? "" : VERDICT_TEXT[flow.routing].symbol;
+    const symbol = `${VERDICT_TEXT[flow.verdict].symbol}${routing}${flow.verdicts.length > 1 ? "*" : ""}`;
     return paintVerdict(flow.verdict, style)(symbol.padStart(width));
   });
   return `${host.padEnd(marginOf(hosts))}${cells.join("")}\n`;
@@ -89,7 +76,7 @@ function renderSummaryRow({ host, flows }: Row): string {
 function renderLegend(style: TextStyle): string {
   const lines = VERDICTS.map(
     (verdict) =>
-      `  ${paintVerdict(verdict, style)(verdictSymbol(verdict))}  ${verdict}: ${describeVerdict(verdict)}\n`,
+      `  ${paintVerdict(verdict, style)(VERDICT_TEXT[verdict].symbol)}  ${verdict}: ${VERDICT_TEXT[verdict].words}\n`,
   );
   return `${lines.join("")}  ?. unknown because of packet filters; the second sign is the verdict of routing alone\n  *  the kernel may decide in several ways: the worst is shown\n`;
 }
@@ -147,14 +134,11 @@ function renderFailures({ failures, failed }: Tally): string {
 function renderFiltered({ filtered, filters, reasons }: Tally): string {
   if (filtered.size === 0) return "";
   const hosts = nameHosts([...filters]);
-  const all = [...filtered.values()].reduce((sum, one) => sum + one, 0);
-  const parts = VERDICTS.flatMap((verdict) =>
-    filtered.has(verdict) ? [`${filtered.get(verdict)} ${verdict}`] : [],
-  );
-  return `\nNot known: ${all} flows meet packet filters that are not judged (${hosts}). By routing alone: ${parts.join(", ")}.\n${[...reasons].map((reason) => `  ${reason}\n`).join("")}`;
+  const { all, parts } = sumUp(filtered);
+  return `\nNot known: ${all} flows meet packet filters that are not judged (${hosts}). By routing alone: ${parts}.\n${[...reasons].map((reason) => `  ${reason}\n`).join("")}`;
 }
 
-function renderWithoutAddress({ withoutAddress }: MatrixResult): string {
+function renderWithoutAddress({ withoutAddress }: MatrixFlows): string {
   if (withoutAddress.length === 0) return "";
   return `\nNot judged: flows to ${nameHosts(withoutAddress)}, of which no address is known.\n`;
 }
@@ -166,14 +150,16 @@ function nameHosts(hosts: readonly HostId[]): string {
 }
 
 function renderTotals({ totals }: Tally): string {
-  const parts = VERDICTS.filter((verdict) => totals.has(verdict)).map(
-    (verdict) => `${totals.get(verdict)} ${verdict}`,
-  );
-  const all = [...totals.values()].reduce((sum, one) => sum + one, 0);
-  return `${all} flows: ${parts.join(", ") || "nothing to judge"}.`;
+  const { all, parts } = sumUp(totals);
+  return `${all} flows: ${parts || "nothing to judge"}.`;
 }
 
-function columnWidth(targets: readonly MatrixTarget[]): number {
+function sumUp(counts: ReadonlyMap<Verdict, number>): { readonly all: number; readonly parts: string } {
+  const parts = VERDICTS.filter((each) => counts.has(each)).map((each) => `${counts.get(each)} ${each}`);
+  return { all: [...counts.values()].reduce((sum, one) => sum + one, 0), parts: parts.join(", ") };
+}
+
+function columnWidth(targets: readonly Destination[]): number {
   return String(targets.length).length + 2;
 }
 

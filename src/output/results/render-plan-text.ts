@@ -21,7 +21,7 @@ import {
 import type { NoPlanView, PhaseView, PlanView } from "./plan-view.js";
 import { renderGuideText } from "./render-guide.js";
 import { renderWitness } from "./render-witness-text.js";
-import { PLAIN, type TextStyle } from "./style-text.js";
+import { countedList, PLAIN, type TextStyle } from "./style-text.js";
 import { listUnmodelledLines, listUnreadFiles } from "./unaccounted-text.js";
 import { nameMover } from "./wiring-text.js";
 import { listWrittenFiles } from "./written-files.js";
@@ -34,15 +34,15 @@ export function renderPlanText(plan: PlanView, style: TextStyle = PLAIN): string
   const blocks = [
     style.bold(title),
     renderPlanVerdict(plan, style),
-    ...list(CAVEATS_ARE, caveatLines(plan), style),
-    ...list(FINDINGS_ARE, findingLines(plan), style),
-    ...list("Steps of a person", listPersonSteps(plan), style),
+    ...countedList(CAVEATS_ARE, caveatLines(plan), style),
+    ...countedList(FINDINGS_ARE, findingLines(plan), style),
+    ...countedList("Steps of a person", listPersonSteps(plan), style),
     ...listHolderFiles(plan).map(({ title, text }) => `${style.bold(title)}\n${text}`),
-    ...list(`Helper stages, ${HELPERS_ARE}`, plan.helpers.map(describeHelper), style),
-    ...plan.phases.map((phase, index) => renderPhase(phase, { index, plan, style })),
+    ...countedList(`Helper stages, ${HELPERS_ARE}`, plan.helpers.map(describeHelper), style),
+    ...plan.phases.map((phase, index) => renderPhase(phase, index, plan, style)),
     ...listWrittenFiles(plan, style),
     ...listUnreadFiles(plan, style),
-    ...list("Assumed", plan.assumptions, style),
+    ...countedList("Assumed", plan.assumptions, style),
     [...commitLines(plan), `Digest ${plan.digest}`].join("\n"),
   ];
   return `${blocks.join("\n\n")}\n`;
@@ -83,8 +83,9 @@ function nothingToDo(
     return unreadFiles === undefined
       ? "Nothing to do: both sides are the same."
       : "Nothing to do in the files that were read. Other files differ, and were not checked.";
+  const uncovered = countedList(CAVEATS_ARE, caveatLines({ caveats }), style);
   const names = files.map(({ host, path }) => `${path} of ${host}`);
-  const unjudged = list(
+  const unjudged = countedList(
     "These files differ in what is not judged, such as name servers; no plan writes them",
     names,
     style,
@@ -94,13 +95,10 @@ function nothingToDo(
       unreadFiles === undefined
         ? "Nothing to do: both sides hold the same network."
         : "Nothing to do: the files that were read give the same network. Other files differ, and were not checked.";
-    return [verdict, ...unjudged, ...list(CAVEATS_ARE, caveatLines({ caveats }), style)].join("\n\n");
+    return [verdict, ...unjudged, ...uncovered].join("\n\n");
   }
-  if (hasOtherHosts({ caveats }))
-    return [ONLY_OTHER_HOSTS, ...list(CAVEATS_ARE, caveatLines({ caveats }), style), ...unjudged].join(
-      "\n\n",
-    );
-  return list(
+  if (hasOtherHosts({ caveats })) return [ONLY_OTHER_HOSTS, ...uncovered, ...unjudged].join("\n\n");
+  return countedList(
     ONLY_SETTINGS,
     caveats.map(({ message }) => message),
     style,
@@ -114,8 +112,8 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
   const blocks = [
     renderNoPlanVerdict(none, style),
     ...listUnmodelledLines(none, style),
-    ...list(hasUnknownFlows(none) ? BESIDE_FLOWS : NOT_JUDGED, caveats(false), style),
-    ...list("Firewall rules", caveats(true), style),
+    ...countedList(hasUnknownFlows(none) ? BESIDE_FLOWS : NOT_JUDGED, caveats(false), style),
+    ...countedList("Firewall rules", caveats(true), style),
     ...none.findings.map((finding) =>
       [
         `${describePlace(finding)}${style.red(finding.severity)}: ${style.bold(finding.rule)}${finding.host === null ? "" : ` on ${finding.host}`}`,
@@ -123,7 +121,7 @@ export function renderNoPlanText(none: NoPlanView, style: TextStyle = PLAIN): st
         `  Way out: ${finding.wayOut}`,
       ].join("\n"),
     ),
-    ...list(
+    ...countedList(
       "Flows; one may stand for others between hosts that are alike",
       none.flows.map(describeFlow),
       style,
@@ -163,13 +161,7 @@ const RESULT: Readonly<Record<NoPlanView["result"], string>> = {
   "gave-up": "Gave up:",
 };
 
-interface Place {
-  readonly index: number;
-  readonly plan: PlanView;
-  readonly style: TextStyle;
-}
-
-function renderPhase(phase: PhaseView, { index, plan, style }: Place): string {
+function renderPhase(phase: PhaseView, index: number, plan: PlanView, style: TextStyle): string {
   const { states, flows, classes, walks } = phase.proof;
   return [
     style.bold(
@@ -184,7 +176,7 @@ function renderPhase(phase: PhaseView, { index, plan, style }: Place): string {
 function renderStep(
   { host, forward, rollback }: RunStep,
   style: TextStyle,
-  helpers: readonly PlanView["helpers"][number][],
+  helpers: PlanView["helpers"],
 ): readonly string[] {
   return [
     `  ${style.bold(nameMover(host))}`,
@@ -205,11 +197,6 @@ export function expectations(phase: PhaseView, { caveats = [] }: Pick<PlanView, 
   const hasFilter = caveats.some(({ kind }) => kind === "packet-filter");
   const ofThem = hasFilter ? " where they are before the first phase," : "";
   return `${plural(delivered, "flow")} delivered${ofThem} and ${lost} not, as expected cell by cell${unknown}`;
-}
-
-function list(title: string, lines: readonly string[], style: TextStyle): readonly string[] {
-  if (lines.length === 0) return [];
-  return [[style.bold(`${title} (${lines.length}):`), ...lines.map((line) => `  - ${line}`)].join("\n")];
 }
 
 function hasUnknownFlows({ result, flows }: NoPlanView): boolean {

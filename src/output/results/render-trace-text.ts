@@ -6,8 +6,8 @@ import {
   type Hop,
   type Verdict,
 } from "#simulate/dataplane/index.js";
-import { PLAIN, type TextStyle } from "./style-text.js";
-import { describeFilters, describeVerdict, paintVerdict } from "./verdict-text.js";
+import { bulletList, PLAIN, type TextStyle } from "./style-text.js";
+import { describeFilters, paintVerdict, VERDICT_TEXT } from "./verdict-text.js";
 
 /** What there is to show of one flow. */
 export interface TraceResult {
@@ -23,18 +23,14 @@ export function renderTraceText({ flow, target, exit }: TraceResult, style: Text
   const [request = [], reply = [], third = []] = splitHops(flow.hops);
   const blocks = [
     [headline(flow, { target, exit }, style), ...chosenAddress(target, flow.to), ...sentTo(flow)].join("\n"),
-    renderLeg("Request", flow.path, { hops: request, style }),
-    ...(reply.length > 0 ? [renderLeg("Reply", flow.back, { hops: reply, style })] : []),
-    ...(third.length > 0 ? [renderLeg("Then", null, { hops: third, style })] : []),
-    ...listed("Not known:", flow.reasons ?? []),
+    renderLeg("Request", flow.path, request, style),
+    ...(reply.length > 0 ? [renderLeg("Reply", flow.back, reply, style)] : []),
+    ...(third.length > 0 ? [renderLeg("Then", null, third, style)] : []),
+    ...bulletList("Not known:", flow.reasons ?? []),
     ...choices(flow),
-    ...listed("Seen on the way:", flow.findings),
+    ...bulletList("Seen on the way:", flow.findings),
   ];
   return `${blocks.join("\n\n")}\n`;
-}
-
-function listed(title: string, items: readonly string[]): readonly string[] {
-  return items.length === 0 ? [] : [[title, ...items.map((item) => `  - ${item}`)].join("\n")];
 }
 
 function sentTo({ endpoints = [] }: FlowResult): readonly string[] {
@@ -49,7 +45,7 @@ function headline(flow: FlowResult, { target, exit }: Omit<TraceResult, "flow">,
     return `${from} to ${style.bold(flow.to)}${describeSize(flow)}: no known host has this address. The packet leaves by \`${exit.link}\` of \`${exit.host}\`, and what is behind that is not judged.`;
   const name = target === null ? "" : ` (${target.host})`;
   const verdict = paintVerdict(flow.verdict, style)(flow.verdict);
-  const why = describeFilters(flow) ?? describeVerdict(flow.verdict);
+  const why = describeFilters(flow) ?? VERDICT_TEXT[flow.verdict].words;
   return `${from} to ${style.bold(flow.to)}${name}${describeSize(flow)}: ${verdict}, ${why}.`;
 }
 
@@ -66,12 +62,12 @@ function chosenAddress(target: TraceResult["target"], taken: string): readonly s
   ];
 }
 
-interface Leg {
-  readonly hops: readonly DepthHop[];
-  readonly style: TextStyle;
-}
-
-function renderLeg(title: string, path: readonly HostId[] | null, { hops, style }: Leg): string {
+function renderLeg(
+  title: string,
+  path: readonly HostId[] | null,
+  hops: readonly DepthHop[],
+  style: TextStyle,
+): string {
   const place = path?.length ? `at ${path.join(", ")}` : "nowhere";
   const way = path === null ? "the connection is not established" : `arrives ${place}`;
   const lines = hops.flatMap(({ hop, depth }, index) => {
@@ -85,21 +81,10 @@ function renderLeg(title: string, path: readonly HostId[] | null, { hops, style 
   return [`${style.bold(title)} ${way}`, ...lines].join("\n");
 }
 
-function paintDecision(hop: Hop, style: TextStyle): string {
-  switch (hop.decision) {
-    case "drop":
-      return style.red(hop.decision);
-    case "unknown":
-      return style.yellow(hop.decision);
-    case "accept":
-      return style.green(hop.decision);
-    case "send":
-    case "resolve":
-    case "receive":
-    case "forward":
-    case "translate":
-      return hop.decision;
-  }
+function paintDecision({ decision }: Hop, style: TextStyle): string {
+  if (decision === "drop") return style.red(decision);
+  if (decision === "unknown") return style.yellow(decision);
+  return decision === "accept" ? style.green(decision) : decision;
 }
 
 interface DepthHop {
@@ -125,7 +110,7 @@ function splitHops(hops: readonly Hop[]): readonly (readonly DepthHop[])[] {
 
 function choices(flow: FlowResult): readonly string[] {
   if (flow.verdicts.length < 2 && flow.paths.length < 2 && flow.backs.length < 2) return [];
-  const verdicts = flow.verdicts.map((verdict: Verdict) => `${verdict} (${describeVerdict(verdict)})`);
+  const verdicts = flow.verdicts.map((verdict: Verdict) => `${verdict} (${VERDICT_TEXT[verdict].words})`);
   return [
     [
       `The kernel may decide in several ways: ${verdicts.join("; ")}. The worst is shown.`,

@@ -1,6 +1,6 @@
-import { addTo } from "#model/index.js";
+import { groupBy } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
-import { plural } from "#model/text/index.js";
+import { list, plural } from "#model/text/index.js";
 import { type Destination, groupPairs, type JudgedPair, type PairGroup } from "#monitor/verify/index.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 import { renderVerifyTable } from "./verify-table.js";
@@ -14,24 +14,16 @@ const MAX_GROUPS = 20;
 export function renderVerifyText(view: VerifyView, style: TextStyle = PLAIN): string {
   const verdict = renderVerifyVerdict(view, style);
   const details = [
-    ...section("Expected to answer, and did not:", view, isLostWrongly),
-    ...section("Expected not to answer, and did:", view, isReachedWrongly),
+    ...section("Expected to answer, and did not:", view, "lost"),
+    ...section("Expected not to answer, and did:", view, "delivered"),
     ...renderNotMeasured(view),
   ];
   const rest = details.length === 0 ? [] : [...details, verdict, ""];
   return [verdict, "", ...renderVerifyTable(view, style), "", ...rest].join("\n");
 }
 
-function isLostWrongly({ outcome, observed }: JudgedPair): boolean {
-  return outcome === "differs" && observed === "lost";
-}
-
 function isLostEcho({ probe, observed }: JudgedPair): boolean {
   return probe.kind === "echo" && observed === "lost";
-}
-
-function isReachedWrongly({ outcome, observed }: JudgedPair): boolean {
-  return outcome === "differs" && observed === "delivered";
 }
 
 /** How many probes are as expected, in one line. */
@@ -62,15 +54,12 @@ function headOf(counts: VerifyView["counts"], all: string, style: TextStyle): st
   return `${style.bold(words)}: ${agreed} of ${all}.`;
 }
 
-function section(
-  title: string,
-  { pairs }: VerifyView,
-  isWanted: (pair: JudgedPair) => boolean,
-): readonly string[] {
+function section(title: string, { pairs }: VerifyView, seen: JudgedPair["observed"]): readonly string[] {
   const lost = new Set(pairs.filter(isLostEcho).map(({ from, to }) => `${from} ${to}`));
   // Where no packet arrives, that a large one does not says nothing more.
   const isNews = ({ from, to, probe }: JudgedPair): boolean =>
     probe.kind !== "full-size" || !lost.has(`${from} ${to}`);
+  const isWanted = ({ outcome, observed }: JudgedPair): boolean => outcome === "differs" && observed === seen;
   const groups = groupPairs(pairs, (pair) => isWanted(pair) && isNews(pair));
   if (groups.length === 0) return [];
   const left = groups.length - MAX_GROUPS;
@@ -81,7 +70,7 @@ function section(
 /** On one line where it is about one host, else with a line for each. */
 function renderGroup(group: PairGroup): readonly string[] {
   const why = group.why === "" ? "" : `: ${group.why}`;
-  const hosts = [...byOwner(group.destinations)];
+  const hosts = [...groupBy(group.destinations, ownerOf)];
   const [only] = hosts;
   if (hosts.length === 1 && only !== undefined)
     return [`  ${subjectOf(group)} ${only[0]} at ${renderAddresses(only[1])}${why}`];
@@ -95,7 +84,7 @@ function renderGroup(group: PairGroup): readonly string[] {
 function subjectOf(group: PairGroup): string {
   const { senders, isEverySender, observed } = group;
   if (isEverySender) return observed === "lost" ? "nobody reaches" : "everybody reaches";
-  return `${named(senders, ", ")} ${reaches(group, senders.length)}`;
+  return `${named(senders)} ${reaches(group, senders.length)}`;
 }
 
 function reaches({ observed }: PairGroup, count: number): string {
@@ -103,28 +92,17 @@ function reaches({ observed }: PairGroup, count: number): string {
   return count === 1 ? "does not reach" : "do not reach";
 }
 
-function byOwner(destinations: readonly Destination[]): ReadonlyMap<string, readonly Destination[]> {
-  const hosts = new Map<string, Destination[]>();
-  for (const destination of destinations) {
-    const owner = destination.owners.length === 0 ? "whoever is" : destination.owners.join(" or ");
-    addTo(hosts, owner, destination);
-  }
-  return hosts;
+function ownerOf({ owners }: Destination): string {
+  return owners.length === 0 ? "whoever is" : owners.join(" or ");
 }
 
 /** `10.0.0.3 (ping, TCP 10250), 10.42.3.0`: an address alone was asked by ping. */
 function renderAddresses(destinations: readonly Destination[]): string {
-  const ways = new Map<string, string[]>();
-  for (const { to, probe } of destinations) {
-    const address = formatIPv4(to);
-    ways.set(address, [...(ways.get(address) ?? []), describeProbe(probe)]);
-  }
-  return named(
-    [...ways].map(([address, own]) =>
-      own.join() === describeProbe({ kind: "echo" }) ? address : `${address} (${own.join(", ")})`,
-    ),
-    ", ",
-  );
+  const texts = [...groupBy(destinations, ({ to }) => formatIPv4(to))].map(([address, own]) => {
+    const isPingOnly = own.length === 1 && own[0].probe.kind === "echo";
+    return isPingOnly ? address : `${address} (${own.map(({ probe }) => describeProbe(probe)).join(", ")})`;
+  });
+  return named(texts);
 }
 
 function describeProbe(probe: Destination["probe"]): string {
@@ -138,23 +116,18 @@ function describeProbe(probe: Destination["probe"]): string {
   }
 }
 
-function named(names: readonly string[], separator: string): string {
-  const left = names.length - MAX_NAMED;
-  return left <= 1 ? names.join(separator) : `${names.slice(0, MAX_NAMED).join(separator)} and ${left} more`;
+function named(names: readonly string[]): string {
+  return names.length > MAX_NAMED + 1 ? list(names, MAX_NAMED) : list(names);
 }
 
 /** By host and reason: a host that has no session has one line. */
 function renderNotMeasured({ pairs }: VerifyView): readonly string[] {
-  const reasons = new Map<string, number>();
-  for (const { from, outcome, why } of pairs) {
-    if (outcome !== "not-measured") continue;
-    const key = `${from}\n${why}`;
-    reasons.set(key, (reasons.get(key) ?? 0) + 1);
-  }
+  const unmeasured = pairs.filter(({ outcome }) => outcome === "not-measured");
+  const reasons = groupBy(unmeasured, ({ from, why }) => `${from}\n${why}`);
   if (reasons.size === 0) return [];
-  const lines = [...reasons].map(([key, count]) => {
+  const lines = [...reasons].map(([key, same]) => {
     const [from, why] = key.split("\n");
-    return `  ${plural(count, "probe")} of ${from}: ${why}`;
+    return `  ${plural(same.length, "probe")} of ${from}: ${why}`;
   });
   return ["Could not be measured:", ...lines, ""];
 }

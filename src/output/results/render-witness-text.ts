@@ -3,7 +3,7 @@ import { plural } from "#model/text/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import type { WitnessView } from "./plan-view.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
-import { describeVerdict } from "./verdict-text.js";
+import { VERDICT_TEXT } from "./verdict-text.js";
 import { nameMover } from "./wiring-text.js";
 
 /** A witness as a person can check it: the host stages, the flow, and its walk with the kernel's rules. */
@@ -15,7 +15,7 @@ export function renderWitness(
   const size = describePackets(witness.flow);
   const flow = `${witness.flow.from} to ${formatIPv4(witness.flow.to)}${size}`;
   const lines = [
-    `Flow ${style.bold(flow)} is ${style.red(witness.verdict)}: ${describeVerdict(witness.verdict)}.`,
+    `Flow ${style.bold(flow)} is ${style.red(witness.verdict)}: ${VERDICT_TEXT[witness.verdict].words}.`,
     ...describeExits(witness),
     ...describeStages(witness, whole),
     `  Request arrives at: ${witness.path.join(", ") || "nobody"}`,

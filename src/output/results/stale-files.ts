@@ -1,14 +1,12 @@
-import { list } from "#model/text/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import type { PlannedText } from "#plan/file/index.js";
-
-const MAX_NAMED = 6;
 
 /** The warning that a checkout no longer has the files of a plan; null where it has. */
 export function describeStaleFiles(
   texts: readonly PlannedText[],
   next = " Make the plan again, or check out what it was made from.",
 ): string | null {
-  const paths = [...new Set(texts.flatMap(({ file, isStale }) => (isStale ? [`\`${file.path}\``] : [])))];
+  const paths = [...new Set(texts.flatMap(({ file, isStale }) => (isStale ? [file.path] : [])))];
   if (paths.length === 0) return null;
-  return `The checkout does not fit the plan: it has another text of ${list(paths, MAX_NAMED)}.${next}`;
+  return `The checkout does not fit the plan: it has another text of ${fewQuoted(paths)}.${next}`;
 }

@@ -24,3 +24,13 @@ export const COLOURED: TextStyle = {
   yellow: (text) => `\u001b[33m${text}\u001b[39m`,
   green: (text) => `\u001b[32m${text}\u001b[39m`,
 };
+
+/** A title with its items below it, as one block of text; no block if there are no items. */
+export function bulletList(title: string, items: readonly string[]): readonly string[] {
+  return items.length === 0 ? [] : [[title, ...items.map((item) => `  - ${item}`)].join("\n")];
+}
+
+/** A `bulletList` with the number of items in its bold title. */
+export function countedList(title: string, items: readonly string[], style: TextStyle): readonly string[] {
+  return bulletList(style.bold(`${title} (${items.length}):`), items);
+}

@@ -96,14 +96,6 @@ function renderLegend(rows: Table["rows"], style: TextStyle): readonly string[] 
 }
 
 function paint(symbol: CellSymbol, style: TextStyle): string {
-  switch (symbol) {
-    case ".":
-      return style.green(symbol);
-    case "X":
-      return style.red(symbol);
-    case "o":
-    case "x":
-    case "?":
-      return style.yellow(symbol);
-  }
+  if (symbol === ".") return style.green(symbol);
+  return symbol === "X" ? style.red(symbol) : style.yellow(symbol);
 }

@@ -34,3 +34,8 @@ export function compact(entries: Readonly<Record<string, Tree | undefined>>): Tr
   );
   return Object.fromEntries(given);
 }
+
+/** The value if it has keys, else an empty map. */
+export function mapOf(tree: Tree | undefined): TreeMap {
+  return isTreeMap(tree) ? tree : {};
+}

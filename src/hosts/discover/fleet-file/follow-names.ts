@@ -1,4 +1,4 @@
-import { type DescribedFleet, isTreeList, isTreeMap, type Tree, type TreeMap } from "./described.js";
+import { type DescribedFleet, isTreeList, isTreeMap, mapOf, type Tree, type TreeMap } from "./described.js";
 
 /**
  * Gives earlier findings the names that hosts have by now: a person may have called one otherwise since. Its Ethernet addresses tell which it is.
@@ -23,12 +23,8 @@ export function followNames(last: DescribedFleet, now: TreeMap): DescribedFleet 
 }
 
 function macsByHost(tree: TreeMap): readonly (readonly [string, readonly string[]])[] {
-  const hosts = tree["hosts"];
-  if (!isTreeMap(hosts)) return [];
-  return Object.entries(hosts).map(([name, host]) => {
-    const macs = isTreeMap(host) ? host["macs"] : undefined;
-    return [name, isTreeMap(macs) ? Object.values(macs).map(String) : []];
-  });
+  const hosts = Object.entries(mapOf(tree["hosts"]));
+  return hosts.map(([name, host]) => [name, Object.values(mapOf(mapOf(host)["macs"])).map(String)]);
 }
 
 /** Names stand as keys of `hosts`, as `host` of a port or member, and alone as a member or the operator. */

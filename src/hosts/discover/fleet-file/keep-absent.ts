@@ -1,4 +1,4 @@
-import { type DescribedFleet, isTreeList, isTreeMap, type Tree, type TreeMap } from "./described.js";
+import { type DescribedFleet, isTreeList, isTreeMap, mapOf, type Tree, type TreeMap } from "./described.js";
 import { followNames } from "./follow-names.js";
 import type { KnownFleet } from "./known-fleet.js";
 
@@ -83,8 +83,4 @@ function itemsOf(group: Tree): readonly Tree[] {
 
 function hostOf(item: Tree): string {
   return String(isTreeMap(item) ? item["host"] : item);
-}
-
-function mapOf(tree: Tree | undefined): TreeMap {
-  return isTreeMap(tree) ? tree : {};
 }

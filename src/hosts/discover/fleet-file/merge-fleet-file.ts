@@ -14,6 +14,7 @@ import {
   type DescribedFleet,
   isTreeList,
   isTreeMap,
+  mapOf,
   type Tree,
   type TreeComment,
   type TreeMap,
@@ -84,10 +85,8 @@ class Merging {
     this.#file = file;
     this.#tree = readMerged(file);
     this.#comments = comments;
-    const hosts = tree["hosts"];
-    this.#seen = new Set(isTreeMap(hosts) ? Object.keys(hosts) : []);
-    const before = plain(pairOf(file.root, "hosts")?.value);
-    this.#known = new Set(isTreeMap(before) ? Object.keys(before) : []);
+    this.#seen = new Set(Object.keys(mapOf(tree["hosts"])));
+    this.#known = new Set(Object.keys(mapOf(plain(pairOf(file.root, "hosts")?.value))));
   }
 
   mergeMap(map: YAMLMap, path: readonly string[], { last = {}, now }: Both<TreeMap>): void {
@@ -217,11 +216,7 @@ class Merging {
     return typeof host === "string" && this.#seen.has(host) && !this.#known.has(host);
   }
 
-  #note(
-    kind: FleetChange["kind"],
-    path: readonly string[],
-    words: { readonly from: string; readonly to: string },
-  ): void {
+  #note(kind: FleetChange["kind"], path: readonly string[], words: Pick<FleetChange, "from" | "to">): void {
     this.changes.push({ kind, path, ...words });
   }
 }

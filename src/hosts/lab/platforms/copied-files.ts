@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { type ConfigurationFile, type ConfigurationTree, placeOnHost } from "#model/index.js";
 import type { LabFile } from "./lab-file.js";
 import type { PlatformHost } from "./platform-host.js";
@@ -17,7 +18,7 @@ export function copiedFiles(
   const { path } = entry;
   const text = tree.read(path);
   const isFolder = text === null;
-  const files = isFolder ? filesBelow(tree, path) : [{ below: baseName(path), text }];
+  const files = isFolder ? filesBelow(tree, path) : [{ below: basename(path), text }];
   return files.map(({ below, text: each }) => {
     const own = isFolder ? `${path}/${below}` : path;
     return {
@@ -38,11 +39,6 @@ export function filesBelow(
     const text = tree.read(path);
     return text === null ? [] : [{ below: path.slice(start), text }];
   });
-}
-
-/** The last name of a path. */
-function baseName(path: string): string {
-  return path.slice(path.lastIndexOf("/") + 1);
 }
 
 /** The folder that a path lies in, or an empty text. */

@@ -1,7 +1,7 @@
 import { renderOperation } from "#formats/iproute2/index.js";
 import type { BootStep } from "#model/index.js";
 import { clusterFacts } from "./cluster-facts.js";
-import type { LabFile } from "./lab-file.js";
+import { plainFile, programFile, type TextFile } from "./lab-file.js";
 import type { PlatformHost } from "./platform-host.js";
 import { standinText } from "./standin-text.js";
 import { undoOperation } from "./undo-operation.js";
@@ -11,7 +11,7 @@ export interface NixosSystem {
   /** The name behind the digest in the store. */
   readonly name: string;
   /** Their paths are relative to the folder. */
-  readonly files: readonly Extract<LabFile, { readonly text: string }>[];
+  readonly files: readonly TextFile[];
 }
 
 /** Builds the stand-in for a host's system closure: the kernel operations that Pointsman's reader derives from its modules. */
@@ -21,16 +21,12 @@ export function buildNixosSystem(host: PlatformHost): NixosSystem {
   return {
     name: `nixos-system-${name}-standin`,
     files: [
-      text("bin/switch-to-configuration", standinText("nixos/switch-to-configuration"), 0o755),
-      text("network/steps", renderSteps(host.configuration.steps), 0o644),
-      text("nixos-version", "standin\n", 0o644),
-      ...(facts === null ? [] : [text("k3s-standin/cluster", facts, 0o644)]),
+      programFile("bin/switch-to-configuration", standinText("nixos/switch-to-configuration")),
+      plainFile("network/steps", renderSteps(host.configuration.steps)),
+      plainFile("nixos-version", "standin\n"),
+      ...(facts === null ? [] : [plainFile("k3s-standin/cluster", facts)]),
     ],
   };
-}
-
-function text(path: string, content: string, mode: number): NixosSystem["files"][number] {
-  return { path, mode, text: content };
 }
 
 /** The list that `standin/apply-steps` reads. */

@@ -1,5 +1,5 @@
 import { copiedFiles } from "./copied-files.js";
-import { type LabFile, linkFile, plainFile, programFile } from "./lab-file.js";
+import { type LabFile, plainFile, programFile } from "./lab-file.js";
 import type { PlatformHost } from "./platform-host.js";
 import { standinText } from "./standin-text.js";
 import { sysctlFile } from "./sysctl-files.js";
@@ -32,6 +32,6 @@ export function openwrtFiles(host: PlatformHost): readonly LabFile[] {
     plainFile(`${NETIFD}/netifd-steps.awk`, standinText("openwrt/netifd-steps.awk")),
     plainFile(`${NETIFD}/netifd-restarts.awk`, standinText("openwrt/netifd-restarts.awk")),
     programFile(`${NETIFD}/apply-steps`, standinText("apply-steps")),
-    linkFile("/etc/mtab", "/proc/mounts"),
+    { path: "/etc/mtab", symlink: "/proc/mounts" },
   ];
 }

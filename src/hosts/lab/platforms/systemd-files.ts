@@ -1,4 +1,4 @@
-import { type LabFile, linkFile } from "./lab-file.js";
+import type { LabFile } from "./lab-file.js";
 
 const UNITS = "/etc/systemd/system";
 
@@ -9,5 +9,5 @@ export function unitPath(unit: string): string {
 
 /** What `systemctl enable` makes of a unit that `target` wants. */
 export function enabledUnit(unit: string, target: string, at = unitPath(unit)): LabFile {
-  return linkFile(`${UNITS}/${target}.wants/${unit}`, at);
+  return { path: `${UNITS}/${target}.wants/${unit}`, symlink: at };
 }

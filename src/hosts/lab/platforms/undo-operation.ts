@@ -19,13 +19,10 @@ export function undoOperation(done: Operation): Operation | null {
       return { kind: "link-delete", link: done.link.name };
     case "link-master":
       return done.master === null ? null : { ...done, master: null };
-    case "neighbour-replace":
-      return {
-        kind: "neighbour-delete",
-        link: done.neighbour.link,
-        ip: done.neighbour.ip,
-        isProxy: done.neighbour.isProxy,
-      };
+    case "neighbour-replace": {
+      const { link, ip, isProxy } = done.neighbour;
+      return { kind: "neighbour-delete", link, ip, isProxy };
+    }
     case "fdb-append":
       return { kind: "fdb-delete", entry: done.entry };
     default:

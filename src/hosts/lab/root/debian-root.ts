@@ -3,40 +3,18 @@ import { join } from "node:path";
 import { LEFT_OUT, MASKED, NOT_ENABLED, PACKAGES, SSHD_CONFIGURATION, SUITE } from "./recipe.js";
 import { runLogged } from "./run-logged.js";
 
-/** One step of making a root; its name stands in the message when it fails. */
-export interface RootStep<T = void> {
-  readonly name: string;
-  readonly run: () => Promise<T>;
-}
-
-/** The steps that make the root of Debian in an empty folder. */
-export function debianSteps(given: {
-  readonly root: string;
-  readonly mirror: string;
-  readonly log: string;
-}): readonly RootStep[] {
-  const { root, mirror, log } = given;
-  return [
-    {
-      name: "debootstrap",
-      run: async () => {
-        const include = `--include=${PACKAGES.join(",")}`;
-        const status = await runLogged(
-          ["debootstrap", "--variant=minbase", include, SUITE, root, mirror],
-          log,
-        );
-        if (status !== 0) throw new Error(`debootstrap ended with ${status}`);
-      },
+/** The steps that make the root of Debian in an empty folder, in order, by the name that a failure shows. */
+export function debianSteps(root: string, mirror: string, log: string): Record<string, () => unknown> {
+  return {
+    debootstrap: async () => {
+      const options = ["--variant=minbase", `--include=${PACKAGES.join(",")}`];
+      const status = await runLogged(["debootstrap", ...options, SUITE, root, mirror], log);
+      if (status !== 0) throw new Error(`debootstrap ended with ${status}`);
     },
-    { name: "leave out", run: () => now(() => leaveOut(root)) },
-    { name: "services", run: () => now(() => chooseServices(root)) },
-    { name: "identity", run: () => now(() => takeIdentity(root)) },
-  ];
-}
-
-function now(work: () => void): Promise<void> {
-  work();
-  return Promise.resolve();
+    "leave out": () => leaveOut(root),
+    services: () => chooseServices(root),
+    identity: () => takeIdentity(root),
+  };
 }
 
 function leaveOut(root: string): void {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { sha256Of } from "#model/index.js";
 import type { RootKind } from "../platforms/platform-files.js";
 import { makeBusyboxRoot } from "./busybox-root.js";
-import { debianSteps, type RootStep } from "./debian-root.js";
+import { debianSteps } from "./debian-root.js";
 import { findMirror } from "./find-mirror.js";
 import { withLock } from "./lock.js";
 import { say } from "./messages.js";
@@ -56,10 +56,11 @@ async function makeRoots(cache: string, name: string): Promise<void> {
   mkdirSync(roots.busybox);
   writeFileSync(log, "");
   try {
-    const mirror = await runStep({ name: "mirror", run: () => findMirror(SUITE) }, log);
+    const mirror = await runStep("mirror", () => findMirror(SUITE), log);
     if (mirror === null) throw say.noMirror(SUITE);
-    for (const step of debianSteps({ root: roots.debian, mirror, log })) await runStep(step, log);
-    await runStep({ name: "busybox", run: () => makeBusyboxRoot(roots.debian, roots.busybox) }, log);
+    const steps = debianSteps(roots.debian, mirror, log);
+    for (const [step, run] of Object.entries(steps)) await runStep(step, run, log);
+    await runStep("busybox", () => makeBusyboxRoot(roots.debian, roots.busybox), log);
     renameSync(unfinished, made);
   } catch (cause) {
     removeFolder(unfinished);
@@ -67,10 +68,10 @@ async function makeRoots(cache: string, name: string): Promise<void> {
   }
 }
 
-async function runStep<T>(step: RootStep<T>, log: string): Promise<T> {
+async function runStep<T>(name: string, run: () => T | Promise<T>, log: string): Promise<T> {
   try {
-    return await step.run();
+    return await run();
   } catch (cause) {
-    throw say.stepFailed(step.name, { cause, log });
+    throw say.stepFailed(name, { cause, log });
   }
 }

@@ -6,3 +6,4 @@
  * Law: a root is whole or not there; its name says by which recipe it was made, and nobody changes it afterwards.
  */
 export { ensureRoot } from "./ensure-root.js";
+export { mountsBelow } from "./remove-folder.js";

@@ -39,28 +39,17 @@ interface Asked {
 /** On a machine with more to do than it can, what a program printed is lost now and then though it ended well: then it is asked again. */
 const MOST_TRIES = 4;
 
+function failureOf(host: HostId, stderr: string, code: number | null = null): Unreachable {
+  const end = { code, stderr, stdout: "" };
+  return readSshFailure(host, { kind: "ended", end }).unreachable;
+}
+
 async function askOnce(
   host: HostId,
   words: readonly string[],
   destination: string,
+  triesLeft = MOST_TRIES,
 ): Promise<Asked | Unreachable> {
-  for (let tries = 1; ; tries += 1) {
-    const answer = await runOnce(host, words, destination);
-    if (answer !== "nothing" || tries === MOST_TRIES)
-      return answer === "nothing" ? failureOf(host, "") : answer;
-  }
-}
-
-function failureOf(host: HostId, stderr: string, code?: unknown): Unreachable {
-  const end = { code: typeof code === "number" ? code : null, stderr, stdout: "" };
-  return readSshFailure(host, { kind: "ended", end }).unreachable;
-}
-
-async function runOnce(
-  host: HostId,
-  words: readonly string[],
-  destination: string,
-): Promise<Asked | Unreachable | "nothing"> {
   const [program = "ssh", ...rest] = words;
   // In a session of its own, as logins are: the kernel gives each its share of a busy machine (sched(7), autogroup), and this process keeps its own.
   // Without a command OpenSSH ends where the configuration says `ForkAfterAuthentication yes`, and with two of them.
@@ -71,7 +60,8 @@ async function runOnce(
     timeoutMs: TIMEOUT_MS,
   });
   if (isLate) return say.noGreeting(host, TIMEOUT_MS);
-  if (code === 0) return stdout === "" ? "nothing" : (readAnswer(stdout, stderr) ?? failureOf(host, ""));
+  if (code === 0 && stdout === "" && triesLeft > 1) return askOnce(host, words, destination, triesLeft - 1);
+  if (code === 0) return readAnswer(stdout, stderr) ?? failureOf(host, "");
   return failureOf(host, withoutDebugging(stderr) || (error?.message ?? ""), code);
 }
 

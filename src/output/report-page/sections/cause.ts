@@ -1,5 +1,5 @@
 import type { Finding } from "#checks/index.js";
-import { groupBy } from "#model/index.js";
+import { grouped } from "#model/index.js";
 import type { Block } from "../document/page.js";
 import { folded, headed, list, many, paragraph, sentence, someOf, table, value } from "../document/words.js";
 import type { StoredCause, StoredDiagnosis } from "../subjects/parse-diagnosis.js";
@@ -73,11 +73,11 @@ export function showWayOut({ cause }: Story): readonly Block[] {
 
 /** One row for each check that has something to say, errors first. */
 export function showFindings(findings: readonly Finding[]): readonly Block[] {
-  const order = ["error", "warning"];
-  const rows = [...groupBy(findings, ({ severity, rule }) => `${severity} ${rule}`).values()]
-    .flatMap(([first, ...rest]) => (first === undefined ? [] : [{ first, all: [first, ...rest] }]))
-    .sort((a, b) => (order.indexOf(a.first.severity) >>> 0) - (order.indexOf(b.first.severity) >>> 0))
-    .map(({ first: { severity, rule, message, wayOut }, all }) => {
+  const order = ["error", "warning", "note"];
+  const rows = grouped(findings, ({ severity, rule }) => `${severity} ${rule}`)
+    .toSorted(([a], [b]) => order.indexOf(a.severity) - order.indexOf(b.severity))
+    .map((all) => {
+      const [{ severity, rule, message, wayOut }] = all;
       const hosts = [...new Set(all.flatMap(({ host }) => host ?? []))].slice(1);
       return [
         `${severity}: ${value(rule)}`,

@@ -1,10 +1,11 @@
 import { renderOperation } from "#formats/iproute2/index.js";
-import { err, type Host, type HostId, type Link, ok, type Result, writeOut } from "#model/index.js";
+import { err, type Host, type HostId, ok, type Result, writeOut } from "#model/index.js";
 import { formatIPv4, type IPv4 } from "#model/ip/index.js";
 import { plural, shellCommand } from "#model/text/index.js";
 import type { BadState } from "#plan/planner/index.js";
 import { isHardware, operationsToReach } from "#simulate/boot/index.js";
-import { buildSnapshotWorld, describePackets, judgeFlow, type Verdict } from "#simulate/dataplane/index.js";
+import { buildSnapshotWorld, describePackets, judgeFlow } from "#simulate/dataplane/index.js";
+import { VERDICT_TEXT } from "../verdict-text.js";
 import { memoryLines, restsOnRedirect } from "./memory-lines.js";
 import { CLOSING, OPENING } from "./script-text.js";
 
@@ -24,15 +25,13 @@ export function renderWitnessScript(state: BadState): Result<string, string> {
     return err("the witness rests on a redirect that a host remembers, which no command of a script makes");
   const hosts = [...state.histories];
   const numbers = new Map(hosts.map(([id], index) => [id, index + 1]));
-  const lasts = new Map(
-    hosts.flatMap(([id, history]) => history.slice(-1).map((last) => [id, last] as const)),
-  );
+  const lasts = lastStages(state);
   const built: string[] = [];
   for (const [id, history] of hosts) {
     const operations = operationsToReach(history.map((stage) => writeOut(stage, lasts)));
     if (!operations.ok) return operations;
-    const commands = operations.value.map(renderOperation);
-    built.push(...hostLines({ id, number: numbers.get(id) ?? 0, commands }));
+    const commands = operations.value.map((each) => `at ${numbers.get(id) ?? 0} ${renderOperation(each)}`);
+    built.push("", `# ${comment(id)}`, ...commands);
   }
   return ok(
     [
@@ -48,10 +47,11 @@ export function renderWitnessScript(state: BadState): Result<string, string> {
 }
 
 function headerLines({ flow, verdict, stages }: BadState): readonly string[] {
+  const expected = verdict === "unknown" ? "not known" : VERDICT_TEXT[verdict].words;
   return [
     "#!/bin/sh",
     "# A state in which a flow fails, rebuilt in network namespaces of this machine.",
-    `# Flow: ${comment(flow.from)} to ${formatIPv4(flow.to)}${describePackets(flow)}. Expected: ${VERDICTS[verdict]}.`,
+    `# Flow: ${comment(flow.from)} to ${formatIPv4(flow.to)}${describePackets(flow)}. Expected: ${expected}.`,
     ...whereLines(stages),
     "# Run it as root. It ends with 0 when the kernel shows it, 1 when it does not, 2 when the state could not be built.",
   ];
@@ -67,14 +67,6 @@ function whereLines(stages: BadState["stages"]): readonly string[] {
   );
   return ["# While:", ...lines];
 }
-
-const VERDICTS: Readonly<Record<Verdict, string>> = {
-  delivered: "request and reply arrive",
-  unknown: "not known",
-  "lost-reply": "the request arrives, the reply does not",
-  lost: "the request does not arrive",
-  loop: "the packet goes in a circle until its TTL ends",
-};
 
 /** Names are data: no line break or control character of theirs ends a comment. */
 function comment(text: string): string {
@@ -92,8 +84,10 @@ function wiringLines(
   );
   const cables = [...histories].flatMap(([id, history]) =>
     (history.at(-1)?.links ?? []).filter(isHardware).map((link) => {
-      const segment = places.get(`${id} ${link.name}`) ?? null;
-      return cableLine({ host: numbers.get(id) ?? 0, link, segment });
+      const host = numbers.get(id) ?? 0;
+      const segment = places.get(`${id} ${link.name}`) ?? "";
+      const state = link.hasCarrier || !link.isUp ? "up" : "down";
+      return shellCommand(["cable", host, link.name, link.mac ?? "", link.mtu, segment, state]);
     }),
   );
   return [
@@ -105,33 +99,8 @@ function wiringLines(
   ];
 }
 
-function cableLine(cable: {
-  readonly host: number;
-  readonly link: Link;
-  readonly segment: number | null;
-}): string {
-  const { host, link, segment } = cable;
-  return shellCommand([
-    "cable",
-    host,
-    link.name,
-    link.mac ?? "",
-    link.mtu,
-    segment ?? "",
-    link.hasCarrier || !link.isUp ? "up" : "down",
-  ]);
-}
-
-function hostLines(host: {
-  readonly id: HostId;
-  readonly number: number;
-  readonly commands: readonly string[];
-}): readonly string[] {
-  return ["", `# ${comment(host.id)}`, ...host.commands.map((command) => `at ${host.number} ${command}`)];
-}
-
 function flowLines(state: BadState, numbers: ReadonlyMap<HostId, number>): readonly string[] {
-  const { flow, verdict, histories } = state;
+  const { flow, verdict } = state;
   const sender = numbers.get(flow.from) ?? 0;
   const list = (name: string, hosts: readonly HostId[]): string =>
     `${name}='${[...new Set(hosts)].map((host) => numbers.get(host) ?? 0).join(" ")}'`;
@@ -140,7 +109,7 @@ function flowLines(state: BadState, numbers: ReadonlyMap<HostId, number>): reado
     `sender=${sender}`,
     `destination=${formatIPv4(flow.to)}`,
     `size='${sizeOptions(state)}'`,
-    list("owners", ownersOf(histories, flow.to)),
+    list("owners", ownersOf(state, flow.to)),
     `expected=${verdict}`,
     list("reached", exitsOf(state) === null ? [] : state.path),
     list("missed", missedExits(state)),
@@ -154,18 +123,18 @@ const HEADER_BYTES = 28;
 /** What makes `ping` send the packets that the witness is about: as long as both ends send them, or as the path MTU then allows. */
 function sizeOptions({ flow, histories, segments }: BadState): string {
   if (flow.size === undefined) return "";
-  const hosts = [...histories].flatMap(([id, history]) =>
-    history.slice(-1).map((last) => [id, last] as const),
-  );
-  const world = buildSnapshotWorld({ hosts: new Map(hosts), segments });
+  const world = buildSnapshotWorld({ hosts: lastStages({ histories }), segments });
   const { bytes } = judgeFlow(world, { ...flow, host: world.indexOf.get(flow.from) ?? 0 }, false);
   return bytes === undefined ? "" : `-M do -s ${bytes - HEADER_BYTES}`;
 }
 
-function ownersOf(histories: BadState["histories"], address: IPv4): readonly HostId[] {
-  const holds = (host: Host | undefined): boolean =>
-    host?.addresses.some(({ ip }) => ip === address) === true;
-  return [...histories].filter(([, history]) => holds(history.at(-1))).map(([id]) => id);
+function lastStages({ histories }: Pick<BadState, "histories">): ReadonlyMap<HostId, Host> {
+  return new Map([...histories].flatMap(([id, history]) => history.slice(-1).map((last) => [id, last])));
+}
+
+function ownersOf(state: BadState, address: IPv4): readonly HostId[] {
+  const holds = (host: Host): boolean => host.addresses.some(({ ip }) => ip === address);
+  return [...lastStages(state)].filter(([, host]) => holds(host)).map(([id]) => id);
 }
 
 /** For an address of no host: where its packets may leave the fleet. */
