@@ -37,3 +37,11 @@ export function isFromUtf16(text: string | null): boolean {
 export function withOwnMark(text: string): string {
   return isFromUtf16(text) ? `\ufeff${text.slice(1)}` : text;
 }
+
+/** The files as a tree that readers take. */
+export function treeOf(files: ReadonlyMap<string, string>): ConfigurationTree {
+  return {
+    read: (path) => files.get(path) ?? null,
+    list: (folder) => [...files.keys()].filter((path) => path.startsWith(`${folder}/`)).sort(),
+  };
+}

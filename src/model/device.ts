@@ -1,5 +1,6 @@
-import type { FleetHost } from "./fleet.js";
+import type { Fleet, FleetHost } from "./fleet.js";
 import type { Host } from "./host.js";
+import type { HostId } from "./identifiers.js";
 import type { Link } from "./link.js";
 
 /** The kind of the link by which a device sends what its facts do not speak of; no kernel has one of that name. */
@@ -23,4 +24,9 @@ export function isDevice(host: Host): boolean {
 /** The same of a host of the fleet file. */
 export function hasNoLogin({ device, configuration }: Pick<FleetHost, "device" | "configuration">): boolean {
   return device !== undefined || configuration.some(({ dialect }) => dialect === "routeros");
+}
+
+/** The hosts of a fleet that somebody can log in to. */
+export function loginsOf({ hosts }: Fleet): readonly HostId[] {
+  return hosts.flatMap((host) => (hasNoLogin(host) ? [] : [host.id]));
 }

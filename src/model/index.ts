@@ -73,6 +73,7 @@ export {
   type FileTexts,
   isFromUtf16,
   overlayTree,
+  treeOf,
   UTF_16_MARK,
   withOwnMark,
 } from "./configuration-tree.js";
@@ -81,6 +82,7 @@ export {
   isDescribedByFacts,
   isDevice,
   isUnstatedWay,
+  loginsOf,
   UNSTATED_WAY,
 } from "./device.js";
 export { canonicalJson, sha256Of, sha256OfJson } from "./digest.js";

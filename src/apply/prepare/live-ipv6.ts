@@ -1,6 +1,6 @@
 import { readIpv6Addresses } from "#formats/iproute2/index.js";
-import { type CollectedSnapshot, treeOf } from "#hosts/collect/index.js";
-import { hostId, type Ipv6Setting } from "#model/index.js";
+import type { CollectedSnapshot } from "#hosts/collect/index.js";
+import { hostId, type Ipv6Setting, treeOf } from "#model/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { findUnlistedIpv6, type HostIpv6 } from "#plan/file/index.js";
 import type { HostChange } from "#plan/search/index.js";

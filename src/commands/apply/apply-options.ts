@@ -2,6 +2,7 @@ import { type Command, Option } from "commander";
 import type { RunPolicy } from "#apply/engine/index.js";
 import type { ApplyRequest, RunSurroundings } from "#apply/prepare/index.js";
 import {
+  gather,
   readCommand,
   readDigest,
   readReach,
@@ -135,8 +136,4 @@ function readSystems(given: readonly string[]): ReadonlyMap<string, string> {
 function readBuilder({ buildWith }: ApplyOptions): Pick<ApplyRequest, "buildWith"> {
   const words = readCommand("build-with", buildWith);
   return words === null ? {} : { buildWith: words };
-}
-
-function gather(value: string, gathered: readonly string[] = []): readonly string[] {
-  return [...gathered, value];
 }

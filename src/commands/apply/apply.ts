@@ -53,17 +53,9 @@ export function apply(request: ApplyRequest): Promise<Result<RunReport, Failure>
     const prepared = await prepareRun(request);
     if (!prepared.ok) return prepared;
     const { program } = prepared.value;
-    return withFleetLock(request.stateFolder, program, () => applyLocked(request, prepared.value));
-  });
-}
-
-async function applyLocked(
-  request: ApplyRequest,
-  prepared: PreparedRun,
-): Promise<Result<RunReport, Failure>> {
-  return closeAfter(openHosts(prepared.hosts), (hosts) => {
-    const program = withStateFolders(prepared.program, hosts.hostProgram);
-    return applyOpened(request, { ...prepared, program }, hosts);
+    return withFleetLock(request.stateFolder, program, () =>
+      closeAfter(openHosts(prepared.value.hosts), (hosts) => applyOpened(request, prepared.value, hosts)),
+    );
   });
 }
 
@@ -72,10 +64,11 @@ const FRESH_MS = 60_000;
 
 async function applyOpened(
   request: ApplyRequest,
-  prepared: PreparedRun,
+  given: PreparedRun,
   hosts: OpenedHosts,
 ): Promise<Result<RunReport, Failure>> {
-  const { program } = prepared;
+  const program = withStateFolders(given.program, hosts.hostProgram);
+  const prepared = { ...given, program };
   const { clock } = request;
   const looked = await lookAround(request, prepared, hosts);
   if (!looked.ok) return looked;
@@ -90,7 +83,7 @@ async function applyOpened(
   // Looking and asking may have taken long.
   const window = checkWindow(request.window, program, clock.now());
   if (!window.ok) return window;
-  return ok(await begin(request, { ...again.value, hosts }));
+  return ok(await begin(request, again.value, hosts));
 }
 
 /** Before the window, since it may take long; nothing of a host's network changes by it. */
@@ -154,11 +147,8 @@ async function look(
   return checks.ok ? ok({ prepared, checks: [...checks.value, ...files.value.checks] }) : checks;
 }
 
-async function begin(
-  request: ApplyRequest,
-  given: Looked & { readonly hosts: OpenedHosts },
-): Promise<RunReport> {
-  const { prepared, hosts, checks } = given;
+async function begin(request: ApplyRequest, looked: Looked, hosts: OpenedHosts): Promise<RunReport> {
+  const { prepared, checks } = looked;
   const { clusters, ready } = prepared;
   const { sessionOf } = hosts;
   const probes = findGateProbes(ready, prepared.program);

@@ -1,7 +1,6 @@
 import { CommanderError } from "commander";
 import { errorMessage } from "#model/index.js";
 import { capitalize } from "#model/text/index.js";
-import { COLOURED, PLAIN } from "#output/results/index.js";
 import {
   type CommandContext,
   CommandFailure,
@@ -13,6 +12,7 @@ import {
   renderFailure,
   type Sink,
   streamSink,
+  styleOf,
   terminalOf,
   terminalText,
   topicsOfFailure,
@@ -42,19 +42,18 @@ export async function runCommandLine(
   for (const stream of [stdout, stderr])
     stream.on("error", (error) => (mustGoOn ? undefined : dropBrokenPipe(error)));
   const raw = streamSink(stdout);
-  const out: Sink = stdout.isTTY === true ? { write: (text) => raw.write(terminalText(text)) } : raw;
+  const out: Sink = stdout.isTTY === true ? (text) => raw(terminalText(text)) : raw;
   const context: CommandContext = {
     version: readPackageVersion(),
     input: stdin,
-    print: (pieces, file) =>
-      file === null || file === STANDARD_OUTPUT ? printTo(out, pieces) : writeOutputFile(file, pieces),
+    print: (text, file = STANDARD_OUTPUT) => {
+      const pieces = typeof text === "string" ? [text] : text;
+      return file === STANDARD_OUTPUT ? printTo(out, pieces) : writeOutputFile(file, pieces);
+    },
     note: (text) => void stderr.write(terminalText(text)),
     isWatched: stdout.isTTY === true,
-    styleFor: (file) => (file === null && wantsColour(stdout) ? COLOURED : PLAIN),
+    style: styleOf(stdout),
     exitWith: (chosen) => {
-      code = chosen;
-    },
-    exitAsCommand: (chosen) => {
       code = chosen;
     },
     terminal: terminalOf({ stdin, stderr }),
@@ -68,11 +67,6 @@ export async function runCommandLine(
   } catch (error) {
     return explain(error, stderr);
   }
-}
-
-/** https://no-color.org: present and not empty means none. */
-function wantsColour(stdout: NodeJS.WriteStream): boolean {
-  return stdout.isTTY === true && (process.env["NO_COLOR"] ?? "") === "" && process.env["TERM"] !== "dumb";
 }
 
 /** A reader that went away is no error; a disk that is full is one, and nobody is left to read more than its name. */

@@ -15,6 +15,7 @@ import {
   type HostId,
   hasNoLogin,
   type Issue,
+  loginsOf,
   ok,
   type Result,
 } from "#model/index.js";
@@ -49,11 +50,7 @@ export async function collect(request: CollectRequest): Promise<Result<CollectRe
   const { fleet } = loaded.value;
   return closeAfter(openReachTo(fleet, request.reach), async (reach) => {
     const sessionOf = probeSessions(reach);
-    const collected = await collectSnapshot({
-      sessionOf,
-      hosts: fleet.hosts.filter((host) => !hasNoLogin(host)).map(({ id }) => id),
-      segments: fleet.segments,
-    });
+    const collected = await collectSnapshot({ sessionOf, hosts: loginsOf(fleet), segments: fleet.segments });
     const pins = await lookForPins({
       sessionOf,
       hosts: collected.hosts.filter(({ outcome }) => outcome !== "not-reached").map(({ host }) => host),

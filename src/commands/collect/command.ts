@@ -56,10 +56,8 @@ async function runCollect(options: CollectOptions, context: CommandContext): Pro
   await writeOutputTree(out, result.files);
   context.exitWith(isComplete(result) ? EXIT.done : EXIT.notMeasured);
   const text =
-    options.json === true
-      ? renderCollectJson(result, out)
-      : renderCollectText(result, out, context.styleFor(null));
-  await context.print([text], null);
+    options.json === true ? renderCollectJson(result, out) : renderCollectText(result, out, context.style);
+  await context.print(text);
   seeEntries(result.hosts.flatMap(topicsOfCollected), options, context);
   if (options.measure === true && result.unreadable === null)
     await keepMeasurement({ directory: out, fleet: fleetPath, reach }, context);

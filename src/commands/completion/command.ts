@@ -29,9 +29,6 @@ export function registerCompletion(program: Command, context: CommandContext): v
     .addHelpText("after", '\nExample:\n  eval "$(pointsman completion bash)"')
     .action((shell: keyof typeof SCRIPTS, words: readonly string[]) => {
       const lines = words.length === 0 ? [SCRIPTS[shell]] : completeWord(program, words);
-      return context.print(
-        lines.map((line) => `${line}\n`),
-        null,
-      );
+      return context.print(lines.map((line) => `${line}\n`));
     });
 }

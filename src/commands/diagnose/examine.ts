@@ -13,7 +13,7 @@ import {
   rememberRefusals,
   type SessionOf,
 } from "#hosts/probe/index.js";
-import { type ArpAnswers, type Failure, grouped, hasNoLogin, ok, type Result } from "#model/index.js";
+import { type ArpAnswers, type Failure, grouped, loginsOf, ok, type Result } from "#model/index.js";
 import { formatIPv4, parseMac } from "#model/ip/index.js";
 import { chooseArpQuestions } from "#monitor/diagnose/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -35,7 +35,7 @@ export async function examine({ source, reach, keep }: ExamineRequest): Promise<
   const { fleet } = loaded.value;
   return closeAfter(openReachTo(fleet, reach), async (opened) => {
     const sessionOf = rememberRefusals(probeSessions(opened));
-    const hosts = fleet.hosts.flatMap((host) => (hasNoLogin(host) ? [] : host.id));
+    const hosts = loginsOf(fleet);
     // The state comes first: probes mend the caches that show what was wrong.
     await keep((await collectSnapshot({ sessionOf, hosts, segments: fleet.segments })).files);
     const network = openNetwork(source);

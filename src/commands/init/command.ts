@@ -62,7 +62,7 @@ async function runInit(
       "Leave them out: the text is the same for every host.",
     );
   const text = sudoers === undefined ? readHostProgram().text : sudoersText(sudoers);
-  await context.print([text], output ?? null);
+  await context.print(text, output);
 }
 
 async function findFleet(
@@ -87,7 +87,7 @@ async function findFleet(
   }
   for (const path of result.removed) rmSync(path, { force: true });
   context.exitWith(result.isWhole ? EXIT.done : EXIT.notMeasured);
-  await context.print([result.summary], null);
+  await context.print(result.summary);
   const topics = result.silent.map(({ login }) => topicOfSilence(login));
   seeEntries(topics, {}, context);
   if (options.measure === true)

@@ -43,9 +43,7 @@ export interface SearchResult {
 }
 
 /** Several ways to one host that is not known yet. */
-interface Candidate {
-  readonly ways: readonly Destination[];
-}
+type Candidate = readonly Destination[];
 
 /** Hosts that are asked at the same time. */
 const AT_ONCE = 16;
@@ -58,11 +56,11 @@ export async function findFleet(request: SearchRequest): Promise<SearchResult> {
   const { logins, seeds, note } = request;
   const search = new Search(request);
   note(say.asking(seeds.map(({ ssh }) => ssh)));
-  const silent = await search.enter(seeds.map((seed) => ({ ways: [seed] })));
+  const silent = await search.enter(seeds.map((seed) => [seed]));
   if (search.machines.length === 0)
     return { fleet: EMPTY, states: new Map(), silent: namesOf(seeds, silent) };
   const nodes = await search.missingNodes();
-  if (nodes.length > 0) note(say.asking(nodes.map(({ ways }) => ways[0]?.ssh ?? "")));
+  if (nodes.length > 0) note(say.asking(nodes.map((ways) => ways[0]?.ssh ?? "")));
   await search.enter(nodes);
   note(say.pinging(search.machines.length));
   await search.ping(search.machines);
@@ -119,7 +117,7 @@ class Search {
 
   /** Logs in to each by the first way that leads there; gives the reason of each that could not be, else null. */
   async enter(candidates: readonly Candidate[]): Promise<readonly (NoSession | null)[]> {
-    const asked = await inParallel(candidates, AT_ONCE, ({ ways }) => this.#knock(ways));
+    const asked = await inParallel(candidates, AT_ONCE, (ways) => this.#knock(ways));
     const reached = asked.flatMap((one) => ("why" in one ? [] : [one]));
     for (const machine of await lookAt(this.#request.logins, reached)) {
       if (!this.machines.some((known) => isSameMachine(known, machine))) this.machines.push(machine);
@@ -127,9 +125,7 @@ class Search {
     return asked.map((one) => ("why" in one ? one : null));
   }
 
-  async #knock(
-    ways: readonly Destination[],
-  ): Promise<Pick<Machine, "key" | "destination" | "survey"> | NoSession> {
+  async #knock(ways: Candidate): Promise<Pick<Machine, "key" | "destination" | "survey"> | NoSession> {
     let why: NoSession = { why: say.noWay };
     for (const destination of ways) {
       const key = this.#request.logins.enter(destination);
@@ -149,11 +145,7 @@ class Search {
       for (const node of nodes.filter((one) => one.isTalos !== true)) {
         if (missing.has(node.name) || this.machines.some((machine) => isNode(machine, node))) continue;
         const names = [node.name, ...withDomain(node.name, destination)];
-        const ways = this.#request.logins.waysTo(names, node.addresses, destination);
-        missing.set(
-          node.name,
-          ways.then((all) => ({ ways: all })),
-        );
+        missing.set(node.name, this.#request.logins.waysTo(names, node.addresses, destination));
       }
     }
     return Promise.all(missing.values());
@@ -176,7 +168,7 @@ class Search {
     note(say.asking(addresses.flatMap((ips) => ips.slice(0, 1).map(formatIPv4))));
     const before = this.machines.length;
     const reasons = await this.enter(
-      await inParallel(addresses, AT_ONCE, async (ips) => ({ ways: await logins.waysTo([], ips, like) })),
+      await inParallel(addresses, AT_ONCE, (ips) => logins.waysTo([], ips, like)),
     );
     if (this.machines.length > before) await this.ping(this.machines.slice(before));
     return new Map(asked.map(({ mac }, index) => [mac, reasons[index] ?? null]));
@@ -216,7 +208,7 @@ function nameAll(
   const leases = new Map(
     machines.flatMap(({ survey }) => survey.leases.map(({ mac, name }) => [mac, name] as const)),
   );
-  const hosts = machines.map((machine) => ({ ...machine, macs: macsOf(machine) }));
+  const hosts = machines.map((machine) => ({ ...machine, macs: realMacs(machine.state, machine.survey) }));
   const nodes = machines.flatMap(({ survey }) => survey.kubernetes.nodes);
   const nodeNameOf = (ips: readonly IPv4[]): readonly string[] =>
     nodes.flatMap(({ name, addresses }) => (addresses.some((ip) => ips.includes(ip)) ? [name] : []));
@@ -258,8 +250,4 @@ function nameAll(
     fleet: { hosts: found, devices, operator: found.find(isHere)?.id ?? null },
     states: new Map(hosts.map(({ files }, index) => [idAt(index), files])),
   };
-}
-
-function macsOf({ state, survey }: Machine): FoundHost["macs"] {
-  return realMacs(state, survey);
 }

@@ -4,7 +4,6 @@ import { type CollectReach, closeAfter } from "#hosts/collect/index.js";
 import {
   compareStates,
   copyOf,
-  type DescribedFleet,
   type Destination,
   describeFleet,
   describeState,
@@ -19,7 +18,7 @@ import {
   stoppedUnitOf,
 } from "#hosts/discover/index.js";
 import { err, type Failure, ok, type Result, sha256Of } from "#model/index.js";
-import { FLEET_FILE, readNamedFile } from "#workspace/index.js";
+import { FLEET_FILE, newSnapshotFolder, readNamedFile } from "#workspace/index.js";
 import { type CopiedFile, compareCopies } from "./compare-copies.js";
 import { buildIsExported } from "./exported-routers.js";
 import { findFleet, type SearchResult } from "./find-fleet.js";
@@ -133,8 +132,8 @@ export function write(
   const copies = copyFiles(found);
   const known = last?.digests ?? {};
   const { written, removed, notes } = compareCopies(folder, copies, known);
-  const example = { path: EXAMPLE, text: exampleOf(found, fresh) };
-  const snapshot = `snapshots/${now.toISOString().replaceAll(/[-:]|\.\d+/g, "")}`;
+  const example = { path: EXAMPLE, text: renderExampleChange(found.fleet, fresh.tree) };
+  const snapshot = newSnapshotFolder(FLEET_FILE, now.getTime());
   const state = renderState(found, text);
   // What is known of a host outlives a run in which it is silent.
   const digests = Object.fromEntries([
@@ -172,10 +171,6 @@ export function write(
 
 function asMissing(host: string): FleetChange {
   return { kind: "missing", path: ["hosts", host], from: "", to: "" };
-}
-
-function exampleOf({ fleet }: SearchResult, { tree }: DescribedFleet): string {
-  return renderExampleChange(fleet, tree);
 }
 
 /** The folder's own name, where a fleet can be called that. */

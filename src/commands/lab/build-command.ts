@@ -39,5 +39,5 @@ async function runBuild(lab: string, options: BuildOptions, context: CommandCont
     json === true
       ? renderJson({ systems })
       : systems.map(({ host, system }) => `--system ${host}=${system}\n`).join("");
-  await context.print([text], null);
+  await context.print(text);
 }

@@ -101,7 +101,7 @@ async function runUp(options: UpOptions, context: CommandContext): Promise<void>
   }
   const lab = orFail(built);
   const text = options.json === true ? renderJson({ lab }) : describeLab(lab);
-  await context.print([text], null);
+  await context.print(text);
 }
 
 async function runDown(
@@ -115,16 +115,13 @@ async function runDown(
       "List the labs with `pointsman lab list`.",
     );
   const removed = orFail(await removeLab(name ?? null));
-  await context.print(
-    [removed.length === 0 ? "No lab was there.\n" : `Removed: ${removed.join(", ")}.\n`],
-    null,
-  );
+  await context.print(removed.length === 0 ? "No lab was there.\n" : `Removed: ${removed.join(", ")}.\n`);
 }
 
 async function runList(options: { readonly json?: true }, context: CommandContext): Promise<void> {
   const labs = orFail(await listLabs());
   const text = options.json === true ? renderJson({ labs }) : labs.map(describeSummary).join("");
-  await context.print([text === "" ? "No lab is there.\n" : text], null);
+  await context.print(text === "" ? "No lab is there.\n" : text);
 }
 
 async function runExec(
@@ -142,7 +139,7 @@ async function runExec(
   // What a terminal sends, the command gets too, and may need time for it: `apply` takes back what it has begun.
   const unhear = context.terminal.onSignal((signal) => (signal === "SIGTERM" ? end.abort() : undefined));
   const place = { lab: name, host, signal: end.signal };
-  context.exitAsCommand(orFail(await execInLab(place, [first, ...rest]).finally(unhear)));
+  context.exitWith(orFail(await execInLab(place, [first, ...rest]).finally(unhear)));
 }
 
 function describeLab({ name, hosts, operator, sshConfig }: Lab): string {

@@ -1,13 +1,11 @@
-import { findStandIn, type LabPlaces, labWords } from "#hosts/lab/index.js";
+import { findStandIn, labWords } from "#hosts/lab/index.js";
 import { shellCodeOf, startProcess } from "#hosts/process/index.js";
 import type { Failure, Result } from "#model/index.js";
+import type { LabPlace } from "./faults.js";
 import { asResult } from "./lab.js";
 
 /** Where a command runs. */
-export interface ExecPlace {
-  readonly lab: string;
-  readonly host: string;
-  readonly places?: LabPlaces;
+export interface ExecPlace extends LabPlace {
   /** Aborted: the command is told to end, and still waited for. */
   readonly signal: AbortSignal;
 }

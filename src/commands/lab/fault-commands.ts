@@ -1,13 +1,17 @@
 import type { Command } from "commander";
 import { orFail, usageFailure } from "#output/terminal/index.js";
-import { doToHost, type HostDeed, loseFrames, slowHost } from "./faults.js";
+import { doToHost, loseFrames, slowHost } from "./faults.js";
 import { cutCable, healCable } from "./lab.js";
 
 const DIRECTIONS = ["both", "in", "out"] as const;
 
 /** Adds the verbs of `lab` that do something to a host or a cable of a lab. They say nothing where it is done. */
 export function registerLabFaults(lab: Command): void {
-  for (const deed of DEEDS) registerDeed(lab, deed);
+  for (const { deed, summary, description } of DEEDS)
+    onHost(lab, deed)
+      .summary(summary)
+      .description(description)
+      .action(async (name: string, host: string) => orFail(await doToHost(deed, { lab: name, host })));
   onHost(lab, "slow")
     .argument("<percent>", "of one processor, 1 to 100, or `off`")
     .summary("limit the processor time of a host")
@@ -37,13 +41,7 @@ export function registerLabFaults(lab: Command): void {
     );
 }
 
-interface DeedText {
-  readonly deed: HostDeed;
-  readonly summary: string;
-  readonly description: string;
-}
-
-const DEEDS: readonly DeedText[] = [
+const DEEDS = [
   {
     deed: "kill",
     summary: "power a host off",
@@ -67,14 +65,7 @@ const DEEDS: readonly DeedText[] = [
     description: "All its processes stop until `thaw`; its kernel still answers.",
   },
   { deed: "thaw", summary: "let a frozen host continue", description: "Lets its processes go on." },
-];
-
-function registerDeed(lab: Command, { deed, summary, description }: DeedText): void {
-  onHost(lab, deed)
-    .summary(summary)
-    .description(description)
-    .action(async (name: string, host: string) => orFail(await doToHost(deed, { lab: name, host })));
-}
+] as const;
 
 function onHost(lab: Command, verb: string): Command {
   return lab.command(verb).argument("<name>", "a lab").argument("<host>", "one of its hosts");

@@ -27,9 +27,7 @@ export function doToHost(deed: HostDeed, { lab, host, places }: LabPlace): Promi
   return asResult(() => DEEDS[deed](lab, host, places));
 }
 
-const DEEDS: Readonly<
-  Record<HostDeed, (lab: string, host: string, places: LabPlaces | undefined) => Promise<void>>
-> = { start: labStart, kill: labKill, reboot: labReboot, freeze: labFreeze, thaw: labThaw };
+const DEEDS = { start: labStart, kill: labKill, reboot: labReboot, freeze: labFreeze, thaw: labThaw };
 
 /** Gives a host that percentage of one processor and no more; null: all it wants again. */
 export function slowHost(

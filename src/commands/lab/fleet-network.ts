@@ -1,15 +1,7 @@
 import { originalTree } from "#formats/secrets/index.js";
 import type { PlatformHost } from "#hosts/lab/index.js";
-import {
-  type ConfigurationTree,
-  type Failure,
-  type Fleet,
-  type FleetHost,
-  ok,
-  type Result,
-} from "#model/index.js";
+import type { ConfigurationTree, Fleet, FleetHost } from "#model/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { type FleetSource, openWholeNetwork } from "#workspace/index.js";
 
 /** A fleet with the tree that its configuration lies in. */
 export interface FleetNetwork {
@@ -18,13 +10,11 @@ export interface FleetNetwork {
   readonly tree: ConfigurationTree;
 }
 
-/** Reads a fleet whose hosts are to have files on disk. */
-export function openFleetNetwork(source: FleetSource): Result<FleetNetwork, Failure> {
-  const network = openWholeNetwork(source);
-  if (!network.ok) return network;
-  const { fleet, tree } = network.value;
+/** A network that was read from a fleet file, with the unmasked files that its hosts are to have on disk. */
+export function fleetNetworkOf(network: Network): FleetNetwork {
+  const { fleet, tree } = network;
   if (fleet === null || tree === null) throw new RangeError("a fleet source gives a fleet and its tree");
-  return ok({ network: network.value, fleet, tree: originalTree(tree) });
+  return { network, fleet, tree: originalTree(tree) };
 }
 
 /** One host of it, with all that its files follow from. */

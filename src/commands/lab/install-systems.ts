@@ -1,8 +1,8 @@
 import { defaultPlaces, installSystem, type LabPlaces, labExec, labList, openLab } from "#hosts/lab/index.js";
-import { err, type Failure, type FleetHost, type HostId, ok, type Result } from "#model/index.js";
-import type { FleetSource } from "#workspace/index.js";
+import { err, type Failure, type HostId, ok, type Result } from "#model/index.js";
+import { type FleetSource, openWholeNetwork } from "#workspace/index.js";
 import { findStores, type StandingLab } from "./find-stores.js";
-import { type FleetNetwork, openFleetNetwork, platformHostOf } from "./fleet-network.js";
+import { fleetNetworkOf, platformHostOf } from "./fleet-network.js";
 import { asResult } from "./lab.js";
 import { say } from "./messages.js";
 
@@ -31,15 +31,19 @@ export async function installSystems({
 }: InstallRequest): Promise<Result<readonly InstalledSystem[], Failure>> {
   const standing = await asResult(async () => standingLab(lab, places));
   if (!standing.ok) return standing;
-  const opened = openFleetNetwork(source);
+  const opened = openWholeNetwork(source);
   if (!opened.ok) return opened;
-  const hosts = findStores(opened.value.fleet, standing.value);
+  const network = fleetNetworkOf(opened.value);
+  const hosts = findStores(network.fleet, standing.value);
   if (!hosts.ok) return hosts;
   const systems: InstalledSystem[] = [];
   for (const host of hosts.value) {
-    const system = await installOne(opened.value, host, { lab, places });
-    if (!system.ok) return system;
-    systems.push({ host: host.id, system: system.value });
+    const { words, input } = installSystem(platformHostOf(network, host));
+    const done = await asResult(() => labExec(lab, host.id, words, { places, input }));
+    if (!done.ok) return done;
+    const { code, stdout, stderr } = done.value;
+    if (code !== 0) return err(say.notInstalled(lab, host.id, stderr));
+    systems.push({ host: host.id, system: stdout.trim() });
   }
   return ok(systems);
 }
@@ -47,16 +51,4 @@ export async function installSystems({
 function standingLab(name: string, places: LabPlaces): StandingLab {
   const lab = openLab(name, places);
   return { lab, running: labList(places).find((each) => each.name === name)?.running ?? [] };
-}
-
-async function installOne(
-  network: FleetNetwork,
-  host: FleetHost,
-  { lab, places }: { readonly lab: string; readonly places: LabPlaces },
-): Promise<Result<string, Failure>> {
-  const { words, input } = installSystem(platformHostOf(network, host));
-  const done = await asResult(() => labExec(lab, host.id, words, { places, input }));
-  if (!done.ok) return done;
-  const { code, stdout, stderr } = done.value;
-  return code === 0 ? ok(stdout.trim()) : err(say.notInstalled(lab, host.id, stderr));
 }

@@ -14,20 +14,10 @@ import {
   labList,
   labUp,
 } from "#hosts/lab/index.js";
-import {
-  err,
-  type Failure,
-  type FailureKind,
-  failure,
-  type HostId,
-  hostId,
-  ok,
-  type Result,
-  type Snapshot,
-} from "#model/index.js";
-import { type FleetSource, type NetworkSource, openWholeNetwork } from "#workspace/index.js";
+import { err, type Failure, type FailureKind, failure, hostId, ok, type Result } from "#model/index.js";
+import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
 import { say } from "../trace/messages.js";
-import { openFleetNetwork } from "./fleet-network.js";
+import { fleetNetworkOf } from "./fleet-network.js";
 import { say as sayOfLab } from "./messages.js";
 import { specifyNamespaces } from "./specify.js";
 import { specifyFleet } from "./specify-fleet.js";
@@ -55,39 +45,19 @@ export async function buildLab(request: LabRequest): Promise<Result<Lab, Failure
 /** Says what each host of a lab is to be, and makes nothing but the shared root where that is needed. */
 export async function specifyLab(request: LabRequest): Promise<Result<LabSpecification, Failure>> {
   const { source, name } = request;
-  if (request.kind === "systemd") {
-    if (source.kind !== "fleet") return err(sayOfLab.needsFleet());
-    return specifyBooted(request, source);
-  }
+  const isBooted = request.kind === "systemd";
+  if (isBooted && source.kind !== "fleet") return err(sayOfLab.needsFleet());
   const network = openWholeNetwork(source);
   if (!network.ok) return network;
   const { snapshot, fleet } = network.value;
-  const operator = chooseOperator(request.operator, { fleet: fleet?.operator ?? null, snapshot });
-  if (!operator.ok) return operator;
-  return asFailure(specifyNamespaces(snapshot, { name, operator: operator.value }, fleet?.segments));
-}
-
-async function specifyBooted(
-  request: LabRequest,
-  source: FleetSource,
-): Promise<Result<LabSpecification, Failure>> {
-  const opened = openFleetNetwork(source);
-  if (!opened.ok) return opened;
-  const { fleet, network } = opened.value;
-  const operator = chooseOperator(request.operator, { fleet: fleet.operator, snapshot: network.snapshot });
-  if (!operator.ok) return operator;
-  const chosen = { ...fleet, operator: operator.value };
-  return asResultOf(() => specifyFleet({ ...opened.value, fleet: chosen }, request.name));
-}
-
-function chooseOperator(
-  wanted: string | null,
-  { fleet, snapshot }: { readonly fleet: HostId | null; readonly snapshot: Snapshot },
-): Result<HostId | null, Failure> {
-  if (wanted === null) return ok(fleet);
-  const names = [...snapshot.hosts.keys()];
-  if (names.includes(hostId(wanted))) return ok(hostId(wanted));
-  return err(say.unknownHost(wanted, names));
+  const wanted = request.operator === null ? null : hostId(request.operator);
+  if (wanted !== null && !snapshot.hosts.has(wanted))
+    return err(say.unknownHost(wanted, [...snapshot.hosts.keys()]));
+  const operator = wanted ?? fleet?.operator ?? null;
+  if (!isBooted) return asFailure(specifyNamespaces(snapshot, { name, operator }, fleet?.segments));
+  const opened = fleetNetworkOf(network.value);
+  const made = await asResult(() => specifyFleet({ ...opened, fleet: { ...opened.fleet, operator } }, name));
+  return made.ok ? asFailure(made.value) : made;
 }
 
 /** Removes a lab, or with null all labs of this machine; gives the names. */
@@ -135,11 +105,6 @@ const KINDS: Readonly<Record<LabErrorCode, FailureKind>> = {
   failed: "unreadable",
   "timed-out": "unreadable",
 };
-
-async function asResultOf<T>(work: () => Promise<Result<T, string>>): Promise<Result<T, Failure>> {
-  const done = await asResult(work);
-  return done.ok ? asFailure(done.value) : done;
-}
 
 function asFailure<T>(result: Result<T, string>): Result<T, Failure> {
   return result.ok ? result : err(sayOfLab.cannotBuild(result.error));

@@ -7,6 +7,7 @@ import {
   type CommandContext,
   type FormatOptions,
   type Formats,
+  gather,
   orFail,
   readPrinter,
   readSource,
@@ -14,12 +15,13 @@ import {
   seeEntries,
   topicsOfFlow,
 } from "#output/terminal/index.js";
-import { addPacketOptions, type PacketOptions, readPackets } from "../trace/packet-options.js";
+import type { AskedPackets } from "../trace/asked-packets.js";
+import { addPacketOptions } from "../trace/packet-options.js";
 import { type Matrix, matrix } from "./matrix.js";
 
 const FORMATS: Formats<Matrix> = { text: renderMatrixText, json: renderMatrixJson };
 
-interface MatrixOptions extends SourceOptions, FormatOptions, PacketOptions {
+interface MatrixOptions extends SourceOptions, FormatOptions, AskedPackets {
   readonly to: readonly string[];
 }
 
@@ -42,14 +44,9 @@ export function registerMatrix(program: Command, context: CommandContext): void 
 
 async function runMatrix(options: MatrixOptions, context: CommandContext): Promise<void> {
   const print = readPrinter(options, FORMATS, context);
-  const result = orFail(
-    matrix({
-      source: readSource(options, context),
-      to: options.to,
-      ...readPackets(options),
-      isBrief: options.json !== true && options.format !== "json",
-    }),
-  );
+  const { to, size = null, tcp, udp } = options;
+  const isBrief = options.json !== true && options.format !== "json";
+  const result = orFail(matrix({ source: readSource(options, context), to, size, tcp, udp, isBrief }));
   const topics = new Set<Topic>();
   await print({ ...result, flows: noteTopics(result, topics) });
   seeEntries(topics, options, context);
@@ -61,10 +58,6 @@ function* noteTopics({ flows }: Matrix, topics: Set<Topic>): Matrix["flows"] {
     for (const topic of topicsOfFlow(flow)) topics.add(topic);
     yield flow;
   }
-}
-
-function gather(value: string, before: readonly string[]): readonly string[] {
-  return [...before, value];
 }
 
 const EXAMPLES = `

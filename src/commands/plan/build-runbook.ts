@@ -1,5 +1,5 @@
 import { SECRET_MARK } from "#formats/secrets/index.js";
-import { InputError, isFromUtf16 } from "#model/index.js";
+import { isFromUtf16, need } from "#model/index.js";
 import { describeStaleFiles, type NewText, renderRunbook, viewPlan } from "#output/results/index.js";
 import {
   type PlanFile,
@@ -26,13 +26,12 @@ export function buildRunbook(plan: PlanFile, fleetFile: string): string {
 
 /** The same, with its warning apart. */
 export function buildWarnedRunbook(plan: PlanFile, fleetFile: string): Runbook {
-  const read = parsePlanFile(renderPlanFile(plan), "");
-  if (!read.ok) throw new InputError(read.error);
-  const { before, after } = read.value;
+  const read = need(parsePlanFile(renderPlanFile(plan), ""));
+  const { before, after } = read;
   const found = readPlannedTexts(plan, fleetFile, before);
   const texts = new Map(found.ok ? found.value.map((one) => [`${one.file.host} ${one.file.path}`, one]) : []);
   const warning = found.ok ? describeStaleFiles(found.value) : `${NO_TEXTS} ${found.error.message}`;
-  const text = renderRunbook(viewPlan(read.value.plan, replayPlan(read.value)), {
+  const text = renderRunbook(viewPlan(read.plan, replayPlan(read)), {
     before,
     after,
     ...(warning === null ? {} : { warning }),

@@ -54,9 +54,9 @@ export async function printChange(
   context: CommandContext,
 ): Promise<boolean> {
   const isPlanned = result.after !== null;
-  const text = renderEditText({ ...view, isPlanned }, context.styleFor(null));
-  if (options.json !== true) await context.print([isPlanned ? `${text}\n` : text], null);
-  else if (!isPlanned) await context.print([renderEditJson(view)], null);
+  const text = renderEditText({ ...view, isPlanned }, context.style);
+  if (options.json !== true) await context.print(isPlanned ? `${text}\n` : text);
+  else if (!isPlanned) await context.print(renderEditJson(view));
   if (isPlanned) return true;
   seeEntries(["an-edit-is-refused"], options, context);
   context.exitWith(EXIT.refused);

@@ -107,11 +107,15 @@ async function runPlan(given: PlanOptions, context: CommandContext): Promise<voi
   }
   const edited = readChange(options);
   if (edited !== null && !(await printChange(edited, options, context))) return;
-  const ends = readEnds(options, edited, context);
+  const request = {
+    ...readEnds(options, edited, context),
+    strategy: options.strategy,
+    ...(options.helpers === "none" ? { helpers: [] } : {}),
+    version: context.version,
+    overridesChecks: options.overrideCheck === true,
+  };
   const result = orFail(
-    withProgress(context, "Checking both networks", (observe) =>
-      plan({ ...ends, ...readChoices(options, context), observe }),
-    ),
+    withProgress(context, "Checking both networks", (observe) => plan({ ...request, observe })),
   );
   if (result.file === null) {
     await printNoPlan(options, result, context);
@@ -122,16 +126,16 @@ async function runPlan(given: PlanOptions, context: CommandContext): Promise<voi
   chooseExitCode(result, options, context);
   await writeWitnessScript(options, result, context);
   const file = options.output === undefined && options.json !== true ? "" : renderPlanFile(result.file);
-  if (options.output !== undefined) await context.print([file], options.output);
+  if (options.output !== undefined) await context.print(file, options.output);
   if (options.runbook !== undefined) {
-    await context.print([buildRunbook(result.file, options.fleet ?? "pointsman.yaml")], options.runbook);
+    await context.print(buildRunbook(result.file, options.fleet ?? "pointsman.yaml"), options.runbook);
   }
-  if (options.json === true) await context.print([file], null);
+  if (options.json === true) await context.print(file);
   else {
-    const style = context.styleFor(null);
+    const { style } = context;
     const view = viewPlan({ ...result.file, findings: [] }, waysOf(result));
     const last = context.isWatched ? [`\n${renderPlanVerdict(view, style)}\n`] : [];
-    await context.print([renderFindings(result), renderPlanText(view, style), ...last], null);
+    await context.print([renderFindings(result), renderPlanText(view, style), ...last]);
   }
 }
 
@@ -156,9 +160,9 @@ async function printNoPlan(options: PlanOptions, result: PlanResult, context: Co
   const guide = guideToCilium(result.before, result.after);
   const none = { ...noPlan(options, result), ...(guide === null ? {} : { guide }) };
   if (guide !== null && options.runbook !== undefined)
-    await context.print([renderGuideRunbook(guide)], options.runbook);
-  if (options.json === true) return await context.print([renderNoPlanJson(none, result.checked)], null);
-  const style = context.styleFor(null);
+    await context.print(renderGuideRunbook(guide), options.runbook);
+  if (options.json === true) return await context.print(renderNoPlanJson(none, result.checked));
+  const { style } = context;
   const { findings: ofTarget, measured } = result.checked;
   const hasFindings = none.findings.length === 0 && ofTarget.length + measured.length > 0;
   const listed = hasFindings ? renderFindings(result) : renderNewWarnings(result, none);
@@ -166,7 +170,7 @@ async function printNoPlan(options: PlanOptions, result: PlanResult, context: Co
   const last = context.isWatched ? [`\n${renderNoPlanVerdict(none, style)}\n`] : [];
   const hasOthers = options.strategy !== "auto" && none.result === "gave-up";
   const next = hasOthers ? [`\n${ONE_STRATEGY}\n`] : [];
-  await context.print([renderNoPlanText(none, style), ...findings, ...next, ...last], null);
+  await context.print([renderNoPlanText(none, style), ...findings, ...next, ...last]);
   seeEntries([topicOfNoPlan(none)], options, context);
 }
 
@@ -180,21 +184,9 @@ async function writeWitnessScript(
 ): Promise<void> {
   if (file === undefined) return;
   const script = badState === null ? null : renderWitnessScript(badState);
-  if (script?.ok === true) return await context.print([script.value], file);
+  if (script?.ok === true) return await context.print(script.value, file);
   const why = script === null ? "no state with a failing flow was found" : script.error;
   context.note(`No witness script was written to \`${file}\`: ${why}.\n`);
-}
-
-function readChoices(
-  options: PlanOptions,
-  context: CommandContext,
-): Pick<PlanRequest, "strategy" | "helpers" | "version" | "overridesChecks"> {
-  return {
-    strategy: options.strategy,
-    ...(options.helpers === "none" ? { helpers: [] } : {}),
-    version: context.version,
-    overridesChecks: options.overrideCheck === true,
-  };
 }
 
 function noPlan(options: PlanOptions, { outcome, caveats, wayOut, unmodelledLines }: PlanResult): NoPlanView {

@@ -201,10 +201,8 @@ const UNFORWARDED = {
 } as const;
 
 /** What is searched: a request with both ends as they were read, and what was measured of the first. */
-interface Search {
+interface Search extends ChangeEnds {
   readonly request: PlanRequest;
-  readonly before: Network;
-  readonly after: Network;
   readonly measured: readonly DifferingFlow[];
 }
 

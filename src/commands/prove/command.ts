@@ -53,10 +53,8 @@ async function runProve(path: string, options: ProveOptions, context: CommandCon
   const result = orFail(withProgress(context, "Proving each phase again", () => prove(path, options.fleet)));
   const warnings = warningsOf(result);
   const text =
-    options.json === true
-      ? proofJson(result)
-      : proofText(path, result, context.styleFor(null), options.fleet);
-  await context.print([text], null);
+    options.json === true ? proofJson(result) : proofText(path, result, context.style, options.fleet);
+  await context.print(text);
   const { kind } = result.reproof;
   if (kind !== "proved") seeEntries(["a-plan-file-does-not-hold"], options, context);
   if (kind === "altered" || warnings.length > 0) context.exitWith(EXIT.altered);

@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
+import { renderJson } from "#output/results/index.js";
 import {
   type CommandContext,
   EXIT,
@@ -12,7 +13,7 @@ import { describeFault } from "./fault.js";
 import type { RehearsedRun } from "./rehearsal.js";
 import type { RehearsedRunView } from "./rehearsal-view.js";
 import { rehearse } from "./rehearse.js";
-import { renderRehearsal, renderRehearsalJson } from "./render-rehearsal.js";
+import { renderRehearsal } from "./render-rehearsal.js";
 
 interface RehearseOptions {
   readonly faults?: string;
@@ -57,11 +58,8 @@ async function runRehearse(path: string, options: RehearseOptions, context: Comm
     }).finally(unhear),
   );
   const view = { ...rehearsal, runs: rehearsal.runs.map(viewOf) };
-  const style = context.styleFor(null);
-  await context.print(
-    [options.json === true ? renderRehearsalJson(view) : renderRehearsal(view, style)],
-    null,
-  );
+  const { style } = context;
+  await context.print(options.json === true ? renderJson(view) : renderRehearsal(view, style));
   if (enough.signal.aborted) return context.exitWith(EXIT.interrupted);
   seeEntries(topicsOfRehearsal(rehearsal.runs), options, context);
   context.exitWith(rehearsal.runs.every((run) => run.isAsPromised) ? EXIT.done : EXIT.refused);

@@ -4,28 +4,11 @@ import type { HostId, LinkName } from "#model/index.js";
 export type Moment = "armed" | "switched";
 
 /** What happens to a host or one of its cables in the middle of a run. */
-type HostFaultKind =
-  | "host-dies"
-  | "host-reboots"
-  | "host-hangs"
-  | "link-cut"
-  | "link-cut-in"
-  | "link-cut-out"
-  | "loss"
-  | "slow-host"
-  | "session-reset"
-  | "disk-full";
+type HostFaultKind = (typeof HOST_FAULTS)[number]["kind"];
 
 /** One fault of a rehearsal, with the place where it strikes. */
 export type Fault =
-  | {
-      readonly kind: HostFaultKind;
-      readonly phase: number;
-      readonly moment: Moment;
-      readonly host: HostId;
-      /** The cable that is meant, where it is one. */
-      readonly link: LinkName;
-    }
+  | (Victim & { readonly kind: HostFaultKind; readonly moment: Moment })
   /** After the journal's entry of that number, counted from 1. */
   | { readonly kind: "controller-killed"; readonly entry: number };
 
@@ -36,10 +19,7 @@ export interface Victim {
   readonly link: LinkName;
 }
 
-const HOST_FAULTS: readonly {
-  readonly kind: HostFaultKind;
-  readonly moments: readonly Moment[];
-}[] = [
+const HOST_FAULTS = [
   { kind: "session-reset", moments: ["armed", "switched"] },
   { kind: "host-dies", moments: ["armed", "switched"] },
   { kind: "host-reboots", moments: ["armed", "switched"] },
@@ -50,7 +30,7 @@ const HOST_FAULTS: readonly {
   { kind: "loss", moments: ["armed"] },
   { kind: "slow-host", moments: ["armed"] },
   { kind: "disk-full", moments: ["armed", "switched"] },
-];
+] as const;
 
 /**
  * Every fault of a run: each of those of a host, at each of its moments, at one host of each phase, and the controller killed after each

@@ -1,5 +1,5 @@
 import { collectText, runProcessSync, type StartedProcess, startProcess } from "#hosts/process/index.js";
-import type { CommandWords, HostId } from "#model/index.js";
+import { type CommandWords, grouped, type HostId } from "#model/index.js";
 import { type EchoGaps, readEchoLog } from "./echo-log.js";
 
 /** One direction between two hosts. */
@@ -39,7 +39,9 @@ export function watchFlows(
   flows: readonly WatchedFlow[],
   onHost: (host: HostId, words: CommandWords) => CommandWords,
 ): FlowWatch {
-  const senders = groupFlows(flows).map((group) => startSender(group, onHost));
+  const senders = grouped(flows, ({ from }) => from)
+    .flatMap((own) => grouped(own, (flow) => Math.floor(own.indexOf(flow) / FLOWS_AT_ONCE)))
+    .map((group) => startSender(group, onHost(group[0].from, echoWords(group))));
   let stopped: Promise<readonly WatchedGaps[]> | null = null;
   return {
     stop: () => {
@@ -54,25 +56,8 @@ export function canSendEchoes(): boolean {
   return runProcessSync(["fping", "-v"]).error === undefined;
 }
 
-/** Flows of one host, a few in each group. */
-function groupFlows(flows: readonly WatchedFlow[]): readonly (readonly WatchedFlow[])[] {
-  const senders = [...new Set(flows.map(({ from }) => from))];
-  return senders
-    .map((host) => flows.filter(({ from }) => from === host))
-    .flatMap((own) =>
-      Array.from({ length: Math.ceil(own.length / FLOWS_AT_ONCE) }, (_, index) =>
-        own.slice(index * FLOWS_AT_ONCE, (index + 1) * FLOWS_AT_ONCE),
-      ),
-    );
-}
-
-function startSender(
-  flows: readonly WatchedFlow[],
-  onHost: (host: HostId, words: CommandWords) => CommandWords,
-): { readonly stop: () => Promise<readonly WatchedGaps[]> } {
-  const [first] = flows;
-  if (first === undefined) return { stop: () => Promise.resolve([]) };
-  const sender = startProcess(onHost(first.from, echoWords(flows)), { stdio: ["ignore", "pipe", "ignore"] });
+function startSender(flows: readonly WatchedFlow[], words: CommandWords): FlowWatch {
+  const sender = startProcess(words, { stdio: ["ignore", "pipe", "ignore"] });
   const printed = collectText(sender.child.stdout);
   return {
     stop: async () => {

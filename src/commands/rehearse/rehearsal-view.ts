@@ -1,6 +1,6 @@
 import type { Rehearsal, RehearsedRun } from "./rehearsal.js";
 
-/** A rehearsal as reports show it. */
+/** A rehearsal as reports show it; see schemas/rehearsal.schema.json. */
 export interface RehearsalView extends Omit<Rehearsal, "runs"> {
   readonly runs: readonly RehearsedRunView[];
 }

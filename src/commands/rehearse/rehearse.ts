@@ -21,7 +21,7 @@ import {
   type Failure,
   type Host,
   type HostId,
-  InputError,
+  need,
   ok,
   type Result,
   type Snapshot,
@@ -151,7 +151,7 @@ async function setStage(
       return join(folder, String(runs));
     },
     helpPerson: (event, stateFolder) => standIn(event, { ready, lab: name, places, stateFolder }),
-    judge: () => judge({ name, places, ready }),
+    judge: () => judge(name, places, ready),
     deadlineSeconds: deadlineOf(ready),
     signal,
   });
@@ -222,13 +222,7 @@ function asBuilt(state: Snapshot): Snapshot {
   return { ...state, hosts: new Map([...state.hosts].map(([id, host]) => [id, withoutUnstatedWay(host)])) };
 }
 
-interface Judged {
-  readonly name: string;
-  readonly places: LabPlaces;
-  readonly ready: ReadyPlan;
-}
-
-async function judge({ name, places, ready }: Judged): Promise<TwinState> {
+async function judge(name: string, places: LabPlaces, ready: ReadyPlan): Promise<TwinState> {
   const reach = labReach(name, places);
   const [before] = ready.states;
   try {
@@ -239,12 +233,11 @@ async function judge({ name, places, ready }: Judged): Promise<TwinState> {
     });
     const running = new Set(labList(places).find((lab) => lab.name === name)?.running);
     const absent = [...before.hosts.keys()].filter((host) => !running.has(host));
-    const reading = readCollected(collected, "");
-    if (!reading.ok) throw new InputError(reading.error);
+    const { snapshot } = need(readCollected(collected, ""));
     const ends = { before: asBuilt(before), after: asBuilt(ready.states.at(-1) ?? before) };
     const strangeIn = (end: "before" | "after"): readonly Misfit[] =>
       findIpv6Misfits(collected, ready.plan.ipv6 ?? [], end);
-    return judgeTwin(reading.value.snapshot, { ...ends, strangeIn }, absent);
+    return judgeTwin(snapshot, { ...ends, strangeIn }, absent);
   } finally {
     await reach.close();
   }

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { hostId } from "#model/index.js";
-import { PLAIN } from "#output/results/index.js";
+import { PLAIN, renderJson } from "#output/results/index.js";
 import type { RehearsedRunView } from "./rehearsal-view.js";
-import { renderRehearsal, renderRehearsalJson } from "./render-rehearsal.js";
+import { renderRehearsal } from "./render-rehearsal.js";
 
 const clean: RehearsedRunView = {
   fault: null,
@@ -94,11 +94,11 @@ describe("a rehearsal as a table", () => {
   it("is one JSON document that its schema describes", () => {
     const view = { ...rehearsal, runs: [clean, killed, broken] };
     const schema = readFileSync(new URL("../../../schemas/rehearsal.schema.json", import.meta.url), "utf8");
-    const printed: unknown = JSON.parse(renderRehearsalJson(view));
+    const printed: unknown = JSON.parse(renderJson(view));
     expect(z.fromJSONSchema(JSON.parse(schema)).parse(printed)).toEqual({ schemaVersion: 1, ...view });
   });
   it("is the same as JSON", () => {
-    const json: unknown = JSON.parse(renderRehearsalJson({ ...rehearsal, runs: [killed] }));
+    const json: unknown = JSON.parse(renderJson({ ...rehearsal, runs: [killed] }));
     expect(json).toEqual({ schemaVersion: 1, ...rehearsal, runs: [killed] });
   });
 });

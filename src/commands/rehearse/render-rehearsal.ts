@@ -1,5 +1,5 @@
 import { plural } from "#model/text/index.js";
-import { renderJson, type TextStyle } from "#output/results/index.js";
+import type { TextStyle } from "#output/results/index.js";
 import type { RehearsalView, RehearsedRunView } from "./rehearsal-view.js";
 
 /** A rehearsal as a table: one line for each run, and under it what was not as promised. */
@@ -69,9 +69,4 @@ function closing({ runs, hosts, wasInterrupted }: RehearsalView, style: TextStyl
   return broken === 0
     ? `${style.green("As promised")}: ${counted}; every fleet ended whole, as its exit code says.${unknown}`
     : `${style.red("Not as promised")}: ${broken} of ${counted}. Do not apply this plan before you know why.${unknown}`;
-}
-
-/** The same as one JSON document; see schemas/rehearsal.schema.json. */
-export function renderRehearsalJson(rehearsal: RehearsalView): string {
-  return renderJson(rehearsal);
 }

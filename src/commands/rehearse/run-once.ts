@@ -6,7 +6,7 @@ import { type WatchedFlow, type WatchedGaps, watchFlows } from "./flow-watch.js"
 import { isAsPromised, type RehearsedRun, type TwinState } from "./rehearsal.js";
 import { giveSmallDisk, lift, strike } from "./strike.js";
 import type { Twin } from "./twin.js";
-import { reachedMoment } from "./watch-journal.js";
+import { type ReachedMoment, reachedMoment } from "./watch-journal.js";
 
 /** What every run of one rehearsal shares. */
 export interface Stage {
@@ -44,29 +44,25 @@ export async function runOnce(stage: Stage, fault: Fault | null): Promise<Played
   await labUp(twin.specification, places, stage.signal);
   try {
     if (fault?.kind === "disk-full") await giveSmallDisk(name, fault.host, places);
-    return await play(stage, { fault, options: await twin.makeReady(stage.signal) });
+    return await play(stage, fault, await twin.makeReady(stage.signal));
   } finally {
     await labDown(name, places);
   }
 }
 
-interface Play {
-  readonly fault: Fault | null;
-  /** Of `apply`, for this twin. */
-  readonly options: readonly string[];
-}
-
-async function play(stage: Stage, { fault, options }: Play): Promise<PlayedRun> {
+/** `options` are those of `apply` for this twin. */
+async function play(stage: Stage, fault: Fault | null, options: readonly string[]): Promise<PlayedRun> {
   const { places, flows } = stage;
   const { name } = stage.twin.specification;
   const watch = watchFlows(flows, (host, words) => labNetworkWords(name, host, words, places));
   const state = stage.newStateFolder();
   const begun = performance.now();
   try {
-    const first = await carryOut(stage, { fault, options, state });
+    const apply = ["apply", stage.planPath, "--yes", "--deadline", String(stage.deadlineSeconds), ...options];
+    const first = await carryOut(stage, apply, state, fault);
     stage.signal.throwIfAborted();
     if (fault !== null && fault.kind !== "controller-killed") await lift(fault, name, places);
-    const second = needsAnother(first.code) ? await carryOn(stage, state) : null;
+    const second = needsAnother(first.code) ? await carryOut(stage, ["resume"], state, null) : null;
     const { code, said } = second ?? first;
     const secondsToWhole = (performance.now() - (first.struckAt ?? begun)) / 1000;
     const twin = await stage.judge();
@@ -96,24 +92,17 @@ interface CarriedOut {
 
 async function carryOut(
   stage: Stage,
-  { fault, options, state }: Play & { readonly state: string },
+  command: readonly string[],
+  state: string,
+  fault: Fault | null,
 ): Promise<CarriedOut> {
-  const { program, planPath, places } = stage;
+  const { program, places } = stage;
   const { name } = stage.twin.specification;
   let entries = 0;
   let struckAt: number | null = null;
   let striking: Promise<void> = Promise.resolve();
   let helping: Promise<void> = Promise.resolve();
-  const words = [
-    ...program,
-    "apply",
-    planPath,
-    "--yes",
-    ...optionsOf(stage, state),
-    "--deadline",
-    String(stage.deadlineSeconds),
-    ...options,
-  ] as const;
+  const words = [...program, ...command, "--lab", name, "--state", state, "--events", "-"] as const;
   const controller: Controller = startController(words, stage.signal, (event) => {
     helping = helping.then(() => stage.helpPerson(event, state));
     // It is waited for below, as the blow is.
@@ -133,10 +122,6 @@ async function carryOut(
   return { code, said: controller.said(), entries, struckAt };
 }
 
-function optionsOf({ twin }: Stage, state: string): readonly string[] {
-  return ["--lab", twin.specification.name, "--state", state, "--events", "-"];
-}
-
 /** Carried on by another controller, as an operator would: nobody is left to do it, or it could not tell. */
 function needsAnother(code: number | null): boolean {
   return code === null || code === UNKNOWN || code === INTERRUPTED;
@@ -147,28 +132,7 @@ const DONE = 0;
 const UNKNOWN = 8;
 const INTERRUPTED = 130;
 
-async function carryOn(
-  stage: Stage,
-  state: string,
-): Promise<{ readonly code: number | null; readonly said: string }> {
-  let helping: Promise<void> = Promise.resolve();
-  const controller = startController(
-    [...stage.program, "resume", ...optionsOf(stage, state)],
-    stage.signal,
-    (event) => {
-      helping = helping.then(() => stage.helpPerson(event, state));
-      helping.catch(() => undefined);
-    },
-  );
-  const code = await controller.ended;
-  await helping;
-  return { code, said: controller.said() };
-}
-
-function isTime(
-  fault: Fault,
-  moment: { readonly entry: number; readonly verb: string | null; readonly phase: number | null },
-): boolean {
+function isTime(fault: Fault, moment: ReachedMoment): boolean {
   if (fault.kind === "controller-killed") return moment.entry >= fault.entry;
   const verb = fault.moment === "armed" ? "arm" : "switch";
   return moment.verb === verb && moment.phase === fault.phase;

@@ -2,7 +2,6 @@ import { readQuestion } from "#apply/engine/index.js";
 import { isOfPerson, type ReadyPlan, requestConfirm } from "#apply/prepare/index.js";
 import { operationWords } from "#formats/iproute2/index.js";
 import { type LabPlaces, labExec } from "#hosts/lab/index.js";
-import type { HostId, Operation } from "#model/index.js";
 import { revertOperations } from "#plan/planner/index.js";
 
 /** Where somebody has to stand in for the person at devices. */
@@ -22,33 +21,17 @@ export async function standIn(event: unknown, place: StandInPlace): Promise<void
   const question = readQuestion(event);
   if (question === null) return;
   const { ready, lab, places, stateFolder } = place;
-  for (const { host, operations } of deedsOf(ready, question)) {
-    for (const operation of operations) {
+  for (const { host, fromStage, toStage } of ready.phases[question.phase - 1]?.steps ?? []) {
+    if (!isOfPerson(ready.states[0], host)) continue;
+    const { operations = [], stages = [] } = ready.changes.get(host) ?? {};
+    const asked =
+      question.way === "there"
+        ? operations.slice(fromStage, toStage)
+        : revertOperations(stages.slice(fromStage, toStage + 1));
+    for (const operation of asked) {
       const words = operationWords(operation);
       if (words !== null) await labExec(lab, host, words, { places });
     }
   }
   await requestConfirm({ stateFolder, fleetPath: null, run: null });
-}
-
-interface Deeds {
-  readonly host: HostId;
-  readonly operations: readonly Operation[];
-}
-
-function deedsOf(
-  { phases, changes, states }: ReadyPlan,
-  { phase, way }: NonNullable<ReturnType<typeof readQuestion>>,
-): readonly Deeds[] {
-  const steps = (phases[phase - 1]?.steps ?? []).filter(({ host }) => isOfPerson(states[0], host));
-  return steps.map(({ host, fromStage, toStage }) => {
-    const { operations = [], stages = [] } = changes.get(host) ?? {};
-    return {
-      host,
-      operations:
-        way === "there"
-          ? operations.slice(fromStage, toStage)
-          : revertOperations(stages.slice(fromStage, toStage + 1)),
-    };
-  });
 }

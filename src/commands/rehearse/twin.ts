@@ -7,12 +7,12 @@ import {
   type Failure,
   type Fleet,
   type FleetHost,
-  InputError,
+  need,
   ok,
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import { type HostIpv6, ipv6Commands, type PlanFile } from "#plan/file/index.js";
+import { type HostIpv6, ipv6Commands } from "#plan/file/index.js";
 import { type FleetSource, loadFleet, locateEnds } from "#workspace/index.js";
 import { installSystems } from "../lab/install-systems.js";
 import { specifyLab } from "../lab/lab.js";
@@ -42,9 +42,9 @@ export function twinOfNamespaces(
 ): Result<Twin, Failure> {
   const made = specifyNamespaces(states[0], { name, operator: null });
   if (!made.ok) return err(say.noTwin(made.error));
-  const specification = ok(withIpv6(made.value, plan.ipv6 ?? [], ends.before));
+  const specification = withIpv6(made.value, plan.ipv6 ?? [], ends.before);
   const options = ["--persist", "never", ...OF_A_LAB, "--skip-check", "etcd-members"];
-  return ok({ specification: specification.value, makeReady: async () => options });
+  return ok({ specification, makeReady: async () => options });
 }
 
 /** A lab of namespaces has no IPv6 but where somebody asks for it. */
@@ -76,12 +76,7 @@ export async function twinOfBootedHosts(
   const { fleet } = loaded.value;
   if (fleet.name !== plan.fleet) return err(sayOfRuns.otherFleet(plan.fleet, fleet.name, fleetFile));
   const trees = locateEnds(plan, fleetFile, { isAnywhere: true });
-  const treeOf = (tree: PlanFile["from"]): FleetSource => ({
-    kind: "fleet",
-    file: fleetFile,
-    tree,
-    nix: "auto",
-  });
+  const treeOf = (tree: string): FleetSource => ({ kind: "fleet", file: fleetFile, tree });
   const specification = await specifyLab({
     name: place.name,
     source: treeOf(trees.from),
@@ -130,6 +125,5 @@ async function systemsOf(fleet: Fleet, source: FleetSource, place: TwinPlace): P
   const isNixos = (host: FleetHost): boolean => hasStore(host) && host.id !== fleet.operator;
   if (!fleet.hosts.some(isNixos)) return [];
   const systems = await installSystems({ lab: place.name, source, places: place.places });
-  if (!systems.ok) throw new InputError(systems.error);
-  return systems.value.flatMap(({ host, system }) => ["--system", `${host}=${system}`]);
+  return need(systems).flatMap(({ host, system }) => ["--system", `${host}=${system}`]);
 }

@@ -3,6 +3,7 @@ import { type Command, Option } from "commander";
 import {
   addSourceOptions,
   type CommandContext,
+  gather,
   orFail,
   readSource,
   type SourceOptions,
@@ -49,11 +50,7 @@ export function registerReport(program: Command, context: CommandContext): void 
         "the format (default: html for a file that ends in .html, else markdown)",
       ).choices(["markdown", "html"]),
     )
-    .option(
-      "-o, --output <file>",
-      "write the report to a file; may be repeated",
-      (file, before: readonly string[] = []) => [...before, file],
-    )
+    .option("-o, --output <file>", "write the report to a file; may be repeated", gather)
     .addHelpText("after", EXAMPLES)
     .action((options: ReportOptions) => runReport(options, context));
 }
@@ -92,9 +89,9 @@ async function runReport(options: ReportOptions, context: CommandContext): Promi
       hides: typeof redact === "string" ? redact.split(",").map((word) => word.trim()) : [],
     }),
   );
-  if (output.length === 0) await context.print([made[format ?? "markdown"]], null);
+  if (output.length === 0) await context.print(made[format ?? "markdown"]);
   for (const file of output)
-    await context.print([made[format ?? (/\.html?$/i.test(file) ? "html" : "markdown")]], file);
+    await context.print(made[format ?? (/\.html?$/i.test(file) ? "html" : "markdown")], file);
   context.note(made.warnings.map((warning) => `Warning: ${warning}\n`).join(""));
 }
 

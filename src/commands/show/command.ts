@@ -32,13 +32,13 @@ async function runShow(path: string, options: ShowOptions, context: CommandConte
   const plan = options.json === true ? read.plan : completeCaveats(read);
   if (options.runbook === true) {
     const { text, warning } = buildWarnedRunbook(plan, options.fleet ?? locateEnds(plan, null).fleetFile);
-    await context.print([text], null);
+    await context.print(text);
     if (warning !== null) context.note(`Warning: ${warning}\n`);
-  } else if (options.json === true) await context.print([renderPlanFile(plan)], null);
+  } else if (options.json === true) await context.print(renderPlanFile(plan));
   else {
-    const style = context.styleFor(null);
+    const { style } = context;
     const last = context.isWatched ? [`\n${renderPlanVerdict(plan, style)}\n`] : [];
-    await context.print([renderPlanText(viewPlan(plan, replayPlan(read)), style), ...last], null);
+    await context.print([renderPlanText(viewPlan(plan, replayPlan(read)), style), ...last]);
   }
   if (read.isIntact) return;
   context.note(`Altered: the digest of \`${path}\` does not fit its text. Do not rely on what is shown.\n`);

@@ -45,10 +45,10 @@ async function showStatus(
   const asksHosts = options.hosts && options.audit !== true;
   const request = { ...readSelection(run, options), reach: readReach(options), asksHosts };
   const status = orFail(await runStatus(request));
-  await context.print([render(status, options, context)], null);
+  await context.print(render(status, options, context));
 }
 
 function render(status: RunStatus, { audit, json }: StatusOptions, context: CommandContext): string {
   if (audit === true) return renderAudit(status.entries);
-  return json === true ? renderStatusJson(status) : renderStatus(status, context.styleFor(null));
+  return json === true ? renderStatusJson(status) : renderStatus(status, context.style);
 }

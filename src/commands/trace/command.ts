@@ -13,12 +13,13 @@ import {
   seeEntries,
   topicsOfFlow,
 } from "#output/terminal/index.js";
-import { addPacketOptions, type PacketOptions, readPackets } from "./packet-options.js";
+import type { AskedPackets } from "./asked-packets.js";
+import { addPacketOptions } from "./packet-options.js";
 import { type Trace, trace } from "./trace.js";
 
 const FORMATS: Formats<Trace> = { text: renderTraceText, json: ({ flow }) => renderTraceJson(flow) };
 
-interface TraceOptions extends SourceOptions, FormatOptions, PacketOptions {}
+interface TraceOptions extends SourceOptions, FormatOptions, AskedPackets {}
 
 /** Adds the verb `trace`. */
 export function registerTrace(program: Command, context: CommandContext): void {
@@ -40,7 +41,8 @@ async function runTrace(
   context: CommandContext,
 ): Promise<void> {
   const print = readPrinter(options, FORMATS, context);
-  const result = orFail(trace({ source: readSource(options, context), from, to, ...readPackets(options) }));
+  const { size = null, tcp, udp } = options;
+  const result = orFail(trace({ source: readSource(options, context), from, to, size, tcp, udp }));
   await print(result);
   if (result.exit === null) seeEntries(topicsOfFlow(result.flow), options, context);
 }

@@ -31,7 +31,7 @@ async function runUninstall(options: ReachOptions, context: CommandContext): Pro
   if (taken !== null) context.note(`Taken: \`${fleetPath}\`.\n`);
   const hosts = orFail(await uninstall({ fleetPath, reach }));
   context.exitWith(exitCodeOf(hosts));
-  await context.print([hosts.map(lineOf).join("")], null);
+  await context.print(hosts.map(lineOf).join(""));
 }
 
 const WORDS = { clean: "nothing of Pointsman is left", refused: "left as it is", unknown: "not known" };

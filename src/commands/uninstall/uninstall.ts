@@ -2,7 +2,7 @@ import { HostClient } from "#apply/engine/index.js";
 import { DEFAULT_POLICY, type NamedReach, readHostProgram, stateFoldersOf } from "#apply/prepare/index.js";
 import { closeAfter, openReachTo } from "#hosts/collect/index.js";
 import { inParallel } from "#hosts/probe/index.js";
-import { type Failure, type HostId, hasNoLogin, ok, type Result, STATE_FOLDER } from "#model/index.js";
+import { type Failure, type HostId, loginsOf, ok, type Result, STATE_FOLDER } from "#model/index.js";
 import { loadFleet } from "#workspace/index.js";
 
 /** What `uninstall` is asked to do. */
@@ -32,16 +32,13 @@ export async function uninstall(
   const folders = stateFoldersOf(fleet.hosts.map(({ id, os }) => ({ name: id, os })));
   const hostProgram = { ...readHostProgram(), folderOf: (host: HostId) => folders.get(host) ?? STATE_FOLDER };
   const { requestTimeoutMs } = DEFAULT_POLICY;
-  const hosts = fleet.hosts.filter((host) => !hasNoLogin(host)).map(({ id }) => id);
-  return closeAfter(
-    openReachTo(fleet, way.kind === "lab" ? way : { ...way, acceptsNewHostKeys: false }),
-    async (reach) =>
-      ok(
-        await inParallel(hosts, AT_ONCE, (host) =>
-          cleanHost(new HostClient({ host, reach, hostProgram, requestTimeoutMs })),
-        ),
-      ),
-  );
+  const opened = openReachTo(fleet, way.kind === "lab" ? way : { ...way, acceptsNewHostKeys: false });
+  return closeAfter(opened, async (reach) => {
+    const clients = loginsOf(fleet).map(
+      (host) => new HostClient({ host, reach, hostProgram, requestTimeoutMs }),
+    );
+    return ok(await inParallel(clients, AT_ONCE, cleanHost));
+  });
 }
 
 async function cleanHost(client: HostClient): Promise<UninstalledHost> {

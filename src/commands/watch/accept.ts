@@ -1,5 +1,5 @@
 import { type CollectReach, closeAfter } from "#hosts/collect/index.js";
-import { err, type Failure, type Fleet, InputError, ok, type Result } from "#model/index.js";
+import { err, type Failure, type Fleet, InputError, loginsOf, ok, type Result } from "#model/index.js";
 import {
   acceptReadings,
   findDifferences,
@@ -14,7 +14,7 @@ import { say as sayOfTrace } from "../trace/messages.js";
 import { attemptWatch } from "./attempt-watch.js";
 import { say } from "./messages.js";
 import { openFleet } from "./open-fleet.js";
-import { loginsOf, type WatchedFleet } from "./ports.js";
+import type { WatchedFleet } from "./ports.js";
 import { wantSnapshot } from "./read-wanted.js";
 import { SYSTEM_CLOCK } from "./system-clock.js";
 import type { WatchPlace } from "./watch.js";

@@ -98,14 +98,14 @@ function registerParts(parent: Command, context: CommandContext): void {
     .action((time: string, _, command: Command) => runSilence(time, command.optsWithGlobals(), context));
   part("unsilence", "end all silences").action(async (_, command: Command) => {
     const ended = orFail(await unsilenceWatch(readPlace(command.optsWithGlobals())));
-    await context.print([`Ended ${plural(ended.length, "silence")}.\n`], null);
+    await context.print(`Ended ${plural(ended.length, "silence")}.\n`);
   });
   part("status", "the open alarms and the silences").action(async (_, command: Command) => {
     const options = command.optsWithGlobals<DaemonOptions>();
     const status = orFail(await watchStatus(readPlace(options)));
     if (status.pid === null) context.exitWith(EXIT.unknown);
     else if (status.alarms.some(({ isSilenced }) => !isSilenced)) context.exitWith(EXIT.refused);
-    await context.print([renderStatus(status)], null);
+    await context.print(renderStatus(status));
   });
 }
 
@@ -148,20 +148,16 @@ async function runWatch(options: DaemonOptions, context: CommandContext): Promis
   const stop = new AbortController();
   const stopHearing = context.terminal.onSignal(() => stop.abort());
   context.outliveOutput();
-  try {
-    const watched = await watch({
-      ...request,
-      signal: stop.signal,
-      tell: (text) => context.note(`${text}\n`),
-      onEvent: (event) => {
-        const text = options.json === true ? `${JSON.stringify(event)}\n` : renderEvent(event);
-        context.print([text], null).catch(() => undefined);
-      },
-    });
-    orFail(watched);
-  } finally {
-    stopHearing();
-  }
+  const watched = await watch({
+    ...request,
+    signal: stop.signal,
+    tell: (text) => context.note(`${text}\n`),
+    onEvent: (event) => {
+      const text = options.json === true ? `${JSON.stringify(event)}\n` : renderEvent(event);
+      context.print(text).catch(() => undefined);
+    },
+  }).finally(stopHearing);
+  orFail(watched);
 }
 
 async function runAccept(options: PartOptions, context: CommandContext): Promise<void> {
@@ -169,7 +165,7 @@ async function runAccept(options: PartOptions, context: CommandContext): Promise
   const part = { reach: readHostOptions(options, context), snapshot: options.snapshot ?? null, hosts };
   const accepted = orFail(await acceptState({ ...readPlace(options), ...part }));
   if (accepted.missing.length > 0) context.exitWith(EXIT.unknown);
-  await context.print([renderAccepted(accepted)], null);
+  await context.print(renderAccepted(accepted));
 }
 
 async function runSilence(time: string, options: PartOptions, context: CommandContext): Promise<void> {
@@ -180,7 +176,7 @@ async function runSilence(time: string, options: PartOptions, context: CommandCo
     why: options.why ?? "",
   };
   const { summary } = orFail(await silenceWatch({ forMs, ...part, ...readPlace(options) }));
-  await context.print([`${summary}\n`], null);
+  await context.print(`${summary}\n`);
 }
 
 const EXAMPLES = `

@@ -20,15 +20,12 @@ export function findUnwritten(path: string, events: readonly WatchEvent[]): read
   const has = ({ seq, at }: WatchEvent): boolean => {
     const start = text.lastIndexOf(`"seq":${seq},"at":"${at}"`);
     const end = text.indexOf("\n", start);
-    return start >= 0 && isWhole(text.slice(text.lastIndexOf("\n", start) + 1, end < 0 ? undefined : end));
+    const line = text.slice(text.lastIndexOf("\n", start) + 1, end < 0 ? undefined : end);
+    return start >= 0 && tryParseJson(line) !== undefined;
   };
   return events.filter((event) => !has(event));
 }
 
 function lineOf({ schemaVersion, seq, at, ...rest }: WatchEvent): string {
   return `${JSON.stringify({ schemaVersion, seq, at, ...rest })}\n`;
-}
-
-function isWhole(line: string): boolean {
-  return tryParseJson(line) !== undefined;
 }

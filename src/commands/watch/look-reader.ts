@@ -1,7 +1,15 @@
 import { readSnapshot } from "#formats/iproute2/index.js";
-import { treeOf } from "#hosts/collect/index.js";
 import { parseHost } from "#hosts/probe/index.js";
-import { type Cluster, err, HOST_LIMITS, type HostId, ok, type Result, tellOwners } from "#model/index.js";
+import {
+  type Cluster,
+  err,
+  HOST_LIMITS,
+  type HostId,
+  ok,
+  type Result,
+  tellOwners,
+  treeOf,
+} from "#model/index.js";
 import { type Lens, type NetworkSight, networkSightOf, type Sight } from "#monitor/watch/index.js";
 import { say } from "./messages.js";
 

@@ -1,4 +1,4 @@
-import { type Failure, type Fleet, type HostId, hasNoLogin, type Result } from "#model/index.js";
+import type { Failure, Fleet, HostId, Result } from "#model/index.js";
 import type { Announcement, Lens, Reading, Sight, Wanted, WantedPair } from "#monitor/watch/index.js";
 
 /** The time of a watch. */
@@ -38,8 +38,3 @@ export interface KnownRun {
 
 /** The runs that are at work, and those that have ended after this time. Never throws. */
 export type RunsSince = (sinceMs: number) => readonly KnownRun[];
-
-/** The hosts of a fleet that somebody can log in to. */
-export function loginsOf({ hosts }: Fleet): readonly HostId[] {
-  return hosts.flatMap((host) => (hasNoLogin(host) ? [] : [host.id]));
-}

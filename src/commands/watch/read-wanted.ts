@@ -2,10 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { CollectedSnapshot } from "#hosts/collect/index.js";
-import { type Failure, ok, type Result } from "#model/index.js";
+import { type Failure, loginsOf, ok, type Result } from "#model/index.js";
 import { buildWanted, type Wanted } from "#monitor/watch/index.js";
 import { type FleetSource, loadSnapshot, openNetwork } from "#workspace/index.js";
-import { loginsOf } from "./ports.js";
 
 /** What is wanted if it is the state in a snapshot directory. */
 export function wantSnapshot(directory: string, fleet: FleetSource, nowMs: number): Result<Wanted, Failure> {

@@ -1,4 +1,4 @@
-import { groupBy } from "#model/index.js";
+import { groupBy, loginsOf } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import {
   type Counts,
@@ -15,10 +15,8 @@ import {
 } from "#monitor/watch/index.js";
 import { Lanes } from "./lanes.js";
 import { say } from "./messages.js";
-import { loginsOf, type RunsSince, type WatchClock, type WatchedFleet } from "./ports.js";
 import type { Recorder } from "./recorder.js";
-import { WantedKeeper } from "./wanted-keeper.js";
-import type { WatchFolder } from "./watch-folder.js";
+import { type KeeperParts, WantedKeeper } from "./wanted-keeper.js";
 
 /** How often and how much a watch asks. */
 export interface WatchPace {
@@ -35,15 +33,10 @@ export interface WatchPace {
 }
 
 /** All that rounds work with. */
-export interface RoundsParts {
-  readonly fleet: WatchedFleet;
-  readonly folder: WatchFolder;
-  readonly runs: RunsSince;
-  readonly clock: WatchClock;
+export interface RoundsParts extends Omit<KeeperParts, "isAsked" | "onChange"> {
   readonly recorder: Recorder;
   readonly pace: WatchPace;
   readonly version: string;
-  readonly onTrouble: (text: string) => void;
 }
 
 const NO_LENS: Lens = { plugged: [], uplinks: [], stated: [] };

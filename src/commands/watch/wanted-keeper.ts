@@ -1,4 +1,4 @@
-import { errorMessage, type Fleet, type HostId } from "#model/index.js";
+import { errorMessage, type Fleet, type HostId, loginsOf } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import {
   type Announcement,
@@ -15,7 +15,7 @@ import {
   type WantedPair,
 } from "#monitor/watch/index.js";
 import { say } from "./messages.js";
-import { type KnownRun, loginsOf, type RunsSince, type WatchClock, type WatchedFleet } from "./ports.js";
+import type { KnownRun, RunsSince, WatchClock, WatchedFleet } from "./ports.js";
 import type { WatchFolder } from "./watch-folder.js";
 
 /** What the wanted state follows. */

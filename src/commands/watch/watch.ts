@@ -1,13 +1,13 @@
 import { postJson, takeLock } from "#apply/prepare/index.js";
 import { type CollectReach, closeAfter } from "#hosts/collect/index.js";
-import { err, type Failure, ok, type Result } from "#model/index.js";
+import { err, type Failure, loginsOf, ok, type Result } from "#model/index.js";
 import type { Alarm, Wanted, WatchEvent } from "#monitor/watch/index.js";
 import type { FleetSource } from "#workspace/index.js";
 import { attemptWatch } from "./attempt-watch.js";
 import { followRuns } from "./known-runs.js";
 import { say } from "./messages.js";
 import { openFleet } from "./open-fleet.js";
-import { loginsOf, type WatchClock, type WatchedFleet } from "./ports.js";
+import type { WatchClock, WatchedFleet } from "./ports.js";
 import { type Post, Recorder } from "./recorder.js";
 import { Rounds, type RoundsParts, type WatchPace } from "./rounds.js";
 import { type ListenAddress, serveMetrics } from "./serve-metrics.js";

@@ -23,4 +23,4 @@ export {
   type ReachedHosts,
 } from "./open-reach.js";
 export { reachFromHere, stateFolderHere } from "./reach-from-here.js";
-export { readCollected, treeOf } from "./read-collected.js";
+export { readCollected } from "./read-collected.js";

@@ -1,17 +1,9 @@
 import { readSnapshot, type SnapshotReading } from "#formats/iproute2/index.js";
-import { type ConfigurationTree, err, type Failure, failureOfIssues, type Result } from "#model/index.js";
+import { err, type Failure, failureOfIssues, type Result, treeOf } from "#model/index.js";
 import type { CollectedSnapshot } from "./collect-snapshot.js";
 
 /** Reads what was collected as a snapshot; `root` is what its places begin with. What is wrong beyond doubt is a failure. */
 export function readCollected(collected: CollectedSnapshot, root: string): Result<SnapshotReading, Failure> {
   const reading = readSnapshot(treeOf(collected.files));
   return reading.ok ? reading : err(failureOfIssues(reading.error, root));
-}
-
-/** The files as a tree that readers take. */
-export function treeOf(files: ReadonlyMap<string, string>): ConfigurationTree {
-  return {
-    read: (path) => files.get(path) ?? null,
-    list: (folder) => [...files.keys()].filter((path) => path.startsWith(`${folder}/`)).sort(),
-  };
 }

@@ -1,6 +1,5 @@
 import { readK3s } from "#formats/k3s/index.js";
 import {
-  type ConfigurationTree,
   type FlannelBackend,
   type HostId,
   hasRole,
@@ -8,6 +7,7 @@ import {
   type K3sConfiguration,
   mergeConfigurations,
   parseServerUrl,
+  treeOf,
 } from "#model/index.js";
 import { covers, type IPv4, type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
 import { chooseConfiguration } from "./choose-configuration.js";
@@ -187,11 +187,7 @@ function joinSlices(slices: readonly Prefix[]): Prefix | null {
 
 /** What the files of k3s say, which the flags of the control plane do not show. */
 function readSettings(survey: HostSurvey): K3sConfiguration | null {
-  const { files } = survey;
-  const tree: ConfigurationTree = {
-    read: (path) => files.get(path) ?? null,
-    list: (folder) => [...files.keys()].filter((path) => path.startsWith(`${folder}/`)).sort(),
-  };
+  const tree = treeOf(survey.files);
   const entries = chooseConfiguration(survey).files.filter(({ dialect }) => dialect === "k3s");
   const parts = entries.map(({ at }) => readK3s(tree, at));
   // With `--config` the unit has read all that counts.

@@ -2,8 +2,6 @@ import type { Failure, Result } from "#model/index.js";
 
 /** Ends a command with a message for the operator; thrown by commands, caught once in `runCommandLine`. */
 export class CommandFailure extends Error {
-  readonly code = "command-failure";
-  readonly canRetry = true;
   readonly failure: Failure;
 
   constructor(failure: Failure) {

@@ -1,5 +1,4 @@
 import type { TextStyle } from "#output/results/index.js";
-import type { ExitCode } from "./exit-code.js";
 import type { Terminal } from "./terminal.js";
 
 /** What a command may use of the process. */
@@ -8,18 +7,16 @@ export interface CommandContext {
   readonly version: string;
   /** The standard input. */
   readonly input: AsyncIterable<Uint8Array>;
-  /** Sends the result to the standard output, or to a file that is complete or not there. */
-  readonly print: (pieces: Iterable<string>, file: string | null) => Promise<void>;
+  /** Sends the result, whole or in pieces, to the standard output, or to a file that is complete or not there. */
+  readonly print: (text: string | Iterable<string>, file?: string) => Promise<void>;
   /** Says something besides the result, on the standard error. */
   readonly note: (text: string) => void;
   /** Whether a person reads the standard output as it comes: the last lines are then what they see first. */
   readonly isWatched: boolean;
-  /** How text for this destination looks: colours only on a terminal that wants them. */
-  readonly styleFor: (file: string | null) => TextStyle;
+  /** How text for the standard output looks: colours only on a terminal that wants them. */
+  readonly style: TextStyle;
   /** Sets what the process ends with when all is printed; 0 where nobody does. */
-  readonly exitWith: (code: ExitCode) => void;
-  /** The same for a command that was run for the operator: its own exit code, whatever it means. */
-  readonly exitAsCommand: (code: number) => void;
+  readonly exitWith: (code: number) => void;
   /** Whoever watches, for verbs that take their time and ask. */
   readonly terminal: Terminal;
   /** From here on a lost output ends nothing: hosts wait for the end of what was begun. */

@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import type { TextStyle } from "#output/results/index.js";
+import { PLAIN, type TextStyle } from "#output/results/index.js";
 import { usageFailure } from "./command-failure.js";
 import type { CommandContext } from "./context.js";
 
@@ -38,9 +38,11 @@ export function readPrinter<T>(
       "Leave one of them out.",
     );
   const render = formats[json === true ? "json" : (format ?? "text")] ?? formats.text;
-  const file = output ?? null;
-  return (result) => {
-    const text = render(result, context.styleFor(file), context);
-    return context.print(typeof text === "string" ? [text] : text, file);
-  };
+  const style = output === undefined ? context.style : PLAIN;
+  return (result) => context.print(render(result, style, context), output);
+}
+
+/** The parser of an option that may be repeated. */
+export function gather(value: string, earlier: readonly string[] = []): readonly string[] {
+  return [...earlier, value];
 }

@@ -13,7 +13,7 @@ export { CommandFailure, orFail, renderFailure, usageFailure } from "./command-f
 export type { CommandContext } from "./context.js";
 export { readDigest } from "./digest-option.js";
 export { EXIT, EXIT_OF_FAILURE, EXIT_OF_RUN, type ExitCode } from "./exit-code.js";
-export { addFormatOptions, type FormatOptions, type Formats, readPrinter } from "./format-options.js";
+export { addFormatOptions, type FormatOptions, type Formats, gather, readPrinter } from "./format-options.js";
 export { addHostOptions, type HostOptions, readHostOptions } from "./host-options.js";
 export { keepSshConfig, withKeptSshConfig } from "./kept-ssh-config.js";
 export { noteTaken } from "./note-taken.js";
@@ -54,7 +54,7 @@ export {
   type SourceOptions,
 } from "./source-options.js";
 export { stateFolder } from "./state-folder.js";
-export { terminalOf } from "./terminal.js";
+export { styleOf, terminalOf } from "./terminal.js";
 export { terminalText } from "./terminal-text.js";
 export {
   topicOfNoPlan,

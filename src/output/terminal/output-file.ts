@@ -2,7 +2,8 @@ import { randomBytes } from "node:crypto";
 import { existsSync, realpathSync, rmSync, statSync } from "node:fs";
 import { type FileHandle, open, rename } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { CommandFailure, usageFailure } from "./command-failure.js";
+import { errorCode } from "#model/index.js";
+import { usageFailure } from "./command-failure.js";
 import { EXIT } from "./exit-code.js";
 import { printTo } from "./print.js";
 
@@ -15,19 +16,23 @@ export async function writeOutputFile(
   pieces: Iterable<string>,
   encoding: BufferEncoding = "utf8",
 ): Promise<void> {
+  const writeInto = async (handle: FileHandle): Promise<void> => {
+    try {
+      await printTo((text) => handle.writeFile(text, encoding), pieces);
+      if ((await handle.stat()).isFile()) await handle.sync();
+    } finally {
+      await handle.close();
+    }
+  };
   try {
-    if (isSpecial(file)) return await writeInto(await open(file, "w"), pieces, encoding);
-    await replaceFile(existsSync(file) ? realpathSync(file) : file, pieces, encoding);
+    if (isSpecial(file)) return await writeInto(await open(file, "w"));
+    await replaceFile(existsSync(file) ? realpathSync(file) : file, writeInto);
   } catch (error) {
     throw asFailure(error, file);
   }
 }
 
-async function replaceFile(
-  target: string,
-  pieces: Iterable<string>,
-  encoding: BufferEncoding,
-): Promise<void> {
+async function replaceFile(target: string, writeInto: (handle: FileHandle) => Promise<void>): Promise<void> {
   const fresh = join(dirname(target), `.${basename(target)}.${randomBytes(6).toString("hex")}.part`);
   const mode = existsSync(target) ? statSync(target).mode & 0o777 : 0o666;
   const onInterrupt = (): void => {
@@ -37,25 +42,12 @@ async function replaceFile(
   process.on("SIGINT", onInterrupt);
   process.on("SIGTERM", onInterrupt);
   try {
-    await writeInto(await open(fresh, "wx", mode), pieces, encoding);
+    await writeInto(await open(fresh, "wx", mode));
     await rename(fresh, target);
   } finally {
     rmSync(fresh, { force: true });
     process.off("SIGINT", onInterrupt);
     process.off("SIGTERM", onInterrupt);
-  }
-}
-
-async function writeInto(
-  handle: FileHandle,
-  pieces: Iterable<string>,
-  encoding: BufferEncoding,
-): Promise<void> {
-  try {
-    await printTo({ write: (text) => handle.writeFile(text, encoding) }, pieces);
-    if ((await handle.stat()).isFile()) await handle.sync();
-  } finally {
-    await handle.close();
   }
 }
 
@@ -79,8 +71,7 @@ const PROBLEMS: Readonly<Record<string, string>> = {
 };
 
 function asFailure(error: unknown, file: string): unknown {
-  if (error instanceof CommandFailure || !(error instanceof Error) || !("code" in error)) return error;
-  const problem = PROBLEMS[String(error.code)];
+  const problem = PROBLEMS[errorCode(error) ?? ""];
   if (problem === undefined) return error;
   return usageFailure(
     `Expected to write the result, found ${problem}.`,

@@ -5,9 +5,7 @@ import { setImmediate } from "node:timers/promises";
 const CHUNK = 64 * 1024;
 
 /** Where a command's output goes. */
-export interface Sink {
-  readonly write: (text: string) => Promise<void>;
-}
+export type Sink = (text: string) => Promise<void>;
 
 /**
  * Sends a long output in pieces and waits for the reader, so that it never fills the memory. The event loop gets its
@@ -18,27 +16,22 @@ export async function printTo(sink: Sink, pieces: Iterable<string>): Promise<voi
   for (const piece of pieces) {
     gathered += piece;
     if (gathered.length < CHUNK) continue;
-    await sink.write(gathered);
+    await sink(gathered);
     gathered = "";
     await setImmediate();
   }
-  if (gathered !== "") await sink.write(gathered);
+  if (gathered !== "") await sink(gathered);
 }
 
 /** A stream as a sink; when its reader has gone (`| head`), the rest is dropped without a word. */
 export function streamSink(stream: NodeJS.WritableStream & { readonly destroyed?: boolean }): Sink {
-  return {
-    write: async (text) => {
-      if (stream.destroyed === true) return;
-      if (stream.write(text)) return;
-      const settled = new AbortController();
-      const { signal } = settled;
-      await Promise.race([
-        once(stream, "drain", { signal }),
-        once(stream, "close", { signal }),
-        once(stream, "error", { signal }),
-      ]).catch(() => undefined);
-      settled.abort();
-    },
+  return async (text) => {
+    if (stream.destroyed === true) return;
+    if (stream.write(text)) return;
+    const settled = new AbortController();
+    const { signal } = settled;
+    const events = ["drain", "close", "error"].map((name) => once(stream, name, { signal }));
+    await Promise.race(events).catch(() => undefined);
+    settled.abort();
   };
 }

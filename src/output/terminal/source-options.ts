@@ -45,7 +45,11 @@ export function addTreeOptions(command: Command): Command {
 export function readSource(options: SourceOptions, context: CommandContext): NetworkSource {
   const { snapshot, fleet, tree = null } = options;
   const nix = options.nix ? "auto" : "never";
-  if (snapshot === undefined && fleet === undefined) return findSourceHere(options, context);
+  if (snapshot === undefined && fleet === undefined) {
+    const found = orFail(findSource(".", { tree, nix, nowMs: Date.now() }));
+    noteTaken(found, context);
+    return found.source.kind === "live" ? openState(found.source, context) : found.source;
+  }
   if (fleet === undefined) {
     if (tree === null) return { kind: "snapshot", directory: snapshot ?? "" };
     throw usageFailure(
@@ -57,13 +61,6 @@ export function readSource(options: SourceOptions, context: CommandContext): Net
   return snapshot === undefined
     ? files
     : openState({ kind: "live", directory: snapshot, fleet: files }, context);
-}
-
-function findSourceHere(options: SourceOptions, context: CommandContext): NetworkSource {
-  const { tree = null, nix } = options;
-  const found = orFail(findSource(".", { tree, nix: nix ? "auto" : "never", nowMs: Date.now() }));
-  noteTaken(found, context);
-  return found.source.kind === "live" ? openState(found.source, context) : found.source;
 }
 
 /** Opens live state with its fleet, and names what only one of the two has. */

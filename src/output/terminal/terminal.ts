@@ -34,13 +34,10 @@ interface TerminalStreams {
 /** Whoever sits at these streams; signals are those of this process. */
 export function terminalOf(streams: TerminalStreams): Terminal {
   const { stdin, stderr } = streams;
-  const isDumb = process.env["TERM"] === "dumb";
-  const canRedraw = stderr.isTTY === true && !isDumb;
   return {
     isInteractive: stdin.isTTY === true && stderr.isTTY === true,
-    canRedraw,
-    // https://no-color.org: present and not empty means none.
-    style: canRedraw && (process.env["NO_COLOR"] ?? "") === "" ? COLOURED : PLAIN,
+    canRedraw: canRedraw(stderr),
+    style: styleOf(stderr),
     size: () => ({ columns: stderr.columns ?? 80, rows: stderr.rows ?? 24 }),
     write: (text) => void stderr.write(terminalText(text)),
     control: (sequence) => void stderr.write(sequence),
@@ -52,6 +49,15 @@ export function terminalOf(streams: TerminalStreams): Terminal {
       };
     },
   };
+}
+
+/** Colours for a terminal, unless NO_COLOR is set and not empty: https://no-color.org */
+export function styleOf(stream: NodeJS.WriteStream): TextStyle {
+  return canRedraw(stream) && (process.env["NO_COLOR"] ?? "") === "" ? COLOURED : PLAIN;
+}
+
+function canRedraw({ isTTY }: NodeJS.WriteStream): boolean {
+  return isTTY === true && process.env["TERM"] !== "dumb";
 }
 
 /** The line is edited by the terminal itself, so that Ctrl-C stays a signal while a question stands. */

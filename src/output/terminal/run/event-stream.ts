@@ -1,5 +1,6 @@
 import { createWriteStream, openSync } from "node:fs";
 import type { RunEvent } from "#apply/engine/index.js";
+import { errorCode } from "#model/index.js";
 import { renderEventLine } from "#output/results/index.js";
 import { usageFailure } from "../command-failure.js";
 import { eventsLost } from "./messages.js";
@@ -55,7 +56,7 @@ function openForAppending(file: string): number {
   try {
     return openSync(file, "a", 0o600);
   } catch (error) {
-    const code = error instanceof Error && "code" in error ? String(error.code) : "an error";
+    const code = errorCode(error) ?? "an error";
     throw usageFailure(
       `Expected a file that events can be written to, found \`${code}\`. Nothing was changed.`,
       "Name a file in a folder that is there and writable.",

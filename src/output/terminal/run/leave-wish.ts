@@ -32,6 +32,6 @@ async function leaveWish(
 ): Promise<void> {
   const { runId, isHeard } = orFail(await request(readSelection(run, options)));
   const text = `${isHeard ? wishHeard(name, runId) : wishUnheard(name, runId)}\n`;
-  await context.print([options.json === true ? renderJson({ run: runId, wish: name, isHeard }) : text], null);
+  await context.print(options.json === true ? renderJson({ run: runId, wish: name, isHeard }) : text);
   if (!isHeard) context.exitWith(EXIT.refused);
 }

@@ -33,7 +33,8 @@ export function openProgress(
   terminal: Terminal,
   now: () => number = (): number => performance.now(),
 ): Progress {
-  return terminal.canRedraw ? new DrawnProgress(terminal, now) : new PlainProgress(terminal, now);
+  const memory = new HostMemory(now);
+  return terminal.canRedraw ? new DrawnProgress(terminal, memory) : plainProgress(terminal, memory);
 }
 
 /** Remembers what was said of hosts; both kinds of progress need it. */
@@ -83,36 +84,30 @@ function isLogWatch(event: RunEvent | null): event is RunEvent & { kind: "waitin
   return event?.kind === "waiting" && event.reason === "log-watch";
 }
 
-class PlainProgress implements Progress {
-  readonly #terminal: Terminal;
-  readonly #memory: HostMemory;
-  #last = "";
-
-  constructor(terminal: Terminal, now: () => number) {
-    this.#terminal = terminal;
-    this.#memory = new HostMemory(now);
-  }
-
-  readonly expect = (hosts: readonly string[]): void => this.#memory.expect(hosts);
-
-  readonly show = (event: RunEvent): void => {
-    const isNews = this.#memory.learn(event);
+function plainProgress(terminal: Terminal, memory: HostMemory): Progress {
+  let last = "";
+  const writeLine = (text: string): void => terminal.write(`${text}\n`);
+  const show = (event: RunEvent): void => {
+    const isNews = memory.learn(event);
     const text = renderEventText(event);
     if (text === null) return;
     if (event.kind === "gate" || event.kind === "waiting") {
       const key = essence(event);
-      if (key === this.#last) return;
-      this.#last = key;
-      if (isLogWatch(event)) this.say(watchingLogs(event.secondsLeft));
+      if (key === last) return;
+      last = key;
+      if (isLogWatch(event)) writeLine(watchingLogs(event.secondsLeft));
     } else if (!isNews && !isWorthALine(event)) return;
-    this.say(text);
+    writeLine(text);
   };
-
-  readonly say = (text: string): void => this.#terminal.write(`${text}\n`);
-  readonly hosts = (): readonly HostProgress[] => this.#memory.list();
-  readonly hold = (): void => undefined;
-  readonly goOn = (): void => undefined;
-  readonly close = (): void => undefined;
+  return {
+    expect: (hosts) => memory.expect(hosts),
+    show,
+    say: writeLine,
+    hosts: () => memory.list(),
+    hold: () => undefined,
+    goOn: () => undefined,
+    close: () => undefined,
+  };
 }
 
 /** What of a fleeting event has to differ to be worth another line: its countdown has not. */
@@ -128,9 +123,9 @@ class DrawnProgress implements Progress {
   #drawn = 0;
   #isHeld = false;
 
-  constructor(terminal: Terminal, now: () => number) {
+  constructor(terminal: Terminal, memory: HostMemory) {
     this.#terminal = terminal;
-    this.#memory = new HostMemory(now);
+    this.#memory = memory;
     this.#timer = setInterval(() => this.#redraw([]), REDRAW_MS);
     this.#timer.unref();
   }

@@ -1,4 +1,4 @@
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import type { NamedReach, RunSelection } from "#apply/prepare/index.js";
 import { findWorkingState } from "#workspace/index.js";
 import { usageFailure } from "../command-failure.js";
@@ -23,11 +23,9 @@ export function addReachOptions(command: Command): Command {
 export function addSelectionOptions(command: Command): Command {
   return command
     .option("--fleet <file>", "the fleet file")
-    .addOption(
-      new Option(
-        "--state <dir>",
-        "where runs, their journals and locks are kept (default: `pointsman` in $XDG_STATE_HOME or ~/.local/state)",
-      ),
+    .option(
+      "--state <dir>",
+      "where runs, their journals and locks are kept (default: `pointsman` in $XDG_STATE_HOME or ~/.local/state)",
     );
 }
 

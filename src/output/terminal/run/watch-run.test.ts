@@ -43,9 +43,8 @@ function context(): CommandContext {
     note: (text) => {
       noted += text;
     },
-    styleFor: () => PLAIN,
+    style: PLAIN,
     exitWith: () => undefined,
-    exitAsCommand: () => undefined,
     terminal,
     outliveOutput: () => undefined,
   };

@@ -131,9 +131,9 @@ export async function printReport(
   context: CommandContext,
   topics: readonly Topic[] = topicsOfRun(report.outcome, report.logins),
 ): Promise<void> {
-  if (json === true) return context.print([renderRunJson(report)], null);
+  if (json === true) return context.print(renderRunJson(report));
   if (events === "-") context.note(renderRunText(report, context.terminal.style));
-  else await context.print([renderRunText(report, context.styleFor(null))], null);
+  else await context.print(renderRunText(report, context.style));
   const isAsAsked = report.outcome.kind === "rolled-back" && isRollbackAsked(report.entries);
   seeEntries(isAsAsked ? [] : topics, {}, context);
 }
