@@ -52,5 +52,5 @@ export type StoredCause = z.infer<typeof cause>;
 /** Reads what `diagnose --json` printed. */
 export function parseDiagnosis(text: string, path: string): Result<StoredDiagnosis, Failure> {
   const parsed = parseJson(text, diagnosis);
-  return parsed.ok ? parsed : err(say.noDiagnosis(path, parsed.error));
+  return parsed.ok ? parsed : err(say.noDiagnosis(path, parsed.error.found));
 }

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { err, type Failure, ok, type Result } from "#model/index.js";
 import { eventSchema } from "#monitor/watch/index.js";
 import { say } from "./messages.js";
-import { NO_JSON, parseJson } from "./parse-json.js";
+import { parseJson } from "./parse-json.js";
 
 const { hosts, silenced, flows } = eventSchema.shape;
 const flow = flows.unwrap().element;
@@ -30,8 +30,8 @@ export function parseWatch(text: string, path: string): Result<readonly WatchEve
     if (line.trim() === "") continue;
     const parsed = parseJson(line, event);
     if (parsed.ok) events.push(parsed.value);
-    else if (parsed.error !== NO_JSON || index < lines.length - 1 || events.length === 0)
-      return err(say.noEvent(path, index + 1, parsed.error));
+    else if (parsed.error.isObject || index < lines.length - 1 || events.length === 0)
+      return err(say.noEvent(path, index + 1, parsed.error.found));
   }
   if (events.length === 0) return err(say.noEvent(path, 1, "an empty file"));
   return ok(events.sort((a, b) => a.atMs - b.atMs));
