@@ -39,7 +39,7 @@ export { type ChangedLine, describeLine } from "./changed-lines/changed-line.js"
 export { findDnsCaveats, stopAtLines } from "./changed-lines/judge-lines.js";
 export { findUnreadFiles } from "./changed-lines/unread-files.js";
 export { guideToCilium } from "./cilium/guide.js";
-export type { Guide } from "./cilium/messages.js";
+export type { Guide } from "./cilium/guide-steps.js";
 export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { judgeHosts } from "./hosts/judge-hosts.js";

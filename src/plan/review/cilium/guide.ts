@@ -2,7 +2,7 @@ import type { Cluster, FlannelBackend } from "#model/index.js";
 import { formatPrefix, ipv4, overlaps, type Prefix, prefix } from "#model/ip/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { ciliumGuide, type Guide } from "./messages.js";
+import { ciliumGuide, type Guide } from "./guide-steps.js";
 
 /** The steps of a person for the first cluster whose k3s turns flannel off, in the order of Cilium's migration guide; else null. Nothing of it is proved. */
 export function guideToCilium(before: Network, after: Network): Guide | null {
