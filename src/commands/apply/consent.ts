@@ -7,17 +7,7 @@ import {
   type TextStyle,
   viewPlan,
 } from "#output/results/index.js";
-import {
-  blastRadius,
-  digestQuestion,
-  drainLoses,
-  noSpare,
-  noSpareQuestion,
-  orFail,
-  planChanged,
-  type Watch,
-  wrongDigest,
-} from "#output/terminal/index.js";
+import { orFail, sayOfRun, type Watch } from "#output/terminal/index.js";
 import { replayPlan } from "#plan/file/index.js";
 import { loadPlan } from "#workspace/index.js";
 import { deriveGaps } from "../show/derive-caveats.js";
@@ -54,20 +44,22 @@ export function consent({
     const read = orFail(shown);
     const plan = viewPlan(read.plan, replayPlan(read));
     if (plan.digest !== program.planDigest) {
-      progress.say(planChanged());
+      progress.say(sayOfRun.planChanged());
       return false;
     }
-    progress.say(blastRadius(describeBlastRadius(plan, program.hosts.length), plan.digest));
+    progress.say(sayOfRun.blastRadius(describeBlastRadius(plan, program.hosts.length), plan.digest));
     if (!(await askDigest(plan.digest, watch))) return false;
-    return program.tightClusters === undefined || (await watch.ask(noSpareQuestion()))?.trim() === "yes";
+    return (
+      program.tightClusters === undefined || (await watch.ask(sayOfRun.noSpareQuestion()))?.trim() === "yes"
+    );
   };
 }
 
 async function askDigest(digest: string, watch: ConsentOptions["watch"]): Promise<boolean> {
   const wanted = shortDigest(digest);
-  const answer = await watch.ask(digestQuestion(wanted.length));
+  const answer = await watch.ask(sayOfRun.digestQuestion(wanted.length));
   const isMeant = answer?.replace(/^sha256:/, "").startsWith(wanted) === true;
-  if (answer !== null && !isMeant) watch.progress.say(wrongDigest());
+  if (answer !== null && !isMeant) watch.progress.say(sayOfRun.wrongDigest());
   return isMeant;
 }
 
@@ -82,6 +74,6 @@ function sayCaveats(shown: ReturnType<typeof loadPlan>, { progress }: ConsentOpt
 }
 
 function sayRisks({ tightClusters, policy }: RunProgram, { progress }: ConsentOptions["watch"]): void {
-  if (tightClusters !== undefined) progress.say(noSpare(tightClusters));
-  if (policy.drains === true) progress.say(drainLoses());
+  if (tightClusters !== undefined) progress.say(sayOfRun.noSpare(tightClusters));
+  if (policy.drains === true) progress.say(sayOfRun.drainLoses());
 }

@@ -3,7 +3,6 @@ import type { RunStatus } from "#apply/engine/index.js";
 import {
   addReachOptions,
   addWatchOptions,
-  answerWanted,
   type CommandContext,
   EXIT,
   EXIT_OF_RUN,
@@ -11,7 +10,7 @@ import {
   printReport,
   readReach,
   readSelection,
-  rollbackQuestion,
+  sayOfRun,
   usageFailure,
   Watch,
   type WatchOptions,
@@ -107,9 +106,9 @@ function refusePauses({ runId, program, outcome }: RunStatus): void {
 
 async function isMeant(watch: Watch, run: string): Promise<boolean> {
   for (;;) {
-    const answer = await watch.ask(rollbackQuestion(run));
+    const answer = await watch.ask(sayOfRun.rollbackQuestion(run));
     if (answer === "yes") return true;
     if (answer === null || answer === "no") return false;
-    watch.progress.say(answerWanted("`yes` or `no`"));
+    watch.progress.say(sayOfRun.answerWanted("`yes` or `no`"));
   }
 }

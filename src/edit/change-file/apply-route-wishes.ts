@@ -34,7 +34,7 @@ function setGateway(granting: Granting, aim: HostAim, wish: Extract<Wish, { kind
     ({ link, gateway: own }) => own !== null && (links === null || links.has(link)),
   );
   if (candidates.length > 1) {
-    granting.issues.push(mistake.severalDefaults(aim.host.id, candidates.map(defaultText), source));
+    granting.issues.push(mistake.severalDefaults(source, aim.host.id, candidates.map(defaultText)));
     return;
   }
   const [old] = candidates;
@@ -59,13 +59,13 @@ function isItself(
   if (gateway === null || !own.some(({ ip }) => ip === gateway)) return false;
   const text = formatIPv4(gateway);
   if (aims.length > 1) notes.push(note.isGateway(aim.host.id, text));
-  else issues.push(mistake.ownGateway(aim.host.id, text, source));
+  else issues.push(mistake.ownGateway(source, aim.host.id, text));
   return true;
 }
 
 function isInVrf({ issues }: Granting, { host, booted }: HostAim, link: LinkName, source: Source): boolean {
   if (vrfOf(booted, linkOf(booted, link)) === null) return false;
-  issues.push(mistake.routeInVrf(host.id, link, source));
+  issues.push(mistake.routeInVrf(source, host.id, link));
   return true;
 }
 
@@ -76,7 +76,7 @@ function addRoute(granting: Granting, aim: HostAim, wanted: NewRoute, source: So
   if (link === null || isInVrf(granting, aim, link, source)) return;
   const known = linkNames(aim);
   if (!known.includes(link)) {
-    granting.issues.push(mistake.unknownLink(aim.host.id, { names: [link], known, source }));
+    granting.issues.push(mistake.unknownLink(source, aim.host.id, [link], known));
     return;
   }
   const route = { ...wanted, link };
@@ -99,7 +99,7 @@ function removeRoute(granting: Granting, aim: HostAim, key: RouteKey, source: So
   const found = plain.length > 0 ? plain : aim.discards.filter((route) => matches(route, key));
   if (found.length > 1) {
     const texts = found.map(formatRoute);
-    granting.issues.push(mistake.severalRoutes(aim.host.id, texts, source));
+    granting.issues.push(mistake.severalRoutes(source, aim.host.id, texts));
     return;
   }
   if (found.length === 0) {
@@ -121,7 +121,7 @@ function removeDefault(granting: Granting, aim: HostAim, key: RouteKey, source: 
       (links?.has(link) ?? true),
   );
   if (found.length > 1)
-    granting.issues.push(mistake.severalRoutes(aim.host.id, found.map(defaultText), source));
+    granting.issues.push(mistake.severalRoutes(source, aim.host.id, found.map(defaultText)));
   else aim.defaults = aim.defaults.map((each) => (found.includes(each) ? { ...each, gateway: null } : each));
   return found.length > 0;
 }

@@ -45,9 +45,7 @@ function applyPrefix(granting: Granting, { length, source }: Extract<Wish, { kin
   }
   if (isFound || !passesOver(granting)) return;
   const has = granting.aims.flatMap((aim) => aim.addresses.map(aimedText));
-  granting.issues.push(
-    mistake.noAddress(null, { what: scopeText(granting, formatPrefix), has: [...has], source }),
-  );
+  granting.issues.push(mistake.noAddress(source, null, scopeText(granting, formatPrefix), [...has]));
 }
 
 function prefixProblem(
@@ -58,11 +56,11 @@ function prefixProblem(
   const { id } = aim.host;
   if (candidates.length === 0 && !passesOver(granting)) {
     const has = aim.addresses.map(aimedText);
-    return mistake.noAddress(id, { what: scopeText(granting, formatPrefix), has, source });
+    return mistake.noAddress(source, id, scopeText(granting, formatPrefix), has);
   }
   const isNetwork = granting.scope.within !== null;
   return candidates.length > 1 && !isNetwork
-    ? mistake.severalAddresses(id, candidates.map(aimedText), source)
+    ? mistake.severalAddresses(source, id, candidates.map(aimedText))
     : null;
 }
 
@@ -87,9 +85,9 @@ function addAddress(granting: Granting, { address, source }: Extract<Wish, { kin
   if (aims.length > 1) {
     issues.push(
       mistake.oneHost(
+        source,
         text,
         aims.map(({ host }) => host.id),
-        source,
       ),
     );
     return;

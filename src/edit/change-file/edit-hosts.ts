@@ -18,7 +18,7 @@ import {
 } from "#model/index.js";
 import { type FileReader, joinK3sEntries, recordingTree } from "#simulate/boot/index.js";
 import { type FilePart, holdingFile } from "./holding-file.js";
-import { describeEdit, refusal } from "./messages.js";
+import { refusal } from "./messages.js";
 
 /** What one host's files have to say differently. */
 export interface HostEdits {
@@ -139,7 +139,7 @@ function sortByFile(
     new Set(halvesOf(edit).map((half) => holdingFile(half, parts))).size > 1 ? halvesOf(edit) : [edit];
   for (const edit of splitEdits(edits, split)) {
     const part = holdingFile(edit, parts);
-    if (part === null) return err(refusal.noFile(host.id, describeEdit(edit)));
+    if (part === null) return err(refusal.noFile(host.id, edit));
     addTo(sorted, part, edit);
   }
   return ok(sorted);

@@ -11,7 +11,7 @@ import {
 import { contains, type IPv4 } from "#model/ip/index.js";
 import { findPlug, indexSockets, plugText } from "#simulate/boot/index.js";
 import type { HostAim } from "./host-aim.js";
-import { mistake } from "./router-messages.js";
+import { mistake } from "./messages.js";
 
 /** Where a router is heard by the hosts that send to it. */
 export interface RouterPlace {

@@ -95,7 +95,7 @@ function grantingOf(
   const before = issues.length;
   // `hosts: all` may hold hosts that nothing is known of; what is wished of a host by its name needs its files.
   const read = hosts.filter(({ configuration, device }) => configuration.length > 0 || device !== undefined);
-  if (read.length === 0) issues.push(...hosts.slice(0, 1).map(({ id }) => mistake.unread(id, source)));
+  if (read.length === 0) issues.push(...hosts.slice(0, 1).map(({ id }) => mistake.unread(source, id)));
   const aims = read.flatMap(({ id }) => context.aims.get(id) ?? []);
   const granting = { fleet, scope, issues, aims, notes, refusals, settled };
   if (issues.length === before) checkScope(granting, aims);
@@ -109,7 +109,7 @@ function applyBackend(context: Context, entry: Extract<ChangeEntry, { kind: "bac
   if (cluster === null) return;
   const aims = backendAims(context, cluster);
   const silent = aims.filter(({ configuration }) => configuration.k3s === null).map(({ host }) => host.id);
-  if (silent.length > 0) issues.push(mistake.noServers(cluster.name, silent, source));
+  if (silent.length > 0) issues.push(mistake.noServers(source, cluster.name, silent));
   const granting: Granting = { ...context, aims, scope: EVERYTHING };
   for (const aim of aims) {
     settle(granting, aim, { what: "the back end of flannel", value: backend, source });
@@ -125,7 +125,7 @@ function findCluster(
   const cluster = fleet.clusters.find(({ name }) => name === entry.cluster);
   if (cluster !== undefined) return cluster;
   const known = fleet.clusters.map(({ name }) => name);
-  issues.push(mistake.unknown("cluster", { name: entry.cluster, known, source: entry.clusterSource }));
+  issues.push(mistake.unknownCluster(entry.clusterSource, entry.cluster, known));
   return null;
 }
 

@@ -25,10 +25,5 @@ export function settle(
   const first = settled.get(key);
   if (first === undefined) settled.set(key, wish);
   else if (first.value !== wish.value)
-    issues.push(
-      mistake.contradiction(`${wish.what} of \`${aim.host.id}\``, {
-        first: first.source,
-        source: wish.source,
-      }),
-    );
+    issues.push(mistake.contradiction(wish.source, `${wish.what} of \`${aim.host.id}\``, first.source));
 }

@@ -1,13 +1,20 @@
+import type { StatedRouter } from "#formats/change/index.js";
 import type { Edit, EditRefusal } from "#formats/editing/index.js";
-import { formatSource, type HostId, type Issue, nearestNames, type Source } from "#model/index.js";
+import {
+  destinationText,
+  formatSource,
+  type HostId,
+  issuesOf,
+  nearestNames,
+  type Source,
+} from "#model/index.js";
+import { formatIPv4, type IPv4, type Prefix } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 
-function issue(code: string, source: Source, message: string, hint: string): Issue {
-  return { code: `change/${code}`, severity: "error", message, source, hint };
-}
+const { error } = issuesOf("change");
 
 /** Names in backticks: the first of them, and how many more there are. */
-export function listed(names: readonly string[]): string {
+function listed(names: readonly string[]): string {
   return quoted(names, 12);
 }
 
@@ -21,163 +28,119 @@ const NARROW = "Say which one is meant with `within:` (a network), `link:` or `s
 
 /** What is wrong with a change file that was understood, once it is compared with the fleet. */
 export const mistake = {
-  unknown: (
-    what: "host" | "cluster" | "segment",
-    given: { readonly name: string; readonly known: readonly string[]; readonly source: Source },
-  ): Issue =>
-    issue(
-      `unknown-${what}`,
-      given.source,
-      given.known.length === 0
-        ? `Expected a ${what} of the fleet, found \`${given.name}\`; the fleet has no ${what}s.`
-        : `Expected one of the ${what}s ${listed(given.known)}, found \`${given.name}\`.`,
-      meant(given.name, given.known, `Name a ${what} as the fleet file has it.`),
-    ),
-  nobody: (selector: string, source: Source, known: readonly string[]): Issue =>
-    issue(
-      "nobody",
-      source,
-      `Expected \`${selector}\` to select a host, found none.`,
-      `Use what the fleet has: ${listed(known)}.`,
-    ),
-  unread: (host: HostId, source: Source): Issue =>
-    issue(
-      "no-configuration",
-      source,
-      `Expected configuration files of \`${host}\` to edit, found none in the fleet file.`,
-      "Name them under `configuration` of the host, or leave the host out.",
-    ),
-  unknownLink: (
-    host: HostId,
-    given: { names: readonly string[]; known: readonly string[]; source: Source },
-  ): Issue =>
-    issue(
-      "unknown-link",
-      given.source,
-      `Expected a link of \`${host}\`, found ${listed(given.names)}; it has ${listed(given.known)}.`,
-      meant(given.names[0] ?? "", given.known, "Name a link as `ip link` shows it, or use `segment:`."),
-    ),
-  noPort: (segment: string, source: Source): Issue =>
-    issue(
-      "no-port",
-      source,
-      `Expected a link of the selected hosts on segment \`${segment}\`, found none.`,
-      "Select hosts that are plugged in there, or name another segment.",
-    ),
-  noAddress: (host: HostId | null, given: { what: string; has: readonly string[]; source: Source }): Issue =>
-    issue(
-      "no-address",
-      given.source,
-      `Expected an address of ${host === null ? "the selected hosts" : `\`${host}\``} ${given.what}, found ${given.has.length === 0 ? "none" : `only ${listed(given.has)}`}.`,
-      "Correct the network, link or segment; addresses that a host gets at run time cannot be changed in its files.",
-    ),
-  severalAddresses: (host: HostId, candidates: readonly string[], source: Source): Issue =>
-    issue(
-      "ambiguous-address",
-      source,
-      `Expected one address of \`${host}\` to change, found ${candidates.length}: ${listed(candidates)}.`,
-      NARROW,
-    ),
-  severalLinks: (
-    host: HostId,
-    given: { readonly what: string; readonly candidates: readonly string[]; readonly source: Source },
-  ): Issue =>
-    issue(
-      "ambiguous-link",
-      given.source,
-      given.candidates.length === 0
-        ? `Expected one link of \`${host}\` ${given.what}, found none with an address.`
-        : `Expected one link of \`${host}\` ${given.what}, found ${given.candidates.length}: ${listed(given.candidates)}.`,
-      "Say which one is meant with `link:` or `segment:`, or with `dev` in a route.",
-    ),
-  severalDefaults: (host: HostId, candidates: readonly string[], source: Source): Issue =>
-    issue(
-      "ambiguous-gateway",
-      source,
-      `Expected one default route of \`${host}\` to change, found ${candidates.length}: ${listed(candidates)}.`,
-      "Say which one is meant with `link:`, or use `routes:` with `remove` and `add`.",
-    ),
-  severalRoutes: (host: HostId, candidates: readonly string[], source: Source): Issue =>
-    issue(
-      "ambiguous-route",
-      source,
-      `Expected one route of \`${host}\` to remove, found ${candidates.length}: ${listed(candidates)}.`,
-      "Write more of the route: `via` gateway, `dev` link, `metric` number.",
-    ),
-  oneHost: (address: string, hosts: readonly string[], source: Source): Issue =>
-    issue(
-      "address-for-several",
-      source,
-      `Expected one host to give \`${address}\` to, found ${hosts.length}: ${listed(hosts)}.`,
-      "Write a separate entry for each host.",
-    ),
-  ownGateway: (host: HostId, gateway: string, source: Source): Issue =>
-    issue(
-      "own-gateway",
-      source,
-      `Expected the address of a neighbour of \`${host}\` as next hop, found its own \`${gateway}\`.`,
-      "Leave this host out, or name the next hop that it should use.",
-    ),
-  routeInVrf: (host: HostId, link: string, source: Source): Issue =>
-    issue(
-      "route-in-vrf",
-      source,
-      `Expected a link outside VRFs, found \`${link}\` of \`${host}\`: a change file has only the routes of the main table.`,
-      "Change the routes of a VRF in the files, and plan with `--to`.",
-    ),
-  contradiction: (what: string, given: { readonly first: Source; readonly source: Source }): Issue =>
-    issue(
-      "contradiction",
-      given.source,
-      `Expected one entry for ${what}, found another one at ${formatSource(given.first)}.`,
-      "Remove one of the two, or select other hosts.",
-    ),
-  noServers: (cluster: string, hosts: readonly string[], source: Source): Issue =>
-    issue(
-      "no-k3s",
-      source,
-      `Expected the settings of k3s on each server of \`${cluster}\`, found none on ${listed(hosts)}.`,
-      "Name the file that starts k3s under `configuration` of each host in the fleet file.",
-    ),
+  unknownHost: unknownName("host"),
+  unknownCluster: unknownName("cluster"),
+  unknownSegment: unknownName("segment"),
+  nobody: error("nobody", (selector: string, known: readonly string[]) => ({
+    message: `Expected \`${selector}\` to select a host, found none.`,
+    hint: `Use what the fleet has: ${listed(known)}.`,
+  })),
+  unread: error("no-configuration", (host: HostId) => ({
+    message: `Expected configuration files of \`${host}\` to edit, found none in the fleet file.`,
+    hint: "Name them under `configuration` of the host, or leave the host out.",
+  })),
+  unknownLink: error("unknown-link", (host: HostId, names: readonly string[], known: readonly string[]) => ({
+    message: `Expected a link of \`${host}\`, found ${listed(names)}; it has ${listed(known)}.`,
+    hint: meant(names[0] ?? "", known, "Name a link as `ip link` shows it, or use `segment:`."),
+  })),
+  noPort: error("no-port", (segment: string) => ({
+    message: `Expected a link of the selected hosts on segment \`${segment}\`, found none.`,
+    hint: "Select hosts that are plugged in there, or name another segment.",
+  })),
+  noAddress: error("no-address", (host: HostId | null, what: string, has: readonly string[]) => ({
+    message: `Expected an address of ${host === null ? "the selected hosts" : `\`${host}\``} ${what}, found ${has.length === 0 ? "none" : `only ${listed(has)}`}.`,
+    hint: "Correct the network, link or segment; addresses that a host gets at run time cannot be changed in its files.",
+  })),
+  severalAddresses: error("ambiguous-address", (host: HostId, candidates: readonly string[]) => ({
+    message: `Expected one address of \`${host}\` to change, found ${candidates.length}: ${listed(candidates)}.`,
+    hint: NARROW,
+  })),
+  severalLinks: error("ambiguous-link", (host: HostId, what: string, candidates: readonly string[]) => ({
+    message:
+      candidates.length === 0
+        ? `Expected one link of \`${host}\` ${what}, found none with an address.`
+        : `Expected one link of \`${host}\` ${what}, found ${candidates.length}: ${listed(candidates)}.`,
+    hint: "Say which one is meant with `link:` or `segment:`, or with `dev` in a route.",
+  })),
+  severalDefaults: error("ambiguous-gateway", (host: HostId, candidates: readonly string[]) => ({
+    message: `Expected one default route of \`${host}\` to change, found ${candidates.length}: ${listed(candidates)}.`,
+    hint: "Say which one is meant with `link:`, or use `routes:` with `remove` and `add`.",
+  })),
+  severalRoutes: error("ambiguous-route", (host: HostId, candidates: readonly string[]) => ({
+    message: `Expected one route of \`${host}\` to remove, found ${candidates.length}: ${listed(candidates)}.`,
+    hint: "Write more of the route: `via` gateway, `dev` link, `metric` number.",
+  })),
+  oneHost: error("address-for-several", (address: string, hosts: readonly string[]) => ({
+    message: `Expected one host to give \`${address}\` to, found ${hosts.length}: ${listed(hosts)}.`,
+    hint: "Write a separate entry for each host.",
+  })),
+  ownGateway: error("own-gateway", (host: HostId, gateway: string) => ({
+    message: `Expected the address of a neighbour of \`${host}\` as next hop, found its own \`${gateway}\`.`,
+    hint: "Leave this host out, or name the next hop that it should use.",
+  })),
+  routeInVrf: error("route-in-vrf", (host: HostId, link: string) => ({
+    message: `Expected a link outside VRFs, found \`${link}\` of \`${host}\`: a change file has only the routes of the main table.`,
+    hint: "Change the routes of a VRF in the files, and plan with `--to`.",
+  })),
+  contradiction: error("contradiction", (what: string, first: Source) => ({
+    message: `Expected one entry for ${what}, found another one at ${formatSource(first)}.`,
+    hint: "Remove one of the two, or select other hosts.",
+  })),
+  noServers: error("no-k3s", (cluster: string, hosts: readonly string[]) => ({
+    message: `Expected the settings of k3s on each server of \`${cluster}\`, found none on ${listed(hosts)}.`,
+    hint: "Name the file that starts k3s under `configuration` of each host in the fleet file.",
+  })),
+
+  // What is wrong with a router of a change file once it is compared with the fleet.
+  unusedRouter: error.located("unused-router", (router: StatedRouter, hops: readonly IPv4[]) => ({
+    source: router.source,
+    message: `Expected a next hop that hosts have after the change, found \`${formatIPv4(router.ip)}\`${hops.length === 0 ? "" : `; they send by ${listed(hops.map(formatIPv4))}`}.`,
+    hint: "Correct the address, or leave the router out: nobody sends to it.",
+  })),
+  ownFiles: error.located("known-router", (router: StatedRouter, host: HostId) => ({
+    source: router.source,
+    message: `Expected a router that nobody logs in to, found \`${formatIPv4(router.ip)}\`, which is an address of \`${host}\`.`,
+    hint: `Leave it out: what \`${host}\` forwards is read from the host itself.`,
+  })),
+  otherNextHop: error.located("other-next-hop", (router: StatedRouter, network: Prefix, host: HostId) => ({
+    source: router.source,
+    message: `Expected the next hop that \`routes\` of \`${host}\` in the fleet file have for \`${destinationText(network)}\`, found another one.`,
+    hint: "Leave it out here, or correct the fleet file.",
+  })),
+  noNetwork: error.located("router-without-network", (router: StatedRouter) => ({
+    source: router.source,
+    message: `Expected \`${formatIPv4(router.ip)}\` in a network of the hosts that send to it, found it outside their networks.`,
+    hint: `Write the prefix length that the router has, such as \`${formatIPv4(router.ip)}/8\`.`,
+  })),
+  noWiring: error.located("router-without-segment", (router: StatedRouter) => ({
+    source: router.source,
+    message: `Expected the hosts that send to \`${formatIPv4(router.ip)}\` on a segment of the fleet file, but no segment lists them.`,
+    hint: "Name their links under `segments` in the fleet file.",
+  })),
 } as const;
 
 /** Why a cluster cannot get this virtual address. */
 export const vipMistake = {
-  hasOne: (cluster: string, vip: string, source: Source): Issue =>
-    issue(
-      "other-vip",
-      source,
-      `Expected no other virtual address of \`${cluster}\`, found \`${vip}\` in the fleet file.`,
-      "Name that one, or remove it there once nothing holds it.",
-    ),
-  oneServer: (cluster: string, source: Source): Issue =>
-    issue(
-      "one-server",
-      source,
-      `Expected several servers of \`${cluster}\` for the address to move between, found one.`,
-      "Let more servers join first.",
-    ),
-  unread: (cluster: string, hosts: readonly string[], source: Source): Issue =>
-    issue(
-      "no-k3s",
-      source,
-      `Expected the settings of k3s or RKE2 on each member of \`${cluster}\`, found none on ${listed(hosts)}.`,
-      "Name their file under `configuration` of each host in the fleet file.",
-    ),
-  taken: (address: string, host: HostId, source: Source): Issue =>
-    issue(
-      "vip-taken",
-      source,
-      `Expected a free address, found that \`${host}\` has \`${address}\` or routes by it.`,
-      "Choose one that nobody has.",
-    ),
-  offLink: (address: string, hosts: readonly string[], source: Source): Issue =>
-    issue(
-      "vip-off-link",
-      source,
-      `Expected a host address in a network of every server, found that \`${address}\` is none on ${listed(hosts)}.`,
-      "Choose one in the subnet that all servers share.",
-    ),
+  hasOne: error("other-vip", (cluster: string, vip: string) => ({
+    message: `Expected no other virtual address of \`${cluster}\`, found \`${vip}\` in the fleet file.`,
+    hint: "Name that one, or remove it there once nothing holds it.",
+  })),
+  oneServer: error("one-server", (cluster: string) => ({
+    message: `Expected several servers of \`${cluster}\` for the address to move between, found one.`,
+    hint: "Let more servers join first.",
+  })),
+  unread: error("no-k3s", (cluster: string, hosts: readonly string[]) => ({
+    message: `Expected the settings of k3s or RKE2 on each member of \`${cluster}\`, found none on ${listed(hosts)}.`,
+    hint: "Name their file under `configuration` of each host in the fleet file.",
+  })),
+  taken: error("vip-taken", (address: string, host: HostId) => ({
+    message: `Expected a free address, found that \`${host}\` has \`${address}\` or routes by it.`,
+    hint: "Choose one that nobody has.",
+  })),
+  offLink: error("vip-off-link", (address: string, hosts: readonly string[]) => ({
+    message: `Expected a host address in a network of every server, found that \`${address}\` is none on ${listed(hosts)}.`,
+    hint: "Choose one in the subnet that all servers share.",
+  })),
 } as const;
 
 /** What the operator should know beside the edits. */
@@ -203,6 +166,11 @@ export const note = {
     `Once the change is done, write \`vip: ${address}\` under \`${cluster}\` in the fleet file. Nobody outside the fleet may have that address, and no DHCP server may hand it out.`,
   fleetBackend: (cluster: string, backend: string): string =>
     `The fleet file says \`backend: ${backend}\` for \`${cluster}\`; correct it together with the edits.`,
+  /** What is taken to be so of a router, as a sentence for the operator. */
+  statedRouter: ({ ip, forwards, source }: StatedRouter): string => {
+    const networks = listed(forwards.map(({ destination }) => destinationText(destination)));
+    return `\`${formatIPv4(ip)}\` forwards ${networks}, and answers come back: stated in \`${formatSource(source)}\`, and not looked at.`;
+  },
 } as const;
 
 /** What is wrong with edits once they are to be made. */
@@ -224,8 +192,8 @@ export const refusal = {
       source,
     };
   },
-  noFile: (host: HostId, what: string): EditRefusal => ({
-    message: `Expected a configuration file of \`${host}\` that holds ${what}, found none.`,
+  noFile: (host: HostId, edit: Edit): EditRefusal => ({
+    message: `Expected a configuration file of \`${host}\` that holds ${describeEdit(edit)}, found none.`,
     hint: "Name the file under `configuration` of the host in the fleet file, or make the change by hand.",
     source: null,
   }),
@@ -267,8 +235,18 @@ export const refusal = {
 } as const;
 
 /** What an edit is about, for a message. */
-export function describeEdit({ subject, link }: Edit): string {
+function describeEdit({ subject, link }: Edit): string {
   if (link === null) return "the settings of k3s";
   if (subject === "gateway") return "the default gateway";
   return `the ${{ address: "addresses", route: "routes", mtu: "MTU" }[subject]} of \`${link}\``;
+}
+
+function unknownName(what: "host" | "cluster" | "segment") {
+  return error(`unknown-${what}`, (name: string, known: readonly string[]) => ({
+    message:
+      known.length === 0
+        ? `Expected a ${what} of the fleet, found \`${name}\`; the fleet has no ${what}s.`
+        : `Expected one of the ${what}s ${listed(known)}, found \`${name}\`.`,
+    hint: meant(name, known, `Name a ${what} as the fleet file has it.`),
+  }));
 }

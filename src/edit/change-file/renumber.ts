@@ -16,7 +16,7 @@ export function renumberNetwork(granting: Granting, wish: Extract<Wish, { kind: 
   const isDone = granting.aims.some((aim) => aim.addresses.some(({ ip }) => contains(to, ip)));
   if (moved.size === 0 && !isDone) {
     const has = granting.aims.flatMap((aim) => aim.addresses.map(aimedText));
-    granting.issues.push(mistake.noAddress(null, { what: `in \`${formatPrefix(from)}\``, has, source }));
+    granting.issues.push(mistake.noAddress(source, null, `in \`${formatPrefix(from)}\``, has));
   }
   for (const aim of granting.aims) follow(granting, aim, moved);
 }
@@ -48,9 +48,9 @@ function planMove(
   const { source } = wish;
   if (only === undefined) {
     const has = aim.addresses.map(aimedText);
-    granting.issues.push(mistake.noAddress(aim.host.id, { what: "to change", has, source }));
+    granting.issues.push(mistake.noAddress(source, aim.host.id, "to change", has));
   } else if (candidates.length > 1)
-    granting.issues.push(mistake.severalAddresses(aim.host.id, candidates.map(aimedText), source));
+    granting.issues.push(mistake.severalAddresses(source, aim.host.id, candidates.map(aimedText)));
   else moved.set(only.ip, wish.ip);
 }
 

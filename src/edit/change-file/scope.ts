@@ -90,15 +90,15 @@ export function checkScope(scoped: Scoped, aims: readonly HostAim[]): void {
   if (segment !== null) {
     const known = fleet.segments.map(({ id }) => id);
     if (!known.some((id) => id === segment.name)) {
-      issues.push(mistake.unknown("segment", { name: segment.name, known, source: segment.source }));
+      issues.push(mistake.unknownSegment(segment.source, segment.name, known));
     } else if (aims.every((aim) => portsOf(fleet, segment.name, aim).length === 0))
-      issues.push(mistake.noPort(segment.name, segment.source));
+      issues.push(mistake.noPort(segment.source, segment.name));
   }
   if (links === null) return;
   for (const aim of aims) {
     const known = linkNames(aim);
     if (links.names.some((name) => known.includes(name))) continue;
-    issues.push(mistake.unknownLink(aim.host.id, { names: links.names, known, source: links.source }));
+    issues.push(mistake.unknownLink(links.source, aim.host.id, links.names, known));
   }
 }
 
@@ -127,7 +127,7 @@ export function linkTowards(
   const all = namesOf(addresses);
   const left = all.length === 0 && links !== null ? [...links] : all;
   if (left.length === 1 && left[0] !== undefined) return left[0];
-  scoped.issues.push(mistake.severalLinks(aim.host.id, { what, candidates: left, source }));
+  scoped.issues.push(mistake.severalLinks(source, aim.host.id, what, left));
   return null;
 }
 

@@ -28,27 +28,27 @@ function selectOne(fleet: Fleet, selector: HostSelector): Selected {
     case "role": {
       const ids = fleet.hosts.filter(({ role }) => role === selector.role).map(({ id }) => id);
       const known = [...new Set(fleet.hosts.map(({ role }) => `role=${role}`))];
-      return someOf(ids, () => mistake.nobody(`role=${selector.role}`, source, known));
+      return someOf(ids, () => mistake.nobody(source, `role=${selector.role}`, known));
     }
     case "host": {
       const known = fleet.hosts.map(({ id }) => id);
       const ids = known.filter((id) => id === selector.name);
-      return someOf(ids, () => mistake.unknown("host", { name: selector.name, known, source }));
+      return someOf(ids, () => mistake.unknownHost(source, selector.name, known));
     }
     case "cluster": {
       const known = fleet.clusters.map(({ name }) => name);
       const ids = fleet.clusters.filter(({ name }) => name === selector.name).flatMap(membersOf);
-      return someOf(ids, () => mistake.unknown("cluster", { name: selector.name, known, source }));
+      return someOf(ids, () => mistake.unknownCluster(source, selector.name, known));
     }
     case "segment": {
       const known = fleet.segments.map(({ id }) => id);
       const segment = fleet.segments.find(({ id }) => id === selector.name);
       if (segment === undefined)
-        return { ids: [], issue: mistake.unknown("segment", { name: selector.name, known, source }) };
+        return { ids: [], issue: mistake.unknownSegment(source, selector.name, known) };
       const others = fleet.segments.filter(({ ports }) => ports.length > 0).map(({ id }) => `segment=${id}`);
       return someOf(
         segment.ports.map(({ host }) => host),
-        () => mistake.nobody(`segment=${selector.name}`, source, others),
+        () => mistake.nobody(source, `segment=${selector.name}`, others),
       );
     }
   }

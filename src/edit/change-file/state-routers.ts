@@ -3,8 +3,8 @@ import { type Fleet, type FleetHost, type HostId, hostId, type Issue, type Segme
 import { formatIPv4, samePrefix } from "#model/ip/index.js";
 import { findPlace, type RouterPlace } from "./find-router-place.js";
 import type { HostAim } from "./host-aim.js";
+import { mistake, note } from "./messages.js";
 import { routerFacts, withRoutes } from "./router-facts.js";
-import { mistake, sayStated } from "./router-messages.js";
 
 /** Both ends of a change with the routers that its file speaks of. */
 export interface StatedFleets {
@@ -38,7 +38,7 @@ export function stateRouters(routers: readonly StatedRouter[], given: RouterSurr
     if ("code" in placed) issues.push(placed);
     else [before, after] = [placed.add(before), placed.add(after)];
   }
-  const said = routers.map(sayStated);
+  const said = routers.map(note.statedRouter);
   const assume = (fleet: Fleet): Fleet => ({ ...fleet, assumptions: [...fleet.assumptions, ...said] });
   return { before: assume(before), after: assume(after), issues };
 }

@@ -50,12 +50,12 @@ export function withVips(fleet: Fleet, { entries }: Change): Fleet {
 
 function checkCluster(aims: Granted["aims"], cluster: Cluster, { ip, source }: VipEntry): Issue | null {
   const { name, servers, agents, vip } = cluster;
-  if (vip !== null && vip !== ip) return vipMistake.hasOne(name, formatIPv4(vip), source);
-  if (servers.length < 2) return vipMistake.oneServer(name, source);
+  if (vip !== null && vip !== ip) return vipMistake.hasOne(source, name, formatIPv4(vip));
+  if (servers.length < 2) return vipMistake.oneServer(source, name);
   const silent = [...servers, ...agents]
     .map(({ host }) => host)
     .filter((host) => (aims.get(host)?.configuration.k3s ?? null) === null);
-  return silent.length === 0 ? null : vipMistake.unread(name, silent, source);
+  return silent.length === 0 ? null : vipMistake.unread(source, name, silent);
 }
 
 /** It moves by ARP: every server needs it on a link of its own. */
@@ -65,9 +65,9 @@ function checkAddress(aims: Granted["aims"], { servers }: Cluster, { ip, source 
     ({ booted }) =>
       booted.addresses.some((one) => one.ip === ip) || booted.routes.some(({ gateway }) => gateway === ip),
   );
-  if (user !== undefined) return vipMistake.taken(address, user.host.id, source);
+  if (user !== undefined) return vipMistake.taken(source, address, user.host.id);
   const far = servers.map(({ host }) => host).filter((host) => !isOnLink(aims.get(host), ip));
-  return far.length === 0 ? null : vipMistake.offLink(address, far, source);
+  return far.length === 0 ? null : vipMistake.offLink(source, address, far);
 }
 
 function isOnLink(aim: HostAim | undefined, ip: IPv4): boolean {

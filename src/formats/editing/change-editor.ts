@@ -22,15 +22,7 @@ import { mentionsLink, mtuOfLink } from "./facts.js";
 import { gatewayRoutes } from "./gateway.js";
 import { formatEdit } from "./keys.js";
 import { lookUp } from "./look-up.js";
-import {
-  describeEffect,
-  foreignEdit,
-  notFound,
-  obstacle,
-  otherMeaning,
-  severalPlaces,
-  unknownLink,
-} from "./messages.js";
+import { say } from "./messages.js";
 import { changedFiles, type Overlay, overlayOf, withProposal } from "./overlay.js";
 import { reuseLines } from "./pairs.js";
 import { isSplice, type Proposal, type Splice } from "./text.js";
@@ -142,7 +134,7 @@ function firstSplices({ propose }: EditableDialect, request: EditRequest): reado
 }
 
 function carryOut(editing: Editing, edit: Edit): EditRefusal | null {
-  if (isFlagEdit(edit)) return foreignEdit(editing.path, edit);
+  if (isFlagEdit(edit)) return say.foreignEdit(editing.path, edit);
   if (edit.subject === "gateway") return setGateway(editing, edit);
   const request = requestFor(editing, edit);
   if (!request.ok) return request.error;
@@ -170,8 +162,8 @@ function requestFor(editing: Editing, asked: ValueEdit): Result<EditRequest | nu
   if (isThere) return ok(null);
   const [place = null] = places;
   const old = formatEdit(asked.subject === "mtu" ? asked : { ...asked, to: null });
-  if (place === null && isLengthEdit(asked)) return err(notFound(old, hint));
-  if (place !== null && places.length > 1) return err(severalPlaces(old, places.length, place));
+  if (place === null && isLengthEdit(asked)) return err(say.notFound(old, hint));
+  if (place !== null && places.length > 1) return err(say.severalPlaces(old, places.length, place));
   return ok({ tree, path, configuration, edit, place });
 }
 
@@ -179,7 +171,7 @@ function tryProposals(editing: Editing, request: EditRequest, hint: string): Edi
   const { edit, place } = request;
   const what = formatEdit(edit);
   const proposed = editing.dialect.propose(request);
-  if ("found" in proposed) return obstacle(what, { ...proposed, hint });
+  if ("found" in proposed) return say.obstacle(what, { ...proposed, hint });
   let first: Attempt | null = null;
   let fallback: Attempt | null = null;
   for (const proposal of proposed) {
@@ -193,9 +185,9 @@ function tryProposals(editing: Editing, request: EditRequest, hint: string): Edi
     return null;
   }
   const difference = first?.difference
-    ? describeEffect(edit, first.state.configuration, first.difference)
+    ? say.effect(edit, first.state.configuration, first.difference)
     : "cannot be written there";
-  return otherMeaning(what, { difference, source: place, hint });
+  return say.otherMeaning(what, { difference, source: place, hint });
 }
 
 /** The files after a proposal, and the first way in which they do not mean the edits. */
@@ -233,5 +225,5 @@ function linkRefusal(
   const hasNoLink = edit.subject === "route" && edit.from?.type !== undefined;
   if (hasNoLink || mentionsLink(configuration, edit.link)) return null;
   const pattern = configuration.issues.find(({ code }) => code.endsWith("/unknown-link-name"));
-  return unknownLink(edit.link, pattern?.source ?? null, hint);
+  return say.unknownLink(edit.link, pattern?.source ?? null, hint);
 }

@@ -2,7 +2,7 @@ import { type ConfigurationTree, err, type HostConfiguration, ok, type Result } 
 import { compareEdited } from "./compare-edited.js";
 import type { EditRefusal, FlagEdit } from "./edit.js";
 import { type Flags, flagsOf, isAddressFlag, withFlag } from "./flags.js";
-import { flagObstacle, noK3s, unknownFlag } from "./messages.js";
+import { say } from "./messages.js";
 import { changedFiles, type Overlay, overlayOf, withProposal } from "./overlay.js";
 import type { EditedFile, Proposal } from "./text.js";
 
@@ -37,7 +37,7 @@ function makeEdit(
 ): Result<Overlay, EditRefusal> {
   const before = dialect.read(overlay, path);
   const { k3s } = before;
-  if (k3s === null) return err(noK3s(path));
+  if (k3s === null) return err(say.noK3s(path));
   const { subject } = edit;
   const flags = flagsOf(k3s);
   if (isMade(flags, edit)) return ok(overlay);
@@ -46,7 +46,7 @@ function makeEdit(
   // A flag whose value is not known is there all the same: another one beside it would not replace it.
   const unknown =
     subject === "tls-san" ? k3s.unknownSan : k3s.unread?.find(({ flag }) => flag === subject)?.source;
-  if (own.from === null && unknown !== undefined) return err(unknownFlag(own, unknown));
+  if (own.from === null && unknown !== undefined) return err(say.unknownFlag(own, unknown));
   for (const proposal of dialect.propose(overlay, path, own)) {
     const next = withProposal(overlay, proposal);
     if (next === null) continue;
@@ -54,7 +54,7 @@ function makeEdit(
     const made = later.filter((each) => !isMade(flags, each) && isMade(flagsOf(after.k3s), each));
     if (compareEdited(before, [edit, ...made], after).length === 0) return ok(next);
   }
-  return err(flagObstacle(own, k3s.source));
+  return err(say.flagObstacle(own, k3s.source));
 }
 
 function isMade(flags: Flags, edit: FlagEdit): boolean {

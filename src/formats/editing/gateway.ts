@@ -3,7 +3,7 @@ import { DEFAULT_PREFIX, hostPrefix } from "#model/ip/index.js";
 import { routeOfStep, writtenSteps } from "./configuration-facts.js";
 import { type EditedRoute, type EditRefusal, editedRoute, type GatewayEdit, type RouteEdit } from "./edit.js";
 import { isRouteToGateway } from "./facts.js";
-import { dynamicLink, severalDefaults } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Links that may learn a default route at run time. */
 const LEARNING: ReadonlySet<string> = new Set(["dhcp", "bootp", "pppoe", "modem"]);
@@ -23,14 +23,15 @@ export function gatewayRoutes(
   const isMoved = all.length === 1 && edit.to !== null;
   const candidates = isMoved ? all : all.filter(({ link }) => link === edit.link || link === null);
   const [only] = candidates;
-  if (candidates.length > 1) return err(severalDefaults(edit.link, candidates.length, only?.source ?? null));
+  if (candidates.length > 1)
+    return err(say.severalDefaults(edit.link, candidates.length, only?.source ?? null));
   const learnt = configuration.dynamicLinks.find(
     ({ link, protocol }) => link === edit.link && LEARNING.has(protocol),
   );
   if (learnt !== undefined && (only === undefined || edit.to === null)) {
     const hint =
       "Set the gateway where the address comes from, or write the addresses of the link into the file.";
-    return err(dynamicLink(edit.link, learnt.protocol, learnt.source, hint));
+    return err(say.dynamicLink(edit.link, learnt.protocol, learnt.source, hint));
   }
   if (only === undefined) return ok(editsFrom(edit, null, null));
   const from = editedRoute(only, edit.link);

@@ -267,7 +267,7 @@ export const INVISIBLE = /[\u00a0\u00ad\u2000-\u200f\u202f\u2060\u3000\ufeff]/g;
 const NAMES: Readonly<Record<string, string>> = { "\u00a0": "no-break space", "\ufeff": "byte-order mark" };
 
 /** Writes such characters out, as `<no-break space U+00A0>`. */
-export function showInvisible(text: string): string {
+function showInvisible(text: string): string {
   return text.replace(INVISIBLE, (found) => {
     const code = found.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0");
     return `<${NAMES[found] ?? "invisible"} U+${code}>`;

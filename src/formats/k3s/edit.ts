@@ -8,7 +8,7 @@ import {
   type Proposal,
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, err, parseServerUrl } from "#model/index.js";
-import { notOfK3s } from "./messages.js";
+import { say } from "./messages.js";
 import { readK3s, readNode } from "./read.js";
 
 /**
@@ -19,7 +19,7 @@ import { readK3s, readNode } from "./read.js";
  */
 export const editK3s: ConfigurationEditor = (tree, path, edits) => {
   const foreign = edits.find((edit) => !isFlagEdit(edit));
-  if (foreign !== undefined) return err(notOfK3s(path, foreign.subject));
+  if (foreign !== undefined) return err(say.notOfK3s(path, foreign.subject));
   return editFlags({ read: readK3s, propose }, { tree, path, edits: edits.filter(isFlagEdit) });
 };
 

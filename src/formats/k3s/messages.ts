@@ -53,13 +53,10 @@ export const say = {
     message: `Expected at most \`${most}\` characters, found more: the rest was not read`,
     hint: "Split the file.",
   })),
-} as const;
-
-/** An edit that the files of k3s have no words for. */
-export function notOfK3s(path: string, kind: string): { message: string; hint: string; source: null } {
-  return {
+  /** An edit that the files of k3s have no words for. */
+  notOfK3s: (path: string, kind: string): { message: string; hint: string; source: null } => ({
     message: `Expected an edit of the flags of k3s in \`${path}\`, found \`${kind}\`.`,
     hint: "Give the edit to the file that configures the network of the host.",
     source: null,
-  };
-}
+  }),
+} as const;

@@ -18,7 +18,7 @@ import { err, type HostConfiguration, isDefaultRoute, type LinkName, ok, type So
 import { type Cidr, DEFAULT_PREFIX, formatIPv4, formatPrefix, prefix } from "#model/ip/index.js";
 import { type ExportDocument, type Item, readDocument } from "./document.js";
 import { findInterfaces } from "./interfaces.js";
-import { cannotEdit } from "./messages.js";
+import { say } from "./messages.js";
 import { renderValue } from "./parse.js";
 import { readRouteros } from "./read.js";
 import type { Interface } from "./router.js";
@@ -44,12 +44,12 @@ export const editRouteros: ConfigurationEditor = (tree, path, asked) => {
     text,
     edits.flatMap((edit) => propose(file, edit)),
   );
-  if (edited === null) return err({ source: null, ...cannotEdit(path, "two edits meet in one line") });
+  if (edited === null) return err({ source: null, ...say.cannotEdit(path, "two edits meet in one line") });
   const files = edited === text ? [] : [{ path, text: edited }];
   const [difference] = compareEdited(before, edits, readRouteros(overlayOf(tree, files), path));
   if (difference === undefined) return ok(files);
   const what = `it would ${difference.kind === "missing" ? "not have" : "also have"} \`${difference.text}\``;
-  return err({ source: null, ...cannotEdit(path, what) });
+  return err({ source: null, ...say.cannotEdit(path, what) });
 };
 
 function propose(file: Export, edit: Edit): Proposal {

@@ -105,12 +105,9 @@ export const say = {
     message: `Found more than ${most} issues; the others are left out.`,
     hint: AGAIN,
   })),
-} as const;
-
-/** Why an export is not edited, and what to do. */
-export function cannotEdit(path: string, what: string): { readonly message: string; readonly hint: string } {
-  return {
+  /** Why an export is not edited, and what to do. */
+  cannotEdit: (path: string, what: string): { readonly message: string; readonly hint: string } => ({
     message: `Expected an edit of \`${path}\` that means the change alone, but ${what}.`,
     hint: "Write the change into a copy of the export by hand, and plan to that tree with `--to`.",
-  };
-}
+  }),
+} as const;

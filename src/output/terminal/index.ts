@@ -22,17 +22,7 @@ export { addOutputFiles, writeOutputTree } from "./output-tree.js";
 export { printTo, type Sink, streamSink } from "./print.js";
 export { withProgress } from "./progress.js";
 export { addWish } from "./run/leave-wish.js";
-export {
-  answerWanted,
-  blastRadius,
-  digestQuestion,
-  drainLoses,
-  noSpare,
-  noSpareQuestion,
-  planChanged,
-  rollbackQuestion,
-  wrongDigest,
-} from "./run/messages.js";
+export { say as sayOfRun } from "./run/messages.js";
 export { openProgress } from "./run/progress.js";
 export {
   addReachOptions,

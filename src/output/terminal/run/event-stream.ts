@@ -3,7 +3,7 @@ import type { RunEvent } from "#apply/engine/index.js";
 import { errorCode } from "#model/index.js";
 import { renderEventLine } from "#output/results/index.js";
 import { usageFailure } from "../command-failure.js";
-import { eventsLost } from "./messages.js";
+import { say } from "./messages.js";
 
 /** Writes events as NDJSON while a run goes on. */
 export interface EventStream {
@@ -32,7 +32,7 @@ export function openEventStream({ target, run: known, now, note }: EventStreamOp
   let run = known;
   let isLost = false;
   const onError = (error: Error): void => {
-    if (!isLost) note(eventsLost(target, error.message));
+    if (!isLost) note(say.eventsLost(target, error.message));
     isLost = true;
   };
   stream.on("error", onError);

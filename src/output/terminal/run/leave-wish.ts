@@ -5,7 +5,7 @@ import { renderJson } from "#output/results/index.js";
 import { orFail } from "../command-failure.js";
 import type { CommandContext } from "../context.js";
 import { EXIT } from "../exit-code.js";
-import { wishHeard, wishUnheard } from "./messages.js";
+import { say } from "./messages.js";
 import { addSelectionOptions, type ReachOptions, readSelection } from "./run-options.js";
 
 interface WishOptions extends ReachOptions {
@@ -31,7 +31,7 @@ async function leaveWish(
   context: CommandContext,
 ): Promise<void> {
   const { runId, isHeard } = orFail(await request(readSelection(run, options)));
-  const text = `${isHeard ? wishHeard(name, runId) : wishUnheard(name, runId)}\n`;
+  const text = `${isHeard ? say.wishHeard(name, runId) : say.wishUnheard(name, runId)}\n`;
   await context.print(options.json === true ? renderJson({ run: runId, wish: name, isHeard }) : text);
   if (!isHeard) context.exitWith(EXIT.refused);
 }

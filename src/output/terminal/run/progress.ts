@@ -1,7 +1,7 @@
 import type { RunEvent } from "#apply/engine/index.js";
 import { describeGate, type HostProgress, renderEventText, renderHostLines } from "#output/results/index.js";
 import type { Terminal } from "../terminal.js";
-import { watchingLogs } from "./messages.js";
+import { say } from "./messages.js";
 
 /** What a person sees of a run while it goes on. */
 export interface Progress {
@@ -95,7 +95,7 @@ function plainProgress(terminal: Terminal, memory: HostMemory): Progress {
       const key = essence(event);
       if (key === last) return;
       last = key;
-      if (isLogWatch(event)) writeLine(watchingLogs(event.secondsLeft));
+      if (isLogWatch(event)) writeLine(say.watchingLogs(event.secondsLeft));
     } else if (!isNews && !isWorthALine(event)) return;
     writeLine(text);
   };
@@ -135,7 +135,7 @@ class DrawnProgress implements Progress {
   readonly show = (event: RunEvent): void => {
     this.#memory.learn(event);
     const wasWatching = isLogWatch(this.#fleeting);
-    if (isLogWatch(event) && !wasWatching) this.say(watchingLogs(event.secondsLeft));
+    if (isLogWatch(event) && !wasWatching) this.say(say.watchingLogs(event.secondsLeft));
     if (event.kind === "gate" || event.kind === "waiting") this.#fleeting = event;
     else if (isWorthALine(event)) this.#fleeting = null;
     const text = isWorthALine(event) ? renderEventText(event) : null;

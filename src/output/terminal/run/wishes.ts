@@ -2,16 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { RunControl } from "#apply/engine/index.js";
 import { quotedWith } from "#model/text/index.js";
 import type { Signal, Terminal } from "../terminal.js";
-import {
-  answerWanted,
-  confirmQuestion,
-  handworkQuestion,
-  hangUp,
-  interruptedBefore,
-  interruptedOnce,
-  interruptedTwice,
-  mayGoOnQuestion,
-} from "./messages.js";
+import { say } from "./messages.js";
 import type { Progress } from "./progress.js";
 
 /** What wishes are read from and answered to. */
@@ -53,11 +44,11 @@ export class TerminalWishes implements RunControl {
 
   readonly mayGoOn = async (next: string): Promise<boolean> =>
     this.#options.terminal.isInteractive &&
-    (await this.#choose(mayGoOnQuestion(next), ["yes", "no"], LONGEST_MS)) === "yes";
+    (await this.#choose(say.mayGoOnQuestion(next), ["yes", "no"], LONGEST_MS)) === "yes";
 
   readonly isConfirmed = async (phase: Phase, withinMs: number): Promise<boolean> => {
     if (!this.#options.terminal.isInteractive) return this.#silence(withinMs);
-    const text = confirmQuestion(phase.number, Math.floor(withinMs / 1000));
+    const text = say.confirmQuestion(phase.number, Math.floor(withinMs / 1000));
     const answer = await this.#choose(text, ["confirm", "abort"], withinMs);
     if (answer === "abort") this.#wish = "abort";
     return answer === "confirm";
@@ -65,7 +56,7 @@ export class TerminalWishes implements RunControl {
 
   readonly isDone = async (work: Handwork, withinMs: number): Promise<boolean> => {
     if (!this.#options.terminal.isInteractive) return this.#silence(withinMs);
-    const answer = await this.#choose(handworkQuestion(work), ["done", "abort"], withinMs);
+    const answer = await this.#choose(say.handworkQuestion(work), ["done", "abort"], withinMs);
     if (answer === "abort" && work.way === "there") this.#wish = "abort";
     return answer === "done";
   };
@@ -101,7 +92,9 @@ export class TerminalWishes implements RunControl {
     }
     if (this.#wish !== "go-on") return;
     this.#wish = "after-gate";
-    progress.say(signal === "SIGHUP" ? hangUp() : hasBegun() ? interruptedOnce() : interruptedBefore());
+    progress.say(
+      signal === "SIGHUP" ? say.hangUp() : hasBegun() ? say.interruptedOnce() : say.interruptedBefore(),
+    );
   }
 
   #leave(): void {
@@ -111,7 +104,7 @@ export class TerminalWishes implements RunControl {
       return;
     }
     this.#wish = "leave";
-    progress.say(interruptedTwice());
+    progress.say(say.interruptedTwice());
     onLeaving();
   }
 
@@ -123,7 +116,7 @@ export class TerminalWishes implements RunControl {
       if (answer === null) return null;
       const meant = answers.find((each) => each === answer.toLowerCase());
       if (meant !== undefined) return meant;
-      this.#options.progress.say(answerWanted(quotedWith(answers, " or ")));
+      this.#options.progress.say(say.answerWanted(quotedWith(answers, " or ")));
     }
   }
 
