@@ -77,8 +77,8 @@ describe("Each shipped file", () => {
     expect(open).toEqual([]);
   });
 
-  it("says in a TSDoc comment what each exported function is for; a message says it by its text", () => {
-    const silent = FILES.filter((path) => basename(path) !== "messages.ts").flatMap((path) => {
+  it("says in a TSDoc comment what each exported function is for", () => {
+    const silent = FILES.flatMap((path) => {
       const file = parse(path);
       return file.statements
         .filter((node) => ts.isFunctionDeclaration(node) && isExported(node))

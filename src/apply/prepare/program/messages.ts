@@ -11,6 +11,7 @@ export const NOTHING_CHANGED = "Nothing was changed.";
 
 const PLAN_AGAIN = "Make the plan again with `pointsman plan -o FILE`.";
 
+/** The first hosts in backticks, and how many more there are. */
 export function list(hosts: readonly string[]): string {
   return quoted(hosts, MAX_NAMED);
 }
