@@ -116,7 +116,7 @@ export function judgeFlow(world: World, key: FlowKey, isTraced: boolean): FlowRe
     outcomes.push({ outcome: walkFlow(walk, key), walk });
   } while (chooser.advance());
   const only = outcomes.length === 1 ? outcomes[0] : undefined;
-  return only !== undefined && isPlain(key, only.outcome)
+  return only !== undefined && only.walk.redirects.length === 0 && isPlain(key, only.outcome)
     ? summarisePlain(world, key, only)
     : summarise(world, key, outcomes);
 }
@@ -147,7 +147,6 @@ function summarisePlain(world: World, key: FlowKey, { outcome, walk }: Walked): 
     backs: [back],
     hops: walk.hops ?? [],
     findings: [...walk.findings],
-    ...(walk.redirects.length > 0 && { redirects: walk.redirects }),
   };
 }
 
