@@ -17,6 +17,15 @@ export function need<T>(result: Result<T, Failure>): T {
   return result.value;
 }
 
+/** What `read` gives; null if it throws. Only for reads where the cause of a failure makes no difference. */
+export function tryRead<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch {
+    return null;
+  }
+}
+
 /** The value of a JSON text; undefined if it is not JSON. */
 export function tryParseJson(text: string): unknown {
   try {

@@ -15,7 +15,7 @@
  */
 
 export { ownersOf } from "./address-owners.js";
-export { attempt, errorCode, errorMessage, need, tryParseJson } from "./attempt.js";
+export { attempt, errorCode, errorMessage, need, tryParseJson, tryRead } from "./attempt.js";
 export { ATTRIBUTE_RULES, BOND_MODES } from "./attribute-table.js";
 export type { Cell, CellReading } from "./cell.js";
 export {

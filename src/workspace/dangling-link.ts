@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Failure } from "#model/index.js";
+import { type Failure, tryRead } from "#model/index.js";
 import { say } from "./messages.js";
 
 /** Of a missing file below `root`: the failure where it, or a folder on the way to it, is a symbolic link that leads nowhere. */
@@ -15,12 +15,10 @@ export function findDanglingLink(root: string, file: string): Failure | null {
 }
 
 function targetOf(path: string): string | null {
-  try {
-    return lstatSync(path, { throwIfNoEntry: false }) === undefined ? null : readlinkSync(path);
-  } catch {
-    // A file stands in the place of a folder above it.
-    return null;
-  }
+  // It fails if a file stands in the place of a folder above it.
+  return tryRead(() =>
+    lstatSync(path, { throwIfNoEntry: false }) === undefined ? null : readlinkSync(path),
+  );
 }
 
 /** Whether a link that leads nowhere is what tools leave behind: the lock of an editor, or the `result` of a build that nix has removed. */

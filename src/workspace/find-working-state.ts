@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { tryRead } from "#model/index.js";
 import { parseSnapshotTime, renderSnapshotTime } from "./snapshot-time.js";
 
 /** The name of the fleet file that verbs look for. */
@@ -39,9 +40,5 @@ function snapshotsOf(path: string): { readonly directory: string; readonly timeM
 
 /** The names in a folder; none where it cannot be read. */
 export function entriesOf(path: string): readonly string[] {
-  try {
-    return readdirSync(path);
-  } catch {
-    return [];
-  }
+  return tryRead(() => readdirSync(path)) ?? [];
 }

@@ -17,6 +17,7 @@ import {
   InputError,
   ok,
   type Result,
+  tryRead,
 } from "#model/index.js";
 import { findDanglingLink, isLeftBehind } from "./dangling-link.js";
 import { decodeHostFile, decodeText } from "./decode-text.js";
@@ -187,12 +188,8 @@ function entriesOf(path: string): readonly Dirent[] {
 
 function isFolder(entry: Dirent, path: string): boolean {
   if (!entry.isSymbolicLink()) return entry.isDirectory();
-  try {
-    return statSync(path).isDirectory();
-  } catch {
-    // A link that leads nowhere stays in the list: whoever reads it learns what is wrong.
-    return false;
-  }
+  // A link that leads nowhere stays in the list: whoever reads it learns what is wrong.
+  return tryRead(() => statSync(path).isDirectory()) ?? false;
 }
 
 function describeKind(stats: Stats): string {

@@ -1,5 +1,6 @@
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
+import { tryRead } from "#model/index.js";
 import { findCommit, placeOfTree } from "./tree-reference.js";
 
 /** Digits of a commit in the name of a tree; the plan file has all of them beside it. */
@@ -23,9 +24,5 @@ export function namePlace(folder: string, path: string): string {
 
 /** The absolute path without links. A pipe below `/dev/fd` is there, and has none. */
 export function realPlace(path: string): string {
-  try {
-    return realpathSync(path);
-  } catch {
-    return resolve(path);
-  }
+  return tryRead(() => realpathSync(path)) ?? resolve(path);
 }

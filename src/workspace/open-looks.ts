@@ -1,8 +1,8 @@
-import { type Dirent, existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join, posix } from "node:path";
 import { type Looks, lookInTree } from "#edit/pins/index.js";
 import { type Look, PINS_FILE, parseLook, type UnreadPlace } from "#formats/pins/index.js";
-import { attempt, type ConfigurationTree, cached, type HostId, ok } from "#model/index.js";
+import { attempt, type ConfigurationTree, cached, type HostId, ok, tryRead } from "#model/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { isFolderTree, readNamedFile } from "./folder-tree.js";
 
@@ -51,7 +51,7 @@ function listFiles(tree: ConfigurationTree, unread: UnreadPlace[]): readonly str
       unread.push({ place: ".", why: "large" });
       break;
     }
-    const entries = entriesOf(join(tree.root, folder));
+    const entries = tryRead(() => readdirSync(join(tree.root, folder), { withFileTypes: true }));
     if (entries === null) unread.push({ place: folder, why: "failed" });
     for (const entry of entries ?? []) {
       const path = posix.join(folder, entry.name);
@@ -60,12 +60,4 @@ function listFiles(tree: ConfigurationTree, unread: UnreadPlace[]): readonly str
     }
   }
   return files.sort();
-}
-
-function entriesOf(folder: string): readonly Dirent[] | null {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch {
-    return null;
-  }
 }

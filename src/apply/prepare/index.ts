@@ -62,7 +62,7 @@ export { controllerOf, withFleetLock } from "./run-locks.js";
 export { type RecordedRun, readRun, selectRun } from "./select-run.js";
 export { HEALTH_NOTE, readHealthNote, renderStartNote, START_NOTE } from "./start-note.js";
 export { stateFoldersOf, withStateFolders } from "./state-folders.js";
-export { isCode, makeFolder, replaceFile } from "./store/durable-files.js";
+export { makeFolder, replaceFile, unlessMissing } from "./store/durable-files.js";
 export { cutTornTail } from "./store/file-journal.js";
 export { type LockAnswer, lockHolder, takeLock } from "./store/file-lock.js";
 export { clearRequests } from "./store/requests.js";

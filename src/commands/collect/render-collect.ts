@@ -8,10 +8,8 @@ import type { CollectResult } from "./collect.js";
 /** One line for each host, what stays unknown, and where it all was written. */
 export function renderCollectText(view: CollectResult, folder: string, style: TextStyle = PLAIN): string {
   const { devices } = view;
-  const width = Math.max(
-    ...[...view.hosts.map(({ host }) => host), ...devices].map((name) => name.length),
-    0,
-  );
+  const names = [...view.hosts.map(({ host }) => host), ...devices];
+  const width = Math.max(0, ...names.map((name) => name.length));
   const lines = [
     ...view.hosts.map((host) => hostLine(host, width, style)),
     ...devices.map((name) => `${style.bold(name.padEnd(width))}  device, not asked`),

@@ -95,9 +95,6 @@ async function leadsTo(
   const target = await askHostName(name, configFile);
   if (target === null) return false;
   if (addresses.includes(target)) return true;
-  try {
-    return (await lookup(target, { all: true })).some(({ address }) => addresses.includes(address));
-  } catch {
-    return false;
-  }
+  const found = await lookup(target, { all: true }).catch(() => []);
+  return found.some(({ address }) => addresses.includes(address));
 }

@@ -4,7 +4,6 @@ import { type CommandContext, EXIT, orFail, seeEntries, usageFailure } from "#ou
 import { edit, loadSnapshot } from "#workspace/index.js";
 import { editView } from "../edit/edit-view.js";
 import type { GivenInputs } from "./name-inputs.js";
-import type { PlanRequest } from "./plan-request.js";
 
 /** What the command line says of the two ends of a plan. */
 export interface ChangeOptions {
@@ -61,13 +60,4 @@ export async function printChange(
   seeEntries(["an-edit-is-refused"], options, context);
   context.exitWith(EXIT.refused);
   return false;
-}
-
-/** The two ends of the plan: the files as they are, and as they are edited. */
-export function endsOf({ result, inputs }: EditedChange): Pick<PlanRequest, "from" | "to" | "inputs"> {
-  return {
-    from: { kind: "open", network: result.before },
-    to: { kind: "open", network: result.after ?? result.before },
-    inputs,
-  };
 }

@@ -30,6 +30,7 @@ import { findDoubts } from "./find-doubts.js";
 import { plan } from "./plan.js";
 import { findStart, readEnds } from "./plan-ends.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
+import { hasFile } from "./store-plan.js";
 
 interface PlanOptions extends ChangeOptions {
   readonly strategy: NonNullable<PlanRequest["strategy"]>;
@@ -190,6 +191,9 @@ async function writeWitnessScript(
 }
 
 function noPlan(options: PlanOptions, { outcome, caveats, wayOut, unmodelledLines }: PlanResult): NoPlanView {
+  if (hasFile(outcome))
+    throw new RangeError("a plan was found, and it was to be described why there is none");
+  const result = outcome.kind;
   const base = {
     from: options.from ?? options.snapshot ?? "",
     to: options.to ?? options.change ?? options.toSnapshot ?? "",
@@ -202,32 +206,18 @@ function noPlan(options: PlanOptions, { outcome, caveats, wayOut, unmodelledLine
   };
   switch (outcome.kind) {
     case "refused":
-      return {
-        ...base,
-        result: "refused",
-        why: outcome.why,
-        findings: outcome.findings,
-        flows: outcome.broken,
-      };
+      return { ...base, result, why: outcome.why, findings: outcome.findings, flows: outcome.broken };
     case "impossible":
       return {
         ...base,
-        result: "impossible",
+        result,
         why: "No order of these operations is safe, nor any with the helper stages that were tried; each strategy's smallest witness follows.",
         tried: outcome.tried,
       };
     case "unknown":
-      return { ...base, result: "unknown", why: outcome.why, flows: outcome.flows, tried: outcome.tried };
+      return { ...base, result, why: outcome.why, flows: outcome.flows, tried: outcome.tried };
     case "gave-up":
-      return {
-        ...base,
-        result: "gave-up",
-        why: "The search ended before it had an answer.",
-        tried: outcome.tried,
-      };
-    case "proved":
-    case "nothing-to-do":
-      throw new RangeError("a plan was found, and it was to be described why there is none");
+      return { ...base, result, why: "The search ended before it had an answer.", tried: outcome.tried };
   }
 }
 

@@ -2,7 +2,7 @@ import type { EditResult } from "#edit/change-file/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import { changeLive, edit, type FleetSource, type LiveSource, openNetwork } from "#workspace/index.js";
 import { plan } from "./plan.js";
-import type { PlanChoices, PlanResult } from "./plan-request.js";
+import { asSources, type PlanChoices, type PlanResult } from "./plan-request.js";
 
 /** A change file, and what it is to change. */
 export interface PlanChangeRequest extends PlanChoices {
@@ -42,8 +42,7 @@ export function planChange(request: PlanChangeRequest): Result<PlannedChange, Fa
   const planned = plan({
     inputs: { kind: "files", fleet: fleet.file, from: fleet.tree ?? null, to: change },
     ...choices,
-    from: { kind: "open", network: ends.value.before },
-    to: { kind: "open", network: ends.value.after },
+    ...asSources(ends.value),
   });
   return planned.ok ? ok({ edits: edits.value, plan: planned.value }) : planned;
 }

@@ -9,8 +9,8 @@ import {
   openNetwork,
   openWholeNetwork,
 } from "#workspace/index.js";
-import { type ChangeOptions, type EditedChange, endsOf } from "./change-option.js";
-import type { PlanRequest } from "./plan-request.js";
+import type { ChangeOptions, EditedChange } from "./change-option.js";
+import { asSources, type PlanRequest } from "./plan-request.js";
 
 /** Both ends of a plan, and how the operator wrote them. */
 export type PlanEnds = Pick<PlanRequest, "from" | "to" | "inputs">;
@@ -51,11 +51,12 @@ export function readEnds(
   const live = orFail(changeLive(snapshot, { before: open(files.from), after: open(files.to) }, collected));
   for (const { code, message } of live.before.issues)
     if (code.startsWith("live/")) context.note(`${message}\n`);
-  return {
-    ...files,
-    from: { kind: "open", network: live.before },
-    to: { kind: "open", network: live.after },
-  };
+  return { ...files, ...asSources(live) };
+}
+
+/** The two ends of the plan: the files as they are, and as they are edited. */
+function endsOf({ result: { before, after }, inputs }: EditedChange): PlanEnds {
+  return { ...asSources({ before, after: after ?? before }), inputs };
 }
 
 const NEXT =
@@ -73,15 +74,9 @@ function readNamedEnds(options: ChangeOptions, context: CommandContext): PlanEnd
     }
     if (isAheadOf(fleet, from, to)) context.note(describeUnrebased(`${from}`, to));
     const isInTree = options.ownFleets === true;
-    const tree = (file: string, name: string | null): NetworkSource => ({
-      kind: "fleet",
-      file,
-      tree: name,
-      isInTree,
-    });
     return {
-      from: tree(fleet, from ?? null),
-      to: tree(toFleet ?? fleet, to),
+      from: { kind: "fleet", file: fleet, tree: from ?? null, isInTree },
+      to: { kind: "fleet", file: toFleet ?? fleet, tree: to, isInTree },
       inputs: { kind: "files", fleet, from: from ?? null, to, toFleet, ownFleets: isInTree },
     };
   }

@@ -3,7 +3,7 @@ import type { BadState, PlanOutcome } from "#plan/planner/index.js";
 import type { ChangedLine, CheckedChange } from "#plan/review/index.js";
 import type { HelperKind, Strategy } from "#plan/search/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import type { NetworkSource } from "#workspace/index.js";
+import type { ChangeEnds, NetworkSource } from "#workspace/index.js";
 import type { GivenInputs } from "./name-inputs.js";
 
 /** What to plan: both ends, as the operator names them. */
@@ -49,4 +49,9 @@ export interface PlanResult {
   readonly file: PlanFile | null;
   /** What stands in the way, as a state that a script can build; null where nothing does. */
   readonly badState: BadState | null;
+}
+
+/** Two networks that are open already, as the ends of a request. */
+export function asSources({ before, after }: ChangeEnds): Pick<PlanRequest, "from" | "to"> {
+  return { from: { kind: "open", network: before }, to: { kind: "open", network: after } };
 }

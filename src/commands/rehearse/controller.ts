@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { startProcess } from "#hosts/process/index.js";
-import { tryParseJson } from "#model/index.js";
+import { tryParseJson, tryRead } from "#model/index.js";
 
 /** A controller in a process of its own, so that it can be killed. */
 export interface Controller {
@@ -61,12 +61,8 @@ function killChildren(parent: number): void {
 }
 
 function parentOf(pid: string): number | null {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    return Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[1]);
-  } catch {
-    return null;
-  }
+  const stat = tryRead(() => readFileSync(`/proc/${pid}/stat`, "utf8"));
+  return stat === null ? null : Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[1]);
 }
 
 /** It may have ended by itself meanwhile. */

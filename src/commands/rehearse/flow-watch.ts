@@ -39,6 +39,7 @@ export function watchFlows(
   flows: readonly WatchedFlow[],
   onHost: (host: HostId, words: CommandWords) => CommandWords,
 ): FlowWatch {
+  // Each sender has a few flows of one host.
   const senders = grouped(flows, ({ from }) => from)
     .flatMap((own) => grouped(own, (flow) => Math.floor(own.indexOf(flow) / FLOWS_AT_ONCE)))
     .map((group) => startSender(group, onHost(group[0].from, echoWords(group))));

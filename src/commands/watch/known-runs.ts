@@ -8,7 +8,7 @@ import {
   type RunFolder,
   readRun,
 } from "#apply/prepare/index.js";
-import { cached, type Fleet, type Host, writeOutSnapshot } from "#model/index.js";
+import { cached, type Fleet, type Host, tryRead, writeOutSnapshot } from "#model/index.js";
 import { type Announced, findAnnounced } from "#monitor/watch/index.js";
 import { parsePlanFile, replayPlan } from "#plan/file/index.js";
 import type { KnownRun, RunsSince } from "./ports.js";
@@ -53,19 +53,11 @@ export function followRuns(stateFolder: string, fleetNow: () => Fleet): RunsSinc
     return [];
   };
 
-  return (sinceMs) =>
-    orNone(() => listRuns(stateFolder, fleetNow().name)).flatMap((folder) =>
-      orNone(() => current(folder, sinceMs)),
-    );
-}
-
-/** A run that cannot be read silences nothing. */
-function orNone<T>(read: () => readonly T[]): readonly T[] {
-  try {
-    return read();
-  } catch {
-    return [];
-  }
+  // A run that cannot be read silences nothing.
+  return (sinceMs) => {
+    const folders = tryRead(() => listRuns(stateFolder, fleetNow().name)) ?? [];
+    return folders.flatMap((folder) => tryRead(() => current(folder, sinceMs)) ?? []);
+  };
 }
 
 function isPast(endedMs: number | null, sinceMs: number): boolean {

@@ -1,4 +1,4 @@
-import { groupBy, loginsOf } from "#model/index.js";
+import { groupBy, loginsOf, tryRead } from "#model/index.js";
 import { formatIPv4 } from "#model/ip/index.js";
 import {
   type Counts,
@@ -173,11 +173,7 @@ export class Rounds {
 
   /** Silences that cannot be read silence nothing. */
   #silences(): readonly Silence[] {
-    try {
-      return this.#parts.folder.readSilences(this.#parts.clock.nowMs());
-    } catch {
-      return [];
-    }
+    return tryRead(() => this.#parts.folder.readSilences(this.#parts.clock.nowMs())) ?? [];
   }
 
   #countRound(seconds: number, isOverrun: boolean): void {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isCode, lockFolderOf, makeFolder, replaceFile } from "#apply/prepare/index.js";
+import { lockFolderOf, makeFolder, replaceFile, unlessMissing } from "#apply/prepare/index.js";
 import { type Failure, InputError } from "#model/index.js";
 import {
   type Memory,
@@ -94,12 +94,7 @@ function readWhole<T>(
 }
 
 function textOf(path: string): string | null {
-  try {
-    return readFileSync(path, "utf8");
-  } catch (error) {
-    if (isCode(error, "ENOENT")) return null;
-    throw error;
-  }
+  return unlessMissing(() => readFileSync(path, "utf8"));
 }
 
 function write(path: string, text: string): void {

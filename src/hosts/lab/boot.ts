@@ -1,7 +1,7 @@
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { startProcess } from "#hosts/process/index.js";
-import type { CommandWords } from "#model/index.js";
+import { type CommandWords, tryRead } from "#model/index.js";
 import type { LabRecord } from "./lab.js";
 import { say } from "./messages.js";
 import type { LabPaths } from "./places.js";
@@ -86,10 +86,6 @@ function endOfConsole(paths: LabPaths, host: LabRecord): string {
 }
 
 function readIfThere(path: string): string | null {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    // It ended between two looks.
-    return null;
-  }
+  // The process may end between two reads.
+  return tryRead(() => readFileSync(path, "utf8"));
 }

@@ -22,7 +22,7 @@ export const STARTING_MS = 10_000;
 const HEADER_BYTES = 28;
 
 /** What is asked of one host. */
-interface Pings {
+export interface Pings {
   readonly addresses: readonly string[];
   readonly manner: PingManner;
 }

@@ -1,7 +1,7 @@
 import { type Cell, type CellReading, groupBy, type HostId, readCellTarget } from "#model/index.js";
 import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { askConnects } from "./ask-connects.js";
-import { askPings, type PingManner } from "./ask-pings.js";
+import { askPings, type Pings } from "./ask-pings.js";
 import { inParallel } from "./in-parallel.js";
 import type { PairReading } from "./pair-reading.js";
 import type { SessionOf } from "./session.js";
@@ -44,7 +44,7 @@ function hasAddress({ to }: Cell): boolean {
 async function askTwice(
   sessionOf: SessionOf,
   host: HostId,
-  { addresses, manner }: { readonly addresses: readonly string[]; readonly manner: PingManner },
+  { addresses, manner }: Pings,
 ): Promise<ReadonlyMap<string, PairReading>> {
   const first = await askOnce(sessionOf, host, { addresses, manner });
   const lost = addresses.filter((address) => first.get(address)?.kind === "lost");
@@ -55,7 +55,7 @@ async function askTwice(
 async function askOnce(
   sessionOf: SessionOf,
   host: HostId,
-  { addresses, manner }: { readonly addresses: readonly string[]; readonly manner: PingManner },
+  { addresses, manner }: Pings,
 ): Promise<ReadonlyMap<string, PairReading>> {
   const pairs: string[] = [];
   const echoes = new Map<number | null, Map<string, string>>();

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { makeFolder, replaceFile } from "#apply/prepare/index.js";
-import { sha256Of } from "#model/index.js";
+import { sha256Of, tryRead } from "#model/index.js";
 import { FLEET_FILE } from "#workspace/index.js";
 import { usageFailure } from "./command-failure.js";
 import type { CommandContext } from "./context.js";
@@ -59,10 +59,6 @@ function recordOf(fleetFile: string): string {
 }
 
 function readText(path: string): string | null {
-  try {
-    // A pipe, as that of `<(...)`, would give its text once, or never.
-    return statSync(path).isFile() ? readFileSync(path, "utf8") : null;
-  } catch {
-    return null;
-  }
+  // A pipe, as that of `<(...)`, would give its text once, or never.
+  return tryRead(() => (statSync(path).isFile() ? readFileSync(path, "utf8") : null));
 }

@@ -1,12 +1,19 @@
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
-import { isFromUtf16, withOwnMark } from "#model/index.js";
+import { isFromUtf16, tryRead, withOwnMark } from "#model/index.js";
 import { usageFailure } from "./command-failure.js";
 import { writeOutputFile } from "./output-file.js";
 
 /** Writes files below a folder that is new or empty: what is there is never overwritten. */
 export async function writeOutputTree(folder: string, files: ReadonlyMap<string, string>): Promise<void> {
-  if (existsSync(folder) && readdirSyncOrFail(folder).length > 0)
+  const names = existsSync(folder) ? tryRead(() => readdirSync(folder)) : [];
+  if (names === null)
+    throw usageFailure(
+      "Expected a new or empty folder to write to, found something else.",
+      "Name another folder.",
+      folder,
+    );
+  if (names.length > 0)
     throw usageFailure(
       "Expected a new or empty folder to write to, found one with files.",
       "Name another folder, or use `--diff` and `git apply` to change the files in place.",
@@ -31,18 +38,6 @@ function makeFolder(path: string, folder: string): void {
     throw usageFailure(
       "Expected to make a folder for the result, but could not create it.",
       "Name a folder in an existing, writable place; not all files were written.",
-      folder,
-    );
-  }
-}
-
-function readdirSyncOrFail(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    throw usageFailure(
-      "Expected a new or empty folder to write to, found something else.",
-      "Name another folder.",
       folder,
     );
   }

@@ -3,6 +3,7 @@ import {
   type Host,
   type HostId,
   type K3sConfiguration,
+  roleOf,
   type Snapshot,
   sha256Of,
   writeOut,
@@ -21,8 +22,7 @@ import type { PlatformHost } from "./platform-host.js";
 
 /** The cluster that a host is a member of, where the lab has a stand-in for its distribution. */
 export function clusterOf({ fleet, host }: PlatformHost): Cluster | null {
-  const isMember = ({ servers, agents }: Cluster): boolean =>
-    [...servers, ...agents].some((member) => member.host === host.id);
+  const isMember = (cluster: Cluster): boolean => roleOf(cluster, host.id) !== null;
   return fleet.clusters.find((each) => ["k3s", "rke2"].includes(each.distribution) && isMember(each)) ?? null;
 }
 

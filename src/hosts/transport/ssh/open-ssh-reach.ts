@@ -119,9 +119,6 @@ function putFirst(first: string | null, addresses: readonly (string | null)[]): 
 }
 
 async function lookUpHere(name: string): Promise<readonly string[]> {
-  try {
-    return (await lookup(name, { all: true })).map(({ address }) => address);
-  } catch {
-    return [];
-  }
+  const found = await lookup(name, { all: true }).catch(() => []);
+  return found.map(({ address }) => address);
 }

@@ -2,7 +2,7 @@ import { hostId, parseProbe, type Snapshot } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
 import { capitalize } from "#model/text/index.js";
 import { buildSnapshotWorld, HOP_RULE, type Hop, judgeFlow } from "#simulate/dataplane/index.js";
-import type { Tone } from "../document/page.js";
+import type { WayStep } from "../document/page.js";
 import { value } from "../document/words.js";
 import { fails, fateOf, type ShownFlow } from "./flow-set.js";
 import { packetsOf } from "./network-flows.js";
@@ -18,12 +18,9 @@ export interface Way {
 }
 
 /** What one host does; `to` is the next host, or null. */
-interface Step {
+interface Step extends Omit<WayStep, "from" | "to"> {
   readonly from: string;
   readonly to: string | null;
-  readonly tone: Tone;
-  readonly text: string;
-  readonly why: string;
 }
 
 const MAX_STEPS = 10;

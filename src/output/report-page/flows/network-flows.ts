@@ -23,7 +23,7 @@ export function findNetworkFlows(network: Network, hosts: Hosts): FlowSet {
   const { snapshot, measurement } = network;
   const isWanted = findWantedLosses(network);
   const world = buildSnapshotWorld(snapshot);
-  if (measurement !== undefined) return besideMeasurement(measurement, { world, hosts, isWanted });
+  if (measurement !== undefined) return besideMeasurement(measurement, world, hosts, isWanted);
   const { asked, basis, ...sample } = chooseFlows(snapshot, world);
   const flows = asked.map(({ key, count }): ShownFlow => {
     const { from, to, verdicts } = judgeFlow(world, key, false);
@@ -76,13 +76,12 @@ function chooseFlows(snapshot: Snapshot, world: World): Choice {
   };
 }
 
-interface Model {
-  readonly world: World;
-  readonly hosts: Hosts;
-  readonly isWanted: ReturnType<typeof findWantedLosses>;
-}
-
-function besideMeasurement({ at, pairs }: Measurement, { world, hosts, isWanted }: Model): FlowSet {
+function besideMeasurement(
+  { at, pairs }: Measurement,
+  world: World,
+  hosts: Hosts,
+  isWanted: ReturnType<typeof findWantedLosses>,
+): FlowSet {
   const flows = pairs.map(({ from, to, probe, observed }): ShownFlow => {
     const host = world.indexOf.get(from);
     const verdicts =

@@ -11,9 +11,9 @@ export function drawTopology({ text, segments, boxes, steps }: Topology): Markup
   const width = right + (steps.length === 0 ? 2 : 44 + SIZE.bend * steps.length);
   const height = SIZE.top + boxes.length * SIZE.row;
   const drawing = html`<svg viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${text.replaceAll("`", "")}">
-    ${segments.map((name, at) => drawSegment({ name, at, left }, boxes))}
+    ${segments.map((name, at) => drawSegment(name, at, left, boxes))}
     ${boxes.map((box, at) => drawBox(box, left, middleOf(at)))}
-    ${steps.map((step, at) => drawStep({ step, at, right }, steps))}</svg>`;
+    ${steps.map((step, at) => drawStep(step, at, right, steps))}</svg>`;
   const list =
     steps.length === 0
       ? null
@@ -25,10 +25,7 @@ function middleOf(place: number): number {
   return SIZE.top + place * SIZE.row + SIZE.height / 2;
 }
 
-function drawSegment(
-  { name, at, left }: { readonly name: string; readonly at: number; readonly left: number },
-  boxes: readonly Box[],
-): Markup {
+function drawSegment(name: string, at: number, left: number, boxes: readonly Box[]): Markup {
   const x = (at + 1) * SIZE.bus - 6;
   const plugs = boxes.flatMap((box, place) => {
     const order = box.plugs.indexOf(at);
@@ -57,13 +54,7 @@ function shorten(text: string, most: number): string {
   return `${characters.slice(0, half).join("")}…${characters.slice(-half).join("")}`;
 }
 
-interface Placed {
-  readonly step: WayStep;
-  readonly at: number;
-  readonly right: number;
-}
-
-function drawStep({ step, at, right }: Placed, steps: readonly WayStep[]): Markup {
+function drawStep(step: WayStep, at: number, right: number, steps: readonly WayStep[]): Markup {
   // Each line has a place of its own at the edge of a box.
   const ends = steps.flatMap(({ from, to, tone }, of) =>
     to === null && tone !== "bad"

@@ -55,28 +55,15 @@ export function describePlan(read: ReadPlan, story: Story): readonly Block[] {
 }
 
 function listCommands({ phases }: PlanView): readonly Block[] {
-  const shown = phases
-    .slice(0, MAX_PHASES)
-    .flatMap(({ steps, proof }, place) =>
-      folded(
-        `Commands of phase ${place + 1}: ${steps.length === 1 ? value(nameMover(steps[0]?.host ?? "")) : `${many(steps.length, "host")}, in any order`}; ${countStates(proof.states)} proved`,
-        [
-          ...steps
-            .slice(0, MAX_STEPS)
-            .flatMap(({ host, forward, rollback }) => [
-              paragraph(`On ${value(nameMover(host))}:`),
-              ...list(
-                [
-                  ...forward.map(renderAction),
-                  ...rollback.map((action) => `# back: ${renderAction(action)}`),
-                ],
-                "code",
-              ),
-            ]),
-          ...leftOut(steps.length - MAX_STEPS, "host"),
-        ],
-      ),
-    );
+  const shown = phases.slice(0, MAX_PHASES).flatMap(({ steps, proof }, place) => {
+    const title = `Commands of phase ${place + 1}: ${steps.length === 1 ? value(nameMover(steps[0]?.host ?? "")) : `${many(steps.length, "host")}, in any order`}; ${countStates(proof.states)} proved`;
+    const blocks = steps.slice(0, MAX_STEPS).flatMap(({ host, forward, rollback }) => {
+      const back = rollback.map((action) => `# back: ${renderAction(action)}`);
+      const commands = list([...forward.map(renderAction), ...back], "code");
+      return [paragraph(`On ${value(nameMover(host))}:`), ...commands];
+    });
+    return folded(title, [...blocks, ...leftOut(steps.length - MAX_STEPS, "host")]);
+  });
   const rest = `The commands of ${many(phases.length - MAX_PHASES, "more phase")} are not shown; \`pointsman show\` prints all.`;
   return phases.length > MAX_PHASES ? [...shown, { kind: "aside", text: rest }] : shown;
 }

@@ -140,17 +140,10 @@ function whatIsDone(story: Story): Answer {
           `Is the plan safe for what works now? ${renderPlanVerdict(plan.plan)}${countCaveats(plan)}`,
         ]),
   ];
+  const label = "What is done about it";
   if (lines.length === 0)
-    return {
-      label: "What is done about it",
-      tone: "open",
-      lines: ["No plan or run was given.", ...tellNext(story)],
-    };
-  return {
-    label: "What is done about it",
-    tone: remains?.isCured === false ? "open" : (ending?.tone ?? "plain"),
-    lines,
-  };
+    return { label, tone: "open", lines: ["No plan or run was given.", ...tellNext(story)] };
+  return { label, tone: remains?.isCured === false ? "open" : (ending?.tone ?? "plain"), lines };
 }
 
 /** How to find the cause, unless it is known. */

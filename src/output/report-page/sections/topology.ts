@@ -1,6 +1,6 @@
-import { groupBy, hostId, isContainerNetworkLink } from "#model/index.js";
+import { groupBy, grouped, hostId, isContainerNetworkLink } from "#model/index.js";
 import { bitsOf, formatIPv4, type IPv4, isLoopbackIPv4, parseIPv4 } from "#model/ip/index.js";
-import type { Block, Box, Tone } from "../document/page.js";
+import type { Block, Box } from "../document/page.js";
 import { folded, someOf, table, value } from "../document/words.js";
 import { groupHosts, type HostGroup, placesOf } from "../flows/hosts.js";
 import type { Story } from "./story.js";
@@ -61,10 +61,7 @@ function addressesOf(host: string, { hosts, way }: Story): readonly string[] {
     .map(({ ip, length }) => `${formatIPv4(ip)}/${length}`);
 }
 
-function partOf(
-  { hosts }: HostGroup,
-  { way, cause, changing }: Story,
-): { readonly label: string; readonly tone: Tone } {
+function partOf({ hosts }: HostGroup, { way, cause, changing }: Story): Pick<Box, "label" | "tone"> {
   const members = new Set(hosts);
   const has = (names: readonly string[] = []): boolean => names.some((name) => members.has(name));
   if (has(cause?.hosts))
@@ -87,8 +84,8 @@ function listHosts(story: Story): readonly Block[] {
   const rows =
     names.length <= 2 * MAX_BOXES
       ? names.map((host) => [value(host), roleOf(host), someOf(addressesOf(host, story)), segmentsOf(host)])
-      : [...groupBy(names, (host) => `${roleOf(host)} ${segmentsOf(host)}`).values()].map((alike) => {
-          const [first = ""] = alike;
+      : grouped(names, (host) => `${roleOf(host)} ${segmentsOf(host)}`).map((alike) => {
+          const [first] = alike;
           const addresses = alike.flatMap((host) => addressesOf(host, story).slice(0, 1));
           return [someOf(alike, 2), roleOf(first), someOf(addresses, 2), segmentsOf(first)];
         });

@@ -5,6 +5,7 @@ import {
   type RunOutcome,
   type RunReport,
 } from "#apply/engine/index.js";
+import { groupBy } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 import { PLAIN, type TextStyle } from "../style-text.js";
 import { describeEntry } from "./describe-entry.js";
@@ -83,11 +84,8 @@ const STATES: Readonly<Record<HostStory["state"], string>> = {
 function describeStates(hosts: readonly HostStory[]): string {
   const wordsOf = (story: HostStory): string =>
     story.reason === "revert-failed" ? "not all back" : STATES[story.state];
-  return [...new Set(hosts.map(wordsOf))]
-    .map((state) => {
-      const names = hosts.filter((host) => wordsOf(host) === state).map(({ host }) => host);
-      return `${state} ${names.join(", ")}`;
-    })
+  return [...groupBy(hosts, wordsOf)]
+    .map(([state, same]) => `${state} ${same.map(({ host }) => host).join(", ")}`)
     .join("; ");
 }
 
